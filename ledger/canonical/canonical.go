@@ -219,8 +219,10 @@ func plain(answer json.RawMessage) bool {
 	if len(answer) > maxDepth || !utf8.Valid(answer) || !json.Valid(answer) {
 		return false
 	}
+	quoted := false // a hexadecimal receipt is no number
 	for i, c := range answer {
-		if c == '\\' || i > 0 && (c == 'e' || c == 'E') && '0' <= answer[i-1] && answer[i-1] <= '9' {
+		quoted = quoted != (c == '"')
+		if c == '\\' || !quoted && i > 0 && (c == 'e' || c == 'E') && '0' <= answer[i-1] && answer[i-1] <= '9' {
 			return false
 		}
 	}

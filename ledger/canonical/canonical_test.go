@@ -125,6 +125,7 @@ func TestP1_Answer_AlwaysStorable(t *testing.T) {
 	pool := pgtest.New(t)
 	for _, answer := range []string{
 		`{"a":1}`, `{"a":`, "\x00", `"\u0000"`, "\xff\xfe", `"\ud800"`, `1e400000`,
+		`{"id":"1e400000"}`, `{"id":"1e4","n":1e400000}`, `["\"",1e400000]`,
 		`[1E400000]`, `1.0e400000`, strings.Repeat("[", 100_000), strings.Repeat("x", 1<<20),
 	} {
 		text := Answer(json.RawMessage(answer))
