@@ -91,7 +91,11 @@ func (m *machine) reserve(rt *rapid.T) {
 	e, c := m.draw(rt)
 	c.token = int8(len(m.tokens))
 	predicted := look(m.t, m.l, e).Standing
-	real, status, err := m.l.Reserve(m.t.Context(), e)
+	reserve := m.l.Reserve
+	if rapid.Bool().Draw(rt, "relayed") {
+		reserve = m.l.ReserveRelayed
+	}
+	real, status, err := reserve(m.t.Context(), e)
 	if err != nil {
 		rt.Fatal(err)
 	}

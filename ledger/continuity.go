@@ -3,6 +3,7 @@ package ledger
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/jackc/pgx/v5"
@@ -42,29 +43,37 @@ func (p *place) note(mark int64, turn int) {
 	}
 }
 
-// continuousSQL is upsertingSQL for a reservation. $1 and $2: the last known place.
-const continuousSQL = upsertingSQL + `, c.marca, c.vez from efeito_continua($1, $2) c`
+// continuousSQL follows the settings of a transaction that reserves. $1 and $2: the last known place.
+const continuousSQL = `, c.marca, c.vez from efeito_continua($1, $2) c`
 
-// upsertIfContinuous is upsert for statements that lead to a call. It fails after an unconfirmed restore.
-func (l *Ledger) upsertIfContinuous(sql string, args []any, read func(pgx.Rows) error) error {
-	mark, turn := l.place.last()
-	batch := &pgx.Batch{}
-	batch.Queue(continuousSQL, mark, turn).QueryRow(func(row pgx.Row) error {
-		var plan, commit string
-		if err := row.Scan(&plan, &commit, &mark, &turn); err != nil {
-			return err
+// check queues a statement that ends with continuousSQL. It fails after an unconfirmed restore.
+func (p *place) check(batch *pgx.Batch, sql string) {
+	mark, turn := p.last()
+	batch.Queue(sql, mark, turn).Query(func(rows pgx.Rows) error {
+		for rows.Next() {
+			settings := make([]any, len(rows.RawValues())-2) // nil skips a column
+			if err := rows.Scan(slices.Concat(settings, []any{&mark, &turn})...); err != nil {
+				return err
+			}
+			p.note(mark, turn)
 		}
-		l.place.note(mark, turn)
-		return nil
+		return rows.Err()
 	})
-	err := l.send(batch, sql, args, read)
-	if interrupted(err) {
-		// Only this process may have noticed the restore: store it for all others.
-		ctx, cancel := l.bounded(context.Background())
-		defer cancel()
-		if _, err := l.pool.Exec(ctx, `select efeito_interrompe()`); err != nil {
-			l.Logger.Warn("say that the ledger is interrupted", "error", err)
-		}
+}
+
+// upsertIfContinuous is upsert for statements that lead to a call.
+func (l *Ledger) upsertIfContinuous(sql string, args []any, read func(pgx.Rows) error) error {
+	batch := &pgx.Batch{}
+	l.place.check(batch, upsertingSQL+continuousSQL)
+	batch.Queue(sql, args...).Query(read)
+	return l.send(batch)
+}
+
+// interrupt stores a restore for all processes: only this one may have noticed it.
+func (l *Ledger) interrupt() {
+	ctx, cancel := l.bounded(context.Background())
+	defer cancel()
+	if _, err := l.pool.Exec(ctx, `select efeito_interrompe()`); err != nil {
+		l.Logger.Warn("say that the ledger is interrupted", "error", err)
 	}
-	return err
 }

@@ -64,14 +64,19 @@ select set_config('plan_cache_mode', 'force_generic_plan', true),
 func (l *Ledger) upsert(sql string, args []any, read func(pgx.Rows) error) error {
 	batch := &pgx.Batch{}
 	batch.Queue(upsertingSQL)
-	return l.send(batch, sql, args, read)
+	batch.Queue(sql, args...).Query(read)
+	return l.send(batch)
 }
 
-func (l *Ledger) send(batch *pgx.Batch, sql string, args []any, read func(pgx.Rows) error) error {
+// send runs statements in one round trip and one transaction.
+func (l *Ledger) send(batch *pgx.Batch) error {
 	ctx, cancel := l.bounded(context.Background())
 	defer cancel()
-	batch.Queue(sql, args...).Query(read)
-	return l.pool.SendBatch(ctx, batch).Close()
+	err := l.pool.SendBatch(ctx, batch).Close()
+	if interrupted(err) {
+		l.interrupt()
+	}
+	return err
 }
 
 // collect runs a query and reads all its rows with scan. It is planned each time: a plan from when the ledger was small

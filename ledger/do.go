@@ -64,16 +64,21 @@ const notSentTries = 6
 //
 // Cancelling ctx cancels the call; the outcome known by then is still recorded.
 func (l *Ledger) Do(ctx context.Context, e Effect, call Call) (Outcome, error) {
+	return l.do(ctx, e, call, nil)
+}
+
+func (l *Ledger) do(ctx context.Context, e Effect, call Call, handOver func() bool) (Outcome, error) {
 	if err := l.begin(); err != nil {
 		return Outcome{}, fmt.Errorf("reserve %s: %w", e.Key(), err)
 	}
 	defer l.inFlight.Done()
-	r, status, err := l.Reserve(ctx, e)
+	r, status, err := l.reserve(ctx, e, handOver != nil)
 	if err != nil {
 		return Outcome{}, err
 	}
 	switch status.Standing {
 	case Mine:
+		r.handOver = handOver
 		return l.attempt(ctx, r, call)
 	case AlreadyDone, AlreadyUncertain:
 		return Outcome{Status: status, Did: DidFind}, nil

@@ -32,12 +32,13 @@ func TestP1_Reserve_Durable(t *testing.T) {
 			execSQL(t, direct, `alter role `+role+` set synchronous_commit = `+set)
 			l := with(t, poolOf(t, direct, role, foreign), ledger.Options{})
 			do(t, l, effect("ev-1", ledger.Keep), newProvider(always(nil)).call, ledger.DidApply)
+			relay(t, l, newProvider(always(nil)).call, effect("ev-2", ledger.Keep))
 			rows, err := direct.Query(t.Context(), `select como from confirmada`)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if got, err := pgx.CollectRows(rows, pgx.RowTo[string]); err != nil ||
-				!slices.Equal(got, []string{want, want}) {
+				!slices.Equal(got, []string{want, want, want, want}) {
 				t.Errorf("%s, consumer's pool %v: reserved and recorded with %q, %v", set, foreign, got, err)
 			}
 		}

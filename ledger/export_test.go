@@ -1,6 +1,9 @@
 package ledger
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // Forward makes the ledger find that the database's clock was set forward.
 func (l *Ledger) Forward(by time.Duration) { l.steady.database = l.steady.database.Add(-by) }
@@ -16,4 +19,14 @@ func (l *Ledger) Closing() bool {
 func (r Reservation) Older(by time.Duration) Reservation {
 	r.since = r.since.Add(-by)
 	return r
+}
+
+// Linger makes a success wait for its announced successor, however slow the machine is.
+func (l *Ledger) Linger() { l.linger = time.Hour }
+
+// ReserveRelayed is [Ledger.Reserve], and returns a reservation for [Ledger.Complete], as [Ledger.Relay] uses them.
+func (l *Ledger) ReserveRelayed(ctx context.Context, e Effect) (Reservation, Status, error) {
+	r, status, err := l.reserve(ctx, e, true)
+	r.handOver = func() bool { return false }
+	return r, status, err
 }

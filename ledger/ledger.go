@@ -41,7 +41,8 @@ type Options struct {
 	Logger      *slog.Logger
 	// FlushSize is the most effects that share one statement.
 	FlushSize int
-	// Flushers is the number of concurrent statements, for reservations and for write-backs each.
+	// Flushers is the number of concurrent statements, for reservations and for write-backs each. The shared
+	// commits of [Ledger.Relay] run one at a time.
 	Flushers int
 }
 
@@ -64,6 +65,8 @@ type Ledger struct {
 	pool         *pgxpool.Pool
 	reservations *group.Collector[*reserving]
 	records      *group.Collector[*recording]
+	relays       *group.Collector[*leg]
+	linger       time.Duration // successorWait, except in tests
 	token        func() string
 	place        place
 	steady       steady
@@ -76,9 +79,10 @@ type Ledger struct {
 // New returns a ledger over a pool whose database is migrated ("reprise migrate"). It does not query the database yet:
 // see [Ledger.Check].
 func New(pool *pgxpool.Pool, o Options) *Ledger {
-	l := &Ledger{pool: pool, Options: o.withDefaults(), token: tokens()}
+	l := &Ledger{pool: pool, Options: o.withDefaults(), token: tokens(), linger: successorWait}
 	l.reservations = group.New(l.FlushSize, l.Flushers, l.reserveGroup)
 	l.records = group.New(l.FlushSize, l.Flushers, l.recordGroup)
+	l.relays = group.New(l.FlushSize, 1, l.relayGroup)
 	return l
 }
 
@@ -88,6 +92,7 @@ func (l *Ledger) Close() {
 	l.closed = true
 	l.mu.Unlock()
 	l.inFlight.Wait()
+	l.relays.Close()
 	l.reservations.Close()
 	l.records.Close()
 }

@@ -121,11 +121,12 @@ func (l *Ledger) Doubt(ctx context.Context, r Reservation, failure error) (State
 
 func (l *Ledger) record(ctx context.Context, q *recording) error {
 	q.ctx, q.l, q.done = ctx, l, make(chan struct{})
-	if l.records.Add(q) {
-		<-q.done
-	} else {
-		q.err = ErrClosed
+	if q.log == logDone && q.r.handOver != nil {
+		l.queueSuccess(q)
+	} else if !l.records.Add(q) {
+		q.Finish(ErrClosed)
 	}
+	<-q.done
 	switch {
 	case q.err != nil:
 		// The provider's answer exists only here: the row will look abandoned.

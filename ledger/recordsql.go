@@ -24,13 +24,16 @@ with n as materialized (
         as n(chave, evento_id, tipo_efeito, execucao_id, dono, ao_falhar, tipo, desfecho, motivo, detalhe, resposta)
 )`
 
+const concluded = `
+        estado = 'concluido', reenvio = false, reservada_ate = null, quarentena_ate = null, deduplicador = null,
+        atualizado_em = clock_timestamp()`
+
 const conclude = `
     insert into efeito_aplicado as e (chave, evento_id, tipo_efeito, estado, execucao_id, dono, ao_falhar, desfecho, resultado, primeira_tentativa_em)
     select chave, evento_id, tipo_efeito, 'concluido', execucao_id, dono, ao_falhar, desfecho, resposta::jsonb, clock_timestamp()
     from n order by chave
     on conflict (chave) do update set
-        estado = 'concluido', desfecho = excluded.desfecho, resultado = excluded.resultado,
-        reenvio = false, reservada_ate = null, quarentena_ate = null, deduplicador = null, atualizado_em = clock_timestamp()
+        desfecho = excluded.desfecho, resultado = excluded.resultado,` + concluded + `
     where e.dono = excluded.dono   -- only the attempt that owns the reservation,
       and e.estado = 'reservado'   -- and only once
     returning e.chave, e.estado`

@@ -28,6 +28,7 @@ type Reservation struct {
 	token         string
 	since         time.Time     // just before the reservation was requested: at least as old as the row
 	window        time.Duration // a retry must end within this of since, while the provider deduplicates; 0: no limit
+	handOver      func() bool   // see [Ledger.Relay]
 }
 
 // followsDoubt reports whether an earlier attempt may have acted or may still act. A person who allows a resend after
@@ -37,12 +38,10 @@ func (r Reservation) followsDoubt() bool { return r.Overlaps || r.Attempt > 1 &&
 // patience limits how long a reservation is retried while the database is down.
 const patience = time.Minute
 
-// reserveSQL reserves new keys, and abandoned ones if a retry is safe. This statement alone decides that.
-//
-// $1 to $7: arrays, one element an effect; $8: policy on failure; $9: deduplication window; $10: maximum of attempts;
-// $11: sweep age; $12: how long a call may take, with the margin; $13: quarantine; $14: who deduplicates, or null;
-// $15: contexts, one element an effect, or null. Durations in microseconds.
-const reserveSQL = `
+// insertReservations begins the statements that reserve. $1 to $7: arrays, one element an effect; $8: policy on
+// failure; $9: deduplication window; $10: who deduplicates, or null; $11: sweep age; $12: contexts, one element an
+// effect, or null; $13: quarantine. Durations in microseconds.
+const insertReservations = `
 insert into efeito_aplicado as e (
     chave, evento_id, tipo_efeito, estado, execucao_id, criado_em, atualizado_em,
     dono, tentativas, primeira_tentativa_em, tentativa_em, ao_falhar, pode_ter_saido,
@@ -50,12 +49,17 @@ insert into efeito_aplicado as e (
 select n.chave, n.evento_id, n.tipo_efeito, 'reservado', n.execucao_id, t.agora, t.agora,
     n.dono, 1, t.agora, t.agora, $8::text, true,
     n.conteudo::jsonb, n.conteudo_hash, t.agora + $9::bigint * interval '1 microsecond',
-    t.agora + $11::bigint * interval '1 microsecond', t.agora + $13::bigint * interval '1 microsecond', $14::text,
+    t.agora + $11::bigint * interval '1 microsecond', t.agora + $13::bigint * interval '1 microsecond', $10::text,
     n.contexto::jsonb
-from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::bytea[], $15::text[])
+from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::bytea[], $12::text[])
          as n(chave, evento_id, tipo_efeito, execucao_id, dono, conteudo, conteudo_hash, contexto)
     cross join (select clock_timestamp() as agora) t
 order by n.chave -- everybody locks rows in the same order
+`
+
+// reserveSQL reserves new keys, and abandoned ones if a retry is safe. This statement alone decides that. $14: maximum
+// of attempts; $15: how long a call may take, with the margin.
+const reserveSQL = insertReservations + `
 on conflict (chave) do update set
     execucao_id = excluded.execucao_id,
     atualizado_em = excluded.atualizado_em,
@@ -94,11 +98,11 @@ where e.estado = 'reservado'
              -- or because the provider deduplicates, and still will when the call ends.
              or coalesce(e.ao_falhar, excluded.ao_falhar) = 'liberar'
                 and (e.deduplicador = excluded.deduplicador) is not false
-                and e.tentativas < $10::int
+                and e.tentativas < $14::int
                 and (e.atualizado_em + e.espera > clock_timestamp()) is not true
                 and coalesce(case when e.ao_falhar is null then e.criado_em + $9::bigint * interval '1 microsecond'
                                   else e.deduplica_ate end, 'infinity')
-                    >= clock_timestamp() + $12::bigint * interval '1 microsecond'))
+                    >= clock_timestamp() + $15::bigint * interval '1 microsecond'))
 returning e.chave, e.tentativas, e.ao_falhar, e.reenvio, e.deduplica_ate, clock_timestamp(),
     e.anterior_viva is true, e.reaberto is true, e.contexto::text`
 
@@ -124,25 +128,35 @@ func (q *reserving) Patient(now time.Time) bool {
 // Prefer [Ledger.Do]. A caller of the single steps makes one request within [Ledger.TimeLeft], and then records it with
 // [Ledger.Complete], [Ledger.Refuse], [Ledger.GiveBack] or [Ledger.Doubt], before [Ledger.Close].
 func (l *Ledger) Reserve(ctx context.Context, e Effect) (Reservation, Status, error) {
+	return l.reserve(ctx, e, false)
+}
+
+func (l *Ledger) reserve(ctx context.Context, e Effect, relayed bool) (Reservation, Status, error) {
 	q, err := l.newReserving(ctx, e)
 	if err != nil {
 		return Reservation{}, Status{}, err
 	}
-	if !l.reservations.Add(q) {
-		return Reservation{}, Status{}, fmt.Errorf("reserve %s: %w", e.Key(), ErrClosed)
+	var taken bool
+	if relayed {
+		taken, err = l.reserveNew(q)
 	}
-	select {
-	case <-q.done:
-	case <-ctx.Done():
-		if l.reservations.Withdraw(q) {
-			return Reservation{}, Status{}, fmt.Errorf("reserve %s: %w", e.Key(), ctx.Err())
-		}
-		<-q.done // already in a statement: a reservation must be given back
+	if err == nil && !taken {
+		err = l.reserveAny(q)
 	}
-	if q.err != nil {
-		return Reservation{}, Status{}, fmt.Errorf("reserve %s: %w", e.Key(), l.explained(q.err))
+	if err != nil {
+		return Reservation{}, Status{}, fmt.Errorf("reserve %s: %w", e.Key(), l.explained(err))
 	}
 	return q.r, q.status, nil
+}
+
+func (l *Ledger) reserveAny(q *reserving) error {
+	if !l.reservations.Add(q) {
+		return ErrClosed
+	}
+	if err := l.reservations.Await(q.ctx, q, q.done); err != nil {
+		return err
+	}
+	return q.err
 }
 
 func (l *Ledger) newReserving(ctx context.Context, e Effect) (*reserving, error) {
@@ -216,9 +230,8 @@ func (l *Ledger) reserveGroup(requests []*reserving) {
 	}
 }
 
-// reserveOnce is safe to repeat with the same tokens: they identify a reservation whose reply was lost.
-func (l *Ledger) reserveOnce(p Policy, part []*reserving) error {
-	byKey := make(map[string]*reserving, len(part))
+// reservationArgs returns the arguments of insertReservations.
+func (l *Ledger) reservationArgs(p Policy, part []*reserving) []any {
 	n := len(part)
 	keys, events, kinds, executions := make([]string, n), make([]string, n), make([]string, n), make([]string, n)
 	tokens, contents, hashes := make([]string, n), make([]string, n), make([][]byte, n)
@@ -226,7 +239,6 @@ func (l *Ledger) reserveOnce(p Policy, part []*reserving) error {
 	for i, q := range part {
 		keys[i], events[i], kinds[i], executions[i] = q.r.Key(), q.r.EventID, q.r.Kind, q.r.Execution
 		tokens[i], contents[i], hashes[i] = q.r.token, string(q.r.Content), q.hash
-		byKey[keys[i]] = q
 		if len(q.r.Context) > 0 {
 			if contexts == nil {
 				contexts = make([]*string, n)
@@ -234,12 +246,21 @@ func (l *Ledger) reserveOnce(p Policy, part []*reserving) error {
 			contexts[i] = new(string(q.r.Context))
 		}
 	}
+	return []any{
+		keys, events, kinds, executions, tokens, contents, hashes, string(p.OnFailure), p.windowMicros(),
+		p.deduplicator(), microseconds(l.SweepAge), contexts, microseconds(l.quarantine(p)),
+	}
+}
+
+// reserveOnce is safe to repeat with the same tokens: they identify a reservation whose reply was lost.
+func (l *Ledger) reserveOnce(p Policy, part []*reserving) error {
+	byKey := make(map[string]*reserving, len(part))
+	for _, q := range part {
+		byKey[q.r.Key()] = q
+	}
 	failpoint.Hit(failpoint.BeforeReserve)
-	err := l.upsertIfContinuous(reserveSQL, []any{
-		keys, events, kinds, executions, tokens, contents, hashes,
-		p.OnFailure, p.windowMicros(), p.maxAttempts(), microseconds(l.SweepAge),
-		microseconds(p.CallTimeout + l.Margin), microseconds(l.quarantine(p)), p.deduplicator(), contexts,
-	},
+	args := append(l.reservationArgs(p, part), p.maxAttempts(), microseconds(p.CallTimeout+l.Margin))
+	err := l.upsertIfContinuous(reserveSQL, args,
 		func(rows pgx.Rows) error {
 			var key string
 			var taken row

@@ -5,15 +5,18 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync"
 
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )
 
 // callOne runs the ledger's protocol for one effect. The error is the database's, never the provider's. The effect
-// holds its place at the provider from before the reservation until the answer is recorded, so a crash leaves at most
-// as many effects in doubt as there are places.
-func (s *Sender) callOne(ctx context.Context, r *Run, t *task, provider Provider, release func()) error {
+// holds its place at the provider from before the reservation until no successor can be reserved without its answer
+// being recorded, so a crash leaves at most as many effects in doubt as there are places. release frees the place, and
+// reports whether another effect waits for it.
+func (s *Sender) callOne(ctx context.Context, r *Run, t *task, provider Provider, release func() bool) error {
+	release = sync.OnceValue(release)
 	defer release()
 	if err := s.supply(ctx, t, false); err != nil || t.outcome == barred {
 		return errors.Join(err, s.returnPermit(ctx, r, t))
@@ -25,12 +28,12 @@ func (s *Sender) callOne(ctx context.Context, r *Run, t *task, provider Provider
 		t.bar(err)
 		return s.returnPermit(ctx, r, t)
 	}
-	out, err := s.Ledger.Do(ctx, t.effect, func(ctx context.Context, a ledger.Attempt) (json.RawMessage, error) {
+	out, err := s.Ledger.Relay(ctx, t.effect, func(ctx context.Context, a ledger.Attempt) (json.RawMessage, error) {
 		if t.corrects != nil {
 			a.Content = t.corrects.Body()
 		}
 		return provider.Call(ctx, t.effect.Kind, a)
-	})
+	}, release)
 	if err != nil {
 		t.outcome = pending
 		if errors.Is(err, ledger.ErrLostOwnership) {

@@ -28,7 +28,8 @@ type dispatcher struct {
 	*Sender
 	work               *work
 	acquiring, calling context.Context
-	all, feeders       sync.WaitGroup
+	all                *crew
+	feeders            sync.WaitGroup
 
 	mu     sync.Mutex // also guards the work and its tasks
 	lanes  map[string]*lane
@@ -71,7 +72,9 @@ func (s *Sender) dispatch(ctx context.Context, w *work, ready []*task) error {
 	defer stopAcquiring()
 	calling, abort := context.WithCancel(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, abort)() // calls that outlive the chunk outlive its job too
-	d := &dispatcher{Sender: s, work: w, acquiring: acquiring, calling: calling, lanes: map[string]*lane{}}
+	d := &dispatcher{
+		Sender: s, work: w, acquiring: acquiring, calling: calling, all: newCrew(), lanes: map[string]*lane{},
+	}
 	for _, name := range w.providers() {
 		d.lanes[name] = &lane{name: name}
 	}
@@ -221,8 +224,14 @@ func (d *dispatcher) start(l *lane, provider Provider) {
 	call := *t // the call may outlive the chunk
 	t.outcome, t.status = pending, ledger.Status{Standing: ledger.InFlight}
 	l.flying++
+	handOver := func() bool {
+		defer release()
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		return l.fed
+	}
 	d.all.Go(func() {
-		err := d.callOne(d.calling, w.Run, &call, &impatient{Provider: provider}, release)
+		err := d.callOne(d.calling, w.Run, &call, &impatient{Provider: provider}, handOver)
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		l.flying, l.ended = l.flying-1, l.ended+1

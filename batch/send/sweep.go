@@ -183,7 +183,7 @@ func (s *Sender) redrive(ctx context.Context, row ledger.Retakable) (ended bool,
 		}
 		return false, why, err
 	}
-	if err := s.callOne(ctx, r, &t, provider, release); err != nil {
+	if err := s.callOne(ctx, r, &t, provider, func() bool { release(); return false }); err != nil {
 		return false, why, err
 	}
 	if t.outcome == barred {

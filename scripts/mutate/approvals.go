@@ -87,7 +87,7 @@ var approvals = []mutant{
 	{"imports: append-only", approval, "create trigger somente_acrescimo before update or delete or truncate on ESQUEMA.importacao\n    for each statement execute function ESQUEMA.somente_acrescimo();\n", ""},
 
 	{"restored: every reservation asks", "reserve.go", "l.upsertIfContinuous(reserveSQL,", "l.upsert(reserveSQL,"},
-	{"restored: one process tells all others", "continuity.go", "if interrupted(err) {", "if false {"},
+	{"restored: one process tells all others", "database.go", "if interrupted(err) {", "if false {"},
 	{"restored: remembers the last place", "continuity.go", "if turn != p.turn || mark > p.mark {", "if true {"},
 	{
 		"restored: the place counts in its turn", "continuity.go", "if turn != p.turn || mark > p.mark {",

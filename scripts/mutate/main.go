@@ -116,6 +116,7 @@ var likely = map[string]string{
 	holdImpure:      "TestP17_Without",
 	holdOrphans:     "TestP1_Rename_",
 	holdRenamed:     "TestP1_Rename_",
+	"relay.go":      "TestP1_Relay_|TestP5_Relay_|TestRelay_|TestP1_Reserve_Durable",
 	"entry.go":      "TestLook_",
 	rowStatements:   "TestP7_Delete|TestP8_Table_Trigger",
 	rowRevert:       "TestRevert_",

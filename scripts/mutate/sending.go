@@ -73,14 +73,14 @@ var sending = []mutant{
 		"reserve: who deduplicates may not be known", "reserve.go",
 		"(e.deduplicador = excluded.deduplicador) is not false", "e.deduplicador = excluded.deduplicador",
 	},
-	{"reserve: attempts left", "reserve.go", "and e.tentativas < $10::int", "and $10::int > 0"},
+	{"reserve: attempts left", "reserve.go", "and e.tentativas < $14::int", "and $14::int > 0"},
 	{
-		"reserve: window open", "reserve.go", ">= clock_timestamp() + $12::bigint * interval '1 microsecond'))",
-		"is not null and $12::bigint > 0))",
+		"reserve: window open", "reserve.go", ">= clock_timestamp() + $15::bigint * interval '1 microsecond'))",
+		"is not null and $15::bigint > 0))",
 	},
 	{
 		"reserve: window lasts longer than the call", "reserve.go",
-		">= clock_timestamp() + $12::bigint * interval '1 microsecond'))", ">= clock_timestamp() and $12::bigint > 0))",
+		">= clock_timestamp() + $15::bigint * interval '1 microsecond'))", ">= clock_timestamp() and $15::bigint > 0))",
 	},
 	{
 		"reserve: window of a consumer without tokens", "reserve.go",
@@ -116,7 +116,7 @@ var sending = []mutant{
 		"reenvio = e.reenvio,",
 	},
 	{"reserve: recognises the own token", "reserve.go", "if row.ownedBy(q.r.token) {", "if false {"},
-	{"reserve: withdraws who stops waiting", "reserve.go", "if l.reservations.Withdraw(q) {", "if false {"},
+	{"reserve: withdraws who stops waiting", "internal/group/group.go", "if c.Withdraw(r) {", "if false {"},
 
 	{"call: within the sweep age", "do.go", "if end >= l.SweepAge || r.window", "if r.window"},
 	{"call: within the window", "do.go", "|| r.window > 0 && end > r.window {", "{"},

@@ -2,6 +2,7 @@
 package group
 
 import (
+	"context"
 	"log/slog"
 	"slices"
 	"sync"
@@ -12,10 +13,14 @@ import (
 	"reprise.dev/reprise/schema"
 )
 
-// request is one effect's part in a group.
-type request interface {
+// member is one effect's part in a group.
+type member interface {
 	comparable
 	EffectKey() string
+}
+
+// request is a member whose statement is retried.
+type request interface {
 	// Patient reports whether to retry a statement that failed for a temporary reason.
 	Patient(now time.Time) bool
 	Finish(err error)
@@ -23,7 +28,7 @@ type request interface {
 
 // Collector collects requests into groups: each group holds the requests that arrived while earlier groups were
 // running. A single request does not wait, and many share a statement.
-type Collector[R request] struct {
+type Collector[R member] struct {
 	size, workers int
 	flush         func([]R) // finishes each of them
 
@@ -32,10 +37,14 @@ type Collector[R request] struct {
 	running int
 	closed  bool
 	done    sync.WaitGroup
+
+	expected int           // requests that the next group waits for,
+	until    time.Time     // but no longer than this
+	complete chan struct{} // closed when they have arrived
 }
 
 // New returns a collector. A group has at most size requests; up to workers groups are flushed concurrently.
-func New[R request](size, workers int, flush func([]R)) *Collector[R] {
+func New[R member](size, workers int, flush func([]R)) *Collector[R] {
 	return &Collector[R]{size: size, workers: workers, flush: flush}
 }
 
@@ -67,6 +76,53 @@ func (c *Collector[R]) Withdraw(r R) bool {
 	return true
 }
 
+// Await waits until a request is done. If ctx ends first it withdraws the request and returns the context's error,
+// unless its group is already running: what that writes must reach the caller.
+func (c *Collector[R]) Await(ctx context.Context, r R, done <-chan struct{}) error {
+	select {
+	case <-done:
+	case <-ctx.Done():
+		if c.Withdraw(r) {
+			return ctx.Err()
+		}
+		<-done
+	}
+	return nil
+}
+
+// Expect makes the next group wait for a call of [Collector.Arrived]. Later calls do not extend the time.
+func (c *Collector[R]) Expect(within time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.expected++; c.expected == 1 {
+		c.until, c.complete = time.Now().Add(within), make(chan struct{})
+	}
+}
+
+// Arrived says that an expected request was added, or will not come.
+func (c *Collector[R]) Arrived() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.expected == 1 {
+		close(c.complete)
+	}
+	c.expected = max(c.expected-1, 0)
+}
+
+// gather waits for the expected requests, and releases the lock meanwhile.
+func (c *Collector[R]) gather() {
+	until, complete := c.until, c.complete
+	c.mu.Unlock()
+	select {
+	case <-complete:
+	case <-time.After(time.Until(until)):
+	}
+	c.mu.Lock()
+	if c.complete == complete {
+		c.expected = 0
+	}
+}
+
 func (c *Collector[R]) work() {
 	defer c.done.Done()
 	for {
@@ -83,6 +139,9 @@ func (c *Collector[R]) work() {
 func (c *Collector[R]) take() []R {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.expected > 0 {
+		c.gather()
+	}
 	group := make([]R, 0, min(len(c.queue), c.size))
 	var left []R
 	keys := make(map[string]bool, cap(group))

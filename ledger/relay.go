@@ -1,0 +1,160 @@
+package ledger
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"reprise.dev/reprise/schema/failpoint"
+)
+
+// Relay is [Ledger.Do] for a caller that sends many new effects and limits how many are in flight. It needs one commit
+// where Do needs two: a success is recorded together with the reservation of the effect that takes its place.
+//
+// Relay calls handOver when a success is queued for its write-back. handOver frees the effect's place, and reports
+// whether another effect waits for it. No Relay that begins after that gets its reservation before the write-back has
+// ended, so a crash leaves no more effects in doubt than there are places. After any other outcome handOver is not
+// called, and the caller frees the place when Relay returns. A nil handOver makes it Do.
+func (l *Ledger) Relay(ctx context.Context, e Effect, call Call, handOver func() (awaited bool)) (Outcome, error) {
+	return l.do(ctx, e, call, handOver)
+}
+
+// successorWait is how long a success waits for the reservation that it could share a commit with.
+const successorWait = time.Millisecond
+
+const (
+	// relayingSQL gives up soon at a lock. A relay locks in more than one pass, so it could deadlock, and no answer
+	// should wait behind a reservation. Its plans are kept, so one made for a small ledger must not scan the table; the
+	// penalty for scanning would then have the server compile the continuity check.
+	relayingSQL = upsertingSQL + `, set_config('lock_timeout', '100ms', true),
+		set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
+
+	// reserveNewSQL is reserveSQL without the retaking, which takes longer to set up than a small group to insert.
+	reserveNewSQL = insertReservations + `
+		on conflict (chave) do nothing returning e.dono, e.contexto::text`
+
+	// succeedSQL is concludeSQL for successes whose rows are there. $1: keys; $2: owner tokens; $3: answers.
+	succeedSQL = `
+		update efeito_aplicado
+		set desfecho = 'aplicado', resultado = ($3::text[])[array_position($2::text[], dono)]::jsonb,` + concluded + `
+		where chave = any($1::text[]) and dono = any($2::text[])
+			and estado || '' = 'reservado' -- an expression, so that only the primary key can be used
+		returning dono, null::text`
+)
+
+// leg is a request of a relay: a reservation or a success.
+type leg struct {
+	reserving *reserving
+	recording *recording
+	written   bool
+	err       error
+	done      chan struct{} // of a reservation; a recording has its own
+}
+
+// EffectKey returns the owner's token, which is unique, so that no leg is put off and overtaken.
+func (g *leg) EffectKey() string {
+	if g.reserving != nil {
+		return g.reserving.r.token
+	}
+	return g.recording.r.token
+}
+
+// reserveNew reports whether the key was new and is reserved. If not, reserveSQL decides.
+func (l *Ledger) reserveNew(q *reserving) (bool, error) {
+	g := &leg{reserving: q, done: make(chan struct{})}
+	l.relays.Add(g) // open as long as any Relay runs
+	l.relays.Arrived()
+	if err := l.relays.Await(q.ctx, g, g.done); err != nil {
+		return false, err
+	}
+	return g.written, g.err
+}
+
+// queueSuccess frees the place only when the success is ahead of its successor in the queue.
+func (l *Ledger) queueSuccess(q *recording) {
+	l.relays.Expect(l.linger)
+	l.relays.Add(&leg{recording: q})
+	if !q.r.handOver() {
+		l.relays.Arrived()
+	}
+}
+
+// relayGroup tries a group once. What that leaves open takes the way of [Ledger.Do], which retries, and recognises by
+// its token what was written although the reply was lost. One group runs at a time.
+func (l *Ledger) relayGroup(legs []*leg) {
+	err := l.relayOnce(legs)
+	_, answered := errors.AsType[*pgconn.PgError](err)
+	outage, now := err != nil && !answered, time.Now()
+	if err != nil {
+		l.Logger.Debug("answers and reservations are written apart", "effects", len(legs), "error", err)
+	}
+	var open []*recording
+	for _, g := range legs {
+		switch q := g.recording; {
+		case q == nil:
+		case err == nil && g.written:
+			q.Finish(nil)
+		case outage && !q.Patient(now):
+			q.Finish(err)
+		default:
+			l.records.Add(q)
+			open = append(open, q)
+		}
+	}
+	for _, q := range open {
+		<-q.done // their places are taken already
+	}
+	for _, g := range slices.DeleteFunc(legs, func(g *leg) bool { return g.reserving == nil }) {
+		g.written = g.written && err == nil
+		if outage && !g.reserving.Patient(now) {
+			g.err = err
+		}
+		close(g.done)
+	}
+}
+
+// relayOnce writes a group in one round trip and one transaction.
+func (l *Ledger) relayOnce(legs []*leg) error {
+	byToken, byPolicy := make(map[string]*leg, len(legs)), map[Policy][]*reserving{}
+	var keys, tokens []string
+	var answers []*string
+	for _, g := range legs {
+		byToken[g.EffectKey()] = g
+		if q := g.reserving; q != nil {
+			byPolicy[q.r.Policy] = append(byPolicy[q.r.Policy], q)
+		} else {
+			q := g.recording
+			keys, tokens, answers = append(keys, q.r.Key()), append(tokens, q.r.token), append(answers, q.answer)
+		}
+	}
+	read := func(rows pgx.Rows) error {
+		var token string
+		var context []byte
+		_, err := pgx.ForEachRow(rows, []any{&token, &context}, func() error {
+			g := byToken[token]
+			if g.written = true; g.reserving != nil {
+				g.reserving.mine(&row{attempts: 1, onFailure: g.reserving.r.Policy.OnFailure, context: context})
+			}
+			return nil
+		})
+		return err
+	}
+	batch := &pgx.Batch{}
+	if len(byPolicy) == 0 {
+		batch.Queue(relayingSQL)
+	} else {
+		failpoint.Hit(failpoint.BeforeReserve)
+		l.place.check(batch, relayingSQL+continuousSQL)
+	}
+	for policy, part := range byPolicy {
+		batch.Queue(reserveNewSQL, l.reservationArgs(policy, part)...).Query(read)
+	}
+	if len(keys) > 0 {
+		batch.Queue(succeedSQL, keys, tokens, answers).Query(read)
+	}
+	return l.send(batch)
+}
