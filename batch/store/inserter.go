@@ -22,8 +22,11 @@ type inserter struct {
 
 func newInserter(pool *pgxpool.Pool) (inserter, error) {
 	now := new(clock.Clock)
-	client, err := river.NewClient(riverpgxv5.New(pool),
-		&river.Config{Schema: RiverSchema, Test: river.TestConfig{Time: stamp{now}}})
+	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{
+		Schema: RiverSchema, Test: river.TestConfig{Time: stamp{now}},
+		// River announces new jobs at most this often. Those after a shorter stage would wait for the next poll.
+		FetchCooldown: river.FetchCooldownMin,
+	})
 	return inserter{client, now}, err
 }
 
