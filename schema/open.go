@@ -199,6 +199,7 @@ func behindPooler(conn *pgx.ConnConfig) bool {
 // from its Go type, and JSON would be sent as bytea. Instants are read as UTC.
 func registerTypes(_ context.Context, conn *pgx.Conn) error {
 	types := conn.TypeMap()
+	registerArrays(types)
 	types.RegisterDefaultPgType(json.RawMessage(nil), "jsonb")
 	types.RegisterDefaultPgType([]json.RawMessage(nil), "_jsonb")
 	instant := &pgtype.Type{
