@@ -33,13 +33,19 @@ func (e *Engine) Finish(ctx context.Context, a store.FinishArgs) error {
 	if len(parts) == 0 {
 		return e.conclude(ctx, r, true, message.Message{})
 	}
-	missing, open, err := e.waitForGaps(ctx, r, parts)
+	complete, err := e.readEveryPosition(ctx, r, parts)
 	if err != nil {
 		return err
 	}
-	again, err := e.reopenLate(ctx, r, parts)
-	if err != nil || again {
-		return err
+	var missing int64
+	var open message.Message
+	if !complete {
+		if missing, open, err = e.waitForGaps(ctx, r, parts); err != nil {
+			return err
+		}
+		if again, err := e.reopenLate(ctx, r, parts); err != nil || again {
+			return err
+		}
 	}
 	if replay.Total(parts).Waiting > 0 {
 		if _, _, err := e.unblock(ctx, r.ID, time.Now().Add(unblockFor)); err != nil {

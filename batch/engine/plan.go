@@ -22,6 +22,8 @@ const extentSQL = `
 	select count(*) as events, coalesce(min(e.posicao), 0) as first, coalesce(max(e.posicao), 0) as last
 	from evento_arquivado e where` + query.InScope
 
+type extent struct{ Events, First, Last int64 }
+
 // cutSQL cuts the events in scope into $7 runs of equal length in archive order, or one for each event if there are
 // fewer. It returns the first position of each run, the number of events before it, the last position and the total. It
 // also returns every $8-th event, as a sample of the orders. Cutting by position instead would be uneven, because
@@ -158,12 +160,11 @@ func cut(ctx context.Context, tx pgx.Tx, r replay.Replay) (parts []replay.Partit
 	err error,
 ) {
 	first, last := query.Bounds(r.Scope)
-	extent, err := db.One[struct{ Events, First, Last int64 }](ctx, tx, extentSQL,
-		query.ScopeArgs(r.Scope, first, last)...)
-	if err != nil || extent.Events == 0 {
+	all, err := db.One[extent](ctx, tx, extentSQL, query.ScopeArgs(r.Scope, first, last)...)
+	if err != nil || all.Events == 0 {
 		return nil, 0, nil, err
 	}
-	events, lo, hi := extent.Events, extent.First, extent.Last
+	events, lo, hi := all.Events, all.First, all.Last
 	if n := min(int64(r.Partitions), events); hi-lo+1 == events {
 		// No position is missing or out of scope: the cuts follow from arithmetic.
 		for i := range n {

@@ -53,6 +53,39 @@ func (e *Engine) recount(ctx context.Context, r replay.Replay, parts []replay.Pa
 	return found, nil
 }
 
+// readEveryPosition reports whether the partitions have read an event at each of their positions, in each stage, and
+// the scope has no others. Then there is no room for a gap or a late event, which take much longer to look for.
+func (e *Engine) readEveryPosition(ctx context.Context, r replay.Replay, parts []replay.Partition) (bool, error) {
+	stateful, err := e.projectsFirst(r)
+	if err != nil {
+		return false, err
+	}
+	read := extent{First: parts[0].First, Last: parts[len(parts)-1].Last}
+	for _, p := range parts {
+		n := p.Counters.Read
+		if n != p.Last-p.First+1 || stateful && p.Projection.Read != n {
+			return false, nil
+		}
+		read.Events += n
+	}
+	var archived extent
+	first, last := query.Bounds(r.Scope)
+	err = db.LongTx(ctx, e.pool, func(tx pgx.Tx) (err error) {
+		archived, err = db.One[extent](ctx, tx, extentSQL, query.ScopeArgs(r.Scope, first, last)...)
+		return err
+	})
+	if err != nil {
+		return false, fmt.Errorf("recount %s: %w", r.ID, err)
+	}
+	return archived == read, nil
+}
+
+// projectsFirst reports whether the replay reads its events twice: for their states, and then for their effects.
+func (e *Engine) projectsFirst(r replay.Replay) (bool, error) {
+	h, err := e.handlerOf(r)
+	return err == nil && r.Staged && h.State() != nil, err
+}
+
 // reopenLate compares the events that each partition read with the archive's current count. It restarts a partition
 // that gained events behind its checkpoint: finished effects are registered and states are current, so only the late
 // events cause work.
@@ -61,11 +94,10 @@ func (e *Engine) reopenLate(ctx context.Context, r replay.Replay, parts []replay
 	if err != nil {
 		return false, err
 	}
-	h, err := e.handlerOf(r)
+	stateful, err := e.projectsFirst(r)
 	if err != nil {
 		return false, err
 	}
-	stateful := r.Staged && h.State() != nil
 	type reopening struct {
 		replay.Partition
 		restart bool

@@ -103,7 +103,7 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 	}
 	defer rows.Close()
-	chunk = make([]Event, 0, limit)
+	chunk = make([]Event, 0, min(uint64(limit), uint64(last-after)))
 	for !early && rows.Next() {
 		if err := rows.Scan(p.columns...); err != nil {
 			return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)

@@ -53,7 +53,14 @@ func ruledOut(rule *replay.Rule, p *projection.Event) outcome {
 
 // tasksOf lists the wanted effects that the policy allows, in archive order.
 func tasksOf(execution string, rules map[string]replay.Rule, chunk []projection.Event) []task {
-	tasks := make([]task, 0, len(chunk)) // most events want one effect
+	if !replay.Sends(rules) {
+		return nil
+	}
+	wanted := 0
+	for i := range chunk {
+		wanted += len(chunk[i].Effects)
+	}
+	tasks := make([]task, 0, wanted)
 	ruleOf := map[string]*replay.Rule{}
 	for i := range chunk {
 		p := &chunk[i]

@@ -47,7 +47,7 @@ func (s *Sender) lookToSend(ctx context.Context, w *work) error {
 }
 
 func (s *Sender) lookToPredict(ctx context.Context, w *work) error {
-	if err := s.lookForKnown(ctx, w.chunk, w.tasks); err != nil {
+	if err := s.lookForKnown(ctx, w.tasks); err != nil {
 		return err
 	}
 	if err := s.doubtParts(ctx, w.tasks); err != nil {

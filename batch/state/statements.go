@@ -113,22 +113,24 @@ func (t *Table) Cast(text string) string {
 func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 var statements = template.Must(template.New("").Parse(`
-{{- /* The newest version of each key of a part, in the order of the keys. */ -}}
+{{- /* The newest version of each key of a part, in the order of the keys. In the select list, unnest does
+not store its rows first. */ -}}
 {{define "newest"}}
 	{{- if .Integer}}
 		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave, u.versao, u.posicao, u.depois as v1,
 			u.depois is null as apaga
-		from reprocessamento_projetado b,
-			unnest(b.pedidos, b.versoes, b.posicoes, b.depois) u(pedido_id, versao, posicao, depois)
-		where b.execucao_id = $1 and b.parte = $2
+		from (
+			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(depois) from reprocessamento_projetado
+			where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, depois)
 		order by u.pedido_id, u.versao desc
 	{{- else}}
 		select {{.Cast "s.pedido_id"}} as chave, s.versao, s.posicao, {{.Typed}}, s.valores is null as apaga
 		from (
 			select distinct on (u.pedido_id) u.pedido_id, u.versao, u.posicao, u.valores
-			from reprocessamento_projetado b,
-				unnest(b.pedidos, b.versoes, b.posicoes, b.valores) u(pedido_id, versao, posicao, valores)
-			where b.execucao_id = $1 and b.parte = $2
+			from (
+				select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(valores)
+				from reprocessamento_projetado
+				where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, valores)
 			order by u.pedido_id, u.versao desc) s
 		cross join lateral (select s.valores::jsonb as valores offset 0) j
 		order by 1
