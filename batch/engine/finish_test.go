@@ -144,3 +144,18 @@ func TestP8_Event_BetweenStages(t *testing.T) {
 		t.Errorf("%d orders have a state: %+v", n, r.Summary)
 	}
 }
+
+// TestP8_LateEvent_BesideFullPartitions: no position of a partition is free, but a window has room on either side.
+func TestP8_LateEvent_BesideFullPartitions(t *testing.T) {
+	t.Parallel()
+	for _, late := range []int64{1, 4} {
+		b := batchtest.New(t)
+		b.Archive(2, 3)
+		var once sync.Once
+		b.Provider.OnRequest(func(string) { once.Do(func() { b.Archive(late) }) })
+		at := batchtest.Scan[time.Time](b, `select min(ocorrido_em) from evento_arquivado`)
+		window := replay.Scope{From: new(at.Add(-time.Hour)), To: new(at.Add(time.Hour))}
+		b.WantState(b.Run(b.QueueWith(replay.Request{Mode: replay.Apply, Scope: window})), replay.Done)
+		b.WantDelivered(1, 2, 3, late)
+	}
+}

@@ -51,7 +51,7 @@ func TestCall_AnswerNotRecorded(t *testing.T) {
 				if _, err := pool.Exec(t.Context(), c.meanwhile); err != nil {
 					t.Error(err)
 				}
-			}}, func() { released++ })
+			}}, func() bool { released++; return false })
 			if (err != nil) != c.fails || one.outcome != pending || one.isFinal() || calls != 1 || released != 1 {
 				t.Errorf("outcome %v after %d calls, %d places freed: %v", one.outcome, calls, released, err)
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -88,4 +89,37 @@ func TestGroup_LosesNone(t *testing.T) {
 	}
 	callers.Wait()
 	c.Close()
+}
+
+func TestGroup_WaitsForExpected(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		sizes := make(chan int, 1)
+		c := New(9, 1, func(group []*part) { sizes <- len(group) })
+		defer c.Close()
+		want := func(size int, after time.Duration) {
+			t.Helper()
+			began := time.Now()
+			if got := <-sizes; got != size || time.Since(began) != after {
+				t.Errorf("a group of %d after %s, want %d after %s", got, time.Since(began), size, after)
+			}
+			synctest.Wait()
+		}
+		c.Arrived() // unannounced: it is no credit for later
+		c.Expect(time.Second)
+		c.Add(newPart("a"))
+		synctest.Wait()
+		c.Add(newPart("b"))
+		c.Arrived()
+		want(2, 0)
+
+		c.Expect(time.Second)
+		c.Expect(time.Hour)
+		c.Add(newPart("c"))
+		c.Arrived()
+		want(1, time.Second)
+
+		c.Add(newPart("d")) // the one that never came is forgotten
+		want(1, 0)
+	})
 }

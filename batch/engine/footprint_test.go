@@ -1,0 +1,43 @@
+package engine_test
+
+import (
+	"testing"
+
+	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// A crash leaves in doubt what the last commit left reserved.
+func TestP1_InDoubt_AtMostTheConcurrency(t *testing.T) {
+	t.Parallel()
+	const events, concurrency = 120, 3
+	b := batchtest.New(t)
+	b.Archive(batchtest.UpTo(events)...)
+	b.Exec(`
+		create table in_doubt (n int);
+		create function note() returns trigger language plpgsql as $$ begin
+			insert into in_doubt select count(*) from efeito_aplicado where estado = 'reservado'; return null; end $$;
+		create constraint trigger note after insert on efeito_aplicado initially deferred
+			for each row execute function note()`)
+	b.Config.Concurrency = concurrency
+	b.WantState(b.Replay(replay.Apply, events), replay.Done)
+	b.WantDelivered(1, batchtest.UpTo(events)...)
+	if n := batchtest.Scan[int](b, `select max(n) from in_doubt`); n > concurrency {
+		t.Errorf("%d effects in doubt with %d calls in flight", n, concurrency)
+	}
+}
+
+func TestSimulation_ListIsCompressed(t *testing.T) {
+	t.Parallel()
+	const events = 500
+	b := batchtest.New(t)
+	if !batchtest.Scan[bool](b, `select 'lz4' = any(enumvals) from pg_settings where name = 'default_toast_compression'`) {
+		t.Skip("the server was built without lz4")
+	}
+	b.Archive(batchtest.UpTo(events)...)
+	request := replay.Request{Mode: replay.Simulate, Scope: batchtest.Positions(1, events), Partitions: 1}
+	b.WantState(b.Run(b.QueueWith(request)), replay.Done)
+	if n := batchtest.Scan[int](b, `select sum(pg_column_size(conteudos)) from reprocessamento_efeito`); n > 20*events {
+		t.Errorf("%d bytes for the contents of %d effects", n, events)
+	}
+}
