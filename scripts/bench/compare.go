@@ -3,32 +3,34 @@ package main
 import (
 	"context"
 	"fmt"
-	"time"
-
-	"reprise.dev/reprise/scripts/bench/rig"
 )
 
-// compare runs two simulations with the same results, and two that differ in every order and every effect.
+// compare compares two simulations with the same results, and two that differ in every order and every effect.
 func (b *bench) compare(ctx context.Context) error {
-	if err := b.clear(ctx); err != nil {
+	if err := b.compareDivisors(ctx, "nothing differs", [2]int{100, 100}); err != nil {
 		return err
 	}
-	var ids []string
-	for _, divisor := range []int{100, 100, 1000} {
-		config := rig.Effects("http://127.0.0.1:9", 16, fmt.Sprintf("[commission]\ndivisor = %d", divisor))
-		if err := b.product(ctx, "simulate: reprise, to compare", "", b.events, config, "simulate"); err != nil {
+	return b.compareDivisors(ctx, "everything differs", [2]int{100, 1000})
+}
+
+func (b *bench) compareDivisors(ctx context.Context, name string, divisors [2]int) error {
+	var ids [2]string
+	return b.hold(ctx, contest{name: "compare, " + name, events: b.events, sides: b.builds(side{
+		before: func(ctx context.Context, t *trial) (err error) {
+			for i, divisor := range divisors {
+				config := simulating(fmt.Sprintf("[commission]\ndivisor = %d", divisor))
+				if ids[i], err = b.queue(ctx, t, config, "--simulate"); err != nil {
+					return err
+				}
+				if _, err := t.Run(ctx, "replay", "run", ids[i]); err != nil {
+					return err
+				}
+			}
+			return nil
+		},
+		run: func(ctx context.Context, t *trial) error {
+			_, err := t.output(t.Command(ctx, "replay", "compare", ids[0], ids[1]))
 			return err
-		}
-		ids = append(ids, fmt.Sprintf("bench-%d", b.sequence))
-	}
-	for _, c := range []struct{ work, with string }{{"nothing differs", ids[1]}, {"everything differs", ids[2]}} {
-		b.cpu = serverCPU(b.DataDir())
-		began := time.Now()
-		cmd := b.Command(ctx, "replay", "compare", ids[0], c.with)
-		if _, err := rig.Output(cmd); err != nil {
-			return err
-		}
-		b.add("compare: "+c.work, int64(b.events), time.Since(began), "", cmd.ProcessState)
-	}
-	return nil
+		},
+	})})
 }

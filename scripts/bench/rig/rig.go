@@ -29,11 +29,12 @@ type Rig struct {
 	dir    string
 	binary string
 	server *devserver.Server
+	owner  *Rig // of the server, for a database beside its own
 }
 
 // Start starts the server. binary is the path of the program.
-func Start(ctx context.Context, binary string) (r *Rig, err error) {
-	r = &Rig{}
+func Start(ctx context.Context, binary string) (_ *Rig, err error) {
+	r := &Rig{}
 	defer func() {
 		if err != nil {
 			r.Close()
@@ -58,24 +59,46 @@ func Start(ctx context.Context, binary string) (r *Rig, err error) {
 	if err := server.Start(ctx); err != nil {
 		return nil, err
 	}
-	if err := server.CreateDatabase(ctx, "bench"); err != nil {
-		return nil, err
-	}
-	r.url = server.URL("bench")
-	if r.Pool, err = schema.Open(ctx, r.url, schema.Options{MaxConns: 40, StatementTimeout: -1}); err != nil {
+	if err := r.create(ctx, "bench"); err != nil {
 		return nil, err
 	}
 	_, err = schema.Migrate(ctx, r.Pool)
 	return r, err
 }
 
+// Beside creates an empty database on the same server, for another program.
+func (r *Rig) Beside(ctx context.Context, database, binary string) (*Rig, error) {
+	other := &Rig{dir: r.dir, binary: binary, server: r.server, owner: r}
+	return other, other.create(ctx, database)
+}
+
+func (r *Rig) create(ctx context.Context, database string) (err error) {
+	if err := r.server.CreateDatabase(ctx, database); err != nil {
+		return err
+	}
+	r.url = r.server.URL(database)
+	r.Pool, err = schema.Open(ctx, r.url, schema.Options{MaxConns: 40, StatementTimeout: -1})
+	return err
+}
+
+// URL returns that of the database.
+func (r *Rig) URL() string { return r.url }
+
+// Program returns the path of the program.
+func (r *Rig) Program() string { return r.binary }
+
 // DataDir returns the directory of the server's files.
 func (r *Rig) DataDir() string { return filepath.Join(r.dir, "server", "data") }
 
-// Close stops the server and removes its files.
+// Close stops the server and removes its files. After [Rig.Beside] it removes that database only.
 func (r *Rig) Close() {
 	if r.Pool != nil {
 		r.Pool.Close()
+	}
+	if r.owner != nil {
+		database := pgx.Identifier{r.Pool.Config().ConnConfig.Database}
+		_ = r.owner.Exec(context.Background(), "drop database "+database.Sanitize()) // or it goes with the server
+		return
 	}
 	if r.server != nil {
 		_ = r.server.Stop(context.Background())

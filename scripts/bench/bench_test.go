@@ -1,0 +1,110 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/scripts/bench/rig"
+)
+
+func TestTable_RatioWithinRounds(t *testing.T) {
+	runs := func(seconds ...int) (trials []trial) {
+		for _, s := range seconds {
+			trials = append(trials, trial{events: 120, took: time.Duration(s) * time.Second})
+		}
+		return trials
+	}
+	c := contest{name: "work", events: 120, sides: []side{{name: "base"}, {name: "other"}}}
+	var table strings.Builder
+	if err := print(&table, summarize(c, [][]trial{runs(2, 4, 12), runs(1, 4, 3)})); err != nil {
+		t.Fatal(err)
+	}
+	got := strings.Join(strings.Fields(table.String()), " ")
+	for _, want := range []string{"base 120 30 (10–60) 0.0 s", "other 120 40 (30–120) 2.00 (1.00–4.00)"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %q in\n%s", want, &table)
+		}
+	}
+}
+
+func TestHarm(t *testing.T) {
+	for _, c := range []struct {
+		deliveries int
+		shown      bool
+		want       harm
+	}{
+		{1, false, harm{}},
+		{0, false, harm{Lost: 1}},
+		{3, false, harm{Twice: 1}},
+		{1, true, harm{Shown: 1}},
+		{0, true, harm{Shown: 1, Undelivered: 1}},
+	} {
+		var got harm
+		if got.count(c.deliveries, c.shown); got != c.want {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}
+
+var small = options{
+	events: 200, effects: 200, serial: 200, rounds: 1, kills: 2, only: "state", inFlight: "4",
+	applierFile: "../clients/node/applier.bench.js",
+}
+
+func TestOptions_Refused(t *testing.T) {
+	for flag, spoil := range map[string]func(*options){
+		"-only":      func(o *options) { o.only = "state,simulation" },
+		"-in-flight": func(o *options) { o.inFlight = "1,many" },
+		"-rounds":    func(o *options) { o.rounds = 0 },
+	} {
+		o := small
+		spoil(&o)
+		if err := o.check(); err == nil || !strings.Contains(err.Error(), flag) {
+			t.Errorf("%s: %v", flag, err)
+		}
+	}
+}
+
+func build(t *testing.T, folder string) string {
+	t.Helper()
+	program := filepath.Join(t.TempDir(), filepath.Base(folder))
+	if out, err := exec.Command("go", "-C", folder, "build", "-o", program, ".").CombinedOutput(); err != nil {
+		t.Fatalf("build %s: %v\n%s", folder, err, out)
+	}
+	return program
+}
+
+// TestSides_DoTheWork judges no speed. A contest fails by itself if a side leaves out an event or an effect.
+func TestSides_DoTheWork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the peers, and kills them")
+	}
+	server, err := rig.Start(t.Context(), build(t, "../../cmd/reprise"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	o, sides := small, 8+2+2+3
+	o.only, o.peersFile = "simulate,state,compare,peers", build(t, "peers")
+	if _, err := os.Stat("../clients/node/node_modules"); err == nil { // scripts/test says if it is missing
+		o.only, sides = o.only+",effects", sides+2
+	}
+	if rows, err := measure(t.Context(), server, o, t.Output()); err != nil || len(rows) != sides {
+		t.Fatalf("%d rows, want %d: %v", len(rows), sides, err)
+	}
+
+	b := &bench{options: o, server: server, log: t.Output(), databases: map[string]*rig.Rig{}}
+	defer b.dropDatabases()
+	l := load{events: o.effects, inFlight: 4, kills: o.kills, latency: 20 * time.Millisecond}
+	if err := b.race(t.Context(), "kills", l, b.dbos); err != nil {
+		t.Fatal(err)
+	}
+	peer, own := b.rows[0].Harm[0], b.rows[1].Harm[0]
+	if peer.Kills == 0 || own.Kills == 0 || peer.Lost+own.Lost+own.Twice > 0 || own.Shown > own.Kills*l.inFlight {
+		t.Errorf("DBOS: %+v; Reprise: %+v", peer, own)
+	}
+}

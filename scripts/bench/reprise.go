@@ -1,0 +1,69 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+
+	"reprise.dev/reprise/scripts/bench/rig"
+)
+
+// builds returns a side for this build of Reprise and for each other one.
+func (b *bench) builds(like side) []side {
+	like.name, like.build = "Reprise", b.server.Program()
+	sides := []side{like}
+	for _, other := range b.against {
+		like.name, like.build = filepath.Base(other), other
+		sides = append(sides, like)
+	}
+	return sides
+}
+
+// queue queues a replay of all events. mode is a flag of "replay queue".
+func (b *bench) queue(ctx context.Context, t *trial, config, mode string) (id string, err error) {
+	if b.workers > 0 {
+		config = fmt.Sprintf("[run]\nworkers = %d\n%s", b.workers, config)
+	}
+	if err := t.Configure(config); err != nil {
+		return "", err
+	}
+	id = b.newName()
+	_, err = t.Run(ctx, "replay", "queue", "--id", id, "--positions", fmt.Sprintf("1:%d", t.events), mode)
+	return id, err
+}
+
+// replays returns the sides that queue a replay beforehand, and run it.
+func (b *bench) replays(config, mode string) []side {
+	var id string
+	return b.builds(side{
+		before: func(ctx context.Context, t *trial) (err error) {
+			id, err = b.queue(ctx, t, config, mode)
+			return err
+		},
+		run: func(ctx context.Context, t *trial) error { return t.replay(ctx, id) },
+	})
+}
+
+// replay runs a replay, and fails unless it has read all events.
+func (t *trial) replay(ctx context.Context, id string) error {
+	out, err := t.output(t.Command(ctx, "replay", "run", id))
+	if err != nil {
+		return err
+	}
+	var r struct{ Summary struct{ Read int } }
+	if err := json.Unmarshal(out, &r); err != nil {
+		return err
+	}
+	if r.Summary.Read != t.events {
+		return fmt.Errorf("%d of %d events were read: %s", r.Summary.Read, t.events, out)
+	}
+	return nil
+}
+
+func (t *trial) output(cmd *exec.Cmd) ([]byte, error) {
+	out, err := rig.Output(cmd)
+	t.charge(cmd.ProcessState)
+	return out, err
+}
