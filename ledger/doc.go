@@ -38,7 +38,8 @@
 // [Ledger.Do] reserves, calls, records. A reservation is one conditional statement, never a check followed by a write.
 // The call's error classifies the request: [NotSent], [RefusedBy], or anything else, which is ambiguous. After an
 // ambiguous attempt the policy that is stored with the reservation applies: [Release] retries, [Keep] leaves the effect
-// to a person, [LookUp] asks the provider first. Concurrent effects share statements.
+// to a person, [LookUp] asks the provider first. Concurrent effects share statements, and with [Ledger.Relay] a
+// success also shares its commit with the next reservation.
 //
 // All ages come from the database's clock, and nothing relies on a session, so a pooler may be in between. A consumer
 // that runs the original statements without tokens may work on the same rows; triggers in the schema protect the

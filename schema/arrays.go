@@ -7,8 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// registerArrays speeds up the arrays in which chunks travel. pgx allocates for each element, which took an eighth of
-// the program's time in a simulation.
+// registerArrays speeds up the arrays in which chunks travel. pgx allocates for each element.
 func registerArrays(types *pgtype.Map) {
 	registerFlat(types, pgtype.TextArrayOID, func(buf []byte, text string) []byte {
 		return append(binary.BigEndian.AppendUint32(buf, uint32(len(text))), text...)
