@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"time"
@@ -11,17 +10,6 @@ import (
 
 	"reprise.dev/reprise/schema/failpoint"
 )
-
-// Relay is [Ledger.Do] for a caller that sends many new effects and limits how many are in flight. It needs one commit
-// where Do needs two: a success is recorded together with the reservation of the effect that takes its place.
-//
-// Relay calls handOver when a success is queued for its write-back. handOver frees the effect's place, and reports
-// whether another effect waits for it. No Relay that begins after that gets its reservation before the write-back has
-// ended, so a crash leaves no more effects in doubt than there are places. After any other outcome handOver is not
-// called, and the caller frees the place when Relay returns. A nil handOver makes it Do.
-func (l *Ledger) Relay(ctx context.Context, e Effect, call Call, handOver func() (awaited bool)) (Outcome, error) {
-	return l.do(ctx, e, call, handOver)
-}
 
 // successorWait is how long a success waits for the reservation that it could share a commit with.
 const successorWait = time.Millisecond

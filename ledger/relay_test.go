@@ -38,6 +38,13 @@ func relay(t *testing.T, l *ledger.Ledger, call ledger.Call, effects ...ledger.E
 	}
 }
 
+func openLingering(t *testing.T) (*ledger.Ledger, *pgxpool.Pool) {
+	t.Helper()
+	l, pool := open(t, ledger.Options{})
+	l.Linger()
+	return l, pool
+}
+
 func series(prefix string, n int, onFailure ledger.OnFailure) (effects []ledger.Effect) {
 	for i := range n {
 		effects = append(effects, effect(fmt.Sprint(prefix, i), onFailure))
@@ -86,8 +93,7 @@ func TestP1_Relay_InDoubtAtMostThePlaces(t *testing.T) {
 	t.Parallel()
 	const each = 20
 	for _, places := range []int{1, 8} {
-		l, pool := open(t, ledger.Options{})
-		l.Linger()
+		l, pool := openLingering(t)
 		logCommits(t, pool)
 		echo := func(_ context.Context, a ledger.Attempt) (json.RawMessage, error) { return json.Marshal(a.Key) }
 		var group sync.WaitGroup
@@ -148,8 +154,7 @@ func hold(t *testing.T, pool *pgxpool.Pool, sql string, args ...any) (release fu
 
 func TestP1_Relay_SuccessorWaitsForTheAnswer(t *testing.T) {
 	t.Parallel()
-	l, pool := open(t, ledger.Options{})
-	l.Linger()
+	l, pool := openLingering(t)
 	logCommits(t, pool)
 	// The answer is taken at its fifth try.
 	execSQL(t, pool, `
@@ -188,8 +193,7 @@ func TestP1_Relay_AnswerPassesBlockedSuccessor(t *testing.T) {
 // The statements have returned their rows when the commit fails.
 func TestP1_Relay_FailedCommit(t *testing.T) {
 	t.Parallel()
-	l, pool := open(t, ledger.Options{})
-	l.Linger()
+	l, pool := openLingering(t)
 	atCommit(t, pool, `if new.evento_id = 'ev-1' then raise check_violation; end if`)
 	effects, p := series("ev-", 3, ledger.Keep), newProvider(always(nil))
 	errs := tryRelay(t.Context(), l, p.call, effects...)
@@ -216,8 +220,7 @@ func TestP1_Relay_LostReply(t *testing.T) {
 
 func TestP1_Relay_Restored(t *testing.T) {
 	t.Parallel()
-	l, pool := open(t, ledger.Options{})
-	l.Linger()
+	l, pool := openLingering(t)
 	effects := series("ev-", 2, ledger.Keep)
 	p := during(effects[0], func() { execSQL(t, pool, `update efeito_continuidade set linha = linha + 1`) })
 	errs := tryRelay(t.Context(), l, p.call, effects...)
@@ -252,10 +255,57 @@ func TestRelay_GivesUpInOutage(t *testing.T) {
 	}
 }
 
+// A caller that stops behind a blocked answer leaves no row, and the answer is recorded although its caller stopped.
+func TestP1_Relay_CallerGaveUp(t *testing.T) {
+	t.Parallel()
+	l, pool := open(t, ledger.Options{})
+	effects, held := series("ev-", 2, ledger.Keep), make(chan func(), 1)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	p := during(effects[0], func() {
+		held <- hold(t, pool, `select from efeito_aplicado for update`)
+		stop()
+	})
+	first := make(chan error, 1)
+	go func() { first <- tryRelay(ctx, l, p.call, effects[0])[0] }()
+	release := <-held
+	defer release()
+	waitUntil(t, func() bool { return count(t, pool, waitingSQL) == 1 })
+	queued, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+	defer cancel()
+	if err := tryRelay(queued, l, p.call, effects[1])[0]; !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("queued: %v", err)
+	}
+	release()
+	if err := <-first; err != nil {
+		t.Error(err)
+	}
+	l.Close()
+	sentOnce(t, l, pool, p, effects[0])
+	if n := count(t, pool, `select count(*) from efeito_aplicado`); n != 1 || p.deliveries(effects[1].Key()) != 0 {
+		t.Errorf("%d rows, or a delivery for the caller that gave up", n)
+	}
+}
+
+func TestP4_Relay_RestoresRemovedRow(t *testing.T) {
+	t.Parallel()
+	l, pool := open(t, ledger.Options{})
+	execSQL(t, pool, `alter table efeito_aplicado disable trigger efeito_aplicado_apagada`)
+	e := effect("ev-1", ledger.Keep)
+	p := during(e, func() { execSQL(t, pool, `delete from efeito_aplicado`) })
+	relay(t, l, p.call, e)
+	relay(t, l, p.call, e)
+	if s, n := read(t, pool, e.Key()), p.deliveries(e.Key()); s.State != ledger.Done || s.Answer == "" || n != 1 {
+		t.Errorf("%d deliveries, row %+v", n, s)
+	}
+}
+
 func TestP5_Relay_LateAnswer(t *testing.T) {
 	t.Parallel()
 	l, pool := open(t, ledger.Options{})
-	for name, change := range map[string]string{"taken": `dono = 'other'`, "doubted": `estado = 'incerto', motivo = 'x'`} {
+	for name, change := range map[string]string{
+		"taken": `dono = 'other'`, "doubted": `estado = 'incerto', motivo = 'x'`,
+	} {
 		e := effect(name, ledger.Keep)
 		var before stored
 		p := during(e, func() {

@@ -31,7 +31,8 @@ func TestSimulation_ListIsCompressed(t *testing.T) {
 	t.Parallel()
 	const events = 500
 	b := batchtest.New(t)
-	if !batchtest.Scan[bool](b, `select 'lz4' = any(enumvals) from pg_settings where name = 'default_toast_compression'`) {
+	const hasLZ4 = `select 'lz4' = any(enumvals) from pg_settings where name = 'default_toast_compression'`
+	if !batchtest.Scan[bool](b, hasLZ4) {
 		t.Skip("the server was built without lz4")
 	}
 	b.Archive(batchtest.UpTo(events)...)

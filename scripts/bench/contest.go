@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"runtime"
-	"syscall"
 	"time"
 
 	"reprise.dev/reprise/scripts/bench/rig"
@@ -44,13 +42,7 @@ func (t *trial) charge(process *os.ProcessState) {
 		return // it did not start
 	}
 	t.ownCPU += process.UserTime() + process.SystemTime()
-	if usage, ok := process.SysUsage().(*syscall.Rusage); ok {
-		peak := usage.Maxrss
-		if runtime.GOOS != "darwin" {
-			peak *= 1024
-		}
-		t.peak = max(t.peak, peak)
-	}
+	t.peak = max(t.peak, rig.Peak(process))
 }
 
 // hold runs the rounds of a contest. Each begins with another side, so that none always follows the same one.

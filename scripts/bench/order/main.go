@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
-	"syscall"
 	"text/tabwriter"
 	"time"
 
@@ -118,7 +117,7 @@ func (b *bench) apply(ctx context.Context, work, config string, events int, scat
 	if n := b.provider.Totals().Deliveries; r.State != replay.Done || n != int64(events) {
 		return row{}, fmt.Errorf("%s: %s after %d deliveries", work, r.State, n)
 	}
-	return row{Work: work, Rate: float64(events) / r.Summary.Elapsed.Seconds(), RSS: peak(cmd)}, nil
+	return row{Work: work, Rate: float64(events) / r.Summary.Elapsed.Seconds(), RSS: rig.Peak(cmd.ProcessState)}, nil
 }
 
 const nightConfig = `
@@ -157,12 +156,5 @@ func (b *bench) wait(ctx context.Context, events int) (row, error) {
 	time.Sleep(5 * time.Second) // of looking at the full queue
 	cancel()
 	_ = cmd.Wait() // killed
-	return row{Work: fmt.Sprint(events, " wait for a closed provider"), Rate: rate, RSS: peak(cmd)}, err
-}
-
-func peak(cmd *exec.Cmd) int64 {
-	if usage, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
-		return usage.Maxrss * 1024
-	}
-	return 0
+	return row{Work: fmt.Sprint(events, " wait for a closed provider"), Rate: rate, RSS: rig.Peak(cmd.ProcessState)}, err
 }

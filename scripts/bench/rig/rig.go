@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"syscall"
 
 	"github.com/jackc/pgx/v5"
@@ -149,6 +150,18 @@ func Output(cmd *exec.Cmd) ([]byte, error) {
 		err = fmt.Errorf("%v: %w\n%s", cmd.Args, err, exit.Stderr)
 	}
 	return out, err
+}
+
+// Peak returns the most memory that an ended process has used, in bytes.
+func Peak(process *os.ProcessState) int64 {
+	usage, ok := process.SysUsage().(*syscall.Rusage)
+	if !ok {
+		return 0
+	}
+	if runtime.GOOS == "darwin" {
+		return usage.Maxrss
+	}
+	return usage.Maxrss * 1024
 }
 
 // Measure is the main function of a measurement; its own flags must be defined before. It starts a server, measures,
