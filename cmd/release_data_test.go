@@ -22,6 +22,12 @@ const firstRelease = "80a15a5"
 func releaseStory(t *testing.T, folder string) *story {
 	t.Helper()
 	s := newStory(t)
+	s.inherit(folder)
+	return s
+}
+
+// inherit fills the story's database with what a release left.
+func (s *story) inherit(folder string) {
 	s.restore(filepath.Join(folder, "database.sql.gz"))
 	// An upgrade happens in place, and later: the dump must not count as a restore, and the killed process is gone.
 	s.exec(`do $$ begin
@@ -31,7 +37,34 @@ func releaseStory(t *testing.T, folder string) *story {
 		delete from executor;
 		update reprocessamento set condutor_ate = now() - interval '1 day' where condutor is not null;
 	end $$`)
-	return s
+}
+
+// migrateWhole migrates, and requires the same rows from a query as before.
+func (s *story) migrateWhole(storedSQL string) {
+	s.t.Helper()
+	before := column(s.t, s.pool, storedSQL)
+	s.expect(exitDone, "migrate")
+	if diff := cmp.Diff(before, column(s.t, s.pool, storedSQL)); diff != "" {
+		s.t.Fatalf("the migration changed what was stored:\n%s", diff)
+	}
+}
+
+func (s *story) wantRequests(want map[string]int) {
+	s.t.Helper()
+	got := map[string]int{}
+	for _, key := range s.provider.Keys() {
+		got[key] = s.provider.Requests(key)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		s.t.Errorf("requests after the upgrade:\n%s", diff)
+	}
+}
+
+func (s *story) meanings(configuration string) map[string]replay.Meaning {
+	c, err := config.Parse(configuration)
+	s.must(err)
+	s.must(c.Validate())
+	return c.Meanings()
 }
 
 // storedSQL lists what no upgrade may change.
@@ -53,11 +86,7 @@ func TestRelease_Data(t *testing.T) {
 		s.must(err)
 		address, delivered, _ := strings.Cut(string(counted), "\n")
 
-		before := column(t, s.pool, storedSQL)
-		s.expect(exitDone, "migrate")
-		if diff := cmp.Diff(before, column(t, s.pool, storedSQL)); diff != "" {
-			t.Fatalf("the migration changed what was stored:\n%s", diff)
-		}
+		s.migrateWhole(storedSQL)
 		if ids := column(t, s.pool, `select r.id from reprocessamento r join efeito_revisao a on a.chave = r.id
 			where a.decisao = 'aprovar' and a.nota <> encode(reprocessamento_resumo(r), 'hex')`); len(ids) > 0 {
 			t.Errorf("the digest of %v is no longer the approved one", ids)
@@ -73,13 +102,7 @@ func TestRelease_Data(t *testing.T) {
 				want[key] = 1
 			}
 		}
-		got := map[string]int{}
-		for _, key := range s.provider.Keys() {
-			got[key] = s.provider.Requests(key)
-		}
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("requests after the upgrade:\n%s", diff)
-		}
+		s.wantRequests(want)
 		s.importAgain()
 	})
 }
@@ -88,10 +111,7 @@ func TestRelease_Data(t *testing.T) {
 // the address of this test's provider, whose port is another.
 func (s *story) moveProvider(from string) {
 	meanings := func(address, file string) map[string]replay.Meaning {
-		c, err := config.Parse(fmt.Sprintf(storyConfig, address) + storyConfigs[file])
-		s.must(err)
-		s.must(c.Validate())
-		return c.Meanings()
+		return s.meanings(fmt.Sprintf(storyConfig, address) + storyConfigs[file])
 	}
 	for handler, file := range map[string]string{replay.Original: "reprise.toml", "totals": "own.toml"} {
 		for _, stored := range column(s.t, s.pool, `select significado::text from reprocessamento

@@ -17,10 +17,12 @@ import (
 
 var recordFrom = flag.String("record", "", "for scripts/fixtures: a `folder` with a release's files and its program")
 
-// record tells the story to a release, and writes its fixtures into its folder.
-func (s *story) record(folder string) {
+// record tells both stories to a release, and writes its fixtures into its folder.
+func (s *story) record(folder string, shop *story) {
 	s.release = filepath.Join(folder, "reprise")
+	shop.release = s.release
 	s.tell()
+	shop.tellShop()
 	s.readHelp("")
 	example, err := os.ReadFile(filepath.Join(folder, "config.example.toml"))
 	s.must(err)
@@ -32,11 +34,17 @@ func (s *story) record(folder string) {
 			delete(s.seen, line[:strings.LastIndexByte(line, ' ')])
 		}
 	}
+	s.store(filepath.Join(folder, "fixtures"))
+	shop.store(filepath.Join(s.dir, "shop"))
+	s.write("surface.txt", strings.Join(slices.Sorted(maps.Keys(s.seen)), "\n")+"\n")
+}
+
+// store writes the story's database, and what its provider delivered, into a new folder.
+func (s *story) store(folder string) {
 	delivered := slices.DeleteFunc(s.provider.Keys(), func(key string) bool { return s.provider.Delivered(key) == 0 })
 	slices.Sort(delivered)
-	s.dir = filepath.Join(folder, "fixtures")
+	s.dir = folder
 	s.must(os.Mkdir(s.dir, 0o750))
-	s.write("surface.txt", strings.Join(slices.Sorted(maps.Keys(s.seen)), "\n")+"\n")
 	s.write("provider.txt", s.provider.URL+"\n"+strings.Join(delivered, "\n")+"\n")
 	s.write("database.sql.gz", s.dump())
 }

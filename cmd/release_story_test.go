@@ -27,6 +27,7 @@ type story struct {
 	*site
 	release string // its program; "": today's
 	dir     string
+	check   string // the id that CHECK stands for in a step: it has a date
 	seen    surface
 }
 
@@ -134,7 +135,7 @@ func (s *story) export(format string, n int) string {
 
 func (s *story) begin(line string) (cmd *exec.Cmd, out, errout *output) {
 	s.t.Helper()
-	cmd = s.command(strings.Fields(strings.ReplaceAll(line, "URL", s.provider.URL))...)
+	cmd = s.command(strings.Fields(strings.NewReplacer("URL", s.provider.URL, "CHECK", s.check).Replace(line))...)
 	if s.release != "" {
 		cmd.Path = s.release
 	}

@@ -118,12 +118,18 @@ func (s surface) addCommand(c *cobra.Command) {
 // eachRelease runs a test for the folder of each release's fixtures.
 func eachRelease(t *testing.T, test func(t *testing.T, folder string)) {
 	t.Helper()
-	folders, err := filepath.Glob("testdata/releases/*")
+	eachReleaseWith(t, "", test)
+}
+
+// eachReleaseWith runs a test for a subfolder of the releases that have it.
+func eachReleaseWith(t *testing.T, subfolder string, test func(t *testing.T, folder string)) {
+	t.Helper()
+	folders, err := filepath.Glob(filepath.Join("testdata/releases/*", subfolder))
 	if err != nil || len(folders) == 0 {
 		t.Fatalf("no fixtures of releases: %v", err)
 	}
 	for _, folder := range folders {
-		t.Run(filepath.Base(folder), func(t *testing.T) {
+		t.Run(filepath.Base(strings.TrimSuffix(folder, subfolder)), func(t *testing.T) {
 			t.Parallel()
 			test(t, folder)
 		})
@@ -134,12 +140,14 @@ func eachRelease(t *testing.T, test func(t *testing.T, folder string)) {
 // metric that a release had. It may have more.
 func TestRelease_Surface(t *testing.T) {
 	t.Parallel()
-	s := newStory(t)
+	s, shop := newStory(t), newShop(t)
+	shop.seen = s.seen
 	if *recordFrom != "" {
-		s.record(*recordFrom)
+		s.record(*recordFrom, shop)
 		return
 	}
 	s.tell()
+	shop.tellShop()
 	root := newRoot()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()

@@ -1,0 +1,346 @@
+// Reprise's ledger for a consumer in Node. The database's functions decide; this file keeps the deadline, and repeats
+// statements, never calls.
+import { createHash, randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+
+/**
+ * @typedef {object} Effect
+ * @property {string} eventId The event's id in the archive.
+ * @property {string} kind
+ * @property {unknown} content What the handler of replays returns for this effect, as JSON.
+ * @property {string} [part] Tells several effects of one kind and event apart.
+ * @property {'manter' | 'liberar' | 'consultar'} [onFailure] After an ambiguous failure: ask a person (default), retry
+ *   because the provider deduplicates, or look the key up.
+ * @property {number} [timeoutMs] Of the call; 10 seconds.
+ * @property {number} [dedupWindowMs] How long the provider deduplicates; for ever.
+ * @property {number} [maxAttempts] That may have left; 5.
+ * @property {number} [leaseMs] After it a reservation counts as abandoned; 5 minutes.
+ * @property {number} [quarantineMs] How long a request may still act; the lease.
+ */
+
+/**
+ * @typedef {object} Attempt
+ * @property {string} key The provider's idempotency key.
+ * @property {AbortSignal} signal Aborts at the deadline: pass it to the request.
+ * @property {number} number Attempts that may have left, with this one.
+ * @property {boolean} overlaps An earlier attempt may still act.
+ * @property {boolean} refusedBefore The provider refused this key once.
+ */
+
+/**
+ * @typedef {object} Outcome
+ * @property {'aplicado' | 'ja-registrado' | 'recusado' | 'incerto' | 'a-revisar'} status
+ * @property {string} key
+ * @property {unknown} [answer] The call's, or the stored one.
+ * @property {'aplicado' | 'recusado' | 'confirmado' | 'descartado' | null} [result] How a registered effect ended.
+ * @property {string | null} [reason]
+ * @property {unknown} [error] What the call threw.
+ */
+
+/**
+ * @typedef {object} Event
+ * @property {string} id
+ * @property {string} type
+ * @property {string} key The order, or whatever the event is about.
+ * @property {unknown} payload
+ * @property {Date} [occurredAt] Now.
+ * @property {number | bigint | string} [version] The key's last one and 1.
+ * @property {number | bigint | string} [position] The archive's last one and 1.
+ * @property {object} [metadata]
+ * @property {boolean} [history] Keeps "reprise live" from processing it.
+ */
+
+class Failure extends Error {
+  /**
+   * @param {string} reason A short code, by which reviewers filter.
+   * @param {{cause?: unknown, answer?: unknown, retryAfterMs?: number}} [options]
+   */
+  constructor(reason, options = {}) {
+    super(reason, options);
+    this.name = new.target.name;
+    this.answer = options.answer;
+    this.retryAfterMs = options.retryAfterMs;
+  }
+}
+
+/** A call throws it if nothing of the request left. */
+export class NotSent extends Failure {}
+/** A call throws it if the provider did not act, and never will for this content. */
+export class Refused extends Failure {}
+/** The provider may have acted. Every other error of a call means the same. */
+export class Ambiguous extends Failure {}
+
+/** The effect is not settled: process the event again later. */
+export class Pending extends Error {
+  /** @param {string} key @param {string} reason @param {unknown} [cause] */
+  constructor(key, reason, cause) {
+    super(`effect ${key} is not settled (${reason}): process its event again`, { cause });
+    this.name = 'Pending';
+    this.key = key;
+    this.reason = reason;
+  }
+}
+
+/** A rollback would forget the reservation of an effect that was sent. */
+export class InTransaction extends Error {
+  name = 'InTransaction';
+}
+
+// Everybody locks rows in the order of their keys.
+const RESERVE = select(`efeito_reserva($1, $2, $3::jsonb, $4::uuid, $5, $6, $7, $8, $9::bigint, $10::bigint, $11::int,
+  $12::bigint, $13::bigint, $14)`, "$1 || ':' || $2 || coalesce('~' || nullif($7, ''), '')");
+const COMPLETE = select('efeito_conclui($1, $2::uuid, $3)', '$1');
+const FAIL = select('efeito_falha($1, $2::uuid, $3, $4, $5, $6, $7::bigint, $8::bigint, $9::int)', '$1');
+const APPEND = select(`(select json_build_object('id', id, 'position', posicao::text, 'version', versao::text,
+  'added', novo) from efeito_ambiente($10), evento_arquivado_acrescenta($1, $2, $3, $4::jsonb, $5::timestamptz,
+  $6::bigint, $7::bigint, $8::jsonb, $9::boolean))`, 'i');
+const GROUP = 50;
+const STATEMENT_MS = 30_000;
+const RESERVE_MS = 60_000;
+// SQLSTATEs that a repetition may cure: connection, conflict, resources, shutdown, lock timeout, standby.
+const TRANSIENT = /^(08|40|53|57|55P03|25006)/;
+
+export class Ledger {
+  #pool;
+  #environment;
+  #execution;
+  #prepare = true;
+  /** @type {Map<object, {rows: unknown[][], results: Promise<any[]>}>} */
+  #waiting = new Map();
+  #mark = ''; // the last position seen in the server's log; it reveals a restored snapshot
+
+  /**
+   * @param {import('pg').Pool} pool
+   * @param {{environment?: string, execution?: string}} [options]
+   */
+  constructor(pool, { environment, execution, ...unknown } = {}) {
+    refuseUnknown(unknown);
+    if (typeof pool?.totalCount !== 'number') {
+      throw new TypeError('the ledger takes a pg.Pool, not a client: a reservation must not share your transaction');
+    }
+    this.#pool = pool;
+    this.#environment = environment;
+    this.#execution = execution;
+  }
+
+  /**
+   * Reserves the effect, calls, and records the outcome. If it returns, the effect needs nothing more from the caller.
+   * If it throws, process the event again.
+   * @param {Effect} effect
+   * @param {(attempt: Attempt) => unknown} call Makes at most one request, and throws unless the provider acted.
+   * @returns {Promise<Outcome>}
+   */
+  async once(effect, call) {
+    const {
+      eventId, kind, content, part = '', onFailure, timeoutMs = 10_000, dedupWindowMs, maxAttempts, leaseMs = 300_000,
+      quarantineMs, ...unknown
+    } = effect;
+    refuseUnknown(unknown);
+    if (typeof call !== 'function') throw new TypeError('once needs a function that makes the call');
+    const age = stopwatch();
+    const row = await this.#reserve([
+      text('eventId', eventId), text('kind', kind), exactJSON(content), randomUUID(), this.#environment, onFailure,
+      text('part', part), this.#execution, timeoutMs, dedupWindowMs, maxAttempts, leaseMs, quarantineMs, this.#mark,
+    ]);
+    const key = row.chave;
+    if (row.situacao === 'em-andamento') throw new Pending(key, row.motivo ?? row.situacao);
+    if (row.situacao !== 'minha') {
+      return { status: row.situacao, key, reason: row.motivo, result: row.desfecho, answer: row.resultado };
+    }
+
+    /** @param {{answer?: unknown, error?: unknown}} ended */
+    const record = async (ended) => 'error' in ended
+      ? this.#query(FAIL, [key, row.dono, ...describe(ended.error), timeoutMs, maxAttempts], leaseMs - age())
+      : { situacao: await this.#query(COMPLETE, [key, row.dono, anyJSON(ended.answer)], leaseMs - age()) };
+    const abort = new AbortController();
+    /** @type {NodeJS.Timeout | undefined} */
+    let timer;
+    // The timer starts before the check of the age: a freeze between the two must not move the deadline.
+    const deadline = new Promise((resolve) => {
+      timer = setTimeout(() => {
+        const error = new Ambiguous('sem-resposta');
+        resolve({ error });
+        abort.abort(error);
+      }, timeoutMs);
+    });
+    const running = (async () => {
+      if (age() >= row.inicio_ms) throw new NotSent('reservation too old for a call');
+      return call({
+        key, signal: abort.signal, number: row.tentativa, overlaps: row.anterior_viva, refusedBefore: row.reaberto,
+      });
+    })().then((answer) => ({ answer }), (error) => ({ error }));
+    const ended = await Promise.race([running, deadline]);
+    clearTimeout(timer);
+
+    const { situacao: status, motivo: reason } = await record(ended);
+    if (abort.signal.aborted) {
+      // A late answer changes nothing, but the reviewer sees it.
+      running.then(record).catch((error) => process.emitWarning(`late answer for ${key} not recorded: ${error}`));
+    }
+    if (status === 'em-andamento' || status === 'resposta-tardia') {
+      throw new Pending(key, reason ?? status, ended.error);
+    }
+    return { status, key, reason, ...ended };
+  }
+
+  /**
+   * Archives an event, unless it is there. Use the returned id for its effects.
+   * @param {Event} event
+   * @returns {Promise<{id: string, position: string, version: string, added: boolean}>}
+   */
+  async append({ id, type, key, payload, occurredAt, version, position, metadata, history = false, ...unknown }) {
+    refuseUnknown(unknown);
+    if (occurredAt !== undefined && !(occurredAt instanceof Date)) throw new TypeError('occurredAt must be a Date');
+    return this.#query(APPEND, [
+      text('id', id), text('type', type), text('key', key), exactJSON(payload), occurredAt?.toISOString(), version,
+      position, exactJSON(metadata), history, this.#environment,
+    ], 0);
+  }
+
+  /** @param {unknown[]} values */
+  async #reserve(values) {
+    try {
+      const row = await this.#query(RESERVE, values, RESERVE_MS);
+      this.#mark = row.marca;
+      return row;
+    } catch (/** @type {any} */ error) {
+      // Only this process may have noticed the restore: store it for all others.
+      if (error.code === 'RP002') await this.#pool.query('select efeito_interrompe()').catch(process.emitWarning);
+      throw error;
+    }
+  }
+
+  /**
+   * Requests of one turn of the event loop share a statement and its commit.
+   * @param {typeof RESERVE} statement @param {unknown[]} values @param {number} patienceMs
+   * @returns {Promise<any>}
+   */
+  async #query(statement, values, patienceMs) {
+    let group = this.#waiting.get(statement);
+    if (!group || group.rows.length === GROUP) {
+      /** @type {unknown[][]} */
+      const rows = [];
+      const results = nextTurn().then(() => {
+        this.#waiting.delete(statement);
+        return this.#run(statement, rows, patienceMs);
+      });
+      this.#waiting.set(statement, (group = { rows, results }));
+    }
+    const i = group.rows.push(values) - 1;
+    try {
+      return (await group.results)[i];
+    } catch (/** @type {any} */ error) {
+      if (group.rows.length === 1 || error.code === 'RP002') throw error;
+      return (await this.#run(statement, [values], patienceMs))[0]; // another request may be at fault
+    }
+  }
+
+  /**
+   * Runs a statement in a transaction of its own, and repeats it while the database is away.
+   * @param {typeof RESERVE} statement @param {unknown[][]} rows @param {number} patienceMs
+   */
+  async #run(statement, rows, patienceMs) {
+    const age = stopwatch();
+    const [form, values] = rows.length === 1 ? [statement[0], rows[0]] : [statement[1], [rows]];
+    let reserved = statement !== RESERVE; // until a reservation may exist, failing at once loses nothing
+    for (let pause = 50; ; pause = Math.min(2 * pause, 2000)) {
+      const name = this.#prepare ? form.name : undefined;
+      let client;
+      let broken = false;
+      try {
+        client = await this.#pool.connect();
+        client.on('error', ignore); // the query fails too; without a listener the process would end
+        if (await inTransaction(client)) {
+          throw new InTransaction('a connection of the pool is in a transaction: end it before you release the client');
+        }
+        reserved = true;
+        const query = { name, text: form.sql, values, query_timeout: STATEMENT_MS };
+        const results = [];
+        for (const row of (await client.query(query)).rows) results[Number(row.i) - 1] = JSON.parse(row.to_json);
+        return results;
+      } catch (/** @type {any} */ error) {
+        if (name && (error.code === '26000' || error.code === '42P05')) { // a pooler that keeps no prepared statements
+          this.#prepare = false;
+          continue;
+        }
+        if (error.code === '42883') error.message += ': run "reprise migrate", and check the search_path';
+        broken = error.severity ? TRANSIENT.test(error.code) : !(error instanceof InTransaction);
+        if (!broken || !reserved || this.#pool.ending || age() >= patienceMs) throw error;
+      } finally {
+        client?.release(broken);
+        client?.off('error', ignore);
+      }
+      await sleep(pause);
+    }
+  }
+}
+
+/**
+ * Returns two statements that evaluate an expression: once, and for each row of a matrix. Their results are text,
+ * which an application's type parsers leave alone.
+ * @param {string} expression @param {string} order
+ */
+function select(expression, order) {
+  const [value, key] = [expression, order].map((part) => part.replace(/\$(\d+)/g, 'm[i][$1]'));
+  // The offset hides the values from the planner, which would plan anew for each of them.
+  const many = `select i, to_json(${value})::text
+    from (select $1::text[] as m offset 0) given, generate_subscripts(m, 1) i order by ${key}`;
+  return [`select 1 as i, to_json(${expression})::text`, many]
+    .map((sql) => ({ sql, name: `reprise-${createHash('sha256').update(sql).digest('hex').slice(0, 16)}` }));
+}
+
+function ignore() {}
+
+/** @param {import('pg').PoolClient} client */
+async function inTransaction(client) {
+  const status = client.getTransactionStatus?.();
+  if (status) return status !== 'I';
+  // Older versions of pg do not know. The two times are equal in the first statement of a transaction.
+  return (await client.query('select where statement_timestamp() <> transaction_timestamp()')).rowCount !== 0;
+}
+
+// The monotonic clock stops while a host sleeps, and the other one can be set back.
+function stopwatch() {
+  const [wall, steady] = [Date.now(), performance.now()];
+  return () => Math.max(Date.now() - wall, performance.now() - steady);
+}
+
+/** A misspelt option must not leave a default in force. @param {object} options */
+function refuseUnknown(options) {
+  for (const name in options) throw new TypeError(`unknown option ${name}`);
+}
+
+/** Broken surrogates would all be sent as one character, and so share a key. @param {string} name @param {unknown} v */
+function text(name, v) {
+  if (typeof v !== 'string' || /\p{Surrogate}/u.test(v)) throw new TypeError(`${name} must be a well-formed string`);
+  return v;
+}
+
+/** Refuses what JSON.stringify would silently turn into null or {}. @param {unknown} content */
+function exactJSON(content) {
+  return JSON.stringify(content, (name, v) => {
+    if (typeof v === 'number' ? !Number.isFinite(v) : v instanceof Map || v instanceof Set || v instanceof Promise) {
+      throw new TypeError(`${name || 'the value'} is ${v}, which JSON cannot hold`);
+    }
+    return v;
+  });
+}
+
+/** The form of an answer must not lose a known outcome. @param {unknown} answer */
+function anyJSON(answer) {
+  try {
+    return JSON.stringify(answer, (_, v) => (typeof v === 'bigint' ? String(v) : v));
+  } catch (error) {
+    return JSON.stringify({ ilegivel: typeof answer, erro: String(error) });
+  }
+}
+
+/** Returns kind, reason, detail, answer and wait of a failure. @param {unknown} error */
+function describe(error) {
+  const failure = error instanceof Failure ? error : new Ambiguous('', { cause: error });
+  const kind = error instanceof NotSent ? 'nao-enviado' : error instanceof Refused ? 'recusado' : 'falha-ambigua';
+  const detail = failure.cause instanceof Error ? String(failure.cause) : anyJSON(failure.cause);
+  const wait = Math.ceil(Number(failure.retryAfterMs));
+  const words = [failure.message, detail].map((s) => s?.replaceAll('\0', '\uFFFD'));
+  return [kind, ...words, anyJSON(failure.answer), Number.isSafeInteger(wait) ? wait : null];
+}
