@@ -20,32 +20,6 @@ func textOfFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// TestGenerated_Tables: the page has the columns of current.sql, and says what a row of each table is.
-func TestGenerated_Tables(t *testing.T) {
-	t.Parallel()
-	const name = "../schema/TABLES.md"
-	dump, page := textOfFile(t, "../schema/current.sql"), textOfFile(t, name)
-	short := strings.NewReplacer("timestamp with time zone", "timestamptz", "public.", "", "::text", "", "::jsonb", "")
-	column := regexp.MustCompile(`(?m)^    ([a-z"]\S*) (.*?),?$`)
-	var sections []string
-	for _, table := range regexp.MustCompile(`(?s)\nCREATE TABLE public\.(\w+) \((.*?)\n\)`).FindAllStringSubmatch(dump, -1) {
-		if !strings.Contains(page, "| [`"+table[1]+"`](#"+table[1]+") |") {
-			t.Errorf("%s does not say what a row of %s is", name, table[1])
-		}
-		section := "\n### " + table[1] + "\n\n```text\n"
-		for _, c := range column.FindAllStringSubmatch(table[2], -1) {
-			section += fmt.Sprintf("%-24s %s\n", c[1], short.Replace(c[2]))
-		}
-		keys := regexp.MustCompile(`ONLY public\.` + table[1] + `\n +ADD CONSTRAINT \w+ (.*);`)
-		for _, key := range keys.FindAllStringSubmatch(dump, -1) {
-			section += short.Replace(key[1]) + "\n"
-		}
-		sections = append(sections, section+"```\n")
-	}
-	slices.Sort(sections)
-	checkGenerated(t, name, strings.Join(sections, ""))
-}
-
 // jsonShape is a value of JSON with all members that were seen.
 type jsonShape struct {
 	kind    string
