@@ -204,7 +204,10 @@ func (d *doctor) hosts(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	}
 	different := 0
 	for _, h := range up {
-		if len(h.Differs) > 0 {
+		if h.Outdated {
+			different++
+			d.fail(text.Text{"host", "máquina"}, message.NewError(message.OlderProcess(h.Role, h.Machine, h.PID, h.Version)))
+		} else if len(h.Differs) > 0 {
 			different++
 			d.warn(text.Text{"host", "máquina"}, bilingual.Errorf(
 				"%s %s, pid %d, has another configuration than the one here: %w",

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/spf13/cobra"
@@ -19,6 +20,10 @@ func newMigrate(a *app) *cobra.Command {
 		Long: "Creates or upgrades the tables, and those of the job engine in a schema of their own. A database that already has the live " +
 			"consumer's tables is adopted as it is: nothing is renamed or dropped, and the consumer's statements keep working. Several hosts may migrate at once. " +
 			"A migration that fails leaves the tables as they were.\n\n" +
+			"Consumers may keep running: they wait until the migration ends. If the tables stay in use for ten seconds, it changes nothing " +
+			"and names who holds them. Runners of the older version get no more work, and are named.\n\n" +
+			"A consumer in Go that was built from release 141b2c0 or an earlier one cannot start on a later schema. " +
+			"Build it with this version's package ledger, deploy the consumer, then migrate. That build starts on schema 70 and every later one.\n\n" +
 			"With --environment it names the database's environment, such as production. From then on only a configuration with the same " +
 			"environment sends effects from it. Give a copy a new name before anything works on it.",
 		Example: "  reprise migrate --database postgres://reprise@db.internal/orders?sslmode=verify-full",
@@ -65,15 +70,22 @@ func newMigrate(a *app) *cobra.Command {
 
 // migrate migrates a database, and completes the upgrade of one that was in use.
 func (a *app) migrate(ctx context.Context, pool *pgxpool.Pool) (schema.Report, error) {
+	began := time.Now()
 	report, err := schema.Migrate(ctx, pool)
-	if err != nil || report.From == 0 || len(report.Applied) == 0 {
+	if err != nil || report.From == 0 {
 		return report, err
 	}
-	c, err := a.settings()
-	if err != nil {
-		return report, err
+	if len(report.Applied) > 0 {
+		c, err := a.settings()
+		if err != nil {
+			return report, err
+		}
+		upgrade.Announce(report.From, c, a.tell)
+		if err := upgrade.Finish(ctx, pool, c, a.tell); err != nil {
+			return report, err
+		}
 	}
-	return report, upgrade.Finish(ctx, pool, c, a.tell)
+	return report, upgrade.NameOlder(ctx, pool, time.Since(began), a.tell)
 }
 
 // migrated prints the result of a migration.

@@ -62,16 +62,17 @@ func (s *jsonShape) rows(command, path string, known map[string]string) string {
 	return rows
 }
 
-// TestGenerated_JSON: the page has the fields of the releases, which TestRelease_Surface finds in today's output.
+// TestGenerated_JSON: the page has each command, with the fields that TestRelease_Surface finds in today's output.
 func TestGenerated_JSON(t *testing.T) {
 	t.Parallel()
 	lists, _ := filepath.Glob("testdata/releases/*/surface.txt")
+	lists = append(lists, unreleased)
 	root, all := newRoot(), &jsonShape{members: map[string]*jsonShape{}}
 	var (
 		field   = regexp.MustCompile(`(?m)^json (.*): \$(\S*) ?(\w*)$`)
 		step    = regexp.MustCompile(`\[\]|[^.\[]+`)
-		variant = regexp.MustCompile(` --(dry-run|export json|mismatched|chain|confirm|once)`)
-		rename  = strings.NewReplacer("notificar-vendedor", "KIND", "pedido.pago", "TYPE", "told-otherwise", "mismatched")
+		variant = regexp.MustCompile(` --(dry-run|export json|mismatched|chain|confirm|once|provider)`)
+		rename  = strings.NewReplacer("notificar-vendedor", "KIND", ".charge", ".KIND", "pedido.pago", "TYPE", "told-otherwise", "mismatched")
 	)
 	for _, list := range lists {
 		for _, m := range field.FindAllStringSubmatch(rename.Replace(textOfFile(t, list)), -1) {
@@ -91,6 +92,14 @@ func TestGenerated_JSON(t *testing.T) {
 	for _, command := range slices.Sorted(maps.Keys(all.members)) {
 		if rows := all.members[command].rows(command, ".", known); rows != "" {
 			fmt.Fprintf(&page, "\n### %s\n\n| at | fields |\n|---|---|\n%s", command, rows)
+		}
+	}
+	byHand, _, _ := strings.Cut(textOfFile(t, "SCRIPTING.md"), "<!--")
+	_, byHand, _ = strings.Cut(byHand, "\nThese commands have no table")
+	for _, path := range runnable(root) {
+		command := strings.TrimPrefix(path, "reprise ")
+		if !strings.Contains(page.String(), "### "+command+"\n") && !strings.Contains(byHand, "`"+command+"`") {
+			t.Errorf("SCRIPTING.md lacks %s: add a step with --json to a story", command)
 		}
 	}
 	checkGenerated(t, "SCRIPTING.md", page.String())

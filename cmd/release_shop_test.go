@@ -133,6 +133,7 @@ func (s *story) tellShop() {
 		verify --provider p --positions 1:9 --json
 		replay show canary --json
 		report CHECK --json
+		provider delivered URL a1:charge --json
 		source list --json
 		schedule checks --json
 		status --since 1h --json`)

@@ -4,9 +4,11 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -136,6 +138,32 @@ func eachReleaseWith(t *testing.T, subfolder string, test func(t *testing.T, fol
 	}
 }
 
+// unreleased lists the fields of JSON that no release has, for the manual.
+const unreleased = "testdata/unreleased.txt"
+
+func (s surface) checkUnreleased(t *testing.T) {
+	if *renewPages {
+		lists, _ := filepath.Glob("testdata/releases/*/surface.txt")
+		var released, added string
+		for _, list := range lists {
+			released += textOfFile(t, list)
+		}
+		for _, line := range slices.Sorted(maps.Keys(s)) {
+			if strings.HasPrefix(line, "json ") && !strings.Contains(released, line+"\n") && !strings.Contains(released, line+" ") {
+				added += line + "\n"
+			}
+		}
+		if err := os.WriteFile(unreleased, []byte(added), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for line := range strings.Lines(textOfFile(t, unreleased)) {
+		if !s[strings.TrimSpace(line)] {
+			t.Errorf("the manual has a field that is gone; run scripts/docs/renew: %s", line)
+		}
+	}
+}
+
 // TestRelease_Surface: today's program has each command, flag, configuration key, JSON field, CSV column, exit code and
 // metric that a release had. It may have more.
 func TestRelease_Surface(t *testing.T) {
@@ -148,6 +176,7 @@ func TestRelease_Surface(t *testing.T) {
 	}
 	s.tell()
 	shop.tellShop()
+	s.seen.checkUnreleased(t)
 	root := newRoot()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()

@@ -18,13 +18,13 @@ func (l *Ledger) bounded(ctx context.Context) (context.Context, context.CancelFu
 }
 
 // Check returns nil if this version of the package can work with the database. Its error names the remedy if the
-// database is not migrated, was migrated by a newer version, does not answer, or belongs to another environment (a
+// database is not migrated, no longer serves this version, does not answer, or belongs to another environment (a
 // copy, for instance), or if the pool's connections have settings that change the meaning of statements. A consumer
-// calls it once, when it starts.
+// calls it once, when it starts. It accepts schema 70 and later ones, so a consumer is deployed apart from migrations.
 func (l *Ledger) Check(ctx context.Context) error {
 	ctx, cancel := l.bounded(ctx)
 	defer cancel()
-	if err := schema.CheckTables(ctx, l.pool); err != nil {
+	if err := schema.CheckClient(ctx, l.pool); err != nil {
 		return schema.Explain(err)
 	}
 	if err := schema.CheckSession(ctx, l.pool); err != nil {

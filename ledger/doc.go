@@ -4,7 +4,7 @@
 //
 //	books := ledger.New(pool, ledger.Options{})
 //	defer books.Close()
-//	if err := books.Check(ctx); err != nil { // is the database migrated, by no newer version?
+//	if err := books.Check(ctx); err != nil { // does the database serve this version?
 //		return err
 //	}
 //	effect := ledger.Effect{

@@ -41,7 +41,9 @@ func TestDatabase_OtherVersion(t *testing.T) {
 		},
 		"newer": {
 			migrated,
-			`insert into reprise_migracao (version_id, is_applied) values (999, true); alter table efeito_aplicado rename dono to titular`, schema.ErrNewer, "upgrade this one",
+			`insert into reprise_migracao (version_id, is_applied) values (999, true);
+			create or replace function reprise_cliente_minimo() returns bigint return 999;
+			alter table efeito_aplicado rename dono to titular`, schema.ErrNewer, "upgrade this one",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -117,9 +117,8 @@ func adviseMigration(err error) error {
 			"migre como dono das tabelas, que precisa poder criar objetos no schema e no banco")
 	case code == pgerrcode.LockNotAvailable, code == pgerrcode.DeadlockDetected:
 		return explain(err,
-			"a table is in use; stop runners and consumers, end long transactions (pg_stat_activity), and migrate again",
-			"uma tabela está em uso; pare executores e consumidores, encerre transações longas (pg_stat_activity), "+
-				"e migre de novo")
+			"a table is in use; migrate again when the transactions that hold it have ended",
+			"uma tabela está em uso; migre de novo quando terminarem as transações que a seguram")
 	case code == pgerrcode.DependentObjectsStillExist:
 		return explain(detailed,
 			"drop what depends on it, migrate, and create that again",

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"regexp"
 	"strings"
 	"time"
 
@@ -15,18 +16,20 @@ import (
 	"github.com/riverqueue/river/rivermigrate"
 
 	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/schema/internal/locks"
 )
 
 const (
 	// QueueSchema is the schema of the job queue's tables.
 	QueueSchema = "river"
 
+	jobTable = QueueSchema + ".river_job"
+
 	// versionTable holds the versions of our own migrations.
 	versionTable = "reprise_migracao"
 
-	// lockPatience limits how long a migration waits for a table in use. A waiting "alter table" blocks all later users
-	// of the table, the live consumer included.
-	lockPatience = "10s"
+	// firstWithSchema is the first migration in which ESQUEMA is replaced here. Earlier ones do that themselves.
+	firstWithSchema = 71
 )
 
 //go:embed migrations/*.sql
@@ -55,6 +58,9 @@ type Report struct {
 // one. It adopts a live consumer's tables with their rows. Concurrent calls wait for each other. All migrations run in
 // one transaction: after an error the database has the version from before.
 //
+// It locks the tables before it changes any, so a consumer waits for it, and no deadlock aborts either of them. If the
+// tables stay in use for ten seconds, its error names the sessions that use them.
+//
 // It opens its own connections, with the pool's configuration but without a statement time-out, because creating an
 // index over a large archive takes long.
 func Migrate(ctx context.Context, pool *pgxpool.Pool) (Report, error) {
@@ -63,7 +69,11 @@ func Migrate(ctx context.Context, pool *pgxpool.Pool) (Report, error) {
 		return Report{}, err
 	}
 	defer own.Close()
+	report, err := migrate(ctx, own)
+	return report, locks.Explain(ctx, own, append(alteredTables(), versionTable, jobTable), err)
+}
 
+func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
 	tx, err := lockMigration(ctx, own)
 	if err != nil {
 		return Report{}, err
@@ -99,13 +109,8 @@ func Migrate(ctx context.Context, pool *pgxpool.Pool) (Report, error) {
 			return report, err
 		}
 	}
-	// The job queue's migrations cannot share a transaction. They run before ours commit, so that a failure of theirs
-	// takes ours back.
 	done := report
-	if err = migrateOwn(ctx, tx, &done); err == nil {
-		err = migrateQueue(ctx, own, &done)
-	}
-	if err != nil {
+	if err := applyAll(ctx, own, tx, before, &done); err != nil {
 		return report, notMigrated(err, report.From)
 	}
 	if err := tx.Commit(ctx); err != nil {
@@ -113,6 +118,53 @@ func Migrate(ctx context.Context, pool *pgxpool.Pool) (Report, error) {
 			`a migração não foi confirmada: %w: execute "reprise migrate" de novo`, err)
 	}
 	return done, nil
+}
+
+// applyAll runs the missing migrations. Those of the job queue cannot share a transaction. They run before ours commit,
+// so that a failure of theirs takes ours back.
+func applyAll(ctx context.Context, own *pgxpool.Pool, tx pgx.Tx, before Status, report *Report) error {
+	if before.Database < before.Program {
+		tables := alteredTables()
+		if before.QueueDatabase == before.QueueProgram { // else its own migration would wait for this lock
+			tables = append(tables, jobTable)
+		}
+		if err := locks.Take(ctx, tx, tables); err != nil {
+			return err
+		}
+	}
+	if err := migrateOwn(ctx, tx, report); err != nil {
+		return err
+	}
+	if err := migrateQueue(ctx, own, report); err != nil || len(report.Applied) == 0 {
+		return err
+	}
+	if _, err := tx.Exec(ctx, fenceJobsSQL); err != nil {
+		return fmt.Errorf("keep jobs from older runners: %w", err)
+	}
+	return nil
+}
+
+// fenceJobsSQL is no part of a migration, because a new database gets its job queue after them. A team may have jobs of
+// its own in that table.
+const fenceJobsSQL = `
+set local role to default;
+create or replace trigger reprise_tarefa_tomada before update of attempted_by on ` + jobTable + ` for each row
+    when (new.attempt > old.attempt
+        and new.kind in ('planejar', 'fatiar', 'gravar', 'concluir', 'varrer', 'reenviar', 'consultar', 'relatar'))
+    execute function reprise_tarefa_tomada()`
+
+// alteredTables returns the tables that migrations create, except two that none alters: the state, which the team's
+// programs read, and the environment's name, which each new connection reads.
+func alteredTables() (tables []string) {
+	created := regexp.MustCompile(`(?m)^create table (?:if not exists )?(?:ESQUEMA\.)?(\w+)`)
+	for _, file := range must(fs.Glob(migrationFiles, "*.sql")) {
+		for _, match := range created.FindAllStringSubmatch(string(must(fs.ReadFile(migrationFiles, file))), -1) {
+			if name := match[1]; name != "comissao" && name != "ambiente" {
+				tables = append(tables, name)
+			}
+		}
+	}
+	return tables
 }
 
 // migrationPool holds two connections: one for the lock and our own migrations, one for checks and the job queue.
@@ -129,7 +181,7 @@ func migrationPool(ctx context.Context, pool *pgxpool.Pool) (*pgxpool.Pool, erro
 		if behindPooler(conn.Config()) {
 			return nil // a pooler would keep the settings on the server's connection, for other clients
 		}
-		_, err := conn.Exec(ctx, "set statement_timeout = 0; set lock_timeout = '"+lockPatience+"'",
+		_, err := conn.Exec(ctx, "set statement_timeout = 0; set lock_timeout = '"+locks.Patience.String()+"'",
 			pgx.QueryExecModeSimpleProtocol)
 		return err
 	}
@@ -149,7 +201,7 @@ func lockMigration(ctx context.Context, pool *pgxpool.Pool) (pgx.Tx, error) {
 		return nil, fmt.Errorf("lock the migration: %w", err)
 	}
 	_, err = tx.Exec(ctx, "set local idle_in_transaction_session_timeout = 0; set local statement_timeout = 0; "+
-		"set local lock_timeout = '"+lockPatience+"'")
+		"set local lock_timeout = '"+locks.Patience.String()+"'")
 	for locked := false; err == nil && !locked; {
 		var strangers bool
 		if err = tx.QueryRow(ctx, migrationLockSQL, versionTable).Scan(&locked, &strangers); locked || strangers {
@@ -205,6 +257,10 @@ func migrateOwn(ctx context.Context, tx pgx.Tx, report *Report) error {
 			return fmt.Errorf("%s: %w", versionTable, err)
 		}
 	}
+	var schema string
+	if err := tx.QueryRow(ctx, `select quote_ident($1)`, report.Schema).Scan(&schema); err != nil {
+		return fmt.Errorf("name the schema: %w", err)
+	}
 	for _, file := range must(fs.Glob(migrationFiles, "*.sql")) {
 		version, err := migrationVersion(file)
 		if err != nil {
@@ -215,6 +271,9 @@ func migrateOwn(ctx context.Context, tx pgx.Tx, report *Report) error {
 		}
 		name := strings.TrimSuffix(file, ".sql")
 		migration := withoutIdentity(version, string(must(fs.ReadFile(migrationFiles, file))))
+		if version >= firstWithSchema {
+			migration = strings.ReplaceAll(migration, "ESQUEMA", schema)
+		}
 		if err = tx.Conn().PgConn().Exec(ctx, migration).Close(); err == nil {
 			_, err = tx.Exec(ctx, appliedSQL, version)
 		}

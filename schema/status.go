@@ -112,6 +112,9 @@ func versionOf(ctx context.Context, pool *pgxpool.Pool, query string) (version i
 	return version, nil
 }
 
+// Version returns the version of the schema that this program needs.
+func Version() int64 { return must(newestMigration()) }
+
 func newestMigration() (int64, error) {
 	files, err := fs.Glob(migrationFiles, "*.sql")
 	if err != nil {

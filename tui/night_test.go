@@ -19,8 +19,8 @@ import (
 
 // What a night leaves in the database, by the time at which a person looks.
 const (
-	runnerSeen = `insert into executor (id, maquina, pid, papel, versao, iniciado_em, visto_em)
-		values ('a', 'batch-1', 1, 'run', '1.4.0', now() - interval '3 days', now() - interval '%s')`
+	runnerSeen = `insert into executor (esquema, id, maquina, pid, papel, versao, iniciado_em, visto_em)
+		values (9999, 'a', 'batch-1', 1, 'run', '1.4.0', now() - interval '3 days', now() - interval '%s')`
 	running = `insert into reprocessamento (id, manipulador, modo, estado, particoes, politica, eventos, planejado_em,
 			iniciado_em, atualizado_em, espera, espera_msg)
 		values ('fix-14', 'comissao', 'aplicar', 'executando', 1, '{}', 48000, now() - interval '4 hours',

@@ -67,7 +67,7 @@ type Config struct {
 	commission bool // the file has the table of the built-in handler
 	handlers   replay.Handlers
 	renamed    map[string]renames // by section
-	miscased   problems           // keys with capitals
+	misspelt   problems           // keys with capitals, and durations in nanoseconds
 }
 
 // Run configures the work on replays.

@@ -39,6 +39,12 @@ func (c *Config) decode(text string) (toml.MetaData, error) {
 // typed returns a value of the file for a type, with its durations in nanoseconds.
 func (c *Config) typed(bad *problems, path string, v any, t reflect.Type) any {
 	if t == reflect.TypeFor[time.Duration]() {
+		// Less than a second is far more likely to be a forgotten unit.
+		if n, whole := v.(int64); whole && time.Duration(n) >= time.Second {
+			c.misspelt.say(true, "%s = %d has no unit, and is read as nanoseconds: write %q",
+				"%s = %d não tem unidade, e é lido como nanossegundos: escreva %q", path, n, time.Duration(n).String())
+			return n
+		}
 		d, err := when.Duration(fmt.Sprint(v))
 		bad.say(err != nil, "%s = %q %w", "%s = %q %w", path, fmt.Sprint(v), err)
 		return int64(d)
@@ -61,7 +67,7 @@ func (c *Config) typed(bad *problems, path string, v any, t reflect.Type) any {
 			for _, f := range reflect.VisibleFields(t) {
 				if name := f.Tag.Get("toml"); name != "" && strings.EqualFold(name, key) { // as the library matches
 					table[key] = c.typed(bad, where, table[key], f.Type)
-					c.miscased.say(name != key, "%s: write %s, in lower case; otherwise defaults may apply instead",
+					c.misspelt.say(name != key, "%s: write %s, in lower case; otherwise defaults may apply instead",
 						"%s: escreva %s, em minúsculas; senão os padrões podem valer no lugar", where, name)
 				}
 			}

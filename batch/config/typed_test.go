@@ -61,6 +61,17 @@ func TestTyped_DurationNeedsUnit(t *testing.T) {
 	}
 }
 
+func TestTyped_NanosecondsFromOneSecond(t *testing.T) {
+	c := loadValid(t, strings.Replace(typedFile, `"90m"`, "1000000000", 1))
+	if want := `deadline = 1000000000 has no unit, and is read as nanoseconds: write "1s"`; c.Schedules[0].Deadline != time.Second ||
+		!strings.Contains(fmt.Sprint(c.Warnings), want) {
+		t.Errorf("%v, with the warnings %v", c.Schedules[0].Deadline, c.Warnings)
+	}
+	if _, err := Parse(strings.Replace(typedFile, `"90m"`, "999999999", 1)); err == nil {
+		t.Error("less than a second needs a unit")
+	}
+}
+
 func TestTyped_Warnings(t *testing.T) {
 	const health = "[health]\nping = 'http://127.0.0.1:1/{schedule}'\n"
 	if warnings := loadValid(t, typedFile+health).Warnings; len(warnings) > 0 {

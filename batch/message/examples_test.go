@@ -23,6 +23,7 @@ func examples() []Message {
 		EffectsMissing(2), EffectsDiffer(2), StatesWrong(2), StatesAbsent(2), EmptyDay(9), NotChecked(), NotReached(2),
 		Affected(at, at), OffBy("-5", "5", "R$", 2), OffBy("0", "10", "", 0), amount("", "5", 0), amount("", "5", 2),
 		Tolerated(StatesWrong(1)), MoreFindings(2),
+		OlderProcess("run", "bastion", 7, "v1"), OlderProcess("live", "bastion", 7, "v1"),
 		PassOverdue(at), PassDied(at), PassFailed(Text("timeout")), NotFired("nightly", at),
 		ArchiveEmpty(), ArchiveStale(at, time.Hour), LiveBehind("saldos", 0), LiveBehind("saldos", 2), LiveDown(),
 		LiveBeyond("saldos", 9, 3), LiveForeign(7), LiveSlow(), ImportedFirst(), DismissNeedsNote(),

@@ -7,6 +7,8 @@ import (
 
 // Findings about work that has stopped, or was skipped, without an error.
 const (
+	olderRunner   Code = "executor-antigo"
+	olderLive     Code = "ao-vivo-antigo"
 	passOverdue   Code = "passada-atrasada"
 	passDied      Code = "passada-caiu"
 	passFailed    Code = "passada-falhou"
@@ -27,6 +29,14 @@ const (
 )
 
 var silences = catalogue{
+	olderRunner: says(
+		"the runner on {maquina} (pid {pid}, version {versao}) is older than the database, and gets no work: stop it, and start the new program",
+		"o executor em {maquina} (pid {pid}, versão {versao}) é mais antigo que o banco, e não recebe trabalho: pare-o, e inicie o programa novo",
+	),
+	olderLive: says(
+		"the live consumer on {maquina} (pid {pid}, version {versao}) is older than the database, and sends by its old rules: restart it with the new program",
+		"o consumidor ao vivo em {maquina} (pid {pid}, versão {versao}) é mais antigo que o banco, e envia pelas regras antigas: reinicie-o com o programa novo",
+	),
 	passOverdue: says(
 		"a pass is overdue: the last one began at {inicio}; look at the crontab or timer, and its log",
 		"uma passada está atrasada: a última começou em {inicio}; veja o crontab ou o timer, e o log dele",
@@ -133,3 +143,12 @@ func NoOpenFailure(handler string) Message { return say(noOpenFailure, Args{"de"
 func NoLive(handler string) Message { return say(noLive, Args{"de": handler}) }
 
 func LiveStillUp(handler string) Message { return say(liveStillUp, Args{"de": handler}) }
+
+// OlderProcess: a process with this role was left up during a migration.
+func OlderProcess(role, machine string, pid int, version string) Message {
+	args := Args{"maquina": machine, "pid": strconv.Itoa(pid), "versao": version}
+	if role == "live" {
+		return say(olderLive, args)
+	}
+	return say(olderRunner, args)
+}

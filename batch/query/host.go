@@ -13,7 +13,7 @@ import (
 const hostsSQL = `
 	select id, maquina as machine, pid, papel as role, versao as version, iniciado_em as started_at,
 		visto_em as seen_at,
-		significado as meanings
+		significado as meanings, not reprise_atual(esquema) as outdated
 	from executor where visto_em > clock_timestamp() - interval '30 seconds' order by iniciado_em, id`
 
 // Hosts lists the processes with a recent heartbeat.

@@ -63,9 +63,12 @@ func OtherValues(moved []replay.Difference) []message.Message {
 	return said
 }
 
+// atWork leaves out the runners from before a migration: nothing may be left to them. A live consumer goes on.
+const atWork = ` (papel = 'live' or reprise_atual(esquema))`
+
 // A process that shut down properly has no row; one that died, or lost its database, may come back within an hour.
 const expectedSQL = `
-	select papel as role, significado as meant from executor where papel in ('run', 'live')
+	select papel as role, significado as meant from executor where papel in ('run', 'live') and` + atWork + `
 		and visto_em > clock_timestamp() - interval '1 hour'
 	order by iniciado_em, id`
 
@@ -126,7 +129,7 @@ func meansSame(run, host map[string]replay.Meaning, sending bool) bool {
 
 const earlierSQL = `
 	select id, significado -> $2 as meaning from executor
-	where papel = $3 and id <> $1 and visto_em > clock_timestamp() - interval '30 seconds'
+	where papel = $3 and id <> $1 and visto_em > clock_timestamp() - interval '30 seconds' and` + atWork + `
 		and (iniciado_em, id) < (coalesce((select iniciado_em from executor where id = $1), clock_timestamp()), $1)
 	order by iniciado_em, id`
 

@@ -49,7 +49,7 @@ func ActivityOf(r Replay, s Signs) Activity {
 
 func (s Signs) runnerUp() bool {
 	for _, h := range s.Hosts {
-		if h.Role != RoleLive && s.Now.Sub(h.SeenAt) <= hostGone {
+		if h.Role != RoleLive && !h.Outdated && s.Now.Sub(h.SeenAt) <= hostGone {
 			return true
 		}
 	}

@@ -253,6 +253,7 @@ type Host struct {
 	StartedAt, SeenAt          time.Time
 	Meanings                   map[string]Meaning `json:",omitempty"`        // by handler
 	Differs                    []Difference       `json:",omitempty" db:"-"` // from the asking process
+	Outdated                   bool               `json:",omitempty"`        // its program is older than the database
 }
 
 // Failure is an event that could not be processed.

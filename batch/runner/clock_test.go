@@ -51,8 +51,8 @@ func TestClock_FromTheFuture(t *testing.T) {
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(20)...)
 	id := b.Queue(replay.Apply, 20)
-	b.Exec(`insert into executor (id, maquina, pid, papel, versao, visto_em) values ('gone-1', 'gone', 1, 'run', 'test', now() + interval '2 hours')`)
-	b.Exec(`update river.river_job set state = 'running', attempt = 1, attempted_by = '{gone-1-0}', attempted_at = now() + interval '2 hours'`)
+	b.Exec(`insert into executor (esquema, id, maquina, pid, papel, versao, visto_em) values (9999, 'gone-1', 'gone', 1, 'run', 'test', now() + interval '2 hours')`)
+	b.Exec(`update river.river_job set state = 'running', attempt = 1, attempted_by = '{gone-1-0-v9999}', attempted_at = now() + interval '2 hours'`)
 	b.Exec(`update reprocessamento set condutor = 'gone-1', condutor_ate = now() + interval '2 hours' where id = $1`,
 		id)
 	if err := b.Runner().PullBack(t.Context()); err != nil {

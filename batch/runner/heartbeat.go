@@ -7,10 +7,12 @@ import (
 
 	"github.com/coreos/go-systemd/v22/daemon"
 
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/pace"
 	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema"
 )
 
 // requeueOrphansSQL re-queues the jobs of processes that missed their heartbeats. River alone would wait for the
@@ -21,8 +23,10 @@ const requeueOrphansSQL = `
 
 const (
 	heartbeatSQL = `
-		insert into executor (id, maquina, pid, papel, versao, significado) values ($1, $2, $3, $4, $5, $6::jsonb)
-		on conflict (id) do update set visto_em = clock_timestamp()`
+		insert into executor (id, maquina, pid, papel, versao, significado, esquema)
+		values ($1, $2, $3, $4, $5, $6::jsonb, $7)
+		on conflict (id) do update set visto_em = clock_timestamp()
+		returning not reprise_atual(esquema)`
 	signOffSQL = `delete from executor where id = $1 or visto_em < clock_timestamp() - interval '1 day'`
 )
 
@@ -61,9 +65,7 @@ func (r *Runner) appear(ctx context.Context, role string) (leave func()) {
 func (r *Runner) beat(ctx context.Context, role string) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	machine, _, _ := process.Split(r.engine.Host())
-	_, err := r.pool.Exec(ctx, heartbeatSQL, r.engine.Host(), machine, os.Getpid(), role, r.engine.Version(),
-		r.store.StoredMeanings())
+	err := r.signOn(ctx, r.pool, role)
 	if err == nil && role != liveRole { // a live consumer does not use the job queue, and needs no permission for it
 		if err = r.pullBack(ctx); err == nil {
 			_, err = r.pool.Exec(ctx, requeueOrphansSQL)
@@ -88,6 +90,18 @@ func (r *Runner) beat(ctx context.Context, role string) {
 	if said := r.interrupted.Swap(err == nil && !known); err == nil && !known && !said {
 		r.log.Error("nothing is sent", "because", message.Interrupted())
 	}
+}
+
+// signOn writes the row of this process, and learns whether the database has been migrated beyond it.
+func (r *Runner) signOn(ctx context.Context, q db.Querier, role string) error {
+	machine, _, _ := process.Split(r.engine.Host())
+	var outdated bool
+	err := q.QueryRow(ctx, heartbeatSQL, r.engine.Host(), machine, os.Getpid(), role, r.engine.Version(),
+		r.store.StoredMeanings(), schema.Version()).Scan(&outdated)
+	if outdated && !r.outdated.Swap(true) {
+		r.log.Error("restart this process with the new program", "because", schema.ErrNewer)
+	}
+	return err
 }
 
 // tellSystemd notifies the service manager, if it started this process and asked for that.

@@ -131,8 +131,8 @@ func TestP13_Sweep_LeavesWhatOthersMean(t *testing.T) {
 func TestP13_Live_OneMeaningAtATime(t *testing.T) {
 	t.Parallel()
 	hundred, thousand := twoMeanings(t)
-	hundred.Exec(`insert into executor (id, maquina, pid, papel, versao, significado, iniciado_em, visto_em)
-		values ('other:1:1', 'other', 1, 'live', 'test', $1, clock_timestamp() - interval '1 hour', clock_timestamp() + interval '1 hour')`, hundred.Store().StoredMeanings())
+	hundred.Exec(`insert into executor (esquema, id, maquina, pid, papel, versao, significado, iniciado_em, visto_em)
+		values (9999, 'other:1:1', 'other', 1, 'live', 'test', $1, clock_timestamp() - interval '1 hour', clock_timestamp() + interval '1 hour')`, hundred.Store().StoredMeanings())
 	hundred.Archive(1)
 	standsBy := make(chan struct{})
 	log := &noting{text: "another live consumer is running with another configuration: this one stands by until it ends", seen: sync.OnceFunc(func() { close(standsBy) })}
@@ -159,7 +159,7 @@ func TestP13_Resend_PrefersWhoMeansTheSame(t *testing.T) {
 	hundred, thousand := twoMeanings(t)
 	const url = "providers.p.url"
 	hundred.Meanings["comissao"][url], thousand.Meanings["comissao"][url] = "here", "elsewhere"
-	const up = `insert into executor (id, maquina, pid, papel, versao, significado, visto_em) values ($1::text, 'other', 1, $1, 'test', $2, clock_timestamp())`
+	const up = `insert into executor (esquema, id, maquina, pid, papel, versao, significado, visto_em) values (9999, $1::text, 'other', 1, $1, 'test', $2, clock_timestamp())`
 	hundred.Exec(up, "live", hundred.Store().StoredMeanings())
 	hundred.Exec(up, "run", hundred.Store().StoredMeanings())
 	may := func(allowed, want bool) {
@@ -190,8 +190,8 @@ func TestP13_Schedule_OneMeaningAtATime(t *testing.T) {
 	second := *first
 	first.Meanings = map[string]replay.Meaning{replay.OfSchedule(name): {mode: "simular"}}
 	second.Meanings = map[string]replay.Meaning{replay.OfSchedule(name): {mode: "aplicar"}}
-	first.Exec(`insert into executor (id, maquina, pid, papel, versao, significado, iniciado_em, visto_em)
-		values ('other:1:1', 'other', 1, 'run', 'test', $1, clock_timestamp() - interval '1 hour', clock_timestamp() + interval '1 hour')`, first.Store().StoredMeanings())
+	first.Exec(`insert into executor (esquema, id, maquina, pid, papel, versao, significado, iniciado_em, visto_em)
+		values (9999, 'other:1:1', 'other', 1, 'run', 'test', $1, clock_timestamp() - interval '1 hour', clock_timestamp() + interval '1 hour')`, first.Store().StoredMeanings())
 	leaves := make(chan struct{})
 	log := &noting{text: "a host that started earlier defines this schedule differently: that host runs it", seen: sync.OnceFunc(func() { close(leaves) })}
 	ctx, cancel := context.WithCancel(context.Background())

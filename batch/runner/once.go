@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -35,7 +34,8 @@ const (
 	holdProcessesSQL = `lock table executor in share row exclusive mode`
 	otherPassSQL     = `
 		select id, iniciado_em from executor
-		where papel = $1 and id <> $2 and visto_em > clock_timestamp() - interval '30 seconds' order by iniciado_em`
+		where papel = $1 and id <> $2 and visto_em > clock_timestamp() - interval '30 seconds' and reprise_atual(esquema)
+		order by iniciado_em`
 )
 
 // TakePass reserves the database for the pass of this process; [Runner.Pass] follows. It returns [replay.ErrHeld]
@@ -60,10 +60,7 @@ func (r *Runner) TakePass(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		machine, _, _ := process.Split(r.engine.Host())
-		_, err = tx.Exec(ctx, heartbeatSQL, r.engine.Host(), machine, os.Getpid(), passRole, r.engine.Version(),
-			r.store.StoredMeanings())
-		return err
+		return r.signOn(ctx, tx, passRole)
 	})
 }
 

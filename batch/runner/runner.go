@@ -20,6 +20,7 @@ import (
 	"reprise.dev/reprise/batch/notify"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema"
 )
 
 // Runner is a process that works replays, alone or with others on any hosts. It cannot be restarted.
@@ -43,6 +44,7 @@ type Runner struct {
 	othersSaid  sync.Map          // replays whose reason for leaving them to others was logged
 	firstSeen   sync.Map          // when a schedule was first seen, by name; used until its first slot is recorded
 	interrupted atomic.Bool       // the pending recovery was logged
+	outdated    atomic.Bool       // a newer program has migrated the database, which gives this one no jobs
 }
 
 // New returns a runner that uses an engine.
@@ -103,8 +105,17 @@ func (r *Runner) work(
 	r.tellSystemd(daemon.SdNotifyReady)
 	working, end := context.WithCancel(ctx)
 	defer end()
-	r.watch(working, func(ctx context.Context) { look(ctx, end) })
+	r.watch(working, func(ctx context.Context) {
+		if r.outdated.Load() {
+			end()
+			return
+		}
+		look(ctx, end)
+	})
 	r.tellSystemd(daemon.SdNotifyStopping)
+	if r.outdated.Load() {
+		return errors.Join(schema.ErrNewer, r.stop(ctx))
+	}
 	return r.stop(ctx)
 }
 

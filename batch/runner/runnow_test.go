@@ -200,7 +200,7 @@ func TestP3_Sweep_AfterSweeperDied(t *testing.T) {
 	sweep := store.Schedule{Name: "varredura", Spec: "* * * * *", Zone: time.UTC, Task: st.SweepSchedule("varredura")}
 	lose := func() {
 		b.Exec(`update river.river_job set state = 'running', attempted_by = '{bastion-2:77:a1-00000001}', attempted_at = clock_timestamp() - interval '5 minutes'`)
-		b.Exec(`insert into executor (id, maquina, pid, papel, versao, visto_em) values ('bastion-2:77:a1', 'bastion-2', 77, 'run', 'test', clock_timestamp() - interval '1 minute')
+		b.Exec(`insert into executor (esquema, id, maquina, pid, papel, versao, visto_em) values (9999, 'bastion-2:77:a1', 'bastion-2', 77, 'run', 'test', clock_timestamp() - interval '1 minute')
 			on conflict do nothing`)
 	}
 	if _, err := st.RunNow(ctx, sweep, "maria@bastion-1"); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema"
 )
 
 // newClient returns River's client for this process. Queues of replays are added and removed at run time.
@@ -28,7 +29,8 @@ func (r *Runner) newClient(queues map[string]river.QueueConfig) (*river.Client[p
 	// A slice yields after its time and its calls in flight; a job that exceeds this has lost its process.
 	longest := r.engine.Options().Slice + r.engine.Grace()
 	client, err := river.NewClient(newDriver(r.pool), &river.Config{
-		ID:     fmt.Sprintf("%.80s-%08x", r.engine.Host(), rand.Uint32()), // see jobIsAlive
+		// store.JobIsAlive reads the host, and the trigger reprise_tarefa_tomada the version.
+		ID:     fmt.Sprintf("%.80s-%08x-v%d", r.engine.Host(), rand.Uint32(), schema.Version()),
 		Schema: store.RiverSchema, Workers: workers, Queues: queues, Logger: warningsOnly(r.log),
 		// A job that exceeds its slice, grace included, has lost its process. River finds those by the host's clock.
 		JobTimeout: longest, RescueStuckJobsAfter: longest + max(0, r.aheadBy),

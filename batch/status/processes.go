@@ -46,7 +46,8 @@ func (r *reader) clock(ctx context.Context) error {
 // A process that shuts down deletes its row; the row of one that died stays for a day.
 const processesSQL = `
 	select id, maquina as machine, pid, papel as role, versao as version, iniciado_em as started_at,
-		visto_em as seen_at, significado as meanings, visto_em > clock_timestamp() - interval '30 seconds' as up
+		visto_em as seen_at, significado as meanings, visto_em > clock_timestamp() - interval '30 seconds' as up,
+		not reprise_atual(esquema) as outdated
 	from executor order by iniciado_em, id`
 
 // Who asks may have no schedules in their own configuration. A slot at a fraction of a second was run by hand.
@@ -121,7 +122,12 @@ func (r *reader) processes(ctx context.Context) error {
 	}
 	var versions []string
 	for _, h := range r.Hosts {
-		if !slices.Contains(versions, h.Version) {
+		if h.Outdated {
+			r.need(Finding{
+				Kind: Versions, What: message.OlderProcess(h.Role, h.Machine, h.PID, h.Version), Subject: h.Machine,
+				Command: "reprise doctor",
+			})
+		} else if !slices.Contains(versions, h.Version) {
 			versions = append(versions, h.Version)
 		}
 	}
@@ -135,8 +141,9 @@ func (r *reader) processes(ctx context.Context) error {
 // compareSettings looks for processes that mean something else than the one that was up first: they leave replays and
 // schedules to it.
 func (r *reader) compareSettings() {
-	for _, h := range r.Hosts {
-		if moved := replay.DifferencesOf(r.Hosts[0].Meanings, h.Meanings); len(moved) > 0 {
+	current := slices.DeleteFunc(slices.Clone(r.Hosts), func(h replay.Host) bool { return h.Outdated })
+	for _, h := range current {
+		if moved := replay.DifferencesOf(current[0].Meanings, h.Meanings); len(moved) > 0 {
 			r.need(Finding{
 				Kind: Settings, What: message.OtherSettings(h.Machine, h.PID, query.OtherValues(moved)),
 				Subject: h.Machine, Command: "reprise doctor",

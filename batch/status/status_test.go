@@ -26,10 +26,10 @@ func schedules(now time.Time) []replay.NextFiring {
 }
 
 const (
-	runnerUp = `insert into executor (id, maquina, pid, papel, versao) values ('a', 'host-a', 1, 'run', 'v1')`
+	runnerUp = `insert into executor (esquema, id, maquina, pid, papel, versao) values (9999, 'a', 'host-a', 1, 'run', 'v1')`
 	effect   = `insert into efeito_aplicado (chave, evento_id, tipo_efeito, execucao_id, estado, motivo, desfecho, consultar_em, atualizado_em)
 		select 'ev-' || i || ':x', 'ev-' || i, 'x', 'ao-vivo', %s, now() - interval '%s' from generate_series(1, 3) i`
-	process = `insert into executor (id, maquina, pid, papel, versao, visto_em) values ('%s', 'host-b', 2, '%s', '%s', now() - interval '%s')`
+	process = `insert into executor (esquema, id, maquina, pid, papel, versao, visto_em) values (9999, '%s', 'host-b', 2, '%s', '%s', now() - interval '%s')`
 	slot    = `insert into agenda_disparo (tarefa, previsto_para, estado, executor, detalhe) values ('%s', date_trunc('second', now() - interval '%s'), '%s', 'a', 'why')`
 	byHand  = `insert into agenda_disparo (tarefa, previsto_para, estado, executor)
 		values ('nightly', date_trunc('second', now() - interval '%s') + interval '1.5 milliseconds', 'concluido', 'ana')`

@@ -266,7 +266,7 @@ func (s *Store) deployed(ctx context.Context, p replay.ApprovalPreview) error {
 		return err
 	}
 	for _, h := range hosts {
-		if h.Role == "run" && h.Meanings != nil && len(moved) == 0 {
+		if h.Role == "run" && !h.Outdated && h.Meanings != nil && len(moved) == 0 {
 			moved = sim.Meaning.Differences(h.Meanings[sim.Handler])
 		}
 	}

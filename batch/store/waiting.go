@@ -70,7 +70,7 @@ func (s *Store) WaitForHost(ctx context.Context, r replay.Replay) error {
 		return err
 	}
 	for _, h := range hosts {
-		if h.Role != "live" && h.Meanings != nil && len(r.Mismatch(h.Meanings[r.Handler])) == 0 {
+		if h.Role != "live" && !h.Outdated && h.Meanings != nil && len(r.Mismatch(h.Meanings[r.Handler])) == 0 {
 			return nil
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 // ownFunctions matches the names of Reprise's functions.
 const ownFunctions = `^(efeito|evento_arquivado|expurg[ao]|importacao|quatro_olhos|reprocessamento|semeadura|somente|` +
-	`verificacao)(_|$)`
+	`reprise|verificacao)(_|$)`
 
 // handOverSQL makes a role the owner of Reprise's objects, because no grant lets a role alter a table. It does all or
 // nothing. The arguments: the role, the schema, the job queue's schema, the tables, the names of the functions.

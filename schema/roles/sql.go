@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/schema/internal/locks"
 )
 
 // DefaultPrefix is the prefix of the roles' names in the database.
@@ -154,10 +155,10 @@ func Apply(ctx context.Context, pool *pgxpool.Pool, statements string) error {
 		return fmt.Errorf("make the roles: %w", err)
 	}
 	defer own.Close()
-	return pgx.BeginFunc(ctx, own, func(tx pgx.Tx) error {
-		// A change of owner waits for a table in use, and all its later users wait behind it.
-		_, err := tx.Exec(ctx, "set local client_min_messages = warning; set local lock_timeout = '10s';\n"+statements,
-			pgx.QueryExecModeSimpleProtocol)
+	tables := slices.Concat(everything, Internal, []string{schema.QueueSchema + ".*"})
+	err = pgx.BeginFunc(ctx, own, func(tx pgx.Tx) error {
+		// Only a change of owner locks tables, and most runs have none.
+		err := locks.Exec(ctx, tx, tables, "set local client_min_messages = warning;\n"+statements)
 		var said *pgconn.PgError
 		switch {
 		case err == nil && len(inVain) == 0:
@@ -173,6 +174,7 @@ func Apply(ctx context.Context, pool *pgxpool.Pool, statements string) error {
 			"nenhum papel foi alterado: %w: conecte-se com um usuário que possa criar papéis, e que seja dono desses "+
 				"objetos ou tenha os direitos sobre eles \"with grant option\"", err)
 	})
+	return locks.Explain(ctx, own, tables, err)
 }
 
 // CheckShared warns if everybody connects as a superuser or as the owner of the tables: such a role bypasses the rules

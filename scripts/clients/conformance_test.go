@@ -19,10 +19,15 @@ import (
 func TestP1_Conformance(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
-	target, traces := asConsumer(t, b.Pool), map[string][]string{}
+	target := asConsumer(t, b.Pool)
+	conform(t, b, func(t *testing.T, way string) consumer { return start(t, way, target) })
+}
+
+func conform(t *testing.T, b *batchtest.Bench, start func(t *testing.T, way string) consumer) {
+	traces := map[string][]string{}
 	for _, way := range append([]string{"go", "sql"}, languages...) {
 		t.Run(way, func(t *testing.T) {
-			once := start(t, way, target)
+			once := start(t, way)
 			for name, play := range promises {
 				t.Run(name, func(t *testing.T) {
 					s := newScene(t, *b, once)

@@ -190,7 +190,14 @@ func command(t testing.TB, language, target string, args ...string) *exec.Cmd {
 // and reads a [reply]. Then it writes the status.
 func startProcess(t *testing.T, language, target string) (once consumer, kill func()) {
 	t.Helper()
-	cmd := command(t, language, target, map[string]string{"node": "driver.js", "python": "driver.py"}[language])
+	return startDriver(t, language, target, drivers[language])
+}
+
+var drivers = map[string]string{"node": "driver.js", "python": "driver.py"}
+
+func startDriver(t *testing.T, language, target, driver string) (once consumer, kill func()) {
+	t.Helper()
+	cmd := command(t, language, target, driver)
 	in, out := json.NewEncoder(must(cmd.StdinPipe())), json.NewDecoder(must(cmd.StdoutPipe()))
 	cmd.Stderr = t.Output()
 	if err := cmd.Start(); err != nil {

@@ -105,7 +105,7 @@ func TestContributing_Walks(t *testing.T) {
 	}
 	for _, s := range steps {
 		file, function := s[1], s[2]
-		declared := regexp.MustCompile(`(?m)^(func (\([^)]*\) )?|create function ESQUEMA\.)` + function + `\(`)
+		declared := regexp.MustCompile(`(?m)^(func (\([^)]*\) )?|create or replace function ESQUEMA\.)` + function + `\(`)
 		if !declared.MatchString(read(t, file)) {
 			t.Errorf("%s declares no %s", file, function)
 		}

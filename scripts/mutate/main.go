@@ -4,7 +4,7 @@
 //	go run ./scripts/mutate           until the first test fails for each
 //	go run ./scripts/mutate -all      all tests for each (long)
 //	go run ./scripts/mutate -only sweep
-//	go run ./scripts/mutate -only .sql     those of the migrations; -only .go can run beside it
+//	go run ./scripts/mutate -only .sql     those of functions and triggers; -only .go can run beside it
 //
 // The files of the checkout are not touched.
 package main
@@ -73,23 +73,49 @@ func run(all bool, only string) (survivors int, failed error) {
 // mutant is one change of one file, whose path is relative to the ledger's directory.
 type mutant struct{ name, file, old, new string }
 
+// changed returns the text of the changed file.
+func (m mutant) changed() (string, error) {
+	source, err := os.ReadFile(filepath.Join("ledger", m.file))
+	if err != nil {
+		return "", err
+	}
+	if n := strings.Count(string(source), m.old); n != 1 {
+		return "", fmt.Errorf("%q occurs %d times in %s: bring the list of mutants up to date", m.old, n, m.file)
+	}
+	return strings.Replace(string(source), m.old, m.new, 1), nil
+}
+
 // write writes the changed file to another place.
 func (m mutant) write(to string) error {
-	source, err := os.ReadFile(filepath.Join("ledger", m.file))
+	text, err := m.changed()
 	if err != nil {
 		return err
 	}
-	if n := strings.Count(string(source), m.old); n != 1 {
-		return fmt.Errorf("%q occurs %d times in %s: bring the list of mutants up to date", m.old, n, m.file)
+	return os.WriteFile(to, []byte(text), 0o600)
+}
+
+// migrate puts the mutant into a copy of the migrations. A function is restated at the end of the last one.
+func (m mutant) migrate(folder string) error {
+	if !strings.HasPrefix(m.file, functionFolder) {
+		return m.write(filepath.Join(folder, filepath.Base(m.file)))
 	}
-	return os.WriteFile(to, []byte(strings.Replace(string(source), m.old, m.new, 1)), 0o600)
+	migrations, err := os.ReadDir(folder)
+	if err != nil {
+		return err
+	}
+	last := filepath.Join(folder, migrations[len(migrations)-1].Name())
+	before, unread := os.ReadFile(last)
+	text, err := m.changed()
+	// Without the grant, a file that lacks its revoke would change nothing.
+	return errors.Join(unread, err, os.WriteFile(last, fmt.Appendf(before,
+		"\ngrant execute on function ESQUEMA.%s to public;\n%s", strings.TrimSuffix(filepath.Base(m.file), ".sql"), text), 0o600))
 }
 
 func (m mutant) inDatabase() bool { return strings.HasSuffix(m.file, ".sql") }
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	if file == protocol {
+	if strings.HasPrefix(file, functionFolder+"consumer/") {
 		return "./scripts/clients"
 	}
 	if slices.Contains(rowFiles, file) {
@@ -101,8 +127,7 @@ func home(file string) string {
 	if file == thread {
 		return "./batch/replay"
 	}
-	if strings.HasSuffix(file, ".sql") && file != undoing && file != sorting && file != reopening &&
-		file != receipts {
+	if strings.HasSuffix(file, ".sql") && file != undoing {
 		return "./schema"
 	}
 	return "./ledger"
@@ -110,7 +135,6 @@ func home(file string) string {
 
 // likely returns prefixes of the tests that catch most mutants of a file, for a first try.
 var likely = map[string]string{
-	protocol:        "TestP1_Conformance|TestP1_Functions",
 	holdApproved:    "TestP17_Approval_Binds",
 	holdResumed:     "TestP17_Approval_Binds",
 	holdImpure:      "TestP17_Without",
@@ -126,12 +150,10 @@ var likely = map[string]string{
 	"reserve.go":    "TestP8_Refusal_|TestModel_Is|TestP1_Look_|TestP1_Abandoned|TestP2_|TestP1_Resend_|TestP1_Reserve_|TestP1_LostReply_|TestP6_Ages_",
 	"do.go":         "TestP8_Refusal_|TestP1_NoReservation_|TestP1_OldReservation_|TestP1_Call_|TestP2_Retry_|TestP1_OtherErrors_",
 	"record.go":     "TestP8_Refusal_|TestP2_Retry_",
-	reopening:       "TestP12_Refused_|TestP8_Refusal_",
 	"errors.go":     "TestP1_OtherErrors_",
 	"recordsql.go":  "TestP8_Refusal_|TestModel_Is|TestP5_|TestP2_|TestP6_Decision_|TestP6_Ages_|TestP1_LostReply_|TestLookUp",
 	"sweep.go":      "TestP3_|TestModel_Is|TestP6_AbandonedAttempt_|TestRelease_",
 	"look.go":       "TestP1_Look_|TestLook_|TestP2_Retry_",
-	waiting:         "TestP6_|TestP12_|TestP8_Refusal_",
 	decision:        "TestP6_|TestP12_|TestDefiner_",
 	approval:        "TestP14_|TestP12_|TestDefiner_",
 	canary:          "TestP14_Limit_|TestP14_Apply_|TestP12_Approval_|TestP14_Definer_|TestDefiner_",
@@ -140,18 +162,12 @@ var likely = map[string]string{
 	"lookup.go":     "TestLookUp",
 	"uncertain.go":  "TestReviewQueue_|TestP12_History_",
 	hardening:       "TestConsumer_|TestP4_|TestDefiner_",
-	restored:        "TestP1_Doubt_|TestP14_Definer_|TestDefiner_",
-	managed:         "TestP1_Doubt_",
 	corrected:       "TestP1_Doubt_|TestP14_Definer_|TestDefiner_",
 	parts:           "TestP1_Doubt_|TestP14_Definer_|TestDefiner_",
-	seeding:         "TestP1_Seed_|TestP12_Seed_|TestP14_Definer_|TestDefiner_",
 	undoing:         "TestUndo_|TestP1_Undo_|TestP12_Undo_|TestLookUp_|TestP14_Definer_|TestDefiner_",
-	receipts:        "TestUndo_|TestP1_Undo_|TestP12_Undo_|TestP12_Refused_|TestP12_Receipt_|TestP2_Context_",
 	"undo.go":       "TestUndo_",
-	sorting:         "TestReviewQueue_|TestP14_Definer_|TestDefiner_|TestCost_Sorted",
 	prepared:        "TestP14_|TestP1_Seed_|TestP4_",
 	"continuity.go": "TestP1_Place|TestP1_Interrupted",
 	meaning:         "TestP14_|TestP12_|TestP13_|TestDefiner_",
-	ages:            "TestConsumer_|TestP4_|TestP5_|TestP1_Retake_",
 	triggers:        "TestConsumer_|TestP4_|TestP5_|TestP12_",
 }

@@ -1,8 +1,6 @@
 package main
 
 const (
-	waiting = "../schema/migrations/00064_espera.sql"
-
 	orderSQL      = "../batch/send/ordersql.go"
 	orderFind     = "../batch/send/order.go"
 	orderPlan     = "../batch/send/plan.go"

@@ -149,9 +149,9 @@ var review = []mutant{
 		"queue backwards: only what is uncertain", "uncertain.go",
 		"where estado = 'incerto' and` + queueFilter + `\n  and (atualizado_em, chave) < ", "where` + queueFilter + `\n  and (atualizado_em, chave) < ",
 	},
-	{"sorted: a function for the ledger", sorting, "is distinct from 'ESQUEMA.efeito_aplicado'::regclass then", "is null then"},
-	{"sorted: by the order of that event", sorting, " where a.id = new.evento_id), '')", " limit 1), '')"},
-	{"sorted: only what an index has room for", sorting, "{1,40}$", "+$"},
+	{"sorted: a function for the ledger", function("ledger/efeito_aplicado_pedido"), "is distinct from 'ESQUEMA.efeito_aplicado'::regclass then", "is null then"},
+	{"sorted: by the order of that event", function("ledger/efeito_aplicado_pedido"), " where a.id = new.evento_id), '')", " limit 1), '')"},
+	{"sorted: only what an index has room for", function("review/efeito_valor"), "{1,40}$", "+$"},
 	{"queue backwards: before the cursor", "uncertain.go", "(atualizado_em, chave) < ($7::timestamptz, $8::text)", "$6::timestamptz is not null and $7::text is not null"},
 	{
 		"decisions: before the page", "chain.go", "where id < $1 and` + aboutEffects", "where $1::bigint is not null and` + aboutEffects",

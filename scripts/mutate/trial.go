@@ -36,7 +36,7 @@ var fromFolder = mutant{
 
 // blind tests say nothing about a condition: the model check does not use the statements, and the generated schema
 // differs for every mutant.
-var blind = regexp.MustCompile(`^(TestModel_(TheProtocol|EveryGuard)|TestCurrent$)`)
+var blind = regexp.MustCompile(`^(TestModel_(TheProtocol|EveryGuard)|TestCurrent$|TestFunctions_Migrated$)`)
 
 var volume = regexp.MustCompile(`^Test(Cost|Indexes)_`)
 
@@ -55,7 +55,7 @@ func knownToCatch(m mutant) []string {
 // try returns the tests that fail.
 func (t *trial) try(m mutant) (caught []string, err error) {
 	packages := []string{home(m.file)}
-	if m.inDatabase() && m.file != protocol {
+	if m.inDatabase() && packages[0] != "./scripts/clients" {
 		packages = append(packages, map[string]string{"./ledger": "./schema", "./schema": "./ledger"}[packages[0]])
 	}
 	var tests []test
@@ -110,7 +110,7 @@ func (t *trial) build(m mutant, pkg string) ([]test, error) {
 	if m.inDatabase() {
 		folder, source := filepath.Join(t.dir, "migrations"), filepath.Join(t.dir, "mutated.go")
 		err := errors.Join(os.RemoveAll(folder), os.CopyFS(folder, os.DirFS("schema/migrations")),
-			m.write(filepath.Join(folder, filepath.Base(m.file))),
+			m.migrate(folder),
 			os.WriteFile(source, fmt.Appendf(nil,
 				`package schema; import ("io/fs"; "os"); func mutated() fs.FS { return os.DirFS(%q) }`, folder), 0o600))
 		if err != nil {

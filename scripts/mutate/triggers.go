@@ -2,37 +2,37 @@ package main
 
 // Triggers keep consumers without tokens, and all other programs, from breaking a guarantee.
 var guards = []mutant{
-	{"retake: what has not left", ages, "if old.pode_ter_saido and (old.ao_falhar", "if (old.ao_falhar"},
+	{"retake: what has not left", function("ledger/efeito_aplicado_retomada"), "if old.pode_ter_saido and (old.ao_falhar", "if (old.ao_falhar"},
 	{
-		"retake: not under a policy that forbids it", ages,
+		"retake: not under a policy that forbids it", function("ledger/efeito_aplicado_retomada"),
 		"(old.ao_falhar in ('manter', 'consultar') or old.deduplica_ate < clock_timestamp())",
 		"(old.deduplica_ate < clock_timestamp())",
 	},
 	{
-		"retake: not after the window", ages,
+		"retake: not after the window", function("ledger/efeito_aplicado_retomada"),
 		"(old.ao_falhar in ('manter', 'consultar') or old.deduplica_ate < clock_timestamp())",
 		"(old.ao_falhar in ('manter', 'consultar'))",
 	},
 	{
-		"retake: nothing before its time", ages, "    if not old.livre and old.reservada_ate > clock_timestamp() then\n",
+		"retake: nothing before its time", function("ledger/efeito_aplicado_retomada"), "    if not old.livre and old.reservada_ate > clock_timestamp() then\n",
 		"    if false then\n",
 	},
-	{"retake: what is given back at any time", ages, "if not old.livre and old.reservada_ate", "if old.reservada_ate"},
-	{"retake: is for as long as a consumer without tokens takes", ages, "    new.reservada_ate := null;\n", ""},
+	{"retake: what is given back at any time", function("ledger/efeito_aplicado_retomada"), "if not old.livre and old.reservada_ate", "if old.reservada_ate"},
+	{"retake: is for as long as a consumer without tokens takes", function("ledger/efeito_aplicado_retomada"), "    new.reservada_ate := null;\n", ""},
 	{
-		"doubt of a consumer without tokens: a quarantine", ages, "clock_timestamp() + interval '5 minutes');",
+		"doubt of a consumer without tokens: a quarantine", function("ledger/efeito_aplicado_duvidado"), "clock_timestamp() + interval '5 minutes');",
 		"clock_timestamp());",
 	},
 	{
-		"doubt of a consumer without tokens: not before an earlier attempt's", ages,
+		"doubt of a consumer without tokens: not before an earlier attempt's", function("ledger/efeito_aplicado_duvidado"),
 		"greatest(old.quarentena_ate, clock_timestamp() + interval '5 minutes')", "clock_timestamp() + interval '5 minutes'",
 	},
-	{"retake: takes the owner's token away", ages, "    new.dono := null;\n", ""},
-	{"retake: counts attempts", ages, "    new.tentativas := old.tentativas + 1;\n", ""},
-	{"retake: tells when", ages, "    new.tentativa_em := clock_timestamp();\n", ""},
-	{"retake: assumes that it leaves", ages, "    new.pode_ter_saido := true;\n", ""},
-	{"retake: takes it out of what is given back", ages, "    new.livre := false;\n", ""},
-	{"retake: spends a permission", ages, "    new.reenvio := false; -- a person's permission is for one send\n", ""},
+	{"retake: takes the owner's token away", function("ledger/efeito_aplicado_retomada"), "    new.dono := null;\n", ""},
+	{"retake: counts attempts", function("ledger/efeito_aplicado_retomada"), "    new.tentativas := old.tentativas + 1;\n", ""},
+	{"retake: tells when", function("ledger/efeito_aplicado_retomada"), "    new.tentativa_em := clock_timestamp();\n", ""},
+	{"retake: assumes that it leaves", function("ledger/efeito_aplicado_retomada"), "    new.pode_ter_saido := true;\n", ""},
+	{"retake: takes it out of what is given back", function("ledger/efeito_aplicado_retomada"), "    new.livre := false;\n", ""},
+	{"retake: spends a permission", function("ledger/efeito_aplicado_retomada"), "    new.reenvio := false; -- a person's permission is for one send\n", ""},
 	{
 		"retake: only what is reserved", triggers, "when (old.estado = 'reservado' and new.estado = 'reservado'\n",
 		"when (new.estado = 'reservado'\n",
@@ -95,27 +95,27 @@ var guards = []mutant{
 		"and new.motivo is null",
 	},
 	{
-		"delete: not what has an owner", hardening, "    if old.dono is null and old.estado = 'reservado' then",
+		"delete: not what has an owner", function("ledger/efeito_aplicado_apagada"), "    if old.dono is null and old.estado = 'reservado' then",
 		"    if old.estado = 'reservado' then",
 	},
 	{
-		"delete: gives back only what is reserved", hardening, "    if old.dono is null and old.estado = 'reservado' then",
+		"delete: gives back only what is reserved", function("ledger/efeito_aplicado_apagada"), "    if old.dono is null and old.estado = 'reservado' then",
 		"    if old.dono is null then",
 	},
 	{
-		"delete: gives it back", hardening, "        set livre = true, atualizado_em = least(",
+		"delete: gives it back", function("ledger/efeito_aplicado_apagada"), "        set livre = true, atualizado_em = least(",
 		"        set atualizado_em = least(",
 	},
 	{
-		"delete: lets the consumer retake it at once", hardening,
+		"delete: lets the consumer retake it at once", function("ledger/efeito_aplicado_apagada"),
 		"atualizado_em = least(atualizado_em, clock_timestamp() - interval '6 minutes')\n",
 		"atualizado_em = clock_timestamp()\n",
 	},
 	{
-		"delete: makes nothing younger", hardening, "least(atualizado_em, clock_timestamp() - interval '6 minutes')",
+		"delete: makes nothing younger", function("ledger/efeito_aplicado_apagada"), "least(atualizado_em, clock_timestamp() - interval '6 minutes')",
 		"clock_timestamp() - interval '6 minutes'",
 	},
-	{"delete: only that row", hardening, "        where chave = old.chave;", "        ;"},
+	{"delete: only that row", function("ledger/efeito_aplicado_apagada"), "        where chave = old.chave;", "        ;"},
 	{
 		"delete: not what has an owner, even unattempted", triggers,
 		"when (old.dono is not null or old.primeira_tentativa_em is not null)", "when (old.primeira_tentativa_em is not null)",
@@ -155,34 +155,33 @@ var guards = []mutant{
 
 	// For every role.
 	{
-		"owner's rights: for the ledger alone", hardening,
-		"    if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from to_regclass(LEDGER) then\n",
-		"    if false then\n",
+		"owner's rights: for the ledger alone", function("ledger/efeito_aplicado_tardia"),
+		"if coalesce(pg_partition_root", "if false and coalesce(pg_partition_root",
 	},
 	{
-		"owner's rights: for its partitions too", hardening, "coalesce(pg_partition_root(tg_relid), tg_relid)",
+		"owner's rights: for its partitions too", function("ledger/efeito_aplicado_tardia"), "coalesce(pg_partition_root(tg_relid), tg_relid)",
 		"tg_relid",
 	},
 	{
-		"owner's rights: not for everybody", hardening,
+		"owner's rights: not for everybody", function("ledger/efeito_aplicado_tardia"),
 		"revoke execute on function ESQUEMA.efeito_aplicado_tardia() from public;\n", "",
 	},
 	{
-		"owner's rights: in the ledger's schema", hardening, "    insert into ESQUEMA.efeito_ocorrencia",
+		"owner's rights: in the ledger's schema", function("ledger/efeito_aplicado_tardia"), "    insert into ESQUEMA.efeito_ocorrencia",
 		"    insert into efeito_ocorrencia",
 	},
 	{
-		"delete: in the ledger's schema", hardening, "        update ESQUEMA.efeito_aplicado\n",
+		"delete: in the ledger's schema", function("ledger/efeito_aplicado_apagada"), "        update ESQUEMA.efeito_aplicado\n",
 		"        update efeito_aplicado\n",
 	},
-	{"search_path: retake", ages, "efeito_aplicado_retomada() returns trigger language plpgsql\n    set search_path = pg_catalog, pg_temp as", "efeito_aplicado_retomada() returns trigger language plpgsql as"},
+	{"search_path: retake", function("ledger/efeito_aplicado_retomada"), "efeito_aplicado_retomada() returns trigger language plpgsql\n    set search_path = pg_catalog, pg_temp as", "efeito_aplicado_retomada() returns trigger language plpgsql as"},
 	{
-		"search_path: wakes the consumer", hardening,
-		"alter function evento_arquivado_avisa() set search_path = pg_catalog, pg_temp;\n", "",
+		"search_path: wakes the consumer", function("archive/evento_arquivado_avisa"),
+		"set search_path = pg_catalog, pg_temp", "",
 	},
 	{
-		"search_path: append-only", hardening,
-		"alter function somente_acrescimo() set search_path = pg_catalog, pg_temp;\n", "",
+		"search_path: append-only", function("ledger/somente_acrescimo"),
+		"set search_path = pg_catalog, pg_temp", "",
 	},
 	{
 		"the ledger: is not emptied", hardening,

@@ -70,7 +70,8 @@ const (
 	beginSQL = `
 		insert into passada (executor, inicios, intervalo, dispara)
 		values ($1, $2::timestamptz[], nullif($3::bigint, 0) * interval '1 microsecond', $4::boolean and not exists (
-			select from executor where papel = 'run' and visto_em > clock_timestamp() - interval '30 seconds'))
+			select from executor where papel = 'run' and visto_em > clock_timestamp() - interval '30 seconds'
+				and reprise_atual(esquema)))
 		on conflict (unica) do update set executor = excluded.executor, inicios = excluded.inicios,
 			intervalo = excluded.intervalo, dispara = excluded.dispara or passada.dispara,
 			terminada_em = null, erro = null, erro_msg = null`

@@ -1,0 +1,84 @@
+package upgrade
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// The first schemas whose programs do this.
+const (
+	passesFire         = 45
+	clientsAcceptLater = 71
+)
+
+// Announce tells what works otherwise than under the schema version before the migration.
+func Announce(from int64, c *config.Config, tell func(error)) {
+	if from < clientsAcceptLater {
+		tell(bilingual.New(
+			"a consumer in Go that was built from release 141b2c0 or an earlier one keeps running, but cannot start "+
+				"again. The safe order is: deploy the consumer with this version's package ledger, then migrate. "+
+				"If you have not deployed it, do so now",
+			"um consumidor em Go compilado com a versão 141b2c0 ou uma anterior continua no ar, mas não inicia de "+
+				"novo. A ordem segura é: implante o consumidor com o pacote ledger desta versão, e depois migre. "+
+				"Se ainda não o implantou, faça isso agora"))
+	}
+	if from >= passesFire {
+		return
+	}
+	var applies []string
+	for _, s := range c.Schedules {
+		if s.Task == "queue" && replay.Mode(s.Mode) == replay.Apply {
+			applies = append(applies, s.Name)
+		}
+	}
+	switch {
+	case len(applies) > 0:
+		tell(bilingual.Errorf(
+			`from now on "reprise run --once" fires schedules, and these queue applies, which send effects: %s. `+
+				"Remove those that you do not want before the next pass",
+			`daqui em diante "reprise run --once" dispara agendamentos, e estes põem na fila aplicações, que enviam `+
+				"efeitos: %s. Remova os que você não quer antes da próxima passada", strings.Join(applies, ", ")))
+	case len(c.Schedules) == 0:
+		tell(bilingual.New(
+			`from now on "reprise run --once" fires schedules, applies included. This configuration has none: `+
+				`if the runners have another, look at it with "reprise config check" before the next pass`,
+			`daqui em diante "reprise run --once" dispara agendamentos, inclusive aplicações. Esta configuração não `+
+				`tem nenhum: se os executores têm outra, veja-a com "reprise config check" antes da próxima passada`))
+	}
+}
+
+const (
+	// Any role may run a migration that has nothing to do.
+	seesProcessesSQL = `select has_table_privilege('executor', 'select')`
+	olderSQL         = `
+		select id, papel as role, maquina as machine, pid, versao as version from executor
+		where not reprise_atual(esquema) and visto_em > clock_timestamp() - interval '30 seconds' - $1::interval
+		order by iniciado_em, id`
+)
+
+// NameOlder tells of each process that is older than the database. Heartbeats waited as long as the migration took.
+func NameOlder(ctx context.Context, pool *pgxpool.Pool, took time.Duration, tell func(error)) error {
+	var sees bool
+	if err := pool.QueryRow(ctx, seesProcessesSQL).Scan(&sees); err != nil || !sees {
+		return err
+	}
+	older, err := db.Collect(ctx, pool, pgx.RowToStructByNameLax[replay.Host], olderSQL, took)
+	if err != nil {
+		return fmt.Errorf("look for older processes: %w", err)
+	}
+	for _, h := range older {
+		tell(message.NewError(message.OlderProcess(h.Role, h.Machine, h.PID, h.Version)))
+	}
+	return nil
+}

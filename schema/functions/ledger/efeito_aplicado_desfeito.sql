@@ -1,0 +1,14 @@
+-- What is done stays done, whatever a former owner says, unless a person takes back what a person said.
+create or replace function ESQUEMA.efeito_aplicado_desfeito() returns trigger language plpgsql
+    set search_path = pg_catalog, pg_temp as $$
+begin
+    if current_user = (select pg_get_userbyid(proowner) from pg_proc
+                       where oid = 'ESQUEMA.efeito_desfaz(bigint,text,text)'::regprocedure)
+       and exists (select from ESQUEMA.efeito_revisao r
+                   where r.chave = old.chave and r.versao_vista = old.atualizado_em and r.decisao = 'desfazer') then
+        return new;
+    end if;
+    raise exception 'what a person settled is taken back by efeito_desfaz alone (%)', quote_literal(old.chave)
+        using errcode = 'insufficient_privilege';
+end
+$$;

@@ -1,0 +1,11 @@
+-- Why a replay has to stay; null if it may be removed.
+create or replace function ESQUEMA.reprocessamento_retido(r ESQUEMA.reprocessamento) returns text language sql stable
+    set search_path = pg_catalog, pg_temp as $$
+    select case
+        when r.modo <> 'simular' then 'apply'
+        when r.estado in ('enfileirado', 'executando', 'pausado') then 'unfinished'
+        when exists (select from ESQUEMA.reprocessamento a where a.simulacao_id = r.id) then 'approved'
+        else (select case when v.estado = 'aberta' then 'finding' else 'lag' end from ESQUEMA.verificacao v
+            where v.execucao_id = r.id and v.removida_em is null and v.vigiada)
+    end
+$$;

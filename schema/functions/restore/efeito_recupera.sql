@@ -1,0 +1,30 @@
+-- A person said what is in doubt: the effects of events from p_desde on, or, if that is null, nothing. From here on
+-- effects are sent again.
+create or replace function ESQUEMA.efeito_recupera(p_desde timestamptz, p_nota text, p_origem text)
+    returns void language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
+declare
+    antes ESQUEMA.efeito_continuidade;
+    agora record;
+begin
+    if coalesce(btrim(p_nota, E' \t\r\n\v\f'), '') = '' then
+        raise exception 'a note must say why' using errcode = 'invalid_parameter_value';
+    end if;
+    perform ESQUEMA.efeito_revisao_espera();
+    select * into antes from ESQUEMA.efeito_continuidade for update;
+    perform ESQUEMA.efeito_em_duvida();
+    select * into agora from ESQUEMA.efeito_servidor();
+    if p_desde is not null then
+        -- What was given back, or abandoned, may have been sent since by others.
+        update ESQUEMA.efeito_aplicado
+        set estado = 'incerto', motivo = 'restaurado', dono = null, livre = false, reenvio = false,
+            quarentena_ate = greatest(reservada_ate, clock_timestamp()), atualizado_em = clock_timestamp()
+        where estado = 'reservado' and (livre or coalesce(reservada_ate, atualizado_em + interval '5 minutes') < clock_timestamp());
+    end if;
+    update ESQUEMA.efeito_continuidade
+    set sistema = agora.sistema, linha = agora.linha, vez = vez + 1, vista_em = clock_timestamp();
+    perform ESQUEMA.efeito_revisao_acrescenta(format('servidor %s/%s', agora.sistema, agora.linha),
+        case when p_desde is null then 'nada-perdido' else 'recuperar' end, coalesce(p_origem, ''), p_nota, false,
+        format('servidor %s/%s', antes.sistema, antes.linha), null, coalesce(p_desde, antes.vista_em));
+end
+$$;
+revoke execute on function ESQUEMA.efeito_recupera(timestamptz, text, text) from public;

@@ -1,0 +1,101 @@
+-- Decides about the row that was seen. situacao says what came of it:
+--   decidido     it is recorded and carried out, as far as the ledger is concerned
+--   pedido       it is recorded, and waits for the same decision of a second person
+--   sem-nota, nao-incerto, mudou, quarentena, pedido-antes   refused, and nothing is recorded (see efeito_recusa)
+-- p_espera: how long a row waits that does not say itself until when a call could be alive; five minutes at least,
+-- after which a consumer without tokens takes a reservation for abandoned.
+-- A refused effect can be sent again, or discarded if others wait behind it.
+create or replace function ESQUEMA.efeito_decide(p_chave text, p_decisao text, p_nota text, p_vista timestamptz, p_forcar boolean,
+        p_origem text, p_espera interval,
+        out situacao text, out estado text, out restante float8, out id bigint, out revisor text, out forcada boolean, out motivo text,
+        out criado_em timestamptz, out hash_anterior bytea, out hash bytea)
+    language plpgsql security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+#variable_conflict use_column
+declare
+    linha record;
+    registro ESQUEMA.efeito_revisao;
+    a_dois boolean;
+    recusado ESQUEMA.efeito_aplicado;
+    verbo text := p_decisao;
+begin
+    if p_decisao is null or p_decisao not in ('confirmar', 'reenviar', 'descartar') then
+        raise exception 'decision %: confirmar, reenviar or descartar', p_decisao using errcode = 'invalid_parameter_value';
+    end if;
+    if coalesce(btrim(p_nota, E' \t\r\n\v\f'), '') = '' then
+        situacao := 'sem-nota';
+        return;
+    end if;
+    perform ESQUEMA.efeito_revisao_espera();
+    select e.estado, e.motivo, e.atualizado_em, greatest(0, extract(epoch from coalesce(e.quarentena_ate,
+            e.atualizado_em + greatest(p_espera, interval '5 minutes')) - clock_timestamp()))::float8 as quarentena
+    into linha from ESQUEMA.efeito_aplicado e where e.chave = p_chave for update;
+    estado := linha.estado;
+    select * into recusado from ESQUEMA.efeito_aplicado e
+    where e.chave = p_chave and e.desfecho = 'recusado' and case p_decisao
+        when 'reenviar' then e.conteudo is distinct from ESQUEMA.expurgo_marca()
+        when 'descartar' then exists ( -- a released effect waits in the ledger itself
+            select from ESQUEMA.evento_arquivado a
+                join ESQUEMA.evento_arquivado d on d.pedido_id = a.pedido_id and d.versao >= a.versao
+                join ESQUEMA.efeito_aplicado l on l.evento_id = d.id and l.estado = 'reservado'
+            where a.id = e.evento_id) or ESQUEMA.efeito_espera_atras(p_chave) > 0 end;
+    if found then
+        linha.motivo := 'recusado';
+        -- Earlier versions took the refusal of a retry for final. The attempt before it may have acted: that needs force.
+        linha.quarentena := (recusado.tentativas > 1 and recusado.anterior_viva is null)::int;
+    end if;
+    if linha.estado is null then
+        situacao := 'nao-incerto';
+        return;
+    elsif linha.estado <> 'incerto' and recusado.chave is null or linha.atualizado_em is distinct from p_vista then
+        situacao := 'mudou';
+        return;
+    elsif linha.quarentena > 0 and p_forcar is not true then
+        situacao := 'quarentena';
+        restante := linha.quarentena;
+        return;
+    end if;
+
+    a_dois := exists (select from ESQUEMA.quatro_olhos q
+        where q.acao = 'reenviar' and p_decisao = 'reenviar' or q.acao = 'forcar' and linha.quarentena > 0);
+    if a_dois and not exists (select from ESQUEMA.efeito_revisao r
+            where r.chave = p_chave and r.decisao = 'pedir-' || p_decisao and r.versao_vista = p_vista and r.revisor <> session_user) then
+        if exists (select from ESQUEMA.efeito_revisao r
+                where r.chave = p_chave and r.decisao = 'pedir-' || p_decisao and r.versao_vista = p_vista) then
+            situacao := 'pedido-antes';
+            return;
+        end if;
+        verbo := 'pedir-' || p_decisao;
+    end if;
+    registro := ESQUEMA.efeito_revisao_acrescenta(p_chave, verbo, coalesce(p_origem, ''), p_nota, linha.quarentena > 0, linha.estado,
+        linha.motivo, p_vista);
+    situacao := case when verbo = p_decisao then 'decidido' else 'pedido' end;
+    if verbo = 'reenviar' and recusado.chave is not null then
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'reservado', desfecho = null, resultado = null, dono = null, livre = true, reenvio = true,
+            reaberto = true, tentativas = 0, pode_ter_saido = false, atualizado_em = registro.criado_em
+        where e.chave = recusado.chave;
+    elsif verbo = 'reenviar' then
+        -- One more send is allowed. The row is in the ledger's hands from now on: a consumer without tokens that deletes it
+        -- only gives it back.
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'reservado', dono = null, livre = true, reenvio = true,
+            primeira_tentativa_em = coalesce(e.primeira_tentativa_em, e.criado_em),
+            motivo = null, atualizado_em = registro.criado_em
+        where e.chave = p_chave;
+    elsif verbo = p_decisao then
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'concluido', desfecho = case p_decisao when 'confirmar' then 'confirmado' else 'descartado' end,
+            motivo = null, atualizado_em = registro.criado_em
+        where e.chave = p_chave;
+    end if;
+    restante := 0;
+    id := registro.id;
+    revisor := registro.revisor;
+    forcada := registro.forcada;
+    motivo := registro.motivo_antes;
+    criado_em := registro.criado_em;
+    hash_anterior := registro.hash_anterior;
+    hash := registro.hash;
+end
+$$;
+revoke execute on function ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval) from public;
