@@ -1,6 +1,13 @@
 # shellcheck shell=bash
 # What the other scripts share. Sourced, not run.
 
+# In an empty environment bash has a PATH that its children do not get, and Go and npm have no place for their caches.
+printenv PATH >/dev/null || export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+if [ -z "${HOME:-}" ]; then
+  unset HOME # so that the tilde asks the user database
+  export HOME=~
+fi
+
 say() { printf '\033[1m== %s\033[0m\n' "$*" >&2; }
 fail() { printf '%s: %s\n' "$(basename "$0")" "$*" >&2; exit 1; }
 
@@ -30,7 +37,9 @@ postgres_bin() {
 install_package() { # DEBIAN-PACKAGES FEDORA-PACKAGES
   if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
     say "installing $1 (apt-get install)"
-    apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $1 >/dev/null
+    # dpkg refuses to work without ldconfig on the PATH.
+    apt-get update -qq && PATH=$PATH:/usr/sbin:/sbin DEBIAN_FRONTEND=noninteractive \
+      apt-get install -y -qq --no-install-recommends $1 >/dev/null
   elif [ "$(id -u)" = 0 ] && command -v dnf >/dev/null; then
     say "installing $2 (dnf install)"
     dnf install -y -q $2
