@@ -116,13 +116,22 @@ need_postgres() {
   say "PostgreSQL programs: $(postgres_bin)"
 }
 
-# Reports whether the Node client can be checked. Installs its packages, and Node where possible.
+# Reports whether the Node client can be tested. Installs its packages, and Node where possible.
 have_node() {
   command -v npm >/dev/null || install_package npm npm || return 1
-  node -e 'const [a, b] = process.versions.node.split("."); process.exit(a * 100 + +b >= 2019 ? 0 : 1)' || return 1
+  node_since 18.0 || return 1
   local client=scripts/clients/node
-  [ $client/node_modules/.package-lock.json -nt $client/package-lock.json ] ||
-    (cd $client && npm ci --include=dev --ignore-scripts --no-audit --no-fund) || fail "npm ci failed in $client"
+  # npm omits the linter's binary where Node is too old for it, so another Node needs another installation.
+  if [ $client/node_modules/.package-lock.json -nt $client/package-lock.json ] &&
+    grep -qsxF "$(node --version)" $client/node_modules/.node-version; then
+    return 0
+  fi
+  (cd $client && npm ci --include=dev --ignore-scripts --no-audit --no-fund --engine-strict=false --loglevel=error &&
+    node --version >node_modules/.node-version) || fail "npm ci failed in $client"
+}
+
+node_since() { # MAJOR.MINOR
+  node -e 'process.exit(process.versions.node.localeCompare(process.argv[1], "en", {numeric: true}) < 0 ? 1 : 0)' "$1"
 }
 
 # Reports whether the Python client can be checked, and names the interpreter in REPRISE_PYTHON. The system's packages
