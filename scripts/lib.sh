@@ -48,12 +48,17 @@ install_package() { # DEBIAN-PACKAGES FEDORA-PACKAGES
   fi
 }
 
-# The folder with the packages that an ordinary user unpacked.
+# The folder with the packages that were unpacked. Servers refuse to run as root, and no other user can enter its home.
 unpacked=${XDG_CACHE_HOME:-$HOME/.cache}/reprise/debian
+[ "$(id -u)" != 0 ] || unpacked=/var/cache/reprise/debian
 
-# Unpacks a Debian package, and what it needs and the system lacks, for an ordinary user. apt checks the signatures.
-unpack_package() { # DEBIAN-PACKAGE
-  [ "$(id -u)" != 0 ] && command -v apt-get >/dev/null && command -v dpkg >/dev/null || return 1
+can_unpack() { command -v apt-get >/dev/null && command -v dpkg >/dev/null; }
+
+# Unpacks a Debian package, and what it needs and the system lacks. apt checks the signatures. None of the package's
+# scripts runs, so no service is enabled or started.
+unpack_package() ( # DEBIAN-PACKAGE
+  can_unpack || return 1
+  umask 022
   say "unpacking $1 into $unpacked"
   local apt=(apt-get -qq -o Debug::NoLocking=true
     -o "Dir::State=$unpacked/state" -o Dir::State::status=/var/lib/dpkg/status -o "Dir::Cache=$unpacked/cache")
@@ -63,18 +68,39 @@ unpack_package() { # DEBIAN-PACKAGE
   for package in "$unpacked"/cache/archives/*.deb; do
     dpkg -x "$package" "$unpacked/root" && rm "$package" || return 1
   done
+)
+
+# Writes a starter with which an unpacked program finds its libraries, in whatever environment it is started.
+write_starter() ( # PROGRAM FOLDER
+  local libraries starter=$2/${1##*/}
+  umask 022
+  libraries=$(printf '%s:' "$unpacked"/root/usr/lib/*-linux-gnu "$unpacked"/root/lib/*-linux-gnu)
+  mkdir -p "$2"
+  # Another run may be using the old one.
+  printf '#!/bin/sh\nLD_LIBRARY_PATH="%s" exec "%s" "$@"\n' "${libraries%:}" "$1" >"$starter.$$"
+  chmod +x "$starter.$$"
+  mv "$starter.$$" "$starter"
+)
+
+# Reports whether a program is installed or unpacked, and puts it on the PATH.
+finds_program() { # PROGRAM
+  command -v "$1" >/dev/null && return 0
+  local folder
+  for folder in /usr/sbin "$unpacked"/root/usr/{bin,sbin}; do
+    if [ -x "$folder/$1" ]; then
+      write_starter "$folder/$1" "$unpacked/tools" || return 1
+      PATH=$PATH:$unpacked/tools
+      return 0
+    fi
+  done
+  return 1
 }
 
-# Makes programs of an unpacked PostgreSQL find its libraries, in whatever environment they are started.
 use_unpacked_postgres() {
-  local bin program libraries
+  local bin program
   bin=$(printf '%s\n' "$unpacked"/root/usr/lib/postgresql/*/bin | sort -rV | head -n 1)
-  libraries=$(printf '%s:' "$unpacked"/root/usr/lib/*-linux-gnu "$unpacked"/root/lib/*-linux-gnu)
-  mkdir -p "$unpacked/bin"
   for program in "$bin"/*; do
-    program=$(basename "$program")
-    printf '#!/bin/sh\nLD_LIBRARY_PATH=%s exec %s/%s "$@"\n' "${libraries%:}" "$bin" "$program" >"$unpacked/bin/$program"
-    chmod +x "$unpacked/bin/$program"
+    write_starter "$program" "$unpacked/bin"
   done
   export REPRISE_PG_BIN=$unpacked/bin
 }
