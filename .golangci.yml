@@ -12,6 +12,7 @@ linters:
     - durationcheck
     - errname
     - errorlint
+    - forbidigo
     - gocheckcompilerdirectives
     - lll
     - makezero
@@ -25,6 +26,10 @@ linters:
     - wastedassign
   settings:
     lll: {line-length: 120, tab-width: 4}
+    forbidigo:
+      analyze-types: true # also under another name of the import
+      forbid:
+        - {pattern: '^(exec\.Command(Context)?|os\.StartProcess)$', msg: "use pgtest.Command, which has a deadline"}
     errcheck:
       exclude-functions: # printing to a person: there is nobody to tell
         - fmt.Fprint
@@ -142,6 +147,8 @@ linters:
   exclusions:
     presets: [std-error-handling]
     rules:
+      - {linters: [forbidigo], path-except: _test\.go}
+      - {linters: [forbidigo], path: (cmd/release_record|schema/current|scripts/clients/consumer)_test\.go}
       - {linters: [lll], source: "[\"'`]"} # a sentence or a statement of SQL is not cut
       - {linters: [lll], path: ledger/recordsql\.go}
 formatters:

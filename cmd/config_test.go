@@ -2,12 +2,12 @@ package cmd
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestConfig_PlantedInTheWorkingDirectory is not read: its provider would be sent this user's secrets.
@@ -22,7 +22,7 @@ func TestConfig_PlantedInTheWorkingDirectory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(path, "config", "check")
+	cmd := pgtest.Command(t, path, "config", "check")
 	cmd.Dir, cmd.Env = folder, []string{"HOME=" + t.TempDir()}
 	out, err := cmd.CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "no configuration file") ||

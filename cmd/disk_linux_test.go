@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -49,7 +48,7 @@ func TestP1_FullDisk(t *testing.T) {
 
 			filled := s.atRequest(100, fill, func() {})
 			cmd, _, errout := s.start("replay", "run", "a")
-			<-filled
+			s.await("the disk is full", filled)
 			s.waitUntil("the cause is named", func() bool { return strings.Contains(errout.String(), disk.said) })
 			s.provider.OnRequest(func(key string) {
 				if s.int(`select count(*) from efeito_aplicado where chave = $1 and estado = 'reservado'`, key) != 1 {
@@ -102,7 +101,7 @@ func (s *site) inFilesOfTheirSize() (fill, free func()) {
 			return
 		}
 		// A process may do so to others of its own user.
-		cmd := exec.Command("sh", "-c", `for pid in "$@"; do prlimit --fsize=`+soft+
+		cmd := pgtest.Command(s.t, "sh", "-c", `for pid in "$@"; do prlimit --fsize=`+soft+
 			`: --pid "$pid" || test ! -d "/proc/$pid" || exit 1; done`, "sh", strconv.Itoa(postmaster))
 		cmd.Args = append(cmd.Args, strings.Fields(s.text(`select string_agg(pid::text, ' ') from pg_stat_activity`))...)
 		if owner := s.ownerOf(server); int(owner.Uid) != os.Getuid() {

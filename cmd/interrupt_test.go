@@ -36,7 +36,7 @@ func TestP1_Interrupted_Repeatedly(t *testing.T) {
 			time.Sleep(20 * time.Millisecond) // so that others are in flight
 		})
 		cmd, out, errout := s.start("replay", "run", "a")
-		<-busy
+		s.await("the calls begin", busy)
 		if n := connections(); n > 2*workers+10 {
 			t.Errorf("round %d: %d connections", round, n)
 		}

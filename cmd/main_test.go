@@ -35,7 +35,12 @@ var binary = sync.OnceValues(func() (string, error) {
 	}
 	binaryDir = dir
 	path := filepath.Join(dir, "reprise")
-	out, err := exec.Command("go", "build", "-tags", "failpoint", "-ldflags=-w", "-o", path, "./reprise").CombinedOutput()
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
+	defer cancel()
+	//nolint:forbidigo // the build belongs to no single test
+	build := exec.CommandContext(ctx, "go", "build", "-tags", "failpoint", "-ldflags=-w", "-o", path, "./reprise")
+	build.WaitDelay = time.Minute
+	out, err := build.CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("build: %w\n%s", err, out)
 	}
@@ -167,7 +172,7 @@ func (s *site) command(args ...string) *exec.Cmd {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	cmd := exec.Command(path, append([]string{"--config", s.config}, args...)...)
+	cmd := pgtest.Command(s.t, path, append([]string{"--config", s.config}, args...)...)
 	cmd.Env = s.env
 	if s.url != "" { // in the environment, where other users do not see its password
 		cmd.Env = append(cmd.Environ(), "REPRISE_DATABASE_URL="+s.url)

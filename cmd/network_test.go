@@ -27,7 +27,7 @@ func TestP1_P8_NetworkFaults(t *testing.T) {
 					"--partitions", "4")
 				healed := s.atRequest(25, func() { fault.on(p) }, func() { time.Sleep(2 * time.Second); fault.off(p) })
 				s.run("replay", "run", "a")
-				<-healed
+				s.await("the network heals", healed)
 				s.wantSettledBehindCheckpoints()
 				s.quiet("a")
 				s.wantPromises(policy, events)

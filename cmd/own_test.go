@@ -2,10 +2,11 @@ package cmd
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestOwnMain: the program in this package's documentation, in a module of its own, has all commands with its handler.
@@ -50,7 +51,7 @@ func TestOwnMain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	build := exec.Command("go", "build", "-mod=mod", "-o", "shop", ".") // with our flags, so from our cache
+	build := pgtest.Command(t, "go", "build", "-mod=mod", "-o", "shop", ".") // with our flags, so from our cache
 	build.Dir = folder
 	build.Env = append(os.Environ(), "GOPROXY=off")
 	if out, err := build.CombinedOutput(); err != nil {
@@ -58,7 +59,7 @@ func TestOwnMain(t *testing.T) {
 	}
 	shop := func(stdin string, args ...string) string {
 		t.Helper()
-		run := exec.Command(filepath.Join(folder, "shop"), append([]string{"--config", "reprise.toml"}, args...)...)
+		run := pgtest.Command(t, filepath.Join(folder, "shop"), append([]string{"--config", "reprise.toml"}, args...)...)
 		run.Dir, run.Stdin = folder, strings.NewReader(stdin)
 		out, err := run.CombinedOutput()
 		if err != nil {

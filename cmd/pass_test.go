@@ -18,7 +18,7 @@ func TestP8_Pass_OneAtATime(t *testing.T) {
 	var once sync.Once
 	s.provider.OnRequest(func(string) { once.Do(func() { close(began) }); <-gate })
 	first, _, _ := s.start("run", "--once")
-	<-began
+	s.await("the calls begin", began)
 	if r := s.want(exitRefused, "run", "--once"); !strings.Contains(r.errout, "a pass of ") {
 		t.Error(r.errout)
 	}

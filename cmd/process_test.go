@@ -55,6 +55,16 @@ func (p *process) wait(limit time.Duration) int {
 	}
 }
 
+// await waits for a signal that a process brings about, and that never comes if the process ends early.
+func (s *site) await(what string, signal <-chan struct{}) {
+	s.t.Helper()
+	select {
+	case <-signal:
+	case <-time.After(3 * time.Minute):
+		s.t.Fatalf("it does not come about that %s", what)
+	}
+}
+
 // slowly delays the provider's answers, and reports when n requests have arrived.
 func (s *site) slowly(each time.Duration, n int) <-chan struct{} {
 	reached := make(chan struct{})
@@ -101,7 +111,7 @@ func TestP3_P8_Terminated_HandsOver(t *testing.T) {
 				s.queue(events)
 				busy := s.slowly(20*time.Millisecond, 30)
 				p := s.background(command...)
-				<-busy
+				s.await("the calls begin", busy)
 				p.signal(sig)
 				code := p.wait(30 * time.Second)
 				if code != exitInterrupted && code != exitDone {

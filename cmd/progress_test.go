@@ -45,7 +45,7 @@ func TestP8_Progress_EachEventOnce(t *testing.T) {
 					}
 				})
 				p := s.background("replay", "run", "a")
-				<-reached
+				s.await("the call to die in arrives", reached)
 				p.signal(syscall.SIGKILL)
 				p.wait(time.Minute)
 				close(killed)

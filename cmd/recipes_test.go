@@ -16,6 +16,7 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // recipe returns a block of code from a section of the page about providers.
@@ -61,15 +62,15 @@ func TestRecipe_Stripe(t *testing.T) {
 	fullOnly(t, "builds stripe-mock")
 	t.Parallel()
 	program := filepath.Join(t.TempDir(), "stripe-mock")
-	build := exec.Command("go", "-C", "../scripts/tools", "build", "-o", program, "github.com/stripe/stripe-mock")
+	build := pgtest.Command(t, "go", "-C", "../scripts/tools", "build", "-o", program, "github.com/stripe/stripe-mock")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	s := recipeSite(t, "Stripe charge and refund", "charge", "STRIPE_AUTHORIZATION=Bearer sk_test_123")
-	mock := exec.CommandContext(t.Context(), program, "-http-addr", "127.0.0.1:0", "-https-addr", "127.0.0.1:0")
+	mock := pgtest.Command(t, program, "-http-addr", "127.0.0.1:0", "-https-addr", "127.0.0.1:0")
 	out, err := mock.StdoutPipe()
 	s.must(errors.Join(err, mock.Start()))
-	t.Cleanup(func() { _ = mock.Wait() })
+	t.Cleanup(func() { _, _ = mock.Process.Kill(), mock.Wait() })
 	address := ""
 	for lines := bufio.NewScanner(out); address == ""; {
 		if !lines.Scan() {

@@ -104,7 +104,7 @@ func TestP1_P8_RefusingServer(t *testing.T) {
 				}
 			})
 			runner := s.background("run")
-			<-began
+			s.await("the database refuses", began)
 			s.waitUntil("the runner says why and what to do", func() bool {
 				return strings.Contains(runner.errout.String(), refusal.said) &&
 					strings.Contains(runner.errout.String(), refusal.advice)

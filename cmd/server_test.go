@@ -57,7 +57,7 @@ func TestP1_P8_DatabaseRestarts(t *testing.T) {
 					s.startAgain(server)
 				})
 				s.run("replay", "run", "a")
-				<-healed
+				s.await("the server is back", healed)
 				s.wantSettledBehindCheckpoints()
 				s.quiet("a")
 				s.wantPromises(policy, events)
@@ -98,7 +98,7 @@ func TestP1_P8_Live_DatabaseRestarts(t *testing.T) {
 	})
 	live, out, errout := s.start("live", "--from", "0")
 	defer func() { _ = live.Process.Kill() }()
-	<-healed
+	s.await("the server is back", healed)
 	s.waitUntil("the live consumer is at the end", func() bool {
 		var at int
 		err := s.pool.QueryRow(context.Background(),
@@ -136,7 +136,10 @@ func TestP1_P8_BackendsTerminated(t *testing.T) {
 			var monkey sync.WaitGroup
 			terminated := 0
 			monkey.Go(func() {
-				<-began
+				select {
+				case <-began:
+				case <-ctx.Done(): // the program ended before its fifth call
+				}
 				// each failure of a job makes the pause before its next try longer
 				for ctx.Err() == nil && terminated < 25 {
 					terminated += s.terminateOne()

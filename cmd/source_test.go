@@ -110,9 +110,9 @@ func TestP18_Table_Killed(t *testing.T) {
 				}
 			}
 			t.Logf("the killed runners archived %d", s.int("select count(*) from evento_arquivado"))
-			for s.int(`select count(*) from pg_stat_activity where datname = current_database() and application_name = 'reprise'`) > 0 {
-				time.Sleep(20 * time.Millisecond) // the last claim may still be on its way
-			}
+			s.waitUntil("their sessions end", func() bool { // the last claim may still be on its way
+				return s.int(`select count(*) from pg_stat_activity where datname = current_database() and application_name = 'reprise'`) == 0
+			})
 			s.env = nil
 			s.want(exitDone, "source", "pull")
 			const idsSQL = `select count(*) || ' ' || md5(string_agg(id::text, '' order by %s)) from %s`

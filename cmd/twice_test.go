@@ -29,7 +29,7 @@ func TestP1_Replay_StartedThreeTimes(t *testing.T) {
 	for range cap(ends) {
 		go func() { ends <- s.run("replay", "run", "a") }()
 	}
-	<-started
+	s.await("the calls begin", started)
 	second := <-ends // the first works as long as its calls hang
 	scheduled := s.run("run", "--once")
 	close(goOn)

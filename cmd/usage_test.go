@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestUsage_BothLanguages: a usage error names the correct input in the terminal's language, with the same exit code.
@@ -45,7 +47,7 @@ func TestUsage_BothLanguages(t *testing.T) {
 		{"status", "no database is configured", "nenhum banco está configurado"},
 	} {
 		for lang, want := range map[string]string{"en_US.UTF-8": c.english, "pt_BR.UTF-8": c.portuguese} {
-			cmd := exec.Command(path, strings.Fields(c.args)...)
+			cmd := pgtest.Command(t, path, strings.Fields(c.args)...)
 			cmd.Dir, cmd.Env = home, []string{"HOME=" + home, "LANG=" + lang}
 			out, err := cmd.CombinedOutput()
 			var exit *exec.ExitError
@@ -75,7 +77,7 @@ func TestHelp_InTheConfiguredLanguage(t *testing.T) {
 		"__complete replay list --limi":   "--limit\tnúmero máximo",
 		"replay queue --from 2026-10-14x": "não é uma data",
 	} {
-		cmd := exec.Command(path, strings.Fields(args)...)
+		cmd := pgtest.Command(t, path, strings.Fields(args)...)
 		cmd.Env = []string{"HOME=" + home, "LANG=C", "REPRISE_CONFIG=" + config}
 		if out, _ := cmd.CombinedOutput(); !strings.Contains(string(out), want) {
 			t.Errorf("reprise %s: no %q in\n%s", args, want, out)

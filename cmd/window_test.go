@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestQueue_PrintsTheWindow in its zone and as UTC instants, regardless of the program's time zone; a simulation then
@@ -119,7 +119,7 @@ func TestFlags_NoneSplitsItsValue(t *testing.T) {
 // TestZones_BuiltIn: time zones work on a host without zone data.
 func TestZones_BuiltIn(t *testing.T) {
 	t.Parallel()
-	deps, err := exec.Command("go", "list", "-deps", ".").Output()
+	deps, err := pgtest.Command(t, "go", "list", "-deps", ".").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

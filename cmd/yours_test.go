@@ -3,7 +3,6 @@ package cmd
 import (
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -52,7 +51,7 @@ func TestReadme_YourEvents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shell := exec.Command("bash", "-euc", "trap 'kill $(jobs -p)' EXIT\n"+
+	shell := pgtest.Command(t, "bash", "-euc", "trap 'kill $(jobs -p)' EXIT\n"+
 		strings.ReplaceAll(script, "127.0.0.1:8025", address))
 	shell.Dir = folder
 	shell.Env = append(os.Environ(), "PATH="+filepath.Dir(path)+":"+os.Getenv("PATH"), "REPRISE_DATABASE_URL="+

@@ -23,6 +23,7 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/tui/tuitest"
 )
 
@@ -145,7 +146,7 @@ func start(t *testing.T, task string, shell ...string) *console {
 		t.Fatal(err)
 	}
 	args := append(shell, os.Args[0])
-	c.cmd = exec.Command(args[0], args[1:]...)
+	c.cmd = pgtest.Command(t, args[0], args[1:]...)
 	c.cmd.Env = append(os.Environ(), taskVariable+"="+task, "CRASH_DIR="+c.crashDir, "TERM=xterm-256color",
 		"LANG=C.UTF-8", "LC_ALL=")
 	c.cmd.Stdin, c.cmd.Stdout, c.cmd.Stderr = tty, tty, tty
@@ -391,7 +392,7 @@ func TestLatency_KeyToFrame(t *testing.T) {
 
 func TestTerminal_Required(t *testing.T) {
 	t.Parallel()
-	cmd := exec.Command(os.Args[0])
+	cmd := pgtest.Command(t, os.Args[0])
 	cmd.Env = append(os.Environ(), taskVariable+"=plain")
 	out, err := cmd.CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "needs a terminal") || strings.Contains(string(out), "\x1b") {

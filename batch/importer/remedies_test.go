@@ -26,7 +26,7 @@ func TestRemedies_Commands(t *testing.T) {
 			}
 			folder := filepath.Dir(write(t, "day", event(1, paid)))
 			shell := func(line string) []byte {
-				command := exec.CommandContext(t.Context(), "sh", "-c", line)
+				command := pgtest.Command(t, "sh", "-c", line)
 				command.Dir = folder
 				out, err := command.Output()
 				if err != nil {

@@ -2,14 +2,15 @@ package process
 
 import (
 	"os"
-	"os/exec"
 	"testing"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestIsDead_HiddenProcess: where the system hides the processes of others, a live one is not taken for dead, a dead
 // one is, and a process that cannot see itself is not taken for a later one of its number.
 func TestIsDead_HiddenProcess(t *testing.T) {
-	child := exec.Command("true")
+	child := pgtest.Command(t, "true")
 	if err := child.Run(); err != nil {
 		t.Fatal(err)
 	}

@@ -4,13 +4,13 @@ import (
 	"archive/zip"
 	"crypto/sha256"
 	"io"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // The years over which every zone is tried.
@@ -22,7 +22,7 @@ func everyZone(t *testing.T) []*time.Location {
 	if testing.Short() {
 		t.Skip("volume: every zone over thirty years")
 	}
-	root, err := exec.Command("go", "env", "GOROOT").Output() // a build with -trimpath does not know it
+	root, err := pgtest.Command(t, "go", "env", "GOROOT").Output() // a build with -trimpath does not know it
 	if err != nil {
 		t.Fatal(err)
 	}

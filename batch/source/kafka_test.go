@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -127,7 +126,7 @@ func TestP18_Kafka_Kills(t *testing.T) {
 	each := *kafkaRecords / *kafkaKills / writers
 	for round := range *kafkaKills {
 		before := s.text(`select count(*) from evento_arquivado`)
-		puller := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		puller := pgtest.Command(t, os.Args[0], "-test.run=^"+t.Name()+"$")
 		puller.Env = append(os.Environ(), variable+"="+s.Brokers[0]+" "+s.pool.Config().ConnString())
 		puller.Stdout = t.Output()
 		s.must(puller.Start())

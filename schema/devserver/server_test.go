@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"reprise.dev/reprise/schema/devserver"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // startVariable makes the test's program start the server in the directory that it names, and end.
@@ -200,7 +200,7 @@ func TestServer_OutlivesItsStarter(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := server(t, devserver.Options{Dir: dir})
-	starter := exec.CommandContext(t.Context(), program)
+	starter := pgtest.Command(t, program)
 	starter.Env = append(os.Environ(), startVariable+"="+dir)
 	// Waits until all copies of the output are closed, so it also proves that the server has none.
 	if out, err := starter.CombinedOutput(); err != nil {
@@ -243,7 +243,7 @@ func TestServer_ReusedPidLeftAlone(t *testing.T) {
 	start(t, s)
 	stop(t, s)
 
-	bystander := exec.Command("sleep", "60")
+	bystander := pgtest.Command(t, "sleep", "60")
 	if err := bystander.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -129,7 +129,7 @@ func TestSharedServer_EndsWithItsLastUser(t *testing.T) {
 	}
 	var users []*exec.Cmd
 	for range 2 {
-		user := exec.Command(program, "-test.run=^"+t.Name()+"$")
+		user := pgtest.Command(t, program, "-test.run=^"+t.Name()+"$")
 		if err := user.Start(); err != nil {
 			t.Fatal(err)
 		}

@@ -1,13 +1,14 @@
 package main
 
 import (
+	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/scripts/bench/rig"
 )
 
@@ -72,7 +73,7 @@ func TestOptions_Refused(t *testing.T) {
 func build(t *testing.T, folder string) string {
 	t.Helper()
 	program := filepath.Join(t.TempDir(), filepath.Base(folder))
-	if out, err := exec.Command("go", "-C", folder, "build", "-o", program, ".").CombinedOutput(); err != nil {
+	if out, err := pgtest.Command(t, "go", "-C", folder, "build", "-o", program, ".").CombinedOutput(); err != nil {
 		t.Fatalf("build %s: %v\n%s", folder, err, out)
 	}
 	return program
@@ -83,7 +84,9 @@ func TestSides_DoTheWork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the peers, and kills them")
 	}
-	server, err := rig.Start(t.Context(), build(t, "../../cmd/reprise"))
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute) // for the processes that it starts
+	defer cancel()
+	server, err := rig.Start(ctx, build(t, "../../cmd/reprise"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,14 +96,14 @@ func TestSides_DoTheWork(t *testing.T) {
 	if _, err := os.Stat("../clients/node/node_modules"); err == nil { // scripts/test says if it is missing
 		o.only, sides = o.only+",effects", sides+2
 	}
-	if rows, err := measure(t.Context(), server, o, t.Output()); err != nil || len(rows) != sides {
+	if rows, err := measure(ctx, server, o, t.Output()); err != nil || len(rows) != sides {
 		t.Fatalf("%d rows, want %d: %v", len(rows), sides, err)
 	}
 
 	b := &bench{options: o, server: server, log: t.Output(), databases: map[string]*rig.Rig{}}
 	defer b.dropDatabases()
 	l := load{events: o.effects, inFlight: 4, kills: o.kills, latency: 20 * time.Millisecond}
-	if err := b.race(t.Context(), "kills", l, b.dbos); err != nil {
+	if err := b.race(ctx, "kills", l, b.dbos); err != nil {
 		t.Fatal(err)
 	}
 	peer, own := b.rows[0].Harm[0], b.rows[1].Harm[0]

@@ -1,10 +1,10 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestMain is the naive applier where the control starts it.
@@ -30,7 +31,7 @@ func TestChaos(t *testing.T) {
 		t.Skip("chaos")
 	}
 	binary := filepath.Join(t.TempDir(), "reprise")
-	if out, err := exec.Command("go", "build", "-o", binary, "../../cmd/reprise").CombinedOutput(); err != nil {
+	if out, err := pgtest.Command(t, "go", "build", "-o", binary, "../../cmd/reprise").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
 	}
 	plans, err := plansFor(plan{Seed: 14, Chaos: 6 * time.Second, Events: 1500, Binary: binary}, "", false)
@@ -42,7 +43,9 @@ func TestChaos(t *testing.T) {
 		t.Run(result{Policy: string(p.Policy), Control: p.Control, Ordered: p.Ordered}.name(), func(t *testing.T) {
 			t.Parallel()
 			var log strings.Builder
-			r, err := run(t.Context(), p, &log)
+			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute) // for the processes that it starts
+			defer cancel()
+			r, err := run(ctx, p, &log)
 			if err != nil {
 				t.Fatalf("%v\n%s", err, &log)
 			}
@@ -114,14 +117,14 @@ func main() {
 		t.Fatal(err)
 	}
 	binary := filepath.Join(dir, "program")
-	if out, err := exec.Command("go", "build", "-overlay", overlay, "-o", binary, main).CombinedOutput(); err != nil {
+	if out, err := pgtest.Command(t, "go", "build", "-overlay", overlay, "-o", binary, main).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for _, step := range steps {
 		if err := (&process{clock: clock}).setClock(step); err != nil {
 			t.Fatal(err)
 		}
-		cmd := exec.Command(binary)
+		cmd := pgtest.Command(t, binary)
 		cmd.Env = []string{clockVariable + "=" + clock}
 		from := time.Now().Add(step).Truncate(time.Second)
 		out, err := cmd.CombinedOutput()

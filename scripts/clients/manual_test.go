@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/devserver"
+	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/seedsql"
 )
 
@@ -66,7 +67,7 @@ func TestManual_Applier(t *testing.T) {
 		}
 	}
 	npm := func(args ...string) string {
-		cmd := exec.Command("npm", append(args, "--offline", "--silent", "--cache", filepath.Join(app, "cache"))...)
+		cmd := pgtest.Command(t, "npm", append(args, "--offline", "--silent", "--cache", filepath.Join(app, "cache"))...)
 		cmd.Dir = app
 		return run(t, cmd)
 	}

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/handler/process"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/sample"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // paid are the payments of a sample day, some of which no handler can use.
@@ -91,7 +92,7 @@ func build(t *testing.T, folder string) {
 		0o600); err != nil {
 		t.Fatal(err)
 	}
-	build := exec.Command("go", "build", "-o", "replay", ".")
+	build := pgtest.Command(t, "go", "build", "-o", "replay", ".")
 	build.Dir = folder
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -134,6 +134,7 @@ func misbehave(how string, args []string) {
 				hoard = append(hoard, some)
 			}
 		case "has a child": // which holds a lock for as long as it lives
+			//nolint:forbidigo // this is the handler, whose child is meant to hang
 			child := exec.Command(os.Args[0], "handler", "holds", args[0])
 			held, err := child.StdoutPipe()
 			if err == nil {

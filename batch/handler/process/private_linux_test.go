@@ -2,11 +2,12 @@ package process
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestProcess_CannotReadParentEnvironment: neither from its variables nor under /proc. Root can read everything, so as
@@ -32,7 +33,7 @@ func TestProcess_CannotReadParentEnvironment(t *testing.T) {
 	if err := os.Mkdir(empty, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	ask := exec.Command(program, "handler", "is spied on", empty)
+	ask := pgtest.Command(t, program, "handler", "is spied on", empty)
 	ask.Dir = "/"
 	ask.Env = []string{"PATH=" + os.Getenv("PATH"), "REPRISE_DATABASE_URL=the-secret"}
 	if os.Getuid() == 0 {

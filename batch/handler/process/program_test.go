@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
@@ -14,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 func events(ids ...string) []replay.Event {
@@ -149,13 +149,11 @@ func TestProcessesEnd(t *testing.T) {
 	t.Run("when the program is killed", func(t *testing.T) {
 		t.Parallel()
 		lock := filepath.Join(t.TempDir(), "lock")
-		program := exec.Command(os.Args[0], "handler", "asks", lock, t.TempDir())
+		program := pgtest.Command(t, os.Args[0], "handler", "asks", lock, t.TempDir())
 		if err := program.Start(); err != nil {
 			t.Fatal(err)
 		}
-		for taken := false; !taken; time.Sleep(10 * time.Millisecond) {
-			taken = !isFree(t, lock)
-		}
+		await(t, "the child takes the lock", func() bool { return !isFree(t, lock) })
 		if err := program.Process.Kill(); err != nil {
 			t.Fatal(err)
 		}
@@ -262,11 +260,16 @@ func TestProject_EndsWithContext(t *testing.T) {
 // free waits until the lock is free.
 func free(t *testing.T, path string) {
 	t.Helper()
-	release, err := hold(path)
-	if err != nil {
-		t.Fatal(err)
+	await(t, "the lock's holder ends", func() bool { return isFree(t, path) })
+}
+
+func await(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(3 * time.Minute); !holds(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("it does not come about that %s", what)
+		}
 	}
-	release()
 }
 
 func isFree(t *testing.T, path string) bool {
