@@ -130,7 +130,7 @@ func smallDisk(t *testing.T) string {
 	t.Cleanup(func() { _ = os.Remove(dir) })
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=16m,mode=755"); err != nil {
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) {
-			t.Skipf("mounting a disk that can be filled: %v", err)
+			t.Skipf("left out: mounting a disk that can be filled: %v", err)
 		}
 		t.Fatal(err)
 	}

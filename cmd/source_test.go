@@ -68,7 +68,7 @@ func messageDBSQL(t *testing.T) (sql string) {
 	t.Helper()
 	folder := os.Getenv("REPRISE_MESSAGE_DB")
 	if folder == "" {
-		t.Skip("REPRISE_MESSAGE_DB does not name Message DB's folder database; scripts/test installs it")
+		t.Skip("left out: REPRISE_MESSAGE_DB does not name Message DB's folder database; scripts/test installs it")
 	}
 	for _, part := range []string{"schema", "tables", "types", "functions", "indexes"} {
 		files, _ := filepath.Glob(filepath.Join(folder, part, "*.sql"))

@@ -11,6 +11,13 @@ fi
 say() { printf '\033[1m== %s\033[0m\n' "$*" >&2; }
 fail() { printf '%s: %s\n' "$(basename "$0")" "$*" >&2; exit 1; }
 
+# Says what this machine cannot do. A script that repeats these lines at its end names a file for them in omissions.
+omissions=/dev/null
+left_out() {
+  say "left out: $*"
+  printf '%s\n' "$*" >>"$omissions"
+}
+
 need_go() {
   command -v go >/dev/null || { [ -x /usr/local/go/bin/go ] && PATH=$PATH:/usr/local/go/bin; }
   command -v go >/dev/null || fail "Go is needed to build: https://go.dev/doc/install (version in go.mod)"
@@ -117,7 +124,7 @@ need_certificates() {
   if [ -d "$mozilla" ] || unpack_package ca-certificates; then
     export SSL_CERT_DIR=$mozilla
   else
-    say "left out: certificates (install ca-certificates): Go cannot download modules that are not here yet"
+    left_out "certificates (install ca-certificates): Go cannot download modules that are not here yet"
   fi
 }
 

@@ -33,7 +33,7 @@ func TestSimulation_ListIsCompressed(t *testing.T) {
 	b := batchtest.New(t)
 	const hasLZ4 = `select 'lz4' = any(enumvals) from pg_settings where name = 'default_toast_compression'`
 	if !batchtest.Scan[bool](b, hasLZ4) {
-		t.Skip("the server was built without lz4")
+		t.Skip("left out: the server was built without lz4")
 	}
 	b.Archive(batchtest.UpTo(events)...)
 	request := replay.Request{Mode: replay.Simulate, Scope: batchtest.Positions(1, events), Partitions: 1}

@@ -83,7 +83,7 @@ func mode(of string, mode os.FileMode) change {
 func owner(of string, uid int) change {
 	return func(t *testing.T, _, file string) {
 		if os.Geteuid() != 0 {
-			t.Skip("only root gives files away")
+			t.Skip("left out: only root gives files away")
 		}
 		if err := os.Lchown(filepath.Join(file, of), uid, uid); err != nil {
 			t.Fatal(err)

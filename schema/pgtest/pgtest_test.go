@@ -39,7 +39,7 @@ func TestNew_EveryMode(t *testing.T) {
 	} {
 		t.Run(mode, func(t *testing.T) {
 			if _, err := exec.LookPath("pgbouncer"); mode == "pooler" && err != nil {
-				t.Skip(err)
+				t.Skip("left out: this machine has no pgbouncer")
 			}
 			t.Setenv("REPRISE_PGTEST_MODE", mode)
 			pool := pgtest.New(t)

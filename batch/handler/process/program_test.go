@@ -46,7 +46,7 @@ func behaving(t *testing.T, o Options, how ...string) *Program {
 // reason.
 func TestMisbehaviour_CostsOneEvent(t *testing.T) {
 	if build, _ := debug.ReadBuildInfo(); slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
-		t.Skip("under the race detector a program needs more memory than a handler may have")
+		t.Skip("left out: under the race detector a program needs more memory than a handler may have")
 	}
 	const alone = "the handler's process fails on this event alone: "
 	for how, want := range map[string]string{
