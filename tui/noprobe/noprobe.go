@@ -1,5 +1,6 @@
 // Package noprobe keeps bubbletea from querying the terminal's colours whenever the program starts, even for --help. On
-// a slow line the terminal's answer would arrive late and appear as text.
+// a slow line the terminal's answer would arrive late and appear as text. A silent terminal would cost five seconds,
+// and the keys typed meanwhile.
 //
 // bubbletea sends the query in its init. Go initialises packages in the order of their import paths, as soon as all of
 // their imports are initialised. This package imports os only, so it comes before the standard packages that bubbletea
@@ -11,15 +12,14 @@ import "os"
 
 var term, had = os.LookupEnv("TERM")
 
-func init() {
-	if had {
-		_ = os.Setenv("TERM", "dumb")
-	}
-}
+// A terminal without a name would be queried too.
+func init() { _ = os.Setenv("TERM", "dumb") }
 
-// Restore restores the terminal's name.
+// Restore restores the terminal's name, or its absence, which child processes inherit.
 func Restore() {
 	if had {
 		_ = os.Setenv("TERM", term)
+	} else {
+		_ = os.Unsetenv("TERM")
 	}
 }
