@@ -121,7 +121,7 @@ func dumpedElsewhere(s *site, server *devserver.Server) func() {
 	programs, dump := s.programs(server), filepath.Join(s.t.TempDir(), "dump.sql")
 	s.program(filepath.Join(programs, "pg_dump"), "--no-owner", "-f", dump, server.URL(pgtest.Database))
 	return func() {
-		s.must(server.Stop(context.Background()))
+		s.must(inTime(server.Stop))
 		url := pgtest.NewEmptyURL(s.t)
 		s.program(filepath.Join(programs, "psql"), "-q", "-v", "ON_ERROR_STOP=1", "-f", dump, url)
 		s.moveTo(url)

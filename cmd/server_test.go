@@ -34,7 +34,7 @@ var serverFaults = []struct {
 	name string
 	stop func(*devserver.Server, int) error
 }{
-	{"stopped", func(s *devserver.Server, _ int) error { return s.Stop(context.Background()) }},
+	{"stopped", func(s *devserver.Server, _ int) error { return inTime(s.Stop) }},
 	{"stopped at once", func(_ *devserver.Server, pid int) error { return syscall.Kill(pid, syscall.SIGQUIT) }},
 	{"killed", func(_ *devserver.Server, pid int) error { return syscall.Kill(pid, syscall.SIGKILL) }},
 }
@@ -79,7 +79,7 @@ func (s *site) stop(server *devserver.Server, how func(*devserver.Server, int) e
 
 // startAgain starts the server and waits until it answers.
 func (s *site) startAgain(server *devserver.Server) {
-	if err := server.Start(context.Background()); err != nil {
+	if err := inTime(server.Start); err != nil {
 		s.t.Errorf("start the server again: %v", err)
 	}
 }
@@ -164,4 +164,11 @@ func (s *site) terminateOne() int {
 		select count(pg_terminate_backend(pid)) from (
 			select pid from pg_stat_activity where datname = current_database() and application_name = 'reprise'
 			order by random() limit 1) b`)
+}
+
+// inTime limits the wait for a server's processes.
+func inTime(startOrStop func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+	defer cancel()
+	return startOrStop(ctx)
 }

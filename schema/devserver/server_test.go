@@ -64,7 +64,7 @@ func server(t *testing.T, options devserver.Options) *devserver.Server {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := s.Stop(context.Background()); err != nil {
+		if err := s.Stop(inTime(t)); err != nil {
 			t.Error(err)
 		}
 	})
@@ -73,7 +73,7 @@ func server(t *testing.T, options devserver.Options) *devserver.Server {
 
 func start(t *testing.T, s *devserver.Server) (pid int) {
 	t.Helper()
-	if err := s.Start(t.Context()); err != nil {
+	if err := s.Start(inTime(t)); err != nil {
 		t.Fatal(err)
 	}
 	pid, ok := s.Running(t.Context())
@@ -85,7 +85,7 @@ func start(t *testing.T, s *devserver.Server) (pid int) {
 
 func stop(t *testing.T, s *devserver.Server) {
 	t.Helper()
-	if err := s.Stop(t.Context()); err != nil {
+	if err := s.Stop(inTime(t)); err != nil {
 		t.Fatal(err)
 	}
 	if pid, ok := s.Running(t.Context()); ok {
@@ -178,7 +178,7 @@ func TestServer_ManyStartsAtOnce(t *testing.T) {
 	for i := range pids {
 		s := server(t, devserver.Options{Dir: dir})
 		wait.Go(func() {
-			problems[i] = s.Start(t.Context())
+			problems[i] = s.Start(inTime(t))
 			pids[i], _ = s.Running(t.Context())
 		})
 	}
@@ -264,7 +264,7 @@ func TestServer_ReusedPidLeftAlone(t *testing.T) {
 	if pid, ok := s.Running(t.Context()); ok {
 		t.Errorf("process %d is taken for the server", pid)
 	}
-	if err := s.Stop(t.Context()); err != nil {
+	if err := s.Stop(inTime(t)); err != nil {
 		t.Error(err)
 	}
 	select {
@@ -338,7 +338,7 @@ func TestServer_HalfMadeIsRemade(t *testing.T) {
 func TestServer_StartFailureShowsLog(t *testing.T) {
 	dir := stateDir(t)
 	s := server(t, devserver.Options{Dir: dir, Settings: map[string]string{"shared_buffers": "nonsense"}})
-	err := s.Start(t.Context())
+	err := s.Start(inTime(t))
 	if err == nil || !strings.Contains(err.Error(), "shared_buffers") {
 		t.Errorf("got %v, want the server's own words", err)
 	}
@@ -359,8 +359,15 @@ func TestServer_OtherMajorVersionLeftAlone(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "data", "PG_VERSION"), []byte("9\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	err := s.Start(t.Context())
+	err := s.Start(inTime(t))
 	if err == nil || !strings.Contains(err.Error(), "made by PostgreSQL 9") {
 		t.Errorf("got %v, want it to name the version to install", err)
 	}
+}
+
+// inTime limits the wait for a server's processes.
+func inTime(t *testing.T) context.Context {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+	t.Cleanup(cancel)
+	return ctx
 }
