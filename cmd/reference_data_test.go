@@ -71,7 +71,7 @@ func TestGenerated_JSON(t *testing.T) {
 	var (
 		field   = regexp.MustCompile(`(?m)^json (.*): \$(\S*) ?(\w*)$`)
 		step    = regexp.MustCompile(`\[\]|[^.\[]+`)
-		variant = regexp.MustCompile(` --(dry-run|export json|mismatched|chain|confirm|once|provider)`)
+		variant = regexp.MustCompile(` --(dry-run|export json|mismatched|chain|confirm|once|provider|counts|night)`)
 		rename  = strings.NewReplacer("notificar-vendedor", "KIND", ".charge", ".KIND", "pedido.pago", "TYPE", "told-otherwise", "mismatched")
 	)
 	for _, list := range lists {

@@ -6,13 +6,14 @@ import (
 	"flag"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/BurntSushi/toml"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 var recordFrom = flag.String("record", "", "for scripts/fixtures: a `folder` with a release's files and its program")
@@ -101,7 +102,7 @@ func (s *story) readMetrics(folder string) {
 
 // dump returns the database as compressed SQL, without the lines that only psql or the newest servers understand.
 func (s *story) dump() string {
-	command := exec.Command("pg_dump", "--no-owner", "--rows-per-insert=1000", s.url)
+	command := pgtest.Command(s.t, "pg_dump", "--no-owner", "--rows-per-insert=1000", s.url)
 	command.Stderr = s.t.Output()
 	text, err := command.Output()
 	s.must(err)

@@ -134,6 +134,13 @@ func (s *story) tellShop() {
 		replay show canary --json
 		report CHECK --json
 		provider delivered URL a1:charge --json
+		replay events blocked --outcome newer --json
+		review list --counts --json
+		report --night --json
+		review list --kind charge --json
+		review resend --all --note fixed --dry-run --json
+		four-eyes on resend --json
+		four-eyes off resend
 		source list --json
 		schedule checks --json
 		status --since 1h --json`)
