@@ -148,7 +148,6 @@ linters:
     presets: [std-error-handling]
     rules:
       - {linters: [forbidigo], path-except: _test\.go}
-      - {linters: [forbidigo], path: (cmd/release_record|schema/current|scripts/clients/consumer)_test\.go}
       - {linters: [lll], source: "[\"'`]"} # a sentence or a statement of SQL is not cut
       - {linters: [lll], path: ledger/recordsql\.go}
 formatters:

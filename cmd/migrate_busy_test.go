@@ -3,15 +3,16 @@ package cmd
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sync/errgroup"
 
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/seedsql"
 )
 
@@ -40,6 +41,10 @@ func (s *site) besideConsumers(do func()) {
 					return err
 				}
 				committed.Add(1)
+				// Without any gap between the two orders, no session can get both locks.
+				if statements[0] == busyCheckpoint {
+					time.Sleep(rand.N(200 * time.Millisecond))
+				}
 			}
 			return nil
 		})
@@ -82,7 +87,7 @@ func TestMigrate_BesideConsumers(t *testing.T) {
 func TestRoles_BesideConsumers(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, ledger.Keep, "")
-	prefix, _ := pgtest.Role(t, s.pool)
+	prefix := dropRolesAfter(t, s.pool)
 	s.besideConsumers(func() { s.want(exitDone, "roles", "--apply", "--prefix", prefix) })
 	if owner := s.text(`select tableowner::text from pg_tables where tablename = 'efeito_aplicado'`); !strings.HasPrefix(owner, prefix) {
 		t.Errorf("the ledger belongs to %s", owner)
@@ -91,17 +96,17 @@ func TestRoles_BesideConsumers(t *testing.T) {
 
 func TestMigrate_NamesWhoHoldsTheTables(t *testing.T) {
 	t.Parallel()
-	s := releaseStory(t, "testdata/releases/141b2c0")
+	s := releaseStory(t, "testdata/releases/a9b1d1b")
 	report, err := pgx.Connect(t.Context(), s.url+"&application_name=monthly-report")
 	s.must(err)
 	defer report.Close(t.Context())
 	_, err = report.Exec(t.Context(), `begin; select from reprocessamento_diff`)
 	s.must(err)
 	s.besideConsumers(func() {
-		s.expect(exitError, "migrate", "stays at version 70", "reprocessamento_diff: held by pid ",
+		s.expect(exitError, "migrate", "stays at version 37", "reprocessamento_diff: held by pid ",
 			`"monthly-report"`, "idle in transaction")
 	})
-	if n := s.int(`select max(version_id) + (select count(*) from pg_proc where proname ~ '^reprise_') from reprise_migracao`); n != 70 {
+	if n := s.int(`select max(version_id) + (select count(*) from pg_proc where proname ~ '^reprise_') from reprise_migracao`); n != 37 {
 		t.Error("the migration that failed changed the database")
 	}
 	s.must(report.Close(t.Context()))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"os"
-	osexec "os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -60,7 +59,7 @@ func dumpSchema(t *testing.T, url string) (dump, version string) {
 	}
 	bin = cmp.Or(os.Getenv("REPRISE_PG_BIN"), bin)
 	url, _, _ = strings.Cut(url, "?") // libpq does not know the options of pgx
-	out, err := osexec.Command(filepath.Join(bin, "pg_dump"), "--schema-only", "--no-owner",
+	out, err := pgtest.Command(t, filepath.Join(bin, "pg_dump"), "--schema-only", "--no-owner",
 		"--exclude-schema", schema.QueueSchema, url).CombinedOutput()
 	if err != nil {
 		t.Fatalf("pg_dump: %v\n%s", err, out)

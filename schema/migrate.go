@@ -5,15 +5,11 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
-	"log/slog"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-	"github.com/riverqueue/river/riverdriver/riverpgxv5"
-	"github.com/riverqueue/river/rivermigrate"
 
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/internal/locks"
@@ -22,8 +18,6 @@ import (
 const (
 	// QueueSchema is the schema of the job queue's tables.
 	QueueSchema = "river"
-
-	jobTable = QueueSchema + ".river_job"
 
 	// versionTable holds the versions of our own migrations.
 	versionTable = "reprise_migracao"
@@ -70,7 +64,7 @@ func Migrate(ctx context.Context, pool *pgxpool.Pool) (Report, error) {
 	}
 	defer own.Close()
 	report, err := migrate(ctx, own)
-	return report, locks.Explain(ctx, own, append(alteredTables(), versionTable, jobTable), err)
+	return report, locks.Explain(ctx, own, append(alteredTables(report.From), versionTable, jobTable), err)
 }
 
 func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
@@ -124,7 +118,7 @@ func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
 // so that a failure of theirs takes ours back.
 func applyAll(ctx context.Context, own *pgxpool.Pool, tx pgx.Tx, before Status, report *Report) error {
 	if before.Database < before.Program {
-		tables := alteredTables()
+		tables := alteredTables(before.Database)
 		if before.QueueDatabase == before.QueueProgram { // else its own migration would wait for this lock
 			tables = append(tables, jobTable)
 		}
@@ -142,29 +136,6 @@ func applyAll(ctx context.Context, own *pgxpool.Pool, tx pgx.Tx, before Status, 
 		return fmt.Errorf("keep jobs from older runners: %w", err)
 	}
 	return nil
-}
-
-// fenceJobsSQL is no part of a migration, because a new database gets its job queue after them. A team may have jobs of
-// its own in that table.
-const fenceJobsSQL = `
-set local role to default;
-create or replace trigger reprise_tarefa_tomada before update of attempted_by on ` + jobTable + ` for each row
-    when (new.attempt > old.attempt
-        and new.kind in ('planejar', 'fatiar', 'gravar', 'concluir', 'varrer', 'reenviar', 'consultar', 'relatar'))
-    execute function reprise_tarefa_tomada()`
-
-// alteredTables returns the tables that migrations create, except two that none alters: the state, which the team's
-// programs read, and the environment's name, which each new connection reads.
-func alteredTables() (tables []string) {
-	created := regexp.MustCompile(`(?m)^create table (?:if not exists )?(?:ESQUEMA\.)?(\w+)`)
-	for _, file := range must(fs.Glob(migrationFiles, "*.sql")) {
-		for _, match := range created.FindAllStringSubmatch(string(must(fs.ReadFile(migrationFiles, file))), -1) {
-			if name := match[1]; name != "comissao" && name != "ambiente" {
-				tables = append(tables, name)
-			}
-		}
-	}
-	return tables
 }
 
 // migrationPool holds two connections: one for the lock and our own migrations, one for checks and the job queue.
@@ -283,44 +254,4 @@ func migrateOwn(ctx context.Context, tx pgx.Tx, report *Report) error {
 		report.Applied, report.To = append(report.Applied, name), version
 	}
 	return fitRestoreCheck(ctx, tx, report.From)
-}
-
-func migrateQueue(ctx context.Context, pool *pgxpool.Pool, report *Report) error {
-	if err := createQueueSchema(ctx, pool); err != nil {
-		return fmt.Errorf("create schema %s: %w", QueueSchema, err)
-	}
-	migrator, err := queueMigrator(pool)
-	if err != nil {
-		return err
-	}
-	result, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil)
-	if err != nil {
-		return fmt.Errorf("migrate the job queue: %w", err)
-	}
-	for _, version := range result.Versions {
-		report.Applied = append(report.Applied, fmt.Sprintf("%s %d %s", QueueSchema, version.Version, version.Name))
-	}
-	return nil
-}
-
-// createQueueSchema checks for the schema first, because "create schema if not exists" always needs the permission to
-// create schemas.
-func createQueueSchema(ctx context.Context, pool *pgxpool.Pool) error {
-	var missing bool
-	err := pool.QueryRow(ctx, "select to_regnamespace($1::text) is null", QueueSchema).Scan(&missing)
-	if err == nil && missing {
-		_, err = pool.Exec(ctx, "create schema "+QueueSchema)
-	}
-	return err
-}
-
-func queueMigrator(pool *pgxpool.Pool) (*rivermigrate.Migrator[pgx.Tx], error) {
-	migrator, err := rivermigrate.New(riverpgxv5.New(pool), &rivermigrate.Config{
-		Schema: QueueSchema,
-		Logger: slog.New(slog.DiscardHandler),
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read the migrations of the job queue: %w", err)
-	}
-	return migrator, nil
 }

@@ -159,29 +159,36 @@ func inSQL(ctx context.Context, pool *pgxpool.Pool) consumer {
 	}
 }
 
-// interpreters has the program for each language whose database driver is installed.
-var interpreters = sync.OnceValue(func() map[string]string {
-	found := map[string]string{"python": os.Getenv("REPRISE_PYTHON")}
-	if _, err := os.Stat("node/node_modules/pg"); err == nil {
-		found["node"], _ = exec.LookPath("node")
+// interpreter returns the program for a language whose database driver is installed, else "".
+func interpreter(t testing.TB, language string) string {
+	if language == "node" {
+		if _, err := os.Stat("node/node_modules/pg"); err != nil {
+			return ""
+		}
+		node, _ := exec.LookPath("node")
+		return node
+	}
+	if named := os.Getenv("REPRISE_PYTHON"); named != "" {
+		return named
 	}
 	for _, python := range []string{"/usr/bin/python3", "python3"} {
-		if found["python"] == "" && exec.Command(python, "-c", "import psycopg").Run() == nil {
-			found["python"] = python
+		if pgtest.Command(t, python, "-c", "import psycopg").Run() == nil {
+			return python
 		}
 	}
-	return found
-})
+	return ""
+}
 
 // command runs a language's interpreter in the folder of its client.
 func command(t testing.TB, language, target string, args ...string) *exec.Cmd {
 	t.Helper()
-	if interpreters()[language] == "" {
+	program := interpreter(t, language)
+	if program == "" {
 		t.Skipf("left out: %s or its database driver is missing; scripts/test installs them", language)
 	}
 	u := must(url.Parse(target))
 	u.RawQuery = "sslmode=disable" // other drivers do not know the parameters of pgx
-	cmd := exec.CommandContext(t.Context(), interpreters()[language], args...)
+	cmd := pgtest.Command(t, program, args...)
 	cmd.Dir, cmd.Env = language, append(os.Environ(), "DATABASE_URL="+u.String(), "PYTHONDONTWRITEBYTECODE=1")
 	return cmd
 }

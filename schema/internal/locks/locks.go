@@ -2,7 +2,7 @@
 //
 // A session looks for a deadlock once, when it has waited for deadlock_timeout, and aborts itself if it finds one. A
 // session that is not waiting at that moment is part of none. So a transaction that holds a lock waits for another only
-// until shortly before anybody's next look. Then it frees all, and begins again with the table that it did not get.
+// until well before anybody's next look. Then it frees all, and begins again with the table that it did not get.
 package locks
 
 import (
@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgerrcode"
@@ -20,8 +21,12 @@ import (
 // Patience is how long tables in use are waited for.
 const Patience = 10 * time.Second
 
-// pause lets the sessions that waited behind an attempt do their work.
+// pause lets the sessions that waited behind an attempt do their work; after a shorter attempt it is as short.
 const pause = 200 * time.Millisecond
+
+// waits bound the wait for each table but the first, attempt by attempt. Many short attempts find a gap between
+// transactions that use the tables in opposite orders, and a long one outlasts a slow transaction.
+var waits = strings.Fields("20ms 20ms 20ms 100ms 20ms 20ms 20ms 1s")
 
 // tablesSQL finds the tables that $1 names, with their partitions. SCHEMA.* stands for all tables of a schema.
 const tablesSQL = `
@@ -36,7 +41,7 @@ const lockableSQL = `
 	select oid::text from (` + tablesSQL + `) t where has_table_privilege(oid, 'update, delete, truncate')
 	order by n, relispartition`
 
-const orderSQL = `select set_config('reprise.tables', $1::text[]::text, true)`
+const orderSQL = `select set_config('reprise.tables', $1::text[]::text, true), set_config('reprise.wait', $2, true)`
 
 // attemptSQL runs on the server, so that no delay of the network prolongs a wait. The first wait outlasts
 // deadlock_timeout, because only then does the server cancel an autovacuum that is in the way.
@@ -51,8 +56,9 @@ begin
     foreach next in array current_setting('reprise.tables')::oid[] loop
         perform set_config('lock_timeout', greatest(1, (extract(epoch from wait) * 1000)::int)::text, true);
         execute format('lock table only %s in access exclusive mode %s', next, case when wait <= '0' then 'nowait' end);
-        select least(least(min(waitstart), clock_timestamp()) + look * 0.75 - clock_timestamp(), interval '1 second')
-        into wait from pg_locks where not granted and waitstart > clock_timestamp() - look * 1.25
+        select least(least(min(waitstart), clock_timestamp()) + look * 0.5 - clock_timestamp(),
+            current_setting('reprise.wait')::interval)
+        into wait from pg_locks where not granted and waitstart > clock_timestamp() - look * 1.5
             and pid in (select pid from pg_locks where database = (select oid from pg_database where datname = current_database()));
     end loop;
     perform set_config('lock_timeout', before, true);
@@ -68,13 +74,14 @@ func Take(ctx context.Context, tx pgx.Tx, tables []string) error {
 	if err != nil {
 		return fmt.Errorf("list the tables to lock: %w", err)
 	}
-	for began := time.Now(); ; {
-		if _, err := tx.Exec(ctx, orderSQL, order); err != nil {
+	for n, end := 0, time.Now().Add(Patience); ; n++ {
+		began := time.Now()
+		if _, err := tx.Exec(ctx, orderSQL, order, waits[n%len(waits)]); err != nil {
 			return fmt.Errorf("lock the tables: %w", err)
 		}
 		err := try(ctx, tx, attemptSQL)
 		busy := inUse(err)
-		if busy == nil || time.Since(began) > Patience {
+		if busy == nil || time.Now().After(end) {
 			return err
 		}
 		order = slices.DeleteFunc(order, func(oid string) bool { return oid == busy.TableName })
@@ -82,7 +89,7 @@ func Take(ctx context.Context, tx pgx.Tx, tables []string) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(pause):
+		case <-time.After(min(pause, time.Since(began))):
 		}
 	}
 }
