@@ -11,7 +11,7 @@ import (
 )
 
 // TestStart_AsksTerminalNothing: a query would wait for a silent terminal, and take typed keys for its answer. The test
-// runs the real program, whose imports decide the order of initialisation, and inherits no variable: CI hides the query.
+// runs the real program, whose imports decide the order of initialisation, and inherits no variable: CI hides queries.
 func TestStart_AsksTerminalNothing(t *testing.T) {
 	t.Parallel()
 	path, err := binary()

@@ -29,7 +29,8 @@ func TestP18_Table_LateCommit(t *testing.T) {
 			late := s.open(c.begin)
 			s.open("insert into other default values")
 			s.exec(rows("c"))
-			pid := fmt.Sprint("process ", late.Conn().PgConn().PID())
+			var pid string // from the server, because a pooler makes up the connection's number
+			s.must(late.QueryRow(t.Context(), "select 'process ' || pg_backend_pid()").Scan(&pid))
 			if r := s.pull("a"); !strings.Contains(r.Waiting.String(), pid) {
 				t.Errorf("%+v", r)
 			}

@@ -15,15 +15,17 @@ import (
 	"reprise.dev/reprise/schema/devserver"
 )
 
-// pgbouncerConfig shares a few server connections among many clients, by transaction.
+// pgbouncerConfig shares a few server connections among many clients, by transaction. Each client keeps its role,
+// whose rights and settings the tests rely on.
 const pgbouncerConfig = `
 [databases]
-* = host=%s port=%s user=%s password=%s
+* = host=%s port=%s auth_user=%s
 [pgbouncer]
 listen_addr = 127.0.0.1
 listen_port = %d
 unix_socket_dir =
-auth_type = any
+auth_type = scram-sha-256
+auth_file = %s
 pool_mode = transaction
 default_pool_size = 8
 max_client_conn = 1000
@@ -56,7 +58,11 @@ func pooler(t testing.TB, server *url.URL, path string) (address string) {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	config := filepath.Join(dir, "pgbouncer.ini")
 	password, _ := server.User.Password()
-	text := fmt.Sprintf(pgbouncerConfig, server.Hostname(), server.Port(), server.User.Username(), password, port)
+	users := filepath.Join(dir, "users")
+	if err := os.WriteFile(users, fmt.Appendf(nil, "%q %q\n", server.User.Username(), password), 0o600); err != nil {
+		t.Fatalf("pgtest: %v", err)
+	}
+	text := fmt.Sprintf(pgbouncerConfig, server.Hostname(), server.Port(), server.User.Username(), port, users)
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		t.Fatalf("pgtest: %v", err)
 	}
@@ -64,7 +70,7 @@ func pooler(t testing.TB, server *url.URL, path string) (address string) {
 	var said bytes.Buffer
 	cmd.Dir, cmd.Stdout, cmd.Stderr = "/", &said, &said
 	if os.Geteuid() == 0 {
-		for _, p := range []string{dir, config} {
+		for _, p := range []string{dir, config, users} {
 			if err := os.Chown(p, int(owner.Uid), int(owner.Gid)); err != nil {
 				t.Fatalf("pgtest: %v", err)
 			}
