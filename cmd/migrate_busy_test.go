@@ -32,7 +32,10 @@ func (s *site) besideConsumers(do func()) {
 	var stop atomic.Bool
 	group, ctx := errgroup.WithContext(context.Background())
 	for _, statements := range [][]string{
-		{busyArchive, busyCheckpoint}, {busyArchive, busyLedger, busyCheckpoint}, {busyCheckpoint, busyArchive}, {busyLedger},
+		{busyArchive, busyCheckpoint},
+		{busyArchive, busyLedger, busyCheckpoint},
+		{busyCheckpoint, busyArchive},
+		{busyLedger},
 	} {
 		transaction := strings.Join(statements, "; select pg_sleep(0.01); ")
 		group.Go(func() error {

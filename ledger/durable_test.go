@@ -28,8 +28,9 @@ func TestP1_Reserve_Durable(t *testing.T) {
 			execSQL(t, direct, `create function nota() returns trigger language plpgsql as
 				'begin insert into confirmada values (current_setting(''synchronous_commit'')); return null; end'`)
 			execSQL(t, direct, `create trigger nota after insert or update on efeito_aplicado for each row execute function nota()`)
-			_, role := asRole(t, direct)
-			execSQL(t, direct, `alter role `+role+` set synchronous_commit = `+set)
+			// Before the role's first session, which a pooler would keep.
+			role, _ := pgtest.Role(t, direct, `grant `+direct.Config().ConnConfig.User+` to %s`,
+				`alter role %s set synchronous_commit = `+set)
 			l := with(t, poolOf(t, direct, role, foreign), ledger.Options{})
 			do(t, l, effect("ev-1", ledger.Keep), newProvider(always(nil)).call, ledger.DidApply)
 			relay(t, l, newProvider(always(nil)).call, effect("ev-2", ledger.Keep))

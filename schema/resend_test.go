@@ -27,3 +27,13 @@ func TestP1_Retake_UsesUpThePermission(t *testing.T) {
 		t.Errorf("the permission stands: %v, %v", still, err)
 	}
 }
+
+func TestP5_Answered_IsNeverDoubted(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	exec(t, pool, `select efeito_conclui(chave, dono) from efeito_reserva('ev-1', 'x', '1')`)
+	exec(t, pool, `update efeito_aplicado set estado = 'incerto', motivo = 'sem-resposta'`)
+	if state := query[string](t, pool, `select estado from efeito_aplicado`); state != "concluido" {
+		t.Errorf("an effect that its provider confirmed became %s", state)
+	}
+}

@@ -17,20 +17,20 @@ import (
 type readings struct {
 	pgx.QueryTracer
 	kind string
-	hear func(pid uint32)
+	hear func(sql string)
 }
 
 func (r readings) TraceQueryStart(ctx context.Context, c *pgx.Conn, d pgx.TraceQueryStartData) context.Context {
 	for _, arg := range d.Args {
 		if kinds, ok := arg.([]string); ok && slices.Contains(kinds, r.kind) {
-			r.hear(c.PgConn().PID())
+			r.hear(d.SQL)
 		}
 	}
 	return r.QueryTracer.TraceQueryStart(ctx, c, d)
 }
 
 // hearing gives the bench connections that tell when effects of a kind are asked for.
-func hearing(b *batchtest.Bench, kind string, hear func(pid uint32)) {
+func hearing(b *batchtest.Bench, kind string, hear func(sql string)) {
 	b.T.Helper()
 	config := b.Pool.Config()
 	config.ConnConfig.Tracer = readings{config.ConnConfig.Tracer, kind, hear}
@@ -48,10 +48,10 @@ func TestP1_Corrections_ReadFails(t *testing.T) {
 	t.Parallel()
 	const events = 6
 	for _, c := range []struct{ name, kind, end string }{
-		{"in vain, statement", batchtest.Notify, `select pg_cancel_backend($1)`},
-		{"in vain, session", batchtest.Notify, `select pg_terminate_backend($1)`},
-		{"corrections, statement", correct, `select pg_cancel_backend($1)`},
-		{"corrections, session", correct, `select pg_terminate_backend($1)`},
+		{"in vain, statement", batchtest.Notify, `select pg_cancel_backend(pid)`},
+		{"in vain, session", batchtest.Notify, `select pg_terminate_backend(pid)`},
+		{"corrections, statement", correct, `select pg_cancel_backend(pid)`},
+		{"corrections, session", correct, `select pg_terminate_backend(pid)`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -62,7 +62,7 @@ func TestP1_Corrections_ReadFails(t *testing.T) {
 			divide(b, 100)
 
 			other, once, sent, ended := *b, sync.Once{}, int64(0), make(chan struct{})
-			hearing(b, c.kind, func(pid uint32) {
+			hearing(b, c.kind, func(sql string) {
 				once.Do(func() {
 					sent = b.Provider.Totals().Deliveries
 					lock, err := other.Pool.Begin(t.Context())
@@ -74,8 +74,11 @@ func TestP1_Corrections_ReadFails(t *testing.T) {
 					}
 					go func() {
 						defer close(ended)
-						other.Until(`select exists (select from pg_stat_activity where pid = $1 and wait_event_type = 'Lock')`, pid)
-						other.Exec(c.end, pid)
+						// By its statement: a pooler makes up the process id that it tells its client.
+						const waiting = ` from pg_stat_activity where datname = current_database()
+							and wait_event_type = 'Lock' and starts_with(query, split_part($1, '$', 1))`
+						other.Until(`select count(*) > 0`+waiting, sql)
+						other.Exec(c.end+waiting, sql)
 						if err := lock.Rollback(context.Background()); err != nil {
 							t.Error(err)
 						}
@@ -121,7 +124,7 @@ func TestCorrections_FirstReadAtOnce(t *testing.T) {
 		from evento_arquivado, format('{"pedidoId":"%s","valorCentavos":50}', pedido_id) c`, correct)
 	var mu sync.Mutex
 	read := 0
-	hearing(b, batchtest.Notify, func(uint32) { mu.Lock(); defer mu.Unlock(); read++ })
+	hearing(b, batchtest.Notify, func(string) { mu.Lock(); defer mu.Unlock(); read++ })
 	r := b.Run(b.QueueWith(replay.Request{
 		Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 1,
 	}))

@@ -35,7 +35,8 @@ func TestP1_Conformance_Releases(t *testing.T) {
 			if err := b.Books().Check(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			conform(t, b, func(t *testing.T, way string) consumer { return start(t, way, b.Pool.Config().ConnString()) })
+			target := b.Pool.Config().ConnString()
+			conform(t, b, func(t *testing.T, way string) consumer { return start(t, way, target) })
 		})
 		t.Run("the clients of "+filepath.Base(folder)+" on today's schema", func(t *testing.T) {
 			t.Parallel()

@@ -59,7 +59,8 @@ begin
         select least(least(min(waitstart), clock_timestamp()) + look * 0.5 - clock_timestamp(),
             current_setting('reprise.wait')::interval)
         into wait from pg_locks where not granted and waitstart > clock_timestamp() - look * 1.5
-            and pid in (select pid from pg_locks where database = (select oid from pg_database where datname = current_database()));
+            and pid in (select pid from pg_locks join pg_database d on d.oid = database
+                where d.datname = current_database());
     end loop;
     perform set_config('lock_timeout', before, true);
 exception when lock_not_available or deadlock_detected then
