@@ -14,7 +14,12 @@ async function original(id) {
 }
 
 const client = (id) => ledger.once({ eventId: id, kind, content: { pedidoId: id, valorCentavos: 500 } }, () => answer);
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
+
+function median(values) {
+  const sorted = [...values]; // Node 18 has no toSorted
+  sorted.sort((a, b) => a - b);
+  return sorted[sorted.length >> 1];
+}
 
 async function rate(send, workers) {
   const began = performance.now();

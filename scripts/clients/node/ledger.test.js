@@ -87,7 +87,8 @@ test('effects that share a statement keep their own outcomes', async () => {
       const { key } = await ledger.once(e, (attempt) => calls.push(attempt.key));
       assert.equal(key, `${e.eventId}:mail`);
     }));
-    assert.deepEqual(calls.toSorted(), effects.map((e) => `${e.eventId}:mail`).toSorted());
+    assert.deepEqual(new Set(calls), new Set(effects.map((e) => `${e.eventId}:mail`)));
+    assert.equal(calls.length, effects.length);
     assert.equal(outcomes.filter(({ reason }) => reason && reason.name !== 'Pending').length, more.length);
   }
 });
