@@ -2,14 +2,15 @@
 //
 //	go run ./scripts/migration NAME
 //
-// Statements for tables and triggers are written by hand, above and below the copies. With the name of the newest
-// migration it renews that one's copies and keeps the rest, which is for a migration that has not landed.
+// Statements for tables and triggers are written by hand, above and below the copies. With -amend it renews the
+// copies of the newest migration and keeps the rest, which is only for one that has not landed.
 package main
 
 import (
 	"crypto/sha256"
 	_ "embed"
 	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -37,11 +38,13 @@ var (
 )
 
 func main() {
-	if len(os.Args) != 2 || !validName.MatchString(os.Args[1]) {
-		fmt.Fprintln(os.Stderr, "usage: go run ./scripts/migration NAME, in lower-case letters, digits and _")
+	amend := flag.Bool("amend", false, "renew the copies in the newest migration, which must not have landed")
+	flag.Parse()
+	if flag.NArg() != 1 || !validName.MatchString(flag.Arg(0)) || flag.Arg(0) == "help" {
+		fmt.Fprintln(os.Stderr, "usage: go run ./scripts/migration [-amend] NAME, in lower-case letters, digits and _")
 		os.Exit(2)
 	}
-	file, copied, err := write("schema", os.Args[1])
+	file, copied, err := write("schema", flag.Arg(0), *amend)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -54,7 +57,7 @@ func main() {
 }
 
 // write writes a migration into the folder of package schema, and returns the functions that it has.
-func write(folder, name string) (file string, copied []string, err error) {
+func write(folder, name string, amend bool) (file string, copied []string, err error) {
 	files := os.DirFS(folder)
 	earlier, _ := fs.Glob(files, "migrations/*.sql") // the pattern is valid
 	if len(earlier) == 0 {
@@ -68,7 +71,10 @@ func write(folder, name string) (file string, copied []string, err error) {
 	}
 	file = fmt.Sprintf("migrations/%05d_%s.sql", version+1, name)
 	var m migration
-	if rest == name+".sql" {
+	if amend != (rest == name+".sql") {
+		return "", nil, fmt.Errorf("the newest is %s: give a new name, or -amend and its name if it has not landed", newest)
+	}
+	if amend {
 		file, earlier = newest, earlier[:len(earlier)-1]
 		m, err = read(files, file)
 		if err != nil {
@@ -129,6 +135,10 @@ func changed(files fs.FS, migrated map[string]string) (copies string, names []st
 			return "", nil, err
 		}
 		statements := strings.TrimSpace(leadingComment.ReplaceAllString(string(text), "")) + "\n"
+		function := strings.TrimSuffix(filepath.Base(source), ".sql")
+		if want := "create or replace function ESQUEMA." + function + "("; !strings.HasPrefix(statements, want) {
+			return "", nil, fmt.Errorf("%s must go on after its comment with: %s", source, want)
+		}
 		if sum(statements) != migrated[filepath.Base(source)] {
 			copies, names = copies+from+source+"\n"+statements, append(names, source)
 		}

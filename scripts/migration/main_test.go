@@ -28,7 +28,8 @@ func TestWrite(t *testing.T) {
 	}
 	writes := func(name string, want ...string) string {
 		t.Helper()
-		file, copied, err := write(folder, name)
+		name, amend := strings.CutPrefix(name, "-amend ")
+		file, copied, err := write(folder, name, amend)
 		must(err)
 		if !slices.Equal(copied, want) {
 			t.Fatalf("migration %s has %v, want %v", name, copied, want)
@@ -46,16 +47,24 @@ func TestWrite(t *testing.T) {
 	edit(file, begin, "select 'above';\n"+begin)
 	edit(file, end, end+"select 'below';\n")
 	edit(source, "first", "second")
-	if again := writes("one", function); again != file {
+	if _, _, err := write(folder, "one", false); err == nil {
+		t.Error("a migration was rewritten unasked")
+	}
+	if again := writes("-amend one", function); again != file {
 		t.Errorf("the same name wrote %s and %s", file, again)
 	}
 	for _, kept := range []string{"'above';\n" + begin, end + "select 'below'", "is second"} {
 		edit(file, kept, kept)
 	}
 	writes("two")
+	edit(source, "ESQUEMA.somente", "ESQUEMA.outra")
+	if _, _, err := write(folder, "misnamed", false); err == nil {
+		t.Error("a file with another function than its name says was copied")
+	}
+	edit(source, "ESQUEMA.outra", "ESQUEMA.somente")
 	edit(source, "second", "append-only")
 	edit(writes("back", function), end, "")
-	if _, _, err := write(folder, "back"); err == nil {
+	if _, _, err := write(folder, "back", true); err == nil {
 		t.Error("a migration without the end of its copies was overwritten")
 	}
 }
