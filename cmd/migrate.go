@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/cmd/internal/upgrade"
 	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -80,9 +81,9 @@ func (a *app) migrate(ctx context.Context, pool *pgxpool.Pool) (schema.Report, e
 		if err != nil {
 			return report, err
 		}
-		upgrade.Announce(report.From, c, a.tell)
-		if err := upgrade.Finish(ctx, pool, c, a.tell); err != nil {
-			return report, err
+		if err := upgrade.Finish(ctx, pool, report.From, c, a.tell); err != nil {
+			return report, bilingual.Errorf("the database is at version %d now, but a step after that failed: %w",
+				"o banco agora está na versão %d, mas um passo seguinte falhou: %w", report.To, err)
 		}
 	}
 	return report, upgrade.NameOlder(ctx, pool, time.Since(began), a.tell)
@@ -92,6 +93,11 @@ func (a *app) migrate(ctx context.Context, pool *pgxpool.Pool) (schema.Report, e
 func (s sheet) migrated(r schema.Report) {
 	said := text.Text{
 		"schema %s is at version %s: %s migrations applied", "o schema %s está na versão %s: %s migrações aplicadas",
+	}
+	if len(r.Applied) == 1 {
+		said = text.Text{
+			"schema %s is at version %s: %s migration applied", "o schema %s está na versão %s: %s migração aplicada",
+		}
 	}
 	if r.Adopted {
 		said = text.Text{

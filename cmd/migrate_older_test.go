@@ -28,8 +28,35 @@ func TestMigrate_Notes(t *testing.T) {
 		}
 		s.expect(exitDone, "migrate", named...)
 		s.expect(exitPartial, "status", named...)
+		s.expect(exitDone, "schedule list", named...)
 		s.expect(exitError, "doctor", named...)
 	}
+}
+
+func TestMigrate_NamesThePrefix(t *testing.T) {
+	t.Parallel()
+	s := releaseStory(t, "testdata/releases/141b2c0")
+	prefix := dropRolesAfter(t, s.pool)
+	s.exec(fmt.Sprintf(`create role %[1]srunner; create role %[1]soperator;
+		grant select on efeito_aplicado to %[1]srunner, %[1]soperator`, prefix))
+	s.expect(exitDone, "migrate", "roles --apply --prefix '"+prefix+"'", "grant "+prefix+"runner")
+	s.expect(exitDone, "roles", "makes a second set")
+	if said := s.expect(exitDone, "roles --apply --prefix "+prefix).errout; strings.Contains(said, "second set") {
+		t.Error(said)
+	}
+}
+
+func TestMigrate_SchemaThatNeedsQuotes(t *testing.T) {
+	t.Parallel()
+	s := newStory(t)
+	s.exec(`create schema "My Ledger.v2"`)
+	for _, line := range []string{
+		"migrate", "roles --apply --prefix " + dropRolesAfter(t, s.pool), "import day.ndjson",
+		"replay queue --positions 1:2 --apply", "run --once", "status", "verify --positions 1:2",
+	} {
+		s.want(exitDone, append(strings.Fields(strings.Replace(line, "day", s.dir+"/day", 1)), "--schema", "My Ledger.v2")...)
+	}
+	s.wantRequests(map[string]int{effectKey(1): 1, effectKey(2): 1})
 }
 
 // TestP13_OlderRunner_KeepsNoPassOut: an older pass gets no jobs, so it may wait for them for hours.

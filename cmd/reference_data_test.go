@@ -33,8 +33,8 @@ func (s *jsonShape) member(name string) *jsonShape {
 	return s.members[name]
 }
 
-// usersOwn matches the paths of values whose shape is up to the handler.
-var usersOwn = regexp.MustCompile(`(?i)\.(payload|content|values)$`)
+// usersOwn matches the paths of values whose shape is up to the handler or the configuration.
+var usersOwn = regexp.MustCompile(`(?i)\.(payload|content|values|meanings?)$`)
 
 // rows describes the objects in a value. known has the places of those that were described before.
 func (s *jsonShape) rows(command, path string, known map[string]string) string {

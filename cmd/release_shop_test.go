@@ -144,6 +144,12 @@ func (s *story) tellShop() {
 		source list --json
 		schedule checks --json
 		status --since 1h --json`)
+	s.exec(olderSQL, "run")
+	s.steps(`
+		status --since 2h --json
+		schedule list --json
+		replay show blocked --json
+		report blocked --json`)
 }
 
 // shopStoredSQL lists what else no upgrade may change.

@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/cmd/internal/upgrade"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
@@ -61,6 +62,9 @@ func newRoles(a *app) *cobra.Command {
 				return err
 			}
 			if place.State, err = a.stateTables(cmd.Context(), pool); err != nil {
+				return err
+			}
+			if err := upgrade.WarnOfPrefix(cmd.Context(), pool, prefix, a.tell); err != nil {
 				return err
 			}
 			statements := roles.SQL(place, prefix, list)

@@ -53,6 +53,9 @@ func newScheduleList(a *app) *cobra.Command {
 					"%s, %s, process %s, version %s, seen %s", "%s, %s, processo %s, versão %s, vista em %s",
 				}, h.Machine, h.Role, digits(h.PID), h.Version, h.SeenAt)
 				out.differences(text.Text{"  differs", "  difere"}, h.Differs)
+				if h.Outdated {
+					out.line(asIs, message.OlderProcess(h.Role, h.Machine, h.PID, h.Version))
+				}
 			}
 			if len(slots) == 0 {
 				out.line(text.Text{"no slot fired yet", "nenhum horário disparou ainda"})

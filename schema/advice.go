@@ -115,10 +115,8 @@ func adviseMigration(err error) error {
 		return explain(err,
 			"migrate as the owner of the tables, who must be allowed to create objects in the schema and the database",
 			"migre como dono das tabelas, que precisa poder criar objetos no schema e no banco")
-	case code == pgerrcode.LockNotAvailable, code == pgerrcode.DeadlockDetected:
-		return explain(err,
-			"a table is in use; migrate again when the transactions that hold it have ended",
-			"uma tabela está em uso; migre de novo quando terminarem as transações que a seguram")
+	case code == pgerrcode.LockNotAvailable: // locks.Explain has the remedy
+		return err
 	case code == pgerrcode.DependentObjectsStillExist:
 		return explain(detailed,
 			"drop what depends on it, migrate, and create that again",

@@ -44,7 +44,7 @@ func TestP13_OlderRunner_NoJob(t *testing.T) {
 	}
 }
 
-func TestP13_OlderRunner_NoSlot(t *testing.T) {
+func TestP13_OlderRunner_NoSlotNoHold(t *testing.T) {
 	t.Parallel()
 	pool := pgtest.New(t)
 	exec(t, pool, `insert into executor (id, maquina, pid, papel, versao, esquema)
@@ -55,6 +55,13 @@ func TestP13_OlderRunner_NoSlot(t *testing.T) {
 			`insert into agenda_disparo (tarefa, previsto_para, executor) values ($1, now(), $1)`, runner)
 		if refused && !strings.Contains(fmt.Sprint(err), "RP011") || !refused && err != nil {
 			t.Errorf("%s: %v", runner, err)
+		}
+		exec(t, pool, `insert into reprocessamento (id, manipulador, modo, particoes, politica, condutor, condutor_ate)
+			values (md5($1), 'h', 'simular', 1, '{}', $1, now())`, runner)
+		renewed, err := pool.Exec(t.Context(),
+			`update reprocessamento set condutor_ate = now() + interval '15 seconds' where condutor = $1`, runner)
+		if err != nil || (renewed.RowsAffected() == 0) != refused {
+			t.Errorf("%s renews its hold: %v, %v", runner, renewed, err)
 		}
 	}
 }

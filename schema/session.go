@@ -124,7 +124,7 @@ const schemaSQL = `
 select n.nspname from pg_namespace n
 where n.oid = case
     when $1::text is not null then to_regnamespace(quote_ident($1))
-    else coalesce((select relnamespace from pg_class where oid = to_regclass('efeito_aplicado')), current_schema()::regnamespace) end`
+    else coalesce((select relnamespace from pg_class where oid = to_regclass('efeito_aplicado')), quote_ident(current_schema())::regnamespace) end`
 
 // settleSQL runs on each new connection: it sets the search_path to $1, and synchronous commits.
 const settleSQL = `

@@ -34,8 +34,8 @@ var silences = catalogue{
 		"o executor em {maquina} (pid {pid}, versão {versao}) é mais antigo que o banco, e não recebe trabalho: pare-o, e inicie o programa novo",
 	),
 	olderLive: says(
-		"the live consumer on {maquina} (pid {pid}, version {versao}) is older than the database, and sends by its old rules: restart it with the new program",
-		"o consumidor ao vivo em {maquina} (pid {pid}, versão {versao}) é mais antigo que o banco, e envia pelas regras antigas: reinicie-o com o programa novo",
+		"the live consumer on {maquina} (pid {pid}, version {versao}) is older than the database, and lacks its newer rules: restart it with the new program",
+		"o consumidor ao vivo em {maquina} (pid {pid}, versão {versao}) é mais antigo que o banco, e não conhece as regras novas: reinicie-o com o programa novo",
 	),
 	passOverdue: says(
 		"a pass is overdue: the last one began at {inicio}; look at the crontab or timer, and its log",

@@ -23,7 +23,9 @@ func (s *Reader) Hosts(ctx context.Context) ([]replay.Host, error) {
 		return nil, fmt.Errorf("hosts: %w", err)
 	}
 	for i := range hosts {
-		hosts[i].Differs = replay.DifferencesOf(s.meanings, hosts[i].Meanings)
+		if !hosts[i].Outdated { // an older program has other keys, whatever its file says
+			hosts[i].Differs = replay.DifferencesOf(s.meanings, hosts[i].Meanings)
+		}
 	}
 	return hosts, nil
 }

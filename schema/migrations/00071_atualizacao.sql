@@ -19,6 +19,17 @@ create or replace function ESQUEMA.reprise_cliente_minimo() returns bigint langu
 $$;
 grant execute on function ESQUEMA.reprise_cliente_minimo() to public;
 
+-- Source: functions/upgrade/reprise_condutor_mantido.sql
+create or replace function ESQUEMA.reprise_condutor_mantido() returns trigger language plpgsql
+    set search_path = pg_catalog, pg_temp as $$
+begin
+    if exists (select from ESQUEMA.executor e where e.id = new.condutor and not ESQUEMA.reprise_atual(e.esquema)) then
+        return null;
+    end if;
+    return new;
+end
+$$;
+
 -- Source: functions/upgrade/reprise_disparo_tomado.sql
 create or replace function ESQUEMA.reprise_disparo_tomado() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
@@ -46,3 +57,5 @@ reset check_function_bodies;
 
 create trigger reprise_disparo_tomado before insert on agenda_disparo for each row
     execute function reprise_disparo_tomado();
+create trigger reprise_condutor_mantido before update of condutor_ate on reprocessamento for each row
+    when (new.condutor_ate > old.condutor_ate) execute function reprise_condutor_mantido();

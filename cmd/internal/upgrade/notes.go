@@ -18,12 +18,13 @@ import (
 
 // The first schemas whose programs do this.
 const (
+	leasesStored       = 15
 	passesFire         = 45
 	clientsAcceptLater = 71
 )
 
-// Announce tells what works otherwise than under the schema version before the migration.
-func Announce(from int64, c *config.Config, tell func(error)) {
+// announce tells what works otherwise than under the schema version before the migration.
+func announce(from int64, c *config.Config, tell func(error)) {
 	if from < clientsAcceptLater {
 		tell(bilingual.New(
 			"a consumer in Go that was built from release 141b2c0 or an earlier one keeps running, but cannot start "+

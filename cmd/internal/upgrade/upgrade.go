@@ -26,22 +26,26 @@ const (
 	unconfiguredSQL = `
 		select string_agg(id, ', ' order by id) from reprocessamento
 		where significado is null and estado in ('enfileirado', 'executando', 'pausado')`
-
-	granteesSQL = `
-		select string_agg(distinct pg_get_userbyid(a.grantee)::text, ', ') from pg_class c, aclexplode(c.relacl) a
-		where c.oid in ('efeito_aplicado'::regclass, 'evento_arquivado'::regclass) and a.grantee not in (0, c.relowner)`
 )
 
-// Finish follows the migration of a database that was in use. It tells what a person has to do or to know.
-func Finish(ctx context.Context, pool *pgxpool.Pool, c *config.Config, tell func(error)) error {
+func storeLeases(ctx context.Context, pool *pgxpool.Pool, c *config.Config) error {
 	quarantines := map[string]float64{}
 	for kind, rule := range c.Rules() {
 		quarantines[kind] = rule.Quarantine.Seconds()
 	}
-	if _, err := pool.Exec(ctx, leaseSQL, c.Ledger.SweepAge.Seconds(), db.JSON(quarantines)); err != nil {
-		return fmt.Errorf("store the ends of earlier reservations: %w", err)
+	_, err := pool.Exec(ctx, leaseSQL, c.Ledger.SweepAge.Seconds(), db.JSON(quarantines))
+	return err
+}
+
+// Finish follows the migration of a database that was in use. It tells what a person has to do or to know.
+func Finish(ctx context.Context, pool *pgxpool.Pool, from int64, c *config.Config, tell func(error)) error {
+	announce(from, c, tell)
+	if from < leasesStored {
+		if err := storeLeases(ctx, pool, c); err != nil {
+			return fmt.Errorf("store the ends of earlier reservations: %w", err)
+		}
 	}
-	var replays, roles *string
+	var replays *string
 	if err := pool.QueryRow(ctx, unconfiguredSQL).Scan(&replays); err != nil {
 		return fmt.Errorf("list the unfinished replays: %w", err)
 	}
@@ -52,15 +56,5 @@ func Finish(ctx context.Context, pool *pgxpool.Pool, c *config.Config, tell func
 			"replays inacabados sem configuração guardada: %s. Qualquer máquina os executa com o manipulador e os "+
 				"provedores dela: não os mude até que terminem, ou cancele-os e simule de novo", *replays))
 	}
-	if err := pool.QueryRow(ctx, granteesSQL).Scan(&roles); err != nil {
-		return fmt.Errorf("list the roles: %w", err)
-	}
-	if roles != nil {
-		tell(bilingual.Errorf(
-			`these roles may lack rights on what is new: %s. Run "reprise roles --apply", and make each role `+
-				"with grants of your own a member of one of its roles (grant reprise_runner to NAME)",
-			`a estes usuários podem faltar direitos sobre o que é novo: %s. Execute "reprise roles --apply", e torne `+
-				"cada usuário com direitos dados à mão membro de um dos papéis (grant reprise_runner to NOME)", *roles))
-	}
-	return nil
+	return adviseRoles(ctx, pool, tell)
 }

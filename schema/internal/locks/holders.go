@@ -45,7 +45,10 @@ func Explain(ctx context.Context, pool *pgxpool.Pool, tables []string, err error
 	if len(lasting) == 0 {
 		lasting = first
 	}
-	all := []error{err, unread, unreadAgain}
+	all := []error{bilingual.Errorf(
+		"%w: a table is in use, so nothing was changed; try again when these transactions have ended",
+		"%w: uma tabela está em uso, e nada foi alterado; tente de novo quando estas transações terminarem",
+		err), unread, unreadAgain}
 	for _, h := range lasting[:min(len(lasting), mostHolders)] {
 		all = append(all, bilingual.Errorf("%s: held by %s", "%s: em uso por %s", h.Tables, h.Session))
 	}
