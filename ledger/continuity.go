@@ -17,6 +17,9 @@ import (
 // interruptedCode is the database's error for a reservation after an unconfirmed restore.
 const interruptedCode = "RP002"
 
+// stoppedCode is its error for a reservation under an emergency stop.
+const stoppedCode = "RP012"
+
 func interrupted(err error) bool {
 	var said *pgconn.PgError
 	return errors.As(err, &said) && said.Code == interruptedCode

@@ -42,6 +42,8 @@ func (l *Ledger) explained(err error) error {
 	switch said.Code {
 	case interruptedCode:
 		return fmt.Errorf("%w: %w", ErrInterrupted, err)
+	case stoppedCode:
+		return fmt.Errorf("%w: %w", ErrStopped, err)
 	case pgerrcode.UndefinedTable, pgerrcode.UndefinedColumn, pgerrcode.UndefinedFunction:
 		ctx, cancel := l.bounded(context.Background())
 		defer cancel()

@@ -19,6 +19,9 @@ var (
 	// ErrInterrupted: the database was restored or failed over, and may lack rows of effects that were sent last.
 	// Nothing is sent until a person states what is in doubt ("reprise recover"). Retry after that.
 	ErrInterrupted = errors.New("the ledger may know less than was sent")
+	// ErrStopped: a person has stopped all sending, or that of this kind ("reprise stop"). Nothing was sent. Retry after
+	// the stop is lifted.
+	ErrStopped = errors.New("an emergency stop is in force")
 	// ErrClosed: the ledger was closed.
 	ErrClosed = errors.New("ledger is closed")
 	// ErrInvalid: the effect or its policy is malformed; nothing was written. Correct it, do not retry.
@@ -43,7 +46,8 @@ var (
 	ErrNoDecision = errors.New("no such decision")
 	// ErrFollowed: the decision cannot be undone, because an attempt, an answer or another decision followed it.
 	ErrFollowed = errors.New("the decision had consequences")
-	// ErrBuiltOn: the decision cannot be undone, because a replay has processed its event since.
+	// ErrBuiltOn: the decision cannot be undone, because a replay has processed its event since, or a run has dropped
+	// an effect that comes after the discarded one.
 	ErrBuiltOn = errors.New("a replay may depend on the decision")
 )
 

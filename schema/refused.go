@@ -26,7 +26,8 @@ func Refused(err error) bool {
 	return RefusedRow(err) || pgerrcode.IsCardinalityViolation(pg.Code) ||
 		pgerrcode.IsSyntaxErrororAccessRuleViolation(pg.Code) ||
 		pgerrcode.IsInvalidAuthorizationSpecification(pg.Code) || pgerrcode.IsInvalidCatalogName(pg.Code) ||
-		pg.Code == pgerrcode.ConfigurationLimitExceeded
+		pg.Code == pgerrcode.ConfigurationLimitExceeded ||
+		pg.Code == "RP012" || pg.Code == "RP013" // a stop of one kind or one apply, which others in a group outlive
 }
 
 // RefusedRow reports whether the database rejected a statement because of a row: a value out of range, a violated

@@ -3,11 +3,10 @@ package engine
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
@@ -48,12 +47,9 @@ func recordSkipped(ctx context.Context, tx pgx.Tx, w worked) error {
 		}
 	}
 	if len(history) > 0 {
-		kinds := r.Handler.Kinds()
-		if kinds == nil { // any
-			kinds = slices.Collect(maps.Keys(r.Rules))
-		}
+		own := kinds.Of(r.Handler, nil, r.Rules)
 		text, coded := message.ImportedFirst().Columns()
-		if _, err := tx.Exec(ctx, overtakenSQL, c.execution, history, r.Events.Types, kinds, text, coded); err != nil {
+		if _, err := tx.Exec(ctx, overtakenSQL, c.execution, history, r.Events.Types, own, text, coded); err != nil {
 			return fmt.Errorf("history that the live consumer skips: %w", err)
 		}
 	}

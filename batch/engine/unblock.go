@@ -26,7 +26,7 @@ const (
 	// A live consumer's role sweeps too, but leaves replays to the runners.
 	worksReplaysSQL = `select has_any_column_privilege('reprocessamento', 'update')`
 	// mayGoOn selects a replay r that nobody and nothing has stopped.
-	mayGoOn = ` (r.estado = 'executando' or r.estado = 'parcial' and (r.revertido_em >= r.terminado_em) is not true
+	mayGoOn = ` (r.estado = 'executando' or r.estado = 'parcial' and reprocessamento_situacao(r) = 'aberto'
 		and not exists (select from reprocessamento_particao where execucao_id = r.id and not concluida))
 		and reprocessamento_liberado(r)`
 	mayGoOnSQL = `select` + mayGoOn + ` from reprocessamento r where id = $1`

@@ -33,7 +33,7 @@ func (s sentence) asStored(text string) sentence {
 var all = func() catalogue {
 	whole := catalogue{}
 	for _, topic := range []catalogue{
-		stateRows, sources, orders,
+		stateRows, sources, orders, stops,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
 		effects, needs, silences, seeds, explains, verdicts,
 	} {

@@ -64,8 +64,8 @@ var effects = catalogue{
 		"tarde demais: algo já se seguiu à decisão (uma tentativa, uma resposta ou outra decisão)",
 	),
 	builtOn: says(
-		"too late: a replay has processed its event since, and may depend on the decision",
-		"tarde demais: um replay do mesmo evento trabalhou desde então, e pode ter se baseado na decisão",
+		"too late: a replay or the live consumer has processed its event since, and may depend on the decision",
+		"tarde demais: um replay ou o consumidor ao vivo processou o evento desde então, e pode ter se baseado na decisão",
 	),
 	reasoned:       says("{motivo}", "{motivo}"),
 	reasonedDetail: says("{motivo}: {detalhe}", "{motivo}: {detalhe}"),
@@ -94,6 +94,7 @@ var ledgerErrors = []struct {
 }{
 	{ledger.ErrTooOld, reservationOld},
 	{ledger.ErrInterrupted, interrupted},
+	{ledger.ErrStopped, stoppedAll},
 	{ledger.ErrStale, changed},
 	{ledger.ErrQuarantined, callMayBeAlive},
 	{ledger.ErrNotUncertain, notUncertain},

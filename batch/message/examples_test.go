@@ -79,6 +79,8 @@ func examples() []Message {
 		Sweep{Moved: 1, Settled: 2, Deferred: 3, LookedUp: 4, Unknown: 5, NoEvent: 6, OldestFor: time.Hour}.Message(),
 		Sweep{}.Message(),
 		NoLongerSent("ev-1", "sms"),
+		EmergencyStop(""), EmergencyStop("sms"), HeldByPause("fix"), HeldUnlisted("ev-1:sms", "sim"), ListGone("sim"),
+		StoppedBy("ana", "wrong amounts"), StillOwed(), ResendOrDiscard(),
 		Pausing("fix-1"), Resuming("fix-1"), Cancelling("fix-1"), Reverting("fix-1"), Approving("fix-1"),
 		Queueing("fix-1"),
 		RunningNow("varredura"), Working("fix-1"), Replay("fix-1"), NotFound(), Exists(), Held(), WrongState(),

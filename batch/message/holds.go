@@ -9,6 +9,8 @@ const (
 	heldNew      Code = "retido-novo"
 	heldChanged  Code = "retido-mudou"
 	heldRepeat   Code = "retido-repete"
+	heldUnlisted Code = "retido-sem-lista"
+	listGone     Code = "lista-perdida"
 	effectsHeld  Code = "retidos"
 	wouldRepeat  Code = "repetiria"
 	orphans      Code = "orfaos"
@@ -37,6 +39,18 @@ var holds = catalogue{
 			"renamed, set formerly; to send it anyway, simulate and approve",
 		"o efeito {chave} está retido: pode repetir {antiga}, que nenhum manipulador devolve mais; se o tipo "+
 			"mudou de nome, defina formerly; para enviá-lo assim mesmo, simule e aprove",
+	),
+	heldUnlisted: says(
+		"effect {chave} is held: the list of effects of simulation {simulacao} is gone; to send it, simulate and approve "+
+			"again",
+		"o efeito {chave} está retido: a lista de efeitos da simulação {simulacao} se perdeu; para enviá-lo, simule e "+
+			"aprove de novo",
+	),
+	listGone: says(
+		"{simulacao} has lost the list of its effects, as after a purge: its apply writes the state and holds every "+
+			"effect; simulate again",
+		"{simulacao} perdeu a lista dos seus efeitos, como após um expurgo: a aplicação grava o estado e retém todos os "+
+			"efeitos; simule de novo",
 	),
 	effectsHeld: says(
 		"effects held for lack of an approval: {n}; their events are listed with the reasons",
@@ -78,10 +92,10 @@ var holds = catalogue{
 			" ele não pode usar o relógio, números aleatórios nem dados que mudam; nada foi gravado nem enviado",
 	),
 	unbound: says(
-		"{simulacao} has no list of its effects (an earlier version ran it, or a purge took the list): its apply "+
+		"{simulacao} has no list of its effects (an earlier version ran it): its apply "+
 			"is not held to them; for that, simulate again",
-		"{simulacao} não tem a lista dos seus efeitos (uma versão anterior a executou, ou um expurgo levou a "+
-			"lista): a aplicação não fica presa a eles; para isso, simule de novo",
+		"{simulacao} não tem a lista dos seus efeitos (uma versão anterior a executou): "+
+			"a aplicação não fica presa a eles; para isso, simule de novo",
 	),
 	bindsApply: says(
 		"its results were approved for {aplicacao}, and must not change; queue another simulation",
@@ -103,6 +117,14 @@ func HeldChanged(key, simulation string) Message {
 func HeldRepeat(key, former string) Message {
 	return say(heldRepeat, Args{"chave": key, "antiga": former})
 }
+
+// HeldUnlisted says that nothing shows any more what was approved.
+func HeldUnlisted(key, simulation string) Message {
+	return say(heldUnlisted, Args{"chave": key, "simulacao": simulation})
+}
+
+// ListGone says that the apply of a simulation would hold all effects.
+func ListGone(simulation string) Message { return say(listGone, Args{"simulacao": simulation}) }
 
 // EffectsHeld: n effects lack an approval.
 func EffectsHeld(n int64) Message {
@@ -151,5 +173,5 @@ func BindsApply(apply string) Message {
 
 // IsHeld reports whether the message is the reason for holding an effect.
 func (m Message) IsHeld() bool {
-	return m.code == heldNew || m.code == heldChanged || m.code == heldRepeat
+	return m.code == heldNew || m.code == heldChanged || m.code == heldRepeat || m.code == heldUnlisted
 }

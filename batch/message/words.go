@@ -58,6 +58,22 @@ var vocabulary = map[Word]Words{
 	"desfazer":   {"undo", "desfazer"},
 	"recusar":    {"decision refused", "decisão recusada"},
 
+	// Other records of the chain of decisions.
+	"parar":            {"stop sending", "parar o envio"},
+	"suspender-parada": {"lift the stop", "suspender a parada"},
+	"esquecer":         {"forget a live consumer", "esquecer um consumidor ao vivo"},
+
+	// Withdrawals, and their reasons.
+	"retirada":          {"withdrawn", "retirado"},
+	"seguinte-retirado": {"its follower was withdrawn", "o efeito seguinte foi retirado"},
+	"aguardava":         {"was waiting", "aguardava"},
+	Withdrawn:           {"no longer owed", "não é mais devido"},
+	WithdrawnEnded:      {"apply was stopped", "aplicação encerrada"},
+	WithdrawnSuppressed: {"kind is suppressed", "tipo suprimido"},
+	WithdrawnSuperseded: {"superseded", "superado"},
+	WithdrawnUnwanted:   {"no longer wanted", "não é mais pedido"},
+	WithdrawnFollower:   {"follows a discard", "segue um descarte"},
+
 	// Log entries of effects.
 	"falha-ambigua":    {"uncertain", "incerto"},
 	"resposta-tardia":  {"late answer", "resposta tardia"},

@@ -69,6 +69,9 @@ func (t Thread) Next(rule Rule, truth json.RawMessage, execution string) Correct
 		if truth == nil || retracts(e) {
 			return truth == nil && retracts(e)
 		}
+		if e.ContentUnknown() { // nothing shows that it was right; the run that it waited in does not try another
+			return !e.WasSent() && e.Execution == execution
+		}
 		return e.HasContent(truth)
 	}
 	c := Correction{Of: t.Key(), Content: truth, Truth: truth, Differs: !t.Right}

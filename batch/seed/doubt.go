@@ -3,59 +3,64 @@ package seed
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
 const (
 	openSQL = `select semeadura_duvida_abre($1, $2, $3, $4, $5)`
-	markSQL = `select ultimo, posicao, coalesce(marcados, 0) from semeadura_duvida_marca($1, $2, $3, $4, $5, $6, $7)`
-	marked  = 5000 // events per statement
-
 	// Counts the effects that would be marked once the staged ones are known.
 	countSQL = `
-		select count(*) from evento_arquivado a join unnest($3::text[], $4::text[]) t(tipo, efeito) using (tipo)
-		where a.ocorrido_em >= $1 and a.ocorrido_em < $2 and octet_length(a.id) between 1 and 512
-			and not exists (select from efeito_aplicado e where e.chave = a.id || ':' || t.efeito)
-			and not exists (select from semeadura s where s.chave = a.id || ':' || t.efeito)`
+		select count(*) from unnest($1::text[]) k(chave)
+		where not exists (select from efeito_aplicado e where e.chave = k.chave offset 0)
+			and not exists (select from semeadura s where s.chave = k.chave)`
 )
 
-// doubt is a window of events with unknown effects: events of types[n] may have led to effects of kinds[n].
-type doubt struct {
-	Window
-	types, kinds []string
-}
-
-func (d doubt) count(ctx context.Context, tx pgx.Tx) (n int64, err error) {
-	if err = tx.QueryRow(ctx, countSQL, d.From, d.To, d.types, d.kinds).Scan(&n); err != nil {
-		return 0, fmt.Errorf("count what nothing is known of: %w", err)
+// putInDoubt makes the effects of the unknown window uncertain, of some kinds or of all; watch receives the number so
+// far. Without a record it only counts. The window also covers events that are archived later.
+func (o *Options) putInDoubt(ctx context.Context, pool *pgxpool.Pool, staged pgx.Tx, only []string, record *int64,
+	watch func(int64),
+) error {
+	var ranges []doubt.Range
+	var types, kinds []string
+	for _, name := range slices.Sorted(maps.Keys(o.Handlers)) {
+		r := doubt.Range{Handler: o.Handlers[name], From: &o.Unknown.From, To: &o.Unknown.To}
+		r.Kinds = slices.DeleteFunc(doubt.KindsOf(r.Handler, o.Handlers, o.Rules), func(kind string) bool {
+			return len(only) > 0 && !slices.Contains(only, kind)
+		})
+		t, k := r.Pairs()
+		ranges, types, kinds = append(ranges, r), append(types, t...), append(kinds, k...)
 	}
-	return n, nil
-}
-
-// mark makes unknown effects uncertain; watch receives the number so far. This also applies to events of the window
-// that are archived later.
-func (d doubt) mark(ctx context.Context, pool *pgxpool.Pool, record int64, watch func(int64)) error {
-	if _, err := pool.Exec(ctx, openSQL, record, d.From, d.To, d.types, d.kinds); err != nil {
-		return fmt.Errorf("put a window in doubt: %w", err)
-	}
-	at, position, all := &d.From, new(int64), int64(0)
-	*position = -1
-	for {
-		var n int64
-		err := pool.QueryRow(ctx, markSQL, record, at, position, d.To, d.types, d.kinds, marked).
-			Scan(&at, &position, &n)
-		if err != nil {
+	if record != nil {
+		if _, err := pool.Exec(ctx, openSQL, record, o.Unknown.From, o.Unknown.To, types, kinds); err != nil {
 			return fmt.Errorf("put a window in doubt: %w", err)
 		}
-		failpoint.Hit(failpoint.MidSeed)
-		if at == nil {
-			return nil
+	}
+	var all int64
+	visit := func(p doubt.Page) (err error) {
+		var n int64
+		if record == nil {
+			err = staged.QueryRow(ctx, countSQL, p.Keys).Scan(&n)
+		} else {
+			n, err = p.Mark(ctx, pool, record)
+			failpoint.Hit(failpoint.MidSeed)
 		}
 		all += n
 		watch(all)
+		return err
 	}
+	lister := doubt.Lister{Pool: pool, Reader: query.NewReader(pool, o.Handlers, nil), Rules: o.Rules}
+	for _, r := range ranges {
+		if err := lister.Each(ctx, r, visit); err != nil {
+			return fmt.Errorf("put a window in doubt: %w", err)
+		}
+	}
+	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -190,7 +190,7 @@ func (o *Options) check() error {
 // kinds returns the kinds of effect that handlers want.
 func (o *Options) kinds() (list []string) {
 	for _, h := range o.Handlers {
-		list = append(list, h.Kinds()...)
+		list = append(list, kinds.Of(h, o.Handlers, o.Rules)...)
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
@@ -202,7 +202,7 @@ func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, repor
 	if s.rows == 0 && o.Unknown == nil {
 		return nil
 	}
-	kinds, archived, err := s.look(ctx)
+	seeded, archived, err := s.look(ctx)
 	if err != nil {
 		return err
 	}
@@ -238,27 +238,12 @@ func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, repor
 		return nil
 	}
 	if o.Kind != "" {
-		kinds = []string{o.Kind}
+		seeded = []string{o.Kind}
 	}
-	d := doubt{Window: *o.Unknown}
-	for _, name := range slices.Sorted(maps.Keys(o.Handlers)) {
-		h := o.Handlers[name]
-		for _, kind := range h.Kinds() {
-			if len(kinds) > 0 && !slices.Contains(kinds, kind) {
-				continue
-			}
-			for _, t := range h.Types() {
-				d.types, d.kinds = append(d.types, t), append(d.kinds, kind)
-			}
-		}
-	}
-	watch := func(n int64) { report.Doubted = n; o.Progress(Progress{Written: true, Doubted: n}) }
-	if record == nil {
-		n, err := d.count(ctx, s.tx)
-		watch(n)
-		return err
-	}
-	return d.mark(ctx, pool, *record, watch)
+	return o.putInDoubt(ctx, pool, s.tx, seeded, record, func(n int64) {
+		report.Doubted = n
+		o.Progress(Progress{Written: true, Doubted: n})
+	})
 }
 
 // explained explains the database's refusal: who may seed.

@@ -2,7 +2,6 @@ package send
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -12,7 +11,6 @@ import (
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -90,11 +88,13 @@ func (s *Sender) holdUnapproved(ctx context.Context, r *Run, chunk []projection.
 	if len(reasons) == 0 {
 		return nil
 	}
-	if binds, err := s.addCovered(ctx, r, first, last, covered); err != nil || !binds {
+	if err := s.addCovered(ctx, r, first, last, covered); err != nil || r.binding == query.NeverListed {
 		return err
 	}
 	for t, why := range reasons {
-		if !covered[chunk[t.event].Position] {
+		if r.binding == query.ListGone { // nothing tells its events from those that came later
+			why = message.HeldUnlisted(t.effect.Key(), r.Simulation)
+		} else if !covered[chunk[t.event].Position] {
 			t.holdRepeat() // the event came after the simulation
 			continue
 		}
@@ -124,21 +124,19 @@ const coveredSQL = `
 	select posicao from inteira, evento_arquivado
 	where posicao between greatest(posicao_de, $8) and least(posicao_ate, $9)`
 
-// addCovered adds the positions for which the simulation had no effect. It returns false if its effects are not known.
-func (s *Sender) addCovered(ctx context.Context, r *Run, first, last int64, covered map[int64]bool) (bool, error) {
-	err := db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-		if r.bound == nil {
+// addCovered adds the positions for which the simulation had no effect.
+func (s *Sender) addCovered(ctx context.Context, r *Run, first, last int64, covered map[int64]bool) error {
+	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
+		if r.binding == 0 {
 			simulation, err := query.ReadReplay(ctx, tx, r.Simulation)
 			if err != nil {
 				return err
 			}
-			binds, err := query.Binds(ctx, tx, simulation)
-			if err != nil {
+			if r.binding, err = query.BindingOf(ctx, tx, simulation); err != nil {
 				return err
 			}
-			r.bound = &binds
 		}
-		if !*r.bound {
+		if r.binding != query.Listed {
 			return nil
 		}
 		from, to := query.Bounds(r.Scope)
@@ -149,7 +147,6 @@ func (s *Sender) addCovered(ctx context.Context, r *Run, first, last int64, cove
 		}
 		return err
 	})
-	return err == nil && *r.bound, err
 }
 
 const keepQuietSQL = `
@@ -175,25 +172,4 @@ func keepQuiet(ctx context.Context, tx pgx.Tx, r *Run, partition int, chunk []pr
 		return fmt.Errorf("keep which events have no effect: %w", err)
 	}
 	return nil
-}
-
-// screenLeft holds an effect that an approved apply left behind, if it has been computed otherwise than simulated.
-func (s *Sender) screenLeft(ctx context.Context, row ledger.Retakable, t *task) error {
-	if row.Content != nil || row.Resend || row.Execution == ledger.Live {
-		return nil
-	}
-	apply, err := s.Reader.Replay(ctx, row.Execution)
-	if errors.Is(err, replay.ErrNotFound) {
-		return nil // from another program
-	}
-	if err != nil || apply.Simulation == "" {
-		return err
-	}
-	event, err := s.Reader.Event(ctx, row.EventID)
-	if err != nil {
-		return err
-	}
-	r := &Run{Simulation: apply.Simulation}
-	r.Scope, r.Rules = apply.Scope, apply.Rules
-	return s.holdUnapproved(ctx, r, []projection.Event{{Position: event.Position}}, []*task{t})
 }

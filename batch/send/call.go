@@ -42,6 +42,10 @@ func (s *Sender) callOne(ctx context.Context, r *Run, t *task, provider Provider
 		if errors.Is(err, ledger.ErrInterrupted) {
 			return errors.Join(err, s.returnPermit(ctx, r, t))
 		}
+		if errors.Is(err, ledger.ErrStopped) || applyEnded(err) {
+			t.outcome = undecided
+			return errors.Join(err, s.returnPermit(ctx, r, t))
+		}
 		if errors.Is(err, ledger.ErrInvalid) || schema.RefusedRow(err) {
 			if out.Attempt > 0 {
 				return nil // the answer cannot be recorded: the row will be settled as abandoned

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"slices"
 
+	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/ledger/canonical"
 )
 
 // sentEffect is an effect that was sent for an event of the chunk, with its correct content.
@@ -91,15 +91,15 @@ func (s *Sender) unwanted(ctx context.Context, r *Run, chunk []projection.Event)
 	err error,
 ) {
 	var retracted []string
-	for kind, rule := range r.Rules {
-		if rule.Retraction != "" && rule.Mode == replay.ModeApply && slices.Contains(r.Handler.Kinds(), kind) {
+	for _, kind := range kinds.Owned(r.Handler, s.Handlers, r.Rules) {
+		if rule := r.Rules[kind]; rule.Retraction != "" && rule.Mode == replay.ModeApply {
 			retracted = append(retracted, replay.KindNames(r.Rules, kind)...)
 		}
 	}
 	if len(retracted) == 0 || len(r.Corrections) == 0 {
 		return nil, nil, nil
 	}
-	var events, kinds []string
+	var events, names []string
 	place, wanted := map[string]int{}, map[string]bool{}
 	for i := range chunk {
 		p := &chunk[i]
@@ -108,13 +108,13 @@ func (s *Sender) unwanted(ctx context.Context, r *Run, chunk []projection.Event)
 		}
 		place[p.ID] = i
 		for _, kind := range retracted {
-			events, kinds = append(events, p.ID), append(kinds, kind)
+			events, names = append(events, p.ID), append(names, kind)
 		}
 		for _, w := range p.Effects {
 			wanted[ledger.PartKey(p.ID, replay.StoredKind(r.Rules, w.Kind), w.Part)] = true
 		}
 	}
-	entries, err := s.Ledger.Entries(ctx, events, kinds)
+	entries, err := s.Ledger.Entries(ctx, events, names)
 	if err != nil {
 		return nil, nil, fmt.Errorf("look for effects to retract: %w", err)
 	}
@@ -133,7 +133,8 @@ func (s *Sender) unwanted(ctx context.Context, r *Run, chunk []projection.Event)
 		case entry.State == ledger.Uncertain:
 			doubts = append(doubts, doubt)
 		case entry.State == ledger.Reserved && entry.MayHaveLeft:
-			doubt.outcome, doubt.status.Standing = elsewhere, ledger.InFlight
+			doubt.drop(elsewhere, message.WithdrawnUnwanted)
+			doubt.status.Standing, doubt.status.Execution = ledger.InFlight, entry.Execution
 			doubts = append(doubts, doubt)
 		}
 	}
@@ -141,15 +142,17 @@ func (s *Sender) unwanted(ctx context.Context, r *Run, chunk []projection.Event)
 }
 
 // corrections reads the earlier corrections, and lists the missing ones and those that another process sent first.
-func (s *Sender) corrections(ctx context.Context, r *Run, chunk []projection.Event, list []sentEffect) ([]task, error) {
+// It gives up the unsent ones that no longer say the truth.
+func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
+	r, list := w.Run, w.threads
 	var tasks []task
-	var events, kinds []string
+	var events, names []string
 	for _, t := range list {
 		for _, kind := range replay.KindNames(r.Rules, t.rule.Correction, t.rule.Retraction) {
-			events, kinds = append(events, t.EventID), append(kinds, kind)
+			events, names = append(events, t.EventID), append(names, kind)
 		}
 	}
-	entries, err := s.Ledger.Entries(ctx, events, kinds)
+	entries, err := s.Ledger.Entries(ctx, events, names)
 	if err != nil {
 		return nil, fmt.Errorf("look for corrections: %w", err)
 	}
@@ -165,6 +168,12 @@ func (s *Sender) corrections(ctx context.Context, r *Run, chunk []projection.Eve
 	for i := range list {
 		t := &list[i]
 		next := t.next
+		for _, e := range t.Later {
+			unsent := e.State == ledger.Reserved && !e.MayHaveLeft || e.Result == ledger.Refused
+			if unsent && (e.Kind != next.Kind || e.Part != next.Part) {
+				w.giveUp(e.Key, message.WithdrawnUnwanted)
+			}
+		}
 		if next.Kind == "" {
 			continue
 		}
@@ -174,7 +183,11 @@ func (s *Sender) corrections(ctx context.Context, r *Run, chunk []projection.Eve
 			Policy: rule.Policy,
 		}}
 		if next.Differs {
-			c.outcome = ruledOut(&rule, &chunk[t.event])
+			w.applyRule(&c)
+		}
+		begun := func(e ledger.Entry) bool { return e.State == ledger.Reserved && e.Key == c.effect.Key() }
+		if c.dropped != "" && slices.ContainsFunc(t.Later, begun) {
+			w.giveUp(c.effect.Key(), c.dropped)
 		}
 		tasks = append(tasks, c)
 	}
@@ -184,18 +197,18 @@ func (s *Sender) corrections(ctx context.Context, r *Run, chunk []projection.Eve
 // readFirst reads the original contents of effects that are correct again but have an unfinished correction, which was
 // computed from them.
 func (s *Sender) readFirst(ctx context.Context, r *Run, list []sentEffect) error {
-	var events, kinds []string
+	var events, names []string
 	wanted := map[string]*sentEffect{}
 	for i := range list {
 		if t := &list[i]; t.Right && t.next.Kind != "" && t.next.Told == nil {
-			events, kinds = append(events, t.EventID), append(kinds, t.Kind)
+			events, names = append(events, t.EventID), append(names, t.Kind)
 			wanted[t.Key()] = t
 		}
 	}
 	if len(events) == 0 {
 		return nil
 	}
-	entries, err := s.Ledger.Entries(ctx, events, kinds)
+	entries, err := s.Ledger.Entries(ctx, events, names)
 	if err != nil {
 		return fmt.Errorf("look for what corrections began with: %w", err)
 	}
@@ -221,37 +234,4 @@ func compareWithLast(tasks []task, list []sentEffect) {
 			}
 		}
 	}
-}
-
-// correctionLeft returns the correction to send for one that was left behind: the one that may have been sent, or the
-// one that is missing now; nil if none is.
-func (s *Sender) correctionLeft(ctx context.Context, row ledger.Retakable, of string) (*replay.Correction, error) {
-	rule, t := s.Rules[of], replay.Thread{EventID: row.EventID, Kind: of, Part: replay.Corrected(row.Part)}
-	truth := row.Content
-	if truth == nil {
-		content, err := s.contentOf(ctx, t.EventID, t.Kind, t.Part)
-		if err == nil && content != nil {
-			truth, err = canonical.JSON(content)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	kinds := replay.KindNames(s.Rules, of, rule.Correction, rule.Retraction)
-	entries, err := s.Ledger.Entries(ctx, slices.Repeat([]string{t.EventID}, len(kinds)), kinds)
-	if err != nil {
-		return nil, err
-	}
-	for _, entry := range entries {
-		if replay.StoredKind(s.Rules, entry.Kind) == of && entry.Part == t.Part && entry.WasSent() {
-			t.First, t.Right = entry.Content, truth != nil && entry.HasContent(truth)
-			break
-		}
-	}
-	t.Follow(s.Rules, replay.Threads(replay.Corrections(s.Rules), entries))
-	c := t.Next(rule, truth, row.Execution)
-	if c.Kind != row.Kind || c.Part != row.Part {
-		return nil, nil
-	}
-	return &c, nil
 }

@@ -30,6 +30,7 @@ type dispatcher struct {
 	acquiring, calling context.Context
 	all                *crew
 	feeders            sync.WaitGroup
+	stops              map[string]string // see [Sender.readStops]
 
 	mu     sync.Mutex // also guards the work and its tasks
 	lanes  map[string]*lane
@@ -63,9 +64,14 @@ func (s *Sender) dispatch(ctx context.Context, w *work, ready []*task) error {
 	if len(ready) == 0 {
 		return nil
 	}
+	stops, err := s.readStops(ctx, w)
+	if err != nil || w.over {
+		return err
+	}
 	if w.until.IsZero() {
-		if w.until = w.Deadline; w.resumed {
-			w.until = time.Now().Add(w.Queue.Turn)
+		w.until = w.Deadline
+		if w.resumed {
+			w.until = time.Now().Add(w.turn)
 		}
 	}
 	acquiring, stopAcquiring := context.WithCancel(ctx)
@@ -74,6 +80,7 @@ func (s *Sender) dispatch(ctx context.Context, w *work, ready []*task) error {
 	defer context.AfterFunc(ctx, abort)() // calls that outlive the chunk outlive its job too
 	d := &dispatcher{
 		Sender: s, work: w, acquiring: acquiring, calling: calling, all: newCrew(), lanes: map[string]*lane{},
+		stops: stops,
 	}
 	for _, name := range w.providers() {
 		d.lanes[name] = &lane{name: name}
@@ -163,6 +170,10 @@ func (d *dispatcher) end(why *Blocked, err error) {
 
 func (d *dispatcher) push(ready []*task) {
 	for _, t := range ready {
+		if _, stopped := d.stops[t.effect.Kind]; stopped {
+			t.closed = true
+			continue
+		}
 		name := t.rule.Provider
 		provider, ok := d.Providers[name]
 		if !ok {
@@ -265,9 +276,11 @@ func (d *dispatcher) land(t, call *task, err error) {
 	d.work.provisional.count(t)
 	switch {
 	case errors.Is(err, ledger.ErrInterrupted):
-		// This does not resolve by itself: check it again now and then, and let a pass end meanwhile.
-		why := message.Interrupted()
-		d.end(&Blocked{Why: why, Closed: &replay.ClosedError{Why: why, Until: time.Now().Add(time.Hour)}}, nil)
+		d.end(untilAPerson(message.Interrupted()), nil)
+	case errors.Is(err, ledger.ErrStopped): // the next dispatch reads which stop it is
+		d.end(nil, nil)
+	case applyEnded(err): // before the notice of it has come
+		d.work.Stopped.Store(true)
 	case err != nil:
 		d.end(nil, err)
 	case t.gate != nil && t.isFinal():
@@ -277,7 +290,7 @@ func (d *dispatcher) land(t, call *task, err error) {
 
 // isFinal reports whether the task was sent, and no correction can follow it. Anything else is for the next plan.
 func (t *task) isFinal() bool {
-	return t.wasSent() && !t.status.Differs && (t.corrects == nil || !t.corrects.Behind) &&
+	return t.wasSent() && !t.status.Differs && t.truth == nil && (t.corrects == nil || !t.corrects.Behind) &&
 		(t.outcome == applied || t.rule.Correction == "" && t.rule.Retraction == "")
 }
 

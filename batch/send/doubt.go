@@ -9,34 +9,39 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// inDoubtSQL finds the effects, by event and kind, that a restore left in doubt for a range of events.
+// inDoubtSQL finds the effects, by event and kind, that a restore or a seed left in doubt for a range of events.
 const inDoubtSQL = `
-	select u.n::int - 1
-	from unnest($1::text[], $2::text[], $3::boolean[]) with ordinality u(evento_id, efeito, corrige, n)
-	join evento_arquivado e on e.id = u.evento_id
-	where exists (select from efeito_duvida) and exists (
-		select from efeito_duvida d cross join unnest(d.tipos, d.efeitos) t(tipo, efeito)
-		where e.ocorrido_em >= d.desde and e.ocorrido_em < d.ate and t.tipo = e.tipo and t.efeito = u.efeito
-			and (d.motivo = 'restaurado' or not u.corrige))` // there were no corrections before there was a ledger
+	select distinct u.n::int - 1
+	from unnest($1::text[], $2::text[], $3::boolean[]) with ordinality u(evento_id, efeito, corrige, n),
+		lateral (select * from evento_arquivado where id = u.evento_id offset 0) e,
+		efeito_duvida d, unnest(d.tipos, d.efeitos) t(tipo, efeito)
+	where efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id, e.historico)
+		and t.tipo = e.tipo and t.efeito = u.efeito
+		and (d.motivo = 'restaurado' or not u.corrige)` // there were no corrections before there was a ledger
 
-// doubtParts marks effects with parts that an apply would find uncertain after a restore, for a simulation. Such an
-// effect has no ledger row until it is reserved.
-func (s *Sender) doubtParts(ctx context.Context, tasks []task) error {
-	var parts []int
+// findDoubts marks the effects that an apply would find uncertain, for a simulation. An effect in a range in doubt may
+// have no ledger row until it is reserved.
+func (s *Sender) findDoubts(ctx context.Context, w *work) error {
+	var ranges bool
+	if err := s.Pool.QueryRow(ctx, `select exists (select from efeito_duvida)`).Scan(&ranges); err != nil || !ranges {
+		return err
+	}
+	tasks := w.tasks
+	var unknown []int
 	var events, kinds []string
 	var corrections []bool
 	for i := range tasks {
 		t := &tasks[i]
-		if t.outcome == undecided && t.effect.Part != "" {
+		if t.outcome == undecided && t.status.Execution == "" {
 			kind := t.effect.Kind
 			if t.corrects != nil { // in doubt if the effect that it corrects is
 				_, kind, _ = ledger.SplitKey(t.corrects.Of)
 			}
-			parts, events = append(parts, i), append(events, t.effect.EventID)
+			unknown, events = append(unknown, i), append(events, t.effect.EventID)
 			kinds, corrections = append(kinds, kind), append(corrections, t.corrects != nil)
 		}
 	}
-	if len(parts) == 0 {
+	if len(unknown) == 0 {
 		return nil
 	}
 	rows, err := s.Pool.Query(ctx, inDoubtSQL, events, kinds, corrections)
@@ -48,7 +53,7 @@ func (s *Sender) doubtParts(ctx context.Context, tasks []task) error {
 		return fmt.Errorf("effects in doubt: %w", err)
 	}
 	for _, n := range found {
-		tasks[parts[n]].outcome = uncertain
+		tasks[unknown[n]].outcome = uncertain
 	}
 	return nil
 }

@@ -1,6 +1,9 @@
 package send
 
 import (
+	"encoding/json"
+
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -17,6 +20,10 @@ type task struct {
 	why     error // why it is barred
 	permit  bool  // its attempt takes one from the limit
 
+	dropped   message.Word    // why it must not leave any more
+	discarded []string        // keys of the effects that it comes after, if it is dropped for them
+	truth     json.RawMessage // its own content, while it repeats the one that a person released
+
 	corrects *replay.Correction // nil: a wanted effect of the event itself
 	orphans  *orphans           // nil: its event has none
 	thread   *sentEffect        // that it corrects
@@ -24,10 +31,10 @@ type task struct {
 	gate *gate // nil: it depends on no task, and none depends on it
 	hold *hold // what it waits behind; nil: nothing
 
-	looked, screened, followed, placed bool // steps of [Sender.read] that it has passed
+	looked, repeated, screened, followed, placed bool // steps of [Sender.read] that it has passed
 
 	passive bool // read because others depend on it; neither sent nor counted
-	closed  bool // its provider takes no calls
+	closed  bool // its provider takes no calls, or its kind is stopped
 
 	blocked, earlierMissing, laterSent bool // see [replay.EffectCounters]
 }

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
@@ -43,6 +42,7 @@ type earlier struct {
 	Position, Version int64
 	Key               string
 	Stuck, Maybe      bool
+	Corrects          bool
 }
 
 func bySpan(found []earlier) map[int][]earlier {
@@ -66,14 +66,19 @@ func collect[T any](ctx context.Context, pool db.Beginner, sql string, args ...a
 
 const byIndexSQL = `select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)`
 
-// orderArgs are the first four arguments of the statements about order.
-func (r *Run) orderArgs(more ...any) []any {
+// orderArgs adds the arguments that all statements about order take: the handler's kinds of effect, types and names, its
+// live checkpoint, and the checkpoint of the run that asks.
+func (r *Run) orderArgs(more pgx.NamedArgs) pgx.NamedArgs {
 	name, own := r.Handler.Name(), ""
 	if r.Queue != nil {
 		own = r.Queue.Checkpoint
 	}
-	names := append([]string{name}, replay.LaterNames(r.Handler)...)
-	return append([]any{r.kinds(), names, replay.LiveCheckpoint(name), own}, more...)
+	args := pgx.NamedArgs{
+		"kinds": r.kinds(), "types": r.Handler.Types(), "names": append([]string{name}, replay.LaterNames(r.Handler)...),
+		"live": replay.LiveCheckpoint(name), "own": own,
+	}
+	maps.Copy(args, more)
+	return args
 }
 
 func (w *work) version(t *task) int64 { return w.chunk[t.event].Version }
@@ -142,7 +147,7 @@ func (s *Sender) findEarlier(ctx context.Context, w *work) error {
 	for most := 1; len(open) > 0; most = max(1, min(8*most, earlierPage/max(len(open), 1))) {
 		keys, from, to, own := columnsOf(open)
 		found, err := collect[earlier](ctx, s.Pool, earlierSQL,
-			w.orderArgs(w.Handler.Types(), keys, from, to, own, most)...)
+			w.orderArgs(pgx.NamedArgs{"keys": keys, "from": from, "to": to, "own_keys": own, "most": most}))
 		if err != nil {
 			return fmt.Errorf("earlier effects of keys: %w", err)
 		}
@@ -195,35 +200,41 @@ func (s *Sender) findWanted(ctx context.Context, r *Run, events []earlier, match
 	if len(events) == 0 {
 		return nil, nil
 	}
+	judge, corrects := &Run{Target: r.Target, Live: r.Live}, map[int64]bool{}
 	positions := make([]int64, len(events))
 	for i, e := range events {
-		positions[i] = e.Position
+		positions[i], corrects[e.Position] = e.Position, e.Corrects
+	}
+	if slices.ContainsFunc(events, func(e earlier) bool { return e.Corrects }) {
+		judge.Corrections = replay.Corrections(r.Rules)
 	}
 	chunk, err := s.recompute(ctx, r, positions)
+	if err != nil {
+		return nil, err
+	}
+	w, err := s.begin(ctx, judge, chunk)
 	if err == nil {
-		err = projection.UseStoredKinds(ctx, s.Ledger, r.Rules, chunk)
+		err = s.findOwed(ctx, w, (*Sender).look)
 	}
 	if err != nil {
 		return nil, err
 	}
-	tasks, found := tasksOf(r.Execution, r.Rules, chunk), map[int64]string{}
-	if err := s.lookAt(ctx, tasks, takeUnread(tasks)); err != nil {
-		return nil, err
-	}
-	plan(r.Rules, chunk, tasks, nil) // what comes after a discarded effect is not wanted
+	plan(r.Rules, chunk, w.tasks, nil) // what comes after a discarded effect is not wanted
+	found := map[int64]string{}
 	for _, p := range write.Poisoned(chunk) {
 		found[p.Position] = ""
 	}
-	for i := range tasks {
-		if t := &tasks[i]; match(t) {
-			found[chunk[t.event].Position] = t.effect.Key()
+	for i := range w.tasks {
+		t := &w.tasks[i]
+		if position := chunk[t.event].Position; match(t) && (t.corrects == nil || corrects[position]) {
+			found[position] = t.effect.Key()
 		}
 	}
 	return found, nil
 }
 
 func (s *Sender) recompute(ctx context.Context, r *Run, positions []int64) ([]projection.Event, error) {
-	return write.New(s.Pool, s.Chunk, s.Log).Recompute(ctx, &r.Target, positions, r.Execution == ledger.Live)
+	return write.New(s.Pool, s.Chunk, s.Log).Recompute(ctx, &r.Target, positions, r.Live)
 }
 
 // addPrerequisites adds the ledger's effects that tasks come after, where this run would not send any.
@@ -261,39 +272,4 @@ func (s *Sender) addPrerequisites(ctx context.Context, w *work) error {
 	}
 	w.tasks = inOrder(w.tasks, more)
 	return nil
-}
-
-// holdLeft returns why an effect that was left behind, or that a person released, must not leave yet. After a restore,
-// for one, several versions of a key are uncertain at once.
-func (s *Sender) holdLeft(ctx context.Context, t task) (why message.Message, err error) {
-	for _, h := range s.Handlers {
-		r := &Run{Target: write.Target{Execution: ledger.Live, Mode: replay.Apply, Handler: h, Rules: s.Rules}}
-		if !replay.IsOrdered(h) && t.rule.After == "" || !slices.Contains(r.kinds(), t.effect.Kind) {
-			continue
-		}
-		e, err := s.Reader.Event(ctx, t.effect.EventID)
-		if err != nil {
-			return why, err
-		}
-		if !slices.Contains(h.Types(), e.Type) {
-			continue
-		}
-		if r.Table, err = s.Reader.Table(ctx, h); err != nil {
-			return why, err
-		}
-		r.Events = projection.NewReader(h, r.Table)
-		chunk := []projection.Event{{Position: e.Position, ID: e.ID, Order: e.OrderID, Version: e.Version}}
-		w := &work{Run: r, chunk: chunk, tasks: []task{t}}
-		if err := errors.Join(s.addPrerequisites(ctx, w), s.findEarlier(ctx, w)); err != nil {
-			return why, err
-		}
-		if len(plan(w.Rules, chunk, w.tasks, w.links)) > 0 {
-			continue
-		}
-		if h := w.tasks[0].hold; h != nil {
-			return message.Behind(t.effect.Key(), h.key, h.position, false), nil
-		}
-		return message.NoPrerequisite(t.effect.Key(), t.rule.After), nil
-	}
-	return why, nil
 }

@@ -4,88 +4,110 @@ package send
 // each moment it is unread, in a queue, in the ledger or among the failures, and it moves from one to the next in one
 // transaction. So one statement sees it, without a lock.
 //
-// All statements here take $1: the handler's kinds of effect; $2: its names; $3: its live checkpoint; $4: the
-// checkpoint of the run that asks. "offset 0" keeps index look-ups without statistics.
+// For example, the live consumer is about to send version 3 of a key. Version 2 is in the scope of an apply that has
+// not read it: that is a hold if the handler finds an effect or a correction missing. If not, version 1 is next, and
+// holds if its effect is uncertain.
+//
+// [Run.orderArgs] has the arguments that all statements take. "offset 0" keeps index look-ups without statistics.
+
+// An event may hold for several reasons. The first of these ranks counts: what is certain comes before what only the
+// handler can tell, and a run that corrects before one that does not.
+const (
+	unreadHere     = ` 1 `
+	waitsHere      = ` 2 `
+	openInLedger   = ` 3 `
+	waitsElsewhere = ` 4 `
+	failed         = ` 5 `
+	unreadByApply  = ` 6 `
+	unreadByLive   = ` 7 `
+)
+
 const (
 	// rowsOfEvent are the ledger's rows f of an event e.
 	rowsOfEvent = `
-		unnest($1::text[]) k(tipo), lateral (
-			(select chave, estado, desfecho, pode_ter_saido, atualizado_em, reservada_ate, livre from efeito_aplicado
-				where chave = e.id || ':' || k.tipo offset 0)
+		unnest(@kinds::text[]) k(tipo), lateral (
+			(select` + rowColumns + `where chave = e.id || ':' || k.tipo offset 0)
 			union all
-			(select chave, estado, desfecho, pode_ter_saido, atualizado_em, reservada_ate, livre from efeito_aplicado
+			(select` + rowColumns + `
 				where evento_id = e.id and tipo_efeito = k.tipo and chave <> evento_id || ':' || tipo_efeito
 				offset 0)) f`
+	rowColumns = `
+		chave, estado, desfecho, motivo, pode_ter_saido, atualizado_em, reservada_ate, livre from efeito_aplicado `
 
-	isCleared = ` (f.estado = 'concluido' and f.desfecho is distinct from 'recusado')`
+	// isCleared selects a row f that holds nothing: it was sent, discarded, or refused and then withdrawn.
+	isCleared = `
+		(f.estado = 'concluido' and (f.desfecho is distinct from 'recusado' or f.motivo is not distinct from 'retirado'))`
 
-	// withDebtors are the runs that may still send effects of the handler.
+	// withDebtors are the runs that may still send effects of the handler, with the events that they have not read.
 	withDebtors = `
-		with devedor as materialized (
-			select * from reprocessamento_devedores($2::text[])
+		with debtor(id, unread, period, types, keys, moves) as materialized (
+			select * from reprocessamento_devedores(@names::text[])
 			union all
 			select execucao_id, int8multirange(int8range(c.ultima_posicao, null, '()')), '(,)', null, null,
 				greatest(c.atualizado_em, v.em_dia_em) > now() - interval '1 minute'
-			from reprocessamento_checkpoint c left join ao_vivo v using (execucao_id) where execucao_id = $3::text)`
+			from reprocessamento_checkpoint c left join ao_vivo v using (execucao_id) where execucao_id = @live::text)`
 
-	// holdOfEvent says why an event e holds later ones; no row: it does not. e.proprias are the keys that the caller
-	// sees to, if the event is in its chunk. What another run has not moved for a minute counts as stuck, so that no
-	// replay waits for ever. "talvez": only the handler can tell whether an effect is missing.
+	// holdOfEvent says why an event e holds later ones; no row: it does not. e.own are the keys that the caller sees
+	// to, if the event is in its chunk. What another run has not moved for a minute is stuck, so that no replay waits
+	// for ever. maybe: only the handler can tell whether an effect is missing; corrects: or a correction.
 	holdOfEvent = `
 		select * from (
-			select case when d.id = $4::text then 1 else 6 end as peso, '' as chave,
-				d.id <> $4 and not d.anda as parado, d.id <> $4 as talvez
-			from devedor d
-			where e.proprias is null and case when d.id = $3
-				then e.historico is not true and (d.por_ler @> e.posicao or e.posicao >= (
-					select de from ao_vivo_lacuna where execucao_id = $3 and ate >= e.posicao order by ate limit 1))
-				else d.por_ler @> e.posicao and d.janela @> e.ocorrido_em
-					and (e.tipo = any(d.tipos) and e.pedido_id = any(d.pedidos)) is not false end
+			select case d.id when @own::text then` + unreadHere + `when @live then` + unreadByLive + `
+					else` + unreadByApply + `end as rank,
+				'' as key, d.id <> @own and not d.moves as stuck, d.id <> @own as maybe, d.id <> @live as corrects
+			from debtor d
+			where e.own is null and case when d.id = @live
+				then e.historico is not true and (d.unread @> e.posicao or e.posicao >= (
+					select de from ao_vivo_lacuna where execucao_id = @live and ate >= e.posicao order by ate limit 1))
+				else d.unread @> e.posicao and d.period @> e.ocorrido_em
+					and (e.tipo = any(d.types) and e.pedido_id = any(d.keys)) is not false end
 			union all
-			select case when d.id = $4 then 2 else 4 end, w.chave,
-				w.motivo = 'aguarda-decisao' or d.id <> $4 and w.desde < now() - interval '1 minute', false
-			from devedor d, lateral (
+			select case when d.id = @own then` + waitsHere + `else` + waitsElsewhere + `end, w.chave,
+				w.motivo = 'aguarda-decisao' or d.id <> @own and w.desde < now() - interval '1 minute', false, false
+			from debtor d, lateral (
 				select * from efeito_espera where execucao_id = d.id and posicao = e.posicao offset 0) w
-			where d.id = $4 or (select` + isCleared + ` from efeito_aplicado f where f.chave = w.chave) is not true
+			where d.id = @own or (select` + isCleared + ` from efeito_aplicado f where f.chave = w.chave) is not true
 			union all
-			select 3, f.chave, f.estado <> 'reservado' or now() > greatest(
-				f.atualizado_em + interval '1 minute', case when not f.livre then f.reservada_ate end), false
+			select` + openInLedger + `, f.chave, f.estado <> 'reservado' or now() > greatest(
+				f.atualizado_em + interval '1 minute', case when not f.livre then f.reservada_ate end), false, false
 			from` + rowsOfEvent + ` where not` + isCleared + `
 			union all
-			select 5, '', true, true from reprocessamento_falha
-			where execucao_id in ($3, $4) and posicao = e.posicao and encerrada_em is null
-				and (e.proprias is null or execucao_id = $4)) h
-		where (e.proprias ? h.chave) is not true
-		order by peso, parado desc limit 1`
+			select` + failed + `, '', true, true, execucao_id <> @live from reprocessamento_falha
+			where execucao_id in (@live, @own) and posicao = e.posicao and encerrada_em is null
+				and (e.own is null or execucao_id = @own)) h
+		where (e.own ? h.key) is not true
+		order by rank, stuck desc, corrects desc limit 1`
 
-	// earlierSQL finds the last $10 events that hold others in each span of versions. $5: types; $6 to $9: the spans.
+	// earlierSQL finds, in each span of versions, the @most last events that hold others.
 	earlierSQL = withDebtors + `
-		select u.i::int - 1 as span, x.*
-		from unnest($6::text[], $7::bigint[], $8::bigint[], $9::text[]) with ordinality u(pedido, de, ate, chaves, i),
+		select span.i::int - 1 as span, x.*
+		from unnest(@keys::text[], @from::bigint[], @to::bigint[], @own_keys::text[])
+			with ordinality span(key, first, beyond, own, i),
 		lateral (
-			select e.posicao as position, e.versao as version, h.chave as key, h.parado as stuck, h.talvez as maybe
+			select e.posicao as position, e.versao as version, h.key, h.stuck, h.maybe, h.corrects
 			from (
-				select *, case when versao = u.de then nullif(u.chaves, '')::jsonb end as proprias from evento_arquivado
-				where pedido_id = u.pedido and versao >= u.de and versao < u.ate and tipo = any($5::text[])
+				select *, case when versao = span.first then nullif(span.own, '')::jsonb end as own from evento_arquivado
+				where pedido_id = span.key and versao >= span.first and versao < span.beyond and tipo = any(@types::text[])
 				order by versao desc offset 0) e, lateral (` + holdOfEvent + `) h
-			order by e.versao desc limit $10) x
-		order by u.i, x.version desc`
+			order by e.versao desc limit @most) x
+		order by span.i, x.version desc`
 
-	// wakeSQL looks at $8 effects of partition $5 that wait for the reason $6, after position $7. It returns the
-	// positions of those whose cause has ended or got stuck, and the last position of a full page.
-	wakeSQL = withDebtors + `, pagina as materialized (
+	// wakeSQL looks at a page of the effects of a partition that wait for one reason. It returns the positions of those
+	// whose cause has ended or got stuck, and the last position of a full page.
+	wakeSQL = withDebtors + `, page as materialized (
 			select posicao, atras_posicao, atras_chave from efeito_espera
-			where particao = $5 and fila = $6::text and execucao_id = $4 and vez = '-infinity' and posicao > $7
-			order by posicao limit $8::int)
-		select (select max(posicao) from pagina having count(*) = $8) as last, array(
-			select distinct unnest(b.posicoes) from (
-				select atras_posicao, atras_chave, posicao = atras_posicao as cadeia, array_agg(posicao) as posicoes
-				from pagina group by 1, 2, 3 offset 0) b
+			where particao = @partition and fila = @reason::text and execucao_id = @own::text and vez = '-infinity'
+				and posicao > @after
+			order by posicao limit @page::int)
+		select (select max(posicao) from page having count(*) = @page) as last, array(
+			select distinct unnest(b.positions) from (
+				select atras_posicao, atras_chave, posicao = atras_posicao as chained, array_agg(posicao) as positions
+				from page group by 1, 2, 3 offset 0) b
 			where case
 				when (select` + isCleared + ` from efeito_aplicado f where f.chave = b.atras_chave) then true
-				when b.cadeia then false -- it is planned again with the effect that it comes after
-				else (select h.parado and $6 <> 'aguarda-decisao'
-					from (select *, null::jsonb as proprias from evento_arquivado where posicao = b.atras_posicao) e,
+				when b.chained then false -- it is planned again with the effect that it comes after
+				else (select h.stuck and @reason <> 'aguarda-decisao'
+					from (select *, null::jsonb as own from evento_arquivado where posicao = b.atras_posicao) e,
 						lateral (` + holdOfEvent + `) h) is not false end
 			order by 1) as positions`
 )

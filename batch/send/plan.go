@@ -18,7 +18,7 @@ func (t *task) settle(s ledger.Status) {
 		switch {
 		case s.Result == ledger.Refused:
 			t.outcome = refused
-		case s.Execution != t.effect.Execution:
+		case s.Execution != t.effect.Execution || s.Result == ledger.Discarded:
 			t.outcome = registered
 		default:
 			t.outcome = applied
@@ -118,17 +118,20 @@ func planChain(rules map[string]replay.Rule, p *projection.Event, siblings []tas
 	g, first := t.ownGate(), prerequisites(rules, siblings, t)
 	lacking := len(first) == 0
 	if rule := rules[t.rule.After]; lacking && ruledOut(&rule, p) == superseded {
-		t.outcome = superseded
+		t.drop(superseded, message.WithdrawnSuperseded)
 	}
 	for _, f := range first {
 		switch planChain(rules, p, siblings, f); {
 		case f.wasSent():
-		case f.outcome == barred:
+		case f.status.Result == ledger.Discarded:
+			t.drop(suppressed, message.WithdrawnFollower)
+			t.discarded = append(t.discarded, f.effect.Key())
+		case f.dropped == message.WithdrawnFollower:
+			t.drop(suppressed, message.WithdrawnFollower)
+		case f.outcome == barred, f.outcome == suppressed:
 			lacking = true
 		case f.outcome == superseded:
-			t.outcome = superseded
-		case f.outcome.clears(): // a person discarded it
-			t.outcome = suppressed
+			t.drop(superseded, message.WithdrawnSuperseded)
 		default:
 			g.follow(f.ownGate())
 			t.hold = f.holding(p, t.hold)

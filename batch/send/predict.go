@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -47,16 +49,16 @@ func (t *task) countOrder(c *replay.EffectCounters) {
 }
 
 const (
-	// surveySQL finds, for each key $3 above its version $4, the first version with an uncertain or refused effect, and
-	// the last with one that may have left. $1: kinds; $2: types.
+	// surveySQL finds, for each key above some version, the first version with an uncertain or refused effect, and the
+	// last with one that may have left.
 	surveySQL = `
 		select u.pedido as order,
-			min(e.versao) filter (where f.estado = 'incerto' or f.desfecho = 'recusado') as stuck,
+			min(e.versao) filter (where f.estado <> 'reservado' and not` + isCleared + `) as stuck,
 			max(e.versao) filter (
 				where f.pode_ter_saido and coalesce(f.desfecho, '') not in ('recusado', 'descartado')) as left
-		from unnest($3::text[], $4::bigint[]) u(pedido, acima), lateral (
+		from unnest(@keys::text[], @above::bigint[]) u(pedido, acima), lateral (
 			select id, versao from evento_arquivado
-			where pedido_id = u.pedido and versao > u.acima and tipo = any($2::text[]) offset 0) e,` + rowsOfEvent + `
+			where pedido_id = u.pedido and versao > u.acima and tipo = any(@types::text[]) offset 0) e,` + rowsOfEvent + `
 		group by 1`
 
 	// outsideSQL reads the first $11 events outside a scope of each key $8, between the versions $9 and $10. $1 to $6
@@ -124,7 +126,7 @@ func (s *Sender) survey(ctx context.Context, w *work, fresh map[string][]*task, 
 	found, err := collect[struct {
 		Order       string
 		Stuck, Left *int64
-	}](ctx, s.Pool, surveySQL, w.kinds(), w.Handler.Types(), keys, versions)
+	}](ctx, s.Pool, surveySQL, w.orderArgs(pgx.NamedArgs{"keys": keys, "above": versions}))
 	if err != nil {
 		return fmt.Errorf("effects of other versions: %w", err)
 	}

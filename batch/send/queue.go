@@ -57,7 +57,7 @@ const dataLooks = 127
 // awaitData lets a live effect wait for a recipient's row or a receipt, which may come a little after its event. They
 // may also never come, so in the end it is barred, and a person can dismiss it.
 func (w *work) awaitData(t *task) {
-	if !w.Live || t.outcome != barred || !t.barredBecause().LacksData() {
+	if !w.Live || w.left != nil || t.outcome != barred || !t.barredBecause().LacksData() {
 		return
 	}
 	key := t.effect.Key()

@@ -12,21 +12,36 @@ import (
 
 // read gets all that the plan depends on: the ledger's rows, the corrections that follow from them, and approvals.
 func (s *Sender) read(ctx context.Context, w *work) error {
+	if err := s.findOwed(ctx, w, w.steps.look); err != nil {
+		return err
+	}
+	return s.screen(ctx, w.Run, w.chunk, w.tasks)
+}
+
+// findOwed finds what the events still owe: their effects and corrections, each under the rule of its own kind.
+func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, context.Context, *work) error) error {
 	for {
-		if err := w.steps.look(s, ctx, w); err != nil {
+		w.keepToLeft()
+		if err := look(s, ctx, w); err != nil {
 			return err
 		}
 		w.leavePassive()
 		if w.findThreads(); len(w.threads) == 0 {
-			return s.screen(ctx, w.Run, w.chunk, w.tasks)
+			break
 		}
-		more, err := s.corrections(ctx, w.Run, w.chunk, w.threads)
+		more, err := s.corrections(ctx, w)
 		if err != nil {
 			return err
 		}
 		compareWithLast(w.tasks, w.threads)
 		w.tasks, w.threads = inOrder(w.tasks, more), nil
 	}
+	for i := range w.tasks {
+		if t := &w.tasks[i]; t.corrects != nil && t.outcome == undecided {
+			w.applyRule(t) // also one that finishes an earlier attempt
+		}
+	}
+	return nil
 }
 
 // takeUnread returns the open tasks whose rows have not been read, once.
@@ -39,18 +54,44 @@ func takeUnread(tasks []task) (open []int) {
 	return open
 }
 
+func (s *Sender) look(ctx context.Context, w *work) error {
+	return s.lookAt(ctx, w.tasks, takeUnread(w.tasks))
+}
+
 func (s *Sender) lookToSend(ctx context.Context, w *work) error {
-	if err := s.lookAt(ctx, w.tasks, takeUnread(w.tasks)); err != nil {
+	for i := range w.tasks {
+		if t := &w.tasks[i]; t.truth != nil && t.outcome != undecided && t.outcome != barred {
+			t.effect.Content, t.truth, t.outcome, t.looked = t.truth, nil, pending, false
+		}
+	}
+	if err := s.look(ctx, w); err != nil {
+		return err
+	}
+	for i := range w.tasks {
+		w.tasks[i].repeatReleased()
+	}
+	if err := s.oweAgain(ctx, w); err != nil {
 		return err
 	}
 	return s.sweepStale(ctx, w.Run, w.tasks)
+}
+
+// repeatReleased makes a task send the other content that a person has released, once: its own can only follow as a
+// correction. The next look compares the two.
+func (t *task) repeatReleased() {
+	s := t.status
+	if t.outcome == pending && s.Standing == ledger.InFlight && s.Reason == ledger.ReasonContent && s.Differs &&
+		!t.repeated && !t.passive {
+		t.truth, t.effect.Content, t.outcome = t.effect.Content, s.Content, undecided
+		t.repeated, t.screened = true, true
+	}
 }
 
 func (s *Sender) lookToPredict(ctx context.Context, w *work) error {
 	if err := s.lookForKnown(ctx, w.tasks); err != nil {
 		return err
 	}
-	if err := s.doubtParts(ctx, w.tasks); err != nil {
+	if err := s.findDoubts(ctx, w); err != nil {
 		return err
 	}
 	return s.supplyAll(ctx, w.tasks)

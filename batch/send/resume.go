@@ -35,6 +35,7 @@ func (s *Sender) Resume(ctx context.Context, r *Run) (Settled, error) {
 	if w.before, err = s.waitersAt(ctx, q, positions); err != nil {
 		return Settled{}, err
 	}
+	w.turn = q.Turn
 	w.narrow()
 	if err := s.carryOut(ctx, w); err != nil {
 		return Settled{}, err
@@ -98,23 +99,31 @@ func (w *work) narrow() {
 func (w *work) unwantedNow(event int, x waiter) task {
 	p := &w.chunk[event]
 	rule, ruled := replay.RuleOf(w.Rules, x.Kind)
-	t := task{event: event, rule: &rule, outcome: ruledOut(&rule, p), effect: ledger.Effect{
+	t := task{event: event, rule: &rule, effect: ledger.Effect{
 		EventID: p.ID, Kind: x.Kind, Part: ledger.PartOf(x.Key), Execution: w.Execution,
 	}}
-	at := slices.IndexFunc(p.Effects, func(e replay.Wanted) bool {
-		return w.threadOf(ledger.PartKey(p.ID, e.Kind, e.Part)) == w.threadOf(x.Key)
-	})
-	switch {
+	switch at := w.wants(p, x.Key); {
 	case p.Fate == projection.Poison:
 		t.bar(message.NewError(p.Reason))
+	case at < 0 && w.left != nil && !w.left[x.Key].owned:
+		t.bar(message.NewError(message.NoLongerSent(p.ID, x.Kind)))
 	case at < 0:
-		t.outcome, w.changed[event] = suppressed, true
+		t.drop(suppressed, message.WithdrawnUnwanted)
+		w.changed[event] = w.left == nil
 	case !ruled:
 		t.bar(message.NewError(message.NoPolicy([]string{x.Kind})))
 	default:
 		t.effect.Content = p.Effects[at].Content
+		w.applyRule(&t)
 	}
 	return t
+}
+
+// wants returns the index of an event's effect that has a key, or that the key corrects; -1 if there is none.
+func (r *Run) wants(p *projection.Event, key string) int {
+	return slices.IndexFunc(p.Effects, func(e replay.Wanted) bool {
+		return r.threadOf(ledger.PartKey(p.ID, e.Kind, e.Part)) == r.threadOf(key)
+	})
 }
 
 // leavePassive keeps passive tasks from being sent, except new ones that a changed handler returns in place of an

@@ -1,13 +1,14 @@
 package send
 
 import (
-	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
 )
@@ -27,7 +28,7 @@ type Run struct {
 	Queue       *Queue // nil: an effect that waits holds the checkpoint
 
 	provisional provisional
-	bound       *bool           // the simulation lists its effects; nil: not read yet
+	binding     query.Binding   // of its simulation; zero: not read yet
 	counted     map[string]bool // kinds of earlier effects, and whether they are this handler's; nil: not read yet
 }
 
@@ -54,11 +55,7 @@ func (r *Run) stopped() bool {
 
 // kinds returns the kinds of effect of the run's handler, under all their names and with their corrections.
 func (r *Run) kinds() (all []string) {
-	own := r.Handler.Kinds()
-	if own == nil { // any
-		own = slices.Collect(maps.Keys(r.Rules))
-	}
-	for _, kind := range own {
+	for _, kind := range kinds.Of(r.Handler, nil, r.Rules) {
 		all = append(all, replay.KindNames(r.Rules, kind, r.Rules[kind].Correction, r.Rules[kind].Retraction)...)
 	}
 	slices.Sort(all)
@@ -80,16 +77,16 @@ func (r *Run) providers() (names []string) {
 
 // CountRuledOut counts the effects that the policy rules out, by kind.
 func CountRuledOut(rules map[string]replay.Rule, chunk []projection.Event) map[string]replay.EffectCounters {
-	kinds := map[string]replay.EffectCounters{}
+	counted := map[string]replay.EffectCounters{}
 	for i := range chunk {
 		for _, w := range chunk[i].Effects {
 			rule, _ := replay.RuleOf(rules, w.Kind)
 			if o := ruledOut(&rule, &chunk[i]); o != undecided {
-				kind := kinds[w.Kind]
+				kind := counted[w.Kind]
 				countOutcome(&kind, o)
-				kinds[w.Kind] = kind
+				counted[w.Kind] = kind
 			}
 		}
 	}
-	return kinds
+	return counted
 }

@@ -37,13 +37,13 @@ type Sender struct {
 	Rules     map[string]replay.Rule // of the live consumer and the sweep
 	Providers map[string]Provider
 	Chunk     int           // events per read, at most
-	Grace     time.Duration // time limit for one effect that was left behind
+	Grace     time.Duration // time limit for a call and its record
 	Stopping  <-chan struct{}
 	Log       *slog.Logger
 
 	manyDiffer atomic.Bool // many effects of the last simulated chunk were sent with another content
 
-	closed   sync.Map       // the last [closure] of each provider, by name
+	closed   sync.Map       // the last [closure] of each provider by its name, and of each [stoppedKind]
 	scans    sync.Map       // the [scan] of each queue, by [scanKey]
 	detached sync.WaitGroup // calls that outlive their chunk
 }

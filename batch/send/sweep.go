@@ -2,7 +2,6 @@ package send
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -12,10 +11,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/failpoint"
@@ -26,6 +23,7 @@ type SweepReport struct {
 	Uncertain     map[string]int64  // moved to state uncertain, by reason
 	Retried       int64             // abandoned or given back, and finished now
 	Released      int64             `json:",omitempty"` // waited behind an earlier effect, and are settled now
+	Withdrawn     int64             `json:",omitempty"` // never left, and must not any more
 	LeftOver      int64             // abandoned or given back, and still unfinished
 	LookedUp      int64             // look-ups of uncertain effects that the provider answered
 	Unknown       map[string]int64  // left alone for lack of a policy on this host, by kind
@@ -37,66 +35,39 @@ type SweepReport struct {
 }
 
 // Sweep settles abandoned reservations. Those that must not be repeated become uncertain; the others are finished from
-// their archived event, without a new replay. Then it makes the due look-ups of uncertain effects.
+// their archived event, without a new replay, or withdrawn. Then it makes the due look-ups of uncertain effects.
 func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
-	report := SweepReport{}
-	var mu sync.Mutex
-	var group sync.WaitGroup
-	var silent error // the database stopped answering
-	places := make(chan struct{}, 64)
+	const page = 256
+	report := SweepReport{Uncertain: map[string]int64{}}
+	var rows []ledger.Retakable
+	work := func() error {
+		defer func() { rows = nil }()
+		select {
+		case <-s.Stopping:
+			return replay.ErrStopped
+		default:
+			return s.finish(ctx, rows, &report)
+		}
+	}
 	found, err := s.Ledger.Sweep(ctx, ledger.SweepScope{
 		Policies: policies(s.Rules),
 		Retry: func(row ledger.Retakable) error {
-			select {
-			case <-s.Stopping:
-				return replay.ErrStopped
-			case <-ctx.Done():
-				return ctx.Err()
-			case places <- struct{}{}:
+			failpoint.Hit(failpoint.MidSweep)
+			if rows = append(rows, row); len(rows) < page {
+				return nil
 			}
-			mu.Lock()
-			down := silent
-			mu.Unlock()
-			if down != nil {
-				<-places
-				return down
-			}
-			group.Go(func() {
-				defer func() { <-places }()
-				failpoint.Hit(failpoint.MidSweep)
-				ctx, cancel := context.WithTimeout(ctx, s.Grace)
-				defer cancel()
-				ended, why, err := s.redrive(ctx, row)
-				mu.Lock()
-				defer mu.Unlock()
-				if err != nil && ctx.Err() != nil {
-					silent = err
-				}
-				switch {
-				case errors.Is(err, replay.ErrNotFound):
-					report.NoEvent++
-				case ended && err == nil:
-					report.Retried++
-				default:
-					report.LeftOver++
-					if err != nil {
-						why = message.Of(err)
-					}
-					if !why.IsZero() {
-						report.Waiting = why
-					}
-				}
-			})
-			return nil
+			return work()
 		},
 	})
-	group.Wait()
-	report.Uncertain, report.Unknown, report.Stuck = found.Uncertain, found.Unknown, found.Stuck
+	if err == nil && len(rows) > 0 {
+		err = work()
+	}
+	for reason, n := range found.Uncertain {
+		report.Uncertain[reason] += n
+	}
+	report.Unknown, report.Stuck = found.Unknown, found.Stuck
 	if errors.Is(err, replay.ErrStopped) {
 		return report, nil
-	}
-	if err == nil {
-		err = silent
 	}
 	if err != nil {
 		return report, fmt.Errorf("sweep: %w", err)
@@ -105,6 +76,25 @@ func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
 		return report, err
 	}
 	return report, s.findLeft(ctx, &report)
+}
+
+// leave counts an effect that stays unfinished.
+func (r *SweepReport) leave(why message.Message) {
+	if r.LeftOver++; !why.IsZero() {
+		r.Waiting = why
+	}
+}
+
+// withdrew counts a withdrawal by the state of the row that is left; "": none is.
+func (r *SweepReport) withdrew(left ledger.State, why message.Word) {
+	switch left {
+	case ledger.Uncertain:
+		r.Uncertain[string(why)]++
+	case ledger.Reserved:
+		r.leave(message.Reasoned(string(why), message.Message{}))
+	default:
+		r.Withdrawn++
+	}
 }
 
 // WatchClock protects calls in flight if the database's clock was set forward; see [ledger.Ledger.WatchClock].
@@ -122,136 +112,6 @@ func (s *Sender) findLeft(ctx context.Context, report *SweepReport) error {
 		report.OldestSeconds = max(report.OldestSeconds, int64(now.Sub(left.Since)/time.Second))
 	}
 	return err
-}
-
-// sweepHolder holds the places for effects that a sweep or a reviewer sends again.
-const sweepHolder = "sweep"
-
-// redrive finishes one effect from its archived event.
-func (s *Sender) redrive(ctx context.Context, row ledger.Retakable) (ended bool, why message.Message, err error) {
-	rule, ok := s.Rules[row.Kind]
-	if !ok {
-		return false, message.UnknownKind(row.Kind), nil
-	}
-	// The ledger ensures that an effect that may have been sent goes to the same provider with the same content. An
-	// effect that is computed now, or released by a person, needs a host with the replay's configuration.
-	if row.Content == nil || row.Resend {
-		if may, err := s.Reader.MayActFor(ctx, row.Execution, row.Resend); err != nil || !may {
-			return false, message.LeftToOthers(), err
-		}
-	}
-	// Content that may have been sent, or that a person saw, is sent unchanged; else the archive decides.
-	t := task{rule: &rule, effect: ledger.Effect{
-		EventID: row.EventID, Kind: row.Kind, Part: row.Part, Execution: row.Execution, Content: row.Content,
-		Policy: rule.Policy,
-	}}
-	if of := replay.Corrections(s.Rules)[row.Kind]; of != "" {
-		if t.corrects, err = s.correctionLeft(ctx, row, of); err != nil {
-			return false, why, err
-		}
-		if t.corrects == nil {
-			return false, message.NoLongerSent(row.EventID, row.Kind), nil
-		}
-		t.effect.Content = t.corrects.Content
-	} else if row.Content == nil {
-		if t.effect.Content, err = s.contentOf(ctx, row.EventID, row.Kind, row.Part); err != nil {
-			return false, why, err
-		}
-		if t.effect.Content == nil {
-			return false, message.NoLongerSent(row.EventID, row.Kind), nil
-		}
-	}
-	if err := s.screenLeft(ctx, row, &t); err != nil {
-		return false, why, err
-	}
-	if t.outcome == barred {
-		return false, t.barredBecause(), nil
-	}
-	if why, err := s.holdLeft(ctx, t); err != nil || !why.IsZero() {
-		return false, why, err
-	}
-	r := &Run{Target: write.Target{Execution: row.Execution, Rules: s.Rules}}
-	provider, ok := s.Providers[rule.Provider]
-	if !ok {
-		return false, message.NoProvider(row.Kind, rule.Provider), nil
-	}
-	release, err := provider.Acquire(ctx, sweepHolder)
-	if err != nil {
-		var closed *replay.ClosedError
-		if errors.As(err, &closed) {
-			return false, message.Provider(rule.Provider, closed.Why), nil
-		}
-		return false, why, err
-	}
-	if err := s.callOne(ctx, r, &t, provider, func() bool { release(); return false }); err != nil {
-		return false, why, err
-	}
-	if t.outcome == barred {
-		return false, t.barredBecause(), nil
-	}
-	if t.status.Reason != "" {
-		why = message.Reasoned(t.status.Reason, message.Message{})
-	}
-	return t.outcome.settled(), why, nil
-}
-
-// contentOf computes the current content of an event's effect, by kind and part; nil if the event wants none.
-func (s *Sender) contentOf(ctx context.Context, eventID, kind, part string) (json.RawMessage, error) {
-	ev, err := s.Reader.Event(ctx, eventID)
-	if err != nil {
-		return nil, err
-	}
-	if replay.IsPurged(ev.Payload) {
-		return nil, fmt.Errorf("event %s: %w", eventID, message.NewError(message.PurgedEvent()))
-	}
-	for _, h := range s.Handlers {
-		for _, t := range h.Types() {
-			if t != ev.Type {
-				continue
-			}
-			effects, err := s.effectsOf(ctx, h, ev)
-			if err != nil {
-				return nil, fmt.Errorf("event %s: %w", eventID, err)
-			}
-			for _, w := range effects {
-				if replay.StoredKind(s.Rules, w.Kind) == replay.StoredKind(s.Rules, kind) && w.Part == part {
-					return w.Content, nil
-				}
-			}
-		}
-	}
-	return nil, nil
-}
-
-// effectsOf computes the wanted effects of one archived event; for a fold, after all earlier events of its key.
-func (s *Sender) effectsOf(ctx context.Context, h replay.Handler, ev replay.Event) ([]replay.Wanted, error) {
-	if t := h.State(); t == nil || !t.Fold {
-		results, err := projection.Ask(ctx, h, []replay.Event{ev})
-		if err != nil {
-			return nil, err
-		}
-		return results[0].Effects, results[0].Err
-	}
-	table, err := s.Reader.Table(ctx, h)
-	if err != nil {
-		return nil, err
-	}
-	key := projection.NewThread(ev.OrderID)
-	key.Since, key.Until = ev.Version, ev.Version
-	var last projection.Event
-	only := replay.Scope{FirstPos: &ev.Position, LastPos: &ev.Position}
-	folder := projection.NewFolder(h, table, only, s.Chunk, func(_ context.Context, scoped []projection.Event) error {
-		for _, p := range scoped {
-			last = p
-		}
-		return nil
-	})
-	folder.Live = true
-	err = folder.Fold(ctx, s.Pool, []*projection.Thread{key})
-	if err == nil && last.Fate == projection.Poison {
-		err = message.NewError(last.Reason)
-	}
-	return last.Effects, err
 }
 
 // LookUp makes all due look-ups of uncertain effects.
@@ -314,17 +174,23 @@ func (s *Sender) Resend(ctx context.Context, key string) (wait bool, err error) 
 	if err != nil || !ok || !row.Resend {
 		return false, err // already sent, or decided again
 	}
-	ended, why, err := s.redrive(ctx, row)
-	if !ended && !why.IsZero() {
-		s.Log.Info("re-send waits", "effect", key, "why", why)
+	report := SweepReport{Uncertain: map[string]int64{}}
+	if err := s.finish(ctx, []ledger.Retakable{row}, &report); err != nil {
+		return true, err
 	}
-	return !ended, err
+	if report.NoEvent > 0 {
+		return true, message.Refuse(message.EventNotFound(row.EventID), replay.ErrNotFound)
+	}
+	if !report.Waiting.IsZero() {
+		s.Log.Info("re-send waits", "effect", key, "why", report.Waiting)
+	}
+	return report.LeftOver > 0, nil
 }
 
 // Message describes the sweep as a list.
 func (r SweepReport) Message() message.Message {
 	s := message.Sweep{
-		Settled: r.Retried + r.Released, Deferred: r.LeftOver, LookedUp: r.LookedUp, NoEvent: r.NoEvent,
+		Settled: r.Retried + r.Released + r.Withdrawn, Deferred: r.LeftOver, LookedUp: r.LookedUp, NoEvent: r.NoEvent,
 		OldestFor: time.Duration(r.OldestSeconds) * time.Second,
 	}
 	for _, n := range r.Uncertain {

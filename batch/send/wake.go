@@ -9,18 +9,23 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
 
-// closure is a provider's refusal to take calls. Its backlog is left alone for a second.
+// closure is a provider's refusal to take calls, or the stop of a kind. Its backlog is left alone for a second.
 type closure struct {
 	Blocked
 	at time.Time
 }
 
 func (s *Sender) closureOf(r *Run, kind string) (c closure, closed bool) {
-	found, _ := s.closed.Load(r.Rules[kind].Provider)
+	found, stopped := s.closed.Load(stoppedKind(kind))
+	if !stopped {
+		found, _ = s.closed.Load(r.Rules[kind].Provider)
+	}
 	c, closed = found.(closure)
 	return c, closed
 }
@@ -109,7 +114,9 @@ func (s *Sender) wake(ctx context.Context, r *Run, lane string) ([]int64, error)
 	rows, err := collect[struct {
 		Last      *int64
 		Positions []int64
-	}](ctx, s.Pool, wakeSQL, r.orderArgs(q.Partition, lane, at.after, min(mostPage, s.Chunk))...)
+	}](ctx, s.Pool, wakeSQL, r.orderArgs(pgx.NamedArgs{
+		"partition": q.Partition, "reason": lane, "after": at.after, "page": min(mostPage, s.Chunk),
+	}))
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
 )
 
 // work is a chunk on its way: read, plan, dispatch.
@@ -22,9 +23,16 @@ type work struct {
 	over    bool      // nothing more is dispatched
 	cut     bool      // because a slow provider holds up other work
 
-	resumed bool         // its events come from the queue
-	before  []waiter     // its rows in the queue
-	changed map[int]bool // events of which the handler no longer returns an effect that waits
+	resumed bool          // its events come from the queue
+	turn    time.Duration // how long it starts calls, if so
+	before  []waiter      // its rows in the queue
+	changed map[int]bool  // events of which the handler no longer returns an effect that waits
+
+	left  map[string]leftover // by key; nil unless the work is a sweep's
+	guest bool                // other hosts have the configuration of its leftovers, so it withdraws none
+
+	gone, withdrawn withdrawals             // still to be made, and made
+	remains         map[string]ledger.State // of the rows of those that were made
 }
 
 func (w *work) timeUp() bool { return w.stopped() || time.Now().After(w.until) }
@@ -67,7 +75,8 @@ func (s *Sender) Settle(ctx context.Context, r *Run, chunk []projection.Event) (
 	return settled, err
 }
 
-// carryOut reads, plans and acts. It ends with a plan, which says what the remaining effects wait for.
+// carryOut is the one way to a call: it reads, plans and acts. It ends with a plan, which says what the remaining
+// effects wait for.
 func (s *Sender) carryOut(ctx context.Context, w *work) error {
 	if err := s.addPrerequisites(ctx, w); err != nil {
 		return err
@@ -76,15 +85,31 @@ func (s *Sender) carryOut(ctx context.Context, w *work) error {
 		if err := s.read(ctx, w); err != nil {
 			return err
 		}
-		if err := w.steps.place(s, ctx, w); err != nil {
+		ready, err := s.plan(ctx, w)
+		if err != nil {
 			return err
 		}
-		ready := plan(w.Rules, w.chunk, w.tasks, w.links)
 		if w.over || acted && len(ready) == 0 {
 			return nil
 		}
 		if err := w.steps.act(s, ctx, w, ready); err != nil {
 			return err
+		}
+	}
+}
+
+// plan returns the tasks to send now. What is dropped is withdrawn first, so that it holds nothing.
+func (s *Sender) plan(ctx context.Context, w *work) ([]*task, error) {
+	if _, err := s.withdrawDropped(ctx, w); err != nil {
+		return nil, err
+	}
+	if err := w.steps.place(s, ctx, w); err != nil {
+		return nil, err
+	}
+	for {
+		ready := plan(w.Rules, w.chunk, w.tasks, w.links) // it drops followers in chains
+		if open, err := s.withdrawDropped(ctx, w); err != nil || !open {
+			return ready, err
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/store"
 )
 
@@ -19,4 +20,20 @@ func (r *reader) continuity(ctx context.Context) error {
 		r.need(Finding{Kind: Interrupted, What: message.Interrupted(), Since: &seen, Command: "reprise recover"})
 	}
 	return nil
+}
+
+// stops finds the emergency stops. Only a person ends one.
+func (r *reader) stops(ctx context.Context) error {
+	stops, err := query.ReadStops(ctx, r.tx)
+	for _, s := range stops {
+		f := Finding{
+			Kind: Stopped, What: message.EmergencyStop(s.Kind), Since: &s.Since, Subject: s.Kind,
+			Details: []message.Message{message.StoppedBy(s.By, s.Note)}, Command: "reprise lift --note WHY",
+		}
+		if s.Kind != "" {
+			f.Command = "reprise lift --kind " + word(s.Kind) + " --note WHY"
+		}
+		r.need(f)
+	}
+	return err
 }

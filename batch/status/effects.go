@@ -69,17 +69,17 @@ func bounded(what message.Message, counted int64) message.Message {
 
 const refusedSQL = `
 	select count(*), min(atualizado_em)
-	from (select atualizado_em from efeito_aplicado where desfecho = 'recusado' and atualizado_em >= $2
+	from (select atualizado_em from efeito_aplicado where desfecho = 'recusado' and motivo is distinct from 'retirado'
 		order by atualizado_em, chave limit $1) e`
 
-// refused counts the effects that a provider refused since the given time.
+// refused counts the effects that a provider refused and that are still owed, however long ago.
 func (r *reader) refused(ctx context.Context) error {
 	f := Finding{Kind: Refused, Command: "reprise effects --outcome refused"}
-	if err := r.tx.QueryRow(ctx, refusedSQL, countLimit, r.Since).Scan(&f.Count, &f.Since); err != nil {
+	if err := r.tx.QueryRow(ctx, refusedSQL, countLimit).Scan(&f.Count, &f.Since); err != nil {
 		return fmt.Errorf("refused effects: %w", err)
 	}
 	if f.Count > 0 {
-		f.What = bounded(message.Refused(f.Count), f.Count)
+		f.What, f.Details = bounded(message.Refused(f.Count), f.Count), []message.Message{message.ResendOrDiscard()}
 		r.need(f)
 	}
 	return nil
@@ -88,10 +88,12 @@ func (r *reader) refused(ctx context.Context) error {
 // longReserved is much longer than any sweep age and period: no sweep settles such a reservation.
 const longReserved = time.Hour
 
+// Each try renews a reservation, so one that never leaves is as old as its first. A reviewer's resend starts anew.
 const abandonedSQL = `
-	select count(*), min(atualizado_em)
-	from (select atualizado_em from efeito_aplicado
-		where estado = 'reservado' and atualizado_em < clock_timestamp() - $2::bigint * interval '1 microsecond'
+	select count(*), min(since)
+	from (select since from efeito_aplicado,
+			lateral (select least(atualizado_em, case when livre and not reenvio then criado_em end) as since) s
+		where estado = 'reservado' and since < clock_timestamp() - $2::bigint * interval '1 microsecond'
 		order by atualizado_em, chave limit $1) e`
 
 func (r *reader) abandoned(ctx context.Context) error {

@@ -42,6 +42,7 @@ const backlogSQL = `
 			(select desde from efeito_espera where execucao_id = $1 order by posicao limit 1)) as since,
 		exists (select from reprocessamento_particao p
 			where p.execucao_id = $1 and p.ultima_posicao = c.ultima_posicao) as ours,` + store.LiveIsUp + ` as up,
+		exists (select from efeito_espera where execucao_id = $1) as queued,
 		coalesce(v.espera, '') as why, v.espera_msg as code,
 		(select max(posicao) from evento_arquivado) as last
 	from reprocessamento_checkpoint c
@@ -69,7 +70,7 @@ const backlogSQL = `
 
 type backlog struct {
 	Position, Events, History int64
-	More, Ours, Up            bool
+	More, Ours, Up, Queued    bool
 	Since                     *time.Time // nil: it is not behind
 	Last                      *int64     // position of the archive
 	Why                       string
@@ -111,6 +112,8 @@ func (r *reader) judgeBacklog(handler string, b backlog) {
 	}
 	if b.Ours && !b.Up {
 		f.Command = "reprise live --handler=" + word(handler)
+	} else if b.Queued {
+		f.Command = "reprise effects --outcome waiting"
 	}
 	switch {
 	case b.Ours && b.Last != nil && b.Position > *b.Last: // another program may read the source itself

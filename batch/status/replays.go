@@ -17,6 +17,7 @@ const (
 	mostActive = 500              // unfinished replays to read
 	mostPaces  = 20               // running replays whose progress is read
 	mostEnded  = 50               // failed or partial replays to list
+	mostOwing  = 1000             // such applies to read; many lack only what other findings cover
 	mostNewest = 10               // ended replays to name
 	stalled    = 15 * time.Minute // without progress, and without a harmless reason
 )
@@ -83,9 +84,14 @@ const (
 	newestSQL = `
 	select id as name, terminado_em as at, estado as state from reprocessamento where terminado_em >= $1
 	order by terminado_em desc, id limit $2`
+	// An apply lacks what it lacks at any age, until it is cancelled, reverted or repaired.
+	owingSQL = query.SelectReplaysSQL + ` r
+	where modo = 'aplicar' and estado not in ('concluido', 'cancelado') and terminado_em is not null
+		and reprocessamento_situacao(r) = 'aberto'
+	order by terminado_em desc limit $1`
 	// What a simulation lacks is of no interest once the same scope was replayed again.
 	lackingSQL = query.SelectReplaysSQL + ` r
-	where terminado_em >= $1 and (estado in ('parcial', 'falhou')
+	where terminado_em >= $1 and (estado in ('parcial', 'falhou') and modo = 'simular'
 		or estado = 'concluido' and (resumo->>'GapCount')::bigint > 0)
 		and (modo = 'aplicar' or not exists (
 			select from reprocessamento n
@@ -109,37 +115,60 @@ func (r *reader) ended(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var short int64
+	owing, err := query.SelectReplays(ctx, r.tx, owingSQL, mostOwing)
+	if err != nil {
+		return err
+	}
+	var short int64 // beyond those that are listed
 	for _, c := range r.Ended {
-		if c.State == replay.Partial || c.State == replay.Failed {
+		if len(list) == mostEnded && c.Mode == replay.Simulate && (c.State == replay.Partial || c.State == replay.Failed) {
 			short += c.Replays
 		}
 	}
-	for _, one := range list {
-		f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}
-		if one.State == replay.Partial || one.State == replay.Failed {
+	listed := 0
+	for _, one := range append(owing, list...) {
+		if len(list) == mostEnded && one.Mode == replay.Simulate && one.State != replay.Done {
 			short--
-			if why := lacks(one); !why.IsZero() {
-				if one.Summary != nil {
-					why, f.Poison = message.PoisonOf(why, one.Summary.Events)
-				}
-				f.What = message.EndedBut(one.ID, why)
-				if one.State == replay.Failed {
-					f.What = message.ReplayFailed(one.ID, why)
-				}
-				r.need(f)
-			}
 		}
-		if one.Summary != nil && one.Summary.GapCount > 0 {
-			f.Poison = false
-			f.Kind, f.Count, f.What = Gaps, one.Summary.GapCount, message.NotInArchive(one.ID, one.Summary.GapCount)
-			r.note(f)
+		switch f := ofEnded(one); {
+		case f.What.IsZero():
+		case listed < mostEnded:
+			listed++
+			r.need(f)
+		default:
+			short++
+		}
+		if one.Summary != nil && one.Summary.GapCount > 0 && !one.FinishedAt.Before(r.Since) {
+			r.note(Finding{
+				Kind: Gaps, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID,
+				Count: one.Summary.GapCount, What: message.NotInArchive(one.ID, one.Summary.GapCount),
+			})
 		}
 	}
-	if short > 0 && len(list) == mostEnded {
+	if short > 0 {
 		r.need(Finding{Kind: Replay, Count: short, What: message.MoreEnded(short), Command: "reprise replay list"})
 	}
 	return nil
+}
+
+// ofEnded describes a replay that failed or is partial; What is empty if it needs nobody.
+func ofEnded(one replay.Replay) Finding {
+	f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}
+	why := lacks(one)
+	if one.State == replay.Done || why.IsZero() {
+		return f
+	}
+	if one.Summary != nil {
+		why, f.Poison = message.PoisonOf(why, one.Summary.Events)
+	}
+	f.What = message.EndedBut(one.ID, why)
+	if one.State == replay.Failed {
+		f.What = message.ReplayFailed(one.ID, why)
+	}
+	if one.Mode == replay.Apply {
+		f.Details = []message.Message{message.StillOwed()}
+	}
+	return f
 }
 
 // lacks returns why a replay failed or is partial; empty if the findings about effects and checks cover it.

@@ -66,6 +66,7 @@ type Kind string
 // The kinds of findings.
 const (
 	Interrupted Kind = "interrupted" // restored, and no recovery confirmed
+	Stopped     Kind = "stopped"     // an emergency stop is in force
 	NoRunner    Kind = "no-runner"
 	Pass        Kind = "pass"     // overdue, died or failed
 	Archive     Kind = "archive"  // no recent event
@@ -92,7 +93,7 @@ const (
 // Kinds lists all kinds of findings, so that absent ones report 0.
 var Kinds = []Kind{
 	Interrupted, NoRunner, ProcessGone, Versions, Settings, Clock, Uncertain, Refused, Abandoned, LivePoison, Replay,
-	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag,
+	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped,
 }
 
 // Activity is an unfinished replay.
@@ -158,7 +159,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 			r.Next = q.Next(r.At)
 		}
 		for _, look := range []func(context.Context) error{
-			r.active, r.processes, r.sources, r.archive, r.live,
+			r.stops, r.active, r.processes, r.sources, r.archive, r.live,
 			r.uncertain, r.refused, r.abandoned, r.ended, r.checks,
 			r.livePoison, r.slots, r.reports,
 		} {

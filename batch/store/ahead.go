@@ -45,7 +45,8 @@ const (
 	aheadColumns = `
 		select f.tipo_efeito as kind,
 			case when f.estado = 'incerto' then 'uncertain' when f.estado = 'reservado' then 'reserved'
-				when f.desfecho = 'recusado' then 'refused' else 'applied' end as outcome,
+				when f.desfecho = 'recusado' then 'refused' when f.desfecho = 'descartado' then 'registered'
+				else 'applied' end as outcome,
 			array_agg(e.posicao order by e.posicao, f.chave) as positions,
 			array_agg(f.chave order by e.posicao, f.chave) as keys,
 			array_agg(coalesce(f.conteudo::text, '') order by e.posicao, f.chave) as contents`
@@ -138,6 +139,7 @@ func (g ahead) counters() replay.EffectCounters {
 	n := int64(len(g.Keys))
 	return map[string]replay.EffectCounters{
 		"applied": {Applied: n}, "refused": {Refused: n}, "uncertain": {Uncertain: n}, "reserved": {Pending: n},
+		"registered": {Registered: n},
 	}[g.Outcome]
 }
 

@@ -26,13 +26,16 @@ func (s *Store) caveats(ctx context.Context, r replay.Replay, h replay.Handler) 
 		list = append(list, message.Orphans(kind, n))
 	}
 	list = append(list, r.Summary.OrderWarnings()...)
-	var binds bool
+	var binding query.Binding
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) (err error) {
-		binds, err = query.Binds(ctx, tx, r)
+		binding, err = query.BindingOf(ctx, tx, r)
 		return err
 	})
-	if !binds {
+	switch binding {
+	case query.NeverListed:
 		list = append(list, message.Unbound(r.ID))
+	case query.ListGone:
+		list = append(list, message.ListGone(r.ID))
 	}
 	return list, err
 }

@@ -75,7 +75,8 @@ func reactivate(ctx context.Context, tx pgx.Tx, id string) error {
 	return err
 }
 
-// Cancel ends a replay that is not done for good, after the calls in flight. Its results stay.
+// Cancel ends a replay that is not done for good, after the calls in flight. Its results stay, and the
+// effects that it has not sent are withdrawn.
 func (s *Store) Cancel(ctx context.Context, id string) (replay.Replay, error) {
 	from := []replay.State{replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed}
 	return s.transition(ctx, id, message.Cancelling(id), from,

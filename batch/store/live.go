@@ -43,18 +43,14 @@ const LiveIsUp = ` (
 	or coalesce((select p.ocupada_ate > clock_timestamp() from reprocessamento_particao p
 		where p.execucao_id = c.execucao_id and p.particao = 0), false))`
 
-const forgetLiveSQL = `
-	with lacunas as (delete from ao_vivo_lacuna where execucao_id = $1),
-		fila as (delete from efeito_espera where execucao_id = $1),
-		situacao as (delete from ao_vivo where execucao_id = $1),
-		particao as (delete from reprocessamento_particao where execucao_id = $1)
-	delete from reprocessamento_checkpoint c where execucao_id = $1 returning ultima_posicao,` + LiveIsUp
+const liveToForgetSQL = `select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = $1`
 
 // ForgetLive removes the checkpoint of a handler's live consumer that has stopped for good, and returns its position.
+// The effects that wait for it are withdrawn.
 func (s *Store) ForgetLive(ctx context.Context, handler string) (position int64, err error) {
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
 		var up bool
-		err := tx.QueryRow(ctx, forgetLiveSQL, replay.LiveCheckpoint(handler)).Scan(&position, &up)
+		err := tx.QueryRow(ctx, liveToForgetSQL, replay.LiveCheckpoint(handler)).Scan(&position, &up)
 		switch {
 		case db.IsNoRows(err):
 			return message.Refuse(message.NoLive(handler), replay.ErrState)
@@ -62,6 +58,9 @@ func (s *Store) ForgetLive(ctx context.Context, handler string) (position int64,
 			return fmt.Errorf("forget the live consumer of %s: %w", handler, err)
 		case up:
 			return message.Refuse(message.LiveStillUp(handler), replay.ErrHeld)
+		}
+		if _, err := tx.Exec(ctx, `select ao_vivo_esquece($1, $2)`, replay.LiveCheckpoint(handler), s.origin); err != nil {
+			return fmt.Errorf("forget the live consumer of %s: %w", handler, err)
 		}
 		return nil
 	})

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // ContinuitySQL reads whether the database is on the server that the ledger knows, and when a runner last sent a
@@ -38,17 +40,20 @@ func (s *Store) Interrupt(ctx context.Context) error {
 	return nil
 }
 
-// Recovery is a person's statement after a restore or a fail-over.
+// Recovery is a person's statement after a restore or a fail-over. Without Since and Backup nothing was lost.
 type Recovery struct {
-	Since *time.Time // effects of events from this time on are in doubt; nil: nothing was lost
+	Since *time.Time // effects of events from this time on are in doubt
 	Note  string
+	// Backup is the time up to which the database knows everything. The effects that may have left since are in doubt:
+	// those of later events, and of earlier ones that a live consumer had not read.
+	Backup *time.Time
+	// Replayed are the scopes of applies that were queued in the lost time, of which the database knows nothing.
+	Replayed []replay.Scope
 }
 
 const (
-	openDoubtSQL = `select efeito_duvida_abre($1, $2, $3, $4)`
-	markDoubtSQL = `select ultimo as last, posicao as position, coalesce(marcados, 0) as marked from efeito_duvida_marca($1, $2, $3, $4, $5, $6)`
-	recoverSQL   = `select efeito_recupera($1, $2, $3)`
-	markedAtOnce = 5000
+	recoverSQL = `select efeito_recupera($1, $2, $3)`
+	inDoubtSQL = `select count(*) from efeito_aplicado where estado = 'incerto' and motivo = 'restaurado'`
 	// The ledger also lacks effects that an unfinished apply may have sent since.
 	firstUnfinishedSQL = `select min(e.ocorrido_em) from evento_arquivado e where` + query.InScope
 	unfinishedSQL      = `
@@ -56,53 +61,35 @@ const (
 	knownServerCode = "RP003"
 )
 
-// Recover allows effects to be sent again. First it puts the effects into review that handlers want for events since an
-// instant and that the ledger does not have; watch receives their number so far. An interrupted call may be repeated.
-// It fails with [replay.ErrState] if nothing is in doubt, or if an unfinished apply covers earlier events.
+// Recover allows effects to be sent again. First it puts the effects into review that may have left without a record:
+// those that the statement names, those that waited, and those of open applies. watch receives their number so far. An
+// interrupted call may be repeated. It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
+// and a running apply covers earlier events.
 func (s *Store) Recover(ctx context.Context, r Recovery, watch func(marked int64)) (marked int64, err error) {
-	if r.Since != nil {
+	from := cmp.Or(r.Backup, r.Since)
+	if from == nil && len(r.Replayed) > 0 {
+		return 0, bilingual.Errorf("recover: replays in the lost time need the time of the backup: %w",
+			"recuperar: replays no tempo perdido pedem a hora do backup: %w", replay.ErrUsage)
+	}
+	if r.Backup == nil && r.Since != nil {
 		if err := s.coversUnfinished(ctx, *r.Since); err != nil {
 			return 0, err
 		}
-		if marked, err = s.markDoubts(ctx, *r.Since, watch); err != nil {
-			return marked, refusedRecovery(err)
-		}
 	}
-	_, err = s.pool.Exec(ctx, recoverSQL, r.Since, r.Note, s.origin)
-	return marked, refusedRecovery(err)
-}
-
-func (s *Store) markDoubts(ctx context.Context, since time.Time, watch func(int64)) (marked int64, err error) {
-	until, err := s.Now(ctx)
-	if err != nil {
-		return 0, err
+	var before, after int64
+	err = s.pool.QueryRow(ctx, inDoubtSQL).Scan(&before)
+	if err == nil && from != nil {
+		err = s.markDoubts(ctx, r, watch)
 	}
-	var types, kinds []string
-	for _, h := range s.handlers {
-		for _, t := range h.Types() {
-			for _, kind := range h.Kinds() {
-				types, kinds = append(types, t), append(kinds, kind)
+	if err == nil {
+		err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
+			if _, err := tx.Exec(ctx, recoverSQL, from, r.Note, s.origin); err != nil {
+				return err
 			}
-		}
+			return tx.QueryRow(ctx, inDoubtSQL).Scan(&after)
+		})
 	}
-	if _, err := s.pool.Exec(ctx, openDoubtSQL, since, until, types, kinds); err != nil {
-		return 0, err
-	}
-	type page struct {
-		Last     *time.Time // of the processed events; nil: there are no more
-		Position *int64
-		Marked   int64
-	}
-	at := page{Last: &since, Position: new(int64(-1))}
-	for {
-		at, err = db.One[page](ctx, s.pool, markDoubtSQL, at.Last, at.Position, until, types, kinds, markedAtOnce)
-		if err != nil || at.Last == nil {
-			return marked, err
-		}
-		if marked += at.Marked; watch != nil {
-			watch(marked)
-		}
-	}
+	return max(0, after-before), refusedRecovery(err)
 }
 
 // coversUnfinished refuses an instant after the first event of an unfinished apply: that apply may have continued in

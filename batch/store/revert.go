@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 
 	"github.com/jackc/pgx/v5"
 
@@ -15,7 +16,7 @@ import (
 
 // Revert restores the state from before an apply, for orders that still have the applied state and to which nobody
 // has added anything. It returns how many it restored and how many it left alone.
-// Effects cannot be undone; they stay in the ledger.
+// Effects that were sent cannot be undone; those that were not are withdrawn. A paused apply ends as partial.
 func (s *Store) Revert(ctx context.Context, id string) (reverted, left int64, err error) {
 	r, err := s.Replay(ctx, id)
 	if err != nil {
@@ -35,6 +36,15 @@ func (s *Store) Revert(ctx context.Context, id string) (reverted, left int64, er
 		}
 		if err := db.RaiseLimits(ctx, tx); err != nil {
 			return err
+		}
+		if r.State == replay.Paused && r.PlannedAt != nil {
+			sum, err := SummarizeStopped(ctx, tx, r)
+			if err != nil {
+				return err
+			}
+			if err := errors.Join(AmendSummary(ctx, tx, id, sum), SetState(ctx, tx, id, replay.Partial)); err != nil {
+				return err
+			}
 		}
 		// If the replay is resumed, it writes its states again.
 		if err := StartOver(ctx, tx, id); err != nil {

@@ -143,7 +143,7 @@ func (a *ProviderReport) scope(ctx context.Context, pool *pgxpool.Pool, handlers
 	for _, h := range handlers {
 		for _, kind := range q.Kinds {
 			of, corrects := q.Corrections[kind]
-			if !slices.Contains(h.Kinds(), cmp.Or(of, kind)) {
+			if own := h.Kinds(); own != nil && !slices.Contains(own, cmp.Or(of, kind)) { // nil: any
 				continue
 			}
 			for _, t := range h.Types() {

@@ -200,9 +200,14 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 	if r.Table == nil {
 		return nil
 	}
+	retracts := false // then any event may need a retraction
+	for _, rule := range r.Rules {
+		retracts = retracts || followsState(r.Rules[rule.Retraction])
+	}
+	depends := func(p *projection.Event) bool { return retracts && p.Leads() || dependsOnState(r.Rules, p) }
 	var orders []string
 	for i := range chunk {
-		if dependsOnState(r.Rules, &chunk[i]) {
+		if depends(&chunk[i]) {
 			orders = append(orders, chunk[i].Order)
 		}
 	}
@@ -227,16 +232,21 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 		}
 	}
 	for i := range chunk {
-		if p := &chunk[i]; dependsOnState(r.Rules, p) && newest[p.Order] > p.Version {
+		if p := &chunk[i]; depends(p) && newest[p.Order] > p.Version {
 			p.Fate = projection.Newer
 		}
 	}
 	return nil
 }
 
+// dependsOnState reports whether an effect of an event, or a correction that it may need, follows a written state only.
 func dependsOnState(rules map[string]replay.Rule, p *projection.Event) bool {
 	return slices.ContainsFunc(p.Effects, func(w replay.Wanted) bool {
-		rule, _ := replay.RuleOf(rules, w.Kind)
-		return rule.Mode == replay.ModeApply && rule.When == replay.WhenWritten
+		rule := rules[w.Kind]
+		return followsState(rule) || rule.Correction != "" && followsState(rules[rule.Correction])
 	})
+}
+
+func followsState(rule replay.Rule) bool {
+	return rule.Mode == replay.ModeApply && rule.When == replay.WhenWritten
 }

@@ -41,11 +41,12 @@ var (
 	verdicts  = []string{"verificacao"}
 	schedule  = []string{"agenda_disparo", "passada", "passada_agenda"}
 	live      = []string{"ao_vivo", "ao_vivo_lacuna", "efeito_espera"} // a row makes a process send: senders add it
+	stops     = []string{"efeito_parada"}
 	processes = []string{"executor"}
 	versions  = []string{"reprise_migracao", "ambiente"}
 
 	everything = slices.Concat(archive, ignored, state, effects, log, decisions, imports, replays, progress,
-		work, schedule, live, processes, versions, verdicts, sources)
+		work, schedule, live, processes, versions, verdicts, sources, stops)
 
 	decide = []string{
 		"efeito_decide(text, text, text, timestamptz, boolean, text, interval)",
@@ -55,6 +56,8 @@ var (
 		"efeito_consulta(text[], text[])",
 		"efeito_duvida_abre(timestamptz, timestamptz, text[], text[])",
 		"efeito_duvida_marca(timestamptz, bigint, timestamptz, text[], text[], int)",
+		"efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[], boolean)",
+		"efeito_duvida_anota(bigint, text[], text[], text[])",
 		"efeito_recupera(timestamptz, text, text)",
 		"efeito_interrompe()",
 		"semeadura_registra(text, text, text)",
@@ -63,8 +66,13 @@ var (
 		"semeadura_duvida_marca(bigint, timestamptz, bigint, timestamptz, text[], text[], int)",
 	}
 
-	// send are the functions with which a role checks whether it may send.
-	send = []string{"efeito_continuidade_vista()", "efeito_interrompe()", "reprocessamento_devedores(text[])"}
+	// send are the functions with which a role checks whether it may send, and withdraws what it may not.
+	send = []string{
+		"efeito_continuidade_vista()", "efeito_interrompe()", "reprocessamento_devedores(text[])",
+		"efeito_detido(text, text)", "efeito_retira(text, text[], text[])", "efeito_seguido(text, text[])",
+	}
+	stop   = []string{"efeito_para(text[], text, text)", "efeito_libera(text, text, text)"}
+	forget = []string{"ao_vivo_esquece(text, text)"} // it gives effects up, which is not for an operator
 )
 
 // refuse is the function that records a refused approval.
@@ -102,7 +110,7 @@ var All = []Role{
 			{"insert", slices.Concat(archive, ignored, []string{"fonte_mensagem"})},
 			{"insert, update", []string{"fonte"}},
 			{"insert", log},
-			{"execute", slices.Concat(refuse, send)},
+			{"execute", slices.Concat(refuse, send, stop, forget)},
 		},
 		queue: []string{"select", "insert", "update", "delete"},
 	},
@@ -120,8 +128,8 @@ var All = []Role{
 			{"insert, update", verdicts},
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
-			{"delete", live},
-			{"execute", append([]string{send[0]}, refuse...)},
+			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
+			{"execute", slices.Concat(send[:1], refuse, stop)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, temp: true,
 	},
@@ -133,7 +141,7 @@ var All = []Role{
 		},
 		grants: []grant{
 			{read, everything},
-			{"execute", decide},
+			{"execute", slices.Concat(decide, stop, forget)},
 		},
 		queue: []string{"select", "insert", "update"}, temp: true,
 	},
@@ -144,7 +152,7 @@ var All = []Role{
 			"vê o painel e as listas, não muda nada",
 		},
 		grants: []grant{{read, slices.Concat(archive, ignored, state, effects, log, decisions, replays, progress,
-			work, schedule, live, processes, versions, verdicts, sources)}},
+			work, schedule, live, processes, versions, verdicts, sources, stops)}},
 		queue: []string{"select"},
 	},
 	{
@@ -163,14 +171,14 @@ var All = []Role{
 			"o consumidor ao vivo: o do Reprise, a biblioteca em um programa da equipe, ou um que executa os comandos originais",
 		},
 		grants: []grant{
-			{read, slices.Concat(archive, ignored, versions)},
+			{read, slices.Concat(archive, ignored, versions, stops)},
 			{"insert", archive},
 			{"select, insert, update", slices.Concat(state, progress, processes)},
 			{write, slices.Concat(effects, live)},
 			{"select, insert", log},
 			{"select, insert, update, delete", []string{"reprocessamento_diff", "reprocessamento_falha"}},
 			{"delete", slices.Concat(keys, processes)},
-			{"execute", send},
+			{"execute", slices.Concat(send, forget)},
 		},
 		queue: []string{"select"},
 	},

@@ -13,8 +13,10 @@ with simulation as materialized (
     where a.modo = 'aplicar' and a.manipulador = @handler and a.terminado_em >= @queued
 ), wanted as materialized (
     select a.posicao, a.ocorrido_em, a.historico, k.chave, case when f.chave is not null then u.conteudo end as conteudo,
-        f.chave is null or f.estado = 'reservado' as missing,
-        f.estado = 'concluido' and coalesce(f.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+        -- The sender records it when it drops the follower of a discarded effect.
+        f.estado = 'reservado' or f.chave is null and not exists (
+            select from efeito_ocorrencia o where o.chave = k.chave and o.detalhe = 'retirado-sem-anterior' offset 0) as missing,
+        f.estado <> 'reservado' and coalesce(f.desfecho, 'aplicado') in ('aplicado', 'confirmado')
             and coalesce(nullif(nullif(f.conteudo, 'null'), expurgo_marca()) <> nullif(u.conteudo, '')::jsonb,
                 f.conteudo_hash <> sha256(convert_to(u.conteudo, 'UTF8'))) as differs
     from reprocessamento_efeito e
@@ -43,10 +45,15 @@ with simulation as materialized (
     select 'other', null, d.ocorrido_em, null, false, null
     from (
         select chave, nullif(conteudo, '')::jsonb as truth, ocorrido_em from wanted where differs
-        union all
+        union
         select chave, enviaria,
             (select ocorrido_em from evento_arquivado where id = substring(chave from '^(.*):') limit 1)
-        from reprocessamento_divergencia where execucao_id = @id and not em_duvida) d
+        from reprocessamento_divergencia d
+        -- What may have been sent with another value counts until it is known that it was not.
+        where execucao_id = @id and (not em_duvida or (
+            select pode_ter_saido and coalesce(desfecho, '') not in ('descartado', 'recusado')
+                and (conteudo = d.enviaria) is not true
+            from efeito_aplicado where chave = d.chave limit 1))) d
     where not exists (
         select from applies p
         cross join lateral (

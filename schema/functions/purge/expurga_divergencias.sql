@@ -7,6 +7,7 @@ declare
     execucoes text[];
     chaves text[];
     n bigint;
+    poupados text[] := ESQUEMA.expurgo_poupa();
 begin
     perform ESQUEMA.expurgo_consta(p_registro, p_antes);
     select array_agg(l.execucao_id order by l.execucao_id, l.chave), array_agg(l.chave order by l.execucao_id, l.chave)
@@ -22,7 +23,8 @@ begin
     from unnest(execucoes, chaves) u(execucao_id, chave)
     join ESQUEMA.reprocessamento_divergencia d using (execucao_id, chave)
     join ESQUEMA.efeito_aplicado a using (chave)
-    where a.estado = 'concluido' and a.atualizado_em < p_antes and (d.enviado <> marca or d.enviaria <> marca);
+    where a.estado = 'concluido' and a.atualizado_em < p_antes and (d.enviado <> marca or d.enviaria <> marca)
+      and d.execucao_id <> all(poupados);
     if p_registro is not null then
         update ESQUEMA.reprocessamento_divergencia d
         set enviado = case when d.enviado is not null then marca end, enviaria = case when d.enviaria is not null then marca end

@@ -1,11 +1,12 @@
 -- Removes the payloads of events, unless one is still needed: by an effect that waits or is not finished, a replay that
--- has not ended, or a live consumer that is not there yet. Metadata goes with the payload, except the source of a
+-- is spared, or a live consumer that is not there yet. Metadata goes with the payload, except the source of a
 -- CloudEvent, which is part of its identity. Like every step of a purge, it only counts if p_registro is null.
 create or replace function ESQUEMA.expurga_payloads(p_antes timestamptz, p_registro bigint, p_manter text[], p_ids text[]) returns bigint
     language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
 declare
     livres bigint[];
     esperam text[] := array(select ESQUEMA.efeito_espera_execucoes());
+    poupados text[] := ESQUEMA.expurgo_poupa();
 begin
     select array_agg(e.posicao) into livres from ESQUEMA.evento_arquivado e
     where e.id = any(p_ids) and e.ocorrido_em < p_antes and e.tipo <> all(p_manter)
@@ -13,7 +14,7 @@ begin
       and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.estado = 'reservado')
       and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.estado = 'incerto')
       and not exists (select from ESQUEMA.reprocessamento r
-          where r.estado in ('enfileirado', 'executando', 'pausado')
+          where r.id = any(poupados)
             and coalesce(r.faixa, int8range(r.posicao_de, r.posicao_ate, '[]')) @> e.posicao
             and e.ocorrido_em >= coalesce(r.janela_de, '-infinity') and e.ocorrido_em < coalesce(r.janela_ate, 'infinity'))
       and not exists (select from ESQUEMA.efeito_espera w where w.posicao = e.posicao and w.execucao_id = any(esperam))

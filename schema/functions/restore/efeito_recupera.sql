@@ -17,8 +17,16 @@ begin
         -- What was given back, or abandoned, may have been sent since by others.
         update ESQUEMA.efeito_aplicado
         set estado = 'incerto', motivo = 'restaurado', dono = null, livre = false, reenvio = false,
+            pode_ter_saido = true, tentativas = greatest(tentativas, 1),
             quarentena_ate = greatest(reservada_ate, clock_timestamp()), atualizado_em = clock_timestamp()
         where estado = 'reservado' and (livre or coalesce(reservada_ate, atualizado_em + interval '5 minutes') < clock_timestamp());
+        -- So may what waited in a queue, however old its event is.
+        insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
+        select w.chave, substring(w.chave from '^(.*):'), w.tipo_efeito, 'incerto', 'recuperacao', 'restaurado', clock_timestamp()
+        from ESQUEMA.efeito_espera w
+        where w.execucao_id <> all(array(select r.id from ESQUEMA.reprocessamento r
+            where r.modo = 'aplicar' and not ESQUEMA.reprocessamento_duvidoso(r)))
+        order by 1 on conflict (chave) do nothing;
     end if;
     update ESQUEMA.efeito_continuidade
     set sistema = agora.sistema, linha = agora.linha, vez = vez + 1, vista_em = clock_timestamp();

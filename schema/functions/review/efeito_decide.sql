@@ -4,7 +4,8 @@
 --   sem-nota, nao-incerto, mudou, quarentena, pedido-antes   refused, and nothing is recorded (see efeito_recusa)
 -- p_espera: how long a row waits that does not say itself until when a call could be alive; five minutes at least,
 -- after which a consumer without tokens takes a reservation for abandoned.
--- A refused effect can be sent again, or discarded if others wait behind it.
+-- A refused effect can be sent again or discarded. One that waits or was given back can be discarded; for one in a queue
+-- p_vista may be the time since when it waits.
 create or replace function ESQUEMA.efeito_decide(p_chave text, p_decisao text, p_nota text, p_vista timestamptz, p_forcar boolean,
         p_origem text, p_espera interval,
         out situacao text, out estado text, out restante float8, out id bigint, out revisor text, out forcada boolean, out motivo text,
@@ -15,7 +16,9 @@ declare
     linha record;
     registro ESQUEMA.efeito_revisao;
     a_dois boolean;
+    aguarda boolean := false;
     recusado ESQUEMA.efeito_aplicado;
+    espera ESQUEMA.efeito_espera;
     verbo text := p_decisao;
 begin
     if p_decisao is null or p_decisao not in ('confirmar', 'reenviar', 'descartar') then
@@ -26,27 +29,45 @@ begin
         return;
     end if;
     perform ESQUEMA.efeito_revisao_espera();
-    select e.estado, e.motivo, e.atualizado_em, greatest(0, extract(epoch from coalesce(e.quarentena_ate,
+    if p_decisao = 'descartar' then
+        select w.* into espera from ESQUEMA.efeito_espera_execucoes() x(id), ESQUEMA.evento_arquivado a, ESQUEMA.efeito_espera w
+        where a.id = substring(p_chave from '^(.*):') and (w.execucao_id, w.posicao, w.chave) = (x.id, a.posicao, p_chave)
+          and w.desde = p_vista;
+        if found then
+            -- An uncertain row passes an emergency stop. It is discarded below, and nobody sees it before.
+            insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, tentativas,
+                pode_ter_saido, atualizado_em)
+            values (p_chave, substring(p_chave from '^(.*):'), espera.tipo_efeito, 'incerto',
+                split_part(espera.execucao_id, '/', 1), 'aguardava', 0, false, p_vista)
+            on conflict (chave) do nothing;
+        end if;
+    end if;
+    select e.estado, e.motivo, e.atualizado_em, e.livre, e.pode_ter_saido, greatest(0, extract(epoch from coalesce(e.quarentena_ate,
             e.atualizado_em + greatest(p_espera, interval '5 minutes')) - clock_timestamp()))::float8 as quarentena
     into linha from ESQUEMA.efeito_aplicado e where e.chave = p_chave for update;
     estado := linha.estado;
     select * into recusado from ESQUEMA.efeito_aplicado e
     where e.chave = p_chave and e.desfecho = 'recusado' and case p_decisao
         when 'reenviar' then e.conteudo is distinct from ESQUEMA.expurgo_marca()
-        when 'descartar' then exists ( -- a released effect waits in the ledger itself
-            select from ESQUEMA.evento_arquivado a
-                join ESQUEMA.evento_arquivado d on d.pedido_id = a.pedido_id and d.versao >= a.versao
-                join ESQUEMA.efeito_aplicado l on l.evento_id = d.id and l.estado = 'reservado'
-            where a.id = e.evento_id) or ESQUEMA.efeito_espera_atras(p_chave) > 0 end;
+        when 'descartar' then true end;
     if found then
         linha.motivo := 'recusado';
         -- Earlier versions took the refusal of a retry for final. The attempt before it may have acted: that needs force.
         linha.quarentena := (recusado.tentativas > 1 and recusado.anterior_viva is null)::int;
+    elsif p_decisao = 'descartar' and (linha.estado = 'reservado' and linha.livre or linha.motivo = 'aguardava') then
+        linha.motivo := 'aguardava';
+        aguarda := true;
+        if not linha.pode_ter_saido then
+            linha.quarentena := 0;
+        end if;
+        if espera.chave is not null then -- each try changes the row, and the effect still waits as it was seen
+            p_vista := linha.atualizado_em;
+        end if;
     end if;
     if linha.estado is null then
         situacao := 'nao-incerto';
         return;
-    elsif linha.estado <> 'incerto' and recusado.chave is null or linha.atualizado_em is distinct from p_vista then
+    elsif linha.estado <> 'incerto' and recusado.chave is null and not aguarda or linha.atualizado_em is distinct from p_vista then
         situacao := 'mudou';
         return;
     elsif linha.quarentena > 0 and p_forcar is not true then
@@ -72,7 +93,7 @@ begin
     if verbo = 'reenviar' and recusado.chave is not null then
         update ESQUEMA.efeito_aplicado e
         set estado = 'reservado', desfecho = null, resultado = null, dono = null, livre = true, reenvio = true,
-            reaberto = true, tentativas = 0, pode_ter_saido = false, atualizado_em = registro.criado_em
+            reaberto = true, tentativas = 0, pode_ter_saido = false, motivo = null, atualizado_em = registro.criado_em
         where e.chave = recusado.chave;
     elsif verbo = 'reenviar' then
         -- One more send is allowed. The row is in the ledger's hands from now on: a consumer without tokens that deletes it
@@ -85,6 +106,7 @@ begin
     elsif verbo = p_decisao then
         update ESQUEMA.efeito_aplicado e
         set estado = 'concluido', desfecho = case p_decisao when 'confirmar' then 'confirmado' else 'descartado' end,
+            pode_ter_saido = e.pode_ter_saido or p_decisao = 'confirmar', livre = false, reenvio = false,
             motivo = null, atualizado_em = registro.criado_em
         where e.chave = p_chave;
     end if;

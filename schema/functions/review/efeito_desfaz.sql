@@ -3,8 +3,8 @@
 --   desfeito          it is recorded and carried out; registro is the new record
 --   sem-nota, seguiu, reprocessado   refused; registro is the decision, or null if there is none
 -- It is too late if something followed: another decision, an attempt that may have left, a late answer, a purge; or,
--- where the effect was settled, an apply that was at work over its event since and may have built on that. A
--- confirmation that is taken back takes its receipt along.
+-- where the effect was settled, an apply that was at work over its event since and may have built on that, or
+-- any run that has dropped a follower for it. A confirmation that is taken back takes its receipt along.
 create or replace function ESQUEMA.efeito_desfaz(p_registro bigint, p_nota text, p_origem text,
     out situacao text, out registro ESQUEMA.efeito_revisao)
 language plpgsql security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
@@ -36,6 +36,8 @@ begin
             select from ESQUEMA.reprocessamento p join ESQUEMA.evento_arquivado a on p.faixa @> a.posicao
             where a.id = linha.evento_id and p.modo = 'aplicar'
               and coalesce(p.terminado_em, 'infinity') > registro.criado_em) then 'reprocessado'
+        when exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = linha.chave and o.tipo = 'seguinte-retirado')
+            then 'reprocessado'
         else 'desfeito' end;
     if situacao <> 'desfeito' then
         return;

@@ -6,8 +6,6 @@ begin
     perform ESQUEMA.semeadura_consta(p_registro);
     insert into ESQUEMA.efeito_duvida (desde, ate, tipos, efeitos, motivo, execucao_id)
     values (p_desde, p_ate, p_tipos, p_efeitos, 'sem-registro', 'semeadura/' || p_registro);
-    create or replace trigger evento_arquivado_duvidado after insert on ESQUEMA.evento_arquivado
-        referencing new table as novos for each statement execute function ESQUEMA.evento_arquivado_duvidado();
 end
 $$;
 revoke execute on function ESQUEMA.semeadura_duvida_abre(bigint, timestamptz, timestamptz, text[], text[]) from public;

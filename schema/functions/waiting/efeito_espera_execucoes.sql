@@ -6,6 +6,6 @@ create or replace function ESQUEMA.efeito_espera_execucoes() returns setof text
         union all
         select (select min(execucao_id) from ESQUEMA.efeito_espera where execucao_id > x.id) from x where id is not null)
     select id from x
-    where id is not null and (select r.estado = 'cancelado' or r.revertido_em >= r.terminado_em
+    where id is not null and (select ESQUEMA.reprocessamento_situacao(r) in ('retirado', 'reparado')
         from ESQUEMA.reprocessamento r where r.id = x.id) is not true
 $$;

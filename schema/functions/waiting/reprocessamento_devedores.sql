@@ -10,8 +10,8 @@ create or replace function ESQUEMA.reprocessamento_devedores(p_manipulador text[
             max(atualizado_em) as em
         from ESQUEMA.reprocessamento_particao where execucao_id = r.id) p
     where r.manipulador = any(p_manipulador) and r.modo = 'aplicar'
-      and r.estado in ('executando', 'pausado', 'parcial', 'falhou') and (r.revertido_em >= r.terminado_em) is not true
-      and r.politica @? '$.*.Mode ? (@ == "aplicar")'
-      and (p.por_ler is not null or (select true from ESQUEMA.efeito_espera where execucao_id = r.id limit 1))
+      and r.estado in ('executando', 'pausado', 'parcial', 'falhou') and r.politica @? '$.*.Mode ? (@ == "aplicar")'
+      and case when p.por_ler is not null or (select true from ESQUEMA.efeito_espera where execucao_id = r.id limit 1)
+          then ESQUEMA.reprocessamento_deve(r) end
 $$;
 revoke execute on function ESQUEMA.reprocessamento_devedores(text[]) from public;

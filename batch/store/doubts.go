@@ -1,0 +1,137 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// BlindLag is how far a recovery takes a live consumer without a checkpoint to have been behind at the backup.
+const BlindLag = time.Hour
+
+const (
+	// unreadSQL returns the positions that a live consumer had not read, and whether it keeps a checkpoint. Without one,
+	// only those beyond the archive are known to be unread.
+	unreadSQL = `
+		select (int8multirange(int8range(coalesce(c.ultima_posicao, (select max(posicao) from evento_arquivado)), null, '()'))
+			+ coalesce((select range_agg(int8range(de, ate, '[]')) from ao_vivo_lacuna where execucao_id = $1), '{}'))::text,
+			c.ultima_posicao is not null
+		from (select) x left join reprocessamento_checkpoint c on c.execucao_id = $1`
+	openAppliesSQL = `
+		select id from reprocessamento r
+		where modo = 'aplicar' and estado <> 'concluido' and reprocessamento_duvidoso(r) order by id`
+)
+
+// rangesInDoubt works out the events whose effects may have left in the time that a restore has lost. The database adds
+// the effects that waited or were given back.
+func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.Range, err error) {
+	all := func(h replay.Handler) doubt.Range {
+		return doubt.Range{Handler: h, Kinds: doubt.KindsOf(h, s.handlers, s.rules)}
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.handlers)) {
+		events := all(s.handlers[name])
+		period := events
+		period.From = r.Since
+		if r.Backup != nil {
+			unread, from := events, *r.Backup
+			var checkpoint bool
+			err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(name)).Scan(&unread.Positions, &checkpoint)
+			if err != nil {
+				return nil, fmt.Errorf("lag of the live consumer: %w", err)
+			}
+			if !checkpoint {
+				from = from.Add(-BlindLag)
+			}
+			if r.Since == nil || from.Before(*r.Since) {
+				period.From = &from
+			}
+			unread.NewsOnly = true
+			ranges = append(ranges, unread)
+		}
+		ranges = append(ranges, period)
+		for _, scope := range r.Replayed {
+			ranges = append(ranges, within(events, scope))
+		}
+	}
+	open, err := db.Collect(ctx, s.pool, pgx.RowTo[string], openAppliesSQL)
+	if err != nil {
+		return nil, fmt.Errorf("open applies: %w", err)
+	}
+	for _, id := range open {
+		apply, err := s.Replay(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		if !replay.Sends(apply.Rules) {
+			continue
+		}
+		h, err := s.handlers.Get(apply.Handler)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", id, err)
+		}
+		ranges = append(ranges, within(all(h), apply.Scope))
+	}
+	return ranges, nil
+}
+
+// within narrows a range to the scope of a replay.
+func within(r doubt.Range, scope replay.Scope) doubt.Range {
+	r.From, r.To, r.Types, r.Orders = scope.From, scope.To, scope.Types, scope.Orders
+	if scope.FirstPos != nil {
+		first, last := query.Bounds(scope)
+		r.Positions = new(fmt.Sprintf("{[%d,%d]}", first, last))
+	}
+	return r
+}
+
+const openDoubtSQL = `
+	select efeito_duvida_delimita(coalesce($1::timestamptz, '-infinity'), $2, $3, $4,
+		$5::text::int8multirange, nullif($6::text[], '{}'), $7)`
+
+// markDoubts stores the ranges in doubt, and makes the effects uncertain that their events want.
+func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) error {
+	ranges, err := s.rangesInDoubt(ctx, r)
+	if err != nil {
+		return err
+	}
+	now, err := s.Now(ctx)
+	if err != nil {
+		return err
+	}
+	var marked int64
+	lister := doubt.Lister{Pool: s.pool, Reader: s.Reader, Rules: s.rules}
+	for _, in := range ranges {
+		types, kinds := in.Pairs()
+		if len(types) == 0 {
+			continue
+		}
+		if in.To == nil || in.To.After(now) { // no event that has yet to occur is in doubt
+			in.To = &now
+		}
+		if _, err := s.pool.Exec(ctx, openDoubtSQL, in.From, in.To, types, kinds, in.Positions, in.Orders,
+			in.NewsOnly); err != nil {
+			return err
+		}
+		err := lister.Each(ctx, in, func(p doubt.Page) error {
+			n, err := p.Mark(ctx, s.pool, nil)
+			marked += n
+			if watch != nil {
+				watch(marked)
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

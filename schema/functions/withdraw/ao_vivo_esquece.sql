@@ -1,0 +1,26 @@
+-- Removes the checkpoint of a live consumer, and withdraws the effects that wait for it.
+create or replace function ESQUEMA.ao_vivo_esquece(p_execucao text, p_origem text) returns void language plpgsql
+    security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+declare
+    ultima bigint;
+    chaves text[];
+begin
+    delete from ESQUEMA.reprocessamento_checkpoint
+    where execucao_id = p_execucao and split_part(p_execucao, '/', 1) = 'ao-vivo' returning ultima_posicao into ultima;
+    if not found then
+        return;
+    end if;
+    perform ESQUEMA.efeito_revisao_acrescenta(p_execucao, 'esquecer', coalesce(p_origem, ''), '', false, '', ultima::text,
+        clock_timestamp());
+    chaves := array(
+        select chave from ESQUEMA.efeito_espera w where execucao_id = p_execucao and (
+            select f.estado = 'reservado' and f.execucao_id = 'ao-vivo' from ESQUEMA.efeito_aplicado f
+            where f.chave = w.chave) is not false);
+    perform ESQUEMA.efeito_retira('ao-vivo', chaves, array_fill('retirado-cancelado'::text, array[cardinality(chaves)]));
+    delete from ESQUEMA.efeito_espera where execucao_id = p_execucao;
+    delete from ESQUEMA.ao_vivo_lacuna where execucao_id = p_execucao;
+    delete from ESQUEMA.ao_vivo where execucao_id = p_execucao;
+    delete from ESQUEMA.reprocessamento_particao where execucao_id = p_execucao;
+end
+$$;
+revoke execute on function ESQUEMA.ao_vivo_esquece(text, text) from public;
