@@ -34,6 +34,7 @@ func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 			"sweep":            m.sweep,
 			"decide":           m.decide,
 			"undo":             m.undo,
+			"withdraw":         m.withdraw,
 			"look":             m.look,
 			"age":              m.age,
 			"foreign reserve":  m.foreignReserve,
@@ -220,6 +221,16 @@ func (m *machine) undo(rt *rapid.T) {
 	}
 }
 
+func (m *machine) withdraw(rt *rapid.T) {
+	if r := m.row; r.state == reserved && r.left && r.free && !r.resend && !r.stale {
+		rt.Skip("that depends on who may retry it")
+	}
+	m.exec(rt, `select efeito_retira('', array[$1], '{retirado-indesejado}')`, m.key())
+	if m.row.withdraw(none) && m.row.state == absent {
+		m.held = nil // a repeated report would restore the row, as after a fail-over
+	}
+}
+
 // age lets pass the sweep age or the window.
 func (m *machine) age(rt *rapid.T) {
 	by := rapid.SampledFrom([]time.Duration{6 * time.Minute, 2 * time.Hour}).Draw(rt, "by")
@@ -311,6 +322,7 @@ func (m *machine) check(rt *rapid.T) {
 	got.owner, got.recent = m.row.owner, m.row.recent           // shows in the quarantine
 	got.settled = m.row.settled                                 // shows when the decision is taken back
 	got.unproven, got.reopened = m.row.unproven, m.row.reopened // show at a refusal, and at an undo
+	got.wasRefused = m.row.wasRefused                           // shows at a withdrawal
 	want := m.row
 	if want.policy == unknownPolicy {
 		want.window = got.window // the model uses the window that the database computed from the caller's policy

@@ -115,6 +115,13 @@ func (s *search) sweepAndReview(w world) {
 		}
 		s.to(w, n, "sweep", bad)
 	}
+	if n := w; n.row.withdraw(s.without) {
+		n.ours, n.followed = n.sent, true // a row may vanish if nothing was sent, and no decision outlasts it
+		if n.row.state == absent && !n.sent { // the provider's window has not begun
+			n.window, n.closed = noWindow, false
+		}
+		s.to(w, n, "a run withdraws it", "")
+	}
 	if w.row.state != absent && !w.seen {
 		n = w
 		n.seen = true
@@ -130,7 +137,7 @@ func (s *search) sweepAndReview(w world) {
 		}
 		n.decided++
 		n.followed = false
-		if n.row.reopened { // it allows no second delivery
+		if n.row.reopened && verdict(v) == resend { // it allows no second delivery
 			n.sent, n.automatic = false, 0
 		} else if verdict(v) == resend {
 			n.permitted++

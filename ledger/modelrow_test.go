@@ -37,6 +37,10 @@ const (
 	undoOnlyWhatIsGivenBack
 	undoOnlyAPermission
 	undoOnlyWhatAPersonSettled
+	withdrawOnlyOwnerless
+	deleteOnlyWhatNeverLeft
+	discardOnlyWhatIsGivenBack
+	discardOnlyAfterQuarantine
 	foreignRetakeByPolicy   // trigger efeito_aplicado_retomada
 	foreignRetakeInTime     // the same
 	foreignRetakeTakesToken // the same
@@ -81,6 +85,10 @@ var variants = [guards]struct{ guard, scenario string }{
 		"release, beside a consumer without tokens",
 	},
 	undoOnlyWhatAPersonSettled: {"undo: nothing that the provider answered", "keep"},
+	withdrawOnlyOwnerless:      {"withdraw: only what is given back or stale", "keep"},
+	deleteOnlyWhatNeverLeft:    {"withdraw: deletes only what never left", "release"},
+	discardOnlyWhatIsGivenBack: {"decide: of what is reserved, discards only what is given back", "keep"},
+	discardOnlyAfterQuarantine: {"decide: and after the quarantine, if it may have left", "release"},
 	foreignRetakeByPolicy: {
 		"trigger: a consumer without tokens retakes only what may be sent again",
 		"release, beside a consumer without tokens",
@@ -146,6 +154,7 @@ type modelRow struct {
 	unproven   bool // a refusal of the current attempt says nothing about an earlier one
 	refused    bool
 	reopened   bool // by the newest decision, after a refusal
+	wasRefused bool // and reopened, at any time
 }
 
 // caller holds the arguments of a reservation.
@@ -308,51 +317,6 @@ func (r *modelRow) sweep(c caller, without guard) bool {
 		return false
 	}
 	r.state, r.owner, r.free, r.resend, r.quarantine, r.stale = doubtful, 0, false, false, r.recent, false
-	return true
-}
-
-type verdict byte
-
-const (
-	confirm verdict = iota
-	resend
-	discard
-)
-
-func (r *modelRow) decide(v verdict, seen bool, without guard) bool {
-	if r.state == done && (r.refused || without == reopenOnlyRefused) && v == resend && seen {
-		r.state, r.owner, r.free, r.resend, r.stale = reserved, 0, true, true, false
-		r.attempts, r.left, r.refused, r.reopened = 0, false, false, true
-		return true
-	}
-	if r.state == absent || r.state != doubtful && without != decideOnlyUncertain ||
-		!seen && without != decideOnlyWhatWasSeen ||
-		r.quarantine && without != decideOnlyAfterQuarantine {
-		return false
-	}
-	r.quarantine, r.reopened = false, false
-	if v != resend {
-		r.state, r.settled = done, true
-		return true
-	}
-	r.state, r.owner, r.free, r.resend, r.ours, r.stale = reserved, 0, true, true, true, false
-	return true
-}
-
-// undo takes the newest decision back.
-func (r *modelRow) undo(without guard) bool {
-	switch {
-	case r.state == reserved && (r.free || without == undoOnlyWhatIsGivenBack) &&
-		(r.resend || without == undoOnlyAPermission):
-	case r.state == done && (r.settled || without == undoOnlyWhatAPersonSettled):
-	default:
-		return false
-	}
-	r.state, r.owner, r.free, r.resend, r.settled, r.stale = doubtful, 0, false, false, false, false
-	r.quarantine = r.recent
-	if r.reopened {
-		r.state, r.refused, r.attempts, r.left, r.quarantine, r.reopened = done, true, 1, true, false, false
-	}
 	return true
 }
 

@@ -17,7 +17,7 @@ import (
 func TestMigrate_LocksAreForeseen(t *testing.T) {
 	t.Parallel()
 	pool, texts := empty(t), textsOf(t, "migrations/*.sql")
-	exec(t, pool, `create table reprise_migracao (version_id bigint, is_applied boolean)`)
+	exec(t, pool, `create table reprise_migracao (version_id bigint, is_applied boolean, tstamp timestamp)`)
 	for _, file := range slices.Sorted(maps.Keys(texts)) {
 		version, _ := strconv.ParseInt(filepath.Base(file)[:5], 10, 64)
 		text := texts[file]

@@ -173,6 +173,7 @@ func TestDefiner_FixedSearchPath(t *testing.T) {
 	loose := query[*string](t, pgtest.New(t), `
 		select string_agg(oid::regprocedure::text, ' ') from pg_proc
 		where pronamespace = current_schema()::regnamespace
+			and (prosecdef or prosqlbody is null) -- the names in such a body are resolved when it is created
 			and not exists (select from unnest(proconfig) c where c like 'search_path=pg_catalog%')`)
 	if loose != nil {
 		t.Error(*loose)

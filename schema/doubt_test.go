@@ -74,17 +74,18 @@ func TestP1_Doubt_Range(t *testing.T) {
 		}
 		marked += n
 	}
-	if marked != 2 {
-		t.Errorf("%d effects were put in doubt, want those of the first and the last event", marked)
+	if marked != 4 {
+		t.Errorf("%d effects were put in doubt, want those of the first and the last events", marked)
 	}
 	exec(t, pool, `select efeito_recupera($1, 'restored', 'test')`, since)
+	archive("later-")
 
-	for _, arrived := range []string{"early-", "late-"} {
+	for _, arrived := range []string{"early-", "late-", "later-"} {
 		for _, e := range events {
 			for _, kind := range []string{"notificar", "avisar"} {
 				for _, part := range []string{"", "~a"} {
 					key := fmt.Sprintf("%s%s:%s%s", arrived, e.name, kind, part)
-					known := e.name == "second" && kind == "notificar" && part == ""
+					known := e.name == "second" && kind == "notificar" && part == "" && arrived != "later-"
 					waits := e.inDoubt && kind == "notificar"
 					if taken := reserves(t, pool, key, arrived+e.name, kind); taken == waits {
 						t.Errorf("%s: reserved %v", key, taken)

@@ -149,6 +149,7 @@ func TestP17_Approval_EarlierSimulations(t *testing.T) {
 	listed, unlisted := inOne(b, replay.Simulate), inOne(b, replay.Simulate)
 	b.Exec(`delete from reprocessamento_evento`)
 	b.Exec(`delete from reprocessamento_efeito where execucao_id = $1`, unlisted.ID)
+	b.Exec(`update reprocessamento set sem_lista = true`)
 	tell(b, "1", "1")
 	wantHeld(b, applyOf(b, listed).ID, 2)
 	wantDrift(b, unlisted, message.Unbound(unlisted.ID))

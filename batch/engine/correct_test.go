@@ -128,12 +128,9 @@ func TestCorrections_NotOfWhatIsInDoubt(t *testing.T) {
 func settle(b *batchtest.Bench, key string, v ledger.Verdict) {
 	b.T.Helper()
 	l := b.Books()
-	e, found, err := l.UncertainByKey(b.T.Context(), key)
-	if err != nil || !found {
-		b.T.Fatalf("%s: %v %v", key, found, err)
-	}
+	seen := batchtest.Scan[time.Time](b, `select atualizado_em from efeito_aplicado where chave = $1`, key)
 	if _, err := l.Decide(b.T.Context(), ledger.Decision{
-		Key: key, Verdict: v, Note: "n", Seen: e.Version, Force: true,
+		Key: key, Verdict: v, Note: "n", Seen: seen, Force: true,
 	}); err != nil {
 		b.T.Fatal(err)
 	}
@@ -313,10 +310,18 @@ func TestP1_Corrections_InDoubt(t *testing.T) {
 		wantEffects(t, b.Replay(mode, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1})
 	}
 	settle(b, correctionKey(2, 1), ledger.Confirm)
-	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Registered: 2})
+	// Nobody knows what it said, so it is not taken for right. The next one may have been lost too.
+	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1})
 	if n := b.Provider.Totals(); n.Deliveries != 4 || n.Twice != 0 {
 		t.Errorf("%+v", n)
 	}
+	settle(b, correctionKey(2, 2), ledger.Resend)
+	b.Sweep()
+	if got, want := b.Provider.Bodies(correctionKey(2, 2)),
+		`{"told":"unknown","true":{"pedidoId":"P-2","valorCentavos":500}}`; len(got) != 1 || string(got[0]) != want {
+		t.Errorf("the next correction is %s, want %s", got, want)
+	}
+	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Registered: 2})
 }
 
 // TestCorrections_Purged: if a purge removed the contents, no correction is sent; after another bug the correction has

@@ -2,7 +2,6 @@ package engine_test
 
 import (
 	"encoding/json"
-	"errors"
 	"os"
 	"slices"
 	"strings"
@@ -32,8 +31,8 @@ func TestP19_Replay_HoldsOnlyItsKey(t *testing.T) {
 		!slices.ContainsFunc(r.Summary.Missing, message.EffectsWait(3).Equal) {
 		t.Errorf("checkpoint %d, missing %v", at, r.Summary.Missing)
 	}
-	if n := batchtest.Scan[int](s.Bench, `select expurga_payloads('infinity', null, '{}', '{A1,B2,C3}')`); n != 1 {
-		t.Errorf("a purge would take %d payloads, want only that of A1", n)
+	if n := batchtest.Scan[int](s.Bench, `select expurga_payloads('infinity', null, '{}', '{A1,B2,C3}')`); n != 0 {
+		t.Errorf("a purge would take %d payloads that a resume reads again", n)
 	}
 
 	s.must(s.decide("B1:pay", 2, ledger.Confirm))
@@ -88,9 +87,7 @@ func TestP19_Live(t *testing.T) {
 	s.wantRequests("A1:pay~x C1:pay C2:pay D1:pay")
 	s.Exec(`update efeito_espera set desde = desde - interval '1 hour'`)
 	wantOfLive(s.Bench, "3 events wait")
-	if err := s.decide("D1:pay", 0, ledger.Discard); !errors.Is(err, ledger.ErrNotUncertain) {
-		t.Errorf("a refused effect that holds nothing was discarded: %v", err)
-	}
+	s.must(s.decide("D1:pay", 0, ledger.Discard)) // refused, and it holds nothing
 	s.Exec(`update reprocessamento_checkpoint set ultima_posicao = 6`) // by another program
 	s.live(3)
 	wantOfLive(s.Bench, "3 events wait")

@@ -47,12 +47,12 @@ func (r *Runner) Replay(ctx context.Context, id string, watch func(replay.Progre
 	queues := map[string]river.QueueConfig{store.ReplayQueue(id): {MaxWorkers: r.engine.Options().Workers}}
 	defer r.appear(ctx, "replay")()
 	err = r.work(ctx, queues, func(ctx context.Context, end func()) {
-		if time.Since(renewed) > holdFor/5 {
-			if lost = r.renewForeground(ctx, id); lost != nil {
-				end()
-				return
-			}
-			renewed = time.Now()
+		if lost == nil && time.Since(renewed) > holdFor/5 { // a look may follow the end, and must not forget the loss
+			lost, renewed = r.renewForeground(ctx, id), time.Now()
+		}
+		if lost != nil {
+			end()
+			return
 		}
 		if err := r.replaceLostJobs(ctx, []string{id}); err != nil && ctx.Err() == nil {
 			r.log.Warn("look for lost jobs", "error", err)

@@ -21,18 +21,18 @@ import (
 // way of an effect that has waited in a queue, as a run of the execution that reserved it, under this host's rules.
 type leftover struct {
 	ledger.Retakable
-	place
+	whereabouts
 	owned bool // its handler alone says whether it is wanted
 }
 
-// place is what the database knows about a leftover.
-type place struct {
+// whereabouts are what the database knows about a leftover.
+type whereabouts struct {
 	Position *int64 // nil: its event is not in the archive
 	Type     string
 	Stopped  string // see efeito_detido
 }
 
-const placesSQL = `
+const whereaboutsSQL = `
 	select e.posicao as position, coalesce(e.tipo, '') as type,
 		coalesce(case when u.execucao <> 'ao-vivo' then efeito_detido(u.execucao, u.chave) end, '') as stopped
 	from unnest($1::text[], $2::text[], $3::text[]) with ordinality u(chave, evento, execucao, n)
@@ -75,7 +75,7 @@ func (s *Sender) sortOut(ctx context.Context, rows []ledger.Retakable, report *S
 	for _, row := range rows {
 		keys, events, executions = append(keys, row.Key), append(events, row.EventID), append(executions, row.Execution)
 	}
-	places, err := collect[place](ctx, s.Pool, placesSQL, keys, events, executions)
+	found, err := collect[whereabouts](ctx, s.Pool, whereaboutsSQL, keys, events, executions)
 	if err != nil {
 		return nil, fmt.Errorf("events of effects that were left: %w", err)
 	}
@@ -89,7 +89,7 @@ func (s *Sender) sortOut(ctx context.Context, rows []ledger.Retakable, report *S
 	}
 	runs, ended, answers := map[origin][]leftover{}, withdrawals{}, map[asked]answer{}
 	for i, row := range rows {
-		l, ask := leftover{Retakable: row, place: places[i]}, asked{row.Execution, row.Resend}
+		l, ask := leftover{Retakable: row, whereabouts: found[i]}, asked{row.Execution, row.Resend}
 		a, known := answers[ask]
 		if !known {
 			a.may, a.err = s.Reader.MayActFor(ctx, row.Execution, row.Resend)

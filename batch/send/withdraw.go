@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 // withdrawals are the keys of effects that must not leave any more, with the reasons.
@@ -36,6 +37,7 @@ func (s *Sender) withdraw(ctx context.Context, execution string, gone withdrawal
 	if _, err := s.Pool.Exec(ctx, withdrawSQL, execution, keys, reasons, discarded); err != nil {
 		return nil, fmt.Errorf("withdraw %d effects: %w", len(keys), err)
 	}
+	failpoint.Hit(failpoint.AfterWithdrawal)
 	entries, err := s.Ledger.Entries(ctx, events, kinds)
 	rows := make(map[string]ledger.Entry, len(entries))
 	for _, e := range entries {

@@ -117,7 +117,7 @@ func TestStatus_EachFinding(t *testing.T) {
 		"refused long ago": {is: []string{
 			runnerUp,
 			fmt.Sprintf(effect, `'concluido', null, 'recusado', null`, "3 days"),
-		}},
+		}, needs: "refused"},
 		"reserved just now": {is: []string{
 			runnerUp,
 			fmt.Sprintf(effect, `'reservado', null, null, null`, "3 minutes"),
@@ -327,8 +327,7 @@ func TestStatus_Cost(t *testing.T) {
 	cost := func(first, last int) int64 {
 		for _, sql := range []string{
 			`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, desfecho, atualizado_em)
-			select 'ev-' || i || ':x', 'ev-' || i, 'x', 'concluido', 'ao-vivo',
-				case i % 2 when 0 then 'recusado' else 'aplicado' end, 'epoch'
+			select 'ev-' || i || ':x', 'ev-' || i, 'x', 'concluido', 'ao-vivo', 'aplicado', 'epoch'
 			from generate_series($1::int, $2::int) i`,
 			`insert into reprocessamento (id, manipulador, modo, estado, particoes, politica, terminado_em)
 			select 'r-' || i, 'comissao', 'simular', 'parcial', 1, '{}', 'epoch' from generate_series($1::int / 10, $2::int / 10) i`,

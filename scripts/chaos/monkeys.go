@@ -33,6 +33,7 @@ func (s *site) chaos(ctx context.Context) error {
 		monkeys = append(monkeys,
 			monkey{time.Second, 8 * time.Second, s.queueReplay},
 			monkey{5 * time.Second, 20 * time.Second, s.commandReplay},
+			monkey{10 * time.Second, 40 * time.Second, s.stopSending},
 			monkey{time.Second, 3 * time.Second, s.review})
 	}
 	if s.Hosts && !s.Control {

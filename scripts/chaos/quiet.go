@@ -11,6 +11,9 @@ import (
 
 // quiet completes all work: first the processes do it, then commands complete the rest.
 func (s *site) quiet(ctx context.Context, a *audit, stop func() error) error {
+	if _, err := s.pool.Exec(ctx, liftSQL); err != nil {
+		return err
+	}
 	if err := s.resumePaused(ctx); err != nil {
 		return err
 	}

@@ -92,6 +92,7 @@ const (
 	applies    = "replays, apply"
 	simulated  = "replays, simulation"
 	commanded  = "replays paused or cancelled"
+	stops      = "emergency stops"
 	decisions  = "decisions of a reviewer"
 	requests   = "requests at the provider"
 	deliveries = "effects delivered"
@@ -106,7 +107,7 @@ var order = []string{
 	killed, frozen, terminated, restarted, dbFast, dbAtOnce, dbKilled, dbCrashed, backends, stepped, strays, cuts,
 	faults, archived,
 	late,
-	applies, simulated, commanded, decisions, abandoned, requests, deliveries, again, lateAnswer, swept, left,
+	applies, simulated, commanded, stops, decisions, abandoned, requests, deliveries, again, lateAnswer, swept, left,
 }
 
 // printTable prints one column for each run.

@@ -82,6 +82,19 @@ func (s *site) commandReplay(ctx context.Context, random *rand.Rand) error {
 	return nil
 }
 
+// stopSending makes an emergency stop, and lifts it. If the database is away by then, a later turn or the end does.
+func (s *site) stopSending(ctx context.Context, random *rand.Rand) error {
+	var changed bool
+	if s.ask(ctx, `select efeito_para(null, 'chaos', '')`, nil, &changed) {
+		s.tally.add(stops, 1)
+		wait(ctx, time.Duration(random.Int64N(int64(time.Second))))
+	}
+	s.ask(ctx, liftSQL, nil, &changed)
+	return nil
+}
+
+const liftSQL = `select efeito_libera('', 'chaos', '')`
+
 // ask reads one row; it returns false if there is none, or if the database is unreachable: then the monkey skips its
 // turn.
 func (s *site) ask(ctx context.Context, sql string, args []any, into ...any) bool {

@@ -112,7 +112,7 @@ var approvals = []mutant{
 		"set vista_em = clock_timestamp()\n    from ESQUEMA.efeito_servidor() s",
 	},
 	{
-		"restored: no range where nothing is in doubt", function("restore/efeito_duvida_abre"), "    perform ESQUEMA.efeito_em_duvida();\n    insert",
+		"restored: no range where nothing is in doubt", function("restore/efeito_duvida_delimita"), "    perform ESQUEMA.efeito_em_duvida();\n    insert",
 		"    insert",
 	},
 	{
@@ -142,21 +142,6 @@ var approvals = []mutant{
 		"restored: not what the ledger knows", function("restore/efeito_duvida_pagina"), "        on conflict (chave) do nothing\n        returning 1",
 		"        returning 1",
 	},
-	{"restored: an event that comes later, from an instant on", function("restore/evento_arquivado_duvidado"), "on n.ocorrido_em >= d.desde and n", "on n"},
-	{"restored: an event that comes later, up to an instant", function("restore/evento_arquivado_duvidado"), " and n.ocorrido_em < d.ate\n", "\n"},
-	{"restored: an event that comes later, by its type", function("restore/evento_arquivado_duvidado"), "where t.tipo = n.tipo and octet", "where octet"},
-	{
-		"restored: an event that comes later, ids that the ledger has room for", function("restore/evento_arquivado_duvidado"), " and octet_length(n.id) between 1 and 512",
-		"",
-	},
-	{
-		"restored: an event that comes later, not what the ledger knows", function("restore/evento_arquivado_duvidado"), "    on conflict (chave) do nothing;\n    return null",
-		";\n    return null",
-	},
-	{
-		"restored: a function for the archive", function("restore/evento_arquivado_duvidado"), "is distinct from 'ESQUEMA.evento_arquivado'::regclass then",
-		"is null then",
-	},
 	{
 		"restored: reservations, only if something was lost", function("restore/efeito_recupera"), "    if p_desde is not null then\n",
 		"    if true then\n",
@@ -174,32 +159,6 @@ var approvals = []mutant{
 	{
 		"restored: reservations keep their quarantine", function("restore/efeito_recupera"), "greatest(reservada_ate, clock_timestamp())",
 		"clock_timestamp()",
-	},
-	{"parts in doubt: of that event", function("restore/efeito_parte_duvidada"), "where e.id = new.evento_id and t", "where t"},
-	{"parts in doubt: from an instant on", function("restore/efeito_parte_duvidada"), "on e.ocorrido_em >= d.desde and e", "on e"},
-	{"parts in doubt: up to an instant", function("restore/efeito_parte_duvidada"), " and e.ocorrido_em < d.ate", ""},
-	{"parts in doubt: by the type of the event", function("restore/efeito_parte_duvidada"), " and t.tipo = e.tipo", ""},
-	{"parts in doubt: by the kind of the effect", function("restore/efeito_parte_duvidada"), " and t.efeito = new.tipo_efeito", ""},
-	{"parts in doubt: not what the ledger knows", function("restore/efeito_parte_duvidada"), "    on conflict (chave) do nothing; --", "    ; --"},
-	{"parts in doubt: is not reserved", function("restore/efeito_parte_duvidada"), "    if found then\n", "    if false then\n"},
-	{"corrections in doubt: of the range, from its begin", function("restore/efeito_correcao_duvidada"), "e.ocorrido_em >= d.desde and ", ""},
-	{"corrections in doubt: of the range, to its end", function("restore/efeito_correcao_duvidada"), " and e.ocorrido_em < d.ate", ""},
-	{"corrections in doubt: of the events", function("restore/efeito_correcao_duvidada"), "t.tipo = e.tipo and ", ""},
-	{"corrections in doubt: of what is in doubt", function("restore/efeito_correcao_duvidada"), " and t.efeito = p.efeito", ""},
-	{"corrections in doubt: after a restore", function("restore/efeito_correcao_duvidada"), "          and d.motivo = 'restaurado')", ")"},
-	{"corrections in doubt: only what is to be reserved", corrected, "when (new.estado = 'reservado' and new", "when (new"},
-	{
-		"corrections in doubt: a function for the ledger", function("restore/efeito_correcao_duvidada"),
-		"is distinct from 'ESQUEMA.efeito_aplicado'::regclass then", "is null then",
-	},
-	{
-		"open: efeito_correcao_duvidada", function("restore/efeito_correcao_duvidada"),
-		"revoke execute on function ESQUEMA.efeito_correcao_duvidada() from public;\n", "",
-	},
-	{"parts in doubt: only what is to be reserved", parts, "when (new.estado = 'reservado' and new", "when (new"},
-	{
-		"parts in doubt: a function for the ledger", function("restore/efeito_parte_duvidada"), "is distinct from 'ESQUEMA.efeito_aplicado'::regclass then",
-		"is null then",
 	},
 	{"seed: on record first", function("seed/semeadura_consta"), "r.id = p_registro and ", ""},
 	{"seed: on record as a seed", function("seed/semeadura_consta"), " and r.decisao = 'semear'", ""},
@@ -237,19 +196,11 @@ var approvals = []mutant{
 		"",
 	},
 	{
-		"open: evento_arquivado_duvidado", function("restore/evento_arquivado_duvidado"), "revoke execute on function ESQUEMA.evento_arquivado_duvidado() from public;\n",
-		"",
-	},
-	{
 		"open: efeito_duvida_abre", function("restore/efeito_duvida_abre"), "revoke execute on function ESQUEMA.efeito_duvida_abre(timestamptz, timestamptz, text[], text[]) from public;\n",
 		"",
 	},
 	{
 		"open: efeito_recupera", function("restore/efeito_recupera"), "revoke execute on function ESQUEMA.efeito_recupera(timestamptz, text, text) from public;\n",
-		"",
-	},
-	{
-		"open: efeito_parte_duvidada", function("restore/efeito_parte_duvidada"), "revoke execute on function ESQUEMA.efeito_parte_duvidada() from public;\n",
 		"",
 	},
 

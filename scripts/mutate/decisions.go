@@ -3,7 +3,7 @@ package main
 // A function of the database records decisions.
 var decisions = []mutant{
 	{
-		"decide: only what is uncertain", function("review/efeito_decide"), "linha.estado <> 'incerto' and recusado.chave is null or ",
+		"decide: only what is uncertain", function("review/efeito_decide"), "linha.estado <> 'incerto' and recusado.chave is null and not aguarda or ",
 		"",
 	},
 	{

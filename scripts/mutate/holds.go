@@ -17,7 +17,7 @@ var holds = []mutant{
 	{"hold: another content", holdApproved, "reasons[t] = message.HeldChanged(", "_ = message.HeldChanged("},
 	{"hold: only simulated events", holdApproved, "if !covered[chunk[t.event].Position] {", "if false {"},
 	{"hold: also events without effects", holdApproved, "if len(quiet) == 0 {", "if true {"},
-	{"hold: also in the sweep", holdApproved, "if row.Content != nil ||", "if true ||"},
+	{"hold: also in the sweep", gateLeft, "t.screened || l.Content != nil", "true || l.Content != nil"},
 	{"hold: the simulation stays as approved", holdResumed, "if apply != nil {", "if false {"},
 	{"hold: an impure handler", holdImpure, "if twice[i].Err == nil &&", "if false &&"},
 	{"hold: a renamed kind", holdOrphans, "return own\n", "return own && false\n"},

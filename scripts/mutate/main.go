@@ -121,7 +121,7 @@ func home(file string) string {
 	if slices.Contains(rowFiles, file) {
 		return "./batch/write"
 	}
-	if slices.Contains(holdFiles, file) || slices.Contains(orderFiles, file) {
+	if slices.Contains(holdFiles, file) || slices.Contains(orderFiles, file) || slices.Contains(gateFiles, file) {
 		return "./batch/engine"
 	}
 	if file == thread {
@@ -162,8 +162,8 @@ var likely = map[string]string{
 	"lookup.go":     "TestLookUp",
 	"uncertain.go":  "TestReviewQueue_|TestP12_History_",
 	hardening:       "TestConsumer_|TestP4_|TestDefiner_",
-	corrected:       "TestP1_Doubt_|TestP14_Definer_|TestDefiner_",
-	parts:           "TestP1_Doubt_|TestP14_Definer_|TestDefiner_",
+	portal:          "TestP20_|TestP1_Doubt_|TestP14_Definer_|TestDefiner_",
+	covers:          "TestP1_Recover_|TestP1_Doubt_",
 	undoing:         "TestUndo_|TestP1_Undo_|TestP12_Undo_|TestLookUp_|TestP14_Definer_|TestDefiner_",
 	"undo.go":       "TestUndo_",
 	prepared:        "TestP14_|TestP1_Seed_|TestP4_",

@@ -14,8 +14,6 @@ const (
 	decision  = "../schema/migrations/00010_decisao.sql"
 	approval  = "../schema/migrations/00011_aprovacao.sql"
 	meaning   = "../schema/migrations/00016_significado.sql"
-	parts     = "../schema/migrations/00026_parte_em_duvida.sql"
-	corrected = "../schema/migrations/00028_correcao_em_duvida.sql"
 	undoing   = "../schema/migrations/00031_desfazer.sql"
 	purging   = "../schema/migrations/00025_expurgo.sql"
 	bulk      = "../schema/migrations/00069_copia_em_lote.sql"
@@ -31,5 +29,5 @@ const thread = "../batch/replay/thread.go"
 
 // mutants lists each condition of the ledger's statements and triggers, with the change that removes it.
 var mutants = slices.Concat(
-	functions, holds, order, rows, sending, relaying, outcomes, review, guards, decisions, approvals, upgrades,
+	functions, holds, order, rows, sending, relaying, outcomes, review, guards, decisions, approvals, upgrades, gate,
 )

@@ -13,17 +13,16 @@ var orderFiles = []string{orderSQL, orderFind, orderPlan, orderDispatch, orderRe
 
 // No effect overtakes one that it depends on, and none waits for another.
 var order = []mutant{
-	{"in order: an unread event holds", orderSQL, "where e.proprias is null and case", "where false and case"},
+	{"in order: an unread event holds", orderSQL, "where e.own is null and case", "where false and case"},
 	{"in order: also one in a live gap", orderSQL, " or e.posicao >= (", " or false and e.posicao >= ("},
 	{"in order: a waiting effect holds", orderSQL, "posicao = e.posicao offset 0) w", "false offset 0) w"},
 	{"in order: an open row holds", orderSQL, "` where not` +", "` where false and not` +"},
-	{"in order: a refusal does not clear", orderSQL, " and f.desfecho is distinct from 'recusado'", ""},
-	{"in order: a failure holds", orderSQL, "where execucao_id in ($3, $4)", "where false"},
+	{"in order: a refusal does not clear", orderSQL, "(f.desfecho is distinct from 'recusado' or", "(true or"},
+	{"in order: a failure holds", orderSQL, "where execucao_id in (@live, @own)", "where false"},
 	{"in order: behind events that want nothing", orderFind, "l.behind == nil && len(events) == most", "false"},
-	{"in order: also a re-send", orderFind, "w.tasks, w.links)) > 0", "w.tasks, w.links)) >= 0"},
 	{"in order: within a chunk", orderPlan, "if before != nil && t.outcome == undecided {", "if false {"},
 	{"in order: a chain", orderPlan, "case f.wasSent():", "case true:"},
-	{"in order: nothing after a discarded effect", orderPlan, "t.outcome = suppressed", ""},
+	{"in order: nothing after a discarded effect", orderPlan, "case f.status.Result == ledger.Discarded:", "case f.status.Result == ledger.Discarded:\n\t\tcase false:"},
 	{"in order: only success lets the next one pass", orderDispatch, " && t.isFinal():", ":"},
 	{"in order: a slow provider makes way", orderDispatch, "if d.makeWay(ctx) {", "if false {"},
 	{"in order: what did not wait counts once", orderResume, "= !originals[thread],", "= false,"},

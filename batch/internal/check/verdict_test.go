@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/commission"
+	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -67,7 +69,9 @@ func TestP16_Verdict_NeitherSuppressingNorPurgingRepairs(t *testing.T) {
 	s.revisit()
 	s.want(id, open, found{Missing: 2})
 	s.Rules = sends
-	s.repair(id)
+	s.repair(id) // without its list the approval holds everything
+	s.want(id, open, found{Missing: 2})
+	s.Run(s.QueueWith(replay.Request{Mode: replay.Apply, Scope: window(day(14))}))
 	s.want(id, repaired, found{})
 }
 
@@ -326,4 +330,63 @@ func TestCost_Verdicts(t *testing.T) {
 	if max(thousand, more) > ten+8 {
 		t.Error("the cost grows with the nights")
 	}
+}
+
+// TestP16_Verdict_UncertainWithAnotherValue stays open after the confirmation, until the correction is sent.
+func TestP16_Verdict_UncertainWithAnotherValue(t *testing.T) {
+	s := newShop(t)
+	rule, right := s.Rules[batchtest.Notify], s.Handlers
+	s.Rules["corrigir"], rule.Correction = rule, "corrigir"
+	s.Rules[batchtest.Notify] = rule
+	s.sell(14, 1, 1)
+	s.Handlers = replay.Handlers{replay.Original: commission.New(commission.Options{Divisor: 1000})}
+	s.Provider.Script(batchtest.Key(1), faultprovider.ActThenDrop)
+	s.Replay(replay.Apply, 1)
+	s.Handlers = right
+	id := s.night(14)
+	s.repair(id)
+	s.decide(batchtest.Key(1), ledger.Confirm)
+	s.revisit()
+	s.want(id, open, found{OtherValue: 1})
+	s.Replay(replay.Apply, 1)
+	s.want(id, repaired, found{})
+}
+
+// twoSteps sends a mail after each notification.
+type twoSteps struct{ replay.Handler }
+
+func (twoSteps) Kinds() []string { return []string{batchtest.Notify, "mail"} }
+
+func (h twoSteps) Project(ctx context.Context, events []replay.Event) ([]replay.Result, error) {
+	results, err := h.Handler.Project(ctx, events)
+	for i := range results {
+		results[i].Effects = append(results[i].Effects, replay.Wanted{Kind: "mail", Content: []byte(`1`)})
+	}
+	return results, err
+}
+
+func TestP16_Verdict_FollowerOfADiscard(t *testing.T) {
+	s := newShop(t)
+	mail := s.Rules[batchtest.Notify]
+	mail.After = batchtest.Notify
+	s.Rules["mail"], s.Handlers[replay.Original] = mail, twoSteps{s.Handlers[replay.Original]}
+	s.sell(14, 1, 1)
+	id := s.night(14)
+	s.Provider.Script(batchtest.Key(1), faultprovider.Drop)
+	s.repair(id)
+	s.want(id, open, found{Missing: 1})
+	if n := batchtest.Scan[int](s.Bench, `select expurga_payloads('infinity', null, '{}', '{ev-1}')`); n != 0 {
+		t.Error("a purge would take the event of an open verdict")
+	}
+	s.decide(batchtest.Key(1), ledger.Discard)
+	s.Sweep()
+	s.revisit()
+	s.want(id, repaired, found{})
+}
+
+func (s *shop) decide(key string, v ledger.Verdict) {
+	s.T.Helper()
+	seen := batchtest.Scan[time.Time](s.Bench, `select atualizado_em from efeito_aplicado where chave = $1`, key)
+	_, err := s.Store().Decide(s.T.Context(), s.Books(), ledger.Decision{Key: key, Verdict: v, Note: "n", Seen: seen, Force: true})
+	s.must(err)
 }

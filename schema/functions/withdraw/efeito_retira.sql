@@ -47,7 +47,8 @@ begin
     delete from ESQUEMA.efeito_aplicado
     where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d = 'apagado'));
     update ESQUEMA.efeito_aplicado f
-    set estado = 'incerto', motivo = u.m, dono = null, livre = false, reenvio = false, atualizado_em = clock_timestamp()
+    set estado = 'incerto', motivo = u.m, dono = null, livre = false, reenvio = false, atualizado_em = clock_timestamp(),
+        quarentena_ate = coalesce(f.quarentena_ate, coalesce(f.tentativa_em, f.atualizado_em) + interval '5 minutes')
     from unnest(chaves, motivos, destinos) u(c, m, d) where u.d = 'incerto' and f.chave = u.c and f.chave = any(chaves);
     update ESQUEMA.efeito_aplicado f
     set estado = 'concluido', desfecho = 'recusado', livre = false, reenvio = false, pode_ter_saido = true, tentativas = 1,

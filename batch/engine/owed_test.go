@@ -1,0 +1,136 @@
+package engine_test
+
+import (
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// correctable returns an ordered shop that has sent A1 with a content that is wrong by now.
+func correctable(t *testing.T) *shop {
+	t.Helper()
+	s := newShop(t, true)
+	s.Rules["fix"] = s.Rules["pay"]
+	s.rule("pay", func(r *replay.Rule) { r.Correction = "fix" })
+	s.add("B1 mail", "A1 pay")
+	s.live(0)
+	s.Handlers[replay.Original] = listing{ordered: true, content: 7}
+	return s
+}
+
+// TestP19_Correction_HoldsLive: an apply that has begun owes the correction, so the next version waits for it.
+func TestP19_Correction_HoldsLive(t *testing.T) {
+	s := correctable(t)
+	s.Exec(`update evento_arquivado set payload = '"mail sms"' where id = 'B1'`) // it takes the canary's one permit
+	canary := s.QueueWith(replay.Request{
+		Mode: replay.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1, Limits: replay.Limits{Effects: 1},
+	})
+	s.WantState(s.Run(canary), replay.Partial)
+	s.add("A2 pay")
+	s.live(1)
+	must(s.Store().Resume(t.Context(), canary, &replay.Limits{}))
+	s.Run(canary)
+	s.live(0)
+	s.wantRequests("A1:pay A1:fix~1 A2:pay B1:mail B1:sms")
+}
+
+// TestP19_HeldCorrection_HoldsOtherPartitions: version 1's correction lacks its approval.
+func TestP19_HeldCorrection_HoldsOtherPartitions(t *testing.T) {
+	s := correctable(t)
+	s.add("C1", "A2 pay")
+	s.Exec(`update reprocessamento_checkpoint set ultima_posicao = 4 where execucao_id = 'ao-vivo'`)
+	sim := s.Run(s.queue(replay.Simulate, 1, 4, 2))
+	s.Exec(`update reprocessamento_efeito set conteudos = '{8}' where tipo_efeito = 'fix'`)
+	s.WantState(applyOf(s.Bench, sim), replay.Partial)
+	s.wantRequests("A1:pay B1:mail")
+	s.wantWaiting("A2:pay")
+}
+
+// TestP19_OutdatedCorrection_HoldsNothing: one that was refused and overtaken, or given back and not needed any more.
+func TestP19_OutdatedCorrection_HoldsNothing(t *testing.T) {
+	t.Run("refused", func(t *testing.T) {
+		s := correctable(t)
+		s.Provider.Script("A1:fix~1", faultprovider.Refuse)
+		s.Run(s.queue(replay.Apply, 2, 2, 1))
+		s.Handlers[replay.Original] = listing{ordered: true, content: 8}
+		s.Run(s.queue(replay.Apply, 2, 2, 1))
+		s.add("A2 pay")
+		s.live(0)
+		s.wantRequests("A1:pay A1:fix~1 A1:fix~2 A2:pay B1:mail")
+		wantRow(s.Bench, "A1:fix~1", "recusado/retirado retirado-indesejado")
+	})
+	t.Run("given back", func(t *testing.T) {
+		s := correctable(t)
+		leave(s.Bench, "A1:fix~1", "another-program", errBusy)
+		s.Handlers[replay.Original] = listing{ordered: true}
+		s.Sweep()
+		s.add("A2 pay")
+		s.live(0)
+		s.wantRequests("A1:pay A2:pay B1:mail")
+		wantRow(s.Bench, "A1:fix~1", "absent retirado-indesejado")
+	})
+}
+
+// TestP20_Correction_ItsOwnRule: the effect itself is sent always, its correction or retraction only for the newest state.
+func TestP20_Correction_ItsOwnRule(t *testing.T) {
+	t.Parallel()
+	for kind, content := range map[string]string{correct: "2", retract: ""} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			b := correcting(t)
+			rule := b.Rules[kind]
+			rule.When = replay.WhenWritten
+			b.Rules[kind] = rule
+			b.Event(1, "P", 1, `{"valorCentavos":10000,"percentual":5}`)
+			b.Event(2, "P", 2, `{"valorCentavos":10000,"percentual":5}`)
+			tell(b, "1", "1")
+			inOne(b, replay.Apply)
+			tell(b, content, content)
+			wantEffects(t, inOne(b, replay.Apply), kind, replay.EffectCounters{Applied: 1, Superseded: 1})
+			if b.Provider.Delivered(ledger.PartKey("ev-2", kind, "1")) != 1 {
+				t.Error("the newest version was not put right")
+			}
+			wantTotal(b, 3)
+		})
+	}
+}
+
+// TestResend_OtherContent_WithoutARunner: the apply sends what the reviewer released, and then the correction.
+func TestResend_OtherContent_WithoutARunner(t *testing.T) {
+	t.Parallel()
+	b := correcting(t)
+	b.Archive(1)
+	leave(b, batchtest.Key(1), ledger.Live, errSilent)
+	settle(b, batchtest.Key(1), ledger.Resend)
+	tell(b, "2")
+	b.WantState(inOne(b, replay.Apply), replay.Done)
+	for key, want := range map[string]string{batchtest.Key(1): "0", correctionKey(1, 1): `{"told":0,"true":2}`} {
+		if got := b.Provider.Bodies(key); len(got) != 1 || string(got[0]) != want {
+			t.Errorf("%s: %s, want %s", key, got, want)
+		}
+	}
+}
+
+// TestP17_ListGone_HoldsEverything: also the effect of an event that came later, which nothing tells from the others.
+func TestP17_ListGone_HoldsEverything(t *testing.T) {
+	t.Parallel()
+	b := batchtest.New(t)
+	b.Archive(1, 2)
+	tell(b, "1", "1", "1")
+	sim := inOne(b, replay.Simulate)
+	apply := must(b.Store().Approve(t.Context(), sim.ID, "")).ID
+	if spared := batchtest.Scan[string](b, `select expurgo_poupa()::text`); !strings.Contains(spared, sim.ID) {
+		t.Errorf("a purge spares %s, and not the list of the approval", spared)
+	}
+	b.Exec(`delete from reprocessamento_efeito`)
+	b.Archive(3)
+	wantDrift(b, sim, message.ListGone(sim.ID))
+	b.WantState(b.Run(apply), replay.Partial)
+	wantHeld(b, apply, 1, 2, 3)
+	wantTotal(b, 0)
+}

@@ -1,0 +1,106 @@
+package engine_test
+
+import (
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/ledger"
+)
+
+// restore interrupts the ledger, and dates the archive back to before the backup.
+func (s *shop) restore() (backup time.Time) {
+	s.Exec(`update evento_arquivado set ocorrido_em = now() - interval '1 day'`)
+	s.Exec(`select efeito_continuidade_vista()`)
+	s.must(s.Store().Interrupt(s.T.Context()))
+	return time.Now().Add(-time.Hour)
+}
+
+// wantInDoubt recovers, and compares the effects that are put in doubt, and their number.
+func (s *shop) wantInDoubt(r store.Recovery, want string) {
+	s.T.Helper()
+	r.Note = "restored"
+	marked := must(s.Store().Recover(s.T.Context(), r, nil))
+	got := batchtest.Scan[string](s.Bench, `select coalesce(string_agg(chave, ' ' order by chave), '') from efeito_aplicado
+		where motivo = 'restaurado' and pode_ter_saido having count(*) = $1 union all select 'another number'`, marked)
+	if got != want {
+		s.T.Errorf("in doubt (%d): %q, want %q", marked, got, want)
+	}
+}
+
+// TestP1_Recover_WhatWasOwed: however old their events are, effects that waited or were given back may have left since.
+func TestP1_Recover_WhatWasOwed(t *testing.T) {
+	for _, flag := range []string{"since", "backup"} {
+		t.Run(flag, func(t *testing.T) {
+			s := newShop(t, true)
+			s.add("A1 pay", "A2 pay~x", "B1 pay", "B2 pay", "C1 pay", "D1 pay", "E1 pay", "F1 pay")
+			s.Exec(`update evento_arquivado set historico = true where posicao > 2`)
+			s.Provider.Script("A1:pay", faultprovider.Drop)
+			s.live(1)
+			canary := func(first, last int64) string {
+				return s.Run(s.QueueWith(replay.Request{
+					Mode: replay.Apply, Scope: batchtest.Positions(first, last), Partitions: 1, Limits: replay.Limits{Effects: 1},
+				})).ID
+			}
+			canary(3, 4)
+			cancelledLater := canary(5, 6)
+			leave(s.Bench, "E1:pay", cancelledLater, errBusy)
+			at := s.restore()
+			must(s.Store().Cancel(t.Context(), cancelledLater)) // the lost server knew nothing of this
+			r := store.Recovery{Since: &at}
+			if flag == "backup" {
+				r = store.Recovery{Backup: &at}
+			}
+			s.wantInDoubt(r, "A2:pay~x B2:pay D1:pay E1:pay")
+		})
+	}
+}
+
+// TestP1_Recover_Backup: the live consumer's lag, events that the archive lacks, and a replay that it cannot know of.
+func TestP1_Recover_Backup(t *testing.T) {
+	s := newShop(t, false)
+	s.rule("sms", func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
+	s.add("A1 pay", "B1 pay", "C1 pay", "D1 mail~a mail~b sms", "E1", "F1 pay")
+	s.Exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 3);
+		insert into ao_vivo_lacuna (execucao_id, de, ate) values ('ao-vivo', 3, 3);
+		update evento_arquivado set historico = true where id = 'F1'`)
+	at := s.restore()
+	s.wantInDoubt(store.Recovery{Backup: &at, Replayed: []replay.Scope{batchtest.Positions(2, 2)}},
+		"B1:pay C1:pay D1:mail~a D1:mail~b")
+
+	s.add("G1 pay", "H1 pay")
+	s.Exec(`update evento_arquivado set ocorrido_em = now() - interval '1 day' where id = 'G1'`)
+	s.rule("sms", func(r *replay.Rule) { r.Mode = replay.ModeApply })
+	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
+		r := s.Run(s.queue(mode, 1, 8, 1))
+		wantEffects(t, r, "pay", replay.EffectCounters{Applied: 3, Uncertain: 3})
+		wantEffects(t, r, "sms", replay.EffectCounters{Uncertain: 1})
+	}
+	s.wantRequests("A1:pay F1:pay H1:pay")
+}
+
+// TestP1_Recover_WithoutCheckpoint: nothing tells how far the consumer was behind.
+func TestP1_Recover_WithoutCheckpoint(t *testing.T) {
+	s := newShop(t, false)
+	s.add("A1 pay", "B1 pay")
+	at := s.restore()
+	s.Exec(`update evento_arquivado set ocorrido_em = $1 where id = 'B1'`, at.Add(-store.BlindLag))
+	s.wantInDoubt(store.Recovery{Backup: &at}, "B1:pay")
+}
+
+// anyKind is a handler that declares no kinds.
+type anyKind struct{ listing }
+
+func (anyKind) Kinds() []string { return nil }
+
+func TestP1_Recover_UndeclaredKinds(t *testing.T) {
+	s := newShop(t, false)
+	s.Handlers[replay.Original] = anyKind{}
+	s.add("A1 pay mail", "B1 pay")
+	leave(s.Bench, "B1:pay", ledger.Live, nil)
+	at := s.restore().Add(-48 * time.Hour)
+	s.wantInDoubt(store.Recovery{Since: &at}, "A1:mail A1:pay")
+}

@@ -1,0 +1,73 @@
+package ledger_test
+
+// Decisions and withdrawals over one row of the model.
+
+type verdict byte
+
+const (
+	confirm verdict = iota
+	resend
+	discard
+)
+
+func (r *modelRow) decide(v verdict, seen bool, without guard) bool {
+	if r.state == done && (r.refused || without == reopenOnlyRefused) && v == resend && seen {
+		r.state, r.owner, r.free, r.resend, r.stale = reserved, 0, true, true, false
+		r.attempts, r.left, r.refused, r.reopened, r.wasRefused = 0, false, false, true, true
+		return true
+	}
+	if v == discard && seen && r.state == done && r.refused {
+		r.refused, r.settled, r.reopened = false, true, true
+		return true
+	}
+	if v == discard && seen && r.state == reserved && (r.free || without == discardOnlyWhatIsGivenBack) &&
+		(!r.left || !r.recent || !r.free || without == discardOnlyAfterQuarantine) {
+		r.state, r.settled, r.free, r.resend, r.reopened = done, true, false, false, false
+		return true
+	}
+	if r.state == absent || r.state != doubtful && without != decideOnlyUncertain ||
+		!seen && without != decideOnlyWhatWasSeen ||
+		r.quarantine && without != decideOnlyAfterQuarantine {
+		return false
+	}
+	r.quarantine, r.reopened = false, false
+	if v != resend {
+		r.state, r.settled, r.left = done, true, r.left || v == confirm
+		return true
+	}
+	r.state, r.owner, r.free, r.resend, r.ours, r.stale = reserved, 0, true, true, true, false
+	return true
+}
+
+// undo takes the newest decision back.
+func (r *modelRow) undo(without guard) bool {
+	switch {
+	case r.state == reserved && (r.free || without == undoOnlyWhatIsGivenBack) &&
+		(r.resend || without == undoOnlyAPermission):
+	case r.state == done && (r.settled || without == undoOnlyWhatAPersonSettled):
+	default:
+		return false
+	}
+	r.state, r.owner, r.free, r.resend, r.settled, r.stale = doubtful, 0, false, false, false, false
+	r.quarantine = r.recent
+	if r.reopened {
+		r.state, r.refused, r.attempts, r.left, r.quarantine, r.reopened = done, true, 1, true, false, false
+	}
+	return true
+}
+
+// withdraw is efeito_retira. It reports whether it changed the row.
+func (r *modelRow) withdraw(without guard) bool {
+	switch {
+	case r.state != reserved || !r.free && !r.stale && without != withdrawOnlyOwnerless:
+		return false
+	case r.left && without != deleteOnlyWhatNeverLeft:
+		r.state, r.owner, r.free, r.resend, r.quarantine, r.stale = doubtful, 0, false, false, r.recent, false
+	case r.wasRefused:
+		r.state, r.refused, r.attempts, r.left, r.free, r.resend, r.stale = done, true, 1, true, false, false, false
+		r.recent = false
+	default:
+		*r = modelRow{}
+	}
+	return true
+}

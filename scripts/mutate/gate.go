@@ -1,0 +1,70 @@
+package main
+
+const (
+	gateLeft     = "../batch/send/left.go"
+	gateWithdraw = "../batch/send/withdraw.go"
+	gateRead     = "../batch/send/read.go"
+	gateCorrect  = "../batch/send/correct.go"
+	gateDoubts   = "../batch/store/doubts.go"
+	gating       = "../schema/migrations/00072_portao.sql"
+)
+
+var (
+	portal    = function("ledger/efeito_aplicado_portao")
+	covers    = function("restore/efeito_duvida_cobre")
+	withdraws = function("withdraw/efeito_retira")
+	standing  = function("waiting/reprocessamento_situacao")
+)
+
+// gateFiles are tested in batch/engine first.
+var gateFiles = []string{
+	gating, gateLeft, gateWithdraw, gateRead, gateCorrect, gateDoubts, portal, covers, withdraws, standing,
+	function("stop/efeito_detido"), function("withdraw/reprocessamento_retira"), function("withdraw/efeito_seguido"),
+	function("restore/reprocessamento_duvidoso"), function("purge/expurgo_poupa"),
+}
+
+// Every call passes the same rules, and what must not leave is withdrawn.
+var gate = []mutant{
+	{"gate: a stop of all", portal, "p.tipo_efeito = '' or ", ""},
+	{"gate: a stop of a kind", portal, " or new.tipo_efeito = any(p.nomes)", ""},
+	{"gate: a stop passes what is settled", portal, "f.estado <> 'reservado' or ", ""},
+	{"gate: a stop passes a lost reply", portal, " or f.dono = new.dono", ""},
+	{"gate: a stopped apply", portal, "if parada or detido then", "if parada then"},
+	{"gate: the original statements too", gating, " or new.dono is null))", "))"},
+	{"gate: a pause holds the sweep", function("stop/efeito_detido"), "situacao = 'pausado' or ", ""},
+	{"gate: no resend from before the end", function("stop/efeito_detido"), " and v.criado_em > fim", ""},
+	{"gate: the sweep withdraws for an ended apply", gateLeft, `case l.Stopped != "":`, "case false:"},
+	{"gate: the end of an apply withdraws", function("withdraw/reprocessamento_retira"), "<> 'retirado' then", "is not null then"},
+	{"gate: a revert ends an apply", standing, " or r.revertido_em >= r.terminado_em then", " then"},
+	{"gate: a repair has the whole scope", standing, "(n.posicao_de is null\n", "(true\n"},
+	{"gate: a repair sends every kind", standing, "where k.regra ->> 'Mode' = 'aplicar' and", "where false and"},
+	{"gate: a purge spares the list of an approval", function("purge/expurgo_poupa"), ", r.simulacao_id]", "]"},
+	{"gate: deletes only what never left", withdraws, "when not f.pode_ter_saido then", "when true then"},
+	{"gate: withdraws no call in flight", withdraws, " or not (f.livre or v.vencida)", ""},
+	{"gate: a refusal is remembered", withdraws, "when f.reaberto then", "when false then"},
+	{"gate: a consumer may retry", withdraws, "when f.reenvio or v.vencida or", "when true or"},
+	{"gate: what may have left holds its key", gateWithdraw, "t.outcome, open = uncertain, true", "open = false"},
+	{"gate: a refusal is owed again", gateRead, "s.oweAgain(ctx, w); err != nil", "error(nil); err != nil"},
+	{"gate: a dropped follower is on record", function("withdraw/efeito_seguido"), "where not exists", "where exists"},
+	{"gate: an outdated correction holds nothing", gateCorrect, "if unsent && (", "if unsent && false && ("},
+	{"gate: an apply sends what was released", gateRead, "w.tasks[i].repeatReleased()", "_ = i"},
+	{"gate: a lost list holds everything", holdApproved, "if r.binding == query.ListGone {", "if false {"},
+	{"gate: an apply's correction holds", orderFind, "judge.Corrections = replay.Corrections(r.Rules)", "judge.Corrections = nil"},
+	{"gate: in doubt by position", covers, " and (d.posicoes @> p_posicao) is not false", ""},
+	{"gate: history is no lag", covers, " and (d.so_novos and p_historico) is not true", ""},
+	{"gate: in doubt after a late cancellation", function("restore/reprocessamento_duvidoso"), " or r.modo = 'aplicar'", " or false"},
+	{"gate: in doubt, what an apply owes", gateDoubts, "if !replay.Sends(apply.Rules) {", "if true {"},
+	{"gate: in doubt, a blind consumer's lag", gateDoubts, "if !checkpoint {", "if false {"},
+
+	{"in doubt: of that event", portal, "where e.id = new.evento_id and t", "where t"},
+	{"in doubt: from an instant on", covers, "p_ocorrido >= d.desde and ", ""},
+	{"in doubt: up to an instant", covers, " and p_ocorrido < d.ate", ""},
+	{"in doubt: by the type of the event", portal, " and t.tipo = e.tipo", ""},
+	{"in doubt: by the kind of the effect", portal, "(t.efeito = new.tipo_efeito or", "(true or"},
+	{"in doubt: not what the ledger knows", portal, "    on conflict (chave) do nothing; --", "    ; --"},
+	{"in doubt: is not reserved", portal, "    if found then\n", "    if false then\n"},
+	{"in doubt: corrections too", portal, "or d.motivo = 'restaurado' and exists", "or false and exists"},
+	{"in doubt: corrections only after a restore", portal, "or d.motivo = 'restaurado' and exists", "or exists"},
+	{"in doubt: a function for the ledger", portal, "is distinct from 'ESQUEMA.efeito_aplicado'::regclass then", "is null then"},
+	{"open: efeito_aplicado_portao", portal, "revoke execute on function ESQUEMA.efeito_aplicado_portao() from public;\n", ""},
+}
