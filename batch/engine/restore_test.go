@@ -1,6 +1,8 @@
 package engine_test
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -103,4 +105,20 @@ func TestP1_Recover_UndeclaredKinds(t *testing.T) {
 	leave(s.Bench, "B1:pay", ledger.Live, nil)
 	at := s.restore().Add(-48 * time.Hour)
 	s.wantInDoubt(store.Recovery{Since: &at}, "A1:mail A1:pay")
+}
+
+// absent is a handler whose program this host lacks.
+type absent struct{ listing }
+
+func (absent) Project(context.Context, []replay.Event) ([]replay.Result, error) {
+	return nil, errors.New("no such program")
+}
+
+func TestP1_Recover_HandlerCannotRun(t *testing.T) {
+	s := newShop(t, false)
+	delete(s.Rules, batchtest.Notify)
+	s.Handlers[replay.Original] = absent{}
+	s.add("A1 pay")
+	at := s.restore().Add(-48 * time.Hour)
+	s.wantInDoubt(store.Recovery{Since: &at}, "A1:mail A1:pay A1:sms")
 }

@@ -136,7 +136,7 @@ func (s *site) result(ctx context.Context, a *audit) result {
 	}
 	for name, sql := range map[string]string{
 		again:      `select count(*) from efeito_revisao where decisao = 'reenviar'`,
-		decisions:  `select count(*) from efeito_revisao`,
+		decisions:  `select count(*) from efeito_revisao where chave <> '*'`,
 		lateAnswer: `select count(*) from efeito_ocorrencia where tipo = 'resposta-tardia'`,
 		swept:      `select count(*) from efeito_ocorrencia where tipo = 'varredura'`,
 		left:       `select count(*) from efeito_aplicado where estado = 'incerto'`,

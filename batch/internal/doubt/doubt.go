@@ -91,14 +91,12 @@ type Lister struct {
 }
 
 // Each calls visit with each page of the effects that a range's events want, unless their rule would not send them.
+// If the handler cannot run on this host, every event is taken to want every kind.
 func (l Lister) Each(ctx context.Context, r Range, visit func(Page) error) error {
 	if len(r.Kinds) == 0 {
 		return nil
 	}
-	table, err := l.Reader.Table(ctx, r.Handler)
-	if err != nil {
-		return err
-	}
+	table, mute := l.Reader.Table(ctx, r.Handler) // why the handler cannot be asked
 	target := &write.Target{
 		Mode: replay.Apply, Handler: r.Handler, Table: table, Events: projection.NewReader(r.Handler, table), Rules: l.Rules,
 	}
@@ -119,15 +117,34 @@ func (l Lister) Each(ctx context.Context, r Range, visit func(Page) error) error
 		if err != nil || len(positions) == 0 {
 			return err
 		}
-		chunk, err := writer.Recompute(ctx, target, positions, true)
-		if err != nil {
-			return err
+		var chunk []projection.Event
+		if mute == nil {
+			chunk, mute = writer.Recompute(ctx, target, positions, true)
+		}
+		if mute != nil {
+			if chunk, err = l.guess(ctx, r, positions); err != nil {
+				return err
+			}
 		}
 		if err := visit(l.wanted(r, chunk)); err != nil {
 			return err
 		}
 		args["after"] = positions[len(positions)-1]
 	}
+}
+
+func (l Lister) guess(ctx context.Context, r Range, positions []int64) ([]projection.Event, error) {
+	ids, err := collect[string](ctx, l.Pool, `select id from evento_arquivado where posicao = any(@positions::bigint[])`,
+		pgx.NamedArgs{"positions": positions})
+	var every []replay.Wanted
+	for _, kind := range r.Kinds {
+		every = append(every, replay.Wanted{Kind: kind})
+	}
+	chunk := make([]projection.Event, len(ids))
+	for i, id := range ids {
+		chunk[i] = projection.Event{ID: id, Effects: every}
+	}
+	return chunk, err
 }
 
 func (l Lister) wanted(r Range, chunk []projection.Event) (page Page) {
