@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"strings"
 	"testing"
 
 	"reprise.dev/reprise/ledger"
@@ -30,4 +31,21 @@ func TestP20_Killed_AfterWithdrawal(t *testing.T) {
 	s.want(exitDone, "replay", "run", "a")
 	s.wantPromises(ledger.Keep, events)
 	s.want(exitDone, "verify")
+}
+
+// TestPurge_SparesACanary and says so. The rest is sent after the purge.
+func TestPurge_SparesACanary(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, "")
+	s.archive(3)
+	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:3")
+	s.want(exitDone, "replay", "run", "sim")
+	s.want(exitDone, "replay", "approve", "sim", "--id", "a", "--limit-effects", "1")
+	s.want(exitPartial, "replay", "run", "a")
+	if r := s.want(exitDone, "purge", "--older-than", "1us", "--every-event", "--apply"); !strings.Contains(r.out, ": a, sim") {
+		t.Error(r.out)
+	}
+	s.want(exitDone, "replay", "resume", "a", "--limit-effects", "0")
+	s.want(exitDone, "replay", "run", "a")
+	s.wantPromises(ledger.Keep, 3)
 }

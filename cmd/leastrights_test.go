@@ -77,11 +77,14 @@ func TestP14_Roles_LeastRights(t *testing.T) {
 		}
 	}
 	functions := map[string]string{
-		"reviewer": "efeito_consulta efeito_decide efeito_desfaz efeito_duvida_abre efeito_duvida_marca efeito_interrompe efeito_recibo efeito_recupera efeito_recusa " +
-			"semeadura_duvida_abre semeadura_duvida_marca semeadura_grava semeadura_registra",
-		"operator": "efeito_continuidade_vista reprocessamento_recusa",
-		"runner":   "efeito_continuidade_vista efeito_interrompe reprocessamento_devedores reprocessamento_recusa",
-		"consumer": "efeito_continuidade_vista efeito_interrompe reprocessamento_devedores",
+		"reviewer": "ao_vivo_esquece efeito_consulta efeito_decide efeito_desfaz efeito_duvida_abre efeito_duvida_anota " +
+			"efeito_duvida_delimita efeito_duvida_marca efeito_interrompe efeito_libera efeito_para efeito_recibo efeito_recupera " +
+			"efeito_recusa semeadura_duvida_abre semeadura_duvida_marca semeadura_grava semeadura_registra",
+		"operator": "efeito_continuidade_vista efeito_libera efeito_para reprocessamento_recusa",
+		"runner": "ao_vivo_esquece efeito_continuidade_vista efeito_detido efeito_interrompe efeito_libera efeito_para " +
+			"efeito_retira efeito_seguido reprocessamento_devedores reprocessamento_recusa",
+		"consumer": "ao_vivo_esquece efeito_continuidade_vista efeito_detido efeito_interrompe efeito_retira efeito_seguido " +
+			"reprocessamento_devedores",
 	}
 	for _, r := range roles.All[1:] {
 		may := column(t, super, `select proname::text from pg_proc where pronamespace = current_schema()::regnamespace and prosecdef

@@ -8,16 +8,24 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"strings"
 	"time"
 
 	"github.com/mattn/go-isatty"
+	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/purge"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
+
+// sparedSQL names the replays that a purge leaves alone, unless they and all their events are too young for it.
+const sparedSQL = `
+	select id from reprocessamento
+	where id = any(expurgo_poupa()) and (janela_de is null or janela_de < $1 or terminado_em < $1) order by id`
 
 func newPurge(a *app) *cobra.Command {
 	var age string
@@ -31,7 +39,7 @@ func newPurge(a *app) *cobra.Command {
 			"notes.\n\n" +
 			"Removed are contents and answers of effects that finished before then, what was logged about them, " +
 			"and the payloads of their events. A payload stays while an effect of its event is reserved or " +
-			"uncertain, while a replay that has not ended covers it, while a live consumer has not come to it, " +
+			"uncertain, while an unfinished replay or an open check covers it, while a live consumer has not come to it, " +
 			"and if a handler folds events of its type. Events of which no effect is known keep theirs, because " +
 			"a replay could still bring their effects about; --every-event removes these as well.\n\n" +
 			"A replay that comes to a purged event names it as one that cannot be processed. The purge is in " +
@@ -70,8 +78,14 @@ func newPurge(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			spared, err := db.Collect(ctx, a.pool, pgx.RowTo[string], sparedSQL, before)
+			if err != nil {
+				return err
+			}
 			if a.json {
-				return printJSON(cmd.OutOrStdout(), map[string]any{"before": before, "applied": apply, "rows": rows})
+				return printJSON(cmd.OutOrStdout(), map[string]any{
+					"before": before, "applied": apply, "rows": rows, "spared": spared,
+				})
 			}
 			for _, table := range slices.Sorted(maps.Keys(rows)) {
 				fmt.Fprintf(cmd.OutOrStdout(), "%12s  %s\n", a.printer().Int(rows[table]), table)
@@ -81,6 +95,12 @@ func newPurge(a *app) *cobra.Command {
 				said = message.Purged(rows.Sum(), before)
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), a.printer().Message(said))
+			if len(spared) > 0 {
+				a.sheet(cmd).line(text.Text{
+					"still needed, so their events and lists stay until they end, are cancelled or acknowledged: %s",
+					"ainda necessários, e por isso seus eventos e listas ficam até terminarem, serem cancelados ou reconhecidos: %s",
+				}, strings.Join(spared, ", "))
+			}
 			return nil
 		},
 	}

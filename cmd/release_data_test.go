@@ -140,6 +140,8 @@ func (s *story) goOn() {
 	if n := s.int(`select count(*) from comissao where pedido_id ~ '^P-[1-8]$'`); n != 0 {
 		s.t.Errorf("the revert left %d orders", n)
 	}
+	s.expect(exitDone, "review list", effectKey(4)) // the revert has withdrawn the resend
+	s.expect(exitDone, "review decide "+effectKey(4)+" resend --note again --force")
 	s.expect(exitDone, "replay approve sim --id fix")
 	s.expect(exitDone, "replay resume paused")
 	s.expect(exitPartial, "replay run killed")

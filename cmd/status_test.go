@@ -29,7 +29,7 @@ func TestStatus_ExitCode(t *testing.T) {
 	if r := s.want(exitPartial, "status"); !strings.Contains(r.out, "1,234 effects were refused") {
 		t.Error(r.out)
 	}
-	s.want(exitDone, "status", "--since", "2h")
+	s.want(exitPartial, "status", "--since", "2h") // they are owed at any age
 	if r := s.want(exitPartial, "status", "--since", "2020-01-01"); !strings.Contains(r.out, "since 2020-01-01") {
 		t.Error(r.out)
 	}

@@ -49,6 +49,11 @@ func TestP19_HeldCorrection_HoldsOtherPartitions(t *testing.T) {
 	s.WantState(applyOf(s.Bench, sim), replay.Partial)
 	s.wantRequests("A1:pay B1:mail")
 	s.wantWaiting("A2:pay")
+	s.Exec(`delete from efeito_espera`) // the failure alone keeps the event of the held correction
+	if n := batchtest.Scan[int](s.Bench, `select (linhas ->> 'evento_arquivado')::int
+		from expurga_efeitos('infinity', null, '{}', null, 100)`); n != 1 {
+		t.Errorf("a purge would take %d payloads, want only that of B1", n)
+	}
 }
 
 // TestP19_OutdatedCorrection_HoldsNothing: one that was refused and overtaken, or given back and not needed any more.

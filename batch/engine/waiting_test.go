@@ -53,6 +53,8 @@ func TestWaiting_Cancelled_CountsWhatLeft(t *testing.T) {
 	s.Exec(`insert into efeito_aplicado values ('B1:sms', 'B1', 'sms', 'concluido', $1)`, id)
 	wantEffects(t, must(s.Store().Cancel(t.Context(), id)), "sms",
 		replay.EffectCounters{Applied: 1, Pending: 5, Waiting: 5})
+	wantRow(s.Bench, "A1:sms", "absent retirado-cancelado")
+	wantRow(s.Bench, "B1:sms", "concluido")
 }
 
 // TestWaiting_ClosedProvider_Live: what waited is sent as the handler computes it in the morning.

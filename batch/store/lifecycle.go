@@ -81,6 +81,9 @@ func (s *Store) Cancel(ctx context.Context, id string) (replay.Replay, error) {
 	from := []replay.State{replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed}
 	return s.transition(ctx, id, message.Cancelling(id), from,
 		func(tx pgx.Tx, r replay.Replay) error {
+			if err := db.RaiseLimits(ctx, tx); err != nil { // each effect that waits gets a record
+				return err
+			}
 			if r.PlannedAt != nil && r.State != replay.Partial { // a partial one has its summary
 				sum, err := SummarizeStopped(ctx, tx, r)
 				if err != nil {

@@ -211,6 +211,11 @@ const releasedSQL = `
 	select o.execucao_id, count(distinct o.chave) from efeito_revisao r join efeito_ocorrencia o using (chave)
 	where r.decisao = 'reenviar' and o.tipo = 'recusado' and o.criado_em < r.criado_em group by 1`
 
+// discardedSQL counts, for each execution, the effects that a person gave up. It may have counted them as registered.
+const discardedSQL = `
+	select execucao_id, count(*) from efeito_aplicado
+	where desfecho = 'descartado' and chave in (select chave from efeito_revisao where decisao = 'descartar') group by 1`
+
 // checkRuns compares the counters of finished applies with their rows in the ledger. A person's later decision moves an
 // effect from uncertain to done, or releases a refused one.
 func (v *Verifier) checkRuns(ctx context.Context) ([]string, error) {
@@ -218,6 +223,10 @@ func (v *Verifier) checkRuns(ctx context.Context) ([]string, error) {
 		select execucao_id, count(*) from efeito_aplicado where estado = 'concluido' group by execucao_id`)
 	if err != nil {
 		return nil, fmt.Errorf("count effects by run: %w", err)
+	}
+	discarded, err := db.Pairs[string, int64](ctx, v.Pool, discardedSQL)
+	if err != nil {
+		return nil, fmt.Errorf("count discarded effects by run: %w", err)
 	}
 	released, err := db.Pairs[string, int64](ctx, v.Pool, releasedSQL)
 	if err != nil {
@@ -237,7 +246,7 @@ func (v *Verifier) checkRuns(ctx context.Context) ([]string, error) {
 			least += c.Applied + c.Refused - c.RefusedBefore
 			most += c.Applied + c.Refused - c.RefusedBefore + c.Uncertain + c.Pending
 		}
-		if n := done[r.ID]; n < least-released[r.ID] || n > most {
+		if n := done[r.ID]; n < least-released[r.ID] || n-discarded[r.ID] > most {
 			wrong = append(wrong, fmt.Sprintf("%s counted %d effects (and %d open ones), the ledger holds %d", r.ID,
 				least, most-least, n))
 		}

@@ -144,6 +144,56 @@ end
 $$;
 revoke execute on function ESQUEMA.expurga_divergencias(timestamptz, bigint, text[], text[], int) from public;
 
+-- Source: functions/purge/expurga_efeitos.sql
+create or replace function ESQUEMA.expurga_efeitos(p_antes timestamptz, p_registro bigint, p_manter text[],
+    p_depois text[], p_quantos integer, out ultimo text[], out linhas jsonb)
+language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+declare
+    marca jsonb := ESQUEMA.expurgo_marca();
+    chaves text[];
+    ids text[];
+    efeitos bigint;
+    ocorrencias bigint;
+    abertas text[] := array(
+        select execucao_id from ESQUEMA.reprocessamento_checkpoint where split_part(execucao_id, '/', 1) = 'ao-vivo'
+        union all
+        select id from ESQUEMA.reprocessamento r
+        where modo = 'aplicar' and estado not in ('concluido', 'cancelado') and ESQUEMA.reprocessamento_situacao(r) = 'aberto');
+begin
+    perform ESQUEMA.expurgo_consta(p_registro, p_antes);
+    select array[max(l.chave)], array_agg(l.chave) filter (where l.velho), array_agg(distinct l.evento_id) filter (where l.velho)
+    into ultimo, chaves, ids
+    from (select a.chave, a.evento_id, a.estado = 'concluido' and a.atualizado_em < p_antes as velho from ESQUEMA.efeito_aplicado a
+          where a.chave > coalesce(p_depois[1], '') order by a.chave limit p_quantos) l;
+    if ultimo[1] is null then
+        ultimo := null;
+        return;
+    end if;
+    if p_registro is null then
+        select count(*) into efeitos from ESQUEMA.efeito_aplicado a
+        where a.chave = any(chaves) and (a.conteudo <> marca or a.resultado <> marca or a.contexto is not null);
+        select count(*) into ocorrencias from ESQUEMA.efeito_ocorrencia o
+        where o.chave = any(chaves) and o.tipo <> 'decisao-recusada' and (o.detalhe <> '' or o.resposta <> marca);
+    else
+        update ESQUEMA.efeito_aplicado a
+        set conteudo = case when a.conteudo is not null then marca end, resultado = case when a.resultado is not null then marca end,
+            contexto = null
+        where a.chave = any(chaves) and a.estado = 'concluido' and (a.conteudo <> marca or a.resultado <> marca or a.contexto is not null);
+        get diagnostics efeitos = row_count;
+        update ESQUEMA.efeito_ocorrencia o
+        set detalhe = '', resposta = case when o.resposta is not null then marca end
+        where o.chave = any(chaves) and o.tipo <> 'decisao-recusada' and (o.detalhe <> '' or o.resposta <> marca);
+        get diagnostics ocorrencias = row_count;
+    end if;
+    ids := array(select e.id from ESQUEMA.evento_arquivado e where e.id = any(ids) and not exists (
+        select from ESQUEMA.reprocessamento_falha f
+        where f.execucao_id = any(abertas) and f.posicao = e.posicao and f.encerrada_em is null));
+    linhas := jsonb_build_object('efeito_aplicado', efeitos, 'efeito_ocorrencia', ocorrencias,
+        'evento_arquivado', ESQUEMA.expurga_payloads(p_antes, p_registro, p_manter, ids));
+end
+$$;
+revoke execute on function ESQUEMA.expurga_efeitos(timestamptz, bigint, text[], text[], int) from public;
+
 -- Source: functions/purge/expurga_efeitos_de_replays.sql
 create or replace function ESQUEMA.expurga_efeitos_de_replays(p_antes timestamptz, p_registro bigint, p_manter text[], p_depois text[],
         p_quantos int, out ultimo text[], out linhas jsonb)
@@ -326,9 +376,10 @@ revoke execute on function ESQUEMA.efeito_recupera(timestamptz, text, text) from
 -- Source: functions/restore/reprocessamento_duvidoso.sql
 create or replace function ESQUEMA.reprocessamento_duvidoso(r ESQUEMA.reprocessamento) returns boolean language sql stable
     set search_path = pg_catalog, pg_temp as $$
-    select ESQUEMA.reprocessamento_deve(r) or r.modo = 'aplicar' and r.estado in ('cancelado', 'parcial', 'falhou')
-        and ESQUEMA.reprocessamento_situacao(r) = 'retirado'
-        and greatest(r.terminado_em, r.revertido_em) > (select vista_em from ESQUEMA.efeito_continuidade)
+    select r.modo = 'aplicar' and r.estado <> 'concluido' and case ESQUEMA.reprocessamento_situacao(r)
+        when 'retirado' then greatest(r.terminado_em, r.revertido_em) > (select vista_em from ESQUEMA.efeito_continuidade)
+        when 'reparado' then false
+        else ESQUEMA.reprocessamento_deve(r) or exists (select from ESQUEMA.reprocessamento_falha f where f.execucao_id = r.id) end
 $$;
 
 -- Source: functions/review/efeito_decide.sql
@@ -616,8 +667,7 @@ begin
     end if;
     return (r.estado <> 'parcial'
             or exists (select from ESQUEMA.reprocessamento_particao p where p.execucao_id = r.id and not p.concluida)
-            or exists (select from ESQUEMA.efeito_espera w where w.execucao_id = r.id)
-            or exists (select from ESQUEMA.reprocessamento_falha f where f.execucao_id = r.id))
+            or exists (select from ESQUEMA.efeito_espera w where w.execucao_id = r.id))
         and ESQUEMA.reprocessamento_situacao(r) in ('aberto', 'pausado');
 end
 $$;
@@ -784,11 +834,12 @@ begin
     if ESQUEMA.reprocessamento_situacao(new) <> 'retirado' then
         return null;
     end if;
-    chaves := array(
-        select chave from ESQUEMA.efeito_aplicado where estado = 'reservado' and execucao_id = new.id
-        union
-        select chave from ESQUEMA.efeito_espera w
-        where execucao_id = new.id and not exists (select from ESQUEMA.efeito_aplicado where chave = w.chave offset 0));
+    if ESQUEMA.reprocessamento_situacao(old) <> 'retirado' then -- a queue may be long, and its effects need only the record
+        insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, tipo, detalhe)
+        select chave, new.id, 'retirada', 'retirado-cancelado' from ESQUEMA.efeito_espera w
+        where execucao_id = new.id and not exists (select from ESQUEMA.efeito_aplicado where chave = w.chave offset 0);
+    end if;
+    chaves := array(select chave from ESQUEMA.efeito_aplicado where estado = 'reservado' and execucao_id = new.id);
     perform ESQUEMA.efeito_retira(new.id, chaves, array_fill('retirado-cancelado'::text, array[cardinality(chaves)]));
     return null;
 end

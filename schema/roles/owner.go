@@ -9,7 +9,7 @@ import (
 )
 
 // ownFunctions matches the names of Reprise's functions.
-const ownFunctions = `^(efeito|evento_arquivado|expurg[ao]|importacao|quatro_olhos|reprocessamento|semeadura|somente|` +
+const ownFunctions = `^(ao_vivo|efeito|evento_arquivado|expurg[ao]|importacao|quatro_olhos|reprocessamento|semeadura|somente|` +
 	`reprise|verificacao)(_|$)`
 
 // handOverSQL makes a role the owner of Reprise's objects, because no grant lets a role alter a table. It does all or

@@ -34,7 +34,7 @@ var gate = []mutant{
 	{"gate: a pause holds the sweep", function("stop/efeito_detido"), "situacao = 'pausado' or ", ""},
 	{"gate: no resend from before the end", function("stop/efeito_detido"), " and v.criado_em > fim", ""},
 	{"gate: the sweep withdraws for an ended apply", gateLeft, `case l.Stopped != "":`, "case false:"},
-	{"gate: the end of an apply withdraws", function("withdraw/reprocessamento_retira"), "<> 'retirado' then", "is not null then"},
+	{"gate: the end of an apply withdraws", function("withdraw/reprocessamento_retira"), "(new) <> 'retirado' then", "(new) is not null then"},
 	{"gate: a revert ends an apply", standing, " or r.revertido_em >= r.terminado_em then", " then"},
 	{"gate: a repair has the whole scope", standing, "(n.posicao_de is null\n", "(true\n"},
 	{"gate: a repair sends every kind", standing, "where k.regra ->> 'Mode' = 'aplicar' and", "where false and"},
@@ -52,7 +52,7 @@ var gate = []mutant{
 	{"gate: an apply's correction holds", orderFind, "judge.Corrections = replay.Corrections(r.Rules)", "judge.Corrections = nil"},
 	{"gate: in doubt by position", covers, " and (d.posicoes @> p_posicao) is not false", ""},
 	{"gate: history is no lag", covers, " and (d.so_novos and p_historico) is not true", ""},
-	{"gate: in doubt after a late cancellation", function("restore/reprocessamento_duvidoso"), " or r.modo = 'aplicar'", " or false"},
+	{"gate: in doubt after a late cancellation", function("restore/reprocessamento_duvidoso"), "when 'retirado' then", "when 'retirado' then false and"},
 	{"gate: in doubt, what an apply owes", gateDoubts, "if !replay.Sends(apply.Rules) {", "if true {"},
 	{"gate: in doubt, a blind consumer's lag", gateDoubts, "if !checkpoint {", "if false {"},
 

@@ -1,4 +1,5 @@
--- Purges one page of the contents and answers of finished effects, with the payloads of their events.
+-- Purges one page of the contents and answers of finished effects, with the payloads of their events. An event
+-- among the failures of a live consumer or an open apply keeps its payload: another of its effects is still to be sent.
 create or replace function ESQUEMA.expurga_efeitos(p_antes timestamptz, p_registro bigint, p_manter text[],
     p_depois text[], p_quantos integer, out ultimo text[], out linhas jsonb)
 language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
@@ -8,6 +9,11 @@ declare
     ids text[];
     efeitos bigint;
     ocorrencias bigint;
+    abertas text[] := array(
+        select execucao_id from ESQUEMA.reprocessamento_checkpoint where split_part(execucao_id, '/', 1) = 'ao-vivo'
+        union all
+        select id from ESQUEMA.reprocessamento r
+        where modo = 'aplicar' and estado not in ('concluido', 'cancelado') and ESQUEMA.reprocessamento_situacao(r) = 'aberto');
 begin
     perform ESQUEMA.expurgo_consta(p_registro, p_antes);
     select array[max(l.chave)], array_agg(l.chave) filter (where l.velho), array_agg(distinct l.evento_id) filter (where l.velho)
@@ -34,6 +40,9 @@ begin
         where o.chave = any(chaves) and o.tipo <> 'decisao-recusada' and (o.detalhe <> '' or o.resposta <> marca);
         get diagnostics ocorrencias = row_count;
     end if;
+    ids := array(select e.id from ESQUEMA.evento_arquivado e where e.id = any(ids) and not exists (
+        select from ESQUEMA.reprocessamento_falha f
+        where f.execucao_id = any(abertas) and f.posicao = e.posicao and f.encerrada_em is null));
     linhas := jsonb_build_object('efeito_aplicado', efeitos, 'efeito_ocorrencia', ocorrencias,
         'evento_arquivado', ESQUEMA.expurga_payloads(p_antes, p_registro, p_manter, ids));
 end

@@ -1,4 +1,4 @@
--- Whether an apply still owes effects: it is open, and has events to read, effects that wait, or failures.
+-- Whether an apply still owes effects: it is open, and has events to read or effects that wait.
 create or replace function ESQUEMA.reprocessamento_deve(r ESQUEMA.reprocessamento) returns boolean language plpgsql stable
     set search_path = pg_catalog, pg_temp as $$
 begin
@@ -7,8 +7,7 @@ begin
     end if;
     return (r.estado <> 'parcial'
             or exists (select from ESQUEMA.reprocessamento_particao p where p.execucao_id = r.id and not p.concluida)
-            or exists (select from ESQUEMA.efeito_espera w where w.execucao_id = r.id)
-            or exists (select from ESQUEMA.reprocessamento_falha f where f.execucao_id = r.id))
+            or exists (select from ESQUEMA.efeito_espera w where w.execucao_id = r.id))
         and ESQUEMA.reprocessamento_situacao(r) in ('aberto', 'pausado');
 end
 $$;

@@ -11,11 +11,12 @@ begin
     if ESQUEMA.reprocessamento_situacao(new) <> 'retirado' then
         return null;
     end if;
-    chaves := array(
-        select chave from ESQUEMA.efeito_aplicado where estado = 'reservado' and execucao_id = new.id
-        union
-        select chave from ESQUEMA.efeito_espera w
-        where execucao_id = new.id and not exists (select from ESQUEMA.efeito_aplicado where chave = w.chave offset 0));
+    if ESQUEMA.reprocessamento_situacao(old) <> 'retirado' then -- a queue may be long, and its effects need only the record
+        insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, tipo, detalhe)
+        select chave, new.id, 'retirada', 'retirado-cancelado' from ESQUEMA.efeito_espera w
+        where execucao_id = new.id and not exists (select from ESQUEMA.efeito_aplicado where chave = w.chave offset 0);
+    end if;
+    chaves := array(select chave from ESQUEMA.efeito_aplicado where estado = 'reservado' and execucao_id = new.id);
     perform ESQUEMA.efeito_retira(new.id, chaves, array_fill('retirado-cancelado'::text, array[cardinality(chaves)]));
     return null;
 end
