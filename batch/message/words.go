@@ -210,6 +210,22 @@ var explanations = map[Word]Words{
 		"an earlier effect is uncertain, refused or failed, or its run does not move",
 		"um efeito anterior está incerto, foi recusado ou falhou, ou a execução dele não anda",
 	},
+	Withdrawn: {
+		"the provider refused it, and nothing wants it any more: it needs nobody",
+		"o provedor o recusou, e nada mais o pede: não exige ação",
+	},
+	WithdrawnEnded: {
+		"its apply was cancelled or reverted, or its live consumer was forgotten",
+		"a aplicação dele foi cancelada ou revertida, ou o consumidor ao vivo foi esquecido",
+	},
+	WithdrawnSuppressed: {"its kind is suppressed now", "o tipo dele agora é suprimido"},
+	WithdrawnSuperseded: {"a newer version of its order was kept", "uma versão mais nova do pedido foi mantida"},
+	WithdrawnUnwanted:   {"the handler no longer produces it", "o manipulador não o produz mais"},
+	WithdrawnFollower:   {"it comes after an effect that was discarded", "ele vem depois de um efeito descartado"},
+	"aguardava": {
+		"it was waiting when a person discarded it, and that was taken back",
+		"ele aguardava quando uma pessoa o descartou, e isso foi desfeito",
+	},
 	"sem-resposta": {"the request left and no answer came", "a chamada saiu e nenhuma resposta veio"},
 	"interrompida": {"the program stopped waiting for the answer", "o programa deixou de esperar pela resposta"},
 	"resposta-invalida": {

@@ -49,7 +49,8 @@ const replayColumns = `
 	resumo as summary, resumo_msg as missing_code, coalesce(versao_codigo, '') as code_version, geracao as generation,
 	criado_em as created_at, planejado_em as planned_at, iniciado_em as started_at, terminado_em as finished_at,
 	atualizado_em as updated_at, revertido_em as reverted_at, coalesce(revertido_por, '') as reverted_by,
-	coalesce(revertidos, 0) as reverted, significado as meaning, experimento as experiment,` + verdictColumn
+	coalesce(revertidos, 0) as reverted, significado as meaning, experimento as experiment,` +
+	repairedColumn + verdictColumn
 
 // SelectReplaysSQL is the start of a statement for [SelectReplays].
 const SelectReplaysSQL = `select ` + replayColumns + ` from reprocessamento`
@@ -95,6 +96,7 @@ type replayRow struct {
 	RevertedAt              *time.Time
 	RevertedBy              string
 	Reverted                int64
+	Repaired                bool
 	Meaning                 replay.Meaning
 	Experiment              []byte
 	Verdict                 *replay.Verdict
@@ -118,7 +120,7 @@ func (w replayRow) replay() replay.Replay {
 		StartedAt:  w.StartedAt,
 		RevertedAt: w.RevertedAt, RevertedBy: w.RevertedBy, Reverted: w.Reverted,
 		FinishedAt: w.FinishedAt, UpdatedAt: w.UpdatedAt, Meaning: w.Meaning, Experiment: w.Experiment,
-		Verdict: w.Verdict,
+		Verdict: w.Verdict, Repaired: w.Repaired,
 	}
 }
 

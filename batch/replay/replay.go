@@ -91,6 +91,9 @@ type Replay struct {
 	RevertedBy string
 	Reverted   int64 // orders that are as before since
 
+	// Repaired is set for an apply that ended early, once a later one has gone through its whole scope.
+	Repaired bool `json:",omitempty"`
+
 	Verdict *Verdict `json:",omitempty"` // of a simulation that a schedule queued, once it has ended
 }
 

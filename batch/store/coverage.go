@@ -1,0 +1,39 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Coverage is what a recovery learns from the database, beside the person's statement.
+type Coverage struct {
+	Followed []string // handlers whose live consumer keeps a checkpoint
+	Blind    []string // the others; see [BlindLag]
+	Applies  []string // that were open
+}
+
+// Coverage returns what [Store.Recover] would take into account now.
+func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
+	for _, name := range slices.Sorted(maps.Keys(s.handlers)) {
+		var checkpoint bool
+		if err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(name)).Scan(nil, &checkpoint); err != nil {
+			return c, fmt.Errorf("lag of the live consumer: %w", err)
+		}
+		if checkpoint {
+			c.Followed = append(c.Followed, name)
+		} else {
+			c.Blind = append(c.Blind, name)
+		}
+	}
+	if c.Applies, err = db.Collect(ctx, s.pool, pgx.RowTo[string], openAppliesSQL); err != nil {
+		return c, fmt.Errorf("open applies: %w", err)
+	}
+	return c, nil
+}
