@@ -40,6 +40,7 @@ func (c *Config) OpenCourier(pool *pgxpool.Pool, st *store.Store) *notify.Courie
 	}
 	courier := &notify.Courier{
 		Pool: pool, Store: st, Next: c.NextFirings, Limits: c.StatusLimits(), Zone: c.Location(), To: to,
+		Sources: slices.Collect(maps.Keys(c.Sources)),
 	}
 	if c.Language == "pt" {
 		courier.Language = message.Portuguese

@@ -25,6 +25,7 @@ type Courier struct {
 	Store    *store.Store
 	Next     func(time.Time) []replay.NextFiring // the configured schedules
 	Limits   status.Limits
+	Sources  []string // the configured ones
 	Language message.Language
 	Zone     *time.Location
 
@@ -54,7 +55,8 @@ func (c *Courier) Deliver(ctx context.Context, id string, until time.Time, targe
 		r, err = report.OfReplay(ctx, c.Pool, c.Store, id)
 	} else {
 		from := schedule.DayBefore(until, cmp.Or(c.Zone, time.UTC))
-		r, err = report.OfStatus(ctx, c.Pool, status.Query{Since: from, Next: c.Next, Limits: c.Limits}, until)
+		q := status.Query{Since: from, Next: c.Next, Limits: c.Limits, Sources: c.Sources}
+		r, err = report.OfStatus(ctx, c.Pool, q, until)
 	}
 	if err != nil {
 		return err

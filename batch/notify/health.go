@@ -75,7 +75,12 @@ func NewPings(h Health, log *slog.Logger) *Pings {
 
 // Ping sends a signal for a schedule. The service hears of one schedule in order: a start that came after its end would
 // look like a task that hangs. What a newer signal outdates is not tried again, a failure always is.
-func (p *Pings) Ping(schedule string, s Signal) {
+func (p *Pings) Ping(schedule string, s Signal) { p.send(schedule, s, "") }
+
+// Fail is [Pings.Ping] for a failure, with a reason in the request's body.
+func (p *Pings) Fail(schedule, reason string) { p.send(schedule, Failed, reason) }
+
+func (p *Pings) send(schedule string, s Signal, reason string) {
 	if p == nil {
 		return
 	}
@@ -89,7 +94,11 @@ func (p *Pings) Ping(schedule string, s Signal) {
 		var err error
 		for _, pause := range p.pauses {
 			time.Sleep(pause)
-			if err = p.call(schedule, s); err == nil {
+			err = p.call(schedule, s, reason)
+			if err != nil && reason != "" { // some services only take GET
+				err = p.call(schedule, s, "")
+			}
+			if err == nil {
 				return
 			}
 			if newest, _ := p.newest.Load(schedule); newest != mine && s != Failed {
@@ -100,14 +109,18 @@ func (p *Pings) Ping(schedule string, s Signal) {
 	})
 }
 
-func (p *Pings) call(schedule string, s Signal) error {
+func (p *Pings) call(schedule string, s Signal, body string) error {
 	address, err := p.health.address(schedule, s)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	method := http.MethodGet
+	if body != "" {
+		method = http.MethodPost
+	}
+	request, err := http.NewRequestWithContext(ctx, method, address, strings.NewReader(body))
 	if err != nil {
 		return quiet(err)
 	}

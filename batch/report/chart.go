@@ -121,7 +121,7 @@ func (w writer) timelineChart(n Night) *chart {
 		from := s.x(began(r))
 		c.Bars = append(c.Bars, bar{
 			X: from, Y: float64(i * barStep), Width: max(s.x(*r.FinishedAt)-from, 3), Label: clean(r.ID),
-			Alert: r.State != replay.Cancelled && !r.Well(),
+			Alert: !r.Closed() && !r.Well(),
 		})
 	}
 	c.Height = len(c.Bars) * barStep

@@ -12,6 +12,12 @@ import (
 	"reprise.dev/reprise/batch/status"
 )
 
+// The verdicts on an apply that owes nothing any more.
+var (
+	wasReverted = message.Words{"was reverted", "foi revertido"}
+	wasRepaired = message.Words{"repaired by a later apply", "reparado por uma aplicação posterior"}
+)
+
 // document is the content of a report, independent of its format.
 type document struct {
 	Language string // of the HTML file
@@ -66,8 +72,13 @@ func (r Report) document() document {
 func (w writer) replay(d *document, r Replay) {
 	d.Title = w.say(titleReplay) + " " + clean(r.ID)
 	d.Verdict = w.word(string(r.State))
-	if r.Verdict.Open() && !r.Verdict.Left.Unfinished {
-		d.Verdict = w.say(needsPerson)
+	switch needed := len(r.needs()) > 0; {
+	case needed && (r.State == replay.Done || r.Closed()), r.Verdict.Open() && !r.Verdict.Left.Unfinished:
+		d.Verdict = w.say(needsPerson) // the state alone would not say so
+	case r.StaysReverted():
+		d.Verdict = w.say(wasReverted)
+	case r.Repaired:
+		d.Verdict = w.say(wasRepaired)
 	}
 	there := w // the day that was asked for is one in the scope's zone
 	if zone, err := schedule.Zone(r.Scope.Zone); err == nil && r.Scope.Zone != "" {
@@ -95,9 +106,9 @@ func (w writer) replay(d *document, r Replay) {
 		{Value: w.number(r.Account.Written), Label: w.say(wrote)},
 		{Value: w.number(r.Diff.Changed + r.Diff.New), Label: w.say(changed)},
 		{Value: w.number(all.Applied), Label: w.say(sending)},
-		{Value: w.number(all.Refused), Label: w.say(refused), Alert: all.Refused > 0},
-		{Value: w.number(all.Uncertain), Label: w.say(uncertain), Alert: all.Uncertain > 0 && r.Mode == replay.Apply},
-		{Value: w.number(r.Account.Poison), Label: w.say(poison), Alert: r.Account.Poison > 0},
+		{Value: w.number(all.Refused), Label: w.say(refused), Alert: r.Undecided.Refused > 0},
+		{Value: w.number(all.Uncertain), Label: w.say(uncertain), Alert: r.Undecided.Uncertain > 0},
+		{Value: w.number(r.Account.Poison), Label: w.say(poison), Alert: r.Account.Poison > 0 && !r.Closed()},
 	}
 	d.Chart = w.progressChart(r)
 	d.Sections = []section{
@@ -122,31 +133,11 @@ func (w writer) scope(s replay.Scope) string {
 
 // lacks lists why a replay is not done, or what it waits for.
 func (w writer) lacks(r Replay) section {
-	var open []status.Finding
-	if r.Verdict.Open() {
-		open = append(open, status.OfVerdict(*r.Verdict))
+	needs := r.needs()
+	if r.FinishedAt == nil && !r.Waiting.IsZero() {
+		needs = append(needs, status.Finding{What: r.Waiting, Command: "reprise replay show " + r.ID})
 	}
-	s := w.findings(needsPerson, open, true)
-	say := func(m message.Message, command string) {
-		if !m.IsZero() {
-			s.Items = append(s.Items, item{Text: w.message(m), Command: "reprise " + command + " " + r.ID})
-		}
-	}
-	say(r.Error, "replay show")
-	for _, m := range r.Lacks() {
-		if m.Settles() {
-			say(m, "review list --replay")
-		} else {
-			say(m, "replay show")
-		}
-	}
-	if n := r.refused(); n > 0 {
-		say(message.Refused(n), "effects --outcome refused --replay")
-	}
-	if r.FinishedAt == nil {
-		say(r.Waiting, "replay show")
-	}
-	return s
+	return w.findings(needsPerson, needs, true)
 }
 
 func (w writer) effects(c replay.Counters, done message.Words) section {

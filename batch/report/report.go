@@ -42,6 +42,7 @@ type Replay struct {
 	Mismatched []replay.Divergence // effects that were sent with another value
 	Failures   []replay.Failure
 	Decisions  []Decision // about its effects, newest first
+	Undecided  query.Undecided
 }
 
 // Decision is a person's decision about an effect.
@@ -86,6 +87,9 @@ func OfReplay(ctx context.Context, pool *pgxpool.Pool, st *store.Store, id strin
 		return Report{}, err
 	}
 	if r.Failures, err = st.Failures(ctx, id, nil, rows); err != nil {
+		return Report{}, err
+	}
+	if r.Undecided, err = st.Undecided(ctx, id); err != nil {
 		return Report{}, err
 	}
 	if r.Decisions, err = decisions(ctx, pool, r.Replay); err != nil || r.Verdict == nil {
@@ -194,15 +198,10 @@ func (r Report) zone() *time.Location {
 // Well reports whether nothing needs a person.
 func (r Report) Well() bool {
 	if r.Replay != nil {
-		return r.Replay.Well() && r.Replay.refused() == 0
+		return r.Replay.FinishedAt != nil && len(r.Replay.needs()) == 0
 	}
 	return r.Night.Status.Well()
 }
 
-// refused returns the number of refused effects. They do not keep a replay from being done.
-func (r *Replay) refused() (n int64) {
-	for _, e := range r.Account.Effects {
-		n += e.Refused
-	}
-	return n
-}
+// needs returns what the status says about the replay now.
+func (r *Replay) needs() []status.Finding { return status.OfReplay(r.Replay, r.Undecided) }

@@ -21,6 +21,14 @@ import (
 // A check with a finding fails.
 func TestHealth_EachSchedule(t *testing.T) {
 	t.Parallel()
+	t.Run("well", func(t *testing.T) { hearPings(t, 2, "/sweep/start", "/sweep", "/nightly/start", "/nightly") })
+	// No success covers what another schedule has found.
+	t.Run("findings", func(t *testing.T) { hearPings(t, 4, "/bad/fail", "/finds/fail", "/sweep/fail", "/nightly/fail") })
+}
+
+// hearPings runs the first n of four schedules until the service has heard these paths.
+func hearPings(t *testing.T, n int, want ...string) {
+	t.Parallel()
 	b := batchtest.New(t)
 	b.Archive(batchtest.UpTo(6)...)
 	b.Replay(replay.Apply, 5)
@@ -36,7 +44,6 @@ func TestHealth_EachSchedule(t *testing.T) {
 	r, st := b.Runner(), b.Store()
 	r.Pings(notify.NewPings(notify.Health{Ping: secret.Ref(service.URL + "/{schedule}")},
 		slog.New(slog.DiscardHandler)))
-	want := []string{"/sweep/start", "/sweep", "/nightly/start", "/nightly", "/bad/fail", "/finds/fail"}
 	all := func() bool {
 		mu.Lock()
 		defer mu.Unlock()
@@ -61,7 +68,7 @@ func TestHealth_EachSchedule(t *testing.T) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		if err := r.Daemon(ctx, schedules); err != nil && ctx.Err() == nil {
+		if err := r.Daemon(ctx, schedules[:n]); err != nil && ctx.Err() == nil {
 			t.Error(err)
 		}
 	}()

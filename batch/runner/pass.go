@@ -50,6 +50,7 @@ func (r *Runner) Pass(ctx context.Context, schedules []store.Schedule, every tim
 		r.pinged = new(last.Seen())
 	}
 	p := &pass{Runner: r, schedules: schedules, record: passes.After(last, began, every)}
+	r.health.inPass = true
 	p.record.Fires = len(schedules) > 0
 	if err := passes.Begin(ctx, r.pool, r.engine.Host(), p.record); err != nil {
 		return OnceReport{}, err
@@ -126,6 +127,7 @@ func (p *pass) finish(ctx context.Context, failure error) error {
 	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), pingFor)
 	defer cancel()
 	p.pingEnded(ending)
+	p.pingAtEnd(ending)
 	known, _, unread := p.store.Continuity(ending)
 	p.result.Interrupted = unread == nil && !known
 	err := cmp.Or(unread, passes.End(ending, p.pool, p.engine.Host(), failure),

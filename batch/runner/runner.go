@@ -36,6 +36,7 @@ type Runner struct {
 	reports     Reporter // nil: no reports
 	sources     []*source.Source
 	pings       *notify.Pings
+	health      health
 	pinged      *time.Time // end of the last reported replay of a schedule
 	client      *river.Client[pgx.Tx]
 	queues      map[string]string // by replay id

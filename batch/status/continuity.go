@@ -26,14 +26,19 @@ func (r *reader) continuity(ctx context.Context) error {
 func (r *reader) stops(ctx context.Context) error {
 	stops, err := query.ReadStops(ctx, r.tx)
 	for _, s := range stops {
-		f := Finding{
-			Kind: Stopped, What: message.EmergencyStop(s.Kind), Since: &s.Since, Subject: s.Kind,
-			Details: []message.Message{message.StoppedBy(s.By, s.Note)}, Command: "reprise lift --note WHY",
-		}
-		if s.Kind != "" {
-			f.Command = "reprise lift --kind " + word(s.Kind) + " --note WHY"
-		}
-		r.need(f)
+		r.need(OfStop(s))
 	}
 	return err
+}
+
+// OfStop describes an emergency stop.
+func OfStop(s query.Stop) Finding {
+	f := Finding{
+		Kind: Stopped, What: message.EmergencyStop(s.Kind), Since: &s.Since, Subject: s.Kind,
+		Details: []message.Message{message.StoppedBy(s.By, s.Note)}, Command: "reprise lift --note WHY",
+	}
+	if s.Kind != "" {
+		f.Command = "reprise lift --kind " + word(s.Kind) + " --note WHY"
+	}
+	return f
 }

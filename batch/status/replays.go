@@ -151,6 +151,30 @@ func (r *reader) ended(ctx context.Context) error {
 	return nil
 }
 
+// OfReplay returns the part of [Status.Needs] that is about one replay that has ended.
+func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
+	if f := ofEnded(one); !f.What.IsZero() && !one.Closed() {
+		needs = append(needs, f)
+	}
+	if v := one.Verdict; v.Open() && (!v.Left.Unfinished || len(needs) == 0) { // else the first has the reason
+		needs = append(needs, OfVerdict(*v))
+	}
+	if n := effects.Uncertain; n > 0 {
+		needs = append(needs, Finding{
+			Kind: Uncertain, Subject: one.ID, Count: n, What: message.Uncertain(n),
+			Command: "reprise review list --replay " + one.ID,
+		})
+	}
+	if n := effects.Refused; n > 0 {
+		needs = append(needs, Finding{
+			Kind: Refused, Subject: one.ID, Count: n, What: message.Refused(n),
+			Details: []message.Message{message.ResendOrDiscard()},
+			Command: "reprise effects --outcome refused --replay " + one.ID,
+		})
+	}
+	return needs
+}
+
 // ofEnded describes a replay that failed or is partial; What is empty if it needs nobody.
 func ofEnded(one replay.Replay) Finding {
 	f := Finding{Kind: Replay, Subject: one.ID, Since: one.FinishedAt, Command: "reprise replay show " + one.ID}

@@ -96,6 +96,15 @@ var Kinds = []Kind{
 	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped,
 }
 
+// aboutRunners are the kinds that a runner leaves out when it judges the status, for its exit code and its pings. They
+// say that nothing runs, which the one that asks disproves; a pass reports its own failure as an error.
+var aboutRunners = []Kind{NoRunner, Pass}
+
+// RunnerNeeds returns what needs a person in the eyes of a runner: all but the absence of runners.
+func (s Status) RunnerNeeds() []Finding {
+	return slices.DeleteFunc(slices.Clone(s.Needs), func(f Finding) bool { return slices.Contains(aboutRunners, f.Kind) })
+}
+
 // Activity is an unfinished replay.
 type Activity struct {
 	Replay     replay.Replay

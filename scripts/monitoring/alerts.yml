@@ -50,6 +50,20 @@ groups:
         annotations:
           summary: After a restore or a fail-over nothing is sent until a person says what is in doubt.
           description: '"reprise recover" says how.'
+      - alert: RepriseStopped
+        expr: max(reprise_needs_person{kind="stopped"}) > 0
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: An emergency stop is still in force, and effects wait.
+          description: '"reprise status" says who stopped what, and why. "reprise lift" ends it.'
+      - alert: ReprisePaused
+        expr: max(reprise_needs_person{kind="paused"}) > 0
+        for: 4h
+        labels: {severity: ticket}
+        annotations:
+          summary: A replay has been paused for hours, and its effects are held.
+          description: Resume it or cancel it.
       - alert: RepriseHostsDiffer
         expr: max(reprise_needs_person{kind=~"settings|versions"}) > 0
         for: 30m
