@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/feed"
@@ -48,6 +49,13 @@ const (
 
 var errFenced = bilingual.New("another process or a person has taken it over",
 	"outro processo ou uma pessoa a assumiu").Because(replay.ErrHeld)
+
+const fourEyesCode = "RP001"
+
+var errFourEyes = bilingual.New(
+	"what is sent needs two people here, and feed_live has effects sent: leave this source to a runner",
+	"aqui o que é enviado precisa de duas pessoas, e feed_live faz enviar efeitos: deixe esta fonte para um executor",
+).Because(replay.ErrNotAllowed)
 
 // Pull archives what the source has now, up to a transaction that it must wait for. watch, unless nil, sees the
 // report after each batch. The error is a [replay.ErrHeld] while another process pulls; others are kept for the status.
@@ -118,9 +126,14 @@ func (s *Source) claim(ctx context.Context) (state, error) {
 // release ends the lease, records why, and returns that.
 func (n *session) release(ctx context.Context, why error) error {
 	var failure []string
-	if loss := (*feed.LossError)(nil); errors.As(why, &loss) {
+	var loss *feed.LossError
+	var said *pgconn.PgError
+	switch {
+	case errors.As(why, &loss):
 		n.Loss, n.Resume = both(loss.Reason), loss.Resume
-	} else if ctx.Err() == nil {
+	case errors.As(why, &said) && said.Code == fourEyesCode: // a fault of the caller's role, not of the source
+		why = errFourEyes
+	case ctx.Err() == nil:
 		failure = both(why)
 	}
 	if n.Loss != nil {
