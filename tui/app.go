@@ -312,11 +312,13 @@ func (a *app) key(msg tea.KeyMsg) tea.Cmd {
 		a.quitted = true
 		return nil
 	case key.Matches(msg, k.Help):
-		a.modals = append(a.modals, newHelp(a.env, a.screen(), a.opts.Commands))
+		a.modals = append(a.modals, a.newHelp())
 		return nil
 	case key.Matches(msg, k.Command):
 		a.prompt = newCommandPrompt()
 		return nil
+	case key.Matches(msg, k.Stop) && a.canStop():
+		return a.switchSending("stop", "")
 	case key.Matches(msg, k.Filter):
 		return a.openFilter()
 	case key.Matches(msg, k.Copy):

@@ -75,6 +75,7 @@ var canonical = map[string]string{
 	"tipo": "kind", "motivo": "reason", "execucao": "run", "confirmar": "confirm",
 	"reenviar": "resend", "descartar": "discard", "desfazer": "undo", "consultar": "ask",
 	"ocultar": "hide", "salvar": "save", "filtro": "filter", "esquecer": "forget",
+	"parar": "stop", "suspender": "lift",
 	"idioma": "language", "ajuda": "help", "sair": "quit", "q": "quit",
 }
 
@@ -109,7 +110,7 @@ func (a *app) run(line string) tea.Cmd {
 		a.quitted = true
 		return nil
 	case "help":
-		a.modals = append(a.modals, newHelp(a.env, a.screen(), a.opts.Commands))
+		a.modals = append(a.modals, a.newHelp())
 		return nil
 	case "language":
 		a.setLanguage(a.env.Ctx, text.ParseLanguage(arg), a.env.Theme)
@@ -121,6 +122,8 @@ func (a *app) run(line string) tea.Cmd {
 		return nil
 	case "save", "filter", "forget":
 		return a.savedCommand(name, arg)
+	case "stop", "lift":
+		return a.switchSending(name, arg)
 	case "explain":
 		return a.explain(arg)
 	case "compare":
@@ -229,6 +232,12 @@ func (a *app) arguments(name string) []string {
 		}
 	case "save", "filter", "forget":
 		return a.savedNames()
+	case "stop":
+		if s, ok := a.opts.Data.(action.Stopper); ok {
+			return s.Kinds()
+		}
+	case "lift":
+		return a.stoppedKinds()
 	case "export":
 		return []string{"csv ", "json "}
 	case "language":

@@ -63,6 +63,8 @@ func (a *app) draw() layout.Block {
 		out = append(out, a.banner(w))
 	} else if a.who.Value.Interrupted {
 		out = append(out, a.env.Theme.Banner.Render(text.Pad(" "+a.env.Theme.Warning+" "+a.env.S(text.BannerRestored), w)))
+	} else {
+		out = append(out, a.stopBanner(w)...)
 	}
 	said := a.toasts.Lines(a.env.Theme, w, max(h/4, 1))
 	room := h - len(out) - len(said) - 1

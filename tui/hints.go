@@ -45,19 +45,24 @@ type group struct {
 	bindings []key.Binding
 	columns  *table.Table    // by whose columns the screen's list can be sorted, or nil
 	unable   []screen.Unable // shown in grey, with the condition for using them
-	commands bool
+	commands []command
 }
 
-func newHelp(e *screen.Env, s screen.Screen, own map[string][]string) *help {
+func (a *app) newHelp() *help {
+	e, s := a.env, a.screen()
+	everywhere := e.Keys.Everywhere()
+	if a.canStop() && e.Keys.Stop.Enabled() {
+		everywhere = slices.Insert(everywhere, 0, e.Keys.Stop)
+	}
 	var unable []screen.Unable
 	if x, ok := s.(screen.Explainer); ok {
 		unable = x.Unable()
 	}
-	return &help{env: e, own: own, groups: []group{
+	return &help{env: e, own: a.opts.Commands, groups: []group{
 		{title: text.HelpHere, bindings: s.Keys(), columns: tableOf(s), unable: unable},
-		{title: text.HelpEverywhere, bindings: e.Keys.Everywhere()},
+		{title: text.HelpEverywhere, bindings: everywhere},
 		{title: text.HelpMoving, bindings: e.Keys.Moving()},
-		{title: text.HelpCommands, commands: true},
+		{title: text.HelpCommands, commands: a.commands()},
 	}}
 }
 
@@ -129,8 +134,8 @@ func (h *help) group(g group, w int) layout.Block {
 	for _, u := range g.unable {
 		wrapped(u.Key.Help().Key, e.S(text.OnlyWhen, u.Key.Help().Desc, e.S(u.Why)), e.Theme.Muted, e.Theme.Muted)
 	}
-	if g.commands {
-		for _, c := range commands {
+	if g.commands != nil {
+		for _, c := range g.commands {
 			line(c.usage, e.S(c.help), 28)
 		}
 		for _, name := range slices.Sorted(maps.Keys(h.own)) {

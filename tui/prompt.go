@@ -199,7 +199,7 @@ func (a *app) completions(line string) []string {
 				out = append(out, own)
 			}
 		}
-		for _, c := range commands {
+		for _, c := range a.commands() {
 			for _, n := range c.names {
 				if strings.HasPrefix(n, name) {
 					out = append(out, n)

@@ -11,6 +11,8 @@ import (
 type Map struct {
 	// Everywhere
 	Screen, Help, Filter, Command, Copy, Explain, Refresh, Back, Quit, Suspend key.Binding
+	// Everywhere, if the dashboard may stop sending
+	Stop key.Binding
 	// In lists and texts
 	Up, Down, PageUp, PageDown, Top, Bottom, Left, Right, Focus, Match key.Binding
 	// Of a replay
@@ -49,6 +51,7 @@ func New(p *text.Printer) *Map {
 		Back:    b("esc", text.KeyBack, "esc"),
 		Quit:    b("q", text.KeyQuit, "q", "ctrl+c"),
 		Suspend: b("ctrl+z", text.KeySuspend, "ctrl+z"),
+		Stop:    b("!", text.KeyStop, "!"),
 
 		Up:       b("↑ k", text.KeyUp, "up", "k"),
 		Down:     b("↓ j", text.KeyDown, "down", "j"),

@@ -18,7 +18,7 @@ import (
 func (m *Map) together() map[string][]*key.Binding {
 	everywhere := []*key.Binding{
 		&m.Screen, &m.Help, &m.Filter, &m.Command, &m.Copy, &m.Explain, &m.Refresh, &m.Back, &m.Quit, &m.Suspend,
-		&m.Up, &m.Down, &m.PageUp, &m.PageDown, &m.Top, &m.Bottom, &m.Sort,
+		&m.Up, &m.Down, &m.PageUp, &m.PageDown, &m.Top, &m.Bottom, &m.Sort, &m.Stop,
 	}
 	screens := map[string][]*key.Binding{
 		"replays": {
@@ -97,6 +97,10 @@ func (m *Map) Rebind(by map[string][]string) error {
 		if len(bound) == 0 {
 			say("keys.%s: name a key", "keys.%s: diga uma tecla", name)
 			continue
+		}
+		// The stop got its key after configurations could have taken it; its command remains.
+		if by["stop"] == nil && slices.Contains(bound, "!") {
+			m.Stop.Unbind()
 		}
 		b.SetKeys(bound...)
 		b.SetHelp(strings.Join(by[name], " "), b.Help().Desc)

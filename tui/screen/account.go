@@ -91,6 +91,9 @@ func Attention(e *Env, r replay.Replay, w int) layout.Block {
 	if !r.Error.IsZero() {
 		say(t.Failed, e.Message(r.Error), t.Bad)
 	}
+	if why := NothingOwed(r); why != (text.Text{}) {
+		say(t.Dot, e.S(text.LabelRest)+": "+e.S(why), t.Text)
+	}
 	if r.Summary == nil {
 		return out
 	}
@@ -137,4 +140,16 @@ func Difference(a, b string) string {
 		return ""
 	}
 	return y.Sub(y, x).String()
+}
+
+// NothingOwed says why the rest of an apply that ended early is not offered; it is empty for all other replays.
+func NothingOwed(r replay.Replay) text.Text {
+	switch {
+	case r.State != replay.Partial && r.State != replay.Failed:
+	case r.StaysReverted():
+		return text.RestReverted
+	case r.Repaired:
+		return text.RestRepaired
+	}
+	return text.Text{}
 }

@@ -118,8 +118,8 @@ var (
 		"O conteúdo antigo é enviado mais uma vez, não o atual. O próximo replay corrige, se o tipo tiver correção.",
 	}
 	ResendInVain = Text{
-		"It is sent although the event no longer produces this effect. The next replay retracts it, if its kind has a retraction.",
-		"É enviado embora o evento não produza mais este efeito. O próximo replay o retrata, se o tipo tiver uma retratação.",
+		"The event no longer produces this effect, so it is not sent: it comes back to review, unless it is wanted again.",
+		"O evento não produz mais este efeito, e ele não é enviado: volta para a revisão, a menos que seja pedido de novo.",
 	}
 	ResendMany = Plural{
 		Text{

@@ -41,13 +41,17 @@ func Keys(k *keys.Map, r replay.Replay) (able []key.Binding, unable []screen.Una
 	if r.State == "" {
 		return nil, nil
 	}
+	resumes, onlyResumes := canResume(r.State), text.OnlyResume
+	if screen.NothingOwed(r) != (text.Text{}) {
+		resumes, onlyResumes = false, text.OnlyOwed
+	}
 	for _, action := range []struct {
 		key     key.Binding
 		allowed bool
 		only    text.Text
 	}{
 		{k.Pause, canPause(r.State), text.OnlyPause},
-		{k.Resume, canResume(r.State), text.OnlyResume},
+		{k.Resume, resumes, onlyResumes},
 		{k.Cancel, canCancel(r.State), text.OnlyCancel},
 		{k.Approve, CanApprove(r), text.OnlyApprove},
 	} {
@@ -85,6 +89,9 @@ func Pause(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 
 // Resume asks whether to resume a replay.
 func Resume(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
+	if why := screen.NothingOwed(r); why != (text.Text{}) {
+		return e.Tell(toast.Warn, text.Text{"%s: %s", "%s: %s"}, e.S(text.LabelRest), e.S(why))
+	}
 	what := text.ResumeWhat
 	if r.State == replay.Partial || r.State == replay.Failed {
 		what = text.ResumeAgainWhat
@@ -128,6 +135,11 @@ func Cancel(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 				"A cancelled replay cannot be resumed or approved.",
 			"Terminou com pendências, e o que falta não será feito. Cancelar não desfaz nada. " +
 				"Um replay cancelado não pode ser retomado nem aprovado.",
+		}
+	}
+	if r.Mode != replay.Simulate {
+		for language := range what {
+			what[language] += " " + text.Withdraws[language]
 		}
 	}
 	return ask(e, r, verb{

@@ -38,7 +38,7 @@ func Revert(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 	return e.Form(form.Spec{
 		Title: e.S(text.RevertTitle, id),
 		Body: func(_ form.Values, w int) layout.Block {
-			body := e.Paragraph(e.S(text.RevertWhat), e.Theme.Text, w)
+			body := e.Paragraph(e.S(text.RevertWhat)+" "+e.S(text.Withdraws), e.Theme.Text, w)
 			if s := r.Summary; s != nil {
 				body = append(body, "")
 				body = append(body, e.Facts().

@@ -48,7 +48,7 @@ type Model struct {
 	log    *detail.Feed[log]
 	pane   detail.Pane
 
-	decider Decider // nil: nothing can be sent again
+	decider Decider // nil: nothing can be decided
 	origin  string
 }
 
@@ -227,6 +227,9 @@ func (m *Model) Keys() []key.Binding {
 	if m.pane.Open {
 		keys = []key.Binding{k.Up, k.Down, k.PageDown, k.ToRun, k.Pager, k.Back}
 	}
+	if m.discards() {
+		keys = slices.Insert(keys, 2, k.Discard)
+	}
 	if m.resends() {
 		keys = slices.Insert(keys, 2, k.Resend)
 	}
@@ -261,7 +264,9 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	case key.Matches(msg, k.ToRun):
 		return m.toRun(selected, ok)
 	case key.Matches(msg, k.Resend) && ok && m.resends() && !m.list.Moving(): // else rows of another outcome
-		return m.resend(selected)
+		return m.decide(resend, selected)
+	case key.Matches(msg, k.Discard) && ok && m.discards() && !m.list.Moving():
+		return m.decide(discard, selected)
 	case key.Matches(msg, k.Pager) && ok:
 		return m.env.Pager(selected.Content)
 	case m.pane.Key(k, msg, ok), m.pane.Open:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -144,7 +145,7 @@ func (m *Model) detail(w, h int) layout.Block {
 	}
 	out := layout.Block{e.FocusedSection(screen.Quote(effect.Key), e.Bytes(len(effect.Content)), w, m.pane.Open)}
 	reason, means := e.Reason(string(effect.Reason))
-	if m.by.Outcome == "refused" {
+	if m.by.Outcome == "refused" && effect.Reason != message.Withdrawn {
 		means = e.S(text.EffectRefusedMeans)
 	}
 	if means != "" {

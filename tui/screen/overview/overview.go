@@ -141,7 +141,8 @@ func behind(f status.Finding) (to screen.Go, leads bool) {
 		return screen.Go{Screen: screen.Progress, Replay: f.Subject}, true
 	case status.NoRunner, status.ProcessGone, status.Versions, status.Settings, status.Slots, status.Check, status.Pass:
 		return screen.Go{Screen: screen.Schedule}, true
-	case status.Interrupted, status.Clock, status.Reports, status.Source, status.Archive, status.LiveLag:
+	case status.Interrupted, status.Clock, status.Reports, status.Source, status.Archive, status.LiveLag,
+		status.Stopped:
 	}
 	return screen.Go{}, false
 }
@@ -153,7 +154,7 @@ const showSchedules = "reprise schedule list"
 var remedies = map[status.Kind]text.Text{
 	status.Interrupted: text.DoesRecover, status.NoRunner: text.DoesStart, status.ProcessGone: text.DoesLive,
 	status.Abandoned: text.DoesSweep, status.Paused: text.DoesResume, status.Slots: text.DoesRun,
-	status.Reports: text.DoesSend, status.Pass: text.DoesPass,
+	status.Reports: text.DoesSend, status.Pass: text.DoesPass, status.Stopped: text.DoesLift,
 }
 
 // words are short names of findings.
@@ -166,6 +167,7 @@ var words = map[status.Kind]text.Text{
 	status.Waits: text.ShortWaits, status.Stalled: text.ShortStalled, status.Slots: text.ShortSlots,
 	status.Reports: text.ShortReports, status.Check: text.ShortCheck, status.Source: text.ShortSource,
 	status.Pass: text.ShortPass, status.Archive: text.ShortArchive, status.LiveLag: text.ShortLiveLag,
+	status.Stopped: text.ShortStopped,
 }
 
 // Words returns the short names of the findings that need a person, most urgent first.

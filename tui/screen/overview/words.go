@@ -23,7 +23,7 @@ func Since(p *text.Printer, f status.Finding, now time.Time) string {
 		said = text.OverviewAgo
 	case status.Interrupted, status.NoRunner, status.Versions, status.Settings, status.Clock, status.Uncertain,
 		status.Abandoned, status.Paused, status.Waits, status.Stalled, status.Check, status.Pass,
-		status.Source, status.Archive, status.LiveLag:
+		status.Source, status.Archive, status.LiveLag, status.Stopped:
 	}
 	return p.S(said, p.Age(now.Sub(*f.Since)))
 }

@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/form"
@@ -53,6 +55,17 @@ func Follows(v ledger.Verdict, instead *query.Outdated, corrects bool) (what, wa
 		return w.what, text.ResendInVain
 	}
 	return w.what, w.outdated
+}
+
+// Unwanted warns of resending an effect that was withdrawn for this reason because nothing wants it; else it is empty.
+func Unwanted(reason message.Word) text.Text {
+	switch reason {
+	case message.WithdrawnSuppressed, message.WithdrawnSuperseded, message.WithdrawnUnwanted, message.WithdrawnFollower:
+		return text.ResendUnwanted
+	case message.Withdrawn:
+		return text.ResendNotOwed
+	}
+	return text.Text{}
 }
 
 // decide asks for a decision on the marked rows, or on the selected one.
@@ -119,6 +132,12 @@ func (m *Model) decision(v ledger.Verdict, mk mark) form.Spec {
 			}
 			body = append(body, "")
 			what, warning := Follows(v, now, m.evidence.Value.Thread.Corrects(mk.Key))
+			if v == ledger.Resend {
+				warning = cmp.Or(Unwanted(message.Word(mk.Reason)), warning)
+			}
+			if v == ledger.Resend && mk.Reason == string(message.WithdrawnEnded) {
+				what = text.Text{what[0] + " " + text.ResendOwnCall[0], what[1] + " " + text.ResendOwnCall[1]}
+			}
 			body = append(body, e.Paragraph(e.S(what), e.Theme.Text, width)...)
 			if warning != (text.Text{}) {
 				body = append(body, e.Paragraph(e.Theme.Warning+" "+e.S(warning), e.Theme.Warn, width)...)

@@ -2,11 +2,13 @@ package effects
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"sync/atomic"
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/form"
@@ -26,7 +28,8 @@ type Decider interface {
 	Decide(ctx context.Context, d ledger.Decision) (ledger.DecisionRecord, error)
 }
 
-// WithDecider lets the user send refused effects again. origin goes into the record of each decision.
+// WithDecider lets the user send refused effects again, and give up refused and waiting ones. origin goes into the
+// record of each decision.
 func (m *Model) WithDecider(d Decider, origin string) *Model {
 	m.decider, m.origin = d, origin
 	return m
@@ -34,32 +37,58 @@ func (m *Model) WithDecider(d Decider, origin string) *Model {
 
 func (m *Model) resends() bool { return m.decider != nil && m.by.Outcome == "refused" }
 
-// resend opens the dialog. It reads the list first: the decision covers the rows that were counted, and no later ones.
-func (m *Model) resend(selected query.Effect) tea.Cmd {
+func (m *Model) discards() bool { return m.resends() || m.decider != nil && m.by.Outcome == "waiting" }
+
+// offer is a decision that the screen offers, with its words.
+type offer struct {
+	verdict                   ledger.Verdict
+	title, button, done, left text.Text
+	what                      []text.Text
+}
+
+var (
+	resend = offer{
+		ledger.Resend, text.RefusedTitle, text.ResendButton, text.RefusedReleased, text.RefusedLeft,
+		[]text.Text{text.RefusedWhat, text.ResendSameKey},
+	}
+	discard = offer{
+		ledger.Discard, text.GiveUpTitle, text.DiscardButton, text.GiveUpDone, text.GiveUpLeft,
+		[]text.Text{text.GiveUpWhat},
+	}
+)
+
+// decide opens the dialog. It reads the list first: the decision covers the rows that were counted, and no later ones.
+func (m *Model) decide(c offer, selected query.Effect) tea.Cmd {
 	e, fetch := m.env, m.fetch()
 	return e.Await(e.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {
 		all, err := fetch(ctx, nil, false, mostAtOnce)
 		if err != nil {
 			return nil, err
 		}
-		return screen.Show{Modal: form.New(m.resendForm(selected, all), e.Theme, e.Printer, e.Keys)}, nil
+		all = slices.DeleteFunc(slices.Clone(all), func(e query.Effect) bool { return e.Reason == message.Withdrawn })
+		return screen.Show{Modal: form.New(m.form(c, selected, all), e.Theme, e.Printer, e.Keys)}, nil
 	}))
 }
 
-func (m *Model) resendForm(selected query.Effect, all []query.Effect) form.Spec {
+func (m *Model) form(c offer, selected query.Effect, all []query.Effect) form.Spec {
 	e := m.env
-	var released atomic.Int64
+	var decided atomic.Int64
 	return form.Spec{
-		Title: e.S(text.RefusedTitle), Submit: e.S(text.ResendButton), Fields: m.resendFields(len(all)),
+		Title: e.S(c.title), Submit: e.S(c.button), Fields: m.fields(len(all)), Danger: c.verdict == ledger.Discard,
 		Body: func(values form.Values, width int) layout.Block {
 			which := screen.Quote(selected.Key)
 			if values["which"] == "all" {
 				which = m.whole(len(all))
 			}
 			body := append(e.Facts().Add(text.LabelEffect, which, e.Theme.Bold).Block(width), "")
-			body = append(body, e.Paragraph(e.S(text.RefusedWhat)+" "+e.S(text.ResendSameKey), e.Theme.Text, width)...)
-			if n := released.Load(); n > 0 {
-				body = append(body, e.Paragraph(e.S(text.RefusedReleased, e.Int(n)), e.Theme.Muted, width)...)
+			for _, what := range c.what {
+				body = append(body, e.Paragraph(e.S(what), e.Theme.Text, width)...)
+			}
+			if c.verdict == ledger.Resend && values["which"] != "all" && selected.Reason == message.Withdrawn {
+				body = append(body, e.Paragraph(e.S(text.ResendNotOwed), e.Theme.Warn, width)...)
+			}
+			if n := decided.Load(); n > 0 {
+				body = append(body, e.Paragraph(e.S(c.done, e.Int(n)), e.Theme.Muted, width)...)
 			}
 			return body
 		},
@@ -71,20 +100,23 @@ func (m *Model) resendForm(selected query.Effect, all []query.Effect) form.Spec 
 			if n := len(list); n >= sureFrom && values["sure"] != strconv.Itoa(n) {
 				return nil, e.S(text.BulkMismatch, n)
 			}
-			return func() (tea.Msg, error) { return m.release(list, values["note"], &released) }, ""
+			return func() (tea.Msg, error) { return m.record(c, list, values["note"], &decided) }, ""
 		},
 	}
 }
 
 // whole names the n effects that were read of the list.
 func (m *Model) whole(n int) string {
+	if n == mostAtOnce && m.by.InArchiveOrder() {
+		return m.env.S(text.GiveUpFirst, m.env.Int(mostAtOnce))
+	}
 	if n == mostAtOnce {
 		return m.env.S(text.RefusedNewest, m.env.Int(mostAtOnce))
 	}
 	return m.env.S(text.RefusedAll, m.env.Int(int64(n)))
 }
 
-func (m *Model) resendFields(n int) []form.Field {
+func (m *Model) fields(n int) []form.Field {
 	e := m.env
 	fields := []form.Field{{Name: "note", Label: e.S(text.DecideNote), Check: func(s string) string {
 		if s == "" {
@@ -104,15 +136,15 @@ func (m *Model) resendFields(n int) []form.Field {
 	return fields
 }
 
-// release records a decision for each effect. One that is refused does not stop the others; an outage does.
-func (m *Model) release(list []query.Effect, note string, released *atomic.Int64) (tea.Msg, error) {
+// record records a decision for each effect. One that is refused does not stop the others; an outage does.
+func (m *Model) record(c offer, list []query.Effect, note string, decided *atomic.Int64) (tea.Msg, error) {
 	e := m.env
 	var requested int64
 	var failure error
 	for i := 0; i < len(list) && (failure == nil || ledger.DecisionRefused(failure)); i++ {
 		ctx, cancel := context.WithTimeout(e.Ctx, screen.Quick)
 		rec, err := m.decider.Decide(ctx, ledger.Decision{
-			Key: list[i].Key, Verdict: ledger.Resend, Note: note, Seen: list[i].At, Origin: m.origin,
+			Key: list[i].Key, Verdict: c.verdict, Note: note, Seen: list[i].At, Origin: m.origin,
 		})
 		cancel()
 		switch {
@@ -121,21 +153,21 @@ func (m *Model) release(list []query.Effect, note string, released *atomic.Int64
 		case rec.Requested:
 			requested++
 		default:
-			released.Add(1)
+			decided.Add(1)
 		}
 	}
-	recorded := released.Load() + requested
+	recorded := decided.Load() + requested
 	if recorded == 0 {
 		return nil, failure
 	}
-	said := screen.Toast{Kind: toast.Good, Text: e.S(text.RefusedReleased, e.Int(released.Load()))}
+	said := screen.Toast{Kind: toast.Good, Text: e.S(c.done, e.Int(decided.Load()))}
 	if requested > 0 {
 		said.Kind = toast.Warn
 		said.Text += "; " + e.S(text.RefusedRequested, e.Int(requested))
 	}
 	if failure != nil {
 		said.Kind = toast.Bad
-		said.Text += "; " + e.S(text.RefusedLeft, e.Int(int64(len(list))-recorded), e.Error(failure))
+		said.Text += "; " + e.S(c.left, e.Int(int64(len(list))-recorded), e.Error(failure))
 	}
 	return screen.Changed{Toast: said}, nil
 }

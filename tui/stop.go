@@ -1,0 +1,77 @@
+package tui
+
+import (
+	"slices"
+	"strings"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/layout"
+	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/text"
+)
+
+// stopCommand is offered if the data source is an [action.Stopper], which a read-only one never is.
+var stopCommand = command{[]string{"stop", "lift", "parar", "suspender"}, "stop lift [KIND]", text.CommandStop}
+
+func (a *app) canStop() bool {
+	_, ok := a.opts.Data.(action.Stopper)
+	return ok
+}
+
+// commands returns the built-in commands that this dashboard offers.
+func (a *app) commands() []command {
+	if a.canStop() {
+		return slices.Concat([]command{stopCommand}, commands)
+	}
+	return commands
+}
+
+// switchSending opens the dialog of "stop" or "lift".
+func (a *app) switchSending(name, kind string) tea.Cmd {
+	stopper, ok := a.opts.Data.(action.Stopper)
+	switch {
+	case a.opts.ReadOnly:
+		return a.env.Tell(toast.Warn, text.Text{"%s", "%s"}, a.env.Error(errWatching))
+	case !ok:
+		return a.env.Tell(toast.Warn, text.UnknownCommand, name)
+	case name == "stop":
+		return action.Stop(a.env, stopper, kind)
+	}
+	return action.Lift(a.env, stopper, a.stops(), kind)
+}
+
+// stops returns the emergency stops, that of all kinds first.
+func (a *app) stops() []status.Finding {
+	return slices.DeleteFunc(slices.Clone(a.night.Value.Needs),
+		func(f status.Finding) bool { return f.Kind != status.Stopped })
+}
+
+// stoppedKinds returns the kinds that have a stop of their own.
+func (a *app) stoppedKinds() (kinds []string) {
+	for _, f := range a.stops() {
+		if f.Subject != "" {
+			kinds = append(kinds, f.Subject)
+		}
+	}
+	return kinds
+}
+
+// stopBanner returns the line that says what is stopped; none without a stop.
+func (a *app) stopBanner(w int) layout.Block {
+	e, stops := a.env, a.stops()
+	if len(stops) == 0 {
+		return nil
+	}
+	said, hint := e.S(text.BannerAll), ""
+	if stops[0].Subject != "" {
+		said = e.S(text.BannerStopped, text.CleanLine(strings.Join(a.stoppedKinds(), ", ")))
+	}
+	if a.canStop() {
+		hint = "  " + e.S(text.BannerLift) + " "
+	}
+	line := text.Truncate(" "+e.Theme.Warning+" "+said, w-text.Width(hint))
+	return layout.Block{e.Theme.Banner.Render(layout.Ends(line, hint, w))}
+}
