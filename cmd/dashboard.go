@@ -27,7 +27,10 @@ type dashboardData struct {
 	app *app
 }
 
-var _ action.LimitApprover = dashboardData{}
+var (
+	_ action.LimitApprover = dashboardData{}
+	_ action.Stopper       = dashboardData{}
+)
 
 // Identity returns the database and role, or the reason why this program cannot use the database.
 func (d dashboardData) Identity(ctx context.Context) (tui.Identity, error) {

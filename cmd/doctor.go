@@ -147,6 +147,7 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	d.check(text.Text{"ledger", "registro"}, err, text.Text{"%s reserved, %s uncertain", "%s reservados, %s incertos"},
 		reserved, uncertain)
 	if a.config != nil && schema.Check(ctx, pool) == nil {
+		d.stops(ctx, a)
 		d.lastPosition(ctx, pool)
 		d.replays(ctx, a.config, pool)
 		d.hosts(ctx, a, pool)

@@ -56,7 +56,7 @@ func newLiveForget(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "forget HANDLER", Short: "Remove the checkpoint of a live consumer that has stopped for good",
 		Long: "Removes the checkpoint of a handler's live consumer, so that \"reprise status\" no longer reports its " +
-			"backlog. The ledger and its failures stay. If it starts again, it starts as the first time: at the end " +
+			"backlog. The effects that wait for it are withdrawn; the ledger and its failures stay. If it starts again, it starts as the first time: at the end " +
 			"of the archive, or after --from. Refused while \"reprise live\" runs for that handler.",
 		Example: "  reprise live forget comissao", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,9 +64,13 @@ func newLiveForget(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			position, err := st.ForgetLive(cmd.Context(), args[0])
-			if err != nil {
+			var position int64
+			err = a.noted(cmd.Context(), func() (err error) {
+				position, err = st.ForgetLive(cmd.Context(), args[0])
 				return err
+			})
+			if err != nil {
+				return adviseRole(err, "reviewer", "consumer")
 			}
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), struct{ Position int64 }{position})

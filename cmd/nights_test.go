@@ -165,7 +165,7 @@ func (m *month) pass(want ...status.Kind) []status.Finding {
 		m.t.Fatalf("want %v, and the report says\n%s", want, page)
 	}
 	if signal, heard := m.pings.Load("nightly"); !heard ||
-		signal != map[bool]string{true: "fail"}[slices.Contains(want, status.Check)] {
+		signal != map[bool]string{true: "fail"}[len(want) > 0] {
 		m.t.Fatalf("want %v, and the ping is %q", want, signal)
 	}
 	return m.finds(want, "status")

@@ -1,28 +1,47 @@
 package cmd
 
 import (
+	"cmp"
+	"context"
 	"fmt"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
+// statement is what a person says about a restore, as typed.
+type statement struct {
+	backup, since, note string
+	replayed            []string
+	nothingLost         bool
+}
+
 func newRecover(a *app) *cobra.Command {
-	var since, note string
-	var nothingLost, snapshot bool
+	var said statement
+	var snapshot bool
 	c := &cobra.Command{
 		Use:   "recover",
 		Short: "After a restore or a fail-over: state which effects are in doubt, so that sending resumes",
 		Long: "After a restore, or a fail-over to a replica, the database may lack effects that were sent last. " +
 			"Reprise detects this and sends nothing until a person states which effects are in doubt. Without a " +
 			"flag this command shows whether that is the case.\n\n" +
+			"--backup takes the time of the backup, or the last moment that the replica had. Reprise works out which " +
+			"effects may have left since, and sends them to review: those of later events, of events that a live " +
+			"consumer had not read, of queues, and of applies that were open. A consumer without a checkpoint is taken " +
+			"to have been up to an hour behind; if it was more, add --since.\n" +
+			"--replayed adds the scope of an apply that was queued after the backup, by a person or a schedule. Reprise " +
+			"cannot know of those, and a later replay would repeat their effects.\n\n" +
 			"--since sends effects of events from that time on to review, unless the ledger has them: no replay " +
 			"and no live consumer sends them without a decision. This also applies to such events that are " +
-			"imported later. Choose a time before the first event whose effects were sent in the lost period. If a " +
+			"imported later. It is the time of an event, not of the backup: choose one before the first event whose " +
+			"effects were sent in the lost period. If a " +
 			"replay of older events ran then, that is earlier than the lost period itself. If an event has several " +
 			"effects of one kind, each of them goes to review when it is first to be sent.\n" +
 			"--nothing-lost states that the database has every effect that was sent: a replica that was up to " +
@@ -32,7 +51,9 @@ func newRecover(a *app) *cobra.Command {
 			"Limits: the command does not cover effects of events outside the archive, and does not stop a " +
 			"consumer that runs its own statements. Your answer is recorded in the chain of decisions.",
 		Example: "  reprise recover\n" +
-			"  reprise recover --since \"2026-10-14 03:00\" --note \"restored the backup of 03:00\"\n" +
+			"  reprise recover --backup \"2026-10-14 03:00\" --note \"restored the backup of 03:00\"\n" +
+			"  reprise recover --backup \"2026-10-14 03:00\" --replayed 2026-10-13..2026-10-14 --note \"the nightly apply ran\"\n" +
+			"  reprise recover --backup \"2026-10-14 03:00\" --since \"2026-10-13 18:00\" --note \"consumer down since 18:00\"\n" +
 			"  reprise recover --nothing-lost --note \"planned switch to db2, replication had caught up\"",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -42,80 +63,186 @@ func newRecover(a *app) *cobra.Command {
 			}
 			if snapshot {
 				if err := s.Interrupt(cmd.Context()); err != nil {
-					return err
+					return adviseRole(err, "reviewer")
 				}
+			}
+			if said.backup != "" || said.since != "" || said.nothingLost || len(said.replayed) > 0 {
+				return adviseRole(a.recoverFrom(cmd, said), "reviewer")
 			}
 			known, seen, err := s.Continuity(cmd.Context())
 			if err != nil {
 				return err
 			}
-			out := a.sheet(cmd)
-			if since == "" && !nothingLost {
-				if known {
-					out.line(asIs, message.NothingInDoubt())
-					return nil
-				}
-				out.line(text.Text{
-					"%s\nlast sign of a runner that it knows: %s", "%s\núltimo sinal de um executor que ele conhece: %s",
-				}, message.Interrupted(), seen)
-				return silent(exitPartial)
-			}
-			r := store.Recovery{Note: note}
-			switch {
-			case since != "" && nothingLost:
-				return usageError{bilingual.Errorf(
-					"--since and --nothing-lost exclude each other",
-					"--since e --nothing-lost se excluem",
-				)}
-			case note == "":
-				return usageError{bilingual.Errorf("--note must say why", "--note precisa dizer por quê")}
-			case since != "":
-				at, _, err := a.times().Instant(since)
-				if err != nil {
-					return usageError{fmt.Errorf("--since: %w", err)}
-				}
-				r.Since = &at
-			}
-			status := newStatusLine()
-			var marked int64
-			err = a.noted(cmd.Context(), func() error {
-				marked, err = s.Recover(cmd.Context(), r, func(n int64) {
-					status.show(out.say(text.Text{
-						"%s effects are in doubt so far", "%s efeitos em dúvida até agora",
-					}, n))
-				})
-				return err
-			})
-			status.done()
-			if err != nil {
-				return err
-			}
-			if r.Since == nil {
-				out.line(text.Text{
-					"on record: nothing was lost; effects are sent again",
-					"registrado: nada se perdeu; os efeitos voltam a ser enviados",
-				})
+			if known {
+				a.sheet(cmd).line(asIs, message.NothingInDoubt())
 				return nil
 			}
-			out.line(text.Text{
-				"%s effects of events since %s are in doubt now; all others are sent again",
-				"%s efeitos de eventos desde %s estão em dúvida agora; todos os outros voltam a ser enviados",
-			}, marked, r.Since)
-			if marked > 0 {
-				out.line(text.Text{
-					"settle them with: reprise review list --reason restaurado",
-					"decida-os com: reprise review list --reason restaurado",
-				})
-				return silent(exitPartial)
-			}
-			return nil
+			a.sheet(cmd).line(text.Text{
+				"%s\nlast sign of a runner that it knows: %s\nstate the time of the backup: reprise recover --backup TIME --note WHY",
+				"%s\núltimo sinal de um executor que ele conhece: %s\ninforme a hora do backup: reprise recover --backup HORA --note MOTIVO",
+			}, message.Interrupted(), seen)
+			return silent(exitPartial)
 		},
 	}
-	c.Flags().StringVar(&since, "since", "",
+	f := c.Flags()
+	f.StringVar(&said.backup, "backup", "", "`time` of the backup: date, local time, or timestamp with offset")
+	f.StringArrayVar(&said.replayed, "replayed", nil,
+		"with --backup: `scope` of an apply since then, as FROM..TO or positions A:B (repeat the flag for more)")
+	f.StringVar(&said.since, "since", "",
 		"events from this `time` on are in doubt: date, local time, or timestamp with offset")
-	c.Flags().BoolVar(&nothingLost, "nothing-lost", false, "nothing was sent that the database does not know")
-	c.Flags().BoolVar(&snapshot, "snapshot", false,
+	f.BoolVar(&said.nothingLost, "nothing-lost", false, "nothing was sent that the database does not know")
+	f.BoolVar(&snapshot, "snapshot", false,
 		"an earlier snapshot of the same disk was started, which looks like the same server")
-	c.Flags().StringVar(&note, "note", "", "`text` for the record: why")
+	f.StringVar(&said.note, "note", "", "`text` for the record: why")
 	return c
+}
+
+func (s statement) check() error {
+	switch {
+	case s.since != "" && s.nothingLost:
+		return bilingual.New("--since and --nothing-lost exclude each other", "--since e --nothing-lost se excluem")
+	case s.backup != "" && s.nothingLost:
+		return bilingual.New("--backup and --nothing-lost exclude each other", "--backup e --nothing-lost se excluem")
+	case s.backup == "" && len(s.replayed) > 0:
+		return bilingual.New("--replayed needs --backup", "--replayed exige --backup")
+	case strings.TrimSpace(s.note) == "":
+		return bilingual.New("--note must say why", "--note precisa dizer por quê")
+	}
+	return nil
+}
+
+// recovery reads a statement.
+func (a *app) recovery(said statement, now time.Time) (store.Recovery, error) {
+	r := store.Recovery{Note: said.note}
+	if err := said.check(); err != nil {
+		return r, err
+	}
+	if said.since != "" {
+		at, _, err := a.times().Instant(said.since)
+		if err != nil {
+			return r, fmt.Errorf("--since: %w", err)
+		}
+		r.Since = &at
+	}
+	if said.backup != "" {
+		at, _, err := a.times().Instant(said.backup)
+		if err != nil {
+			return r, fmt.Errorf("--backup: %w", err)
+		}
+		if at.After(now) {
+			return r, bilingual.Errorf("--backup: %s has not come yet", "--backup: %s ainda não chegou", said.backup)
+		}
+		r.Backup = &at
+	}
+	for _, typed := range said.replayed {
+		scope, ok := a.replayedScope(typed)
+		if !ok {
+			return r, bilingual.Errorf(
+				"--replayed %q: write two times as FROM..TO, or two positions as A:B, the earlier one first",
+				"--replayed %q: escreva dois momentos como DE..ATÉ, ou duas posições como A:B, em ordem crescente", typed)
+		}
+		r.Replayed = append(r.Replayed, scope)
+	}
+	return r, nil
+}
+
+// replayedScope reads a window or a range of positions, with the bounds of "replay queue".
+func (a *app) replayedScope(typed string) (s replay.Scope, ok bool) {
+	if from, to, window := strings.Cut(typed, ".."); window {
+		err := parseScope(&s, from, to, "", "", a.times())
+		return s, err == nil && s.From != nil && s.To != nil && s.From.Before(*s.To)
+	}
+	err := parseScope(&s, "", "", typed, "", a.times())
+	return s, err == nil && s.FirstPos != nil && *s.FirstPos <= *s.LastPos && *s.LastPos <= replay.MaxPosition
+}
+
+func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
+	ctx, out := cmd.Context(), a.sheet(cmd)
+	now, err := a.opened.Now(ctx)
+	if err != nil {
+		return err
+	}
+	r, err := a.recovery(said, now)
+	if err != nil {
+		return usageError{err}
+	}
+	covered, err := a.opened.Coverage(ctx) // afterwards applies go on
+	if err != nil {
+		return err
+	}
+	marked, err := a.markDoubts(ctx, out, r)
+	switch {
+	case err != nil:
+		return err
+	case r.Backup != nil:
+		out.line(text.Text{
+			"%s effects that may have left since the backup of %s are in doubt now; all others are sent again",
+			"%s efeitos que podem ter saído desde o backup de %s estão em dúvida agora; todos os outros voltam a ser enviados",
+		}, marked, r.Backup)
+		out.coverage(r, covered)
+	case r.Since != nil:
+		out.line(text.Text{
+			"%s effects of events since %s are in doubt now; all others are sent again",
+			"%s efeitos de eventos desde %s estão em dúvida agora; todos os outros voltam a ser enviados",
+		}, marked, r.Since)
+	default:
+		out.line(text.Text{
+			"on record: nothing was lost; effects are sent again",
+			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
+		})
+	}
+	if marked == 0 {
+		return nil
+	}
+	out.line(text.Text{
+		"settle them with: reprise review list --reason restaurado",
+		"decida-os com: reprise review list --reason restaurado",
+	})
+	return silent(exitPartial)
+}
+
+func (a *app) markDoubts(ctx context.Context, out sheet, r store.Recovery) (marked int64, err error) {
+	line := newStatusLine()
+	defer line.done()
+	err = a.noted(ctx, func() (err error) {
+		marked, err = a.opened.Recover(ctx, r, func(n int64) {
+			line.show(out.say(text.Text{"%s effects are in doubt so far", "%s efeitos em dúvida até agora"}, n))
+		})
+		return err
+	})
+	return marked, err
+}
+
+// coverage says what a recovery from the time of a backup has covered, and what it cannot know.
+func (s sheet) coverage(r store.Recovery, c store.Coverage) {
+	s.indent = "  "
+	from, lag := r.Backup, text.Text{"lag", "atraso"}
+	if r.Since != nil && r.Since.Before(*from) {
+		from = r.Since
+	}
+	s.fact(text.LabelEvents, text.Text{"since %s", "desde %s"}, from)
+	for _, handler := range c.Followed {
+		s.fact(lag, text.Text{
+			"%s: the events that its live consumer had not read", "%s: os eventos que o consumidor ao vivo não tinha lido",
+		}, handler)
+	}
+	for _, handler := range c.Blind {
+		s.fact(lag, text.Text{
+			"%s: no checkpoint, so also the events of %s before the backup",
+			"%s: sem checkpoint, por isso também os eventos de %s antes do backup",
+		}, handler, store.BlindLag)
+	}
+	s.fact(text.Text{"queues", "filas"},
+		text.Text{"the effects that waited or were given back", "os efeitos que esperavam ou foram devolvidos"})
+	s.fact(text.Text{"applies", "abertas"}, asIs,
+		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
+	for _, scope := range r.Replayed {
+		s.fact(text.Text{"replayed", "refeito"}, asIs, s.scope(scope))
+	}
+	s.line(text.Text{
+		"Reprise cannot know of applies that a person or a schedule queued after the backup. If one is missing above, " +
+			"run this command again with --snapshot and --replayed before you replay its events.",
+		"O Reprise não tem como saber de aplicações que uma pessoa ou um agendamento pôs na fila depois do backup. Se " +
+			"falta alguma acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela.",
+	})
 }

@@ -326,4 +326,9 @@ func (s *story) scrape() {
 		return true
 	})
 	s.steps("replay revert last --confirm last --json")
+	s.steps(`
+		stop --kind other --json
+		lift --kind none --note test --json
+		lift --kind other --note test --json
+		review discard nothing --dry-run --json`)
 }

@@ -31,8 +31,7 @@ func newReplay(a *app) *cobra.Command {
 		newReplayAcknowledge(a), newReplayDelete(a),
 		a.replayCommand("pause", "Stop a replay after the calls in flight; it keeps its checkpoints",
 			(*store.Store).Pause),
-		a.replayCommand("cancel", "End a replay for good, also a partial or failed one; what it did stays done",
-			(*store.Store).Cancel),
+		newReplayCancel(a),
 		newReplayResume(a))
 	return c
 }
@@ -329,65 +328,5 @@ func newReplayList(a *app) *cobra.Command {
 	}
 	c.Flags().IntVar(&q.Limit, "limit", 50, "maximum `number` of replays")
 	c.Flags().StringVar(&q.Text, "text", "", "only replays with this `text` in id, handler, state, mode, requester or approver; !text: without it")
-	return c
-}
-
-func (a *app) replayCommand(verb, short string,
-	do func(*store.Store, context.Context, string) (replay.Replay, error),
-) *cobra.Command {
-	return &cobra.Command{
-		Use: verb + " ID", Short: short, Example: "  reprise replay " + verb + " fix-14", Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
-			if err != nil {
-				return err
-			}
-			r, err := do(store, cmd.Context(), args[0])
-			if err != nil {
-				return err
-			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), r)
-			}
-			a.sheet(cmd).line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
-			return nil
-		},
-	}
-}
-
-func newReplayResume(a *app) *cobra.Command {
-	var limit int64
-	c := &cobra.Command{
-		Use: "resume ID", Short: "Resume a replay that was paused, or that ended partial or failed",
-		Long: "Resumes a replay that was paused, or that ended partial or failed; it repeats no effect. " +
-			"--limit-effects replaces the limit of an apply: after a limit of 10, a limit of 50 sends 40 more. " +
-			"With four-eyes on, the person who requested the simulation cannot raise it.",
-		Args:    cobra.ExactArgs(1),
-		Example: "  reprise replay resume fix-14\n  reprise replay resume fix-14 --limit-effects 0",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
-			if err != nil {
-				return err
-			}
-			var limits *replay.Limits
-			if cmd.Flags().Changed("limit-effects") {
-				limits = &replay.Limits{Effects: limit}
-			}
-			var r replay.Replay
-			err = a.noted(cmd.Context(), func() (err error) {
-				r, err = store.Resume(cmd.Context(), args[0], limits)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), r)
-			}
-			a.sheet(cmd).queued(r)
-			return nil
-		},
-	}
-	c.Flags().Int64Var(&limit, "limit-effects", 0, "new `limit` of effects (0: no limit)")
 	return c
 }

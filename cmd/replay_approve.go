@@ -113,9 +113,19 @@ func (s sheet) limit(r replay.Replay) {
 		return
 	}
 	s.fact(text.LabelLimit, asIs, s.N(text.LimitEffects, r.Limits.Effects))
-	if r.State == replay.Partial && r.Summary != nil &&
-		slices.ContainsFunc(r.Summary.Missing, message.Message.IsLimit) {
+	if r.State == replay.Partial && r.Summary != nil && !r.Closed() && hasRest(*r.Summary) {
 		s.under(text.Text{"send the rest: %s", "enviar o resto: %s"}, "reprise replay resume "+r.ID+" --limit-effects 0")
 		s.under(text.Text{"or end it: %s", "ou encerrar: %s"}, "reprise replay cancel "+r.ID)
 	}
+}
+
+// hasRest reports whether a higher limit may send more. Effects that waited for a decision and then met the limit only
+// count as pending.
+func hasRest(sum replay.Summary) bool {
+	for _, e := range sum.Effects {
+		if e.Pending > e.Barred {
+			return true
+		}
+	}
+	return slices.ContainsFunc(sum.Missing, message.Message.IsLimit)
 }

@@ -3,6 +3,7 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/tui/text"
@@ -15,27 +16,33 @@ func newReplayRevert(a *app) *cobra.Command {
 		Long: "Without --confirm it lists what would be restored, and the effects that were sent, which cannot " +
 			"be undone. If a correction is configured, a replay with a fixed handler corrects them. " +
 			"A row stays if others changed it, if the apply created it and others have filled a column of it or " +
-			"refer to it, or if the database refuses its former values.",
+			"refer to it, or if the database refuses its former values.\n\n" +
+			"The effects that the apply has not sent are withdrawn; those that may have left go to review.",
 		Example: "  reprise replay revert fix-14\n  reprise replay revert fix-14 --confirm fix-14",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			store, err := a.store(cmd.Context())
 			if err != nil {
 				return err
 			}
+			unsent, err := store.Unsent(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
 			if confirm != args[0] {
-				return a.previewRevert(cmd, store, args[0])
+				return a.previewRevert(cmd, store, args[0], unsent)
 			}
 			reverted, left, err := store.Revert(cmd.Context(), args[0])
 			if err != nil {
 				return err
 			}
 			if a.json {
-				return printJSON(cmd.OutOrStdout(), map[string]int64{"reverted": reverted, "left": left})
+				return printJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}
 			a.sheet(cmd).line(text.Text{
 				"%s orders are as before %s; %s were changed by others since, or are held by a constraint, and stay",
 				"%s pedidos estão como antes de %s; %s foram mudados por outros desde então, ou uma restrição os retém, e ficam",
 			}, reverted, args[0], left)
+			a.sheet(cmd).unsent(args[0], unsent)
 			return nil
 		},
 	}
@@ -44,7 +51,7 @@ func newReplayRevert(a *app) *cobra.Command {
 }
 
 // previewRevert describes the effects of a revert, and its limits.
-func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string) error {
+func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string, unsent query.Unsent) error {
 	p, err := st.Progress(cmd.Context(), id)
 	if err != nil {
 		return err
@@ -59,7 +66,9 @@ func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string) erro
 	}
 	sent := replay.SentBy(p.Replay, p.Total)
 	if a.json {
-		return printJSON(cmd.OutOrStdout(), map[string]any{"changed": t.Changed, "new": t.New, "sent": sent})
+		return printJSON(cmd.OutOrStdout(), map[string]any{
+			"changed": t.Changed, "new": t.New, "sent": sent, "unsent": unsent,
+		})
 	}
 	out := a.sheet(cmd)
 	out.fact(text.Text{"state", "estado"}, text.Text{
@@ -77,6 +86,7 @@ func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string) erro
 			out.under(text.RevertNothing, s.Kind)
 		}
 	}
+	out.unsent(id, unsent)
 	out.line(text.Text{
 		"nothing was changed; to do it: reprise replay revert %s --confirm %s",
 		"nada foi mudado; para fazê-lo: reprise replay revert %s --confirm %s",

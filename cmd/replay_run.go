@@ -28,6 +28,7 @@ func newReplayRun(a *app) *cobra.Command {
 					a.tell(warning)
 				}
 			}
+			a.warnOfRevert(cmd.Context(), args[0])
 			line := newStatusLine()
 			r, err := runner.Replay(cmd.Context(), args[0], func(p replay.Progress) { line.show(a.progressLine(p)) })
 			line.done()

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -118,6 +119,9 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 	out.fact(text.Text{"handler", "manipulador"}, asIs, r.Handler)
 	out.fact(text.LabelScope, asIs, out.scope(r.Scope))
 	out.limit(r)
+	if why := screen.NothingOwed(r); why != (text.Text{}) {
+		out.fact(text.LabelRest, why)
+	}
 	if r.Holder != "" {
 		out.fact(text.Text{"held by", "com"}, text.Text{"%s since %s", "%s desde %s"}, r.Holder, r.HolderSince)
 	}

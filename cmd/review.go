@@ -18,7 +18,7 @@ import (
 func newReview(a *app) *cobra.Command {
 	c := &cobra.Command{Use: "review", Short: "List, inspect and settle uncertain effects"}
 	c.AddCommand(newReviewList(a), newReviewShow(a), newReviewDecide(a), newReviewUndo(a), newReviewAsk(a),
-		newReviewResend(a), newReviewLog(a))
+		newReviewResend(a), newReviewDiscard(a), newReviewLog(a))
 	return c
 }
 
@@ -159,7 +159,7 @@ func newReviewShow(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, refused, err := refusedEntry(ctx, l, key)
+			standing, err := store.Standing(ctx, key)
 			if err != nil {
 				return err
 			}
@@ -170,7 +170,8 @@ func newReviewShow(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), map[string]any{
 					"uncertain": found, "effect": e, "event": event, "occurrences": occurrences,
 					"answer": thread.Exchanges[key].Answer, "context": thread.Exchanges[key].Context,
-					"decisions": decisions, "thread": thread, "refused": refused, "sent_key": sentKey,
+					"decisions": decisions, "thread": thread, "refused": standing.Refused, "sent_key": sentKey,
+					"standing": standing,
 				})
 			}
 			out := a.sheet(cmd)
@@ -180,12 +181,7 @@ func newReviewShow(a *app) *cobra.Command {
 				out.line(text.Text{"%s is not uncertain", "%s não está incerto"}, key)
 				out.indent = "  "
 			}
-			if refused {
-				out.fact(text.Text{"refused", "recusado"}, text.Text{
-					"by its provider; after a fix, reprise review resend sends it",
-					"pelo provedor; depois da correção, reprise review resend o envia",
-				})
-			}
+			out.standing(standing)
 			if thread.Behind > 0 {
 				out.fact(text.Text{"holds", "segura"}, text.HoldsOthers, thread.Behind)
 			}
@@ -198,6 +194,11 @@ func newReviewShow(a *app) *cobra.Command {
 				out.decisions(thread.Instead(e.Content), thread.Corrects(key))
 				if e.OnFailure == ledger.Release {
 					out.line(text.ResendSameKey)
+				}
+			}
+			if found || standing.Refused {
+				for _, caveat := range out.resendCaveats(standing) {
+					out.fact(text.Text{"warning", "atenção"}, asIs, caveat)
 				}
 			}
 			if eventErr == nil {
@@ -237,8 +238,7 @@ func (s *sheet) uncertain(e ledger.UncertainEffect) {
 	s.line(text.Text{"%s is uncertain since %s: %s", "%s está incerto desde %s: %s"}, e.Key, e.Since,
 		message.Word(e.Reason))
 	s.indent = "  "
-	s.fact(text.Text{"row", "linha"}, text.Text{"version %s (for --seen)", "versão %s (para --seen)"},
-		e.Version.UTC().Format(time.RFC3339Nano))
+	s.version(e.Version)
 	s.fact(text.Text{"decidable", "decidível"}, asIs, s.decidable(e))
 	s.fact(text.Text{"replay", "replay"}, text.Text{
 		"%s, %s attempts, on failure: %s", "%s, %s tentativas, em caso de falha: %s",
@@ -270,125 +270,4 @@ func (s sheet) decisions(instead *query.Outdated, corrects bool) {
 		what, warning := review.Follows(d.verdict, instead, corrects)
 		s.fact(text.Text{d.name, d.name}, asIs, strings.TrimSpace(s.S(what)+" "+s.S(warning)))
 	}
-}
-
-func newReviewDecide(a *app) *cobra.Command {
-	var d ledger.Decision
-	var seen string
-	c := &cobra.Command{
-		Use:   "decide EFFECT confirm|resend|discard",
-		Short: "Settle one uncertain effect, with a note",
-		Long: "Settles an effect whose outcome is unknown.\n\n" +
-			"  confirm  it was sent: nothing more is sent\n" +
-			"  resend   it was not sent: a runner sends it once more\n" +
-			"  discard  it must never be sent; also for a refused effect behind which others wait\n\n" +
-			"With --seen the decision is refused if the row has changed since you saw it; without --seen it applies to the current " +
-			"row. A row can be decided once no call can be in flight. --force decides earlier and is recorded: a call in flight " +
-			"may then be repeated.\n\nconfirm --receipt records what a refund or another later effect needs to name this one, " +
-			"also for an effect that is done already.",
-		Example: "  reprise review decide ev-17:notificar-vendedor confirm --note \"seller shows the message\"",
-		Args:    cobra.ExactArgs(2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			verdict, ok := map[string]ledger.Verdict{
-				"confirm": ledger.Confirm, "resend": ledger.Resend, "discard": ledger.Discard,
-				string(ledger.Confirm): ledger.Confirm, string(ledger.Resend): ledger.Resend,
-				string(ledger.Discard): ledger.Discard,
-			}[args[1]]
-			if !ok {
-				return usageError{bilingual.Errorf(
-					"decision %q: confirm, resend or discard",
-					"decisão %q: confirm, resend ou discard",
-					args[1],
-				)}
-			}
-			d.Key, d.Verdict, d.Origin = args[0], verdict, origin(a.version)
-			l, err := a.ledger(cmd.Context())
-			if err != nil {
-				return err
-			}
-			store, err := a.store(cmd.Context())
-			if err != nil {
-				return err
-			}
-			if cmd.Flags().Changed("receipt") {
-				if err := a.checkReceipt(cmd.Context(), l, d); err != nil {
-					return err
-				}
-			}
-			if seen != "" {
-				if d.Seen, err = time.Parse(time.RFC3339Nano, seen); err != nil {
-					return usageError{bilingual.Errorf(
-						"--seen %q: the row version that review show prints",
-						"--seen %q: a versão da linha, como review show a mostra",
-						seen,
-					)}
-				}
-			} else {
-				e, _, err := l.UncertainByKey(cmd.Context(), d.Key)
-				if err != nil {
-					return err
-				}
-				d.Seen = e.Version // matches no row: refused, and recorded as such
-				if entry, refused, err := refusedEntry(cmd.Context(), l, d.Key); err != nil {
-					return err
-				} else if refused {
-					d.Seen = entry.Since
-				}
-			}
-			about, err := store.About(cmd.Context(), []string{d.Key})
-			if err != nil {
-				return err
-			}
-			var rec ledger.DecisionRecord
-			err = a.noted(cmd.Context(), func() (err error) {
-				rec, err = store.Decide(cmd.Context(), l, d)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), rec)
-			}
-			out := a.sheet(cmd)
-			out.line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, digits(rec.ID), rec.Reviewer,
-				rec.Verdict, rec.Key)
-			if rec.Requested {
-				out.line(text.Text{
-					"nothing happens yet: a second person must decide the same",
-					"nada acontece ainda: uma segunda pessoa precisa decidir o mesmo",
-				})
-				if d.Receipt != "" {
-					out.line(text.Text{"that person must give the receipt", "essa pessoa precisa informar o recibo"})
-				}
-				return silent(exitPartial)
-			}
-			_, warning := review.Follows(verdict, about[0].Instead(), about[0].Corrects)
-			if rec.Reason == string(ledger.Refused) && verdict == ledger.Resend {
-				warning = text.RefusedWhat
-			}
-			if warning != (text.Text{}) {
-				out.line(warning)
-			}
-			if n := about[0].Behind; n > 0 {
-				out.line(goOn, n)
-			}
-			if verdict == ledger.Resend && a.contractOf(d.Key).Deduplicates {
-				out.line(text.ResendSameKey)
-			}
-			if verdict == ledger.Resend {
-				out.line(text.Text{
-					"the runner sends it: a running \"reprise run\", or the next \"reprise run --once\"",
-					"o executor o envia: um \"reprise run\" em execução, ou o próximo \"reprise run --once\"",
-				})
-			}
-			return nil
-		},
-	}
-	f := c.Flags()
-	f.StringVar(&d.Note, "note", "", "`text` that says why (required)")
-	f.StringVar(&d.Receipt, "receipt", "", "with confirm: the provider's `id` for the effect, or its answer as a JSON object")
-	f.StringVar(&seen, "seen", "", "`version` of the row that you saw, as review show prints it")
-	f.BoolVar(&d.Force, "force", false, "decide while a call may still be in flight")
-	return c
 }

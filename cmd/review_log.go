@@ -1,22 +1,22 @@
 package cmd
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
 
 func newReviewLog(a *app) *cobra.Command {
 	var limit int
+	var stops bool
 	c := &cobra.Command{
 		Use: "log", Short: "List decisions with person and reason, newest first",
 		Example: "  reprise review log --limit 20", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			l, err := a.ledger(cmd.Context())
-			if err != nil {
-				return err
-			}
-			list, err := l.DecisionLog(cmd.Context(), 0, limit)
+			list, err := a.decisionLog(cmd.Context(), stops, limit)
 			if err != nil {
 				return err
 			}
@@ -41,11 +41,31 @@ func newReviewLog(a *app) *cobra.Command {
 				}
 				rows[i] = []any{digits(d.ID), d.At, verdict, d.Reviewer, d.Key, d.Note}
 			}
+			subject := text.ColEffect
+			if stops {
+				subject = text.Text{"OF", "DE"}
+			}
 			return out.table([]text.Text{
-				{"NUMBER", "NÚMERO"}, {"AT", "QUANDO"}, text.ColDecision, text.ColBy, text.ColEffect, text.ColNote,
+				{"NUMBER", "NÚMERO"}, {"AT", "QUANDO"}, text.ColDecision, text.ColBy, subject, text.ColNote,
 			}, rows)
 		},
 	}
 	c.Flags().IntVar(&limit, "limit", 100, "maximum `number` of decisions")
+	c.Flags().BoolVar(&stops, "stops", false, "list emergency stops, their ends and forgotten live consumers instead")
 	return c
+}
+
+func (a *app) decisionLog(ctx context.Context, stops bool, limit int) ([]ledger.DecisionRecord, error) {
+	if stops {
+		st, err := a.store(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return st.StopLog(ctx, limit)
+	}
+	l, err := a.ledger(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return l.DecisionLog(ctx, 0, limit)
 }

@@ -72,6 +72,9 @@ var trials = map[string]trial{
 	"schedule run":   {args: "schedule run nightly", may: "owner runner operator"},
 	"import":         {args: "import FILE", may: "owner operator"},
 	"review resend":  {args: "review resend --all --dry-run", may: anybody}, // as effects, then review decide
+	"review discard": {args: "review discard --all --dry-run", may: anybody},
+	"stop":           {args: "stop --kind other", may: "owner runner operator reviewer"},
+	"lift":           {args: "lift --kind none --note n", may: "owner runner operator reviewer", codes: []int{exitRefused}},
 	"review decide":  {args: "review decide ev-3:" + notify + " resend --note n --force", may: "owner reviewer"},
 	"review undo":    {args: "review undo DECISION --note n", may: "owner reviewer"},
 	// of checks

@@ -3,7 +3,6 @@ package cmd
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,7 +28,7 @@ func newRun(a *app) *cobra.Command {
 			"and prints a summary. The first pass fires only the newest slot inside its deadline. Use --once from " +
 			"cron or a systemd timer: it needs no terminal and no standard input.\n" +
 			"Only one pass works a database at a time: a second one names the first and exits with 4. A pass exits with 3 " +
-			"if something needs a person, if the rest has to wait (for a retry, for instance), or if its time is over. " +
+			"if \"reprise status\" finds something that needs a person, if the rest has to wait (for a retry, for instance), or if its time is over. " +
 			"It says what waits and why, and the next pass continues.",
 		Example: "  reprise run\n  */10 * * * * reprise run --once --config /etc/reprise/reprise.toml",
 		Args:    cobra.NoArgs,
@@ -38,6 +37,7 @@ func newRun(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			runner.Watch(a.config.StatusQuery(time.Time{}))
 			if courier := a.config.OpenCourier(a.pool, a.opened); courier != nil {
 				runner.SendReports(courier)
 			}
@@ -78,32 +78,26 @@ func newRun(a *app) *cobra.Command {
 	return c
 }
 
-// watched are the findings that a pass reports beside the results of its own work: under cron nothing else may look.
-var watched = []status.Kind{
-	status.Source, status.Check, status.Archive, status.LiveLag, status.LivePoison, status.Slots, status.Reports,
-}
-
 // passResult is the JSON of a pass.
 type passResult struct {
 	runner.OnceReport
 	Needs []status.Finding
 }
 
+// leavesWork reports whether a pass leaves work that waits. The status calls that normal, and a caller wants to know.
+func leavesWork(report runner.OnceReport) bool {
+	left := report.Interrupted || report.TimeUp || len(report.Waiting) > 0 || report.Sweep.LeftOver > 0 ||
+		len(report.Sweep.Stuck) > 0
+	for _, r := range report.Sources {
+		left = left || r.Muted > 0 || !r.Waiting.IsZero()
+	}
+	return left
+}
+
 func (a *app) printOnce(cmd *cobra.Command, report runner.OnceReport) error {
 	night, unread := a.status(cmd.Context(), "24h") // the summary is printed all the same
-	needs := slices.DeleteFunc(night.Needs, func(f status.Finding) bool { return !slices.Contains(watched, f.Kind) })
-	partial := len(needs) > 0 || report.Interrupted || report.TimeUp || len(report.Waiting) > 0 ||
-		report.Sweep.LeftOver > 0
-	for _, r := range report.Replays {
-		partial = partial || !r.Well()
-	}
-	partial = partial || len(report.Sweep.Stuck) > 0
-	for _, r := range report.Sources {
-		partial = partial || r.Muted > 0 || !r.Waiting.IsZero()
-	}
-	for _, n := range report.Sweep.Uncertain {
-		partial = partial || n > 0
-	}
+	needs := night.RunnerNeeds()
+	partial := len(needs) > 0 || leavesWork(report)
 	if a.json {
 		if err := printJSON(cmd.OutOrStdout(), passResult{report, needs}); err != nil {
 			return err
@@ -152,7 +146,8 @@ func newSweep(a *app) *cobra.Command {
 		Short: "Sweep once: settle abandoned reservations, ask providers about uncertain effects",
 		Long: "Settles every reservation older than the sweep age. If the provider does not deduplicate, the effect becomes uncertain " +
 			"and goes to review. If it does, and its window is open, the effect is sent again from the archived event. Kinds " +
-			"without a policy on this host are listed and left alone.",
+			"without a policy on this host are listed and left alone.\n\nAn effect that nothing wants any more, or whose " +
+			"apply was cancelled or reverted, is withdrawn; if it may have left, it goes to review.",
 		Example: "  reprise sweep --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -176,6 +171,12 @@ func newSweep(a *app) *cobra.Command {
 }
 
 func (s sheet) sweepDetails(r send.SweepReport) {
+	if r.Withdrawn > 0 {
+		s.line(text.Text{
+			"  %s withdrawn: they never left, and nothing wants them any more",
+			"  %s retirados: nunca saíram, e nada mais os pede",
+		}, r.Withdrawn)
+	}
 	for reason, n := range r.Uncertain {
 		s.line(text.Text{"  %s to review: %s", "  %s para revisão: %s"}, n, message.Word(reason))
 	}

@@ -23,14 +23,14 @@ var groups = map[string][]group{
 		{text.Text{"Commands to start:", "Comandos para começar:"}, "demo init doctor config up down help"},
 		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay tui explain history handler import"},
 		{text.Text{"Commands to review:", "Comandos para revisar:"}, "review effects report"},
-		{text.Text{"Commands to operate:", "Comandos para operar:"}, "status run schedule source live verify sweep"},
+		{text.Text{"Commands to operate:", "Comandos para operar:"}, "status stop lift run schedule source live verify sweep"},
 		{
 			text.Text{"Commands to administer:", "Comandos para administrar:"},
 			"migrate roles four-eyes ledger purge recover chain provider completion",
 		},
 	},
 	"reprise replay": {{ungrouped, "list show queue run diff approve pause resume cancel"}},
-	"reprise review": {{ungrouped, "list show decide"}},
+	"reprise review": {{ungrouped, "list show decide resend discard"}},
 	"reprise source": {{ungrouped, "list pull verify rejects retry"}},
 }
 

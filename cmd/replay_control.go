@@ -1,0 +1,137 @@
+package cmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (a *app) replayCommand(verb, short string,
+	do func(*store.Store, context.Context, string) (replay.Replay, error),
+) *cobra.Command {
+	return &cobra.Command{
+		Use: verb + " ID", Short: short, Example: "  reprise replay " + verb + " fix-14", Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			store, err := a.store(cmd.Context())
+			if err != nil {
+				return err
+			}
+			r, err := do(store, cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			if a.json {
+				return printJSON(cmd.OutOrStdout(), r)
+			}
+			a.sheet(cmd).line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			return nil
+		},
+	}
+}
+
+func newReplayResume(a *app) *cobra.Command {
+	var limit int64
+	c := &cobra.Command{
+		Use: "resume ID", Short: "Resume a replay that was paused, or that ended partial or failed",
+		Long: "Resumes a replay that was paused, or that ended partial or failed; it repeats no effect. " +
+			"--limit-effects replaces the limit of an apply: after a limit of 10, a limit of 50 sends 40 more. " +
+			"With four-eyes on, the person who requested the simulation cannot raise it.\n\n" +
+			"An apply that was reverted writes its state again, and sends its effects.",
+		Args:    cobra.ExactArgs(1),
+		Example: "  reprise replay resume fix-14\n  reprise replay resume fix-14 --limit-effects 0",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			store, err := a.store(cmd.Context())
+			if err != nil {
+				return err
+			}
+			var limits *replay.Limits
+			if cmd.Flags().Changed("limit-effects") {
+				limits = &replay.Limits{Effects: limit}
+			}
+			a.warnOfRevert(cmd.Context(), args[0])
+			var r replay.Replay
+			err = a.noted(cmd.Context(), func() (err error) {
+				r, err = store.Resume(cmd.Context(), args[0], limits)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if a.json {
+				return printJSON(cmd.OutOrStdout(), r)
+			}
+			a.sheet(cmd).queued(r)
+			return nil
+		},
+	}
+	c.Flags().Int64Var(&limit, "limit-effects", 0, "new `limit` of effects (0: no limit)")
+	return c
+}
+
+// warnOfRevert warns before a reverted apply goes on. If it cannot be read, the command itself reports that.
+func (a *app) warnOfRevert(ctx context.Context, id string) {
+	r, err := a.opened.Replay(ctx, id)
+	if err == nil && r.StaysReverted() && (r.State == replay.Partial || r.State == replay.Failed) {
+		a.tell(bilingual.Errorf(
+			"warning: %s was reverted; going on with it writes its state again, and sends its effects",
+			"atenção: %s foi revertido; continuá-lo grava o estado de novo, e envia os seus efeitos", id))
+	}
+}
+
+func newReplayCancel(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "cancel ID", Short: "End a replay for good, also a partial or failed one; what it did stays done",
+		Long: "Ends a replay after the calls in flight. Written state and sent effects stay. The effects that an " +
+			"apply has not sent are withdrawn, and a later replay may send them; those that may have left go to review.",
+		Example: "  reprise replay cancel fix-14", Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			st, err := a.store(cmd.Context())
+			if err != nil {
+				return err
+			}
+			unsent, err := st.Unsent(cmd.Context(), args[0]) // afterwards they are gone
+			if err != nil {
+				return err
+			}
+			r, err := st.Cancel(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			if a.json {
+				return printJSON(cmd.OutOrStdout(), struct {
+					replay.Replay
+					Unsent query.Unsent
+				}{r, unsent})
+			}
+			out := a.sheet(cmd)
+			out.line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			if r.Mode == replay.Apply {
+				out.unsent(r.ID, unsent)
+			}
+			return nil
+		},
+	}
+}
+
+// unsent says what a cancellation or a revert makes of the effects that an apply has not sent.
+func (s sheet) unsent(id string, n query.Unsent) {
+	s.fact(text.Text{"unsent", "retirados"}, text.Text{
+		"%s waiting effects are withdrawn, and the apply begins no others",
+		"%s efeitos em espera são retirados, e a aplicação não começa outros",
+	}, n.Withdrawn)
+	if n.ToReview > 0 {
+		s.under(text.Text{
+			"%s may have left, and go to review: reprise review list --replay %s",
+			"%s podem ter saído, e vão para a revisão: reprise review list --replay %s",
+		}, n.ToReview, id)
+	}
+	if n.InFlight > 0 {
+		s.under(text.Text{"%s calls in flight finish", "%s chamadas em curso terminam"}, n.InFlight)
+	}
+}

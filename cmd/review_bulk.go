@@ -1,0 +1,232 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// bulk decides the same about refused or waiting effects, each by a decision of its own.
+type bulk struct {
+	bulkResult
+	decided int64    // in a dry run: selected
+	caveats []string // each once
+
+	data    dashboardData
+	out     sheet
+	verdict ledger.Verdict
+
+	note, since  string
+	all, waiting bool
+	filter       query.Effects
+}
+
+type bulkResult struct {
+	Requested int64 // wait for a second person
+	Failed    []notDecided
+	DryRun    bool
+}
+
+type notDecided struct {
+	Key   string
+	Error message.Message
+}
+
+func newBulk(a *app, verdict ledger.Verdict) *bulk {
+	return &bulk{bulkResult: bulkResult{Failed: []notDecided{}}, data: dashboardData{app: a}, verdict: verdict}
+}
+
+// command gives a command the selection flags and the work.
+func (b *bulk) command(c *cobra.Command) *cobra.Command {
+	c.RunE = b.run
+	f, q := c.Flags(), &b.filter
+	f.StringVar(&b.note, "note", "", "`text` that says why (required)")
+	f.BoolVar(&b.all, "all", false, "all effects that match the filters")
+	f.BoolVar(&b.DryRun, "dry-run", false, "only count them")
+	f.StringVar(&q.Kind, "kind", "", "only this `kind` of effect")
+	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; ao-vivo is the live consumer")
+	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
+	f.StringVar(&q.Text, "text", "", "only effects with this `text`, as in reprise effects")
+	f.StringVar(&b.since, "since", "", "only what changed since this `time`: a duration such as 8h, a date, or a time")
+	return c
+}
+
+func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
+	ctx, a, q := cmd.Context(), b.data.app, b.filter
+	if b.all == (len(keys) > 0) || !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since != "" {
+		return usageError{bilingual.Errorf("name effects, or use --all with any filters",
+			"indique os efeitos, ou use --all, com ou sem filtros")}
+	}
+	if strings.TrimSpace(b.note) == "" && !b.DryRun {
+		return usageError{bilingual.Errorf("--note: say why", "--note: diga por quê")}
+	}
+	if b.data.Ledger, err = a.ledger(ctx); err != nil {
+		return err
+	}
+	if b.data.Store, err = a.store(ctx); err != nil {
+		return err
+	}
+	if b.since != "" {
+		if q.Since, err = a.since(ctx, "--since", b.since); err != nil {
+			return err
+		}
+	}
+	q.Outcome, q.Reason, q.Reasons = "refused", message.Reason(q.Reason), message.Reasons(q.Text)
+	if b.waiting {
+		q.Outcome = "waiting"
+	}
+	b.out = a.sheet(cmd)
+	if b.all {
+		err = b.matching(ctx, q)
+	} else {
+		err = b.named(ctx, keys)
+	}
+	return cmp.Or(adviseRole(err, "reviewer"), b.report()) // decisions before an error stand, and are reported
+}
+
+// matching pages in the list's order. Refused effects come newest first, so one that is refused again meanwhile is not
+// met twice.
+func (b *bulk) matching(ctx context.Context, q query.Effects) error {
+	line := newStatusLine()
+	defer line.done()
+	for {
+		page, err := b.data.Store.Effects(ctx, q)
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		for _, e := range page {
+			standing, err := b.data.Standing(ctx, e.Key)
+			if err != nil {
+				return err
+			}
+			if e.Reason == message.Withdrawn || b.waiting && !standing.Waits() {
+				continue
+			}
+			if err := b.decide(ctx, e, standing); err != nil {
+				return err
+			}
+		}
+		q.After = &page[len(page)-1]
+		line.show(b.out.say(text.Text{"%s: %s effects", "%s: %s efeitos"}, b.verdict, b.decided+b.Requested))
+	}
+}
+
+func (b *bulk) named(ctx context.Context, keys []string) error {
+	for _, key := range keys {
+		standing, err := b.data.Standing(ctx, key)
+		if err != nil {
+			return err
+		}
+		entry, refused, err := refusedEntry(ctx, b.data.Ledger, key)
+		switch {
+		case err != nil:
+		case b.waiting && !standing.Waits():
+			b.fail(key, bilingual.New("no waiting effect has this key; reprise effects --outcome waiting lists them",
+				"nenhum efeito em espera tem esta chave; reprise effects --outcome waiting os lista"))
+		case !b.waiting && !refused:
+			b.fail(key, bilingual.New("no refused effect has this key; reprise effects lists them",
+				"nenhum efeito recusado tem esta chave; reprise effects os lista"))
+		default:
+			err = b.decide(ctx, query.Effect{Key: key, At: standing.Seen(), Content: entry.Content}, standing)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// decide decides about one effect. It returns only errors that would meet the next effect too.
+func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standing) error {
+	if b.verdict == ledger.Resend {
+		if replay.IsPurged(e.Content) {
+			b.fail(e.Key, message.NewError(message.PurgedEvent()))
+			return nil
+		}
+		for _, caveat := range b.out.resendCaveats(standing) {
+			if !slices.Contains(b.caveats, caveat) {
+				b.caveats = append(b.caveats, caveat)
+			}
+		}
+	}
+	if b.DryRun {
+		b.decided++
+		return nil
+	}
+	rec, err := b.data.Decide(ctx, ledger.Decision{
+		Key: e.Key, Verdict: b.verdict, Note: b.note, Seen: e.At, Origin: origin(b.data.app.version),
+	})
+	switch {
+	case ledger.DecisionRefused(err):
+		b.fail(e.Key, err)
+	case err != nil:
+		return err
+	case rec.Requested:
+		b.Requested++
+	default:
+		b.decided++
+	}
+	return nil
+}
+
+func (b *bulk) fail(key string, why error) {
+	b.Failed = append(b.Failed, notDecided{key, message.Of(why)})
+}
+
+// report prints the result, and returns its exit code.
+func (b *bulk) report() error {
+	var result any = resending{b.decided, b.bulkResult}
+	if b.verdict == ledger.Discard {
+		result = discarding{b.decided, b.bulkResult}
+	}
+	if !b.data.app.json {
+		b.print()
+	} else if err := printJSON(b.out.w, result); err != nil {
+		return err
+	}
+	switch {
+	case len(b.Failed) > 0 && b.decided+b.Requested == 0:
+		return silent(exitRefused)
+	case len(b.Failed) > 0 || b.Requested > 0:
+		return silent(exitPartial)
+	}
+	return nil
+}
+
+func (b *bulk) print() {
+	out := b.out
+	for _, f := range b.Failed {
+		out.line(text.Text{"%s: %s", "%s: %s"}, f.Key, f.Error)
+	}
+	for _, caveat := range b.caveats {
+		out.line(text.Text{"warning: %s", "atenção: %s"}, caveat)
+	}
+	done, follows := text.RefusedReleased, []text.Text{text.RefusedWhat, text.ResendSameKey}
+	switch {
+	case b.DryRun && b.waiting:
+		done = text.Text{"waiting effects selected: %s; nothing changed", "efeitos em espera selecionados: %s; nada mudou"}
+	case b.DryRun:
+		done = text.Text{"refused effects selected: %s; nothing changed", "efeitos recusados selecionados: %s; nada mudou"}
+	case b.verdict == ledger.Discard:
+		done, follows = text.GiveUpDone, []text.Text{text.DiscardAll}
+	}
+	out.line(done, b.decided)
+	if b.Requested > 0 {
+		out.line(text.RefusedRequested, b.Requested)
+	}
+	if b.decided > 0 && !b.DryRun {
+		for _, sentence := range follows {
+			out.line(sentence)
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package cmd
+
+import (
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/screen/review"
+	"reprise.dev/reprise/tui/text"
+)
+
+func newReviewDecide(a *app) *cobra.Command {
+	var d ledger.Decision
+	var seen string
+	c := &cobra.Command{
+		Use:   "decide EFFECT confirm|resend|discard",
+		Short: "Settle one uncertain effect, with a note",
+		Long: "Settles an effect whose outcome is unknown.\n\n" +
+			"  confirm  it was sent: nothing more is sent\n" +
+			"  resend   it was not sent: a runner sends it once more\n" +
+			"  discard  it must never be sent; also for an effect that was refused, was given back or waits\n\n" +
+			"With --seen the decision is refused if the row has changed since you saw it; without --seen it applies to the current " +
+			"row. A row can be decided once no call can be in flight. --force decides earlier and is recorded: a call in flight " +
+			"may then be repeated.\n\nconfirm --receipt records what a refund or another later effect needs to name this one, " +
+			"also for an effect that is done already.",
+		Example: "  reprise review decide ev-17:notificar-vendedor confirm --note \"seller shows the message\"",
+		Args:    cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			verdict, ok := map[string]ledger.Verdict{
+				"confirm": ledger.Confirm, "resend": ledger.Resend, "discard": ledger.Discard,
+				string(ledger.Confirm): ledger.Confirm, string(ledger.Resend): ledger.Resend,
+				string(ledger.Discard): ledger.Discard,
+			}[args[1]]
+			if !ok {
+				return usageError{bilingual.Errorf(
+					"decision %q: confirm, resend or discard",
+					"decisão %q: confirm, resend ou discard",
+					args[1],
+				)}
+			}
+			d.Key, d.Verdict, d.Origin = args[0], verdict, origin(a.version)
+			l, err := a.ledger(cmd.Context())
+			if err != nil {
+				return err
+			}
+			store, err := a.store(cmd.Context())
+			if err != nil {
+				return err
+			}
+			if cmd.Flags().Changed("receipt") {
+				if err := a.checkReceipt(cmd.Context(), l, d); err != nil {
+					return err
+				}
+			}
+			standing, err := store.Standing(cmd.Context(), d.Key)
+			if err != nil {
+				return err
+			}
+			if verdict == ledger.Discard || !standing.Waits() {
+				d.Seen = standing.Seen() // if it matches no row: refused, and recorded as such
+			}
+			if seen != "" {
+				if d.Seen, err = time.Parse(time.RFC3339Nano, seen); err != nil {
+					return usageError{bilingual.Errorf(
+						"--seen %q: the row version that review show prints",
+						"--seen %q: a versão da linha, como review show a mostra",
+						seen,
+					)}
+				}
+			}
+			about, err := store.About(cmd.Context(), []string{d.Key})
+			if err != nil {
+				return err
+			}
+			var rec ledger.DecisionRecord
+			err = a.noted(cmd.Context(), func() (err error) {
+				rec, err = store.Decide(cmd.Context(), l, d)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if a.json {
+				return printJSON(cmd.OutOrStdout(), rec)
+			}
+			out := a.sheet(cmd)
+			out.line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, digits(rec.ID), rec.Reviewer,
+				rec.Verdict, rec.Key)
+			if rec.Requested {
+				out.line(text.Text{
+					"nothing happens yet: a second person must decide the same",
+					"nada acontece ainda: uma segunda pessoa precisa decidir o mesmo",
+				})
+				if d.Receipt != "" {
+					out.line(text.Text{"that person must give the receipt", "essa pessoa precisa informar o recibo"})
+				}
+				return silent(exitPartial)
+			}
+			_, warning := review.Follows(verdict, about[0].Instead(), about[0].Corrects)
+			if rec.Reason == string(ledger.Refused) && verdict == ledger.Resend {
+				warning = text.RefusedWhat
+			}
+			if warning != (text.Text{}) {
+				out.line(warning)
+			}
+			if verdict == ledger.Resend {
+				for _, caveat := range out.resendCaveats(standing) {
+					out.line(text.Text{"warning: %s", "atenção: %s"}, caveat)
+				}
+			}
+			if n := about[0].Behind; n > 0 {
+				out.line(goOn, n)
+			}
+			if verdict == ledger.Resend && a.contractOf(d.Key).Deduplicates {
+				out.line(text.ResendSameKey)
+			}
+			if verdict == ledger.Resend {
+				out.line(text.Text{
+					"the runner takes it up: a running \"reprise run\", or the next \"reprise run --once\"",
+					"o executor o assume: um \"reprise run\" em execução, ou o próximo \"reprise run --once\"",
+				})
+			}
+			return nil
+		},
+	}
+	f := c.Flags()
+	f.StringVar(&d.Note, "note", "", "`text` that says why (required)")
+	f.StringVar(&d.Receipt, "receipt", "", "with confirm: the provider's `id` for the effect, or its answer as a JSON object")
+	f.StringVar(&seen, "seen", "", "`version` of the row that you saw, as review show prints it")
+	f.BoolVar(&d.Force, "force", false, "decide while a call may still be in flight")
+	return c
+}

@@ -1,0 +1,73 @@
+package cmd
+
+import (
+	"time"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/screen/review"
+	"reprise.dev/reprise/tui/text"
+)
+
+// standing says that an effect was refused, waits, was given back or was withdrawn, and what a person can do.
+func (s sheet) standing(e query.Standing) {
+	withdrawn := text.Text{"withdrawn", "retirado"}
+	switch why := e.Withdrawn.Explain(s.Language); {
+	case e.Withdrawn != "" && e.State == ledger.Uncertain:
+		s.fact(withdrawn, text.Text{"%s, but it may have left before", "%s, mas ele pode ter saído antes"}, why)
+	case e.Withdrawn != "":
+		s.fact(withdrawn, asIs, why)
+		if !e.Refused {
+			s.under(text.Text{
+				"it never left, and there is nothing to decide; a replay that wants it sends it",
+				"nunca saiu, e não há o que decidir; um replay que o peça o envia",
+			})
+		}
+	case e.Refused:
+		s.fact(text.Text{"refused", "recusado"}, text.Text{
+			"by its provider; after a fix, reprise review resend sends it, or reprise review discard gives it up",
+			"pelo provedor; depois da correção, reprise review resend o envia, ou reprise review discard desiste dele",
+		})
+	case e.WaitsSince != nil:
+		s.fact(text.Text{"waits", "espera"}, text.Text{"in the queue of %s since %s: %s", "na fila de %s desde %s: %s"},
+			e.Execution, e.WaitsSince, e.Reason.Explain(s.Language))
+	case e.GivenBack:
+		s.fact(text.Text{"waits", "espera"}, text.Text{
+			"given back by %s at %s, for another attempt", "devolvido por %s em %s, para outra tentativa",
+		}, e.Execution, e.Version)
+	}
+	if e.Waits() {
+		s.under(text.Text{
+			"it is sent when nothing holds it any more; reprise review discard --waiting gives it up",
+			"é enviado quando nada mais o retiver; reprise review discard --waiting desiste dele",
+		})
+	}
+	if e.Waits() || e.Refused {
+		s.version(e.Seen())
+	}
+}
+
+func (s sheet) version(seen time.Time) {
+	s.fact(text.Text{"row", "linha"}, text.Text{"version %s (for --seen)", "versão %s (para --seen)"},
+		seen.UTC().Format(time.RFC3339Nano))
+}
+
+// resendCaveats lists why a resend does not simply leave.
+func (s sheet) resendCaveats(e query.Standing) (caveats []string) {
+	if e.ApplyEnded {
+		caveats = append(caveats, s.say(text.Text{
+			"Its apply %s was cancelled or reverted. A resend leaves all the same, as the reviewer's own call.",
+			"A aplicação %s foi cancelada ou revertida. Um reenvio sai mesmo assim, por conta do revisor.",
+		}, e.Execution))
+	}
+	if e.ApplyPaused {
+		caveats = append(caveats, s.say(text.Text{
+			"Its apply %s is paused. A resend waits until the apply is resumed.",
+			"A aplicação %s está pausada. Um reenvio espera até que ela seja retomada.",
+		}, e.Execution))
+	}
+	if caveat := review.Unwanted(e.Withdrawn); caveat != (text.Text{}) {
+		caveats = append(caveats, s.S(caveat))
+	}
+	return caveats
+}
