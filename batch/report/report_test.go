@@ -118,7 +118,7 @@ func TestWrite_SaysAll(t *testing.T) {
 	r := reports(t)[0]
 	text := write(t, r, report.Text)
 	for _, want := range []string{
-		": partial", "1 event could not be processed", "1 effect was refused",
+		": partial", "1 of 5 events could not be processed", "1 effect was refused",
 		"reprise effects --outcome refused --replay " + r.Replay.ID,
 		"Largest changes", "5.00", "Sent with another value", "Events that could not be processed", "Decisions",
 		"confirm",
