@@ -330,5 +330,5 @@ func (s *story) scrape() {
 		stop --kind other --json
 		lift --kind none --note test --json
 		lift --kind other --note test --json
-		review discard nothing --dry-run --json`)
+		review discard nothing --note test --json`)
 }
