@@ -90,7 +90,8 @@ type Unsent struct {
 const unsentSQL = `
 	select count(*) filter (where free and not pode_ter_saido) + (
 			select count(*) from efeito_espera w
-			where execucao_id = $1 and not exists (select from efeito_aplicado where chave = w.chave offset 0)) as withdrawn,
+			where execucao_id = $1 and not exists (select from efeito_aplicado where chave = w.chave offset 0)
+		) as withdrawn,
 		count(*) filter (where free and pode_ter_saido) as to_review, count(*) filter (where not free) as in_flight
 	from efeito_aplicado, lateral (
 		select livre or coalesce(reservada_ate, atualizado_em + interval '5 minutes') < clock_timestamp() as free) f

@@ -121,7 +121,8 @@ func (r *reader) ended(ctx context.Context) error {
 	}
 	var short int64 // beyond those that are listed
 	for _, c := range r.Ended {
-		if len(list) == mostEnded && c.Mode == replay.Simulate && (c.State == replay.Partial || c.State == replay.Failed) {
+		if len(list) == mostEnded && c.Mode == replay.Simulate &&
+			(c.State == replay.Partial || c.State == replay.Failed) {
 			short += c.Replays
 		}
 	}

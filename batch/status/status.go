@@ -102,7 +102,8 @@ var aboutRunners = []Kind{NoRunner, Pass}
 
 // RunnerNeeds returns what needs a person in the eyes of a runner: all but the absence of runners.
 func (s Status) RunnerNeeds() []Finding {
-	return slices.DeleteFunc(slices.Clone(s.Needs), func(f Finding) bool { return slices.Contains(aboutRunners, f.Kind) })
+	return slices.DeleteFunc(slices.Clone(s.Needs),
+		func(f Finding) bool { return slices.Contains(aboutRunners, f.Kind) })
 }
 
 // Activity is an unfinished replay.
