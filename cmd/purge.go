@@ -8,11 +8,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"strings"
 	"time"
 
-	"github.com/mattn/go-isatty"
 	"github.com/jackc/pgx/v5"
+	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/db"

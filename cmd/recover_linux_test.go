@@ -7,7 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/devserver"
@@ -192,4 +194,40 @@ func (s *site) program(name string, args ...string) {
 	if out, err := pgtest.Command(s.t, name, args...).CombinedOutput(); err != nil {
 		s.t.Fatalf("%s: %v\n%s", name, err, out)
 	}
+}
+
+// TestP1_Recover_WaitingEffects: a replica falls behind while effects wait behind an uncertain one. They leave on the
+// primary, and the replica is promoted. Their events are older than the lag.
+func TestP1_Recover_WaitingEffects(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, "[commission]\nordered = true")
+	server := pgtest.Server(t)
+	s.moveTo(server.URL(pgtest.Database))
+	s.archive(4)
+	s.exec(`update evento_arquivado set pedido_id = 'P', versao = posicao + 10`)
+	s.provider.Script(effectKey(1), faultprovider.ActThenDrop)
+	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:4", "--apply")
+	s.want(exitPartial, "replay", "run", "a")
+	confirm := func(position int) {
+		s.want(exitDone, "review", "decide", effectKey(position), "confirm", "--note", "delivered", "--force")
+	}
+	lagsSince := time.Now().UTC().Format(time.RFC3339)
+	promote := standbyBehind(s, server)
+	confirm(1)
+	s.want(exitDone, "run", "--once")
+	promote()
+
+	if r := s.want(exitPartial, "recover", "--backup", lagsSince, "--note", "fail-over"); !strings.Contains(r.out, "3 effects") {
+		t.Error(r.out)
+	}
+	confirm(1)
+	s.want(exitPartial, "run", "--once")
+	for position := 2; position <= 4; position++ {
+		confirm(position)
+	}
+	s.want(exitDone, "run", "--once")
+	if n := s.provider.Totals(); n.Deliveries != 4 || n.Twice != 0 {
+		t.Errorf("%+v", n)
+	}
+	s.want(exitDone, "verify")
 }

@@ -193,6 +193,9 @@ func TestRelease_Surface(t *testing.T) {
 			if filepath.Base(folder) == firstRelease { // the next one gave these columns other names
 				line = strings.Replace(line, "--export csv:", "--export csv-legacy:", 1)
 			}
+			if line == "exit run --once --json: 0" { // a corrected result: that pass runs beside effects that need a person
+				line = "exit run --once --json: 3"
+			}
 			if setting, ok := strings.CutPrefix(line, "config "); ok {
 				if _, err := config.Parse(strings.Replace(setting, ": ", "\n", 1)); err != nil {
 					t.Errorf("refused: %s: %v", line, err)

@@ -137,7 +137,8 @@ func (e *Engine) refreshSummary(ctx context.Context, id string) {
 	}
 }
 
-func (e *Engine) amendSummary(ctx context.Context, tx pgx.Tx, id string) error {
+// amendSummary sums up an ended replay again. reasons are new ones for which it cannot go on.
+func (e *Engine) amendSummary(ctx context.Context, tx pgx.Tx, id string, reasons ...message.Message) error {
 	r, err := store.LockReplay(ctx, tx, id)
 	if err != nil || r.Summary == nil || r.State != replay.Partial && r.State != replay.Cancelled {
 		return err
@@ -148,8 +149,10 @@ func (e *Engine) amendSummary(ctx context.Context, tx pgx.Tx, id string) error {
 	}
 	s.Elapsed = r.Summary.Elapsed
 	if r.State == replay.Partial { // the reason for the end comes first
-		s.Missing = append(slices.DeleteFunc(r.Summary.Missing, func(m message.Message) bool { return !m.EndsRun() }),
-			s.Missing...)
+		earlier := slices.DeleteFunc(r.Summary.Missing, func(m message.Message) bool {
+			return !m.EndsRun() || slices.ContainsFunc(reasons, m.Equal)
+		})
+		s.Missing = slices.Concat(reasons, earlier, s.Missing)
 	}
 	if err := store.AmendSummary(ctx, tx, id, s); err != nil {
 		return err

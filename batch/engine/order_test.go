@@ -87,7 +87,7 @@ func TestP19_Live(t *testing.T) {
 	s.wantRequests("A1:pay~x C1:pay C2:pay D1:pay")
 	s.Exec(`update efeito_espera set desde = desde - interval '1 hour'`)
 	wantOfLive(s.Bench, "3 events wait")
-	s.must(s.decide("D1:pay", 0, ledger.Discard)) // refused, and it holds nothing
+	s.must(s.decide("D1:pay", 0, ledger.Discard))                      // refused, and it holds nothing
 	s.Exec(`update reprocessamento_checkpoint set ultima_posicao = 6`) // by another program
 	s.live(3)
 	wantOfLive(s.Bench, "3 events wait")

@@ -139,3 +139,20 @@ func TestP17_ListGone_HoldsEverything(t *testing.T) {
 	wantHeld(b, apply, 1, 2, 3)
 	wantTotal(b, 0)
 }
+
+// TestCanary_LimitAfterADecision: the summary names the limit, so that nobody waits for the provider.
+func TestCanary_LimitAfterADecision(t *testing.T) {
+	s := newShop(t, true)
+	s.add("A1 pay", "A2 pay", "A3 pay")
+	s.Provider.Script("A1:pay", faultprovider.ActThenDrop)
+	id := s.Run(s.QueueWith(replay.Request{
+		Mode: replay.Apply, Scope: batchtest.Positions(1, 3), Partitions: 1, Limits: replay.Limits{Effects: 2},
+	})).ID
+	s.must(s.decide("A1:pay", 2, ledger.Confirm))
+	s.Sweep()
+	s.Sweep()
+	s.wantRequests("A1:pay A2:pay")
+	if missing := must(s.Store().Replay(t.Context(), id)).Summary.Missing; !missing[0].IsLimit() || missing[1].IsLimit() {
+		t.Errorf("it lacks %v", missing)
+	}
+}

@@ -98,3 +98,16 @@ func TestP20_Stop_KnownEffects(t *testing.T) {
 	}
 	s.Exec(`select efeito_falha('B1:pay', '00000000-0000-0000-0000-000000000001', 'nao-enviado')`)
 }
+
+// TestP20_Stop_EachRowAndStatement: neither another row nor an earlier statement of a transaction opens the gate.
+func TestP20_Stop_EachRowAndStatement(t *testing.T) {
+	s := newShop(t, false)
+	tx := must(s.Pool.Begin(t.Context()))
+	defer func() { _ = tx.Rollback(t.Context()) }()
+	must(tx.Exec(t.Context(), `select efeito_reserva('A1', 'pay', '1')`))
+	must(s.Store().StopSending(t.Context(), "pay", "n"))
+	_, err := tx.Exec(t.Context(), `select efeito_reserva('B1', kind, '1') from unnest('{mail,pay}'::text[]) kind`)
+	if err == nil || !strings.Contains(err.Error(), "RP012") {
+		t.Error(err)
+	}
+}

@@ -151,10 +151,13 @@ func (u *unblocking) watchEnded(ctx context.Context, r *run) (stop func()) {
 
 // amendEnded brings the summary of an ended replay up to date, and makes it done if nothing is missing any more.
 func (u *unblocking) amendEnded(ctx context.Context, tx pgx.Tx, w worked) error {
-	if !w.settled.Moved {
+	var reasons []message.Message
+	if b := w.settled.Blocked; b != nil && b.Limited {
+		reasons = append(reasons, b.Why)
+	} else if !w.settled.Moved {
 		return nil
 	}
-	if err := u.amendSummary(ctx, tx, w.run.Execution); err != nil {
+	if err := u.amendSummary(ctx, tx, w.run.Execution, reasons...); err != nil {
 		return err
 	}
 	r, err := query.ReadReplay(ctx, tx, w.run.Execution)

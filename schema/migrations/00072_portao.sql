@@ -60,6 +60,7 @@ $$;
 create or replace function ESQUEMA.efeito_aplicado_portao() returns trigger language plpgsql
     security definer set search_path = pg_catalog, pg_temp as $$
 declare
+    paradas boolean;
     parada boolean;
     duvida boolean;
     detido boolean;
@@ -67,11 +68,18 @@ begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from 'ESQUEMA.efeito_aplicado'::regclass then
         raise exception 'this function serves efeito_aplicado alone' using errcode = 'insufficient_privilege';
     end if;
-    select exists (select from ESQUEMA.efeito_parada p where p.tipo_efeito = '' or new.tipo_efeito = any(p.nomes)),
+    select exists (select from ESQUEMA.efeito_parada),
         exists (select from ESQUEMA.efeito_duvida),
         exists (select from ESQUEMA.reprocessamento r
             where r.id = new.execucao_id and (r.estado in ('pausado', 'cancelado') or r.revertido_em is not null))
-    into parada, duvida, detido;
+    into paradas, duvida, detido;
+    if not (paradas or duvida or detido) then
+        -- The trigger's condition reads this, and spares the other rows of the statement a third of their cost.
+        perform set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
+        return new;
+    end if;
+    parada := paradas and exists (
+        select from ESQUEMA.efeito_parada p where p.tipo_efeito = '' or new.tipo_efeito = any(p.nomes));
     if parada or detido then
         -- No call follows from a row that is settled. A reservation whose reply was lost is found, and not abandoned.
         if exists (select from ESQUEMA.efeito_aplicado f
@@ -851,7 +859,8 @@ reset check_function_bodies;
 
 -- A write-back that restores a lost row has a token and no time of an attempt. It must always pass.
 create trigger efeito_aplicado_portao before insert on efeito_aplicado for each row
-    when (new.estado = 'reservado' and (new.tentativa_em is not null or new.dono is null))
+    when (new.estado = 'reservado' and (new.tentativa_em is not null or new.dono is null)
+        and current_setting('reprise.portao', true) is distinct from new.execucao_id || statement_timestamp()::text)
     execute function efeito_aplicado_portao();
 create trigger reprocessamento_retira after update on reprocessamento for each row
     when (new.modo = 'aplicar' and (new.estado = 'cancelado' and old.estado <> 'cancelado'
