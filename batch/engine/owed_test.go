@@ -156,3 +156,16 @@ func TestCanary_LimitAfterADecision(t *testing.T) {
 		t.Errorf("it lacks %v", missing)
 	}
 }
+
+// TestP17_DroppedFollower_NeedsNoApproval: no simulation would ever show it as one to send.
+func TestP17_DroppedFollower_NeedsNoApproval(t *testing.T) {
+	s := newShop(t, false)
+	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.add("A1 pay mail")
+	leave(s.Bench, "A1:pay", ledger.Live, errNo)
+	s.must(s.decide("A1:pay", 0, ledger.Discard))
+	r := applyOf(s.Bench, s.Run(s.queue(replay.Simulate, 1, 1, 1)))
+	s.WantState(r, replay.Done)
+	wantEffects(t, r, "mail", replay.EffectCounters{Suppressed: 1})
+	wantTotal(s.Bench, 0)
+}

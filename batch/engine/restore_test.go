@@ -50,13 +50,14 @@ func TestP1_Recover_WhatWasOwed(t *testing.T) {
 			canary(3, 4)
 			cancelledLater := canary(5, 6)
 			leave(s.Bench, "E1:pay", cancelledLater, errBusy)
+			leave(s.Bench, "F1:pay", ledger.Live, errNo) // a reviewer may have resent it
 			at := s.restore()
 			must(s.Store().Cancel(t.Context(), cancelledLater)) // the lost server knew nothing of this
 			r := store.Recovery{Since: &at}
 			if flag == "backup" {
 				r = store.Recovery{Backup: &at}
 			}
-			s.wantInDoubt(r, "A2:pay~x B2:pay D1:pay E1:pay")
+			s.wantInDoubt(r, "A2:pay~x B2:pay D1:pay E1:pay F1:pay")
 		})
 	}
 }

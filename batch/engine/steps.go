@@ -52,6 +52,9 @@ func (e *Engine) liveSteps(r *run) steps {
 			return e.writer.Follow(ctx, &r.Target, chunk)
 		}}
 	}
+	if r.Table != nil && r.Table.Folds() { // each event is in the state that was written, also one that is overtaken
+		s.prepare = append(s.prepare, e.findOvertaken(r))
+	}
 	return s
 }
 
@@ -89,10 +92,14 @@ func (e *Engine) replaySteps(r *run) steps {
 	} else {
 		s.record = append(s.record, keepStates)
 	}
-	s.prepare = append(s.prepare, func(ctx context.Context, _ claim, chunk []projection.Event) error {
-		return e.writer.FindOvertaken(ctx, &r.Target, chunk)
-	})
+	s.prepare = append(s.prepare, e.findOvertaken(r))
 	return s
+}
+
+func (e *Engine) findOvertaken(r *run) preparer {
+	return func(ctx context.Context, _ claim, chunk []projection.Event) error {
+		return e.writer.FindOvertaken(ctx, &r.Target, chunk)
+	}
 }
 
 func record(ctx context.Context, tx pgx.Tx, recorders []recorder, w worked) error {

@@ -80,7 +80,7 @@ func examples() []Message {
 		Sweep{}.Message(),
 		NoLongerSent("ev-1", "sms"),
 		EmergencyStop(""), EmergencyStop("sms"), HeldByPause("fix"), HeldUnlisted("ev-1:sms", "sim"), ListGone("sim"),
-		StoppedBy("ana", "wrong amounts"), StillOwed(), ResendOrDiscard(),
+		StoppedBy("ana", "wrong amounts"), StillOwed(), ResendOrDiscard(), SweepOrDiscard(),
 		Pausing("fix-1"), Resuming("fix-1"), Cancelling("fix-1"), Reverting("fix-1"), Approving("fix-1"),
 		Queueing("fix-1"),
 		RunningNow("varredura"), Working("fix-1"), Replay("fix-1"), NotFound(), Exists(), Held(), WrongState(),

@@ -19,6 +19,7 @@ const (
 	heldByPause Code = "retido-pela-pausa"
 	stoppedBy   Code = "parado-por"
 	stillOwed   Code = "ainda-devido"
+	sweepOrNot  Code = "varrer-ou-descartar"
 	resendOrNot Code = "reenviar-ou-descartar"
 )
 
@@ -35,6 +36,10 @@ var stops = catalogue{
 	stillOwed: says(
 		"resume it, simulate and approve again, or cancel it",
 		"retome-a, simule e aprove de novo, ou cancele-a",
+	),
+	sweepOrNot: says(
+		"if a sweep leaves them, replay their events or discard them",
+		"se a varredura os deixar, reprocesse os eventos ou descarte-os",
 	),
 	resendOrNot: says(
 		"send them with review resend, or give them up with review discard",
@@ -62,6 +67,9 @@ func StoppedBy(who, note string) Message { return say(stoppedBy, Args{"quem": wh
 
 // StillOwed names the ways to settle an apply that has ended early.
 func StillOwed() Message { return say(stillOwed, nil) }
+
+// SweepOrDiscard names the ways to settle old reservations.
+func SweepOrDiscard() Message { return say(sweepOrNot, nil) }
 
 // ResendOrDiscard names the ways to settle refused effects.
 func ResendOrDiscard() Message { return say(resendOrNot, nil) }

@@ -93,6 +93,18 @@ func (t *task) holding(p *projection.Event, found *hold) *hold {
 // plan returns the tasks to send now, corrections among them. Those that must follow others get a hold and a gate,
 // pending ones wait, and settled ones are skipped. It does no I/O.
 func plan(rules map[string]replay.Rule, chunk []projection.Event, tasks []task, links []link) (ready []*task) {
+	planChains(rules, chunk, tasks)
+	planOrder(chunk, tasks, links)
+	for i := range tasks {
+		if t := &tasks[i]; t.outcome == undecided && t.hold == nil && !t.closed {
+			ready = append(ready, t)
+		}
+	}
+	return ready
+}
+
+// planChains begins a plan: it forgets the one before, and puts the tasks of each event in their chains.
+func planChains(rules map[string]replay.Rule, chunk []projection.Event, tasks []task) {
 	for i := range tasks {
 		tasks[i].index, tasks[i].gate, tasks[i].hold = i, nil, nil
 	}
@@ -101,13 +113,6 @@ func plan(rules map[string]replay.Rule, chunk []projection.Event, tasks []task, 
 			planChain(rules, &chunk[t.event], tasksAt(tasks, t.event), t)
 		}
 	}
-	planOrder(chunk, tasks, links)
-	for i := range tasks {
-		if t := &tasks[i]; t.outcome == undecided && t.hold == nil && !t.closed {
-			ready = append(ready, t)
-		}
-	}
-	return ready
 }
 
 // planChain puts a task behind the effects of its event that it comes after.

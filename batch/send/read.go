@@ -15,6 +15,7 @@ func (s *Sender) read(ctx context.Context, w *work) error {
 	if err := s.findOwed(ctx, w, w.steps.look); err != nil {
 		return err
 	}
+	planChains(w.Rules, w.chunk, w.tasks) // a follower that is dropped needs no approval
 	return s.screen(ctx, w.Run, w.chunk, w.tasks)
 }
 

@@ -104,6 +104,7 @@ func (r *reader) abandoned(ctx context.Context) error {
 	}
 	if f.Count > 0 {
 		f.What = bounded(message.Abandoned(f.Count, longReserved), f.Count)
+		f.Details = []message.Message{message.SweepOrDiscard()}
 		r.need(f)
 	}
 	return nil

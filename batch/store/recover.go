@@ -62,8 +62,10 @@ const (
 )
 
 // Recover allows effects to be sent again. First it puts the effects into review that may have left without a record:
-// those that the statement names, those that waited, and those of open applies. watch receives their number so far. An
-// interrupted call may be repeated. It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
+// those that the statement names, those that waited or were refused, and those of open applies. watch receives their
+// number so far. An interrupted call may be repeated.
+//
+// It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
 // and a running apply covers earlier events.
 func (s *Store) Recover(ctx context.Context, r Recovery, watch func(marked int64)) (marked int64, err error) {
 	from := cmp.Or(r.Backup, r.Since)

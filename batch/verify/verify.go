@@ -206,10 +206,14 @@ func (v *Verifier) checkEffects(ctx context.Context, chunk []projection.Event, r
 	return nil
 }
 
-// releasedSQL counts, for each execution, the refusals that it met and that a person released afterwards.
+// releasedSQL counts, for each execution, the refusals that it met and that a person released afterwards, or a
+// restore put in doubt.
 const releasedSQL = `
-	select o.execucao_id, count(distinct o.chave) from efeito_revisao r join efeito_ocorrencia o using (chave)
-	where r.decisao = 'reenviar' and o.tipo = 'recusado' and o.criado_em < r.criado_em group by 1`
+	select o.execucao_id, count(distinct o.chave)
+	from (select chave, criado_em from efeito_revisao where decisao = 'reenviar'
+		union all select chave, atualizado_em from efeito_aplicado where estado = 'incerto') r
+	join efeito_ocorrencia o using (chave)
+	where o.tipo = 'recusado' and o.criado_em < r.criado_em group by 1`
 
 // discardedSQL counts, for each execution, the effects that a person gave up. It may have counted them as registered.
 const discardedSQL = `

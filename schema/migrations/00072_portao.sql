@@ -115,6 +115,24 @@ end
 $$;
 revoke execute on function ESQUEMA.efeito_aplicado_portao() from public;
 
+-- Source: functions/ledger/efeito_aplicado_tardia.sql
+create or replace function ESQUEMA.efeito_aplicado_tardia() returns trigger language plpgsql
+    security definer set search_path = pg_catalog, pg_temp as $$
+begin
+    if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from to_regclass('ESQUEMA.efeito_aplicado') then
+        raise exception 'this function serves % alone', 'ESQUEMA.efeito_aplicado' using errcode = 'insufficient_privilege';
+    end if;
+    if old.desfecho = 'recusado' and (new.reenvio and not old.reenvio or new.estado = 'incerto' and new.motivo = 'restaurado') then
+        return new;
+    end if;
+    insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe)
+    values (old.chave, old.execucao_id, old.dono, 'resposta-tardia',
+            format('%s asked for by a former owner, ignored: the effect is %s', new.estado, old.estado));
+    return null;
+end
+$$;
+revoke execute on function ESQUEMA.efeito_aplicado_tardia() from public;
+
 -- Source: functions/purge/expurga_divergencias.sql
 create or replace function ESQUEMA.expurga_divergencias(p_antes timestamptz, p_registro bigint, p_manter text[], p_depois text[], p_quantos int,
         out ultimo text[], out linhas jsonb)
@@ -364,6 +382,11 @@ begin
             pode_ter_saido = true, tentativas = greatest(tentativas, 1),
             quarentena_ate = greatest(reservada_ate, clock_timestamp()), atualizado_em = clock_timestamp()
         where estado = 'reservado' and (livre or coalesce(reservada_ate, atualizado_em + interval '5 minutes') < clock_timestamp());
+        -- So may what was refused, by a resend that is lost, and then with any content.
+        update ESQUEMA.efeito_aplicado
+        set estado = 'incerto', desfecho = null, motivo = 'restaurado', dono = null, conteudo = null, conteudo_hash = null,
+            contexto = null, resultado = null, reaberto = true, quarentena_ate = clock_timestamp(), atualizado_em = clock_timestamp()
+        where desfecho = 'recusado' and conteudo is distinct from ESQUEMA.expurgo_marca();
         -- So may what waited in a queue, however old its event is.
         insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
         select w.chave, substring(w.chave from '^(.*):'), w.tipo_efeito, 'incerto', 'recuperacao', 'restaurado', clock_timestamp()

@@ -50,6 +50,7 @@ var gate = []mutant{
 	{"gate: a dropped follower is on record", function("withdraw/efeito_seguido"), "where not exists", "where exists"},
 	{"gate: an outdated correction holds nothing", gateCorrect, "if unsent && (", "if unsent && false && ("},
 	{"gate: an apply sends what was released", gateRead, "w.tasks[i].repeatReleased()", "_ = i"},
+	{"gate: a dropped follower needs no approval", gateRead, "planChains(w.Rules, w.chunk, w.tasks)", ""},
 	{"gate: a lost list holds everything", holdApproved, "if r.binding == query.ListGone {", "if false {"},
 	{"gate: an apply's correction holds", orderFind, "judge.Corrections = replay.Corrections(r.Rules)", "judge.Corrections = nil"},
 	{"gate: in doubt by position", covers, " and (d.posicoes @> p_posicao) is not false", ""},

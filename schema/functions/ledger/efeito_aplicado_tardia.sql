@@ -1,13 +1,13 @@
 -- Logs and ignores the late failure of a consumer without tokens, where somebody else owns the reservation by now or
 -- has finished the effect. A late success is welcome, because it says what went out. The consumer needs no right to the
--- log. A reviewer's resend of a refused effect passes.
+-- log. A refused effect may be resent by a reviewer, or put in doubt after a restore.
 create or replace function ESQUEMA.efeito_aplicado_tardia() returns trigger language plpgsql
     security definer set search_path = pg_catalog, pg_temp as $$
 begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from to_regclass('ESQUEMA.efeito_aplicado') then
         raise exception 'this function serves % alone', 'ESQUEMA.efeito_aplicado' using errcode = 'insufficient_privilege';
     end if;
-    if old.desfecho = 'recusado' and new.reenvio and not old.reenvio then
+    if old.desfecho = 'recusado' and (new.reenvio and not old.reenvio or new.estado = 'incerto' and new.motivo = 'restaurado') then
         return new;
     end if;
     insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe)

@@ -20,6 +20,11 @@ begin
             pode_ter_saido = true, tentativas = greatest(tentativas, 1),
             quarentena_ate = greatest(reservada_ate, clock_timestamp()), atualizado_em = clock_timestamp()
         where estado = 'reservado' and (livre or coalesce(reservada_ate, atualizado_em + interval '5 minutes') < clock_timestamp());
+        -- So may what was refused, by a resend that is lost, and then with any content.
+        update ESQUEMA.efeito_aplicado
+        set estado = 'incerto', desfecho = null, motivo = 'restaurado', dono = null, conteudo = null, conteudo_hash = null,
+            contexto = null, resultado = null, reaberto = true, quarentena_ate = clock_timestamp(), atualizado_em = clock_timestamp()
+        where desfecho = 'recusado' and conteudo is distinct from ESQUEMA.expurgo_marca();
         -- So may what waited in a queue, however old its event is.
         insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
         select w.chave, substring(w.chave from '^(.*):'), w.tipo_efeito, 'incerto', 'recuperacao', 'restaurado', clock_timestamp()
