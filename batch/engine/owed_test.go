@@ -51,7 +51,7 @@ func TestP19_HeldCorrection_HoldsOtherPartitions(t *testing.T) {
 	s.wantWaiting("A2:pay")
 	s.Exec(`delete from efeito_espera`) // the failure alone keeps the event of the held correction
 	if n := batchtest.Scan[int](s.Bench, `select (linhas ->> 'evento_arquivado')::int
-		from expurga_efeitos('infinity', null, '{}', null, 100)`); n != 1 {
+		from expurga_efeitos(now(), null, '{}', null, 100)`); n != 1 {
 		t.Errorf("a purge would take %d payloads, want only that of B1", n)
 	}
 }

@@ -42,7 +42,7 @@ var outcomes = []mutant{
 	{"reopen: is remembered", function("review/efeito_decide"), "reaberto = true, ", ""},
 	{
 		"reopen: only with a permission", function("ledger/efeito_aplicado_tardia"),
-		" and new.reenvio and not old.reenvio", "",
+		"new.reenvio and not old.reenvio or", "",
 	},
 	{"reopen: undone, it is refused", function("review/efeito_desfaz"), "if desfeita.estado_antes = 'concluido' then", "if false then"},
 	{"reopen: undone, it needs force again", function("review/efeito_desfaz"), " + desfeita.forcada::int", ""},
