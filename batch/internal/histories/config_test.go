@@ -1,0 +1,159 @@
+package histories_test
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// The kinds of effect. A payment can have parts, a correction and a retraction; a mail can come after it.
+const (
+	pay  = "pay"
+	mail = "mail"
+	fix  = "fix"
+	void = "void"
+)
+
+var kinds = [...]string{pay, mail, fix, void}
+
+// dedupWindow outlasts the minutes that pass in a history, but not a day.
+const dedupWindow = 12 * time.Hour
+
+// rule is the drawn part of a kind's configuration.
+type rule struct{ suppressed, ifWritten, recipient bool }
+
+// config is the configuration of all hosts. Its zero value is the simplest one, towards which a history shrinks.
+type config struct {
+	ordered, mails, chain, parts bool
+	corrections, retractions     bool
+	fold, fourEyes, live         bool
+	stateless                    bool // unless it folds
+
+	policy     int // index of policies
+	partitions int // beyond the first
+	program    int // version of the handler
+	rules      [len(kinds)]rule
+}
+
+var policies = []ledger.OnFailure{ledger.Keep, ledger.Release, ledger.LookUp}
+
+// uniform draws a number below n. Rapid's own numbers favour the small ones, which would starve the rare pairs.
+func uniform(t *rapid.T, n int) int {
+	x := 0
+	for range 16 {
+		x *= 2
+		if rapid.Bool().Draw(t, "bit") {
+			x++
+		}
+	}
+	return x % n
+}
+
+func chance(t *rapid.T, percent int) bool { return uniform(t, 100) < percent }
+
+func drawConfig(t *rapid.T) config {
+	c := config{
+		ordered: chance(t, 55), mails: chance(t, 50), chain: chance(t, 70), parts: chance(t, 25),
+		corrections: chance(t, 75), retractions: chance(t, 75), fold: chance(t, 30), fourEyes: chance(t, 25),
+		live: chance(t, 65), policy: uniform(t, len(policies)), partitions: uniform(t, 4) / 3, stateless: chance(t, 45),
+		program: uniform(t, programs),
+	}
+	for i := range c.rules {
+		c.rules[i] = rule{suppressed: chance(t, 8), ifWritten: chance(t, 20), recipient: chance(t, 12)}
+	}
+	return c
+}
+
+// switches names what is on or off, for printing and shrinking.
+func (c *config) switches() map[string]*bool {
+	all := map[string]*bool{
+		"ordered": &c.ordered, "mails": &c.mails, "chain": &c.chain, "parts": &c.parts, "corrections": &c.corrections,
+		"retractions": &c.retractions, "fold": &c.fold, "four-eyes": &c.fourEyes, "live": &c.live,
+		"stateless": &c.stateless,
+	}
+	for i, kind := range kinds {
+		r := &c.rules[i]
+		all[kind+".suppressed"], all[kind+".if-written"] = &r.suppressed, &r.ifWritten
+		all[kind+".recipient"] = &r.recipient
+	}
+	return all
+}
+
+func (c config) String() string {
+	var on []string
+	for name, value := range sorted(c.switches()) {
+		if *value {
+			on = append(on, name)
+		}
+	}
+	return fmt.Sprintf("%s; on failure %s, %d partitions, program %d", strings.Join(on, " "), policies[c.policy],
+		c.partitions+1, c.program)
+}
+
+func (c config) has(kind string) bool {
+	return map[string]bool{pay: true, mail: c.mails, fix: c.corrections, void: c.retractions}[kind]
+}
+
+func (c config) rule(kind string) rule {
+	for i := range kinds {
+		if kinds[i] == kind {
+			return c.rules[i]
+		}
+	}
+	return rule{}
+}
+
+func (c config) chained() bool      { return c.mails && c.chain }
+func (c config) deduplicates() bool { return policies[c.policy] == ledger.Release }
+
+// productRules translates the configuration for the product.
+func (c config) productRules() map[string]replay.Rule {
+	rules := map[string]replay.Rule{}
+	for i, kind := range kinds {
+		if !c.has(kind) {
+			continue
+		}
+		r := replay.Rule{
+			Mode: replay.ModeApply, When: replay.WhenAlways, Provider: "p",
+			Policy: ledger.Policy{OnFailure: policies[c.policy], CallTimeout: 10 * time.Second},
+		}
+		if c.deduplicates() {
+			r.DedupWindow = dedupWindow
+		}
+		if c.rules[i].suppressed {
+			r.Mode = replay.ModeSuppress
+		}
+		if c.rules[i].ifWritten {
+			r.When = replay.WhenWritten
+		}
+		if c.rules[i].recipient {
+			r.Recipient = `select id from address where id = @event_key`
+		}
+		if kind == pay && c.corrections {
+			r.Correction = fix
+		}
+		if kind == pay && c.retractions {
+			r.Retraction = void
+		}
+		if kind == mail && c.chain {
+			r.After = pay
+		}
+		rules[kind] = r
+	}
+	return rules
+}
+
+// meanings keeps a host from working a replay that was queued with another handler or other rules.
+func (c config) meanings() map[string]replay.Meaning {
+	m := replay.Meaning{"handlers." + handlerName + ".program": strconv.Itoa(c.program)}
+	for kind, r := range c.productRules() {
+		m["effects."+kind+".mode"], m["effects."+kind+".when"] = r.Mode, r.When
+	}
+	return map[string]replay.Meaning{handlerName: m}
+}

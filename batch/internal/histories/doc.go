@@ -1,0 +1,11 @@
+// Package histories holds one test. It draws a configuration and a history, plays them with the whole engine on a real
+// database, and judges each request that the provider receives. Then it follows the remedies of the status until
+// nothing needs a person.
+//
+//	go test ./batch/internal/histories                                    # the first histories, always the same
+//	go test ./batch/internal/histories -v -timeout 2h -histories 5000     # more; each pair of features must be met
+//	go test ./batch/internal/histories -v -histories 1 -histories.from 77 # one again, shrunk if it fails
+//
+// To add a feature, give it a field in config or a line in actions, list it in features, and call meet where it takes
+// part. What it forbids goes into oracle_test.go, what it owes into owed_test.go, and its remedy into remedies_test.go.
+package histories

@@ -1,0 +1,128 @@
+package histories_test
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/ledger"
+)
+
+// decision is what an undo takes back.
+type decision struct {
+	id     int64
+	key    string
+	before knowledge
+}
+
+// hopeless are the reasons of uncertain effects that another send cannot settle.
+var hopeless = []string{"retirado-suprimido", "retirado-superado", "retirado-indesejado", "retirado-sem-anterior"}
+
+func (r row) uncertain() bool { return r.State == "incerto" }
+func (r row) refused() bool   { return r.Result == "recusado" && r.Reason != "retirado" }
+
+func (w *world) rowsWhere(where func(row) bool) (list []row) {
+	for _, r := range sorted(w.ledger) {
+		if where(r) {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+// review decides as somebody does who has asked the provider.
+func (w *world) review(r row) {
+	t, _ := w.threadOf(r.Key)
+	switch {
+	case r.uncertain() && w.delivery(r.Key) != nil:
+		w.decide(r, ledger.Confirm)
+	case slices.Contains(hopeless, r.Reason) || w.purged[t.id] || r.refused() && r.Purged:
+		w.decide(r, ledger.Discard)
+	default:
+		w.decide(r, ledger.Resend)
+	}
+}
+
+// decide forces its way past the quarantine, because no call is in flight between two steps.
+func (w *world) decide(r row, verdict ledger.Verdict) {
+	w.say("decide %s (%s %s %s): %s", r.Key, r.State, r.Result, r.Reason, verdict)
+	var record ledger.DecisionRecord
+	for _, person := range []string{"reviewer", "witness"} {
+		books := ledger.New(w.pools[person], ledger.Options{})
+		var err error
+		record, err = w.storeOf(person).Decide(w.ctx, books, ledger.Decision{
+			Key: r.Key, Verdict: verdict, Seen: r.Seen, Force: true, Note: "asked the provider",
+		})
+		books.Close()
+		if err != nil {
+			w.fail("decision refused", "%s of %s (%s %s): %v", verdict, r.Key, r.State, r.Result, err)
+			return
+		}
+		if !record.Requested {
+			break
+		}
+	}
+	k := w.known[r.Key]
+	w.decision = decision{record.ID, r.Key, k}
+	switch verdict {
+	case ledger.Confirm:
+		k.settled = true
+		w.meet("confirm")
+	case ledger.Resend:
+		k.resend, k.allowed = w.now(), true
+	default:
+		k.discarded = w.now()
+		w.meet("discard")
+	}
+	w.known[r.Key] = k
+}
+
+// decideStep reviews one open effect, or all.
+func (w *world) decideStep(s step) {
+	open := w.rowsWhere(func(r row) bool { return r.uncertain() || r.refused() })
+	if one, found := pick(open, s.a); found && s.b%3 < 2 {
+		open = []row{one}
+	}
+	for _, r := range open {
+		w.review(r)
+	}
+}
+
+const waitingSQL = `
+	select chave, min(desde) from efeito_espera w
+	where execucao_id <> all($1) and not exists (select from efeito_aplicado where chave = w.chave)
+	group by chave having count(*) = 1 order by chave`
+
+// discardStep gives up an effect that has not arrived.
+func (w *world) discardStep(s step) {
+	open := w.rowsWhere(func(r row) bool { return r.uncertain() || r.refused() || r.GivenBack })
+	stopped := append(w.find(func(_ string, r run) bool { return r.stopped > 0 }), "") // their queues are void
+	for _, waiting := range rows[struct {
+		Key   string
+		Since time.Time
+	}](w.site, waitingSQL, stopped) {
+		open = append(open, row{Key: waiting.Key, State: "waiting", Seen: waiting.Since})
+	}
+	if r, found := pick(slices.DeleteFunc(open, func(r row) bool { return w.delivery(r.Key) != nil }), s.a); found {
+		w.decide(r, ledger.Discard)
+	}
+}
+
+func (w *world) undoStep(step) {
+	d := w.decision
+	if d.id == 0 {
+		return
+	}
+	w.say("undo the decision about %s", d.key)
+	books := ledger.New(w.pools["reviewer"], ledger.Options{})
+	defer books.Close()
+	_, err := books.Undo(w.ctx, d.id, "a slip", "")
+	w.decision = (decision{})
+	if errors.Is(err, ledger.ErrFollowed) || errors.Is(err, ledger.ErrBuiltOn) {
+		w.say("    refused: %v", err)
+		return
+	}
+	check(err)
+	w.known[d.key], w.undone = d.before, w.now()
+	w.meet("undo")
+}
