@@ -39,6 +39,19 @@ func TestP19_Correction_HoldsLive(t *testing.T) {
 	s.wantRequests("A1:pay A1:fix~1 A2:pay B1:mail B1:sms")
 }
 
+// TestP19_Correction_HoldsLive_InItsChunk: the live consumer reads both versions at once, and corrects nothing itself.
+func TestP19_Correction_HoldsLive_InItsChunk(t *testing.T) {
+	s := correctable(t)
+	s.Exec(`update evento_arquivado set payload = '"mail sms"' where id = 'B1'`)
+	s.Run(s.QueueWith(replay.Request{
+		Mode: replay.Apply, Scope: batchtest.Positions(1, 2), Partitions: 1, Limits: replay.Limits{Effects: 1},
+	}))
+	s.add("A2 pay")
+	s.Exec(`update reprocessamento_checkpoint set ultima_posicao = 1 where execucao_id = 'ao-vivo'`)
+	s.live(1)
+	s.wantRequests("A1:pay B1:mail B1:sms")
+}
+
 // TestP19_HeldCorrection_HoldsOtherPartitions: version 1's correction lacks its approval.
 func TestP19_HeldCorrection_HoldsOtherPartitions(t *testing.T) {
 	s := correctable(t)

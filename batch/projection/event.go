@@ -19,6 +19,9 @@ type Event struct {
 	Differs  bool            // exact and IEEE arithmetic differ
 	History  bool            // imported as history, which live consumers skip
 	Delete   bool            // the new state is that the key has no row
+
+	// Overtaken: its key's state has a newer version. It is found out only where a rule depends on it.
+	Overtaken bool
 }
 
 // fate is the result for an event's state.

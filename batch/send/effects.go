@@ -52,7 +52,7 @@ func ruledOut(rule *replay.Rule, p *projection.Event) outcome {
 	switch {
 	case rule.Mode != replay.ModeApply:
 		return suppressed
-	case rule.When == replay.WhenWritten && p.Fate == projection.Newer:
+	case rule.When == replay.WhenWritten && (p.Fate == projection.Newer || p.Overtaken):
 		return superseded
 	}
 	return undecided

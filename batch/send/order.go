@@ -42,7 +42,7 @@ type earlier struct {
 	Position, Version int64
 	Key               string
 	Stuck, Maybe      bool
-	Corrects          bool
+	Corrects, InChunk bool
 }
 
 func bySpan(found []earlier) map[int][]earlier {
@@ -76,6 +76,7 @@ func (r *Run) orderArgs(more pgx.NamedArgs) pgx.NamedArgs {
 	args := pgx.NamedArgs{
 		"kinds": r.kinds(), "types": r.Handler.Types(), "names": append([]string{name}, replay.LaterNames(r.Handler)...),
 		"live": replay.LiveCheckpoint(name), "own": own,
+		"blind": r.Live && len(r.Corrections) < len(replay.Corrections(r.Rules)),
 	}
 	maps.Copy(args, more)
 	return args
@@ -200,10 +201,10 @@ func (s *Sender) findWanted(ctx context.Context, r *Run, events []earlier, match
 	if len(events) == 0 {
 		return nil, nil
 	}
-	judge, corrects := &Run{Target: r.Target, Live: r.Live}, map[int64]bool{}
+	judge, asked := &Run{Target: r.Target, Live: r.Live}, map[int64]earlier{}
 	positions := make([]int64, len(events))
 	for i, e := range events {
-		positions[i], corrects[e.Position] = e.Position, e.Corrects
+		positions[i], asked[e.Position] = e.Position, e
 	}
 	if slices.ContainsFunc(events, func(e earlier) bool { return e.Corrects }) {
 		judge.Corrections = replay.Corrections(r.Rules)
@@ -226,8 +227,8 @@ func (s *Sender) findWanted(ctx context.Context, r *Run, events []earlier, match
 	}
 	for i := range w.tasks {
 		t := &w.tasks[i]
-		if position := chunk[t.event].Position; match(t) && (t.corrects == nil || corrects[position]) {
-			found[position] = t.effect.Key()
+		if e := asked[chunk[t.event].Position]; match(t) && (t.corrects == nil && !e.InChunk || t.corrects != nil && e.Corrects) {
+			found[e.Position] = t.effect.Key()
 		}
 	}
 	return found, nil

@@ -48,15 +48,16 @@ const (
 			from reprocessamento_checkpoint c left join ao_vivo v using (execucao_id) where execucao_id = @live::text)`
 
 	// holdOfEvent says why an event e holds later ones; no row: it does not. e.own are the keys that the caller sees
-	// to, if the event is in its chunk. What another run has not moved for a minute is stuck, so that no replay waits
-	// for ever. maybe: only the handler can tell whether an effect is missing; corrects: or a correction.
+	// to, if the event is in its chunk; a @blind caller leaves the corrections to applies. What another run has not moved
+	// for a minute is stuck, so that no replay waits for ever. maybe: only the handler can tell whether an effect is
+	// missing; corrects: or a correction.
 	holdOfEvent = `
 		select * from (
 			select case d.id when @own::text then` + unreadHere + `when @live then` + unreadByLive + `
 					else` + unreadByApply + `end as rank,
 				'' as key, d.id <> @own and not d.moves as stuck, d.id <> @own as maybe, d.id <> @live as corrects
 			from debtor d
-			where e.own is null and case when d.id = @live
+			where (e.own is null or @blind::boolean and d.id <> @live) and case when d.id = @live
 				then e.historico is not true and (d.unread @> e.posicao or e.posicao >= (
 					select de from ao_vivo_lacuna where execucao_id = @live and ate >= e.posicao order by ate limit 1))
 				else d.unread @> e.posicao and d.period @> e.ocorrido_em
@@ -84,7 +85,8 @@ const (
 		from unnest(@keys::text[], @from::bigint[], @to::bigint[], @own_keys::text[])
 			with ordinality span(key, first, beyond, own, i),
 		lateral (
-			select e.posicao as position, e.versao as version, h.key, h.stuck, h.maybe, h.corrects
+			select e.posicao as position, e.versao as version, h.key, h.stuck, h.maybe, h.corrects,
+				e.own is not null as in_chunk
 			from (
 				select *, case when versao = span.first then nullif(span.own, '')::jsonb end as own from evento_arquivado
 				where pedido_id = span.key and versao >= span.first and versao < span.beyond and tipo = any(@types::text[])

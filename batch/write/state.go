@@ -200,14 +200,13 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 	if r.Table == nil {
 		return nil
 	}
-	retracts := false // then any event may need a retraction
+	corrects := false // then any event may need a correction that depends on it, whatever it wants now
 	for _, rule := range r.Rules {
-		retracts = retracts || followsState(r.Rules[rule.Retraction])
+		corrects = corrects || followsState(r.Rules[rule.Correction]) || followsState(r.Rules[rule.Retraction])
 	}
-	depends := func(p *projection.Event) bool { return retracts && p.Leads() || dependsOnState(r.Rules, p) }
 	var orders []string
 	for i := range chunk {
-		if depends(&chunk[i]) {
+		if corrects || dependsOnState(r.Rules, &chunk[i]) {
 			orders = append(orders, chunk[i].Order)
 		}
 	}
@@ -232,19 +231,17 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 		}
 	}
 	for i := range chunk {
-		if p := &chunk[i]; depends(p) && newest[p.Order] > p.Version {
+		p := &chunk[i]
+		p.Overtaken = newest[p.Order] > p.Version
+		if p.Overtaken && dependsOnState(r.Rules, p) {
 			p.Fate = projection.Newer
 		}
 	}
 	return nil
 }
 
-// dependsOnState reports whether an effect of an event, or a correction that it may need, follows a written state only.
 func dependsOnState(rules map[string]replay.Rule, p *projection.Event) bool {
-	return slices.ContainsFunc(p.Effects, func(w replay.Wanted) bool {
-		rule := rules[w.Kind]
-		return followsState(rule) || rule.Correction != "" && followsState(rules[rule.Correction])
-	})
+	return slices.ContainsFunc(p.Effects, func(w replay.Wanted) bool { return followsState(rules[w.Kind]) })
 }
 
 func followsState(rule replay.Rule) bool {

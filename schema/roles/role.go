@@ -177,6 +177,7 @@ var All = []Role{
 			{write, slices.Concat(effects, live)},
 			{"select, insert", log},
 			{"select, insert, update, delete", []string{"reprocessamento_diff", "reprocessamento_falha"}},
+			{"select, insert", []string{"reprocessamento_divergencia"}},
 			{"delete", slices.Concat(keys, processes)},
 			{"execute", slices.Concat(send, forget)},
 		},

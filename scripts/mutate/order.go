@@ -13,7 +13,8 @@ var orderFiles = []string{orderSQL, orderFind, orderPlan, orderDispatch, orderRe
 
 // No effect overtakes one that it depends on, and none waits for another.
 var order = []mutant{
-	{"in order: an unread event holds", orderSQL, "where e.own is null and case", "where false and case"},
+	{"in order: an unread event holds", orderSQL, "d.id <> @live) and case", "d.id <> @live) and false and case"},
+	{"in order: also for a correction in the own chunk", orderSQL, "or @blind::boolean and", "or false and"},
 	{"in order: also one in a live gap", orderSQL, " or e.posicao >= (", " or false and e.posicao >= ("},
 	{"in order: a waiting effect holds", orderSQL, "posicao = e.posicao offset 0) w", "false offset 0) w"},
 	{"in order: an open row holds", orderSQL, "` where not` +", "` where false and not` +"},

@@ -18,6 +18,9 @@ begin
         update ESQUEMA.efeito_aplicado
         set estado = 'incerto', motivo = 'restaurado', dono = null, livre = false, reenvio = false,
             pode_ter_saido = true, tentativas = greatest(tentativas, 1),
+            -- What had not left was computed anew for each try.
+            conteudo = case when pode_ter_saido then conteudo end, conteudo_hash = case when pode_ter_saido then conteudo_hash end,
+            contexto = case when pode_ter_saido then contexto end,
             quarentena_ate = greatest(reservada_ate, clock_timestamp()), atualizado_em = clock_timestamp()
         where estado = 'reservado' and (livre or coalesce(reservada_ate, atualizado_em + interval '5 minutes') < clock_timestamp());
         -- So may what was refused, by a resend that is lost, and then with any content.
