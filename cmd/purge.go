@@ -37,8 +37,8 @@ func newPurge(a *app) *cobra.Command {
 			"positions and versions. The state that handlers keep stays too, and so do decisions with their " +
 			"notes.\n\n" +
 			"Removed are contents and answers of effects that finished before then, what was logged about them, " +
-			"and the payloads of their events. A payload stays while an effect of its event is reserved or " +
-			"uncertain, while an unfinished replay or an open check covers it, while a live consumer has not come to it, " +
+			"and the payloads of their events. A payload stays while an effect of its event is reserved, " +
+			"refused or uncertain, while an unfinished replay or an open check covers it, while a live consumer has not come to it, " +
 			"and if a handler folds events of its type. Events of which no effect is known keep theirs, because " +
 			"a replay could still bring their effects about; --every-event removes these as well.\n\n" +
 			"A replay that comes to a purged event names it as one that cannot be processed. The purge is in " +

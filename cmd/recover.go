@@ -176,18 +176,18 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 		return err
 	case r.Backup != nil:
 		out.line(text.Text{
-			"%s effects that may have left since the backup of %s are in doubt now; all others are sent again",
+			"%s effects that may have left since the backup of %s are in doubt now; sending resumes for all others",
 			"%s efeitos que podem ter saído desde o backup de %s estão em dúvida agora; todos os outros voltam a ser enviados",
 		}, marked, r.Backup)
 		out.coverage(r, covered)
 	case r.Since != nil:
 		out.line(text.Text{
-			"%s effects of events since %s are in doubt now; all others are sent again",
+			"%s effects of events since %s are in doubt now; sending resumes for all others",
 			"%s efeitos de eventos desde %s estão em dúvida agora; todos os outros voltam a ser enviados",
 		}, marked, r.Since)
 	default:
 		out.line(text.Text{
-			"on record: nothing was lost; effects are sent again",
+			"on record: nothing was lost; sending resumes",
 			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
 		})
 	}

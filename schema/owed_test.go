@@ -38,6 +38,7 @@ func TestP14_Operator_ChangesNothingThatBinds(t *testing.T) {
 	for _, change := range changes {
 		exec(t, bia, change)
 	}
+	refused(t, bia, pgerrcode.InsufficientPrivilege, `update reprocessamento set estado = 'pausado' where id = 'fix'`)
 	refused(t, bia, pgerrcode.InsufficientPrivilege, `update reprocessamento set sem_lista = true`)
 }
 

@@ -264,6 +264,23 @@ func TestWithdrawn_Refusal_OwedAgain(t *testing.T) {
 	wantNeeds(s.Bench, "refused")
 }
 
+// TestWithdrawn_Refusal_FollowerWaits: the queue finds it wanted again. A purge leaves what a resend needs.
+func TestWithdrawn_Refusal_FollowerWaits(t *testing.T) {
+	s := newShop(t, false)
+	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.add("A1 pay mail")
+	s.Provider.Script("A1:pay", faultprovider.Refuse)
+	s.live(1)
+	s.Exec(`select efeito_retira('', '{A1:pay}', '{retirado-suprimido}')`)
+	s.live(1)
+	wantRow(s.Bench, "A1:pay", "recusado retirado-suprimido")
+	s.Exec(`delete from efeito_espera`)
+	if rows := batchtest.Scan[string](s.Bench, `select concat_ws(' ', linhas -> 'efeito_aplicado',
+		expurga_payloads(now(), null, '{}', '{A1}')) from expurga_efeitos(now(), null, '{}', null, 100)`); rows != "0 0" {
+		t.Errorf("a purge would take its content and payload: %s", rows)
+	}
+}
+
 // TestP12_Discard_Waiting: a reviewer gives up effects that have no row yet, also under a stop.
 func TestP12_Discard_Waiting(t *testing.T) {
 	s := newShop(t, true)

@@ -72,17 +72,17 @@ func TestP1_Recover_Backup(t *testing.T) {
 		update evento_arquivado set historico = true where id = 'F1'`)
 	at := s.restore()
 	s.wantInDoubt(store.Recovery{Backup: &at, Replayed: []replay.Scope{batchtest.Positions(2, 2)}},
-		"B1:pay C1:pay D1:mail~a D1:mail~b")
+		"B1:pay C1:pay D1:mail~a D1:mail~b F1:pay")
 
 	s.add("G1 pay", "H1 pay")
-	s.Exec(`update evento_arquivado set ocorrido_em = now() - interval '1 day' where id = 'G1'`)
+	s.Exec(`update evento_arquivado set ocorrido_em = now() - interval '1 day', historico = true where id = 'G1'`)
 	s.rule("sms", func(r *replay.Rule) { r.Mode = replay.ModeApply })
 	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
 		r := s.Run(s.queue(mode, 1, 8, 1))
-		wantEffects(t, r, "pay", replay.EffectCounters{Applied: 3, Uncertain: 3})
+		wantEffects(t, r, "pay", replay.EffectCounters{Applied: 2, Uncertain: 4})
 		wantEffects(t, r, "sms", replay.EffectCounters{Uncertain: 1})
 	}
-	s.wantRequests("A1:pay F1:pay H1:pay")
+	s.wantRequests("A1:pay H1:pay")
 }
 
 // TestP1_Recover_WithoutCheckpoint: nothing tells how far the consumer was behind.

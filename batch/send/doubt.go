@@ -15,7 +15,7 @@ const inDoubtSQL = `
 	from unnest($1::text[], $2::text[], $3::boolean[]) with ordinality u(evento_id, efeito, corrige, n),
 		lateral (select * from evento_arquivado where id = u.evento_id offset 0) e,
 		efeito_duvida d, unnest(d.tipos, d.efeitos) t(tipo, efeito)
-	where efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id, e.historico)
+	where efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id)
 		and t.tipo = e.tipo and t.efeito = u.efeito
 		and (d.motivo = 'restaurado' or not u.corrige)` // there were no corrections before there was a ledger
 

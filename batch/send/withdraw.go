@@ -128,7 +128,7 @@ func (s *Sender) withdrawDropped(ctx context.Context, w *work) (open bool, err e
 func (s *Sender) oweAgain(ctx context.Context, w *work) error {
 	var keys []string
 	for i := range w.tasks {
-		if t := &w.tasks[i]; t.outcome == refused && t.status.Reason == string(message.Withdrawn) && !t.passive {
+		if t := &w.tasks[i]; t.outcome == refused && t.status.Reason == string(message.Withdrawn) {
 			t.status.Reason, keys = "", append(keys, t.effect.Key())
 		}
 	}

@@ -54,8 +54,7 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 			if r.Since == nil || from.Before(*r.Since) {
 				period.From = &from
 			}
-			unread.NewsOnly = true
-			ranges = append(ranges, unread)
+			ranges = append(ranges, unread) // history too: a lost event may come back by an import
 		}
 		ranges = append(ranges, period)
 		for _, scope := range r.Replayed {
@@ -95,7 +94,7 @@ func within(r doubt.Range, scope replay.Scope) doubt.Range {
 
 const openDoubtSQL = `
 	select efeito_duvida_delimita(coalesce($1::timestamptz, '-infinity'), $2, $3, $4,
-		$5::text::int8multirange, nullif($6::text[], '{}'), $7)`
+		$5::text::int8multirange, nullif($6::text[], '{}'))`
 
 // markDoubts stores the ranges in doubt, and makes the effects uncertain that their events want.
 func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) error {
@@ -117,8 +116,7 @@ func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) e
 		if in.To == nil || in.To.After(now) { // no event that has yet to occur is in doubt
 			in.To = &now
 		}
-		if _, err := s.pool.Exec(ctx, openDoubtSQL, in.From, in.To, types, kinds, in.Positions, in.Orders,
-			in.NewsOnly); err != nil {
+		if _, err := s.pool.Exec(ctx, openDoubtSQL, in.From, in.To, types, kinds, in.Positions, in.Orders); err != nil {
 			return err
 		}
 		err := lister.Each(ctx, in, func(p doubt.Page) error {

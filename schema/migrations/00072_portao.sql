@@ -10,8 +10,7 @@ create table efeito_parada (
 
 alter table efeito_duvida
     add column posicoes int8multirange,
-    add column pedidos text[],
-    add column so_novos boolean not null default false;
+    add column pedidos text[];
 
 alter table efeito_revisao drop constraint efeito_revisao_decisao_check,
     add constraint efeito_revisao_decisao_check check (decisao in (
@@ -101,7 +100,7 @@ begin
     select new.chave, new.evento_id, new.tipo_efeito, 'incerto', d.execucao_id, d.motivo, clock_timestamp()
     from ESQUEMA.evento_arquivado e, ESQUEMA.efeito_duvida d, unnest(d.tipos, d.efeitos) t(tipo, efeito)
     where e.id = new.evento_id and t.tipo = e.tipo
-      and ESQUEMA.efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id, e.historico)
+      and ESQUEMA.efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id)
       and (t.efeito = new.tipo_efeito or d.motivo = 'restaurado' and exists ( -- no correction is older than the ledger
           select from ESQUEMA.reprocessamento r where r.id = new.execucao_id
             and new.tipo_efeito in (r.politica -> t.efeito ->> 'Correction', r.politica -> t.efeito ->> 'Retraction')))
@@ -189,7 +188,9 @@ begin
     perform ESQUEMA.expurgo_consta(p_registro, p_antes);
     select array[max(l.chave)], array_agg(l.chave) filter (where l.velho), array_agg(distinct l.evento_id) filter (where l.velho)
     into ultimo, chaves, ids
-    from (select a.chave, a.evento_id, a.estado = 'concluido' and a.atualizado_em < p_antes as velho from ESQUEMA.efeito_aplicado a
+    from (select a.chave, a.evento_id, a.estado = 'concluido' and a.atualizado_em < p_antes
+              and (a.desfecho = 'recusado' and a.motivo is null) is not true as velho -- a refused one is still owed
+          from ESQUEMA.efeito_aplicado a
           where a.chave > coalesce(p_depois[1], '') order by a.chave limit p_quantos) l;
     if ultimo[1] is null then
         ultimo := null;
@@ -263,6 +264,7 @@ begin
       and (e.payload <> ESQUEMA.expurgo_marca() or e.original <> ESQUEMA.expurgo_marca())
       and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.estado = 'reservado')
       and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.estado = 'incerto')
+      and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.desfecho = 'recusado' and a.motivo is null)
       and not exists (select from ESQUEMA.reprocessamento r
           where r.id = any(poupados)
             and coalesce(r.faixa, int8range(r.posicao_de, r.posicao_ate, '[]')) @> e.posicao
@@ -317,7 +319,7 @@ $$;
 -- Source: functions/restore/efeito_duvida_abre.sql
 create or replace function ESQUEMA.efeito_duvida_abre(p_desde timestamptz, p_ate timestamptz, p_tipos text[], p_efeitos text[]) returns void
     language sql security definer set search_path = pg_catalog, pg_temp as $$
-    select ESQUEMA.efeito_duvida_delimita(p_desde, p_ate, p_tipos, p_efeitos, null, null, false)
+    select ESQUEMA.efeito_duvida_delimita(p_desde, p_ate, p_tipos, p_efeitos, null, null)
 $$;
 revoke execute on function ESQUEMA.efeito_duvida_abre(timestamptz, timestamptz, text[], text[]) from public;
 
@@ -345,21 +347,21 @@ revoke execute on function ESQUEMA.efeito_duvida_anota(bigint, text[], text[], t
 
 -- Source: functions/restore/efeito_duvida_cobre.sql
 create or replace function ESQUEMA.efeito_duvida_cobre(d ESQUEMA.efeito_duvida, p_ocorrido timestamptz, p_posicao bigint,
-        p_pedido text, p_historico boolean) returns boolean language sql immutable
+        p_pedido text) returns boolean language sql immutable
     return p_ocorrido >= d.desde and p_ocorrido < d.ate and (d.posicoes @> p_posicao) is not false
-        and (p_pedido = any(d.pedidos)) is not false and (d.so_novos and p_historico) is not true;
+        and (p_pedido = any(d.pedidos)) is not false;
 
 -- Source: functions/restore/efeito_duvida_delimita.sql
 create or replace function ESQUEMA.efeito_duvida_delimita(p_desde timestamptz, p_ate timestamptz, p_tipos text[], p_efeitos text[],
-        p_posicoes int8multirange, p_pedidos text[], p_so_novos boolean) returns void
+        p_posicoes int8multirange, p_pedidos text[]) returns void
     language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 begin
     perform ESQUEMA.efeito_em_duvida();
-    insert into ESQUEMA.efeito_duvida (desde, ate, tipos, efeitos, posicoes, pedidos, so_novos)
-    values (p_desde, p_ate, p_tipos, p_efeitos, p_posicoes, p_pedidos, p_so_novos);
+    insert into ESQUEMA.efeito_duvida (desde, ate, tipos, efeitos, posicoes, pedidos)
+    values (p_desde, p_ate, p_tipos, p_efeitos, p_posicoes, p_pedidos);
 end
 $$;
-revoke execute on function ESQUEMA.efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[], boolean) from public;
+revoke execute on function ESQUEMA.efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[]) from public;
 
 -- Source: functions/restore/efeito_recupera.sql
 create or replace function ESQUEMA.efeito_recupera(p_desde timestamptz, p_nota text, p_origem text)
@@ -912,6 +914,10 @@ create trigger reprocessamento_vinculado before update on reprocessamento for ea
 create trigger reprocessamento_prepara_lista before insert or update of sem_lista on reprocessamento for each row
     when (new.sem_lista and not has_any_column_privilege('ESQUEMA.efeito_aplicado'::text, 'insert'))
     execute function reprocessamento_prepara();
+create trigger reprocessamento_prepara_de_novo before update on reprocessamento for each row
+    when (old.modo = 'aplicar' and old.estado in ('concluido', 'cancelado') and new.estado <> old.estado
+        and not has_any_column_privilege('ESQUEMA.efeito_aplicado'::text, 'insert'))
+    execute function reprocessamento_prepara();
 create trigger efeito_espera_guardada before delete on efeito_espera for each row
     when (not has_any_column_privilege('ESQUEMA.efeito_aplicado'::text, 'insert'))
     execute function efeito_espera_guardada();
@@ -936,7 +942,7 @@ begin
             ('reprocessamento_recusa(text, text, text, text)', 'efeito_para(text[], text, text), efeito_libera(text, text, text)'),
             ('efeito_recupera(timestamptz, text, text)', 'efeito_para(text[], text, text), efeito_libera(text, text, text),
                 ao_vivo_esquece(text, text), efeito_duvida_anota(bigint, text[], text[], text[]),
-                efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[], boolean)')
+                efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[])')
             ) n(parente, objeto), pg_proc p, aclexplode(p.proacl) a
         where p.oid = n.parente::regprocedure and a.grantee not in (0, p.proowner)
     loop

@@ -56,7 +56,7 @@ var (
 		"efeito_consulta(text[], text[])",
 		"efeito_duvida_abre(timestamptz, timestamptz, text[], text[])",
 		"efeito_duvida_marca(timestamptz, bigint, timestamptz, text[], text[], int)",
-		"efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[], boolean)",
+		"efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[])",
 		"efeito_duvida_anota(bigint, text[], text[], text[])",
 		"efeito_recupera(timestamptz, text, text)",
 		"efeito_interrompe()",

@@ -54,7 +54,6 @@ var gate = []mutant{
 	{"gate: a lost list holds everything", holdApproved, "if r.binding == query.ListGone {", "if false {"},
 	{"gate: an apply's correction holds", orderFind, "judge.Corrections = replay.Corrections(r.Rules)", "judge.Corrections = nil"},
 	{"gate: in doubt by position", covers, " and (d.posicoes @> p_posicao) is not false", ""},
-	{"gate: history is no lag", covers, " and (d.so_novos and p_historico) is not true", ""},
 	{"gate: in doubt after a late cancellation", function("restore/reprocessamento_duvidoso"), "when 'retirado' then", "when 'retirado' then false and"},
 	{"gate: in doubt, what an apply owes", gateDoubts, "if !replay.Sends(apply.Rules) {", "if true {"},
 	{"gate: in doubt, a blind consumer's lag", gateDoubts, "if !checkpoint {", "if false {"},

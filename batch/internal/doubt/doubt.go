@@ -31,7 +31,6 @@ type Range struct {
 	Positions *string    // an int8multirange; nil: any
 	Types     []string   // none: all that the handler takes
 	Orders    []string   // none: any
-	NewsOnly  bool       // not what was imported as history
 }
 
 // KindsOf returns every kind that a handler may have sent. Nothing keeps it from returning one that it does not declare.
@@ -78,7 +77,7 @@ const (
 			lateral (select posicao from evento_arquivado
 				where posicao >= lower(r) and posicao < coalesce(upper(r), 9223372036854775807) and` + inPeriod + `
 					and tipo = any(@types::text[]) and (pedido_id = any(nullif(@orders::text[], '{}'))) is not false
-					and (@news::boolean and historico) is not true and octet_length(id) between 1 and 512
+					and octet_length(id) between 1 and 512
 				order by posicao limit @page) e
 		order by 1 limit @page`
 )
@@ -101,7 +100,7 @@ func (l Lister) Each(ctx context.Context, r Range, visit func(Page) error) error
 		Mode: replay.Apply, Handler: r.Handler, Table: table, Events: projection.NewReader(r.Handler, table), Rules: l.Rules,
 	}
 	args := pgx.NamedArgs{
-		"from": r.From, "to": r.To, "positions": r.Positions, "types": r.types(), "orders": r.Orders, "news": r.NewsOnly,
+		"from": r.From, "to": r.To, "positions": r.Positions, "types": r.types(), "orders": r.Orders,
 		"page": pageSize, "after": int64(math.MinInt64),
 	}
 	if r.Positions == nil {

@@ -12,6 +12,7 @@ import (
 type debt struct {
 	thread
 	sort, by string
+	amount   int // the truth at that time; a late event of a fold may change it once the run has sent it
 }
 
 // threads lists what an event could ever lead to.
@@ -116,7 +117,7 @@ func (w *world) givenUp(t thread) bool {
 func (w *world) owe(by string, e *event) {
 	for _, t := range w.threads(e) {
 		if kind := w.due(t); kind == t.kind || kind != "" && by != liveID {
-			w.debts[debt{t, kind, by}] = true
+			w.debts[debt{t, kind, by, w.truth(t)}] = true
 		}
 	}
 }
@@ -131,7 +132,7 @@ func (w *world) forgive() {
 				return true
 			}
 		}
-		return run.stopped > 0 || w.due(d.thread) != d.sort
+		return run.stopped > 0 || w.due(d.thread) != d.sort || w.told(d.thread) == d.amount
 	})
 }
 

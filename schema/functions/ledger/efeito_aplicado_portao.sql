@@ -44,7 +44,7 @@ begin
     select new.chave, new.evento_id, new.tipo_efeito, 'incerto', d.execucao_id, d.motivo, clock_timestamp()
     from ESQUEMA.evento_arquivado e, ESQUEMA.efeito_duvida d, unnest(d.tipos, d.efeitos) t(tipo, efeito)
     where e.id = new.evento_id and t.tipo = e.tipo
-      and ESQUEMA.efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id, e.historico)
+      and ESQUEMA.efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id)
       and (t.efeito = new.tipo_efeito or d.motivo = 'restaurado' and exists ( -- no correction is older than the ledger
           select from ESQUEMA.reprocessamento r where r.id = new.execucao_id
             and new.tipo_efeito in (r.politica -> t.efeito ->> 'Correction', r.politica -> t.efeito ->> 'Retraction')))

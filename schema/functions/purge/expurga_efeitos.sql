@@ -18,7 +18,9 @@ begin
     perform ESQUEMA.expurgo_consta(p_registro, p_antes);
     select array[max(l.chave)], array_agg(l.chave) filter (where l.velho), array_agg(distinct l.evento_id) filter (where l.velho)
     into ultimo, chaves, ids
-    from (select a.chave, a.evento_id, a.estado = 'concluido' and a.atualizado_em < p_antes as velho from ESQUEMA.efeito_aplicado a
+    from (select a.chave, a.evento_id, a.estado = 'concluido' and a.atualizado_em < p_antes
+              and (a.desfecho = 'recusado' and a.motivo is null) is not true as velho -- a refused one is still owed
+          from ESQUEMA.efeito_aplicado a
           where a.chave > coalesce(p_depois[1], '') order by a.chave limit p_quantos) l;
     if ultimo[1] is null then
         ultimo := null;

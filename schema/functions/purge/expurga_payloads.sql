@@ -1,4 +1,4 @@
--- Removes the payloads of events, unless one is still needed: by an effect that waits or is not finished, a replay that
+-- Removes the payloads of events, unless one is still needed: by an effect that waits, is refused or is not finished, a replay that
 -- is spared, or a live consumer that is not there yet. Metadata goes with the payload, except the source of a
 -- CloudEvent, which is part of its identity. Like every step of a purge, it only counts if p_registro is null.
 create or replace function ESQUEMA.expurga_payloads(p_antes timestamptz, p_registro bigint, p_manter text[], p_ids text[]) returns bigint
@@ -13,6 +13,7 @@ begin
       and (e.payload <> ESQUEMA.expurgo_marca() or e.original <> ESQUEMA.expurgo_marca())
       and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.estado = 'reservado')
       and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.estado = 'incerto')
+      and not exists (select from ESQUEMA.efeito_aplicado a where a.evento_id = e.id and a.desfecho = 'recusado' and a.motivo is null)
       and not exists (select from ESQUEMA.reprocessamento r
           where r.id = any(poupados)
             and coalesce(r.faixa, int8range(r.posicao_de, r.posicao_ate, '[]')) @> e.posicao
