@@ -116,7 +116,8 @@ func (s *search) sweepAndReview(w world) {
 		s.to(w, n, "sweep", bad)
 	}
 	if n := w; n.row.withdraw(s.without) {
-		n.ours, n.followed = n.sent, true     // a row may vanish if nothing was sent, and no decision outlasts it
+		// A row may vanish if nothing was sent, and no decision outlasts it.
+		n.ours, n.followed = n.sent, true
 		if n.row.state == absent && !n.sent { // the provider's window has not begun
 			n.window, n.closed = noWindow, false
 		}

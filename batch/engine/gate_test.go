@@ -117,8 +117,8 @@ func TestP20_LeftBehind_EveryRule(t *testing.T) {
 					if must(b.Host().Resend(t.Context(), key)) {
 						t.Error("the resend waits")
 					}
-				} else if report := b.Sweep(); report.Withdrawn+report.Uncertain[string(why)] != 1 || report.LeftOver > 0 {
-					t.Errorf("%+v", report)
+				} else if r := b.Sweep(); r.Withdrawn+r.Uncertain[string(why)] != 1 || r.LeftOver > 0 {
+					t.Errorf("%+v", r)
 				}
 				wantTotal(b, 0)
 				wantRow(b, key, strings.ReplaceAll(way.want, "REASON", string(why)))
@@ -192,7 +192,7 @@ func TestP20_EndedApply_Withdraws(t *testing.T) {
 	}
 }
 
-// TestP20_EndedApply_GivenBackLater: the call was in flight at the cancellation. A resend from before does not outlast it.
+// TestP20_EndedApply_GivenBackLater: the call was in flight at the cancellation. An earlier resend ends too.
 func TestP20_EndedApply_GivenBackLater(t *testing.T) {
 	b, id := stopped(t)
 	b.Exec(`update efeito_aplicado set estado = 'incerto', motivo = 'x', livre = false where chave = $1`, batchtest.Key(3))
@@ -248,7 +248,7 @@ func TestP19_Unwanted_MayHaveLeft_Holds(t *testing.T) {
 	s.wantRequests("A2:mail")
 }
 
-// TestWithdrawn_Refusal_OwedAgain: a withdrawn refusal holds nothing and needs nobody, until its effect is wanted again.
+// TestWithdrawn_Refusal_OwedAgain: a withdrawn refusal holds nothing and needs nobody, until it is wanted again.
 func TestWithdrawn_Refusal_OwedAgain(t *testing.T) {
 	s := newShop(t, true)
 	s.add("A1", "A2 pay")

@@ -94,7 +94,7 @@ func TestP19_OutdatedCorrection_HoldsNothing(t *testing.T) {
 	})
 }
 
-// TestP20_Correction_ItsOwnRule: the effect itself is sent always, its correction or retraction only for the newest state.
+// TestP20_Correction_ItsOwnRule: the effect is sent always, its correction or retraction only for the newest state.
 func TestP20_Correction_ItsOwnRule(t *testing.T) {
 	t.Parallel()
 	for kind, content := range map[string]string{correct: "2", retract: ""} {
@@ -165,7 +165,8 @@ func TestCanary_LimitAfterADecision(t *testing.T) {
 	s.Sweep()
 	s.Sweep()
 	s.wantRequests("A1:pay A2:pay")
-	if missing := must(s.Store().Replay(t.Context(), id)).Summary.Missing; !missing[0].IsLimit() || missing[1].IsLimit() {
+	missing := must(s.Store().Replay(t.Context(), id)).Summary.Missing
+	if !missing[0].IsLimit() || missing[1].IsLimit() {
 		t.Errorf("it lacks %v", missing)
 	}
 }

@@ -44,7 +44,8 @@ func TestP1_Recover_WhatWasOwed(t *testing.T) {
 			s.live(1)
 			canary := func(first, last int64) string {
 				return s.Run(s.QueueWith(replay.Request{
-					Mode: replay.Apply, Scope: batchtest.Positions(first, last), Partitions: 1, Limits: replay.Limits{Effects: 1},
+					Mode: replay.Apply, Scope: batchtest.Positions(first, last), Partitions: 1,
+					Limits: replay.Limits{Effects: 1},
 				})).ID
 			}
 			canary(3, 4)

@@ -227,7 +227,8 @@ func (s *Sender) findWanted(ctx context.Context, r *Run, events []earlier, match
 	}
 	for i := range w.tasks {
 		t := &w.tasks[i]
-		if e := asked[chunk[t.event].Position]; match(t) && (t.corrects == nil && !e.InChunk || t.corrects != nil && e.Corrects) {
+		e := asked[chunk[t.event].Position]
+		if match(t) && (t.corrects == nil && !e.InChunk || t.corrects != nil && e.Corrects) {
 			found[e.Position] = t.effect.Key()
 		}
 	}

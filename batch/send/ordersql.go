@@ -48,9 +48,9 @@ const (
 			from reprocessamento_checkpoint c left join ao_vivo v using (execucao_id) where execucao_id = @live::text)`
 
 	// holdOfEvent says why an event e holds later ones; no row: it does not. e.own are the keys that the caller sees
-	// to, if the event is in its chunk; a @blind caller leaves the corrections to applies. What another run has not moved
-	// for a minute is stuck, so that no replay waits for ever. maybe: only the handler can tell whether an effect is
-	// missing; corrects: or a correction.
+	// to, if the event is in its chunk; a @blind caller leaves the corrections to applies. What another run has not
+	// moved for a minute is stuck, so that no replay waits for ever. maybe: only the handler can tell whether an effect
+	// is missing; corrects: or a correction.
 	holdOfEvent = `
 		select * from (
 			select case d.id when @own::text then` + unreadHere + `when @live then` + unreadByLive + `
@@ -89,7 +89,8 @@ const (
 				e.own is not null as in_chunk
 			from (
 				select *, case when versao = span.first then nullif(span.own, '')::jsonb end as own from evento_arquivado
-				where pedido_id = span.key and versao >= span.first and versao < span.beyond and tipo = any(@types::text[])
+				where pedido_id = span.key and versao >= span.first and versao < span.beyond
+					and tipo = any(@types::text[])
 				order by versao desc offset 0) e, lateral (` + holdOfEvent + `) h
 			order by e.versao desc limit @most) x
 		order by span.i, x.version desc`

@@ -19,8 +19,8 @@ import (
 const BlindLag = time.Hour
 
 const (
-	// unreadSQL returns the positions that a live consumer had not read, and whether it keeps a checkpoint. Without one,
-	// only those beyond the archive are known to be unread.
+	// unreadSQL returns the positions that a live consumer had not read, and whether it keeps a checkpoint. Without
+	// one, only those beyond the archive are known to be unread.
 	unreadSQL = `
 		select (int8multirange(int8range(coalesce(c.ultima_posicao, (select max(posicao) from evento_arquivado)), null, '()'))
 			+ coalesce((select range_agg(int8range(de, ate, '[]')) from ao_vivo_lacuna where execucao_id = $1), '{}'))::text,

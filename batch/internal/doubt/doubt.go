@@ -1,6 +1,6 @@
 // Package doubt lists the effects that may have been sent without a record: after a restore, or before there was a
-// ledger. It asks the handlers, so that nobody has to decide about an effect that no event wants. The database keeps the
-// range too, and makes any other effect in it uncertain when something first tries to send it.
+// ledger. It asks the handlers, so that nobody has to decide about an effect that no event wants. The database keeps
+// the range too, and makes any other effect in it uncertain when something first tries to send it.
 package doubt
 
 import (
@@ -33,7 +33,7 @@ type Range struct {
 	Orders    []string   // none: any
 }
 
-// KindsOf returns every kind that a handler may have sent. Nothing keeps it from returning one that it does not declare.
+// KindsOf returns every kind that a handler may have sent. It may return one that it does not declare.
 func KindsOf(h replay.Handler, all replay.Handlers, rules map[string]replay.Rule) []string {
 	return slices.Concat(h.Kinds(), kinds.Unclaimed(h, all, rules))
 }
@@ -97,7 +97,8 @@ func (l Lister) Each(ctx context.Context, r Range, visit func(Page) error) error
 	}
 	table, mute := l.Reader.Table(ctx, r.Handler) // why the handler cannot be asked
 	target := &write.Target{
-		Mode: replay.Apply, Handler: r.Handler, Table: table, Events: projection.NewReader(r.Handler, table), Rules: l.Rules,
+		Mode: replay.Apply, Handler: r.Handler, Table: table, Rules: l.Rules,
+		Events: projection.NewReader(r.Handler, table),
 	}
 	args := pgx.NamedArgs{
 		"from": r.From, "to": r.To, "positions": r.Positions, "types": r.types(), "orders": r.Orders,
@@ -152,8 +153,8 @@ func (l Lister) wanted(r Range, chunk []projection.Event) (page Page) {
 		for _, w := range p.Effects {
 			kind := replay.StoredKind(l.Rules, w.Kind)
 			rule, ruled := l.Rules[kind]
-			if ruled && (rule.Mode != replay.ModeApply || rule.When == replay.WhenWritten && p.Fate == projection.Newer) ||
-				!slices.Contains(r.Kinds, kind) {
+			superseded := rule.When == replay.WhenWritten && p.Overtaken
+			if ruled && rule.Mode != replay.ModeApply || superseded || !slices.Contains(r.Kinds, kind) {
 				continue
 			}
 			page.Keys = append(page.Keys, ledger.PartKey(p.ID, kind, w.Part))
