@@ -141,7 +141,7 @@ func (a *app) recovery(said statement, now time.Time) (store.Recovery, error) {
 				"--replayed %q: write two times as FROM..TO, or two positions as A:B, the earlier one first",
 				"--replayed %q: escreva dois momentos como DE..ATÉ, ou duas posições como A:B, em ordem crescente", typed)
 		}
-		r.Replayed = append(r.Replayed, scope)
+		r.Replayed = new(append(r.Scopes(), scope))
 	}
 	return r, nil
 }
@@ -236,7 +236,7 @@ func (s sheet) coverage(r store.Recovery, c store.Coverage) {
 		text.Text{"the effects that waited or were given back", "os efeitos que esperavam ou foram devolvidos"})
 	s.fact(text.Text{"applies", "abertas"}, asIs,
 		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
-	for _, scope := range r.Replayed {
+	for _, scope := range r.Scopes() {
 		s.fact(text.Text{"replayed", "refeito"}, asIs, s.scope(scope))
 	}
 	s.line(text.Text{

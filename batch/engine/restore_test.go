@@ -72,7 +72,7 @@ func TestP1_Recover_Backup(t *testing.T) {
 		insert into ao_vivo_lacuna (execucao_id, de, ate) values ('ao-vivo', 3, 3);
 		update evento_arquivado set historico = true where id = 'F1'`)
 	at := s.restore()
-	s.wantInDoubt(store.Recovery{Backup: &at, Replayed: []replay.Scope{batchtest.Positions(2, 2)}},
+	s.wantInDoubt(store.Recovery{Backup: &at, Replayed: &[]replay.Scope{batchtest.Positions(2, 2)}},
 		"B1:pay C1:pay D1:mail~a D1:mail~b F1:pay")
 
 	s.add("G1 pay", "H1 pay")

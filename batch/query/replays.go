@@ -37,7 +37,9 @@ func (s *Reader) FinishedApplies(ctx context.Context) ([]replay.Replay, error) {
 }
 
 // replayColumns are the columns of a [replayRow].
-const replayColumns = `
+const replayColumns = repairedColumn + storedColumns
+
+const storedColumns = `
 	id, manipulador as handler, modo as mode, estado as state, janela_de as window_from, janela_ate as window_to,
 	coalesce(fuso, '') as zone, posicao_de as first_pos, posicao_ate as last_pos, tipos as types, pedidos as orders,
 	eventos as events, particoes as partitions, coalesce(em_etapas, modo = 'aplicar') as staged,
@@ -49,11 +51,10 @@ const replayColumns = `
 	resumo as summary, resumo_msg as missing_code, coalesce(versao_codigo, '') as code_version, geracao as generation,
 	criado_em as created_at, planejado_em as planned_at, iniciado_em as started_at, terminado_em as finished_at,
 	atualizado_em as updated_at, revertido_em as reverted_at, coalesce(revertido_por, '') as reverted_by,
-	coalesce(revertidos, 0) as reverted, significado as meaning, experimento as experiment,` +
-	repairedColumn + verdictColumn
+	coalesce(revertidos, 0) as reverted, significado as meaning, experimento as experiment,` + verdictColumn
 
 // SelectReplaysSQL is the start of a statement for [SelectReplays].
-const SelectReplaysSQL = `select ` + replayColumns + ` from reprocessamento`
+const SelectReplaysSQL = `select ` + storedColumns + ` from reprocessamento`
 
 // SelectReplays reads the replays that a statement selects.
 func SelectReplays(ctx context.Context, q db.Querier, sql string, args ...any) ([]replay.Replay, error) {
@@ -61,8 +62,27 @@ func SelectReplays(ctx context.Context, q db.Querier, sql string, args ...any) (
 	if err != nil {
 		return nil, fmt.Errorf("replays: %w", err)
 	}
+	// The text of SelectReplaysSQL is released, so it cannot gain this column.
+	var short []string
+	for i := range list {
+		if r := &list[i]; r.Mode == replay.Apply && (r.State == replay.Partial || r.State == replay.Failed) {
+			short = append(short, r.ID)
+		}
+	}
+	if len(short) == 0 {
+		return list, nil
+	}
+	repaired, err := db.Pairs[string, bool](ctx, q, repairedSQL, short)
+	if err != nil {
+		return nil, fmt.Errorf("replays: %w", err)
+	}
+	for i := range list {
+		list[i].Repaired = repaired[list[i].ID]
+	}
 	return list, nil
 }
+
+const repairedSQL = `select id, reprocessamento_situacao(r) = 'reparado' from reprocessamento r where id = any($1)`
 
 // replayRow is a row of reprocessamento.
 type replayRow struct {
@@ -125,7 +145,7 @@ func (w replayRow) replay() replay.Replay {
 }
 
 func scanReplay(row pgx.CollectableRow) (replay.Replay, error) {
-	w, err := pgx.RowToStructByName[replayRow](row)
+	w, err := pgx.RowToStructByNameLax[replayRow](row)
 	return w.replay(), err
 }
 

@@ -57,7 +57,7 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 			ranges = append(ranges, unread) // history too: a lost event may come back by an import
 		}
 		ranges = append(ranges, period)
-		for _, scope := range r.Replayed {
+		for _, scope := range r.Scopes() {
 			ranges = append(ranges, within(events, scope))
 		}
 	}

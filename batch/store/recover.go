@@ -47,8 +47,17 @@ type Recovery struct {
 	// Backup is the time up to which the database knows everything. The effects that may have left since are in doubt:
 	// those of later events, and of earlier ones that a live consumer had not read.
 	Backup *time.Time
-	// Replayed are the scopes of applies that were queued in the lost time, of which the database knows nothing.
-	Replayed []replay.Scope
+	// Replayed are the scopes of applies that were queued in the lost time, of which the database knows nothing. A
+	// pointer keeps the type comparable.
+	Replayed *[]replay.Scope
+}
+
+// Scopes returns those of Replayed.
+func (r Recovery) Scopes() []replay.Scope {
+	if r.Replayed == nil {
+		return nil
+	}
+	return *r.Replayed
 }
 
 const (
@@ -69,7 +78,7 @@ const (
 // and a running apply covers earlier events.
 func (s *Store) Recover(ctx context.Context, r Recovery, watch func(marked int64)) (marked int64, err error) {
 	from := cmp.Or(r.Backup, r.Since)
-	if from == nil && len(r.Replayed) > 0 {
+	if from == nil && len(r.Scopes()) > 0 {
 		return 0, bilingual.Errorf("recover: replays in the lost time need the time of the backup: %w",
 			"recuperar: replays no tempo perdido pedem a hora do backup: %w", replay.ErrUsage)
 	}

@@ -112,7 +112,7 @@ func (w *world) restoreStep(s step) {
 		w.cron()
 	}
 	w.say("recover")
-	recovery := store.Recovery{Backup: new(b.at.Add(-w.passed)), Replayed: b.replayed, Note: "restored"}
+	recovery := store.Recovery{Backup: new(b.at.Add(-w.passed)), Replayed: &b.replayed, Note: "restored"}
 	must(w.storeOf("reviewer").Recover(w.ctx, recovery, nil))
 	w.halted = false
 	for _, e := range afterwards {
