@@ -3,6 +3,7 @@ package histories_test
 import (
 	"flag"
 	"fmt"
+	"os"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -22,7 +23,7 @@ var (
 
 const (
 	usualCount = 150
-	raceCount  = 10
+	fewCount   = 10
 )
 
 func howMany() int {
@@ -30,7 +31,10 @@ func howMany() int {
 		return *count
 	}
 	if build, found := debug.ReadBuildInfo(); found && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
-		return raceCount
+		return fewCount
+	}
+	if os.Getenv("REPRISE_PGTEST_MODE") != "" { // the usual run has played the rest
+		return fewCount
 	}
 	return usualCount
 }
