@@ -19,6 +19,10 @@ import (
 func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 	t.Parallel()
 	l, pool := open(t, ledger.Options{})
+	// A row that is dated back to before the migrations would count as decided by an early release.
+	if _, err := pool.Exec(t.Context(), `update reprise_migracao set tstamp = '2000-01-01'`); err != nil {
+		t.Fatal(err)
+	}
 	n := 0
 	rapid.Check(t, func(rt *rapid.T) {
 		n++

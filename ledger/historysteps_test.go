@@ -198,7 +198,9 @@ func (h *history) decide(rt *rapid.T) {
 		return
 	}
 	reopens := before.refused && d.Verdict == ledger.Resend
-	if !d.Seen.Equal(before.version) || before.state != string(ledger.Uncertain) && !reopens {
+	givenBack := before.state == string(ledger.Reserved) && before.token == ""
+	givesUp := d.Verdict == ledger.Discard && (before.refused || givenBack)
+	if !d.Seen.Equal(before.version) || before.state != string(ledger.Uncertain) && !reopens && !givesUp {
 		rt.Fatalf("P11: decided on another row than %+v", before)
 	}
 	for _, p := range h.processes {
