@@ -52,7 +52,7 @@ provider = "p"
 
 	says(s.want(exitDone, "review", "list"), "CORRECT NOW")
 	says(s.want(exitDone, "review", "show", "o-2:mail"), "nothing: the event no longer produces this effect, by fix",
-		"retracts it, if its kind has a retraction", "  discard   The effect is closed as discarded. Nothing is sent, now or later.\n")
+		"so it is not sent: it comes back to review", "  discard   The effect is closed as discarded. Nothing is sent, now or later.\n")
 	says(s.want(exitDone, "explain", "K-1"), "last sent: a retraction")
 	says(s.want(exitDone, "explain", "K-2"), "would not be sent any more (fix)")
 

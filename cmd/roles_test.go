@@ -85,7 +85,7 @@ var trials = map[string]trial{
 	"live dismiss": {
 		args: "live dismiss --positions 1:1 --note n", may: "owner runner operator consumer", codes: []int{exitRefused},
 	},
-	"live forget": {args: "live forget other", may: "owner runner operator", codes: []int{exitRefused}},
+	"live forget": {args: "live forget other", may: "owner runner operator reviewer consumer", codes: []int{exitRefused}},
 	// no source is configured; batch/source tests who may pull and decide
 	"source list":    {args: "source list", may: readers},
 	"source forget":  {args: "source forget a --note n", may: "owner operator", codes: []int{exitRefused}},

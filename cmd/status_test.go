@@ -126,6 +126,12 @@ func TestStatus_CommandsExist(t *testing.T) {
 			c, flags, err := newRoot().Find(args)
 			if err == nil {
 				c.InitDefaultHelpFlag()
+				if len(flags) > 0 && strings.HasSuffix(m[1], " ") { // the value of the last flag follows the match
+					last := c.Flags().Lookup(strings.TrimPrefix(flags[len(flags)-1], "--"))
+					if last != nil && last.NoOptDefVal == "" {
+						flags = append(flags, "1")
+					}
+				}
 				err = c.ParseFlags(flags)
 			}
 			if err != nil || !c.Runnable() || len(c.Flags().Args()) > 0 {

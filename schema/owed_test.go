@@ -69,6 +69,12 @@ func TestP14_Operator_GivesNothingUp(t *testing.T) {
 		(select string_agg(chave || '/' || tipo, ' ') from efeito_ocorrencia))`); got != "0 fix esquecer ev-1:x/retirada" {
 		t.Error(got)
 	}
+
+	exec(t, owner, `insert into reprocessamento_checkpoint values ('ao-vivo/idle', 2)`)
+	exec(t, operator, `select ao_vivo_esquece('ao-vivo/idle', '')`) // nothing waits for it
+	if got := query[string](t, owner, `select string_agg(execucao_id, ' ') from reprocessamento_checkpoint`); got != "fix" {
+		t.Error(got)
+	}
 }
 
 // TestP4_Withdrawal_AloneDeletes: and nothing on a restored database, which cannot tell what has left.

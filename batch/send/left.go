@@ -152,7 +152,8 @@ func (s *Sender) takeTurn(ctx context.Context, from origin, rows []leftover, rep
 	}
 	if err != nil {
 		if ctx.Err() != nil {
-			return nil, err
+			// Calls that the time limit aborted end as canceled, which would read as the user's interrupt.
+			return nil, fmt.Errorf("%w: %s", ctx.Err(), err.Error())
 		}
 		for range rows { // those of other runs may do better
 			report.leave(message.Of(err))

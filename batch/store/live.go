@@ -51,16 +51,18 @@ func (s *Store) ForgetLive(ctx context.Context, handler string) (position int64,
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
 		var up bool
 		err := tx.QueryRow(ctx, liveToForgetSQL, replay.LiveCheckpoint(handler)).Scan(&position, &up)
+		absent := db.IsNoRows(err)
+		if absent || err == nil && !up {
+			// A role that may not forget is told so, whether or not there is a checkpoint.
+			_, err = tx.Exec(ctx, `select ao_vivo_esquece($1, $2)`, replay.LiveCheckpoint(handler), s.origin)
+		}
 		switch {
-		case db.IsNoRows(err):
-			return message.Refuse(message.NoLive(handler), replay.ErrState)
 		case err != nil:
 			return fmt.Errorf("forget the live consumer of %s: %w", handler, err)
+		case absent:
+			return message.Refuse(message.NoLive(handler), replay.ErrState)
 		case up:
 			return message.Refuse(message.LiveStillUp(handler), replay.ErrHeld)
-		}
-		if _, err := tx.Exec(ctx, `select ao_vivo_esquece($1, $2)`, replay.LiveCheckpoint(handler), s.origin); err != nil {
-			return fmt.Errorf("forget the live consumer of %s: %w", handler, err)
 		}
 		return nil
 	})

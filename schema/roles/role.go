@@ -72,7 +72,7 @@ var (
 		"efeito_detido(text, text)", "efeito_retira(text, text[], text[])", "efeito_seguido(text, text[])",
 	}
 	stop   = []string{"efeito_para(text[], text, text)", "efeito_libera(text, text, text)"}
-	forget = []string{"ao_vivo_esquece(text, text)"} // it gives effects up, which is not for an operator
+	forget = []string{"ao_vivo_esquece(text, text)"} // it refuses an operator while effects wait
 )
 
 // refuse is the function that records a refused approval.
@@ -129,7 +129,7 @@ var All = []Role{
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
-			{"execute", slices.Concat(send[:1], refuse, stop)},
+			{"execute", slices.Concat(send[:1], refuse, stop, forget)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, temp: true,
 	},

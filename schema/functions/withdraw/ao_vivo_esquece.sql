@@ -10,6 +10,12 @@ begin
     if not found then
         return;
     end if;
+    if exists (select from ESQUEMA.efeito_espera where execucao_id = p_execucao)
+        and not has_any_column_privilege(session_user, 'ESQUEMA.efeito_aplicado'::text, 'insert')
+        and not has_function_privilege(session_user, 'ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval)', 'execute') then
+        raise exception 'permission denied for table efeito_espera: effects wait for %, and role % may not give them up',
+            quote_literal(p_execucao), session_user using errcode = 'insufficient_privilege';
+    end if;
     perform ESQUEMA.efeito_revisao_acrescenta(p_execucao, 'esquecer', coalesce(p_origem, ''), '', false, '', ultima::text,
         clock_timestamp());
     chaves := array(
