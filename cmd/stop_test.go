@@ -115,7 +115,10 @@ func TestP14_Roles_Advice(t *testing.T) {
 	s := newSite(t, ledger.Keep, source+"feed_live = true\n")
 	as := s.withRoles()
 	operator, reviewer := as("operator"), as("reviewer")
-	s.exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 0)`)
+	s.exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 1)`)
+	s.exec(`insert into reprocessamento_particao (execucao_id, particao, ultima_posicao) values ('ao-vivo', 0, 0)`)
+	s.exec(`insert into efeito_espera (execucao_id, posicao, chave, particao, tipo_efeito, motivo)
+		values ('ao-vivo', 1, 'ev-1:x', 0, 'x', 'aguarda-decisao')`) // an operator may not give it up
 	operator.answers("live forget comissao", exitError, "the role reviewer or consumer (grant reprise_reviewer")
 	reviewer.answers("live forget comissao", exitDone, "")
 	reviewer.answers("review log --stops", exitDone, "forget a live consumer")

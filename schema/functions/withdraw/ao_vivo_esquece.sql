@@ -4,6 +4,8 @@ create or replace function ESQUEMA.ao_vivo_esquece(p_execucao text, p_origem tex
 declare
     ultima bigint;
     chaves text[];
+    -- current_user is the owner here.
+    papel name := coalesce(nullif(current_setting('role'), 'none'), session_user);
 begin
     delete from ESQUEMA.reprocessamento_checkpoint
     where execucao_id = p_execucao and split_part(p_execucao, '/', 1) = 'ao-vivo' returning ultima_posicao into ultima;
@@ -11,10 +13,11 @@ begin
         return;
     end if;
     if exists (select from ESQUEMA.efeito_espera where execucao_id = p_execucao)
-        and not has_any_column_privilege(session_user, 'ESQUEMA.efeito_aplicado'::text, 'insert')
-        and not has_function_privilege(session_user, 'ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval)', 'execute') then
+        and not has_any_column_privilege(papel, 'ESQUEMA.efeito_aplicado'::text, 'insert')
+        and not has_function_privilege(papel,
+            'ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval)', 'execute') then
         raise exception 'permission denied for table efeito_espera: effects wait for %, and role % may not give them up',
-            quote_literal(p_execucao), session_user using errcode = 'insufficient_privilege';
+            quote_literal(p_execucao), papel using errcode = 'insufficient_privilege';
     end if;
     perform ESQUEMA.efeito_revisao_acrescenta(p_execucao, 'esquecer', coalesce(p_origem, ''), '', false, '', ultima::text,
         clock_timestamp());
