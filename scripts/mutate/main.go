@@ -169,5 +169,5 @@ var likely = map[string]string{
 	prepared:        "TestP14_|TestP1_Seed_|TestP4_",
 	"continuity.go": "TestP1_Place|TestP1_Interrupted",
 	meaning:         "TestP14_|TestP12_|TestP13_|TestDefiner_",
-	triggers:        "TestConsumer_|TestP4_|TestP5_|TestP12_",
+	retakes:         "TestConsumer_|TestP4_|TestP5_|TestP12_",
 }

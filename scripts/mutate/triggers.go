@@ -1,24 +1,26 @@
 package main
 
+var retakes = function("ledger/efeito_aplicado_retomada")
+
 // Triggers keep consumers without tokens, and all other programs, from breaking a guarantee.
 var guards = []mutant{
-	{"retake: what has not left", function("ledger/efeito_aplicado_retomada"), "if old.pode_ter_saido and (old.ao_falhar", "if (old.ao_falhar"},
+	{"retake: what has not left", retakes, "if old.pode_ter_saido and (old.ao_falhar", "if (old.ao_falhar"},
 	{
-		"retake: not under a policy that forbids it", function("ledger/efeito_aplicado_retomada"),
+		"retake: not under a policy that forbids it", retakes,
 		"(old.ao_falhar in ('manter', 'consultar') or old.deduplica_ate < clock_timestamp())",
 		"(old.deduplica_ate < clock_timestamp())",
 	},
 	{
-		"retake: not after the window", function("ledger/efeito_aplicado_retomada"),
+		"retake: not after the window", retakes,
 		"(old.ao_falhar in ('manter', 'consultar') or old.deduplica_ate < clock_timestamp())",
 		"(old.ao_falhar in ('manter', 'consultar'))",
 	},
 	{
-		"retake: nothing before its time", function("ledger/efeito_aplicado_retomada"), "    if not old.livre and old.reservada_ate > clock_timestamp() then\n",
+		"retake: nothing before its time", retakes, "    if not old.livre and old.reservada_ate > clock_timestamp() then\n",
 		"    if false then\n",
 	},
-	{"retake: what is given back at any time", function("ledger/efeito_aplicado_retomada"), "if not old.livre and old.reservada_ate", "if old.reservada_ate"},
-	{"retake: is for as long as a consumer without tokens takes", function("ledger/efeito_aplicado_retomada"), "    new.reservada_ate := null;\n", ""},
+	{"retake: what is given back at any time", retakes, "if not old.livre and old.reservada_ate", "if old.reservada_ate"},
+	{"retake: is for as long as a consumer without tokens takes", retakes, "    new.reservada_ate := null;\n", ""},
 	{
 		"doubt of a consumer without tokens: a quarantine", function("ledger/efeito_aplicado_duvidado"), "clock_timestamp() + interval '5 minutes');",
 		"clock_timestamp());",
@@ -27,40 +29,20 @@ var guards = []mutant{
 		"doubt of a consumer without tokens: not before an earlier attempt's", function("ledger/efeito_aplicado_duvidado"),
 		"greatest(old.quarentena_ate, clock_timestamp() + interval '5 minutes')", "clock_timestamp() + interval '5 minutes'",
 	},
-	{"retake: takes the owner's token away", function("ledger/efeito_aplicado_retomada"), "    new.dono := null;\n", ""},
-	{"retake: counts attempts", function("ledger/efeito_aplicado_retomada"), "    new.tentativas := old.tentativas + 1;\n", ""},
-	{"retake: tells when", function("ledger/efeito_aplicado_retomada"), "    new.tentativa_em := clock_timestamp();\n", ""},
-	{"retake: assumes that it leaves", function("ledger/efeito_aplicado_retomada"), "    new.pode_ter_saido := true;\n", ""},
-	{"retake: takes it out of what is given back", function("ledger/efeito_aplicado_retomada"), "    new.livre := false;\n", ""},
-	{"retake: spends a permission", function("ledger/efeito_aplicado_retomada"), "    new.reenvio := false; -- a person's permission is for one send\n", ""},
-	{
-		"retake: only what is reserved", triggers, "when (old.estado = 'reservado' and new.estado = 'reservado'\n",
-		"when (new.estado = 'reservado'\n",
-	},
-	{
-		"retake: only what stays reserved", triggers, "when (old.estado = 'reservado' and new.estado = 'reservado'\n",
-		"when (old.estado = 'reservado'\n",
-	},
-	{
-		"retake: only what is stale", triggers,
-		"          and new.atualizado_em - old.atualizado_em > interval '5 minutes' -- what the consumer takes for stale\n",
-		"",
-	},
-	{"retake: only by who knows no tokens", triggers, "          and new.dono is not distinct from old.dono\n", ""},
-	{"retake: only by who counts no attempts", triggers, "          and new.tentativas = old.tentativas\n", ""},
-	{
-		"retake: only by who tells no time of attempt", triggers,
-		"          and new.tentativa_em is not distinct from old.tentativa_em\n", "",
-	},
-	{
-		"retake: only by who leaves alone what may have left", triggers,
-		"          and new.pode_ter_saido = old.pode_ter_saido\n", "",
-	},
-	{
-		"retake: only by who gives nothing back", triggers,
-		"          and new.pode_ter_saido = old.pode_ter_saido\n          and new.livre = old.livre)",
-		"          and new.pode_ter_saido = old.pode_ter_saido)",
-	},
+	{"retake: takes the owner's token away", retakes, "    new.dono := null;\n", ""},
+	{"retake: counts attempts", retakes, "    new.tentativas := old.tentativas + 1;\n", ""},
+	{"retake: tells when", retakes, "    new.tentativa_em := clock_timestamp();\n", ""},
+	{"retake: assumes that it leaves", retakes, "    new.pode_ter_saido := true;\n", ""},
+	{"retake: takes it out of what is given back", retakes, "    new.livre := false;\n", ""},
+	{"retake: spends a permission", retakes, "    new.reenvio := false; -- a person's permission is for one send\n", ""},
+	{"retake: only what is reserved", gating, "when (old.estado = 'reservado' and new.estado", "when (new.estado"},
+	{"retake: only what stays reserved", gating, "'reservado' and new.estado = 'reservado'\n", "'reservado'\n"},
+	{"retake: only what is stale", gating, "new.atualizado_em - old.atualizado_em > interval '5 minutes'", "true"},
+	{"retake: only by who knows no tokens", retakes, "(new.dono,", "(old.dono,"},
+	{"retake: only by who counts no attempts", retakes, " new.tentativas,", " old.tentativas,"},
+	{"retake: only by who tells no time of attempt", retakes, " new.tentativa_em,", " old.tentativa_em,"},
+	{"retake: only by who leaves alone what may have left", retakes, " new.pode_ter_saido,", " old.pode_ter_saido,"},
+	{"retake: only by who gives nothing back", retakes, " new.livre)", " old.livre)"},
 	{
 		"former owner: what is done stays done", undoing,
 		"when (old.estado = 'concluido' and new.estado <> 'concluido'\n              and (new.motivo is null or (old.desfecho in ('confirmado', 'descartado')) is not true)\n          or old.dono", "when (old.dono",
@@ -174,7 +156,7 @@ var guards = []mutant{
 		"delete: in the ledger's schema", function("ledger/efeito_aplicado_apagada"), "        update ESQUEMA.efeito_aplicado\n",
 		"        update efeito_aplicado\n",
 	},
-	{"search_path: retake", function("ledger/efeito_aplicado_retomada"), "efeito_aplicado_retomada() returns trigger language plpgsql\n    set search_path = pg_catalog, pg_temp as", "efeito_aplicado_retomada() returns trigger language plpgsql as"},
+	{"search_path: retake", retakes, "efeito_aplicado_retomada() returns trigger language plpgsql\n    set search_path = pg_catalog, pg_temp as", "efeito_aplicado_retomada() returns trigger language plpgsql as"},
 	{
 		"search_path: wakes the consumer", function("archive/evento_arquivado_avisa"),
 		"set search_path = pg_catalog, pg_temp", "",
