@@ -124,3 +124,32 @@ func TestP1_Recover_HandlerCannotRun(t *testing.T) {
 	at := s.restore().Add(-48 * time.Hour)
 	s.wantInDoubt(store.Recovery{Since: &at}, "A1:mail A1:pay A1:sms")
 }
+
+// TestResend_Restored_OtherKindOfCorrection: a restore has lost the content, and the truth has changed since. No
+// retraction may leave with a content, and no correction without one.
+func TestResend_Restored_OtherKindOfCorrection(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ inDoubt, truth, needed string }{{retract, "2", correct}, {correct, "", retract}} {
+		t.Run(c.inDoubt, func(t *testing.T) {
+			t.Parallel()
+			b := correcting(t)
+			b.Archive(1)
+			tell(b, "1")
+			inOne(b, replay.Apply)
+			key := ledger.PartKey("ev-1", c.inDoubt, "1")
+			b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo)
+				values ($1, 'ev-1', $2, 'incerto', 'ao-vivo', 'restaurado')`, key, c.inDoubt)
+			tell(b, c.truth)
+			settle(b, key, ledger.Resend)
+			b.Sweep()
+			wantTotal(b, 1)
+			wantRow(b, key, "incerto/retirado-indesejado retirado-indesejado")
+			settle(b, key, ledger.Discard)
+			b.WantState(inOne(b, replay.Apply), replay.Done)
+			if b.Provider.Delivered(ledger.PartKey("ev-1", c.needed, "2")) != 1 {
+				t.Error("the truth was not told")
+			}
+			wantTotal(b, 2)
+		})
+	}
+}

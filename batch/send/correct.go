@@ -194,6 +194,13 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 	return tasks, nil
 }
 
+// wrongKind reports whether a retraction would carry a content, or a correction none. That happens when the truth has
+// changed since an attempt whose content a restore has lost.
+func (r *Run) wrongKind(t *task) bool {
+	retracts := slices.Contains(replay.KindNames(r.Rules, t.thread.rule.Retraction), t.corrects.Kind)
+	return !t.corrects.Behind && retracts != (t.corrects.Truth == nil)
+}
+
 // readFirst reads the original contents of effects that are correct again but have an unfinished correction, which was
 // computed from them.
 func (s *Sender) readFirst(ctx context.Context, r *Run, list []sentEffect) error {

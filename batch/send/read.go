@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -40,6 +41,9 @@ func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, conte
 	for i := range w.tasks {
 		if t := &w.tasks[i]; t.corrects != nil && t.outcome == undecided {
 			w.applyRule(t) // also one that finishes an earlier attempt
+			if w.wrongKind(t) {
+				t.drop(suppressed, message.WithdrawnUnwanted)
+			}
 		}
 	}
 	return nil

@@ -49,6 +49,7 @@ var gate = []mutant{
 	{"gate: a refusal is owed again", gateRead, "s.oweAgain(ctx, w); err != nil", "error(nil); err != nil"},
 	{"gate: a dropped follower is on record", function("withdraw/efeito_seguido"), "where not exists", "where exists"},
 	{"gate: an outdated correction holds nothing", gateCorrect, "if unsent && (", "if unsent && false && ("},
+	{"gate: no retraction with a content", gateRead, "if w.wrongKind(t) {", "if false {"},
 	{"gate: an apply sends what was released", gateRead, "w.tasks[i].repeatReleased()", "_ = i"},
 	{"gate: a dropped follower needs no approval", gateRead, "planChains(w.Rules, w.chunk, w.tasks)", ""},
 	{"gate: a lost list holds everything", holdApproved, "if r.binding == query.ListGone {", "if false {"},
