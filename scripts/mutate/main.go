@@ -170,4 +170,5 @@ var likely = map[string]string{
 	"continuity.go": "TestP1_Place|TestP1_Interrupted",
 	meaning:         "TestP14_|TestP12_|TestP13_|TestDefiner_",
 	retakes:         "TestConsumer_|TestP4_|TestP5_|TestP12_",
+	triggers:        "TestConsumer_|TestP4_|TestP5_|TestP12_",
 }

@@ -9,6 +9,7 @@ func function(name string) string { return functionFolder + name + ".sql" }
 
 // Triggers protect the ledger from other programs' statements, and from roles without grants.
 const (
+	triggers  = "../schema/migrations/00003_ledger.sql"
 	hardening = "../schema/migrations/00007_hardening.sql"
 	decision  = "../schema/migrations/00010_decisao.sql"
 	approval  = "../schema/migrations/00011_aprovacao.sql"
