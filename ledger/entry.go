@@ -22,6 +22,7 @@ type Entry struct {
 	Content                             json.RawMessage
 	Hash                                []byte    // of the content's canonical form; nil if unknown
 	Since                               time.Time // its last change
+	Reason                              string    // why it is uncertain, or "retirado" for a refusal that was withdrawn
 }
 
 // WasSent reports whether the effect went out, by the provider's answer or a person's decision.
@@ -62,7 +63,7 @@ func (e Entry) Status(content json.RawMessage) (s Status, known bool) {
 // the kind for each; $3: maximum of parts.
 const entriesSQL = `
 select e.chave, e.evento_id, e.tipo_efeito, e.execucao_id, e.estado, e.desfecho, e.pode_ter_saido, e.conteudo::text,
-    e.conteudo_hash, e.atualizado_em
+    e.conteudo_hash, e.atualizado_em, coalesce(e.motivo, '')
 from unnest($1::text[], $2::text[]) with ordinality as n(evento_id, tipo_efeito, posicao)
     cross join lateral (
         (select * from efeito_aplicado where chave = n.evento_id || ':' || n.tipo_efeito limit 1)
@@ -88,7 +89,7 @@ func scanEntry(rows pgx.CollectableRow) (Entry, error) {
 	var result *Result
 	var content *string
 	err := rows.Scan(&e.Key, &e.EventID, &e.Kind, &e.Execution, &e.State, &result, &e.MayHaveLeft, &content, &e.Hash,
-		&e.Since)
+		&e.Since, &e.Reason)
 	e.Part, e.Result = PartOf(e.Key), value(result)
 	if e.State == Done && e.Result == "" {
 		e.Result = Applied // a consumer that stores no results

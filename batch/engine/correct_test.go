@@ -307,11 +307,11 @@ func TestP1_Corrections_InDoubt(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, mode := range []replay.Mode{replay.Simulate, replay.Apply} {
-		wantEffects(t, b.Replay(mode, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1})
+		wantEffects(t, b.Replay(mode, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1, Unsure: 1})
 	}
 	settle(b, correctionKey(2, 1), ledger.Confirm)
 	// Nobody knows what it said, so it is not taken for right. The next one may have been lost too.
-	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1})
+	wantEffects(t, b.Replay(replay.Apply, 2), correct, replay.EffectCounters{Registered: 1, Uncertain: 1, Unsure: 1})
 	if n := b.Provider.Totals(); n.Deliveries != 4 || n.Twice != 0 {
 		t.Errorf("%+v", n)
 	}

@@ -128,7 +128,7 @@ func TestCorrections_FirstReadAtOnce(t *testing.T) {
 	r := b.Run(b.QueueWith(replay.Request{
 		Mode: replay.Apply, Scope: batchtest.Positions(1, events), Partitions: 1,
 	}))
-	wantEffects(t, r, correct, replay.EffectCounters{Uncertain: events})
+	wantEffects(t, r, correct, replay.EffectCounters{Uncertain: events, Unsure: events})
 	if read != 1 {
 		t.Errorf("%d statements read what was told first, want 1", read)
 	}

@@ -248,6 +248,18 @@ func TestP19_Unwanted_MayHaveLeft_Holds(t *testing.T) {
 	s.wantRequests("A2:mail")
 }
 
+// TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep: one sweep finds both versions, so no statement sees the first as a hold.
+func TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep(t *testing.T) {
+	s := newShop(t, true)
+	s.rule("pay", func(r *replay.Rule) { r.OnFailure, r.Provider = ledger.Release, "q" })
+	s.add("A1", "A2 mail")
+	leave(s.Bench, "A1:pay", "another-program", errSilent)
+	leave(s.Bench, "A2:mail", "another-program", errBusy)
+	s.Sweep()
+	wantRow(s.Bench, "A1:pay", "incerto/retirado-indesejado retirado-indesejado")
+	wantTotal(s.Bench, 0)
+}
+
 // TestWithdrawn_Refusal_OwedAgain: a withdrawn refusal holds nothing and needs nobody, until it is wanted again.
 func TestWithdrawn_Refusal_OwedAgain(t *testing.T) {
 	s := newShop(t, true)
@@ -279,6 +291,40 @@ func TestWithdrawn_Refusal_FollowerWaits(t *testing.T) {
 		expurga_payloads(now(), null, '{}', '{A1}')) from expurga_efeitos(now(), null, '{}', null, 100)`); rows != "0 0" {
 		t.Errorf("a purge would take its content and payload: %s", rows)
 	}
+}
+
+// TestWithdrawn_Refusal_LeadsNothing: its follower does not wait for a decision that nobody is asked for.
+func TestWithdrawn_Refusal_LeadsNothing(t *testing.T) {
+	s := newShop(t, false)
+	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.add("A1 mail")
+	leave(s.Bench, "A1:pay", ledger.Live, errNo)
+	s.must(s.decide("A1:pay", 0, ledger.Resend))
+	s.Sweep()
+	r := s.Run(s.queue(replay.Apply, 1, 1, 1))
+	s.wantWaiting("")
+	if f := must(s.Store().Failures(t.Context(), r.ID, nil, 9)); len(f) != 1 ||
+		!f[0].Reason.Equal(message.NoPrerequisite("A1:mail", "pay")) {
+		t.Errorf("%+v", f)
+	}
+	wantTotal(s.Bench, 0)
+}
+
+// TestChain_NewLeader_WhileItWaits: a deploy adds a part that the queue does not send. Its follower is listed among the
+// failures, and does not wait for ever.
+func TestChain_NewLeader_WhileItWaits(t *testing.T) {
+	s := newShop(t, false)
+	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.add("A1 pay~x mail")
+	s.Provider.Script("A1:pay~x", faultprovider.ActThenDrop)
+	s.live(1)
+	s.Exec(`update evento_arquivado set payload = '"pay~x pay~y mail"'`)
+	s.must(s.decide("A1:pay~x", 1, ledger.Confirm))
+	s.live(0)
+	wantNeeds(s.Bench, "live-poison")
+	s.Run(s.queue(replay.Apply, 1, 1, 1))
+	s.wantRequests("A1:pay~x A1:pay~y A1:mail")
+	wantNeeds(s.Bench, "")
 }
 
 // TestP12_Discard_Waiting: a reviewer gives up effects that have no row yet, also under a stop.

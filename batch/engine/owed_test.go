@@ -183,3 +183,26 @@ func TestP17_DroppedFollower_NeedsNoApproval(t *testing.T) {
 	wantEffects(t, r, "mail", replay.EffectCounters{Suppressed: 1})
 	wantTotal(s.Bench, 0)
 }
+
+// TestUncertainCorrection_NextOneIsOwed: once it is confirmed, the recipient may still lack the truth. The apply that
+// passed it says so until another has followed.
+func TestUncertainCorrection_NextOneIsOwed(t *testing.T) {
+	for name, doubt := range map[string]func(*shop){
+		"another content": func(s *shop) { leave(s.Bench, "A1:fix~1", ledger.Live, errSilent) },
+		"restored": func(s *shop) {
+			s.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo)
+				values ('A1:fix~1', 'A1', 'fix', 'incerto', 'ao-vivo', 'restaurado')`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := correctable(t)
+			doubt(s)
+			s.Run(s.queue(replay.Apply, 2, 2, 1))
+			settle(s.Bench, "A1:fix~1", ledger.Confirm)
+			wantNeeds(s.Bench, "replay")
+			s.Run(s.queue(replay.Apply, 2, 2, 1))
+			s.wantRequests("A1:pay A1:fix~2 B1:mail")
+			wantNeeds(s.Bench, "")
+		})
+	}
+}

@@ -96,6 +96,9 @@ func TestP20_Stop_KnownEffects(t *testing.T) {
 			t.Errorf("%s: %s, want %s", event, got, want)
 		}
 	}
+	if _, err := s.Pool.Exec(t.Context(), reserve, "C1"); err == nil || !strings.Contains(err.Error(), "RP012") {
+		t.Errorf("a new effect: %v", err)
+	}
 	s.Exec(`select efeito_falha('B1:pay', '00000000-0000-0000-0000-000000000001', 'nao-enviado')`)
 }
 

@@ -89,10 +89,11 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 	}
 	say(sum.Poison, message.Poison)
 	var doubt, waiting, barred, held, unapproved, repeats int64
+	corrections := replay.Corrections(r.Rules)
 	for kind, c := range sum.Effects {
 		doubt, waiting, barred = doubt+c.Uncertain, waiting+c.Pending-c.Barred-c.Waiting, barred+c.Barred
 		unapproved, repeats = unapproved+c.Held, repeats+c.Repeats
-		if rule := r.Rules[kind]; rule.Correction != "" || rule.Retraction != "" {
+		if rule := r.Rules[kind]; rule.Correction != "" || rule.Retraction != "" || corrections[kind] != "" {
 			held += c.Unsure
 		}
 	}

@@ -182,6 +182,8 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 			EventID: t.EventID, Kind: next.Kind, Part: next.Part, Execution: r.Execution, Content: next.Content,
 			Policy: rule.Policy,
 		}}
+		retracts := slices.Contains(replay.KindNames(r.Rules, t.rule.Retraction), next.Kind)
+		c.misfit = !next.Behind && retracts != (t.truth == nil)
 		if next.Differs {
 			w.applyRule(&c)
 		}
@@ -194,11 +196,13 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 	return tasks, nil
 }
 
-// wrongKind reports whether a retraction would carry a content, or a correction none. That happens when the truth has
-// changed since an attempt whose content a restore has lost.
-func (r *Run) wrongKind(t *task) bool {
-	retracts := slices.Contains(replay.KindNames(r.Rules, t.thread.rule.Retraction), t.corrects.Kind)
-	return !t.corrects.Behind && retracts != (t.corrects.Truth == nil)
+// restored is the reason of an effect that a restore has put in doubt, and left without a content.
+const restored = "restaurado"
+
+// mayNeedAnother reports whether a correction in review may have said something else than the truth.
+func (t *task) mayNeedAnother() bool {
+	return t.corrects != nil && t.outcome == uncertain &&
+		(t.corrects.Behind || t.misfit || t.status.Reason == restored && t.corrects.Truth != nil)
 }
 
 // readFirst reads the original contents of effects that are correct again but have an unfinished correction, which was

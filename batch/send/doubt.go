@@ -54,6 +54,9 @@ func (s *Sender) findDoubts(ctx context.Context, w *work) error {
 	}
 	for _, n := range found {
 		tasks[unknown[n]].outcome = uncertain
+		if corrections[n] {
+			tasks[unknown[n]].status.Reason = restored
+		}
 	}
 	return nil
 }

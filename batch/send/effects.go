@@ -27,6 +27,9 @@ type task struct {
 	corrects *replay.Correction // nil: a wanted effect of the event itself
 	orphans  *orphans           // nil: its event has none
 	thread   *sentEffect        // that it corrects
+	// It would be a retraction with a content, or a correction without one: the truth has changed since an attempt
+	// whose content a restore has lost.
+	misfit bool
 
 	gate *gate // nil: it depends on no task, and none depends on it
 	hold *hold // what it waits behind; nil: nothing

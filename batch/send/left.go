@@ -193,8 +193,6 @@ func (s *Sender) count(w *work, key string, t *task, report *SweepReport) {
 		report.leave(t.barredBecause())
 	case t.outcome.settled() && t.outcome != elsewhere:
 		report.Retried++
-	case t.hold != nil && t.rule.After != "" && w.lacksRow(t.hold.key):
-		report.leave(message.NoPrerequisite(key, t.rule.After))
 	case t.hold != nil:
 		report.leave(message.Behind(key, t.hold.key, t.hold.position, false))
 	case t.closed:
@@ -207,13 +205,6 @@ func (s *Sender) count(w *work, key string, t *task, report *SweepReport) {
 	default:
 		report.leave(message.Message{})
 	}
-}
-
-// lacksRow reports whether an event of the work wants an effect that nothing has begun. A sweep begins none.
-func (w *work) lacksRow(key string) bool {
-	return slices.ContainsFunc(w.tasks, func(t task) bool {
-		return t.passive && t.status.Standing == ledger.Absent && t.status.Execution == "" && t.effect.Key() == key
-	})
 }
 
 // sweepHolder holds the places for effects that a sweep or a reviewer sends again.

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
@@ -262,11 +263,15 @@ func (s *Sender) addPrerequisites(ctx context.Context, w *work) error {
 	if err != nil {
 		return fmt.Errorf("effects that others come after: %w", err)
 	}
+	entries = slices.DeleteFunc(entries, func(e ledger.Entry) bool { // no decision will come for these
+		return e.Result == ledger.Refused && e.Reason == string(message.Withdrawn)
+	})
 	more := make([]task, len(entries))
 	for i, e := range entries {
 		more[i] = task{
 			event: place[e.EventID], rule: &replay.Rule{}, outcome: elsewhere, passive: true,
 			effect: ledger.Effect{EventID: e.EventID, Kind: e.Kind, Part: e.Part},
+			status: ledger.Status{Standing: ledger.InFlight, Execution: e.Execution},
 		}
 		if e.State == ledger.Done {
 			more[i].settle(ledger.Status{Standing: ledger.AlreadyDone, Result: e.Result})

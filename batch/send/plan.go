@@ -133,7 +133,7 @@ func planChain(rules map[string]replay.Rule, p *projection.Event, siblings []tas
 			t.discarded = append(t.discarded, f.effect.Key())
 		case f.dropped == message.WithdrawnFollower:
 			t.drop(suppressed, message.WithdrawnFollower)
-		case f.outcome == barred, f.outcome == suppressed:
+		case f.outcome == barred, f.outcome == suppressed, f.nobodySends():
 			lacking = true
 		case f.outcome == superseded:
 			t.drop(superseded, message.WithdrawnSuperseded)
@@ -149,6 +149,12 @@ func planChain(rules map[string]replay.Rule, p *projection.Event, siblings []tas
 		t.hold = nil
 		g.waits++ // for ever
 	}
+}
+
+// nobodySends reports whether an event wants an effect that nothing has begun, and that this work leaves alone: the
+// handler has changed since the event was read.
+func (t *task) nobodySends() bool {
+	return t.passive && t.outcome == elsewhere && t.status.Execution == ""
 }
 
 // prerequisites returns the effect that a task comes after: the one with its own part, or else all of that kind.

@@ -41,7 +41,7 @@ func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, conte
 	for i := range w.tasks {
 		if t := &w.tasks[i]; t.corrects != nil && t.outcome == undecided {
 			w.applyRule(t) // also one that finishes an earlier attempt
-			if w.wrongKind(t) {
+			if t.misfit {
 				t.drop(suppressed, message.WithdrawnUnwanted)
 			}
 		}

@@ -67,7 +67,7 @@ func countEffects(tasks []task) replay.Counters {
 		}
 		if t := &tasks[i]; t.corrects == nil && t.mismatched() {
 			kind.Differs++
-		} else if t.corrects == nil && t.maybeMismatched() {
+		} else if t.corrects == nil && t.maybeMismatched() || t.mayNeedAnother() {
 			kind.Unsure++
 		}
 		if t := &tasks[i]; t.outcome == barred && t.barredBecause().IsHeld() {

@@ -171,6 +171,9 @@ func (w *world) judgeOvertaken(r *request) {
 	}
 	for _, e := range w.events {
 		if w.fold && r.sort != r.kind && e.key == r.key { // only then did it need a correction
+			if run, found := w.runs[r.by]; found && e.archived > run.began {
+				return
+			}
 			since = max(since, e.archived)
 		}
 	}

@@ -90,17 +90,16 @@ func (w *world) decideStep(s step) {
 
 const waitingSQL = `
 	select chave, min(desde) from efeito_espera w
-	where execucao_id <> all($1) and not exists (select from efeito_aplicado where chave = w.chave)
+	where execucao_id in (select efeito_espera_execucoes()) and not exists (select from efeito_aplicado where chave = w.chave)
 	group by chave having count(*) = 1 order by chave`
 
 // discardStep gives up an effect that has not arrived.
 func (w *world) discardStep(s step) {
 	open := w.rowsWhere(func(r row) bool { return r.uncertain() || r.refused() || r.GivenBack })
-	stopped := append(w.find(func(_ string, r run) bool { return r.stopped > 0 }), "") // their queues are void
 	for _, waiting := range rows[struct {
 		Key   string
 		Since time.Time
-	}](w.site, waitingSQL, stopped) {
+	}](w.site, waitingSQL) {
 		open = append(open, row{Key: waiting.Key, State: "waiting", Seen: waiting.Since})
 	}
 	if r, found := pick(slices.DeleteFunc(open, func(r row) bool { return w.delivery(r.Key) != nil }), s.a); found {
