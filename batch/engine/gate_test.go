@@ -207,6 +207,23 @@ func TestP20_EndedApply_GivenBackLater(t *testing.T) {
 	wantRow(b, batchtest.Key(3), "incerto/retirado-cancelado retirado-cancelado")
 }
 
+// TestP20_EndedApply_RefusalStays: a cancellation ends the resend, and does not say that nobody wants the effect.
+func TestP20_EndedApply_RefusalStays(t *testing.T) {
+	s := newShop(t, true)
+	s.add("A1 pay", "A2 pay")
+	s.Provider.Script("A1:pay", faultprovider.Refuse)
+	id := s.Run(s.queue(replay.Apply, 1, 2, 1)).ID
+	s.must(s.decide("A1:pay", 1, ledger.Resend))
+	must(s.Store().Cancel(t.Context(), id))
+	s.Sweep()
+	wantRow(s.Bench, "A1:pay", "recusado retirado-cancelado")
+	wantNeeds(s.Bench, "refused")
+	s.must(s.decide("A1:pay", 0, ledger.Resend))
+	s.Sweep()
+	s.wantRequests("A1:pay A1:pay")
+	wantNeeds(s.Bench, "")
+}
+
 // TestP20_Unwanted_FreesItsKey: the fixed handler skips an event whose effect was given back.
 func TestP20_Unwanted_FreesItsKey(t *testing.T) {
 	for _, by := range []string{"live", "sweep"} {
@@ -255,7 +272,7 @@ func TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep(t *testing.T) {
 	s.add("A1", "A2 mail")
 	leave(s.Bench, "A1:pay", "another-program", errSilent)
 	leave(s.Bench, "A2:mail", "another-program", errBusy)
-	s.Sweep()
+	must(s.host().Sweep(t.Context()))
 	wantRow(s.Bench, "A1:pay", "incerto/retirado-indesejado retirado-indesejado")
 	wantTotal(s.Bench, 0)
 }

@@ -869,7 +869,8 @@ begin
             where o.chave = f.chave and o.tipo = 'recusado' order by o.id desc limit 1)
     where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d = 'reaberto'));
     update ESQUEMA.efeito_aplicado set motivo = 'retirado'
-    where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d in ('reaberto', 'recusado')));
+    where chave = any(array(select c from unnest(chaves, motivos, destinos) u(c, m, d)
+        where d in ('reaberto', 'recusado') and m <> 'retirado-cancelado'));
 end
 $$;
 revoke execute on function ESQUEMA.efeito_retira(text, text[], text[]) from public;

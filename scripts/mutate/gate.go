@@ -44,6 +44,7 @@ var gate = []mutant{
 	{"gate: deletes only what never left", withdraws, "when not f.pode_ter_saido then", "when true then"},
 	{"gate: withdraws no call in flight", withdraws, " or not (f.livre or v.vencida)", ""},
 	{"gate: a refusal is remembered", withdraws, "when f.reaberto then", "when false then"},
+	{"gate: a cancellation closes no refusal", withdraws, " and m <> 'retirado-cancelado'", ""},
 	{"gate: a consumer may retry", withdraws, "when f.reenvio or v.vencida or", "when true or"},
 	{"gate: what may have left holds its key", gateWithdraw, "t.outcome, open = uncertain, true", "open = false"},
 	{"gate: a refusal is owed again", gateRead, "s.oweAgain(ctx, w); err != nil", "error(nil); err != nil"},

@@ -1,7 +1,8 @@
 -- Withdraws effects that must not leave any more, each for its reason.
 --   it cannot have left    its row is deleted, so that it counts as never sent for every client
 --   it may have left       it becomes uncertain
---   it was refused         it is refused again, or stays so, with motivo 'retirado': it holds no key and needs nobody
+--   it was refused         it is refused again, or stays so, with motivo 'retirado': it holds no key and needs nobody.
+--                          A cancellation ends only the resend, because another run may still want the effect
 --   it has no row          only the record is written
 -- An effect that is in flight or settled stays as it is. p_execucao is the run that asks.
 create or replace function ESQUEMA.efeito_retira(p_execucao text, p_chaves text[], p_motivos text[]) returns void
@@ -57,7 +58,8 @@ begin
             where o.chave = f.chave and o.tipo = 'recusado' order by o.id desc limit 1)
     where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d = 'reaberto'));
     update ESQUEMA.efeito_aplicado set motivo = 'retirado'
-    where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d in ('reaberto', 'recusado')));
+    where chave = any(array(select c from unnest(chaves, motivos, destinos) u(c, m, d)
+        where d in ('reaberto', 'recusado') and m <> 'retirado-cancelado'));
 end
 $$;
 revoke execute on function ESQUEMA.efeito_retira(text, text[], text[]) from public;
