@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -342,6 +343,56 @@ func TestChain_NewLeader_WhileItWaits(t *testing.T) {
 	s.Run(s.queue(replay.Apply, 1, 1, 1))
 	s.wantRequests("A1:pay~x A1:pay~y A1:mail")
 	wantNeeds(s.Bench, "")
+}
+
+// TestChain_SuppressedPart: that another part is in the ledger does not let the follower go.
+func TestChain_SuppressedPart(t *testing.T) {
+	s := newShop(t, false)
+	s.rule("mail", func(r *replay.Rule) { r.After = "pay" })
+	s.add("A1 pay~x pay~y mail~x mail")
+	leave(s.Bench, "A1:pay~x", ledger.Live, nil)
+	s.rule("pay", func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
+	wantEffects(t, s.Run(s.queue(replay.Apply, 1, 1, 1)), "mail", replay.EffectCounters{Applied: 1, Pending: 1, Barred: 1})
+	s.wantRequests("A1:mail~x")
+}
+
+// silentAccounts is the fold after a deploy that has dropped its effects.
+type silentAccounts struct{ accounts }
+
+func (a silentAccounts) Project(ctx context.Context, events []replay.Event) ([]replay.Result, error) {
+	results, err := a.accounts.Project(ctx, events)
+	for i := range results {
+		results[i].Effects = nil
+	}
+	return results, err
+}
+
+// TestP20_Fold_SweepAfterADeploy: the sweep asks today's handler, not the results that the apply has stored.
+func TestP20_Fold_SweepAfterADeploy(t *testing.T) {
+	t.Parallel()
+	b := batchtest.New(t)
+	deploy := func(h replay.Handler, version string) {
+		b.Handlers = replay.Handlers{"contas": h}
+		b.Meanings = map[string]replay.Meaning{"contas": {"handlers.contas.program": version}}
+	}
+	deploy(accounts{}, "1")
+	b.Exec(`create table conta (id text primary key, versao bigint not null, saldo numeric(12,2) not null,
+		movimentos int not null, ultimo text)`)
+	b.Event(1, "C", 1, `{"add":1}`)
+	b.Event(2, "C", 2, `{"add":2}`)
+	canary := b.Run(b.QueueWith(replay.Request{
+		Mode: replay.Apply, Handler: "contas", Scope: batchtest.Positions(1, 2), Partitions: 1,
+		Limits: replay.Limits{Effects: 1},
+	}))
+	key := batchtest.Key(2)
+	if b.Provider.Delivered(key) > 0 {
+		key = batchtest.Key(1)
+	}
+	leave(b, key, canary.ID, errBusy)
+	deploy(silentAccounts{}, "2")
+	b.Sweep()
+	wantRow(b, key, "absent retirado-indesejado")
+	wantTotal(b, 1)
 }
 
 // TestP12_Discard_Waiting: a reviewer gives up effects that have no row yet, also under a stop.

@@ -221,6 +221,7 @@ func (s *Sender) runOf(ctx context.Context, from origin) (*Run, error) {
 		apply, err := s.Reader.Replay(ctx, from.execution)
 		if err == nil {
 			r.Live, r.Scope, r.Simulation = false, apply.Scope, apply.Simulation
+			r.redeployed = len(s.Reader.Mismatch(apply)) > 0
 		} else if !errors.Is(err, replay.ErrNotFound) { // else from another program
 			return nil, err
 		}

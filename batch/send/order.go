@@ -12,11 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
-	"reprise.dev/reprise/ledger"
 )
 
 // earlierPage bounds the earlier events that are evaluated at a time.
@@ -237,46 +235,9 @@ func (s *Sender) findWanted(ctx context.Context, r *Run, events []earlier, match
 }
 
 func (s *Sender) recompute(ctx context.Context, r *Run, positions []int64) ([]projection.Event, error) {
-	return write.New(s.Pool, s.Chunk, s.Log).Recompute(ctx, &r.Target, positions, r.Live)
-}
-
-// addPrerequisites adds the ledger's effects that tasks come after, where this run would not send any.
-func (s *Sender) addPrerequisites(ctx context.Context, w *work) error {
-	var events, kinds []string
-	place, asked := map[string]int{}, map[string]bool{}
-	for i := range w.tasks {
-		t := &w.tasks[i]
-		if t.rule.After == "" || len(prerequisites(w.Rules, tasksAt(w.tasks, t.event), t)) > 0 {
-			continue
-		}
-		for _, kind := range replay.KindNames(w.Rules, t.rule.After) {
-			if id := t.effect.EventID; !asked[ledger.Key(id, kind)] {
-				events, kinds = append(events, id), append(kinds, kind)
-				place[id], asked[ledger.Key(id, kind)] = t.event, true
-			}
-		}
+	target := r.Target
+	if r.redeployed {
+		target.Execution = "" // the apply has stored what the former handler folded
 	}
-	if len(events) == 0 {
-		return nil
-	}
-	entries, err := s.Ledger.Entries(ctx, events, kinds)
-	if err != nil {
-		return fmt.Errorf("effects that others come after: %w", err)
-	}
-	entries = slices.DeleteFunc(entries, func(e ledger.Entry) bool { // no decision will come for these
-		return e.Result == ledger.Refused && e.Reason == string(message.Withdrawn)
-	})
-	more := make([]task, len(entries))
-	for i, e := range entries {
-		more[i] = task{
-			event: place[e.EventID], rule: &replay.Rule{}, outcome: elsewhere, passive: true,
-			effect: ledger.Effect{EventID: e.EventID, Kind: e.Kind, Part: e.Part},
-			status: ledger.Status{Standing: ledger.InFlight, Execution: e.Execution},
-		}
-		if e.State == ledger.Done {
-			more[i].settle(ledger.Status{Standing: ledger.AlreadyDone, Result: e.Result})
-		}
-	}
-	w.tasks = inOrder(w.tasks, more)
-	return nil
+	return write.New(s.Pool, s.Chunk, s.Log).Recompute(ctx, &target, positions, r.Live)
 }

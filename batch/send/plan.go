@@ -3,7 +3,6 @@ package send
 import (
 	"sort"
 
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -101,73 +100,6 @@ func plan(rules map[string]replay.Rule, chunk []projection.Event, tasks []task, 
 		}
 	}
 	return ready
-}
-
-// planChains begins a plan: it forgets the one before, and puts the tasks of each event in their chains.
-func planChains(rules map[string]replay.Rule, chunk []projection.Event, tasks []task) {
-	for i := range tasks {
-		tasks[i].index, tasks[i].gate, tasks[i].hold = i, nil, nil
-	}
-	for i := range tasks {
-		if t := &tasks[i]; t.rule.After != "" {
-			planChain(rules, &chunk[t.event], tasksAt(tasks, t.event), t)
-		}
-	}
-}
-
-// planChain puts a task behind the effects of its event that it comes after.
-func planChain(rules map[string]replay.Rule, p *projection.Event, siblings []task, t *task) {
-	if t.rule.After == "" || t.outcome != undecided || t.gate != nil {
-		return
-	}
-	g, first := t.ownGate(), prerequisites(rules, siblings, t)
-	lacking := len(first) == 0
-	if rule := rules[t.rule.After]; lacking && ruledOut(&rule, p) == superseded {
-		t.drop(superseded, message.WithdrawnSuperseded)
-	}
-	for _, f := range first {
-		switch planChain(rules, p, siblings, f); {
-		case f.wasSent():
-		case f.status.Result == ledger.Discarded:
-			t.drop(suppressed, message.WithdrawnFollower)
-			t.discarded = append(t.discarded, f.effect.Key())
-		case f.dropped == message.WithdrawnFollower:
-			t.drop(suppressed, message.WithdrawnFollower)
-		case f.outcome == barred, f.outcome == suppressed, f.nobodySends():
-			lacking = true
-		case f.outcome == superseded:
-			t.drop(superseded, message.WithdrawnSuperseded)
-		default:
-			g.follow(f.ownGate())
-			t.hold = f.holding(p, t.hold)
-		}
-	}
-	if lacking && t.outcome == undecided {
-		t.bar(message.NewError(message.NoPrerequisite(t.effect.Key(), t.rule.After)))
-	}
-	if t.outcome != undecided {
-		t.hold = nil
-		g.waits++ // for ever
-	}
-}
-
-// nobodySends reports whether an event wants an effect that nothing has begun, and that this work leaves alone: the
-// handler has changed since the event was read.
-func (t *task) nobodySends() bool {
-	return t.passive && t.outcome == elsewhere && t.status.Execution == ""
-}
-
-// prerequisites returns the effect that a task comes after: the one with its own part, or else all of that kind.
-func prerequisites(rules map[string]replay.Rule, siblings []task, t *task) (all []*task) {
-	for i := range siblings {
-		if f := &siblings[i]; replay.StoredKind(rules, f.effect.Kind) == t.rule.After {
-			if f.effect.Part == t.effect.Part {
-				return []*task{f}
-			}
-			all = append(all, f)
-		}
-	}
-	return all
 }
 
 // planOrder puts each task behind all that is open of the earlier versions of its key.

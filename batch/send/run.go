@@ -27,6 +27,7 @@ type Run struct {
 	Stopping    <-chan struct{}
 	Queue       *Queue // nil: an effect that waits holds the checkpoint
 
+	redeployed  bool // this host has another configuration than the apply
 	provisional provisional
 	binding     query.Binding   // of its simulation; zero: not read yet
 	counted     map[string]bool // kinds of earlier effects, and whether they are this handler's; nil: not read yet

@@ -3,6 +3,7 @@ package main
 const (
 	gateLeft     = "../batch/send/left.go"
 	gateWithdraw = "../batch/send/withdraw.go"
+	gateChain    = "../batch/send/chain.go"
 	gateRead     = "../batch/send/read.go"
 	gateCorrect  = "../batch/send/correct.go"
 	gateDoubts   = "../batch/store/doubts.go"
@@ -18,7 +19,7 @@ var (
 
 // gateFiles are tested in batch/engine first.
 var gateFiles = []string{
-	gating, gateLeft, gateWithdraw, gateRead, gateCorrect, gateDoubts, portal, covers, withdraws, standing,
+	gating, gateLeft, gateChain, gateWithdraw, gateRead, gateCorrect, gateDoubts, portal, covers, withdraws, standing,
 	function("stop/efeito_detido"), function("withdraw/reprocessamento_retira"), function("withdraw/efeito_seguido"),
 	function("restore/reprocessamento_duvidoso"), function("purge/expurgo_poupa"),
 }
@@ -51,10 +52,12 @@ var gate = []mutant{
 	{"gate: a dropped follower is on record", function("withdraw/efeito_seguido"), "where not exists", "where exists"},
 	{"gate: an outdated correction holds nothing", gateCorrect, "if unsent && (", "if unsent && false && ("},
 	{"gate: no retraction with a content", gateRead, "if t.misfit {", "if false {"},
-	{"gate: a withdrawn refusal leads nothing", orderFind, "e.Result == ledger.Refused && e", "false && e"},
+	{"gate: a withdrawn refusal leads nothing", gateChain, "e.Result == ledger.Refused && e", "false && e"},
 	{"gate: an uncertain correction may need another", gateCorrect, "t.corrects.Behind || t.misfit ||", ""},
 	{"gate: a restored correction may need another", gateCorrect, " && t.corrects.Truth != nil)", " && false)"},
-	{"gate: no follower waits for what nobody sends", orderPlan, ", f.nobodySends():", ":"},
+	{"gate: no follower waits for what nobody sends", gateChain, ", f.nobodySends():", ":"},
+	{"gate: every part leads", gateChain, "if o != undecided &&", "if false && o != undecided &&"},
+	{"gate: a fold is asked anew after a deploy", orderFind, "if r.redeployed {", "if false {"},
 	{"gate: an apply sends what was released", gateRead, "w.tasks[i].repeatReleased()", "_ = i"},
 	{"gate: a dropped follower needs no approval", gateRead, "planChains(w.Rules, w.chunk, w.tasks)", ""},
 	{"gate: a lost list holds everything", holdApproved, "if r.binding == query.ListGone {", "if false {"},
