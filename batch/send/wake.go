@@ -48,12 +48,15 @@ var behindOthers = []string{string(message.AwaitsEarlier), string(message.Awaits
 
 const (
 	inLane = ` from efeito_espera where particao = $2 and fila = l.fila and execucao_id = $1`
-	// A look that is due in more than a minute was planned while the clock was ahead.
+	// A look that is due in more than a minute was planned while the clock was ahead. Each lane of $5 that is not empty
+	// adds a row with its name, because wakeSQL takes long to plan.
 	dueSQL = `
-		select w.posicao as position from unnest($3::text[]) l(fila), lateral (
+		select w.posicao as position, '' as reason from unnest($3::text[]) l(fila), lateral (
 			(select posicao` + inLane + ` and vez <= now() order by vez, posicao limit $4)
 			union all
-			(select posicao` + inLane + ` and vez > now() + interval '1 minute' order by vez limit $4)) w`
+			(select posicao` + inLane + ` and vez > now() + interval '1 minute' order by vez limit $4)) w
+		union all
+		select 0, l.fila from unnest($5::text[]) l(fila), lateral (select` + inLane + ` order by vez limit 1) w`
 	headsSQL = `
 		select` + waiterColumns + `, (select count(*) from (select` + inLane + ` order by vez limit $4) n) as effects
 		from unnest($3::text[]) with ordinality l(fila, i),
@@ -68,15 +71,20 @@ func (s *Sender) due(ctx context.Context, r *Run) (positions []int64, err error)
 		c, closed := s.closureOf(r, kind)
 		return closed && time.Since(c.at) < time.Second && time.Now().Before(c.Closed.Until)
 	})
-	timed, err := collect[waiter](ctx, s.Pool, dueSQL, q.Checkpoint, q.Partition, lanes, q.page)
+	timed, err := collect[waiter](ctx, s.Pool, dueSQL, q.Checkpoint, q.Partition, lanes, q.page, behindOthers)
 	if err != nil {
 		return nil, fmt.Errorf("effects whose turn has come: %w", err)
 	}
+	occupied := map[string]bool{}
 	for _, x := range timed {
-		positions = append(positions, x.Position)
+		if x.Reason == "" {
+			positions = append(positions, x.Position)
+		} else {
+			occupied[string(x.Reason)] = true
+		}
 	}
 	for _, lane := range behindOthers {
-		woken, err := s.wake(ctx, r, lane)
+		woken, err := s.wake(ctx, r, lane, occupied[lane])
 		if err != nil {
 			return nil, fmt.Errorf("effects that wait behind others: %w", err)
 		}
@@ -99,12 +107,16 @@ type scanKey struct {
 	partition        int
 }
 
-func (s *Sender) wake(ctx context.Context, r *Run, lane string) ([]int64, error) {
+func (s *Sender) wake(ctx context.Context, r *Run, lane string, occupied bool) ([]int64, error) {
 	q, scans, began := r.Queue, &s.scans, time.Now()
 	if q.Lap {
 		scans = &q.laps
 	}
 	key, at := scanKey{q.Checkpoint, lane, q.Partition}, scan{after: math.MinInt64}
+	if !occupied {
+		scans.Delete(key)
+		return nil, nil
+	}
 	if stored, ok := scans.Load(key); ok {
 		at = stored.(scan)
 	}
