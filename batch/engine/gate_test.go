@@ -266,7 +266,7 @@ func TestP19_Unwanted_MayHaveLeft_Holds(t *testing.T) {
 	s.wantRequests("A2:mail")
 }
 
-// TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep: one sweep finds both versions, so no statement sees the first as a hold.
+// TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep: one sweep finds both versions, so only its plan keeps the order.
 func TestP19_Unwanted_MayHaveLeft_HoldsInTheSweep(t *testing.T) {
 	s := newShop(t, true)
 	s.rule("pay", func(r *replay.Rule) { r.OnFailure, r.Provider = ledger.Release, "q" })

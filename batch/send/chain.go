@@ -105,17 +105,18 @@ func (s *Sender) addPrerequisites(ctx context.Context, w *work) error {
 	entries = slices.DeleteFunc(entries, func(e ledger.Entry) bool { // no decision will come for these
 		return e.Result == ledger.Refused && e.Reason == string(message.Withdrawn)
 	})
-	more, begun := make([]task, len(entries)), map[string]bool{}
-	for i, e := range entries {
+	more, begun := make([]task, 0, len(entries)), map[string]bool{}
+	for _, e := range entries {
 		begun[w.threadOf(e.Key)] = true
-		more[i] = task{
+		t := task{
 			event: place[e.EventID], rule: &replay.Rule{}, outcome: elsewhere, passive: true,
 			effect: ledger.Effect{EventID: e.EventID, Kind: e.Kind, Part: e.Part},
 			status: ledger.Status{Standing: ledger.InFlight, Execution: e.Execution},
 		}
 		if e.State == ledger.Done {
-			more[i].settle(ledger.Status{Standing: ledger.AlreadyDone, Result: e.Result})
+			t.settle(ledger.Status{Standing: ledger.AlreadyDone, Result: e.Result})
 		}
+		more = append(more, t)
 	}
 	for id, event := range place {
 		for _, wanted := range w.chunk[event].Effects {

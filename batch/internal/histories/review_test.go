@@ -90,7 +90,8 @@ func (w *world) decideStep(s step) {
 
 const waitingSQL = `
 	select chave, min(desde) from efeito_espera w
-	where execucao_id in (select efeito_espera_execucoes()) and not exists (select from efeito_aplicado where chave = w.chave)
+	where execucao_id in (select efeito_espera_execucoes())
+		and not exists (select from efeito_aplicado where chave = w.chave)
 	group by chave having count(*) = 1 order by chave`
 
 // discardStep gives up an effect that has not arrived.
