@@ -63,7 +63,6 @@ declare
     parada boolean;
     duvida boolean;
     detido boolean;
-    aberto text;
 begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from 'ESQUEMA.efeito_aplicado'::regclass then
         raise exception 'this function serves efeito_aplicado alone' using errcode = 'insufficient_privilege';
@@ -75,7 +74,7 @@ begin
     into paradas, duvida, detido;
     if not (paradas or duvida or detido) then
         -- The trigger's condition reads this, and spares the other rows of the statement a third of their cost.
-        aberto := set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
+        perform set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
         return new;
     end if;
     parada := paradas and exists (
@@ -114,32 +113,6 @@ begin
 end
 $$;
 revoke execute on function ESQUEMA.efeito_aplicado_portao() from public;
-
--- Source: functions/ledger/efeito_aplicado_retomada.sql
-create or replace function ESQUEMA.efeito_aplicado_retomada() returns trigger language plpgsql
-    set search_path = pg_catalog, pg_temp as $$
-begin
-    -- Other clients change one of these. The trigger's condition would be parsed for each statement, so it is short.
-    if (new.dono, new.tentativas, new.tentativa_em, new.pode_ter_saido, new.livre)
-        is distinct from (old.dono, old.tentativas, old.tentativa_em, old.pode_ter_saido, old.livre) then
-        return new;
-    end if;
-    if not old.livre and old.reservada_ate > clock_timestamp() then
-        return null;
-    end if;
-    if old.pode_ter_saido and (old.ao_falhar in ('manter', 'consultar') or old.deduplica_ate < clock_timestamp()) then
-        return null;
-    end if;
-    new.dono := null;
-    new.tentativas := old.tentativas + 1;
-    new.tentativa_em := clock_timestamp();
-    new.reservada_ate := null;
-    new.pode_ter_saido := true;
-    new.livre := false;
-    new.reenvio := false; -- a person's permission is for one send
-    return new;
-end
-$$;
 
 -- Source: functions/ledger/efeito_aplicado_tardia.sql
 create or replace function ESQUEMA.efeito_aplicado_tardia() returns trigger language plpgsql
@@ -785,8 +758,6 @@ create or replace function ESQUEMA.ao_vivo_esquece(p_execucao text, p_origem tex
 declare
     ultima bigint;
     chaves text[];
-    -- current_user is the owner here.
-    papel name := coalesce(nullif(current_setting('role'), 'none'), session_user);
 begin
     delete from ESQUEMA.reprocessamento_checkpoint
     where execucao_id = p_execucao and split_part(p_execucao, '/', 1) = 'ao-vivo' returning ultima_posicao into ultima;
@@ -794,11 +765,10 @@ begin
         return;
     end if;
     if exists (select from ESQUEMA.efeito_espera where execucao_id = p_execucao)
-        and not has_any_column_privilege(papel, 'ESQUEMA.efeito_aplicado'::text, 'insert')
-        and not has_function_privilege(papel,
-            'ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval)', 'execute') then
+        and not has_any_column_privilege(session_user, 'ESQUEMA.efeito_aplicado'::text, 'insert')
+        and not has_function_privilege(session_user, 'ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval)', 'execute') then
         raise exception 'permission denied for table efeito_espera: effects wait for %, and role % may not give them up',
-            quote_literal(p_execucao), papel using errcode = 'insufficient_privilege';
+            quote_literal(p_execucao), session_user using errcode = 'insufficient_privilege';
     end if;
     perform ESQUEMA.efeito_revisao_acrescenta(p_execucao, 'esquecer', coalesce(p_origem, ''), '', false, '', ultima::text,
         clock_timestamp());
@@ -869,8 +839,7 @@ begin
             where o.chave = f.chave and o.tipo = 'recusado' order by o.id desc limit 1)
     where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d = 'reaberto'));
     update ESQUEMA.efeito_aplicado set motivo = 'retirado'
-    where chave = any(array(select c from unnest(chaves, motivos, destinos) u(c, m, d)
-        where d in ('reaberto', 'recusado') and m <> 'retirado-cancelado'));
+    where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d in ('reaberto', 'recusado')));
 end
 $$;
 revoke execute on function ESQUEMA.efeito_retira(text, text[], text[]) from public;
@@ -927,15 +896,6 @@ create trigger efeito_aplicado_portao before insert on efeito_aplicado for each 
     when (new.estado = 'reservado' and (new.tentativa_em is not null or new.dono is null)
         and current_setting('reprise.portao', true) is distinct from new.execucao_id || statement_timestamp()::text)
     execute function efeito_aplicado_portao();
--- These conditions mean what they did, and cost the recording of a success less.
-create or replace trigger efeito_aplicado_retomada before update on efeito_aplicado for each row
-    when (old.estado = 'reservado' and new.estado = 'reservado'
-          and new.atualizado_em - old.atualizado_em > interval '5 minutes') -- what the consumer takes for stale
-    execute function efeito_aplicado_retomada();
-create or replace trigger efeito_aplicado_tentado before update of primeira_tentativa_em on efeito_aplicado for each row
-    when (old.primeira_tentativa_em is not null and new.primeira_tentativa_em is null)
-    execute function efeito_aplicado_lembrado();
-
 create trigger reprocessamento_retira after update on reprocessamento for each row
     when (new.modo = 'aplicar' and (new.estado = 'cancelado' and old.estado <> 'cancelado'
         or new.revertido_em is distinct from old.revertido_em))

@@ -260,7 +260,7 @@ var approvals = []mutant{
 		"coalesce(e.estado = 'incerto' and", "coalesce(e.estado = 'incerto' or false and",
 	},
 	{
-		"prepare: an attempt is not forgotten", gating,
+		"prepare: an attempt is not forgotten", conditions,
 		"when (old.primeira_tentativa_em is not null and new.primeira_tentativa_em is null)", "when (false)",
 	},
 	{

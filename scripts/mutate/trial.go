@@ -56,9 +56,7 @@ func knownToCatch(m mutant) []string {
 func (t *trial) try(m mutant) (caught []string, err error) {
 	packages := []string{home(m.file)}
 	if m.inDatabase() && packages[0] != "./scripts/clients" {
-		packages = append(packages, slices.DeleteFunc([]string{"./schema", "./ledger"}, func(pkg string) bool {
-			return pkg == packages[0]
-		})...)
+		packages = append(packages, cmp.Or(map[string]string{"./schema": "./ledger"}[packages[0]], "./schema"))
 	}
 	var tests []test
 	for _, pkg := range packages {

@@ -1,5 +1,7 @@
 package main
 
+const conditions = "../schema/migrations/00073_condicoes.sql"
+
 var retakes = function("ledger/efeito_aplicado_retomada")
 
 // Triggers keep consumers without tokens, and all other programs, from breaking a guarantee.
@@ -35,9 +37,9 @@ var guards = []mutant{
 	{"retake: assumes that it leaves", retakes, "    new.pode_ter_saido := true;\n", ""},
 	{"retake: takes it out of what is given back", retakes, "    new.livre := false;\n", ""},
 	{"retake: spends a permission", retakes, "    new.reenvio := false; -- a person's permission is for one send\n", ""},
-	{"retake: only what is reserved", gating, "when (old.estado = 'reservado' and new.estado", "when (new.estado"},
-	{"retake: only what stays reserved", gating, "'reservado' and new.estado = 'reservado'\n", "'reservado'\n"},
-	{"retake: only what is stale", gating, "new.atualizado_em - old.atualizado_em > interval '5 minutes'", "true"},
+	{"retake: only what is reserved", conditions, "when (old.estado = 'reservado' and new.estado", "when (new.estado"},
+	{"retake: only what stays reserved", conditions, "'reservado' and new.estado = 'reservado'\n", "'reservado'\n"},
+	{"retake: only what is stale", conditions, "new.atualizado_em - old.atualizado_em > interval '5 minutes'", "true"},
 	{"retake: only by who knows no tokens", retakes, "(new.dono,", "(old.dono,"},
 	{"retake: only by who counts no attempts", retakes, " new.tentativas,", " old.tentativas,"},
 	{"retake: only by who tells no time of attempt", retakes, " new.tentativa_em,", " old.tentativa_em,"},

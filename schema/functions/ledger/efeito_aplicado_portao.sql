@@ -7,7 +7,6 @@ declare
     parada boolean;
     duvida boolean;
     detido boolean;
-    aberto text;
 begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from 'ESQUEMA.efeito_aplicado'::regclass then
         raise exception 'this function serves efeito_aplicado alone' using errcode = 'insufficient_privilege';
@@ -19,7 +18,7 @@ begin
     into paradas, duvida, detido;
     if not (paradas or duvida or detido) then
         -- The trigger's condition reads this, and spares the other rows of the statement a third of their cost.
-        aberto := set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
+        perform set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
         return new;
     end if;
     parada := paradas and exists (
