@@ -59,8 +59,9 @@ func TestP14_Operator_GivesNothingUp(t *testing.T) {
 	} {
 		refused(t, operator, pgerrcode.InsufficientPrivilege, statement)
 	}
-	refused(t, owner, pgerrcode.InsufficientPrivilege, `do $$ begin set local role `+
-		query[string](t, operator, `select quote_ident(session_user)`)+`; perform ao_vivo_esquece('ao-vivo', ''); end $$`)
+	role := query[string](t, operator, `select quote_ident(session_user)`)
+	refused(t, owner, pgerrcode.InsufficientPrivilege,
+		`do $$ begin set local role `+role+`; perform ao_vivo_esquece('ao-vivo', ''); end $$`)
 	exec(t, operator, `update reprocessamento_particao set ultima_posicao = 1 where execucao_id = 'fix'`)
 	exec(t, operator, `delete from efeito_espera where execucao_id = 'fix'`)
 

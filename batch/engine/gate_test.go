@@ -352,7 +352,8 @@ func TestChain_SuppressedPart(t *testing.T) {
 	s.add("A1 pay~x pay~y mail~x mail")
 	leave(s.Bench, "A1:pay~x", ledger.Live, nil)
 	s.rule("pay", func(r *replay.Rule) { r.Mode = replay.ModeSuppress })
-	wantEffects(t, s.Run(s.queue(replay.Apply, 1, 1, 1)), "mail", replay.EffectCounters{Applied: 1, Pending: 1, Barred: 1})
+	r := s.Run(s.queue(replay.Apply, 1, 1, 1))
+	wantEffects(t, r, "mail", replay.EffectCounters{Applied: 1, Pending: 1, Barred: 1})
 	s.wantRequests("A1:mail~x")
 }
 

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/notify"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/batch/store"
 )
@@ -63,6 +64,13 @@ func hearPings(t *testing.T, n int, want ...string) {
 			Name: "bad", Spec: "@every 1s", Zone: time.UTC, Queues: true,
 			Task: st.QueueSchedule("bad", func(time.Time) replay.Request { return replay.Request{} }),
 		},
+	}
+	if n == 2 { // one slot each: a busy machine misses slots of a second, and then no ping is a success again
+		for i := range n {
+			schedules[i].Spec, schedules[i].Deadline = "@every 24h", 25*time.Hour
+			b.Exec(`insert into agenda_disparo (tarefa, previsto_para, estado, executor)
+				values ($1, date_trunc('second', now()) - interval '24 hours', $2, 'h')`, schedules[i].Name, schedule.Done)
+		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})

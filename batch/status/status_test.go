@@ -337,6 +337,7 @@ func TestStatus_Cost(t *testing.T) {
 			b.Exec(sql, first, last)
 		}
 		b.Exec(`vacuum analyze efeito_aplicado, reprocessamento, agenda_disparo`)
+		b.Exec(`update executor set visto_em = now()`) // on a busy machine the inserts outlast a heartbeat
 		look := func() {
 			if s, err := status.Read(t.Context(), b.Pool, status.Query{Next: schedules}); err != nil || !s.Well() {
 				t.Fatalf("%+v, %v", s.Needs, err)

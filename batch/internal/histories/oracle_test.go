@@ -171,8 +171,8 @@ func (w *world) judgeOvertaken(r *request) {
 	}
 	for _, e := range w.events {
 		if w.fold && r.sort != r.kind && e.key == r.key { // only then did it need a correction
-			if run, found := w.runs[r.by]; found && e.archived > run.began {
-				return
+			if run, found := w.runs[r.by]; found && e.archived > run.began && e.version < r.event.version {
+				return // the apply finds the cause of this correction only in its last count
 			}
 			since = max(since, e.archived)
 		}
