@@ -44,6 +44,7 @@ type app struct {
 	pool     *pgxpool.Pool
 	effects  *ledger.Ledger
 	opened   *store.Store
+	callees  map[string]*provider.Provider // of the engine
 	words    *text.Printer
 	misuse   error // a wrong use of a command group
 }
@@ -93,7 +94,8 @@ func (a *app) root() *cobra.Command {
 		newRun(a), newSweep(a),
 		newReview(a), newLive(a), newVerify(a), newTUI(a), newProvider(a), newSchedule(a), newHistory(a), newStatus(a),
 		newReport(a), newEffects(a), newRoles(a), newFourEyes(a), newChain(a), newHandler(a), newRecover(a),
-		newPurge(a), newLedger(a), newExplain(a), newSource(a), newDemo(a), newInit(a), newStop(a), newLift(a))
+		newPurge(a), newLedger(a), newExplain(a), newSource(a), newDemo(a), newInit(a), newStop(a), newLift(a),
+		newChange(a))
 	root.RunE = func(cmd *cobra.Command, args []string) error { return a.dashboard(cmd, "", false) }
 	root.Args = cobra.NoArgs
 	return root
@@ -101,22 +103,31 @@ func (a *app) root() *cobra.Command {
 
 func (a *app) settings() (*config.Config, error) {
 	if a.config == nil {
-		c, err := config.Load(a.configPath)
+		c, err := a.load(a.configPath)
 		if err != nil {
 			return nil, usageError{err}
 		}
-		for _, h := range a.handlers {
-			if err := c.Add(h); err != nil {
-				return nil, usageError{err}
-			}
-		}
-		addTransports(&c)
-		a.config = &c
+		a.config = c
 		for _, warning := range c.Warnings {
 			a.tell(warning)
 		}
 	}
 	return a.config, nil
+}
+
+// load reads a configuration, and adds what this program has in Go.
+func (a *app) load(path string) (*config.Config, error) {
+	c, err := config.Load(path)
+	if err != nil {
+		return nil, err
+	}
+	for _, h := range a.handlers {
+		if err := c.Add(h); err != nil {
+			return nil, err
+		}
+	}
+	addTransports(&c)
+	return &c, nil
 }
 
 // zone returns the configured time zone for printed times.
@@ -210,6 +221,7 @@ func (a *app) engine(ctx context.Context) (*engine.Engine, error) {
 	if err != nil {
 		return nil, usageError{err}
 	}
+	a.callees = providers
 	outliveReaders()
 	store, err := a.store(ctx)
 	if err != nil {
@@ -252,11 +264,11 @@ func (a *app) runner(ctx context.Context) (*runner.Runner, *engine.Engine, error
 	if err == nil {
 		err = a.opened.CheckState(ctx)
 	}
-	if err == nil {
-		err = a.config.CheckHandlers(ctx)
-	}
 	if err != nil {
 		return nil, nil, err
+	}
+	if err := a.config.CheckHandlers(ctx); err != nil {
+		return nil, nil, notStarted{err}
 	}
 	return runner.New(a.pool, a.opened, engine, a.log), engine, nil
 }

@@ -87,6 +87,9 @@ func newConfig(a *app) *cobra.Command {
 			for _, n := range next {
 				out.line(text.Text{"schedule %s (%s): next %s", "agendamento %s (%s): próximo disparo %s"}, n.Task, n.Spec, n.Next)
 			}
+			for _, omitted := range c.Unchecked(time.Now()) {
+				out.line(text.Text{"schedule %s", "agendamento %s"}, omitted)
+			}
 			return nil
 		},
 	})

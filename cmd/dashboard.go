@@ -18,6 +18,8 @@ import (
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/tui"
 	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/screen/diff"
+	"reprise.dev/reprise/tui/screen/overview"
 )
 
 // dashboardData supplies the dashboard with the same functions that the command line uses.
@@ -28,8 +30,10 @@ type dashboardData struct {
 }
 
 var (
-	_ action.LimitApprover = dashboardData{}
-	_ action.Stopper       = dashboardData{}
+	_ action.LimitApprover  = dashboardData{}
+	_ action.Stopper        = dashboardData{}
+	_ overview.ChangeCloser = dashboardData{}
+	_ diff.Dated            = dashboardData{}
 )
 
 // Identity returns the database and role, or the reason why this program cannot use the database.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/cmd/internal/sandbox"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -23,15 +24,18 @@ type demo struct {
 	out      sheet
 	attended bool
 	began    time.Time
+	lines    [][]byte      // of the archive
+	finding  change.Change // the newest
 }
 
 func newDemo(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "demo",
 		Short: "See a bug found and repaired, on a temporary database",
-		Long: "The nightly check finds a bug, an operator approves the repair, the runner is killed, a reviewer decides " +
-			"about its last calls, and the provider has counted no key twice. On a terminal you are operator and " +
-			"reviewer, in the dashboard. Without one the demo plays by itself.\n\n" +
+		Long: "A deploy brings a bug, Reprise notices, the fix shows what the bug touched, and one approval repairs it. " +
+			"The runner is killed, a reviewer decides about its last calls, and the provider has counted no key " +
+			"twice. On a terminal you are operator and reviewer, in the dashboard. Without one the demo plays by " +
+			"itself.\n\n" +
 			"It starts a private PostgreSQL from the server programs on this machine, and removes it at the end. " +
 			"It never touches a configured database or provider, nor that of --database.",
 		Example: "  reprise demo\n  reprise demo | cat",
@@ -57,9 +61,9 @@ func (d *demo) play(ctx context.Context) error {
 		"Starting a temporary PostgreSQL. No database of yours is touched.",
 		"Iniciando um PostgreSQL temporário. Nenhum banco seu é tocado.",
 	})
-	scenes := []func(context.Context) error{d.Open, d.yesterday, d.check, d.repair, d.review, d.count}
+	scenes := []func(context.Context) error{d.Open, d.history, d.bug, d.fix, d.repair, d.review, d.count}
 	if d.attended {
-		scenes = []func(context.Context) error{d.Open, d.yesterday, d.check, d.handOver, d.count}
+		scenes = []func(context.Context) error{d.Open, d.history, d.bug, d.fix, d.handOver, d.count}
 	}
 	for _, scene := range scenes {
 		if err := scene(ctx); ctx.Err() != nil {
@@ -71,38 +75,12 @@ func (d *demo) play(ctx context.Context) error {
 	return nil
 }
 
-func (d *demo) check(ctx context.Context) error {
-	d.say(text.Text{
-		"The nightly check replays the day with the right rule, and sends nothing.",
-		"A verificação noturna refaz o dia com a regra certa, e não envia nada.",
-	})
-	rate := 0
-	if d.attended {
-		rate = 8
-	}
-	if err := d.configure(100, rate); err != nil {
-		return err
-	}
-	return d.verdict(ctx)
-}
-
-func (d *demo) verdict(ctx context.Context) error {
-	if err := d.work(ctx, "run", "--once"); err != nil {
-		return err
-	}
-	return d.show(ctx, "schedule", "checks")
-}
-
 func (d *demo) repair(ctx context.Context) error {
-	check := "nightly-" + d.day()
-	if err := d.show(ctx, "replay", "diff", check, "--sort", "delta", "--desc", "--limit", "3"); err != nil {
-		return err
-	}
 	d.say(text.Text{
 		"The operator approves the repair: one correction for each wrong message.",
 		"O operador aprova o reparo: uma correção para cada mensagem errada.",
 	})
-	approve := []string{"replay", "approve", check, "--id", "fix"}
+	approve := []string{"replay", "approve", d.finding.Simulation, "--id", "fix"}
 	d.echo(approve...)
 	if _, err := d.Run(ctx, sandbox.Operator, approve...); err != nil {
 		return err
@@ -187,14 +165,14 @@ func (d *demo) handOver(ctx context.Context) error {
 	d.out.line(text.Text{
 		`
 Your turn, in the dashboard:
-  j  moves down to the check's finding; there the key a approves the repair
+  j  moves down to the finding; there the key a approves the repair
   2  shows the replay. Its runner is killed on the way, and another takes over
   4  lists the calls of unknown outcome. Type :lookup to ask the provider,
      then c to confirm a delivery, or r to send again
   q  ends the demo with the provider's counts; ? shows all keys
 `, `
 Sua vez, no painel:
-  j  desce até o achado da verificação; nele a tecla a aprova o reparo
+  j  desce até o achado; nele a tecla a aprova o reparo
   2  mostra o replay. O executor é morto no caminho, e outro assume
   4  lista as chamadas de resultado desconhecido. Digite :lookup para
      consultar o provedor, e c para confirmar a entrega, ou r para reenviar
@@ -227,13 +205,16 @@ func (d *demo) runners(ctx context.Context) error {
 
 func (d *demo) count(ctx context.Context) error {
 	d.say(text.Text{
-		"A last pass sends what is due, and judges the night again.",
-		"Uma última passada envia o que falta, e julga a noite de novo.",
+		"A last pass sends what is due, and compares again.",
+		"Uma última passada envia o que falta, e compara de novo.",
 	})
 	if err := d.configure(100, 0); err != nil {
 		return err
 	}
-	if err := d.verdict(ctx); err != nil {
+	if err := d.work(ctx, "run", "--once"); err != nil {
+		return err
+	}
+	if err := d.show(ctx, "change", "list", "--limit", "1"); err != nil {
 		return err
 	}
 	totals := d.Provider.Totals()

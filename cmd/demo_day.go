@@ -9,13 +9,17 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/sample"
 	"reprise.dev/reprise/cmd/internal/sandbox"
 	"reprise.dev/reprise/tui/text"
 )
 
 const (
-	demoEvents     = 600
+	demoEvents     = 1200
+	demoDays       = 3
+	demoBugFrom    = demoEvents * 5 / 6 // about noon of the last day
 	demoCorrection = "corrigir-notificacao"
 	demoKillAt     = 80 // corrections
 
@@ -46,47 +50,116 @@ rate = %[5]d
 name = "nightly"
 spec = %[6]q
 task = "queue"
-deadline = "25h"
+compare_days = 3
 `
 
 // configure deploys a divisor. A rate slows the calls down for a person to watch.
 func (d *demo) configure(divisor, rate int) error {
-	language, spec := "en", "30 2 * * *"
+	language := "en"
+	spec := fmt.Sprintf("0 %d * * *", (d.began.Hour()+12)%24) // no slot comes during the demo
 	if d.out.Language == text.Portuguese {
 		language = "pt"
-	}
-	if d.began.Hour() < 3 { // today's slot must have passed
-		spec = "0 0 * * *"
 	}
 	return d.Configure(fmt.Sprintf(demoConfig, language, d.Program, d.Provider.URL, divisor, rate, spec))
 }
 
-func (d *demo) day() string { return d.began.AddDate(0, 0, -1).Format(time.DateOnly) }
-
-// yesterday has the live consumer process a day, whose second half has the bug.
-func (d *demo) yesterday(ctx context.Context) error {
-	var day bytes.Buffer
-	if _, err := sample.Write(&day, sample.Options{Seed: 14, Events: demoEvents, Day: d.day()}); err != nil {
+// history has the live consumer process some days with the right code, up to yesterday's noon.
+func (d *demo) history(ctx context.Context) error {
+	var archive bytes.Buffer
+	first := d.began.AddDate(0, 0, -demoDays).Format(time.DateOnly)
+	if _, err := sample.Write(&archive, sample.Options{Seed: 14, Events: demoEvents, Day: first, Days: demoDays}); err != nil {
 		return err
 	}
-	lines := bytes.SplitAfter(day.Bytes(), []byte("\n"))
+	d.lines = bytes.SplitAfter(archive.Bytes(), []byte("\n"))
 	// The consumer cannot tell these two apart, though only the first is delivered.
-	d.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.ActThenDrop, Every: 150},
-		faultprovider.Rule{Fault: faultprovider.Drop, Every: 170})
-	if err := d.consume(ctx, lines[:demoEvents/2], 100); err != nil {
+	d.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.ActThenDrop, Every: 500},
+		faultprovider.Rule{Fault: faultprovider.Drop, Every: 600})
+	if err := d.consume(ctx, d.lines[:demoBugFrom], 100); err != nil {
 		return err
 	}
 	d.Provider.SetRules()
-	if err := d.consume(ctx, lines[:demoEvents], 1000); err != nil {
+	d.say(text.Text{
+		"A shop tells its sellers their commissions. Its live consumer and Reprise run the same code. The provider of " +
+			"the messages does not deduplicate, and has dropped two calls.",
+		"Uma loja avisa as comissões aos vendedores. O consumidor ao vivo e o Reprise rodam o mesmo código. O provedor " +
+			"das mensagens não deduplica, e derrubou duas chamadas.",
+	})
+	if err := d.SkipQuarantine(ctx); err != nil {
+		return err
+	}
+	return d.deploy(ctx, 100, 0, 1)
+}
+
+func (d *demo) bug(ctx context.Context) error {
+	if err := d.deploy(ctx, 1000, 0, demoBugFrom); err != nil {
 		return err
 	}
 	d.say(text.Text{
-		"Yesterday a shop told its sellers %s commissions. Halfway through the day a bug began to divide them by " +
-			"1,000, not by 100. Nobody noticed. The provider of the messages does not deduplicate, and dropped two calls.",
-		"Ontem uma loja avisou %s comissões aos vendedores. No meio do dia um bug passou a dividi-las por 1.000, " +
-			"não por 100. Ninguém notou. O provedor das mensagens não deduplica, e derrubou duas chamadas.",
-	}, d.Provider.Totals().Deliveries)
-	return d.SkipQuarantine(ctx)
+		"Yesterday a deploy began to divide by 1,000, not by 100. The next pass said:",
+		"Ontem uma implantação passou a dividir por 1.000, não por 100. A passada seguinte:",
+	})
+	d.tell(false)
+	return d.consume(ctx, d.lines[:demoEvents], 1000)
+}
+
+func (d *demo) fix(ctx context.Context) error {
+	rate := 0
+	if d.attended {
+		rate = 8
+	}
+	if err := d.deploy(ctx, 100, rate, 0); err != nil {
+		return err
+	}
+	d.say(text.Text{
+		"The fix comes today. The finding shrinks to what the bug touched:",
+		"A correção chega hoje. O achado encolhe para o que o bug atingiu:",
+	})
+	d.tell(true)
+	return nil
+}
+
+// The story's deploys happened days ago. $1: the position of the event at whose time the newest one did.
+const demoDateSQL = `
+	update mudanca set vista_em = e.ocorrido_em, desde = desde - (vista_em - e.ocorrido_em)
+	from evento_arquivado e where e.posicao = $1 and substituida_em is null`
+
+// deploy gives the runner a divisor, and makes a pass. at is the position of the event at whose time; 0: now.
+func (d *demo) deploy(ctx context.Context, divisor, rate, at int) error {
+	if err := d.configure(divisor, rate); err != nil {
+		return err
+	}
+	if err := d.work(ctx, "run", "--once"); err != nil {
+		return err
+	}
+	if _, err := d.Pool.Exec(ctx, demoDateSQL, at); err != nil {
+		return err
+	}
+	current, err := query.CurrentChanges(ctx, d.Pool)
+	for _, c := range current {
+		d.finding = c
+	}
+	return err
+}
+
+// tell prints the main lines of "reprise change show".
+func (d *demo) tell(sums bool) {
+	c, out := d.finding, d.out
+	out.line(text.Text{"  %s", "  %s"}, c.Headline())
+	if sums {
+		out.indent = "  "
+		out.timeline(c.Timeline(c.SeenAt))
+	}
+	for _, m := range c.Differences.Members {
+		if sums && m.Kind == "" {
+			out.line(text.Text{"  %s", "  %s"}, m.Message())
+		}
+	}
+	for _, stance := range c.Stances() {
+		out.line(text.Text{"  %s", "  %s"}, stance)
+	}
+	if c.Doubted {
+		out.line(text.Text{"  %s", "  %s"}, message.Unbacked())
+	}
 }
 
 // consume archives the day so far, and runs the live consumer up to its end.

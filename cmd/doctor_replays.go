@@ -2,10 +2,12 @@ package cmd
 
 import (
 	"context"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -36,6 +38,9 @@ func (d *doctor) replays(ctx context.Context, c *config.Config, pool *pgxpool.Po
 		"occupy %s; applies: %s, simulations: %s, removable: %s",
 		"ocupam %s; aplicações: %s, simulações: %s, removíveis: %s",
 	}, size, applies, simulations, removable)
+	for _, omitted := range c.Unchecked(time.Now()) {
+		d.warn(text.Text{"checks", "verificações"}, message.NewError(omitted))
+	}
 	for _, s := range c.Schedules {
 		if s.Task == "queue" && s.Mode == string(replay.Simulate) && s.Keep == 0 {
 			d.warn(label, bilingual.Errorf(

@@ -128,6 +128,8 @@ func newReplayQueue(a *app) *cobra.Command {
 	f.StringVar(&to, "to", "", "`end` of the window, exclusive")
 	f.StringVar(&zone, "zone", "", "time `zone` of --from and --to, such as America/Sao_Paulo (default: the configured one)")
 	f.StringVar(&positions, "positions", "", "positions from A to B, both inclusive: `A:B`")
+	f.BoolVar(&q.Rewrite, "rewrite-accepted", false,
+		"also rewrite and correct the results from before a change that was accepted")
 	f.StringArrayVar(&q.Scope.Types, "type", nil, "only events of this `type` (repeat the flag for more)")
 	f.StringArrayVar(&q.Scope.Orders, "order", nil, "only events of this `order` (repeat the flag for more)")
 	f.BoolVar(&simulate, "simulate", false, "compute the diff and count the effects; change nothing (default)")

@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -24,6 +25,9 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if c, err := st.Change(ctx, args[0]); err == nil && c.Simulation == args[0] {
+				return a.decideChange(cmd, c, note, (*store.Store).AcknowledgeChange)
+			}
 			if err := a.noted(ctx, func() error { return st.Acknowledge(ctx, args[0], note, nil) }); err != nil {
 				return err
 			}
@@ -34,7 +38,7 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), r.Verdict)
 			}
-			a.sheet(cmd).verdict(r.Verdict)
+			a.sheet(cmd).verdict(r.Verdict, r.Rules)
 			return nil
 		},
 	}
@@ -47,7 +51,7 @@ func (d dashboardData) Acknowledge(ctx context.Context, id, note string, seen *r
 }
 
 // verdict prints the verdict of a check, if there is one, and the ways to close it.
-func (s sheet) verdict(v *replay.Verdict) {
+func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule) {
 	if v == nil {
 		return
 	}
@@ -63,10 +67,15 @@ func (s sheet) verdict(v *replay.Verdict) {
 	if v.State == replay.VerdictAcknowledged {
 		s.under(text.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
 	}
+	if omitted := v.Omits.Messages(); len(omitted) > 0 {
+		s.under(asIs, message.NotCompared(omitted))
+	}
 	if !v.Open() {
 		return
 	}
-	if v.Left.Count() > v.Left.Failures && !v.Left.Unfinished {
+	if v.Doubted != "" {
+		s.under(asIs, message.CodeInDoubt(v.Doubted))
+	} else if v.Left.Repairable(rules) {
 		s.under(text.Text{"to repair: reprise replay approve %s", "para reparar: reprise replay approve %s"}, v.Replay)
 	}
 	s.under(text.Text{

@@ -7,13 +7,14 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/tui/text"
 )
 
 func newReplayApprove(a *app) *cobra.Command {
 	var newID string
 	var accepted []string
-	var dry bool
+	var dry, again bool
 	var limit int64
 	c := &cobra.Command{
 		Use: "approve ID", Short: "Turn a finished simulation into an apply of exactly the same scope and policy",
@@ -25,20 +26,28 @@ func newReplayApprove(a *app) *cobra.Command {
 			"The approval binds: if a simulated event now has a new effect, or one with another content, the " +
 			"apply holds that effect, lists the event among its failures, and ends partial.\n\n" +
 			"With --limit-effects the apply is a canary: it writes all state, sends that many effects, and ends " +
-			"partial. Then \"replay resume --limit-effects\" sends more, and \"replay cancel\" ends it.",
+			"partial. Then \"replay resume --limit-effects\" sends more, and \"replay cancel\" ends it.\n\n" +
+			"--again carries a simulation, or its unfinished apply or canary, over a deploy. It runs the present code " +
+			"over the simulation's events. If all results are the same, it cancels the unfinished apply and queues one " +
+			"for the present code, which sends the rest.\n\n" +
+			"While no earlier version agrees with a handler's new code, approving one of its checks needs --accept change.",
 		Example: "  reprise replay approve simular-14 --id fix-14\n" +
-			"  reprise replay approve simular-14 --id fix-14 --limit-effects 10",
+			"  reprise replay approve simular-14 --id fix-14 --limit-effects 10\n" +
+			"  reprise replay approve fix-14 --again --limit-effects 0",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			store, err := a.store(cmd.Context())
 			if err != nil {
 				return err
 			}
+			if limit < 0 {
+				return message.Refuse(message.BadLimit(limit), replay.ErrUsage)
+			}
+			if again {
+				return a.approveAgain(cmd, args[0], newID, limit, accepted)
+			}
 			p, err := a.approvalPreview(cmd.Context(), store, args[0], newID)
 			if err != nil {
 				return err
-			}
-			if limit < 0 {
-				return message.Refuse(message.BadLimit(limit), replay.ErrUsage)
 			}
 			if cmd.Flags().Changed("limit-effects") {
 				p.Limits.Effects = limit
@@ -73,7 +82,37 @@ func newReplayApprove(a *app) *cobra.Command {
 	c.Flags().Int64Var(&limit, "limit-effects", 0,
 		"stop after exactly this `number` of effects (0: no limit; default: the simulation's limit)")
 	c.Flags().BoolVar(&dry, "dry-run", false, "print what would happen; queue nothing")
+	c.Flags().BoolVar(&again, "again", false, "approve for the code that was deployed since, if its results are the same")
+	c.MarkFlagsMutuallyExclusive("again", "dry-run")
 	return c
+}
+
+func (a *app) approveAgain(cmd *cobra.Command, id, newID string, limit int64, accepted []string) error {
+	ctx, line, out := cmd.Context(), newStatusLine(), a.sheet(cmd)
+	carry := store.Carry{ID: id, NewID: newID, Accepted: accepted, Watch: func(n int64) {
+		line.show(out.say(text.Text{"compare: %s events", "comparando: %s eventos"}, n))
+	}}
+	if cmd.Flags().Changed("limit-effects") {
+		carry.Limits = &replay.Limits{Effects: limit}
+	}
+	var r replay.Replay
+	var ended []string
+	err := a.noted(ctx, func() (err error) {
+		r, ended, err = a.opened.ApproveAgain(ctx, carry)
+		return err
+	})
+	if line.done(); err != nil {
+		return err
+	}
+	if a.json {
+		return printJSON(cmd.OutOrStdout(), r)
+	}
+	out.line(text.Text{"the present code gives the results of %s", "o código atual dá os resultados de %s"}, r.Simulation)
+	for _, old := range ended {
+		out.line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, old)
+	}
+	out.queued(r)
+	return nil
 }
 
 func (a *app) printApproval(out sheet, p replay.ApprovalPreview) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -36,11 +37,16 @@ func newReplayShow(a *app) *cobra.Command {
 			}
 			does := replay.ActivityOf(p.Replay, p.Signs())
 			if a.json {
+				when, err := st.Timeline(cmd.Context(), p.Replay)
+				if err != nil {
+					return err
+				}
 				return printJSON(cmd.OutOrStdout(), struct {
 					replay.Progress
 					Does     replay.Activity // whether it makes progress
 					Failures []replay.Failure
-				}{p, does, list})
+					Timeline change.Timeline `json:",omitzero"`
+				}{p, does, list, when})
 			}
 			out := a.sheet(cmd)
 			if p.Replay.Summary == nil {
@@ -134,7 +140,19 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 	if r.Summary != nil {
 		out.account(r, *r.Summary)
 	}
-	out.verdict(r.Verdict)
+	if r.Summary != nil {
+		when, err := a.opened.Timeline(cmd.Context(), r)
+		if err != nil {
+			return err
+		}
+		out.timeline(when)
+		if kept, err := a.opened.Accepted(cmd.Context(), r.ID); err != nil {
+			return err
+		} else if !kept.IsZero() {
+			out.fact(text.Text{"accepted", "aceitos"}, asIs, kept)
+		}
+	}
+	out.verdict(r.Verdict, r.Rules)
 	return nil
 }
 

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/runner"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -22,7 +24,8 @@ func newRun(a *app) *cobra.Command {
 		Use:   "run",
 		Short: "The batch runner: work the queue, sweep and fire schedules; --once for one pass",
 		Long: "Follows sources, works the queue, sweeps and fires schedules until it gets SIGTERM or Ctrl-C, beside any number of runners on any hosts. " +
-			"It stops after the calls in flight; other runners continue.\n" +
+			"It stops after the calls in flight; other runners continue. When the code of a checked handler changes, it " +
+			"starts anew with that code, and compares it with the past.\n" +
 			"With --once it makes one pass: it sweeps, pulls sources, fires the slots that came due since the last pass, sends what " +
 			"reviewers allowed, works the queue until nothing can be worked now, sends reports and health pings, " +
 			"and prints a summary. The first pass fires only the newest slot inside its deadline. Use --once from " +
@@ -33,27 +36,11 @@ func newRun(a *app) *cobra.Command {
 		Example: "  reprise run\n  */10 * * * * reprise run --once --config /etc/reprise/reprise.toml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			runner, engine, err := a.runner(cmd.Context())
-			if err != nil {
-				return err
-			}
-			runner.Watch(a.config.StatusQuery(time.Time{}))
-			if courier := a.config.OpenCourier(a.pool, a.opened); courier != nil {
-				runner.SendReports(courier)
-			}
-			runner.Pings(a.config.OpenPings(a.log))
-			runner.Sources(a.config.OpenSources(a.pool, a.log))
-			schedules := a.config.OpenSchedules(a.opened)
 			if !once {
-				stop, err := a.serveMetrics()
-				if err != nil {
-					return err
-				}
-				defer stop()
-				a.log.Info("runner started", "database", a.database.name(), "host", engine.Host(), "schedules",
-					len(schedules))
-				err = runner.Daemon(cmd.Context(), schedules)
-				a.log.Info("runner stopped")
+				return a.daemon(cmd)
+			}
+			runner, _, schedules, err := a.batchRunner(cmd.Context())
+			if err != nil {
 				return err
 			}
 			a.log.Info("one pass", "database", a.database.name())
@@ -77,6 +64,32 @@ func newRun(a *app) *cobra.Command {
 	c.Flags().BoolVar(&parallel, "parallel", false, "with --once: work even if another pass is at work")
 	return c
 }
+
+// batchRunner returns the runner of "reprise run", the name of its process, and its schedules. If a handler does not
+// start, it leaves a finding: nobody may read the error of a cron job.
+func (a *app) batchRunner(ctx context.Context) (*runner.Runner, string, []store.Schedule, error) {
+	r, engine, err := a.runner(ctx)
+	var unstarted notStarted
+	if errors.As(err, &unstarted) {
+		err = errors.Join(err, runner.NoteBroken(ctx, a.pool, a.opened, a.config.OpenSchedules(a.opened),
+			a.config.Broken(ctx), a.log))
+	}
+	if err != nil {
+		return nil, "", nil, err
+	}
+	r.Watch(a.config.StatusQuery(time.Time{}))
+	if courier := a.config.OpenCourier(a.pool, a.opened); courier != nil {
+		r.SendReports(courier)
+	}
+	r.Pings(a.config.OpenPings(a.log))
+	r.Sources(a.config.OpenSources(a.pool, a.log))
+	return r, engine.Host(), a.config.OpenSchedules(a.opened), nil
+}
+
+// notStarted is the error of handlers whose processes fail.
+type notStarted struct{ error }
+
+func (e notStarted) Unwrap() error { return e.error }
 
 // passResult is the JSON of a pass.
 type passResult struct {

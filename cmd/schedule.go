@@ -82,20 +82,33 @@ func newScheduleList(a *app) *cobra.Command {
 
 func newScheduleRun(a *app) *cobra.Command {
 	var existsOK bool
+	var day string
 	c := &cobra.Command{
 		Use: "run NAME", Short: "Run a schedule's task now; refused while the task is running",
-		Example: "  reprise schedule run varredura", Args: cobra.ExactArgs(1),
+		Example: "  reprise schedule run varredura\n  reprise schedule run nightly --day 2026-10-14", Args: cobra.ExactArgs(1),
 		Long: "Runs the slot that is due and was not run, or a new slot for now. A sweep needs a running \"reprise run\". While the " +
-			"task is running, by schedule or by hand, this command names the host and exits with 4.",
+			"task is running, by schedule or by hand, this command names the host and exits with 4.\n\n" +
+			"--day queues a schedule's check of any day with the present code, also if that day was checked before. Its " +
+			"verdict replaces the day's open one.",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			store, err := a.store(cmd.Context())
 			if err != nil {
 				return err
 			}
-			f, err := a.runNow(cmd.Context(), store, args[0])
+			f := replay.Firing{Task: args[0], Slot: time.Now()}
+			if cmd.Flags().Changed("day") {
+				var did schedule.Outcome
+				did, err = a.config.CheckDay(cmd.Context(), store, args[0], day)
+				f.State, f.Detail = did.State, did.Detail
+			} else {
+				f, err = a.runNow(cmd.Context(), store, args[0])
+			}
 			if existsOK && errors.Is(err, replay.ErrExists) {
 				f = replay.Firing{Task: args[0], Slot: time.Now(), State: schedule.Done, Detail: message.Of(err)}
 				err = nil
+			}
+			if errors.Is(err, replay.ErrExists) {
+				return bilingual.Errorf("%w; --day checks a day again", "%w; --day verifica um dia de novo", err)
 			}
 			if err != nil {
 				return err
@@ -108,6 +121,7 @@ func newScheduleRun(a *app) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&existsOK, "exists-ok", false, "exit with 0 instead of 4 if the task's replay was queued before")
+	c.Flags().StringVar(&day, "day", "", "check this `date`, such as 2026-10-14, in the schedule's zone")
 	return c
 }
 

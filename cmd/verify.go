@@ -10,12 +10,14 @@ import (
 	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
 func newVerify(a *app) *cobra.Command {
 	var from, to, positions, zone, handler, head, asked string
-	var onlyChain bool
+	var onlyChain, strict bool
+	var last time.Duration
 	var most int
 	c := &cobra.Command{
 		Use:   "verify",
@@ -25,16 +27,28 @@ func newVerify(a *app) *cobra.Command {
 			"disagree with the ledger, a manipulated decision, or an effect that was settled without a decision. " +
 			"It only reads, so an auditor's role or a standby is enough, and it needs no provider's secret. " +
 			"--chain checks only the chain of decisions.\n\n" +
+			"Before a deploy, run it with the working copy's configuration, --last and --fail-on-difference: it sums " +
+			"up which recorded results the new code would give otherwise, and with which deployed versions it agrees.\n\n" +
 			"--provider compares the ledger with the answers of a provider that has a look-up, and lists three " +
 			"kinds of differences. It makes at most --limit requests, at the provider's rate, and needs the " +
 			"provider's secret.",
-		Example: "  reprise verify\n  reprise verify --chain --since-head 5f2c…\n  reprise verify --from 2026-10-14 --to 2026-10-15 --zone America/Sao_Paulo\n" +
+		Example: "  reprise verify\n  reprise verify --config reprise.toml --last 7d --fail-on-difference\n  reprise verify --chain --since-head 5f2c…\n  reprise verify --from 2026-10-14 --to 2026-10-15 --zone America/Sao_Paulo\n" +
 			"  reprise verify --provider mail --from 2026-10-14 --to 2026-10-15 --limit 500",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var scope replay.Scope
 			if err := parseScope(&scope, from, to, positions, zone, a.times()); err != nil {
 				return usageError{err}
+			}
+			if cmd.Flags().Changed("last") {
+				if last <= 0 {
+					return usageError{bilingual.New("--last: more than 0", "--last: mais que 0")}
+				}
+				begin, err := a.since(cmd.Context(), "--last", last.String())
+				if err != nil {
+					return err
+				}
+				scope.From, scope.To = &begin, new(begin.Add(last))
 			}
 			if onlyChain {
 				return a.verifyChain(cmd, head)
@@ -70,7 +84,7 @@ func newVerify(a *app) *cobra.Command {
 			} else if err := a.printVerify(cmd, report, time.Since(began)); err != nil {
 				return err
 			}
-			if !report.OK() {
+			if !report.OK() || strict && report.Differs() {
 				return silent(exitPartial)
 			}
 			return nil
@@ -81,11 +95,16 @@ func newVerify(a *app) *cobra.Command {
 	f.StringVar(&head, "since-head", "", "a `head` that you noted before; it must still be in the chain")
 	f.StringVar(&from, "from", "", "`start` of the window, inclusive (default: the whole archive; with --provider, the last 24 hours)")
 	f.StringVar(&to, "to", "", "`end` of the window, exclusive")
+	durationVar(f, &last, "last", 0, "only the events of this `time` up to now, such as 7d")
+	f.BoolVar(&strict, "fail-on-difference", false,
+		"also exit with 3 for an effect that is missing, unwanted or sent with another value, or an event that fails")
 	f.StringVar(&zone, "zone", "", "time `zone` of --from and --to")
 	f.StringVar(&positions, "positions", "", "positions from A to B, both inclusive: `A:B`")
 	f.StringVar(&asked, "provider", "", "compare the ledger with what this `provider` says that it did")
 	f.IntVar(&most, "limit", 1000, "with --provider: maximum `number` of requests; of more effects, as many are picked evenly")
 	f.StringVar(&handler, "handler", "", "`handler` to use (default: the only one)")
+	c.MarkFlagsMutuallyExclusive("last", "from")
+	c.MarkFlagsMutuallyExclusive("last", "to")
 	return c
 }
 
@@ -127,6 +146,7 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 		}, kind, e.Wanted, e.Done, e.Uncertain, e.InFlight, e.Missing, refused, e.Differs)
 		out.unknownContent(e.Unknown)
 	}
+	out.comparison(r.Comparison, r.Comparison.Timeline())
 	for _, run := range r.Runs {
 		out.fact(text.Text{"replay", "replay"}, asIs, run)
 	}

@@ -16,7 +16,7 @@ const notLoggedSQL = `
 select c.oid::regclass::text
 from unnest(array['evento_arquivado', 'comissao', 'efeito_aplicado', 'efeito_ocorrencia', 'efeito_revisao',
 	'efeito_revisao_trava', 'efeito_continuidade', 'efeito_duvida', 'efeito_parada', 'ambiente', 'quatro_olhos', 'importacao',
-	'passada', 'passada_agenda', 'verificacao', 'reprocessamento_remocao', 'posicao_ignorada',
+	'passada', 'passada_agenda', 'verificacao', 'mudanca', 'mudanca_dia', 'reprocessamento_remocao', 'posicao_ignorada',
 	'estado_apagado', 'estado_herdado', 'efeito_espera', 'evento_origem', 'fonte', 'fonte_mensagem', 'fonte_decisao',
 	'agenda_disparo', 'reprocessamento', 'reprocessamento_checkpoint', 'reprocessamento_diff', 'reprocessamento_projetado',
 	'reprocessamento_parte', 'reprocessamento_particao', 'reprocessamento_falha', 'reprocessamento_divergencia',

@@ -18,6 +18,7 @@ func (s Schedule) validateCheck(p *problems, where string) {
 		value int64
 	}{
 		{"keep", int64(s.Keep)},
+		{"compare_days", int64(s.CompareDays)},
 		{"tolerate_missing", s.TolerateMissing},
 		{"tolerate_other_value", s.TolerateOtherValue},
 		{"tolerate_state", s.TolerateState},
@@ -32,8 +33,13 @@ func (s Schedule) validateCheck(p *problems, where string) {
 		"%s: tolerate_amount limita os pedidos que tolerate_state admite: defina essa chave também",
 		where,
 	)
-	simulates := s.Task == "queue" && s.Mode == string(replay.Simulate)
-	p.say(!simulates && (s.Keep != 0 || s.tolerance() != replay.Tolerance{}),
+	p.value(s.CompareDays > 3660, where+": compare_days", s.CompareDays, "up to 3660", "no máximo 3660")
+	p.say(!s.checks() && s.CompareDays != 0 && s.CompareDays != defaultSchedule.CompareDays,
+		"%s: compare_days is for schedules that queue simulations: remove it here",
+		"%s: compare_days é para agendamentos que põem simulações na fila: remova-o daqui",
+		where,
+	)
+	p.say(!s.checks() && (s.Keep != 0 || s.tolerance() != replay.Tolerance{}),
 		"%s: keep and tolerate_… are for schedules that queue simulations: remove them here",
 		"%s: keep e tolerate_… são para agendamentos que põem simulações na fila: remova-os daqui",
 		where,

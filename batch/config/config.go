@@ -64,7 +64,8 @@ type Config struct {
 	// Warnings are settings that are valid but risky, each with its remedy.
 	Warnings []error `toml:"-"`
 
-	commission bool // the file has the table of the built-in handler
+	commission bool     // the file has the table of the built-in handler
+	added      []string // handlers in Go
 	handlers   replay.Handlers
 	renamed    map[string]renames // by section
 	misspelt   problems           // keys with capitals, and durations in nanoseconds
@@ -126,6 +127,7 @@ type Schedule struct {
 	Types   []string `toml:"types"`
 	// For simulations; see [replay.Tolerance].
 	Keep               int           `toml:"keep"`
+	CompareDays        int           `toml:"compare_days" local:"true"`
 	TolerateMissing    int64         `toml:"tolerate_missing"`
 	TolerateOtherValue int64         `toml:"tolerate_other_value"`
 	TolerateState      int64         `toml:"tolerate_state"`
@@ -174,7 +176,7 @@ var (
 		Mode: replay.ModeSuppress, OnFailure: string(ledger.Keep), When: replay.WhenAlways,
 		MaxAttempts: ledger.DefaultMaxAttempts,
 	}
-	defaultSchedule = Schedule{Deadline: time.Hour, Mode: string(replay.Simulate), DaysAgo: 1}
+	defaultSchedule = Schedule{Deadline: time.Hour, Mode: string(replay.Simulate), DaysAgo: 1, CompareDays: 30}
 )
 
 // Parse reads a file's text over the defaults. It refuses unknown keys, because a misspelt rule would never apply.

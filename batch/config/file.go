@@ -51,7 +51,7 @@ func Load(path string) (Config, error) {
 		}
 		return c, bilingual.Errorf("configuration %s: %w", "configuração %s: %w", path, err)
 	}
-	c.Warnings = slices.Concat(warnings, c.misspelt, c.exposed(), c.doubts(), c.Telemetry.Doubts())
+	c.Warnings = slices.Concat(warnings, c.misspelt, c.exposed(), c.openBehindLinks(), c.doubts(), c.Telemetry.Doubts())
 	return c, nil
 }
 

@@ -1,13 +1,18 @@
 package config
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"os/user"
+	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/commission"
@@ -27,6 +32,8 @@ type Handler struct {
 	ProgramFile string        `toml:"program_file"`
 	Command     []string      `toml:"command"`
 	Folder      string        `toml:"folder"`
+	Files       []string      `toml:"files"`              // patterns of those in the folder that count; nil: all
+	Owner       string        `toml:"owner" local:"true"` // one more user who may change its files
 	Env         []string      `toml:"env"`
 	Timeout     time.Duration `toml:"timeout" local:"true"`
 	MemoryMB    int           `toml:"memory_mb" local:"true"`
@@ -90,7 +97,7 @@ func (c *Config) Add(h replay.Handler) error {
 			h.Name(),
 		)
 	}
-	handlers[h.Name()] = c.withFirstKinds(h)
+	handlers[h.Name()], c.added = c.withFirstKinds(h), append(c.added, h.Name())
 	return nil
 }
 
@@ -106,12 +113,9 @@ func (c *Config) Handlers() replay.Handlers {
 // CheckHandlers starts the processes of handlers on this host, and reports those that fail.
 func (c *Config) CheckHandlers(ctx context.Context) error {
 	var bad problems
-	for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
-		if h, ok := c.handlers[name].(*handler.Handler); ok {
-			if err := h.Check(ctx); err != nil {
-				bad = append(bad, fmt.Errorf("handlers.%s: %w", name, err))
-			}
-		}
+	broken := c.Broken(ctx)
+	for _, name := range slices.Sorted(maps.Keys(broken)) {
+		bad = append(bad, fmt.Errorf("handlers.%s: %w", name, broken[name]))
 	}
 	return errors.Join(bad...)
 }
@@ -168,6 +172,17 @@ func (h *Handler) validate(p *problems, where string) {
 		"%s.folder: indique a pasta com os arquivos do comando; tudo nela faz parte do que os eventos significam",
 		where,
 	)
+	p.say(h.Files != nil && (len(h.Command) == 0 || len(h.Files) == 0),
+		"%s.files goes with a command, and names at least one file or folder",
+		"%s.files acompanha um command, e indica ao menos um arquivo ou pasta",
+		where,
+	)
+	for _, pattern := range h.Files {
+		_, err := path.Match(pattern, "")
+		p.value(err != nil || !filepath.IsLocal(pattern) || path.Clean(pattern) == "." || strings.Contains(pattern, "**"),
+			where+".files", pattern, `a name inside the folder, such as "src" or "*.js"`,
+			`um nome dentro da pasta, como "src" ou "*.js"`)
+	}
 	// An event on which a process hangs is found after three timeouts, for which a slice must have time.
 	p.value(h.Timeout <= 0 || h.Timeout > 5*time.Second, where+".timeout", h.Timeout, "up to 5s", "no máximo 5s")
 	p.value(h.MemoryMB < 16, where+".memory_mb", h.MemoryMB, "16 or more", "16 ou mais")
@@ -210,20 +225,25 @@ func (s *State) validateSnapshot(p *problems, where string) {
 // open returns the program or process of a handler. It resolves file names from the configuration's folder.
 func (c *Config) open(where string, h Handler) (handler.Source, error) {
 	fold := h.State != nil && h.State.Fold
+	uid, err := userID(h.Owner)
+	if err != nil {
+		return nil, fmt.Errorf("%s.owner: %w", where, err)
+	}
 	switch {
 	case len(h.Command) > 0:
-		if err := trustedCommand(where, c.beside(h.Folder), h.Command); err != nil {
+		if err := trustedCommand(where, c.beside(h.Folder), h.Command, uid); err != nil {
 			return nil, err
 		}
 		p, err := process.Open(process.Options{
-			Command: h.Command, Folder: c.beside(h.Folder), Env: h.Env, Timeout: h.Timeout, Memory: h.MemoryMB,
+			Command: h.Command, Folder: c.beside(h.Folder), Files: h.Files, Env: h.Env, Timeout: h.Timeout,
+			Memory: h.MemoryMB,
 		})
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", where, err)
 		}
 		return p, nil
 	case h.ProgramFile != "":
-		text, err := secret.ReadTrusted(c.beside(h.ProgramFile))
+		text, err := secret.ReadTrustedWith(c.beside(h.ProgramFile), uid)
 		if err != nil {
 			return nil, fmt.Errorf("%s.program_file: %w", where, err)
 		}
@@ -232,23 +252,52 @@ func (c *Config) open(where string, h Handler) (handler.Source, error) {
 	return handler.Compile(where+".program", h.Program, fold)
 }
 
-func (c *Config) beside(path string) string {
-	if filepath.IsAbs(path) {
-		return path
+func (c *Config) beside(name string) string {
+	if filepath.IsAbs(name) {
+		return name
 	}
-	return filepath.Join(filepath.Dir(c.Path), path)
+	return filepath.Join(filepath.Dir(c.Path), name)
 }
 
-// trustedCommand refuses a command whose files other users may change.
-func trustedCommand(where, folder string, command []string) error {
-	if err := secret.Trusted(folder); err != nil {
+// userID returns the id of a user, who is given by name or number; 0 for "".
+func userID(name string) (int, error) {
+	if uid, err := strconv.ParseUint(cmp.Or(name, "0"), 10, 31); err == nil {
+		return int(uid), nil
+	}
+	found, err := user.Lookup(name)
+	if err != nil {
+		return 0, bilingual.Errorf("this machine has no user %q; its number will do too",
+			"esta máquina não tem o usuário %q; o número dele também serve", name)
+	}
+	return strconv.Atoi(found.Uid)
+}
+
+// openBehindLinks warns of a linked folder whose files other users may change. Earlier releases did not look there.
+func (c *Config) openBehindLinks() (warnings []error) {
+	for _, name := range slices.Sorted(maps.Keys(c.Described)) {
+		h := c.Described[name]
+		target, err := filepath.EvalSymlinks(c.beside(h.Folder))
+		uid, unknown := userID(h.Owner)
+		if _, notLink := os.Readlink(c.beside(h.Folder)); len(h.Command) == 0 || errors.Join(err, unknown, notLink) != nil {
+			continue
+		}
+		if err := secret.TrustedWith(target, uid); err != nil {
+			warnings = append(warnings, fmt.Errorf("handlers.%s.folder: %w", name, cmp.Or(errors.Unwrap(err), err)))
+		}
+	}
+	return warnings
+}
+
+// trustedCommand refuses a command whose files other users may change, but for the one with this id.
+func trustedCommand(where, folder string, command []string, uid int) error {
+	if err := secret.TrustedWith(folder, uid); err != nil {
 		return fmt.Errorf("%s.folder: %w", where, err)
 	}
 	for _, word := range command { // a program or a script elsewhere
 		if info, err := os.Stat(word); err != nil || !filepath.IsAbs(word) || !info.Mode().IsRegular() {
 			continue
 		}
-		if err := secret.Trusted(word); err != nil {
+		if err := secret.TrustedWith(word, uid); err != nil {
 			return fmt.Errorf("%s.command: %w", where, err)
 		}
 	}

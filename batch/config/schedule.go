@@ -1,14 +1,18 @@
 package config
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // OpenSchedules returns the runner's schedules.
@@ -25,11 +29,54 @@ func (c *Config) OpenSchedules(st *store.Store) []store.Schedule {
 			schedules[i].Task = st.ReportSchedule(c.targets())
 		default:
 			schedules[i].Queues, schedules[i].Applies = true, replay.Mode(s.Mode) == replay.Apply
-			schedules[i].Task = st.CheckSchedule(s.Name,
-				func(slot time.Time) replay.Request { return c.request(s, slot) }, s.tolerance(), s.Keep)
+			schedules[i].Watches = c.watches(s)
+			schedules[i].Task = st.CheckEach(c.checksOf(s),
+				func(slot time.Time) []replay.Request { return c.forEach(s, c.request(s, slot)) })
 		}
 	}
 	return schedules
+}
+
+func (c *Config) checksOf(s Schedule) store.Checks {
+	return store.Checks{Schedule: s.Name, Tolerance: s.tolerance(), Omits: c.omissions(s, time.Now()), Keep: s.Keep}
+}
+
+// forEach returns a schedule's request once for each handler that it checks. Where there are several, their names end
+// the ids.
+func (c *Config) forEach(s Schedule, q replay.Request) (list []replay.Request) {
+	names := c.checked(s)
+	if len(names) < 2 {
+		return []replay.Request{q}
+	}
+	for _, name := range names {
+		one := q
+		one.ID, one.Handler = q.ID+"-"+notInID.ReplaceAllString(name, "_"), name
+		list = append(list, one)
+	}
+	return list
+}
+
+var notInID = regexp.MustCompile(`[^A-Za-z0-9._:-]`)
+
+// CheckDay queues a schedule's check of one date, also if that day was checked before.
+func (c *Config) CheckDay(ctx context.Context, st *store.Store, name, date string) (schedule.Outcome, error) {
+	i := slices.IndexFunc(c.Schedules, func(s Schedule) bool { return s.Name == c.StoredName("schedule", name) })
+	if i < 0 || !c.Schedules[i].checks() {
+		return schedule.Outcome{}, bilingual.Errorf("%q is no schedule that queues simulations: %w",
+			"%q não é um agendamento que põe simulações na fila: %w", name, replay.ErrUsage)
+	}
+	s := c.Schedules[i]
+	now, err := st.Now(ctx)
+	if err != nil {
+		return schedule.Outcome{}, err
+	}
+	noon, err := time.ParseInLocation(time.DateTime, date+" 12:00:00", c.zoneOf(s))
+	day := schedule.DayOf(noon, c.zoneOf(s))
+	if err != nil || day.Start().After(now) {
+		return schedule.Outcome{}, bilingual.Errorf("%q is no date up to today, such as 2026-10-14: %w",
+			"%q não é uma data até hoje, como 2026-10-14: %w", date, replay.ErrUsage)
+	}
+	return st.CheckAgain(ctx, c.checksOf(s), c.forEach(s, c.requestFor(s, day, now)))
 }
 
 func (c *Config) zoneOf(s Schedule) *time.Location {
@@ -52,12 +99,15 @@ func (c *Config) request(s Schedule, slot time.Time) replay.Request {
 	if spec, err := schedule.Parse(s.Spec); err == nil {
 		day = schedule.DayOfSlot(spec, zone, slot)
 	}
-	day = day.Add(-s.DaysAgo)
+	return c.requestFor(s, day.Add(-s.DaysAgo), slot)
+}
+
+func (c *Config) requestFor(s Schedule, day schedule.Day, slot time.Time) replay.Request {
 	from, to := day.Window()
 	id := strings.NewReplacer(placeDay, day.String(), placeSlot, slot.UTC().Format("20060102T150405Z"))
 	return replay.Request{
 		ID: id.Replace(s.replayID()), Handler: s.Handler,
-		Mode: replay.Mode(s.Mode), Scope: replay.Scope{From: &from, To: &to, Zone: zone.String(), Types: s.Types},
+		Mode: replay.Mode(s.Mode), Scope: replay.Scope{From: &from, To: &to, Zone: c.zoneOf(s).String(), Types: s.Types},
 	}
 }
 
@@ -73,7 +123,7 @@ func (s Schedule) replayID() string {
 func (c *Config) CheckSchedules() error {
 	var bad problems
 	for i, s := range c.Schedules {
-		if s.Task != "queue" {
+		if s.Task != "queue" || len(c.checked(s)) > 0 {
 			continue
 		}
 		_, err := c.Handlers().For(s.Types)

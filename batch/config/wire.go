@@ -91,7 +91,7 @@ func (c *Config) OpenProviders(log *slog.Logger, clock *clock.Clock) (map[string
 		p.Sharers = c.Run.Workers
 		if len(p.Command) > 0 {
 			p.Folder = c.beside(p.Folder)
-			if err := trustedCommand("providers."+name, p.Folder, p.Command); err != nil {
+			if err := trustedCommand("providers."+name, p.Folder, p.Command, 0); err != nil {
 				problems = append(problems, err)
 				continue
 			}

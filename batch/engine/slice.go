@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -65,6 +66,10 @@ func (e *Engine) loadRun(ctx context.Context, execution string, generation int) 
 	return r, forget, nil
 }
 
+const isCheckSQL = `
+	select agenda is not null or exists (select from mudanca where execucao_id = r.id and substituida_em is null)
+	from reprocessamento r where id = $1`
+
 func (e *Engine) runOf(ctx context.Context, rep replay.Replay) (*run, error) {
 	handler, err := e.handlerOf(rep)
 	if err != nil {
@@ -74,17 +79,24 @@ func (e *Engine) runOf(ctx context.Context, rep replay.Replay) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
+	kept, err := accepted.OfReplay(ctx, e.pool, rep.ID)
+	if err != nil {
+		return nil, err
+	}
 	traced := trace.Replay{ID: rep.ID, Created: rep.CreatedAt}
 	r := &run{waiting: !rep.Waiting.IsZero(), traced: traced, generation: rep.Generation, Run: send.Run{
 		Target: write.Target{
 			Execution: rep.ID, Mode: rep.Mode, Scope: rep.Scope, Handler: handler, Table: table,
-			Events: projection.NewReader(handler, table), Rules: rep.Rules,
+			Events: projection.NewReader(handler, table), Rules: rep.Rules, Accepted: kept,
 		},
 		Corrections: replay.Corrections(rep.Rules), Limits: rep.Limits, Deadline: time.Now().Add(e.opts.Slice),
 		Stopped: new(atomic.Bool), Stopping: e.stopping, Simulation: rep.Simulation,
 	}}
 	r.steps = e.replaySteps(r)
-	return r, nil
+	if rep.Mode == replay.Simulate {
+		err = e.pool.QueryRow(ctx, isCheckSQL, rep.ID).Scan(&r.Checks)
+	}
+	return r, err
 }
 
 // Slice works one partition of a replay for some seconds.

@@ -70,6 +70,9 @@ func Join(items []Message) Message {
 	return say(list, Args{"itens": items})
 }
 
+// Lines puts each of several messages on a line of its own.
+func Lines(items []Message) Message { return say(lines, Args{"itens": items}) }
+
 // About prefixes a message with its subject.
 func About(what, m Message) Message { return say(about, Args{"o": what, "que": m}) }
 

@@ -8,20 +8,28 @@ import (
 
 // What a check found.
 const (
-	effectsMissing Code = "efeitos-faltam"
-	effectsDiffer  Code = "efeitos-diferem"
-	statesWrong    Code = "estados-errados"
-	statesAbsent   Code = "estados-ausentes"
-	emptyDay       Code = "dia-vazio"
-	notChecked     Code = "nao-verificado"
-	notReached     Code = "nao-alcancados"
-	affected       Code = "afetados"
-	offBy          Code = "soma-difere"
-	offBothWays    Code = "soma-difere-nos-dois-sentidos"
-	wholeAmount    Code = "quantia-inteira"
-	decimalAmount  Code = "quantia"
-	tolerated      Code = "tolerado"
-	moreFindings   Code = "outras-verificacoes"
+	effectsMissing    Code = "efeitos-faltam"
+	effectsDiffer     Code = "efeitos-diferem"
+	statesWrong       Code = "estados-errados"
+	statesAbsent      Code = "estados-ausentes"
+	effectsUnwanted   Code = "efeitos-indevidos"
+	statesUnexplained Code = "estados-sem-evento"
+	statesAhead       Code = "estados-adiante"
+	omitsHandlers     Code = "omite-manipuladores"
+	omitsKinds        Code = "omite-tipos"
+	omitsDays         Code = "omite-dias"
+	weekday           Code = "dia-da-semana"
+	notCompared       Code = "nao-comparado"
+	emptyDay          Code = "dia-vazio"
+	notChecked        Code = "nao-verificado"
+	notReached        Code = "nao-alcancados"
+	affected          Code = "afetados"
+	offBy             Code = "soma-difere"
+	offBothWays       Code = "soma-difere-nos-dois-sentidos"
+	wholeAmount       Code = "quantia-inteira"
+	decimalAmount     Code = "quantia"
+	tolerated         Code = "tolerado"
+	moreFindings      Code = "outras-verificacoes"
 )
 
 var verdicts = catalogue{
@@ -41,6 +49,31 @@ var verdicts = catalogue{
 		Words{"{n} order has no state", "{n} pedido está sem estado"},
 		Words{"{n} orders have no state", "{n} pedidos estão sem estado"},
 	),
+	effectsUnwanted: counts(
+		Words{"{n} effect was sent that no event wants", "saiu {n} efeito que nenhum evento pede"},
+		Words{"{n} effects were sent that no event wants", "saíram {n} efeitos que nenhum evento pede"},
+	),
+	statesUnexplained: counts(
+		Words{"{n} order has a version that no archived event has", "{n} pedido tem uma versão que nenhum evento arquivado tem"},
+		Words{
+			"{n} orders have a version that no archived event has", "{n} pedidos têm uma versão que nenhum evento arquivado tem",
+		},
+	),
+	statesAhead: counts(
+		Words{
+			"{n} order is ahead of the archive, and is not compared yet",
+			"{n} pedido está à frente do arquivo, e ainda não foi comparado",
+		},
+		Words{
+			"{n} orders are ahead of the archive, and are not compared yet",
+			"{n} pedidos estão à frente do arquivo, e ainda não foram comparados",
+		},
+	),
+	omitsHandlers: says("handlers without a check ({nomes})", "manipuladores sem verificação ({nomes})"),
+	omitsKinds:    says("suppressed kinds of effect ({nomes})", "tipos de efeito suprimidos ({nomes})"),
+	omitsDays:     says("days without a slot ({dias})", "dias sem disparo ({dias})"),
+	weekday:       says("{dia}", "{dia}"),
+	notCompared:   says("not compared: {que}", "não comparado: {que}"),
 	emptyDay: says(
 		"the day has no events, and such a day usually has {n}",
 		"o dia não tem eventos, e um dia assim costuma ter {n}",
@@ -77,6 +110,35 @@ func EffectsDiffer(n int64) Message { return say(effectsDiffer, Args{"n": n}) }
 func StatesWrong(n int64) Message { return say(statesWrong, Args{"n": n}) }
 
 func StatesAbsent(n int64) Message { return say(statesAbsent, Args{"n": n}) }
+
+// EffectsUnwanted: the ledger has effects of events that want none of them.
+func EffectsUnwanted(n int64) Message { return say(effectsUnwanted, Args{"n": n}) }
+
+// StatesUnexplained: rows have a version that no archived event of their key has.
+func StatesUnexplained(n int64) Message { return say(statesUnexplained, Args{"n": n}) }
+
+// StatesAhead is [StatesUnexplained] while the archive may still get these events.
+func StatesAhead(n int64) Message { return say(statesAhead, Args{"n": n}) }
+
+func OmitsHandlers(names []string) Message {
+	return say(omitsHandlers, Args{"nomes": strings.Join(names, ", ")})
+}
+
+func OmitsKinds(names []string) Message {
+	return say(omitsKinds, Args{"nomes": strings.Join(names, ", ")})
+}
+
+// OmitsDays names the days of the week whose events no slot checks.
+func OmitsDays(days []time.Weekday) Message {
+	names := make([]Message, len(days))
+	for i, day := range days {
+		names[i] = say(weekday, Args{"dia": Word(strings.ToLower(day.String()))})
+	}
+	return say(omitsDays, Args{"dias": names})
+}
+
+// NotCompared lists what a check leaves out.
+func NotCompared(what []Message) Message { return say(notCompared, Args{"que": Join(what)}) }
 
 // EmptyDay: a day has no events, and comparable days have the usual number.
 func EmptyDay(usual int64) Message { return say(emptyDay, Args{"n": usual}) }

@@ -1,6 +1,8 @@
 package projection
 
 import (
+	"time"
+
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -11,13 +13,15 @@ type Event struct {
 	ID       string
 	Order    string
 	Version  int64
-	Value    int64  // the new state, if it is a single integer,
-	Values   string // or as a JSON array
+	At       time.Time // when it occurred; known only where it was read from the archive
+	Value    int64     // the new state, if it is a single integer,
+	Values   string    // or as a JSON array
 	Effects  []replay.Wanted
 	Fate     fate
 	Reason   message.Message // why it is a poison event
 	Differs  bool            // exact and IEEE arithmetic differ
 	History  bool            // imported as history, which live consumers skip
+	Unasked  bool            // it is poison whatever the handler's code: the handler did not get it
 	Delete   bool            // the new state is that the key has no row
 
 	// Overtaken: its key's state has a newer version. It is found out only where a rule depends on it.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -35,6 +36,7 @@ type Thread struct {
 	integer int64 // the state, as encoded by [state.Table.Encode]
 	values  string
 	at      int64           // position of the last event in scope that led to its state
+	when    time.Time       // and its time
 	found   bool            // a state exists
 	scoped  bool            // an event in scope was applied
 	lost    message.Message // why the state is unknown since a failure; or empty
@@ -228,7 +230,7 @@ func (f *Folder) walk(ctx context.Context, group []*Thread, steps [][]step) erro
 			over = false
 			s := steps[i][n]
 			if t.read = s.Version; s.Version <= t.opening {
-				f.take(s, Event{Fate: Poison, Reason: message.InSnapshot(t.opening)})
+				f.take(s, Event{Fate: Poison, Reason: message.InSnapshot(t.opening), Unasked: true})
 				continue
 			}
 			t.version = s.Version
@@ -237,7 +239,7 @@ func (f *Folder) walk(ctx context.Context, group []*Thread, steps [][]step) erro
 			}
 			if !s.reason.IsZero() {
 				t.fail(s)
-				f.take(s, Event{Fate: Poison, Reason: s.reason})
+				f.take(s, Event{Fate: Poison, Reason: s.reason, Unasked: true})
 				continue
 			}
 			if t.found {
@@ -274,7 +276,7 @@ func (t *Thread) apply(s step, p *Event) {
 		t.integer, t.values, t.found, t.deleted = p.Value, p.Values, !p.Delete, p.Delete
 	}
 	if s.scoped {
-		t.scoped, t.at = true, s.Position
+		t.scoped, t.at, t.when = true, s.Position, s.OccurredAt
 	}
 }
 
@@ -284,6 +286,7 @@ func (t *Thread) known() bool { return (t.found || t.deleted) && t.lost.IsZero()
 func (t *Thread) state(position int64) Event {
 	return Event{
 		Position: position, Order: t.Order, Version: t.version, Value: t.integer, Values: t.values, Delete: t.deleted,
+		At: t.when,
 	}
 }
 
@@ -297,7 +300,7 @@ func (t *Thread) fail(s step) {
 // take stores an event's result if the event is in scope.
 func (f *Folder) take(s step, p Event) {
 	if s.scoped {
-		p.Position, p.ID, p.Order, p.Version = s.Position, s.ID, s.OrderID, s.Version
+		p.Position, p.ID, p.Order, p.Version, p.At = s.Position, s.ID, s.OrderID, s.Version, s.OccurredAt
 		f.scoped = append(f.scoped, p)
 	}
 }

@@ -161,7 +161,7 @@ func (s *Reader) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, 
 	}
 	t := totals[0]
 	t.Shape = shape
-	changes, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[change], diffHistogramSQL, id)
+	changes, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[magnitude], diffHistogramSQL, id)
 	if err != nil {
 		return t, fmt.Errorf("histogram of %s: %w", id, err)
 	}
@@ -169,14 +169,14 @@ func (s *Reader) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, 
 	return t, nil
 }
 
-// change is the number of orders whose change has this magnitude.
-type change struct {
+// magnitude is the number of orders whose change has this magnitude.
+type magnitude struct {
 	Sign, Power int
 	Orders      int64
 }
 
 // histogram returns the buckets, sorted by change.
-func histogram(changes []change) []replay.DiffBucket {
+func histogram(changes []magnitude) []replay.DiffBucket {
 	counts := make(map[[2]int]int64, len(changes))
 	for _, c := range changes {
 		counts[[2]int{c.Sign, c.Power}] = c.Orders

@@ -64,13 +64,15 @@ func SelectReplays(ctx context.Context, q db.Querier, sql string, args ...any) (
 	}
 	// The text of SelectReplaysSQL is released, so it cannot gain this column.
 	var short []string
+	verdicts := make([]*replay.Verdict, len(list))
 	for i := range list {
+		verdicts[i] = list[i].Verdict
 		if r := &list[i]; r.Mode == replay.Apply && (r.State == replay.Partial || r.State == replay.Failed) {
 			short = append(short, r.ID)
 		}
 	}
-	if len(short) == 0 {
-		return list, nil
+	if err := completeVerdicts(ctx, q, verdicts); err != nil || len(short) == 0 {
+		return list, err
 	}
 	repaired, err := db.Pairs[string, bool](ctx, q, repairedSQL, short)
 	if err != nil {
@@ -167,7 +169,7 @@ func ReadReplay(ctx context.Context, q db.Querier, id string) (replay.Replay, er
 	if err != nil {
 		return r, fmt.Errorf("replay %s: %w", id, err)
 	}
-	return r, nil
+	return r, completeVerdicts(ctx, q, []*replay.Verdict{r.Verdict})
 }
 
 // Replays is a filter for replays; the zero value selects the newest.

@@ -16,7 +16,8 @@ import (
 // a new key of a handler is "" or absent until somebody sets it.
 type Meaning map[string]string
 
-// AsWritten ends a key that repeats another with the line ends of its file, as earlier releases stored it.
+// AsWritten ends a key that repeats another as earlier releases stored it: with the line ends of its file, or with the
+// texts of its links.
 const AsWritten = " (as written)"
 
 // ofSchedule is the prefix of schedules among the names of handlers.
@@ -46,6 +47,31 @@ type Difference struct {
 	Key  string
 	Want string // in the replay, or on the comparing host
 	Have string // on the other host
+}
+
+// OfCode reports whether the key is a part of a handler's code, rather than of what the handler takes and writes. The
+// database has the same rule, in reprocessamento_sem_codigo.
+func (d Difference) OfCode() bool {
+	last := d.Key[strings.LastIndexByte(d.Key, '.')+1:]
+	return (strings.HasPrefix(d.Key, "handlers.") || strings.HasPrefix(d.Key, "commission.")) &&
+		d.Want != someTable && d.Have != someTable && !slices.Contains([]string{"events", "effects", "state", "ordered"}, last)
+}
+
+// WithCodeOf returns a copy of m with the handler's code of another configuration.
+func (m Meaning) WithCodeOf(other Meaning) Meaning {
+	both := maps.Clone(m)
+	maps.DeleteFunc(both, func(key, _ string) bool { return Difference{Key: key}.OfCode() })
+	for key, value := range other {
+		if (Difference{Key: key}).OfCode() {
+			both[key] = value
+		}
+	}
+	return both
+}
+
+// OnlyCode reports whether there are differences, and all are in a handler's code.
+func OnlyCode(moved []Difference) bool {
+	return len(moved) > 0 && !slices.ContainsFunc(moved, func(d Difference) bool { return !d.OfCode() })
 }
 
 // someTable stands for a whole table that the other configuration lacks.

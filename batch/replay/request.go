@@ -16,6 +16,8 @@ type Request struct {
 	Partitions int // 0: DefaultPartitions
 	Limits     Limits
 	Priority   int // 0: 2
+	// Rewrite also repairs the results from before an accepted change of the handler's code.
+	Rewrite bool `json:",omitempty"`
 }
 
 // KindPreview estimates a replay's effects of one kind before it runs.
@@ -53,6 +55,7 @@ type ApprovalPreview struct {
 	Rules       map[string]Rule
 	Drift       []message.Message // changes since the simulation
 	Moved       []Difference      // configuration keys that changed; the approver has to accept them
+	Doubted     bool              `json:",omitempty"` // the handler's new code is; the approver has to accept "change"
 	Hours       string            // when effects may be sent, or ""
 	RequestedBy string
 	Limits      Limits // of the apply

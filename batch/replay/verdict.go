@@ -37,6 +37,35 @@ type Verdict struct {
 	AcknowledgedBy string     `json:",omitempty"`
 	Note           string     `json:",omitempty"`
 	Removed        bool       `json:",omitempty"` // the simulation is gone
+
+	// Doubted names the handler while no earlier version of its code is known to agree with the present one. A repair
+	// is then not advised.
+	Doubted string     `json:",omitempty"`
+	Omits   *Omissions `json:",omitempty"`
+}
+
+// Omissions are what a check does not compare.
+type Omissions struct {
+	Handlers []string       `json:",omitempty"` // that no schedule checks
+	Kinds    []string       `json:",omitempty"` // of effect, which are suppressed
+	Days     []time.Weekday `json:",omitempty"` // whose events no slot checks
+}
+
+// Messages describes the omissions; o may be nil.
+func (o *Omissions) Messages() (said []message.Message) {
+	if o == nil {
+		return nil
+	}
+	if len(o.Handlers) > 0 {
+		said = append(said, message.OmitsHandlers(o.Handlers))
+	}
+	if len(o.Kinds) > 0 {
+		said = append(said, message.OmitsKinds(o.Kinds))
+	}
+	if len(o.Days) > 0 {
+		said = append(said, message.OmitsDays(o.Days))
+	}
+	return said
 }
 
 // Open reports whether there is a verdict that needs a person.
@@ -54,6 +83,10 @@ type Findings struct {
 	Failures   int64 // events that cannot be processed, or whose effects cannot be sent
 	Lag        int64 // events that the live consumer has not reached; in no other count
 
+	Unwanted    int64 `json:",omitempty"` // effects that were sent, that no event wants, and that nothing retracts
+	Unexplained int64 `json:",omitempty"` // orders with a version that no archived event has
+	Ahead       int64 `json:",omitempty"` // such orders whose events may still be archived; in no other count
+
 	Usual      int64 `json:",omitempty"` // the day is empty, and comparable days have this many events
 	Unfinished bool  `json:",omitempty"` // the simulation failed or was cancelled
 
@@ -64,12 +97,20 @@ type Findings struct {
 }
 
 // Count is the number of faults.
-func (f Findings) Count() int64 { return f.Missing + f.OtherValue + f.Wrong + f.Absent + f.Failures }
+func (f Findings) Count() int64 {
+	return f.Missing + f.OtherValue + f.Wrong + f.Absent + f.Failures + f.Unwanted + f.Unexplained
+}
+
+// Repairable reports whether an apply with these rules would mend any of the faults.
+func (f Findings) Repairable(rules map[string]Rule) bool {
+	return !f.Unfinished && (f.Missing+f.Wrong+f.Absent > 0 || f.OtherValue > 0 && len(Corrections(rules)) > 0)
+}
 
 // Beyond reports whether f holds a fault that known does not.
 func (f Findings) Beyond(known Findings) bool {
 	return f.Missing > known.Missing || f.OtherValue > known.OtherValue || f.Wrong > known.Wrong ||
 		f.Absent > known.Absent || f.Failures > known.Failures || f.Usual > 0 && known.Usual == 0 ||
+		f.Unwanted > known.Unwanted || f.Unexplained > known.Unexplained ||
 		f.Unfinished && !known.Unfinished || f.Last != nil && known.Last != nil && f.Last.After(*known.Last)
 }
 
@@ -86,8 +127,10 @@ func (f Findings) Counts() (said []message.Message) {
 	say(f.Usual, message.EmptyDay)
 	say(f.Missing, message.EffectsMissing)
 	say(f.OtherValue, message.EffectsDiffer)
+	say(f.Unwanted, message.EffectsUnwanted)
 	say(f.Wrong, message.StatesWrong)
 	say(f.Absent, message.StatesAbsent)
+	say(f.Unexplained, message.StatesUnexplained)
 	say(f.Failures, message.Poison)
 	return said
 }
@@ -102,6 +145,9 @@ func (f Findings) Details(m Measure) (said []message.Message) {
 	}
 	if f.Lag > 0 {
 		said = append(said, message.NotReached(f.Lag))
+	}
+	if f.Ahead > 0 {
+		said = append(said, message.StatesAhead(f.Ahead))
 	}
 	return said
 }
@@ -124,8 +170,8 @@ func (t Tolerance) Allows(f Findings) bool {
 	if off, ok := new(big.Int).SetString(f.Absolute, 10); ok && t.Amount > 0 && off.Cmp(big.NewInt(t.Amount)) > 0 {
 		return false
 	}
-	return f.Missing <= t.Missing && f.OtherValue <= t.OtherValue && f.Wrong+f.Absent <= t.State &&
-		f.Failures <= t.Failures && (f.Usual == 0 || t.EmptyDay) && !f.Unfinished
+	return f.Missing <= t.Missing && f.OtherValue+f.Unwanted <= t.OtherValue &&
+		f.Wrong+f.Absent+f.Unexplained <= t.State && f.Failures <= t.Failures && (f.Usual == 0 || t.EmptyDay) && !f.Unfinished
 }
 
 // Lacks returns the reasons why a replay is partial, except those that its verdict judges.

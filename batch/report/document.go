@@ -28,6 +28,7 @@ type document struct {
 	Tiles    []tile
 	Chart    *chart
 	Checks   []history
+	When     *whenChart
 	Sections []section
 	Foot     string
 }
@@ -110,7 +111,10 @@ func (w writer) replay(d *document, r Replay) {
 		{Value: w.number(all.Uncertain), Label: w.say(uncertain), Alert: r.Undecided.Uncertain > 0},
 		{Value: w.number(r.Account.Poison), Label: w.say(poison), Alert: r.Account.Poison > 0 && !r.Closed()},
 	}
-	d.Chart = w.progressChart(r)
+	d.Chart, d.When = w.progressChart(r), w.whenChart(r.Timeline)
+	if d.When != nil {
+		d.Facts = append(d.Facts, d.When.Affected)
+	}
 	d.Sections = []section{
 		w.lacks(r),
 		w.effects(r.Account, done),

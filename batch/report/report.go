@@ -5,6 +5,7 @@ package report
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/big"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -43,6 +45,8 @@ type Replay struct {
 	Failures   []replay.Failure
 	Decisions  []Decision // about its effects, newest first
 	Undecided  query.Undecided
+	Timeline   change.Timeline `json:",omitzero"`  // of a simulation
+	Change     *change.Change  `json:",omitempty"` // whose open finding it would repair
 }
 
 // Decision is a person's decision about an effect.
@@ -90,6 +94,14 @@ func OfReplay(ctx context.Context, pool *pgxpool.Pool, st *store.Store, id strin
 		return Report{}, err
 	}
 	if r.Undecided, err = st.Undecided(ctx, id); err != nil {
+		return Report{}, err
+	}
+	if r.Timeline, err = st.Timeline(ctx, r.Replay); err != nil {
+		return Report{}, err
+	}
+	if c, err := st.Change(ctx, r.Handler); err == nil && c.Simulation == id && c.NeedsPerson() {
+		r.Change = &c
+	} else if err != nil && !errors.Is(err, replay.ErrNotFound) {
 		return Report{}, err
 	}
 	if r.Decisions, err = decisions(ctx, pool, r.Replay); err != nil || r.Verdict == nil {
@@ -204,4 +216,9 @@ func (r Report) Well() bool {
 }
 
 // needs returns what the status says about the replay now.
-func (r *Replay) needs() []status.Finding { return status.OfReplay(r.Replay, r.Undecided) }
+func (r *Replay) needs() []status.Finding {
+	if r.Change != nil {
+		return []status.Finding{status.OfChange(*r.Change)}
+	}
+	return status.OfReplay(r.Replay, r.Undecided)
+}

@@ -78,8 +78,8 @@ func (r *Runner) lookAround(ctx context.Context) (idle bool, err error) {
 const (
 	workableSQL = `
 		select id, estado = 'enfileirado' and modo = 'aplicar' as unplanned,
-			manipulador as handler, significado as meaning, experimento as experiment
-		from reprocessamento
+			manipulador as handler, significado as meaning, experimento as experiment,` + heldColumn + `
+		from reprocessamento r
 		where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())`
 	// Jobs with some consecutive failures, postponed re-sends and unsent reports are left to the next pass.
 	workableJobSQL = `
@@ -104,6 +104,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 	type workable struct {
 		ID         string
 		Unplanned  bool // an apply
+		Held       bool
 		Handler    string
 		Meaning    replay.Meaning
 		Experiment []byte
@@ -121,7 +122,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 		one := replay.Replay{Handler: w.Handler, Meaning: w.Meaning, Experiment: w.Experiment}
 		switch {
 		case len(r.store.Mismatch(one)) > 0: // for other hosts
-		case r.engine.ClosedByRule(w.ID):
+		case w.Held, r.engine.ClosedByRule(w.ID):
 		case w.Unplanned:
 			applies = append(applies, w.ID)
 		default:

@@ -28,8 +28,10 @@ type pass struct {
 	record    *passes.Pass
 	result    OnceReport
 
+	comparing comparing
+
 	fired   time.Time // the last look at the schedules, by this host's clock
-	holding bool      // report slots wait for the replays that this pass queued
+	holding bool      // report slots wait for the replays that this pass queued, and for its comparisons
 }
 
 // Pass does all that a daemon would have done since the last pass. It sweeps, fires the due slots, sends the effects
@@ -89,13 +91,18 @@ func (p *pass) run(ctx context.Context) (err error) {
 	p.result.Sources = p.pullSources(ctx)
 	defer p.followSources(ctx, fireEvery)() // a long pass keeps the following ones out
 
+	unnoticed := p.watchCode(ctx, p.schedules, p.record.Starts[0])
 	unfired := p.fireAll(ctx) // the queue is worked all the same
 	untended := p.tendChecks(ctx, 0)
 	if ctx.Err() != nil {
 		return unfired
 	}
+	stay, leave := context.WithCancel(ctx)
 	err = p.work(ctx, p.commonQueues(), func(ctx context.Context, end func()) {
 		idle := p.look(ctx)
+		for idle && !p.compared(ctx, stay) { // until it gives the queue work, or takes long
+			idle = p.comparing.ended == nil && ctx.Err() == nil && p.look(ctx)
+		}
 		switch {
 		case idle && p.holding:
 			p.holding = false
@@ -108,7 +115,8 @@ func (p *pass) run(ctx context.Context) (err error) {
 			end()
 		}
 	})
-	return errors.Join(err, unfired, untended)
+	leave()
+	return errors.Join(err, unnoticed, unfired, untended, p.comparing.wait())
 }
 
 // look reports what has ended, and returns whether this pass has nothing left to work.
@@ -140,6 +148,7 @@ func (p *pass) finish(ctx context.Context, failure error) error {
 // fireAll fires the due slots. Reports come last, so that they tell what the night's replays found.
 func (p *pass) fireAll(ctx context.Context) error {
 	err := p.fireEach(ctx, false)
+	p.holding = p.holding || p.fired.IsZero() && p.deploys.Watches()
 	if !p.holding {
 		err = errors.Join(err, p.fireEach(ctx, true))
 	}

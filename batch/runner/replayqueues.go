@@ -17,10 +17,14 @@ import (
 	"reprise.dev/reprise/batch/store"
 )
 
+// heldColumn is true for an apply of a schedule that must not begin: nobody has looked at what the new code would send.
+const heldColumn = `
+	modo = 'aplicar' and agenda is not null and planejado_em is null and` + query.Doubted + ` as held`
+
 const activeSQL = `
 	select id, prioridade as priority, coalesce(espera, '') <> '' as waits, manipulador as handler,
-		significado as meaning, experimento as experiment
-	from reprocessamento
+		significado as meaning, experimento as experiment,` + heldColumn + `
+	from reprocessamento r
 	where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())
 	order by prioridade, criado_em`
 
@@ -34,6 +38,7 @@ func (r *Runner) followQueues(ctx context.Context) error {
 		ID         string
 		Priority   int
 		Waits      bool
+		Held       bool
 		Handler    string
 		Meaning    replay.Meaning
 		Experiment []byte
@@ -45,6 +50,12 @@ func (r *Runner) followQueues(ctx context.Context) error {
 	want := map[string]bool{}
 	urgent := 0
 	for _, a := range replays {
+		if a.Held {
+			if err := r.store.WaitFor(ctx, a.ID, message.WaitsForCode(a.Handler)); err != nil {
+				return err
+			}
+			continue
+		}
 		if urgent == 0 && !a.Waits {
 			urgent = a.Priority
 		}

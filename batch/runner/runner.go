@@ -16,6 +16,7 @@ import (
 
 	"reprise.dev/reprise/batch/clock"
 	"reprise.dev/reprise/batch/engine"
+	"reprise.dev/reprise/batch/internal/deploy"
 	"reprise.dev/reprise/batch/internal/passes"
 	"reprise.dev/reprise/batch/notify"
 	"reprise.dev/reprise/batch/source"
@@ -35,6 +36,8 @@ type Runner struct {
 
 	reports     Reporter // nil: no reports
 	sources     []*source.Source
+	deploys     *deploy.Watcher
+	replaced    func(context.Context) bool // nil: never
 	pings       *notify.Pings
 	health      health
 	pinged      *time.Time // end of the last reported replay of a schedule
@@ -72,9 +75,20 @@ func (r *Runner) Daemon(ctx context.Context, schedules []store.Schedule) error {
 			r.log.Warn("take over from passes", "error", err)
 		}
 	}
+	now, err := r.store.Now(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.watchCode(ctx, schedules, now); err != nil && ctx.Err() == nil {
+		r.log.Warn("note the code of handlers", "error", err) // the comparison tries again
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	fire := r.fireSchedules(ctx, schedules)
-	defer func() { cancel(); <-fire; r.pings.Wait() }()
+	var comparing sync.WaitGroup
+	if r.deploys.Watches() {
+		comparing.Go(func() { r.keepComparing(ctx) })
+	}
+	defer func() { cancel(); <-fire; comparing.Wait(); r.pings.Wait() }()
 	defer r.appear(ctx, runRole)()
 	defer r.followSources(ctx, 0)()
 	defer r.keepTendingChecks(ctx)()
@@ -113,7 +127,9 @@ func (r *Runner) work(
 		}
 		look(ctx, end)
 	})
-	r.tellSystemd(daemon.SdNotifyStopping)
+	if !errors.Is(context.Cause(ctx), ErrRedeployed) {
+		r.tellSystemd(daemon.SdNotifyStopping)
+	}
 	if r.outdated.Load() {
 		return errors.Join(schema.ErrNewer, r.stop(ctx))
 	}

@@ -83,6 +83,10 @@ func (r *Runner) fireDue(ctx context.Context, s store.Schedule, spec cron.Schedu
 		return err
 	}
 	if now.Sub(slot) <= deadline {
+		if s.Queues && r.replaced != nil && r.replaced(ctx) {
+			sleep.For(ctx, time.Second)
+			return nil
+		}
 		if _, err := r.fire(ctx, s, slot, now); !errors.Is(err, store.ErrAtWork) {
 			return err
 		}

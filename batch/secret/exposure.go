@@ -32,12 +32,15 @@ const mostLinks = 40
 // ExposureOf checks a file with each folder and link on its path: whoever can write a folder can replace the file. A
 // path that cannot be followed is an error.
 func ExposureOf(path string) (Exposure, error) {
-	e, _, err := follow(path)
+	e, _, err := owner(0).follow(path)
 	return e, err
 }
 
+// owner is the id of one more user who may change files, beside root and this process's user; 0: none.
+type owner int
+
 // follow also returns the users that can reach the file, or the files of a folder.
-func follow(path string) (e Exposure, who reach, err error) {
+func (o owner) follow(path string) (e Exposure, who reach, err error) {
 	if !filepath.IsAbs(path) {
 		folder, err := os.Getwd()
 		if err != nil {
@@ -52,10 +55,10 @@ func follow(path string) (e Exposure, who reach, err error) {
 		if err != nil {
 			return e, who, err
 		}
-		e.add(at, info, who)
+		e.add(at, info, who, o)
 		switch {
 		case info.IsDir():
-			who = min(who, passing(info))
+			who = min(who, o.passing(info))
 		case info.Mode()&fs.ModeSymlink != 0:
 			target, err := os.Readlink(at)
 			if links++; err != nil || links > mostLinks {
@@ -85,8 +88,8 @@ func follow(path string) (e Exposure, who reach, err error) {
 }
 
 // add checks one step of the path for the users who can reach it. The last step decides who may read.
-func (e *Exposure) add(at string, info fs.FileInfo, who reach) {
-	mode, owner := info.Mode(), info.Sys().(*syscall.Stat_t)
+func (e *Exposure) add(at string, info fs.FileInfo, who reach, o owner) {
+	mode, stat := info.Mode(), info.Sys().(*syscall.Stat_t)
 	e.Read = nil
 	if who == all && mode.IsRegular() && mode&0o004 != 0 {
 		e.Read = bilingual.Errorf("every user may read %s: chmod o-r %[1]s", "todo usuário pode ler %s: chmod o-r %[1]s", at)
@@ -100,23 +103,23 @@ func (e *Exposure) add(at string, info fs.FileInfo, who reach) {
 	}
 	switch {
 	case readOnly(folder):
-	case !ours(int(owner.Uid)):
+	case !o.ours(int(stat.Uid)):
 		e.Write = bilingual.Errorf("%s belongs to another user: chown %d %[1]s", "%s é de outro usuário: chown %d %[1]s", at,
 			os.Geteuid())
 	case mode&fs.ModeSymlink != 0, mode.IsDir() && mode&fs.ModeSticky != 0:
 		// In a sticky folder only the owner can replace a file, and the owner is checked next.
-	case mode&0o002 != 0 || mode&0o020 != 0 && !oursAlone(owner.Gid):
+	case mode&0o002 != 0 || mode&0o020 != 0 && !o.oursAlone(stat.Gid):
 		e.Write = bilingual.Errorf("other users may write %s: chmod go-w %[1]s",
 			"outros usuários podem gravar em %s: chmod go-w %[1]s", at)
 	}
 }
 
 // passing returns who can pass through a folder.
-func passing(info fs.FileInfo) reach {
+func (o owner) passing(info fs.FileInfo) reach {
 	switch mode := info.Mode(); {
 	case mode&0o001 != 0:
 		return all
-	case mode&0o010 != 0 && !oursAlone(info.Sys().(*syscall.Stat_t).Gid):
+	case mode&0o010 != 0 && !o.oursAlone(info.Sys().(*syscall.Stat_t).Gid):
 		return some
 	}
 	return nobody
@@ -129,11 +132,11 @@ func readOnly(at string) bool {
 	return syscall.Statfs(at, &s) == nil && s.Flags&flag != 0
 }
 
-func ours(uid int) bool { return uid == 0 || uid == os.Geteuid() }
+func (o owner) ours(uid int) bool { return uid == 0 || uid == os.Geteuid() || uid == int(o) }
 
 // oursAlone reports whether a group has no other members, as with the personal groups of many systems. For a group
 // outside the system's own files it returns false.
-func oursAlone(gid uint32) bool {
+func (o owner) oursAlone(gid uint32) bool {
 	if gid == 0 {
 		return true
 	}
@@ -147,7 +150,7 @@ func oursAlone(gid uint32) bool {
 		uids[user[0]] = uid
 		if user[3] == group {
 			members++
-			if !ours(uid) {
+			if !o.ours(uid) {
 				return false
 			}
 		}
@@ -158,7 +161,7 @@ func oursAlone(gid uint32) bool {
 		}
 		for member := range strings.SplitSeq(entry[3], ",") {
 			members++
-			if uid, known := uids[member]; !known || !ours(uid) {
+			if uid, known := uids[member]; !known || !o.ours(uid) {
 				return false
 			}
 		}

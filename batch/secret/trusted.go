@@ -1,6 +1,7 @@
 package secret
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -10,8 +11,12 @@ import (
 
 // Trusted returns an error if other users can change a file, or any file in a folder. Use it for files that control the
 // sent effects, or run as this user.
-func Trusted(path string) error {
-	exposure, who, err := follow(path)
+func Trusted(path string) error { return TrustedWith(path, 0) }
+
+// TrustedWith is [Trusted] for files that the user with this id may change too.
+func TrustedWith(path string, uid int) error {
+	o := owner(uid)
+	exposure, who, err := o.follow(path)
 	if err != nil {
 		return err
 	}
@@ -19,6 +24,9 @@ func Trusted(path string) error {
 		return refused(path, exposure.Write)
 	}
 	return filepath.WalkDir(path, func(at string, entry fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrPermission) && at != path {
+			return nil // a folder that is closed to this user, as one of secrets may be
+		}
 		if err != nil {
 			return err
 		}
@@ -31,8 +39,8 @@ func Trusted(path string) error {
 		if _, err := os.Stat(at); link && err != nil {
 			return nil //nolint:nilerr // it leads nowhere
 		}
-		if inside.add(at, info, who); link || inside.Write != nil { // perhaps a folder between hides it
-			if inside, err = ExposureOf(at); err != nil {
+		if inside.add(at, info, who, o); link || inside.Write != nil { // perhaps a folder between hides it
+			if inside, _, err = o.follow(at); err != nil {
 				return err
 			}
 		}
@@ -48,13 +56,16 @@ func refused(path string, why error) error {
 }
 
 // ReadTrusted reads a file that others cannot change.
-func ReadTrusted(path string) (string, error) {
+func ReadTrusted(path string) (string, error) { return ReadTrustedWith(path, 0) }
+
+// ReadTrustedWith is [ReadTrusted] for a file that the user with this id may change too.
+func ReadTrustedWith(path string, uid int) (string, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return "", err
 	}
 	if info.Mode().IsRegular() { // else the caller's own, such as <(…) of a shell
-		if err := Trusted(path); err != nil {
+		if err := TrustedWith(path, uid); err != nil {
 			return "", err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
@@ -92,11 +93,11 @@ func (s *Sender) unwanted(ctx context.Context, r *Run, chunk []projection.Event)
 ) {
 	var retracted []string
 	for _, kind := range kinds.Owned(r.Handler, s.Handlers, r.Rules) {
-		if rule := r.Rules[kind]; rule.Retraction != "" && rule.Mode == replay.ModeApply {
+		if rule := r.Rules[kind]; (rule.Retraction != "" || r.Checks) && rule.Mode == replay.ModeApply {
 			retracted = append(retracted, replay.KindNames(r.Rules, kind)...)
 		}
 	}
-	if len(retracted) == 0 || len(r.Corrections) == 0 {
+	if len(retracted) == 0 || len(r.Corrections) == 0 && !r.Checks {
 		return nil, nil, nil
 	}
 	var events, names []string
@@ -124,7 +125,7 @@ func (s *Sender) unwanted(ctx context.Context, r *Run, chunk []projection.Event)
 			EventID: entry.EventID, Kind: entry.Kind, Part: entry.Part, Execution: r.Execution,
 		}, status: ledger.Status{Standing: ledger.AlreadyUncertain, Differs: true, Content: entry.Content}}
 		switch key := ledger.PartKey(entry.EventID, replay.StoredKind(r.Rules, entry.Kind), entry.Part); {
-		case wanted[key]:
+		case wanted[key], rule.Retraction == "" && !kinds.WasWanted(entry):
 		case entry.WasSent():
 			wanted[key] = true // one retraction, under however many names it was sent
 			list = append(list, sentEffect{event: event, rule: rule, Thread: replay.Thread{
@@ -167,7 +168,17 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 	}
 	for i := range list {
 		t := &list[i]
+		if t.next.Differs && !t.next.Behind && w.allows(t.event, t.Kind, t.next.Told, t.truth) && !t.begun() {
+			t.next = replay.Correction{Of: t.next.Of, Told: t.next.Told}
+			continue // another apply may have been told to correct it
+		}
 		next := t.next
+		if t.truth == nil && t.rule.Retraction == "" { // nothing can be done about it
+			if next.Differs {
+				w.strays = append(w.strays, *t)
+			}
+			continue
+		}
 		for _, e := range t.Later {
 			unsent := e.State == ledger.Reserved && !e.MayHaveLeft || e.Result == ledger.Refused
 			if unsent && (e.Kind != next.Kind || e.Part != next.Part) {
@@ -194,6 +205,28 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 		tasks = append(tasks, c)
 	}
 	return tasks, nil
+}
+
+// begun reports whether the next correction may have left already. Such a one is finished, whatever was accepted.
+func (t *sentEffect) begun() bool {
+	return slices.ContainsFunc(t.Later, func(e ledger.Entry) bool { return e.State != ledger.Done && e.MayHaveLeft })
+}
+
+// allows reports whether an accepted change lets an effect stay as it was told.
+func (w *work) allows(event int, kind string, told, truth json.RawMessage) bool {
+	p := &w.chunk[event]
+	return w.accepts.Before(p) && w.accepts.Allows(p, replay.StoredKind(w.Rules, kind), accepted.OfContents(told, truth))
+}
+
+// keepAccepted takes the effects for right that differ as an accepted change allows.
+func (w *work) keepAccepted() {
+	for i := range w.tasks {
+		t := &w.tasks[i]
+		if t.corrects == nil && t.status.Differs && t.outcome.settled() &&
+			w.allows(t.event, t.effect.Kind, t.status.Content, t.effect.Content) {
+			t.status.Differs = false
+		}
+	}
 }
 
 // restored is the reason of an effect that a restore has put in doubt, and left without a content.

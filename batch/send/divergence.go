@@ -18,27 +18,32 @@ const recordDivergenceSQL = `
 
 // recordDivergence lists the effects that were sent, or may have been, with another content than the current one, with
 // their corrections.
-func recordDivergence(ctx context.Context, tx pgx.Tx, execution string, chunk []projection.Event, tasks []task) error {
+func recordDivergence(ctx context.Context, tx pgx.Tx, execution string, chunk []projection.Event, tasks []task,
+	strays []sentEffect,
+) error {
 	var keys, orders []string
 	var sent, would, corrections []*string
 	var doubts []bool
 	row := map[string]int{}
-	add := func(key string, t *task, was, is []byte, doubt bool) {
+	add := func(key string, event int, was, is []byte, doubt bool) {
 		row[key] = len(keys)
-		keys, orders, corrections = append(keys, key), append(orders, chunk[t.event].Order), append(corrections, nil)
+		keys, orders, corrections = append(keys, key), append(orders, chunk[event].Order), append(corrections, nil)
 		sent, would, doubts = append(sent, text(was)), append(would, text(is)), append(doubts, doubt)
+	}
+	for _, t := range strays {
+		add(t.Key(), t.event, t.next.Told, nil, false)
 	}
 	for i := range tasks {
 		t := &tasks[i]
 		switch c := t.corrects; {
 		case c == nil && t.outcome == waiting:
 		case c == nil && t.status.Differs:
-			add(t.effect.Key(), t, t.status.Content, t.effect.Content, t.maybeMismatched())
+			add(t.effect.Key(), t.event, t.status.Content, t.effect.Content, t.maybeMismatched())
 		case c != nil && (c.Differs || c.Behind):
 			if _, listed := row[c.Of]; !listed && c.Differs { // the effect should not have been sent
-				add(c.Of, t, c.Told, c.Truth, false)
+				add(c.Of, t.event, c.Told, c.Truth, false)
 			} else if !listed {
-				add(c.Of, t, c.Content, c.Truth, true)
+				add(c.Of, t.event, c.Content, c.Truth, true)
 			}
 			if t.outcome != suppressed && t.outcome != superseded && t.outcome != barred {
 				key := t.effect.Key()

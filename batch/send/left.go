@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
@@ -222,7 +223,9 @@ func (s *Sender) runOf(ctx context.Context, from origin) (*Run, error) {
 		if err == nil {
 			r.Live, r.Scope, r.Simulation = false, apply.Scope, apply.Simulation
 			r.redeployed = len(s.Reader.Mismatch(apply)) > 0
-		} else if !errors.Is(err, replay.ErrNotFound) { // else from another program
+			r.Accepted, err = accepted.OfReplay(ctx, s.Pool, apply.ID)
+		}
+		if err != nil && !errors.Is(err, replay.ErrNotFound) { // else from another program
 			return nil, err
 		}
 	}

@@ -20,6 +20,7 @@ type Run struct {
 	Holder      string            // identifies the partition that holds places at a provider
 	Live        bool
 	Simulation  string   // whose approval binds the apply, or ""
+	Checks      bool     // a simulation that also lists the sent effects that no event wants
 	Retired     []string // of a live consumer: see [Sender.Retired]
 	Limits      replay.Limits
 	Deadline    time.Time

@@ -19,6 +19,7 @@ type Settled struct {
 
 	chunk   []projection.Event
 	tasks   []task // of those events
+	strays  []sentEffect
 	queued  changes
 	resumed bool
 }
@@ -32,7 +33,7 @@ func (s *Settled) Record(ctx context.Context, tx pgx.Tx, checkpoint string) erro
 	if err := recordBarred(ctx, tx, checkpoint, s.chunk, s.tasks); err != nil {
 		return err
 	}
-	return recordDivergence(ctx, tx, checkpoint, s.chunk, s.tasks)
+	return recordDivergence(ctx, tx, checkpoint, s.chunk, s.tasks, s.strays)
 }
 
 // Counters returns the change of the counters, without the effects that the policy rules out.

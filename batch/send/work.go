@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -17,6 +18,8 @@ type work struct {
 	chunk   []projection.Event
 	tasks   []task       // in archive order
 	threads []sentEffect // whose next correction is not determined yet
+	strays  []sentEffect // that no event wants, and that have no retraction
+	accepts accepted.Rule
 	blocked *Blocked
 	links   []link    // of an ordered handler
 	until   time.Time // no call starts later
@@ -63,7 +66,7 @@ func (s *Sender) Settle(ctx context.Context, r *Run, chunk []projection.Event) (
 	}
 	waiters := w.park()
 	events, tasks := settledPrefix(chunk, w.tasks)
-	settled := Settled{Events: events, Blocked: w.blocked, Cut: w.cut, chunk: chunk, tasks: tasks}
+	settled := Settled{Events: events, Blocked: w.blocked, Cut: w.cut, chunk: chunk, tasks: tasks, strays: w.strays}
 	if r.Queue == nil || events == 0 {
 		return settled, nil
 	}

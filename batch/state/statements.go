@@ -300,6 +300,21 @@ sorts by. */ -}}
 		or c.{{.Version}} <= n.versao and (n.apaga or ({{.Stored "c"}}) {{.IsNot}} ({{.Values "n"}}))
 {{- end}}
 
+{{define "Compare"}}
+	{{- template "Wrong" .}}
+		or c.{{.Version}} > n.versao and not exists (
+			select from evento_arquivado e where e.pedido_id = n.chave::text and e.versao = c.{{.Version}} offset 0)
+{{- end}}
+
+{{define "Unlike"}}
+	select n.chave::text
+	from (
+		{{- template "given" .}}
+	) n, lateral (
+		select * from reprocessamento_diff where execucao_id = $4 and pedido_id = n.chave::text offset 0) d
+	where {{if .Integer}}d.depois <> n.v1{{else}}d.depois_estado is distinct from {{.ImageOf "n"}}{{end}}
+{{- end}}
+
 {{- /* The measure and the image of a projected row, which may be a deletion. */ -}}
 {{define "after"}}case when n.apaga then 0 else {{.MeasureOf "n"}} end{{end}}
 {{define "image"}}case when n.apaga then 'null'::jsonb{{if not .Integer}} else {{.ImageOf "n"}}{{end}} end{{end}}
@@ -323,7 +338,7 @@ func (t *Table) generate() (err error) {
 	for name, statement := range map[string]*string{
 		"Diff": &t.Diff, "Drift": &t.Drift, "Write": &t.Write, "Follow": &t.Follow, "Versions": &t.Versions,
 		"States": &t.States, "Wrong": &t.Wrong, "Put": &t.Put, "Remove": &t.Remove, "History": &t.History,
-		"Inherit": &t.Inherit,
+		"Inherit": &t.Inherit, "Compare": &t.Compare, "Unlike": &t.Unlike,
 	} {
 		*statement = build(name, t)
 	}

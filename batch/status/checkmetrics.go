@@ -31,12 +31,14 @@ func ofSchedules(name, help string, values func(Status) map[string]float64) metr
 
 // faults are the values of the label "what".
 var faults = map[string]func(replay.Verdict) float64{
-	"missing":      func(v replay.Verdict) float64 { return float64(v.Left.Missing) },
-	"other-value":  func(v replay.Verdict) float64 { return float64(v.Left.OtherValue) },
-	"wrong-state":  func(v replay.Verdict) float64 { return float64(v.Left.Wrong) },
-	"absent-state": func(v replay.Verdict) float64 { return float64(v.Left.Absent) },
-	"failures":     func(v replay.Verdict) float64 { return float64(v.Left.Failures) },
-	"empty-day":    func(v replay.Verdict) float64 { return float64(min(v.Left.Usual, 1)) },
+	"missing":           func(v replay.Verdict) float64 { return float64(v.Left.Missing) },
+	"other-value":       func(v replay.Verdict) float64 { return float64(v.Left.OtherValue) },
+	"wrong-state":       func(v replay.Verdict) float64 { return float64(v.Left.Wrong) },
+	"absent-state":      func(v replay.Verdict) float64 { return float64(v.Left.Absent) },
+	"failures":          func(v replay.Verdict) float64 { return float64(v.Left.Failures) },
+	"unwanted":          func(v replay.Verdict) float64 { return float64(v.Left.Unwanted) },
+	"unexplained-state": func(v replay.Verdict) float64 { return float64(v.Left.Unexplained) },
+	"empty-day":         func(v replay.Verdict) float64 { return float64(min(v.Left.Usual, 1)) },
 }
 
 var checkMetrics = []metric{

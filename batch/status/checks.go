@@ -33,15 +33,34 @@ func (r *reader) checks(ctx context.Context) (err error) {
 			f.What, f.Details = message.About(message.Text(v.Replay), message.NotReached(v.Left.Lag)), nil
 			f.Count = v.Left.Lag
 			r.note(f)
+		case v.Left.Ahead > 0:
+			f.What, f.Details = message.About(message.Text(v.Replay), message.StatesAhead(v.Left.Ahead)), nil
+			f.Count = v.Left.Ahead
+			r.note(f)
 		case v.State == replay.VerdictClean && v.Left.Count() > 0 && !v.JudgedAt.Before(r.Since):
 			f.What = message.Tolerated(f.What)
 			r.note(f)
 		}
 	}
+	r.omissions(newest)
 	if more := open - mostChecks; more > 0 {
 		r.need(Finding{Kind: Check, Count: more, What: message.MoreFindings(more), Command: "reprise schedule checks"})
 	}
 	return nil
+}
+
+// omissions notes the handlers and days that the checks of the period left out.
+func (r *reader) omissions(newest []replay.Verdict) {
+	said := map[string]bool{}
+	for _, v := range newest {
+		if o := v.Omits; o != nil && len(o.Handlers)+len(o.Days) > 0 && !said[v.Schedule] && !v.JudgedAt.Before(r.Since) {
+			said[v.Schedule] = true
+			r.note(Finding{
+				Kind: Check, Subject: v.Schedule, Command: "reprise config check",
+				What: message.About(message.Text(v.Schedule), message.NotCompared(o.Messages())),
+			})
+		}
+	}
 }
 
 func (r *reader) needsFor(id string) bool {
@@ -57,6 +76,9 @@ func OfVerdict(v replay.Verdict) Finding {
 	}
 	if v.Open() {
 		f.Since = v.OpenedAt
+	}
+	if v.Doubted != "" {
+		f.Details = append(f.Details, message.CodeInDoubt(v.Doubted))
 	}
 	return f
 }

@@ -38,7 +38,7 @@ func OfStop(s query.Stop) Finding {
 		Details: []message.Message{message.StoppedBy(s.By, s.Note)}, Command: "reprise lift --note WHY",
 	}
 	if s.Kind != "" {
-		f.Command = "reprise lift --kind " + word(s.Kind) + " --note WHY"
+		f.Command = "reprise lift --kind " + ShellWord(s.Kind) + " --note WHY"
 	}
 	return f
 }

@@ -111,7 +111,7 @@ func (r *reader) judgeBacklog(handler string, b backlog) {
 		f.What = message.AtLeast(f.What)
 	}
 	if b.Ours && !b.Up {
-		f.Command = "reprise live --handler=" + word(handler)
+		f.Command = "reprise live --handler=" + ShellWord(handler)
 	} else if b.Queued {
 		f.Command = "reprise effects --outcome waiting"
 	}

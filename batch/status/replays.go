@@ -132,7 +132,7 @@ func (r *reader) ended(ctx context.Context) error {
 			short--
 		}
 		switch f := ofEnded(one); {
-		case f.What.IsZero():
+		case f.What.IsZero(), one.State == replay.Partial && r.ofChange(one.ID):
 		case listed < mostEnded:
 			listed++
 			r.need(f)

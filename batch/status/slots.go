@@ -57,8 +57,8 @@ func (r *reader) makesUp(task string, at, slot time.Time) bool {
 	return false
 }
 
-// word quotes a schedule's name for a shell, where needed.
-func word(name string) string {
+// ShellWord quotes a name for a shell, where needed.
+func ShellWord(name string) string {
 	if plain.MatchString(name) {
 		return name
 	}
@@ -102,7 +102,7 @@ func (r *reader) slots(ctx context.Context) error {
 		if t.Missed > 0 {
 			f.Count, f.What = t.Missed, message.SlotsMissed(t.Task, t.Missed, t.LastMissed)
 			if r.makesUp(t.Task, r.At, t.LastMissed) {
-				f.Command = "reprise schedule run " + word(t.Task)
+				f.Command = "reprise schedule run " + ShellWord(t.Task)
 			}
 			r.need(f)
 			f.Command = "reprise schedule list"

@@ -57,7 +57,7 @@ func (r *reader) sources(ctx context.Context) (err error) {
 			r.need(Finding{
 				Kind: Source, Subject: s.Name, Count: s.Rejected, Since: rejected,
 				What:    bounded(message.SourceRejects(s.Name, s.Rejected), s.Rejected),
-				Command: "reprise source rejects " + word(s.Name),
+				Command: "reprise source rejects " + ShellWord(s.Name),
 			})
 		}
 		return s, err

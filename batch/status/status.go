@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -31,6 +32,8 @@ type Status struct {
 	Hosts  []replay.Host // running processes
 
 	Verdicts []replay.Verdict `json:",omitempty"` // the newest of each schedule, and all that are open or have lag
+
+	Changes []change.Change `json:",omitempty"` // of code: those that are being compared, or need a person
 
 	Passes      *Passes    `json:",omitempty"` // nil: none are expected, or a daemon is up
 	Live        []Consumer `json:",omitempty"`
@@ -87,13 +90,14 @@ const (
 	Gaps        Kind = "gaps"
 	Slots       Kind = "slots"   // missed or failed
 	Reports     Kind = "reports" // could not be sent
+	Change      Kind = "change"  // a handler's new code gives other results for the past, or does not start
 	Check       Kind = "check"   // the verdict of a scheduled simulation
 )
 
 // Kinds lists all kinds of findings, so that absent ones report 0.
 var Kinds = []Kind{
 	Interrupted, NoRunner, ProcessGone, Versions, Settings, Clock, Uncertain, Refused, Abandoned, LivePoison, Replay,
-	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped,
+	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped, Change,
 }
 
 // aboutRunners are the kinds that a runner leaves out when it judges the status, for its exit code and its pings. They
@@ -170,7 +174,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 		}
 		for _, look := range []func(context.Context) error{
 			r.stops, r.active, r.processes, r.sources, r.archive, r.live,
-			r.uncertain, r.refused, r.abandoned, r.ended, r.checks,
+			r.uncertain, r.refused, r.abandoned, r.changes, r.ended, r.checks,
 			r.livePoison, r.slots, r.reports,
 		} {
 			if err := look(ctx); err != nil {

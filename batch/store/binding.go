@@ -26,6 +26,11 @@ func (s *Store) caveats(ctx context.Context, r replay.Replay, h replay.Handler) 
 		list = append(list, message.Orphans(kind, n))
 	}
 	list = append(list, r.Summary.OrderWarnings()...)
+	if kept, err := s.Accepted(ctx, r.ID); err != nil {
+		return nil, err
+	} else if !kept.IsZero() {
+		list = append(list, kept)
+	}
 	var binding query.Binding
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) (err error) {
 		binding, err = query.BindingOf(ctx, tx, r)

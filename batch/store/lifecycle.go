@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -80,21 +81,24 @@ func reactivate(ctx context.Context, tx pgx.Tx, id string) error {
 func (s *Store) Cancel(ctx context.Context, id string) (replay.Replay, error) {
 	from := []replay.State{replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed}
 	return s.transition(ctx, id, message.Cancelling(id), from,
-		func(tx pgx.Tx, r replay.Replay) error {
-			if err := db.RaiseLimits(ctx, tx); err != nil { // each effect that waits gets a record
-				return err
-			}
-			if r.PlannedAt != nil && r.State != replay.Partial { // a partial one has its summary
-				sum, err := SummarizeStopped(ctx, tx, r)
-				if err != nil {
-					return err
-				}
-				if err := AmendSummary(ctx, tx, id, sum); err != nil {
-					return err
-				}
-			}
-			return SetState(ctx, tx, id, replay.Cancelled)
-		})
+		func(tx pgx.Tx, r replay.Replay) error { return cancel(ctx, tx, r) })
+}
+
+// cancel cancels a replay whose row the caller has locked.
+func cancel(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
+	if err := db.RaiseLimits(ctx, tx); err != nil { // each effect that waits gets a record
+		return err
+	}
+	if r.PlannedAt != nil && r.State != replay.Partial { // a partial one has its summary
+		sum, err := SummarizeStopped(ctx, tx, r)
+		if err != nil {
+			return err
+		}
+		if err := AmendSummary(ctx, tx, r.ID, sum); err != nil {
+			return err
+		}
+	}
+	return SetState(ctx, tx, r.ID, replay.Cancelled)
 }
 
 // ApprovalPreview describes the apply that approving a simulation would start, and what changed since the simulation.
@@ -123,7 +127,13 @@ func (s *Store) ApprovalPreview(ctx context.Context, id, newID string) (replay.A
 		p.Effects = r.Summary.Effects
 	}
 	p.Moved = s.Differences(r)
-	p.Drift, err = s.drift(ctx, r)
+	if p.Drift, err = s.drift(ctx, r); err != nil {
+		return p, err
+	}
+	doubted, binds, err := s.doubt(ctx, id)
+	if p.Doubted = binds; doubted {
+		p.Drift = slices.Insert(p.Drift, 0, message.CodeInDoubt(r.Handler))
+	}
 	return p, err
 }
 
@@ -225,38 +235,56 @@ func (s *Store) Approve(ctx context.Context, id, newID string, accepted ...strin
 // ApproveLimited is [Store.Approve] with the approver's limits; nil keeps those of the simulation.
 func (s *Store) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,
 ) (replay.Replay, error) {
-	p, err := s.ApprovalPreview(ctx, id, newID)
+	q, apply, err := s.approval(ctx, id, newID, limits, accepted, false)
 	if err != nil {
 		return replay.Replay{}, err
+	}
+	return s.insert(ctx, s.pool, q, apply)
+}
+
+// approval returns the apply of a simulation, or refuses it. again: it is for this process's code, whatever the
+// simulation's was.
+func (s *Store) approval(ctx context.Context, id, newID string, limits *replay.Limits, accepted []string, again bool) (
+	q replay.Request, apply replay.Replay, err error,
+) {
+	p, err := s.ApprovalPreview(ctx, id, newID)
+	if err != nil {
+		return q, apply, err
 	}
 	var approver string
 	if err := s.pool.QueryRow(ctx, `select session_user`).Scan(&approver); err != nil {
-		return replay.Replay{}, message.Wrap(message.Approving(id), err)
+		return q, apply, message.Wrap(message.Approving(id), err)
 	}
 	if s.fourEyes && approver == p.RequestedBy {
-		return replay.Replay{}, s.recordRefusal(ctx, id, "aprovar",
+		return q, apply, s.recordRefusal(ctx, id, "aprovar",
 			message.Wrap(message.Approving(id), message.Wrap(message.FourEyes(approver), replay.ErrNotAllowed)))
 	}
 	if err := s.deployed(ctx, p); err != nil {
-		return replay.Replay{}, message.Wrap(message.Approving(id), err)
+		return q, apply, message.Wrap(message.Approving(id), err)
+	}
+	sim, meaning := p.Simulation, p.Simulation.Meaning
+	if again && replay.OnlyCode(p.Moved) {
+		p.Moved, meaning = nil, meaning.WithCodeOf(s.meanings[sim.Handler])
 	}
 	p.Moved = slices.DeleteFunc(p.Moved, func(d replay.Difference) bool { return slices.Contains(accepted, d.Key) })
 	if len(p.Moved) > 0 {
-		return replay.Replay{}, message.Wrap(message.Approving(id),
-			message.Refuse(message.NotAccepted(query.OtherValues(p.Moved)), replay.ErrNotAllowed))
+		refusal := message.NotAccepted(query.OtherValues(p.Moved))
+		if replay.OnlyCode(s.Differences(sim)) {
+			refusal = message.Lines([]message.Message{refusal, message.CarryOver(id)})
+		}
+		return q, apply, message.Wrap(message.Approving(id), message.Refuse(refusal, replay.ErrNotAllowed))
 	}
-	sim := p.Simulation
-	q, err := s.complete(replay.Request{
+	if p.Doubted && !slices.Contains(accepted, change.Key) {
+		return q, apply, message.Wrap(message.Approving(id),
+			message.Refuse(message.DoubtNotAccepted(sim.Handler), replay.ErrNotAllowed))
+	}
+	q, err = s.complete(replay.Request{
 		ID: p.NewID, Handler: sim.Handler, Mode: replay.Apply, Scope: sim.Scope, Partitions: sim.Partitions,
 		Limits: *cmp.Or(limits, &sim.Limits), Priority: sim.Priority,
 	})
-	if err != nil {
-		return replay.Replay{}, err
-	}
-	return s.insert(ctx, s.pool, q, replay.Replay{
-		Rules: sim.Rules, Meaning: sim.Meaning, Simulation: id,
-		RequestedBy: sim.RequestedBy, ApprovedBy: approver,
-	})
+	return q, replay.Replay{
+		Rules: sim.Rules, Meaning: meaning, Simulation: id, RequestedBy: sim.RequestedBy, ApprovedBy: approver,
+	}, err
 }
 
 // deployed refuses simulations of a configuration that the runners do not have yet. Its keys cannot be accepted.

@@ -132,12 +132,13 @@ const insertReplaySQL = `
 	insert into reprocessamento (id, manipulador, modo, janela_de, janela_ate, fuso, posicao_de, posicao_ate, tipos,
 		pedidos,
 		particoes, politica, limites, prioridade, simulacao_id, pedido_por, aprovado_por, aprovado_em, versao_codigo,
-			significado, experimento)
+			significado, experimento, reescreve)
 	values (@id, @handler, @mode, @from, @to, nullif(@zone, ''), @first, @last, @types, @orders,
 		@partitions, coalesce((select politica from reprocessamento where id = @simulation), @rules::jsonb),
 		coalesce((select limites from reprocessamento where id = @simulation), @limits::jsonb),
 		@priority, nullif(@simulation, ''), coalesce(nullif(@requested_by, ''), session_user),
-		nullif(@approved_by, ''), case when @approved_by <> '' then clock_timestamp() end, @version, @meaning::jsonb, @experiment::jsonb)`
+		nullif(@approved_by, ''), case when @approved_by <> '' then clock_timestamp() end, @version, @meaning::jsonb, @experiment::jsonb,
+		@rewrite)`
 
 // insert stores a replay; an identical request returns the existing one.
 func (s *Store) insert(ctx context.Context, on db.Beginner, q replay.Request, r replay.Replay) (replay.Replay, error) {
@@ -175,7 +176,7 @@ func (s *Store) insertNew(ctx context.Context, on db.Beginner, q replay.Request,
 			"limits":   db.JSON(q.Limits),
 			"priority": q.Priority, "simulation": r.Simulation, "requested_by": r.RequestedBy,
 			"approved_by": r.ApprovedBy, "version": s.version,
-			"meaning": meaning, "experiment": experiment,
+			"meaning": meaning, "experiment": experiment, "rewrite": q.Rewrite,
 		})
 		if err != nil {
 			return err
@@ -207,10 +208,16 @@ func (s *Store) sameReplay(ctx context.Context, q replay.Request) (replay.Replay
 	if err != nil {
 		return replay.Replay{}, err
 	}
+	var rewrites bool // an apply has the value of its simulation
+	err = s.pool.QueryRow(ctx, `select reescreve and simulacao_id is null from reprocessamento where id = $1`, q.ID).
+		Scan(&rewrites)
+	if err != nil {
+		return replay.Replay{}, err
+	}
 	q.Scope = query.InUTC(q.Scope)
 	a, _ := json.Marshal(replay.Request{
 		ID: old.ID, Handler: old.Handler, Mode: old.Mode, Scope: query.InUTC(old.Scope), Partitions: old.Partitions,
-		Limits: old.Limits, Priority: old.Priority,
+		Limits: old.Limits, Priority: old.Priority, Rewrite: rewrites,
 	})
 	b, _ := json.Marshal(q)
 	if string(a) != string(b) {

@@ -14,12 +14,14 @@ import (
 // Replays that ended in the last day are reported; a runner that was down for longer sends no old news. The row is
 // marked in the transaction that inserts the jobs, so each end is reported once.
 //
-// A check is also reported whenever its finding opens, unless that only repeats the failure of its simulation.
+// A check is also reported whenever its finding opens, unless that only repeats the failure of its simulation. So is the
+// simulation of an open change of code.
 const takeEndedSQL = `
 	with ended as (
 		update reprocessamento set relatado_em = terminado_em
 		where terminado_em > statement_timestamp() - interval '1 day' and relatado_em is distinct from terminado_em
-			and estado = any($1)
+			and (estado = any($1) or estado = 'concluido' and id in (
+				select execucao_id from mudanca where substituida_em is null and estado = 'aberta'))
 		returning id, terminado_em
 	), opened as (
 		update verificacao set relatar = false

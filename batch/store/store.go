@@ -37,6 +37,9 @@ type Options struct {
 	CodeVersion string
 }
 
+// Rules returns the rules that new replays get, by kind of effect.
+func (s *Store) Rules() map[string]replay.Rule { return s.rules }
+
 // New returns a store on a migrated database.
 func New(pool *pgxpool.Pool, o Options) (*Store, error) {
 	jobs, err := newInserter(pool)

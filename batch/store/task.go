@@ -2,14 +2,12 @@ package store
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"runtime/debug"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
@@ -42,26 +40,8 @@ func (s *Store) QueueSchedule(name string, request func(slot time.Time) replay.R
 // CheckSchedule is [Store.QueueSchedule] with a tolerance for the verdicts of its simulations. Each slot removes the
 // simulations before the newest keep, where [Store.Delete] would; 0 keeps all.
 func (s *Store) CheckSchedule(name string, request func(time.Time) replay.Request, t replay.Tolerance, keep int) Task {
-	return func(ctx context.Context, tx pgx.Tx, slot time.Time) (schedule.Outcome, error) {
-		q, err := s.complete(request(slot))
-		if err != nil {
-			return schedule.Outcome{}, err
-		}
-		r, err := s.insertNew(ctx, tx, q, replay.Replay{Rules: s.rules, Meaning: s.meanings[q.Handler]})
-		if errors.Is(err, replay.ErrExists) {
-			return schedule.Outcome{}, message.Refuse(message.QueuedBefore(q.ID), replay.ErrExists)
-		}
-		if err == nil {
-			_, err = tx.Exec(ctx, `update reprocessamento set agenda = $2 where id = $1`, r.ID, name)
-		}
-		if err == nil {
-			err = check.Expect(ctx, tx, r.ID, t)
-		}
-		if err == nil && keep > 0 {
-			err = keepNewest(ctx, tx, name, keep)
-		}
-		return schedule.DoneWith(message.Queued(r.ID)), err
-	}
+	return s.CheckEach(Checks{Schedule: name, Tolerance: t, Keep: keep},
+		func(slot time.Time) []replay.Request { return []replay.Request{request(slot)} })
 }
 
 // ReportSchedule returns the task that reports the 24 hours before a slot to each target.

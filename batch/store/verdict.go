@@ -2,8 +2,6 @@ package store
 
 import (
 	"context"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/jackc/pgx/v5"
 
@@ -35,7 +33,7 @@ const acknowledgeSQL = `
 // Acknowledge closes the open finding of a check without a repair. seen, unless nil, is what the person was shown: it
 // refuses if more was found since.
 func (s *Store) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
-	if strings.TrimSpace(note) == "" || !utf8.ValidString(note) || strings.ContainsRune(note, 0) {
+	if !isNote(note) {
 		return bilingual.Errorf(
 			"acknowledge %s: write a note that says why it needs no repair: %w",
 			"reconhecer %s: escreva uma nota que diga por que não precisa de reparo: %w", id, replay.ErrUsage)

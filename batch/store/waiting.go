@@ -65,29 +65,36 @@ const waitForHostSQL = `
 
 // WaitForHost records that no runner has the replay's configuration, unless one does.
 func (s *Store) WaitForHost(ctx context.Context, r replay.Replay) error {
-	hosts, err := s.Hosts(ctx)
-	if err != nil {
+	if served, err := s.served(ctx, r); err != nil || served {
 		return err
 	}
-	for _, h := range hosts {
-		if h.Role != "live" && !h.Outdated && h.Meanings != nil && len(r.Mismatch(h.Meanings[r.Handler])) == 0 {
-			return nil
-		}
+	differences := query.OtherValues(s.Mismatch(r))
+	if r.Simulation != "" && replay.OnlyCode(s.Mismatch(r)) {
+		differences = append(differences, message.CarryOver(r.ID))
 	}
-	text, coded := message.NoHostMeans(query.OtherValues(s.Mismatch(r))).Columns()
+	text, coded := message.NoHostMeans(differences).Columns()
 	if _, err := s.pool.Exec(ctx, waitForHostSQL, r.ID, text, coded); err != nil {
 		return fmt.Errorf("replay %s: %w", r.ID, err)
 	}
 	return nil
 }
 
+// served reports whether a runner with a replay's configuration is up.
+func (s *Store) served(ctx context.Context, r replay.Replay) (bool, error) {
+	hosts, err := s.Hosts(ctx)
+	return slices.ContainsFunc(hosts, func(h replay.Host) bool {
+		return h.Role != "live" && !h.Outdated && h.Meanings != nil && len(r.Mismatch(h.Meanings[r.Handler])) == 0
+	}), err
+}
+
 const foundHostSQL = `
 	update reprocessamento set espera = null, espera_msg = null, atualizado_em = clock_timestamp()
-	where id = $1 and espera_msg ->> 'codigo' = $2`
+	where id = $1 and espera_msg ->> 'codigo' in ($2, $3)`
 
-// FoundHost clears the reason that [Store.WaitForHost] recorded.
+// FoundHost clears the reason that [Store.WaitForHost] recorded, and that of a replay that waited for its code.
 func (s *Store) FoundHost(ctx context.Context, id string) error {
-	if _, err := s.pool.Exec(ctx, foundHostSQL, id, string(message.NoHostMeans(nil).Code())); err != nil {
+	if _, err := s.pool.Exec(ctx, foundHostSQL, id, string(message.NoHostMeans(nil).Code()),
+		string(message.WaitsForCode("").Code())); err != nil {
 		return fmt.Errorf("replay %s: %w", id, err)
 	}
 	return nil

@@ -5,22 +5,22 @@ package verify
 import (
 	"context"
 	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/chain"
 )
-
-// readAtOnce is how many events are in memory at a time.
-const readAtOnce = 10_000
 
 // Verifier checks the consistency of a database.
 type Verifier struct {
@@ -49,6 +49,10 @@ type Report struct {
 	// Incomplete lists keys of a fold that cannot be checked, because the archive lacks events; a hundred of them.
 	Incomplete  []Incomplete `json:",omitempty"`
 	IncompleteN int64
+	// Comparison sums up all differences, as the finding after a deploy does.
+	Comparison change.Comparison
+
+	blind bool
 }
 
 // Incomplete is a key with missing history.
@@ -73,62 +77,19 @@ func (r Report) OK() bool {
 	return r.WrongN == 0 && r.IncompleteN == 0 && len(r.Runs) == 0 && r.Chain.OK() && r.SettledN == 0
 }
 
-// Run passes the whole archive, or one range of positions, through a handler and compares everything in one snapshot.
-// It only reads, so a read-only role or a standby is enough, and it calls no provider. head, unless "", is a noted head
-// of the chain of decisions.
+// Differs reports whether the handler would give any result otherwise than it is recorded. It also does if rows have
+// versions that the archive does not know, and no other row could be compared.
+func (r Report) Differs() bool {
+	return r.Comparison.Differences.Count() > 0 || r.blind
+}
+
+// Run passes the whole archive, or a part of it, through a handler and compares everything in one snapshot. It only
+// reads, so a read-only role or a standby is enough, and it calls no provider. head, unless "", is a noted head of the
+// chain of decisions.
 func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, head string,
 	watch func(events int64),
 ) (Report, error) {
-	report := Report{Wrong: []replay.DiffRow{}, Effects: map[string]EffectCheck{}}
-	first, last := query.Bounds(s)
-	table, err := v.Reader.Table(ctx, h)
-	if err != nil {
-		return report, err
-	}
-	if table != nil {
-		report.Shape = table.Shape()
-	}
-	events := projection.NewReader(h, table)
-	err = pgx.BeginTxFunc(ctx, v.Pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly},
-		func(tx pgx.Tx) error {
-			if err := db.RaiseLimits(ctx, tx); err != nil {
-				return err
-			}
-			if err := db.DisableSeqScan(ctx, tx); err != nil {
-				return err
-			}
-			for begin, after := first, first-1; ; {
-				chunk, _, _, err := events.Read(ctx, tx, s, after, last, readAtOnce, func(int) bool { return false })
-				if err == nil && len(chunk) == 0 {
-					report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, begin, after, 100)
-				}
-				if err != nil || len(chunk) == 0 {
-					return err
-				}
-				if report.Events == 0 {
-					begin = chunk[0].Position
-				}
-				switch {
-				case table != nil && table.Folds():
-					err = v.checkFolds(ctx, tx, events, s, chunk, &report)
-				case table != nil:
-					err = checkState(ctx, tx, events, s, chunk, &report)
-				}
-				if err != nil {
-					return fmt.Errorf("compare state: %w", err)
-				}
-				if table == nil || !table.Folds() {
-					if err := v.checkEffects(ctx, chunk, &report); err != nil {
-						return err
-					}
-				}
-				report.Events += int64(len(chunk))
-				after = chunk[len(chunk)-1].Position
-				if watch != nil {
-					watch(report.Events)
-				}
-			}
-		})
+	report, err := v.compare(ctx, h, s, watch)
 	if err != nil {
 		return report, fmt.Errorf("verify: %w", err)
 	}
@@ -142,68 +103,68 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	return report, err
 }
 
-// lookPolicy returns the policy for a look into the ledger; the result does not depend on it, because nothing is sent.
-func lookPolicy(rules map[string]replay.Rule, kind string) ledger.Policy {
-	if rule, known := replay.RuleOf(rules, kind); known && rule.Mode == replay.ModeApply {
-		return rule.Policy
+// compare compares the handler with the record, and with the versions of its code that runners have seen.
+func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope, watch func(int64)) (Report, error) {
+	table, err := v.Reader.Table(ctx, h)
+	if err != nil {
+		return Report{}, err
 	}
-	return ledger.Policy{OnFailure: ledger.Keep, CallTimeout: time.Millisecond}
+	versions, err := past.Versions(ctx, v.Pool, h.Name(), math.MaxInt64)
+	if err != nil {
+		return Report{}, err
+	}
+	from, to := time.Time{}, time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+	if s.From != nil && s.To != nil {
+		from, to = *s.From, *s.To
+	}
+	known, err := past.KnownOf(ctx, v.Pool, versions, from, to)
+	if err != nil {
+		return Report{}, err
+	}
+	c := past.Comparer{
+		Pool: v.Pool, Ledger: v.Ledger, Handler: h, Handlers: v.Reader.Handlers(), Table: table, Rules: v.Rules,
+	}
+	found, err := c.Run(ctx, past.Query{Scope: s, Probes: past.ProbesOf(known), Watch: watch})
+	if err != nil {
+		return Report{}, err
+	}
+	for _, k := range known {
+		i := slices.IndexFunc(versions, func(v change.Version) bool { return v.Number == k.Version })
+		versions[i].Stance = found.Likeness(k).After(versions[i].Stance)
+	}
+	report := reportOf(found)
+	report.Comparison.Versions = past.Telling(versions)
+	if !from.IsZero() {
+		report.Comparison.From, report.Comparison.To = from, to
+	}
+	if table != nil {
+		report.Shape = table.Shape()
+	}
+	if found.Events == 0 || found.LastPosition-found.FirstPosition == found.Events-1 {
+		return report, nil
+	}
+	err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) (err error) {
+		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, found.FirstPosition, found.LastPosition, 100)
+		return err
+	})
+	return report, err
 }
 
-func (v *Verifier) checkEffects(ctx context.Context, chunk []projection.Event, report *Report) error {
-	if err := projection.UseStoredKinds(ctx, v.Ledger, v.Rules, chunk); err != nil {
-		return err
+func reportOf(found past.Result) Report {
+	r := Report{
+		Events: found.Events, Poison: found.Poison, Effects: map[string]EffectCheck{},
+		Wrong: append([]replay.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
+		Comparison: change.Comparison{Events: found.Events, Differences: found.Values, Omitted: found.Omitted},
+		blind:      found.States > 0 && found.Omitted.Unexplained == found.States,
 	}
-	var effects []ledger.Effect
-	for i := range chunk {
-		p := &chunk[i]
-		if p.Fate == projection.Poison {
-			report.Poison++
-			continue
-		}
-		for _, w := range p.Effects {
-			effects = append(effects, ledger.Effect{
-				EventID: p.ID, Kind: w.Kind, Part: w.Part, Execution: ledger.Live,
-				Content: w.Content, Policy: lookPolicy(v.Rules, w.Kind),
-			})
-		}
+	r.Comparison.Differences.Add(found.Presence)
+	for kind, e := range found.Effects {
+		r.Effects[kind] = EffectCheck(*e)
 	}
-	if len(effects) == 0 {
-		return nil
+	for _, key := range found.Incomplete {
+		r.Incomplete = append(r.Incomplete, Incomplete(key))
 	}
-	statuses, err := v.Ledger.Look(ctx, effects)
-	if err != nil {
-		return fmt.Errorf("look at the ledger: %w", err)
-	}
-	if err := v.toldLast(ctx, effects, statuses); err != nil {
-		return err
-	}
-	for i, s := range statuses {
-		c := report.Effects[effects[i].Kind]
-		c.Wanted++
-		switch s.Standing {
-		case ledger.AlreadyDone:
-			if s.Result == ledger.Refused {
-				c.Refused++
-			} else {
-				c.Done++
-			}
-		case ledger.AlreadyUncertain:
-			c.Uncertain++
-		case ledger.InFlight, ledger.NeedsReview:
-			c.InFlight++
-		default:
-			c.Missing++
-		}
-		if s.Differs && s.Standing == ledger.AlreadyDone {
-			c.Differs++
-		}
-		if s.Unknown {
-			c.Unknown++
-		}
-		report.Effects[effects[i].Kind] = c
-	}
-	return nil
+	return r
 }
 
 // releasedSQL counts, for each execution, the refusals that it met and that a person released afterwards, or a

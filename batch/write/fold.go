@@ -72,8 +72,10 @@ func (w *Writer) foldPart(ctx context.Context, tx pgx.Tx, r *Target, part int) (
 		return KeepFolded(ctx, tx, r.Execution, scoped)
 	}
 	f := projection.NewFolder(r.Handler, r.Table, r.Scope, w.chunk, keep)
-	ended, history, err = fold(ctx, tx, f, threads)
-	return s, ended, history, err
+	if ended, history, err = fold(ctx, tx, f, threads); err != nil {
+		return s, nil, nil, err
+	}
+	return s, ended, history, r.Accepted.KeepStates(ctx, tx, r.Table, ended)
 }
 
 // fold returns the final states of threads. Their history folds them again: it is rarely needed, and may be long.

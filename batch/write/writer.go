@@ -5,6 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -19,8 +20,9 @@ type Target struct {
 	Table     *state.Table // nil: the handler has effects only
 	Events    *projection.Reader
 	Rules     map[string]replay.Rule
-	Borders   Borders // shards of the stored results
-	Reached   int64   // checkpoint of a live consumer: the fold of a late event includes those that overtook it
+	Accepted  accepted.Changes // results from before these stay as they are
+	Borders   Borders          // shards of the stored results
+	Reached   int64            // checkpoint of a live consumer: the fold of a late event includes those that overtook it
 }
 
 // Writer writes states.

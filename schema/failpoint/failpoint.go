@@ -5,22 +5,23 @@ package failpoint
 
 // The steps, in the order of an effect's progress.
 const (
-	BeforeReserve    = "before-reserve"    // nothing is written
-	AfterReserve     = "after-reserve"     // the reservation is committed, the call has not begun
-	RequestWritten   = "request-written"   // the request is sent, there is no answer yet
-	AfterCall        = "after-call"        // the answer is known, but not recorded
-	AfterRecord      = "after-record"      // the answer is recorded, the checkpoint has not moved
-	BeforeCheckpoint = "before-checkpoint" // inside the transaction that moves the checkpoint
-	AfterCheckpoint  = "after-checkpoint"  // the checkpoint has moved, the slice continues
-	BeforeWaited     = "before-waited"     // effects that waited are sent, and still listed as waiting
-	AfterWithdrawal  = "after-withdrawal"  // effects are withdrawn, and still listed as waiting
-	BeforeState      = "before-state"      // inside the transaction that writes a shard of the state
-	AfterState       = "after-state"       // a shard of the state is written, its effects have not begun
-	AfterPlan        = "after-plan"        // partitions exist, none is worked
-	BeforeConclude   = "before-conclude"   // only the summary is missing
-	MidSweep         = "mid-sweep"         // a part of the swept effects is settled
-	AfterDecision    = "after-decision"    // a decision is committed, its re-send has not begun
-	MidImport        = "mid-import"        // some batches of a file are in the archive
-	BeforeCursor     = "before-cursor"     // inside the transaction that moves the cursor of a source
-	MidSeed          = "mid-seed"          // some pages of a seed are in the ledger
+	BeforeReserve    = "before-reserve"     // nothing is written
+	AfterReserve     = "after-reserve"      // the reservation is committed, the call has not begun
+	RequestWritten   = "request-written"    // the request is sent, there is no answer yet
+	AfterCall        = "after-call"         // the answer is known, but not recorded
+	AfterRecord      = "after-record"       // the answer is recorded, the checkpoint has not moved
+	BeforeCheckpoint = "before-checkpoint"  // inside the transaction that moves the checkpoint
+	AfterCheckpoint  = "after-checkpoint"   // the checkpoint has moved, the slice continues
+	BeforeWaited     = "before-waited"      // effects that waited are sent, and still listed as waiting
+	AfterWithdrawal  = "after-withdrawal"   // effects are withdrawn, and still listed as waiting
+	BeforeState      = "before-state"       // inside the transaction that writes a shard of the state
+	AfterState       = "after-state"        // a shard of the state is written, its effects have not begun
+	AfterPlan        = "after-plan"         // partitions exist, none is worked
+	BeforeConclude   = "before-conclude"    // only the summary is missing
+	MidSweep         = "mid-sweep"          // a part of the swept effects is settled
+	AfterDecision    = "after-decision"     // a decision is committed, its re-send has not begun
+	MidImport        = "mid-import"         // some batches of a file are in the archive
+	BeforeCursor     = "before-cursor"      // inside the transaction that moves the cursor of a source
+	AfterComparedDay = "after-compared-day" // a day is compared with new code, the finding is not concluded
+	MidSeed          = "mid-seed"           // some pages of a seed are in the ledger
 )

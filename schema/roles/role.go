@@ -39,6 +39,7 @@ var (
 		"reprocessamento_efeito", "reprocessamento_evento", "reprocessamento_remocao",
 	}
 	verdicts  = []string{"verificacao"}
+	changes   = []string{"mudanca", "mudanca_dia"}
 	schedule  = []string{"agenda_disparo", "passada", "passada_agenda"}
 	live      = []string{"ao_vivo", "ao_vivo_lacuna", "efeito_espera"} // a row makes a process send: senders add it
 	stops     = []string{"efeito_parada"}
@@ -46,7 +47,7 @@ var (
 	versions  = []string{"reprise_migracao", "ambiente"}
 
 	everything = slices.Concat(archive, ignored, state, effects, log, decisions, imports, replays, progress,
-		work, schedule, live, processes, versions, verdicts, sources, stops)
+		work, schedule, live, processes, versions, verdicts, changes, sources, stops)
 
 	decide = []string{
 		"efeito_decide(text, text, text, timestamptz, boolean, text, interval)",
@@ -105,7 +106,8 @@ var All = []Role{
 		grants: []grant{
 			{read, everything},
 			{write, slices.Concat(state, replays, progress, work, schedule, processes)},
-			{"insert, update", slices.Concat(effects, verdicts)},
+			{"insert, update", slices.Concat(effects, verdicts, changes)},
+			{"delete", changes[1:]},
 			{write, live},
 			{"insert", slices.Concat(archive, ignored, []string{"fonte_mensagem"})},
 			{"insert, update", []string{"fonte"}},
@@ -126,6 +128,7 @@ var All = []Role{
 			{"update, delete", []string{"fonte", "fonte_mensagem"}},
 			{"insert, update, delete", replays},
 			{"insert, update", verdicts},
+			{"update", changes[:1]}, // to decide about a finding
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
@@ -152,7 +155,7 @@ var All = []Role{
 			"vê o painel e as listas, não muda nada",
 		},
 		grants: []grant{{read, slices.Concat(archive, ignored, state, effects, log, decisions, replays, progress,
-			work, schedule, live, processes, versions, verdicts, sources, stops)}},
+			work, schedule, live, processes, versions, verdicts, changes, sources, stops)}},
 		queue: []string{"select"},
 	},
 	{

@@ -15,7 +15,8 @@ import (
 // Options describe the process.
 type Options struct {
 	Command []string      // program and arguments
-	Folder  string        // working directory; every file in it determines the results
+	Folder  string        // working directory; its files determine the results
+	Files   []string      // patterns of the files and folders in it that do; nil: all
 	Env     []string      // names of the variables that it receives
 	Timeout time.Duration // of an answer; 0: 3 s
 	Memory  int           // limit in MB, where the system supports one; 0: 1024
@@ -25,7 +26,7 @@ type Options struct {
 type Program struct {
 	o      Options
 	env    []string // values of the named variables
-	files  string   // digest of the folder
+	files  digests
 	mu     sync.Mutex
 	idle   []*worker
 	closed bool
@@ -47,7 +48,7 @@ func Open(o Options) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := digest(o.Folder)
+	files, err := digest(o.Folder, o.Files)
 	if err != nil {
 		return nil, err
 	}
@@ -56,9 +57,13 @@ func Open(o Options) (*Program, error) {
 
 // Meaning returns the settings that determine the results: the command, a digest of its folder, and its variables.
 func (p *Program) Meaning() map[string]string {
-	return map[string]string{
-		"command": strings.Join(p.o.Command, " "), "files": p.files, "env": hashOf(strings.Join(p.env, "\n")),
+	m := map[string]string{
+		"command": strings.Join(p.o.Command, " "), "files": p.files.files, "env": hashOf(strings.Join(p.env, "\n")),
 	}
+	if then := p.files.asWritten; then != "" && then != p.files.files {
+		m["files"+replay.AsWritten] = then
+	}
+	return m
 }
 
 // Check starts a process, unless one is idle, and returns the error of a failing one.
@@ -194,10 +199,14 @@ func (p *Program) take(ctx context.Context) (*worker, error) {
 		return w, nil
 	}
 	p.mu.Unlock()
-	switch files, err := digest(p.o.Folder); {
+	folder, err := resolve(p.o.Folder) // once, so that the process runs the files that were read
+	if err != nil {
+		return nil, err
+	}
+	switch files, err := digest(folder, p.o.Files); {
 	case err != nil:
 		return nil, err
-	case files != p.files:
+	case files.files != p.files.files:
 		return nil, bilingual.Errorf(
 			"files in %s changed since this program started: start it again",
 			"arquivos em %s mudaram desde que este programa começou: reinicie-o",
@@ -205,7 +214,7 @@ func (p *Program) take(ctx context.Context) (*worker, error) {
 		)
 	}
 	started, err := child.Start(ctx, child.Options{
-		Command: p.o.Command, Folder: p.o.Folder, Env: p.env, Memory: p.o.Memory,
+		Command: p.o.Command, Folder: folder, Env: p.env, Memory: p.o.Memory,
 	})
 	if err != nil {
 		return nil, err

@@ -39,7 +39,7 @@ type comparison struct {
 }
 
 // compare returns what is missing or wrong now, of the results of an ended simulation. was is its verdict so far.
-func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, table *state.Table, was replay.Verdict) (
+func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, table *state.Table, was replay.Verdict) (
 	replay.Findings, error,
 ) {
 	var sql strings.Builder
@@ -60,10 +60,13 @@ func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, table *state.Table
 		}
 	case !c.Listed && len(r.Summary.Effects) > 0:
 		// A purge has removed the lists, and that repairs nothing.
-		c.OtherValue = max(c.OtherValue, was.Left.OtherValue)
+		c.OtherValue, c.Unwanted = max(c.OtherValue, was.Left.OtherValue), max(c.Unwanted, was.Left.Unwanted)
 		if !c.Replayed {
 			c.Missing, c.Lag = was.Left.Missing+was.Left.Lag, 0
 		}
+	}
+	if err == nil && finished(r) && table != nil && !table.Folds() {
+		c.Unexplained, c.Ahead, err = unexplained(ctx, tx, r, types, table, was)
 	}
 	return c.Findings, err
 }

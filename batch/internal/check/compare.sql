@@ -42,12 +42,15 @@ with simulation as materialized (
     from wanted where missing
 
     union all
-    select 'other', null, d.ocorrido_em, null, false, null
+    select case when d.stray then 'unwanted' else 'other' end, null, d.ocorrido_em, null, false, null
     from (
-        select chave, nullif(conteudo, '')::jsonb as truth, ocorrido_em from wanted where differs
+        select chave, nullif(conteudo, '')::jsonb as truth, ocorrido_em, false as stray from wanted where differs
         union
         select chave, enviaria,
-            (select ocorrido_em from evento_arquivado where id = substring(chave from '^(.*):') limit 1)
+            (select ocorrido_em from evento_arquivado where id = substring(chave from '^(.*):') limit 1),
+            enviaria is null and correcao is null and not em_duvida and not exists (
+                select from simulation s, jsonb_each(s.politica) k(kind, rule)
+                where k.kind = substring(d.chave from ':([^:~]*)(?:~[^:]*)?$') and k.rule ? 'Retraction')
         from reprocessamento_divergencia d
         -- What may have been sent with another value counts until it is known that it was not.
         where execucao_id = @id and (not em_duvida or (
@@ -65,7 +68,7 @@ with simulation as materialized (
     select 'failure', null, a.ocorrido_em, null, false, null
     from reprocessamento_falha f
     left join lateral (select * from evento_arquivado where posicao = f.posicao limit 1) a on true
-    where f.execucao_id = @id and not exists (
+    where f.execucao_id = @id and a.payload is distinct from expurgo_marca() and not exists (
         select from applies p
         where p.thorough and p.faixa @> a.posicao and tstzrange(p.janela_de, p.janela_ate) @> a.ocorrido_em
             and (p.tipos = '{}' or a.tipo = any(p.tipos)) and (p.pedidos = '{}' or a.pedido_id = any(p.pedidos))
@@ -99,6 +102,7 @@ with simulation as materialized (
     from faults f, live l offset 0
 )
 select count(*) filter (where what = 'missing') as missing, count(*) filter (where what = 'other') as other_value,
+    count(*) filter (where what = 'unwanted') as unwanted,
     count(*) filter (where what = 'wrong') as wrong, count(*) filter (where what = 'absent') as absent,
     count(*) filter (where what = 'failure') as failures, count(distinct posicao) filter (where what = 'lag') as lag,
     coalesce(round(sum(amount) filter (where what <> 'lag'))::text, '') as amount,

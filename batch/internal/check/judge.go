@@ -5,6 +5,7 @@ package check
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -38,6 +39,8 @@ const (
 	recordSQL = `
 		update verificacao
 		set estado = $2::text, eventos = $3, medida = $4, achado = $5, restante = $6,
+			omitido = case when $7::text[] is null then omitido
+				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', $7::text[]) end,
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
 			aberta_em = case when $2 = 'aberta' and estado <> $2 then clock_timestamp() else aberta_em end,
 			relatar = $2 = 'aberta' and (relatar or estado <> $2 or restante ? 'Unfinished'),
@@ -82,9 +85,10 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 		v = *r.Verdict
 	}
 	var table *state.Table
+	var types []string
 	if finished(r) { // else it has no diff, and may have failed for want of its table
 		v.Events = r.Summary.Events
-		if table, err = tableOf(ctx, reader, r); err != nil {
+		if types, table, err = tableOf(ctx, reader, r); err != nil {
 			return err
 		}
 	}
@@ -97,24 +101,43 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 	if err := db.DisableSeqScan(ctx, tx); err != nil {
 		return err
 	}
-	now, err := compare(ctx, tx, r, table, v)
+	now, err := compare(ctx, tx, r, types, table, v)
 	if err != nil {
 		return err
 	}
 	v = next(v, now)
-	_, err = tx.Exec(ctx, recordSQL, id, v.State, v.Events, db.JSON(v.Measure), db.JSON(v.Found), db.JSON(v.Left))
+	_, err = tx.Exec(ctx, recordSQL, id, v.State, v.Events, db.JSON(v.Measure), db.JSON(v.Found), db.JSON(v.Left),
+		suppressed(r))
 	if err == nil && finished(r) && now.Lag == 0 {
 		_, err = tx.Exec(ctx, replaceSQL, id)
+	}
+	if err == nil && v.Open() {
+		_, err = tx.Exec(ctx, coveredSQL+` and v.execucao_id = $1`, id)
 	}
 	return err
 }
 
-func tableOf(ctx context.Context, reader *query.Reader, r replay.Replay) (*state.Table, error) {
+// suppressed returns the kinds of effect that a simulation met and did not look up; nil if there are none.
+func suppressed(r replay.Replay) (kinds []string) {
+	if r.Summary == nil {
+		return nil
+	}
+	for kind, c := range r.Summary.Effects {
+		if c.Suppressed > 0 {
+			kinds = append(kinds, kind)
+		}
+	}
+	slices.Sort(kinds)
+	return kinds
+}
+
+func tableOf(ctx context.Context, reader *query.Reader, r replay.Replay) (types []string, t *state.Table, err error) {
 	h, err := reader.Handlers().Get(r.Handler)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return reader.Table(ctx, h)
+	t, err = reader.Table(ctx, h)
+	return h.Types(), t, err
 }
 
 // next returns a verdict after a comparison. It is the whole state machine, but for acknowledging and replacing.

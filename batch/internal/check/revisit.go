@@ -18,9 +18,12 @@ import (
 // A comparison costs time for each event, so large checks wait longer: 30 seconds for each 10,000 events. A time in
 // the future was written while the clock was ahead. $1: the handlers of this process; $2: the least pause.
 const dueSQL = `
-	select v.execucao_id from verificacao v
+	select v.execucao_id from (
+		select * from verificacao where vigiada
+		union
+		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida') v
 	cross join lateral (select * from reprocessamento where id = v.execucao_id limit 1) r
-	where v.vigiada and r.terminado_em is not null and r.manipulador = any($1)
+	where r.terminado_em is not null and r.manipulador = any($1)
 		and (v.revista_em is null or clock_timestamp()
 			not between v.revista_em and v.revista_em + $2::interval + v.eventos / 10000 * interval '30 seconds')
 	order by v.revista_em nulls first limit 50`

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
 )
 
 // Of returns the kinds that a handler may return: those that it declares, or else the unclaimed ones.
@@ -35,6 +36,12 @@ func Owned(h replay.Handler, all replay.Handlers, rules map[string]replay.Rule) 
 		return nil
 	}
 	return Of(h, all, rules)
+}
+
+// WasWanted reports whether an effect was sent, and its row shows that some code wanted it. A restore or a seed records
+// every kind for an event, without a content.
+func WasWanted(e ledger.Entry) bool {
+	return e.WasSent() && (e.Result == ledger.Applied || !e.ContentUnknown())
 }
 
 // rivals returns the other handlers that take some of h's events.

@@ -1,5 +1,5 @@
 -- The replays whose events and lists a purge leaves alone: those that have not ended, applies that still owe effects
--- with the simulations that bind them, and checks that are still being compared.
+-- with the simulations that bind them, and checks and changes of code that are still being compared.
 create or replace function ESQUEMA.expurgo_poupa() returns text[] language sql stable
     set search_path = pg_catalog, pg_temp as $$
     select array(
@@ -9,5 +9,8 @@ create or replace function ESQUEMA.expurgo_poupa() returns text[] language sql s
         where r.modo = 'aplicar' and r.estado not in ('concluido', 'cancelado') and x.id is not null
           and ESQUEMA.reprocessamento_deve(r)
         union
-        select execucao_id from ESQUEMA.verificacao where vigiada)
+        select execucao_id from ESQUEMA.verificacao where vigiada
+        union
+        select execucao_id from ESQUEMA.mudanca
+        where substituida_em is null and estado = 'aberta' and execucao_id is not null)
 $$;

@@ -1,5 +1,6 @@
 -- Asked for by who connects. The apply of a simulation is asked for by who asked for that, and approved by who
--- connects, and it is of exactly the same.
+-- connects, and it is of exactly the same. Only the handler's code may have been deployed anew: the simulation's list
+-- binds the effects all the same.
 create or replace function ESQUEMA.reprocessamento_atribui() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 declare
@@ -9,11 +10,15 @@ begin
         new.pedido_por := session_user;
         if new.simulacao_id is not null then
             select * into simulacao from ESQUEMA.reprocessamento s where s.id = new.simulacao_id;
+            if ESQUEMA.reprocessamento_sem_codigo(simulacao.significado) = ESQUEMA.reprocessamento_sem_codigo(new.significado) then
+                simulacao.significado := new.significado;
+            end if;
             if simulacao.modo is distinct from 'simular' or ESQUEMA.reprocessamento_resumo(simulacao) <> ESQUEMA.reprocessamento_resumo(new) then
                 raise exception '% is not the simulation of just what % is about', new.simulacao_id, new.id
                     using errcode = 'check_violation';
             end if;
             new.pedido_por := simulacao.pedido_por;
+            new.reescreve := simulacao.reescreve;
             new.aprovado_por := session_user;
             new.aprovado_em := clock_timestamp();
         else

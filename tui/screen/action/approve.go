@@ -8,6 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/form"
@@ -76,6 +77,16 @@ func approval(e *screen.Env, a Approver, id string, p replay.ApprovalPreview) *f
 			},
 		})
 	}
+	accepted := moved
+	if p.Doubted {
+		accepted = append(slices.Clone(moved), change.Key)
+		fields = append(fields, form.Field{
+			Name: "code", Label: e.S(text.ChangeDoubtField), Value: "no",
+			Options: []form.Option{
+				{Value: "no", Label: e.S(text.ChangeDoubtNo)}, {Value: "yes", Label: e.S(text.ChangeDoubtYes)},
+			},
+		})
+	}
 	limited, mayLimit := a.(LimitApprover)
 	focus := 0
 	if mayLimit { // above the signature: an approval without a limit need not pass it
@@ -83,9 +94,9 @@ func approval(e *screen.Env, a Approver, id string, p replay.ApprovalPreview) *f
 	}
 	approve := func(ctx context.Context, v form.Values) (replay.Replay, error) {
 		if limits, _ := parseLimit(v["limit"]); limits != nil {
-			return limited.ApproveLimited(ctx, id, newID, limits, moved...)
+			return limited.ApproveLimited(ctx, id, newID, limits, accepted...)
 		}
-		return a.Approve(ctx, id, newID, moved...)
+		return a.Approve(ctx, id, newID, accepted...)
 	}
 	return form.New(form.Spec{
 		Title: e.S(text.ApproveTitle, text.Clean(id)),
@@ -100,6 +111,9 @@ func approval(e *screen.Env, a Approver, id string, p replay.ApprovalPreview) *f
 		Do: func(v form.Values) (func() (tea.Msg, error), string) {
 			if len(moved) > 0 && v["moved"] != "yes" {
 				return nil, e.S(text.ApproveMovedStill)
+			}
+			if p.Doubted && v["code"] != "yes" {
+				return nil, e.S(text.ChangeDoubtRemain)
 			}
 			return func() (tea.Msg, error) {
 				ctx, cancel := context.WithTimeout(e.Ctx, screen.Quick)

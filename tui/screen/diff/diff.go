@@ -12,6 +12,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/table"
@@ -38,6 +39,12 @@ type Source interface {
 	action.Approver
 }
 
+// Dated is a [Source] that knows when the events of a simulation's differences occurred. The screen shows that if its
+// source is one.
+type Dated interface {
+	Timeline(ctx context.Context, r replay.Replay) (change.Timeline, error)
+}
+
 const page = 60
 
 // what selects the visible rows.
@@ -60,6 +67,7 @@ type Model struct {
 	wide   [4]int // widths of before, after, delta and percentage so far
 	totals *feed.Feed[replay.DiffTotals]
 	of     *feed.Feed[replay.Progress]
+	when   *feed.Feed[change.Timeline] // nil: the source is not [Dated]
 	show   what
 	home   what // shown when nothing was chosen
 	chosen bool // a person has chosen what to show
@@ -86,6 +94,15 @@ func New(env *screen.Env, source Source, id string) *Model {
 		}
 		return p, err
 	})
+	if dated, ok := source.(Dated); ok {
+		m.when = feed.New(env.Ctx, func(ctx context.Context) (change.Timeline, error) {
+			p, err := source.Progress(ctx, id)
+			if err != nil {
+				return change.Timeline{}, nil //nolint:nilerr // the feed of the replay reports it
+			}
+			return dated.Timeline(ctx, p.Replay)
+		}).Every(30 * time.Second)
+	}
 	m.columns()
 	return m
 }
@@ -186,6 +203,8 @@ func (m *Model) Pollers() []feed.Poller {
 		return nil
 	case m.differing != nil:
 		return []feed.Poller{m.differing.list.Poller()}
+	case m.when != nil && m.when.Value.Counts == nil: // that of an ended simulation does not change
+		return []feed.Poller{m.list.Poller(), m.totals, m.of, m.when}
 	}
 	return []feed.Poller{m.list.Poller(), m.totals, m.of}
 }
@@ -262,7 +281,7 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.measure()
 		return nil
 	}
-	if m.differing != nil && m.differing.accept(msg) {
+	if m.when != nil && m.when.Accept(msg) || m.differing != nil && m.differing.accept(msg) {
 		return nil
 	}
 	if msg, ok := msg.(tea.KeyMsg); ok && m.id != "" {

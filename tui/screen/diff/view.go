@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/chart"
@@ -97,13 +98,26 @@ func (m *Model) View(w, h int) layout.Block {
 	}
 	if w >= 130 {
 		side := min(w/3, 60)
-		return layout.Beside("  ", m.listBlock(w-side-2, h), layout.Fit(m.panel(side, h), side, h))
+		when := m.timeline(w-side-2, h)
+		list := append(layout.Fit(when, w-side-2, len(when)), m.listBlock(w-side-2, h-len(when))...)
+		return layout.Beside("  ", list, layout.Fit(m.panel(side, h), side, h))
 	}
 	top := m.totalLines(w)
 	if line := m.sparkLine(w); line != "" && h >= 14 {
 		top = append(top, line)
 	}
+	top = append(top, m.timeline(w, h)...)
 	return append(layout.Fit(top, w, len(top)), m.listBlock(w, h-len(top))...)
+}
+
+// timeline shows when the affected events occurred, if the screen has room.
+func (m *Model) timeline(w, h int) layout.Block {
+	if m.when == nil || m.when.Value.Counts == nil || h < 16 {
+		return nil
+	}
+	e, when := m.env, m.when.Value
+	said := e.Theme.Muted.Render(text.Truncate(e.Message(message.Affected(when.First, when.Last)), w))
+	return append(layout.Block{said}, chart.When(e.Theme, e.Printer, when, w)...)
 }
 
 func (m *Model) listBlock(w, h int) layout.Block {

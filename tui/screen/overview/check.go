@@ -38,7 +38,7 @@ func verdictOf(s status.Status, f status.Finding) *replay.Verdict {
 // evidence returns the screen that lists a check's faults: the diff, unless that would show none of them.
 func evidence(v replay.Verdict) screen.Go {
 	switch f := v.Left; {
-	case f.Wrong+f.Absent+f.OtherValue > 0:
+	case f.Wrong+f.Absent+f.OtherValue+f.Unwanted > 0:
 		return screen.Go{Screen: screen.Diff, Replay: v.Replay}
 	case f.Missing > 0:
 		return screen.Go{Screen: screen.Effects, Effects: query.Effects{Execution: v.Replay, Outcome: "applied"}}
@@ -51,6 +51,9 @@ func evidence(v replay.Verdict) screen.Go {
 // closingKeys returns the keys that close the finding of an entry. Acknowledging takes the key of "cancel", so it
 // clashes with no configured key.
 func (m *Model) closingKeys(e entry) []key.Binding {
+	if e.change != nil {
+		return m.changeKeys(*e.change)
+	}
 	if _, ok := m.source.(Closer); !ok || !e.verdict.Open() {
 		return nil
 	}
@@ -69,10 +72,24 @@ func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
 	switch {
 	case !key.Matches(pressed, m.closingKeys(e)...):
 		return nil
+	case e.change != nil:
+		return m.closeChange(pressed, *e.change)
 	case key.Matches(pressed, m.env.Keys.Approve):
 		return action.Approve(m.env, closer, replay.Replay{ID: e.verdict.Replay}, "")
 	}
 	return acknowledge(m.env, closer, *e.verdict)
+}
+
+func noteField(e *screen.Env) form.Field {
+	return form.Field{
+		Name: "note", Label: e.S(text.AcknowledgeNote), Hint: e.S(text.AcknowledgeWhy),
+		Check: func(note string) string {
+			if note == "" {
+				return e.S(text.AcknowledgeWhy)
+			}
+			return ""
+		},
+	}
 }
 
 func acknowledge(e *screen.Env, c Closer, v replay.Verdict) tea.Cmd {
@@ -86,15 +103,7 @@ func acknowledge(e *screen.Env, c Closer, v replay.Verdict) tea.Cmd {
 			}
 			return append(append(body, ""), e.Paragraph(e.S(text.AcknowledgeWhat), e.Theme.Text, w)...)
 		},
-		Fields: []form.Field{{
-			Name: "note", Label: e.S(text.AcknowledgeNote), Hint: e.S(text.AcknowledgeWhy),
-			Check: func(note string) string {
-				if note == "" {
-					return e.S(text.AcknowledgeWhy)
-				}
-				return ""
-			},
-		}},
+		Fields: []form.Field{noteField(e)},
 		Submit: e.S(text.AcknowledgeButton),
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			return func() (tea.Msg, error) {

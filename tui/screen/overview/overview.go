@@ -55,6 +55,8 @@ func (m *Model) Keys() []key.Binding {
 	keys := []key.Binding{k.New}
 	if e, ok := m.current(); ok && e.leads {
 		keys = slices.Concat([]key.Binding{k.Open}, m.closingKeys(e), keys)
+	} else if ok {
+		keys = append(m.closingKeys(e), keys...)
 	}
 	return append(keys, k.Up, k.Down)
 }
@@ -142,7 +144,7 @@ func behind(f status.Finding) (to screen.Go, leads bool) {
 	case status.NoRunner, status.ProcessGone, status.Versions, status.Settings, status.Slots, status.Check, status.Pass:
 		return screen.Go{Screen: screen.Schedule}, true
 	case status.Interrupted, status.Clock, status.Reports, status.Source, status.Archive, status.LiveLag,
-		status.Stopped:
+		status.Stopped, status.Change:
 	}
 	return screen.Go{}, false
 }
@@ -167,7 +169,7 @@ var words = map[status.Kind]text.Text{
 	status.Waits: text.ShortWaits, status.Stalled: text.ShortStalled, status.Slots: text.ShortSlots,
 	status.Reports: text.ShortReports, status.Check: text.ShortCheck, status.Source: text.ShortSource,
 	status.Pass: text.ShortPass, status.Archive: text.ShortArchive, status.LiveLag: text.ShortLiveLag,
-	status.Stopped: text.ShortStopped,
+	status.Stopped: text.ShortStopped, status.Change: text.ShortChange,
 }
 
 // Words returns the short names of the findings that need a person, most urgent first.

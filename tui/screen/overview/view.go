@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/chart"
@@ -24,6 +25,7 @@ type entry struct {
 	remedy  string    // what the command does, if it settles it
 
 	verdict *replay.Verdict // of a check
+	change  *change.Change  // of code, if it needs a person
 }
 
 // View draws the verdict, the entries that fit, and the remedy of the selected one. Items that need a person come
@@ -180,6 +182,9 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 	out := entry{id: id, lines: m.lay(id, symbol, style, body), to: to, leads: leads, command: f.Command}
 	if out.verdict = verdictOf(m.night.Value, f); out.verdict != nil {
 		out.to = evidence(*out.verdict)
+	}
+	if out.change = changeOf(m.night.Value, f); out.change != nil && out.change.Simulation != "" {
+		out.to, out.leads = screen.Go{Screen: screen.Diff, Replay: out.change.Simulation}, true
 	}
 	if f.Command != showSchedules {
 		out.remedy = e.S(remedies[f.Kind])

@@ -1,0 +1,124 @@
+// Package change describes what a new version of a handler's code does to the past: which of the results that ledger
+// and state record it would give otherwise, and with which earlier versions it agrees. It needs no database.
+package change
+
+import (
+	"slices"
+	"strconv"
+	"time"
+)
+
+// State is the state of a change.
+type State string
+
+// The states of a change. One that is replaced keeps the state that it had.
+const (
+	Comparing    State = "comparando"
+	Harmless     State = "igual"       // it changes no result
+	Open         State = "aberta"      // results differ, and need a person
+	Repaired     State = "reparada"    // the results are now those of the new code
+	Accepted     State = "aceita"      // it is meant from now on, and earlier results stay
+	Acknowledged State = "reconhecida" // closed by a person, with a note
+	Broken       State = "falhou"      // the code does not start
+)
+
+// Settled reports whether a version in this state was left in use without an objection.
+func (s State) Settled() bool { return s != Comparing && s != Open && s != Broken }
+
+// Key is what an approver accepts to go on while a change is in doubt; see [Change.Doubted].
+const Key = "change"
+
+// Change is one version of a handler's code, with its comparison.
+type Change struct {
+	Number  int64
+	Handler string
+	Code    string // a digest
+	State   State
+	// The code was deployed after Since, when a runner last had the version before, and before SeenAt. The first version
+	// has no Since, and is not compared: it only gives later ones something to agree with.
+	Since      *time.Time `json:",omitempty"`
+	SeenAt     time.Time
+	ReplacedAt *time.Time `json:",omitempty"`
+
+	Days, DaysDone int
+	Comparison           // with what is left of the differences
+	Found          Tally // when the finding opened
+
+	// Doubted: no settled version agrees with it, or that is not known yet. A repair would spread a new bug.
+	Doubted    bool
+	Simulation string     `json:",omitempty"` // of the range that differs; approving it repairs the past
+	Error      string     `json:",omitempty"` // why it does not start
+	OpenedAt   *time.Time `json:",omitempty"`
+
+	AcceptedUpTo *int64     `json:",omitempty"` // the last position whose results stay
+	DecidedBy    string     `json:",omitempty"`
+	DecidedAt    *time.Time `json:",omitempty"`
+	Note         string     `json:",omitempty"`
+}
+
+// Name is the name of a change in commands, and of its first simulation.
+func (c Change) Name() string { return "change-" + strconv.FormatInt(c.Number, 10) }
+
+// NeedsPerson reports whether the change is a finding.
+func (c Change) NeedsPerson() bool {
+	return c.ReplacedAt == nil && (c.State == Open || c.State == Broken)
+}
+
+// Acceptable reports whether the change can be accepted from now on.
+func (c Change) Acceptable() bool {
+	return c.State == Open && c.AcceptedUpTo == nil && c.Differences.Acceptable() > 0
+}
+
+// Comparison is the result of comparing a version of the code with the past.
+type Comparison struct {
+	From, To    time.Time // of the events; zero: the whole archive
+	Events      int64
+	Differences Tally
+	Omitted     Omitted
+	Versions    []Version `json:",omitempty"` // the earlier ones, oldest first
+}
+
+// Omitted counts what a comparison could not judge.
+type Omitted struct {
+	Purged      int64 `json:",omitempty"` // events without their payload
+	Unreadable  int64 `json:",omitempty"` // events that no code gets, such as those of a fold with missing history
+	Lag         int64 `json:",omitempty"` // results that the live consumer still has to produce
+	Unknown     int64 `json:",omitempty"` // effects that were sent with a content that is not stored
+	Suppressed  int64 `json:",omitempty"` // effects of kinds that are not sent
+	Unexplained int64 `json:",omitempty"` // rows with a version that no archived event has
+	Accepted    int64 `json:",omitempty"` // results that differ as an accepted change allows
+}
+
+// Add adds the counts of another comparison.
+func (o *Omitted) Add(more Omitted) {
+	o.Purged += more.Purged
+	o.Unreadable += more.Unreadable
+	o.Lag += more.Lag
+	o.Unknown += more.Unknown
+	o.Suppressed += more.Suppressed
+	o.Unexplained += more.Unexplained
+	o.Accepted += more.Accepted
+}
+
+// Version is an earlier version of the code, and how the compared one relates to it.
+type Version struct {
+	Number  int64
+	SeenAt  time.Time
+	Settled bool // see [State.Settled]
+	Stance  Stance
+}
+
+// Stance says whether two versions give the same results for the events that both have seen.
+type Stance string
+
+// The stances.
+const (
+	Agrees      Stance = "agrees"
+	Contradicts Stance = "contradicts"
+	Unknown     Stance = "unknown" // they have no event in common
+)
+
+// Backed reports whether a settled version agrees with the compared one.
+func (c Comparison) Backed() bool {
+	return slices.ContainsFunc(c.Versions, func(v Version) bool { return v.Settled && v.Stance == Agrees })
+}

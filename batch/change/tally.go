@@ -1,0 +1,153 @@
+package change
+
+import (
+	"cmp"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Tally sums up the results that differ between a handler and the record. Its size does not grow with their number.
+type Tally struct {
+	Wrong      int64 `json:",omitempty"` // keys with another state
+	OtherValue int64 `json:",omitempty"` // effects that were sent with another value, and not corrected
+	Unwanted   int64 `json:",omitempty"` // effects that were sent, and that no event wants
+	Missing    int64 `json:",omitempty"` // effects that were not sent
+	Absent     int64 `json:",omitempty"` // keys without a state, or with that of an older event
+	Failures   int64 `json:",omitempty"` // events that the handler cannot process
+
+	First, Last *time.Time      `json:",omitempty"` // when the affected events occurred
+	Hours       map[int64]int64 `json:",omitempty"` // differences by the hour of their event, counted from 1970
+	Members     []Member        `json:",omitempty"`
+	Examples    []Example       `json:",omitempty"`
+}
+
+// Names of members that stand for something else.
+const (
+	Whole = ""  // the effect itself: it was sent, and is not wanted
+	Any   = "*" // a content that is no object or is not stored, or members beyond [mostMembers]
+)
+
+// Member is a column of the state, or a member of an effect's content, in which results differ.
+type Member struct {
+	Kind  string `json:",omitempty"` // of the effect; "": the state
+	Name  string // nested members are joined by dots
+	Count int64
+	// Recorded and Computed are its sums over these results, where both values are numbers.
+	Recorded, Computed string `json:",omitempty"`
+	Unit               string `json:",omitempty"`
+}
+
+// Example is one difference.
+type Example struct {
+	At                 time.Time // of the event
+	Key                string    // of the row or the effect
+	Member             string    `json:",omitempty"`
+	Recorded, Computed string    `json:",omitempty"` // JSON, shortened; "": there is none
+	Failure            string    `json:",omitempty"` // why the handler cannot process the event
+}
+
+const (
+	mostMembers  = 100
+	mostExamples = 3
+)
+
+// Count is the number of results that differ.
+func (t Tally) Count() int64 { return t.Acceptable() + t.Missing + t.Absent + t.Failures }
+
+// Acceptable is the number of differences that accepting the change ends.
+func (t Tally) Acceptable() int64 { return t.Wrong + t.OtherValue + t.Unwanted }
+
+// Repairable reports whether an apply with these rules would mend any of the differences.
+func (t Tally) Repairable(rules map[string]replay.Rule) bool {
+	return t.Wrong+t.Missing+t.Absent > 0 || slices.ContainsFunc(t.Members, func(m Member) bool {
+		return m.Name == Whole && rules[m.Kind].Retraction != "" || m.Name != Whole && rules[m.Kind].Correction != ""
+	})
+}
+
+// Note records the time of a difference, and keeps the earliest ones as examples.
+func (t *Tally) Note(e Example) {
+	t.span(e.At, e.At)
+	t.hour(e.At.Unix()/3600, 1)
+	t.example(e)
+}
+
+func (t *Tally) span(first, last time.Time) {
+	if t.First == nil || first.Before(*t.First) {
+		t.First = &first
+	}
+	if t.Last == nil || last.After(*t.Last) {
+		t.Last = &last
+	}
+}
+
+func (t *Tally) hour(hour, n int64) {
+	if t.Hours == nil {
+		t.Hours = map[int64]int64{}
+	}
+	t.Hours[hour] += n
+}
+
+func (t *Tally) example(e Example) {
+	earlier := func(a, b Example) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Key, b.Key)) }
+	if at, _ := slices.BinarySearchFunc(t.Examples, e, earlier); at < mostExamples {
+		t.Examples = slices.Insert(t.Examples, at, e)
+		t.Examples = t.Examples[:min(len(t.Examples), mostExamples)]
+	}
+}
+
+// Sum adds differences in a member.
+func (t *Tally) Sum(m Member) {
+	byName := func(a, b Member) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) }
+	at, found := slices.BinarySearchFunc(t.Members, m, byName)
+	switch {
+	case found:
+		sum := &t.Members[at]
+		sum.Count += m.Count
+		sum.Recorded, sum.Computed = plus(sum.Recorded, m.Recorded), plus(sum.Computed, m.Computed)
+	case len(t.Members) < mostMembers || m.Name == Any || m.Name == Whole:
+		t.Members = slices.Insert(t.Members, at, m)
+	default:
+		t.Sum(Member{Kind: m.Kind, Name: Any, Count: m.Count})
+	}
+}
+
+// plus adds two decimal numbers exactly; "" is none.
+func plus(a, b string) string {
+	x, isNumber := new(big.Rat).SetString(a)
+	y, isToo := new(big.Rat).SetString(b)
+	if !isNumber || !isToo {
+		return cmp.Or(a, b)
+	}
+	return x.Add(x, y).FloatString(max(places(a), places(b)))
+}
+
+func places(number string) int {
+	_, fraction, _ := strings.Cut(number, ".")
+	return len(fraction)
+}
+
+// Add adds another tally.
+func (t *Tally) Add(more Tally) {
+	t.Wrong += more.Wrong
+	t.OtherValue += more.OtherValue
+	t.Unwanted += more.Unwanted
+	t.Missing += more.Missing
+	t.Absent += more.Absent
+	t.Failures += more.Failures
+	if more.First != nil && more.Last != nil {
+		t.span(*more.First, *more.Last)
+	}
+	for hour, n := range more.Hours {
+		t.hour(hour, n)
+	}
+	for _, m := range more.Members {
+		t.Sum(m)
+	}
+	for _, e := range more.Examples {
+		t.example(e)
+	}
+}

@@ -1,0 +1,60 @@
+package change
+
+import "time"
+
+// Columns is the number of spans of a timeline.
+const Columns = 48
+
+// Timeline shows differences over the time of their events.
+type Timeline struct {
+	From, To    time.Time
+	Counts      []int64     // of [Columns] equal spans; nil: nothing differs
+	First, Last time.Time   // when the first and the last affected event occurred
+	Changes     []time.Time `json:",omitempty"` // when runners first saw a new version of the code, inside the span
+}
+
+// Column returns the span that holds an instant, or the nearest one.
+func (t Timeline) Column(at time.Time) int {
+	whole := t.To.Sub(t.From)
+	if whole <= 0 {
+		return 0
+	}
+	return min(max(int(float64(at.Sub(t.From))/float64(whole)*Columns), 0), Columns-1)
+}
+
+// Timeline returns the differences over time. newest is when the compared code was first seen, if it was.
+func (c Comparison) Timeline(newest ...time.Time) Timeline {
+	d := c.Differences
+	if d.First == nil || d.Last == nil {
+		return Timeline{}
+	}
+	t := Timeline{From: c.From, To: c.To, First: *d.First, Last: *d.Last, Counts: make([]int64, Columns)}
+	if t.From.IsZero() {
+		t.From, t.To = t.First, t.Last
+	}
+	for hour, n := range d.Hours { // an hour may span several columns
+		begin, end := time.Unix(hour*3600, 0), time.Unix(hour*3600+3599, 0)
+		first, last := max(t.Column(begin), t.Column(t.First)), min(t.Column(end), t.Column(t.Last))
+		for i, columns := first, int64(last-first+1); i <= last; i++ {
+			t.Counts[i] += n / columns
+			if int64(i-first) < n%columns {
+				t.Counts[i]++
+			}
+		}
+	}
+	for i, v := range c.Versions {
+		if i > 0 { // the first version changed nothing
+			t.mark(v.SeenAt)
+		}
+	}
+	for _, at := range newest {
+		t.mark(at)
+	}
+	return t
+}
+
+func (t *Timeline) mark(at time.Time) {
+	if !at.Before(t.From) && !at.After(t.To) {
+		t.Changes = append(t.Changes, at)
+	}
+}

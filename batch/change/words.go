@@ -1,0 +1,126 @@
+package change
+
+import (
+	"reprise.dev/reprise/batch/message"
+)
+
+// Headline says in one sentence where a change stands.
+func (c Change) Headline() message.Message {
+	switch {
+	case c.State == Broken:
+		return message.CodeBroken(c.Handler)
+	case c.State == Comparing:
+		return message.CodeComparing(c.Handler, c.DaysDone, c.Days)
+	case c.Since == nil:
+		return message.CodeFirst(c.Handler)
+	case c.State == Harmless:
+		return message.CodeHarmless(c.Handler)
+	case c.State == Open || c.State == Acknowledged:
+		return message.CodeDiffers(c.Handler, c.Differences.Count())
+	}
+	return message.CodeDiffered(c.Handler, c.Found.Count())
+}
+
+// Details are the few facts that go with the headline of a finding.
+func (c Change) Details() (said []message.Message) {
+	if c.State == Broken {
+		return []message.Message{message.Text(c.Error)}
+	}
+	if d := c.Differences; d.First != nil && d.Last != nil {
+		said = append(said, message.Affected(*d.First, *d.Last))
+	}
+	if c.Doubted && c.State == Open {
+		said = append(said, message.Unbacked())
+	}
+	return said
+}
+
+// Counts describes each kind of difference.
+func (t Tally) Counts() []message.Message {
+	return counted([]count{
+		{t.Wrong, message.StatesOther},
+		{t.OtherValue, message.EffectsDiffer},
+		{t.Unwanted, message.EffectsUnwanted},
+		{t.Missing, message.EffectsMissing},
+		{t.Absent, message.StatesBehind},
+		{t.Failures, message.Poison},
+	})
+}
+
+// Counts describes each kind of omission.
+func (o Omitted) Counts() []message.Message {
+	return counted([]count{
+		{o.Purged, message.OmittedPurged},
+		{o.Unreadable, message.OmittedUnreadable},
+		{o.Lag, message.OmittedLag},
+		{o.Unknown, message.OmittedUnknown},
+		{o.Suppressed, message.OmittedSuppressed},
+		{o.Unexplained, message.StatesUnexplained},
+		{o.Accepted, message.OmittedAccepted},
+	})
+}
+
+type count struct {
+	n   int64
+	say func(int64) message.Message
+}
+
+func counted(counts []count) (said []message.Message) {
+	for _, c := range counts {
+		if c.n > 0 {
+			said = append(said, c.say(c.n))
+		}
+	}
+	return said
+}
+
+// Message describes the differences in a member, with its sums.
+func (m Member) Message() message.Message {
+	name := m.Name
+	switch {
+	case m.Kind != "" && (name == Whole || name == Any):
+		name = m.Kind
+	case m.Kind != "":
+		name = m.Kind + "." + name
+	}
+	if m.Recorded == "" {
+		return message.MemberDiffers(name, m.Count)
+	}
+	return message.MemberSums(name, m.Count, m.Recorded, m.Computed, m.Unit)
+}
+
+// Message describes an example.
+func (e Example) Message() message.Message {
+	what := e.Key
+	if e.Member != "" && e.Member != Any {
+		what += " " + e.Member
+	}
+	if e.Failure != "" {
+		return message.About(message.Text(what), message.Text(e.Failure))
+	}
+	return message.Example(what, e.Recorded, e.Computed)
+}
+
+// Stances says with which earlier versions the code agrees. Neighbours with the same stance form one sentence.
+func (c Comparison) Stances() (said []message.Message) {
+	for first := 0; first < len(c.Versions); {
+		v, last := c.Versions[first], first
+		for last+1 < len(c.Versions) && c.Versions[last+1].Stance == v.Stance &&
+			(v.Stance != Agrees || c.Versions[last+1].Settled == v.Settled) {
+			last++
+		}
+		versions := message.Versions(int64(last-first+1), v.SeenAt, c.Versions[last].SeenAt)
+		switch {
+		case v.Stance == Contradicts:
+			said = append(said, message.ContradictsCode(versions))
+		case v.Stance == Agrees && v.Settled:
+			said = append(said, message.AgreesWithCode(versions))
+		case v.Stance == Agrees:
+			said = append(said, message.AgreesWithOpenCode(versions))
+		default:
+			said = append(said, message.NoCommonEvents(versions))
+		}
+		first = last + 1
+	}
+	return said
+}

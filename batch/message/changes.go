@@ -1,0 +1,252 @@
+package message
+
+import (
+	"strings"
+	"time"
+)
+
+// What a change of a handler's code does to the past.
+const (
+	codeBroken      Code = "codigo-nao-inicia"
+	codeComparing   Code = "codigo-comparando"
+	codeFirst       Code = "codigo-primeiro"
+	codeHarmless    Code = "codigo-igual"
+	codeDiffers     Code = "codigo-difere"
+	codeDiffered    Code = "codigo-diferia"
+	unbacked        Code = "codigo-sem-apoio"
+	inDoubt         Code = "codigo-em-duvida"
+	doubtRefused    Code = "codigo-nao-aceito"
+	waitsForCode    Code = "espera-codigo"
+	statesOther     Code = "estados-outros"
+	statesBehind    Code = "estados-atrasados"
+	memberDiffers   Code = "membro-difere"
+	memberSums      Code = "membro-somas"
+	example         Code = "exemplo"
+	noResult        Code = "nenhum-resultado"
+	versionsOfCode  Code = "versoes-do-codigo"
+	agreesWith      Code = "concorda"
+	agreesWithOpen  Code = "concorda-com-aberta"
+	contradicts     Code = "contradiz"
+	noCommonEvents  Code = "sem-eventos-em-comum"
+	omitPurged      Code = "omitidos-expurgados"
+	omitUnreadable  Code = "omitidos-ilegiveis"
+	omitLag         Code = "omitidos-atrasados"
+	omitUnknown     Code = "omitidos-desconhecidos"
+	omitSuppressed  Code = "omitidos-suprimidos"
+	omitAccepted    Code = "omitidos-aceitos"
+	keepsAccepted   Code = "mantem-aceitos"
+	rewritesAccepts Code = "reescreve-aceitos"
+	carriedOver     Code = "mesmos-resultados"
+)
+
+var changes = catalogue{
+	codeBroken: says("the new code of {h} does not start", "o código novo de {h} não inicia"),
+	codeComparing: says(
+		"the code of {h} is being compared with the past: {feitos} of {dias} days",
+		"o código de {h} está sendo comparado com o passado: {feitos} de {dias} dias",
+	),
+	codeFirst: says(
+		"the first version of {h} that a runner saw", "a primeira versão de {h} que um executor viu"),
+	codeHarmless: says(
+		"the code of {h} changed, and no result differs", "o código de {h} mudou, e nenhum resultado difere"),
+	codeDiffers: counts(
+		Words{
+			"the code of {h} changed, and {n} earlier result differs", "o código de {h} mudou, e {n} resultado anterior difere",
+		},
+		Words{
+			"the code of {h} changed, and {n} earlier results differ",
+			"o código de {h} mudou, e {n} resultados anteriores diferem",
+		},
+	),
+	codeDiffered: counts(
+		Words{
+			"the code of {h} changed, and {n} earlier result differed",
+			"o código de {h} mudou, e {n} resultado anterior diferia",
+		},
+		Words{
+			"the code of {h} changed, and {n} earlier results differed",
+			"o código de {h} mudou, e {n} resultados anteriores diferiam",
+		},
+	),
+	unbacked: says(
+		"no earlier version agrees with it, as is usual for a new bug",
+		"nenhuma versão anterior concorda com ele, como costuma acontecer com um bug novo",
+	),
+	inDoubt: says(
+		"the code of {h} changed, and no earlier version is known to agree with it: a repair may spread a new bug "+
+			"(reprise change show {h})",
+		"o código de {h} mudou, e não se sabe de versão anterior que concorde com ele: um reparo pode espalhar um bug "+
+			"novo (reprise change show {h})",
+	),
+	doubtRefused: says(
+		"{que}; if the new code is right, approve with --accept change",
+		"{que}; se o código novo está certo, aprove com --accept change",
+	),
+	waitsForCode: says("it waits, because {que}", "espera, porque {que}"),
+	statesOther: counts(
+		Words{"{n} order has another state", "{n} pedido tem outro estado"},
+		Words{"{n} orders have another state", "{n} pedidos têm outro estado"},
+	),
+	statesBehind: counts(
+		Words{"{n} order has no state, or an older one", "{n} pedido está sem estado, ou com um mais antigo"},
+		Words{"{n} orders have no state, or an older one", "{n} pedidos estão sem estado, ou com um mais antigo"},
+	),
+	memberDiffers: says("{nome}: {n}", "{nome}: {n}"),
+	memberSums: says(
+		"{nome}: {n}, in all {gravado} recorded, {novo} by this code",
+		"{nome}: {n}, ao todo {gravado} registrado, {novo} por este código",
+	),
+	example:  says("{o}: {gravado} recorded, {novo} by this code", "{o}: {gravado} registrado, {novo} por este código"),
+	noResult: says("nothing", "nada"),
+	versionsOfCode: counts(
+		Words{"the version of {de}", "a versão de {de}"},
+		Words{"the {n} versions from {de} to {ate}", "as {n} versões de {de} a {ate}"},
+	),
+	agreesWith: says("agrees with {que}", "concorda com {que}"),
+	agreesWithOpen: says(
+		"agrees with {que}, which nobody has cleared", "concorda com {que}, que ninguém liberou"),
+	contradicts:    says("contradicts {que}", "contradiz {que}"),
+	noCommonEvents: says("shares no event with {que}", "não tem evento em comum com {que}"),
+	omitPurged: counts(
+		Words{"{n} purged event", "{n} evento expurgado"}, Words{"{n} purged events", "{n} eventos expurgados"}),
+	omitUnreadable: counts(
+		Words{"{n} event that the handler cannot be given", "{n} evento que não pode ser dado ao manipulador"},
+		Words{"{n} events that the handler cannot be given", "{n} eventos que não podem ser dados ao manipulador"},
+	),
+	omitLag: counts(
+		Words{"{n} result that the live consumer has not reached", "{n} resultado a que o consumidor ao vivo não chegou"},
+		Words{
+			"{n} results that the live consumer has not reached", "{n} resultados a que o consumidor ao vivo não chegou",
+		},
+	),
+	omitUnknown: counts(
+		Words{"{n} effect with an unknown content", "{n} efeito de conteúdo desconhecido"},
+		Words{"{n} effects with an unknown content", "{n} efeitos de conteúdo desconhecido"},
+	),
+	omitSuppressed: counts(
+		Words{"{n} effect of a suppressed kind", "{n} efeito de um tipo suprimido"},
+		Words{"{n} effects of suppressed kinds", "{n} efeitos de tipos suprimidos"},
+	),
+	omitAccepted: counts(
+		Words{"{n} result from before an accepted change", "{n} resultado de antes de uma mudança aceita"},
+		Words{"{n} results from before an accepted change", "{n} resultados de antes de uma mudança aceita"},
+	),
+	keepsAccepted: says(
+		"results from before the change that was accepted at {em} stay as they are; "+
+			"\"replay queue --rewrite-accepted\" repairs them too",
+		"os resultados de antes da mudança aceita em {em} ficam como estão; "+
+			"\"replay queue --rewrite-accepted\" os repara também",
+	),
+	rewritesAccepts: says(
+		"it also rewrites and corrects the results from before the change that was accepted at {em}",
+		"também regrava e corrige os resultados de antes da mudança aceita em {em}",
+	),
+	carriedOver: says(
+		"the code changed since the simulation: \"reprise replay approve {id} --again\" goes on if its results are the same",
+		"o código mudou desde a simulação: \"reprise replay approve {id} --again\" segue se os resultados forem os mesmos",
+	),
+}
+
+func CodeBroken(handler string) Message { return say(codeBroken, Args{"h": handler}) }
+
+func CodeComparing(handler string, done, days int) Message {
+	return say(codeComparing, Args{"h": handler, "feitos": int64(done), "dias": int64(days)})
+}
+
+func CodeFirst(handler string) Message { return say(codeFirst, Args{"h": handler}) }
+
+func CodeHarmless(handler string) Message { return say(codeHarmless, Args{"h": handler}) }
+
+func CodeDiffers(handler string, n int64) Message {
+	return say(codeDiffers, Args{"h": handler, "n": n})
+}
+
+func CodeDiffered(handler string, n int64) Message {
+	return say(codeDiffered, Args{"h": handler, "n": n})
+}
+
+// Unbacked: no settled version of the code agrees with the new one.
+func Unbacked() Message { return say(unbacked, nil) }
+
+// CodeInDoubt says why a repair with a handler's new code is not advised.
+func CodeInDoubt(handler string) Message { return say(inDoubt, Args{"h": handler}) }
+
+// DoubtNotAccepted refuses an approval while the code is in doubt.
+func DoubtNotAccepted(handler string) Message {
+	return say(doubtRefused, Args{"que": CodeInDoubt(handler)})
+}
+
+// WaitsForCode is why a scheduled apply does not begin.
+func WaitsForCode(handler string) Message {
+	return say(waitsForCode, Args{"que": CodeInDoubt(handler)})
+}
+
+func StatesOther(n int64) Message { return say(statesOther, Args{"n": n}) }
+
+func StatesBehind(n int64) Message { return say(statesBehind, Args{"n": n}) }
+
+func MemberDiffers(name string, n int64) Message {
+	return say(memberDiffers, Args{"nome": name, "n": n})
+}
+
+// MemberSums names the sums of a member, which are decimal numbers.
+func MemberSums(name string, n int64, recorded, computed, unit string) Message {
+	if unit != "" {
+		unit += " "
+	}
+	sum := func(number string) Message {
+		prefix := unit
+		digits, negative := strings.CutPrefix(number, "-")
+		if negative {
+			prefix = "-" + unit
+		}
+		whole, fraction, _ := strings.Cut(digits, ".")
+		return amount(prefix, whole+fraction, len(fraction))
+	}
+	return say(memberSums, Args{"nome": name, "n": n, "gravado": sum(recorded), "novo": sum(computed)})
+}
+
+// Example names the recorded and the computed value of something; "" is none.
+func Example(what, recorded, computed string) Message {
+	value := func(text string) Message {
+		if text == "" {
+			return say(noResult, nil)
+		}
+		return Text(text)
+	}
+	return say(example, Args{"o": what, "gravado": value(recorded), "novo": value(computed)})
+}
+
+// Versions names consecutive versions of the code by the times at which runners first saw them.
+func Versions(n int64, first, last time.Time) Message {
+	return say(versionsOfCode, Args{"n": n, "de": first, "ate": last})
+}
+
+func AgreesWithCode(versions Message) Message { return say(agreesWith, Args{"que": versions}) }
+
+func AgreesWithOpenCode(versions Message) Message { return say(agreesWithOpen, Args{"que": versions}) }
+
+func ContradictsCode(versions Message) Message { return say(contradicts, Args{"que": versions}) }
+
+func NoCommonEvents(versions Message) Message { return say(noCommonEvents, Args{"que": versions}) }
+
+func OmittedPurged(n int64) Message { return say(omitPurged, Args{"n": n}) }
+
+func OmittedUnreadable(n int64) Message { return say(omitUnreadable, Args{"n": n}) }
+
+func OmittedLag(n int64) Message { return say(omitLag, Args{"n": n}) }
+
+func OmittedUnknown(n int64) Message { return say(omitUnknown, Args{"n": n}) }
+
+func OmittedSuppressed(n int64) Message { return say(omitSuppressed, Args{"n": n}) }
+
+func OmittedAccepted(n int64) Message { return say(omitAccepted, Args{"n": n}) }
+
+// KeepsAccepted: a replay leaves the results from before an accepted change alone.
+func KeepsAccepted(at time.Time) Message { return say(keepsAccepted, Args{"em": at}) }
+
+// RewritesAccepted: a replay was told to repair them too.
+func RewritesAccepted(at time.Time) Message { return say(rewritesAccepts, Args{"em": at}) }
+
+// CarryOver names the command that takes an approval over a deploy.
+func CarryOver(id string) Message { return say(carriedOver, Args{"id": id}) }

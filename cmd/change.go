@@ -1,0 +1,179 @@
+package cmd
+
+import (
+	"context"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+func newChange(a *app) *cobra.Command {
+	c := &cobra.Command{
+		Use: "change", Short: "See what a deploy does to the past, and decide about it",
+		Long: "When the code of a handler with a scheduled check changes, a runner compares the events of the last 30 " +
+			"days with ledger and state. If results differ, that is one finding with three ways out: deploy a fix, " +
+			"approve the repair of the past, or accept the change from now on.",
+	}
+	c.AddCommand(newChangeShow(a), newChangeList(a), newChangeAccept(a), newChangeAcknowledge(a))
+	return c
+}
+
+func newChangeShow(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "show [HANDLER]", Short: "Show what differs under a handler's newest code, and the ways out",
+		Long: "Shows when the code changed, which results differ, and with which earlier versions the new one agrees. " +
+			"In place of a handler you can name an earlier change from \"reprise change list\".",
+		Example: "  reprise change show\n  reprise change show change-12 --json", Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := a.change(cmd.Context(), args)
+			if err != nil {
+				return err
+			}
+			return a.printChange(cmd, c)
+		},
+	}
+}
+
+func newChangeList(a *app) *cobra.Command {
+	var limit int
+	c := &cobra.Command{
+		Use: "list", Short: "List the versions of the handlers' code that runners have seen",
+		Example: "  reprise change list --limit 50", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if limit < 0 {
+				return usageError{bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit)}
+			}
+			st, err := a.store(cmd.Context())
+			if err != nil {
+				return err
+			}
+			list, err := st.Changes(cmd.Context(), limit)
+			if err != nil {
+				return err
+			}
+			if a.json {
+				return printJSON(cmd.OutOrStdout(), list)
+			}
+			if len(list) == 0 {
+				a.sheet(cmd).line(text.Text{"no versions to list", "nenhuma versão a listar"})
+				return nil
+			}
+			rows := make([][]any, len(list))
+			for i, c := range list {
+				rows[i] = []any{c.Name(), c.Handler, c.SeenAt, standing(c), c.Found.Count()}
+			}
+			return a.sheet(cmd).table([]text.Text{
+				{"CHANGE", "MUDANÇA"}, {"HANDLER", "MANIPULADOR"}, {"SEEN", "VISTA"}, text.ColState, {"DIFFERED", "DIFERIAM"},
+			}, rows)
+		},
+	}
+	c.Flags().IntVar(&limit, "limit", 20, "maximum `number` of versions")
+	return c
+}
+
+// standing names the state of a change.
+func standing(c change.Change) any {
+	switch {
+	case c.Since == nil && c.State == change.Harmless:
+		return text.Text{"the first", "a primeira"}
+	case c.ReplacedAt != nil && !c.State.Settled():
+		return text.Text{"replaced", "substituída"}
+	}
+	return message.Word(c.State)
+}
+
+func newChangeAccept(a *app) *cobra.Command {
+	c := newChangeDecision(a, (*store.Store).AcceptChange)
+	c.Use, c.Short = "accept [HANDLER]", "Record that a change is meant from now on; earlier results stay"
+	c.Long = "Checks then accept the earlier results where they differ in the members that the finding names, and " +
+		"later replays neither rewrite nor correct them, unless they are queued with --rewrite-accepted. Missing " +
+		"effects and states still count. The note goes into the chain of decisions, with your database role."
+	c.Example = "  reprise change accept --note \"new wording of the message\""
+	return c
+}
+
+func newChangeAcknowledge(a *app) *cobra.Command {
+	c := newChangeDecision(a, (*store.Store).AcknowledgeChange)
+	c.Use, c.Short = "acknowledge [HANDLER]", "Close the finding of a change without a repair, with a note"
+	c.Long = "Unlike \"reprise change accept\" this protects nothing: a later replay over those days still repairs " +
+		"the differences. Use it for effects that need not be sent any more, or for a handler that is gone."
+	c.Example = "  reprise change acknowledge --note \"no welcome mail for old orders\""
+	return c
+}
+
+type changeDecision func(st *store.Store, ctx context.Context, seen change.Change, note string) error
+
+func newChangeDecision(a *app, decide changeDecision) *cobra.Command {
+	var note string
+	c := &cobra.Command{
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := a.change(cmd.Context(), args)
+			if err != nil {
+				return err
+			}
+			return a.decideChange(cmd, c, note, decide)
+		},
+	}
+	c.Flags().StringVar(&note, "note", "", "`text` that says why; required")
+	return c
+}
+
+func (a *app) decideChange(cmd *cobra.Command, c change.Change, note string, decide changeDecision) error {
+	ctx := cmd.Context()
+	if err := a.noted(ctx, func() error { return decide(a.opened, ctx, c, note) }); err != nil {
+		return err
+	}
+	c, err := a.opened.Change(ctx, c.Name())
+	if err != nil {
+		return err
+	}
+	return a.printChange(cmd, c)
+}
+
+// change returns the change that a command names: without a name the only one, or the only finding.
+func (a *app) change(ctx context.Context, args []string) (change.Change, error) {
+	st, err := a.store(ctx)
+	if err != nil {
+		return change.Change{}, err
+	}
+	if len(args) > 0 {
+		return st.Change(ctx, args[0])
+	}
+	all, err := query.CurrentChanges(ctx, a.pool)
+	if err != nil {
+		return change.Change{}, err
+	}
+	open := slices.DeleteFunc(slices.Clone(all), func(c change.Change) bool { return !c.NeedsPerson() })
+	switch {
+	case len(open) == 1:
+		return open[0], nil
+	case len(all) == 1:
+		return all[0], nil
+	case len(all) == 0:
+		return change.Change{}, bilingual.Errorf(
+			"no runner has seen a handler with a scheduled check yet: %w",
+			"nenhum executor viu ainda um manipulador com verificação agendada: %w", replay.ErrNotFound)
+	}
+	names := make([]string, len(all))
+	for i, c := range all {
+		names[i] = c.Handler
+	}
+	return change.Change{}, usageError{message.NewError(message.SeveralFit(names))}
+}
+
+func (d dashboardData) AcceptChange(ctx context.Context, seen change.Change, note string) error {
+	return d.app.noted(ctx, func() error { return d.Store.AcceptChange(ctx, seen, note) })
+}
+
+func (d dashboardData) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
+	return d.app.noted(ctx, func() error { return d.Store.AcknowledgeChange(ctx, seen, note) })
+}

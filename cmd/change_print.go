@@ -1,0 +1,132 @@
+package cmd
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/tui/component/chart"
+	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/tui/theme"
+)
+
+func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
+	if a.json {
+		return printJSON(cmd.OutOrStdout(), c)
+	}
+	out := a.sheet(cmd)
+	out.line(text.Text{"%s: %s", "%s: %s"}, c.Name(), c.Headline())
+	out.indent = "  "
+	if c.Since != nil {
+		out.fact(text.Text{"deployed", "implantado"}, text.Text{"between %s and %s", "entre %s e %s"}, c.Since, c.SeenAt)
+	}
+	if !c.NeedsPerson() && c.State != change.Comparing || c.ReplacedAt != nil {
+		out.fact(text.Text{"state", "estado"}, asIs, standing(c))
+	}
+	for line := range strings.Lines(c.Error) {
+		out.fact(text.Text{"error", "erro"}, asIs, strings.TrimRight(line, "\n"))
+	}
+	if c.Since != nil && c.State != change.Comparing && c.Error == "" {
+		out.fact(text.Text{"compared", "comparados"}, text.Text{"%s events since %s", "%s eventos desde %s"}, c.Events, c.From)
+		shown := c.Comparison
+		if shown.Differences.Count() == 0 {
+			shown.Differences = c.Found
+		}
+		out.comparison(shown, shown.Timeline(c.SeenAt))
+	}
+	if c.DecidedAt != nil {
+		out.fact(text.Text{"decided", "decidida"}, text.Text{"by %s at %s: %s", "por %s em %s: %s"}, c.DecidedBy, c.DecidedAt,
+			c.Note)
+	}
+	if c.NeedsPerson() {
+		out.waysOut(c, a.config.Rules())
+	}
+	return nil
+}
+
+// comparison prints what a version of the code does to the past.
+func (s sheet) comparison(c change.Comparison, when change.Timeline) {
+	const mostMembers = 8
+	d := c.Differences
+	s.facts(text.Text{"differ", "diferem"}, d.Counts())
+	s.timeline(when)
+	var members, examples []message.Message
+	for _, m := range d.Members[:min(len(d.Members), mostMembers)] {
+		members = append(members, m.Message())
+	}
+	s.facts(text.Text{"members", "membros"}, members)
+	if more := len(d.Members) - mostMembers; more > 0 {
+		s.under(text.StatusMore, more)
+	}
+	for _, e := range d.Examples {
+		examples = append(examples, e.Message())
+	}
+	s.facts(text.Text{"examples", "exemplos"}, examples)
+	s.facts(text.Text{"versions", "versões"}, c.Stances())
+	s.facts(text.Text{"left out", "de fora"}, c.Omitted.Counts())
+}
+
+// facts prints messages under one label.
+func (s sheet) facts(label text.Text, said []message.Message) {
+	for _, m := range said {
+		s.fact(label, asIs, m)
+		label = text.Text{}
+	}
+}
+
+// timeline prints when the affected events occurred.
+func (s sheet) timeline(when change.Timeline) {
+	if when.Counts == nil {
+		return
+	}
+	s.fact(text.Text{"when", "quando"}, asIs, message.Affected(when.First, when.Last))
+	margin := s.indent + strings.Repeat(" ", labelWidth+1)
+	for _, line := range chart.When(theme.New(s.w, theme.Plain), s.Printer, when, statusWidth-len(margin)) {
+		fmt.Fprintln(s.w, margin+line)
+	}
+}
+
+// waysOut prints how a finding ends. It does not say which side is right.
+func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
+	way := func(when text.Text, command string) {
+		s.line(text.Text{"%s", "%s"}, when)
+		if command != "" {
+			fmt.Fprintln(s.w, "  $", text.CleanLine(command))
+		}
+	}
+	handler := status.ShellWord(c.Handler)
+	if c.State == change.Broken {
+		way(text.Text{"Deploy a fix. No check runs until then.", "Implante uma correção. Até lá nenhuma verificação roda."}, "")
+		return
+	}
+	if c.Doubted {
+		s.under(asIs, message.Unbacked())
+	}
+	way(text.Text{
+		"If the new code is wrong, deploy a fix.", "Se o código novo está errado, implante uma correção.",
+	}, "")
+	if c.Simulation != "" && c.Differences.Repairable(rules) {
+		approve := "reprise replay approve " + c.Simulation
+		if c.Doubted {
+			approve += " --accept " + change.Key
+		}
+		way(text.Text{"If the past is wrong, repair all of it:", "Se o passado está errado, repare-o todo:"}, approve)
+	} else {
+		way(text.Text{
+			"A repair would change nothing: these effects have no correction or retraction.",
+			"Um reparo nada mudaria: estes efeitos não têm correção nem retratação.",
+		}, "")
+	}
+	if c.Acceptable() {
+		way(text.Text{"If the change is meant from now on:", "Se a mudança vale daqui em diante:"},
+			"reprise change accept "+handler+" --note "+s.S(text.Text{"TEXT", "TEXTO"}))
+	} else {
+		way(text.Text{"If it needs no repair:", "Se não precisa de reparo:"},
+			"reprise change acknowledge "+handler+" --note "+s.S(text.Text{"TEXT", "TEXTO"}))
+	}
+}

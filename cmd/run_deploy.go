@@ -1,0 +1,176 @@
+package cmd
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/runner"
+	"reprise.dev/reprise/ledger/sleep"
+)
+
+// daemon runs daemons one after the other, each with the code that was deployed last.
+func (a *app) daemon(cmd *cobra.Command) error {
+	for {
+		r, host, schedules, err := a.batchRunner(cmd.Context())
+		if err != nil {
+			return err
+		}
+		stop, err := a.serveMetrics()
+		if err != nil {
+			return err
+		}
+		ctx, end := context.WithCancelCause(cmd.Context())
+		d := &deploys{app: a, codes: a.config.Codes()}
+		var watching sync.WaitGroup
+		if file, err := os.Stat(a.config.Path); len(d.codes) > 0 && err == nil && file.Mode().IsRegular() {
+			r.Replaced(func(context.Context) bool { return d.look() })
+			watching.Go(func() { d.watch(ctx, end) })
+		}
+		a.log.Info("runner started", "database", a.database.name(), "host", host, "schedules", len(schedules))
+		err = r.Daemon(ctx, schedules)
+		end(nil)
+		watching.Wait()
+		stop()
+		a.log.Info("runner stopped")
+		if err != nil || cmd.Context().Err() != nil || !errors.Is(context.Cause(ctx), runner.ErrRedeployed) {
+			return err
+		}
+		a.config.Close()
+		closeProviders(a.callees)
+		a.close()
+		a.config, a.pool, a.effects, a.opened = d.next, nil, nil, nil
+	}
+}
+
+// deploys watches the files from which a daemon took its code.
+type deploys struct {
+	app   *app
+	codes map[string]string // the daemon's
+
+	mu       sync.Mutex
+	replaced bool           // it stays so: a successor tells the database that the code is back
+	next     *config.Config // what the files say now; nil if they cannot be read
+	failure  error
+	final    bool // next is for the successor
+}
+
+// look reads the files, and reports whether the daemon's code has been replaced.
+func (d *deploys) look() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.final {
+		return true
+	}
+	d.next, d.failure = d.app.load(d.app.config.Path)
+	d.replaced = d.replaced || d.failure != nil || !maps.Equal(d.next.Codes(), d.codes)
+	return d.replaced
+}
+
+// An apply needs the code that was approved, so the daemon stays for one that gets on.
+const applyingSQL = `
+	select exists (select from reprocessamento r where modo = 'aplicar' and estado = 'executando' and coalesce(espera, '') = ''
+		and exists (select from reprocessamento_particao p
+			where p.execucao_id = r.id and p.atualizado_em > clock_timestamp() - interval '1 minute'))`
+
+// watch ends the daemon once new code can take over. Until then it only sweeps and sends.
+func (d *deploys) watch(ctx context.Context, end context.CancelCauseFunc) {
+	var seen, said string // a deploy that copies files takes a while: two looks must agree
+	for pause := time.Second; sleep.For(ctx, pause); {
+		began := time.Now()
+		if !d.look() {
+			pause = max(5*time.Second, 100*time.Since(began))
+			continue
+		}
+		d.mu.Lock()
+		now, before := d.state(), seen
+		var applying bool
+		if seen, pause = now, time.Second; now == before && d.app.pool.QueryRow(ctx, applyingSQL).Scan(&applying) == nil {
+			broken := d.broken(ctx)
+			switch pause = 5 * time.Second; {
+			case len(broken) == 0 && !applying:
+				d.app.log.Info("the code of a handler has changed: starting anew with it")
+				d.final = true
+				end(runner.ErrRedeployed)
+			case len(broken) > 0 && said != now && d.note(ctx, broken) == nil:
+				said = now
+			}
+		}
+		d.mu.Unlock()
+	}
+}
+
+// state identifies what the files say now.
+func (d *deploys) state() string {
+	var said []string
+	if d.failure != nil {
+		said = append(said, d.failure.Error())
+	} else {
+		said = slices.Sorted(maps.Values(d.next.Codes()))
+	}
+	sum := sha256.Sum256([]byte(strings.Join(said, "\n")))
+	return hex.EncodeToString(sum[:16])
+}
+
+// broken returns why a runner could not start with the files, by handler.
+func (d *deploys) broken(ctx context.Context) map[string]error {
+	failure := d.failure
+	if failure == nil {
+		if broken := d.next.Broken(ctx); len(broken) > 0 {
+			d.next.Close()
+			return broken
+		}
+		if failure = d.app.fits(ctx, d.next); failure == nil {
+			return nil
+		}
+		d.next.Close()
+	}
+	broken := map[string]error{}
+	for name := range d.codes {
+		broken[name] = failure
+	}
+	return broken
+}
+
+func (d *deploys) note(ctx context.Context, broken map[string]error) error {
+	a := d.app
+	a.log.Error("the new code does not start: no slot queues a replay until it does", "error",
+		errors.Join(slices.Collect(maps.Values(broken))...))
+	schedules := a.config.OpenSchedules(a.opened)
+	for _, s := range schedules {
+		for i := range s.Watches {
+			s.Watches[i].Code = d.state()
+		}
+	}
+	return runner.NoteBroken(ctx, a.pool, a.opened, schedules, broken, a.log)
+}
+
+func closeProviders(providers map[string]*provider.Provider) {
+	for _, p := range providers {
+		p.Close()
+	}
+}
+
+// fits returns an error if a runner would refuse a configuration for its providers or tables.
+func (a *app) fits(ctx context.Context, c *config.Config) error {
+	providers, err := a.openProviders(ctx, c)
+	if closeProviders(providers); err != nil {
+		return err
+	}
+	st, err := a.storeOf(a.pool, c)
+	if err != nil {
+		return err
+	}
+	return errors.Join(st.CheckState(ctx), c.CheckRecipients(ctx, a.pool))
+}
