@@ -34,7 +34,9 @@ var needDatabase = map[string]string{
 	"reprise replay approve": "a", "reprise replay revert": "a --confirm a",
 	"reprise review list": "", "reprise review log": "", "reprise review show": "ev-1:notificar-vendedor",
 	"reprise review resend": "--all --note x", "reprise review discard": "--all --note x",
-	"reprise stop": "", "reprise lift": "--note x",
+	"reprise change list": "", "reprise change show": "", "reprise change accept": "--note x",
+	"reprise change acknowledge": "--note x",
+	"reprise stop":               "", "reprise lift": "--note x",
 	"reprise review decide": "ev-1:notificar-vendedor confirm --note x",
 	"reprise review undo":   "1 --note x", "reprise review ask": "ev-1:notificar-vendedor",
 }

@@ -38,8 +38,9 @@ func TestDemo_Story(t *testing.T) {
 	s := demoSite(t)
 	s.url = pgtest.NewEmptyURL(t)
 	r := s.want(exitDone, "demo")
-	story := regexp.MustCompile(`(?s) open .* 242 effects were sent with another value.*replay approve.*process died` +
-		`.* confirm .* repaired .*keys 717, deliveries 717, keys delivered more than once 0\n$`)
+	story := regexp.MustCompile(`(?s)1,275 earlier results differ.*usual for a new bug.*313 earlier results differ` +
+		`.*agrees with.*contradicts.*replay approve.*process died.* confirm .* repaired ` +
+		`.*keys 1,121, deliveries 1,121, keys delivered more than once 0\n$`)
 	if !story.MatchString(r.out) || strings.Count(r.out, "\n") > 50 || r.errout != "" {
 		t.Errorf("%s%s", r.out, r.errout)
 	}

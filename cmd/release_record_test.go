@@ -24,6 +24,7 @@ func (s *story) record(folder string, shop *story) {
 	shop.release = s.release
 	s.tell()
 	shop.tellShop()
+	s.tellDeploys()
 	s.readHelp("")
 	example, err := os.ReadFile(filepath.Join(folder, "config.example.toml"))
 	s.must(err)

@@ -176,6 +176,7 @@ func TestRelease_Surface(t *testing.T) {
 	}
 	s.tell()
 	shop.tellShop()
+	s.tellDeploys()
 	s.seen.checkUnreleased(t)
 	root := newRoot()
 	root.InitDefaultHelpCmd()

@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -41,6 +42,9 @@ func newReplayApprove(a *app) *cobra.Command {
 			}
 			if limit < 0 {
 				return message.Refuse(message.BadLimit(limit), replay.ErrUsage)
+			}
+			if again && dry {
+				return usageError{bilingual.New("--again and --dry-run exclude each other", "--again e --dry-run se excluem")}
 			}
 			if again {
 				return a.approveAgain(cmd, args[0], newID, limit, accepted)
@@ -83,7 +87,6 @@ func newReplayApprove(a *app) *cobra.Command {
 		"stop after exactly this `number` of effects (0: no limit; default: the simulation's limit)")
 	c.Flags().BoolVar(&dry, "dry-run", false, "print what would happen; queue nothing")
 	c.Flags().BoolVar(&again, "again", false, "approve for the code that was deployed since, if its results are the same")
-	c.MarkFlagsMutuallyExclusive("again", "dry-run")
 	return c
 }
 

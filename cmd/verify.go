@@ -41,8 +41,9 @@ func newVerify(a *app) *cobra.Command {
 				return usageError{err}
 			}
 			if cmd.Flags().Changed("last") {
-				if last <= 0 {
-					return usageError{bilingual.New("--last: more than 0", "--last: mais que 0")}
+				if last <= 0 || scope.From != nil || scope.To != nil {
+					return usageError{bilingual.New("--last takes a time above 0, and excludes --from and --to",
+						"--last pede um tempo maior que 0, e exclui --from e --to")}
 				}
 				begin, err := a.since(cmd.Context(), "--last", last.String())
 				if err != nil {
@@ -103,8 +104,6 @@ func newVerify(a *app) *cobra.Command {
 	f.StringVar(&asked, "provider", "", "compare the ledger with what this `provider` says that it did")
 	f.IntVar(&most, "limit", 1000, "with --provider: maximum `number` of requests; of more effects, as many are picked evenly")
 	f.StringVar(&handler, "handler", "", "`handler` to use (default: the only one)")
-	c.MarkFlagsMutuallyExclusive("last", "from")
-	c.MarkFlagsMutuallyExclusive("last", "to")
 	return c
 }
 

@@ -127,7 +127,7 @@ type Schedule struct {
 	Types   []string `toml:"types"`
 	// For simulations; see [replay.Tolerance].
 	Keep               int           `toml:"keep"`
-	CompareDays        int           `toml:"compare_days" local:"true"`
+	CompareDays        int           `toml:"compare_days"`
 	TolerateMissing    int64         `toml:"tolerate_missing"`
 	TolerateOtherValue int64         `toml:"tolerate_other_value"`
 	TolerateState      int64         `toml:"tolerate_state"`

@@ -27,11 +27,12 @@ spec = "@daily"
 task = "queue"
 `
 	for key, want := range map[string]string{
-		``:                         "schedule 1 (nightly): handler: name one of the handlers: invoices, mails",
+		``:                         "",
+		`mode = "apply"`:           "schedule 1 (nightly): handler: name one of the handlers: invoices, mails",
 		`handler = "mails"`:        "",
 		`handler = "mail"`:         `schedule 1 (nightly): handler: no handler "mail"; there are: invoices, mails`,
 		`types = ["order.paid"]`:   "",
-		`types = ["order.placed"]`: "schedule 1 (nightly): handler: name one of the handlers: invoices, mails",
+		`types = ["order.placed"]`: "",
 		`types = ["order.sent"]`:   "schedule 1 (nightly): handler: no handler takes event types order.sent",
 	} {
 		c, err := Parse(file + key)

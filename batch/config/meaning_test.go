@@ -189,7 +189,13 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 	here, there := filepath.Dir(file("1")), filepath.Dir(file("2"))
 	echo := command(here)
 	echo.Command = []string{"echo"}
+	both, one := command(here), command(here)
+	one.Files = []string{"only"}
+	if err := os.WriteFile(filepath.Join(here, "only"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	pairs := map[string][2]Handler{
+		"files":  {both, one},
 		"events": {program("."), {Events: []string{"F"}, Program: "."}}, "program": {program("."), program("{}")},
 		"effects": {program("."), {Events: []string{"E"}, Effects: []string{"mail"}, Program: "."}},
 		"ordered": {program("."), {Events: []string{"E"}, Ordered: true, Program: "."}},

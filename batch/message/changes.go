@@ -23,6 +23,7 @@ const (
 	memberSums      Code = "membro-somas"
 	example         Code = "exemplo"
 	noResult        Code = "nenhum-resultado"
+	versionOfCode   Code = "versao-do-codigo"
 	versionsOfCode  Code = "versoes-do-codigo"
 	agreesWith      Code = "concorda"
 	agreesWithOpen  Code = "concorda-com-aberta"
@@ -96,13 +97,11 @@ var changes = catalogue{
 		"{nome}: {n}, in all {gravado} recorded, {novo} by this code",
 		"{nome}: {n}, ao todo {gravado} registrado, {novo} por este código",
 	),
-	example:  says("{o}: {gravado} recorded, {novo} by this code", "{o}: {gravado} registrado, {novo} por este código"),
-	noResult: says("nothing", "nada"),
-	versionsOfCode: counts(
-		Words{"the version of {de}", "a versão de {de}"},
-		Words{"the {n} versions from {de} to {ate}", "as {n} versões de {de} a {ate}"},
-	),
-	agreesWith: says("agrees with {que}", "concorda com {que}"),
+	example:        says("{o}: {gravado} recorded, {novo} by this code", "{o}: {gravado} registrado, {novo} por este código"),
+	noResult:       says("nothing", "nada"),
+	versionOfCode:  says("the version of {de}", "a versão de {de}"),
+	versionsOfCode: says("the {n} versions from {de} to {ate}", "as {n} versões de {de} a {ate}"),
+	agreesWith:     says("agrees with {que}", "concorda com {que}"),
 	agreesWithOpen: says(
 		"agrees with {que}, which nobody has cleared", "concorda com {que}, que ninguém liberou"),
 	contradicts:    says("contradicts {que}", "contradiz {que}"),
@@ -219,6 +218,9 @@ func Example(what, recorded, computed string) Message {
 
 // Versions names consecutive versions of the code by the times at which runners first saw them.
 func Versions(n int64, first, last time.Time) Message {
+	if n == 1 {
+		return say(versionOfCode, Args{"de": first})
+	}
 	return say(versionsOfCode, Args{"n": n, "de": first, "ate": last})
 }
 

@@ -71,7 +71,7 @@ func TestCodes_Unique(t *testing.T) {
 	for _, topic := range []catalogue{
 		stateRows, sources, orders, stops,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
-		effects, needs, silences, seeds, explains, verdicts,
+		effects, needs, silences, seeds, explains, verdicts, changes,
 	} {
 		sum += len(topic)
 	}

@@ -42,7 +42,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 			r.note(f)
 		}
 	}
-	r.omissions(newest)
+	r.omissions()
 	if more := open - mostChecks; more > 0 {
 		r.need(Finding{Kind: Check, Count: more, What: message.MoreFindings(more), Command: "reprise schedule checks"})
 	}
@@ -50,11 +50,12 @@ func (r *reader) checks(ctx context.Context) (err error) {
 }
 
 // omissions notes the handlers and days that the checks of the period left out.
-func (r *reader) omissions(newest []replay.Verdict) {
+func (r *reader) omissions() {
 	said := map[string]bool{}
-	for _, v := range newest {
-		if o := v.Omits; o != nil && len(o.Handlers)+len(o.Days) > 0 && !said[v.Schedule] && !v.JudgedAt.Before(r.Since) {
-			said[v.Schedule] = true
+	for _, v := range slices.Backward(r.Verdicts) {
+		older := said[v.Schedule]
+		said[v.Schedule] = true
+		if o := v.Omits; o != nil && len(o.Handlers)+len(o.Days) > 0 && !older && !v.JudgedAt.Before(r.Since) {
 			r.note(Finding{
 				Kind: Check, Subject: v.Schedule, Command: "reprise config check",
 				What: message.About(message.Text(v.Schedule), message.NotCompared(o.Messages())),

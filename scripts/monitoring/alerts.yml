@@ -57,6 +57,12 @@ groups:
         annotations:
           summary: An emergency stop is still in force, and effects wait.
           description: '"reprise status" says who stopped what, and why. "reprise lift" ends it.'
+      - alert: RepriseCodeChanged
+        expr: max(reprise_needs_person{kind="change"}) > 0
+        labels: {severity: page}
+        annotations:
+          summary: The new code of a handler gives other results for the past, or does not start.
+          description: '"reprise change show" says what differs, and the ways out.'
       - alert: ReprisePaused
         expr: max(reprise_needs_person{kind="paused"}) > 0
         for: 4h

@@ -28,16 +28,19 @@ const coveredSQL = `
 const outdatedSQL = `
 	update verificacao v set refazer = true
 	from reprocessamento r
-	where v.vigiada and v.estado = 'aberta' and r.id = v.execucao_id and r.manipulador = $1 and r.criado_em < $2
+	where v.vigiada and v.estado = 'aberta' and r.id = v.execucao_id and r.manipulador = $1
+		and (r.planejado_em < $2 or r.criado_em < $5)
 		and exists (select from unnest($3::timestamptz[], $4::timestamptz[]) d(de, ate)
 			where d.de < r.janela_ate and d.ate > r.janela_de)`
 
 // Outdate replaces the open verdicts that a change of a handler's code covers. Other open ones of the days from begins
-// to ends are checked again, if they were queued before an instant.
-func Outdate(ctx context.Context, tx pgx.Tx, handler string, before time.Time, begins, ends []time.Time) error {
+// to ends are checked again, if they began before the change was seen or accepted.
+func Outdate(ctx context.Context, tx pgx.Tx, handler string, seen time.Time, accepted *time.Time,
+	begins, ends []time.Time,
+) error {
 	_, err := tx.Exec(ctx, coveredSQL+` and r.manipulador = $1`, handler)
 	if err == nil {
-		_, err = tx.Exec(ctx, outdatedSQL, handler, before, begins, ends)
+		_, err = tx.Exec(ctx, outdatedSQL, handler, seen, begins, ends, accepted)
 	}
 	if err != nil {
 		return fmt.Errorf("verdicts that the change of %s outdates: %w", handler, err)
@@ -59,7 +62,7 @@ const (
 			and julgada_em > clock_timestamp() - $3::interval
 			and coalesce(contada_em, julgada_em) + eventos / 10000 * interval '30 seconds' < $4)`
 	grownSQL = `
-		update verificacao v set contada_em = clock_timestamp(), refazer = refazer or eventos < (
+		update verificacao v set contada_em = clock_timestamp(), refazer = refazer or v.eventos < (
 			select count(*) from evento_arquivado e
 			where e.ocorrido_em >= r.janela_de and e.ocorrido_em < r.janela_ate and (r.tipos = '{}' or e.tipo = any(r.tipos)))
 		from reprocessamento r

@@ -189,11 +189,7 @@ func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v version, s summary, s
 		w.Log.Warn("a changed handler gives other results for the past", "handler", v.Change.Handler, "results",
 			s.Differences.Count())
 	}
-	before := v.SeenAt
-	if v.AcceptedAt != nil {
-		before = *v.AcceptedAt
-	}
-	return true, check.Outdate(ctx, tx, v.Change.Handler, before, s.begins, s.ends)
+	return true, check.Outdate(ctx, tx, v.Change.Handler, v.SeenAt, v.AcceptedAt, s.begins, s.ends)
 }
 
 // simulate queues the simulation whose approval repairs the range of an open finding, unless it has one that serves.

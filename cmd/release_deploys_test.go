@@ -1,0 +1,45 @@
+package cmd
+
+import "fmt"
+
+// tellDeploys adds the commands for changes of code to what a story has seen. It has a database of its own, which no
+// fixture keeps.
+func (s *story) tellDeploys() {
+	d := newStory(s.t)
+	d.seen, d.release = s.seen, s.release
+	deploy := func(divisor int) {
+		d.write("reprise.toml", fmt.Sprintf(`
+[commission]
+divisor = %d
+[effects.notificar-vendedor]
+mode = "apply"
+provider = "p"
+[providers.p]
+url = "%s/notify"
+[[schedule]]
+name = "nightly"
+spec = "0 4 29 2 *"
+task = "queue"`, divisor, d.provider.URL))
+	}
+	deploy(100)
+	d.steps("migrate")
+	d.exec(`insert into evento_arquivado
+		values (1, 'ev-1', 'pedido.pago', 'P-1', 1, '{"valorCentavos":10000,"percentual":5}', now() - interval '1 day')`)
+	d.steps(`
+		replay queue --id sent --positions 1:1 --apply
+		run --once --max-time 1h`)
+	deploy(1000)
+	d.steps(`
+		verify --last 7d --fail-on-difference --json
+		run --once --max-time 2h
+		change show --json
+		status --since 3h --json
+		replay show change-2 --json
+		report change-2 --json
+		change acknowledge --note test --json`)
+	deploy(10)
+	d.steps(`
+		run --once --max-time 2h
+		change accept --note test --json
+		change list --json`)
+}
