@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"reprise.dev/reprise/batch/sample"
 	"reprise.dev/reprise/schema/seedsql"
@@ -51,7 +52,9 @@ func (b *bench) database(ctx context.Context, build string) (*rig.Rig, error) {
 	if err := createTables(ctx, db, build); err != nil {
 		return nil, err
 	}
-	made, err := sample.Insert(ctx, db.Pool, sample.Options{Events: b.archived, Orders: b.archived / 2, Seed: 1})
+	yesterday := time.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly) // new code is compared with recent days
+	made, err := sample.Insert(ctx, db.Pool,
+		sample.Options{Events: b.archived, Orders: b.archived / 2, Seed: 1, Day: yesterday})
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +88,7 @@ func (b *bench) dropDatabases() {
 
 // Tables are found by pattern, because each build has others.
 const (
-	ofReplays  = `^reprocessamento`
+	ofReplays  = `^reprocessamento|^mudanca`
 	everything = ofReplays + `|^(comissao|efeito_(aplicado|ocorrencia|espera))$`
 )
 

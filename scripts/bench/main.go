@@ -19,11 +19,11 @@ import (
 )
 
 type options struct {
-	events, effects, serial int // sizes, in events
-	rounds, kills, workers  int
-	only, inFlight          string
-	against                 []string // other builds
-	applierFile, peersFile  string
+	events, effects, serial           int // sizes, in events
+	rounds, kills, workers            int
+	only, inFlight                    string
+	against                           []string // other builds
+	applierFile, peersFile, serveFile string
 }
 
 type bench struct {
@@ -41,10 +41,13 @@ type bench struct {
 var suites = map[string]func(*bench, context.Context) error{
 	"effects": (*bench).send, "slow": (*bench).sendSlowly, "peers": (*bench).peers, "kills": (*bench).killed,
 	"simulate": (*bench).simulate, "state": (*bench).writeState, "scale": (*bench).scale, "compare": (*bench).compare,
+	"verify": (*bench).verify,
 }
 
 func main() {
-	o := options{applierFile: "scripts/clients/node/applier.bench.js", peersFile: "bin/peers"}
+	o := options{
+		applierFile: "scripts/clients/node/applier.bench.js", peersFile: "bin/peers", serveFile: "scripts/handlers/serve.mjs",
+	}
 	flag.StringVar(&o.only, "only", "effects,simulate,state", "what to measure, of "+suiteNames())
 	flag.IntVar(&o.events, "events", 1_000_000, "events of a simulation, and of an apply without effects")
 	flag.IntVar(&o.effects, "effects", 40_000, "events of a run that sends; four in five have an effect")

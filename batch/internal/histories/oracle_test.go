@@ -13,6 +13,7 @@ func (w *world) judge(r *request, k knowledge, context json.RawMessage) {
 	w.judgeContent(r, k)
 	w.judgeStops(r, k)
 	w.judgeApproval(r, k)
+	w.judgeAccepted(r, k)
 	if w.ordered {
 		w.judgeOvertaking(r)
 		w.judgeOvertaken(r)

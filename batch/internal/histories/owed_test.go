@@ -82,7 +82,7 @@ func (w *world) due(t thread) string {
 			return ""
 		}
 		return t.kind
-	case t.kind != pay || w.unseen(t):
+	case t.kind != pay || w.unseen(t) || w.stays(t):
 		return ""
 	case truth == nothing:
 		kind = void

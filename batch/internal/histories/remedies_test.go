@@ -192,11 +192,13 @@ func (w *world) conclude() {
 	}
 	w.look()
 	w.settle()
+	w.judgeComparison()
 	for range 2 * mostEvents { // a restore can hide one correction behind the other
 		w.say("-- a last replay")
 		w.replayAll(1, len(w.events))
 		if !w.settle() {
 			w.judgeTruth()
+			w.judgeComparison()
 			return
 		}
 	}

@@ -59,12 +59,13 @@ type knowledge struct {
 
 // memory is what a restore takes back.
 type memory struct {
-	runs      map[string]run
-	known     map[string]knowledge
-	debts     map[debt]bool
-	stops     map[string]bool // emergency stops, by kind; "": all
-	addressed bool            // key B has got its address
-	decision  decision        // the last one
+	runs       map[string]run
+	known      map[string]knowledge
+	debts      map[debt]bool
+	stops      map[string]bool // emergency stops, by kind; "": all
+	addressed  bool            // key B has got its address
+	decision   decision        // the last one
+	acceptance acceptance      // zero: none
 }
 
 func (m memory) clone() memory {

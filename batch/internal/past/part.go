@@ -21,7 +21,7 @@ import (
 )
 
 // readAtOnce is how many events of a part are in memory at a time.
-const readAtOnce = 5_000
+const readAtOnce = 10_000
 
 // part compares a range of positions.
 type part struct {

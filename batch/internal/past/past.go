@@ -120,7 +120,7 @@ func (c *Comparer) workers(all extent) int {
 	if events < 0 {
 		events = all.Last/2 - all.First/2
 	}
-	if events < 2*readAtOnce {
+	if events <= readAtOnce {
 		return 1
 	}
 	return max(1, min(runtime.GOMAXPROCS(0)+1, 4, int(c.Pool.Config().MaxConns)/3))

@@ -8,6 +8,7 @@ import (
 	"math/big"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -43,16 +44,16 @@ func (p *part) compareStates(ctx context.Context, tx pgx.Tx, chunk []projection.
 	if len(newest) == 0 {
 		return nil
 	}
-	var events, deletions []*projection.Event // in archive order, which is often that of the table
-	for i := range chunk {
-		switch e := &chunk[i]; {
-		case newest[e.Order] != e:
-		case e.Delete:
+	var events, deletions []*projection.Event
+	for _, e := range newest {
+		if e.Delete {
 			deletions = append(deletions, e)
-		default:
+		} else {
 			events = append(events, e)
 		}
 	}
+	// Neighbours in this order are mostly neighbours in the indexes.
+	slices.SortFunc(events, func(a, b *projection.Event) int { return strings.Compare(a.Order, b.Order) })
 	p.States += int64(len(newest))
 	_, given := projection.Given(p.Table, append(events, deletions...))
 	rows, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], p.Table.Compare, given...)

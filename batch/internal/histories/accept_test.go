@@ -1,0 +1,82 @@
+package histories_test
+
+import (
+	"slices"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/ledger"
+)
+
+// acceptance is a change of code that is meant from now on.
+type acceptance struct{ position, at int }
+
+const findingSQL = `
+	insert into mudanca (manipulador, codigo, estado, posicao, janela_de, janela_ate, dias, restante)
+	values ($1, '', 'aberta', 0, now(), now(), 1, $2::jsonb)`
+
+// acceptStep accepts all that the programs differ in, once in a history.
+func (w *world) acceptStep(step) {
+	if w.acceptance.at > 0 || w.changed == 0 || len(w.requests) == 0 {
+		return
+	}
+	found := change.Tally{OtherValue: 1}
+	for _, kind := range []string{pay, mail} {
+		found.Members = append(found.Members, change.Member{Kind: kind, Name: "n"}, change.Member{Kind: kind})
+	}
+	w.exec(findingSQL, handlerName, db.JSON(found))
+	s := w.storeOf("requester")
+	check(s.AcceptChange(w.ctx, must(s.Change(w.ctx, handlerName)), "meant"))
+	w.acceptance.at = w.now()
+	for _, e := range w.events {
+		if e.archived > 0 {
+			w.acceptance.position = e.position
+		}
+	}
+	w.say("accept the change, up to %d", w.acceptance.position)
+	w.meet("accepted change")
+}
+
+// stays reports whether what a recipient was told last is accepted. A retracted effect is as good as missing.
+func (w *world) stays(t thread) bool {
+	return w.told(t) != nothing && slices.ContainsFunc(w.events, func(e *event) bool {
+		return e.archived > 0 && e.position <= w.acceptance.position && (e == t.event || w.fold && e.key == t.key)
+	})
+}
+
+// judgeAccepted allows a later replay only to finish a correction that may have left.
+func (w *world) judgeAccepted(r *request, k knowledge) {
+	if run := w.runs[r.by]; r.sort != r.kind && w.stays(r.thread) && run.queued > w.acceptance.at && !r.reviewed &&
+		k.last == nil && !w.unseen(r.thread) {
+		w.fail("accepted result corrected", "%s by %s", r.name, r.by)
+	}
+}
+
+// judgeComparison requires the comparison with the past to find just the recipients that were last told something
+// else than the truth. It leaves out histories in which the ledger cannot know.
+func (w *world) judgeComparison() {
+	if w.restored > 0 || len(w.purged) > 0 || len(w.rowsWhere(func(r row) bool {
+		return r.Blind || r.State != "concluido" || r.Result == "descartado"
+	})) > 0 {
+		return
+	}
+	var untrue int64
+	for _, e := range w.events {
+		for _, t := range w.threads(e) {
+			if w.unseen(t) {
+				return
+			}
+			if w.delivery(t.String()) != nil && w.told(t) != w.truth(t) && !w.stays(t) {
+				untrue++
+			}
+		}
+	}
+	books := ledger.New(w.pools["runner"], ledger.Options{})
+	defer books.Close()
+	v := verify.Verifier{Pool: w.pools["runner"], Reader: w.storeOf("runner").Reader, Ledger: books, Rules: w.productRules()}
+	if d := must(v.Run(w.ctx, shop{w.config}, replay.Scope{}, "", nil)).Comparison.Differences; d.OtherValue+d.Unwanted != untrue {
+		w.fail("comparison", "%d recipients were told something else than the truth, and it finds %+v", untrue, d)
+	}
+}

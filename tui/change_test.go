@@ -1,0 +1,131 @@
+package tui
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/tuitest"
+)
+
+// deployed has the finding of a fix, whose bug lasted a day and a half.
+type deployed struct {
+	*tuitest.Store
+	change.Change
+	accepted []string // by the approver
+}
+
+func (d *deployed) Status(context.Context) (status.Status, error) {
+	s := status.Status{At: tuitest.Noon, Passes: &status.Passes{}}
+	if d.NeedsPerson() {
+		s.Changes, s.Needs = []change.Change{d.Change}, []status.Finding{status.OfChange(d.Change)}
+	}
+	return s, nil
+}
+
+func (d *deployed) Timeline(context.Context, replay.Replay) (change.Timeline, error) {
+	return d.Change.Timeline(d.SeenAt), nil
+}
+
+func (d *deployed) AcceptChange(_ context.Context, _ change.Change, note string) error {
+	d.State, d.Note = change.Accepted, note
+	return nil
+}
+
+func (d *deployed) AcknowledgeChange(_ context.Context, _ change.Change, note string) error {
+	d.State, d.Note = change.Acknowledged, note
+	return nil
+}
+
+func (d *deployed) ApprovePreview(ctx context.Context, id, _ string) (replay.ApprovalPreview, error) {
+	p, err := d.Store.ApprovePreview(ctx, id, "fix")
+	if p.Doubted = d.Doubted; d.Doubted {
+		p.Drift = append(p.Drift, message.CodeInDoubt(d.Handler))
+	}
+	return p, err
+}
+
+func (d *deployed) Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error) {
+	d.accepted = accepted
+	return d.Store.Approve(ctx, id, newID)
+}
+
+func changeRig(t *testing.T, o Options) (*rig, *deployed) {
+	t.Helper()
+	const day = 24 * time.Hour
+	d, bug := &deployed{}, tuitest.Noon.Add(-4*day)
+	d.Change = change.Change{
+		Number: 9, Handler: "shop", State: change.Open, Since: &bug, SeenAt: tuitest.Noon.Add(-time.Hour),
+		Comparison: change.Comparison{From: tuitest.Noon.Add(-10 * day), To: tuitest.Noon, Versions: []change.Version{
+			{SeenAt: tuitest.Noon.Add(-9 * day), Settled: true, Stance: change.Agrees}, {SeenAt: bug, Stance: change.Contradicts},
+		}},
+	}
+	for hour := range 36 {
+		d.Differences.Wrong++
+		d.Differences.Sum(change.Member{Name: "fee", Count: 1, Recorded: "0.50", Computed: "5.00", Unit: "R$"})
+		d.Differences.Note(change.Example{
+			At: bug.Add(time.Duration(hour) * time.Hour), Key: "P-\x1b[2J1", Member: "fee", Recorded: "50", Computed: "500",
+		})
+	}
+	r := newRig(t, rigOptions{night: true, Options: o, data: func(s *tuitest.Store) Data {
+		list, err := s.Replays(t.Context(), query.Replays{Limit: 50})
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.Store, d.Simulation = s, list[slices.IndexFunc(list, action.CanApprove)].ID
+		return d
+	}})
+	r.resize(80, 24)
+	r.advance(time.Second)
+	return r, d
+}
+
+func TestP21_Overview_ShowsChange(t *testing.T) {
+	r, _ := changeRig(t, Options{})
+	r.sees("the code of shop changed, and 36 earlier results differ", "a approve", "x accept")
+	t.Log("\n" + r.frame())
+	r.press("enter")
+	r.advance(time.Second)
+	r.sees("events from", "new code")
+	t.Log("\n" + r.frame())
+	r.press("esc", "x")
+	r.sees("fee: 36, in all R$ 18.00 recorded, R$ 180.00 by this code", "deploy a fix", "agrees with the version of")
+	t.Log("\n" + r.frame())
+}
+
+func TestP21_Overview_DecidesChange(t *testing.T) {
+	for want, keys := range map[change.State][]string{
+		change.Open: {"ctrl+s"}, change.Accepted: {"o", "k", "ctrl+s"}, change.Acknowledged: {"o", "k", "up", "right", "ctrl+s"},
+	} {
+		r, d := changeRig(t, Options{})
+		r.press("x")
+		r.press(keys...)
+		if r.advance(2 * time.Second); d.State != want {
+			t.Errorf("%v: %s\n%s", keys, d.State, r.frame())
+		}
+	}
+	r, _ := changeRig(t, Options{ReadOnly: true})
+	r.press("x")
+	r.seesNot("accept", "is meant")
+}
+
+func TestP21_Approve_InDoubt(t *testing.T) {
+	r, d := changeRig(t, Options{})
+	d.Doubted = true
+	r.press("a")
+	r.sees("may spread a new bug")
+	r.press("f", "i", "x", "ctrl+s")
+	r.sees("say that the new code is right")
+	t.Log("\n" + r.frame())
+	r.press("up", "right", "ctrl+s")
+	if !slices.Equal(d.accepted, []string{change.Key}) {
+		t.Errorf("accepted: %v\n%s", d.accepted, r.frame())
+	}
+}
