@@ -268,7 +268,7 @@ func (a *app) runner(ctx context.Context) (*runner.Runner, *engine.Engine, error
 		return nil, nil, err
 	}
 	if err := a.config.CheckHandlers(ctx); err != nil {
-		return nil, nil, notStarted{err}
+		return nil, nil, startError{err}
 	}
 	return runner.New(a.pool, a.opened, engine, a.log), engine, nil
 }

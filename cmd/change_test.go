@@ -263,7 +263,8 @@ func TestP21_Change_Accepted(t *testing.T) {
 			missing := m.check(4)
 			m.check(6)
 			m.pass(status.Check)
-			if m.wantChange(change.Accepted, 0); m.verdict(missing).Left.Missing != 1 {
+			m.wantChange(change.Accepted, 0)
+			if m.verdict(missing).Left.Missing != 1 {
 				t.Errorf("a missing effect must still count: %+v", m.verdict(missing))
 			}
 

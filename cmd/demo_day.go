@@ -67,7 +67,8 @@ func (d *demo) configure(divisor, rate int) error {
 func (d *demo) history(ctx context.Context) error {
 	var archive bytes.Buffer
 	first := d.began.AddDate(0, 0, -demoDays).Format(time.DateOnly)
-	if _, err := sample.Write(&archive, sample.Options{Seed: 14, Events: demoEvents, Day: first, Days: demoDays}); err != nil {
+	days := sample.Options{Seed: 14, Events: demoEvents, Day: first, Days: demoDays}
+	if _, err := sample.Write(&archive, days); err != nil {
 		return err
 	}
 	d.lines = bytes.SplitAfter(archive.Bytes(), []byte("\n"))

@@ -37,7 +37,8 @@ task = "queue"`, divisor, d.provider.URL))
 		replay show change-2 --json
 		report change-2 --json
 		change acknowledge --note test --json`)
-	deploy(10)
+	d.exec(`update comissao set valor_centavos = 7`)
+	deploy(100)
 	d.steps(`
 		run --once --max-time 2h
 		change accept --note test --json

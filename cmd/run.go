@@ -69,7 +69,7 @@ func newRun(a *app) *cobra.Command {
 // start, it leaves a finding: nobody may read the error of a cron job.
 func (a *app) batchRunner(ctx context.Context) (*runner.Runner, string, []store.Schedule, error) {
 	r, engine, err := a.runner(ctx)
-	var unstarted notStarted
+	var unstarted startError
 	if errors.As(err, &unstarted) {
 		err = errors.Join(err, runner.NoteBroken(ctx, a.pool, a.opened, a.config.OpenSchedules(a.opened),
 			a.config.Broken(ctx), a.log))
@@ -86,10 +86,10 @@ func (a *app) batchRunner(ctx context.Context) (*runner.Runner, string, []store.
 	return r, engine.Host(), a.config.OpenSchedules(a.opened), nil
 }
 
-// notStarted is the error of handlers whose processes fail.
-type notStarted struct{ error }
+// startError is the error of handlers whose processes fail.
+type startError struct{ error }
 
-func (e notStarted) Unwrap() error { return e.error }
+func (e startError) Unwrap() error { return e.error }
 
 // passResult is the JSON of a pass.
 type passResult struct {

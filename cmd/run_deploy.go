@@ -95,10 +95,11 @@ func (d *deploys) watch(ctx context.Context, end context.CancelCauseFunc) {
 		}
 		d.mu.Lock()
 		now, before := d.state(), seen
+		seen, pause = now, time.Second
 		var applying bool
-		if seen, pause = now, time.Second; now == before && d.app.pool.QueryRow(ctx, applyingSQL).Scan(&applying) == nil {
-			broken := d.broken(ctx)
-			switch pause = 5 * time.Second; {
+		if now == before && d.app.pool.QueryRow(ctx, applyingSQL).Scan(&applying) == nil {
+			pause = 5 * time.Second
+			switch broken := d.broken(ctx); {
 			case len(broken) == 0 && !applying:
 				d.app.log.Info("the code of a handler has changed: starting anew with it")
 				d.final = true
@@ -131,7 +132,8 @@ func (d *deploys) broken(ctx context.Context) map[string]error {
 			d.next.Close()
 			return broken
 		}
-		if failure = d.app.fits(ctx, d.next); failure == nil {
+		failure = d.app.fits(ctx, d.next)
+		if failure == nil {
 			return nil
 		}
 		d.next.Close()

@@ -46,7 +46,8 @@ func (d *deployed) AcknowledgeChange(_ context.Context, _ change.Change, note st
 
 func (d *deployed) ApprovePreview(ctx context.Context, id, _ string) (replay.ApprovalPreview, error) {
 	p, err := d.Store.ApprovePreview(ctx, id, "fix")
-	if p.Doubted = d.Doubted; d.Doubted {
+	p.Doubted = d.Doubted
+	if d.Doubted {
 		p.Drift = append(p.Drift, message.CodeInDoubt(d.Handler))
 	}
 	return p, err
@@ -64,7 +65,8 @@ func changeRig(t *testing.T, o Options) (*rig, *deployed) {
 	d.Change = change.Change{
 		Number: 9, Handler: "shop", State: change.Open, Since: &bug, SeenAt: tuitest.Noon.Add(-time.Hour),
 		Comparison: change.Comparison{From: tuitest.Noon.Add(-10 * day), To: tuitest.Noon, Versions: []change.Version{
-			{SeenAt: tuitest.Noon.Add(-9 * day), Settled: true, Stance: change.Agrees}, {SeenAt: bug, Stance: change.Contradicts},
+			{SeenAt: tuitest.Noon.Add(-9 * day), Settled: true, Stance: change.Agrees},
+			{SeenAt: bug, Stance: change.Contradicts},
 		}},
 	}
 	for hour := range 36 {

@@ -34,8 +34,8 @@ type Change struct {
 	Handler string
 	Code    string // a digest
 	State   State
-	// The code was deployed after Since, when a runner last had the version before, and before SeenAt. The first version
-	// has no Since, and is not compared: it only gives later ones something to agree with.
+	// The code was deployed after Since, when a runner last had the version before, and before SeenAt. The first
+	// version has no Since, and is not compared: it only gives later ones something to agree with.
 	Since      *time.Time `json:",omitempty"`
 	SeenAt     time.Time
 	ReplacedAt *time.Time `json:",omitempty"`

@@ -278,7 +278,8 @@ func (c *Config) openBehindLinks() (warnings []error) {
 		h := c.Described[name]
 		target, err := filepath.EvalSymlinks(c.beside(h.Folder))
 		uid, unknown := userID(h.Owner)
-		if _, notLink := os.Readlink(c.beside(h.Folder)); len(h.Command) == 0 || errors.Join(err, unknown, notLink) != nil {
+		_, notLink := os.Readlink(c.beside(h.Folder))
+		if len(h.Command) == 0 || errors.Join(err, unknown, notLink) != nil {
 			continue
 		}
 		if err := secret.TrustedWith(target, uid); err != nil {

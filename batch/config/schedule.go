@@ -106,8 +106,8 @@ func (c *Config) requestFor(s Schedule, day schedule.Day, slot time.Time) replay
 	from, to := day.Window()
 	id := strings.NewReplacer(placeDay, day.String(), placeSlot, slot.UTC().Format("20060102T150405Z"))
 	return replay.Request{
-		ID: id.Replace(s.replayID()), Handler: s.Handler,
-		Mode: replay.Mode(s.Mode), Scope: replay.Scope{From: &from, To: &to, Zone: c.zoneOf(s).String(), Types: s.Types},
+		ID: id.Replace(s.replayID()), Handler: s.Handler, Mode: replay.Mode(s.Mode),
+		Scope: replay.Scope{From: &from, To: &to, Zone: c.zoneOf(s).String(), Types: s.Types},
 	}
 }
 

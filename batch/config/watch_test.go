@@ -27,7 +27,7 @@ func TestP21_Code(t *testing.T) {
 		return c.Codes()[replay.Original]
 	}
 	plain, built := code("", false), code("", true)
-	if plain == "" || plain != code("[ledger]\nsweep_age = \"20m\"\n", false) || plain == code("[commission]\ndivisor = 7\n", false) {
+	if plain == "" || plain != code("[ledger]\nsweep_age = \"20m\"\n", false) || plain == code("[commission]\ndivisor = 1000\n", false) {
 		t.Errorf("the code of the built-in handler: %q", plain)
 	}
 	defer func(was func() string) { program = was }(program)
@@ -48,7 +48,8 @@ func TestHandler_OwnerAndFiles(t *testing.T) {
 		`files = ["**/*.js"]`: "inside the folder", `files = ["["]`: "inside the folder", `files = ["*.sh"]`: "",
 	}
 	if os.Geteuid() == 0 { // only root can give a file away
-		if err := errors.Join(os.Chown(file, 4242, 4242), os.Chmod(folder, 0o755), os.Chmod(filepath.Dir(folder), 0o755)); err != nil {
+		err := errors.Join(os.Chown(file, 4242, 4242), os.Chmod(folder, 0o755), os.Chmod(filepath.Dir(folder), 0o755))
+		if err != nil {
 			t.Fatal(err)
 		}
 		cases[`files = ["*.sh"]`], cases[`owner = "4243"`], cases[`owner = "4242"`] = "another user", "another user", ""

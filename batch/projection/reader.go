@@ -151,7 +151,9 @@ func (p *Reader) ReadSome(ctx context.Context, q db.Querier, sql string, args []
 // [Reader.project].
 func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
 	e := p.event
-	out := Event{Position: e.Position, ID: e.ID, Order: e.OrderID, Version: e.Version, At: p.at.Time, History: p.history}
+	out := Event{
+		Position: e.Position, ID: e.ID, Order: e.OrderID, Version: e.Version, At: p.at.Time, History: p.history,
+	}
 	if !slices.Contains(p.Types, e.Type) {
 		out.Fate = Passed
 		return append(chunk, out), nil

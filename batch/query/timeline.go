@@ -31,10 +31,13 @@ const timelineSQL = `
 			offset 0) a
 		where isfinite(at)
 	), span as (
-		select min(at) as first, max(at) as last, least(r.janela_de, min(at)) as begins, greatest(r.janela_ate, max(at)) as ends
-		from affected, (select janela_de, janela_ate from reprocessamento where id = $1) r group by r.janela_de, r.janela_ate)
-	select least(floor(extract(epoch from at - begins) * $3::int / greatest(extract(epoch from ends - begins), 0.001)), $3 - 1)::int
-		as index, count(*) as n, first, last, begins, ends
+		select min(at) as first, max(at) as last,
+			least((select janela_de from reprocessamento where id = $1), min(at)) as begins,
+			greatest((select janela_ate from reprocessamento where id = $1), max(at)) as ends
+		from affected)
+	select least($3::int - 1, floor(
+			extract(epoch from at - begins) * $3 / greatest(extract(epoch from ends - begins), 0.001)))::int as index,
+		count(*) as n, first, last, begins, ends
 	from affected, span group by 1, 3, 4, 5, 6`
 
 const marksSQL = `
@@ -56,12 +59,14 @@ func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeli
 		corrections = append(corrections, kind)
 	}
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-		columns, err := db.Collect(ctx, tx, pgx.RowToStructByName[column], timelineSQL, r.ID, corrections, change.Columns)
+		columns, err := db.Collect(ctx, tx, pgx.RowToStructByName[column], timelineSQL, r.ID, corrections,
+			change.Columns)
 		if err != nil || len(columns) == 0 {
 			return err
 		}
 		c := columns[0]
-		t = change.Timeline{From: c.Begins, To: c.Ends, First: c.First, Last: c.Last, Counts: make([]int64, change.Columns)}
+		t.From, t.To, t.First, t.Last = c.Begins, c.Ends, c.First, c.Last
+		t.Counts = make([]int64, change.Columns)
 		for _, c := range columns {
 			t.Counts[c.Index] = c.N
 		}

@@ -171,7 +171,8 @@ func (t Tolerance) Allows(f Findings) bool {
 		return false
 	}
 	return f.Missing <= t.Missing && f.OtherValue+f.Unwanted <= t.OtherValue &&
-		f.Wrong+f.Absent+f.Unexplained <= t.State && f.Failures <= t.Failures && (f.Usual == 0 || t.EmptyDay) && !f.Unfinished
+		f.Wrong+f.Absent+f.Unexplained <= t.State && f.Failures <= t.Failures &&
+		(f.Usual == 0 || t.EmptyDay) && !f.Unfinished
 }
 
 // Lacks returns the reasons why a replay is partial, except those that its verdict judges.

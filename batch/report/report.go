@@ -96,7 +96,8 @@ func OfReplay(ctx context.Context, pool *pgxpool.Pool, st *store.Store, id strin
 	if r.Undecided, err = st.Undecided(ctx, id); err != nil {
 		return Report{}, err
 	}
-	if r.Timeline, err = st.Timeline(ctx, r.Replay); err != nil {
+	r.Timeline, err = st.Timeline(ctx, r.Replay)
+	if err != nil {
 		return Report{}, err
 	}
 	if c, err := st.Change(ctx, r.Handler); err == nil && c.Simulation == id && c.NeedsPerson() {

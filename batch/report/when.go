@@ -31,7 +31,8 @@ func (w writer) whenChart(t change.Timeline) *whenChart {
 	}
 	for i, n := range t.Counts {
 		if n > 0 {
-			c.Bars = append(c.Bars, bar{X: float64(i) * width, Y: barHeight(n, most), Width: width - 2, Label: w.number(n)})
+			x := float64(i) * width
+			c.Bars = append(c.Bars, bar{X: x, Y: barHeight(n, most), Width: width - 2, Label: w.number(n)})
 		}
 	}
 	for _, at := range t.Changes {

@@ -17,8 +17,8 @@ import (
 // ErrRedeployed, as the cause of a daemon's end, says that the process goes on with a new daemon.
 var ErrRedeployed = errors.New("the code of a handler was replaced")
 
-// Replaced gives a daemon a way to tell that a deploy has replaced its code. It then fires no slot that queues a replay,
-// and leaves those to its successor.
+// Replaced gives a daemon a way to tell that a deploy has replaced its code. It then fires no slot that queues a
+// replay, and leaves those to its successor.
 func (r *Runner) Replaced(is func(context.Context) bool) { r.replaced = is }
 
 // NoteBroken records that the new code of some checked handlers does not start.
@@ -31,7 +31,8 @@ func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedu
 	}
 	w := deploy.Watcher{Pool: pool, Store: st, Log: log, Loaded: now}
 	for _, s := range schedules {
-		s.Watches = slices.DeleteFunc(slices.Clone(s.Watches), func(h store.Watch) bool { return broken[h.Handler] == nil })
+		s.Watches = slices.DeleteFunc(slices.Clone(s.Watches),
+			func(h store.Watch) bool { return broken[h.Handler] == nil })
 		w.Watch([]store.Schedule{s})
 	}
 	return w.Notice(ctx, broken)

@@ -40,7 +40,8 @@ func TrustedWith(path string, uid int) error {
 			return nil //nolint:nilerr // it leads nowhere
 		}
 		if inside.add(at, info, who, o); link || inside.Write != nil { // perhaps a folder between hides it
-			if inside, _, err = o.follow(at); err != nil {
+			inside, _, err = o.follow(at)
+			if err != nil {
 				return err
 			}
 		}

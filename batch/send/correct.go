@@ -215,7 +215,8 @@ func (t *sentEffect) begun() bool {
 // allows reports whether an accepted change lets an effect stay as it was told.
 func (w *work) allows(event int, kind string, told, truth json.RawMessage) bool {
 	p := &w.chunk[event]
-	return w.accepts.Before(p) && w.accepts.Allows(p, replay.StoredKind(w.Rules, kind), accepted.OfContents(told, truth))
+	return w.accepts.Before(p) &&
+		w.accepts.Allows(p, replay.StoredKind(w.Rules, kind), accepted.OfContents(told, truth))
 }
 
 // keepAccepted takes the effects for right that differ as an accepted change allows.

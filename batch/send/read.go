@@ -22,7 +22,8 @@ func (s *Sender) read(ctx context.Context, w *work) error {
 
 // findOwed finds what the events still owe: their effects and corrections, each under the rule of its own kind.
 func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, context.Context, *work) error) (err error) {
-	if w.accepts, err = w.Accepted.For(ctx, s.Pool, w.Table, w.chunk); err != nil {
+	w.accepts, err = w.Accepted.For(ctx, s.Pool, w.Table, w.chunk)
+	if err != nil {
 		return err
 	}
 	for {

@@ -12,8 +12,8 @@ const newestEventSQL = `
 	select max(ocorrido_em) from evento_arquivado
 	where ocorrido_em > '-infinity' and ocorrido_em <= $1::timestamptz + interval '1 hour'`
 
-// usualAgeSQL takes the median age of the newest event at this time of the last five weeks, in seconds: a shop may close
-// on weekends. An age of a week or more is an outage, and never usual.
+// usualAgeSQL takes the median age of the newest event at this time of the last five weeks, in seconds: a shop may
+// close on weekends. An age of a week or more is an outage, and never usual.
 const usualAgeSQL = `
 	select coalesce(extract(epoch from percentile_disc(0.5) within group (order by age)), 0)::float8
 	from generate_series(1, 5) weeks, lateral (select $1::timestamptz - weeks * interval '168 hours' as at) w, lateral (

@@ -41,7 +41,8 @@ func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, end
 	if err != nil {
 		return r, nil, err
 	}
-	if c.NewID, err = s.nameAgain(ctx, c, simulation, earlier); err != nil {
+	c.NewID, err = s.nameAgain(ctx, c, simulation, earlier)
+	if err != nil {
 		return r, nil, err
 	}
 	q, apply, err := s.approval(ctx, simulation.ID, c.NewID, c.Limits, c.Accepted, true)
@@ -72,10 +73,13 @@ func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, end
 }
 
 // nameAgain returns the id of the new apply. It refuses to lift the limit of a canary unasked.
-func (s *Store) nameAgain(ctx context.Context, c Carry, simulation replay.Replay, earlier []replay.Replay) (string, error) {
+func (s *Store) nameAgain(ctx context.Context, c Carry, simulation replay.Replay, earlier []replay.Replay) (
+	string, error,
+) {
 	name := replay.NameOfApply(simulation.ID, "apply")
 	for _, old := range earlier {
-		if name = old.ID; old.Limits.Effects > 0 && c.Limits == nil {
+		name = old.ID
+		if old.Limits.Effects > 0 && c.Limits == nil {
 			return "", bilingual.Errorf(
 				"%s is a canary: say with --limit-effects how many more effects may be sent, or 0 for all: %w",
 				"%s é um canário: diga com --limit-effects quantos efeitos mais podem sair, ou 0 para todos: %w",

@@ -100,7 +100,8 @@ const doubtSQL = `
 
 // doubt reports whether the code of a simulation's handler is in doubt, and whether its approver has to accept that.
 func (s *Store) doubt(ctx context.Context, id string) (doubted, binds bool, err error) {
-	if err = s.pool.QueryRow(ctx, doubtSQL, id).Scan(&binds); db.IsNoRows(err) {
+	err = s.pool.QueryRow(ctx, doubtSQL, id).Scan(&binds)
+	if db.IsNoRows(err) {
 		return false, false, nil
 	}
 	return err == nil, binds, err

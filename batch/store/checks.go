@@ -119,7 +119,8 @@ func freeID(ctx context.Context, q db.Querier, id string) (string, error) {
 }
 
 func (s *Store) queueAgain(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (_ string, err error) {
-	if q.ID, err = freeID(ctx, tx, q.ID); err != nil {
+	q.ID, err = freeID(ctx, tx, q.ID)
+	if err != nil {
 		return "", err
 	}
 	return s.queueCheck(ctx, tx, c, q)
@@ -172,8 +173,12 @@ func (s *Store) Redeploy(ctx context.Context, handler string, before time.Time) 
 	}
 	for _, r := range list {
 		moved := s.Mismatch(r)
-		if !replay.OnlyCode(moved) && (r.Mode == replay.Apply || !slices.ContainsFunc(moved, replay.Difference.OfCode)) ||
-			r.PlannedAt != nil && (r.Mode == replay.Apply || r.State == replay.Paused) {
+		follows := replay.OnlyCode(moved) && r.PlannedAt == nil // an apply keeps its rules, and what it has begun
+		if r.Mode == replay.Simulate {
+			follows = slices.ContainsFunc(moved, replay.Difference.OfCode) &&
+				(r.PlannedAt == nil || r.State != replay.Paused)
+		}
+		if !follows {
 			continue
 		}
 		if served, err := s.served(ctx, r); err != nil {
@@ -205,10 +210,12 @@ func (s *Store) redeploy(ctx context.Context, r replay.Replay) error {
 
 // QueueIn queues a simulation in the caller's transaction, under an id that is free.
 func (s *Store) QueueIn(ctx context.Context, tx pgx.Tx, q replay.Request) (_ replay.Replay, err error) {
-	if q.ID, err = freeID(ctx, tx, q.ID); err != nil {
+	q.ID, err = freeID(ctx, tx, q.ID)
+	if err != nil {
 		return replay.Replay{}, err
 	}
-	if q, err = s.complete(q); err != nil {
+	q, err = s.complete(q)
+	if err != nil {
 		return replay.Replay{}, err
 	}
 	return s.insertNew(ctx, tx, q, replay.Replay{Rules: s.rules, Meaning: s.meanings[q.Handler]})

@@ -127,11 +127,13 @@ func (s *Store) ApprovalPreview(ctx context.Context, id, newID string) (replay.A
 		p.Effects = r.Summary.Effects
 	}
 	p.Moved = s.Differences(r)
-	if p.Drift, err = s.drift(ctx, r); err != nil {
+	p.Drift, err = s.drift(ctx, r)
+	if err != nil {
 		return p, err
 	}
 	doubted, binds, err := s.doubt(ctx, id)
-	if p.Doubted = binds; doubted {
+	p.Doubted = binds
+	if doubted {
 		p.Drift = slices.Insert(p.Drift, 0, message.CodeInDoubt(r.Handler))
 	}
 	return p, err

@@ -14,8 +14,8 @@ import (
 // Replays that ended in the last day are reported; a runner that was down for longer sends no old news. The row is
 // marked in the transaction that inserts the jobs, so each end is reported once.
 //
-// A check is also reported whenever its finding opens, unless that only repeats the failure of its simulation. So is the
-// simulation of an open change of code.
+// A check is also reported whenever its finding opens, unless that only repeats the failure of its simulation. So is
+// the simulation of an open change of code.
 const takeEndedSQL = `
 	with ended as (
 		update reprocessamento set relatado_em = terminado_em

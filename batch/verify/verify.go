@@ -144,7 +144,8 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 		return report, nil
 	}
 	err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) (err error) {
-		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, found.FirstPosition, found.LastPosition, 100)
+		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, found.FirstPosition, found.LastPosition,
+			100)
 		return err
 	})
 	return report, err

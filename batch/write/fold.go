@@ -72,7 +72,8 @@ func (w *Writer) foldPart(ctx context.Context, tx pgx.Tx, r *Target, part int) (
 		return KeepFolded(ctx, tx, r.Execution, scoped)
 	}
 	f := projection.NewFolder(r.Handler, r.Table, r.Scope, w.chunk, keep)
-	if ended, history, err = fold(ctx, tx, f, threads); err != nil {
+	ended, history, err = fold(ctx, tx, f, threads)
+	if err != nil {
 		return s, nil, nil, err
 	}
 	return s, ended, history, r.Accepted.KeepStates(ctx, tx, r.Table, ended)

@@ -20,9 +20,10 @@ type Target struct {
 	Table     *state.Table // nil: the handler has effects only
 	Events    *projection.Reader
 	Rules     map[string]replay.Rule
-	Accepted  accepted.Changes // results from before these stay as they are
-	Borders   Borders          // shards of the stored results
-	Reached   int64            // checkpoint of a live consumer: the fold of a late event includes those that overtook it
+	Borders   Borders // shards of the stored results
+	Reached   int64   // checkpoint of a live consumer: the fold of a late event includes those that overtook it
+
+	Accepted accepted.Changes // results from before these stay as they are
 }
 
 // Writer writes states.

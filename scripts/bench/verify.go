@@ -95,7 +95,8 @@ func (b *bench) verifies(config string) []side {
 			if err := json.Unmarshal(out, &r); err != nil {
 				return err
 			}
-			if e := r.Effects[seedsql.NotifySeller]; r.Events != t.events || e.Done != b.paid || r.WrongN+e.Differs > 0 {
+			e := r.Effects[seedsql.NotifySeller]
+			if r.Events != t.events || e.Done != b.paid || r.WrongN+e.Differs > 0 {
 				return fmt.Errorf("not all events were found right: %s", out)
 			}
 			return nil

@@ -57,7 +57,8 @@ func digest(folder string, patterns []string) (digests, error) {
 }
 
 func (w *walk) all(folder string) (err error) {
-	if w.root, err = resolve(folder); err != nil {
+	w.root, err = resolve(folder)
+	if err != nil {
 		return err
 	}
 	target, notLink := os.Readlink(folder)
@@ -167,7 +168,8 @@ func (w *walk) file(at, name string, linked bool) error {
 	if !linked {
 		fmt.Fprintf(w.asWritten, "%q %x\n", name, content)
 	}
-	if w.files, w.bytes = w.files+1, w.bytes+size; w.files > maxFiles || w.bytes > maxBytes {
+	w.files, w.bytes = w.files+1, w.bytes+size
+	if w.files > maxFiles || w.bytes > maxBytes {
 		return bilingual.Errorf(
 			"%s has more than %d files or %d MB: it must hold the handler's code only, or name that in files",
 			"%s tem mais de %d arquivos ou %d MB: ali só deve haver o código do manipulador, ou indique-o em files",

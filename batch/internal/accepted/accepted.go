@@ -170,7 +170,8 @@ func (c Changes) KeepStates(ctx context.Context, q db.Querier, t *state.Table, c
 		case t.Integer():
 			p.Value = *d.Before
 		default:
-			if p.Value, p.Values, err = t.FromStored(d.BeforeState); err != nil {
+			p.Value, p.Values, err = t.FromStored(d.BeforeState)
+			if err != nil {
 				return fmt.Errorf("accepted state of %s: %w", d.OrderID, err)
 			}
 		}

@@ -29,7 +29,8 @@ const (
 				from (
 					select pedido_id, versao from evento_arquivado e
 					where e.tipo = any($8::text[]) and` + query.InScope + `
-						and not exists (select from reprocessamento_falha where execucao_id = $7 and posicao = e.posicao)
+						and not exists (
+							select from reprocessamento_falha where execucao_id = $7 and posicao = e.posicao)
 					offset 0) e,
 					lateral (select * from %[1]s c where c.%[2]s = %[4]s offset 0) c
 				where c.%[3]s > e.versao and not exists (

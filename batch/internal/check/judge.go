@@ -88,7 +88,8 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 	var types []string
 	if finished(r) { // else it has no diff, and may have failed for want of its table
 		v.Events = r.Summary.Events
-		if types, table, err = tableOf(ctx, reader, r); err != nil {
+		types, table, err = tableOf(ctx, reader, r)
+		if err != nil {
 			return err
 		}
 	}

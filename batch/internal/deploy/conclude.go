@@ -142,12 +142,14 @@ func (w *Watcher) conclude(ctx context.Context, h *watched) (moved bool, err err
 			return err
 		}
 		// A person has decided, or an apply has ended, since some day was compared.
-		if moved = slices.ContainsFunc(v.days, func(d day) bool { return v.needs(d, time.Time{}) == compare }); moved {
+		moved = slices.ContainsFunc(v.days, func(d day) bool { return v.needs(d, time.Time{}) == compare })
+		if moved {
 			return nil
 		}
 		s := v.sum()
 		state := v.next(s.Differences)
-		if moved, err = w.record(ctx, tx, v, s, state); err != nil || state != change.Open {
+		moved, err = w.record(ctx, tx, v, s, state)
+		if err != nil || state != change.Open {
 			return err
 		}
 		queued, err := w.simulate(ctx, tx, v, s)
@@ -202,8 +204,8 @@ func (w *Watcher) simulate(ctx context.Context, tx pgx.Tx, v version, s summary)
 		}
 	}
 	var serves bool
-	err = tx.QueryRow(ctx, servesSQL, v.facts.Number, s.Differences.First, s.Differences.Last, s.unsettled == 0, compared).
-		Scan(&serves)
+	err = tx.QueryRow(ctx, servesSQL, v.facts.Number, s.Differences.First, s.Differences.Last, s.unsettled == 0,
+		compared).Scan(&serves)
 	if err != nil || serves {
 		return false, err
 	}

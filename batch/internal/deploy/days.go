@@ -78,12 +78,13 @@ const (
 	keepSQL = `
 		insert into mudanca_dia as d (mudanca, dia, fim, lidos, posicao, eventos, valores, forma, resultado, lido_em,
 			contado_em, comparado_em)
-		select numero, @from, @to, @read, @last, @events, @values, @shape, @result::jsonb, @at::timestamptz, @at::timestamptz,
-			case when @compared then @at::timestamptz end
+		select numero, @from, @to, @read, @last, @events, @values, @shape, @result::jsonb,
+			@at::timestamptz, @at::timestamptz, case when @compared then @at::timestamptz end
 		from mudanca where numero = @change and substituida_em is null
 		on conflict (mudanca, dia) do update
-		set (fim, lidos, posicao, eventos, valores, forma, lido_em, contado_em) = (excluded.fim, excluded.lidos,
-				excluded.posicao, excluded.eventos, excluded.valores, excluded.forma, excluded.lido_em, excluded.contado_em),
+		set (fim, lidos, posicao, eventos, valores, forma, lido_em, contado_em) = (
+				excluded.fim, excluded.lidos, excluded.posicao, excluded.eventos, excluded.valores, excluded.forma,
+				excluded.lido_em, excluded.contado_em),
 			resultado = case when @compared then excluded.resultado else d.resultado end,
 			comparado_em = coalesce(excluded.comparado_em, d.comparado_em)
 		where d.lido_em <= excluded.lido_em or d.lido_em > clock_timestamp()`
@@ -92,13 +93,16 @@ const (
 // read reads a handler's current change, if this process has its code.
 func (w *Watcher) read(ctx context.Context, q db.Querier, h *watched) (v version, err error) {
 	v.watched = h
-	if v.facts, err = db.One[facts](ctx, q, factsSQL, h.Handler, h.Code); err != nil {
+	v.facts, err = db.One[facts](ctx, q, factsSQL, h.Handler, h.Code)
+	if err != nil {
 		return v, err
 	}
-	if v.Change, err = query.ReadChange(ctx, q, change.Change{Number: v.facts.Number}.Name()); err != nil {
+	v.Change, err = query.ReadChange(ctx, q, change.Change{Number: v.facts.Number}.Name())
+	if err != nil {
 		return v, err
 	}
-	if v.earlier, err = past.Versions(ctx, q, h.Handler, v.facts.Number); err != nil {
+	v.earlier, err = past.Versions(ctx, q, h.Handler, v.facts.Number)
+	if err != nil {
 		return v, err
 	}
 	v.days, err = db.Collect(ctx, q, pgx.RowToStructByName[day], daysSQL, v.facts.Number)
@@ -199,17 +203,19 @@ func (w *Watcher) compareDay(ctx context.Context, v version, was day, compares b
 	}
 	var known []past.Known
 	if compares && was.ComparedAt == nil {
-		if known, err = past.KnownOf(ctx, w.Pool, v.earlier, was.From, was.To); err != nil {
+		known, err = past.KnownOf(ctx, w.Pool, v.earlier, was.From, was.To)
+		if err != nil {
 			return err
 		}
 	}
+	first := int64(-replay.MaxPosition)
 	own := past.Probe{From: was.From, To: was.To, UpTo: math.MaxInt64}
 	c := past.Comparer{
 		Pool: w.Pool, Ledger: effects, Handler: h, Handlers: w.Store.Handlers(), Table: table, Rules: w.Rules,
 	}
 	found, err := c.Run(ctx, past.Query{
 		Scope:      replay.Scope{From: &was.From, To: &was.To},
-		Within:     &replay.Scope{From: &v.From, To: &v.To, FirstPos: new(int64(-replay.MaxPosition)), LastPos: &v.Position},
+		Within:     &replay.Scope{From: &v.From, To: &v.To, FirstPos: &first, LastPos: &v.Position},
 		PrintsOnly: !compares, Probes: append(past.ProbesOf(known), own), Lag: v.Lag,
 	})
 	if err != nil {

@@ -70,8 +70,8 @@ const (
 		update mudanca set substituida_em = clock_timestamp(), restante = restante - 'Examples' where numero = $1`
 	insertSQL = `
 		insert into mudanca (manipulador, codigo, desde, posicao, janela_de, janela_ate, dias, erro, estado, duvidosa)
-		select @handler, @code, @since::timestamptz, coalesce((select max(posicao) from evento_arquivado), 0), @from, @to,
-			@days, nullif(@error, ''), case when @error = '' then 'comparando' else 'falhou' end,
+		select @handler, @code, @since::timestamptz, coalesce((select max(posicao) from evento_arquivado), 0),
+			@from, @to, @days, nullif(@error, ''), case when @error = '' then 'comparando' else 'falhou' end,
 			@since::timestamptz is not null`
 )
 
@@ -105,7 +105,7 @@ func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watched, broken erro
 	switch was, err := db.One[current](ctx, tx, currentSQL, h.Handler); {
 	case db.IsNoRows(err):
 		if broken != nil {
-			return nil // no deploy is known to have broken it
+			return nil //nolint:nilerr // no deploy is known to have broken it
 		}
 	case err != nil:
 		return err
@@ -148,7 +148,8 @@ func (w *Watcher) Tend(ctx context.Context, r Round) (moved bool, err error) {
 	defer effects.Close()
 	for _, h := range w.handlers {
 		did, failed := w.tend(ctx, r, h, effects)
-		if moved = moved || did; failed != nil {
+		moved = moved || did
+		if failed != nil {
 			err = errors.Join(err, fmt.Errorf("compare the code of %s: %w", h.Handler, failed))
 		}
 	}
@@ -163,14 +164,16 @@ func (w *Watcher) tend(ctx context.Context, r Round, h *watched, effects *ledger
 	if err != nil {
 		return false, err
 	}
-	if moved, err = w.Store.Redeploy(ctx, h.Handler, w.Loaded); err != nil || moved {
+	moved, err = w.Store.Redeploy(ctx, h.Handler, w.Loaded)
+	if err != nil || moved {
 		return moved, err // the night's check goes first
 	}
 	done, err := w.compareDays(ctx, r, v, effects)
 	if err != nil || !done {
 		return false, err
 	}
-	if moved, err = w.conclude(ctx, h); err != nil {
+	moved, err = w.conclude(ctx, h)
+	if err != nil {
 		return false, err
 	}
 	for _, name := range h.schedules {

@@ -138,7 +138,8 @@ func (p *part) readLedger(ctx context.Context, tx pgx.Tx, chunk []projection.Eve
 		var hash, content pgtype.DriverBytes
 		if _, err := pgx.ForEachRow(rows, []any{&n, &hash, &content}, func() error {
 			e := &chunk[places[n]]
-			if right[places[n]] = wants(e, kind, hash, content); !right[places[n]] {
+			right[places[n]] = wants(e, kind, hash, content)
+			if !right[places[n]] {
 				others = append(others, ledger.Key(e.ID, kind))
 			}
 			return nil
@@ -196,8 +197,8 @@ func sameJSON(stored, wanted []byte) bool {
 }
 
 func scanEntry(row pgx.CollectableRow) (e ledger.Entry, err error) {
-	err = row.Scan(&e.Key, &e.EventID, &e.Kind, &e.Execution, &e.State, &e.Result, &e.MayHaveLeft, (*[]byte)(&e.Content),
-		&e.Hash, &e.Since)
+	err = row.Scan(&e.Key, &e.EventID, &e.Kind, &e.Execution, &e.State, &e.Result, &e.MayHaveLeft,
+		(*[]byte)(&e.Content), &e.Hash, &e.Since)
 	e.Part = ledger.PartOf(e.Key)
 	return e, err
 }
@@ -212,7 +213,8 @@ func (p *part) judgeSettled(w wanted, entry ledger.Entry, rec record, rule accep
 		count.Refused++
 		return
 	default:
-		if count.Done++; !entry.WasSent() {
+		count.Done++
+		if !entry.WasSent() {
 			return
 		}
 		if entry.ContentUnknown() && string(w.Content) != "null" {
@@ -272,7 +274,8 @@ func (p *part) judgeUnwanted(e *projection.Event, entry ledger.Entry, rec record
 	case rule.Allows(e, kind, differences):
 		p.Omitted.Accepted++
 	default:
-		if p.Presence.Unwanted++; unsettled {
+		p.Presence.Unwanted++
+		if unsettled {
 			p.Unsettled++
 		}
 		p.note(&p.Presence, e, entry.Key, kind, differences, nil)
@@ -300,7 +303,8 @@ func (p *part) judgeOpen(ctx context.Context, tx pgx.Tx, open []wanted) error {
 	var versions map[string]int64
 	if len(ifWritten) > 0 {
 		var err error
-		if versions, err = db.Pairs[string, int64](ctx, tx, p.Table.Versions, ifWritten); err != nil {
+		versions, err = db.Pairs[string, int64](ctx, tx, p.Table.Versions, ifWritten)
+		if err != nil {
 			return err
 		}
 	}
@@ -340,7 +344,7 @@ func (p *part) countReserved(ctx context.Context, reserved []ledger.Effect) erro
 	for i, s := range statuses {
 		p.Omitted.Lag++
 		switch count := p.effects(reserved[i].Kind); s.Standing {
-		case ledger.InFlight, ledger.NeedsReview, ledger.AlreadyDone, ledger.AlreadyUncertain: // also since the snapshot
+		case ledger.InFlight, ledger.NeedsReview, ledger.AlreadyDone, ledger.AlreadyUncertain: // done since
 			count.InFlight++
 		default:
 			count.Missing++

@@ -98,7 +98,8 @@ func (p *part) failed(e *projection.Event) {
 		p.Omitted.Purged++
 		return
 	}
-	if p.Poison++; e.Unasked {
+	p.Poison++
+	if e.Unasked {
 		p.Omitted.Unreadable++
 		return
 	}
@@ -132,7 +133,8 @@ func (p *part) fold(ctx context.Context, tx pgx.Tx, chunk []projection.Event) er
 	}
 	ended := projection.Ended(threads)
 	if p.Within != nil {
-		if ended, err = p.lastHere(ctx, tx, ended); err != nil {
+		ended, err = p.lastHere(ctx, tx, ended)
+		if err != nil {
 			return err
 		}
 	}

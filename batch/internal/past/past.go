@@ -96,10 +96,12 @@ func (c *Comparer) run(ctx context.Context, tx pgx.Tx, q Query) (r Result, err e
 		return r, err
 	}
 	common := part{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), read: new(atomic.Int64)}
-	if common.moment, err = db.One[moment](ctx, tx, liveSQL, replay.LiveCheckpoint(c.Handler.Name())); err != nil {
+	common.moment, err = db.One[moment](ctx, tx, liveSQL, replay.LiveCheckpoint(c.Handler.Name()))
+	if err != nil {
 		return r, err
 	}
-	if common.accepted, err = accepted.OfHandler(ctx, tx, c.Handler.Name()); err != nil {
+	common.accepted, err = accepted.OfHandler(ctx, tx, c.Handler.Name())
+	if err != nil {
 		return r, err
 	}
 	parts := common.cut(all, c.workers(all))

@@ -51,9 +51,11 @@ func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch f
 			return err
 		}
 		a := again{simulation: simulation, part: &part{
-			Comparer: c, Query: Query{Scope: simulation.Scope, Watch: watch}, events: projection.NewReader(c.Handler, c.Table),
+			Comparer: c, Query: Query{Scope: simulation.Scope, Watch: watch},
+			events: projection.NewReader(c.Handler, c.Table),
 		}}
-		if a.accepted, err = accepted.OfReplay(ctx, tx, simulation.ID); err != nil {
+		a.accepted, err = accepted.OfReplay(ctx, tx, simulation.ID)
+		if err != nil {
 			return err
 		}
 		return a.compare(ctx, tx)
@@ -80,7 +82,8 @@ func (a *again) compare(ctx context.Context, tx pgx.Tx) error {
 		if len(chunk) == 0 {
 			break
 		}
-		if after, read = chunk[len(chunk)-1].Position, read+int64(len(chunk)); a.Watch != nil {
+		after, read = chunk[len(chunk)-1].Position, read+int64(len(chunk))
+		if a.Watch != nil {
 			a.Watch(read)
 		}
 		if err := a.chunk(ctx, tx, chunk); err != nil {
@@ -169,7 +172,9 @@ func (a *again) sameEffects(ctx context.Context, tx pgx.Tx, chunk []projection.E
 	return nil
 }
 
-func (a *again) simulated(ctx context.Context, tx pgx.Tx, events []projection.Event) (map[string]replay.DiffRow, error) {
+func (a *again) simulated(ctx context.Context, tx pgx.Tx, events []projection.Event) (
+	map[string]replay.DiffRow, error,
+) {
 	keys := make([]string, len(events))
 	for i := range events {
 		keys[i] = events[i].Order
@@ -204,7 +209,8 @@ func (a *again) sameStates(ctx context.Context, tx pgx.Tx, chunk []projection.Ev
 		case e.Version > *d.AfterVersion, e.Version == *d.AfterVersion && e.Delete != d.Deleted():
 			return unlike(e.Order)
 		case e.Version == *d.AfterVersion:
-			if a.rows++; !e.Delete {
+			a.rows++
+			if !e.Delete {
 				same = append(same, e)
 			}
 		}

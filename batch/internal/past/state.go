@@ -77,7 +77,8 @@ func (p *part) judgeState(e *projection.Event, d replay.DiffRow, rule accepted.R
 	}
 	var differences []accepted.Difference
 	if accepted.SameVersion(d) {
-		if differences = accepted.OfRow(p.Table, d); rule.Allows(e, "", differences) {
+		differences = accepted.OfRow(p.Table, d)
+		if rule.Allows(e, "", differences) {
 			p.Omitted.Accepted++
 			return
 		}

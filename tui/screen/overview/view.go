@@ -183,7 +183,8 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 	if out.verdict = verdictOf(m.night.Value, f); out.verdict != nil {
 		out.to = evidence(*out.verdict)
 	}
-	if out.change = changeOf(m.night.Value, f); out.change != nil && out.change.Simulation != "" {
+	out.change = changeOf(m.night.Value, f)
+	if out.change != nil && out.change.Simulation != "" {
 		out.to, out.leads = screen.Go{Screen: screen.Diff, Replay: out.change.Simulation}, true
 	}
 	if f.Command != showSchedules {
