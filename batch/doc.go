@@ -5,7 +5,7 @@
 //
 //	events come in     importer, source, sample
 //	what they mean     handler, jq, commission, projection
-//	replays            replay, store, engine, pace
+//	replays            replay, store, engine, pace, change
 //	state              state, write
 //	effects            send, provider, seed
 //	running            runner, schedule, process, clock, trace

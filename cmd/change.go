@@ -130,7 +130,7 @@ func newChangeDecision(a *app, decide changeDecision) *cobra.Command {
 func (a *app) decideChange(cmd *cobra.Command, c change.Change, note string, decide changeDecision) error {
 	ctx := cmd.Context()
 	if err := a.noted(ctx, func() error { return decide(a.opened, ctx, c, note) }); err != nil {
-		return err
+		return adviseRole(err, "operator")
 	}
 	c, err := a.opened.Change(ctx, c.Name())
 	if err != nil {

@@ -23,7 +23,7 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 	out.line(text.Text{"%s: %s", "%s: %s"}, c.Name(), c.Headline())
 	out.indent = "  "
 	if c.Since != nil {
-		out.fact(text.Text{"deployed", "implantado"}, text.Text{"between %s and %s", "entre %s e %s"}, c.Since, c.SeenAt)
+		out.fact(text.Text{"deployed", "implantou"}, text.Text{"between %s and %s", "entre %s e %s"}, c.Since, c.SeenAt)
 	}
 	if !c.NeedsPerson() && c.State != change.Comparing || c.ReplacedAt != nil {
 		out.fact(text.Text{"state", "estado"}, asIs, standing(c))
@@ -32,7 +32,7 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 		out.fact(text.Text{"error", "erro"}, asIs, strings.TrimRight(line, "\n"))
 	}
 	if c.Since != nil && c.State != change.Comparing && c.Error == "" {
-		out.fact(text.Text{"compared", "comparados"}, text.Text{"%s events since %s", "%s eventos desde %s"}, c.Events, c.From)
+		out.fact(text.Text{"compared", "comparou"}, text.Text{"%s events since %s", "%s eventos desde %s"}, c.Events, c.From)
 		shown := c.Comparison
 		if shown.Differences.Count() == 0 {
 			shown.Differences = c.Found
@@ -105,7 +105,7 @@ func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
 		return
 	}
 	if c.Doubted {
-		s.under(asIs, message.Unbacked())
+		s.fact(text.Text{"in doubt", "em dúvida"}, asIs, message.Unbacked())
 	}
 	way(text.Text{
 		"If the new code is wrong, deploy a fix.", "Se o código novo está errado, implante uma correção.",
@@ -116,7 +116,7 @@ func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
 			approve += " --accept " + change.Key
 		}
 		way(text.Text{"If the past is wrong, repair all of it:", "Se o passado está errado, repare-o todo:"}, approve)
-	} else {
+	} else if c.Differences.Unproven == 0 {
 		way(text.Text{
 			"A repair would change nothing: these effects have no correction or retraction.",
 			"Um reparo nada mudaria: estes efeitos não têm correção nem retratação.",
@@ -125,8 +125,7 @@ func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
 	if c.Acceptable() {
 		way(text.Text{"If the change is meant from now on:", "Se a mudança vale daqui em diante:"},
 			"reprise change accept "+handler+" --note "+s.S(text.Text{"TEXT", "TEXTO"}))
-	} else {
-		way(text.Text{"If it needs no repair:", "Se não precisa de reparo:"},
-			"reprise change acknowledge "+handler+" --note "+s.S(text.Text{"TEXT", "TEXTO"}))
 	}
+	way(text.Text{"To close the finding and do nothing else:", "Para só fechar o achado:"},
+		"reprise change acknowledge "+handler+" --note "+s.S(text.Text{"TEXT", "TEXTO"}))
 }

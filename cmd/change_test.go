@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/verify"
@@ -387,4 +388,83 @@ func TestP21_Change_Database(t *testing.T) {
 		t.Errorf("%d records", n)
 	}
 	refused(`update mudanca set aceito_ate = 99 where numero = 3`, `update mudanca set aceito = null where numero = 3`)
+}
+
+// TestP21_Change_Unproven: a record that cannot judge the new results does not clear them.
+func TestP21_Change_Unproven(t *testing.T) {
+	const effect = `effects: [{kind: "notificar-vendedor", content: {$fee, $text}}]`
+	for name, code := range map[string]string{
+		"an accepted member": `(.payload.cents / 10) as $fee | "undefined" as $text` + feeResult,
+		"no state":           feeText + ` | {` + effect + `}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(3, 2)
+			m.pass()
+			m.deploy(feeText + feeResult)
+			m.pass(status.Change)
+			m.want(exitDone, "change", "accept", "--note", "friendlier")
+			m.pass()
+			m.deploy(feeText + feeResult + " # a comment")
+			m.want(exitDone, "verify", "--fail-on-difference")
+			m.pass()
+
+			m.deploy(code)
+			m.answers("verify --fail-on-difference", exitPartial, "4 results may differ")
+			m.pass(status.Change)
+			if c := m.wantChange(change.Open, 4); !c.Doubted || c.Simulation != "" {
+				t.Errorf("%+v", c)
+			}
+			m.answers("change show", exitDone, "the record cannot show which are right")
+			m.want(exitDone, "change", "acknowledge", "--note", "looked at it")
+			m.pass()
+		})
+	}
+}
+
+// TestP21_Change_AcceptOrRepair: whatever was queued before an acceptance does not rewrite what it protects.
+func TestP21_Change_AcceptOrRepair(t *testing.T) {
+	m := newTeam(t, `
+[[schedule]]
+name = "mend"
+spec = "30 3 29 2 *"
+task = "queue"
+mode = "apply"`)
+	m.trade(1, 3)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.want(exitDone, "schedule", "run", "mend")
+	m.pass(status.Change)
+	shown := m.change().Simulation
+	m.want(exitDone, "replay", "approve", shown, "--id", "repair", "--accept", "change")
+	m.answers("change accept --note meant", exitRefused, "the apply repair would go on")
+	m.want(exitDone, "replay", "cancel", "repair")
+	m.want(exitDone, "change", "accept", "--note", "meant")
+	m.answers("replay approve "+shown, exitRefused, "was accepted after this simulation")
+	m.pass()
+	if state := m.state("mend-" + m.date(1)); state != string(replay.Done) {
+		t.Errorf("the scheduled apply is %s", state)
+	}
+	m.wantCorrected()
+	if n := m.int(`select count(*) from fees where text = 'fee'`); n != 3 {
+		t.Errorf("%d rows keep their text", n)
+	}
+}
+
+func TestP21_Change_DiscardedCorrection(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
+	m.provider.Script("ev-1:corrigir~1", faultprovider.ActThenDrop)
+	m.run("run", "--once")
+	m.wantChange(change.Open, 1)
+	m.exec(`update efeito_aplicado set tentativa_em = tentativa_em - interval '1 hour',
+		atualizado_em = atualizado_em - interval '1 hour', reservada_ate = reservada_ate - interval '1 hour',
+		quarentena_ate = quarentena_ate - interval '1 hour' where estado <> 'concluido'`)
+	m.want(exitDone, "review", "decide", "ev-1:corrigir~1", "discard", "--note", "told by phone")
+	m.pass()
+	m.wantChange(change.Repaired, 0)
 }

@@ -86,6 +86,7 @@ type Omitted struct {
 	Unknown     int64 `json:",omitempty"` // effects that were sent with a content that is not stored
 	Suppressed  int64 `json:",omitempty"` // effects of kinds that are not sent
 	Unexplained int64 `json:",omitempty"` // rows with a version that no archived event has
+	Stateless   int64 `json:",omitempty"` // rows with the version of an event that gives no state
 	Accepted    int64 `json:",omitempty"` // results that differ as an accepted change allows
 }
 
@@ -97,6 +98,7 @@ func (o *Omitted) Add(more Omitted) {
 	o.Unknown += more.Unknown
 	o.Suppressed += more.Suppressed
 	o.Unexplained += more.Unexplained
+	o.Stateless += more.Stateless
 	o.Accepted += more.Accepted
 }
 
@@ -121,4 +123,13 @@ const (
 // Backed reports whether a settled version agrees with the compared one.
 func (c Comparison) Backed() bool {
 	return slices.ContainsFunc(c.Versions, func(v Version) bool { return v.Settled && v.Stance == Agrees })
+}
+
+// Prove keeps a comparison without differences from passing for agreement when the code is known to give other results
+// than every settled version, and the record cannot say which are right. It counts what was left out as unproven.
+func (c *Comparison) Prove() {
+	contradicts := slices.ContainsFunc(c.Versions, func(v Version) bool { return v.Stance == Contradicts })
+	if o := c.Omitted; contradicts && !c.Backed() && c.Differences.Count() == 0 {
+		c.Differences.Unproven = o.Unreadable + o.Unknown + o.Unexplained + o.Stateless + o.Accepted
+	}
 }

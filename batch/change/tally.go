@@ -18,6 +18,7 @@ type Tally struct {
 	Missing    int64 `json:",omitempty"` // effects that were not sent
 	Absent     int64 `json:",omitempty"` // keys without a state, or with that of an older event
 	Failures   int64 `json:",omitempty"` // events that the handler cannot process
+	Unproven   int64 `json:",omitempty"` // see [Comparison.Prove]
 
 	First, Last *time.Time      `json:",omitempty"` // when the affected events occurred
 	Hours       map[int64]int64 `json:",omitempty"` // differences by the hour of their event, counted from 1970
@@ -56,7 +57,7 @@ const (
 )
 
 // Count is the number of results that differ.
-func (t Tally) Count() int64 { return t.Acceptable() + t.Missing + t.Absent + t.Failures }
+func (t Tally) Count() int64 { return t.Acceptable() + t.Missing + t.Absent + t.Failures + t.Unproven }
 
 // Acceptable is the number of differences that accepting the change ends.
 func (t Tally) Acceptable() int64 { return t.Wrong + t.OtherValue + t.Unwanted }
@@ -138,6 +139,7 @@ func (t *Tally) Add(more Tally) {
 	t.Missing += more.Missing
 	t.Absent += more.Absent
 	t.Failures += more.Failures
+	t.Unproven += more.Unproven
 	if more.First != nil && more.Last != nil {
 		t.span(*more.First, *more.Last)
 	}

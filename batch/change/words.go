@@ -1,6 +1,8 @@
 package change
 
 import (
+	"strings"
+
 	"reprise.dev/reprise/batch/message"
 )
 
@@ -15,6 +17,8 @@ func (c Change) Headline() message.Message {
 		return message.CodeFirst(c.Handler)
 	case c.State == Harmless:
 		return message.CodeHarmless(c.Handler)
+	case c.Differences.Unproven > 0:
+		return message.CodeUnproven(c.Handler)
 	case c.State == Open || c.State == Acknowledged:
 		return message.CodeDiffers(c.Handler, c.Differences.Count())
 	}
@@ -24,7 +28,7 @@ func (c Change) Headline() message.Message {
 // Details are the few facts that go with the headline of a finding.
 func (c Change) Details() (said []message.Message) {
 	if c.State == Broken {
-		return []message.Message{message.Text(c.Error)}
+		return []message.Message{message.Text(strings.Join(strings.Fields(c.Error), " "))}
 	}
 	if d := c.Differences; d.First != nil && d.Last != nil {
 		said = append(said, message.Affected(*d.First, *d.Last))
@@ -44,6 +48,7 @@ func (t Tally) Counts() []message.Message {
 		{t.Missing, message.EffectsMissing},
 		{t.Absent, message.StatesBehind},
 		{t.Failures, message.Poison},
+		{t.Unproven, message.ResultsUnproven},
 	})
 }
 
@@ -56,6 +61,7 @@ func (o Omitted) Counts() []message.Message {
 		{o.Unknown, message.OmittedUnknown},
 		{o.Suppressed, message.OmittedSuppressed},
 		{o.Unexplained, message.StatesUnexplained},
+		{o.Stateless, message.OmittedStateless},
 		{o.Accepted, message.OmittedAccepted},
 	})
 }

@@ -283,7 +283,9 @@ func (c *Config) openBehindLinks() (warnings []error) {
 			continue
 		}
 		if err := secret.TrustedWith(target, uid); err != nil {
-			warnings = append(warnings, fmt.Errorf("handlers.%s.folder: %w", name, cmp.Or(errors.Unwrap(err), err)))
+			why := cmp.Or(errors.Unwrap(errors.Unwrap(err)), err) // without the word that it is refused
+			warnings = append(warnings, bilingual.Errorf("handlers.%s.folder: others can change the code: %w",
+				"handlers.%s.folder: outros podem alterar o código: %w", name, why))
 		}
 	}
 	return warnings

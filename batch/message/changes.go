@@ -1,6 +1,7 @@
 package message
 
 import (
+	"fmt"
 	"strings"
 	"time"
 )
@@ -13,6 +14,10 @@ const (
 	codeHarmless    Code = "codigo-igual"
 	codeDiffers     Code = "codigo-difere"
 	codeDiffered    Code = "codigo-diferia"
+	codeUnproven    Code = "codigo-sem-prova"
+	resultsUnproven Code = "resultados-sem-prova"
+	omitStateless   Code = "omitidos-sem-estado"
+	restartLive     Code = "reiniciar-ao-vivo"
 	unbacked        Code = "codigo-sem-apoio"
 	inDoubt         Code = "codigo-em-duvida"
 	doubtRefused    Code = "codigo-nao-aceito"
@@ -69,6 +74,22 @@ var changes = catalogue{
 			"o código de {h} mudou, e {n} resultados anteriores diferiam",
 		},
 	),
+	codeUnproven: says(
+		"the code of {h} gives other results than before, and the record cannot show which are right",
+		"o código de {h} dá outros resultados que antes, e o registro não mostra quais estão certos",
+	),
+	resultsUnproven: counts(
+		Words{"{n} result may differ, and cannot be compared", "{n} resultado pode diferir, e não há como comparar"},
+		Words{"{n} results may differ, and cannot be compared", "{n} resultados podem diferir, e não há como comparar"},
+	),
+	omitStateless: counts(
+		Words{"{n} order whose last event gives no state", "{n} pedido cujo último evento não dá estado"},
+		Words{"{n} orders whose last event gives no state", "{n} pedidos cujo último evento não dá estado"},
+	),
+	restartLive: says(
+		"the live consumer {processo} keeps the code that it started with: restart it after a deploy",
+		"o consumidor ao vivo {processo} fica com o código com que subiu: reinicie-o depois de uma implantação",
+	),
 	unbacked: says(
 		"no earlier version agrees with it, as is usual for a new bug",
 		"nenhuma versão anterior concorda com ele, como costuma acontecer com um bug novo",
@@ -89,8 +110,8 @@ var changes = catalogue{
 		Words{"{n} orders have another state", "{n} pedidos têm outro estado"},
 	),
 	statesBehind: counts(
-		Words{"{n} order has no state, or an older one", "{n} pedido está sem estado, ou com um mais antigo"},
-		Words{"{n} orders have no state, or an older one", "{n} pedidos estão sem estado, ou com um mais antigo"},
+		Words{"{n} order is not at its newest event", "{n} pedido não está no seu evento mais novo"},
+		Words{"{n} orders are not at their newest event", "{n} pedidos não estão no seu evento mais novo"},
 	),
 	memberDiffers: says("{nome}: {n}", "{nome}: {n}"),
 	memberSums: says(
@@ -162,6 +183,18 @@ func CodeDiffers(handler string, n int64) Message {
 
 func CodeDiffered(handler string, n int64) Message {
 	return say(codeDiffered, Args{"h": handler, "n": n})
+}
+
+// CodeUnproven: the code contradicts the earlier versions only in results that cannot be compared with the record.
+func CodeUnproven(handler string) Message { return say(codeUnproven, Args{"h": handler}) }
+
+func ResultsUnproven(n int64) Message { return say(resultsUnproven, Args{"n": n}) }
+
+func OmittedStateless(n int64) Message { return say(omitStateless, Args{"n": n}) }
+
+// RestartLive names a live consumer that has older code than a runner.
+func RestartLive(machine string, pid int) Message {
+	return say(restartLive, Args{"processo": fmt.Sprintf("%s:%d", machine, pid)})
 }
 
 // Unbacked: no settled version of the code agrees with the new one.

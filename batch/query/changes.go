@@ -79,9 +79,9 @@ func (s *Reader) Change(ctx context.Context, name string) (change.Change, error)
 const acceptedSQL = `
 	select r.reescreve, max(m.aceita_em)
 	from reprocessamento r join mudanca m on m.manipulador = r.manipulador and m.aceito is not null
-	where r.id = $1 and lower(r.faixa) <= m.aceito_ate and (r.modo = 'simular' or m.aceita_em < r.criado_em) group by 1`
+	where r.id = $1 and lower(r.faixa) <= m.aceito_ate and (m.aceita_em < r.iniciado_em) is not false group by 1`
 
-// Accepted says what a replay, or the apply of a simulation, does to the results from before an accepted change. The
+// Accepted says what a replay does to the results from before an accepted change. The
 // message is empty if it has none of those events.
 func (s *Reader) Accepted(ctx context.Context, id string) (message.Message, error) {
 	var rewrites bool

@@ -3,6 +3,7 @@ package status
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"reprise.dev/reprise/batch/message"
 )
@@ -35,7 +36,7 @@ func (r *reader) archive(ctx context.Context) error {
 		if err := r.tx.QueryRow(ctx, usualAgeSQL, r.At).Scan(&quiet); err != nil {
 			return fmt.Errorf("the usual age of the newest event: %w", err)
 		}
-		if r.At.Sub(*r.NewestEvent).Seconds() > limit.Seconds()+quiet {
+		if r.At.Sub(*r.NewestEvent).Seconds() > quiet+min(limit/2, 12*time.Hour).Seconds() {
 			f.What = message.ArchiveStale(*r.NewestEvent, limit)
 			r.need(f)
 		}

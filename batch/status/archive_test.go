@@ -16,10 +16,11 @@ func TestP16_Archive_QuietWeekends(t *testing.T) {
 		usual, now int // hours without events, up to this time of the week
 		stale      bool
 	}{
-		"a weekend":               {60, 60, false},
-		"a feed that died first":  {60, 100, true},
-		"a shop that never rests": {0, 60, true},
-		"an outage of weeks":      {0, 700, true},
+		"a weekend":                  {60, 60, false},
+		"a feed that died first":     {60, 100, true},
+		"a shop that rests at night": {10, 35, true},
+		"a shop that never rests":    {0, 60, true},
+		"an outage of weeks":         {0, 700, true},
 	} {
 		b := batchtest.New(t)
 		b.Exec(`insert into evento_arquivado select h, 'ev-' || h, 'T', 'P-' || h, 1, '{}', now() - h * interval '1 hour'

@@ -144,10 +144,14 @@ func (r *reader) compareSettings() {
 	current := slices.DeleteFunc(slices.Clone(r.Hosts), func(h replay.Host) bool { return h.Outdated })
 	for _, h := range current {
 		if moved := replay.DifferencesOf(current[0].Meanings, h.Meanings); len(moved) > 0 {
-			r.need(Finding{
+			f := Finding{
 				Kind: Settings, What: message.OtherSettings(h.Machine, h.PID, query.OtherValues(moved)),
 				Subject: h.Machine, Command: "reprise doctor",
-			})
+			}
+			if first := current[0]; first.Role == "live" && replay.OnlyCode(moved) {
+				f.Details = []message.Message{message.RestartLive(first.Machine, first.PID)}
+			}
+			r.need(f)
 		}
 	}
 	for i := range r.Hosts {

@@ -25,6 +25,12 @@ const (
 			estado = case when $4 then 'aceita' else estado end,
 			restante = case when $4 then '{}' else restante - '{Wrong,OtherValue,Unwanted,Members,Examples}'::text[] end
 		where numero = $1`
+	// A scheduled apply that has not begun will respect the acceptance.
+	repairingSQL = `
+		select r.id from reprocessamento r, mudanca m
+		where m.numero = $1 and r.manipulador = m.manipulador and r.modo = 'aplicar' and r.criado_em > m.vista_em
+			and r.estado not in ('concluido', 'cancelado') and r.revertido_em is null and not r.reescreve
+			and (r.iniciado_em is not null or r.simulacao_id is not null) order by r.criado_em`
 	acknowledgeChangeSQL = `
 		update mudanca set nota = $2, estado = 'reconhecida', duvidosa = false, restante = restante - 'Examples'
 		where numero = $1`
@@ -40,7 +46,17 @@ func (s *Store) AcceptChange(ctx context.Context, seen change.Change, note strin
 				"%s não tem valores diferentes a aceitar (%w); \"reprise change acknowledge\" fecha outros achados: %w",
 				c.Name(), asError(c), replay.ErrState)
 		}
-		_, err := tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(accepted.Of(c.Differences)),
+		repairing, err := db.Collect(ctx, tx, pgx.RowTo[string], repairingSQL, c.Number)
+		if err != nil {
+			return err
+		}
+		if len(repairing) > 0 {
+			return bilingual.Errorf(
+				"%s: the apply %s would go on rewriting the past; finish or cancel it first: %w",
+				"%s: a aplicação %s continuaria a regravar o passado; termine-a ou cancele-a antes: %w",
+				c.Name(), repairing[0], replay.ErrState)
+		}
+		_, err = tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(accepted.Of(c.Differences)),
 			c.Differences.Count() == c.Differences.Acceptable())
 		return err
 	})
@@ -105,4 +121,21 @@ func (s *Store) doubt(ctx context.Context, id string) (doubted, binds bool, err 
 		return false, false, nil
 	}
 	return err == nil, binds, err
+}
+
+const acceptedSinceSQL = `
+	select 'change-' || m.numero
+	from reprocessamento r join mudanca m on m.manipulador = r.manipulador and m.aceito is not null
+	where r.id = $1 and not r.reescreve and lower(r.faixa) <= m.aceito_ate and m.aceita_em > r.iniciado_em`
+
+// beforeAcceptance refuses a simulation that shows repairs which its apply would no longer make.
+func (s *Store) beforeAcceptance(ctx context.Context, id string) error {
+	since, err := db.Collect(ctx, s.pool, pgx.RowTo[string], acceptedSinceSQL, id)
+	if err != nil || len(since) == 0 {
+		return err
+	}
+	return bilingual.Errorf(
+		"%s was accepted after this simulation, so an apply would do less than it shows; simulate again: %w",
+		"%s foi aceita depois desta simulação, e uma aplicação faria menos do que ela mostra; simule de novo: %w",
+		since[0], replay.ErrNotAllowed)
 }

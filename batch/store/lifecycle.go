@@ -264,6 +264,9 @@ func (s *Store) approval(ctx context.Context, id, newID string, limits *replay.L
 	if err := s.deployed(ctx, p); err != nil {
 		return q, apply, message.Wrap(message.Approving(id), err)
 	}
+	if err := s.beforeAcceptance(ctx, id); err != nil {
+		return q, apply, message.Wrap(message.Approving(id), err)
+	}
 	sim, meaning := p.Simulation, p.Simulation.Meaning
 	if again && replay.OnlyCode(p.Moved) {
 		p.Moved, meaning = nil, meaning.WithCodeOf(s.meanings[sim.Handler])

@@ -134,6 +134,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	}
 	report := reportOf(found)
 	report.Comparison.Versions = past.Telling(versions)
+	report.Comparison.Prove()
 	if !from.IsZero() {
 		report.Comparison.From, report.Comparison.To = from, to
 	}
@@ -155,7 +156,7 @@ func reportOf(found past.Result) Report {
 	r := Report{
 		Events: found.Events, Poison: found.Poison, Effects: map[string]EffectCheck{},
 		Wrong: append([]replay.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
-		Comparison: change.Comparison{Events: found.Events, Differences: found.Values, Omitted: found.Omitted},
+		Comparison: change.Comparison{Events: found.Compared, Differences: found.Values, Omitted: found.Omitted},
 		blind:      found.States > 0 && found.Omitted.Unexplained == found.States,
 	}
 	r.Comparison.Differences.Add(found.Presence)

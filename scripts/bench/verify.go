@@ -127,7 +127,7 @@ func (b *bench) deployed(config string) side {
 		},
 		after: func(ctx context.Context, t *trial) error {
 			var harmless bool
-			if err := t.Pool.QueryRow(ctx, harmlessSQL, t.events).Scan(&harmless); err != nil || harmless {
+			if err := t.Pool.QueryRow(ctx, harmlessSQL, b.paid).Scan(&harmless); err != nil || harmless {
 				return err
 			}
 			return errors.New("the deploy was not found harmless")

@@ -4,6 +4,7 @@ package accepted
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -41,11 +42,11 @@ type Changes []Change
 const (
 	ofHandlerSQL = `
 		select aceito_ate as position, aceito as members from mudanca where manipulador = $1 and aceito is not null`
-	// A replay keeps the rule that it was queued under, so that all of its slices agree.
+	// A replay keeps the rule that it began under, so that all of its slices agree.
 	ofReplaySQL = `
 		select m.aceito_ate as position, m.aceito as members
 		from reprocessamento r join mudanca m on m.manipulador = r.manipulador and m.aceito is not null
-		where r.id = $1 and not r.reescreve and m.aceita_em < r.criado_em`
+		where r.id = $1 and not r.reescreve and (m.aceita_em < r.iniciado_em) is not false`
 )
 
 // OfHandler reads the accepted changes of a handler.
@@ -108,6 +109,11 @@ func (r Rule) position(p *projection.Event) int64 {
 
 // Allows reports whether a result of an event is right although it has these differences. kind is "" for the state.
 func (r Rule) Allows(p *projection.Event, kind string, differences []Difference) bool {
+	return r.Before(p) && len(r.Left(p, kind, differences)) == 0
+}
+
+// Left returns the differences of a result that no change accepts.
+func (r Rule) Left(p *projection.Event, kind string, differences []Difference) []Difference {
 	var members []string
 	for _, c := range r.changes {
 		if r.position(p) <= c.Position {
@@ -115,14 +121,14 @@ func (r Rule) Allows(p *projection.Event, kind string, differences []Difference)
 		}
 	}
 	values := slices.ContainsFunc(members, func(m string) bool { return m != change.Whole })
-	return len(members) > 0 && !slices.ContainsFunc(differences, func(d Difference) bool {
+	return slices.DeleteFunc(slices.Clone(differences), func(d Difference) bool {
 		switch d.Member {
 		case change.Whole:
-			return !slices.Contains(members, change.Whole)
+			return slices.Contains(members, change.Whole)
 		case change.Any: // nothing tells where it differs; a retracted effect is as good as missing
-			return !values || d.Recorded == "null"
+			return values && d.Recorded != "null"
 		}
-		return !slices.Contains(members, d.Member) && !slices.Contains(members, change.Any)
+		return slices.Contains(members, d.Member) || slices.Contains(members, change.Any)
 	})
 }
 
@@ -140,7 +146,7 @@ func SameVersion(d replay.DiffRow) bool {
 	return d.BeforeVersion != nil && *d.BeforeVersion == *d.AfterVersion && !d.Deleted()
 }
 
-// KeepStates replaces the new states of a chunk by the stored ones, where those are accepted.
+// KeepStates replaces the new values of a chunk's states by the stored ones, where those are accepted.
 func (c Changes) KeepStates(ctx context.Context, q db.Querier, t *state.Table, chunk []projection.Event) error {
 	if len(c) == 0 || t == nil {
 		return nil
@@ -165,16 +171,37 @@ func (c Changes) KeepStates(ctx context.Context, q db.Querier, t *state.Table, c
 		return fmt.Errorf("read accepted states: %w", err)
 	}
 	for _, d := range rows {
-		switch p := newest[d.OrderID]; {
-		case !SameVersion(d) || !rule.Allows(p, "", OfRow(t, d)):
-		case t.Integer():
-			p.Value = *d.Before
-		default:
-			p.Value, p.Values, err = t.FromStored(d.BeforeState)
-			if err != nil {
-				return fmt.Errorf("accepted state of %s: %w", d.OrderID, err)
-			}
+		if !SameVersion(d) {
+			continue
+		}
+		if err := rule.keep(t, newest[d.OrderID], d); err != nil {
+			return fmt.Errorf("accepted state of %s: %w", d.OrderID, err)
 		}
 	}
 	return nil
+}
+
+// keep gives an event's state the stored values of the columns that are accepted.
+func (r Rule) keep(t *state.Table, p *projection.Event, d replay.DiffRow) error {
+	all := OfRow(t, d)
+	left := r.Left(p, "", all)
+	if len(left) == len(all) {
+		return nil
+	}
+	if t.Integer() {
+		p.Value = *d.Before
+		return nil
+	}
+	var columns map[string]json.RawMessage
+	if err := json.Unmarshal(d.BeforeState, &columns); err != nil {
+		return err
+	}
+	for _, wrong := range left {
+		columns[wrong.Member] = json.RawMessage(wrong.Computed)
+	}
+	image, err := json.Marshal(columns)
+	if err == nil {
+		p.Value, p.Values, err = t.FromStored(image)
+	}
+	return err
 }

@@ -36,9 +36,9 @@ func (v version) counts(d day) (values, presence bool) {
 			anywhere = append(anywhere, other.Result.Against[earlier.Number])
 		}
 		has := func(l past.Likeness) bool { return slices.Contains(anywhere, l) }
-		evidence = evidence || has(past.Equal) || has(past.EqualSoFar)
+		evidence = evidence || has(past.Equal) || has(past.EqualSoFar) || has(past.NoResults)
 		switch d.Result.Against[earlier.Number] {
-		case past.Equal:
+		case past.Equal, past.NoResults:
 		case past.OtherShape:
 			values, presence = true, true
 		case past.OtherValues:
@@ -82,6 +82,9 @@ func (v version) sum() summary {
 		}
 	}
 	s.Versions = past.Telling(s.Versions)
+	if v.AcceptedAt == nil && v.Found.Count() == v.Found.Unproven { // else its differences were seen, and are gone
+		s.Prove()
+	}
 	return s
 }
 
@@ -118,7 +121,7 @@ const (
 	servesSQL = `
 		select exists (select from mudanca m join reprocessamento s on s.id = m.execucao_id
 			where m.numero = $1 and s.estado <> 'cancelado' and s.janela_de <= $2 and s.janela_ate > $3
-				and (m.aceita_em < s.criado_em) is not false
+				and (m.aceita_em < s.iniciado_em) is not false
 				and (not $4 or not exists (select from reprocessamento where simulacao_id = s.id) or exists (
 					select from reprocessamento a where a.simulacao_id = s.id and (a.terminado_em is null
 						or a.terminado_em > $5
@@ -149,7 +152,7 @@ func (w *Watcher) conclude(ctx context.Context, h *watched) (moved bool, err err
 		s := v.sum()
 		state := v.next(s.Differences)
 		moved, err = w.record(ctx, tx, v, s, state)
-		if err != nil || state != change.Open {
+		if err != nil || state != change.Open || s.Differences.First == nil {
 			return err
 		}
 		queued, err := w.simulate(ctx, tx, v, s)

@@ -224,7 +224,7 @@ func (w *Watcher) compareDay(ctx context.Context, v version, was day, compares b
 	var now result
 	if compares { // the earlier versions' prints may be gone by a later comparison
 		now = result{
-			Events: found.Events, Values: found.Values, Presence: found.Presence, Omitted: found.Omitted,
+			Events: found.Compared, Values: found.Values, Presence: found.Presence, Omitted: found.Omitted,
 			Unsettled: found.Unsettled, Against: was.Result.Against,
 			Differed: was.Result.Differed || found.Values.Count()+found.Presence.Count() > 0,
 		}

@@ -226,7 +226,7 @@ func (p *part) judgeSettled(w wanted, entry ledger.Entry, rec record, rule accep
 	if err != nil {
 		truth = w.Content
 	}
-	differences, unsettled := p.lastTold(replay.Thread{
+	differences, last := p.lastTold(replay.Thread{
 		EventID: w.event.ID, Kind: w.Kind, Part: w.Part, First: entry.Content, Right: entry.HasContent(truth),
 	}, truth, rec)
 	kind := replay.StoredKind(p.Rules, w.Kind)
@@ -238,26 +238,47 @@ func (p *part) judgeSettled(w wanted, entry ledger.Entry, rec record, rule accep
 		if entry.State == ledger.Done {
 			count.Differs++
 		}
-		if unsettled || entry.State != ledger.Done {
+		if last == givenUp {
+			return
+		}
+		if last == unsettled || entry.State != ledger.Done {
 			p.Unsettled++
 		}
 		p.Values.OtherValue++
-		p.note(&p.Values, w.event, ledger.PartKey(w.event.ID, w.Kind, w.Part), kind, differences, nil)
+		p.note(&p.Values, w.event, ledger.PartKey(w.event.ID, w.Kind, w.Part), kind,
+			rule.Left(w.event, kind, differences), nil)
 	}
 }
 
-// lastTold returns how the last message of a thread differs from the truth, and whether a correction is on its way.
-func (p *part) lastTold(t replay.Thread, truth json.RawMessage, rec record) (_ []accepted.Difference, unsettled bool) {
+// attempt is what became of the correction that would end a difference.
+type attempt int
+
+const (
+	untried   attempt = iota
+	unsettled         // it waits for a call or for a person
+	givenUp           // a reviewer has discarded it, so no repair tries it again
+)
+
+// lastTold returns how the last message of a thread differs from the truth.
+func (p *part) lastTold(t replay.Thread, truth json.RawMessage, rec record) ([]accepted.Difference, attempt) {
 	t.Follow(p.Rules, rec.later)
 	next := t.Next(p.Rules[t.Kind], truth, "")
 	if !next.Differs {
-		return nil, false
+		return nil, untried
 	}
 	differences := accepted.OfContents(next.Told, truth)
 	if len(differences) == 0 { // equal by value, under another hash
-		return nil, false
+		return nil, untried
 	}
-	return differences, slices.ContainsFunc(t.Later, func(e ledger.Entry) bool { return e.State != ledger.Done })
+	for _, e := range t.Later {
+		switch same := e.Kind == next.Kind && e.Part == next.Part; {
+		case e.State != ledger.Done, same && e.Result == ledger.Refused:
+			return differences, unsettled
+		case same && e.Result == ledger.Discarded:
+			return differences, givenUp
+		}
+	}
+	return differences, untried
 }
 
 func (p *part) judgeUnwanted(e *projection.Event, entry ledger.Entry, rec record, rule accepted.Rule) {
@@ -267,15 +288,15 @@ func (p *part) judgeUnwanted(e *projection.Event, entry ledger.Entry, rec record
 	}) {
 		return
 	}
-	differences, unsettled := p.lastTold(
+	differences, last := p.lastTold(
 		replay.Thread{EventID: e.ID, Kind: entry.Kind, Part: entry.Part, First: entry.Content}, nil, rec)
 	switch {
-	case differences == nil:
+	case differences == nil, last == givenUp:
 	case rule.Allows(e, kind, differences):
 		p.Omitted.Accepted++
 	default:
 		p.Presence.Unwanted++
-		if unsettled {
+		if last == unsettled {
 			p.Unsettled++
 		}
 		p.note(&p.Presence, e, entry.Key, kind, differences, nil)

@@ -64,7 +64,7 @@ func (p *part) compare(ctx context.Context, tx pgx.Tx) error {
 // take compares events whose results are known. states: each has the final word on its own state.
 func (p *part) take(ctx context.Context, tx pgx.Tx, chunk []projection.Event, states bool) error {
 	for i := range chunk {
-		if e := &chunk[i]; len(p.prints) > 0 && !e.Unasked {
+		if e := &chunk[i]; len(p.prints) > 0 && !purged(e) {
 			p.prints.take(e, p.Rules)
 		}
 	}
@@ -74,8 +74,12 @@ func (p *part) take(ctx context.Context, tx pgx.Tx, chunk []projection.Event, st
 	_, last := query.Bounds(p.within)
 	chunk = slices.DeleteFunc(chunk, func(e projection.Event) bool { return e.Position > last })
 	for i := range chunk {
-		if e := &chunk[i]; e.Fate == projection.Poison {
+		switch e := &chunk[i]; e.Fate {
+		case projection.Passed:
+		case projection.Poison:
 			p.failed(e)
+		default:
+			p.Compared++
 		}
 	}
 	rule, err := p.accepted.For(ctx, tx, p.Table, chunk)
@@ -86,6 +90,9 @@ func (p *part) take(ctx context.Context, tx pgx.Tx, chunk []projection.Event, st
 		if err := p.compareStates(ctx, tx, chunk, rule); err != nil {
 			return fmt.Errorf("compare state: %w", err)
 		}
+		if err := p.countStateless(ctx, tx, chunk); err != nil {
+			return fmt.Errorf("compare state: %w", err)
+		}
 	}
 	if err := p.compareEffects(ctx, tx, chunk, rule); err != nil {
 		return fmt.Errorf("compare effects: %w", err)
@@ -93,8 +100,12 @@ func (p *part) take(ctx context.Context, tx pgx.Tx, chunk []projection.Event, st
 	return nil
 }
 
+func purged(e *projection.Event) bool {
+	return e.Fate == projection.Poison && e.Reason.Code() == message.PurgedEvent().Code()
+}
+
 func (p *part) failed(e *projection.Event) {
-	if e.Reason.Code() == message.PurgedEvent().Code() {
+	if purged(e) {
 		p.Omitted.Purged++
 		return
 	}

@@ -16,6 +16,7 @@ type Result struct {
 	At                          time.Time // of its snapshot
 	FirstPosition, LastPosition int64     // of the events in scope
 	Events, Poison              int64
+	Compared                    int64 // the events for which the handler gave a result
 
 	// Values are the results that both sides have, with other values. Presence are those that only one side has.
 	Values, Presence change.Tally
@@ -58,6 +59,7 @@ func (r *Result) effects(kind string) *Effects {
 func (r *Result) add(more *Result) {
 	r.Events += more.Events
 	r.Poison += more.Poison
+	r.Compared += more.Compared
 	r.Unsettled += more.Unsettled
 	r.States += more.States
 	r.Values.Add(more.Values)

@@ -70,6 +70,28 @@ func (p *part) compareStates(ctx context.Context, tx pgx.Tx, chunk []projection.
 	return nil
 }
 
+// countStateless counts the rows that were written for an event which now gives no state. Some consumers only raise
+// the version for such an event, so they are no difference.
+func (p *part) countStateless(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+	var keys []string
+	for i := range chunk {
+		if chunk[i].Fate == projection.Stateless {
+			keys = append(keys, chunk[i].Order)
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	versions, err := db.Pairs[string, int64](ctx, tx, p.Table.Versions, keys)
+	for i := range chunk {
+		e := &chunk[i]
+		if version, found := versions[e.Order]; found && e.Fate == projection.Stateless && version == e.Version {
+			p.Omitted.Stateless++
+		}
+	}
+	return err
+}
+
 func (p *part) judgeState(e *projection.Event, d replay.DiffRow, rule accepted.Rule) {
 	if d.BeforeVersion != nil && *d.BeforeVersion > *d.AfterVersion {
 		p.Omitted.Unexplained++
@@ -82,6 +104,7 @@ func (p *part) judgeState(e *projection.Event, d replay.DiffRow, rule accepted.R
 			p.Omitted.Accepted++
 			return
 		}
+		differences = rule.Left(e, "", differences)
 	}
 	p.Wrong, p.WrongN = firstOf(p.Wrong, d), p.WrongN+1
 	switch {

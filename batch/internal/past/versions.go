@@ -76,6 +76,7 @@ type Likeness string
 const (
 	Equal       Likeness = "equal"
 	EqualSoFar  Likeness = "equal-so-far" // the earlier version has seen only the day's first events
+	NoResults   Likeness = "no-results"   // neither gives any, which shows nothing
 	OtherValues Likeness = "other-values"
 	OtherShape  Likeness = "other-shape"  // one has states or effects that the other lacks
 	OtherEvents Likeness = "other-events" // a purge or an import has changed the events since
@@ -90,8 +91,12 @@ func (r *Result) Likeness(k Known) Likeness {
 		return OtherShape
 	case now.Values != k.Values:
 		return OtherValues
+	case k.UpTo < r.LastPosition && k.Shape == 0:
+		return ""
 	case k.UpTo < r.LastPosition:
 		return EqualSoFar
+	case k.Shape == 0:
+		return NoResults
 	}
 	return Equal
 }
