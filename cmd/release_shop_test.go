@@ -172,6 +172,8 @@ func TestRelease_Shop(t *testing.T) {
 			to_jsonb((pg_control_system()).system_identifier || '/' || 'outbox'::regclass::oid), false)`)
 		s.migrateWhole(shopStoredSQL)
 		s.moveShopProvider(folder)
+		// A day that gains events is checked again while its verdict is recent. This one stays, whatever the date.
+		s.exec(`update verificacao set julgada_em = julgada_em - interval '60 days'`)
 
 		s.expect(exitPartial, "status", "effects are missing", "rejected")
 		s.expect(exitDone, "effects --outcome waiting", "a2:charge", "l2:charge")

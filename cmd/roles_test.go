@@ -83,7 +83,7 @@ var trials = map[string]trial{
 	"replay delete":      {args: "replay delete doomed", may: "owner runner operator"},
 	"change list":        {args: "change list", may: readers},
 	"change show":        {args: "change show gone", may: readers},
-	"change accept":      {args: "change accept comissao --note n", may: "owner runner operator"},
+	"change accept":      {args: "change accept reworded --note n", may: "owner runner operator"},
 	"change acknowledge": {args: "change acknowledge gone --note n", may: "owner runner operator"},
 	// there is no failure, and no such consumer
 	"live dismiss": {
@@ -236,7 +236,7 @@ task = "queue"
 	s.exec(`insert into verificacao (execucao_id, agenda, dia, estado, julgada_em, revista_em)
 		values ('sim', 'nightly', now(), 'aberta', now(), now())`)
 	s.exec(`insert into mudanca (manipulador, codigo, estado, posicao, janela_de, janela_ate, dias, restante)
-		select h, '', 'aberta', 20, now(), now(), 1, '{"Wrong": 1}' from unnest('{comissao,gone}'::text[]) h`)
+		select h, '', 'aberta', 20, now(), now(), 1, '{"Wrong": 1}' from unnest('{reworded,gone}'::text[]) h`)
 	for _, id := range []string{"waiting", "paused", "fresh", "doomed"} {
 		s.want(exitDone, "replay", "queue", "--id", id, "--positions", "1:20")
 	}
