@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
@@ -66,9 +67,7 @@ func (e *Engine) loadRun(ctx context.Context, execution string, generation int) 
 	return r, forget, nil
 }
 
-const isCheckSQL = `
-	select agenda is not null or exists (select from mudanca where execucao_id = r.id and substituida_em is null)
-	from reprocessamento r where id = $1`
+const isCheckSQL = `select` + query.IsCheck + ` from reprocessamento r where id = $1`
 
 func (e *Engine) runOf(ctx context.Context, rep replay.Replay) (*run, error) {
 	handler, err := e.handlerOf(rep)

@@ -18,6 +18,10 @@ import (
 const Doubted = ` exists (
 	select from mudanca m where m.manipulador = r.manipulador and m.substituida_em is null and m.duvidosa)`
 
+// IsCheck is the SQL condition that a simulation r belongs to a schedule, or to the finding of a change.
+const IsCheck = ` (r.agenda is not null or exists (
+	select from mudanca m where m.execucao_id = r.id and m.substituida_em is null))`
+
 const (
 	changesSQL = `
 		select numero as number, manipulador as handler, codigo as code, estado as state, desde as since,

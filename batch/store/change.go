@@ -110,9 +110,7 @@ func isNote(note string) bool {
 }
 
 // A person who simulates by hand has looked at the code. Checks and changes offer their repair unasked.
-const doubtSQL = `
-	select r.agenda is not null or exists (select from mudanca where execucao_id = r.id and substituida_em is null)
-	from reprocessamento r where id = $1 and` + query.Doubted
+const doubtSQL = `select` + query.IsCheck + ` from reprocessamento r where id = $1 and` + query.Doubted
 
 // doubt reports whether the code of a simulation's handler is in doubt, and whether its approver has to accept that.
 func (s *Store) doubt(ctx context.Context, id string) (doubted, binds bool, err error) {
