@@ -20,7 +20,8 @@ import (
 const holdFor = 15 * time.Second
 
 const (
-	holdSQL = `
+	inDoubtSQL = `select` + heldColumn + ` from reprocessamento r where id = $1`
+	holdSQL    = `
 		update reprocessamento
 		set condutor = $2, condutor_desde = clock_timestamp(), condutor_ate = clock_timestamp() + $3
 		where id = $1`
@@ -117,6 +118,13 @@ func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
 			if err := store.SetState(ctx, tx, id, to); err != nil {
 				return err
 			}
+		}
+		var inDoubt bool
+		if err := tx.QueryRow(ctx, inDoubtSQL, id).Scan(&inDoubt); err != nil {
+			return err
+		}
+		if inDoubt {
+			return message.Refuse(message.WaitsForCode(now.Handler), replay.ErrNotAllowed)
 		}
 		if now.Holder != "" && !process.IsDead(now.Holder) {
 			return message.Refuse(message.HeldBy(now.Holder, *now.HolderSince), replay.ErrHeld)
