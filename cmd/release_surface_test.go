@@ -157,7 +157,11 @@ func (s surface) checkUnreleased(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	numbered := regexp.MustCompile(`\$.*\.\d`)
 	for line := range strings.Lines(textOfFile(t, unreleased)) {
+		if numbered.MatchString(line) {
+			t.Errorf("a field is named by its data, so another day has other fields: %s", line)
+		}
 		if !s[strings.TrimSpace(line)] {
 			t.Errorf("the manual has a field that is gone; run scripts/docs/renew: %s", line)
 		}

@@ -20,10 +20,16 @@ type Tally struct {
 	Failures   int64 `json:",omitempty"` // events that the handler cannot process
 	Unproven   int64 `json:",omitempty"` // see [Comparison.Prove]
 
-	First, Last *time.Time      `json:",omitempty"` // when the affected events occurred
-	Hours       map[int64]int64 `json:",omitempty"` // differences by the hour of their event, counted from 1970
-	Members     []Member        `json:",omitempty"`
-	Examples    []Example       `json:",omitempty"`
+	First, Last *time.Time `json:",omitempty"` // when the affected events occurred
+	Hours       []Hour     `json:",omitempty"` // those that have differences, the earliest first
+	Members     []Member   `json:",omitempty"`
+	Examples    []Example  `json:",omitempty"`
+}
+
+// Hour counts the differences of the events that occurred in one hour.
+type Hour struct {
+	From  time.Time
+	Count int64
 }
 
 // Names of members that stand for something else.
@@ -72,7 +78,7 @@ func (t Tally) Repairable(rules map[string]replay.Rule) bool {
 // Note records the time of a difference, and keeps the earliest ones as examples.
 func (t *Tally) Note(e Example) {
 	t.span(e.At, e.At)
-	t.hour(e.At.Unix()/3600, 1)
+	t.hour(Hour{e.At.UTC().Truncate(time.Hour), 1})
 	t.example(e)
 }
 
@@ -85,11 +91,13 @@ func (t *Tally) span(first, last time.Time) {
 	}
 }
 
-func (t *Tally) hour(hour, n int64) {
-	if t.Hours == nil {
-		t.Hours = map[int64]int64{}
+func (t *Tally) hour(h Hour) {
+	at, found := slices.BinarySearchFunc(t.Hours, h, func(a, b Hour) int { return a.From.Compare(b.From) })
+	if found {
+		t.Hours[at].Count += h.Count
+	} else {
+		t.Hours = slices.Insert(t.Hours, at, h)
 	}
-	t.Hours[hour] += n
 }
 
 func (t *Tally) example(e Example) {
@@ -143,8 +151,8 @@ func (t *Tally) Add(more Tally) {
 	if more.First != nil && more.Last != nil {
 		t.span(*more.First, *more.Last)
 	}
-	for hour, n := range more.Hours {
-		t.hour(hour, n)
+	for _, h := range more.Hours {
+		t.hour(h)
 	}
 	for _, m := range more.Members {
 		t.Sum(m)

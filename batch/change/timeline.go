@@ -32,8 +32,8 @@ func (c Comparison) Timeline(newest ...time.Time) Timeline {
 	if t.From.IsZero() {
 		t.From, t.To = t.First, t.Last
 	}
-	for hour, n := range d.Hours { // an hour may span several columns
-		begin, end := time.Unix(hour*3600, 0), time.Unix(hour*3600+3599, 0)
+	for _, h := range d.Hours { // an hour may span several columns
+		begin, end, n := h.From, h.From.Add(time.Hour-time.Second), h.Count
 		first, last := max(t.Column(begin), t.Column(t.First)), min(t.Column(end), t.Column(t.Last))
 		for i, columns := first, int64(last-first+1); i <= last; i++ {
 			t.Counts[i] += n / columns
