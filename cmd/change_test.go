@@ -469,3 +469,34 @@ func TestP21_Change_DiscardedCorrection(t *testing.T) {
 	m.pass()
 	m.wantChange(change.Repaired, 0)
 }
+
+// TestP21_Change_KeepsAcceptedColumns: the repair of one column leaves the accepted ones of its row alone.
+func TestP21_Change_KeepsAcceptedColumns(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "friendlier")
+	m.exec(`update fees set fee = 1 where id = 'P-1'`)
+	m.replay("mend", "1:2", "--apply")
+	if n := m.int(`select count(*) from fees where fee = 500 and text = 'fee'`); n != 2 {
+		t.Errorf("%d rows have the right fee and their earlier text", n)
+	}
+	m.wantCorrected()
+}
+
+// TestP21_Change_NoResultsNoAgreement: a version that has only seen days without results backs no later one.
+func TestP21_Change_NoResultsNoAgreement(t *testing.T) {
+	const skipsFirst = `if .id == "ev-1" then {skip: "test"} else %s end`
+	m := newTeam(t, "")
+	m.deploy(fmt.Sprintf(skipsFirst, feeRule+feeResult))
+	m.sell(5, 1)
+	m.pass()
+	m.trade(2, 2)
+	m.deploy(fmt.Sprintf(skipsFirst, feeBug+feeResult))
+	m.pass(status.Change)
+	if c := m.wantChange(change.Open, 4); !c.Doubted {
+		t.Errorf("%+v", c)
+	}
+}

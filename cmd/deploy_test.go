@@ -228,3 +228,14 @@ mode = "suprimir"`)
 	m.answers("replay show "+id, exitDone, said)
 	wantPhrases(t, strings.Join(strings.Fields(m.run("status").out), " "), said)
 }
+
+// TestP21_Deploy_LiveKeepsItsCode: a live consumer from before the deploy is named, with the remedy.
+func TestP21_Deploy_LiveKeepsItsCode(t *testing.T) {
+	m := newTeam(t, "")
+	m.background("live", "--handler", "fees", "--from", "0")
+	m.until(`exists (select from executor)`)
+	m.deploy(feeText + feeResult)
+	m.background("run")
+	m.until(`select count(*) = 2 from executor`)
+	wantPhrases(t, strings.Join(strings.Fields(m.want(exitPartial, "status").out), " "), "restart it after a deploy")
+}

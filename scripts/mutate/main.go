@@ -113,8 +113,14 @@ func (m mutant) migrate(folder string) error {
 
 func (m mutant) inDatabase() bool { return strings.HasSuffix(m.file, ".sql") }
 
+// commands is the package that tests the program from outside. Only its [likely] tests are tried.
+const commands = "./cmd"
+
 // home returns the package whose tests run first.
 func home(file string) string {
+	if slices.Contains(changeFiles, file) {
+		return commands
+	}
 	if strings.HasPrefix(file, functionFolder+"consumer/") {
 		return "./scripts/clients"
 	}
@@ -135,6 +141,13 @@ func home(file string) string {
 
 // likely returns prefixes of the tests that catch most mutants of a file, for a first try.
 var likely = map[string]string{
+	changeDecides:   "TestP21_Change_Database",
+	changeTables:    "TestP21_Change_Database",
+	changeAccepts:   "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps",
+	changeConcludes: "TestP21_Change_NotIts|TestP21_Change_NoResults|TestP21_Change_Unproven|TestP21_Change_BugFix",
+	changeLikeness:  "TestP21_Change_NoResults|TestP21_Change_BugFix",
+	changeApproves:  "TestP21_Change_InDoubt",
+	changeStore:     "TestP21_Change_AcceptOrRepair",
 	holdApproved:    "TestP17_Approval_Binds",
 	holdResumed:     "TestP17_Approval_Binds",
 	holdImpure:      "TestP17_Without",

@@ -55,7 +55,7 @@ func knownToCatch(m mutant) []string {
 // try returns the tests that fail.
 func (t *trial) try(m mutant) (caught []string, err error) {
 	packages := []string{home(m.file)}
-	if m.inDatabase() && packages[0] != "./scripts/clients" {
+	if m.inDatabase() && packages[0] != "./scripts/clients" && packages[0] != commands {
 		packages = append(packages, cmp.Or(map[string]string{"./schema": "./ledger"}[packages[0]], "./schema"))
 	}
 	var tests []test
@@ -106,7 +106,10 @@ func (t *trial) try(m mutant) (caught []string, err error) {
 
 // build returns the tests of a package with the mutant in it.
 func (t *trial) build(m mutant, pkg string) ([]test, error) {
-	program, overlay := filepath.Join(t.dir, "mutant.test"), map[string]string{}
+	program, overlay, listed := filepath.Join(t.dir, "mutant.test"), map[string]string{}, "^Test"
+	if pkg == commands { // each of its tests links the program, and all of them take an hour
+		listed = likely[m.file]
+	}
 	if m.inDatabase() {
 		folder, source := filepath.Join(t.dir, "migrations"), filepath.Join(t.dir, "mutated.go")
 		err := errors.Join(os.RemoveAll(folder), os.CopyFS(folder, os.DirFS("schema/migrations")),
@@ -118,10 +121,10 @@ func (t *trial) build(m mutant, pkg string) ([]test, error) {
 		}
 		m, program, overlay["schema/mutated.go"] = fromFolder, filepath.Join(t.dir, filepath.Base(pkg)+".test"), source
 	}
+	source, list := program+".go", program+".json"
 	if !t.built[program] {
-		source, list := filepath.Join(t.dir, "source.go"), filepath.Join(t.dir, "overlay.json")
 		overlay[filepath.Join("ledger", m.file)] = source
-		replace, err := json.Marshal(map[string]any{"Replace": overlay})
+		replace, err := overlayOf(overlay)
 		if err := errors.Join(err, m.write(source), os.WriteFile(list, replace, 0o600)); err != nil {
 			return nil, err
 		}
@@ -132,27 +135,44 @@ func (t *trial) build(m mutant, pkg string) ([]test, error) {
 		}
 		t.built[program] = m == fromFolder
 	}
-	names, err := exec.Command(program, "-test.list", "^Test").Output()
+	names, err := exec.Command(program, "-test.list", listed).Output()
 	var tests []test
 	for _, name := range slices.DeleteFunc(strings.Fields(string(names)), blind.MatchString) {
-		tests = append(tests, test{name, pkg, program})
+		tests = append(tests, test{name, pkg, program, list})
 	}
 	return tests, err
 }
 
+// overlayOf returns the overlay for the go command. Its paths are absolute, because tests run in their own folders.
+func overlayOf(files map[string]string) ([]byte, error) {
+	replace := map[string]string{}
+	for file, mutated := range files {
+		path, err := filepath.Abs(file)
+		if err != nil {
+			return nil, err
+		}
+		replace[path] = mutated
+	}
+	return json.Marshal(map[string]any{"Replace": replace})
+}
+
 // test is one test in a compiled program. Each runs alone, because "go test -failfast" finishes all parallel tests.
-type test struct{ name, pkg, program string }
+type test struct{ name, pkg, program, overlay string }
 
 func (t test) fails() (bool, error) {
 	cmd := exec.Command(t.program, "-test.failfast", "-test.timeout=3m", "-test.run=^"+t.name+"$")
 	if cmd.Dir = t.pkg; t.pkg == "./ledger" {
 		cmd.Args = append(cmd.Args, "-rapid.nofailfile", "-rapid.shrinktime=0s")
 	}
+	if t.pkg == commands { // its tests build the program that they run
+		cmd.Env = append(cmd.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+t.overlay)
+	}
 	out, err := cmd.CombinedOutput()
 	if err == nil {
 		return false, nil
 	}
 	if bytes.Contains(out, []byte("pgtest: shared server")) ||
+		bytes.Contains(out, []byte("build: exit status")) ||
 		!bytes.Contains(out, []byte("--- FAIL")) && !bytes.Contains(out, []byte("panic: ")) {
 		return false, fmt.Errorf("%s did not run: %w: %s", t.name, err, out)
 	}

@@ -36,7 +36,7 @@ func (v version) counts(d day) (values, presence bool) {
 			anywhere = append(anywhere, other.Result.Against[earlier.Number])
 		}
 		has := func(l past.Likeness) bool { return slices.Contains(anywhere, l) }
-		evidence = evidence || has(past.Equal) || has(past.EqualSoFar) || has(past.NoResults)
+		evidence = evidence || has(past.Equal) || has(past.EqualSoFar)
 		switch d.Result.Against[earlier.Number] {
 		case past.Equal, past.NoResults:
 		case past.OtherShape:
