@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -33,7 +34,9 @@ func newLedgerSeed(a *app) *cobra.Command {
 		Short: "Record effects that were sent before the ledger existed, from a provider's export or a log",
 		Long: "Records the effects in the files as done, so that a replay sends only the missing ones. Without " +
 			"--apply it only counts them. Use an export of your provider, or your own log of deliveries: CSV or " +
-			"JSON lines, compressed or not. A line whose status says that it failed is rejected.\n\n" +
+			"JSON lines, compressed or not. A line whose status says that it failed is rejected. A status that is " +
+			"no known success, or a time of sending that only some lines have, stops the seed until --sent or " +
+			"--not-sent says what it means.\n\n" +
 			"Each key is compared with those that the handlers make for its archived event. Keys that do not match, " +
 			"and exports that lack a page, are listed, and the exit code is 3.\n\n" +
 			"Each line identifies an effect by its key (key, idempotency_key or chave: EVENT:KIND), or by its " +
@@ -55,6 +58,12 @@ func newLedgerSeed(a *app) *cobra.Command {
 			o.Files, o.Origin = args, origin(a.version)
 			if o.Apply && strings.TrimSpace(o.Note) == "" {
 				return usageError{bilingual.Errorf("--note must say why", "--note precisa dizer por quê")}
+			}
+			for _, said := range slices.Concat(o.Meanings.Sent, o.Meanings.NotSent) {
+				if strings.Index(said, "=") < 1 {
+					return usageError{bilingual.Errorf("--sent and --not-sent take COLUMN=VALUE, not %q",
+						"--sent e --not-sent recebem COLUNA=VALOR, e não %q", said)}
+				}
 			}
 			if zone != "" {
 				if o.Zone, err = schedule.Zone(zone); err != nil {
@@ -107,6 +116,9 @@ func newLedgerSeed(a *app) *cobra.Command {
 	f.StringVar(&header, "columns", "", "the `header` that a table lacks, as a line of CSV")
 	f.StringVar(&zone, "zone", "", "time `zone` of times without one (default: reject them)")
 	textFlags(c, &o.Dates, &o.Encoding)
+	f.StringArrayVar(&o.Meanings.Sent, "sent", nil, "a `COLUMN=VALUE` that means sent; may be repeated")
+	f.StringArrayVar(&o.Meanings.NotSent, "not-sent", nil,
+		"a `COLUMN=VALUE` whose lines are left to a replay; may be repeated")
 	f.BoolVar(&o.Unmatched, "unmatched", false, "record also keys with another part than the handler's")
 	f.StringVar(&from, "unknown-from", "",
 		"`start` of a window that the files do not cover, inclusive: date, local time, or timestamp with offset")

@@ -29,9 +29,10 @@ const sparedSQL = `
 func newPurge(a *app) *cobra.Command {
 	var age string
 	var apply, everyEvent bool
+	var erasure purge.Erasure
 	c := &cobra.Command{
-		Use:   "purge --older-than AGE",
-		Short: "Remove personal data that is older than an age: payloads, contents and answers",
+		Use:   "purge {--older-than AGE | --key KEY | --event ID}",
+		Short: "Remove personal data, by age or of one person: payloads, contents and answers",
 		Long: "Counts, by table, the rows with personal data older than an age; with --apply it removes the data. " +
 			"Rows stay, and with them all that keeps an effect from being repeated: keys, states, hashes, ids, " +
 			"positions and versions. The state that handlers keep stays too, and so do decisions with their " +
@@ -43,11 +44,17 @@ func newPurge(a *app) *cobra.Command {
 			"a replay could still bring their effects about; --every-event removes these as well.\n\n" +
 			"A replay that comes to a purged event names it as one that cannot be processed. The purge is in " +
 			"the chain of decisions. It may be interrupted at any time; the next one does the rest. Only the " +
-			"owner of the tables may purge. Backups keep what they have.",
+			"owner of the tables may purge. Backups keep what they have.\n\n" +
+			"With --key or --event it erases the data of those keys and events from all tables of Reprise, at any age, " +
+			"and no later pull or import brings it back. It names what it must leave, and exits with 3 if some of " +
+			"that is in its own tables.",
 		Example: "  reprise purge --older-than 180d\n  reprise purge --older-than 180d --apply\n" +
-			"  reprise purge --older-than 2026-01-01 --every-event --apply",
+			"  reprise purge --older-than 2026-01-01 --every-event --apply\n  reprise purge --key order-77 --apply",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if len(erasure.Keys)+len(erasure.Events) > 0 {
+				return a.erase(cmd, erasure, apply)
+			}
 			ctx := cmd.Context()
 			before, err := a.ago(cmd, age)
 			if err != nil {
@@ -104,7 +111,9 @@ func newPurge(a *app) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&age, "older-than", "", "an `age` such as 180d (6m is six minutes), or a date (required)")
+	f.StringVar(&age, "older-than", "", "an `age` such as 180d (6m is six minutes), or a date")
+	f.StringArrayVar(&erasure.Keys, "key", nil, "erase all events of this `key`, as the archive has it; may be repeated")
+	f.StringArrayVar(&erasure.Events, "event", nil, "erase the event with this `id`; may be repeated")
 	f.BoolVar(&apply, "apply", false, "remove the data; without it they are counted")
 	f.BoolVar(&everyEvent, "every-event", false, "also remove the payloads of events without a known effect")
 	return c
@@ -114,8 +123,8 @@ func newPurge(a *app) *cobra.Command {
 func (a *app) ago(cmd *cobra.Command, age string) (time.Time, error) {
 	if age == "" {
 		return time.Time{}, usageError{bilingual.Errorf(
-			"--older-than: give an age such as 180d, or a date",
-			"--older-than: informe uma idade como 180d, ou uma data",
+			"--older-than: give an age such as 180d, or a date; or else --key or --event",
+			"--older-than: informe uma idade como 180d, ou uma data; ou então --key ou --event",
 		)}
 	}
 	at, err := a.since(cmd.Context(), "--older-than", age)

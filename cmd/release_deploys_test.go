@@ -42,5 +42,6 @@ task = "queue"`, divisor, d.provider.URL))
 	d.steps(`
 		run --once --max-time 2h
 		change accept --note test --json
-		change list --json`)
+		change list --json
+		purge --key P-1 --json`)
 }

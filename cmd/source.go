@@ -156,7 +156,7 @@ func (a *app) pull(cmd *cobra.Command, names []string,
 	reports, errs := make([]source.Report, len(list)), make([]error, len(list))
 	var all sync.WaitGroup
 	var showing sync.Mutex
-	for i, s := range list {
+	for i, s := range source.Together(list) {
 		all.Go(func() {
 			reports[i], errs[i] = do(s, cmd.Context(), func(r source.Report) {
 				showing.Lock()
@@ -200,6 +200,12 @@ func (s sheet) pulled(r source.Report) {
 		"source %s: %s read, %s imported, %s known already, %s ignored, %s rejected",
 		"fonte %s: %s lidas, %s importadas, %s já conhecidas, %s ignoradas, %s rejeitadas",
 	}, r.Source, r.Read, r.Imported, r.Known, r.Ignored, r.Rejected)
+	if r.Held > 0 {
+		s.line(text.Text{
+			"  of the rejected, %s only wait for an earlier message of their key",
+			"  das rejeitadas, %s só esperam por uma mensagem anterior da mesma chave",
+		}, r.Held)
+	}
 	if r.Rejected > 0 {
 		s.line(text.Text{"  see why: %s", "  veja por quê: %s"}, "reprise source rejects "+r.Source)
 	}

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -75,6 +76,8 @@ func newSourceDismiss(a *app) *cobra.Command {
 	var all bool
 	c := &cobra.Command{
 		Use: "dismiss SOURCE [OFFSET…]", Short: "Give up rejected messages, and erase their contents",
+		Long: "Gives up rejected messages. Later ones of their keys, which they held back, are then archived as history; " +
+			"--all does not dismiss those.",
 		Example: "  reprise source dismiss shop 812 --note \"a test order\"", Args: cobra.MinimumNArgs(1),
 		RunE: a.onSource(func(cmd *cobra.Command, s *source.Source, offsets []string) error {
 			if all == (len(offsets) > 0) {
@@ -87,11 +90,23 @@ func newSourceDismiss(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			var released *source.Report
+			holds, err := s.Holds(cmd.Context())
+			if holds {
+				released = new(source.Report)
+				*released, err = s.Retry(cmd.Context(), false, nil)
+			}
 			if a.json {
-				return printJSON(cmd.OutOrStdout(), struct{ Dismissed int64 }{n})
+				return errors.Join(err, printJSON(cmd.OutOrStdout(), struct {
+					Dismissed int64
+					Released  *source.Report `json:",omitempty"`
+				}{n, released}))
 			}
 			a.sheet(cmd).line(text.Text{"messages dismissed: %s", "mensagens dispensadas: %s"}, n)
-			return nil
+			if released != nil && err == nil {
+				a.sheet(cmd).pulled(*released)
+			}
+			return err
 		}),
 	}
 	c.Flags().BoolVar(&all, "all", false, "dismiss all rejected messages of the source")

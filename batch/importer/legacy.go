@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/archive"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -24,6 +25,8 @@ type legacy struct {
 	Bare     bool // all imports of the file's format left the category out
 	Orders   bool // orders of that format may be archived under their former names
 	Messages bool // messages may be archived whole
+
+	Past decode.Past `db:"-"`
 }
 
 // bareKeys marks the record of an import that left the category out as well.
@@ -54,7 +57,10 @@ func (r *run) legacyOf(ctx context.Context, f *decode.Format) (legacy, error) {
 	}
 	l.Bare = l.Bare && r.o.Key != decode.KeyCategory
 	l.Orders = l.Orders && f.Categories && r.o.Key == decode.KeyDefault && r.o.Category == ""
-	return l, nil
+	if r.mapped != nil {
+		l.Past, err = archive.PastOf(ctx, r.pool, r.mapped.Name(), r.mapped.Digest())
+	}
+	return l, err
 }
 
 // splitSQL finds the first event whose order is archived under its former name only. $1: former names; $2: today's.

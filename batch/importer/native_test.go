@@ -106,7 +106,7 @@ func TestNative_UnstorableRejected(t *testing.T) {
 		{"position beyond uint64", with("posicao", "18870312345678901234"), value.CodePosition, `1887`},
 		{"the last position of all", with("posicao", "9223372036854775807"), value.CodePosition, `9223`},
 		{"position as a word", with("posicao", `"two"`), value.CodePosition, `"two"`},
-		{"position as a fraction", with("posicao", `2.0`), value.CodePosition, `2.0`},
+		{"position as a fraction", with("posicao", `2.5`), value.CodePosition, `2.5`},
 		{"position null", with("posicao", `null`), value.CodePosition, `null`},
 		{"version 0", with("versao", "0"), value.CodeVersion, `0,"pay`},
 		{"version 1e0", with("versao", "1e0"), value.CodeVersion, `1e0`},

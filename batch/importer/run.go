@@ -284,7 +284,7 @@ func (r *run) decoder(f *fileRun) *decode.Decoder {
 		Zone: r.o.Zone, Dates: r.o.Dates, Types: r.o.Types, Patterns: decode.Patterns(r.o.Types),
 		IgnoreExtras: r.o.IgnoreExtras, Stated: r.o.Format != "" && r.o.Format != formats.FormatAuto,
 		Tenant: r.o.Tenant, Category: r.o.Category, Key: r.o.Key, Prefix: r.o.IDPrefix,
-		Bare: f.legacy.Bare, Former: f.legacy.Orders || f.legacy.Messages,
+		Bare: f.legacy.Bare, Former: f.legacy.Orders || f.legacy.Messages, Past: f.legacy.Past,
 	}
 	if !f.format.Closed {
 		d.Open = formats.Open

@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/formats"
 	"reprise.dev/reprise/batch/importer/input"
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
 )
 
@@ -25,6 +26,9 @@ type Decoded struct {
 	Rejects []Reject
 	Known   int64   // events that an earlier release archived in another form
 	Ignored []int64 // the positions of entries that are no events; 0 for one without
+	// Faulty has what is legible of the rejects, if that includes their order.
+	Faulty  []decode.Row
+	Warning error // about the events so far; nil if there is none
 }
 
 // NewStream returns a decoder with the options of an import. Its errors call the input name.
@@ -71,6 +75,10 @@ func (s *Stream) Decode(ctx context.Context, documents [][]byte, generation stri
 	s.file.Read += int64(len(p.rows))
 	err = s.run.dispatch(ctx, p, func(p parcel) error {
 		d = Decoded{Format: s.file.Format, Rows: p.rows, Rejects: p.rejects, Known: p.repeats, Ignored: p.ignoredAt}
+		d.Faulty = p.faulty
+		if s.run.shared.Notes[mapping.ErrEarlierScale.Error()] > 0 {
+			d.Warning = mapping.ErrEarlierScale
+		}
 		return nil
 	})
 	return d, err
@@ -96,5 +104,6 @@ func (s *Stream) recognise(ctx context.Context, documents [][]byte) (err error) 
 	}
 	s.decoder = r.decoder(f)
 	s.decoder.Stated = true // no COPY has doubled its backslashes
+	s.decoder.Ordered = true
 	return nil
 }

@@ -9,6 +9,7 @@ const (
 	effectBarred Code = "efeito-recusado"
 	panicked     Code = "panico-do-manipulador"
 	afterPoison  Code = "depois-de-outro"
+	afterPurge   Code = "depois-de-expurgo"
 	inSnapshot   Code = "antes-do-snapshot"
 	badSnapshot  Code = "snapshot-nao-cabe"
 	sameEffect   Code = "efeito-repetido"
@@ -31,8 +32,8 @@ var poisons = catalogue{
 		"{campo} do evento tem {tem} bytes; o máximo é {limite}",
 	),
 	purgedEvent: says(
-		"its payload was removed by a purge of old data",
-		"o payload dele foi removido por um expurgo de dados antigos",
+		"its payload was removed by a purge",
+		"o payload dele foi removido por um expurgo",
 	),
 	noName:       says("{campo} of the event is empty", "{campo} do evento está vazio"),
 	stateRefused: says("the database refuses its state: {erro}", "o banco recusa o estado dele: {erro}"),
@@ -47,6 +48,10 @@ var poisons = catalogue{
 	afterPoison: says(
 		"the earlier event {evento} of the same key cannot be processed, so the state since then is unknown",
 		"o evento {evento} da mesma chave, que vem antes, não pode ser processado: desde então nada se sabe do estado",
+	),
+	afterPurge: says(
+		"the earlier event {evento} of the same key was purged, so the state since then is unknown",
+		"o evento {evento} da mesma chave, que vem antes, foi expurgado: desde então nada se sabe do estado",
 	),
 	inSnapshot: says(
 		"the snapshot of its key has version {versao} already: the state before the event is unknown, and so are its effects",
@@ -90,6 +95,12 @@ func LongName(field string, has, most int) Message {
 
 // PurgedEvent: a purge removed the payload.
 func PurgedEvent() Message { return say(purgedEvent, nil) }
+
+// AfterPurge: a purge removed the payload of an earlier event of the fold.
+func AfterPurge(event string) Message { return say(afterPurge, Args{"evento": event}) }
+
+// OfPurge reports whether the message is one of these two.
+func (m Message) OfPurge() bool { return m.Code() == purgedEvent || m.Code() == afterPurge }
 
 func NoName(field string) Message { return say(noName, Args{"campo": field}) }
 

@@ -43,3 +43,6 @@ const (
 
 // Leads reports whether the event sets the state of its key.
 func (p *Event) Leads() bool { return p.Fate != Passed && p.Fate != Poison && p.Fate != Stateless }
+
+// Purged reports whether the event has no result because of a purge: of its payload, or of an earlier one in its fold.
+func (p *Event) Purged() bool { return p.Reason.OfPurge() }

@@ -292,7 +292,11 @@ func (t *Thread) state(position int64) Event {
 
 // fail records the first event of a key that could not be processed.
 func (t *Thread) fail(s step) {
-	if t.lost.IsZero() {
+	switch {
+	case !t.lost.IsZero():
+	case s.reason.OfPurge():
+		t.lost = message.AfterPurge(s.ID)
+	default:
 		t.lost = message.AfterPoison(s.ID)
 	}
 }

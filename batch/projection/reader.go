@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
+	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
@@ -160,6 +161,9 @@ func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
 	}
 	if reason := p.refuse(e); !reason.IsZero() {
 		out.Fate, out.Reason, out.Unasked = Poison, reason, true
+		if out.Purged() && isErased(e.Metadata) && (p.Table == nil || !p.Table.Folds()) {
+			out.Fate = Passed // nobody can or should repair it
+		}
 		return append(chunk, out), nil
 	}
 	if p.Table != nil && p.Table.Folds() {
@@ -185,6 +189,9 @@ func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
 	}
 	return chunk, p.project(ctx, chunk)
 }
+
+// isErased reports whether the metadata of a purged event has the mark of an erasure: see expurgo_metadados.
+func isErased(metadata []byte) bool { return gjson.GetBytes(metadata, "apagado").Bool() }
 
 // refuse returns the reason why no handler can process the current event; or an empty message.
 func (p *Reader) refuse(e replay.Event) message.Message {

@@ -1,5 +1,5 @@
-// Package purge removes personal data beyond an age: payloads of events, contents and answers of effects. It keeps
-// everything that prevents repeated effects.
+// Package purge removes personal data beyond an age, or of some orders: payloads of events, contents and answers of
+// effects. It keeps everything that prevents repeated effects.
 package purge
 
 import (

@@ -18,7 +18,7 @@ func (r *Runner) Sources(sources []*source.Source) { r.sources = sources }
 func (r *Runner) followSources(ctx context.Context, after time.Duration) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
-	for _, s := range r.sources {
+	for _, s := range source.Together(r.sources) {
 		all.Go(func() {
 			if sleep.For(ctx, after) {
 				s.Follow(ctx)
@@ -32,7 +32,7 @@ func (r *Runner) followSources(ctx context.Context, after time.Duration) (stop f
 func (r *Runner) pullSources(ctx context.Context) []source.Report {
 	reports := make([]source.Report, len(r.sources))
 	var all sync.WaitGroup
-	for i, s := range r.sources {
+	for i, s := range source.Together(r.sources) {
 		all.Go(func() {
 			var err error
 			if reports[i], err = s.Pull(ctx, s.LogProgress()); err != nil && !errors.Is(err, replay.ErrHeld) {

@@ -134,6 +134,9 @@ func (o *Options) ask(ctx context.Context, q db.Querier, h replay.Handler, claim
 			if e.Fate == projection.Poison {
 				c.fail(kinds, message.NewError(e.Reason))
 			}
+			if e.Fate == projection.Passed && e.Purged() { // it is erased, so nothing will be sent for it
+				c.made = append(c.made, c.Keys...)
+			}
 			for _, w := range e.Effects {
 				c.made = append(c.made, ledger.PartKey(c.ID, replay.StoredKind(o.Rules, w.Kind), w.Part))
 			}

@@ -33,7 +33,8 @@ type reader struct {
 	report *Report
 	total  int64 // bytes of all files; 0 is unknown
 	read   int64 // of finished files
-	ended  bool  // a file was the last page of a list
+	past   decode.Past
+	ended  bool // a file was the last page of a list
 }
 
 func (r *reader) file(ctx context.Context, name string) error {
@@ -60,7 +61,8 @@ func (r *reader) file(ctx context.Context, name string) error {
 		return err
 	}
 	d := &decode.Decoder{
-		Format: r.Mapping.Effects(r.Kind), File: filepath.Base(name), Zone: r.Zone, Dates: r.Dates,
+		Format: r.Mapping.EffectsWith(r.Kind, r.Meanings), File: filepath.Base(name), Zone: r.Zone, Dates: r.Dates,
+		Past:   r.past,
 		Shared: &decode.Shared{Memory: map[string]string{}, Notes: r.report.Notes, Said: r.report.Said},
 	}
 	if !r.SkipRejected {
@@ -135,7 +137,7 @@ func (r *reader) files(ctx context.Context) error {
 	}
 	err := bilingual.Errorf("%w: no effect found in %s", "%w: nenhum efeito encontrado em %s",
 		replay.ErrUsage, strings.Join(r.Files, ", "))
-	if len(r.report.Ignored) > 0 && r.Mapping != nil {
+	if len(r.report.Ignored) > 0 && r.Mapping != nil && r.Meanings.NotSent == nil {
 		err = bilingual.Errorf(
 			`%w: all was passed over by the program. If the effects are in a list, name it in the mapping (events = "messages")`,
 			`%w: tudo foi deixado de lado pelo programa. Se os efeitos estão em uma lista, indique-a no mapeamento (events = "messages")`,

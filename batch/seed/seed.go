@@ -18,6 +18,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/archive"
 	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -32,6 +33,8 @@ type Options struct {
 	Columns []string         // names for a table without a header
 	Zone    *time.Location   // of times without one; nil rejects those
 	Stdin   io.Reader
+
+	Meanings mapping.Meanings // of statuses that are no known success or failure
 
 	Dates    value.Dates // the order of day and month; "": as each file shows it
 	Encoding string      // code page of lines that are not UTF-8; "" recognises tables in Windows-1252
@@ -150,8 +153,12 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 	}
 	report.Rejected, report.Ignored = map[string]int64{}, map[string]int64{}
 	report.Notes, report.Unmatched, report.Said = map[string]int64{}, map[string]int64{}, map[string]error{}
+	past, err := archive.PastOf(ctx, pool)
+	if err != nil {
+		return report, err
+	}
 	err = staged(ctx, pool, func(s *stage) error {
-		r := reader{Options: o, stage: s, report: &report, total: size(o.Files)}
+		r := reader{Options: o, stage: s, report: &report, total: size(o.Files), past: past}
 		if err := r.files(ctx); err != nil {
 			return err
 		}

@@ -53,18 +53,25 @@ func TestP1_Seed_Files(t *testing.T) {
 	plain := seed.Options{Kind: "mail", Handlers: program(`{effects: [{kind: "mail", content: {}}]}`, nil)}
 	fold := seed.Options{Handlers: program(`($before.n + 1) as $n | {state: {n: $n}, effects: [{kind: "mail", part: "\($n)", content: {}}]}`,
 		&replay.Table{Name: "counts", Key: "k", Version: "v", Columns: []replay.Column{{Name: "n"}}, Fold: true})}
+	skipping := seed.Options{SkipRejected: true}
+	saying := func(sent, notSent string) seed.Options {
+		return seed.Options{Meanings: mapping.Meanings{Sent: []string{sent}, NotSent: []string{notSent}}}
+	}
 	recipes := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(string(must(os.ReadFile("README.md"))), -1)
 	const (
 		done, partial, refused = "done", "partial", "refused"
 
-		right  = "@:mail~buyer"
-		header = "event_id,kind,part\n"
-		object = `{"event_id":"@","kind":"mail","part":"buyer"}`
-		page   = `{"object":"list","data":[` + object + `],"has_more":true}` + "\n"
-		failed = "key,Status\n@:mail~buyer,delivered\n@0:mail~buyer,Failed"
-		dated  = "key;Sent At (UTC)\n@:mail~buyer;03/10/2026 12:30"
-		mapped = "[columns]\nevento_id={from='event_id'}\ntipo_efeito={from='kind'}\nparte={from='to'}"
-		twilio = `{"messages":[{"status":"sent","body":"ref @","date_sent":"Wed, 14 Oct 2026 12:30:05 +0000"},` +
+		right    = "@:mail~buyer"
+		header   = "event_id,kind,part\n"
+		object   = `{"event_id":"@","kind":"mail","part":"buyer"}`
+		page     = `{"object":"list","data":[` + object + `],"has_more":true}` + "\n"
+		failed   = "key,Status\n@:mail~buyer,delivered\n@0:mail~buyer,Failed"
+		unstated = `{"key":"@0:mail~buyer"}` + "\n" + `{"key":"@:mail~buyer","status":"sent"}`
+		pending  = "key,status\n@:mail~buyer,relayed\n@0:mail~buyer,pending"
+		untimed  = "key,sent_at\n@0:mail~buyer,\n@:mail~buyer,2026-10-14T12:30Z"
+		dated    = "key;Sent At (UTC)\n@:mail~buyer;03/10/2026 12:30"
+		mapped   = "[columns]\nevento_id={from='event_id'}\ntipo_efeito={from='kind'}\nparte={from='to'}"
+		twilio   = `{"messages":[{"status":"sent","body":"ref @","date_sent":"Wed, 14 Oct 2026 12:30:05 +0000"},` +
 			`{"status":"failed","body":"ref @0"}],"next_page_uri":null}`
 	)
 	for i, c := range []struct {
@@ -106,6 +113,30 @@ func TestP1_Seed_Files(t *testing.T) {
 		{files: failed, o: seed.Options{SkipRejected: true}, ends: partial, says: `"delivered", which counts`, recorded: right},
 		{files: `{"event_id":"@","event":"dropped"}`, mapping: "program = '{evento_id: .event_id}'", o: plain, ends: refused, says: "a failed delivery"},
 		{files: `{"id":"@","event":"bounce"}`, mapping: `program = 'select(.event != "dropped") | {evento_id: .id}'`, o: plain, ends: done, recorded: "@:mail"},
+		{files: "key,delivered\n" + right + ",t\n@0:mail~buyer,f", ends: refused, says: "a failed delivery"},
+		{files: "key,success\n" + right + ",1\n@0:mail~buyer,0", o: skipping, ends: partial, recorded: right},
+		{files: "key,enviado\n" + right + ",S\n@0:mail~buyer,N", o: skipping, ends: partial, recorded: right},
+		{files: "key,is_delivered\n" + right + ",true\n@0:mail~buyer,false", o: skipping, ends: partial, recorded: right},
+		{files: "key,status\n" + right + ",250 2.0.0 OK\n@0:mail~buyer,550 no such user", o: skipping, ends: partial, recorded: right},
+		{files: "key,status\n" + right + ",sent\n@0:mail~buyer,send_failed", o: skipping, ends: partial, recorded: right},
+		{files: "key,bounced\n" + right + ",f\n@0:mail~buyer,t", o: skipping, ends: partial, recorded: right},
+		{files: "key,last_error\n" + right + ",\n@0:mail~buyer,timeout", ends: refused, says: `"last_error=timeout" (1)`},
+		{files: "key,status\n" + right + ",sent\n@0:mail~buyer,", ends: refused, says: `"status=" (1)`},
+		{files: "key,status\n" + right + ",1", ends: refused, says: `"status=1" (1)`},
+		{files: pending, o: skipping, ends: refused, says: `"status=pending" (1), "status=relayed" (1)`},
+		{files: pending, o: saying("status=relayed", "Status=*"), ends: done, recorded: right},
+		{files: pending, o: saying("status=*", "status=pending"), ends: done, recorded: right},
+		{files: untimed, ends: refused, says: `"sent_at=" (1)`},
+		{files: untimed, o: saying("", "sent_at="), ends: done, recorded: right},
+		{files: untimed, o: saying("sent_at=", ""), ends: done, recorded: "@0:mail~buyer " + right},
+		{files: strings.Replace(untimed, "sent_at", "published_at", 1), ends: refused, says: `"published_at=" (1)`},
+		{files: `{"key":"@0:mail~buyer"}` + "\n" + `{"key":"@:mail~buyer","sent_at":"2026-10-14T12:30Z"}`, ends: refused, says: "sent_at="},
+		{files: "key,sent_at,status\n" + right + ",,sent\n@0:mail~buyer,2026-10-14T12:30Z,sent", ends: done, recorded: "@0:mail~buyer " + right},
+		{files: "key,sent_at\n" + right + ",", ends: done, says: "sent_at is empty", recorded: right},
+		{files: strings.Replace(untimed, "buyer,\n", "buyer,NULL\n", 1), o: saying("", "sent_at="), ends: done, recorded: right},
+		{files: unstated, ends: refused, says: `"status=" (1)`},
+		{files: unstated, o: saying("", "status="), ends: done, recorded: right},
+		{files: `{"key":"@:mail~buyer","delivery":{"status":"failed"}}`, ends: refused, says: "a failed delivery"},
 		{files: dated, ends: refused, says: "--dates"},
 		{files: dated, o: seed.Options{Dates: value.DayFirst, Zone: time.UTC}, ends: done, recorded: right},
 

@@ -15,16 +15,16 @@ import (
 const (
 	decisionSQL = `insert into fonte_decisao (fonte, decisao, sobre, nota) values ($1, $2, $3, $4)`
 
-	// The new epoch fences a process that still pulls with the former settings.
-	acceptSQL = `
-		update fonte set marca = nullif($2::text, '')::jsonb, lugar = $3, ajustes = $4, perda = null, retomada = null,
-			erro = null, epoca = epoca + 1, dono = null, ocupada_ate = null
-		where nome = $1`
-
 	forgetSQL = `
 		with mensagens as (delete from fonte_mensagem where fonte = $1)
 		delete from fonte where nome = $1 returning concat_ws(' ', lugar, marca, perda[1])`
 )
+
+// The new epoch fences a process that still pulls with the former settings.
+var acceptSQL = `
+	update fonte set ` + setCursor("$2") + `, lugar = $3, ajustes = $4, perda = null, retomada = null,
+		erro = null, epoca = epoca + 1, dono = null, ocupada_ate = null
+	where nome = $1`
 
 var errNeverPulled = bilingual.New("it has never been pulled", "ela nunca foi lida").Because(replay.ErrState)
 

@@ -2,8 +2,10 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -34,18 +36,25 @@ const (
 			or f.ocupada_ate not between clock_timestamp() and clock_timestamp() + interval '30 minutes'
 		returning ` + stateColumns
 
-	advanceSQL = `
-		update fonte set marca = $4::text::jsonb, lugar = $5, ajustes = $6, mais_recente = $7,
-			importados = importados + $8, faltam = $9, espera = $10, carregada = $11,
-			em_dia_em = case when $12 then clock_timestamp() else em_dia_em end,
-			erro = null, visto_em = clock_timestamp(), ocupada_ate = clock_timestamp() + interval '1 minute'
-		where nome = $1 and epoca = $2 and dono = $3`
-
 	releaseSQL = `
 		update fonte set dono = null, ocupada_ate = null, erro = coalesce($4, erro), perda = $5,
 			retomada = nullif($6::text, '')::jsonb
 		where nome = $1 and epoca = $2 and dono = $3`
 )
+
+// setCursor stores a cursor. A table's gaps are long and rarely change, so they have a column that is written only then.
+func setCursor(parameter string) string {
+	return strings.ReplaceAll(`marca = CURSOR - 'gaps',
+		lacunas = case when lacunas = CURSOR ->> 'gaps' then lacunas else CURSOR ->> 'gaps' end`,
+		"CURSOR", "nullif("+parameter+"::text, '')::jsonb")
+}
+
+var advanceSQL = `
+	update fonte set ` + setCursor("$4") + `, lugar = $5, ajustes = $6, mais_recente = $7,
+		importados = importados + $8, faltam = $9, espera = $10, carregada = $11,
+		em_dia_em = case when $12 then clock_timestamp() else em_dia_em end,
+		erro = null, visto_em = clock_timestamp(), ocupada_ate = clock_timestamp() + interval '1 minute'
+	where nome = $1 and epoca = $2 and dono = $3`
 
 var errFenced = bilingual.New("another process or a person has taken it over",
 	"outro processo ou uma pessoa a assumiu").Because(replay.ErrHeld)
@@ -95,6 +104,7 @@ func (s *Source) LogProgress() func(Report) {
 }
 
 func (s *Source) pull(ctx context.Context, once bool, watch func(Report)) (Report, error) {
+	defer s.turn.Leave()
 	st, err := s.claim(ctx)
 	if err != nil {
 		return Report{Source: s.Name}, err
@@ -151,31 +161,53 @@ func (n *session) run(ctx context.Context, once bool, watch func(Report)) error 
 	if err := n.unchanged(); err != nil {
 		return err
 	}
-	n.passed = n.Latest
-	var written time.Time
-	return n.read(ctx, n.config.log(n.pool).Follow, once, func(b batch) error {
-		waiting := message.Of(b.Waiting)
-		if !once && len(b.Messages) == 0 && bytes.Equal(b.Cursor, n.Cursor) && waiting.Equal(n.report.Waiting) &&
-			time.Since(written) < renewEvery {
+	n.passed, n.previous = n.Latest, n.Latest
+	// Sources that are pulled together go on until each has reached its end: one may hold what another waits for.
+	reading, stop := n.turn.Join(ctx, once, n.Backfilled)
+	defer stop()
+	err := n.read(reading, n.config.log(n.pool).Follow, once && n.turn == nil, func(b batch) error {
+		return n.take(ctx, b, once, watch)
+	})
+	if ctx.Err() == nil && errors.Is(err, context.Canceled) {
+		return nil
+	}
+	return err
+}
+
+// take archives a batch: at once, or in parts between those of other sources.
+func (n *session) take(ctx context.Context, b batch, once bool, watch func(Report)) error {
+	waiting := message.Of(b.Waiting)
+	warning := message.Of(cmp.Or(b.Batch.Warning, b.contradiction(), b.Decoded.Warning))
+	if !warning.IsZero() && !warning.Equal(n.report.Warning) {
+		n.report.Warning = warning
+		n.log.Warn("pull", "warning", warning)
+	}
+	idle := len(b.Messages) == 0 && bytes.Equal(b.Cursor, n.Cursor) && waiting.Equal(n.report.Waiting) &&
+		time.Since(n.written) < renewEvery
+	n.report.Behind, n.report.Waiting = b.Behind, waiting
+	n.place(&b)
+	muted := n.report.Muted
+	err := n.inTurn(ctx, b, func(part batch) error {
+		if idle {
 			return nil
 		}
-		n.report.Behind, n.report.Waiting = b.Behind, waiting
-		before := n.report
-		if err := n.store(ctx, b, n.config.FeedLive, func(tx pgx.Tx, r Report) error {
-			return n.advance(ctx, tx, b, r.Imported-before.Imported)
-		}); err != nil {
-			return err
-		}
-		failpoint.Hit(failpoint.MidImport)
-		n.Cursor, n.Backfilled, written = b.Cursor, n.Backfilled || b.CaughtUp, time.Now()
-		if r := n.report; !once && r.Muted > before.Muted {
-			n.log.Warn("new events are archived as history, and need a replay", "events", r.Muted, "command", r.Replay())
-		}
-		if watch != nil {
-			watch(n.report)
-		}
-		return nil
+		before := n.report.Imported
+		return n.store(ctx, part, n.config.FeedLive, func(tx pgx.Tx, r Report) error {
+			return n.advance(ctx, tx, part, r.Imported-before)
+		})
 	})
+	if err != nil || idle {
+		return err
+	}
+	failpoint.Hit(failpoint.MidImport)
+	n.Cursor, n.Backfilled, n.written = b.Cursor, n.Backfilled || b.CaughtUp, time.Now()
+	if r := n.report; !once && r.Muted > muted {
+		n.log.Warn("new events are archived as history, and need a replay", "events", r.Muted, "command", r.Replay())
+	}
+	if watch != nil {
+		watch(n.report)
+	}
+	return nil
 }
 
 // advance moves the cursor, if the lease is still this session's.

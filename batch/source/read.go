@@ -24,6 +24,10 @@ var errSilent = bilingual.Errorf("no answer within %s: is it reachable? Is a tab
 type batch struct {
 	feed.Batch
 	importer.Decoded
+	began, ended time.Time // the reader's round, and this read
+	early        bool      // it is a part of a batch, which is archived before the rest
+	passed       []int64   // for each message, the latest time up to it
+	kept         []Reject  // in a retry: its messages
 }
 
 type opener func(context.Context, json.RawMessage) (feed.Reader, error)
@@ -60,7 +64,7 @@ func (n *session) produce(ctx context.Context, open opener, cursor []byte, once 
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	defer reader.Close()
-	for ctx.Err() == nil {
+	for began := time.Now(); ctx.Err() == nil; {
 		watchdog.Reset(silence)
 		read, err := reader.Read(ctx)
 		if watchdog.Stop(); err != nil {
@@ -70,12 +74,16 @@ func (n *session) produce(ctx context.Context, open opener, cursor []byte, once 
 		if err != nil {
 			return err
 		}
+		b.began, b.ended = began, time.Now()
 		to <- b
 		if b.CaughtUp || b.Waiting != nil {
 			if once {
 				return nil
 			}
 			sleep.For(ctx, pollEvery)
+		}
+		if b.CaughtUp {
+			began = time.Now()
 		}
 	}
 	return context.Cause(ctx)
@@ -87,5 +95,5 @@ func (n *session) decode(ctx context.Context, read feed.Batch) (batch, error) {
 		documents[i] = m.Document
 	}
 	decoded, err := n.stream.Decode(ctx, documents, read.Generation)
-	return batch{read, decoded}, err
+	return batch{Batch: read, Decoded: decoded}, err
 }

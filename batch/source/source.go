@@ -18,6 +18,7 @@ import (
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/formats"
 	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/merge"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/schema/bilingual"
@@ -33,6 +34,7 @@ type Source struct {
 	pool   *pgxpool.Pool
 	log    *slog.Logger
 	host   string
+	turn   *merge.Member // nil: it is pulled alone
 }
 
 // New returns a source for the archive in pool.
@@ -50,12 +52,13 @@ type state struct {
 	Backfilled     bool
 	Latest         int64 // time among its events; 0 before the first
 	Loss           []string
+	Since          time.Time // when it was first pulled
 }
 
 const (
 	stateColumns = `
-		lugar as place, ajustes as pinned, marca as cursor, retomada as resume, epoca as epoch, coalesce(dono, '') as holder,
-		carregada as backfilled, mais_recente as latest, perda as loss`
+		lugar as place, ajustes as pinned, marca || jsonb_build_object('gaps', lacunas) as cursor, retomada as resume, epoca as epoch, coalesce(dono, '') as holder,
+		carregada as backfilled, mais_recente as latest, perda as loss, criada_em as since`
 	stateSQL = `select ` + stateColumns + ` from fonte where nome = $1`
 )
 
@@ -68,6 +71,15 @@ func (s *Source) state(ctx context.Context) (state, error) {
 	return st, err
 }
 
+// reading says how a session comes by its messages.
+type reading int
+
+const (
+	following reading = iota // from the cursor on
+	rereading                // up to the cursor
+	retrying                 // from the rejects
+)
+
 // session decodes and archives with this host's settings.
 type session struct {
 	*Source
@@ -78,7 +90,9 @@ type session struct {
 	changed  error // how they differ from the stored ones
 	appender archive.Appender
 	passed   int64 // see [decode.Place.Passed]
-	retrying bool  // its messages are rejects
+	previous int64 // the time of the last event
+	reading  reading
+	written  time.Time // when it last moved the cursor
 	report   Report
 }
 

@@ -76,7 +76,7 @@ func TestP18_RejectsAndSettings(t *testing.T) {
 		return source.New(pool, "shop", s.Config, slog.New(slog.DiscardHandler))
 	}
 	s.exec(rows("a b c d") + `update outbox set type = null, aggregateid = '2' where id = 'b';
-		update outbox set payload = '"not JSON"' where id = 'c'`)
+		update outbox set payload = '"not JSON"', aggregateid = '3' where id = 'c'`)
 	s.Category = "misspelt"
 	s.pull("")
 	s.Category = "order"

@@ -3,9 +3,7 @@ package source
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -27,12 +25,14 @@ type Report struct {
 	Known    int64 // events that the archive had
 	Ignored  int64 // entries that are no events, or of another category or tenant
 	Rejected int64 // messages that are kept for a person
+	Held     int64 `json:",omitempty"` // of those, the ones that only wait for an earlier one of their key
 
 	// Muted are new events of a source with feed_live that are archived as history, between these positions.
 	Muted, FirstMuted, LastMuted int64
 
 	Behind  int64           // estimate of the messages that are left
 	Waiting message.Message `json:",omitzero"`
+	Warning message.Message `json:",omitzero"`
 }
 
 // Replay returns the command that queues a simulation of the muted events.
@@ -43,22 +43,12 @@ func (r Report) Replay() string {
 // mostUnused is the longest run of numbers that is taken for rolled back transactions. A longer one stays a gap.
 const mostUnused = 1024
 
-// store archives a batch, and calls also, unless nil, in the same transaction. With live, events
+// store archives a batch that has its places, and calls also, unless nil, in the same transaction. With live, events
 // after the backfill are news.
 func (n *session) store(ctx context.Context, b batch, live bool, also func(pgx.Tx, Report) error) error {
-	for i := range b.Rows {
-		row := &b.Rows[i]
-		if row.Place != nil { // as positions, offsets could fall behind the live consumer
-			row.Position, row.Own, row.Passed = 0, false, n.passed
-		}
-		n.passed = max(n.passed, row.At.Micros, 1)
-	}
-	if len(b.Rows) > 0 && n.pins["format"] == "" {
-		n.pins["format"] = b.Format
-	}
 	var r Report
 	err := db.InTx(ctx, n.pool, func(tx pgx.Tx) error {
-		out, err := n.append(ctx, tx, b, live)
+		out, err := n.appendHolding(ctx, tx, b, live)
 		if err != nil {
 			return err
 		}
@@ -66,8 +56,7 @@ func (n *session) store(ctx context.Context, b batch, live bool, also func(pgx.T
 		if err := archive.Ignore(ctx, tx, b.vacant()); err != nil {
 			return err
 		}
-		kept, err := n.keep(ctx, tx, b, b.faults(out))
-		if r.Rejected += kept; err != nil || also == nil {
+		if err := n.keep(ctx, tx, b, out, &r); err != nil || also == nil {
 			return err
 		}
 		return also(tx, r)
@@ -103,7 +92,9 @@ func (n *session) append(ctx context.Context, tx pgx.Tx, b batch, live bool) (al
 
 func (n *session) count(b batch, out []archive.Outcome, live bool) Report {
 	r := n.report
-	r.Read, r.Known, r.Ignored = r.Read+int64(len(b.Messages)), r.Known+b.Known, r.Ignored+int64(len(b.Ignored))
+	if !b.early {
+		r.Read, r.Known, r.Ignored = r.Read+int64(len(b.Messages)), r.Known+b.Known, r.Ignored+int64(len(b.Ignored))
+	}
 	for i, o := range out {
 		m := &b.Messages[b.Rows[i].Line.Number]
 		muted := false
@@ -127,7 +118,7 @@ func (b batch) counts(r *decode.Row) bool {
 	return r.Position != 0 && r.Position == b.Messages[r.Line.Number].Number
 }
 
-// vacant returns the positions at which the source has no event and never will.
+// vacant returns the positions at which the source has no event.
 func (b batch) vacant() []int64 {
 	positions := slices.DeleteFunc(slices.Clone(b.Ignored), func(at int64) bool { return at == 0 })
 	own := len(b.Rows) > 0 && b.counts(&b.Rows[0]) || len(positions) > 0 && positions[0] == b.Messages[0].Number
@@ -137,51 +128,4 @@ func (b batch) vacant() []int64 {
 		}
 	}
 	return positions
-}
-
-// faults returns a reason for each message of which something is not archived, by its index.
-func (b batch) faults(out []archive.Outcome) map[int64]*value.Fault {
-	faults := map[int64]*value.Fault{}
-	for i, o := range out {
-		if o.Fault != nil {
-			faults[b.Rows[i].Line.Number] = o.Fault
-		}
-	}
-	for _, r := range b.Rejects {
-		faults[r.Line] = &value.Fault{Code: r.Code, Reason: r.Why}
-	}
-	return faults
-}
-
-// digest identifies a message among the rejects.
-func (b batch) digest(i int64) []byte {
-	sum := sha256.Sum256(append([]byte(b.Messages[i].Offset+"\x00"), b.Messages[i].Document...))
-	return sum[:]
-}
-
-const keepSQL = `
-	insert into fonte_mensagem (fonte, geracao, resumo, lugar, codigo, motivo, documento)
-	select $1, $2, resumo, lugar, codigo, array[en, pt], documento
-	from unnest($3::bytea[], $4::text[], $5::text[], $6::text[], $7::text[], $8::bytea[])
-		u(resumo, lugar, codigo, en, pt, documento)
-	on conflict do nothing`
-
-// keep stores rejected messages, and returns how many of them are new.
-func (n *session) keep(ctx context.Context, tx pgx.Tx, b batch, faults map[int64]*value.Fault) (int64, error) {
-	if n.retrying {
-		return int64(len(faults)), n.settle(ctx, tx, b, faults)
-	}
-	if len(faults) == 0 {
-		return 0, nil
-	}
-	var digests, documents [][]byte
-	var offsets, codes, english, portuguese []string
-	for _, i := range slices.Sorted(maps.Keys(faults)) {
-		m, why := b.Messages[i], both(faults[i].Reason)
-		digests, documents = append(digests, b.digest(i)), append(documents, m.Document)
-		offsets = append(offsets, m.Offset)
-		codes, english, portuguese = append(codes, faults[i].Code), append(english, why[0]), append(portuguese, why[1])
-	}
-	tag, err := tx.Exec(ctx, keepSQL, n.Name, b.Generation, digests, offsets, codes, english, portuguese, documents)
-	return tag.RowsAffected(), err
 }

@@ -55,7 +55,7 @@ func TestP18_Table_Loss(t *testing.T) {
 	want := "a b"
 	s.pull(want)
 	for _, c := range []struct{ sql, why, then string }{
-		{rows("lost c") + "delete from outbox where id <> 'c'", "now begins at 4", " c!"},
+		{rows("lost c") + "delete from outbox where id <> 'c'", "numbers from 3 to 3", " c!"},
 		{"truncate outbox restart identity;" + rows("d"), "back at 1", " d"},
 		{"truncate outbox restart identity;" + rows("e f"), "another row at 1", " e f"},
 		{"drop table outbox;" + outboxSQL + ";" + rows("g"), "made anew", " g"},

@@ -18,7 +18,7 @@ type Verification struct {
 	Read      int64
 	Missing   int64    // neither archived nor among the rejects
 	Different int64    // archived with another content
-	Rejected  int64    // kept for a person, or dismissed
+	Rejected  int64    // kept for a person, dismissed, or erased
 	Examples  []Reject // of the missing and different ones
 	Behind    int64    `json:"-"` // estimate of the messages that are left to read
 }
@@ -28,9 +28,12 @@ func (v Verification) Well() bool { return v.Missing+v.Different == 0 }
 
 const mostExamples = 20
 
+// An outbox marks its rows after they were rejected.
 const keptSQL = `
-	select u.i, true from unnest($2::bigint[], $3::bytea[]) u(i, resumo)
-	where (select true from fonte_mensagem m where m.fonte = $1 and m.resumo = u.resumo)`
+	select u.i, true from unnest($2::bigint[], $3::bytea[], $4::bigint[], $5::text[]) u(i, resumo, ordem, evento)
+	where (select true from fonte_mensagem m where m.fonte = $1 and m.resumo = u.resumo)
+		or u.ordem <> 0 and (select true from fonte_mensagem m
+			where m.fonte = $1 and m.ordem = u.ordem and m.evento_id is not distinct from nullif(u.evento, '') limit 1)`
 
 // Verify reads the source again. It needs no lease and writes nothing. watch may be nil.
 func (s *Source) Verify(ctx context.Context, watch func(Verification)) (Verification, error) {
@@ -50,6 +53,7 @@ func (s *Source) Repair(ctx context.Context, watch func(Report)) (Report, error)
 	r := Report{Source: s.Name}
 	err := s.reread(ctx, func(n *session, b batch) error {
 		n.report.Behind = b.Behind
+		n.place(&b)
 		err := n.store(ctx, b, false, nil)
 		if r = n.report; watch != nil {
 			watch(r)
@@ -67,6 +71,7 @@ func (s *Source) reread(ctx context.Context, take func(*session, batch) error) e
 	if n.Cursor == nil {
 		return errNeverPulled
 	}
+	n.reading = rereading
 	return n.read(ctx, s.config.log(s.pool).Reread, true, func(b batch) error {
 		if b.Waiting != nil { // a part proves nothing
 			return b.Waiting
@@ -89,14 +94,20 @@ func (n *session) compare(ctx context.Context, tx pgx.Tx, b batch, v *Verificati
 	faults := b.faults(out)
 	indexes := slices.Sorted(maps.Keys(faults))
 	var digests [][]byte
+	var ranks []int64
+	var ids []string
 	for _, i := range indexes {
-		digests = append(digests, b.digest(i))
+		digests, ranks, ids = append(digests, b.digest(i)), append(ranks, b.Messages[i].Rank), append(ids, faults[i].id)
 	}
-	kept, err := db.Pairs[int64, bool](ctx, tx, keptSQL, n.Name, indexes, digests)
+	gone, err := erased(ctx, tx, faults)
+	if err != nil {
+		return err
+	}
+	kept, err := db.Pairs[int64, bool](ctx, tx, keptSQL, n.Name, indexes, digests, ranks, ids)
 	for _, i := range indexes {
 		f, m := faults[i], b.Messages[i]
 		switch {
-		case kept[i]:
+		case kept[i], gone[i]:
 			v.Rejected++
 			continue
 		case f.Code == value.CodeOtherContent:

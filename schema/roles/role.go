@@ -44,7 +44,7 @@ var (
 	live      = []string{"ao_vivo", "ao_vivo_lacuna", "efeito_espera"} // a row makes a process send: senders add it
 	stops     = []string{"efeito_parada"}
 	processes = []string{"executor"}
-	versions  = []string{"reprise_migracao", "ambiente"}
+	versions  = []string{"reprise_migracao", "ambiente", "expurgo_alvo", "mapeamento_anterior"} // every role reads these
 
 	everything = slices.Concat(archive, ignored, state, effects, log, decisions, imports, replays, progress,
 		work, schedule, live, processes, versions, verdicts, changes, sources, stops)

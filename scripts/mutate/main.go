@@ -118,8 +118,11 @@ const commands = "./cmd"
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	if slices.Contains(changeFiles, file) {
+	if slices.Contains(changeFiles, file) || slices.Contains(eraseFiles, file) {
 		return commands
+	}
+	if slices.Contains(sourceFiles, file) {
+		return "./batch/source"
 	}
 	if strings.HasPrefix(file, functionFolder+"consumer/") {
 		return "./scripts/clients"
@@ -141,6 +144,12 @@ func home(file string) string {
 
 // likely returns prefixes of the tests that catch most mutants of a file, for a first try.
 var likely = map[string]string{
+	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
+	tableCleanUp:    "TestP18_Table_CleanUps|TestP18_Table_NoFalse|TestP18_Table_Always",
+	tableRead:       "TestP18_Table_Numbers|TestP18_Table_NoFalse",
+	sourceHold:      "TestP18_Reject_|TestP18_Table_Restored",
+	sourcePlace:     "TestP18_Reject_|TestP18_Table_Numbers|TestP18_Table_Repeated",
+	sourceMerge:     "TestP18_Topics_",
 	changeDecides:   "TestP21_Change_Database",
 	changeTables:    "TestP21_Change_Database",
 	changeAccepts:   "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps",

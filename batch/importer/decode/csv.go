@@ -81,7 +81,7 @@ func (c *csvReader) next(emit func(Row, *value.Fault)) error {
 	r := Row{Line: l}
 	if f == nil {
 		f = c.decode(&r, fields)
-		c.decoder.translate(&r)
+		c.decoder.complete(&r)
 	}
 	emit(r, f)
 	return nil

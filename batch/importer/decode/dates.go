@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/when"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -29,7 +30,14 @@ func (d *Decoder) instant(text []byte) (value.Instant, *value.Fault) {
 			f.stop = cmp.Or(f.stop, f.dates.see(text, only, d.Dates))
 		}
 	}
-	return d.Dates.Instant(text, d.Zone)
+	at, f := d.Dates.Instant(text, d.Zone)
+	if f != nil && d.Ordered {
+		if first, second, is := when.Repeated(text, d.Zone); is {
+			d.repeated = [2]int64{first.UnixMicro(), second.UnixMicro()}
+			return value.Instant{Micros: d.repeated[0]}, nil
+		}
+	}
+	return at, f
 }
 
 // orderOf recognises a text that begins like 14/10/, and returns the only order that it can have, if there is one.
@@ -46,6 +54,7 @@ func orderOf(text []byte) (only value.Dates, needed bool) {
 		text = text[end+1:]
 	}
 	switch {
+	case len(text) < 4 || bytes.ContainsAny(text[:4], " ,T"): // 26/10/14 may also begin with the year: it proves nothing
 	case n[0] > 12:
 		only = value.DayFirst
 	case n[1] > 12:

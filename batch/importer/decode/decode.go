@@ -37,14 +37,18 @@ type Decoder struct {
 	Open func(*Decoder, gjson.Result) []Part
 	// ReadOn is the option that a person needs for a file that begins with thousands of rejects; "": none.
 	ReadOn string
+	// Ordered says that the caller knows the order of events, and chooses between the two instants of a repeated hour.
+	Ordered bool
+	Past    Past // what earlier releases have archived through mappings
 	*Shared
 
 	file        *file         // nil for the messages of a source
 	unused      error         // the remark on a version in payloads
 	scan, inner value.Scanner // for a line, and for JSON inside it
 	recent      *recent
-	single      bool // a line had a single backslash
-	table       bool // the document is a record of a table: JSON in it is text
+	repeated    [2]int64 // the instants of the last time that had two
+	single      bool     // a line had a single backslash
+	table       bool     // the document is a record of a table: JSON in it is text
 }
 
 // Shared is the common state of an import's decoders.
@@ -128,7 +132,9 @@ func (d *Decoder) Decode(l input.Line, emit func(Row, *value.Fault)) {
 // value reads the first value of a line. It returns where the next one begins; 0 if there is none.
 func (d *Decoder) value(l input.Line, emit func(Row, *value.Fault)) (next int) {
 	f := d.scan.Scan(l.Text)
+	written := len(l.Text)
 	l.Text, f = d.unframed(l.Text, f)
+	d.single = d.single || len(l.Text) != written // its backslashes are ours
 	if end := d.scan.End; end > 0 && l.Text[end] == '{' {
 		l.Text, l.Unfinished, f, next = l.Text[:end], false, nil, end
 	}
@@ -150,7 +156,7 @@ func (d *Decoder) value(l input.Line, emit func(Row, *value.Fault)) (next int) {
 			return next
 		}
 		f := d.native(&r)
-		d.translate(&r)
+		d.complete(&r)
 		emit(r, f)
 		return next
 	}
@@ -192,6 +198,15 @@ func (d *Decoder) parts(doc gjson.Result) []Part {
 		}
 	}
 	return split
+}
+
+// complete finishes a row of any format.
+func (d *Decoder) complete(r *Row) {
+	d.translate(r)
+	if r.At.Micros == d.repeated[0] {
+		r.OtherAt = d.repeated[1]
+	}
+	d.repeated = [2]int64{}
 }
 
 // translate replaces the event's type by its configured name, and gives its id the prefix.

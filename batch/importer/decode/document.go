@@ -69,7 +69,7 @@ func (d *Decoder) document(p Part, r *Row, alone bool) *value.Fault {
 	}
 	c.carried(r, alone)
 	r.Metadata = c.metadata(r)
-	d.translate(r)
+	d.complete(r)
 	return c.Fault()
 }
 
@@ -207,7 +207,7 @@ func (c *Document) Count(code string, shift int64, paths ...string) int64 {
 	if v.Type == gjson.String {
 		raw = strings.TrimSpace(v.Str)
 	}
-	n, ok := value.WholeNumber([]byte(raw))
+	n, ok := value.Counted([]byte(raw))
 	if !ok || n > n+shift {
 		c.Fail(code,
 			"%s is %s, which is not a whole number up to 9223372036854775807",
@@ -245,6 +245,10 @@ func (c *Document) Instant(paths ...string) value.Instant {
 	v := c.First(paths...)
 	if v.Type == gjson.Number && c.Message != nil { // as connectors write the times of tables
 		return c.Epoch(v, value.UnitMillis, value.UnitMicros)
+	}
+	if v.Type == gjson.Number {
+		c.Note(value.NumberForTime([]byte(v.Raw)))
+		return value.Instant{}
 	}
 	if v.Type != gjson.String {
 		c.Fail(value.CodeTime, "%s is missing, or not a text", "%s falta, ou não é um texto", paths[0])

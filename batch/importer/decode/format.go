@@ -31,6 +31,8 @@ type Format struct {
 	Zone *time.Location
 	// Closed disables the unwrapping of transport envelopes.
 	Closed bool
+	// EmptyTexts keeps a table's quoted empty cell apart from null.
+	EmptyTexts bool
 	// Wide also searches the envelope for a path that the event lacks.
 	Wide bool
 	// Paths are the places of the paths that a person spelled otherwise.
@@ -62,6 +64,7 @@ type Message struct {
 	Sent    gjson.Result
 	Stored  *value.Fault                 // why Sent is not the time of the event
 	Header  func(names ...string) string // returns the first header that exists
+	First   func(names ...string) string // like Header, with the first of several values; nil if none has several
 	Headers gjson.Result                 // all of them
 	ID      string                       // the message's place, which a re-created log repeats
 }

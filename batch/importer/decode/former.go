@@ -12,6 +12,17 @@ type Former struct {
 	ID, Payload string // of its message, unless that is just the event's payload
 }
 
+// Past says how releases up to schema 70 have used mappings on an archive. They scaled some currencies otherwise, and
+// read a quoted empty cell as null.
+type Past int
+
+// The pasts.
+const (
+	NoMapping    Past = iota
+	OtherMapping      // what those read is not known
+	ThisMapping
+)
+
 // former completes [Row.Former] of a decoded event.
 func (c *Document) former(r *Row) {
 	if m := c.Message; m != nil && m.Whole != "" && strings.TrimSpace(m.Whole) != string(r.Payload) {

@@ -20,6 +20,11 @@ type Names struct {
 	// Resendable: its time depends on the way it came, like that of its message, which the next delivery changes.
 	Resendable bool
 
+	// Its message repeats headers, of which earlier releases read the first. First is the id that it had then, and Last
+	// its header now; both are "" if its id did not change.
+	Repeats     bool
+	First, Last string
+
 	Unprefixed string // its id before [Decoder.Prefix]; "" without one
 	Archived   string // its id in the archive, if that was looked up
 }
@@ -43,6 +48,12 @@ func (c *Document) carried(r *Row, alone bool) {
 		n.Sent = at.Micros
 	} else {
 		n.Sent = m.Sent.Int() * value.UnitMillis
+	}
+	n.Repeats = m.First != nil
+	for _, name := range [...]string{"ce_id", "id"} {
+		if n.Repeats && n.First == "" && m.Header(name) == string(r.ID) && m.First(name) != string(r.ID) {
+			n.First, n.Last = c.D.Prefix+storable(m.First(name)), string(r.ID)
+		}
 	}
 	if string(r.ID) != m.ID {
 		n.Resendable = n.Resendable || r.At.Micros == n.Sent

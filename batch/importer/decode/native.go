@@ -115,7 +115,7 @@ func (d *Decoder) column(r *Row, col int, raw []byte) (f *value.Fault) {
 
 // digits returns a number without quotes: JavaScript writes a bigint as text.
 func digits(raw []byte) []byte {
-	if _, whole := value.WholeNumber(bytes.Trim(raw, `"`)); whole {
+	if _, whole := value.Counted(bytes.Trim(raw, `"`)); whole {
 		return bytes.Trim(raw, `"`)
 	}
 	return raw

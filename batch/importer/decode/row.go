@@ -21,6 +21,7 @@ type Row struct {
 	Original []byte // source of a converted payload; nil if unchanged
 	Metadata []byte // an object: headers, tenant; nil if there is none
 	At       value.Instant
+	OtherAt  int64   // with [Decoder.Ordered]: the other instant that a local time may mean; else 0
 	Former   *Former // set with [Decoder.Former]
 	*Place           // set if numbers are derived
 }
@@ -42,7 +43,10 @@ type Place struct {
 	Category string
 	// Passed is the latest time among the events that are known to precede it, if it is numbered as it comes.
 	Passed int64
-	Names  Names
+	// Unplaced: nothing is known of what precedes it, so an archived event with the same time may be a later one.
+	Unplaced bool
+	Held     *value.Fault // why it must not take a counted version yet
+	Names    Names
 }
 
 // Event converts the row to an archived event.

@@ -8,7 +8,10 @@ import (
 )
 
 // Record converts a table's record to a JSON object of texts. An empty field is null.
-func Record(names []string, fields [][]byte) gjson.Result {
+func Record(names []string, fields [][]byte) gjson.Result { return record(names, fields, false) }
+
+// record does the same. With texts, a field that is empty but not nil is an empty text.
+func record(names []string, fields [][]byte, texts bool) gjson.Result {
 	doc := []byte{'{'}
 	for i, name := range names {
 		if i >= len(fields) {
@@ -18,7 +21,7 @@ func Record(names []string, fields [][]byte) gjson.Result {
 			doc = append(doc, ',')
 		}
 		doc = append(gjson.AppendJSONString(doc, name), ':')
-		if len(fields[i]) == 0 {
+		if fields[i] == nil || len(fields[i]) == 0 && !texts {
 			doc = append(doc, "null"...)
 		} else {
 			doc = gjson.AppendJSONString(doc, string(fields[i]))
@@ -30,6 +33,7 @@ func Record(names []string, fields [][]byte) gjson.Result {
 // tableRows decodes the records of another system's table.
 func (d *Decoder) tableRows(t *input.Table) func(emit func(Row, *value.Fault)) error {
 	d.table = true
+	texts := d.Format.EmptyTexts && t.TellsNull && d.Past == NoMapping
 	return func(emit func(Row, *value.Fault)) error {
 		fields, l, f, err := t.Next()
 		if err != nil {
@@ -50,7 +54,7 @@ func (d *Decoder) tableRows(t *input.Table) func(emit func(Row, *value.Fault)) e
 			emit(r, f)
 			return nil
 		}
-		d.events(l, Record(t.Names, fields), emit)
+		d.events(l, record(t.Names, fields, texts), emit)
 		return nil
 	}
 }

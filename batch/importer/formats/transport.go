@@ -90,8 +90,8 @@ func open(d *decode.Decoder, p decode.Part, depth int) []decode.Part {
 	return []decode.Part{p}
 }
 
-// content returns the content of a message: JSON, or text that holds it. A document of a known format may be text
-// again. The schema that a connector puts beside it is left out.
+// content returns the content of a message: JSON, or text that holds it. That may be a text again, as Debezium's
+// outbox router sends it. The schema that a connector puts beside it is left out.
 func content(d *decode.Decoder, m *decode.Message, v gjson.Result) decode.Part {
 	if v.Type != gjson.String {
 		if inner := v.Get("payload"); inner.Exists() && hasOnly(v, "schema", "payload") && v.Get("schema").Exists() {
@@ -105,8 +105,7 @@ func content(d *decode.Decoder, m *decode.Message, v gjson.Result) decode.Part {
 	doc := gjson.Parse(v.Str)
 	if text := strings.TrimSpace(doc.Str); doc.Type == gjson.String && text != "" &&
 		strings.ContainsRune(`{"`, rune(text[0])) {
-		if inner := content(d, m, doc); inner.Fault == nil &&
-			(ownFormat(inner.Doc) != nil || isRowChange(inner.Doc)) {
+		if inner := content(d, m, doc); inner.Fault == nil && inner.Doc.IsObject() {
 			return inner
 		}
 	}
@@ -156,7 +155,8 @@ func openKcat(d *decode.Decoder, doc gjson.Result) []decode.Part {
 		}
 		return true
 	})
-	m.Topic, m.Header, m.Headers, m.Whole = topic.Str, headersOf(headers), headers, payload.String()
+	m.Topic, m.Whole = topic.Str, payload.String()
+	readHeaders(m, headers)
 	m.Log = topic.Str + "/" + partition.Raw
 	m.ID = topic.Str + "-" + partition.Raw + "-" + m.Number.Raw
 	if topic.Str == "" || partition.Type != gjson.Number {
@@ -203,52 +203,13 @@ func openConnect(d *decode.Decoder, doc gjson.Result) []decode.Part {
 	}
 	m := &decode.Message{
 		Topic: topic, Log: cmp.Or(topic, d.File) + "/" + partition, Number: doc.Get("offset"), Key: doc.Get("key"),
-		Sent:   doc.Get("timestamp"),
-		Header: headersOf(doc.Get("headers")), Headers: doc.Get("headers"),
+		Sent: doc.Get("timestamp"),
 	}
+	readHeaders(m, doc.Get("headers"))
 	if topic != "" {
 		m.ID = fmt.Sprintf("%s-%s-%s", topic, partition, doc.Get("offset").Raw)
 	}
 	return []decode.Part{content(d, m, doc.Get("value"))}
-}
-
-// headersOf reads headers written as an object, as alternating names and values, or as objects with key and value.
-func headersOf(headers gjson.Result) func(...string) string {
-	if headers.IsObject() {
-		return func(names ...string) string {
-			for _, name := range names {
-				if v := headerText(headers.Get(name)); v != "" {
-					return v
-				}
-			}
-			return ""
-		}
-	}
-	list := headers.Array()
-	return func(names ...string) string {
-		for _, name := range names {
-			for i, h := range list {
-				if h.IsObject() && h.Get("key").Str == name && headerText(h.Get("value")) != "" {
-					return headerText(h.Get("value"))
-				}
-				if i%2 == 0 && i+1 < len(list) && h.Str == name && headerText(list[i+1]) != "" {
-					return headerText(list[i+1])
-				}
-			}
-		}
-		return ""
-	}
-}
-
-// headerText returns a text or a number, or the first of a list of them.
-func headerText(v gjson.Result) string {
-	if v.IsArray() {
-		v = v.Get("0")
-	}
-	if v.Type == gjson.Number {
-		return v.Raw
-	}
-	return v.Str
 }
 
 func isSQS(doc gjson.Result) bool {

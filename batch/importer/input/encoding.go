@@ -96,7 +96,7 @@ func (s *Source) recode(l Line) (Line, error) {
 			e.inUTF8 = l.Number
 		}
 	case valid:
-	case e.insist && western(l.Text) && !l.Unfinished, e.open && !western(l.Text):
+	case e.insist && western(l.Text) && !l.Unfinished && !ofKcat(l.Text), e.open && !western(l.Text):
 		return l, bilingual.Errorf(
 			"%w of %s: line %d is not UTF-8. Name its code page (--encoding windows-1252, macintosh, cp850, …), "+
 				"or have such lines rejected (--encoding utf-8)",
@@ -116,10 +116,18 @@ func (s *Source) recode(l Line) (Line, error) {
 				"(--encoding windows-1252), ou deixe rejeitá-las (--encoding utf-8)",
 			errEncoding, s.Name, e.inUTF8, e.inPage)
 	}
-	if e.page != nil && (!valid || byChance(e.page, l.Text)) {
+	raw := !valid && e.page != nil && ofKcat(l.Text) && (!western(l.Text) || bytes.Contains(l.Text, []byte(`\u000`)))
+	if e.page != nil && !raw && (!valid || byChance(e.page, l.Text)) {
 		l.Text = decoded(e.page, l.Text)
 	}
 	return l, nil
+}
+
+// ofKcat recognises a line of kcat whose value is text: its other bytes are those of keys and headers, in no code page.
+func ofKcat(line []byte) bool {
+	before, payload, found := bytes.Cut(line, []byte(`,"payload":"`))
+	return found && bytes.Contains(before, []byte(`"tstype":`)) &&
+		(utf8.Valid(payload) || bytes.HasPrefix(payload, []byte(`\u0000`)))
 }
 
 func ascii(text []byte) bool {

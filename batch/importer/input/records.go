@@ -131,6 +131,7 @@ func joined(taken []Line) Line {
 type csvParser struct {
 	buf   []byte // the fields without quotes, concatenated
 	ends  []int  // end of each field in buf
+	nulls []int  // the fields that are empty and unquoted
 	state csvState
 
 	comma  byte
@@ -204,6 +205,9 @@ func (p *csvParser) inText() bool {
 func (p *csvParser) newline(end string) { p.buf = append(p.buf, end...) }
 
 func (p *csvParser) end() {
+	if p.state == atStart {
+		p.nulls = append(p.nulls, len(p.ends))
+	}
 	p.ends = append(p.ends, len(p.buf))
 	p.state = atStart
 }
@@ -214,6 +218,9 @@ func (p *csvParser) fields() [][]byte {
 	for i, to := range p.ends {
 		list[i] = p.buf[from:to:to]
 		from = to
+	}
+	for _, i := range p.nulls {
+		list[i] = nil
 	}
 	return list
 }

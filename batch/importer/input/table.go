@@ -15,6 +15,9 @@ import (
 type Table struct {
 	Records
 	Names []string
+	// TellsNull: it quotes only where needed, as PostgreSQL does, so a quoted empty field is a text.
+	TellsNull bool
+
 	first []record // read in advance
 	order []int    // positions of the named fields, if a later header changed them
 
@@ -48,6 +51,7 @@ func (s *Source) AsTable(names []string, isRow func([][]byte) []string) (*Table,
 	// PostgreSQL's text format has no quotes.
 	second, _, _ := bytes.Cut(rest, []byte("\n"))
 	t.Escapes = t.Comma == '\t' && !quotes(line) && !quotes(second) && !quotedCell.Match(head)
+	t.TellsNull = !quotes(line) && !t.Escapes
 	t.Spaced = bytes.Count(line, []byte{t.Comma}) == bytes.Count(line, []byte{t.Comma, ' '})
 	fields, l, fault, err := t.Record()
 	if errors.Is(err, io.EOF) {

@@ -12,8 +12,9 @@ const symbol = `[A-Z]{3}|R\$|US\$|[$€£¥]`
 
 var (
 	// A sign, a currency before or behind, and digits with whatever groups them.
-	written = regexp.MustCompile(`^([-+]?) *(` + symbol + `)? *(-?)(\d(?:[\d.,' ]*\d)?) *(` + symbol + `)?$`)
-	spaced  = regexp.MustCompile(`^[1-9]\d{0,2}([ ']\d{3})+([.,]\d+)?$`)
+	written      = regexp.MustCompile(`^([-+]?) *(` + symbol + `)? *(-?)(\d(?:[\d.,' ]*\d)?) *(` + symbol + `)?$`)
+	spaced       = regexp.MustCompile(`^[1-9]\d{0,2}([ ']\d{3})+([.,]\d+)?$`)
+	bareFraction = regexp.MustCompile(`^[.,]\d+[^.,]*$`)
 	// 1,599 alone may have a decimal comma.
 	grouped = regexp.MustCompile(`^[1-9]\d{0,2}((,\d{3})+\.\d+|(,\d{3}){2,})$`)
 
@@ -31,8 +32,11 @@ var (
 // symbol or code. Which sign is the decimal one is never guessed.
 func amount(cell string, decimalComma bool) (number, unit string, wrong *value.Fault) {
 	sign, number := "", cell
+	if at := strings.IndexAny(cell, "0123456789.,"); at >= 0 && bareFraction.MatchString(cell[at:]) {
+		number = cell[:at] + "0" + cell[at:]
+	}
 	if strings.Trim(cell, "0123456789.,") != "" {
-		number = strings.TrimSpace(typography.Replace(cell))
+		number = strings.TrimSpace(typography.Replace(number))
 		if strings.HasPrefix(number, "(") && strings.HasSuffix(number, ")") { // as accountants write a debit
 			number = "-" + number[1:len(number)-1]
 		}

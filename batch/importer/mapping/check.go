@@ -66,6 +66,10 @@ func (m *Mapping) check() (problems []error) {
 		if (f.As == "cents") != (f.Currency != "" || f.CurrencyFrom != "") {
 			problem("payload.%s: cents needs currency or currency_from, and nothing else does", "payload.%s: cents precisa de currency ou currency_from, e nada mais precisa", name)
 		}
+		if f.Scale != "" && (f.As != "cents" || f.Scale != scaleISO && f.Scale != scaleEarlier) {
+			problem("payload.%s.scale is iso or earlier, and goes with cents",
+				"payload.%s.scale é iso ou earlier, e acompanha cents", name)
+		}
 		if f.Currency != "" {
 			if _, wrong := value.CurrencyDigits(f.Currency); wrong != nil {
 				problem("payload.%s: %w", "payload.%s: %w", name, wrong.Reason)

@@ -244,12 +244,20 @@ func (m *Mapping) built(c *decode.Document) []byte {
 // value converts one value of the payload.
 func (f Field) value(c *decode.Document) string {
 	v := c.Get(f.From)
-	if !v.Exists() {
-		c.Fail(value.CodeMissing, "%s is missing", "falta %s", f.From)
+	switch {
+	case !v.Exists() && f.Optional:
+		return "null"
+	case !v.Exists():
+		c.Fail(value.CodeMissing, "%s is missing; if some events have none, say optional = true in the mapping",
+			"falta %s; se alguns eventos não o têm, use optional = true no mapeamento", f.From)
 		return ""
-	}
-	if f.As == "" {
+	case f.As == "":
 		return v.Raw
+	case strings.TrimSpace(v.String()) == "":
+		if !f.Optional {
+			c.D.Count(bilingual.Errorf("%s is empty, and became null", "%s está vazio, e virou null", f.From))
+		}
+		return "null"
 	}
 	f.DecimalComma = f.DecimalComma && v.Type != gjson.Number // JSON has one spelling
 	out, wrong := f.convert(c, decode.Written(v))
@@ -276,7 +284,7 @@ func (f Field) convert(c *decode.Document, cell string) (out string, wrong *valu
 	case "fraction":
 		return value.ShiftPoint(text, 2), nil
 	case "cents":
-		digits, wrong := value.CurrencyDigits(currency)
+		digits, wrong := f.digits(c.D, currency)
 		if wrong != nil {
 			return "", wrong
 		}

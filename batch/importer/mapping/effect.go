@@ -46,7 +46,10 @@ func (m *Mapping) ofEffects() bool { return m.columns[0] == key }
 // Effects returns the format of sent effects: from the mapping or, if that is nil, with the usual names. kind is the
 // default kind of effect. In its rows ID is the event, Kind the kind of effect, Order the part and Payload the content;
 // unknown values are empty. It serves one file.
-func (m *Mapping) Effects(kind string) *decode.Format {
+func (m *Mapping) Effects(kind string) *decode.Format { return m.EffectsWith(kind, Meanings{}) }
+
+// EffectsWith is [Mapping.Effects] for a file with statuses that a person has explained.
+func (m *Mapping) EffectsWith(kind string, said Meanings) *decode.Format {
 	f := &decode.Format{Name: "effects", Closed: true}
 	if m == nil {
 		m = new(Mapping)
@@ -55,7 +58,7 @@ func (m *Mapping) Effects(kind string) *decode.Format {
 	}
 	x := &export{
 		Mapping: m, members: map[string]bool{}, usual: map[string][]string{}, read: map[string]bool{},
-		statuses: map[[2]string]error{},
+		statuses: statuses{Meanings: said, judged: map[status]*judgement{}},
 	}
 	m.locate(f)
 	if mapped := f.Bind; mapped != nil {
@@ -67,17 +70,19 @@ func (m *Mapping) Effects(kind string) *decode.Format {
 }
 
 func (x *export) effect(c *decode.Document, r *decode.Row, kind string) {
+	line := c.Result
 	if r.Original != nil {
-		x.survey(c, gjson.ParseBytes(r.Original))
-	} else {
-		x.survey(c, c.Result)
+		line = gjson.ParseBytes(r.Original)
+	}
+	if !x.survey(c, line) {
+		return
 	}
 	if column, found := x.find(c, key); found {
 		splitKey(c, r, string(x.text(c, column.From)))
 	} else {
 		x.event(c, r, kind)
 	}
-	if column, found := x.find(c, sentAt); found {
+	if column, found := x.find(c, sentAt); found && filled(c.Get(column.From)) != "" {
 		r.At = column.instant(c)
 	}
 	if len(x.Payload) > 0 {

@@ -9,7 +9,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/importer/decode"
-	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/heading"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -17,26 +16,14 @@ import (
 // export is what one file of sent effects has shown of its columns.
 type export struct {
 	*Mapping
-	members  map[string]bool     // the names in the file, and whether each is a status
-	usual    map[string][]string // paths of the members with the usual names of a column, the best first
-	read     map[string]bool     // paths that a line had
-	statuses map[[2]string]error // the note for each value of a status
+	members map[string]bool     // the names in the file, and whether each is a status
+	usual   map[string][]string // paths of the members with the usual names of a column, the best first
+	read    map[string]bool     // paths that a line had
+	statuses
 }
 
-// Limits of what is remembered of a file.
-const (
-	mostMembers  = 1000
-	mostStatuses = 20
-)
-
-var (
-	statusName = regexp.MustCompile(
-		`status|^(state|event|result|outcome|success|delivered|sent|estado|situacao|evento|resultado|sucesso|entregue|enviado)$`)
-	failure = regexp.MustCompile(`^(fail(ed|ure)?|error(ed)?|dropped|(hard|soft)?bounced?|undeliver(ed|able)|` +
-		`reject(ed)?|refused|declined|blocked|suppressed|cancell?ed|not(sent|delivered)|unsent|false|no|` +
-		`falh(a|ou)|erro|(rejeitad|recusad|devolvid|bloquead|cancelad)[oa]|nao(enviad[oa]|entregue)?|falso)$`)
-	failedCall = regexp.MustCompile(`^[45]\d\d$`)
-)
+// mostMembers limits what is remembered of a file.
+const mostMembers = 1000
 
 // meet learns the meaning of a member from its name, and reports whether it is a status.
 func (x *export) meet(name string) bool {
@@ -46,7 +33,7 @@ func (x *export) meet(name string) bool {
 	}
 	stem := heading.Stem(name)
 	// A program that reads the status has decided what counts as sent.
-	status = statusName.MatchString(stem) && !x.uses(name) &&
+	status = isStatus(stem) && !x.uses(name) &&
 		!regexp.MustCompile(`[."]`+regexp.QuoteMeta(name)+`(\W|$)`).MatchString(x.Program)
 	if len(x.members) < mostMembers {
 		x.members[name] = status
@@ -62,31 +49,6 @@ func (x *export) meet(name string) bool {
 		}
 	}
 	return status
-}
-
-// survey looks at the members of a line as the file has it, and rejects a failed delivery.
-func (x *export) survey(c *decode.Document, line gjson.Result) {
-	line.ForEach(func(name, v gjson.Result) bool {
-		if !x.meet(name.Str) || v.Type == gjson.Null || v.Type == gjson.JSON {
-			return true
-		}
-		status := [2]string{name.Str, value.Excerpt(v.String())}
-		if x.statuses[status] == nil {
-			if word := heading.Fold(status[1]); failure.MatchString(word) || failedCall.MatchString(word) {
-				c.Fail(value.CodeUndelivered,
-					"%s is %q: a failed delivery, which no replay would send once it is recorded",
-					"%s é %q: uma entrega que falhou, e que nenhum replay enviaria depois de registrada", status[0], status[1])
-				return false
-			}
-			if len(x.statuses) == mostStatuses {
-				return true
-			}
-			x.statuses[status] = bilingual.Errorf("%s is %q, which counts as sent", "%s é %q, o que conta como enviado",
-				status[0], status[1])
-		}
-		c.D.Count(x.statuses[status])
-		return true
-	})
 }
 
 // uses reports whether a member is read as a column.
@@ -114,6 +76,9 @@ func (x *export) bind(names []string) error {
 
 // end names the members that were not used, and refuses a mapped column that no line had.
 func (x *export) end(d *decode.Decoder) error {
+	if err := x.unexplained(); err != nil {
+		return err
+	}
 	if x.program != nil || len(x.read) == 0 {
 		return nil
 	}

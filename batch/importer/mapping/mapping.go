@@ -82,6 +82,9 @@ type Field struct {
 	Currency     string `toml:"currency"`
 	CurrencyFrom string `toml:"currency_from"`
 	DecimalComma bool   `toml:"decimal_comma"` // 1.599,00 means 1599.00
+	// Scale chooses the minor unit of the currencies that earlier releases read otherwise: "iso" or "earlier".
+	Scale    string `toml:"scale"`
+	Optional bool   `toml:"optional"` // an absent value is null
 }
 
 // Read reads a mapping.
@@ -114,6 +117,9 @@ func read(path string, columns []string) (*Mapping, error) {
 	m.name = fmt.Sprintf("mapping %x", sha256.Sum256(append(text, m.Program...)))[:len("mapping ")+16]
 	return m, nil
 }
+
+// Name identifies the mapping's text in the record of an import.
+func (m *Mapping) Name() string { return m.name }
 
 // Digest identifies what the mapping says, whatever its comments and layout.
 func (m *Mapping) Digest() string {
@@ -180,7 +186,7 @@ var derived = bilingual.New(
 func (m *Mapping) Format(base *decode.Format) (*decode.Format, error) {
 	f := &decode.Format{Name: m.name, Zone: m.zone, Split: m.split, Wide: true}
 	if m.Complete() {
-		base, f.Closed = nil, m.program != nil
+		base, f.Closed, f.EmptyTexts = nil, m.program != nil, true
 	}
 	switch {
 	case base != nil && (base == decode.Native || base == decode.CSV):

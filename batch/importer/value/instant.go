@@ -3,6 +3,7 @@ package value
 import (
 	"bytes"
 	"errors"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -50,7 +51,7 @@ func (d Dates) Instant(text []byte, zone *time.Location) (Instant, *Fault) {
 	case MonthFirst:
 		order = when.MonthFirst
 	}
-	t, err := when.Parse(text, order, zone)
+	t, err := when.ParseCell(text, order, zone)
 	switch {
 	case err == nil:
 		return checked(text, Instant{t.At.UnixMicro(), t.Cut || t.At.Nanosecond()%1000 != 0})
@@ -60,10 +61,31 @@ func (d Dates) Instant(text []byte, zone *time.Location) (Instant, *Fault) {
 			"%q começa com o dia ou com o mês; diga qual (--dates day-first ou month-first)",
 			Excerpt(text),
 		)
+	case bareNumber.Match(text):
+		return Instant{}, NumberForTime(text)
 	case errors.Is(err, when.ErrNoZone):
 		return Instant{}, Faultf(CodeNoZone, "%q %w (--zone)", "%q %w (--zone)", Excerpt(text), err)
 	}
 	return Instant{}, Faultf(CodeTime, "%q %w", "%q %w", Excerpt(text), err)
+}
+
+var (
+	bareNumber = regexp.MustCompile(`^\d{5,}([.,]\d+)?$`)
+	serialDate = regexp.MustCompile(`^\d{5}([.,]\d+)?$`)
+)
+
+// NumberForTime says what a number in the place of a time may be, and how to have it read.
+func NumberForTime(text []byte) *Fault {
+	if serialDate.Match(text) {
+		return Faultf(CodeTime,
+			"%q is not a time, but seems a spreadsheet's serial date: give that column a date format, and export again",
+			"%q não é uma data, mas parece o número de série de uma planilha: formate a coluna como data, e exporte de novo",
+			Excerpt(text))
+	}
+	return Faultf(CodeTime,
+		`%q is not a time; if it counts since 1970, name its unit in a mapping (unit = "s", "ms" or "us")`,
+		`%q não é uma data; se conta desde 1970, indique a unidade em um mapeamento (unit = "s", "ms" ou "us")`,
+		Excerpt(text))
 }
 
 // checked rejects times outside of [firstYear] to [lastYear].

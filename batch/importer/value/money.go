@@ -7,8 +7,26 @@ import (
 	"golang.org/x/text/currency"
 )
 
-// CurrencyDigits returns the number of decimal digits of a currency.
+// isoDigits has the currencies of ISO 4217 that package currency lacks, or gives the digits of everyday display for.
+var isoDigits = func() map[string]int {
+	digits := map[string]int{"IQD": 3, "UYW": 4}
+	for code := range strings.FieldsSeq(`AFN ALL AMD COP GYD IDR IRR KPW LAK LBP MGA MMK MNT MRU MUR PKR RSD SLE SLL SOS
+		SYP TZS UZS VED VES XAD XCG YER ZWG`) {
+		digits[code] = 2
+	}
+	return digits
+}()
+
+// CurrencyDigits returns the number of decimal digits of a currency's minor unit, by ISO 4217.
 func CurrencyDigits(code string) (int, *Fault) {
+	if digits, listed := isoDigits[strings.ToUpper(code)]; listed {
+		return digits, nil
+	}
+	return DisplayDigits(code)
+}
+
+// DisplayDigits returns the number of decimal digits with which amounts of a currency are usually shown.
+func DisplayDigits(code string) (int, *Fault) {
 	unit, err := currency.ParseISO(code)
 	if err != nil {
 		return 0, Faultf(CodeNumber, "currency %q is not known", "a moeda %q é desconhecida", Excerpt(code))
@@ -17,13 +35,18 @@ func CurrencyDigits(code string) (int, *Fault) {
 	return digits, nil
 }
 
-// MinorUnits converts 159.90 to 15990, digit by digit. It refuses more digits than the currency has.
+// MinorUnits converts 159.90 to 15990, digit by digit. It refuses more digits than the currency has, unless they are
+// zeros. In 1.500 they may also be the end of a thousand.
 func MinorUnits(amount string, digits int) (string, *Fault) {
 	amount, f := Decimal(amount)
 	if f != nil {
 		return "", f
 	}
 	whole, fraction, _ := strings.Cut(amount, ".")
+	if grouped := len(fraction) == 3 && len(strings.TrimLeft(whole, "-0")) > 0 &&
+		len(strings.TrimPrefix(whole, "-")) <= 3; !grouped {
+		fraction = strings.TrimRight(fraction, "0")
+	}
 	if len(fraction) > digits {
 		return "", Faultf(CodeNumber,
 			"amount %s has more digits than its currency",

@@ -116,9 +116,21 @@ func WholeNumber(raw []byte) (int64, bool) {
 	return int64(n), true
 }
 
-// Count reads a position or a version: an integer from 1 to 2⁶³−1, without exponent or fraction.
+// exactDigits is the length up to which a double holds every integer.
+const exactDigits = 15
+
+// Counted reads an integer, also as 7.0: programs write that for a column of doubles.
+func Counted(raw []byte) (int64, bool) {
+	whole, fraction, _ := bytes.Cut(raw, []byte("."))
+	if len(fraction) > 0 && len(bytes.Trim(fraction, "0")) == 0 && len(whole) <= exactDigits {
+		raw = whole
+	}
+	return WholeNumber(raw)
+}
+
+// Count reads a position or a version: an integer from 1 to 2⁶³−1, without an exponent.
 func Count(code, name string, raw []byte) (int64, *Fault) {
-	n, ok := WholeNumber(raw)
+	n, ok := Counted(raw)
 	switch {
 	case !ok:
 		return 0, Faultf(code,

@@ -39,6 +39,7 @@ type Outcome struct {
 	Position, Version int64
 
 	Fault       *value.Fault // why it is rejected
+	Edited      bool         // it is archived with another payload, and otherwise the same
 	SameVersion string       // the event that has its version of the order
 }
 

@@ -3,6 +3,7 @@ package archive_test
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -135,5 +136,25 @@ func TestP18_Append(t *testing.T) {
 	_ = g.Wait()
 	if got := ways["SQL"](t, pool, event{id: "c", payload: "1"}); got != "c 3 3 true" {
 		t.Errorf("after %s and %s: %s", <-said, <-said, got)
+	}
+}
+
+// TestAppend_Limits: the SQL function takes what an import takes.
+func TestAppend_Limits(t *testing.T) {
+	pool := pgtest.New(t)
+	const deep = `(repeat('[', %d) || '1' || repeat(']', %[1]d))::jsonb`
+	for i, c := range []struct{ arguments, code string }{
+		{fmt.Sprintf(deep, 999), ""},
+		{fmt.Sprintf(deep, 1000), pgerrcode.InvalidParameterValue},
+		{"'1', p_metadados => jsonb_build_object('a', " + fmt.Sprintf(deep, 999) + ")", pgerrcode.InvalidParameterValue},
+		{"to_jsonb(repeat('x', 32 << 20))", pgerrcode.InvalidParameterValue},
+		{"'1', to_timestamp(1791981005120)", pgerrcode.InvalidParameterValue},
+		{"'1', '1969-12-31Z'", pgerrcode.InvalidParameterValue},
+		{"'1', '2200-12-31Z'", ""},
+	} {
+		_, err := pool.Exec(t.Context(), fmt.Sprintf("select evento_arquivado_acrescenta('%d', 't', 'P', %s)", i, c.arguments))
+		if (err == nil) != (c.code == "") || !strings.Contains(fmt.Sprint(err), c.code) {
+			t.Errorf("%s: %v", c.arguments, err)
+		}
 	}
 }

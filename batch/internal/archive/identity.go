@@ -24,7 +24,7 @@ func (a *Appender) aliases(r *decode.Row) (ids []string) {
 		return nil
 	}
 	n := &r.Names
-	for _, id := range [...]string{n.Long, n.Short, n.Offset, n.Unprefixed} {
+	for _, id := range [...]string{n.Long, n.Short, n.Offset, n.Unprefixed, n.First} {
 		if id != "" && id != string(r.ID) {
 			ids = append(ids, id)
 		}
@@ -52,7 +52,7 @@ func (v *view) identify(r *decode.Row) Outcome {
 	}
 	for _, e := range v.origins[n.Origin] {
 		// With a prefix, a person says that there are several logs of this name.
-		if e != own && (n.Unprefixed == "" || e.order == string(r.Order) && e.holds(r)) {
+		if e != own && !e.isAncestor(n) && (n.Unprefixed == "" || e.order == string(r.Order) && e.holds(r)) {
 			return e.spelling(r)
 		}
 	}
@@ -74,6 +74,8 @@ func (e *event) isTwin(r *decode.Row) bool {
 	switch {
 	case e.id == n.Long:
 		return true
+	case e.id == n.First && e.header != "":
+		return !e.isAncestor(n)
 	case e.id == n.Short && e.source != "":
 		return e.source == n.Source
 	case e.at != r.At.Micros && e.at != n.Sent || !e.holds(r):
@@ -82,6 +84,11 @@ func (e *event) isTwin(r *decode.Row) bool {
 		return e.kind == string(r.Kind)
 	}
 	return e.order == string(r.Order) || e.id == n.Offset && n.Unprefixed == ""
+}
+
+// isAncestor reports whether an event has the first id header of a row, and came in another message.
+func (e *event) isAncestor(n *decode.Names) bool {
+	return e.id == n.First && e.header != "" && e.header != n.Last
 }
 
 // spelling is the outcome of a row that is archived under another id. Type and order may come from the envelope.
@@ -102,11 +109,11 @@ func (e *event) differences(r *decode.Row) string {
 	for column, differs := range [decode.Columns]bool{
 		r.Place == nil && r.Position != 0 && r.Position != e.position,
 		false,
-		e.kind != string(r.Kind),
+		e.kind != string(r.Kind) && !namesOf(r).Repeats,
 		e.order != string(r.Order),
 		r.Version != 0 && r.Version != e.version,
 		!e.holds(r),
-		e.at != r.At.Micros && !namesOf(r).Resendable,
+		e.at != r.At.Micros && (r.OtherAt == 0 || e.at != r.OtherAt) && !namesOf(r).Resendable && !namesOf(r).Repeats,
 	} {
 		if differs {
 			names = append(names, decode.ColumnNames[column])
@@ -121,6 +128,7 @@ func (e *event) known() Outcome {
 
 func (e *event) contradicted(columns string) Outcome {
 	o := e.known()
+	o.Edited = columns == "payload"
 	o.Fault = value.Faultf(value.CodeOtherContent, "event %s is archived with another %s",
 		"o evento %s está arquivado com outro %s", e.id, columns)
 	return o

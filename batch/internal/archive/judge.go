@@ -13,15 +13,21 @@ import (
 func (v *view) judge(r *decode.Row) Outcome {
 	o := Outcome{New: true, ID: r.ID}
 	if v.indexed {
-		if o = v.identify(r); !o.New {
-			return o
+		o = v.identify(r)
+	}
+	before := v.newest[string(r.Order)]
+	if !o.New {
+		if before != nil && before.version == o.Version {
+			before.met = true
 		}
+		return o
 	}
 	o.Position, o.Version = r.Position, r.Version
-	before := v.newest[string(r.Order)]
 	if o.Version == 0 {
-		// Counted after a later event that came another way, it would become the order's state.
-		if before.version > 0 && before.at > max(r.At.Micros, r.Passed) {
+		if r.Held != nil {
+			return Outcome{Fault: r.Held}
+		}
+		if before.follows(r) {
 			return Outcome{Fault: value.Faultf(value.CodeLate,
 				"the archive holds later events of order %s, and no version is free before them",
 				"o arquivo de eventos tem eventos posteriores do pedido %s, e nenhuma versão livre antes deles",
@@ -44,9 +50,18 @@ func (v *view) judge(r *decode.Row) Outcome {
 		v.add(r, o)
 	}
 	if v.last = max(v.last, o.Position); before != nil && o.Version > before.version {
-		*before = newest{o.Version, r.At.Micros}
+		*before = newest{o.Version, r.At.Micros, true}
 	}
 	return o
+}
+
+// follows reports whether an order's newest event is later than a row. Counted after it, the row would become the
+// order's state.
+func (n *newest) follows(r *decode.Row) bool {
+	if r.Unplaced {
+		return n.version > 0 && !n.met && n.at >= r.At.Micros
+	}
+	return n.version > 0 && n.at > max(r.At.Micros, r.Passed)
 }
 
 // clash rejects a row whose version or position is another event's.

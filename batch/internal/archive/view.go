@@ -29,6 +29,7 @@ type view struct {
 
 type event struct {
 	id, kind, order, source string
+	header                  string // the id in its metadata
 	position, version, at   int64
 	payload                 []byte
 	history                 bool
@@ -39,14 +40,18 @@ type version struct {
 	number int64
 }
 
-type newest struct{ version, at int64 }
+type newest struct {
+	version, at int64
+	met         bool // it is among the rows that were judged
+}
 
 // Each statement looks its keys up one by one, whatever the planner estimates.
 const (
 	// The server compares payloads faster, and returns only those that differ from $2.
 	byIDSQL = `
 		select u.i, a.id, a.tipo, a.pedido_id, coalesce(a.metadados_origem->>'ce_source', ''), a.posicao, a.versao,
-			a.ocorrido_em, a.historico is true, nullif(a.payload, u.payload::jsonb)::text
+			a.ocorrido_em, a.historico is true, nullif(a.payload, u.payload::jsonb)::text,
+			coalesce(a.metadados_origem->>'ce_id', a.metadados_origem->>'id', '')
 		from unnest($1::text[], $2::text[]) with ordinality u(id, payload, i)
 		cross join lateral (select * from evento_arquivado where id = u.id limit 1) a`
 
@@ -166,7 +171,9 @@ func (v *view) readEvents(ctx context.Context, ids, payloads []string) error {
 	var i int
 	var e event
 	var at pgtype.Timestamptz
-	targets := []any{&i, &e.id, &e.kind, &e.order, &e.source, &e.position, &e.version, &at, &e.history, &e.payload}
+	targets := []any{
+		&i, &e.id, &e.kind, &e.order, &e.source, &e.position, &e.version, &at, &e.history, &e.payload, &e.header,
+	}
 	return v.each(ctx, byIDSQL, []any{ids, payloads}, targets, func() {
 		found := e
 		if found.at = at.Time.UnixMicro(); found.payload == nil {
@@ -219,6 +226,6 @@ func (v *view) readEnds(ctx context.Context, rows []decode.Row) error {
 	var number int64
 	var at pgtype.Timestamptz
 	return v.each(ctx, newestSQL, []any{orders}, []any{&order, &number, &at}, func() {
-		*v.newest[order] = newest{number, at.Time.UnixMicro()}
+		*v.newest[order] = newest{version: number, at: at.Time.UnixMicro()}
 	})
 }

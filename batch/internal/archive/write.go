@@ -34,10 +34,18 @@ const keptBuffer = 8 << 20
 func (a *Appender) write(ctx context.Context, tx pgx.Tx, rows []decode.Row, out []Outcome, news bool) (err error) {
 	var origins, ids []string
 	var known []int64
+	erased, err := Erased(ctx, tx, rows)
+	if err != nil {
+		return err
+	}
 	a.buf.Begin()
 	empty := len(a.buf)
 	for i := range rows {
 		r, o := &rows[i], &out[i]
+		if blank, is := erased[i]; is {
+			r = new(*r)
+			r.Payload, r.Original, r.Metadata = blank.Payload, nil, blank.Metadata
+		}
 		if o.New {
 			a.encode(r, o, news)
 		} else if a.Dry {

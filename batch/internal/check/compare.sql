@@ -31,6 +31,7 @@ with simulation as materialized (
     left join lateral (select * from efeito_aplicado where chave = k.chave limit 1) f on true
     -- A reservation may have been given back since. A correction counts as the effect that it corrects.
     where e.execucao_id = @id and e.destino in ('applied', 'reserved') and e.tipo_efeito <> all(@corrections::text[])
+        and u.conteudo is distinct from expurgo_marca()::text -- erased
     {{- if .}}
         and (f.chave is not null or e.tipo_efeito <> all(@if_written::text[]) or a.versao >= coalesce(
             (select c.{{.Version}} from {{.Name}} c where c.{{.Key}} = {{.Cast "a.pedido_id"}}),
@@ -53,7 +54,10 @@ with simulation as materialized (
                 where k.kind = substring(d.chave from ':([^:~]*)(?:~[^:]*)?$') and k.rule ? 'Retraction')
         from reprocessamento_divergencia d
         -- What may have been sent with another value counts until it is known that it was not.
-        where execucao_id = @id and (not em_duvida or (
+        where execucao_id = @id and not exists (
+            select from evento_arquivado
+            where id = substring(d.chave from '^(.*):') and payload = expurgo_marca() and metadados_origem ? 'apagado'
+        ) and (not em_duvida or (
             select pode_ter_saido and coalesce(desfecho, '') not in ('descartado', 'recusado')
                 and (conteudo = d.enviaria) is not true
             from efeito_aplicado where chave = d.chave limit 1))) d
@@ -68,7 +72,8 @@ with simulation as materialized (
     select 'failure', null, a.ocorrido_em, null, false, null
     from reprocessamento_falha f
     left join lateral (select * from evento_arquivado where posicao = f.posicao limit 1) a on true
-    where f.execucao_id = @id and a.payload is distinct from expurgo_marca() and not exists (
+    where f.execucao_id = @id and a.payload is distinct from expurgo_marca()
+        and f.motivo_msg->>'codigo' is distinct from 'depois-de-expurgo' and not exists (
         select from applies p
         where p.thorough and p.faixa @> a.posicao and tstzrange(p.janela_de, p.janela_ate) @> a.ocorrido_em
             and (p.tipos = '{}' or a.tipo = any(p.tipos)) and (p.pedidos = '{}' or a.pedido_id = any(p.pedidos))

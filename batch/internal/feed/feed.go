@@ -39,6 +39,9 @@ type Batch struct {
 	// stops there, so it must become true however fast others write.
 	CaughtUp bool
 	Waiting  error // what keeps the reader from going on, such as an open transaction; a single pull stops too
+	Warning  error // what a person should know, though the reader goes on
+	// Unordered: writers take their numbers in advance, so the times of rows tell their order, and numbers only ties.
+	Unordered bool
 	// Generation goes before ids that are made of offsets. It is empty until a log is made anew, and repeats them.
 	Generation string
 }
@@ -49,8 +52,12 @@ type Message struct {
 	Offset   string // where a person finds it
 	Backfill bool   // it was in the log when the cursor was nil
 	Again    bool   // it may have been delivered before
-	// Number is its number in a table, and Unused counts the numbers just before it that no row will ever have.
+	// Number is its number in a table, and Unused counts the numbers just before it that have no row.
 	Number, Unused int64
+	// Rank is its place in a table's order, which it may share with others unless it is Sole. It is 0 in a topic.
+	Rank int64
+	Sole bool
+	Late bool // it has turned up in a gap, so only its time tells its place
 }
 
 // LossError stops a source until a person accepts that messages may be lost.

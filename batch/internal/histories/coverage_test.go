@@ -13,7 +13,7 @@ var features = []string{
 	"suppressed", "superseded", "retry", "look-up", "order", "chain", "parts", "correction", "retraction", "recipient",
 	"fold", "four-eyes", "late event", "live", "changed handler", "changed rule", "approval", "lost list", "canary",
 	"pause", "resume", "cancel", "revert", string(notSent), string(refused), string(acted), string(notActed), "confirm",
-	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "restore", "day", "emergency stop",
+	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "erasure", "restore", "day", "emergency stop",
 	"accepted change",
 }
 

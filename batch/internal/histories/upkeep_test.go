@@ -51,13 +51,20 @@ func (w *world) seedStep(s step) {
 	w.meet("seed")
 }
 
-// purgeStep purges all that may go, or what is older than half a day.
+// purgeStep purges all that may go, or what is older than half a day, or erases one event. That would end a fold.
 func (w *world) purgeStep(s step) {
-	age := time.Duration(s.a%3/2) * 12 * time.Hour
-	w.say("purge what is older than %s", age)
-	p := purge.Purge{Before: w.clock().Add(-w.passed - age), Keep: purge.Folded(w.handlers())}
-	if must(p.Apply(w.ctx, w.pools["owner"], purge.Rows{}, func(purge.Rows) {})).Sum() > 0 {
-		w.meet("purge")
+	if e, found := pick(w.events, s.a); found && e.archived > 0 && !w.fold && s.b%3 == 0 {
+		w.say("erase %s", e.id)
+		if must(purge.Erasure{Events: []string{e.id}}.Apply(w.ctx, w.pools["owner"], nil)).Rows["evento_arquivado"] > 0 {
+			w.meet("erasure")
+		}
+	} else {
+		age := time.Duration(s.a%3/2) * 12 * time.Hour
+		w.say("purge what is older than %s", age)
+		p := purge.Purge{Before: w.clock().Add(-w.passed - age), Keep: purge.Folded(w.handlers())}
+		if must(p.Apply(w.ctx, w.pools["owner"], purge.Rows{}, func(purge.Rows) {})).Sum() > 0 {
+			w.meet("purge")
+		}
 	}
 	before := w.purged
 	w.look()

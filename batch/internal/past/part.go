@@ -14,7 +14,6 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -64,7 +63,7 @@ func (p *part) compare(ctx context.Context, tx pgx.Tx) error {
 // take compares events whose results are known. states: each has the final word on its own state.
 func (p *part) take(ctx context.Context, tx pgx.Tx, chunk []projection.Event, states bool) error {
 	for i := range chunk {
-		if e := &chunk[i]; len(p.prints) > 0 && !purged(e) {
+		if e := &chunk[i]; len(p.prints) > 0 && !e.Purged() {
 			p.prints.take(e, p.Rules)
 		}
 	}
@@ -74,9 +73,11 @@ func (p *part) take(ctx context.Context, tx pgx.Tx, chunk []projection.Event, st
 	_, last := query.Bounds(p.within)
 	chunk = slices.DeleteFunc(chunk, func(e projection.Event) bool { return e.Position > last })
 	for i := range chunk {
-		switch e := &chunk[i]; e.Fate {
-		case projection.Passed:
-		case projection.Poison:
+		switch e := &chunk[i]; {
+		case e.Purged():
+			p.Omitted.Purged++
+		case e.Fate == projection.Passed:
+		case e.Fate == projection.Poison:
 			p.failed(e)
 		default:
 			p.Compared++
@@ -100,15 +101,7 @@ func (p *part) take(ctx context.Context, tx pgx.Tx, chunk []projection.Event, st
 	return nil
 }
 
-func purged(e *projection.Event) bool {
-	return e.Fate == projection.Poison && e.Reason.Code() == message.PurgedEvent().Code()
-}
-
 func (p *part) failed(e *projection.Event) {
-	if purged(e) {
-		p.Omitted.Purged++
-		return
-	}
 	p.Poison++
 	if e.Unasked {
 		p.Omitted.Unreadable++

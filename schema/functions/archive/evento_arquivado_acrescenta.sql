@@ -43,6 +43,21 @@ begin
         return;
     end if;
 
+    -- The limits of an import. What earlier releases archived beyond them is still known.
+    if p_ocorrido_em < '1970-01-01Z' or p_ocorrido_em >= '2201-01-01Z' then
+        raise exception 'the time of event % is outside of the years 1970 to 2200', quote_literal(p_id)
+            using errcode = 'invalid_parameter_value', hint = 'to_timestamp takes seconds, not milliseconds';
+    elsif p_payload @? 'strict $.**{1000}' or p_metadados @? 'strict $.**{1000}'
+            or octet_length(p_payload::text) + coalesce(octet_length(p_metadados::text), 0) > 32 << 20 then
+        raise exception 'event % has more than 1000 levels, or more than 32 MiB', quote_literal(p_id)
+            using errcode = 'invalid_parameter_value';
+    end if;
+    if ESQUEMA.expurgo_abrange(convert_to(p_id, 'UTF8'), convert_to(p_pedido_id, 'UTF8'),
+            coalesce(p_ocorrido_em, clock_timestamp())) then
+        p_payload := ESQUEMA.expurgo_marca();
+        p_metadados := ESQUEMA.expurgo_metadados(fonte);
+    end if;
+
     id := p_id;
     if fonte is not null and exists (select from ESQUEMA.evento_arquivado e where e.id = p_id) then
         id := longo;

@@ -19,13 +19,17 @@ begin
             coalesce(e.estado = 'incerto' and coalesce(e.quarentena_ate, e.atualizado_em + interval '5 minutes') <= clock_timestamp() or e.estado = 'reservado' and e.livre and not e.reenvio, false) as aberto,
             e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
                 and coalesce(nullif(e.conteudo, ESQUEMA.expurgo_marca()) = n.conteudo::jsonb, e.conteudo_hash = sha256(convert_to(n.conteudo, 'UTF8')), true) as igual,
-            exists (select from ESQUEMA.evento_arquivado a where a.id = n.evento_id) as arquivado
+            exists (select from ESQUEMA.evento_arquivado a where a.id = n.evento_id) as arquivado,
+            -- An export does not bring back what was erased.
+            case when n.conteudo is not null and exists (select from ESQUEMA.evento_arquivado a
+                    where a.id = n.evento_id and a.payload = ESQUEMA.expurgo_marca() and a.metadados_origem ? 'apagado')
+                then ESQUEMA.expurgo_marca() else n.conteudo::jsonb end as guardado
         from unnest(p_chaves, p_eventos, p_tipos, p_conteudos, p_saidas) n(chave, evento_id, tipo_efeito, conteudo, saida)
             left join lateral (select * from ESQUEMA.efeito_aplicado where chave = n.chave limit 1) e on true
     ), gravado as (
         insert into ESQUEMA.efeito_aplicado as e (chave, evento_id, tipo_efeito, estado, execucao_id, desfecho, conteudo, conteudo_hash,
             criado_em, primeira_tentativa_em)
-        select chave, evento_id, tipo_efeito, 'concluido', 'semeadura/' || p_registro, 'aplicado', conteudo::jsonb,
+        select chave, evento_id, tipo_efeito, 'concluido', 'semeadura/' || p_registro, 'aplicado', guardado,
             sha256(convert_to(conteudo, 'UTF8')), coalesce(saida, clock_timestamp()), saida
         from lote where p_registro is not null and (estado is null or aberto) order by chave
         on conflict (chave) do update set

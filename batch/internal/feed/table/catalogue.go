@@ -42,12 +42,25 @@ const describeSQL = partsSQL + `
 		coalesce(a.atttypid::regtype::text, '') as type, c.reltuples::bigint as estimate,
 		exists (select from pg_index i where i.indrelid = c.oid and i.indisunique and i.indisvalid and i.indnkeyatts = 1
 			and i.indkey[0] = a.attnum and i.indpred is null) as unique,
+		exists (select from fields f join pg_index i on i.indrelid = f.attrelid and i.indkey[0] = f.attnum
+			where i.indisvalid and i.indpred is null
+				and (f.attname = $2::text or not exists (select from fields where attname = $2::text))) as indexed,
+		(select bool_or(case when relkind = 'v' then pg_get_viewdef(oid) ~ '\m(WHERE|JOIN|DISTINCT|GROUP|LIMIT)\M' end)
+			is true from pg_class where oid = any(array(table parts))) as filtered,
+		not exists (select from fields where attname = $2::text) as computed,
+		exists (select from sequences s join pg_depend d on d.refclassid = 'pg_class'::regclass and d.refobjid = s.seqrelid
+			join pg_attrdef x on d.classid = 'pg_attrdef'::regclass and x.oid = d.objid
+			where x.adrelid <> all(array(table parts))) as shared,
+		not exists (table sequences) as unnumbered,
+		exists (select from pg_sequence s where (seqincrement > 1 or seqcache > 1) and not exists (
+			select from pg_depend where classid = 'pg_class'::regclass and objid = s.seqrelid and refobjsubid > 0)) as blocks,
+		(select sum(pg_stat_get_tuples_deleted(oid))::bigint from parts) as deleted,
 		(select bool_or(relkind in ('f', 'm')) or bool_and(relkind = 'v') from pg_class
 			where oid = any(array(table parts))) as opaque,
 		pg_is_in_recovery() as standby, has_function_privilege('pg_control_system()', 'execute') as controls,
 		(select min(seqrelid::regclass::text) from sequences
 			where seqcache > 1 or seqincrement <> 1 or seqcycle) as unordered,
-		(select min(seqrelid::regclass::text) filter (where has_sequence_privilege(seqrelid, 'select') and c.relkind <> 'v')
+		(select min(seqrelid::regclass::text) filter (where has_sequence_privilege(seqrelid, 'select'))
 			from sequences having count(*) = 1) as sequence,
 		array(table parts union select seqrelid from sequences
 			union select seqrelid from pg_sequence where not exists (table sequences))::text as locks
@@ -60,7 +73,14 @@ const systemSQL = `select system_identifier::text from pg_control_system()`
 type relation struct {
 	Name, OID, Type string
 	Plain, Unique   bool
+	Indexed         bool  // by the column
+	Filtered        bool  // a view that may leave rows out
+	Computed        bool  // a view gives the column its name, and perhaps its value
+	Shared          bool  // other tables take numbers from its sequence
+	Unnumbered      bool  // the column has no sequence
+	Blocks          bool  // a sequence of no column gives several numbers at once, as Hibernate's do
 	Estimate        int64 // of its rows
+	Deleted         int64 // rows, by the server's statistics
 
 	Opaque, Standby bool    // its writers cannot be seen
 	Controls        bool    // the role may read the server's identifier
@@ -122,6 +142,9 @@ func (l Log) unfit(t relation) *bilingual.Error {
 	}
 	return nil
 }
+
+// counted reports whether each number of the sequence is meant for a row that the reader would see.
+func (t relation) counted() bool { return t.Sequence != nil && !t.Filtered && !t.Computed && !t.Shared }
 
 func (t relation) timed() bool {
 	return strings.HasPrefix(t.Type, "timestamp with") && !strings.HasSuffix(t.Type, "]")

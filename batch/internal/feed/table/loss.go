@@ -2,11 +2,8 @@ package table
 
 import (
 	"context"
-	"crypto/sha256"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/feed"
@@ -14,25 +11,29 @@ import (
 )
 
 const (
-	anchorSQL = `select row_to_json(t.*)::text from TABLE where COLUMN = $1::bigint limit 2`
-	boundsSQL = `select min(COLUMN)::bigint, max(COLUMN)::bigint from TABLE`
+	anchorSQL  = `select row_to_json(t.*)::text from TABLE where COLUMN = $1::bigint limit 2`
+	highestSQL = `select coalesce(max(COLUMN)::bigint, $1::bigint) from TABLE`
 
 	// pg_sequence_last_value would take a writer's lock.
 	issuedSQL = `select case when is_called then last_value else $1::bigint end from `
 )
 
-// lasting are the columns that tell one event from another. Others may change: an outbox marks what was published.
-var lasting = []string{
-	"id", "uuid", "event_id", "event_identifier", "aggregateid", "aggregate_id", "stream_name", "stream_id", "payload",
-	"data", "body", "created_at",
+// lastIssued returns the last number of the table's sequence; start if it has none, or it cannot be read.
+func (r *reader) lastIssued(ctx context.Context) (last int64, err error) {
+	if r.table.Sequence == nil {
+		return start, nil
+	}
+	err = r.tx.QueryRow(ctx, issuedSQL+*r.table.Sequence, int64(start)).Scan(&last)
+	return last, err
 }
 
-func anchorOf(row []byte) string {
-	h := sha256.New()
-	for _, v := range gjson.GetManyBytes(row, lasting...) {
-		h.Write([]byte(v.String() + "\x00"))
+// lastNumber returns that, or else the highest number of the rows. A view may compute its numbers.
+func (r *reader) lastNumber(ctx context.Context) (int64, error) {
+	last, err := r.lastIssued(ctx)
+	if err == nil && (last == start || !r.table.Plain) {
+		err = r.tx.QueryRow(ctx, r.table.sql(highestSQL), int64(start)).Scan(&last)
 	}
-	return fmt.Sprintf("%.8x", h.Sum(nil))
+	return last, err
 }
 
 // checkCursor returns a [feed.LossError] if the cursor no longer divides the rows that were read from the others.
@@ -49,35 +50,33 @@ func (r *reader) checkCursor(ctx context.Context) error {
 	if t.timed() || r.After == start {
 		return nil
 	}
-	var first, last *int64
-	if err := r.tx.QueryRow(ctx, t.sql(boundsSQL)).Scan(&first, &last); err != nil {
+	last, err := r.lastNumber(ctx)
+	if err != nil {
 		return err
 	}
-	if t.Sequence != nil {
-		if err := r.tx.QueryRow(ctx, issuedSQL+*t.Sequence, last).Scan(&last); err != nil {
-			return err
+	if last != start && last < r.After {
+		why := bilingual.Errorf("%s was read up to %d, and its numbers are back at %d",
+			"%s foi lida até %d, e os números dela voltaram a %d", t.Name, r.After, last)
+		if t.Sequence == nil || !t.Plain {
+			why = bilingual.Errorf("%w, or a clean-up has left only older rows, which only a table's sequence could tell",
+				"%w, ou uma limpeza deixou só linhas mais antigas, o que só a sequência de uma tabela poderia dizer", why)
 		}
-	}
-	if last != nil && *last < r.After {
-		return anew(bilingual.Errorf("%s was read up to %d, and its numbers are back at %d",
-			"%s foi lida até %d, e os números dela voltaram a %d", t.Name, r.After, *last))
+		return anew(why)
 	}
 	rows, err := db.Collect(ctx, r.tx, pgx.RowTo[[]byte], t.sql(anchorSQL), r.After)
 	if err != nil {
 		return err
 	}
-	if len(rows) == 1 && r.Anchor != "" && anchorOf(rows[0]) != r.Anchor {
+	if len(rows) == 1 && (r.Row.differs(rows[0]) || r.Anchor != "" && releasedAnchor(rows[0]) != r.Anchor) {
 		return anew(bilingual.Errorf("%s has another row at %d than was read there",
 			"%s tem em %d outra linha que não a que foi lida", t.Name, r.After))
 	}
-	// A view leaves numbers out, and so may a writer that is still open.
-	if t.Plain && len(r.round.writers) == 0 && first != nil && *first > r.After+1 && *first <= r.round.goal {
-		resume := r.cursor
-		resume.After, resume.Anchor = *first-1, ""
-		return &feed.LossError{Resume: resume.stored(), Reason: bilingual.Errorf(
-			"%s was read up to %d, and now begins at %d: rows between them may have been deleted unread",
-			"%s foi lida até %d, e agora começa em %d: linhas entre os dois podem ter sido apagadas sem ser lidas",
-			t.Name, r.After, *first)}
+	if r.Anchor == "" {
+		return nil
 	}
-	return nil
+	r.Anchor = ""
+	if len(rows) == 1 {
+		r.Row = anchorOf(rows[0])
+	}
+	return r.recall(ctx)
 }

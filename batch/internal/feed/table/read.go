@@ -1,7 +1,6 @@
 package table
 
 import (
-	"cmp"
 	"context"
 	"hash/maphash"
 	"time"
@@ -19,20 +18,12 @@ const (
 	overlapEvery = 5 * time.Second
 )
 
-const (
-	// $1: the zone in which the column tells the time.
-	goalSQL = `
-		select (select NUMBER from TABLE where VALID order by COLUMN desc limit 1),
-			exists (select from TABLE where VOID),
-			(extract(epoch from now() at time zone $1::text) * 1000000)::bigint`
-
-	pageSQL = `
-		select n, document from (
-			select COLUMN as c, NUMBER as n, TIE as tie, row_to_json(t.*)::text as document from TABLE
-			where COLUMN > $1::text::TYPE and COLUMN <= $2::text::TYPE
-			order by COLUMN fetch first ($3::int) rows with ties) p
-		order by c, tie`
-)
+const pageSQL = `
+	select n, document from (
+		select COLUMN as c, NUMBER as n, TIE as tie, row_to_json(t.*)::text as document from TABLE
+		where COLUMN > $1::text::TYPE and COLUMN <= $2::text::TYPE
+		order by COLUMN fetch first ($3::int) rows with ties) p
+	order by c, tie`
 
 type reader struct {
 	Log
@@ -50,20 +41,8 @@ type reader struct {
 	room  int   // for more rows
 	value int64 // of its latest row; more rows may have the same
 	row   []byte
-}
 
-// round reads up to the highest value that was visible at its beginning.
-type round struct {
-	began    time.Time
-	at, goal int64    // all rows up to at are read
-	writers  []writer // that may still commit a row below goal
-	blocked  bool     // at a gap, by them
-	void     bool     // some rows have no value
-	read     int64
-
-	// For times.
-	now, known int64           // the server's clock, and the cursor, at its beginning
-	seen       map[uint64]bool // the rows that the next round reads again
+	passed []byte // the row at the cursor, until it is its anchor
 }
 
 // Read implements [feed.Reader].
@@ -74,29 +53,33 @@ func (r *reader) Read(ctx context.Context) (b feed.Batch, err error) {
 		}
 	}
 	o := r.round
+	b.Unordered = r.unordered()
 	full, err := r.fill(&b)
 	if err != nil {
 		return b, err
 	}
 	if !full {
-		r.closePage(ctx)
-		r.pass()
-		b.CaughtUp = o.at >= o.goal || r.room > 0 && len(o.writers) == 0
-		o.blocked = !b.CaughtUp && r.room > 0
+		if err := r.endPage(ctx, &b); err != nil {
+			return b, err
+		}
 	}
 	switch {
 	case b.CaughtUp:
+		b.Warning = r.blindness()
 		r.round, r.last, r.Backfill = nil, o, nil
 	case r.table.timed() || o.at == start:
 		b.Behind = max(r.table.Estimate-o.read, 1)
 	default:
-		b.Behind = o.goal - o.at
+		b.Behind = max(o.goal-o.at, 1)
 	}
 	if !full && o.blocked {
 		b.Waiting = o.writers[0].blocks()
 	} else if b.CaughtUp && o.void {
 		b.Waiting = bilingual.Errorf("some rows have no finite value in %s, and are not read",
 			"algumas linhas não têm valor finito em %s, e não são lidas", r.Column)
+	}
+	if r.passed != nil {
+		r.Row, r.passed = anchorOf(r.passed), nil
 	}
 	b.Cursor = r.stored()
 	return b, nil
@@ -106,9 +89,7 @@ func (r *reader) openPage(ctx context.Context) (err error) {
 	if r.round == nil && r.last != nil && r.table.timed() {
 		sleep.For(ctx, overlapEvery-time.Since(r.last.began))
 	}
-	// Each statement needs a snapshot of its own: rows are read after their writers have ended.
-	r.tx, err = r.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.ReadCommitted, AccessMode: pgx.ReadOnly})
-	if err != nil {
+	if err := r.begin(ctx, pgx.ReadCommitted); err != nil {
 		return err
 	}
 	if r.table, err = r.describe(ctx, r.tx); err != nil {
@@ -122,41 +103,64 @@ func (r *reader) openPage(ctx context.Context) (err error) {
 	if err := r.outlast(ctx); err != nil {
 		return err
 	}
-	if !r.again {
-		if err := r.checkCursor(ctx); err != nil {
+	// Rows are read after their writers have ended, and in the snapshot in which they are judged.
+	if err := r.begin(ctx, pgx.RepeatableRead); err != nil {
+		return err
+	}
+	if err := r.check(ctx); err != nil {
+		return err
+	}
+	o := r.round
+	end := o.goal
+	// Gaps are looked into in this snapshot, and an earlier row of the same key may have any number. A gap that is
+	// passed too soon does no harm here.
+	if r.unordered() && !r.again && len(o.writers) == 0 {
+		if err := r.tx.QueryRow(ctx, r.table.sql(highestSQL), end).Scan(&end); err != nil {
 			return err
 		}
 	}
-	o := r.round
 	if r.room, r.value = pageRows, o.at; o.blocked && len(o.writers) > 0 {
 		r.room = 1 // enough to see that the gap is still there
 	}
-	r.rows, err = r.tx.Query(ctx, r.table.sql(pageSQL), r.table.text(o.at), r.table.text(o.goal), r.room)
+	r.rows, err = r.tx.Query(ctx, r.table.sql(pageSQL), r.table.text(o.at), r.table.text(end), r.room)
 	return err
 }
 
-func (r *reader) beginRound(ctx context.Context) (err error) {
-	o := &round{began: time.Now(), at: r.After, goal: start, known: r.After, seen: map[uint64]bool{}}
-	zone := "UTC"
-	if r.table.Type == "timestamp without time zone" {
-		zone = cmp.Or(r.Zone, zone)
+func (r *reader) begin(ctx context.Context, level pgx.TxIsoLevel) (err error) {
+	r.closePage(ctx)
+	r.tx, err = r.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: level, AccessMode: pgx.ReadOnly})
+	return err
+}
+
+// check returns a [feed.LossError] if the page may lack rows.
+func (r *reader) check(ctx context.Context) error {
+	if r.again {
+		return nil
 	}
-	var highest *int64
-	if err := r.tx.QueryRow(ctx, r.table.sql(goalSQL), zone).Scan(&highest, &o.void, &o.now); err != nil {
+	if err := r.checkCursor(ctx); err != nil || r.table.timed() || len(r.round.writers) > 0 {
 		return err
 	}
-	if r.round = o; highest != nil {
-		o.goal = *highest
+	r.round.goal = max(r.round.goal, r.round.issued)
+	return r.checkCleanUp(ctx)
+}
+
+// endPage follows the last row of a page.
+func (r *reader) endPage(ctx context.Context, b *feed.Batch) (err error) {
+	defer r.closePage(ctx)
+	o := r.round
+	r.rows.Close()
+	r.pass()
+	b.CaughtUp = o.at >= o.goal || r.room > 0 && len(o.writers) == 0
+	o.blocked = !b.CaughtUp && r.room > 0
+	if r.again || !b.CaughtUp {
+		return nil
 	}
-	if r.Identity == "" {
-		r.Identity, r.Backfill = r.table.identity, new(o.goal)
+	// Without a row that was read, a later round may learn more about the same numbers.
+	if len(o.writers) == 0 && len(r.Latest) > 0 && o.goal > r.After && (r.Cleared == nil || o.goal > *r.Cleared) {
+		r.Cleared = new(o.goal)
 	}
-	switch {
-	case !r.table.timed() && o.goal > o.at:
-		o.writers, err = r.readWriters(ctx)
-	case r.table.timed() && o.at != start:
-		o.at -= r.overlap()
-	}
+	more, err := r.lookAgain(ctx, b)
+	b.CaughtUp = b.CaughtUp && !more
 	return err
 }
 
@@ -170,17 +174,18 @@ func (r *reader) fill(b *feed.Batch) (full bool, err error) {
 			return false, err
 		}
 		next := n == r.value+1 || r.value == start && n == 1
-		if len(o.writers) > 0 && (!next || !r.table.Unique) {
+		if len(o.writers) > 0 && (!next || !r.table.Unique || r.unordered()) {
 			return false, nil
 		}
 		m := feed.Message{Document: row, Offset: r.table.text(n), Backfill: r.Backfill != nil && n <= *r.Backfill}
+		m.Rank, m.Sole = n, r.table.Unique
 		if m.Again = n <= o.known || timed && n > o.now; !timed {
 			if m.Number = n; r.value != start {
 				m.Unused = max(n-r.value-1, 0)
 			}
 		}
 		full = len(b.Messages)+1 >= feed.MaxMessages || size+len(row) >= feed.MaxBytes
-		if full && n > r.value {
+		if n > r.value {
 			r.pass()
 		}
 		r.value, r.row, r.room, o.read = n, row, r.room-1, o.read+1
@@ -200,7 +205,12 @@ func (r *reader) pass() {
 	case r.table.timed(): // a row with a wrong date must not move it into the future
 		r.After = max(r.After, min(r.value, r.round.now))
 	case r.value > r.After:
-		r.After, r.Anchor = r.value, anchorOf(r.row)
+		r.Gaps.add(r.After, r.value)
+		// Rows that are read before the round is judged may be the very ones that a clean-up has spared.
+		if len(r.round.writers) == 0 || r.Backfill != nil {
+			r.witness(r.value)
+		}
+		r.After, r.passed = r.value, r.row
 	}
 }
 

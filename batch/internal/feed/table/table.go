@@ -2,7 +2,7 @@
 //
 // A lower number may commit later than a higher one. So each round notes the highest visible number, then the open
 // transactions that write the table or have used its sequence, and passes a gap below that number only when those have
-// ended. A time proves nothing of the kind: each round reads an overlap again.
+// ended. Later rounds look into it again. A time proves nothing of the kind: each round reads an overlap again.
 package table
 
 import (
@@ -37,8 +37,16 @@ const start = math.MinInt64
 type cursor struct {
 	Identity string `json:"identity"` // of server and table
 	After    int64  `json:"after"`
-	Anchor   string `json:"anchor,omitempty"`   // digest of the row at After
+	Row      anchor `json:"row,omitempty"`      // the one at After
+	Anchor   string `json:"anchor,omitempty"`   // of that row, in a cursor of release 141b2c0
 	Backfill *int64 `json:"backfill,omitempty"` // where it ends; nil: it is over
+
+	// For numbers.
+	History int64   `json:"history,omitempty"` // where the backfill ended
+	Latest  []int64 `json:"latest,omitempty"`  // the last ones that were read
+	Cleared *int64  `json:"cleared,omitempty"` // up to here, those without a row are no loss, or an accepted one
+	Turned  bool    `json:"turned,omitempty"`  // a row has turned up in a gap
+	Gaps    gaps    `json:"gaps,omitempty"`
 }
 
 func (c cursor) stored() json.RawMessage {
