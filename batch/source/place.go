@@ -80,12 +80,13 @@ func (b batch) timeOf(index int64, r *decode.Row) int64 {
 // usually lasts.
 func (b batch) contradiction() error {
 	const longest = int64(10 * time.Second / time.Microsecond)
-	if b.Unordered || slices.IsSortedFunc(b.Rows, func(x, y decode.Row) int { return cmp.Compare(x.At.Micros, y.At.Micros) }) {
+	if b.Unordered || slices.IsSortedFunc(b.Rows, earlier) {
 		return nil
 	}
 	last := map[string]int64{}
 	for _, r := range b.Rows {
-		if m := b.Messages[r.Line.Number]; r.Version == 0 && m.Number != 0 && r.At.Micros+longest < last[string(r.Order)] {
+		m := b.Messages[r.Line.Number]
+		if r.Version == 0 && m.Number != 0 && r.At.Micros+longest < last[string(r.Order)] {
 			return bilingual.Errorf(
 				"the row at %s is older than an earlier row of order %s, and follows it all the same. If writers take "+
 					"their numbers in blocks, give the events versions, or take a time as the cursor",
@@ -97,6 +98,8 @@ func (b batch) contradiction() error {
 	}
 	return nil
 }
+
+func earlier(x, y decode.Row) int { return cmp.Compare(x.At.Micros, y.At.Micros) }
 
 // byTime stands for the latest time before a message if nothing is known to precede it.
 const byTime = -1
@@ -115,8 +118,7 @@ func (b *batch) sortByTime() {
 		return
 	}
 	slices.SortStableFunc(b.Rows, func(x, y decode.Row) int {
-		return cmp.Or(cmp.Compare(x.At.Micros, y.At.Micros),
-			cmp.Compare(b.Messages[x.Line.Number].Number, b.Messages[y.Line.Number].Number))
+		return cmp.Or(earlier(x, y), cmp.Compare(b.Messages[x.Line.Number].Number, b.Messages[y.Line.Number].Number))
 	})
 }
 
@@ -128,7 +130,7 @@ func (b *batch) sortKept() {
 		if run < 0 {
 			run = len(rows)
 		}
-		slices.SortStableFunc(rows[:run], func(x, y decode.Row) int { return cmp.Compare(x.At.Micros, y.At.Micros) })
+		slices.SortStableFunc(rows[:run], earlier)
 		rows = rows[max(run, 1):]
 	}
 }

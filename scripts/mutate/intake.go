@@ -29,6 +29,7 @@ var intake = []mutant{
 	{"source: a stored reject holds", sourceHold, "one, found = stored.of(r)", "found = false"},
 	{"source: an illegible key holds", sourceHold, "if len(all.byValue) == 0 {", "if len(all.byValue) >= 0 {"},
 	{"source: the archive's reject holds", sourceHold, "if err == nil && n.hold(", "if false && n.hold("},
+	{"source: another source's reject holds", sourceHold, "!found && has && ", "false && has && "},
 	{"source: a row that turned up has no place", sourcePlace, "= m.Late || n.reading", "= n.reading"},
 	{"source: a row that is read again has none", sourcePlace, "n.reading == rereading || ", ""},
 	{"source: the second hour", sourcePlace, "if second != 0 && ", "if false && "},
