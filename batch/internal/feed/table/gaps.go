@@ -2,6 +2,7 @@ package table
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -36,11 +37,13 @@ func (g gaps) MarshalText() (text []byte, _ error) {
 // UnmarshalText implements [encoding.TextUnmarshaler].
 func (g *gaps) UnmarshalText(text []byte) error {
 	for field := range strings.FieldsSeq(string(text)) {
-		var one gap
-		if _, err := fmt.Sscanf(field, "%d-%d", &one.first, &one.last); err != nil {
+		from, to, _ := strings.Cut(field[1:], "-") // after the sign of a negative number
+		first, early := strconv.ParseInt(field[:1]+from, 10, 64)
+		last, late := strconv.ParseInt(to, 10, 64)
+		if err := errors.Join(early, late); err != nil {
 			return fmt.Errorf("gap %q: %w", field, err)
 		}
-		*g = append(*g, one)
+		*g = append(*g, gap{first, last})
 	}
 	return nil
 }
