@@ -47,7 +47,7 @@ func (p *parcel) add(r decode.Row, f *value.Fault) error {
 		p.ignored[f.Reason.Error()]++
 		p.ignoredAt = append(p.ignoredAt, r.Position)
 	default:
-		if r.Place != nil && len(r.Order) > 0 {
+		if len(r.Order) > 0 {
 			p.faulty = append(p.faulty, r)
 		}
 		p.rejectedAt = append(p.rejectedAt, r.Position)

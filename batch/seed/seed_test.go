@@ -134,6 +134,7 @@ func TestP1_Seed_Files(t *testing.T) {
 		{files: "key,sent_at,status\n" + right + ",,sent\n@0:mail~buyer,2026-10-14T12:30Z,sent", ends: done, recorded: "@0:mail~buyer " + right},
 		{files: "key,sent_at\n" + right + ",", ends: done, says: "sent_at is empty", recorded: right},
 		{files: strings.Replace(untimed, "buyer,\n", "buyer,NULL\n", 1), o: saying("", "sent_at="), ends: done, recorded: right},
+		{files: "key,delivered,status\n" + right + ",t,", ends: done, recorded: right},
 		{files: unstated, ends: refused, says: `"status=" (1)`},
 		{files: unstated, o: saying("", "status="), ends: done, recorded: right},
 		{files: `{"key":"@:mail~buyer","delivery":{"status":"failed"}}`, ends: refused, says: "a failed delivery"},

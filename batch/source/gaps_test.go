@@ -130,6 +130,28 @@ func TestP18_Table_NumbersInAdvance(t *testing.T) {
 	}
 }
 
+// TestP18_Table_Axon: its events keep their positions and versions, wherever they turn up.
+func TestP18_Table_Axon(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	s.Table, s.Cursor, s.FeedLive = "domain_event_entry", "global_index", true
+	s.exec(`create sequence domain_event_entry_seq increment 50;
+		create table domain_event_entry (global_index bigint primary key, event_identifier text,
+			aggregate_identifier text default 'a', sequence_number bigint, payload_type text default 't',
+			payload bytea default '{}', time_stamp timestamptz default now())`)
+	const write = `insert into domain_event_entry (global_index, event_identifier, sequence_number)
+		select n, n, n from unnest(array[%s]) n`
+	s.exec(fmt.Sprintf(write, "1, 2, 3, 52, 53"))
+	s.pull("1 2 3 52 53")
+	s.exec(fmt.Sprintf(write, "4, 5, 6, 7, 8, 54, 55"))
+	s.pull("1 2 3 4! 5! 6! 7! 8! 52 53 54! 55!")
+	s.exec(fmt.Sprintf(write, "9, 10") + "; update domain_event_entry set payload = '<xml/>' where global_index = 9")
+	s.pull("1 2 3 4! 5! 6! 7! 8! 10! 52 53 54! 55!")
+	if got := s.text("select pedido_id from fonte_mensagem"); got != "a" {
+		t.Errorf("an erasure needs the key of the reject: %q", got)
+	}
+}
+
 // TestP18_Table_SameRow: changes of the row at the cursor that make no other table of it.
 func TestP18_Table_SameRow(t *testing.T) {
 	t.Parallel()

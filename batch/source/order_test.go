@@ -203,7 +203,11 @@ func TestP18_Topics_ShareKeys(t *testing.T) {
 		sources = append(sources, source.New(s.pool, name, c, slog.New(slog.DiscardHandler)))
 	}
 	producer, at, total := s.producer(), time.Now().Add(-time.Hour), 0
-	for _, orders := range []int{6000, 3, 3, 3} {
+	backfill := 6000 // several batches
+	if testing.Short() {
+		backfill = 100
+	}
+	for _, orders := range []int{backfill, 3, 3, 3} {
 		var records []*kgo.Record
 		for step := range 4 * orders {
 			at = at.Add(time.Millisecond)

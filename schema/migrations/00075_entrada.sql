@@ -144,8 +144,9 @@ begin
     poupados := array(
         select r.id from ESQUEMA.reprocessamento r
         where r.id = any(ESQUEMA.expurgo_poupa()) and (r.modo = 'aplicar' or r.terminado_em is null)
-        union select execucao_id from ESQUEMA.reprocessamento_projetado
-        union select execucao_id from ESQUEMA.reprocessamento_dobrado);
+           or r.estado not in ('concluido', 'cancelado') and (
+                (select true from ESQUEMA.reprocessamento_projetado p where p.execucao_id = r.id limit 1)
+                or (select true from ESQUEMA.reprocessamento_dobrado d where d.execucao_id = r.id limit 1)));
     ids := array(
         select e.id from ESQUEMA.evento_arquivado e where e.pedido_id = any(p_pedidos) or e.id = any(p_ids)
         union

@@ -74,10 +74,10 @@ type statuses struct {
 	Meanings
 	judged     map[status]*judgement
 	expected   []string // the columns of statuses
-	lines      int64
-	others     int64  // lines with an unknown status beyond those in judged
-	timeColumn string // the column with the time of sending, if a line had one
-	untimed    int64  // lines without one, or any other sign of success
+	lines      int64    // without a sign of success
+	others     int64    // lines with an unknown status beyond those in judged
+	timeColumn string   // the column with the time of sending, if a line had one
+	untimed    int64    // lines without one, or any other sign of success
 }
 
 // said returns what a person says of a status. A value that is named goes before *.
@@ -162,7 +162,7 @@ func (x *export) statusesOf(line gjson.Result) (found []status) {
 	})
 	for _, said := range x.NotSent { // known in advance, so that it holds for the first lines too
 		column, text, _ := strings.Cut(said, "=")
-		if x.lines == 0 && (text == "" || text == "*") && isStatus(heading.Stem(last(column))) {
+		if (text == "" || text == "*") && isStatus(heading.Stem(last(column))) {
 			x.expect(column)
 		}
 	}
@@ -174,11 +174,10 @@ func (x *export) statusesOf(line gjson.Result) (found []status) {
 			found = append(found, status{column, ""})
 		}
 	}
-	x.lines++
 	return found
 }
 
-// expect notes a column of statuses, which all earlier lines lacked.
+// expect notes a column of statuses, which earlier lines lacked.
 func (x *statuses) expect(column string) {
 	if len(x.expected) < mostStatuses && !slices.Contains(x.expected, column) {
 		x.expected = append(x.expected, column)
@@ -206,14 +205,21 @@ func (x *export) survey(c *decode.Document, line gjson.Result) bool {
 			found[i].column, found[i].value)
 		return false
 	}
+	proven := with(sent) >= 0
+	if !proven {
+		x.lines++
+	}
 	for _, s := range found {
+		if proven && s.value == "" { // it contradicts nothing
+			continue
+		}
 		j := x.judge(s)
 		j.lines++
 		if j.meaning == sent && j.note != nil {
 			c.D.Count(j.note)
 		}
 	}
-	return x.timed(c, line, with(sent) >= 0)
+	return x.timed(c, line, proven)
 }
 
 // timed looks at the time of sending, which an outbox leaves empty until it has sent. proven: a status says it has.

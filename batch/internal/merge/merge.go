@@ -12,8 +12,10 @@ import (
 	"time"
 )
 
-// patience is how long a member may take for a batch before the others go on without it.
-const patience = 15 * time.Second
+const (
+	patience   = time.Minute      // for a member's next batch; then the others go on without it
+	renewEvery = 10 * time.Second // while a member waits
+)
 
 // Event is what the order of an event depends on.
 type Event struct {
@@ -98,17 +100,18 @@ func (m *Member) Leave() {
 }
 
 // Take calls archive with marks for the pending events whose turn has come, until the last call has all that are left.
+// While it waits, it makes calls without marks, in which the source renews its lease.
 // It returns [context.Canceled] for a batch that was read only for the sake of others, once those have ended.
 func (m *Member) Take(ctx context.Context, o Offer, archive func(ready []bool, last bool) error) error {
 	m.update(func() { m.offer(o) })
 	for {
 		m.Lock()
 		ready, count := m.ready(o.Ended)
-		changed := m.changed
+		changed, waited := m.changed, time.Since(m.heard)
 		over := m.stop != nil && !slices.ContainsFunc(m.members, func(m *Member) bool { return !m.finished })
 		m.Unlock()
 		last := count == len(ready)
-		if count == 0 && !last {
+		if count == 0 && !last && waited < renewEvery {
 			if over {
 				return context.Canceled
 			}
