@@ -42,7 +42,7 @@ const (
 	stillAheadSQL = `
 		with v as (select * from verificacao where execucao_id = $1 and removida_em is null), ahead as (
 			select e.pedido_id, e.versao::bigint,
-				clock_timestamp() < coalesce(v.julgada_em, clock_timestamp()) + $2::interval and not exists (
+				coalesce(clock_timestamp() - v.julgada_em, '0') < $2::interval and not exists (
 					select from evento_arquivado a
 					where a.pedido_id = e.pedido_id and a.versao > e.versao::bigint offset 0) as waits
 			from v, jsonb_each_text(v.adiante) e(pedido_id, versao),
