@@ -10,9 +10,9 @@ import (
 	"net"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -290,7 +290,16 @@ func logged(t testing.TB, l *ledger.Ledger, key string) []string {
 // link is a connection to a database that can be made to fail.
 type link struct {
 	*toxiproxy.Proxy
-	t testing.TB
+	t       testing.TB
+	address atomic.Pointer[string]
+}
+
+// Start listens on a new port: another connection may have taken the last one since [link.Stop].
+func (l *link) Start() error {
+	l.Listen = "127.0.0.1:0"
+	err := l.Proxy.Start()
+	l.address.Store(new(l.Listen))
+	return err
 }
 
 // openLinked returns a ledger that reaches its database by a link, and a pool that does not.
@@ -306,19 +315,15 @@ func openLinked(t testing.TB, o ledger.Options) (*ledger.Ledger, *link, *pgxpool
 	address := net.JoinHostPort(config.ConnConfig.Host, fmt.Sprint(config.ConnConfig.Port))
 	proxy := toxiproxy.NewProxy(toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop()), "database",
 		"127.0.0.1:0", address)
-	if err := proxy.Start(); err != nil {
+	linked := &link{Proxy: proxy, t: t}
+	if err := linked.Start(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(proxy.Stop)
-	_, port, err := net.SplitHostPort(proxy.Listen)
-	if err != nil {
-		t.Fatal(err)
+	config.ConnConfig.Host = "127.0.0.1"
+	config.ConnConfig.DialFunc = func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, *linked.address.Load())
 	}
-	number, err := strconv.ParseUint(port, 10, 16)
-	if err != nil {
-		t.Fatal(err)
-	}
-	config.ConnConfig.Host, config.ConnConfig.Port = "127.0.0.1", uint16(number)
 	// A request goes out as a whole, at once: before it no reply is needed to a ping or to a preparation.
 	config.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return false }
 	config.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec
@@ -330,7 +335,7 @@ func openLinked(t testing.TB, o ledger.Options) (*ledger.Ledger, *link, *pgxpool
 		t.Fatal(err)
 	}
 	t.Cleanup(pool.Close)
-	return with(t, pool, o), &link{Proxy: proxy, t: t}, direct
+	return with(t, pool, o), linked, direct
 }
 
 // loseReplies lets requests through and nothing back until heal, which first cuts what still waits for a reply.
