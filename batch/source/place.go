@@ -14,6 +14,7 @@ import (
 // its key.
 func (n *session) place(b *batch) {
 	b.passed = slices.Repeat([]int64{n.passed}, len(b.Messages))
+	now := time.Now().UnixMicro()
 	for i := range b.Rows {
 		row := &b.Rows[i]
 		m := &b.Messages[row.Line.Number]
@@ -24,7 +25,7 @@ func (n *session) place(b *batch) {
 		if b.kept != nil || m.Again && n.reading == following {
 			previous = passed
 		}
-		chooseHour(row, previous, time.Now().UnixMicro())
+		chooseHour(row, previous, now)
 		if m.Late && row.At.Micros >= n.Since.UnixMicro() { // else an old row was put back
 			m.Backfill = false
 		}

@@ -42,7 +42,7 @@ const (
 		where nome = $1 and epoca = $2 and dono = $3`
 )
 
-// setCursor stores a cursor. A table's gaps are long and rarely change, so they have a column that is written only then.
+// setCursor stores a cursor. A table's gaps are long, so they have a column that is written only when they change.
 func setCursor(parameter string) string {
 	return strings.ReplaceAll(`marca = CURSOR - 'gaps',
 		lacunas = case when lacunas = CURSOR ->> 'gaps' then lacunas else CURSOR ->> 'gaps' end`,
@@ -182,7 +182,8 @@ func (n *session) take(ctx context.Context, b batch, once bool, watch func(Repor
 		n.report.Warning = warning
 		n.log.Warn("pull", "warning", warning)
 	}
-	idle := len(b.Messages) == 0 && bytes.Equal(b.Cursor, n.Cursor) && waiting.Equal(n.report.Waiting) &&
+	// A single pull has no later batch in which to record that it has caught up.
+	idle := !once && len(b.Messages) == 0 && bytes.Equal(b.Cursor, n.Cursor) && waiting.Equal(n.report.Waiting) &&
 		time.Since(n.written) < renewEvery
 	n.report.Behind, n.report.Waiting = b.Behind, waiting
 	n.place(&b)

@@ -30,7 +30,8 @@ type Reject struct {
 
 const (
 	rejectsSQL = `
-		select numero, ordem, geracao, coalesce(pedido_id, ''), retem, passado, lugar, codigo, motivo[1], motivo[2], documento
+		select numero, ordem, geracao, coalesce(pedido_id, ''), retem, passado, lugar, codigo,
+			motivo[1], motivo[2], documento
 		from fonte_mensagem
 		where fonte = $1 and documento is not null and (ordem, numero) > ($2::bigint, $3::bigint)
 		order by ordem, numero limit $4`
@@ -108,7 +109,8 @@ func (s *Source) Retry(ctx context.Context, asNewest bool, watch func(Report)) (
 	}
 }
 
-const heldSQL = `select exists (select from fonte_mensagem where fonte = $1 and documento is not null and codigo = 'held')`
+const heldSQL = `
+	select exists (select from fonte_mensagem where fonte = $1 and documento is not null and codigo = 'held')`
 
 // Holds reports whether some messages only wait for an earlier one of their key.
 func (s *Source) Holds(ctx context.Context) (holds bool, err error) {

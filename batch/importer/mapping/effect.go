@@ -58,7 +58,7 @@ func (m *Mapping) EffectsWith(kind string, said Meanings) *decode.Format {
 	}
 	x := &export{
 		Mapping: m, members: map[string]bool{}, usual: map[string][]string{}, read: map[string]bool{},
-		statuses: statuses{Meanings: said, judged: map[status]*judgement{}},
+		statuses: statuses{Meanings: said, stems: map[string]string{}, judged: map[status]*judgement{}},
 	}
 	m.locate(f)
 	if mapped := f.Bind; mapped != nil {

@@ -72,6 +72,7 @@ type judgement struct {
 // statuses is what one file has shown of deliveries.
 type statuses struct {
 	Meanings
+	stems      map[string]string
 	judged     map[status]*judgement
 	expected   []string // the columns of statuses
 	lines      int64    // without a sign of success
@@ -139,6 +140,18 @@ func filled(v gjson.Result) string {
 	return text
 }
 
+// stem remembers [heading.Stem], because every line has the same names.
+func (x *statuses) stem(name string) string {
+	stem, known := x.stems[name]
+	if !known {
+		stem = heading.Stem(name)
+		if len(x.stems) < mostMembers {
+			x.stems[name] = stem
+		}
+	}
+	return stem
+}
+
 // statusesOf returns the statuses of a line. One that it lacks and other lines have is empty.
 func (x *export) statusesOf(line gjson.Result) (found []status) {
 	add := func(name string, v gjson.Result) {
@@ -150,9 +163,9 @@ func (x *export) statusesOf(line gjson.Result) (found []status) {
 		if x.meet(name.Str) {
 			add(name.Str, v)
 		}
-		if v.IsObject() && x.program == nil && report.MatchString(heading.Stem(name.Str)) && !x.uses(name.Str) {
+		if v.IsObject() && x.program == nil && report.MatchString(x.stem(name.Str)) && !x.uses(name.Str) {
 			v.ForEach(func(inner, v gjson.Result) bool {
-				if isStatus(heading.Stem(inner.Str)) {
+				if isStatus(x.stem(inner.Str)) {
 					add(name.Str+"."+inner.Str, v)
 				}
 				return true
@@ -162,7 +175,7 @@ func (x *export) statusesOf(line gjson.Result) (found []status) {
 	})
 	for _, said := range x.NotSent { // known in advance, so that it holds for the first lines too
 		column, text, _ := strings.Cut(said, "=")
-		if (text == "" || text == "*") && isStatus(heading.Stem(last(column))) {
+		if (text == "" || text == "*") && isStatus(x.stem(last(column))) {
 			x.expect(column)
 		}
 	}
@@ -170,7 +183,7 @@ func (x *export) statusesOf(line gjson.Result) (found []status) {
 		x.expect(s.column)
 	}
 	for _, column := range x.expected {
-		if !slices.ContainsFunc(found, func(s status) bool { return heading.Stem(s.column) == heading.Stem(column) }) {
+		if !slices.ContainsFunc(found, func(s status) bool { return x.stem(s.column) == x.stem(column) }) {
 			found = append(found, status{column, ""})
 		}
 	}
@@ -234,7 +247,7 @@ func (x *export) timed(c *decode.Document, line gjson.Result, proven bool) bool 
 		x.timeColumn = column.From
 	}
 	line.ForEach(func(name, v gjson.Result) bool {
-		if column.From == "" && x.program == nil && sentTime.MatchString(heading.Stem(name.Str)) {
+		if column.From == "" && x.program == nil && sentTime.MatchString(x.stem(name.Str)) {
 			columns = append(columns, name.Str)
 			if filled(v) != "" {
 				x.timeColumn, has = name.Str, true
