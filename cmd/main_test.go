@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -174,6 +175,9 @@ func (s *site) command(args ...string) *exec.Cmd {
 	}
 	cmd := pgtest.Command(s.t, path, append([]string{"--config", s.config}, args...)...)
 	cmd.Env = s.env
+	if slices.ContainsFunc(s.env, func(v string) bool { return strings.HasPrefix(v, "REPRISE_FAILPOINT=") }) {
+		cmd.Env = append(cmd.Environ(), "PGAPPNAME="+doomed)
+	}
 	if s.url != "" { // in the environment, where other users do not see its password
 		cmd.Env = append(cmd.Environ(), "REPRISE_DATABASE_URL="+s.url)
 	}
@@ -239,10 +243,15 @@ func (s *site) archive(n int) {
 
 func effectKey(i int) string { return ledger.Key(fmt.Sprintf("ev-%d", i), notify) }
 
-// age makes every reservation older than the sweep age. The server may still be ending the transactions of a
-// killed process, in any order.
+// doomed names the sessions of a process with a failpoint.
+const doomed = "reprise doomed"
+
+// age makes every reservation older than the sweep age. The server may still run a reservation that a killed process
+// sent last, or be ending its transactions in any order.
 func (s *site) age() {
 	s.t.Helper()
+	s.until(`not exists (select from pg_stat_activity where datname = current_database() and application_name = $1)`,
+		doomed)
 	var err error
 	for range 10 {
 		_, err = s.pool.Exec(context.Background(), `

@@ -111,7 +111,7 @@ func TestP18_Table_Killed(t *testing.T) {
 			}
 			t.Logf("the killed runners archived %d", s.int("select count(*) from evento_arquivado"))
 			s.waitUntil("their sessions end", func() bool { // the last claim may still be on its way
-				return s.int(`select count(*) from pg_stat_activity where datname = current_database() and application_name = 'reprise'`) == 0
+				return s.int(`select count(*) from pg_stat_activity where datname = current_database() and application_name like 'reprise%'`) == 0
 			})
 			s.env = nil
 			s.want(exitDone, "source", "pull")
