@@ -2,6 +2,7 @@ package message
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -220,10 +221,10 @@ func (m Message) Settles() bool { return m.code == uncertain }
 
 // Troubled reports whether a replay waits because of a failure. It may be temporary; a person should know if it lasts.
 func (m Message) Troubled() bool {
-	if why, ok := m.args["porque"].(Message); ok && m.code == provider {
-		return why.code == failing || why.code == probing
+	if why, ok := m.args["porque"].(Message); ok && (m.code == provider || m.code == lastSaid) {
+		return why.Troubled()
 	}
-	return m.code == retry
+	return slices.Contains([]Code{retry, failing, probing, refusing, shutOut, putOff}, m.code)
 }
 
 // ForProvider reports whether a replay waits for its provider.

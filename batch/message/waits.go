@@ -16,6 +16,10 @@ const (
 	retry       Code = "nova-tentativa"
 	givenUp     Code = "trabalho-abandonado"
 	failing     Code = "falhas-seguidas"
+	refusing    Code = "recusas-seguidas"
+	shutOut     Code = "remetente-barrado"
+	putOff      Code = "efeito-adiado"
+	lastSaid    Code = "ultimas-palavras"
 	probing     Code = "falhou-sondando"
 	closedHours Code = "fora-do-horario"
 	rateUsedUp  Code = "ritmo-esgotado"
@@ -75,6 +79,13 @@ var waits = catalogue{
 		Words{"failed {n} time in a row", "falhou {n} vez seguida"},
 		Words{"failed {n} times in a row", "falhou {n} vezes seguidas"},
 	),
+	refusing: says("refused {n} effects in a row", "recusou {n} efeitos seguidos"),
+	shutOut:  says("takes nothing from this sender", "não aceita nada deste remetente"),
+	putOff: says(
+		"keeps putting off effect {chave}, which waits until the provider takes it or a reviewer discards it",
+		"continua adiando o efeito {chave}, que aguarda até o provedor aceitá-lo ou um revisor descartá-lo",
+	),
+	lastSaid: says("{porque}; last answer: {palavras}", "{porque}; última resposta: {palavras}"),
 	noHostMeans: says(
 		"no running host has the configuration that this replay was queued with ({diferencas|; }): start one that has it, or "+
 			"cancel the replay and queue it again; sent effects are not repeated",
@@ -156,6 +167,23 @@ func valueOf(s string) Message {
 func GivenUp(last Message) Message { return say(givenUp, Args{"erro": last}) }
 
 func Failing(n int) Message { return say(failing, Args{"n": int64(n)}) }
+
+// Refusing: so many refusals in a row suggest that the provider refuses everything.
+func Refusing(n int) Message { return say(refusing, Args{"n": int64(n)}) }
+
+// ShutOut: the sender's quota is used up, or its login or name is refused.
+func ShutOut() Message { return say(shutOut, nil) }
+
+// PutOff: the provider has not accepted an effect in several tries.
+func PutOff(key string) Message { return say(putOff, Args{"chave": key}) }
+
+// LastSaid adds a provider's last words, if there are any, to a phrase about it.
+func LastSaid(why, words Message) Message {
+	if words.IsZero() {
+		return why
+	}
+	return say(lastSaid, Args{"porque": why, "palavras": words})
+}
 
 // Probing: after failures, a single call tests whether the provider answers again.
 func Probing() Message { return say(probing, nil) }

@@ -102,6 +102,7 @@ var vocabulary = map[Word]Words{
 	"resposta-incompleta":     {"incomplete answer", "resposta incompleta"},
 	"resposta-longa":          {"answer over 1 MiB", "resposta > 1 MiB"},
 	"chave-invalida":          {"invalid key", "chave inválida"},
+	"endereco-internacional":  {"international address", "endereço internacional"},
 	"conexao-caiu":            {"connection lost", "conexão caiu"},
 	"sem-recibo":              {"no receipt", "sem recibo"},
 	"pendente":                {"pending", "pendente"},
@@ -243,6 +244,10 @@ var explanations = map[Word]Words{
 		"o provedor respondeu algo que o protocolo não admite",
 	},
 	"resposta-incompleta": {"the answer broke off", "a resposta veio pela metade"},
+	"endereco-internacional": {
+		"the mail server does not offer SMTPUTF8, which this address needs: nothing was sent",
+		"o servidor de e-mail não oferece SMTPUTF8, de que este endereço precisa: nada foi enviado",
+	},
 	"chave-invalida": {
 		"no header can carry this key: nothing was sent; it needs key_digest",
 		"nenhum cabeçalho comporta esta chave: nada foi enviado; é preciso key_digest",

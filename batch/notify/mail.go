@@ -18,6 +18,8 @@ type Mail struct {
 	TLS      string     `toml:"tls"` // starttls, tls or none
 	User     string     `toml:"user"`
 	Password secret.Ref `toml:"password"`
+	Auth     string     `toml:"auth"` // the mechanism of the login; "": PLAIN where it is offered
+	Helo     string     `toml:"helo"` // "": this host's name if it has a domain, else that of From
 	From     string     `toml:"from"`
 	To       string     `toml:"to"` // separated by commas
 }
@@ -53,7 +55,8 @@ func (m Mail) Problems() (list []error) {
 
 func (m Mail) server() mailer.Server {
 	return mailer.Server{
-		Host: m.Host, Port: m.Port, TLS: m.TLS, User: m.User, Password: m.Password, Dial: new(net.Dialer).DialContext,
+		Host: m.Host, Port: m.Port, TLS: m.TLS, User: m.User, Password: m.Password, Auth: m.Auth, Helo: m.Helo,
+		Dial: new(net.Dialer).DialContext,
 	}
 }
 

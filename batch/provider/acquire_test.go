@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -201,8 +202,12 @@ func testBreaker(t *testing.T) {
 			w.WriteHeader(http.StatusBadGateway)
 		}
 	})
+	effects := 0
 	call := func() error {
-		_, err := p.Call(t.Context(), "k", attempt)
+		another := attempt
+		effects++
+		another.Key = strconv.Itoa(effects)
+		_, err := p.Call(t.Context(), "k", another)
 		return err
 	}
 	for range 3 {
@@ -239,9 +244,9 @@ func testBreaker(t *testing.T) {
 	}
 }
 
-func TestBreaker_ClosedOnRefusals(t *testing.T) {
+func TestBreaker_ClosedOnSomeRefusals(t *testing.T) {
 	url := serve(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNotFound) })
-	p := open(t, Config{URL: url, BreakerAfter: 2, RefusedStatuses: []int{404}})
+	p := open(t, Config{URL: url, BreakerAfter: 3, RefusedStatuses: []int{404}})
 	for range 5 {
 		release := mustAcquire(t, p)
 		_, err := p.Call(t.Context(), "k", attempt)

@@ -31,23 +31,23 @@ type reply struct {
 	mask   secret.Mask
 	whole  bool  // body is complete
 	err    error // why it is incomplete
+	waits  bool  // it asks for a pause
 }
 
 // judge classifies an answer by the contract: first by the listed statuses, which are definite regardless of the body,
 // then by the contract's program, and a success finally by its body.
 func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 	reason := "resposta-" + strconv.Itoa(r.status)
-	asked := w.holdOff(r)
 	switch {
 	case slices.Contains(w.NotSentStatuses, r.status):
-		return nil, w.notSent(ctx, r.status, asked)
+		return nil, w.notSent(ctx, r)
 	case slices.Contains(w.RefusedStatuses, r.status):
 		return nil, ledger.RefusedBy(reason, r.kept)
 	case slices.Contains(w.DoneStatuses, r.status):
 		return doneBefore(reason, r.kept), nil
 	}
 	if w.reader != nil && r.err == nil {
-		if decided, kept, err := w.byProgram(ctx, r, asked); decided {
+		if decided, kept, err := w.byProgram(ctx, r); decided {
 			return kept, err
 		}
 	}
@@ -57,7 +57,7 @@ func (w *web) judge(ctx context.Context, r reply) (json.RawMessage, error) {
 	case r.err != nil:
 		return nil, &ledger.AmbiguousError{Reason: ReasonIncomplete, Answer: r.kept, Err: r.err}
 	case anySign(w.NotSentAnswers, r):
-		return nil, w.notSent(ctx, r.status, asked)
+		return nil, w.notSent(ctx, r)
 	case anySign(w.RefusedAnswers, r):
 		return nil, ledger.RefusedBy(ReasonSaidNo, r.kept)
 	case anySign(w.UncertainAnswers, r):
@@ -96,8 +96,13 @@ func unproven(a ledger.Attempt, r reply) error {
 }
 
 // notSent returns the error of a request that the provider did not accept.
-func (w *web) notSent(ctx context.Context, status int, askedToWait bool) error {
-	return w.limits.turnedAway(ctx, message.NewError(message.Answered(status)), askedToWait)
+func (w *web) notSent(ctx context.Context, r reply) error {
+	whose := ofEither
+	if r.status == http.StatusUnauthorized || r.status == http.StatusProxyAuthRequired {
+		whose = ofProvider // not yet the account's: a token may just have expired
+	}
+	why := quoting(message.NewError(message.Answered(r.status)), gjson.ParseBytes(r.kept).String())
+	return w.limits.turnedAway(ctx, why, whose, r.waits)
 }
 
 // doneBefore returns the result of an effect that the provider had processed already.

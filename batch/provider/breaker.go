@@ -1,8 +1,9 @@
 package provider
 
 import (
-	"context"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sony/gobreaker/v2"
@@ -12,55 +13,122 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// newBreaker returns a circuit breaker. It opens after consecutive failures, not sent or ambiguous, and then lets
-// single calls through. A refusal counts as an answer, and a call that we cancelled does not count.
-func (l *limits) newBreaker() *gobreaker.TwoStepCircuitBreaker[struct{}] {
-	return gobreaker.NewTwoStepCircuitBreaker[struct{}](gobreaker.Settings{
-		Name: l.Name, MaxRequests: 1, Timeout: l.BreakerWait,
-		ReadyToTrip: func(c gobreaker.Counts) bool { return int64(c.ConsecutiveFailures) >= int64(l.BreakerAfter) },
-		IsSuccessful: func(err error) bool {
-			var refused *ledger.RefusedError
-			return err == nil || errors.As(err, &refused)
-		},
-		IsExcluded: func(err error) bool {
-			var unsent *ledger.NotSentError // a provider that asks to wait is alive
-			return errors.Is(err, context.Canceled) || errors.As(err, &unsent) && unsent.Wait ||
-				errors.As(err, new(sameTokenError))
-		},
-		OnStateChange: func(name string, _, to gobreaker.State) {
-			switch to {
-			case gobreaker.StateOpen:
-				at := time.Now().Add(l.BreakerWait)
-				l.opensAt.Store(&at)
-				l.Log.Warn("provider fails; calls stop", "provider", name, "until", at)
-			case gobreaker.StateClosed:
-				l.Log.Info("provider answers again", "provider", name)
-			case gobreaker.StateHalfOpen:
-			}
-		},
+// breaker stops the calls to a provider that fails for all, and then lets single calls through. One effect counts once,
+// so that it can neither open the breaker nor keep it open.
+type breaker struct {
+	*Config
+	circuit *gobreaker.TwoStepCircuitBreaker[struct{}]
+	opensAt atomic.Pointer[time.Time] // when the open breaker lets the next call through
+	probing atomic.Bool               // that call is running
+
+	mu       sync.Mutex
+	counted  map[string]bool // keys of the effects that have failed since the last success
+	failures int             // since the last success or refusal
+	refusals int             // since the last success
+	why      message.Message // it opened
+	words    message.Message // of the last failure that counted
+}
+
+// What the circuit is told about a call; nil closes it.
+var (
+	errTrips    = errors.New("the provider fails")
+	errNoWeight = errors.New("the call changes nothing")
+)
+
+// Refusals are answers, and some in a row are usual. So it takes this many times more of them than of failures.
+const refusalsPerFailure = 2
+
+func newBreaker(c *Config) *breaker {
+	b := &breaker{Config: c, counted: map[string]bool{}}
+	b.circuit = gobreaker.NewTwoStepCircuitBreaker[struct{}](gobreaker.Settings{
+		Name: c.Name, MaxRequests: 1, Timeout: c.BreakerWait,
+		ReadyToTrip:   func(gobreaker.Counts) bool { return true },
+		IsExcluded:    func(err error) bool { return errors.Is(err, errNoWeight) },
+		OnStateChange: func(_ string, _, to gobreaker.State) { b.changed(to) },
 	})
+	return b
+}
+
+func (b *breaker) changed(to gobreaker.State) {
+	switch to {
+	case gobreaker.StateOpen:
+		at := time.Now().Add(b.BreakerWait)
+		b.opensAt.Store(&at)
+		b.Log.Warn("provider fails; calls stop", "provider", b.Name, "until", at, "why", b.closed(at, false).Why)
+	case gobreaker.StateClosed:
+		b.Log.Info("provider answers again", "provider", b.Name)
+	case gobreaker.StateHalfOpen:
+	}
+}
+
+// allow begins the call of an effect; done takes its result. again: the effect's last try was not sent.
+func (b *breaker) allow(key string, again bool) (done func(error), err error) {
+	tell, err := b.circuit.Allow()
+	if err != nil {
+		return nil, b.closed(time.Now(), false)
+	}
+	probe := b.circuit.State() == gobreaker.StateHalfOpen
+	return func(err error) { tell(b.weigh(key, again, probe, err)) }, nil
+}
+
+// weigh counts the result of a call, and returns what follows for the circuit.
+func (b *breaker) weigh(key string, again, probe bool, err error) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err == nil {
+		clear(b.counted)
+		b.failures, b.refusals = 0, 0
+		return nil
+	}
+	blame := blameOf(err)
+	switch {
+	case errors.As(err, new(*ledger.RefusedError)) && !mayHaveLeft(err):
+		b.failures = 0
+		if b.refusals++; b.refusals/refusalsPerFailure < b.BreakerAfter {
+			return nil
+		}
+		b.why = message.Refusing(b.refusals)
+	case blame == ofNobody, blame == ofEffect, blame == ofEither && (b.counted[key] || again && !mayHaveLeft(err)):
+		return errNoWeight
+	case blame == ofAccount:
+		b.why = message.ShutOut()
+	default:
+		b.counted[key] = true
+		if b.failures++; b.failures < b.BreakerAfter && !probe {
+			return errNoWeight
+		}
+		b.why = message.Failing(b.failures)
+	}
+	b.words = wordsOf(err)
+	return errTrips
+}
+
+// closed returns the reason why no call may start.
+func (b *breaker) closed(until time.Time, probing bool) *replay.ClosedError {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	why := b.why
+	if probing {
+		why = message.Probing()
+	}
+	return &replay.ClosedError{Why: message.LastSaid(why, b.words), Until: until, Failing: true}
 }
 
 // failing returns a [*replay.ClosedError] while the breaker is open.
-func (l *limits) failing() error {
-	if l.breaker.State() != gobreaker.StateOpen {
+func (b *breaker) failing() error {
+	if b.circuit.State() != gobreaker.StateOpen {
 		return nil
 	}
-	until := time.Now().Add(l.BreakerWait)
-	if at := l.opensAt.Load(); at != nil {
-		until = *at
-	}
-	why := message.Failing(l.BreakerAfter)
-	return &replay.ClosedError{Why: why, Until: until, Failing: true}
+	return b.closed(*b.opensAt.Load(), false)
 }
 
 // admit lets one caller at a time through while the breaker is half-open.
-func (l *limits) admit() (endProbe func(), err error) {
-	if l.breaker.State() != gobreaker.StateHalfOpen {
+func (b *breaker) admit() (endProbe func(), err error) {
+	if b.circuit.State() != gobreaker.StateHalfOpen {
 		return func() {}, nil
 	}
-	if !l.probing.CompareAndSwap(false, true) {
-		return nil, &replay.ClosedError{Why: message.Probing(), Until: time.Now().Add(time.Second), Failing: true}
+	if !b.probing.CompareAndSwap(false, true) {
+		return nil, b.closed(time.Now().Add(time.Second), true)
 	}
-	return func() { l.probing.Store(false) }, nil
+	return func() { b.probing.Store(false) }, nil
 }

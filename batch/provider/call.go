@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -22,14 +23,16 @@ const (
 	ReasonSaidNo      = "disse-nao"           // a 2xx that reports a refusal
 	ReasonBadKey      = "chave-invalida"      // no header can hold the key; only its digest can be sent
 
-	ReasonNotUnderstood = "nao-entendida" // the program that reads answers fails on this one
+	ReasonNotUnderstood = "nao-entendida"          // the program that reads answers fails on this one
+	reasonInternational = "endereco-internacional" // a mail server without SMTPUTF8 cannot take the address
 )
 
 // Call sends the effect once. The transport neither follows redirects nor retries.
 func (p *Provider) Call(ctx context.Context, kind string, a ledger.Attempt) (answer json.RawMessage, err error) {
 	ctx, ended := p.observe(ctx, kind, a)
 	defer func() { ended(err) }()
-	a.Key = p.SentKey(a.Key)
+	key := a.Key
+	a.Key = p.SentKey(key)
 	if p.shaper.way == byHTTP && !validValue(a.Key) {
 		return nil, ledger.RefusedBy(ReasonBadKey, nil)
 	}
@@ -37,10 +40,10 @@ func (p *Provider) Call(ctx context.Context, kind string, a ledger.Attempt) (ans
 	if err != nil { // [Provider.Check] reports this earlier
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
-	if err := p.limits.askedToWait(); err != nil { // since this call got its place
+	if err := p.limits.holds.on(a.Key); err != nil { // since this call got its place
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
-	done, err := p.limits.breaker.Allow()
+	done, err := p.limits.breaker.allow(a.Key, deferral.Of(ctx).Again)
 	if err != nil {
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
@@ -50,6 +53,9 @@ func (p *Provider) Call(ctx context.Context, kind string, a ledger.Attempt) (ans
 	answer, err = p.transport.send(timed, a, r)
 	if err != nil {
 		p.backOff(err, a.Number)
+		if blameOf(err) == ofEffect && !deferral.Of(ctx).Again {
+			p.Log.Warn("provider puts an effect off", "provider", p.Name, "effect", key, "why", wordsOf(err))
+		}
 	}
 	return answer, err
 }

@@ -122,7 +122,7 @@ func (c *command) send(ctx context.Context, a ledger.Attempt, r request) (json.R
 			Answer: evidence(storable(bytes.Join(answers, []byte("\n"))), c.mask),
 		}
 	case said.is == readNotSent:
-		return nil, c.limits.turnedAway(ctx, c.masked(fmt.Errorf("%v", said.value)), false)
+		return nil, c.limits.turnedAway(ctx, c.masked(fmt.Errorf("%v", said.value)), ofEither, false)
 	case said.is == readReceipt:
 		return said.outcome(reply{}) // unmasked: an id may contain a variable's value, such as a region
 	}

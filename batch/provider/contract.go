@@ -45,6 +45,8 @@ type Config struct {
 	User     string     `toml:"user" local:"true"`
 	Password secret.Ref `toml:"password" local:"true"`
 	From     string     `toml:"from"`
+	Auth     string     `toml:"auth" local:"true"` // the mechanism of the login; "": PLAIN where it is offered
+	Helo     string     `toml:"helo" local:"true"` // "": this host's name if it has a domain, else that of From
 
 	// The team's code as a process, with its working directory and the names of the variables that it receives.
 	Command []string `toml:"command"`
@@ -65,7 +67,8 @@ type Config struct {
 	// SigningKeys sign each request by the Standard Webhooks specification; two while one is replaced.
 	SigningKeys []secret.Ref `toml:"signing_keys" local:"true"`
 
-	// OAuth 2.0 client credentials: the token from this URL becomes the Authorization header.
+	// OAuth 2.0 client credentials: the token from this URL becomes the Authorization header, or the login at a mail
+	// server.
 	TokenURL     string     `toml:"token_url" local:"true"`
 	ClientID     secret.Ref `toml:"client_id" local:"true"`
 	ClientSecret secret.Ref `toml:"client_secret" local:"true"`
@@ -111,7 +114,7 @@ type Config struct {
 	Hours string `toml:"hours"` // daily time for calls: "08:00-20:00"; "": always
 	Zone  string `toml:"zone"`  // of Hours; "": UTC
 
-	BreakerAfter int           `toml:"breaker_after" local:"true"` // consecutive failures after which calls stop
+	BreakerAfter int           `toml:"breaker_after" local:"true"` // effects in a row whose failure stops calls
 	BreakerWait  time.Duration `toml:"breaker_wait" local:"true"`  // before the next attempt
 
 	// Sharers is the minimum number of holders among which concurrent calls are divided, even if fewer are active: if

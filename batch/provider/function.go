@@ -55,7 +55,7 @@ func (f *function) send(ctx context.Context, a ledger.Attempt, r request) (recei
 	case err == nil, errors.As(err, new(*ledger.AmbiguousError)), errors.As(err, new(*ledger.RefusedError)):
 		return nil, err
 	case errors.As(err, &unsent):
-		return nil, f.limits.turnedAway(ctx, unsent.Err, unsent.Wait)
+		return nil, f.limits.turnedAway(ctx, unsent.Err, ofEither, unsent.Wait)
 	}
 	return nil, &ledger.AmbiguousError{Reason: silence(ctx, ledger.ReasonUnknown), Err: err}
 }

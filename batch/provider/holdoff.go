@@ -1,9 +1,11 @@
 package provider
 
 import (
+	"maps"
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"reprise.dev/reprise/batch/message"
@@ -19,27 +21,59 @@ type hold struct {
 	status int
 }
 
-// holdOff respects the Retry-After of an error answer, and reports whether there is one.
-func (w *web) holdOff(r reply) bool {
-	return r.status >= http.StatusBadRequest && w.limits.pause(retryAfter(r.header), r.status)
+// holds are the pauses that a provider has asked for, by the key of the effect that waits.
+type holds struct {
+	mu    sync.Mutex
+	byKey map[string]hold
 }
 
-// pause stops all calls for a time, and reports whether that is any.
-func (l *limits) pause(wait time.Duration, status int) bool {
-	if wait <= 0 {
+// everybody is the key of a pause for all effects.
+const everybody = ""
+
+// holdOff respects the Retry-After of an error answer, and reports whether there is one. again is the key of an effect
+// that has failed before, else [everybody]. Such an effect waits alone, or it would pause the provider whenever its turn
+// comes. Once as many wait alone as open the breaker, the provider means all.
+func (w *web) holdOff(r reply, again string) bool {
+	wait := retryAfter(r.header)
+	if r.status < http.StatusBadRequest || wait <= 0 {
 		return false
 	}
-	next := &hold{until: time.Now().Add(min(wait, longestHoldOff)), status: status}
-	for {
-		last := l.held.Load()
-		if last != nil && last.until.After(next.until) {
-			return true
-		}
-		if l.held.CompareAndSwap(last, next) {
-			l.Log.Warn("provider asks to wait", "provider", l.Name, "status", status, "until", next.until)
-			return true
+	asked := hold{until: time.Now().Add(min(wait, longestHoldOff)), status: r.status}
+	if w.limits.holds.add(again, asked, w.BreakerAfter) {
+		w.Log.Warn("provider asks to wait", "provider", w.Name, "status", r.status, "until", asked.until)
+	}
+	return true
+}
+
+// add records a pause, and reports whether it lengthens that of all effects. most is the number that may wait alone.
+func (h *holds) add(key string, asked hold, most int) (forAll bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.byKey == nil {
+		h.byKey = map[string]hold{}
+	}
+	now := time.Now()
+	maps.DeleteFunc(h.byKey, func(_ string, old hold) bool { return !now.Before(old.until) })
+	if len(h.byKey) >= most {
+		key = everybody
+	}
+	if h.byKey[key].until.After(asked.until) {
+		return false
+	}
+	h.byKey[key] = asked
+	return key == everybody
+}
+
+// on returns a [*replay.ClosedError] during a pause of an effect, or of all.
+func (h *holds) on(key string) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, key := range [...]string{everybody, key} {
+		if asked, ok := h.byKey[key]; ok && time.Now().Before(asked.until) {
+			return &replay.ClosedError{Why: message.AskedToWait(asked.status, asked.until), Until: asked.until}
 		}
 	}
+	return nil
 }
 
 // retryAfter returns the requested pause: given in seconds, or as an instant of the provider's clock.
@@ -57,13 +91,4 @@ func retryAfter(header http.Header) time.Duration {
 		now = time.Now()
 	}
 	return until.Sub(now)
-}
-
-// askedToWait returns a [*replay.ClosedError] during a pause that the provider asked for.
-func (l *limits) askedToWait() error {
-	h := l.held.Load()
-	if h == nil || !time.Now().Before(h.until) {
-		return nil
-	}
-	return &replay.ClosedError{Why: message.AskedToWait(h.status, h.until), Until: h.until}
 }

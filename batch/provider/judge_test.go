@@ -94,7 +94,7 @@ func TestJudgesAnswers(t *testing.T) {
 		{200, `{"ok":true,"id":"m"}`, `<nil> {"ok":true,"id":"m"}`},
 		{200, `{"ok":false,"id":"m"}`, "refused by the provider: disse-nao"},
 		{200, `{"error":{"code":21211}}`, "refused by the provider: disse-nao"},
-		{200, `{"ok":"no","error":"busy"}`, "not sent: the provider answered 200"},
+		{200, `{"ok":"no","error":"busy"}`, `not sent: the provider answered 200: {"ok":"no","error":"busy"}`},
 		{202, `{"id":"m","status":"pending"}`, "ambiguous: pendente"},
 		{
 			409, `{"error":"already processed"}`,

@@ -4,12 +4,11 @@ import (
 	"context"
 	"math"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/sony/gobreaker/v2"
 	"golang.org/x/time/rate"
 
+	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -24,10 +23,8 @@ type limits struct {
 	places  *places
 	turns   sync.Mutex // guards the limiter
 	limiter *rate.Limiter
-	breaker *gobreaker.TwoStepCircuitBreaker[struct{}]
-	opensAt atomic.Pointer[time.Time] // when the open breaker lets the next call through
-	probing atomic.Bool               // that call is running
-	held    atomic.Pointer[hold]      // a pause that it asked for
+	breaker *breaker
+	holds   holds
 }
 
 func newLimits(c *Config) *limits {
@@ -37,7 +34,7 @@ func newLimits(c *Config) *limits {
 	if c.Rate > 0 {
 		l.limiter = rate.NewLimiter(rate.Limit(c.Rate), c.Burst)
 	}
-	l.breaker = l.newBreaker()
+	l.breaker = newBreaker(c)
 	l.hours, _ = parseHours(c.Hours, c.Zone) // [Config.Problems] reports it
 	return l
 }
@@ -61,7 +58,7 @@ func (l *limits) acquire(ctx context.Context, holder string) (release func(), er
 		giveBack()
 		return nil, err
 	}
-	endProbe, err := l.admit()
+	endProbe, err := l.breaker.admit()
 	if err != nil {
 		giveBack()
 		return nil, err
@@ -75,10 +72,10 @@ func (l *limits) openNow() error {
 		why := message.ClosedHours(l.hours.text, l.hours.zone)
 		return &replay.ClosedError{Why: why, Until: time.Now().Add(until.Sub(now))}
 	}
-	if err := l.askedToWait(); err != nil {
+	if err := l.holds.on(everybody); err != nil {
 		return err
 	}
-	return l.failing()
+	return l.breaker.failing()
 }
 
 func (l *limits) waitForRate(ctx context.Context) error {
@@ -107,12 +104,13 @@ func (l *limits) takeTurn(within time.Duration) (turn *rate.Reservation, wait ti
 }
 
 // turnedAway returns the error of a request that the provider did not accept.
-func (l *limits) turnedAway(ctx context.Context, why error, askedToWait bool) error {
+func (l *limits) turnedAway(ctx context.Context, why error, whose blame, askedToWait bool) error {
 	if askedToWait {
 		return &ledger.NotSentError{Err: why, Wait: true}
 	}
-	// The ledger retries without waiting for the rate limit, so wait for that call's turn here.
-	_, wait := l.takeTurn(math.MaxInt64)
-	sleep.For(ctx, wait)
-	return ledger.NotSent(why)
+	if !deferral.Of(ctx).Last { // the ledger retries without waiting for the rate limit, so wait for that call's turn here
+		_, wait := l.takeTurn(math.MaxInt64)
+		sleep.For(ctx, wait)
+	}
+	return blamedError{error: ledger.NotSent(why), blame: whose}
 }

@@ -56,9 +56,9 @@ func (w *web) lookUp(ctx context.Context, key string, renew bool) (ledger.LookUp
 		return unreachable(ctx, err)
 	}
 	r := reply{status: response.StatusCode, header: response.Header, body: answer, whole: whole}
-	wait := w.holdOff(r)
+	wait := w.holdOff(r, everybody)
 	if w.tokenRejected(r) {
-		w.access.tokens.forget(request.Header)
+		w.access.tokens.forget(request.Header.Get(authorization))
 		if renew && !wait {
 			return w.lookUp(ctx, key, false)
 		}

@@ -84,9 +84,7 @@ func plainHeaders(header http.Header) map[string]any {
 }
 
 // byProgram judges an answer by the program's result; decided is false if that leaves it to the contract.
-func (w *web) byProgram(ctx context.Context, r reply, askedToWait bool) (decided bool, kept json.RawMessage,
-	err error,
-) {
+func (w *web) byProgram(ctx context.Context, r reply) (decided bool, kept json.RawMessage, err error) {
 	said, ok := reading{}, false
 	if r.whole {
 		said, ok = w.reader.read(ctx, r)
@@ -98,7 +96,7 @@ func (w *web) byProgram(ctx context.Context, r reply, askedToWait bool) (decided
 	case "":
 		return false, nil, nil
 	case readNotSent:
-		return true, nil, w.notSent(ctx, r.status, askedToWait)
+		return true, nil, w.notSent(ctx, r)
 	}
 	kept, err = said.outcome(r)
 	return true, kept, err

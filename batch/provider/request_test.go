@@ -172,8 +172,8 @@ func TestAnswer_ByProgram(t *testing.T) {
 		{200, `{}`, `ambiguous: sem-recibo {}`},
 		{200, "strange", `ambiguous: nao-entendida "strange"`},
 		{200, "fails", `ambiguous: nao-entendida "fails"`},
-		{503, "maintenance", `not sent: the provider answered 503`},
-		{429, "fails", `not sent: the provider answered 429`},
+		{503, "maintenance", `not sent: the provider answered 503: maintenance`},
+		{429, "fails", `not sent: the provider answered 429: fails`},
 		{200, strings.Repeat(" ", maxAnswer) + "[]", `ambiguous: resposta-longa`},
 	} {
 		status, body = tc.status, tc.body

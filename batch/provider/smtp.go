@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/batch/internal/mailer"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
@@ -23,11 +24,12 @@ type relay struct {
 	limits *limits
 	server mailer.Server
 	dialer *dialer
+	tokens *tokens // nil: none
 }
 
 func newRelay(l *limits) (*relay, []error) {
 	r := &relay{limits: l, server: l.mailServer(), dialer: l.newDialer()}
-	r.server.Dial = r.dial
+	r.server.Dial, r.tokens = r.dial, l.newTokens(newTransport(1, r.dialer))
 	errs := []error{r.dialer.check()}
 	if _, err := l.Password.Read(); l.Password != "" && err != nil {
 		errs = append(errs, fmt.Errorf("password: %w", err))
@@ -37,7 +39,8 @@ func newRelay(l *limits) (*relay, []error) {
 
 // mailServer returns the contract's server; its port is 0 if the URL is invalid.
 func (c Config) mailServer() mailer.Server {
-	s := mailer.Server{TLS: cmp.Or(c.TLS, mailer.StartTLS), User: c.User, Password: c.Password}
+	s := mailer.Server{TLS: cmp.Or(c.TLS, mailer.StartTLS), User: c.User, Password: c.Password, Auth: c.Auth, Helo: c.Helo}
+	s.OAuth = c.TokenURL != ""
 	if u, err := url.Parse(c.URL); err == nil && strings.TrimSuffix(c.URL, "/") == "smtp://"+u.Host {
 		s.Host = u.Hostname()
 		s.Port, _ = strconv.Atoi(u.Port())
@@ -56,6 +59,10 @@ func (c Config) mailProblems(where string) []error {
 	if c.Password != "" && c.User == "" {
 		problems = append(problems, bilingual.Errorf("%s.password: it needs user", "%s.password: precisa de user", where))
 	}
+	if c.TokenURL != "" && (c.User == "" || c.Password != "") {
+		problems = append(problems, bilingual.Errorf("%s.token_url: it needs user, and takes the place of password",
+			"%s.token_url: precisa de user, e fica no lugar de password", where))
+	}
 	if addressOf(c.From) == nil {
 		problems = append(problems, bilingual.Errorf("%s.from = %q: not an address",
 			"%s.from = %q: não é um endereço", where, c.From))
@@ -72,10 +79,11 @@ func (r *relay) dial(ctx context.Context, network, address string) (net.Conn, er
 	return &conn{Conn: c, until: deadline}, nil
 }
 
-func (*relay) close() {}
-
-// loginRequired is permanent by its number, but about the session and not about the mail.
-const loginRequired = 530
+func (r *relay) close() {
+	if r.tokens != nil {
+		r.tokens.client.CloseIdleConnections()
+	}
+}
 
 func (r *relay) send(ctx context.Context, _ ledger.Attempt, q request) (_ json.RawMessage, err error) {
 	server := r.server
@@ -83,19 +91,46 @@ func (r *relay) send(ctx context.Context, _ ledger.Attempt, q request) (_ json.R
 		return nil, ledger.NotSent(err)
 	}
 	server.Certificates.NextProtos = nil
+	var authorized string
+	if r.tokens != nil {
+		if authorized, err = r.tokens.now(ctx); err != nil {
+			return nil, ledger.NotSent(err)
+		}
+		_, server.Token, _ = strings.Cut(authorized, " ")
+	}
 	end, err := server.Send(ctx, q.mail)
-	said := evidence(storable(fmt.Appendf(nil, "%d %s", end.Code, end.Reply)), secret.Mask{})
+	words := fmt.Sprintf("%d %s", end.Code, end.Reply)
+	said := evidence(storable([]byte(words)), secret.Mask{})
 	switch class := end.Code / 100; {
 	case err == nil:
 		return withValue(reply{kept: said}, "recibo", q.mail.ID()), nil
-	case class == 5 && end.Stage != mailer.Session && end.Code != loginRequired:
-		return nil, ledger.RefusedBy("resposta-"+strconv.Itoa(end.Code), said)
+	case end.LoginRefused() && r.tokens != nil:
+		first := r.tokens.forget(authorized)
+		return nil, onceForToken(r.limits.turnedAway(ctx, errors.New(words), ofProvider, false), first)
+	case class == 5 && !end.AboutSender():
+		return nil, blamedError{error: ledger.RefusedBy("resposta-"+strconv.Itoa(end.Code), said), words: words}
 	case class == 4 || class == 5: // also after the dot: RFC 5321, 4.2.5
-		return nil, r.limits.turnedAway(ctx, err, false)
+		return nil, r.limits.turnedAway(ctx, errors.New(words), mailBlame(ctx, end), false)
+	case errors.Is(err, mailer.ErrInternational) && end.Stage != mailer.Session:
+		return nil, ledger.RefusedBy(reasonInternational, nil)
 	case end.Stage != mailer.Ended:
-		return nil, ledger.NotSent(err)
+		return nil, blamedError{error: ledger.NotSent(err), blame: mailBlame(ctx, end)}
 	case end.Code != 0 || errors.As(err, new(textproto.ProtocolError)):
 		return nil, &ledger.AmbiguousError{Reason: ReasonGarbled, Err: err}
 	}
 	return nil, &ledger.AmbiguousError{Reason: silence(ctx, ReasonDropped), Err: err}
+}
+
+// mailBlame judges a mail that was not sent. Only its first try pauses the provider at once: a server may refuse the
+// sender for one recipient alone.
+func mailBlame(ctx context.Context, end mailer.Result) blame {
+	switch {
+	case end.AboutSender() && !deferral.Of(ctx).Again:
+		return ofAccount
+	case end.AboutRecipient():
+		return ofEffect
+	case end.Stage == mailer.Session:
+		return ofProvider
+	}
+	return ofEither
 }

@@ -29,7 +29,8 @@ import (
 
 type received struct {
 	*mail.Message
-	to []string
+	to   []string
+	helo string
 }
 
 // mailSession is the server's side of one connection.
@@ -40,11 +41,25 @@ type mailSession struct {
 	to    []string
 }
 
-func (*mailSession) Reset()                   {}
-func (*mailSession) Logout() error            { return nil }
-func (*mailSession) AuthMechanisms() []string { return []string{sasl.Plain} }
+func (*mailSession) Reset()        {}
+func (*mailSession) Logout() error { return nil }
 
-func (s *mailSession) Auth(string) (sasl.Server, error) {
+// It lists CRAM-MD5 without being able to check it, as many servers do.
+func (*mailSession) AuthMechanisms() []string { return []string{"CRAM-MD5", sasl.Plain, "XOAUTH2"} }
+
+type loginFunc func(response []byte) error
+
+func (f loginFunc) Next(response []byte) ([]byte, bool, error) { return nil, true, f(response) }
+
+func (s *mailSession) Auth(mechanism string) (sasl.Server, error) {
+	if mechanism != sasl.Plain {
+		return loginFunc(func(response []byte) error {
+			if s.known = string(response) == "user=shop\x01auth=Bearer token-2\x01\x01"; !s.known {
+				return &smtp.SMTPError{Code: 535, Message: mechanism + " failed: " + strings.Trim(string(response), "\x01")}
+			}
+			return nil
+		}), nil
+	}
 	return sasl.NewPlainServer(func(_, user, password string) error {
 		if s.known = user == "shop" && password == "hunter2"; !s.known {
 			return &smtp.SMTPError{Code: 535, Message: "wrong: " + password}
@@ -63,9 +78,12 @@ func (*mailSession) Mail(from string, _ *smtp.MailOptions) error {
 func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 	switch s.to = append(s.to, to); {
 	case !s.known:
-		return &smtp.SMTPError{Code: loginRequired, Message: "log in"}
+		return &smtp.SMTPError{Code: 530, Message: "log in"}
 	case to == "gone@example.com":
 		return &smtp.SMTPError{Code: 550, Message: "no such mailbox"}
+	case rcptReplies[to] != "":
+		fmt.Fprint(s.conn.Conn(), rcptReplies[to]+"\r\n")
+		return s.conn.Conn().Close()
 	case to == "cut@example.com":
 		return s.conn.Conn().Close()
 	}
@@ -81,7 +99,7 @@ func (s *mailSession) Data(r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	s.got <- received{m, s.to}
+	s.got <- received{m, s.to, s.conn.Hostname()}
 	switch m.Header.Get("Subject") {
 	case "refuse":
 		return &smtp.SMTPError{Code: 554, Message: "spam"}
@@ -100,16 +118,31 @@ func (s *mailSession) Data(r io.Reader) error {
 	return s.conn.Conn().Close()
 }
 
+// rcptReplies are worded as by Postfix, Gmail and Microsoft 365.
+var rcptReplies = map[string]string{
+	"typo@example.com":  "450 4.1.2 <typo@example.com>: Recipient address rejected: Domain not found",
+	"full@example.com":  "452 4.2.2 The recipient's inbox is out of storage space",
+	"plain@example.com": "450 mailbox busy",
+	"disk@example.com":  "452 4.3.1 Insufficient system storage",
+	"helo@example.com":  "504 5.5.2 <box>: Helo command rejected: need fully-qualified hostname",
+	"gmail@example.com": "550 5.4.5 Daily user sending limit exceeded",
+	"365@example.com":   "554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException",
+	"echo@example.com":  "550 5.1.1 <x>: Helo command rejected: @example.com>: Recipient address rejected: User unknown",
+}
+
 // serveMail starts a server that requires encryption and a login.
-func serveMail(t *testing.T, encryption string) (Config, chan received) {
+func serveMail(t *testing.T, encryption string, options ...func(*smtp.Server)) (Config, chan received) {
 	t.Helper()
 	lender := httptest.NewTLSServer(nil) // of a certificate
 	lender.Close()
-	got := make(chan received, 16)
+	got := make(chan received, 64)
 	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
 		return &mailSession{conn: c, got: got}, nil
 	}))
 	server.TLSConfig, server.ErrorLog = &tls.Config{Certificates: lender.TLS.Certificates}, discardLog
+	for _, set := range options {
+		set(server)
+	}
 	password := filepath.Join(t.TempDir(), "password")
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err = errors.Join(err, os.WriteFile(password, []byte("hunter2"), 0o600)); err != nil {

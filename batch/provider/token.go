@@ -89,10 +89,9 @@ func (t *tokens) fetch(ctx context.Context) (*oauth2.Token, error) {
 
 // forget drops the token of a rejected request, so that the next one fetches another. It returns false if another
 // request has done so already.
-func (t *tokens) forget(sent http.Header) bool {
+func (t *tokens) forget(sent string) bool {
 	token := t.valid.Load()
-	return token != nil && sent.Get(authorization) == token.Type()+" "+token.AccessToken &&
-		t.valid.CompareAndSwap(token, nil)
+	return token != nil && sent == token.Type()+" "+token.AccessToken && t.valid.CompareAndSwap(token, nil)
 }
 
 // tokenRejected reports whether the provider turned a request away for its token, before any processing.
@@ -100,8 +99,10 @@ func (w *web) tokenRejected(r reply) bool {
 	return w.access.tokens != nil && r.status == http.StatusUnauthorized
 }
 
-// sameTokenError is a further rejection of one token. An expiry meets all calls in flight, and is a single failure to
-// the circuit breaker.
-type sameTokenError struct{ error }
-
-func (e sameTokenError) Unwrap() error { return e.error }
+// onceForToken keeps further rejections of one token from the circuit breaker: an expiry meets all calls in flight.
+func onceForToken(rejection error, first bool) error {
+	if first {
+		return rejection
+	}
+	return blamedError{error: rejection, blame: ofNobody}
+}

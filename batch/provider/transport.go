@@ -65,7 +65,8 @@ var (
 			scopes token_params ca client_certificate client_key proxy deduplicates dedup_window refused_statuses
 			not_sent_statuses done_statuses refused_answers not_sent_answers uncertain_answers receipt answer
 			answer_file look_up_url look_up_found look_up_not_found look_up_proof look_up_denial`),
-		bySMTP:     strings.Fields(`url tls user password from ca client_certificate client_key proxy`),
+		bySMTP: strings.Fields(`url tls user password auth helo from token_url client_id client_secret scopes token_params
+			ca client_certificate client_key proxy`),
 		byCommand:  strings.Fields(`command folder env deduplicates dedup_window`),
 		byFunction: strings.Fields(`transport deduplicates dedup_window`),
 	}

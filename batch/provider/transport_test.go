@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
 )
@@ -42,6 +43,8 @@ func httpEnd(t *testing.T) farEnd {
 			w.WriteHeader(http.StatusNotFound)
 		case "later":
 			w.WriteHeader(http.StatusTooManyRequests)
+			fmt.Fprint(w, "busy")
+			return
 		case "drop":
 			panic(http.ErrAbortHandler)
 		case "hang":
@@ -62,10 +65,11 @@ const sender = `
 while read -r line; do
 	[ -z "$line" ] && echo && continue
 	echo "$line" >>requests
+	id=${line#*'"id":'} && id=${id%%,*}
 	case $line in
-	*take*) echo '{"id":"k","result":{"receipt":"r-1"}}' ;;
-	*refuse*) echo '{"id":"k","result":{"refused":"no"}}' ;;
-	*later*) echo '{"id":"k","result":{"not_sent":"busy"}}' ;;
+	*take*) echo '{"id":'$id',"result":{"receipt":"r-1"}}' ;;
+	*refuse*) echo '{"id":'$id',"result":{"refused":"no"}}' ;;
+	*later*) echo '{"id":'$id',"result":{"not_sent":"busy"}}' ;;
 	*drop*) exit 1 ;;
 	*hang*) sleep 600 ;;
 	*) . ./answer ;;
@@ -115,9 +119,7 @@ func (overslept) Deadline() (time.Time, bool) { return time.Unix(1, 0), true }
 
 // Every transport makes one request of one attempt, says "not sent" only if that is true, and keeps the deadline.
 func TestP1_Transports_Conform(t *testing.T) {
-	for name, start := range map[string]func(*testing.T) farEnd{
-		"http": httpEnd, "smtp": smtpEnd, "command": commandEnd, "function": functionEnd,
-	} {
+	for name, start := range transports {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			end := start(t)
@@ -152,6 +154,49 @@ func TestP1_Transports_Conform(t *testing.T) {
 			want(t.Context(), "take", "done", 6)
 			p = open(t, end.down)
 			want(t.Context(), "take", "not sent", 6)
+		})
+	}
+}
+
+var transports = map[string]func(*testing.T) farEnd{
+	"http": httpEnd, "smtp": smtpEnd, "command": commandEnd, "function": functionEnd,
+}
+
+// On every transport a failure belongs to one effect, until different ones share it.
+func TestP8_Transports_Conform_Blame(t *testing.T) {
+	for name, start := range transports {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			end := start(t)
+			end.BreakerAfter, end.BreakerWait = 3, time.Hour
+			end.down.BreakerAfter, end.down.BreakerWait = 3, time.Hour
+			p := open(t, end.Config)
+			send := func(ctx context.Context, subject string, keys ...string) {
+				for _, key := range keys {
+					a := mailAttempt(subject)
+					a.Key = key
+					_, _ = p.Call(ctx, "mail", a)
+				}
+			}
+			first, again := t.Context(), deferral.With(t.Context(), deferral.Try{Again: true})
+			send(first, "later", "a", "a", "a", "a")
+			send(first, "drop", "b", "b", "b", "b")
+			send(again, "later", "c", "d", "e", "f")
+			wantOpen(t, p)
+			send(first, "later", "g")
+			wantClosedFor(t, p, "failed 3 times in a row", "busy")
+
+			p = open(t, end.Config)
+			send(first, "refuse", "a", "b", "c", "d", "e")
+			send(first, "take", "f")
+			send(first, "refuse", "g", "h", "i", "j", "k")
+			wantOpen(t, p)
+			send(first, "refuse", "l")
+			wantClosedFor(t, p, "refused 6 effects in a row")
+
+			p = open(t, end.down)
+			send(first, "take", "a", "b", "c")
+			wantClosedFor(t, p, "failed 3 times in a row")
 		})
 	}
 }

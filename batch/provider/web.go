@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
+	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -82,12 +83,14 @@ func (w *web) send(ctx context.Context, a ledger.Attempt, r request) (json.RawMe
 		status: response.StatusCode, header: response.Header, body: answer, kept: evidence(answer, mask), mask: mask,
 		whole: whole, err: err,
 	}
+	again := everybody
+	if deferral.Of(ctx).Again || a.Number > 1 {
+		again = a.Key
+	}
+	got.waits = w.holdOff(got, again)
 	if w.tokenRejected(got) {
-		first := w.access.tokens.forget(header)
-		if err = w.notSent(ctx, got.status, w.holdOff(got)); !first {
-			err = sameTokenError{err}
-		}
-		return nil, err
+		first := w.access.tokens.forget(header.Get(authorization))
+		return nil, onceForToken(w.notSent(ctx, got), first)
 	}
 	if answer, err = w.judge(ctx, got); err == nil {
 		err = unproven(a, got)

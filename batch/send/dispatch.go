@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"container/heap"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -38,6 +37,7 @@ type dispatcher struct {
 }
 
 // lane has the tasks that are ready for one provider. It is a heap in archive order, so that the checkpoint can follow.
+// Effects that the provider has put off come last, so that another one tests a provider that has failed.
 type lane struct {
 	name   string
 	ready  []*task
@@ -47,10 +47,17 @@ type lane struct {
 	flying, ended, seen int // calls; seen: those that had ended at the last look
 }
 
-func (l *lane) Len() int           { return len(l.ready) }
-func (l *lane) Less(i, j int) bool { return l.ready[i].index < l.ready[j].index }
-func (l *lane) Swap(i, j int)      { l.ready[i], l.ready[j] = l.ready[j], l.ready[i] }
-func (l *lane) Push(t any)         { l.ready = append(l.ready, t.(*task)) }
+func (l *lane) Len() int      { return len(l.ready) }
+func (l *lane) Swap(i, j int) { l.ready[i], l.ready[j] = l.ready[j], l.ready[i] }
+func (l *lane) Push(t any)    { l.ready = append(l.ready, t.(*task)) }
+
+func (l *lane) Less(i, j int) bool {
+	a, b := l.ready[i], l.ready[j]
+	if a.putOff != b.putOff {
+		return b.putOff
+	}
+	return a.index < b.index
+}
 
 func (l *lane) Pop() any {
 	last := l.ready[len(l.ready)-1]
@@ -188,6 +195,7 @@ func (d *dispatcher) push(ready []*task) {
 		if t.closed = l.closed != nil; t.closed {
 			continue
 		}
+		t.putOff = len(d.work.putOff) > 0 && d.work.putOff[t.effect.Key()]
 		if heap.Push(l, t); !l.fed {
 			l.fed = true
 			d.feeders.Add(1)
@@ -242,7 +250,7 @@ func (d *dispatcher) start(l *lane, provider Provider) {
 		return l.fed
 	}
 	d.all.Go(func() {
-		err := d.callOne(d.calling, w.Run, &call, &impatient{Provider: provider}, handOver)
+		err := d.callOne(d.calling, w.Run, &call, w.impatient(provider, &call), handOver)
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		l.flying, l.ended = l.flying-1, l.ended+1
@@ -293,28 +301,3 @@ func (t *task) isFinal() bool {
 	return t.wasSent() && !t.status.Differs && t.truth == nil && (t.corrects == nil || !t.corrects.Behind) &&
 		(t.outcome == applied || t.rule.Correction == "" && t.rule.Retraction == "")
 }
-
-// triesInPlace is how often a request that does not leave is tried before its place goes to another effect.
-const triesInPlace = 3
-
-// impatient makes the calls of one reservation.
-type impatient struct {
-	Provider
-	tries int
-}
-
-func (p *impatient) Call(ctx context.Context, kind string, a ledger.Attempt) (json.RawMessage, error) {
-	answer, err := p.Provider.Call(ctx, kind, a)
-	if unsent, ok := errors.AsType[*ledger.NotSentError](err); ok {
-		if p.tries++; p.tries >= triesInPlace {
-			return answer, hurriedError{&ledger.NotSentError{Err: unsent.Err, Wait: true}, err}
-		}
-	}
-	return answer, err
-}
-
-// hurriedError asks the ledger to give an effect back at once, and keeps all that the provider's error says.
-type hurriedError struct{ wait, cause error }
-
-func (h hurriedError) Error() string   { return h.cause.Error() }
-func (h hurriedError) Unwrap() []error { return []error{h.wait, h.cause} }

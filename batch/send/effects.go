@@ -37,6 +37,7 @@ type task struct {
 	looked, repeated, screened, followed, placed bool // steps of [Sender.read] that it has passed
 
 	passive bool // read because others depend on it; neither sent nor counted
+	putOff  bool // its last try was not sent
 	closed  bool // its provider takes no calls, or its kind is stopped
 
 	blocked, earlierMissing, laterSent bool // see [replay.EffectCounters]

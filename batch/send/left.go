@@ -270,7 +270,11 @@ func (s *Sender) takeUp(ctx context.Context, from origin, rows []leftover) (*wor
 			}
 			p.Effects = append(slices.Clip(p.Effects), replay.Wanted{Kind: l.Kind, Part: l.Part, Content: l.Content})
 		}
-		left[l.Key], before = l, append(before, waiter{Position: p.Position, Key: l.Key, Kind: l.Kind})
+		x := waiter{Position: p.Position, Key: l.Key, Kind: l.Kind}
+		if l.Content == nil && !l.Resend { // only a request that was not sent leaves such a row
+			x.Reason = message.AwaitsDelivery
+		}
+		left[l.Key], before = l, append(before, x)
 	}
 	if err := write.New(s.Pool, s.Chunk, s.Log).FindOvertaken(ctx, &r.Target, chunk); err != nil {
 		return nil, err

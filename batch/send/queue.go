@@ -47,8 +47,7 @@ type waiter struct {
 
 // longestPause has the reasons that end with time. The first two cost only a look: the ledger says when they end.
 var longestPause = map[message.Word]time.Duration{
-	message.AwaitsAnswer: time.Second, message.AwaitsRetry: time.Second, message.AwaitsDelivery: 30 * time.Second,
-	message.AwaitsData: 30 * time.Second,
+	message.AwaitsAnswer: time.Second, message.AwaitsRetry: time.Second, message.AwaitsData: 30 * time.Second,
 }
 
 // dataLooks take about an hour.
@@ -84,6 +83,8 @@ func (w *work) park() (waiters []waiter) {
 			if x.BehindAt, x.Behind, x.Follows = h.position, h.key, kinds; h.position == x.Position {
 				x.Follows = chainOf(w.Rules, t.rule.After)
 			}
+		case t.outcome == pending && t.status.Execution != "" && w.blocked != nil && w.blocked.Closed != nil:
+			// It was tried. Before the checkpoint it would be the first again whenever the provider opens.
 		case !readsOn, t.outcome == undecided && !t.closed && !w.cut && !w.resumed:
 			continue
 		}
@@ -144,8 +145,8 @@ type changes struct {
 }
 
 // compare returns the changes between two states of the rows of some events, each in archive order.
-func (q *Queue) compare(before, after []waiter) changes {
-	c := changes{partition: q.Partition}
+func (r *Run) compare(before, after []waiter) changes {
+	c := changes{partition: r.Queue.Partition}
 	c.counters.Waiting, c.counters.Effects = eventsOf(after)-eventsOf(before), map[string]replay.EffectCounters{}
 	former := make(map[string]waiter, len(before))
 	for _, x := range before {
@@ -159,9 +160,8 @@ func (q *Queue) compare(before, after []waiter) changes {
 		if same {
 			x.Looks = was.Looks + 1
 		}
-		if same || x.Reason != message.AwaitsDelivery { // its first look tells whether the provider has closed
-			x.Pause = min(100*time.Millisecond<<min(x.Looks, 10), longestPause[x.Reason]).Seconds()
-		}
+		x.Pause = min(100*time.Millisecond<<min(x.Looks, 10), longestPause[x.Reason]).Seconds()
+		r.delay(&x, was)
 		if c.moved = c.moved || !same; !same || x.Pause > 0 {
 			c.put = append(c.put, x)
 		}

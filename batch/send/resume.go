@@ -40,7 +40,7 @@ func (s *Sender) Resume(ctx context.Context, r *Run) (Settled, error) {
 	if err := s.carryOut(ctx, w); err != nil {
 		return Settled{}, err
 	}
-	queued := q.compare(w.before, w.park())
+	queued := r.compare(w.before, w.park())
 	q.page = 2 * len(queued.gone)
 	return Settled{
 		Blocked: w.blocked, Moved: queued.moved, Cut: w.cut,
@@ -60,9 +60,10 @@ func (r *Run) threadOf(key string) string {
 // narrow restricts the work to the effects that wait, with their corrections. The others of their events are counted
 // already.
 func (w *work) narrow() {
-	w.resumed, w.changed = true, map[int]bool{}
+	w.resumed, w.changed, w.putOff = true, map[int]bool{}, map[string]bool{}
 	threads, originals := map[string]bool{}, map[string]bool{}
 	for _, x := range w.before {
+		w.putOff[x.Key] = x.putOff()
 		thread := w.threadOf(x.Key)
 		threads[thread], originals[thread] = true, originals[thread] || w.Corrections[x.Kind] == ""
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
 )
 
 // closure is a provider's refusal to take calls, or the stop of a kind. Its backlog is left alone for a second.
@@ -48,13 +47,13 @@ var behindOthers = []string{string(message.AwaitsEarlier), string(message.Awaits
 
 const (
 	inLane = ` from efeito_espera where particao = $2 and fila = l.fila and execucao_id = $1`
-	// A look that is due in more than a minute was planned while the clock was ahead. Each lane of $5 that is not empty
+	// A look that is due in more than ten minutes was planned while the clock was ahead. Each lane of $5 that is not empty
 	// adds a row with its name, because wakeSQL takes long to plan.
 	dueSQL = `
 		select w.posicao as position, '' as reason from unnest($3::text[]) l(fila), lateral (
 			(select posicao` + inLane + ` and vez <= now() order by vez, posicao limit $4)
 			union all
-			(select posicao` + inLane + ` and vez > now() + interval '1 minute' order by vez limit $4)) w
+			(select posicao` + inLane + ` and vez > now() + interval '10 minutes' order by vez limit $4)) w
 		union all
 		select 0, l.fila from unnest($5::text[]) l(fila), lateral (select` + inLane + ` order by vez limit 1) w`
 	headsSQL = `
@@ -170,9 +169,6 @@ func (q *Queue) Lapped() bool {
 	return true
 }
 
-// failingLooks is the number of reservations without a request after which a provider counts as failing.
-const failingLooks = 3
-
 // Outlook says what the run's queue waits for, by the reason that ends soonest; nil if it is empty.
 func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 	const counted = 1000
@@ -200,8 +196,11 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 		case h.Reason == message.AwaitsProvider:
 			return &Blocked{Why: message.Provider(provider, message.Backlog())}, nil
 		case h.Reason == message.AwaitsDelivery && h.Looks >= failingLooks:
-			failing := &replay.ClosedError{Why: message.Failing(h.Looks + 1), Failing: true}
-			lasting = &Blocked{Why: message.Provider(provider, failing.Why), Closed: failing}
+			stuck, err := s.keptWaiting(ctx, provider, h.Key)
+			if err != nil {
+				return nil, err
+			}
+			lasting = stuck
 		case h.Effects == counted:
 			return &Blocked{Why: message.AtLeast(h.why(counted))}, nil
 		default:

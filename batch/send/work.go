@@ -26,10 +26,11 @@ type work struct {
 	over    bool      // nothing more is dispatched
 	cut     bool      // because a slow provider holds up other work
 
-	resumed bool          // its events come from the queue
-	turn    time.Duration // how long it starts calls, if so
-	before  []waiter      // its rows in the queue
-	changed map[int]bool  // events of which the handler no longer returns an effect that waits
+	resumed bool            // its events come from the queue
+	turn    time.Duration   // how long it starts calls, if so
+	before  []waiter        // its rows in the queue
+	putOff  map[string]bool // keys of those whose last try was not sent
+	changed map[int]bool    // events of which the handler no longer returns an effect that waits
 
 	left  map[string]leftover // by key; nil unless the work is a sweep's
 	guest bool                // other hosts have the configuration of its leftovers, so it withdraws none
@@ -74,7 +75,7 @@ func (s *Sender) Settle(ctx context.Context, r *Run, chunk []projection.Event) (
 		w.before, err = s.waitersAt(ctx, r.Queue, positionsOf(chunk[:events]))
 	}
 	waiters = slices.DeleteFunc(waiters, func(x waiter) bool { return x.Position > chunk[events-1].Position })
-	settled.queued = r.Queue.compare(w.before, waiters)
+	settled.queued = r.compare(w.before, waiters)
 	return settled, err
 }
 

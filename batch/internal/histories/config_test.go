@@ -34,6 +34,7 @@ type config struct {
 	corrections, retractions     bool
 	fold, fourEyes, live         bool
 	stateless                    bool // unless it folds
+	putOff                       bool // the provider never takes the payments of one event
 
 	policy     int // index of policies
 	partitions int // beyond the first
@@ -67,6 +68,7 @@ func drawConfig(t *rapid.T) config {
 	for i := range c.rules {
 		c.rules[i] = rule{suppressed: chance(t, 8), ifWritten: chance(t, 20), recipient: chance(t, 12)}
 	}
+	c.putOff = chance(t, 20)
 	return c
 }
 
@@ -75,7 +77,7 @@ func (c *config) switches() map[string]*bool {
 	all := map[string]*bool{
 		"ordered": &c.ordered, "mails": &c.mails, "chain": &c.chain, "parts": &c.parts, "corrections": &c.corrections,
 		"retractions": &c.retractions, "fold": &c.fold, "four-eyes": &c.fourEyes, "live": &c.live,
-		"stateless": &c.stateless,
+		"stateless": &c.stateless, "put-off": &c.putOff,
 	}
 	for i, kind := range kinds {
 		r := &c.rules[i]

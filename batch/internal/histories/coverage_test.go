@@ -14,7 +14,7 @@ var features = []string{
 	"fold", "four-eyes", "late event", "live", "changed handler", "changed rule", "approval", "lost list", "canary",
 	"pause", "resume", "cancel", "revert", string(notSent), string(refused), string(acted), string(notActed), "confirm",
 	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "erasure", "restore", "day", "emergency stop",
-	"accepted change",
+	"accepted change", "put off", "closed provider",
 }
 
 // exclusive are the pairs that no configuration has: both are policies on failure.
@@ -49,6 +49,7 @@ func (w *world) meetRequest(r *request, k knowledge) {
 		"approval":   run.simulation != "",
 		"canary":     run.limit > 0 && run.begun+1 >= run.limit,
 		"resend":     k.allowed,
+		"put off":    w.putsOff(r.name),
 	} {
 		if met {
 			w.meet(feature)

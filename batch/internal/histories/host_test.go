@@ -29,7 +29,7 @@ func (w *world) storeOf(person string) *store.Store {
 func (w *world) host(person string, work func(*engine.Engine) error) {
 	books := ledger.New(w.pools[person], ledger.Options{})
 	defer books.Close()
-	e := engine.New(w.pools[person], w.storeOf(person), books, map[string]send.Provider{"p": provider{w}}, engine.Options{
+	e := engine.New(w.pools[person], w.storeOf(person), books, map[string]send.Provider{"p": w.newProvider()}, engine.Options{
 		Slice: 50 * time.Millisecond, GapWait: time.Millisecond, PollEvery: time.Minute,
 		Handlers: w.handlers(), Rules: w.productRules(), Version: "test",
 	}, slog.New(slog.DiscardHandler))

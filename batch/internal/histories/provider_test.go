@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	client "reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -109,13 +111,41 @@ func (w *world) delivery(key string) *request {
 	return nil
 }
 
-// provider counts and judges in the test's own process.
-type provider struct{ *world }
+// putsOff reports whether the provider turns every request of a key away, in any weather.
+func (w *world) putsOff(key string) bool { return w.putOff && strings.HasPrefix(key, "A2:"+pay) }
 
-func (provider) Acquire(context.Context, string) (func(), error) { return func() {}, nil }
-func (provider) Check(context.Context, ledger.Effect) error      { return nil }
+// breakerAfter is one more than the payments of an event.
+const breakerAfter = 3
 
-func (p provider) LookUp(_ context.Context, key string) (ledger.LookUpAnswer, error) {
+// provider is the product's client, with its breaker, of a provider that counts and judges in the test's own process.
+type provider struct {
+	*client.Provider
+	*world
+	failed map[string]bool // keys that the process has seen fail or refused
+}
+
+func (w *world) newProvider() *provider {
+	p := &provider{world: w, failed: map[string]bool{}}
+	p.Provider = must(client.New(client.Config{
+		Name: "p", Transport: "world", Transports: map[string]client.Transport{"world": p.answer}, Sharers: 1,
+		BreakerAfter: breakerAfter, BreakerWait: time.Hour,
+	}))
+	return p
+}
+
+func (p *provider) Acquire(ctx context.Context, holder string) (func(), error) {
+	release, err := p.Provider.Acquire(ctx, holder)
+	if errors.As(err, new(*replay.ClosedError)) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.meet("closed provider"); len(p.failed) < breakerAfter {
+			p.fail("closed by few effects", "%v: %v", p.failed, err)
+		}
+	}
+	return release, err
+}
+
+func (p *provider) LookUp(_ context.Context, key string) (ledger.LookUpAnswer, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.meet("look-up")
@@ -129,7 +159,7 @@ func (p provider) LookUp(_ context.Context, key string) (ledger.LookUpAnswer, er
 	return ledger.LookUpAnswer{Verdict: ledger.Found}, nil
 }
 
-func (p provider) Call(ctx context.Context, _ string, a ledger.Attempt) (json.RawMessage, error) {
+func (p *provider) answer(ctx context.Context, _ string, a ledger.Attempt) (json.RawMessage, error) {
 	// A request does not say on whose behalf it comes, but its reservation does.
 	var by string
 	err := p.pools["owner"].QueryRow(ctx, `select execucao_id from efeito_aplicado where chave = $1`, a.Key).Scan(&by)
@@ -138,11 +168,14 @@ func (p provider) Call(ctx context.Context, _ string, a ledger.Attempt) (json.Ra
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.flying, r)
+	if r.answer != ok {
+		p.failed[a.Key] = true
+	}
 	switch r.answer {
 	case ok:
 		return json.RawMessage(`{"id":"receipt"}`), nil
 	case notSent:
-		return nil, &ledger.NotSentError{Err: errors.New("429"), Wait: true}
+		return nil, &ledger.NotSentError{Err: errors.New("429"), Wait: !p.putsOff(a.Key)}
 	case refused:
 		return nil, ledger.RefusedBy("resposta-422", nil)
 	}
@@ -171,6 +204,9 @@ func (w *world) receive(a ledger.Attempt, by string, unreserved error) *request 
 		}
 	}
 	r.answer = w.weather.answer(r.name, attempt)
+	if w.putsOff(r.name) {
+		r.answer = notSent
+	}
 	r.delivered = (r.answer == ok || r.answer == acted) && !(w.deduplicates() && w.delivery(r.name) != nil)
 	w.say("    > %s", r)
 	if unreserved != nil {

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/ledger"
 )
 
 // unstaffed are the findings about processes, of which a history starts none, and about the test's own clock.
@@ -100,8 +101,12 @@ func (w *world) remedy(needs []status.Finding) (did bool) {
 			for _, r := range w.rowsWhere(row.refused) {
 				w.review(r)
 			}
-		case status.LivePoison, status.LiveLag, status.Abandoned: // their details name a missing recipient
+		case status.LivePoison, status.LiveLag, status.Abandoned: // their details name a missing recipient, or an effect that is put off
 			w.addressStep(step{})
+			for _, r := range w.rowsWhere(func(r row) bool { return r.State == "reservado" && w.putsOff(r.Key) }) {
+				w.decide(r, ledger.Discard)
+			}
+			w.look()
 		case status.Paused, status.Waits, status.Stalled, status.Replay:
 			if r := w.runs[f.Subject]; w.remedyReplay(f) {
 				first, last = min(first, r.first), max(last, r.last)

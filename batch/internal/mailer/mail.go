@@ -1,11 +1,13 @@
 package mailer
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"io"
 	"net/mail"
+	"slices"
 	"strings"
-	"unicode"
 
 	gomail "github.com/wneessen/go-mail"
 )
@@ -21,42 +23,42 @@ type Mail struct {
 
 // ID returns the Message-ID, by which a mailbox can merge duplicates.
 func (m *Mail) ID() string {
-	return fmt.Sprintf("<%x%s>", sha256.Sum256([]byte(m.Key)), m.From.Address[strings.LastIndexByte(m.From.Address, '@'):])
+	return fmt.Sprintf("<%x@%s>", sha256.Sum256([]byte(m.Key)), domainOf(m.From))
 }
 
-func (m *Mail) message() *gomail.Msg {
+func (m *Mail) recipients() []*mail.Address { return slices.Concat(m.To, m.Cc, m.Bcc) }
+
+// write leaves the body to go-mail. The headers that hold the caller's texts are encoded here.
+func (m *Mail) write(w io.Writer) error {
 	msg := gomail.NewMsg()
-	for header, list := range map[gomail.AddrHeader][]*mail.Address{
-		gomail.HeaderFrom: {m.From}, gomail.HeaderTo: m.To, gomail.HeaderCc: m.Cc, gomail.HeaderReplyTo: m.ReplyTo,
-	} {
-		var shown []*mail.Address
+	set := func(name, value string) { msg.SetGenHeaderPreformatted(gomail.Header(name), folded(name, value)) }
+	for name, list := range map[string][]*mail.Address{"From": {m.From}, "To": m.To, "Cc": m.Cc, "Reply-To": m.ReplyTo} {
+		var all []string
 		for _, a := range list {
-			shown = append(shown, &mail.Address{Name: oneLine(a.Name), Address: a.Address})
+			all = append(all, shown(a))
 		}
-		if len(shown) > 0 {
-			msg.SetAddrHeaderFromMailAddress(header, shown...)
+		if len(all) > 0 {
+			set(name, strings.Join(all, ", "))
 		}
 	}
 	for name, value := range m.Headers {
-		msg.SetGenHeader(gomail.Header(name), oneLine(value))
+		set(name, headerValue(name, value))
 	}
-	msg.SetGenHeader(gomail.HeaderMessageID, m.ID())
-	msg.Subject(oneLine(m.Subject))
+	set("Subject", unstructured(oneLine(m.Subject)))
+	msg.SetGenHeader(gomail.HeaderMessageID, m.ID()) // or go-mail adds one of its own
 	if m.Text == "" && m.HTML != "" {
 		msg.SetBodyString(gomail.TypeTextHTML, m.HTML)
-		return msg
+	} else {
+		msg.SetBodyString(gomail.TypeTextPlain, m.Text)
+		if m.HTML != "" {
+			msg.AddAlternativeString(gomail.TypeTextHTML, m.HTML)
+		}
 	}
-	msg.SetBodyString(gomail.TypeTextPlain, m.Text)
-	if m.HTML != "" {
-		msg.AddAlternativeString(gomail.TypeTextHTML, m.HTML)
+	var text bytes.Buffer
+	if _, err := msg.WriteTo(&text); err != nil {
+		return err
 	}
-	return msg
+	// go-mail folds the id after the colon: see [folded].
+	_, err := w.Write(bytes.Replace(text.Bytes(), []byte("\r\nMessage-ID:\r\n "), []byte("\r\nMessage-ID: "), 1))
+	return err
 }
-
-// oneLine also joins runs of blanks, which go-mail would fold into a blank line.
-func oneLine(text string) string {
-	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || unicode.IsControl(r) }), " ")
-}
-
-// path returns an address as the envelope has it.
-func path(a *mail.Address) string { return (&mail.Address{Address: a.Address}).String() }

@@ -1,0 +1,120 @@
+package engine_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// puttingOff has a provider that never takes a mail, and a breaker that would stay open.
+func puttingOff(t *testing.T) *shop {
+	t.Helper()
+	s := newShop(t, false)
+	s.Config.BreakerAfter, s.Config.BreakerWait = 2, time.Hour
+	s.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.Unavailable, Match: ":mail"})
+	return s
+}
+
+func (s *shop) follower() follower {
+	return follower{must(s.host().Follow(s.T.Context(), s.Handlers[replay.Original], new(int64))), s.Bench}
+}
+
+// slices works the live consumer until a condition holds.
+func (f follower) slices(b *batchtest.Bench, until string) {
+	b.T.Helper()
+	for end := time.Now().Add(time.Minute); !batchtest.Scan[bool](b, until); time.Sleep(10 * time.Millisecond) {
+		if must(f.Slice(b.T.Context(), nil)); time.Now().After(end) {
+			b.T.Fatalf("never: %s", until)
+		}
+	}
+}
+
+func TestP8_PutOff_Live_WaitsAlone(t *testing.T) {
+	s := puttingOff(t)
+	s.add("A1 mail")
+	f := s.follower()
+	f.slices(s.Bench, `with due as (update efeito_espera set vez = now() where voltas < 7)
+		select exists (select from efeito_espera where voltas = 7)`)
+	if pause := batchtest.Scan[time.Duration](s.Bench, `select vez - now() from efeito_espera`); pause < 3*time.Minute || pause > 5*time.Minute {
+		t.Errorf("the next try is in %s", pause)
+	}
+	s.add("B1 pay", "C1 pay")
+	f.slices(s.Bench, `select count(*) = 2 from efeito_aplicado where estado = 'concluido'`)
+	s.wantRequests(strings.Repeat("A1:mail ", 8) + "B1:pay C1:pay")
+
+	s.Exec(`update efeito_espera set desde = desde - interval '6 minutes'`)
+	wantOfLive(s.Bench, "keeps putting off effect A1:mail")
+	wantOfLive(s.Bench, "answered 503")
+	s.must(s.decide("A1:mail", 0, ledger.Discard))
+	s.Exec(`update efeito_espera set vez = now()`)
+	s.live(0)
+	wantTotal(s.Bench, 2)
+}
+
+// More effects than the breaker counts are put off, and each process forgets what the one before knew.
+func TestP8_PutOff_Live_ManyAndRestarts(t *testing.T) {
+	s := puttingOff(t)
+	s.Config.Concurrency = 1
+	s.add("A1 mail", "B1 mail", "C1 mail", "D1 mail", "E1 mail", "F1 pay")
+	for range 3 {
+		s.Exec(`update efeito_espera set vez = now()`)
+		must(s.follower().Slice(t.Context(), nil))
+	}
+	s.Exec(`update efeito_espera set vez = now()`)
+	s.add("G1 pay")
+	s.follower().slices(s.Bench, `select count(*) = 2 from efeito_aplicado where estado = 'concluido'`)
+	s.wantWaiting("A1:mail B1:mail C1:mail D1:mail E1:mail")
+}
+
+// Effects that were put off stay known as such while their provider is closed.
+func TestP8_PutOff_AcrossClosedHours(t *testing.T) {
+	s := puttingOff(t)
+	s.rule("mail", func(r *replay.Rule) { r.Provider = "q" })
+	s.rule("sms", func(r *replay.Rule) { r.Provider = "q" })
+	f := s.follower()
+	s.add("A1 mail")
+	f.slices(s.Bench, `select count(*) = 1 from efeito_espera`)
+	s.add("B1 sms")
+	f.slices(s.Bench, `select count(*) = 1 from efeito_aplicado where estado = 'concluido'`)
+	s.add("C1 mail")
+	f.slices(s.Bench, `select count(*) = 2 from efeito_espera`)
+	s.closed.Store(true)
+	f.slices(s.Bench, `with due as (update efeito_espera set vez = now())
+		select bool_and(motivo = 'aguarda-provedor') from efeito_espera`)
+	s.closed.Store(false)
+	s.add("D1 sms")
+	s.follower().slices(s.Bench, `select count(*) = 2 from efeito_aplicado where estado = 'concluido'`)
+}
+
+func TestP8_PutOff_Sweep_ClosesNoProvider(t *testing.T) {
+	s := puttingOff(t)
+	s.add("A1 mail", "B1 mail", "C1 mail", "D1 pay")
+	s.Config.Concurrency = 1
+	s.Exec(`select efeito_falha(chave, dono, 'nao-enviado')
+		from evento_arquivado e, efeito_reserva(e.id, e.payload #>> '{}', '0')`)
+	s.Sweep()
+	s.wantRequests("A1:mail B1:mail C1:mail D1:pay")
+}
+
+func TestP8_Refusals_PauseTheProvider(t *testing.T) {
+	s := newShop(t, false)
+	s.Config.BreakerAfter, s.Config.BreakerWait, s.Config.Concurrency = 2, time.Hour, 1
+	s.Engine.GiveUpAfter = time.Nanosecond
+	s.Provider.SetRules(faultprovider.Rule{Fault: faultprovider.Refuse})
+	s.add("A1 pay", "B1 pay", "C1 pay", "D1 pay", "E1 pay", "F1 pay")
+	id := s.queue(replay.Apply, 1, 6, 1)
+	r := s.start(id)()
+	if s.WantState(r, replay.Partial); !strings.Contains(r.Lacks()[0].String(), "refused 4 effects in a row") {
+		t.Error(r.Lacks())
+	}
+	s.Provider.SetRules()
+	s.wantRequests("A1:pay B1:pay C1:pay D1:pay")
+	must(s.Store().Cancel(t.Context(), id))
+	wantEffects(t, s.Run(s.queue(replay.Apply, 1, 6, 1)), "pay",
+		replay.EffectCounters{Applied: 2, Refused: 4, RefusedBefore: 4})
+}
