@@ -5,44 +5,9 @@ import (
 	"errors"
 	"math"
 	"math/big"
-	"strconv"
 
 	"github.com/itchyny/gojq"
-	"github.com/tidwall/gjson"
 )
-
-// Decode converts JSON to a program's value. Numbers keep their digits.
-func Decode(text []byte) (any, error) {
-	if !gjson.ValidBytes(text) {
-		return nil, errors.New("not JSON")
-	}
-	return value(gjson.ParseBytes(text)), nil
-}
-
-func value(r gjson.Result) any {
-	switch r.Type {
-	case gjson.Null:
-		return nil
-	case gjson.False, gjson.True:
-		return r.Type == gjson.True
-	case gjson.String:
-		return r.Str
-	case gjson.Number:
-		const digits = 15 // exact in an int on every platform, and in a double
-		if n, err := strconv.Atoi(r.Raw); err == nil && len(r.Raw) <= digits && r.Raw != "-0" {
-			return n
-		}
-		return json.Number(r.Raw)
-	}
-	if r.IsArray() {
-		items := []any{}
-		r.ForEach(func(_, item gjson.Result) bool { items = append(items, value(item)); return true })
-		return items
-	}
-	members := map[string]any{}
-	r.ForEach(func(key, member gjson.Result) bool { members[key.Str] = value(member); return true })
-	return members
-}
 
 // Encode converts a program's value to JSON, with sorted keys. It returns an error for numbers that JSON does not have,
 // and for a value beyond the limits.
