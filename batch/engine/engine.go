@@ -34,6 +34,7 @@ type Engine struct {
 	stopping chan struct{} // closed when no new work may start
 	stopOnce sync.Once
 	watch    *watcher
+	rests    sync.Map      // of partitions, by holder: see [Engine.Rest]
 	grace    time.Duration // how long a slice may exceed its time: its calls in flight, and a margin
 }
 

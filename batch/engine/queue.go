@@ -110,6 +110,9 @@ func (e *Engine) drain(ctx context.Context, r *run, c *claim, moved bool) (Slice
 			continue
 		}
 		block, err := e.sender.Outlook(ctx, &r.Run)
+		if block != nil && block.Rest > 0 {
+			e.rests.Store(r.Holder, block.Rest)
+		}
 		switch {
 		case err != nil:
 			return SliceWait, err
@@ -119,13 +122,26 @@ func (e *Engine) drain(ctx context.Context, r *run, c *claim, moved bool) (Slice
 			// Neither the replay nor a pass ends while other providers may have work.
 			block.Follows = r.Queue.Unread(ctx)
 			return e.interrupt(ctx, r, block, nil)
-		case !moved || idle >= lingerLooks:
+		case !moved || idle >= lingerLooks || block.Rest > lingerLooks*lingerPause:
 			return e.interrupt(ctx, r, block, nil)
 		}
 		sleep.For(ctx, lingerPause)
 	}
 	return SliceYield, nil
 }
+
+// longestRest keeps a job below the five seconds from which River leaves it to its scheduler.
+const longestRest = 4 * time.Second
+
+// Rest returns how long a partition should wait after a slice that ended with [SliceWait]: a second, or longer if none of
+// its effects is due by then.
+func (e *Engine) Rest(a store.SliceArgs) time.Duration {
+	stored, _ := e.rests.LoadAndDelete(holderOf(a))
+	rest, _ := stored.(time.Duration)
+	return min(max(rest, time.Second), longestRest)
+}
+
+func holderOf(a store.SliceArgs) string { return fmt.Sprintf("%s/%d", a.Execution, a.Partition) }
 
 func (e *Engine) endPartition(ctx context.Context, c claim) (SliceEnd, error) {
 	c.Counters.InHand = nil

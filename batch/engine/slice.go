@@ -105,7 +105,7 @@ func (e *Engine) Slice(ctx context.Context, a store.SliceArgs) (SliceEnd, error)
 		return sliceStopped, err
 	}
 	defer forget()
-	run.Holder = fmt.Sprintf("%s/%d", a.Execution, a.Partition)
+	run.Holder = holderOf(a)
 	if a.Stage == replay.Projecting || run.Mode == replay.Simulate {
 		if run.Borders, err = write.ReadBorders(ctx, e.pool, run.Execution); err != nil {
 			return SliceWait, err

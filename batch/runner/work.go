@@ -28,8 +28,12 @@ func (r *Runner) plan(ctx context.Context, job *river.Job[store.PlanArgs]) error
 
 func (r *Runner) slice(ctx context.Context, job *river.Job[store.SliceArgs]) error {
 	end, err := r.engine.Slice(ctx, job.Args)
+	rest := r.engine.Rest(job.Args)
 	if err != nil {
 		return err
+	}
+	if end == engine.SliceWait {
+		return river.JobSnooze(rest)
 	}
 	return snooze(end)
 }

@@ -60,26 +60,28 @@ const (
 	longestReplayDelay = 30 * time.Second
 )
 
-// delay sets the count of tries and the pause of an effect that was put off. Each pause is four times the one before.
-// The first try has none, because the next look tells whether the provider has closed.
+// firstDelay is the pause after the first try. Each later one is four times the one before.
+const firstDelay = time.Second
+
+// delay sets the count of further tries and the pause of an effect that was put off.
 func (r *Run) delay(x *waiter, was waiter) {
 	switch {
-	case !was.putOff():
-		return
-	case x.Reason == message.AwaitsProvider:
+	case x.Reason == message.AwaitsProvider && was.putOff():
 		x.Looks = max(was.Looks, 1)
 	case x.Reason == message.AwaitsDelivery:
 		longest := longestReplayDelay
 		if r.Live {
 			longest = longestLiveDelay
 		}
-		x.Looks = was.Looks + 1
-		x.Pause = min(100*time.Millisecond<<(2*min(x.Looks, 10)), longest).Seconds()
+		if was.putOff() {
+			x.Looks = was.Looks + 1
+		}
+		x.Pause = min(firstDelay<<(2*min(x.Looks, 10)), longest).Seconds()
 	}
 }
 
 // failingLooks is the number of further tries after which a run says that an effect is kept waiting.
-const failingLooks = 3
+const failingLooks = 2
 
 const lastWordsSQL = `
 	select coalesce((select detalhe from efeito_ocorrencia where chave = $1 and tipo = 'nao-enviado'

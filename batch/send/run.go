@@ -41,6 +41,7 @@ type Blocked struct {
 	Limited bool                // the limit of effects is reached: the replay ends
 	Follows bool                // it waits for other work only, which reports its own reasons
 	Stuck   bool                // all that is left needs a person
+	Rest    time.Duration       // all that is left was put off, and none of it is due before this has passed
 }
 
 // Halted reports whether no new effect may start.

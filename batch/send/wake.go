@@ -57,7 +57,8 @@ const (
 		union all
 		select 0, l.fila from unnest($5::text[]) l(fila), lateral (select` + inLane + ` order by vez limit 1) w`
 	headsSQL = `
-		select` + waiterColumns + `, (select count(*) from (select` + inLane + ` order by vez limit $4) n) as effects
+		select` + waiterColumns + `, (select count(*) from (select` + inLane + ` order by vez limit $4) n) as effects,
+			greatest(vez, now()) - now() as rest
 		from unnest($3::text[]) with ordinality l(fila, i),
 			lateral (select *` + inLane + ` order by vez, posicao limit 1) w
 		order by l.i`
@@ -169,13 +170,17 @@ func (q *Queue) Lapped() bool {
 	return true
 }
 
+// head is the first effect of a lane.
+type head struct {
+	waiter
+	Effects int64         // of the lane, up to [counted]
+	Rest    time.Duration // until it is due
+}
+
+const counted = 1000
+
 // Outlook says what the run's queue waits for, by the reason that ends soonest; nil if it is empty.
 func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
-	const counted = 1000
-	type head struct {
-		waiter
-		Effects int64
-	}
 	q := r.Queue
 	if q.Counted.Waiting == 0 {
 		return nil, nil
@@ -185,6 +190,14 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 	if err != nil {
 		return nil, fmt.Errorf("what effects wait for: %w", err)
 	}
+	b, err := s.soonest(ctx, r, heads)
+	if b != nil && len(heads) == 1 && heads[0].Reason == message.AwaitsDelivery {
+		b.Rest = heads[0].Rest
+	}
+	return b, err
+}
+
+func (s *Sender) soonest(ctx context.Context, r *Run, heads []head) (*Blocked, error) {
 	var lasting *Blocked
 	for _, h := range heads {
 		c, closed := s.closureOf(r, h.Kind)
