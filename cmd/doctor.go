@@ -123,9 +123,8 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	})
 	if a.config != nil && schema.Check(ctx, pool) == nil { // otherwise reported above
 		d.environment(ctx, a, pool)
-		if err := a.config.CheckRecipients(ctx, pool); err != nil {
-			d.check(text.Text{"recipients", "destinatários"}, err, asIs, "")
-		}
+		d.recipients(ctx, a.config, pool)
+		d.sources(ctx, a, pool)
 	}
 	if warning, err := roles.CheckShared(ctx, pool); warning != nil {
 		d.warn(text.Text{"role", "usuário"}, warning)
@@ -137,6 +136,7 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	d.check(text.Text{"continuity", "continuidade"}, continuity(ctx, pool), text.Text{
 		"the ledger is on the server that it knows", "o registro de efeitos está no servidor que ele conhece",
 	})
+	d.pooler(ctx, pool)
 	d.withheld(ctx, pool)
 	d.durability(ctx, pool)
 	d.clock(ctx, pool)

@@ -5,7 +5,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/ledger"
@@ -60,6 +62,31 @@ func TestPooler_EveryCommand(t *testing.T) {
 				t.Errorf("%d orders hold a commission", n)
 			}
 		})
+	}
+}
+
+func TestPooler_NobodyListens(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, "")
+	s.url += "&default_query_exec_mode=exec"
+	s.archive(4)
+	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:2", "--apply")
+	runner, live := s.background("run"), s.background("live", "--from", "2")
+	s.until(`select count(*) = 4 from efeito_aplicado where estado = 'concluido'`)
+	s.until(`select estado = 'concluido' from reprocessamento`)
+	if n := s.int(`select count(*) from pg_stat_activity where datname = current_database() and query ilike 'listen%'`); n > 0 {
+		t.Errorf("%d sessions listen", n)
+	}
+	runner.signal(syscall.SIGTERM)
+	live.signal(syscall.SIGTERM)
+	runner.wait(time.Minute)
+	live.wait(time.Minute)
+	if out := s.run("doctor").out; !strings.Contains(out, "it gives 4 connections at once") {
+		t.Error(out)
+	}
+	s.url += "&pool_max_conns=2"
+	if out := s.run("doctor").out; !strings.Contains(out, "it gave 2 connections at once") {
+		t.Error(out)
 	}
 }
 

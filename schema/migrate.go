@@ -142,6 +142,9 @@ func applyAll(ctx context.Context, own *pgxpool.Pool, tx pgx.Tx, before Status, 
 func migrationPool(ctx context.Context, pool *pgxpool.Pool) (*pgxpool.Pool, error) {
 	config := pool.Config()
 	config.MinConns, config.MinIdleConns, config.MaxConns = 0, 0, 3
+	if behindPooler(config.ConnConfig) {
+		config.ConnConfig.Tracer = nil // it would limit the time of each statement
+	}
 	prepare := config.AfterConnect
 	config.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
 		if prepare != nil {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"net"
-	"strconv"
 	"syscall"
 	"time"
 
@@ -58,10 +57,9 @@ func Open(ctx context.Context, url string, options Options) (*pgxpool.Pool, erro
 	if bounded(url) && options.MaxConns > int(config.MaxConns) {
 		options.MaxConns = int(config.MaxConns)
 	}
-	options.apply(config)
-	config.BeforeConnect = options.renew(url)
 	plans := new(stalePlans)
-	config.ConnConfig.Tracer = plans
+	options.apply(config, plans)
+	config.BeforeConnect = options.renew(url)
 	pool, err := pgxpool.NewWithConfig(ctx, config)
 	if err != nil {
 		return nil, bilingual.Errorf("set up the database pool: %w", "preparar as conexões com o banco: %w", err)
@@ -134,7 +132,7 @@ func reason(failed *pgconn.ConnectError) error {
 	return failed.Unwrap()
 }
 
-func (o Options) apply(config *pgxpool.Config) {
+func (o Options) apply(config *pgxpool.Config, plans *stalePlans) {
 	conn := config.ConnConfig
 	conn.DialFunc = dialer(conn).DialContext
 	switch {
@@ -162,9 +160,6 @@ func (o Options) apply(config *pgxpool.Config) {
 	if o.Schema != "" && !pooled {
 		setRuntime(conn, searchPath, pgx.Identifier{o.Schema}.Sanitize())
 	}
-	if pooled {
-		return // poolers refuse unknown parameters
-	}
 	switch {
 	case o.StatementTimeout > 0:
 	case o.StatementTimeout == 0:
@@ -172,27 +167,22 @@ func (o Options) apply(config *pgxpool.Config) {
 	default:
 		o.StatementTimeout = 0
 	}
-	parameter("statement_timeout", strconv.FormatInt(o.StatementTimeout.Milliseconds(), 10))
-	// A process that freezes inside a transaction holds its locks no longer than this.
-	parameter("idle_in_transaction_session_timeout", "60000")
-	// Overrides the role's settings: a lock may take as long as the statement, and idle connections stay open.
-	parameter("lock_timeout", "0")
+	if pooled {
+		conn.Tracer = newPooledLimits(plans, conn.RuntimeParams, o.StatementTimeout)
+		return // poolers refuse unknown parameters
+	}
+	conn.Tracer = plans
+	for _, l := range limitsOf(o.StatementTimeout) {
+		parameter(l.name, l.value)
+	}
+	// Overrides the role's setting: idle connections stay open.
 	parameter("idle_session_timeout", "0")
 	// A plan from when a table was small would scan the whole table for each key.
 	parameter("plan_cache_mode", "force_custom_plan")
-	// Compiling a statement costs more than it saves, even for the largest counts.
-	parameter("jit", "off")
 	// The server detects a lost client, and releases its locks.
 	parameter("tcp_keepalives_idle", "15")
 	parameter("tcp_keepalives_interval", "5")
 	parameter("tcp_keepalives_count", "3")
-}
-
-// behindPooler reports whether the URL selects a mode without prepared statements, as a pooler in transaction mode
-// needs.
-func behindPooler(conn *pgx.ConnConfig) bool {
-	return conn.DefaultQueryExecMode == pgx.QueryExecModeExec ||
-		conn.DefaultQueryExecMode == pgx.QueryExecModeSimpleProtocol
 }
 
 // registerTypes makes all modes of pgx encode values alike: without prepared statements the type of a parameter follows

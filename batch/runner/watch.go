@@ -8,6 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgxlisten"
+
+	"reprise.dev/reprise/schema"
 )
 
 // lookFor limits one check of the database, to give up silent connections.
@@ -60,8 +62,12 @@ func (p poke) HandleBacklog(context.Context, string, *pgx.Conn) error {
 	return nil
 }
 
-// listen receives notifications of a channel until ctx ends, and reconnects after a failure.
+// listen receives notifications of a channel until ctx ends, and reconnects after a failure. Behind a pooler it returns
+// at once: the LISTEN would stay on a connection that others use.
 func (r *Runner) listen(ctx context.Context, channel string, wake chan<- struct{}) {
+	if schema.BehindPooler(r.pool) {
+		return
+	}
 	listener := &pgxlisten.Listener{
 		// The listener closes the connection: returned to the pool, it would keep its LISTEN.
 		Connect: func(ctx context.Context) (*pgx.Conn, error) {

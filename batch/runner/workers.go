@@ -35,6 +35,7 @@ func (r *Runner) newClient(queues map[string]river.QueueConfig) (*river.Client[p
 		// A job that exceeds its slice, grace included, has lost its process. River finds those by the host's clock.
 		JobTimeout: longest, RescueStuckJobsAfter: longest + max(0, r.aheadBy),
 		FetchCooldown: 10 * time.Millisecond, FetchPollInterval: 250 * time.Millisecond,
+		PollOnly:    schema.BehindPooler(r.pool),
 		RetryPolicy: retrySoon{r.clock}, MaxAttempts: 1000,
 		// River schedules by the database's clock. (Its API offers this for tests only.)
 		Test:         river.TestConfig{Time: r.clock},

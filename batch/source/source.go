@@ -42,6 +42,9 @@ func New(pool *pgxpool.Pool, name string, c Config, log *slog.Logger) *Source {
 	return &Source{Name: name, config: c, pool: pool, log: log.With("source", name), host: process.New()}
 }
 
+// Try connects to the table or topic, and returns why it cannot be read. It pulls nothing.
+func (s *Source) Try(ctx context.Context) error { return s.config.log(s.pool).Try(ctx) }
+
 // state is the row of a source.
 type state struct {
 	Place          string

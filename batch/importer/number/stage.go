@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/importer/copyin"
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -72,8 +73,7 @@ func NewStage(ctx context.Context, pool *pgxpool.Pool, by By) (*Stage, error) {
 	s := &Stage{by: by, conn: taken.Hijack(), seed: maphash.MakeSeed(), logs: logs{ends: map[string]decode.Place{}}}
 	s.db = s.conn
 	limits := fmt.Sprintf(limitsSQL, "session")
-	if mode := s.conn.Config().DefaultQueryExecMode; mode == pgx.QueryExecModeExec ||
-		mode == pgx.QueryExecModeSimpleProtocol {
+	if schema.BehindPooler(pool) {
 		// Behind a pooler, each transaction may get another connection, so everything runs in one.
 		if s.db, err = s.conn.Begin(ctx); err != nil {
 			s.Close()

@@ -34,7 +34,11 @@ func Hold(ctx context.Context, pool *pgxpool.Pool) (release func(), err error) {
 		defer cancel()
 		_ = conn.Close(ctx)
 	}
-	if _, err := conn.Exec(ctx, "begin;"+lockSQL); err != nil {
+	_, err = conn.Begin(ctx)
+	if err == nil {
+		_, err = conn.Exec(ctx, lockSQL)
+	}
+	if err != nil {
 		release()
 		return nil, fmt.Errorf("lock the archive: %w", err)
 	}

@@ -19,6 +19,8 @@ type Log interface {
 	Follow(ctx context.Context, cursor json.RawMessage) (Reader, error)
 	// Reread reads from the oldest message that is left up to a cursor, and is then caught up.
 	Reread(ctx context.Context, cursor json.RawMessage) (Reader, error)
+	// Try connects, and returns why the log cannot be read. It reads no message.
+	Try(ctx context.Context) error
 }
 
 // Reader reads committed messages. All its calls get the context that opened it. After an error it is closed, and

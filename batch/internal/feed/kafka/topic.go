@@ -88,6 +88,19 @@ func (t Topic) Reread(_ context.Context, stored json.RawMessage) (feed.Reader, e
 	return t.open(stored, true)
 }
 
+// Try asks the brokers for the topic.
+func (t Topic) Try(ctx context.Context) error {
+	r, err := t.open(nil, false)
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	if err := r.(*reader).describe(ctx); err != nil {
+		return r.(*reader).explained(err)
+	}
+	return nil
+}
+
 func (t Topic) open(stored json.RawMessage, again bool) (feed.Reader, error) {
 	r := &reader{topic: t.Name, again: again, decompressor: kgo.DefaultDecompressor()}
 	if stored != nil {

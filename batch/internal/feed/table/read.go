@@ -49,7 +49,7 @@ type reader struct {
 func (r *reader) Read(ctx context.Context) (b feed.Batch, err error) {
 	if r.tx == nil {
 		if err := r.openPage(ctx); err != nil {
-			return b, err
+			return b, r.explained(err)
 		}
 	}
 	o := r.round

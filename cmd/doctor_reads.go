@@ -1,0 +1,37 @@
+package cmd
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/tui/text"
+)
+
+// recipients tries the recipient queries, if there are any.
+func (d *doctor) recipients(ctx context.Context, c *config.Config, pool *pgxpool.Pool) {
+	for _, e := range c.Effects {
+		if e.Recipient != "" {
+			d.check(text.Text{"recipients", "destinatários"}, c.CheckRecipients(ctx, pool), text.Text{
+				"this role can run the queries", "este usuário consegue executar as consultas",
+			})
+			return
+		}
+	}
+}
+
+// sources tries each source, unless this role may pull none.
+func (d *doctor) sources(ctx context.Context, a *app, pool *pgxpool.Pool) {
+	var pulls bool
+	if pool.QueryRow(ctx, `select has_any_column_privilege('fonte', 'update')`).Scan(&pulls) != nil || !pulls {
+		return // the check of the schema has reported an error
+	}
+	for _, s := range a.config.OpenSources(pool, a.log) {
+		limited, cancel := context.WithTimeout(ctx, 15*time.Second)
+		d.check(text.Text{"source", "fonte"}, ofSource(s.Name, s.Try(limited)),
+			text.Text{"%s can be read", "%s pode ser lida"}, s.Name)
+		cancel()
+	}
+}
