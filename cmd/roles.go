@@ -34,7 +34,8 @@ func newRoles(a *app) *cobra.Command {
 		Use:   "roles [ROLE…]",
 		Short: "Print the SQL for database roles with the least privileges that each needs",
 		Long: "Prints the statements that make the roles and grant them their rights in the configured database; with --apply it runs them, all or none. " +
-			"Run them again after each upgrade; they also take back any other rights. " +
+			"Run them again after each upgrade; they take back any other rights on the tables of Reprise. " +
+			"On your own tables they keep all rights, and grant those that the configuration needs: for state, sources and recipients. " +
 			"The roles cannot connect themselves: give each person and machine a role of its own that is a member, so that decisions carry names.\n\n" +
 			"{roles}\n--apply needs the right to create roles, but no superuser. It gives the tables of Reprise to role owner, " +
 			"and makes their former owner a member.",
@@ -64,6 +65,10 @@ func newRoles(a *app) *cobra.Command {
 			if place.State, err = a.stateTables(cmd.Context(), pool); err != nil {
 				return err
 			}
+			place.Sources, place.Recipients, err = a.config.Reads(cmd.Context(), pool)
+			if err != nil {
+				a.tell(bilingual.Errorf("no right is granted for: %w", "nenhum direito é concedido para: %w", err))
+			}
 			if err := upgrade.WarnOfPrefix(cmd.Context(), pool, prefix, a.tell); err != nil {
 				return err
 			}
@@ -77,6 +82,9 @@ func newRoles(a *app) *cobra.Command {
 			}
 			for _, r := range list {
 				a.sheet(cmd).line(text.Text{"%s%s: %s", "%s%s: %s"}, prefix, r.Name, text.Text(r.Does))
+				if err := a.tellUnreadable(cmd.Context(), pool, prefix+r.Name, r.Reads(place)); err != nil {
+					return err
+				}
 				if r.Name == "owner" {
 					if err := a.tellOtherOwner(cmd.Context(), pool, prefix+r.Name); err != nil {
 						return err
@@ -110,6 +118,26 @@ func (a *app) tellOtherOwner(ctx context.Context, pool *pgxpool.Pool, role strin
 				"execute isto como esse dono, com um --prefix que nenhum outro banco do servidor use", owner, role))
 	}
 	return err
+}
+
+const readableSQL = `
+	select has_schema_privilege($1::text, relnamespace, 'usage') and has_any_column_privilege($1::text, oid, 'select')
+	from pg_class where oid = $2::text::regclass`
+
+// tellUnreadable warns of the tables that a role needs, and that only their owner can grant.
+func (a *app) tellUnreadable(ctx context.Context, pool *pgxpool.Pool, role string, tables []roles.Table) error {
+	for _, t := range tables {
+		var readable bool
+		if err := pool.QueryRow(ctx, readableSQL, role, t.Name).Scan(&readable); err != nil {
+			return err
+		}
+		if !readable {
+			a.tell(bilingual.Errorf(
+				"%s cannot read %s: have its owner grant select on it, and usage on schema %s",
+				"%s não pode ler %s: peça ao dono que conceda select nela, e usage no schema %s", role, t.Name, t.Schema))
+		}
+	}
+	return nil
 }
 
 // stateTables returns the state tables of configured handlers, except the built-in one.

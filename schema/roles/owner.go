@@ -61,7 +61,11 @@ end`
 
 // handOver returns the statement that gives Reprise's objects to a role.
 func handOver(place Place, role string) string {
-	tables := "{" + strings.Join(slices.Concat(everything, Internal), ", ") + "}"
 	return block(fmt.Sprintf(handOverSQL, literal(quote(role)), literal(quote(place.Schema)),
-		literal(schema.QueueSchema), literal(tables), literal(ownFunctions)))
+		literal(schema.QueueSchema), ownTables(), literal(ownFunctions)))
+}
+
+// ownTables returns the names of Reprise's tables as an SQL array.
+func ownTables() string {
+	return literal("{" + strings.Join(slices.Concat(everything, Internal), ", ") + "}")
 }

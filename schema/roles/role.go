@@ -12,6 +12,19 @@ type Role struct {
 	queue  []string // privileges on all tables of the job queue
 	makes  bool     // creates and owns the objects
 	temp   bool     // may create temporary tables
+
+	pulls, addresses bool // reads the tables of sources, and of recipient queries
+}
+
+// Reads returns the team's tables that the role only reads, apart from those of handlers.
+func (r Role) Reads(place Place) (tables []Table) {
+	if r.pulls {
+		tables = append(tables, place.Sources...)
+	}
+	if r.addresses {
+		tables = append(tables, place.Recipients...)
+	}
+	return tables
 }
 
 // grant is a set of privileges on tables, or "execute" on functions.
@@ -114,7 +127,7 @@ var All = []Role{
 			{"insert", log},
 			{"execute", slices.Concat(refuse, send, stop, forget)},
 		},
-		queue: []string{"select", "insert", "update", "delete"},
+		queue: []string{"select", "insert", "update", "delete"}, pulls: true, addresses: true,
 	},
 	{
 		Name: "operator",
@@ -134,7 +147,7 @@ var All = []Role{
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
 			{"execute", slices.Concat(send[:1], refuse, stop, forget)},
 		},
-		queue: []string{"select", "insert", "update", "delete"}, temp: true,
+		queue: []string{"select", "insert", "update", "delete"}, temp: true, pulls: true, addresses: true,
 	},
 	{
 		Name: "reviewer",
@@ -184,7 +197,7 @@ var All = []Role{
 			{"delete", slices.Concat(keys, processes)},
 			{"execute", slices.Concat(send, forget)},
 		},
-		queue: []string{"select"},
+		queue: []string{"select"}, addresses: true,
 	},
 }
 

@@ -24,6 +24,8 @@ const DefaultPrefix = "reprise_"
 type Place struct {
 	Database, Schema string
 	State            []Table // state tables of handlers, beside the tables of Reprise
+	Sources          []Table // that are pulled, with their sequences
+	Recipients       []Table // that recipient queries read
 }
 
 // Table is a team's own table, with its SQL name.
@@ -32,8 +34,9 @@ type Table struct {
 	ReadOnly     bool
 }
 
-// SQL returns the statements that create roles and set their privileges exactly. They may be repeated at any time, also
-// after an upgrade. They need the permission to create roles, and to grant privileges on the tables.
+// SQL returns the statements that create roles, and set their privileges on Reprise's objects exactly. On a team's own
+// tables they only add privileges. They may be repeated at any time, also after an upgrade. They need the permission to
+// create roles, and to grant privileges on the tables.
 func SQL(place Place, prefix string, list []Role) string {
 	var b strings.Builder
 	for i, r := range list {
@@ -65,7 +68,8 @@ func (r Role) write(b *strings.Builder, place Place, prefix string) {
 		return
 	}
 	share("usage", "schema", schema.QueueSchema)
-	say("%s", block(fmt.Sprintf(revokeSQL, literal(quote(place.Schema)), literal(schema.QueueSchema), literal(name))))
+	say("%s", block(fmt.Sprintf(revokeSQL, literal(quote(place.Schema)), literal(schema.QueueSchema), literal(name),
+		ownTables(), literal(ownFunctions))))
 	for _, g := range r.grants {
 		what := make([]string, len(g.on))
 		for i, object := range g.on {
@@ -87,19 +91,38 @@ func (r Role) write(b *strings.Builder, place Place, prefix string) {
 			}
 		}
 	}
+	for _, table := range r.Reads(place) {
+		say("%s", block(fmt.Sprintf(grantReadSQL, literal(table.Schema), literal(table.Name), literal(prefix+r.Name),
+			table.Schema, table.Name, name)))
+	}
 	say("grant %s on all tables in schema %s to %s", strings.Join(r.queue, ", "), schema.QueueSchema, name)
 	if len(r.queue) > 1 {
 		say("grant usage on all sequences in schema %s to %s", schema.QueueSchema, name)
 	}
 }
 
-// revokeSQL takes back a role's rights in two schemas. It leaves out the objects of other owners, on which a revoke fails.
-const revokeSQL = `declare object text; begin
-    for object in select name from (
-            select 'table ' || oid::regclass, relnamespace, relowner from pg_class where relkind in ('r', 'p', 'v', 'm', 'f', 'S')
-            union all select 'routine ' || oid::regprocedure, pronamespace, proowner from pg_proc) o(name, home, owner)
-        where home in (%s::regnamespace, %s::regnamespace) and pg_has_role(owner, 'usage')
-    loop execute concat('revoke all on ', object, ' from ', %s); end loop;
+// revokeSQL takes back a role's rights on Reprise's objects. It leaves out those of other owners, on which a revoke
+// fails. The arguments: the schema, the job queue's schema, the role, the tables, the names of the functions.
+const revokeSQL = `declare home regnamespace := %[1]s; queue regnamespace := %[2]s; object text; begin
+    for object in with own as (
+            select c.oid from pg_class c join pg_class root on root.oid = coalesce(pg_partition_root(c.oid), c.oid)
+            where root.relnamespace = queue or root.relnamespace = home and root.relname = any(%[4]s))
+        select name from (
+            select 'table ' || oid::regclass, relowner from pg_class where relkind in ('r', 'p', 'v', 'S') and (oid in (table own)
+                or oid in (select objid from pg_depend where classid = 'pg_class'::regclass and refclassid = classid
+                    and deptype in ('a', 'i') and refobjid in (table own)))
+            union all select 'routine ' || oid::regprocedure, proowner from pg_proc
+            where pronamespace = queue or pronamespace = home and proname ~ %[5]s) o(name, owner)
+        where pg_has_role(owner, 'usage')
+    loop execute concat('revoke all on ', object, ' from ', %[3]s); end loop;
+end`
+
+// grantReadSQL lets a role read a team's table, where the connected role may allow that. A grant of single columns stays
+// as narrow as it is. The arguments: schema, table and role as texts, and then as names.
+const grantReadSQL = `begin
+    if has_schema_privilege((parse_ident(%[1]s))[1], 'usage with grant option') then grant usage on schema %[4]s to %[6]s; end if;
+    if has_table_privilege(%[2]s, 'select with grant option') and not has_any_column_privilege(%[3]s, %[2]s, 'select')
+    then grant select on %[5]s to %[6]s; end if;
 end`
 
 // grantShared returns a grant that is left out if it is neither allowed nor needed. object is an SQL name.

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
@@ -70,6 +71,28 @@ func (q Query) Check(ctx context.Context, pool *pgxpool.Pool) error {
 		return fmt.Errorf("%w: %s", errNoSelect, reply(err).Message)
 	}
 	return err
+}
+
+var placeholder = regexp.MustCompile(`\$\d+`)
+
+const relationsSQL = `
+	select distinct d.refobjid from pg_rewrite w join pg_depend d on d.classid = 'pg_rewrite'::regclass and d.objid = w.oid
+	where w.ev_class = 'pg_temp.reprise_destinatario'::regclass and d.refclassid = 'pg_class'::regclass
+		and d.refobjid <> w.ev_class`
+
+// Relations returns the tables and views that the query names. The database records those for a view.
+func (q Query) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, error) {
+	tx, err := pool.Begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = tx.Rollback(ctx) }()
+	view := "create temporary view reprise_destinatario as " + placeholder.ReplaceAllLiteralString(q.sql, "null")
+	// Unlike Exec, this protocol takes a single statement.
+	if _, err := tx.Conn().PgConn().ExecParams(ctx, view, nil, nil, nil, nil).Close(); err != nil {
+		return nil, err
+	}
+	return db.Collect(ctx, tx, pgx.RowTo[uint32], relationsSQL)
 }
 
 // Row returns the one row for an effect as an object, or why there is none. A parameter comes from the first content

@@ -1,0 +1,50 @@
+package config
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/feed/table"
+	"reprise.dev/reprise/batch/internal/recipient"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/schema/roles"
+)
+
+const relationNamesSQL = `
+	select quote_ident(n.nspname) as schema, format('%I.%I', n.nspname, c.relname) as name, true as read_only
+	from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.oid = any($1::oid[]) order by 2`
+
+// Reads returns what sources and recipient queries read in the pool's database. The error names those that it cannot
+// make out; the others are returned all the same.
+func (c *Config) Reads(ctx context.Context, pool *pgxpool.Pool) (sources, recipients []roles.Table, err error) {
+	var bad problems
+	var pulled, asked []uint32
+	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
+		if s := c.Sources[name]; s.Table != "" && s.URL == "" {
+			found, err := table.Log{Own: pool, Table: s.Table, Column: s.Cursor}.Relations(ctx)
+			if err == nil && len(found) == 0 {
+				err = bilingual.Errorf("there is no table or view %s", "não existe tabela nem view %s", s.Table)
+			}
+			bad.at("sources."+name+".table", err)
+			pulled = append(pulled, found...)
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(c.Effects)) {
+		if query, err := recipient.Parse(c.Effects[kind].Recipient); err == nil { // else it has none
+			found, err := query.Relations(ctx, pool)
+			bad.at("effects."+kind+".recipient", err)
+			asked = append(asked, found...)
+		}
+	}
+	sources, err = db.Collect(ctx, pool, pgx.RowToStructByName[roles.Table], relationNamesSQL, pulled)
+	if err == nil {
+		recipients, err = db.Collect(ctx, pool, pgx.RowToStructByName[roles.Table], relationNamesSQL, asked)
+	}
+	return sources, recipients, errors.Join(append(bad, err)...)
+}
