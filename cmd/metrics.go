@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
 	"reprise.dev/reprise/batch/provider"
@@ -28,12 +30,23 @@ func (a *app) databaseMetrics() *prometheus.Registry {
 	return registry
 }
 
-// printMetrics prints the metrics once: under cron no process is up to serve them.
-func (a *app) printMetrics(w io.Writer) error {
-	families, err := a.databaseMetrics().Gather()
-	if err != nil {
-		return err
+// printMetrics prints the metrics once: under cron no process is up to serve them. If the status has failed, they say
+// so, because a collector would keep serving the last good ones.
+func (a *app) printMetrics(w io.Writer, failure error) error {
+	if failure == nil {
+		families, err := a.databaseMetrics().Gather()
+		if err == nil {
+			return printFamilies(w, families)
+		}
+		failure = err
 	}
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(query.NewCollector(nil))
+	families, err := registry.Gather()
+	return cmp.Or(err, printFamilies(w, families), failure)
+}
+
+func printFamilies(w io.Writer, families []*dto.MetricFamily) error {
 	for _, family := range families {
 		if _, err := expfmt.MetricFamilyToText(w, family); err != nil {
 			return err

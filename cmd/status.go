@@ -40,17 +40,17 @@ func newStatus(a *app) *cobra.Command {
 			defer cancel()
 			s, err := a.status(ctx, since)
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-				return bilingual.Errorf(
+				err = bilingual.Errorf(
 					"the database gave no answer within %s: does it answer at the host and port of the database URL?",
 					"o banco não respondeu em %s: ele responde na máquina e na porta da URL do banco?",
 					limit,
 				)
 			}
+			if metrics {
+				return a.printMetrics(cmd.OutOrStdout(), err)
+			}
 			if err != nil {
 				return err
-			}
-			if metrics {
-				return a.printMetrics(cmd.OutOrStdout())
 			}
 			if a.json {
 				err = printJSON(cmd.OutOrStdout(), s)
@@ -66,7 +66,7 @@ func newStatus(a *app) *cobra.Command {
 	c.Flags().StringVar(&since, "since", "24h", "look back to this `time`: a duration such as 8h, a date, or a time")
 	durationVar(c.Flags(), &limit, "timeout", 10*time.Second, "`time` that the database may take to answer")
 	c.Flags().BoolVar(&metrics, "metrics", false,
-		"print the Prometheus metrics of the last 24 hours instead, for a textfile collector, and exit with 0")
+		"print the Prometheus metrics of the last 24 hours instead, for a textfile collector, and exit with 0 if the database answers")
 	return c
 }
 

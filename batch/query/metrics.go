@@ -12,6 +12,7 @@ import (
 )
 
 // NewCollector returns the runner's metrics. Each scrape reads them from the database, so every host reports the same.
+// Without a reader it reports that the database could not be asked.
 func NewCollector(s *Reader) prometheus.Collector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc("reprise_"+name, help, labels, nil)
@@ -31,20 +32,21 @@ func NewCollector(s *Reader) prometheus.Collector {
 		clock: desc("clock_difference_seconds",
 			"How far this host's clock is ahead of the database's (negative: behind)."),
 		failed: desc("scrape_failed", "1 if the database could not be asked."),
+		stamp:  desc("scrape_timestamp_seconds", "When these metrics were read; it stands still in a file that nobody renews."),
 	}
 }
 
 type collector struct {
 	reader                                                                 *Reader
 	replays, reserved, oldest, uncertain, position, archive, clock, failed *prometheus.Desc
-	abandoned, waiting                                                     *prometheus.Desc
+	abandoned, waiting, stamp                                              *prometheus.Desc
 }
 
 // Describe implements [prometheus.Collector].
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		c.replays, c.reserved, c.oldest, c.uncertain, c.position, c.archive, c.clock,
-		c.failed, c.abandoned, c.waiting,
+		c.failed, c.abandoned, c.waiting, c.stamp,
 	} {
 		ch <- d
 	}
@@ -105,6 +107,11 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	defer cancel()
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
+	}
+	gauge(c.stamp, float64(time.Now().Unix()))
+	if c.reader == nil {
+		gauge(c.failed, 1)
+		return
 	}
 	m, err := c.reader.measure(ctx)
 	if err != nil {

@@ -1,8 +1,6 @@
 package status_test
 
 import (
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,25 +18,6 @@ func TestKinds_ForRunners(t *testing.T) {
 		counts := len(status.Status{Needs: []status.Finding{{Kind: kind}}}.RunnerNeeds()) == 1
 		if counts != slices.Contains(counted, string(kind)) || counts == slices.Contains(leftOut, string(kind)) {
 			t.Errorf("%s counts for a runner: %v", kind, counts)
-		}
-	}
-}
-
-// TestKinds_HaveAlerts: the alert rules hear of all that needs a person.
-func TestKinds_HaveAlerts(t *testing.T) {
-	t.Parallel()
-	rules, err := os.ReadFile("../../scripts/monitoring/alerts.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	// Gaps are a note. The others have rules on metrics of their own.
-	heard := []string{"gaps", "uncertain", "abandoned", "check", "clock"}
-	for _, m := range regexp.MustCompile(`needs_person\{kind=~?"([^"]+)"`).FindAllSubmatch(rules, -1) {
-		heard = append(heard, strings.Split(string(m[1]), "|")...)
-	}
-	for _, kind := range status.Kinds {
-		if !slices.Contains(heard, string(kind)) {
-			t.Errorf("no alert for %s", kind)
 		}
 	}
 }

@@ -3,12 +3,18 @@
 groups:
   - name: reprise
     rules:
+      - alert: RepriseMetricsStale
+        expr: time() - reprise_scrape_timestamp_seconds > 15 * 60
+        labels: {severity: page}
+        annotations:
+          summary: Nobody renews the file with the metrics, so no other alert can fire.
+          description: See whether cron runs on that host, and whether "reprise status --metrics" can write the file.
       - alert: RepriseNoRunner
-        expr: max(reprise_needs_person{kind="no-runner"}) > 0 or absent(reprise_needs_person)
+        expr: max(reprise_needs_person{kind="no-runner"}) > 0 or (absent(reprise_needs_person) unless on () reprise_scrape_failed == 1)
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: No runner works replays, sweeps and schedules.
+          summary: No runner works replays, sweeps and schedules, or no metrics arrive.
           description: Start "reprise run", and look at the logs of the one that ended.
       - alert: ReprisePass
         expr: max(reprise_needs_person{kind="pass"}) > 0
@@ -82,7 +88,8 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: A runner cannot ask its database.
+          summary: Reprise cannot ask its database.
+          description: '"reprise doctor" on that host says why.'
       - alert: RepriseUncertainEffects
         expr: max(reprise_effects_uncertain_oldest_seconds) > 4 * 3600
         labels: {severity: ticket}
@@ -109,14 +116,25 @@ groups:
         annotations:
           summary: A schedule missed or failed a slot.
       - alert: RepriseSweepLate
-        expr: max(reprise_effects_reserved_oldest_seconds) > 3600
+        expr: max(reprise_effects_reserved_oldest_seconds) > 3600 or max(reprise_needs_person{kind="abandoned"}) > 0
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: An effect has been reserved for more than an hour, and no sweep settled it.
+          summary: An effect has been reserved or put off for more than an hour, and no sweep settled it.
       - alert: RepriseClock
         expr: max(abs(reprise_clock_difference_seconds)) > 1
         for: 10m
         labels: {severity: ticket}
         annotations:
           summary: The clocks of a runner and of the database differ by more than a second.
+      # For the kinds that no rule above names, also those of a later version.
+      - alert: RepriseNeedsPerson
+        expr: >-
+          max by (kind) (reprise_needs_person{
+            kind!~"no-runner|pass|archive|source|live-lag|process-gone|live-poison|refused|reports|interrupted",
+            kind!~"stopped|change|paused|settings|versions|replay|stalled|waits|slots|abandoned"}) > 0
+        for: 4h
+        labels: {severity: ticket}
+        annotations:
+          summary: Something has needed a person for four hours.
+          description: '"reprise status" says what.'
