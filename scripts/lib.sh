@@ -198,6 +198,15 @@ have_message_db() {
   [ -d "$sql" ] && export REPRISE_MESSAGE_DB=$sql
 }
 
+# Reports whether the example for JDBC can be run, and names the driver's class path in REPRISE_JDBC.
+have_jdbc() {
+  local jars=$unpacked/root/usr/share/java
+  command -v javac >/dev/null || install_package default-jdk-headless java-devel || return 1
+  [ -z "${REPRISE_JDBC:-}" ] || return 0
+  [ -e /usr/share/java/postgresql.jar ] || [ -e "$jars/postgresql.jar" ] || unpack_package libpostgresql-jdbc-java || return 1
+  export REPRISE_JDBC="$jars/*:/usr/share/java/postgresql.jar"
+}
+
 # Reports whether the race detector can be built, which needs a C compiler. Installs one where possible.
 have_race() {
   builds_race && return 0

@@ -21,6 +21,10 @@ begin
     elsif least(p_versao, p_posicao) < 1 or greatest(p_versao, p_posicao) = 9223372036854775807 then
         raise exception 'versions and positions count from 1 to 9223372036854775806' using errcode = 'invalid_parameter_value';
     end if;
+    if jsonb_typeof(p_payload) = 'string' and p_payload #>> '{}' ~ '^(\{.*\}|\[.*\])$' then
+        raise warning 'the payload of event % is a string that holds JSON: was it encoded twice?', quote_literal(p_id)
+            using hint = 'In postgres.js pass sql.json(payload).';
+    end if;
     perform pg_advisory_xact_lock($nome$ESQUEMA.evento_arquivado$nome$::regclass::oid::int, 1);
 
     -- A CloudEvent is archived as "id" or as "source#id".

@@ -36,6 +36,10 @@ begin
     if erro is not null then
         raise invalid_parameter_value using message = format('effect %L: %s', chave, erro);
     end if;
+    if jsonb_typeof(p_conteudo) = 'string' and p_conteudo #>> '{}' ~ '^(\{.*\}|\[.*\])$' then
+        raise warning 'the content of effect % is a string that holds JSON: was it encoded twice?', quote_literal(chave)
+            using hint = 'Replays will find it sent with another value. In postgres.js pass sql.json(content).';
+    end if;
     p_ambiente := ESQUEMA.efeito_ambiente(p_ambiente);
     p_marca := coalesce(nullif(p_marca, ''), '0/0');
     lugar := ESQUEMA.efeito_continua(split_part(p_marca, '/', 2)::bigint, split_part(p_marca, '/', 1)::int);

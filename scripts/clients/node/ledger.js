@@ -2,6 +2,7 @@
 // statements, never calls.
 import { createHash, randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { inspect, types } from 'node:util';
 
 /**
  * @typedef {object} Effect
@@ -86,6 +87,10 @@ export class InTransaction extends Error {
   name = 'InTransaction';
 }
 
+const STATEMENT_MS = 30_000;
+// The server ends each wait for a lock: a statement that only this side gives up would keep its connection there. An
+// append may wait behind a whole import, so it gives its connection back each second, and asks again.
+const [LOCK_MS, APPEND_LOCK_MS, LOCK_TIMEOUT] = [STATEMENT_MS - 5000, 1000, '55P03'];
 // Everybody locks rows in the order of their keys.
 const RESERVE = select(`efeito_reserva($1, $2, $3::jsonb, $4::uuid, $5, $6, $7, $8, $9::bigint, $10::bigint, $11::int,
   $12::bigint, $13::bigint, $14)`, "$1 || ':' || $2 || coalesce('~' || nullif($7, ''), '')");
@@ -93,9 +98,8 @@ const COMPLETE = select('efeito_conclui($1, $2::uuid, $3)', '$1');
 const FAIL = select('efeito_falha($1, $2::uuid, $3, $4, $5, $6, $7::bigint, $8::bigint, $9::int)', '$1');
 const APPEND = select(`(select json_build_object('id', id, 'position', posicao::text, 'version', versao::text,
   'added', novo) from efeito_ambiente($10), evento_arquivado_acrescenta($1, $2, $3, $4::jsonb, $5::timestamptz,
-  $6::bigint, $7::bigint, $8::jsonb, $9::boolean))`, 'i');
+  $6::bigint, $7::bigint, $8::jsonb, $9::boolean))`, 'i', APPEND_LOCK_MS);
 const GROUP = 50;
-const STATEMENT_MS = 30_000;
 const RESERVE_MS = 60_000;
 // SQLSTATEs that a repetition may cure: connection, conflict, resources, shutdown, lock timeout, standby.
 const TRANSIENT = /^(08|40|53|57|55P03|25006)/;
@@ -105,8 +109,10 @@ export class Ledger {
   #environment;
   #execution;
   #prepare = true;
-  /** @type {Map<object, {rows: unknown[][], results: Promise<any[]>}>} */
+  /** @type {Map<object, {rows: unknown[][], results: Promise<Promise<any>[]>}>} */
   #waiting = new Map();
+  /** @type {Promise<unknown>} */
+  #appended = Promise.resolve(); // appends go one after the other: in their order, and on one connection
   #mark = ''; // the last position seen in the server's log; it reveals a restored snapshot
 
   /**
@@ -194,7 +200,7 @@ export class Ledger {
     return this.#query(APPEND, [
       text('id', id), text('type', type), text('key', key), exactJSON(payload), occurredAt?.toISOString(), version,
       position, exactJSON(metadata), history, this.#environment,
-    ], 0);
+    ], STATEMENT_MS);
   }
 
   /** @param {unknown[]} values */
@@ -220,19 +226,38 @@ export class Ledger {
     if (!group || group.rows.length === GROUP) {
       /** @type {unknown[][]} */
       const rows = [];
-      const results = nextTurn().then(() => {
-        this.#waiting.delete(statement);
-        return this.#run(statement, rows, patienceMs);
+      const age = stopwatch();
+      const results = Promise.all([nextTurn(), statement === APPEND && this.#appended]).then(() => {
+        if (this.#waiting.get(statement)?.rows === rows) this.#waiting.delete(statement);
+        return this.#runGroup(statement, rows, () => patienceMs - age());
       });
-      this.#waiting.set(statement, (group = { rows, results }));
+      if (statement === APPEND) this.#appended = results.then((each) => Promise.allSettled(each));
+      group = { rows, results };
+      this.#waiting.set(statement, group);
     }
     const i = group.rows.push(values) - 1;
-    try {
-      return (await group.results)[i];
-    } catch (/** @type {any} */ error) {
-      if (group.rows.length === 1 || error.code === 'RP002') throw error;
-      return (await this.#run(statement, [values], patienceMs))[0]; // another request may be at fault
-    }
+    return (await group.results)[i];
+  }
+
+  /**
+   * Returns the result of each request. If their statement fails, each runs alone: another one may be at fault.
+   * @param {typeof RESERVE} statement @param {unknown[][]} rows @param {() => number} timeLeft
+   */
+  #runGroup(statement, rows, timeLeft) {
+    const together = this.#run(statement, rows, timeLeft());
+    /** @type {Promise<unknown>} */
+    let before = Promise.resolve();
+    return rows.map((values, i) => {
+      const turn = before;
+      const result = together.then((all) => all[i], async (error) => {
+        const ofAll = error.code === 'RP002' || (statement === APPEND && error.code === LOCK_TIMEOUT);
+        if (rows.length === 1 || ofAll) throw error;
+        await turn;
+        return (await this.#run(statement, [values], timeLeft()))[0];
+      });
+      if (statement === APPEND) before = result.catch(ignore);
+      return result;
+    });
   }
 
   /**
@@ -264,8 +289,11 @@ export class Ledger {
           continue;
         }
         if (error.code === '42883') error.message += ': run "reprise migrate", and check the search_path';
-        broken = error.severity ? TRANSIENT.test(error.code) : !(error instanceof InTransaction);
-        if (!broken || !reserved || this.#pool.ending || age() >= patienceMs) throw error;
+        const locked = error.code === LOCK_TIMEOUT;
+        broken = error.severity ? TRANSIENT.test(error.code) && !locked : !(error instanceof InTransaction);
+        const again = locked || (broken && reserved && statement !== APPEND);
+        if (!again || this.#pool.ending || age() >= patienceMs) throw error;
+        if (locked) pause = 10; // it has waited, and must be in line when the lock is free
       } finally {
         client?.release(broken);
         client?.off('error', ignore);
@@ -278,14 +306,15 @@ export class Ledger {
 /**
  * Returns two statements that evaluate an expression: once, and for each row of a matrix. Their results are text,
  * which an application's type parsers leave alone.
- * @param {string} expression @param {string} order
+ * @param {string} expression @param {string} order @param {number} lockMs
  */
-function select(expression, order) {
+function select(expression, order, lockMs = LOCK_MS) {
   const [value, key] = [expression, order].map((part) => part.replace(/\$(\d+)/g, 'm[i][$1]'));
-  // The offset hides the values from the planner, which would plan anew for each of them.
+  const limit = `set_config('lock_timeout', '${lockMs}', true)`;
+  // The offset hides the values from the planner, which would plan anew for each of them. It also sets the limit first.
   const many = `select i, to_json(${value})::text
-    from (select $1::text[] as m offset 0) given, generate_subscripts(m, 1) i order by ${key}`;
-  return [`select 1 as i, to_json(${expression})::text`, many]
+    from (select $1::text[] as m, ${limit} offset 0) given, generate_subscripts(m, 1) i order by ${key}`;
+  return [`select 1 as i, to_json(${expression})::text from (select ${limit} offset 0) given`, many]
     .map((sql) => ({ sql, name: `reprise-${createHash('sha256').update(sql).digest('hex').slice(0, 16)}` }));
 }
 
@@ -316,14 +345,25 @@ function text(name, v) {
   return v;
 }
 
-/** Refuses what JSON.stringify would silently turn into null or {}. @param {unknown} content */
+/** Refuses what JSON.stringify would silently drop, or turn into null or {}. @param {unknown} content */
 function exactJSON(content) {
-  return JSON.stringify(content, (name, v) => {
-    if (typeof v === 'number' ? !Number.isFinite(v) : v instanceof Map || v instanceof Set || v instanceof Promise) {
-      throw new TypeError(`${name || 'the value'} is ${v}, which JSON cannot hold`);
+  return JSON.stringify(content, /** @this {any} */ function check(name, v) {
+    const given = this[name]; // before its toJSON
+    if (given instanceof Date ? v === null : isLost(v) || (v === undefined && Array.isArray(this))) {
+      throw new TypeError(`${name || 'the value'} is ${inspect(given, { depth: -1 })}, which JSON cannot hold`);
     }
     return v;
   });
+}
+
+/** @param {unknown} v */
+function isLost(v) {
+  if (typeof v === 'number') return !Number.isFinite(v);
+  if (typeof v !== 'object' || v === null) return typeof v === 'function' || typeof v === 'symbol';
+  if (v instanceof Map || v instanceof Set || v instanceof Promise || v instanceof Error) return true;
+  // An instance without members of its own keeps its data elsewhere, as URLSearchParams does.
+  const plain = Array.isArray(v) || !Object.getPrototypeOf(Object.getPrototypeOf(v) ?? Object.prototype);
+  return !plain && !types.isBoxedPrimitive(v) && Object.keys(v).length === 0;
 }
 
 /** The form of an answer must not lose a known outcome. @param {unknown} answer */
@@ -339,8 +379,15 @@ function anyJSON(answer) {
 function describe(error) {
   const failure = error instanceof Failure ? error : new Ambiguous('', { cause: error });
   const kind = error instanceof NotSent ? 'nao-enviado' : error instanceof Refused ? 'recusado' : 'falha-ambigua';
-  const detail = failure.cause instanceof Error ? String(failure.cause) : anyJSON(failure.cause);
+  const detail = failure.cause instanceof Error ? withCauses(failure.cause) : anyJSON(failure.cause);
   const wait = Math.ceil(Number(failure.retryAfterMs));
   const words = [failure.message, detail].map((s) => s?.replaceAll('\0', '\uFFFD'));
   return [kind, ...words, anyJSON(failure.answer), Number.isSafeInteger(wait) ? wait : null];
+}
+
+/** "fetch failed" alone tells a reviewer nothing. @param {unknown} error @returns {string} */
+function withCauses(error, depth = 0) {
+  if (!(error instanceof Error)) return typeof error === 'string' ? error : (anyJSON(error) ?? '');
+  const causes = depth === 5 ? [] : error instanceof AggregateError ? error.errors : [error.cause];
+  return [String(error), ...causes.map((cause) => withCauses(cause, depth + 1))].filter(Boolean).join(': ');
 }

@@ -112,3 +112,48 @@ test('an event is archived once, in its own environment', async () => {
     metadados_origem as metadata from evento_arquivado where posicao = $1`, [first.position]);
   assert.deepEqual(stored.rows, [event]);
 });
+
+test('content that JSON would damage is refused', async () => {
+  class Money {
+    #cents = 1;
+    get cents() { return this.#cents; }
+  }
+  const e = effect();
+  for (const lost of [new Date(NaN), new URLSearchParams('a=1'), new Money(), new Error('x'), /x/, Date, [undefined]]) {
+    await assert.rejects(ledger.once({ ...e, content: { lost } }, assert.fail), /cannot hold/);
+    await assert.rejects(ledger.append({ id: 'x', type: 'paid', key: 'X', payload: { lost } }), /cannot hold/);
+  }
+  assert.deepEqual(await rows('efeito_aplicado', e), []);
+  const content = [new Date(0), new URL('https://example.com'), {}, [], Object.create(null), { absent: undefined }];
+  await ledger.once({ ...e, content }, () => {});
+  assert.deepEqual((await rows('efeito_aplicado', e))[0].conteudo, JSON.parse(JSON.stringify(content)));
+});
+
+test('appends keep their order beside one that fails', async () => {
+  const wide = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 10 });
+  const many = new Ledger(wide, { environment: 'staging' });
+  const ended = await Promise.allSettled(Array.from({ length: 120 }, (_, i) =>
+    many.append({ id: `o-${i}`, type: i % 20 === 19 ? '' : 'paid', key: 'O', payload: i })));
+  await wide.end();
+  assert.deepEqual(ended.flatMap(({ value }) => value ? Number(value.version) : []), Array.from({ length: 114 }, (_, i) => i + 1));
+});
+
+test('a wait for the archive ends on the server, and holds up no outcome', async (t) => {
+  const importer = new pg.Client(process.env.DATABASE_URL);
+  await importer.connect();
+  t.after(() => importer.end());
+  const event = { id: 'w-1', type: 'paid', key: 'W', payload: 1 };
+  const waiting = async () => (await importer.query(`select from pg_locks
+    where locktype = 'advisory' and not granted and database = (select oid from pg_database where datname = current_database())`)).rowCount;
+  await importer.query(`begin; select evento_arquivado_acrescenta('w-0', 'paid', 'W', '1')`);
+  const appended = assert.rejects(ledger.append(event), { code: '55P03' });
+  while (await waiting() === 0) await sleep(10);
+  assert.equal((await ledger.once(effect(), () => {})).status, 'aplicado'); // through the pool's only connection
+  const clock = t.mock.method(Date, 'now', () => performance.timeOrigin + 3_600_000);
+  await appended;
+  clock.mock.restore();
+  assert.equal(await waiting(), 0);
+  const later = ledger.append(event);
+  await importer.query('select pg_sleep(1.5); commit');
+  assert.equal((await later).version, '2');
+});

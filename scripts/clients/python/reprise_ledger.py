@@ -12,6 +12,7 @@ import math
 import threading
 import time
 import uuid
+import warnings
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future, wait
 from contextlib import contextmanager, suppress
@@ -29,6 +30,8 @@ _FAIL = "efeito_falha(%s, %s, %s, %s, %s, %s, %s, %s, %s)"
 _APPEND = """(select a from efeito_ambiente(%s),
     evento_arquivado_acrescenta(%s, %s, %s, %s::jsonb, %s, %s, %s, %s::jsonb, %s) a)"""
 _RESERVE_SECONDS = 60
+# The server ends each wait for a lock. An append may wait behind a whole import, so it asks again for a while.
+_LOCK_MS, _APPEND_LOCK_MS, _APPEND_SECONDS = 25_000, 1000, 30
 # SQLSTATEs that a repetition may cure: connection, conflict, resources, shutdown, lock timeout, standby.
 _TRANSIENT = ("08", "40", "53", "57", "55P03", "25006")
 # Without these a silent network would hold a statement for hours.
@@ -38,7 +41,7 @@ _TIMEOUTS = {"connect_timeout": 30, "keepalives_idle": 15, "keepalives_interval"
 class _Failure(Exception):
     kind = "falha-ambigua"
 
-    def __init__(self, reason: str, *, answer: object = None, retry_after: float = 0) -> None:
+    def __init__(self, reason: str, *, answer: object = None, retry_after: float | str | None = 0) -> None:
         super().__init__(reason)
         self.answer, self.retry_after = answer, retry_after
 
@@ -125,8 +128,16 @@ class Archived:
     added: bool
 
 
+class _Line:
+    """A connection of the ledger's own, for one thread at a time."""
+
+    def __init__(self) -> None:
+        self.lock = threading.Lock()
+        self.connection: psycopg.Connection[Any] | None = None
+
+
 class Ledger:
-    """Threads may share a ledger. With a URL it keeps a connection of its own, and reconnects."""
+    """Threads may share a ledger. With a URL it keeps connections of its own, and reconnects."""
 
     def __init__(
         self, database: str | psycopg.Connection[Any], *, environment: str = "", execution: str = "ao-vivo"
@@ -134,15 +145,17 @@ class Ledger:
         if not isinstance(database, (str, psycopg.Connection)):
             raise TypeError("the ledger takes a URL or a psycopg.Connection")
         self._database, self._environment, self._execution = database, environment, execution
-        self._own: psycopg.Connection[Any] | None = None
-        self._lock = threading.Lock()
+        self._owns = isinstance(database, str)
+        self._effects = _Line()
+        self._appends = _Line() if self._owns else self._effects  # so that no outcome waits behind an append
         self._mark = ""  # the last position seen in the server's log; it reveals a restored snapshot
 
     def close(self) -> None:
-        """Closes the ledger's own connection."""
-        with self._lock:
-            if self._own:
-                self._own.close()
+        """Closes the ledger's own connections."""
+        for line in (self._effects, self._appends):
+            with line.lock:
+                if line.connection:
+                    line.connection.close()
 
     def once(self, effect: Effect, call: Callable[[Attempt], object]) -> Outcome:
         """Reserves the effect, calls, and records the outcome.
@@ -197,7 +210,7 @@ class Ledger:
         try:
             return record(None, Ambiguous("sem-resposta"))
         finally:
-            if self._own:  # the caller's connection is the caller's again
+            if self._owns:  # the caller's connection is the caller's again
                 running.add_done_callback(late)
 
     def append(
@@ -209,16 +222,16 @@ class Ledger:
             raise TypeError("id, type and key must be strings")
         if occurred_at is not None and occurred_at.utcoffset() is None:
             raise ValueError("occurred_at needs a time zone")
-        body, headers = (json.dumps(value, allow_nan=False) for value in (payload, metadata))
+        body, headers = (_exact_json(value) for value in (payload, metadata))
         values = [self._environment, id, type, key, body, occurred_at, version, position, headers, history]
-        row = self._query(_APPEND, values, 0)
+        row = self._query(_APPEND, values, _APPEND_SECONDS)
         return Archived(row["id"], row["posicao"], row["versao"], row["novo"])
 
     def _reserve(self, e: Effect, owner: uuid.UUID) -> Any:
         if not all(isinstance(name, str) for name in (e.event_id, e.kind, e.part)):
             raise TypeError("event_id, kind and part must be strings")
         values = [
-            e.event_id, e.kind, json.dumps(e.content, allow_nan=False), owner, self._environment, e.on_failure, e.part,
+            e.event_id, e.kind, _exact_json(e.content), owner, self._environment, e.on_failure, e.part,
             self._execution, _ms(e.timeout), _ms(e.dedup_window), e.max_attempts, _ms(e.lease), _ms(e.quarantine),
             self._mark,
         ]
@@ -237,41 +250,70 @@ class Ledger:
         reserved = function != _RESERVE  # until a reservation may exist, failing at once loses nothing
         while True:
             try:
-                with self._transaction(alone=function == _RESERVE) as connection:
+                with self._transaction(function) as connection:
                     reserved = True
                     return _select(connection, function, values)
             except psycopg.Error as error:
-                transient = isinstance(error, psycopg.OperationalError) and self._own is not None
+                transient = isinstance(error, psycopg.OperationalError) and self._owns
                 if error.sqlstate:
                     transient = error.sqlstate.startswith(_TRANSIENT)
+                if isinstance(error, psycopg.errors.LockNotAvailable):
+                    pause = 0.01  # it has waited, and must be in line when the lock is free
+                elif function == _APPEND:
+                    raise
                 if not transient or not reserved or age() > patience:
                     raise
             time.sleep(pause)
             pause = min(2 * pause, 2)
 
     @contextmanager
-    def _transaction(self, alone: bool) -> Iterator[psycopg.Connection[Any]]:
-        with self._lock:
+    def _transaction(self, function: str) -> Iterator[psycopg.Connection[Any]]:
+        line = self._appends if function == _APPEND else self._effects
+        with line.lock:
             if isinstance(self._database, str):
-                if self._own is None or self._own.closed:
+                if line.connection is None or line.connection.closed:
                     options: dict[str, Any] = {**_TIMEOUTS, **conninfo_to_dict(self._database)}
-                    self._own = psycopg.connect(autocommit=True, **options)
-                yield self._own
-            elif alone and self._database.info.transaction_status.name not in ("IDLE", "UNKNOWN"):
+                    line.connection = psycopg.connect(autocommit=True, **options)
+                yield line.connection
+                return
+            if function == _RESERVE and _in_transaction(self._database):
                 raise InTransaction("the connection is in a transaction: commit first, or give the ledger a URL")
-            else:
-                with self._database.transaction():
-                    yield self._database
+            if function in (_COMPLETE, _FAIL):
+                _end_transaction_of_call(self._database)
+            with self._database.transaction():
+                limit = _value(self._database, "select current_setting('lock_timeout')")
+                yield self._database
+                _value(self._database, "select set_config('lock_timeout', %s, true)", [limit])  # the caller's again
+
+
+def _in_transaction(connection: psycopg.Connection[Any]) -> bool:
+    return connection.info.transaction_status.name not in ("IDLE", "UNKNOWN")
+
+
+def _end_transaction_of_call(connection: psycopg.Connection[Any]) -> None:
+    """A call that used the caller's connection may have left a transaction open, and the outcome must be committed."""
+    if not _in_transaction(connection):
+        return
+    with suppress(psycopg.ProgrammingError):  # a call that missed its deadline may still be in a block of its own
+        if connection.info.transaction_status.name == "INERROR":
+            return connection.rollback()
+        if _value(connection, "select coalesce(pg_current_xact_id_if_assigned()::text, '')") == "":
+            return connection.commit()
+    warnings.warn("the call has written in a transaction that is open: commit it, or the outcome is lost", stacklevel=2)
 
 
 def _select(connection: psycopg.Connection[Any], function: str, values: Sequence[object]) -> Any:
-    """Reads one column of text, which no loader of the application changes. Poolers refuse prepared statements."""
-    with connection.cursor(row_factory=tuple_row) as cursor:
-        try:
-            cursor.execute(f"select to_json({function})::text".encode(), values, prepare=False)
-        except psycopg.errors.UndefinedFunction as error:
-            raise RuntimeError('the ledger has no such function: run "reprise migrate", check search_path') from error
-        return json.loads(cursor.fetchall()[0][0])
+    limit = f"select set_config('lock_timeout', '{_APPEND_LOCK_MS if function == _APPEND else _LOCK_MS}', true)"
+    try:
+        return json.loads(_value(connection, f"select to_json({function})::text from ({limit} offset 0) l", values))
+    except psycopg.errors.UndefinedFunction as error:
+        raise RuntimeError('the ledger has no such function: run "reprise migrate", check search_path') from error
+
+
+def _value(connection: psycopg.Connection[Any], sql: str, values: Sequence[object] = ()) -> Any:
+    """Reads one text, which no loader or cursor of the application changes. Poolers refuse prepared statements."""
+    with psycopg.Cursor(connection, row_factory=tuple_row) as cursor:
+        return cursor.execute(sql.encode(), values, prepare=False).fetchall()[0][0]
 
 
 def _stopwatch() -> Callable[[], float]:
@@ -282,6 +324,18 @@ def _stopwatch() -> Callable[[], float]:
 
 def _ms(seconds: float | None) -> int | None:
     return None if seconds is None else math.ceil(seconds * 1000)
+
+
+def _exact_json(content: object) -> str:
+    """Refuses what JSON would damage: numbers that it lacks, and keys such as 1 and "1" that become one."""
+
+    def distinct(members: list[tuple[str, object]]) -> None:
+        if len(dict(members)) < len(members):
+            raise ValueError("two keys of a dict are the same in JSON")
+
+    text = json.dumps(content, allow_nan=False)
+    json.loads(text, object_pairs_hook=distinct)
+    return text
 
 
 def _any_json(answer: object) -> str | None:
@@ -295,6 +349,18 @@ def _any_json(answer: object) -> str | None:
 def _describe(error: BaseException) -> list[object]:
     """Returns kind, reason, detail, answer and wait of a failure."""
     failure, cause = (error, error.__cause__) if isinstance(error, _Failure) else (Ambiguous(""), error)
-    words = [str(failure), "" if cause is None else f"{type(cause).__name__}: {cause}"]
+    causes: list[str] = []
+    while cause is not None and len(causes) < 5:
+        causes.append(f"{type(cause).__name__}: {cause}")
+        cause = cause.__cause__
+    words = [str(failure), ": ".join(causes)]
     words = [w.encode(errors="replace").decode().replace("\0", "\ufffd") for w in words]
-    return [failure.kind, *words, _any_json(failure.answer), _ms(failure.retry_after)]
+    return [failure.kind, *words, _any_json(failure.answer), _wait_ms(failure.retry_after)]
+
+
+def _wait_ms(seconds: float | str | None) -> int | None:
+    """A header's text counts if it is a number. No other value may lose the outcome."""
+    with suppress(TypeError, ValueError, OverflowError):
+        if seconds is not None and abs(float(seconds)) < 2**40:
+            return _ms(float(seconds))
+    return None

@@ -7,6 +7,7 @@ import threading
 import time
 import unittest
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Any
@@ -15,7 +16,7 @@ from unittest.mock import AsyncMock, Mock, patch
 import psycopg
 from psycopg.rows import dict_row
 
-from reprise_ledger import Ambiguous, Attempt, Effect, InTransaction, Ledger, Pending
+from reprise_ledger import Ambiguous, Attempt, Effect, InTransaction, Ledger, NotSent, Pending
 
 URL = os.environ["DATABASE_URL"]
 ledger = Ledger(URL, environment="staging")
@@ -39,7 +40,45 @@ class TestLedger(unittest.TestCase):
             connection.commit()
             outcome = shared.once(e, lambda _: rows("efeito_aplicado", e)[0]["estado"])
             self.assertEqual((outcome.answer, rows("efeito_aplicado", e)[0]["estado"]), ("reservado", "concluido"))
-            self.assertEqual(shared.once(effect(), lambda _: connection.execute("select")).status, "aplicado")
+
+    def test_an_outcome_is_committed_after_a_call_that_used_the_connection(self) -> None:
+        with psycopg.connect(URL) as connection:
+            shared = Ledger(connection, environment="staging")
+            for sql, state in (("select", "concluido"), ("select 1 / 0", "incerto")):
+                e = effect()
+                shared.once(e, lambda _: connection.execute(sql))
+                self.assertEqual(rows("efeito_aplicado", e)[0]["estado"], state)
+            with self.assertWarnsRegex(UserWarning, "commit"):
+                shared.once(effect(), lambda _: connection.execute("select pg_current_xact_id()"))
+            self.assertEqual(connection.execute("show lock_timeout").fetchall(), [("0",)])
+
+    def test_the_cursors_of_the_application_do_not_matter(self) -> None:
+        with psycopg.connect(URL, cursor_factory=Mock()) as connection:
+            self.assertEqual(Ledger(connection, environment="staging").once(effect(), Mock()).status, "aplicado")
+
+    def test_any_retry_after_is_recorded(self) -> None:
+        for wait, seconds in (("120", 120), ("Wed, 21 Oct 2026 07:28:00 GMT", 0), (None, 0), (float("inf"), 0)):
+            e = replace(effect(), on_failure="liberar")
+            self.assertRaises(Pending, ledger.once, e, Mock(side_effect=NotSent("busy", retry_after=wait)))
+            self.assertRaises(Pending, ledger.once, e, Mock(side_effect=Ambiguous("busy", retry_after=wait)))
+            self.assertEqual(rows("efeito_aplicado", e)[0]["espera"].total_seconds(), seconds)
+
+    def test_a_wait_for_the_archive_ends_on_the_server_and_holds_up_no_outcome(self) -> None:
+        waiting = """select from pg_locks where locktype = 'advisory' and not granted
+            and database = (select oid from pg_database where datname = current_database())"""
+        with psycopg.connect(URL) as importer, ThreadPoolExecutor() as threads:
+            importer.execute("select evento_arquivado_acrescenta('pw-0', 'paid', 'PW', '1')")
+            with patch("reprise_ledger._APPEND_LOCK_MS", 3_600_000):
+                appended = threads.submit(ledger.append, id="pw-1", type="paid", key="PW", payload=1)
+                while not database.execute(waiting).rowcount:
+                    time.sleep(0.01)
+                self.assertEqual(ledger.once(effect(), Mock()).status, "aplicado")
+                importer.commit()
+                self.assertEqual(appended.result().version, 2)
+            importer.execute("select evento_arquivado_acrescenta('pw-2', 'paid', 'PW', '1')")
+            with patch("reprise_ledger._APPEND_SECONDS", 1.5), self.assertRaises(psycopg.errors.LockNotAvailable):
+                ledger.append(id="pw-3", type="paid", key="PW", payload=1)
+            self.assertEqual(database.execute(waiting).rowcount, 0)
 
     def test_the_deadline_ends_the_wait_and_a_late_answer_is_logged(self) -> None:
         e, called, ended = effect(timeout=0.01), threading.Event(), threading.Event()
@@ -70,7 +109,8 @@ class TestLedger(unittest.TestCase):
         e = effect()
         cases: list[tuple[dict[str, Any], str]] = [
             ({"event_id": 17}, "strings"), ({"part": "\ud800"}, "surrogate"), ({"content": float("nan")}, "JSON"),
-            ({"content": {1}}, "JSON"), ({"content": "\0"}, "Unicode"), ({"lease": 1}, "lease"),
+            ({"content": {1}}, "JSON"), ({"content": {1: "a", "1": "b"}}, "same in JSON"),
+            ({"content": "\0"}, "Unicode"), ({"lease": 1}, "lease"),
         ]
         for bad, message in cases:
             self.assertRaisesRegex(Exception, message, ledger.once, replace(e, **bad), Mock())
