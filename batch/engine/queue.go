@@ -133,8 +133,8 @@ func (e *Engine) drain(ctx context.Context, r *run, c *claim, moved bool) (Slice
 // longestRest keeps a job below the five seconds from which River leaves it to its scheduler.
 const longestRest = 4 * time.Second
 
-// Rest returns how long a partition should wait after a slice that ended with [SliceWait]: a second, or longer if none of
-// its effects is due by then.
+// Rest returns how long a partition should wait after a slice that ended with [SliceWait]: a second, or longer if none
+// of its effects is due by then.
 func (e *Engine) Rest(a store.SliceArgs) time.Duration {
 	stored, _ := e.rests.LoadAndDelete(holderOf(a))
 	rest, _ := stored.(time.Duration)

@@ -72,10 +72,27 @@ func TestP8_Breaker_ProbesWithAnotherEffect(t *testing.T) {
 	})
 }
 
+// A breaker that refusals have opened stays open if the probe fails in another way.
+func TestP8_Breaker_FailedProbe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		status := http.StatusNotFound
+		c := Config{BreakerAfter: 2, BreakerWait: time.Minute, RefusedStatuses: []int{404}}
+		p := openPiped(t, c, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
+		for i := range 4 {
+			_, _ = p.Call(t.Context(), "k", keyed(strconv.Itoa(i)))
+		}
+		time.Sleep(time.Minute + time.Second)
+		status = http.StatusBadGateway
+		_, _ = p.Call(t.Context(), "k", keyed("probe"))
+		wantClosedFor(t, p, "502")
+	})
+}
+
 func TestP8_RetryAfter_OfOneEffect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var requests atomic.Int64
-		p := openPiped(t, Config{BreakerAfter: 2, NotSentStatuses: []int{429}}, func(w http.ResponseWriter, _ *http.Request) {
+		c := Config{BreakerAfter: 2, NotSentStatuses: []int{429}}
+		p := openPiped(t, c, func(w http.ResponseWriter, _ *http.Request) {
 			requests.Add(1)
 			w.Header().Set("Retry-After", "60")
 			w.WriteHeader(http.StatusTooManyRequests)

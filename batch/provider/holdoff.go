@@ -31,8 +31,8 @@ type holds struct {
 const everybody = ""
 
 // holdOff respects the Retry-After of an error answer, and reports whether there is one. again is the key of an effect
-// that has failed before, else [everybody]. Such an effect waits alone, or it would pause the provider whenever its turn
-// comes. Once as many wait alone as open the breaker, the provider means all.
+// that has failed before, else [everybody]. Such an effect waits alone, or it would pause the provider whenever its
+// turn comes. Once as many wait alone as open the breaker, the provider means all.
 func (w *web) holdOff(r reply, again string) bool {
 	wait := retryAfter(r.header)
 	if r.status < http.StatusBadRequest || wait <= 0 {

@@ -39,8 +39,10 @@ func newRelay(l *limits) (*relay, []error) {
 
 // mailServer returns the contract's server; its port is 0 if the URL is invalid.
 func (c Config) mailServer() mailer.Server {
-	s := mailer.Server{TLS: cmp.Or(c.TLS, mailer.StartTLS), User: c.User, Password: c.Password, Auth: c.Auth, Helo: c.Helo}
-	s.OAuth = c.TokenURL != ""
+	s := mailer.Server{
+		TLS: cmp.Or(c.TLS, mailer.StartTLS), User: c.User, Password: c.Password, Auth: c.Auth, Helo: c.Helo,
+		OAuth: c.TokenURL != "",
+	}
 	if u, err := url.Parse(c.URL); err == nil && strings.TrimSuffix(c.URL, "/") == "smtp://"+u.Host {
 		s.Host = u.Hostname()
 		s.Port, _ = strconv.Atoi(u.Port())

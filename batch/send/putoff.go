@@ -49,7 +49,8 @@ type hurriedError struct{ wait, cause error }
 func (h hurriedError) Error() string   { return h.cause.Error() }
 func (h hurriedError) Unwrap() []error { return []error{h.wait, h.cause} }
 
-// putOff reports whether the effect's last try was not sent. While its provider is closed, it keeps the count of its tries.
+// putOff reports whether the effect's last try was not sent. While its provider is closed, it keeps the count of its
+// tries.
 func (x waiter) putOff() bool {
 	return x.Reason == message.AwaitsDelivery || x.Reason == message.AwaitsProvider && x.Looks > 0
 }

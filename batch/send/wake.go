@@ -47,8 +47,8 @@ var behindOthers = []string{string(message.AwaitsEarlier), string(message.Awaits
 
 const (
 	inLane = ` from efeito_espera where particao = $2 and fila = l.fila and execucao_id = $1`
-	// A look that is due in more than ten minutes was planned while the clock was ahead. Each lane of $5 that is not empty
-	// adds a row with its name, because wakeSQL takes long to plan.
+	// A look that is due in more than ten minutes was planned while the clock was ahead. Each lane of $5 that is not
+	// empty adds a row with its name, because wakeSQL takes long to plan.
 	dueSQL = `
 		select w.posicao as position, '' as reason from unnest($3::text[]) l(fila), lateral (
 			(select posicao` + inLane + ` and vez <= now() order by vez, posicao limit $4)

@@ -127,10 +127,13 @@ func home(file string) string {
 	if strings.HasPrefix(file, functionFolder+"consumer/") {
 		return "./scripts/clients"
 	}
+	if slices.Contains(providerFiles, file) {
+		return "./batch/provider"
+	}
 	if slices.Contains(rowFiles, file) {
 		return "./batch/write"
 	}
-	if slices.Contains(holdFiles, file) || slices.Contains(orderFiles, file) || slices.Contains(gateFiles, file) {
+	if slices.Contains(slices.Concat(holdFiles, orderFiles, gateFiles, queueFiles), file) {
 		return "./batch/engine"
 	}
 	if file == thread {
@@ -150,6 +153,8 @@ var likely = map[string]string{
 	sourceHold:      "TestP18_Reject_|TestP18_Table_Restored",
 	sourcePlace:     "TestP18_Reject_|TestP18_Table_Numbers|TestP18_Table_Repeated",
 	sourceMerge:     "TestP18_Topics_",
+	blameParks:      "TestP8_PutOff_",
+	blameQueue:      "TestP8_PutOff_",
 	changeDecides:   "TestP21_Change_Database",
 	changeTables:    "TestP21_Change_Database",
 	changeAccepts:   "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps",

@@ -101,7 +101,8 @@ func (w *world) remedy(needs []status.Finding) (did bool) {
 			for _, r := range w.rowsWhere(row.refused) {
 				w.review(r)
 			}
-		case status.LivePoison, status.LiveLag, status.Abandoned: // their details name a missing recipient, or an effect that is put off
+		case status.LivePoison, status.LiveLag, status.Abandoned:
+			// Their details name a missing recipient, or an effect that is put off.
 			w.addressStep(step{})
 			for _, r := range w.rowsWhere(func(r row) bool { return r.State == "reservado" && w.putsOff(r.Key) }) {
 				w.decide(r, ledger.Discard)

@@ -50,8 +50,8 @@ func phrase(name string) string {
 // bracketed matches what stands outside angle brackets, and then a pair of them.
 var bracketed = regexp.MustCompile(`([^<]*)(<[!-;=?-~]*>|<|$)`)
 
-// headerValue returns the value of a further header. In those with a syntax of their own, such as List-Id, programs read
-// what stands in angle brackets, so that is never encoded.
+// headerValue returns the value of a further header. In those with a syntax of their own, such as List-Id, programs
+// read what stands in angle brackets, so that is never encoded.
 func headerValue(name, text string) string {
 	if text = oneLine(text); strings.HasPrefix(strings.ToUpper(name), "X-") || staysText(text) {
 		return unstructured(text)

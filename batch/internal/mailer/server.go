@@ -47,8 +47,8 @@ type Server struct {
 	Certificates *tls.Config // nil: the system's
 }
 
-// logins are the mechanisms for a password. The connection is encrypted and verified, so the plain ones come first: many
-// servers list the others without being able to check them.
+// logins are the mechanisms for a password. The connection is encrypted and verified, so the plain ones come first:
+// many servers list the others without being able to check them.
 var logins = []gomail.SMTPAuthType{
 	gomail.SMTPAuthPlain, gomail.SMTPAuthLogin, gomail.SMTPAuthSCRAMSHA256PLUS, gomail.SMTPAuthSCRAMSHA256,
 	gomail.SMTPAuthSCRAMSHA1PLUS, gomail.SMTPAuthSCRAMSHA1, gomail.SMTPAuthCramMD5, gomail.SMTPAuthNTLM,

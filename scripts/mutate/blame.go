@@ -1,0 +1,32 @@
+package main
+
+const (
+	blameBreaker = "../batch/provider/breaker.go"
+	blameHolds   = "../batch/provider/holdoff.go"
+	blameMail    = "../batch/provider/smtp.go"
+	blameQueue   = "../batch/send/putoff.go"
+	blameParks   = "../batch/send/queue.go"
+)
+
+var (
+	providerFiles = []string{blameBreaker, blameHolds, blameMail}
+	queueFiles    = []string{blameQueue, blameParks}
+)
+
+// One effect's failures close no provider, and a provider's failures use up no effects.
+var blame = []mutant{
+	{"blame: an effect counts once", blameBreaker, "b.counted[key] || ", ""},
+	{"blame: also in another process", blameBreaker, " || again && !mayHaveLeft(err)", ""},
+	{"blame: a recipient's failure", blameBreaker, "blame == ofEffect, ", ""},
+	{"blame: a success ends the run", blameBreaker, "b.failures, b.refusals = 0, 0", ""},
+	{"blame: a run of refusals", blameBreaker, "b.refusals++; ", ""},
+	{"blame: a failed probe", blameBreaker, " && !probe", " && (probe || !probe)"},
+	{"blame: few wait alone", blameHolds, "len(h.byKey) >= most", "len(h.byKey) >= most+9"},
+	{"blame: a quota refuses nothing", blameMail, "class == 5 && !end.AboutSender()", "class == 5"},
+	{"blame: a sender for one recipient", blameMail, " && !deferral.Of(ctx).Again", " && (deferral.Of(ctx).Again || true)"},
+	{"blame: the queue remembers", blameQueue, ", again: t.putOff", ""},
+	{"blame: also while the provider is closed", blameQueue, "x.Looks = max(was.Looks, 1)", "x.Looks = 0"},
+	{"blame: pauses grow", blameQueue, "x.Looks = was.Looks + 1", "x.Looks = was.Looks"},
+	{"blame: a sweep tries once", blameQueue, " && !t.putOff", ""},
+	{"blame: a tried effect leaves its chunk", blameParks, " && w.blocked.Closed != nil:", " && false:"},
+}
