@@ -24,8 +24,8 @@ func (d *doctor) pooler(ctx context.Context, pool *pgxpool.Pool) {
 	label := text.Text{"pooler", "pooler"}
 	if got := transactionsAtOnce(ctx, pool, leastPooled); got < leastPooled {
 		d.warn(label, bilingual.Errorf(
-			"it gave %d connections at once, and a command may wait for ever with fewer than %d: raise its pool_size",
-			"ele deu %d conexões de uma vez, e um comando pode esperar sem fim com menos de %d: aumente o pool_size dele",
+			"it gave %d connections at once, and an import may stall with fewer than %d: raise its pool_size",
+			"ele deu %d conexões de uma vez, e uma importação pode travar com menos de %d: aumente o pool_size dele",
 			got, leastPooled))
 	} else {
 		d.check(label, nil, text.Text{"it gives %s connections at once", "ele dá %s conexões de uma vez"}, got)

@@ -8,6 +8,7 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"syscall"
+	"time"
 	_ "time/tzdata" // zone data for hosts without it, such as scratch containers
 
 	"reprise.dev/reprise/batch/replay"
@@ -53,6 +54,7 @@ func run(handlers []replay.Handler) int {
 	if err == nil {
 		return exitDone
 	}
+	defer a.awaitCancels()
 	err = interruption(ctx, err)
 	code := exitCode(err)
 	var quiet silent
@@ -60,4 +62,18 @@ func run(handlers []replay.Handler) int {
 		fmt.Fprintln(stderr(), "reprise: "+a.printer().Lines(schema.Explain(err)))
 	}
 	return code
+}
+
+// awaitCancels gives the requests that cancel statements a moment to be answered. PgBouncer 1.18 crashes if the sender
+// of one is gone before that.
+func (a *app) awaitCancels() {
+	if a.pool == nil || !schema.BehindPooler(a.pool) {
+		return
+	}
+	closed := make(chan struct{})
+	go func() { a.pool.Close(); close(closed) }()
+	select {
+	case <-closed:
+	case <-time.After(2 * time.Second):
+	}
 }

@@ -210,7 +210,7 @@ func newReviewShow(a *app) *cobra.Command {
 				out.fact(text.Text{"event", "evento"}, asIs, message.Of(eventErr))
 			}
 			for _, o := range occurrences {
-				reason, detail, _ := strings.Cut(o.Text, ": ")
+				reason, detail, _ := strings.Cut(strings.TrimPrefix(o.Text, "not sent: "), ": ") // its kind says that
 				out.line(text.Text{"  %s  %s %s %s", "  %s  %s %s %s"}, o.At, message.Word(o.Kind),
 					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "), string(o.Answer))
 			}

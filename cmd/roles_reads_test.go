@@ -107,3 +107,21 @@ func TestStatus_Metrics_SayThatTheDatabaseIsAway(t *testing.T) {
 	s.url = "postgres://nobody@127.0.0.1:1/none?sslmode=disable"
 	s.answers("status --metrics", exitError, "reprise_scrape_failed 1 # HELP reprise_scrape_timestamp_seconds")
 }
+
+func TestRoles_GrantTheSequenceOfAStateTable(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, `[handlers.totals]
+events = ["pedido.pago"]
+program = '{state: {total: .payload.valorCentavos}}'
+state = {table = "totals", key = "k", version = "v", columns = {total = ""}}`)
+	s.exec(`create table totals (id bigserial, k text primary key, v bigint not null, total bigint)`)
+	prefix := dropRolesAfter(t, s.pool)
+	s.want(exitDone, "roles", "--apply", "--prefix", prefix)
+	s.archive(1)
+	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:1", "--apply", "--handler", "totals")
+	_, s.url = pgtest.Role(t, s.pool, `grant `+prefix+`runner to %s`)
+	s.want(exitDone, "replay", "run", "a")
+	if total := s.int(`select total from totals`); total != 1001 {
+		t.Error(total)
+	}
+}

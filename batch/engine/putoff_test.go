@@ -51,9 +51,33 @@ func TestP8_PutOff_Live_WaitsAlone(t *testing.T) {
 	wantOfLive(s.Bench, "keeps putting off effect A1:mail")
 	wantOfLive(s.Bench, "answered 503")
 	s.must(s.decide("A1:mail", 0, ledger.Discard))
-	s.Exec(`update efeito_espera set vez = now()`)
-	s.live(0)
+	s.live(0) // long before its next try
 	wantTotal(s.Bench, 2)
+}
+
+// With a single effect no call is turned away, and the status must still blame the provider.
+func TestP8_PutOff_ByAProviderThatFails(t *testing.T) {
+	s := puttingOff(t)
+	s.Config.BreakerAfter = 3
+	s.Provider.Close()
+	s.add("A1 mail")
+	s.follower().slices(s.Bench, `with due as (update efeito_espera set vez = now() where voltas < 2)
+		select exists (select from efeito_espera where voltas = 2)`)
+	s.Exec(`update efeito_espera set desde = desde - interval '6 minutes'`)
+	wantOfLive(s.Bench, "failed 3 times in a row; last answer: ")
+}
+
+func TestPutOff_Discarded_FollowersAreNotMissing(t *testing.T) {
+	s := puttingOff(t)
+	s.rule("sms", func(r *replay.Rule) { r.After = "mail" })
+	s.rule("pay", func(r *replay.Rule) { r.After = "sms" })
+	s.add("A1 mail sms pay")
+	s.follower().slices(s.Bench, `select count(*) = 3 from efeito_espera`)
+	s.must(s.decide("A1:mail", 2, ledger.Discard))
+	s.live(0)
+	if c := must(s.Verify(s.Handlers[replay.Original], replay.Scope{})).Comparison; c.Differences.Missing != 0 || c.Omitted.Suppressed != 2 {
+		t.Errorf("%+v", c)
+	}
 }
 
 // More effects than the breaker counts are put off, and each process forgets what the one before knew.

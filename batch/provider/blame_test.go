@@ -45,7 +45,7 @@ func keyed(key string) ledger.Attempt {
 	return a
 }
 
-// An effect that has failed may take the probe, but only another one can keep the breaker open.
+// An effect that has failed may take the probe, but only other ones can keep the breaker open.
 func TestP8_Breaker_ProbesWithAnotherEffect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := Config{BreakerAfter: 2, BreakerWait: time.Minute, NotSentStatuses: []int{429}}
@@ -63,9 +63,14 @@ func TestP8_Breaker_ProbesWithAnotherEffect(t *testing.T) {
 		time.Sleep(time.Minute + time.Second)
 		send("a")
 		send("c")
-		wantClosedFor(t, p, "failed 3 times")
+		send("d")
+		wantClosedFor(t, p, "failed 4 times")
 		time.Sleep(time.Minute + time.Second)
 		send("c")
+		send("e")
+		if p.Trouble() == nil {
+			t.Error("the provider counts as well before a success")
+		}
 		send("good")
 		defer mustAcquire(t, p)()
 		wantOpen(t, p) // two at once
@@ -123,6 +128,8 @@ func TestP8_SMTP_Blame(t *testing.T) {
 		"typo":  {"not sent", 0, ""},
 		"full":  {"not sent", 0, ""},
 		"plain": {"not sent", 0, ""},
+		"grey":  {"not sent", 0, ""},
+		"dns":   {"not sent", 0, ""},
 		"gone":  {"refused", 0, ""},
 		"echo":  {"refused", 0, ""},
 		"disk":  {"not sent", 3, "452 4.3.1 Insufficient system storage"},
@@ -153,6 +160,13 @@ func TestP8_SMTP_Blame(t *testing.T) {
 			}
 		})
 	}
+	t.Run("a login that fails again", func(t *testing.T) {
+		c := usual
+		c.User = "other"
+		p := open(t, c)
+		_, _ = p.Call(deferral.With(t.Context(), deferral.Try{Again: true}), "mail", mailAttempt("take"))
+		wantClosedFor(t, p, "535")
+	})
 	t.Run("a sender that is refused for one recipient", func(t *testing.T) {
 		c := usual
 		c.Request = `.content + {to: "helo@example.com"}`

@@ -25,6 +25,7 @@ type breaker struct {
 	counted  map[string]bool // keys of the effects that have failed since the last success
 	failures int             // since the last success or refusal
 	refusals int             // since the last success
+	probes   int             // that were put off since it opened
 	why      message.Message // it opened
 	words    message.Message // of the last failure that counted
 }
@@ -77,7 +78,7 @@ func (b *breaker) weigh(key string, again, probe bool, err error) error {
 	defer b.mu.Unlock()
 	if err == nil {
 		clear(b.counted)
-		b.failures, b.refusals = 0, 0
+		b.failures, b.refusals, b.probes = 0, 0, 0
 		return nil
 	}
 	blame := blameOf(err)
@@ -94,13 +95,24 @@ func (b *breaker) weigh(key string, again, probe bool, err error) error {
 		b.why = message.ShutOut()
 	default:
 		b.counted[key] = true
-		if b.failures++; b.failures < b.BreakerAfter && !probe {
+		b.failures++
+		if !b.enough(probe, blame == ofEither && !mayHaveLeft(err)) {
 			return errNoWeight
 		}
 		b.why = message.Failing(b.failures)
 	}
-	b.words = wordsOf(err)
+	b.words, b.probes = wordsOf(err), 0
 	return errTrips
+}
+
+// enough reports whether a failure opens the breaker. A probe that is put off costs nothing, and may have met one more
+// of a run of bad effects, so others follow it.
+func (b *breaker) enough(probe, putOff bool) bool {
+	if probe && putOff {
+		b.probes++
+		return b.probes >= b.BreakerAfter
+	}
+	return probe || b.failures >= b.BreakerAfter
 }
 
 // closed returns the reason why no call may start.
@@ -117,6 +129,14 @@ func (b *breaker) closed(until time.Time, probing bool) *replay.ClosedError {
 // failing returns a [*replay.ClosedError] while the breaker is open.
 func (b *breaker) failing() error {
 	if b.circuit.State() != gobreaker.StateOpen {
+		return nil
+	}
+	return b.closed(*b.opensAt.Load(), false)
+}
+
+// trouble returns why the breaker has opened, until a call has succeeded; else nil.
+func (b *breaker) trouble() *replay.ClosedError {
+	if b.circuit.State() == gobreaker.StateClosed {
 		return nil
 	}
 	return b.closed(*b.opensAt.Load(), false)

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
 )
 
@@ -47,6 +48,9 @@ var _ send.Provider = (*Provider)(nil)
 func (p *Provider) Acquire(ctx context.Context, holder string) (release func(), err error) {
 	return p.limits.acquire(ctx, holder)
 }
+
+// Trouble returns why the circuit breaker has opened, also while single calls test the provider; nil if it is closed.
+func (p *Provider) Trouble() *replay.ClosedError { return p.limits.breaker.trouble() }
 
 // Close ends the connections and processes that no call is using.
 func (p *Provider) Close() { p.transport.close() }

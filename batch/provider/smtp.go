@@ -123,11 +123,11 @@ func (r *relay) send(ctx context.Context, _ ledger.Attempt, q request) (_ json.R
 	return nil, &ledger.AmbiguousError{Reason: silence(ctx, ReasonDropped), Err: err}
 }
 
-// mailBlame judges a mail that was not sent. Only its first try pauses the provider at once: a server may refuse the
-// sender for one recipient alone.
+// mailBlame judges a mail that was not sent. Once a recipient is named, only its first try pauses the provider at once:
+// a server may refuse the sender for one recipient alone.
 func mailBlame(ctx context.Context, end mailer.Result) blame {
 	switch {
-	case end.AboutSender() && !deferral.Of(ctx).Again:
+	case end.AboutSender() && (end.Stage == mailer.Session || !deferral.Of(ctx).Again):
 		return ofAccount
 	case end.AboutRecipient():
 		return ofEffect

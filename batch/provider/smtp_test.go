@@ -123,6 +123,8 @@ var rcptReplies = map[string]string{
 	"typo@example.com":  "450 4.1.2 <typo@example.com>: Recipient address rejected: Domain not found",
 	"full@example.com":  "452 4.2.2 The recipient's inbox is out of storage space",
 	"plain@example.com": "450 mailbox busy",
+	"grey@example.com":  "451 4.7.1 <grey@example.com>: Recipient address rejected: Greylisted",
+	"dns@example.com":   "450 4.4.3 Temporary DNS failure",
 	"disk@example.com":  "452 4.3.1 Insufficient system storage",
 	"helo@example.com":  "504 5.5.2 <box>: Helo command rejected: need fully-qualified hostname",
 	"gmail@example.com": "550 5.4.5 Daily user sending limit exceeded",

@@ -91,6 +91,11 @@ const lastWordsSQL = `
 // keptWaiting describes an effect that its provider puts off again and again. A replay that has nothing else to do
 // gives up, as with a provider that fails.
 func (s *Sender) keptWaiting(ctx context.Context, provider, key string) (*Blocked, error) {
+	if p, ok := s.Providers[provider].(interface{ Trouble() *replay.ClosedError }); ok {
+		if closed := p.Trouble(); closed != nil { // nobody should discard an effect for its provider's fault
+			return &Blocked{Why: message.Provider(provider, closed.Why), Closed: closed}, nil
+		}
+	}
 	var said string
 	if err := s.Pool.QueryRow(ctx, lastWordsSQL, key).Scan(&said); err != nil {
 		return nil, fmt.Errorf("why effect %s was not sent: %w", key, err)

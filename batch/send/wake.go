@@ -48,12 +48,16 @@ var behindOthers = []string{string(message.AwaitsEarlier), string(message.Awaits
 const (
 	inLane = ` from efeito_espera where particao = $2 and fila = l.fila and execucao_id = $1`
 	// A look that is due in more than ten minutes was planned while the clock was ahead. Each lane of $5 that is not
-	// empty adds a row with its name, because wakeSQL takes long to plan.
+	// empty adds a row with its name, because wakeSQL takes long to plan. An effect that was put off is also due once a
+	// reviewer or a sweep has settled it.
 	dueSQL = `
 		select w.posicao as position, '' as reason from unnest($3::text[]) l(fila), lateral (
 			(select posicao` + inLane + ` and vez <= now() order by vez, posicao limit $4)
 			union all
-			(select posicao` + inLane + ` and vez > now() + interval '10 minutes' order by vez limit $4)) w
+			(select posicao` + inLane + ` and vez > now() + interval '10 minutes' order by vez limit $4)
+			union all
+			select posicao from (select posicao, chave` + inLane + ` and l.fila = 'nao-enviado' order by vez limit $4) x
+			where (select estado from efeito_aplicado where chave = x.chave) <> 'reservado') w
 		union all
 		select 0, l.fila from unnest($5::text[]) l(fila), lateral (select` + inLane + ` order by vez limit 1) w`
 	headsSQL = `

@@ -88,6 +88,9 @@ func (r Role) write(b *strings.Builder, place Place, prefix string) {
 				}
 				share("usage", "schema", table.Schema)
 				share(privileges, "table", table.Name)
+				if strings.Contains(privileges, "insert") {
+					say("%s", block(fmt.Sprintf(grantSequencesSQL, literal(table.Name), literal(name))))
+				}
 			}
 		}
 	}
@@ -117,8 +120,22 @@ const revokeSQL = `declare home regnamespace := %[1]s; queue regnamespace := %[2
     loop execute concat('revoke all on ', object, ' from ', %[3]s); end loop;
 end`
 
-// grantReadSQL lets a role read a team's table, where the connected role may allow that. A grant of single columns stays
-// as narrow as it is. The arguments: schema, table and role as texts, and then as names.
+// grantSequencesSQL lets a role use the sequences from which a table's defaults take numbers. The arguments: the table,
+// the role.
+const grantSequencesSQL = `declare numbers regclass; begin
+    for numbers in select distinct s.seqrelid from pg_attrdef a
+        join pg_depend d on d.classid = 'pg_attrdef'::regclass and d.objid = a.oid and d.refclassid = 'pg_class'::regclass
+        join pg_sequence s on s.seqrelid = d.refobjid
+        where a.adrelid = %s::regclass
+    loop
+        if has_sequence_privilege(numbers, 'usage with grant option') then
+            execute concat('grant usage on sequence ', numbers, ' to ', %s);
+        end if;
+    end loop;
+end`
+
+// grantReadSQL lets a role read a team's table, where the connected role may allow that. A grant of single columns
+// stays as narrow as it is. The arguments: schema, table and role as texts, and then as names.
 const grantReadSQL = `begin
     if has_schema_privilege((parse_ident(%[1]s))[1], 'usage with grant option') then grant usage on schema %[4]s to %[6]s; end if;
     if has_table_privilege(%[2]s, 'select with grant option') and not has_any_column_privilege(%[3]s, %[2]s, 'select')

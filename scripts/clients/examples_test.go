@@ -66,6 +66,7 @@ func TestP1_Manual_Examples(t *testing.T) {
 			requests          int32
 		}{
 			{"/mail", "concluido object", "", 1},
+			{"/empty", "concluido object", "", 1},
 			{"/moved", "incerto object", "redirect|301", 1},
 			{"/lost", "incerto object", "(?i)closed|no bytes|EOF", 1},
 			{"/closed", "reservado object unsent", "(?i)refused|ConnectException", 0},
@@ -80,6 +81,8 @@ func TestP1_Manual_Examples(t *testing.T) {
 					switch r.URL.Path {
 					case "/moved":
 						http.Redirect(w, r, "/mail", http.StatusMovedPermanently)
+					case "/empty":
+						w.WriteHeader(http.StatusNoContent)
 					case "/lost":
 						panic(http.ErrAbortHandler)
 					default:

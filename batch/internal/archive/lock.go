@@ -33,6 +33,10 @@ func Hold(ctx context.Context, pool *pgxpool.Pool) (release func(), err error) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 		defer cancel()
 		_ = conn.Close(ctx)
+		select { // an interrupted ping is cancelled, and PgBouncer 1.18 crashes if the process ends meanwhile
+		case <-conn.PgConn().CleanupDone():
+		case <-ctx.Done():
+		}
 	}
 	_, err = conn.Begin(ctx)
 	if err == nil {

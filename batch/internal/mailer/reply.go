@@ -1,6 +1,9 @@
 package mailer
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // Stage is how far a mail came.
 type Stage int
@@ -23,16 +26,18 @@ type Result struct {
 var (
 	// Servers may keep their verdict on a sender until a recipient is named, as Postfix does, or until the final dot.
 	// The codes are those of RFC 3463 and RFC 4954 for a sender's address and login, and Gmail's for the daily limit.
-	// The words are those of Postfix, and of Microsoft 365 for its limits.
+	// The words are those of Postfix and Exim, and of Microsoft 365 for its limits.
 	senderCode  = regexp.MustCompile(`^([45]\.1\.[78]|[45]\.7\.[89]|5\.4\.5)\b`)
 	senderWords = regexp.MustCompile(
-		`: (Helo command|Client host|Sender address) rejected: |SubmissionQuotaExceededException`)
+		`: (Helo command|Client host|Sender address) rejected: |Sender verify failed|SubmissionQuotaExceededException`)
 	// A reply may repeat the address, whose text a recipient chooses.
 	repeated = regexp.MustCompile(`(?s)<.*>`)
 	// The classes of addresses and mailboxes.
 	recipientCode = regexp.MustCompile(`^4\.[12]\.\d`)
-	enhancedCode  = regexp.MustCompile(`^\d\.\d+\.\d`)
 )
+
+// systemCode begins the enhanced codes about the server itself.
+const systemCode = "4.3."
 
 // Replies whose numbers say more than their class.
 const (
@@ -52,8 +57,11 @@ func (r Result) AboutSender() bool {
 
 // AboutRecipient reports whether the server puts a mail off because of a recipient's address or mailbox.
 func (r Result) AboutRecipient() bool {
-	return r.Stage == Recipients && r.Code/100 == 4 && !r.AboutSender() &&
-		(recipientCode.MatchString(r.Reply) || r.Code == mailboxBusy && !enhancedCode.MatchString(r.Reply))
+	if r.Stage == Session || r.Code/100 != 4 || r.AboutSender() || strings.HasPrefix(r.Reply, systemCode) {
+		return false
+	}
+	return recipientCode.MatchString(r.Reply) ||
+		r.Stage == Recipients && (r.Code == mailboxBusy || strings.Contains(r.Reply, ": Recipient address rejected: "))
 }
 
 // LoginRefused reports whether the server has rejected the password or the token.

@@ -64,6 +64,12 @@ func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection
 		return err
 	}
 	var open []wanted
+	discarded := map[string]bool{}
+	for key, entry := range rec.entries {
+		if entry.Result == ledger.Discarded {
+			discarded[key] = true
+		}
+	}
 	at := map[string]*projection.Event{}
 	for i := range chunk {
 		e := &chunk[i]
@@ -86,6 +92,9 @@ func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection
 			}
 			if found && entry.State != ledger.Reserved {
 				p.judgeSettled(wanted{e, w, found}, entry, rec, rule)
+			} else if !found && len(discarded) > 0 && p.followsAny(e, w, discarded) {
+				count.Missing++
+				p.Omitted.Suppressed++
 			} else {
 				open = append(open, wanted{e, w, found})
 			}
@@ -97,6 +106,21 @@ func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection
 		}
 	}
 	return p.judgeOpen(ctx, tx, open)
+}
+
+// followsAny reports whether an effect comes after one of some others in its chain: after the one with its own part, or
+// else after all of that kind.
+func (p *part) followsAny(e *projection.Event, w replay.Wanted, keys map[string]bool) bool {
+	rule, _ := replay.RuleOf(p.Rules, w.Kind)
+	leaders := slices.DeleteFunc(slices.Clone(e.Effects), func(l replay.Wanted) bool {
+		return replay.StoredKind(p.Rules, l.Kind) != rule.After
+	})
+	if i := slices.IndexFunc(leaders, func(l replay.Wanted) bool { return l.Part == w.Part }); i >= 0 {
+		leaders = leaders[i : i+1]
+	}
+	return slices.ContainsFunc(leaders, func(l replay.Wanted) bool {
+		return keys[ledger.PartKey(e.ID, l.Kind, l.Part)] || p.followsAny(e, l, keys)
+	})
 }
 
 // known reports whether the handler has said what an event wants.

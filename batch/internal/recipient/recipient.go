@@ -146,8 +146,11 @@ func member(name string, contents []json.RawMessage) (value string, found bool) 
 	return "", false
 }
 
-// readOnlySQL stops functions that write, until the end of the batch, which is one transaction.
-const readOnlySQL = `select set_config('transaction_read_only', 'on', true)`
+// readOnlySQL stops functions that write, until the end of the batch, which is one transaction. Behind a pooler a batch
+// has the role's settings, so it sets the limits too.
+const readOnlySQL = `
+	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
+		set_config('statement_timeout', coalesce(nullif(current_setting('statement_timeout'), '0'), '30s'), true)`
 
 func (q Query) run(ctx context.Context, pool *pgxpool.Pool, args []any) (found []string, err error) {
 	var batch pgx.Batch
