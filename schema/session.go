@@ -138,6 +138,11 @@ func (s *sessions) prepare(ctx context.Context, conn *pgx.Conn) error {
 	once := withoutPreparing(conn)
 	var different string
 	if err := conn.QueryRow(ctx, differentSQL, append(once, differentArgs()...)...).Scan(&different); err != nil {
+		if s.pooled && errors.Is(err, context.DeadlineExceeded) {
+			return explain(err,
+				"the pooler gave no connection to the server: is its pool_size used up?",
+				"o pooler não deu nenhuma conexão com o servidor: o pool_size dele se esgotou?")
+		}
 		return fmt.Errorf("look at the connection's settings: %w", err)
 	}
 	if err := sessionError(different); err != nil {

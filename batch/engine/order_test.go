@@ -76,6 +76,28 @@ func TestP19_Stopped_SendsNothingMore(t *testing.T) {
 	s.wantWaiting("")
 }
 
+// An apply waits for the answer to an effect, which it then has to correct.
+func TestP19_CorrectionOfAnEffectInFlight_HoldsItsKey(t *testing.T) {
+	s := newShop(t, true)
+	s.Rules["fix"] = s.Rules["pay"]
+	s.rule("pay", func(r *replay.Rule) { r.Correction = "fix" })
+	s.add("A1 pay")
+	s.Exec(`select efeito_reserva('A1', 'pay', '7')`)
+	id := s.queue(replay.Apply, 1, 1, 1)
+	ended := s.start(id)
+	s.Until(`select count(*) = 1 from efeito_espera`)
+	must(s.Store().Pause(t.Context(), id))
+	ended()
+	s.Exec(`select efeito_conclui(chave, dono::uuid) from efeito_aplicado`)
+	s.add("A2 pay")
+	s.live(1)
+	s.wantRequests("")
+	must(s.Store().Resume(t.Context(), id, nil))
+	s.Run(id)
+	s.live(0)
+	s.wantRequests("A1:fix~1 A2:pay")
+}
+
 func TestP19_Live(t *testing.T) {
 	s := newShop(t, true)
 	s.add("A1 pay~x", "B1 poison", "B2 pay", "C2 pay", "C1 pay", "D1 pay")

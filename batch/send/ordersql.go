@@ -50,7 +50,8 @@ const (
 	// holdOfEvent says why an event e holds later ones; no row: it does not. e.own are the keys that the caller sees
 	// to, if the event is in its chunk; a @blind caller leaves the corrections to applies. What another run has not
 	// moved for a minute is stuck, so that no replay waits for ever. maybe: only the handler can tell whether an effect
-	// is missing; corrects: or a correction.
+	// is missing; corrects: or a correction. An apply reads an event again that waits in its queue, and may then
+	// correct what has been sent meanwhile.
 	holdOfEvent = `
 		select * from (
 			select case d.id when @own::text then` + unreadHere + `when @live then` + unreadByLive + `
@@ -61,7 +62,9 @@ const (
 				then e.historico is not true and (d.unread @> e.posicao or e.posicao >= (
 					select de from ao_vivo_lacuna where execucao_id = @live and ate >= e.posicao order by ate limit 1))
 				else d.unread @> e.posicao and d.period @> e.ocorrido_em
-					and (e.tipo = any(d.types) and e.pedido_id = any(d.keys)) is not false end
+					and (e.tipo = any(d.types) and e.pedido_id = any(d.keys)) is not false
+					or d.id <> @own and (select true from efeito_espera
+						where execucao_id = d.id and posicao = e.posicao limit 1) end
 			union all
 			select case when d.id = @own then` + waitsHere + `else` + waitsElsewhere + `end, w.chave,
 				w.motivo = 'aguarda-decisao' or d.id <> @own and w.desde < now() - interval '1 minute', false, false

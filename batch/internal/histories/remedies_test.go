@@ -104,10 +104,10 @@ func (w *world) remedy(needs []status.Finding) (did bool) {
 		case status.LivePoison, status.LiveLag, status.Abandoned:
 			// Their details name a missing recipient, or an effect that is put off.
 			w.addressStep(step{})
+			w.look() // an earlier remedy may have settled it
 			for _, r := range w.rowsWhere(func(r row) bool { return r.State == "reservado" && w.putsOff(r.Key) }) {
 				w.decide(r, ledger.Discard)
 			}
-			w.look()
 		case status.Paused, status.Waits, status.Stalled, status.Replay:
 			if r := w.runs[f.Subject]; w.remedyReplay(f) {
 				first, last = min(first, r.first), max(last, r.last)

@@ -99,6 +99,11 @@ func (w *world) approve(simulation string, limit int) string {
 	id, of := w.newID("apply"), w.runs[simulation]
 	w.say("approve %s as %s, limit %d", simulation, id, limit)
 	_, err := w.storeOf("approver").ApproveLimited(w.ctx, simulation, id, &replay.Limits{Effects: int64(limit)})
+	if of.queued < w.acceptance.at && errors.Is(err, replay.ErrNotAllowed) {
+		// The simulation shows corrections that the acceptance has ruled out.
+		w.say("    refused: %v", err)
+		return ""
+	}
 	if !w.accepted(err) {
 		return ""
 	}
