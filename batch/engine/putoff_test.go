@@ -75,7 +75,8 @@ func TestPutOff_Discarded_FollowersAreNotMissing(t *testing.T) {
 	s.follower().slices(s.Bench, `select count(*) = 3 from efeito_espera`)
 	s.must(s.decide("A1:mail", 2, ledger.Discard))
 	s.live(0)
-	if c := must(s.Verify(s.Handlers[replay.Original], replay.Scope{})).Comparison; c.Differences.Missing != 0 || c.Omitted.Suppressed != 2 {
+	c := must(s.Verify(s.Handlers[replay.Original], replay.Scope{})).Comparison
+	if c.Differences.Missing != 0 || c.Omitted.Suppressed != 2 {
 		t.Errorf("%+v", c)
 	}
 }

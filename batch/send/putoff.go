@@ -93,6 +93,7 @@ const lastWordsSQL = `
 func (s *Sender) keptWaiting(ctx context.Context, provider, key string) (*Blocked, error) {
 	if p, ok := s.Providers[provider].(interface{ Trouble() *replay.ClosedError }); ok {
 		if closed := p.Trouble(); closed != nil { // nobody should discard an effect for its provider's fault
+			//nolint:nilerr // it is the reason for waiting
 			return &Blocked{Why: message.Provider(provider, closed.Why), Closed: closed}, nil
 		}
 	}
