@@ -116,6 +116,21 @@ func TestP8_PutOff_AcrossClosedHours(t *testing.T) {
 	s.follower().slices(s.Bench, `select count(*) = 2 from efeito_aplicado where estado = 'concluido'`)
 }
 
+func TestP8_PutOff_Replay_WaitsForTheHoursOfOthers(t *testing.T) {
+	s := puttingOff(t)
+	s.Engine.GiveUpAfter = time.Nanosecond
+	s.rule("sms", func(r *replay.Rule) { r.Provider = "q" })
+	s.closed.Store(true)
+	s.add("A1 mail", "B1 sms")
+	ended := s.start(s.queue(replay.Apply, 1, 2, 1))
+	s.Until(`with due as (update efeito_espera set vez = now() where motivo = 'nao-enviado')
+		select exists (select from efeito_espera where voltas > 4) or estado = 'parcial' from reprocessamento`)
+	s.closed.Store(false)
+	r := ended()
+	s.WantState(r, replay.Partial)
+	wantEffects(t, r, "sms", replay.EffectCounters{Applied: 1})
+}
+
 func TestP8_PutOff_Sweep_ClosesNoProvider(t *testing.T) {
 	s := puttingOff(t)
 	s.add("A1 mail", "B1 mail", "C1 mail", "D1 pay")

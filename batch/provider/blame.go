@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/batch/message"
@@ -61,6 +62,7 @@ func wordsOf(err error) message.Message {
 
 // quoting adds the beginning of an answer to an error.
 func quoting(err error, answer string) error {
+	answer = strings.TrimSpace(answer)
 	if answer == "" {
 		return err
 	}

@@ -201,15 +201,17 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 	return b, err
 }
 
+// soonest chooses among the reasons. A closed provider comes before an effect that is put off, so that a replay does
+// not give up for one effect while others wait for their hours.
 func (s *Sender) soonest(ctx context.Context, r *Run, heads []head) (*Blocked, error) {
-	var lasting *Blocked
+	var shut, putOff, behind *Blocked
 	for _, h := range heads {
 		c, closed := s.closureOf(r, h.Kind)
 		switch provider := r.Rules[h.Kind].Provider; {
 		case h.Reason == message.AwaitsEarlier || h.Reason == message.AwaitsPerson:
-			lasting = cmp.Or(lasting, &Blocked{Why: h.why(1), Follows: true, Stuck: h.Reason == message.AwaitsPerson})
+			behind = cmp.Or(behind, &Blocked{Why: h.why(1), Follows: true, Stuck: h.Reason == message.AwaitsPerson})
 		case closed && h.Reason != message.AwaitsAnswer:
-			lasting = cmp.Or(lasting, &c.Blocked)
+			shut = cmp.Or(shut, &c.Blocked)
 		case h.Reason == message.AwaitsProvider:
 			return &Blocked{Why: message.Provider(provider, message.Backlog())}, nil
 		case h.Reason == message.AwaitsDelivery && h.Looks >= failingLooks:
@@ -217,12 +219,12 @@ func (s *Sender) soonest(ctx context.Context, r *Run, heads []head) (*Blocked, e
 			if err != nil {
 				return nil, err
 			}
-			lasting = stuck
+			putOff = stuck
 		case h.Effects == counted:
 			return &Blocked{Why: message.AtLeast(h.why(counted))}, nil
 		default:
 			return &Blocked{Why: h.why(h.Effects)}, nil
 		}
 	}
-	return lasting, nil
+	return cmp.Or(shut, putOff, behind), nil
 }

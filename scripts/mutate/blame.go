@@ -6,11 +6,12 @@ const (
 	blameMail    = "../batch/provider/smtp.go"
 	blameQueue   = "../batch/send/putoff.go"
 	blameParks   = "../batch/send/queue.go"
+	blameOutlook = "../batch/send/wake.go"
 )
 
 var (
 	providerFiles = []string{blameBreaker, blameHolds, blameMail}
-	queueFiles    = []string{blameQueue, blameParks}
+	queueFiles    = []string{blameQueue, blameParks, blameOutlook}
 )
 
 // One effect's failures close no provider, and a provider's failures use up no effects.
@@ -29,5 +30,7 @@ var blame = []mutant{
 	{"blame: also while the provider is closed", blameQueue, "x.Looks = max(was.Looks, 1)", "x.Looks = 0"},
 	{"blame: pauses grow", blameQueue, "x.Looks = was.Looks + 1", "x.Looks = was.Looks"},
 	{"blame: a sweep tries once", blameQueue, " && !t.putOff", ""},
+	{"blame: others wait for their hours", blameOutlook, "cmp.Or(shut, putOff,", "cmp.Or(putOff, shut,"},
+	{"blame: a discard is noticed", blameOutlook, "x.chave) <> 'reservado'", "x.chave) = ''"},
 	{"blame: a tried effect leaves its chunk", blameParks, " && w.blocked.Closed != nil:", " && false:"},
 }
