@@ -84,6 +84,19 @@ func (r *Run) delay(x *waiter, was waiter) {
 // failingLooks is the number of further tries after which a run says that an effect is kept waiting.
 const failingLooks = 2
 
+// troubleOf reports a provider that fails for all, although no call has been turned away yet. Nobody should discard an
+// effect for its provider's fault.
+func (s *Sender) troubleOf(provider string) (c closure, fails bool) {
+	if p, ok := s.Providers[provider].(interface{ Trouble() *replay.ClosedError }); ok {
+		c.Closed = p.Trouble()
+	}
+	if c.Closed == nil {
+		return c, false
+	}
+	c.Why = message.Provider(provider, c.Closed.Why)
+	return c, true
+}
+
 const lastWordsSQL = `
 	select coalesce((select detalhe from efeito_ocorrencia where chave = $1 and tipo = 'nao-enviado'
 		order by id desc limit 1), '')`
@@ -91,12 +104,6 @@ const lastWordsSQL = `
 // keptWaiting describes an effect that its provider puts off again and again. A replay that has nothing else to do
 // gives up, as with a provider that fails.
 func (s *Sender) keptWaiting(ctx context.Context, provider, key string) (*Blocked, error) {
-	if p, ok := s.Providers[provider].(interface{ Trouble() *replay.ClosedError }); ok {
-		if closed := p.Trouble(); closed != nil { // nobody should discard an effect for its provider's fault
-			//nolint:nilerr // it is the reason for waiting
-			return &Blocked{Why: message.Provider(provider, closed.Why), Closed: closed}, nil
-		}
-	}
 	var said string
 	if err := s.Pool.QueryRow(ctx, lastWordsSQL, key).Scan(&said); err != nil {
 		return nil, fmt.Errorf("why effect %s was not sent: %w", key, err)

@@ -206,8 +206,12 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 func (s *Sender) soonest(ctx context.Context, r *Run, heads []head) (*Blocked, error) {
 	var shut, putOff, behind *Blocked
 	for _, h := range heads {
+		provider := r.Rules[h.Kind].Provider
 		c, closed := s.closureOf(r, h.Kind)
-		switch provider := r.Rules[h.Kind].Provider; {
+		if !closed && h.Reason == message.AwaitsDelivery {
+			c, closed = s.troubleOf(provider)
+		}
+		switch {
 		case h.Reason == message.AwaitsEarlier || h.Reason == message.AwaitsPerson:
 			behind = cmp.Or(behind, &Blocked{Why: h.why(1), Follows: true, Stuck: h.Reason == message.AwaitsPerson})
 		case closed && h.Reason != message.AwaitsAnswer:

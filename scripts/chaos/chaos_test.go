@@ -148,7 +148,7 @@ func TestHost_EveryLocalKey(t *testing.T) {
 		"pass_every",    // only status reads it
 		"give_up_after", // a replay must not end because things went wrong for long
 		"allow_http", "headers", "secret", "signing_keys", "token_url", "client_id", "client_secret", "scopes", "ca",
-		"token_params", "tls", "user", "password", "folder", "env",
+		"token_params", "tls", "user", "password", "auth", "helo", "folder", "env",
 		"client_certificate", "client_key", "proxy", // the provider here wants none
 		"request_file", "answer_file", // names of files
 		"formerly", // part of the provider's name
