@@ -85,7 +85,8 @@ func (b *breaker) weigh(key string, again, probe bool, err error) error {
 	switch {
 	case errors.As(err, new(*ledger.RefusedError)) && !mayHaveLeft(err):
 		b.failures = 0
-		if b.refusals++; b.refusals/refusalsPerFailure < b.BreakerAfter {
+		b.refusals++
+		if b.refusals/refusalsPerFailure < b.BreakerAfter {
 			return nil
 		}
 		b.why = message.Refusing(b.refusals)

@@ -95,7 +95,8 @@ func (r *relay) send(ctx context.Context, _ ledger.Attempt, q request) (_ json.R
 	server.Certificates.NextProtos = nil
 	var authorized string
 	if r.tokens != nil {
-		if authorized, err = r.tokens.now(ctx); err != nil {
+		authorized, err = r.tokens.now(ctx)
+		if err != nil {
 			return nil, ledger.NotSent(err)
 		}
 		_, server.Token, _ = strings.Cut(authorized, " ")

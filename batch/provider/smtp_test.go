@@ -54,7 +54,8 @@ func (f loginFunc) Next(response []byte) ([]byte, bool, error) { return nil, tru
 func (s *mailSession) Auth(mechanism string) (sasl.Server, error) {
 	if mechanism != sasl.Plain {
 		return loginFunc(func(response []byte) error {
-			if s.known = string(response) == "user=shop\x01auth=Bearer token-2\x01\x01"; !s.known {
+			s.known = string(response) == "user=shop\x01auth=Bearer token-2\x01\x01"
+			if !s.known {
 				return &smtp.SMTPError{Code: 535, Message: mechanism + " failed: " + strings.Trim(string(response), "\x01")}
 			}
 			return nil

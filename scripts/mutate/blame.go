@@ -20,7 +20,7 @@ var blame = []mutant{
 	{"blame: also in another process", blameBreaker, " || again && !mayHaveLeft(err)", ""},
 	{"blame: a recipient's failure", blameBreaker, "blame == ofEffect, ", ""},
 	{"blame: a success ends the run", blameBreaker, "b.failures, b.refusals, b.probes = 0, 0, 0", ""},
-	{"blame: a run of refusals", blameBreaker, "b.refusals++; ", ""},
+	{"blame: a run of refusals", blameBreaker, "b.refusals++", ""},
 	{"blame: a failed probe", blameBreaker, "return probe || ", "return "},
 	{"blame: probes that are put off", blameBreaker, "if probe && putOff {", "if probe && putOff && false {"},
 	{"blame: few wait alone", blameHolds, "len(h.byKey) >= most", "len(h.byKey) >= most+9"},

@@ -37,7 +37,8 @@ var mailbox = regexp.MustCompile(`("[^"]*"|[^\s<>"]+)@`)
 func Words(said message.Message) message.Message {
 	text := said.String()
 	short := mailbox.ReplaceAllLiteralString(strings.Join(strings.Fields(text), " "), "…@")
-	if short = canonical.Shorten(short, LongestWords); short == text {
+	short = canonical.Shorten(short, LongestWords)
+	if short == text {
 		return said // it keeps its translation
 	}
 	return message.Text(short)

@@ -53,7 +53,8 @@ var bracketed = regexp.MustCompile(`([^<]*)(<[!-;=?-~]*>|<|$)`)
 // headerValue returns the value of a further header. In those with a syntax of their own, such as List-Id, programs
 // read what stands in angle brackets, so that is never encoded.
 func headerValue(name, text string) string {
-	if text = oneLine(text); strings.HasPrefix(strings.ToUpper(name), "X-") || staysText(text) {
+	text = oneLine(text)
+	if strings.HasPrefix(strings.ToUpper(name), "X-") || staysText(text) {
 		return unstructured(text)
 	}
 	var parts []string
