@@ -141,6 +141,21 @@ func TestP8_PutOff_Sweep_ClosesNoProvider(t *testing.T) {
 	s.wantRequests("A1:mail B1:mail C1:mail D1:pay")
 }
 
+// A reviewer's resend has no queue, and counts for the breaker only once all the same.
+func TestP8_PutOff_Resend_ClosesNoProvider(t *testing.T) {
+	s := puttingOff(t)
+	s.Config.Concurrency = 1
+	s.add("A1 mail", "B1 mail", "C1 pay")
+	s.Exec(`select efeito_falha(chave, dono, 'recusado') from evento_arquivado e, efeito_reserva(e.id, e.payload #>> '{}', '0')`)
+	for _, key := range []string{"A1:mail", "B1:mail", "C1:pay"} {
+		s.must(s.decide(key, 0, ledger.Resend))
+	}
+	must(s.host().Resend(t.Context(), "A1:mail"))
+	must(s.host().Resend(t.Context(), "B1:mail"))
+	s.Sweep()
+	s.wantRequests(strings.Repeat("A1:mail ", 4) + strings.Repeat("B1:mail ", 4) + "C1:pay")
+}
+
 func TestP8_Refusals_PauseTheProvider(t *testing.T) {
 	s := newShop(t, false)
 	s.Config.BreakerAfter, s.Config.BreakerWait, s.Config.Concurrency = 2, time.Hour, 1

@@ -31,11 +31,14 @@ type whereabouts struct {
 	Position *int64 // nil: its event is not in the archive
 	Type     string
 	Stopped  string // see efeito_detido
+	PutOff   bool   // its last try was not sent
 }
 
 const whereaboutsSQL = `
 	select e.posicao as position, coalesce(e.tipo, '') as type,
-		coalesce(case when u.execucao <> 'ao-vivo' then efeito_detido(u.execucao, u.chave) end, '') as stopped
+		coalesce(case when u.execucao <> 'ao-vivo' then efeito_detido(u.execucao, u.chave) end, '') as stopped,
+		(select tipo = 'nao-enviado' from efeito_ocorrencia where chave = u.chave order by id desc limit 1)
+			is true as put_off
 	from unnest($1::text[], $2::text[], $3::text[]) with ordinality u(chave, evento, execucao, n)
 		left join lateral (select posicao, tipo from evento_arquivado where id = u.evento offset 0) e on true
 	order by u.n`
@@ -271,7 +274,7 @@ func (s *Sender) takeUp(ctx context.Context, from origin, rows []leftover) (*wor
 			p.Effects = append(slices.Clip(p.Effects), replay.Wanted{Kind: l.Kind, Part: l.Part, Content: l.Content})
 		}
 		x := waiter{Position: p.Position, Key: l.Key, Kind: l.Kind}
-		if l.Content == nil && !l.Resend { // only a request that was not sent leaves such a row
+		if l.PutOff {
 			x.Reason = message.AwaitsDelivery
 		}
 		left[l.Key], before = l, append(before, x)

@@ -63,10 +63,7 @@ func collect[T any](ctx context.Context, pool db.Beginner, sql string, args ...a
 	return rows, err
 }
 
-// byIndexSQL also turns JIT off, because a plan that has a disabled scan looks costly enough to be compiled.
-const byIndexSQL = `
-	select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
-		set_config('jit', 'off', true)`
+const byIndexSQL = `select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)`
 
 // orderArgs adds the arguments that all statements about order take: the handler's kinds of effect, types and names, its
 // live checkpoint, and the checkpoint of the run that asks.
