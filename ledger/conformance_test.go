@@ -226,7 +226,8 @@ func (m *machine) undo(rt *rapid.T) {
 }
 
 func (m *machine) withdraw(rt *rapid.T) {
-	if r := m.row; r.state == reserved && r.left && r.free && !r.resend && !r.stale {
+	// A row that its consumer has deleted is stale at once, but the lease of a recent attempt still runs.
+	if r := m.row; r.state == reserved && r.left && r.free && !r.resend && (!r.stale || r.recent) {
 		rt.Skip("that depends on who may retry it")
 	}
 	m.exec(rt, `select efeito_retira('', array[$1], '{retirado-indesejado}')`, m.key())

@@ -27,9 +27,9 @@ import (
 	"reprise.dev/reprise/schema/pgtest"
 )
 
-// TestMain lets REPRISE_RAPID_CHECKS say how many random sequences each property is tried with.
+// TestMain lets RAPID_CHECKS say how many random sequences each property is tried with.
 func TestMain(m *testing.M) {
-	if err := flag.Set("rapid.checks", cmp.Or(os.Getenv("REPRISE_RAPID_CHECKS"), "30")); err != nil {
+	if err := flag.Set("rapid.checks", cmp.Or(os.Getenv("RAPID_CHECKS"), "30")); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}

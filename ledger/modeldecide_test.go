@@ -39,7 +39,7 @@ func (r *modelRow) decide(v verdict, seen bool, without guard) bool {
 	return true
 }
 
-// undo takes the newest decision back.
+// undo takes the newest decision back. The owner stays: a refusal that is restored is still that of its last attempt.
 func (r *modelRow) undo(without guard) bool {
 	switch {
 	case r.state == reserved && (r.free || without == undoOnlyWhatIsGivenBack) &&
@@ -48,7 +48,7 @@ func (r *modelRow) undo(without guard) bool {
 	default:
 		return false
 	}
-	r.state, r.owner, r.free, r.resend, r.settled, r.stale = doubtful, 0, false, false, false, false
+	r.state, r.free, r.resend, r.settled, r.stale = doubtful, false, false, false, false
 	r.quarantine = r.recent
 	if r.reopened {
 		r.state, r.refused, r.attempts, r.left, r.quarantine, r.reopened = done, true, 1, true, false, false

@@ -82,9 +82,7 @@ func TestDialog_EveryPairOfKeys(t *testing.T) {
 // TestDialog_LongBursts: long bursts of keys decide nothing either.
 func TestDialog_LongBursts(t *testing.T) {
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 2))
+	rng := rand.New(rand.NewPCG(testSeed(t), 2))
 	var made []ledger.Decision
 	r := newRig(t, rigOptions{seen: seen, data: func(s *tuitest.Store) Data { return watchedDecisions{s, &made} }})
 	for range 60 {

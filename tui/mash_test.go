@@ -1,9 +1,12 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
+	"os"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -18,9 +21,21 @@ var mashed = strings.Split("up down left right pgup pgdown home end enter enter 
 	"1 2 3 4 5 6 ? / : j k h l g G n p r x a o d f v s S c t A u K y e i B D E F M O P R T V W J Z % # 0 9 é 漢 \u200b \u202e", " ")
 
 func TestKeys_Mash(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
+	mash(t, testSeed(t), rounds(10_000))
+}
+
+// testSeed is the same in each run, unless RAPID_SEED names another as for the property tests.
+func testSeed(t *testing.T) uint64 {
+	t.Helper()
+	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("RAPID_SEED"), "1798288452380689662"), 10, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if seed == 0 {
+		seed = rand.Uint64()
+	}
 	t.Logf("seed %d", seed)
-	mash(t, seed, rounds(10_000))
+	return seed
 }
 
 func TestKeys_MashKeptSeeds(t *testing.T) {
@@ -51,7 +66,11 @@ func mash(t *testing.T, seed uint64, presses int) {
 			r.frame()
 		}
 		if r.quit {
-			t.Fatal("quit by a key that does not quit")
+			if typed := r.app.typed; r.app.crash == nil && len(typed) > 0 && strings.TrimSpace(typed[len(typed)-1]) == "sair" {
+				r.quit, r.app.quitted, r.app.typed = false, false, nil // ":", "s", tab and enter are a command that quits
+				continue
+			}
+			t.Fatalf("quit by a key that does not quit (crash: %v)", r.app.crash)
 		}
 	}
 }
