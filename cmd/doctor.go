@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/setup"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
@@ -121,6 +124,9 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	d.check(text.Text{"state", "estado"}, a.checkState(ctx), text.Text{
 		"the tables of all handlers are as they need them", "as tabelas de todos os manipuladores estão como eles precisam",
 	})
+	for _, slow := range a.unindexedChildren(ctx) {
+		d.warn(text.Text{"state", "estado"}, slow)
+	}
 	if a.config != nil && schema.Check(ctx, pool) == nil { // otherwise reported above
 		d.environment(ctx, a, pool)
 		d.recipients(ctx, a.config, pool)
@@ -178,6 +184,23 @@ func (a *app) checkState(ctx context.Context) error {
 		err = errors.Join(err, t.CheckSnapshot(name))
 	}
 	return err
+}
+
+// unindexedChildren returns a warning for each child table that is read whole for each parent.
+func (a *app) unindexedChildren(ctx context.Context) (warnings []error) {
+	store, err := a.store(ctx)
+	if err != nil {
+		return nil // [app.checkState] has said so
+	}
+	all, _ := store.Tables(ctx)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		for _, child := range all[name].Children {
+			if !child.Key.Indexed {
+				warnings = append(warnings, setup.Unindexed(child.Name, child.Key.Quoted))
+			}
+		}
+	}
+	return warnings
 }
 
 // environment compares the names; without a name, a copy of the database cannot be detected.

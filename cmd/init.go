@@ -29,11 +29,14 @@ import (
 // initializer collects a first configuration from flags, answers and the database.
 type initializer struct {
 	*app
-	out      sheet
-	choice   setup.Choice
-	plan     setup.Plan
-	path     string
-	upToDate bool // the database needs no migration
+	out               sheet
+	choice            setup.Choice
+	plan              setup.Plan
+	path              string
+	columns, children []string // as the flags have them
+	state             string
+	events            *pgxpool.Pool // the database that has them
+	upToDate          bool          // the database needs no migration
 }
 
 func newInit(a *app) *cobra.Command {
@@ -41,14 +44,16 @@ func newInit(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Look at a database, and write a first configuration for its events",
-		Long: "Finds an outbox, an event store or an archive, and writes a short configuration: the source, a handler " +
-			"skeleton for the types of its newest events, suppressed effects, and a nightly check. Then it prints the " +
-			"next commands and the line for cron. On a terminal it asks for what the flags leave open.\n\n" +
+		Long: "Finds an outbox, an event store or an archive, works out its columns, and writes a short configuration: " +
+			"the source with its mapping, a handler skeleton for the types of its newest events, suppressed effects, and " +
+			"a nightly check. With --state it describes your state table too. Then it shows one event as a handler will " +
+			"get it, and prints the next commands. On a terminal it asks for what the flags leave open.\n\n" +
 			"It only reads the database, and overwrites no file. It writes to --config or $REPRISE_CONFIG, else for " +
 			"root to /etc/reprise/reprise.toml, else to ~/.config/reprise/config.toml. The URL goes into " +
 			"credentials/database beside it.",
-		Example: "  reprise init\n  reprise init --database postgres://shop@localhost/shop --table outbox --zone UTC",
-		Args:    cobra.NoArgs,
+		Example: "  reprise init\n  reprise init --database postgres://shop@localhost/shop --table outbox --zone UTC\n" +
+			"  reprise init --state orders --column key=order_id",
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.config = new(config.Default()) // the file is yet to be written
 			n.out = a.sheet(cmd)
@@ -59,7 +64,12 @@ func newInit(a *app) *cobra.Command {
 	f.StringVar(&n.choice.Table, "table", "", "`table` or view with the events (default: the only one that is recognised)")
 	f.StringVar(&n.choice.Cursor, "cursor", "",
 		"`column` that grows with each row (default: a serial number, else a time)")
-	f.StringVar(&n.choice.Mapping, "mapping", "", "`file` that maps the columns of an unknown --table")
+	f.StringVar(&n.choice.Mapping, "mapping", "", "`file` that maps the columns of --table (default: worked out)")
+	f.StringArrayVar(&n.columns, "column", nil,
+		"`PART=COLUMN`: where events have their id, type, key, version, payload or time; may be repeated")
+	f.StringVar(&n.state, "state", "", "`table` with a row for each key, which the handler is to check and repair")
+	f.StringArrayVar(&n.children, "child", nil,
+		"`table` whose rows belong to one of --state; may be repeated (default: those called lines or items)")
 	f.StringVar(&n.plan.Source, "source-url", "",
 		"`URL` of another database that has the events; with a password, as env:NAME or file:PATH")
 	f.StringVar(&n.plan.Zone, "zone", "", "time `zone` in which days begin (default: this machine's)")
@@ -70,7 +80,13 @@ func (n *initializer) run(ctx context.Context) error {
 	if err := errors.Join(n.readFlags(), n.findPath()); err != nil {
 		return usageError{err}
 	}
-	for _, step := range []func(context.Context) error{n.askDatabase, n.connect, n.findEvents, n.findZone} {
+	defer func() {
+		if n.events != nil && n.choice.Elsewhere {
+			n.events.Close()
+		}
+	}()
+	steps := []func(context.Context) error{n.askDatabase, n.connect, n.findEvents, n.settleColumns, n.findState, n.findZone}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -86,6 +102,12 @@ func (n *initializer) readFlags() (err error) {
 	if n.schema != "" {
 		return bilingual.New("a configuration cannot keep --schema: add search_path=NAME to the database's URL",
 			"uma configuração não guarda --schema: acrescente search_path=NOME à URL do banco")
+	}
+	if err := n.readColumns(); err != nil {
+		return err
+	}
+	if n.state == "" && n.children != nil {
+		return bilingual.New("--child goes with --state", "--child acompanha --state")
 	}
 	if n.choice.Mapping != "" {
 		if n.choice.Mapping, err = filepath.Abs(n.choice.Mapping); err != nil {
@@ -169,21 +191,25 @@ func unreached(err error, flag string) error {
 			"Para ver o Reprise sem um banco: reprise demo", schema.Explain(err), flag)
 }
 
-func (n *initializer) findEvents(ctx context.Context) error {
-	if !n.choice.Elsewhere {
-		return n.survey(ctx, n.pool, n.database)
+func (n *initializer) findEvents(ctx context.Context) (err error) {
+	n.events = n.pool
+	if n.choice.Elsewhere {
+		n.events, err = schema.Open(ctx, n.plan.Source, schema.Options{ApplicationName: "reprise", MaxConns: 1})
+		if err != nil {
+			return unreached(err, "--source-url")
+		}
 	}
-	pool, err := schema.Open(ctx, n.plan.Source, schema.Options{ApplicationName: "reprise", MaxConns: 1})
-	if err != nil {
-		return unreached(err, "--source-url")
-	}
-	defer pool.Close()
-	return n.survey(ctx, pool, database{url: n.plan.Source, from: errors.New("--source-url")})
+	return n.survey(ctx)
 }
 
-func (n *initializer) survey(ctx context.Context, pool *pgxpool.Pool, d database) error {
+// survey finds the table of events, with the columns that are chosen so far.
+func (n *initializer) survey(ctx context.Context) error {
+	d := n.database
+	if n.choice.Elsewhere {
+		d = database{url: n.plan.Source, from: errors.New("--source-url")}
+	}
 	line := newStatusLine()
-	tables, others, err := setup.Survey(ctx, pool, n.choice, func(name string) {
+	tables, others, err := setup.Survey(ctx, n.events, n.choice, func(name string) {
 		line.show(n.out.say(text.Text{"reading %s", "lendo %s"}, name))
 	})
 	if line.done(); err != nil {
@@ -199,6 +225,7 @@ func (n *initializer) survey(ctx context.Context, pool *pgxpool.Pool, d database
 		}
 	}
 	n.plan.Table, err = n.choose(ctx, fit)
+	n.choice.Table = n.plan.Name
 	return err
 }
 
@@ -217,13 +244,19 @@ func (n *initializer) choose(ctx context.Context, tables []setup.Table) (setup.T
 	for i, t := range tables {
 		n.out.line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, t.Name, n.types(t))
 	}
+	i, err := n.askNumber(ctx, text.Text{"Number of the table", "Número da tabela"}, "1", len(tables))
+	return tables[i], err
+}
+
+// askNumber asks until it gets a number from 1 to most, and returns its index.
+func (n *initializer) askNumber(ctx context.Context, question text.Text, proposal string, most int) (int, error) {
 	for {
-		answer, err := n.out.ask(ctx, text.Text{"Number of the table", "Número da tabela"}, "1")
+		answer, err := n.out.ask(ctx, question, proposal)
 		if err != nil {
-			return setup.Table{}, err
+			return 0, err
 		}
-		if i, err := strconv.Atoi(answer); err == nil && i >= 1 && i <= len(tables) {
-			return tables[i-1], nil
+		if i, err := strconv.Atoi(answer); err == nil && i >= 1 && i <= most {
+			return i - 1, nil
 		}
 	}
 }

@@ -18,6 +18,17 @@ func (n *initializer) report(files []string) error {
 	for _, note := range t.Notes {
 		n.tell(fmt.Errorf("%s: %w", t.Name, note))
 	}
+	for _, g := range t.Columns {
+		if g.ByValues {
+			n.tell(bilingual.Errorf("%s: only its values suggest that %s is the %s; --column %[3]s=NAME names another",
+				"%s: só os valores sugerem que %s é o %s; --column %[3]s=NOME indica outra", t.Name, g.From, setup.Part(g.Column)))
+		}
+	}
+	if s := n.plan.State; s != nil {
+		for _, note := range s.Notes {
+			n.tell(note)
+		}
+	}
 	for _, name := range []string{"PGHOST", "PGPORT", "PGDATABASE", "PGUSER", "PGPASSWORD", "PGPASSFILE", "PGSERVICE"} {
 		if os.Getenv(name) != "" {
 			n.tell(bilingual.Errorf("cron will not have $%s: see that the URL in credentials/database is complete",
@@ -42,12 +53,29 @@ func (n *initializer) report(files []string) error {
 		next = next[1:]
 	}
 	if n.json {
-		return printJSON(out.w, map[string]any{"table": t, "files": files, "next": next, "cron": cron})
+		result := map[string]any{"table": t, "files": files, "next": next, "cron": cron}
+		if n.plan.State != nil {
+			result["state"] = n.plan.State
+		}
+		return printJSON(out.w, result)
 	}
 	out.fact(text.Text{"events", "eventos"}, text.Text{"%s, in the order of %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
 	out.fact(text.Text{"types", "tipos"}, text.Text{"%s, in a sample of %s rows", "%s, em uma amostra de %s linhas"},
 		n.types(t), t.Sampled)
+	n.reportColumns()
+	n.reportState()
 	out.fact(text.Text{"written", "gravados"}, asIs, strings.Join(files, ", "))
+	out.line(text.Text{
+		"\nA handler will get events like this one, whose key is %s:\n  %s",
+		"\nUm manipulador receberá eventos como este, cuja chave é %s:\n  %s",
+	}, t.Key, text.Truncate(t.Event, mostOfEvent))
+	if !t.Archive {
+		out.line(text.Text{
+			"The first pull pins ids and keys. Until an effect or an apply uses them, \"reprise source reset\" takes it back.",
+			"A primeira leitura fixa ids e chaves. Até um efeito ou uma aplicação usá-los, \"reprise source reset\" a desfaz.",
+		})
+	}
+	n.reportVersion()
 	out.line(text.Text{
 		"\nNext, check last night. No effect is sent:", "\nAgora verifique a última noite. Nenhum efeito é enviado:",
 	})
@@ -58,12 +86,84 @@ func (n *initializer) report(files []string) error {
 	if !t.Commission {
 		out.line(text.Text{
 			"\nThe handler is a skeleton: so far a verdict says only that events arrive and can\n" +
-				"be read. Give it your rules and your state table, and try it:\n  %shandler try %s",
+				"be read. Give it your rules, and try it:\n  %shandler try %s",
 			"\nO manipulador é um esqueleto: por ora o veredito só diz que os eventos chegam e\n" +
-				"podem ser lidos. Dê a ele suas regras e sua tabela de estado, e experimente:\n  %shandler try %s",
-		}, call, shellWord(t.Types[0].Example))
+				"podem ser lidos. Dê a ele suas regras, e experimente:\n  %shandler try %s",
+		}, call, shellWord(t.Handled[0].Example))
 	}
 	return nil
+}
+
+// mostOfEvent is the width of the sample event: its payload comes last, and may be large.
+const mostOfEvent = 600
+
+// reportColumns says where each part of an event was found.
+func (n *initializer) reportColumns() {
+	for _, part := range setup.Parts {
+		g, label := n.plan.Column(part[1]), text.Text{part[0], part[0]}
+		switch {
+		case g.Column == "":
+		case g.Value != "":
+			n.out.fact(label, text.Text{"always %s", "sempre %s"}, g.Value)
+		case g.From == "":
+			n.out.fact(label, text.Text{"counted for each key, from 1", "contada por chave, a partir de 1"})
+		case g.More != "":
+			n.out.fact(label, text.Text{"%s, with %s", "%s, com %s"}, g.From, g.More)
+		default:
+			n.out.fact(label, asIs, g.From)
+		}
+	}
+}
+
+func (n *initializer) reportState() {
+	s := n.plan.State
+	if s == nil {
+		return
+	}
+	n.out.fact(text.Text{"state", "estado"}, text.Text{"%s: %s", "%s: %s"}, s.Table, strings.Join(s.Columns, ", "))
+	n.out.under(text.Text{
+		"key %sX is the row whose %s is X; %s of %s sampled keys have one",
+		"a chave %sX é a linha cujo %s é X; %s de %s chaves da amostra têm uma",
+	}, s.KeyPrefix, s.Key, s.Rows, s.Keys)
+	for _, c := range s.Children {
+		n.out.under(text.Text{"list %s in %s, by %s: %s", "lista %s em %s, por %s: %s"},
+			c.Name, c.Table, c.Parent, strings.Join(c.Columns, ", "))
+	}
+}
+
+// reportVersion prints what a state's table and its consumer need, so that neither overwrites the other's newer row.
+func (n *initializer) reportVersion() {
+	s, out := n.plan.State, n.out
+	if s == nil || s.Alter == "" {
+		return
+	}
+	statement := func(sql string) {
+		for line := range strings.SplitSeq(sql, "\n") {
+			fmt.Fprintln(out.w, "  "+printable(line))
+		}
+	}
+	out.line(text.Text{
+		"\n%s needs a version, so that no older event overwrites a row. Run this first:",
+		"\n%s precisa de uma versão, para que nenhum evento mais antigo sobrescreva uma linha. Execute antes:",
+	}, s.Table)
+	statement(s.Alter)
+	version := out.S(text.Text{"the event's version, as above", "a versão do evento, como acima"})
+	if g := n.plan.Column("versao"); g.From != "" {
+		version = g.From + strings.Replace(g.More, "add =", " +", 1)
+	} else if n.plan.Counted() {
+		version = out.S(text.Text{"the number of the key's events so far", "o número de eventos da chave até ali"})
+	}
+	out.line(text.Text{
+		"Your consumer then writes a row like this, with %s as %s:",
+		"Seu consumidor passa a gravar uma linha assim, com %s como %s:",
+	}, version, s.Version)
+	statement(s.Upsert)
+	if len(s.Children) > 0 {
+		out.line(text.Text{
+			"It writes the child rows in the same transaction, and only if that statement has changed a row.",
+			"Ele grava as linhas filhas na mesma transação, e só se esse comando alterou uma linha.",
+		})
+	}
 }
 
 func (n *initializer) types(t setup.Table) string {
@@ -96,6 +196,8 @@ func (n *initializer) noEvents(d database, unfit []setup.Table, others []string)
 		return bilingual.Errorf("%w has no table or view %s: name its schema too, or leave --table out to see what it has",
 			"%w não tem tabela nem view %s: indique também o schema, ou omita --table para ver o que há",
 			d.name(), n.choice.Table)
+	case n.choice.Table != "":
+		return bilingual.Errorf("%s: %w\nNothing was written.", "%s: %w\nNada foi gravado.", unfit[0].Name, unfit[0].Unfit)
 	case len(unfit)+len(others) == 0:
 		return bilingual.Errorf("%w has no tables; nothing was written\n%w", "%w não tem tabelas; nada foi gravado\n%w",
 			d.name(), elsewhere)
@@ -110,10 +212,8 @@ func (n *initializer) noEvents(d database, unfit []setup.Table, others []string)
 			"  sem colunas de tipo e de conteúdo: %s", firstNames(others)))
 	}
 	return errors.Join(append(said, bilingual.New(
-		"Events with other columns:   reprise init --table NAME --mapping FILE\n"+
-			"  or create a view with seq, id, aggregatetype, aggregateid, type, payload, created_at",
-		"Eventos em outras colunas: reprise init --table NOME --mapping ARQUIVO\n"+
-			"  ou crie uma view com seq, id, aggregatetype, aggregateid, type, payload, created_at"), elsewhere)...)
+		"Events in one of these:      reprise init --table NAME, and --column for what it cannot find",
+		"Eventos em uma destas:   reprise init --table NOME, e --column para o que ele não achar"), elsewhere)...)
 }
 
 var plainWord = regexp.MustCompile(`^[\w./:@+-]+$`)

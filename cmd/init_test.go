@@ -89,9 +89,14 @@ func TestInit_SaysWhatItFound(t *testing.T) {
 		{"create table users (id serial)", "", "payload: public.users"},
 		{"create table log (kind text, body jsonb)", "", "public.log: no column seems to grow"},
 		{"alter table log add n serial, add at timestamptz default now()", "", "public.log: it has no events yet"},
-		{"insert into log values ('Paid', '{}')", "", "a table with the columns"},
+		{"insert into log values ('Paid', '{}')", "", "say --column key=NAME"},
 		{shopSQL, "--table absent", "has no table or view absent"},
 		{"", "--table outbox --cursor absent", "has no column absent"},
+		{"", "--column owner=id", "write id, type, key"},
+		{"", "--table outbox --column key=absent", "its columns are seq, id,"},
+		{"", "--state absent", "there is no such table"},
+		{"create table sums (day date unique, n int)", "--state sums", "no unique column that can hold a key"},
+		{"", "--child users", "goes with --state"},
 		{"", "--zone Mars/Olympus", "--zone"},
 		{"", "--schema other", "search_path=NAME"},
 	} {
@@ -130,7 +135,7 @@ func TestInit_BuiltInHandler(t *testing.T) {
 	s.archive(3)
 	s.exec(`insert into comissao values ('P-1', 50, 1)`)
 	s.want(exitDone, "init")
-	wantPhrases(t, s.configText(), "[commission]", "[effects.notificar-vendedor]\nmode = \"suprimir\"")
+	wantPhrases(t, s.configText(), "[commission]", "[effects.notificar-vendedor]\nmode = \"suppress\"")
 }
 
 func TestInit_Questions(t *testing.T) {

@@ -62,6 +62,9 @@ func (a *app) teamTables() []string {
 	for _, h := range a.config.Handlers() {
 		if t := h.State(); t != nil {
 			names = append(names, t.Name)
+			for _, child := range t.Children {
+				names = append(names, child.Table)
+			}
 			if t.Snapshot != nil {
 				names = append(names, t.Snapshot.Table)
 			}

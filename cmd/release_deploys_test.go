@@ -44,4 +44,12 @@ task = "queue"`, divisor, d.provider.URL))
 		change accept --note test --json
 		change list --json
 		purge --key P-1 --json`)
+	d.exec(`create table outbox (id bigserial primary key, stream text, type text, payload jsonb, created_at timestamptz);
+		insert into outbox (stream, type, payload, created_at) values ('order-1', 'Placed', '{}', now());
+		create table orders (id bigint primary key, total bigint, updated_at timestamptz);
+		create table order_lines (order_id bigint references orders, sku text, primary key (order_id, sku))`)
+	d.steps(`
+		init --table outbox --state orders --zone UTC --config second.toml --json
+		source pull --config second.toml
+		source reset outbox --note test --config second.toml --json`)
 }

@@ -156,6 +156,9 @@ func (a *app) stateTables(ctx context.Context, pool *pgxpool.Pool) ([]roles.Tabl
 			return nil, err
 		}
 		tables = append(tables, roles.Table{Schema: t.Schema, Name: t.Name})
+		for _, child := range t.Children {
+			tables = append(tables, roles.Table{Schema: child.Schema, Name: child.Name})
+		}
 		if s := t.Snapshot; s != nil {
 			tables = append(tables, roles.Table{Schema: s.Schema, Name: s.Name, ReadOnly: true})
 		}

@@ -93,6 +93,7 @@ var trials = map[string]trial{
 	// no source is configured; batch/source tests who may pull and decide
 	"source list":    {args: "source list", may: readers},
 	"source forget":  {args: "source forget a --note n", may: "owner operator", codes: []int{exitRefused}},
+	"source reset":   {args: "source reset --help", may: "*"},
 	"source pull":    {args: "source pull --help", may: "*"},
 	"source verify":  {args: "source verify --help", may: "*"},
 	"source rejects": {args: "source rejects --help", may: "*"},

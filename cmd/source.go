@@ -27,7 +27,7 @@ func newSource(a *app) *cobra.Command {
 		Example: "  reprise source pull\n  reprise source list",
 	}
 	c.AddCommand(newSourceList(a), newSourcePull(a), newSourceVerify(a), newSourceRejects(a), newSourceRetry(a),
-		newSourceDismiss(a), newSourceAccept(a), newSourceForget(a))
+		newSourceDismiss(a), newSourceAccept(a), newSourceForget(a), newSourceReset(a))
 	return c
 }
 

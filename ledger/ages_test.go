@@ -249,3 +249,18 @@ func TestP2_Retry_SameDeduplicatorOnly(t *testing.T) {
 		})
 	}
 }
+
+// The quarantine counts from a consumer's own retry too, also once it has given that up.
+func TestP6_Ages_AfterAConsumerGaveUp(t *testing.T) {
+	t.Parallel()
+	l, pool := open(t, ledger.Options{})
+	e := effect("ev-1", ledger.Release)
+	reserve(t, l, e)
+	age(t, pool, 6*time.Minute)
+	execSQL(t, pool, seedsql.Reserve, e.Key(), e.EventID, kind, seedsql.Live, true)
+	execSQL(t, pool, seedsql.GiveBack, e.Key())
+	execSQL(t, pool, `select efeito_retira('', array[$1], '{retirado-indesejado}')`, e.Key())
+	if left := uncertain(t, l, e.Key()).QuarantineLeft; left < 4*time.Minute {
+		t.Errorf("quarantine %s", left)
+	}
+}

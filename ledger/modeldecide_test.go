@@ -32,7 +32,7 @@ func (r *modelRow) decide(v verdict, seen bool, without guard) bool {
 	}
 	r.quarantine, r.reopened = false, false
 	if v != resend {
-		r.state, r.settled, r.left = done, true, r.left || v == confirm
+		r.state, r.settled, r.free, r.left = done, true, false, r.left || v == confirm
 		return true
 	}
 	r.state, r.owner, r.free, r.resend, r.ours, r.stale = reserved, 0, true, true, true, false

@@ -294,7 +294,7 @@ func (r *modelRow) doubt(token int8, without guard) {
 	if !r.fenced(token, without) {
 		return
 	}
-	r.owner, r.resend, r.stale = 0, false, false
+	r.owner, r.resend, r.stale, r.recent = 0, false, false, true // the quarantine counts from the failure too
 	retry := r.policy == release &&
 		r.attempts < modelMaxAttempts && r.window != windowOver // else a sweep would find it; this is sooner
 	if retry {

@@ -44,18 +44,28 @@ type Handler struct {
 
 // State configures the table of a handler's states.
 type State struct {
-	Table    string            `toml:"table"`
-	Key      string            `toml:"key"`
-	Version  string            `toml:"version"`
-	Touched  string            `toml:"touched"`
-	Columns  map[string]string `toml:"columns"`
-	Fold     bool              `toml:"fold"`
-	Snapshot *Snapshot         `toml:"snapshot"`
-	Versions string            `toml:"versions"`
-	Measure  string            `toml:"measure"`
-	Unit     string            `toml:"unit"`
-	Places   int               `toml:"places"`
-	Word     string            `toml:"word"`
+	Table     string            `toml:"table"`
+	Key       string            `toml:"key"`
+	KeyPrefix string            `toml:"key_prefix"`
+	Version   string            `toml:"version"`
+	Touched   string            `toml:"touched"`
+	Columns   map[string]string `toml:"columns"`
+	Children  map[string]Child  `toml:"children"` // by the name of the list
+	Fold      bool              `toml:"fold"`
+	Snapshot  *Snapshot         `toml:"snapshot"`
+	Versions  string            `toml:"versions"`
+	Measure   string            `toml:"measure"`
+	Unit      string            `toml:"unit"`
+	Places    int               `toml:"places"`
+	Word      string            `toml:"word"`
+}
+
+// Child configures the table of a list in the state.
+type Child struct {
+	Table   string            `toml:"table"`
+	Parent  string            `toml:"parent"`
+	Key     []string          `toml:"key"`
+	Columns map[string]string `toml:"columns"`
 }
 
 // Snapshot configures the table from which a fold starts. Names default to those of the state's table.
@@ -76,11 +86,22 @@ func (s *State) table() *replay.Table {
 		Name: s.Table, Key: s.Key, Version: s.Version, Touched: s.Touched, Fold: s.Fold,
 		Snapshot: (*replay.Snapshot)(s.Snapshot), Versions: s.Versions,
 		Measure: s.Measure, Unit: s.Unit, Places: s.Places, Word: s.Word,
+		KeyPrefix: s.KeyPrefix, Columns: columnsOf(s.Columns),
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.Columns)) {
-		t.Columns = append(t.Columns, replay.Column{Name: name, Source: s.Columns[name]})
+	for _, name := range slices.Sorted(maps.Keys(s.Children)) {
+		c := s.Children[name]
+		t.Children = append(t.Children, replay.Child{
+			Name: name, Table: c.Table, Parent: c.Parent, Key: append([]string(nil), c.Key...), Columns: columnsOf(c.Columns),
+		})
 	}
 	return t
+}
+
+func columnsOf(sources map[string]string) (columns []replay.Column) {
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
+		columns = append(columns, replay.Column{Name: name, Source: sources[name]})
+	}
+	return columns
 }
 
 // Add registers a handler written in Go, beside those of the file. The built-in handler is then left out, unless the
@@ -194,6 +215,12 @@ func (h *Handler) validate(p *problems, where string) {
 		if s.Snapshot != nil {
 			s.validateSnapshot(p, where+".state.snapshot")
 		}
+		for _, name := range slices.Sorted(maps.Keys(s.Children)) {
+			c := s.Children[name]
+			p.say(c.Table == "" || c.Parent == "" || len(c.Columns) == 0,
+				"%s.state.children.%s needs table, parent (the column with the parent's key) and columns",
+				"%s.state.children.%s precisa de table, parent (a coluna com a chave da linha-mãe) e columns", where, name)
+		}
 		for _, key := range [...]struct{ name, value string }{
 			{"table", s.Table},
 			{"key", s.Key},
@@ -214,7 +241,8 @@ func (s *State) validateSnapshot(p *problems, where string) {
 	p.say(s.Snapshot.Table == "", "%s.table is missing", "falta %s.table", where)
 	for _, name := range slices.Sorted(maps.Keys(s.Snapshot.Columns)) {
 		_, known := s.Columns[name]
-		p.say(!known,
+		_, list := s.Children[name]
+		p.say(!known && !list,
 			"%s.columns: %s is no column of the state",
 			"%s.columns: %s não é uma coluna do estado",
 			where, name,

@@ -194,6 +194,7 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(here, "only"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+	list := func(c Child) Handler { return state(State{Children: map[string]Child{"lines": c}}) }
 	pairs := map[string][2]Handler{
 		"files":  {both, one},
 		"events": {program("."), {Events: []string{"F"}, Program: "."}}, "program": {program("."), program("{}")},
@@ -216,6 +217,13 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 		"state.places":  {state(State{}), state(State{Places: 2})},
 		"state.word":    {state(State{}), state(State{Word: "w"})},
 
+		"state.key_prefix":       {state(State{}), state(State{KeyPrefix: "order-"})},
+		"state.children":         {state(State{}), list(Child{})},
+		"state.children.table":   {list(Child{}), list(Child{Table: "t"})},
+		"state.children.parent":  {list(Child{}), list(Child{Parent: "p"})},
+		"state.children.key":     {list(Child{}), list(Child{Key: []string{"k"}})},
+		"state.children.columns": {list(Child{}), list(Child{Columns: map[string]string{"a": "b"}})},
+
 		"state.versions":         {state(State{Fold: true}), state(State{Fold: true, Versions: "sparse"})},
 		"state.snapshot":         {state(State{Fold: true}), from(Snapshot{})},
 		"state.snapshot.table":   {from(Snapshot{}), from(Snapshot{Table: "t"})},
@@ -237,6 +245,7 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 	for prefix, of := range map[string]reflect.Type{
 		"":                reflect.TypeFor[Handler](),
 		"state.":          reflect.TypeFor[State](),
+		"state.children.": reflect.TypeFor[Child](),
 		"state.snapshot.": reflect.TypeFor[Snapshot](),
 	} {
 		for _, f := range reflect.VisibleFields(of) {

@@ -18,6 +18,11 @@ const (
 	noRight         Code = "sem-direito"
 	badValue        Code = "valor-nao-cabe"
 	manyPlaces      Code = "casas-demais"
+	tableTwice      Code = "tabela-repetida"
+	lacksPrefix     Code = "chave-sem-prefixo"
+	keysMeet        Code = "chaves-na-mesma-linha"
+	notList         Code = "nao-e-lista"
+	rowTwice        Code = "linha-repetida"
 	sharedEffect    Code = "efeito-de-dois"
 	nothingToFollow Code = "efeito-sem-estado"
 )
@@ -66,6 +71,26 @@ var tables = catalogue{
 	noRight: says(
 		"this database role may not {direitos} column {coluna}",
 		"este usuário do banco não tem o direito de {direitos} na coluna {coluna}",
+	),
+	tableTwice: says(
+		"the handler names this table twice: each list needs a table of its own",
+		"o manipulador cita esta tabela duas vezes: cada lista precisa de uma tabela só dela",
+	),
+	lacksPrefix: says(
+		"key {chave} names no row: it must be the key_prefix {prefixo} and then the row's key",
+		"a chave {chave} não indica nenhuma linha: ela deve ser o key_prefix {prefixo} seguido da chave da linha",
+	),
+	keysMeet: says(
+		"keys {chave} and {outra} both lead to row {linha} of {tabela}, so neither is written",
+		"as chaves {chave} e {outra} levam ambas à linha {linha} de {tabela}, e por isso nenhuma é gravada",
+	),
+	notList: says(
+		"{campo} = {valor} is not a list of objects; [] stands for no rows",
+		"{campo} = {valor} não é uma lista de objetos; [] indica nenhuma linha",
+	),
+	rowTwice: says(
+		"{campo} has two rows with {chave}: merge them in the handler, or leave out the list's key",
+		"{campo} tem duas linhas com {chave}: junte-as no manipulador, ou omita o key da lista",
 	),
 	sharedEffect: says(
 		"handlers {um} and {outro} may both want effect {tipo} of the same events, under one key: list the kinds of each in effects of its table [handlers.…]",
@@ -140,6 +165,25 @@ func ColumnNeeded(name string) Message { return say(columnNeeded, Args{"coluna":
 func NoRight(privileges, column string) Message {
 	return say(noRight, Args{"direitos": privileges, "coluna": column})
 }
+
+// TableTwice: a child table is also the parent's, or that of another list.
+func TableTwice() Message { return say(tableTwice, nil) }
+
+// LacksPrefix: the key of a row cannot be derived from that of an event.
+func LacksPrefix(key, prefix string) Message {
+	return say(lacksPrefix, Args{"chave": key, "prefixo": prefix})
+}
+
+// KeysMeet: the keys of two events lead to one row.
+func KeysMeet(key, other, row, table string) Message {
+	return say(keysMeet, Args{"chave": key, "outra": other, "linha": row, "tabela": table})
+}
+
+// NotList: the value for a child table is something else.
+func NotList(field, value string) Message { return say(notList, Args{"campo": field, "valor": value}) }
+
+// RowTwice: two items of a list have one key.
+func RowTwice(field, key string) Message { return say(rowTwice, Args{"campo": field, "chave": key}) }
 
 // SharedEffect: two handlers want the same kind of effect for the same events.
 func SharedEffect(one, other, kind string) Message {

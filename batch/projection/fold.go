@@ -108,6 +108,9 @@ type step struct {
 
 // Fold applies all events of the keys, and passes the results of those in scope to keep.
 func (f *Folder) Fold(ctx context.Context, q db.Querier, threads []*Thread) error {
+	if err := f.events.readLabels(ctx, q); err != nil {
+		return err
+	}
 	for group := range slices.Chunk(threads, foldedKeys) {
 		if err := f.open(ctx, q, group); err != nil {
 			return err

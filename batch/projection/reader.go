@@ -99,6 +99,9 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 	reading, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	p.reset() // left over from a failed read
+	if err := p.readLabels(ctx, q); err != nil {
+		return nil, 0, false, err
+	}
 	rows, err := q.Query(reading, readWithMetadataSQL, append(query.ScopeArgs(s, after+1, last), limit)...)
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
@@ -120,7 +123,8 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 	} else if err := rows.Err(); err != nil {
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 	}
-	return chunk, bytes, early, p.project(ctx, chunk)
+	rows.Close()
+	return chunk, bytes, early, p.finish(ctx, q, chunk)
 }
 
 // ReadSome reads and projects the events of a statement whose first column identifies the purpose of each event. The
@@ -128,6 +132,9 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 func (p *Reader) ReadSome(ctx context.Context, q db.Querier, sql string, args []any) (chunk []Event,
 	whatFor []int, err error,
 ) {
+	if err := p.readLabels(ctx, q); err != nil {
+		return nil, nil, err
+	}
 	rows, err := q.Query(ctx, sql, args...)
 	if err != nil {
 		return nil, nil, err
@@ -145,7 +152,34 @@ func (p *Reader) ReadSome(ctx context.Context, q db.Querier, sql string, args []
 	if err != nil {
 		return nil, nil, err
 	}
-	return chunk, whatFor, p.project(ctx, chunk)
+	return chunk, whatFor, p.finish(ctx, q, chunk)
+}
+
+func (p *Reader) readLabels(ctx context.Context, q db.Querier) error {
+	if p.Table == nil {
+		return nil
+	}
+	return p.Table.ReadLabels(ctx, q)
+}
+
+// finish projects the rest of a chunk, and fails the events of keys that share a row.
+func (p *Reader) finish(ctx context.Context, q db.Querier, chunk []Event) error {
+	if err := p.project(ctx, chunk); err != nil || p.Table == nil || p.Table.Prefix() == "" {
+		return err
+	}
+	var keys []string
+	for i := range chunk {
+		if e := &chunk[i]; e.Fate != Passed && e.Fate != Poison {
+			keys = append(keys, e.Order)
+		}
+	}
+	twins, err := p.Table.Twins(ctx, q, keys, p.Types)
+	for i := range chunk {
+		if reason, met := twins[chunk[i].Order]; met && chunk[i].Fate != Passed {
+			chunk[i].Fate, chunk[i].Reason, chunk[i].Effects, chunk[i].Unasked = Poison, reason, nil, true
+		}
+	}
+	return err
 }
 
 // take adds the current event to a chunk. The handler receives events in batches; the last batch waits for

@@ -26,6 +26,7 @@ type Shape struct {
 	Word    string   // name of a key; "": an order
 	Measure Measure  // meaning of Before and After
 	Columns []string // the values of BeforeState and AfterState, if there are more than the measure
+	Lists   []List   `json:",omitempty"` // those of Columns that hold the rows of a child table
 }
 
 // Measure describes the numbers of a diff. They are integers in units of the last decimal place.
@@ -50,10 +51,20 @@ func (r DiffRow) Values(s Shape) []Change {
 	return values
 }
 
-// Changes returns the values that differ; for a new row, all values.
+// Changes returns the values that differ; for a new row, all values. Of a list it returns the rows that differ.
 func (r DiffRow) Changes(s Shape) []Change {
-	return slices.DeleteFunc(r.Values(s),
-		func(c Change) bool { return c.Before == c.After || c.Before == "" && c.After == "null" })
+	changes := []Change{}
+	for _, c := range r.Values(s) {
+		i := slices.IndexFunc(s.Lists, func(l List) bool { return l.Name == c.Column })
+		switch {
+		case c.Before == c.After || c.Before == "" && c.After == "null":
+		case i >= 0:
+			changes = append(changes, s.Lists[i].changes(c)...)
+		default:
+			changes = append(changes, c)
+		}
+	}
+	return changes
 }
 
 // DiffSort is a column to order a diff by.

@@ -72,6 +72,11 @@ type Table struct {
 	Touched string // column for the time of the last write, or ""
 	Columns []Column
 
+	// KeyPrefix is the start of each event's key that the row's key lacks: with "order-", order-7 is row 7.
+	KeyPrefix string `json:",omitempty"`
+	// Children are the lists of a state whose items are rows of other tables.
+	Children []Child `json:",omitempty"`
+
 	// Fold: the state results from all archived events of a key, applied in the order of their versions. The handler
 	// receives the previous state with each event.
 	Fold bool
@@ -101,6 +106,16 @@ type Snapshot struct {
 	Key     string
 	Version string            // of the last event in the state
 	Columns map[string]string // names here, by the names in the state's table
+}
+
+// Child describes the table of a list in a state, such as the lines of an order. Its rows are written with their
+// parent, under its version.
+type Child struct {
+	Name    string   // of the list in [Result.State]
+	Table   string   // as written in SQL
+	Parent  string   // column that holds the key of the parent's row
+	Key     []string // those of Columns that tell the rows of one parent apart; none: a changed row is replaced
+	Columns []Column // their sources are paths in an item
 }
 
 // Column is one value of a state.

@@ -16,7 +16,8 @@ const (
 	decisionSQL = `insert into fonte_decisao (fonte, decisao, sobre, nota) values ($1, $2, $3, $4)`
 
 	forgetSQL = `
-		with mensagens as (delete from fonte_mensagem where fonte = $1)
+		with mensagens as (delete from fonte_mensagem where fonte = $1),
+			trechos as (delete from fonte_trecho where fonte = $1)
 		delete from fonte where nome = $1 returning concat_ws(' ', lugar, marca, perda[1])`
 )
 

@@ -140,8 +140,10 @@ func (n *session) unchanged() error {
 		return nil
 	}
 	return bilingual.Errorf(
-		"its settings have changed, which can change ids and keys: %w; restore them, or run \"reprise source accept %s\"",
-		"a configuração dela mudou, o que pode mudar ids e chaves: %w; restaure-a, ou execute \"reprise source accept %s\"",
+		"its settings have changed, which can change ids and keys: %w; restore them, or run \"reprise source accept %s\" "+
+			"to use them from now on, or \"reprise source reset %[2]s\" to pull all events again",
+		"a configuração dela mudou, o que pode mudar ids e chaves: %w; restaure-a, ou execute \"reprise source accept %s\" "+
+			"para usá-la daqui em diante, ou \"reprise source reset %[2]s\" para ler de novo todos os eventos",
 		n.changed, n.Name).Because(ErrStopped)
 }
 

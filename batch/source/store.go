@@ -56,6 +56,9 @@ func (n *session) store(ctx context.Context, b batch, live bool, also func(pgx.T
 		if err := archive.Ignore(ctx, tx, b.vacant()); err != nil {
 			return err
 		}
+		if err := n.notePositions(ctx, tx, out); err != nil {
+			return err
+		}
 		if err := n.keep(ctx, tx, b, out, &r); err != nil || also == nil {
 			return err
 		}

@@ -21,20 +21,28 @@ type attribute struct {
 	Name      string
 	Quoted    string // quoted for SQL
 	Type      string // with its modifier
+	Base      string // the same beneath all domains and arrays
+	Arrays    int    // levels of those
+	Enum      uint32 // oid of Base if it is an enum, else 0
 	NotNull   bool
 	Default   bool
 	Initial   string // the default, as SQL
 	Derived   bool   // computed from other columns
 	Generated bool   // computed by the database
 	Unique    bool   // has a unique index of its own, usable by "on conflict"
+	Indexed   bool   // an index begins with it
 	Lacks     string // missing permissions of this database role
 }
 
-type relation struct{ Name, Schema, Kind string }
+type relation struct {
+	Name, Schema, Kind string
+	MayDelete          bool
+}
 
 // relationSQL finds a table by its SQL name.
 const relationSQL = `
-	select c.oid::regclass::text as name, c.relnamespace::regnamespace::text as schema, c.relkind::text as kind
+	select c.oid::regclass::text as name, c.relnamespace::regnamespace::text as schema, c.relkind::text as kind,
+		has_table_privilege(c.oid, 'delete') as may_delete
 	from pg_class c where c.oid = to_regclass($1)`
 
 // alikeSQL returns, as SQL writes them, the tables whose name differs only in schema, case or quotes.
@@ -45,17 +53,32 @@ const alikeSQL = `
 
 const attributesSQL = `
 	select a.attname::text as name, quote_ident(a.attname) as quoted, format_type(a.atttypid, a.atttypmod) as type,
-		a.attnotnull as not_null, a.atthasdef or a.attidentity <> '' as default,
+		case when y.typname = 'citext' then 'citext' else format_type(b.type, b.modifier) end as base, b.arrays,
+		case when y.typtype = 'e' then y.oid else 0 end as enum, a.attnotnull or b.not_null as not_null,
+		a.atthasdef or a.attidentity <> '' or b.has_default as default,
 		a.attgenerated <> '' or a.attidentity = 'a' as generated, a.attgenerated <> '' as derived,
 		coalesce((select pg_get_expr(d.adbin, d.adrelid) from pg_attrdef d
 			where d.adrelid = a.attrelid and d.adnum = a.attnum), '') as initial,
 		exists (select from pg_index i
 			where i.indrelid = a.attrelid and i.indisunique and i.indimmediate and i.indisvalid and i.indpred is null
 				and i.indexprs is null and i.indnkeyatts = 1 and i.indkey[0] = a.attnum) as unique,
+		exists (select from pg_index i
+			where i.indrelid = a.attrelid and i.indisvalid and i.indpred is null and i.indkey[0] = a.attnum) as indexed,
 		concat_ws(', ', case when not has_column_privilege(a.attrelid, a.attnum, 'select') then 'select' end,
 			case when not has_column_privilege(a.attrelid, a.attnum, 'insert') then 'insert' end,
 			case when not has_column_privilege(a.attrelid, a.attnum, 'update') then 'update' end) as lacks
 	from pg_attribute a
+	cross join lateral (
+		with recursive b(type, modifier, arrays, not_null, has_default, depth) as (
+			select a.atttypid, a.atttypmod, 0, false, false, 0
+			union all
+			select case when y.typtype = 'd' then y.typbasetype else y.typelem end,
+				case when y.typtype = 'd' then y.typtypmod else b.modifier end, b.arrays + (y.typtype <> 'd')::int,
+				b.not_null or b.arrays = 0 and y.typnotnull, b.has_default or b.arrays = 0 and y.typdefault is not null,
+				b.depth + 1
+			from b join pg_type y on y.oid = b.type where y.typtype = 'd' or y.typcategory = 'A')
+		select * from b order by depth desc limit 1) b
+	join pg_type y on y.oid = b.type
 	where a.attrelid = to_regclass($1) and a.attnum > 0 and not a.attisdropped order by a.attnum`
 
 // Read compares the description of a handler's table with the database, and generates its statements. All mismatches
@@ -70,6 +93,9 @@ func Read(ctx context.Context, q db.Querier, handler string, described replay.Ta
 	if wrong := t.fit(described, attributes); len(wrong) > 0 {
 		return nil, misfit(handler, described.Name, wrong...)
 	}
+	if err := t.readChildren(ctx, q, handler); err != nil {
+		return nil, err
+	}
 	if t.Integer() {
 		t.measure = 0
 	}
@@ -79,6 +105,9 @@ func Read(ctx context.Context, q db.Querier, handler string, described replay.Ta
 		}
 	}
 	if err := t.readReferences(ctx, q); err != nil {
+		return nil, err
+	}
+	if err := t.ReadLabels(ctx, q); err != nil {
 		return nil, err
 	}
 	return &t, t.generate()
@@ -118,88 +147,95 @@ func misfit(handler, table string, wrong ...message.Message) error {
 	return message.Refuse(message.StateMisfit(handler, table, wrong), replay.ErrUsage)
 }
 
-// fit matches the described columns with the table's, and returns the mismatches.
-func (t *Table) fit(described replay.Table, attributes []attribute) (wrong []message.Message) {
-	used, absent := map[string]bool{}, false
-	find := func(name string) (a attribute, ok bool) {
-		i := slices.IndexFunc(attributes, func(a attribute) bool { return a.Name == name })
-		switch {
-		case i < 0:
-			wrong, absent = append(wrong, message.NoColumn(name, namesOf(attributes))), true
-			return a, false
-		case used[name]:
-			wrong = append(wrong, message.ColumnTwice(name))
-			return a, false
-		}
-		used[name] = true
-		a = attributes[i]
-		if a.Generated {
-			wrong = append(wrong, message.GeneratedColumn(name))
-		}
-		return a, true
-	}
-	typed := func(a attribute, known ...string) kind {
-		k, ok := kindOf(a.Type)
-		if !ok || len(known) > 0 && !slices.Contains(known, k.name) {
-			if len(known) == 0 {
-				known = kinds
-			}
-			wrong = append(wrong, message.WrongType(a.Name, a.Type, known))
-		}
-		return k
-	}
+// fitting matches described columns with those of a table, and collects the mismatches.
+type fitting struct {
+	attributes []attribute
+	used       []string
+	absent     bool // a described column is not there
+	wrong      []message.Message
+}
 
-	if a, ok := find(described.Key); ok {
-		t.Key = column{attribute: a, kind: typed(a, keyKinds...), source: sourceOf(replay.Column{Name: a.Name})}
-		if !a.Unique {
-			wrong = append(wrong, message.KeyNotUnique(a.Name, t.Name, a.Quoted))
+// find returns a column, which must have one of some types.
+func (f *fitting) find(name string, known []string) (c column, found bool) {
+	i := slices.IndexFunc(f.attributes, func(a attribute) bool { return a.Name == name })
+	switch {
+	case i < 0:
+		f.wrong, f.absent = append(f.wrong, message.NoColumn(name, namesOf(f.attributes))), true
+		return c, false
+	case slices.Contains(f.used, name):
+		f.wrong = append(f.wrong, message.ColumnTwice(name))
+		return c, false
+	}
+	f.used = append(f.used, name)
+	a := f.attributes[i]
+	if a.Generated {
+		f.wrong = append(f.wrong, message.GeneratedColumn(name))
+	}
+	k, ok := kindOf(a)
+	if !ok || !slices.Contains(known, k.name) {
+		f.wrong = append(f.wrong, message.WrongType(a.Name, a.Type, known))
+	}
+	return column{attribute: a, kind: k}, true
+}
+
+// values gives a table its value columns, and those that are left to the team. lists is the number of its other values.
+func (f *fitting) values(t *Table, described []replay.Column, lists int) {
+	for _, d := range described {
+		if c, ok := f.find(d.Name, kinds); ok {
+			c.source = sourceOf(d)
+			t.Columns = append(t.Columns, c)
 		}
 	}
-	if a, ok := find(described.Version); ok {
-		t.Version = column{attribute: a, kind: typed(a, "bigint")}
-		if !a.NotNull {
-			wrong = append(wrong, message.VersionNull(a.Name, t.Name, a.Quoted))
+	if n := len(described); n == 0 || n+lists > mostColumns {
+		f.wrong = append(f.wrong, message.ColumnCount(n, mostColumns-lists))
+	}
+	for _, a := range f.attributes {
+		switch used := slices.Contains(f.used, a.Name); {
+		case !used && a.NotNull && !a.Default && !a.Generated && !f.absent: // it may be a misspelt one
+			f.wrong = append(f.wrong, message.ColumnNeeded(a.Name))
+		case !used && !a.Derived:
+			t.unmapped = append(t.unmapped, a)
+		case used && a.Lacks != "":
+			t.lacks = append(t.lacks, message.NoRight(a.Lacks, a.Name))
+		}
+	}
+}
+
+// fit matches the described columns with the table's, and returns the mismatches.
+func (t *Table) fit(described replay.Table, attributes []attribute) []message.Message {
+	f := fitting{attributes: attributes}
+	if c, ok := f.find(described.Key, keyKinds); ok {
+		t.Key, t.Key.source = c, sourceOf(replay.Column{Name: c.Name})
+		if !c.Unique {
+			f.wrong = append(f.wrong, message.KeyNotUnique(c.Name, t.Name, c.Quoted))
+		}
+	}
+	if c, ok := f.find(described.Version, []string{"bigint", "integer", "smallint"}); ok {
+		t.Version = c
+		if !c.NotNull {
+			f.wrong = append(f.wrong, message.VersionNull(c.Name, t.Name, c.Quoted))
 		}
 	}
 	if described.Touched != "" {
-		if a, ok := find(described.Touched); ok {
-			t.Touched = a.Quoted
-			typed(a, "timestamp with time zone")
-		}
+		c, _ := f.find(described.Touched, []string{zoned, zoneless})
+		t.Touched = c.Quoted
 	}
-	for i, c := range described.Columns {
-		a, ok := find(c.Name)
-		if !ok {
-			continue
-		}
-		one := column{attribute: a, kind: typed(a), source: sourceOf(c)}
-		if one.source == t.Key.source { // a value, although it has the key's name
+	f.values(t, described.Columns, len(described.Children))
+	for i, c := range t.Columns {
+		if c.source == t.Key.source { // a value, although it has the key's name
 			t.Key.source = ""
 		}
 		if c.Name == described.Measure {
 			t.measure = i
-			if one.kind.places() < 0 {
-				wrong = append(wrong, message.WrongMeasure(a.Name, a.Type))
+			if c.kind.places() < 0 {
+				f.wrong = append(f.wrong, message.WrongMeasure(c.Name, c.Type))
 			}
 		}
-		t.Columns = append(t.Columns, one)
 	}
-	if n := len(described.Columns); n == 0 || n > mostColumns {
-		wrong = append(wrong, message.ColumnCount(n, mostColumns))
-	} else if described.Measure != "" && t.measure < 0 {
-		wrong = append(wrong, message.NoColumn(described.Measure, columnNames(described)))
+	if described.Measure != "" && t.measure < 0 && len(t.Columns) > 0 {
+		f.wrong = append(f.wrong, message.NoColumn(described.Measure, columnNames(described)))
 	}
-	for _, a := range attributes {
-		switch {
-		case !used[a.Name] && a.NotNull && !a.Default && !a.Generated && !absent: // it may be a misspelt one
-			wrong = append(wrong, message.ColumnNeeded(a.Name))
-		case !used[a.Name] && !a.Derived:
-			t.unmapped = append(t.unmapped, a)
-		case used[a.Name] && a.Lacks != "":
-			t.lacks = append(t.lacks, message.NoRight(a.Lacks, a.Name))
-		}
-	}
-	return wrong
+	return f.wrong
 }
 
 func namesOf(attributes []attribute) []string {
@@ -220,7 +256,11 @@ func columnNames(described replay.Table) []string {
 
 // CheckRights refuses a role that cannot write the states. Reading diffs does not need this permission.
 func (t *Table) CheckRights(handler string) error {
-	return errors.Join(refuseLacks(handler, t.Name, t.lacks), t.CheckSnapshot(handler))
+	wrong := []error{refuseLacks(handler, t.Name, t.lacks), t.CheckSnapshot(handler)}
+	for _, c := range t.Children {
+		wrong = append(wrong, refuseLacks(handler, c.Name, c.lacks))
+	}
+	return errors.Join(wrong...)
 }
 
 func refuseLacks(handler, table string, lacks []message.Message) error {
@@ -238,14 +278,41 @@ type column struct {
 	attribute
 	kind   kind
 	source string // path in the handler's result
+	child  *Child // it is no column, but the list of these rows
+}
+
+// read returns the value of a stored row, in the type in which it is compared.
+func (c column) read(row string) string {
+	switch {
+	case c.child != nil:
+		return c.child.storedList(row)
+	case c.Type != c.kind.whole:
+		return row + "." + c.Quoted + "::" + c.kind.whole
+	}
+	return row + "." + c.Quoted
+}
+
+// cast reads the value from a JSON array, or from an object if member is quoted.
+func (c column) cast(json, member string) string {
+	if c.child != nil {
+		return c.child.givenList(json + " -> " + member)
+	}
+	return c.kind.cast(json, member)
 }
 
 func (c column) String() string { return c.Quoted }
 
-// list joins a text for each value column of the table.
-func (t *Table) list(say func(i int, c column) string) string {
-	parts := make([]string, len(t.Columns))
-	for i, c := range t.Columns {
+// list joins a text for each value of a state.
+func (t *Table) list(say func(i int, c column) string) string { return join(t.Columns, say) }
+
+// own is [Table.list] without the lists of child rows, which come last.
+func (t *Table) own(say func(i int, c column) string) string {
+	return join(t.Columns[:len(t.Columns)-len(t.Children)], say)
+}
+
+func join(columns []column, say func(i int, c column) string) string {
+	parts := make([]string, len(columns))
+	for i, c := range columns {
 		parts[i] = say(i, c)
 	}
 	return strings.Join(parts, ", ")

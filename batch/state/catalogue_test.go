@@ -55,10 +55,10 @@ func TestRead_Misfits(t *testing.T) {
 			`alter table app.pedido alter status type point using null`, func(*replay.Table) {},
 			"column status is point, must be smallint, integer, bigint, numeric, text",
 		},
-		"no time zone": {
-			`alter table app.pedido alter em type timestamp`,
+		"no time": {
+			`alter table app.pedido alter em type date`,
 			func(d *replay.Table) { d.Touched = "em" },
-			"column em is timestamp without time zone, must be timestamp with time zone",
+			"column em is date, must be timestamp with time zone, timestamp without time zone",
 		},
 		"a boundless sum": {
 			`alter table app.pedido alter total type numeric`, func(*replay.Table) {},

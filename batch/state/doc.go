@@ -3,5 +3,6 @@
 // runs.
 //
 // statements.go has the statements, catalogue.go compares description and table, and value.go converts a handler's
-// values to their columns, so that an invalid value fails its own event and not a statement for many.
+// values to their columns, so that an invalid value fails its own event and not a statement for many. To all that only
+// reads, the rows of a child table are one more value of their parent: see child.go.
 package state

@@ -43,12 +43,23 @@ func (t *Table) readReferences(ctx context.Context, q db.Querier) (err error) {
 	if t.references, err = db.Collect(ctx, q, pgx.RowToStructByName[reference], referencesSQL, t.Name); err != nil {
 		return fmt.Errorf("foreign keys to %s: %w", t.Name, err)
 	}
+	for _, c := range t.Children { // they come and go with their parent
+		tie := "r." + c.Key.Quoted + " = c." + t.Key.Quoted
+		t.references = slices.DeleteFunc(t.references, func(r reference) bool {
+			return r.Table == c.Name && slices.Contains(strings.Split(r.Match, " and "), tie)
+		})
+	}
 	return nil
 }
 
 // HiddenReferrer returns a table that a revert could change through a foreign key, and that this role cannot read
 // completely; "" if there is none. deletes: the revert deletes rows.
 func (t *Table) HiddenReferrer(deletes bool) string {
+	for _, c := range t.Children {
+		if hidden := c.HiddenReferrer(true); hidden != "" {
+			return hidden
+		}
+	}
 	for _, r := range t.references {
 		if !r.Readable && (deletes && r.Cascades || t.detaching(r) != "") {
 			return r.Table
@@ -61,8 +72,8 @@ func (t *Table) HiddenReferrer(deletes bool) string {
 func (t *Table) detaching(r reference) string {
 	var changes []string
 	for i, c := range t.Columns {
-		if r.Detaches && slices.Contains(r.Columns, c.Name) {
-			changes = append(changes, fmt.Sprintf("c.%s is distinct from n.v%d", c.Quoted, i+1))
+		if r.Detaches && c.child == nil && slices.Contains(r.Columns, c.Name) {
+			changes = append(changes, fmt.Sprintf("%s is distinct from n.v%d", c.read("c"), i+1))
 		}
 	}
 	return strings.Join(changes, " or ")
@@ -147,7 +158,8 @@ func (t reverting) Kept() string {
 // locks them, and are looked at again once locked.
 const revertSQL = `
 {{define "before"}}
-	d.antes_versao, d.resto, {{if .Integer}}d.antes as v1{{else}}{{.FromImage "d.antes_estado"}}{{end}}
+	d.pedido_id as pedido, d.antes_versao, d.resto,{{if .Children}} d.antes_estado, d.depois_estado,{{end}}
+	{{if .Integer}}d.antes as v1{{else}}{{.FromImage "d.antes_estado"}}{{end}}
 {{- end}}
 
 {{define "ours"}}
@@ -172,7 +184,7 @@ const revertSQL = `
 
 {{define "Revertible"}}
 	{{- template "ours" .}}
-	select chave::text from nossas union all select chave::text from ausentes
+	select pedido from nossas union all select pedido from ausentes
 {{- end}}
 
 {{define "Revert"}}
@@ -180,16 +192,26 @@ const revertSQL = `
 		update {{.Name}} c
 		set {{.Restore "n"}}, {{.Version}} = n.antes_versao{{if .Touched}}, {{.Touched}} = now(){{end}}
 		from nossas n where c.{{.Key}} = n.chave and n.antes_versao is not null {{.Restorable}}
-		returning c.{{.Key}}
+			{{- template "removable" .}}
+		returning n.*
 	), apagadas as (
 		delete from {{.Name}} c using nossas n where c.{{.Key}} = n.chave and n.antes_versao is null {{.Deletable}}
-		returning c.{{.Key}}
+			{{- template "removable" .}}
+		returning n.*
 	), recriadas as (
 		insert into {{.Name}} ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}}{{.Unmapped ""}})
 		overriding system value
-		select n.chave, {{.Values "n"}}, n.antes_versao{{if .Touched}}, now(){{end}}{{.Kept}} from ausentes n
-		returning {{.Key}}
+		select n.chave, {{.Own "n"}}, n.antes_versao{{if .Touched}}, now(){{end}}{{.Kept}} from ausentes n
+		returning {{.Key}} as chave
+	), todas as materialized (
+		select n.*, true as voltou from apagadas n
+		union all select n.*, true from restauradas n
+		union all select n.*, r.chave is not null from ausentes n full join recriadas r on r.chave = n.chave
 	)
-	select {{.Key}}{{if .Some}}::text{{end}}
-	from (table apagadas union all table restauradas union all table recriadas) todas
+	{{- if .Children}}, pais as materialized (
+		select chave, resto, depois_estado as antes, {{.Former}} as depois from todas n where voltou
+	){{template "children back" .}}
+	{{- end}}
+	select {{if or .Some .Prefix}}pedido{{else}}chave{{end}} as {{.Key}} from todas where voltou
+	{{- if .Children}} and {{template "whole or fail"}}{{end}}
 {{- end}}`

@@ -60,7 +60,7 @@ func (t *Table) readSnapshot(ctx context.Context, q db.Querier, handler string,
 	}
 	image := t.list(func(_ int, c column) string {
 		a, _ := look(cmp.Or(described.Columns[c.Name], c.Name), c)
-		return fmt.Sprintf("%s, c.%s", literal(c.Name), a.Quoted)
+		return literal(c.Name) + ", " + column{attribute: a, kind: c.kind}.read("c")
 	})
 	if len(wrong) > 0 {
 		return nil, misfit(handler, described.Table, wrong...)

@@ -2,129 +2,24 @@ package state
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"text/template"
 )
-
-// Typed returns the values of a projected row, converted from their transport form.
-func (t *Table) Typed() string {
-	if t.Integer() {
-		return "v1"
-	}
-	return t.list(func(i int, c column) string {
-		return fmt.Sprintf("%s as v%d", c.kind.cast("j.valores", strconv.Itoa(i)), i+1)
-	})
-}
-
-// Stored returns the values of a row of the table.
-func (t *Table) Stored(row string) string {
-	return t.list(func(_ int, c column) string { return row + "." + c.Quoted })
-}
-
-// Values returns the values of a projected row.
-func (t *Table) Values(row string) string {
-	return t.list(func(i int, _ column) string { return fmt.Sprintf("%s.v%d", row, i+1) })
-}
-
-// Names returns the value columns.
-func (t *Table) Names() string { return t.list(func(_ int, c column) string { return c.Quoted }) }
-
-// Set returns the assignments of an upsert.
-func (t *Table) Set() string {
-	return t.list(func(_ int, c column) string { return c.Quoted + " = excluded." + c.Quoted })
-}
-
-// Restore returns the assignments from a projected row.
-func (t *Table) Restore(row string) string {
-	return t.list(func(i int, c column) string { return fmt.Sprintf("%s = %s.v%d", c.Quoted, row, i+1) })
-}
-
-// Is and IsNot compare rows, also with null values.
-func (t *Table) Is() string {
-	if t.nullable() {
-		return "is not distinct from"
-	}
-	return "="
-}
-
-func (t *Table) IsNot() string {
-	if t.nullable() {
-		return "is distinct from"
-	}
-	return "<>"
-}
-
-func (t *Table) nullable() bool {
-	for _, c := range t.Columns {
-		if !c.NotNull {
-			return true
-		}
-	}
-	return false
-}
-
-// MeasureStored and MeasureOf return the measure of a row in its smallest unit; null for a missing row.
-func (t *Table) MeasureStored(row string) string {
-	if t.measure < 0 {
-		return fmt.Sprintf("case when %s.%s is not null then 0 end", row, t.Version)
-	}
-	return t.Columns[t.measure].kind.units(row + "." + t.Columns[t.measure].Quoted)
-}
-
-func (t *Table) MeasureOf(row string) string {
-	if t.measure < 0 {
-		return "0"
-	}
-	m := t.Columns[t.measure]
-	units := m.kind.units(fmt.Sprintf("%s.v%d", row, t.measure+1))
-	if m.NotNull {
-		return units
-	}
-	return "coalesce(" + units + ", 0)"
-}
-
-// ImageStored and ImageOf return all values of a row as an object; null for a missing row.
-func (t *Table) ImageStored(row string) string {
-	object := t.list(func(_ int, c column) string { return fmt.Sprintf("%s, %s.%s", literal(c.Name), row, c.Quoted) })
-	return fmt.Sprintf("case when %s.%s is not null then jsonb_build_object(%s) end", row, t.Version, object)
-}
-
-func (t *Table) ImageOf(row string) string {
-	object := t.list(func(i int, c column) string { return fmt.Sprintf("%s, %s.v%d", literal(c.Name), row, i+1) })
-	return "jsonb_build_object(" + object + ")"
-}
-
-// FromImage returns the values of an image, in the form of a projected row.
-func (t *Table) FromImage(image string) string {
-	return t.list(func(i int, c column) string {
-		return fmt.Sprintf("%s as v%d", c.kind.cast(image, literal(c.Name)), i+1)
-	})
-}
-
-// Cast converts a text to a key.
-func (t *Table) Cast(text string) string {
-	if t.Key.Type == "text" {
-		return text
-	}
-	return text + "::" + t.Key.Type
-}
-
-func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 var statements = template.Must(template.New("").Parse(`
 {{- /* The newest version of each key of a part, in the order of the keys. In the select list, unnest does
 not store its rows first. */ -}}
 {{define "newest"}}
 	{{- if .Integer}}
-		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave, u.versao, u.posicao, u.depois as v1,
-			u.depois is null as apaga
+		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave, u.pedido_id as pedido, u.versao, u.posicao,
+			u.depois as v1, u.depois is null as apaga
 		from (
 			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(depois) from reprocessamento_projetado
 			where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, depois)
 		order by u.pedido_id, u.versao desc
 	{{- else}}
-		select {{.Cast "s.pedido_id"}} as chave, s.versao, s.posicao, {{.Typed}}, s.valores is null as apaga
+		select {{.Cast "s.pedido_id"}} as chave, s.pedido_id as pedido, s.versao, s.posicao, {{.Typed}},
+			s.valores is null as apaga
 		from (
 			select distinct on (u.pedido_id) u.pedido_id, u.versao, u.posicao, u.valores
 			from (
@@ -140,12 +35,13 @@ not store its rows first. */ -}}
 {{- /* What the caller says that keys lead to. Keys beyond the last value are deleted. */ -}}
 {{define "given"}}
 	{{- if .Integer}}
-		select {{.Cast "g.chave"}} as chave, g.versao, g.v1, g.v1 is null as apaga, g.ordem
+		select {{.Cast "g.chave"}} as chave, g.chave as pedido, g.versao, g.v1, g.v1 is null as apaga, g.ordem
 		from unnest($1::text[], $2::bigint[], $3::bigint[]) with ordinality g(chave, v1, versao, ordem)
 	{{- else}}
-		select {{.Cast "g.chave"}} as chave, g.versao, {{.Typed}}, g.lista is null as apaga, g.ordem
+		select {{.Cast "g.chave"}} as chave, g.chave as pedido, g.versao, {{.Typed}},
+			g.lista is null as apaga, g.ordem
 		from unnest($1::text[], $2::text[], $3::bigint[]) with ordinality g(chave, lista, versao, ordem)
-		cross join lateral (select g.lista::jsonb as valores offset 0) j
+		cross join lateral (select g.lista::jsonb as valores offset 0) j{{if .Children}} offset 0{{end}}
 	{{- end}}
 {{- end}}
 
@@ -156,7 +52,7 @@ faster. */ -}}
 {{define "Diff"}}
 	insert into reprocessamento_diff (execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, depois_estado
 		{{- if not .Integer}}, antes_estado{{end}}{{if .Snapshot}}, abertura{{end}})
-	select $1, n.chave, {{.MeasureStored "c"}}, {{template "after" .}}, c.{{.Version}}, n.versao, {{template "image" .}}
+	select $1, n.pedido, {{.MeasureStored "c"}}, {{template "after" .}}, c.{{.Version}}, n.versao, {{template "image" .}}
 		{{- if not .Integer}}, {{.ImageStored "c"}}{{end}}{{with .Snapshot}}, {{.Row}}{{end}}
 	from (
 		{{- template "newest" .}}
@@ -165,7 +61,7 @@ faster. */ -}}
 		select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
 	where c.{{.Version}} <= n.versao or c.{{.Version}} is null and not n.apaga and (
 		not exists (select from estado_apagado where tabela = {{.Regclass}})
-		or ({{.Tombstone "n.chave"}} > n.versao) is not true)
+		or ({{.Tombstone "n.pedido"}} > n.versao) is not true)
 {{- end}}
 
 {{define "Drift"}}
@@ -191,6 +87,7 @@ updated than were meant to be, the images are not true. */ -}}
 	with n as (
 		{{- template "newest" .}}
 	), visto as materialized (
+		{{- if .Children}}{{template "seen with children" .}}{{else}}
 		select n.*, {{.MeasureStored "a"}} as antes, a.{{.Version}} as antes_versao,
 			{{- if not .Integer}} {{.ImageStored "a"}} as antes_estado,{{end}}
 			c.{{.Version}} is null or a.{{.Version}} is not null as grava,
@@ -204,34 +101,40 @@ updated than were meant to be, the images are not true. */ -}}
 				and a.{{.Key}} = n.chave
 				and a.{{.Version}} <= n.versao and ({{.Stored "a"}}, a.{{.Version}}) {{.IsNot}} ({{.Values "n"}}, n.versao)
 			offset 0 for update) a on true
+		{{- end}}
 	), criou as (
 		insert into {{.Name}} as c ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-		select chave, {{.Values "v"}}, versao{{if .Touched}}, now(){{end}}
+		select chave, {{.Own "v"}}, versao{{if .Touched}}, now(){{end}}
 		from visto v where grava and antes_versao is null order by chave
 		returning c.{{.Key}} as chave, {{.Rest "c"}} as resto
 	), gravou as (
 		insert into {{.Name}} as c ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-		select chave, {{.Values "v"}}, versao{{if .Touched}}, now(){{end}}
+		select chave, {{.Own "v"}}, versao{{if .Touched}}, now(){{end}}
 		from visto v where antes_versao is not null order by chave
 		on conflict ({{.Key}}) do update
 		set {{.Set}}, {{.Version}} = excluded.{{.Version}}{{if .Touched}}, {{.Touched}} = excluded.{{.Touched}}{{end}}
 		where c.{{.Version}} <= excluded.{{.Version}}
 		returning c.{{.Key}}
-	), guardou as (
+	)
+	{{- if .Children}}, pais as materialized (
+		select chave, antes_estado as antes, depois_estado as depois from visto
+		where grava and (select count(*) from criou) + (select count(*) from gravou) >= 0
+	){{template "children" .}}{{template "rests" .}}
+	{{- end}}, guardou as (
 		insert into reprocessamento_diff (execucao_id, pedido_id, antes, antes_versao, depois, depois_versao, resto
 			{{- if not .Integer}}, antes_estado, depois_estado{{end}})
-		select $1, chave, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
+		select $1, pedido, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
 			{{- if not .Integer}}, antes_estado, {{.ImageOf "v"}}{{end}}
 		from {{template "changed" .}} where not $3::boolean order by chave
 	), guardou_de_novo as (
 		insert into reprocessamento_diff as d (execucao_id, pedido_id, antes, antes_versao, depois, depois_versao, resto
 			{{- if not .Integer}}, antes_estado, depois_estado{{end}})
-		select $1, chave, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
+		select $1, pedido, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
 			{{- if not .Integer}}, antes_estado, {{.ImageOf "v"}}{{end}}
 		from {{template "changed" .}} where $3 order by chave
 		on conflict (execucao_id, pedido_id) do update
 		set depois = excluded.depois, depois_versao = excluded.depois_versao, depois_estado = excluded.depois_estado,
-			resto = coalesce(excluded.resto, d.resto)
+			resto = {{template "both rests" .}}
 	)
 	select (
 			select coalesce(sum(cardinality(pedidos)), 0) from reprocessamento_projetado
@@ -240,11 +143,12 @@ updated than were meant to be, the images are not true. */ -}}
 		count(*) filter (where v.igual and d.pedido_id is null) as same,
 		array_agg(v.posicao) filter (where (v.grava or d.pedido_id is not null) and v.posicao is not null) as wrote_at,
 		array_agg(v.posicao) filter (where v.igual and d.pedido_id is null and v.posicao is not null) as same_at,
-		count(*) filter (where v.grava) = (select count(*) from gravou) + (select count(*) from criou) as sure
+		count(*) filter (where v.grava) = (select count(*) from gravou) + (select count(*) from criou)
+			{{- if .Children}} and (table inteiro) and bool_and(v.parado) is not false{{end}} as sure
 	from visto v
 	left join lateral (
 		select d.pedido_id from reprocessamento_diff d
-		where $3 and d.execucao_id = $1 and d.pedido_id = v.chave::text
+		where $3 and d.execucao_id = $1 and d.pedido_id = v.pedido
 			{{- if .Integer}} and (d.depois, d.depois_versao) = (v.v1, v.versao)
 			and (d.antes, d.antes_versao) is distinct from (d.depois, d.depois_versao)
 			{{- else}} and (d.depois_estado, d.depois_versao) = ({{.ImageOf "v"}}, v.versao)
@@ -257,8 +161,15 @@ updated than were meant to be, the images are not true. */ -}}
 {{- /* Two writers lock in the same sequence and cannot deadlock: that of the primary key, whatever the database
 sorts by. */ -}}
 {{define "Follow"}}
+	{{- if .Prefix}}
+	with feito as ({{template "follow" .}})
+	select g.pedido from unnest($1::text[]) g(pedido) where ({{.Cast "g.pedido"}}::text in (table feito)) is true
+	{{- else}}{{template "follow" .}}{{end}}
+{{- end}}
+
+{{define "follow"}}
 	insert into {{.Name}} as c ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-	select n.chave, {{.Values "n"}}, n.versao{{if .Touched}}, now(){{end}}
+	select n.chave, {{.Own "n"}}, n.versao{{if .Touched}}, now(){{end}}
 	from (
 		{{- template "given" .}}
 	) n
@@ -287,7 +198,7 @@ sorts by. */ -}}
 {{- end}}
 
 {{define "Wrong"}}
-	select n.chave::text as order_id, {{.MeasureStored "c"}} as before, {{template "after" .}} as after,
+	select n.pedido as order_id, {{.MeasureStored "c"}} as before, {{template "after" .}} as after,
 		c.{{.Version}} as before_version, n.versao as after_version,
 		{{if .Integer}}null::jsonb{{else}}{{.ImageStored "c"}}{{end}} as before_state,
 		{{template "image" .}} as after_state
@@ -296,22 +207,22 @@ sorts by. */ -}}
 	) n
 	left join lateral (
 		select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
-	where c.{{.Version}} is null and not n.apaga and ({{.Tombstone "n.chave"}} > n.versao) is not true
+	where c.{{.Version}} is null and not n.apaga and ({{.Tombstone "n.pedido"}} > n.versao) is not true
 		or c.{{.Version}} <= n.versao and (n.apaga or ({{.Stored "c"}}) {{.IsNot}} ({{.Values "n"}}))
 {{- end}}
 
 {{define "Compare"}}
 	{{- template "Wrong" .}}
 		or c.{{.Version}} > n.versao and not exists (
-			select from evento_arquivado e where e.pedido_id = n.chave::text and e.versao = c.{{.Version}} offset 0)
+			select from evento_arquivado e where e.pedido_id = n.pedido and e.versao = c.{{.Version}} offset 0)
 {{- end}}
 
 {{define "Unlike"}}
-	select n.chave::text
+	select n.pedido
 	from (
 		{{- template "given" .}}
 	) n, lateral (
-		select * from reprocessamento_diff where execucao_id = $4 and pedido_id = n.chave::text offset 0) d
+		select * from reprocessamento_diff where execucao_id = $4 and pedido_id = n.pedido offset 0) d
 	where {{if .Integer}}d.depois <> n.v1{{else}}d.depois_estado is distinct from {{.ImageOf "n"}}{{end}}
 {{- end}}
 
@@ -322,9 +233,12 @@ sorts by. */ -}}
 {{- /* The rows that Write changes, with the unmapped columns of those that it creates. A full join is never planned
 as a nested loop. */ -}}
 {{define "changed"}}
-	{{- if .Unmapped ""}}(select * from visto where grava) v full join criou using (chave)
+	{{- if .Children}}(
+		select v.*, {{.WithRests "criou.resto"}} as resto
+		from (select * from visto where grava) v full join criou using (chave) full join restos using (chave)) v
+	{{- else if .Unmapped ""}}(select * from visto where grava) v full join criou using (chave)
 	{{- else}}(select *, null::jsonb as resto from visto where grava) v{{end}}
-{{- end}}` + stepwiseSQL + revertSQL + historySQL))
+{{- end}}` + stepwiseSQL + revertSQL + historySQL + childrenSQL))
 
 // generate builds the statements.
 func (t *Table) generate() (err error) {
@@ -341,6 +255,9 @@ func (t *Table) generate() (err error) {
 		"Inherit": &t.Inherit, "Compare": &t.Compare, "Unlike": &t.Unlike,
 	} {
 		*statement = build(name, t)
+	}
+	if len(t.Children) > 0 {
+		t.Follow = ""
 	}
 	t.Revert, t.RevertSome = build("Revert", reverting{t, false}), build("Revert", reverting{t, true})
 	t.Revertible = build("Revertible", reverting{t, false})

@@ -14,7 +14,7 @@ const stepwiseSQL = `
 	select n.*, {{.MeasureStored "c"}} as antes, c.{{.Version}} as antes_versao,
 		{{if .Integer}}null::jsonb{{else}}{{.ImageStored "c"}}{{end}} as antes_estado,
 		case when n.apaga then {{.Rest "c"}} end as resto,
-		(coalesce(c.{{.Version}}, {{.Tombstone "n.chave"}}) > n.versao) is true as superado,
+		(coalesce(c.{{.Version}}, {{.Tombstone "n.pedido"}}) > n.versao) is true as superado,
 		case when n.apaga then c.{{.Version}} is null
 			else ({{.Stored "c"}}, c.{{.Version}}) is not distinct from ({{.Values "n"}}, n.versao) end as igual
 	from (
@@ -26,12 +26,15 @@ const stepwiseSQL = `
 
 {{- /* What an earlier pass of the same apply wrote counts as written. */ -}}
 {{define "outcome"}}
-	select v.chave::text, case
+	select v.pedido, case
+		{{- if .Children}}
+		when not (table inteiro) then 'dropped'
+		{{- end}}
 		when v.superado then 'newer'
 		when v.chave in (select chave from feito) then 'written'
 		when not v.igual then 'dropped'
 		when v.versao = (select d.depois_versao from reprocessamento_diff d
-			where d.execucao_id = $4::text and d.pedido_id = v.chave::text) then 'written'
+			where d.execucao_id = $4::text and d.pedido_id = v.pedido) then 'written'
 		else 'same' end
 	from visto v
 {{- end}}
@@ -43,22 +46,29 @@ is never planned as a nested loop. */ -}}
 		{{- template "locked" .}}
 	), feito as (
 		insert into {{.Name}} as c ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-		select chave, {{.Values "v"}}, versao{{if .Touched}}, now(){{end}}
+		select chave, {{.Own "v"}}, versao{{if .Touched}}, now(){{end}}
 		from visto v where not superado and not igual order by ordem
 		on conflict ({{.Key}}) do update
 		set {{.Set}}, {{.Version}} = excluded.{{.Version}}{{if .Touched}}, {{.Touched}} = excluded.{{.Touched}}{{end}}
 		where c.{{.Key}} in (select v.chave from visto v where v.antes_versao is not null)
 		returning c.{{.Key}} as chave, {{.Rest "c"}} as resto
-	), guardou as (
+	)
+	{{- if .Children}}, pais as materialized (
+		select chave, antes_estado as antes, {{.ImageOf "v"}} as depois from visto v
+		where not superado and not igual and (select count(*) from feito) >= 0
+	){{template "children" .}}{{template "rests" .}}
+	{{- end}}, guardou as (
 		insert into reprocessamento_diff as d
 			(execucao_id, pedido_id, antes, antes_versao, antes_estado, depois, depois_versao, depois_estado, resto)
-		select $4::text, chave, antes, antes_versao, antes_estado, {{.MeasureOf "v"}}, versao,
-			{{if .Integer}}null::jsonb{{else}}{{.ImageOf "v"}}{{end}}, case when antes_versao is null then f.resto end
+		select $4::text, pedido, antes, antes_versao, antes_estado, {{.MeasureOf "v"}}, versao,
+			{{if .Integer}}null::jsonb{{else}}{{.ImageOf "v"}}{{end}},
+			{{.WithRests "case when antes_versao is null then f.resto end"}}
 		from (select * from visto where not superado and not igual) v full join feito f using (chave)
+			{{- if .Children}} full join restos using (chave){{end}}
 		where $4::text is not null
 		on conflict (execucao_id, pedido_id) do update
 		set depois = excluded.depois, depois_versao = excluded.depois_versao, depois_estado = excluded.depois_estado,
-			resto = coalesce(excluded.resto, d.resto)
+			resto = {{template "both rests" .}}
 	)
 	{{- template "outcome" .}}
 {{- end}}
@@ -69,31 +79,39 @@ is never planned as a nested loop. */ -}}
 		{{- template "locked" .}}
 	), alvo as materialized (
 		select * from visto where not superado and not igual
-	), feito as (
-		delete from {{.Name}} c where c.{{.Key}} = any(array(select a.chave from alvo a)) returning c.{{.Key}} as chave
+	)
+	{{- if .Children}}, pais as materialized (
+		select chave, antes_estado as antes, null::jsonb as depois from alvo
+	){{template "children" .}}{{template "rests" .}}
+	{{- end}}, feito as (
+		delete from {{.Name}} c
+		where c.{{.Key}} = any(array(select a.chave from alvo a)){{if .Children}} and (table inteiro){{end}}
+		returning c.{{.Key}} as chave
 	), lembrou as (
 		insert into estado_apagado as x (tabela, chave, versao, execucao_id)
-		select {{.Regclass}}, chave, versao, $4::text from visto where not superado
+		select {{.Regclass}}, pedido, versao, $4::text from visto where not superado
 		on conflict (tabela, chave) do update
 		set versao = excluded.versao, execucao_id = excluded.execucao_id,
 			antes_versao = case when x.execucao_id = excluded.execucao_id then x.antes_versao else x.versao end
 		where x.versao <> excluded.versao
 	), esqueceu as (
 		delete from reprocessamento_diff
-		where execucao_id = $4::text and pedido_id = any(array(select chave::text from alvo)) and antes_versao is null
+		where execucao_id = $4::text and pedido_id = any(array(select pedido from alvo)) and antes_versao is null
 		returning pedido_id
 	), avancou as (
 		update reprocessamento_diff d
-		set depois_versao = (select v.versao from visto v where v.chave::text = d.pedido_id)
+		set depois_versao = (select v.versao from visto v where v.pedido = d.pedido_id)
 		where d.execucao_id = $4::text and d.depois_estado = 'null' and d.pedido_id = any(array(
-			select v.chave::text from visto v where v.igual and v.versao > {{.Tombstone "v.chave"}}))
+			select v.pedido from visto v where v.igual and v.versao > {{.Tombstone "v.pedido"}}))
 	), guardou as (
-		insert into reprocessamento_diff
+		insert into reprocessamento_diff as d
 			(execucao_id, pedido_id, antes, antes_versao, antes_estado, depois, depois_versao, depois_estado, resto)
-		select $4::text, chave, antes, antes_versao, antes_estado, 0, versao, 'null'::jsonb, resto
-		from alvo where $4::text is not null and chave::text not in (select pedido_id from esqueceu)
+		select $4::text, pedido, antes, antes_versao, antes_estado, 0, versao, 'null'::jsonb, {{.WithRests "resto"}}
+		from alvo{{if .Children}} full join restos using (chave){{end}}
+		where $4::text is not null and pedido not in (select pedido_id from esqueceu)
 		on conflict (execucao_id, pedido_id) do update
-		set depois = 0, depois_versao = excluded.depois_versao, depois_estado = 'null', resto = excluded.resto
+		set depois = 0, depois_versao = excluded.depois_versao, depois_estado = 'null',
+			resto = {{if .Children}}{{template "both rests" .}}{{else}}excluded.resto{{end}}
 	)
 	{{- template "outcome" .}}
 {{- end}}`

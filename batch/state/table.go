@@ -16,7 +16,8 @@ type Table struct {
 	Key, Version column
 	Touched      string // quoted for SQL, or ""
 	Columns      []column
-	measure      int // index in Columns, or -1
+	Children     []*Child // each is also one of the last Columns
+	measure      int      // index in Columns, or -1
 	described    replay.Table
 	lacks        []message.Message
 	unmapped     []attribute // columns that belong to the team
@@ -35,7 +36,7 @@ type Table struct {
 	// know nothing of deletions.
 	Write string
 	// Follow ($1 keys, distinct, $2 values, $3 versions) writes the states unless the stored version is newer, and
-	// returns the written keys.
+	// returns the written keys. It is "" for a table with children, which needs Put.
 	Follow string
 	// Versions reads the version of each key's row or tombstone ($1 keys): key, version.
 	Versions string
@@ -98,7 +99,11 @@ func (t *Table) Shape() replay.Shape {
 	if !t.Integer() {
 		s.Columns = columnNames(t.described)
 	}
+	for _, c := range t.described.Children {
+		s.Columns, s.Lists = append(s.Columns, c.Name), append(s.Lists, replay.List{Name: c.Name, Key: c.Key})
+	}
 	return s
 }
 
-// In the statements "c" is a row of the table, and "n" a projected one with chave, versao, and the values v1, v2, …
+// In the statements "c" is a row of the table, and "n" a projected one: the event's key pedido, the row's key chave,
+// versao, and the values v1, v2, …

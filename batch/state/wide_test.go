@@ -3,6 +3,7 @@ package state_test
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,8 +12,10 @@ import (
 	"pgregory.net/rapid"
 
 	"reprise.dev/reprise/batch/commission"
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -77,6 +80,50 @@ var shelves = map[string]shelf{
 			"livre": orNull("0.1", "1e100", "123456789012345678901234567890.5"),
 		},
 	},
+	"types as teams have them": {
+		create: `create type app."Fase" as enum ('nova', 'paga', 'a''b'); create domain app.fase as app."Fase";
+			create domain app.preco as numeric(8,2) not null; create domain app.id as varchar(9);
+			create table app.pedido (id app.id primary key, v integer not null, fase app."Fase", outra app.fase,
+				preco app.preco, em timestamp(3), com timestamptz(0), hora time, peso real, taxa float8, uf char(3),
+				extra json, marcas text[], fases app."Fase"[], mudado timestamp)`,
+		table: replay.Table{
+			Name: "app.pedido", Key: "id", KeyPrefix: "é'-", Version: "v", Touched: "mudado", Measure: "preco",
+			Columns: named("fase", "outra", "preco", "em", "com", "hora", "peso", "taxa", "uf", "extra", "marcas", "fases"),
+		},
+		keys: []string{"é'-a", "é'-007", "é'-7"},
+		values: map[string]*rapid.Generator[string]{
+			"fase": orNull(`"nova"`, `"a'b"`), "outra": orNull(`"paga"`), "preco": rapid.SampledFrom([]string{"1.5", "2"}),
+			"em":  orNull(`"2026-10-14T12:30:05.1235"`, `"2026-10-14 12:30:05"`, `"2026-10-14T09:30:05-03:00"`),
+			"com": orNull(`"2026-10-14T12:30:05.5Z"`), "hora": orNull(`"12:30"`, `"23:59:59.999999"`),
+			"peso": orNull("0.1", "1e20"), "taxa": orNull("0.30000000000000004", "-1e-300"), "uf": orNull(`"SP"`, `"SP "`, `""`),
+			"extra": orNull(`{"b":1, "a":[]}`, `"x"`), "marcas": orNull(`[]`, `["a",null,"{,}"]`, `["b","a"]`),
+			"fases": orNull(`["paga","nova"]`),
+		},
+	},
+	// One list has a key and the team's own columns; the other has neither, and its table has partitions.
+	"children": {
+		create: `create type app.tom as enum ('claro', 'escuro');
+			create table app.pedido (id bigint primary key, v bigint not null, total bigint not null, nota text default 'x');
+			create table app.linha (n bigint generated always as identity, chave integer not null references app.pedido,
+				linha text not null, item numeric(6,2), e app.tom, resto text default md5(random()::text), unique (chave, linha));
+			create table app."Marca" (pedido bigint references app.pedido on delete cascade, nome text, em timestamp(0))
+				partition by hash (nome);
+			create table app.m0 partition of app."Marca" for values with (modulus 2, remainder 0);
+			create table app.m1 partition of app."Marca" for values with (modulus 2, remainder 1)`,
+		table: replay.Table{
+			Name: "app.pedido", Key: "id", KeyPrefix: "order-", Version: "v", Columns: named("total"), Measure: "total",
+			Children: []replay.Child{
+				{Name: "lines", Table: "app.linha", Parent: "chave", Key: []string{"linha"}, Columns: named("linha", "item", "e")},
+				{Name: "a'b", Table: `app."Marca"`, Parent: "pedido", Columns: named("nome", "em")},
+			},
+		},
+		keys: []string{"order-7", "order-010", "order-0"},
+		values: map[string]*rapid.Generator[string]{
+			"total": rapid.SampledFrom([]string{"1", "2"}), "linha": rapid.SampledFrom([]string{`"a"`, `"B"`, `"é"`}),
+			"item": orNull("1.5", `"1.50"`, "10"), "e": orNull(`"claro"`), "nome": orNull(`"x"`, `"y"`, `"z"`),
+			"em": orNull(`"2026-10-14T12:30:05.4Z"`),
+		},
+	},
 	"a number as key": {
 		create: `create table app.estoque (produto integer primary key, v bigint not null, quantidade integer not null)`,
 		table: replay.Table{
@@ -88,17 +135,39 @@ var shelves = map[string]shelf{
 	},
 }
 
+func named(names ...string) (columns []replay.Column) {
+	for _, name := range names {
+		columns = append(columns, replay.Column{Name: name})
+	}
+	return columns
+}
+
 // draw is a state that the handler of a shelf may give.
 func (s shelf) draw(rt *rapid.T) any {
-	members := make([]string, 0, len(s.values))
-	for _, c := range s.table.Columns {
+	members := s.members(rt, s.table.Columns)
+	for _, child := range s.table.Children {
+		var items []string
+		seen := map[string]bool{}
+		for range rapid.IntRange(0, 4).Draw(rt, "items") {
+			item := s.members(rt, child.Columns)
+			if !seen[item[0]] || child.Key == nil {
+				items, seen[item[0]] = append(items, "{"+strings.Join(item, ",")+"}"), true
+			}
+		}
+		members = append(members, fmt.Sprintf("%q:[%s]", child.Name, strings.Join(items, ",")))
+	}
+	return json.RawMessage("{" + strings.Join(members, ",") + "}")
+}
+
+func (s shelf) members(rt *rapid.T, columns []replay.Column) (members []string) {
+	for _, c := range columns {
 		member := fmt.Sprintf("%q:%s", c.Name, s.values[c.Name].Draw(rt, c.Name))
 		if outer, inner, nested := strings.Cut(c.Source, "."); nested {
 			member = fmt.Sprintf("%q:{%q:%s}", outer, inner, s.values[c.Name].Draw(rt, c.Name))
 		}
 		members = append(members, member)
 	}
-	return json.RawMessage("{" + strings.Join(members, ",") + "}")
+	return members
 }
 
 type said struct {
@@ -156,13 +225,17 @@ func TestP7_AnyTable(t *testing.T) {
 }
 
 func (s shelf) check(t *testing.T, rt *rapid.T, pool *pgxpool.Pool, table *state.Table) {
-	exec(t, pool, `truncate `+table.Name+`, reprocessamento_diff, reprocessamento_projetado`)
+	exec(t, pool, `truncate `+table.Name+`, reprocessamento_diff, reprocessamento_projetado, estado_apagado cascade`)
 	touched := ""
 	if table.Touched != "" {
 		touched = "- '" + s.table.Touched + "'"
 	}
 	rows := func() []string {
-		return lines(t, pool, `select to_jsonb(x)`+touched+`::text from `+table.Name+` x order by 1`)
+		all := lines(t, pool, `select to_jsonb(x)`+touched+`::text from `+table.Name+` x order by 1`)
+		for _, child := range table.Children {
+			all = append(all, lines(t, pool, `select to_jsonb(x)::text from `+child.Name+` x order by 1`)...)
+		}
+		return all
 	}
 	newest := map[string]said{}
 	var before []said
@@ -173,11 +246,16 @@ func (s shelf) check(t *testing.T, rt *rapid.T, pool *pgxpool.Pool, table *state
 			before = append(before, one)
 		}
 	}
-	exec(t, pool, table.Follow, given(table, before)...)
-	found := rows()
-	if n := exec(t, pool, table.Follow, given(table, before)...); n != 0 || len(found) != len(before) {
-		rt.Fatalf("%d rows of %d; followed again, %d were written", len(found), len(before), n)
+	follow := func() int {
+		if table.Follow != "" {
+			return int(exec(t, pool, table.Follow, given(table, before)...))
+		}
+		return len(lines(t, pool, table.Put+` where not igual`, append(given(table, before), nil)...))
 	}
+	if first, again := follow(), follow(); first != len(before) || again != 0 {
+		rt.Fatalf("%d rows of %d were written; followed again, %d", first, len(before), again)
+	}
+	found := rows()
 
 	leads := map[string]said{}
 	for range rapid.IntRange(1, 6).Draw(rt, "events") {
@@ -208,7 +286,15 @@ func (s shelf) check(t *testing.T, rt *rapid.T, pool *pgxpool.Pool, table *state
 		rt.Fatalf("the diff has %d rows, want %d", n, len(wins))
 	}
 	exec(t, pool, `truncate reprocessamento_diff`)
-	exec(t, pool, table.Write, "run", 0, false)
+	untouched := s.childRows(t, pool, table)
+	if wrote, err := db.One[state.Written](t.Context(), pool, table.Write, "run", 0, false); err != nil || !wrote.Sure {
+		rt.Fatalf("%+v, %v", wrote, err)
+	}
+	for row, place := range s.childRows(t, pool, table) {
+		if was, same := untouched[row]; same && was != place {
+			rt.Fatalf("%s is as it was, and was written", row)
+		}
+	}
 	if diff := cmp.Diff(simulated, lines(t, pool, images, "run")); diff != "" {
 		rt.Fatalf("an apply changes something else than its simulation said (-simulated +applied):\n%s", diff)
 	}
@@ -226,6 +312,46 @@ func (s shelf) check(t *testing.T, rt *rapid.T, pool *pgxpool.Pool, table *state
 	if diff := cmp.Diff(found, rows()); diff != "" {
 		rt.Fatalf("reverted, the table is not as it was:\n%s", diff)
 	}
+
+	// The same stepwise, and some keys are deleted instead.
+	slices.SortFunc(wins, func(a, b said) int { return strings.Compare(a.key, b.key) })
+	kept := rapid.IntRange(0, len(wins)).Draw(rt, "kept")
+	deleted := given(table, wins[kept:])
+	deleted[1] = nil
+	did := slices.Concat(lines(t, pool, table.Put, append(given(table, wins[:kept]), "steps")...),
+		lines(t, pool, table.Remove, append(deleted, "steps")...))
+	if wrong := slices.Concat(lines(t, pool, table.Wrong, given(table, wins[:kept])...),
+		lines(t, pool, table.Wrong, deleted...)); len(wrong) != 0 || strings.Contains(fmt.Sprint(did), "dropped") {
+		rt.Fatalf("stepwise, the state is not what the newest events say: %v after %v", wrong, did)
+	}
+	for _, one := range wins[:kept] { // a fold goes on from either
+		stored, err := db.One[state.Stored](t.Context(), pool, table.States, []string{one.key})
+		if err != nil {
+			rt.Fatal(err)
+		}
+		integer, values, err := table.FromStored(stored.Image)
+		if err != nil || !canonical.Equal(table.Object(integer, values), table.Object(one.integer, one.values)) {
+			rt.Fatalf("%s was written, and %s is read: %v", one.values, values, err)
+		}
+	}
+	exec(t, pool, table.Revert, "steps")
+	if diff := cmp.Diff(found, rows()); diff != "" {
+		rt.Fatalf("reverted after steps, the table is not as it was:\n%s", diff)
+	}
+}
+
+// childRows returns the places of the child rows that have a key, by their values.
+func (s shelf) childRows(t *testing.T, pool *pgxpool.Pool, table *state.Table) map[string]string {
+	if len(table.Children) == 0 {
+		return nil
+	}
+	child := table.Children[0]
+	places, err := db.Pairs[string, string](t.Context(), pool,
+		`select (`+child.Key.Quoted+`, `+child.Names()+`)::text, ctid::text from `+child.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return places
 }
 
 // TestEncode: the database stores an accepted value unchanged; a value that it would round, cut or refuse fails its
@@ -233,6 +359,8 @@ func (s shelf) check(t *testing.T, rt *rapid.T, pool *pgxpool.Pool, table *state
 func TestEncode(t *testing.T) {
 	t.Parallel()
 	pool := pgtest.New(t)
+	exec(t, pool, `create type fase as enum ('nova'); create domain positivo as integer check (value > 0);
+		create extension citext`)
 	for column, values := range map[string]struct{ takes, refuses []string }{
 		"smallint": {
 			[]string{"1", "1.0", "1e3", `"5"`, "-32768"},
@@ -260,6 +388,17 @@ func TestEncode(t *testing.T) {
 			[]string{`{"a":1}`, `"x"`, "1e999", `"\\u0000"`},
 			[]string{`{"a":["\u0000"]}`, `{"\u0000":1}`, "[1e1000]"},
 		},
+		"timestamp(3)": {
+			[]string{`"2026-10-14T00:00:00"`, `"2026-10-14 00:00:00.5"`, `"2026-10-14T00:00:00+14:00"`},
+			[]string{`"2026-10-14"`, `"infinity"`, "0"},
+		},
+		"time(0)":         {[]string{`"23:59"`}, []string{`"23:59:59.6"`, `"25:00"`, `"12:30Z"`}},
+		"real":            {[]string{"0.1", `"1e30"`}, []string{"16777217", "1e39", `"NaN"`}},
+		"char(2)":         {[]string{`"SP "`}, []string{`"abc"`}},
+		"fase":            {[]string{`"nova"`}, []string{`"Nova"`, `""`, "1"}},
+		"smallint[]":      {[]string{"[]", "[1,null]"}, []string{"1", "[32768]", "[[1]]", `"{1}"`}},
+		"positivo":        {[]string{"1"}, []string{"1.5"}},
+		"citext":          {[]string{`"A"`}, []string{"1"}},
 		"bigint not null": {[]string{"5"}, []string{"null"}},
 	} {
 		exec(t, pool, `drop table if exists x`)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -77,6 +78,55 @@ func (s *Store) Delete(ctx context.Context, id string, progress func(rows int64)
 		return 0, err
 	}
 	return retention.Clear(ctx, s.pool, id, progress)
+}
+
+const (
+	// A person's acknowledgement stays, as the record of a verdict whose simulation is gone. $1: positions.
+	voidVerdictsSQL = `
+		with void as (
+			select id from reprocessamento where modo = 'simular' and faixa && $1::text::int8multirange
+		), verdicts as (
+			delete from verificacao where execucao_id in (table void) and removida_em is null and estado <> 'reconhecida'
+		), acknowledged as (
+			update verificacao set removida_em = clock_timestamp()
+			where execucao_id in (table void) and removida_em is null and estado = 'reconhecida')
+		table void`
+	// The next pass takes these handlers' code for their first.
+	voidChangesSQL = `
+		with void as (select numero from mudanca where manipulador = any($1::text[]) and decidida_em is null),
+			days as (delete from mudanca_dia where mudanca in (select numero from mudanca where manipulador = any($1)))
+		delete from mudanca where numero in (table void)`
+)
+
+// Void removes what was computed from events that leave the archive: the simulations over some positions, an
+// int8multirange, with their verdicts, and what is known of the code of the handlers of some types. It returns the
+// simulations, whose rows [Store.Delete] or a runner clears after the commit.
+func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []string) ([]string, error) {
+	var handlers []string
+	for name, h := range s.handlers {
+		if slices.ContainsFunc(h.Types(), func(t string) bool { return slices.Contains(types, t) }) {
+			handlers = append(handlers, name)
+		}
+	}
+	if _, err := tx.Exec(ctx, voidChangesSQL, handlers); err != nil {
+		return nil, fmt.Errorf("forget the changes of code: %w", err)
+	}
+	ids, err := db.Collect(ctx, tx, pgx.RowTo[string], voidVerdictsSQL, positions)
+	if err != nil {
+		return nil, fmt.Errorf("remove verdicts: %w", err)
+	}
+	for _, id := range ids {
+		tag, err := tx.Exec(ctx, releaseSQL, id, ReplayQueue(id))
+		if err != nil {
+			return nil, fmt.Errorf("remove %s: %w", id, err)
+		}
+		if tag.RowsAffected() == 0 {
+			return nil, bilingual.Errorf("simulation %s covers the events, and has to stay: see \"reprise replay delete %[1]s\"",
+				"a simulação %s abrange os eventos, e tem de ficar: veja \"reprise replay delete %[1]s\"",
+				id).Because(replay.ErrState)
+		}
+	}
+	return ids, nil
 }
 
 // keepNewest removes the older simulations of a schedule, where that is allowed. A runner clears their rows.

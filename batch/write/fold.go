@@ -230,7 +230,7 @@ func storedThreads(ctx context.Context, tx pgx.Tx, r *Target, orders []string,
 		}
 		integer, values, err := r.Table.FromStored(s.Image)
 		if err != nil {
-			return nil, fmt.Errorf("read state: %w", err)
+			continue // no handler gives such a value, so the key is folded from its start and stops no other
 		}
 		of[s.Key].Resume(s.Version, integer, values)
 		keys, versions, images = append(keys, s.Key), append(versions, s.Version), append(images, string(s.Image))

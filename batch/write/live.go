@@ -24,7 +24,10 @@ func (w *Writer) Follow(ctx context.Context, r *Target, chunk []projection.Event
 			return w.follow(ctx, tx, r, led, steps)
 		})
 	}
-	err := write(false)
+	err := stepwise.ErrNeeded
+	if r.Table.Follow != "" {
+		err = write(false)
+	}
 	if needsSteps(err) {
 		err = write(true)
 	}

@@ -206,7 +206,7 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 	}
 	var orders []string
 	for i := range chunk {
-		if corrects || dependsOnState(r.Rules, &chunk[i]) {
+		if (corrects || dependsOnState(r.Rules, &chunk[i])) && r.Table.CheckKey(chunk[i].Order) == nil {
 			orders = append(orders, chunk[i].Order)
 		}
 	}

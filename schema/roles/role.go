@@ -43,7 +43,7 @@ var (
 	decisions = []string{"efeito_revisao", "quatro_olhos", "efeito_continuidade", "efeito_duvida"}
 	imports   = []string{"importacao"}
 	ignored   = []string{"posicao_ignorada", "evento_origem"} // what else an import learns
-	sources   = []string{"fonte", "fonte_mensagem", "fonte_decisao"}
+	sources   = []string{"fonte", "fonte_mensagem", "fonte_decisao", "fonte_trecho"}
 	replays   = []string{"reprocessamento"}
 	progress  = []string{"reprocessamento_checkpoint", "reprocessamento_particao"}
 	work      = []string{
@@ -123,7 +123,7 @@ var All = []Role{
 			{"delete", changes[1:]},
 			{write, live},
 			{"insert", slices.Concat(archive, ignored, []string{"fonte_mensagem"})},
-			{"insert, update", []string{"fonte"}},
+			{"insert, update", []string{"fonte", "fonte_trecho"}},
 			{"insert", log},
 			{"execute", slices.Concat(refuse, send, stop, forget)},
 		},
@@ -138,7 +138,7 @@ var All = []Role{
 		grants: []grant{
 			{read, everything},
 			{"insert", slices.Concat(archive, ignored, imports, sources)},
-			{"update, delete", []string{"fonte", "fonte_mensagem"}},
+			{"update, delete", []string{"fonte", "fonte_mensagem", "fonte_trecho"}},
 			{"insert, update, delete", replays},
 			{"insert, update", verdicts},
 			{"update", changes[:1]}, // to decide about a finding

@@ -89,7 +89,7 @@ func (b *bench) dropDatabases() {
 // Tables are found by pattern, because each build has others.
 const (
 	ofReplays  = `^reprocessamento|^mudanca`
-	everything = ofReplays + `|^(comissao|efeito_(aplicado|ocorrencia|espera))$`
+	everything = ofReplays + `|^team_|^(comissao|efeito_(aplicado|ocorrencia|espera))$`
 )
 
 func emptySQL(tables string) string {

@@ -73,7 +73,8 @@ func (c *Document) beside(o *object, doc gjson.Result, cloudEvent bool) {
 			row = v
 		case "tenant", "tenant_id", "correlation_id", "causation_id":
 			o.add(m.Key, v)
-		case "metadata", "metaData", "meta_data", "headers", metadataColumn:
+		case "metadata", "metaData", "meta_data", "message_metadata", "event_metadata", "metadados", "headers",
+			metadataColumn:
 			if v.Type == gjson.String { // JSON as text or as bytes; anything else stays a text
 				quiet := Document{Result: v, D: c.D}
 				if text := quiet.Bytea("."); text != nil {

@@ -41,6 +41,7 @@ func (m *Mapping) check() (problems []error) {
 		path("columns."+name, c.From)
 		path("columns."+name, c.Order)
 		path("columns."+name, c.Log)
+		path("columns."+name, c.PrefixFrom)
 		if !reflect.DeepEqual(c, c.of(name)) {
 			problem("columns.%s: a key does not apply to this column", "columns.%s: uma chave não se aplica a esta coluna", name)
 		}
@@ -87,7 +88,9 @@ func (c Column) of(name string) Column {
 		only.Add, only.Order, only.Log = c.Add, c.Order, c.Log
 	case "versao":
 		only.Add = c.Add
-	case "pedido_id", eventID:
+	case "pedido_id":
+		only.CutAfter, only.PrefixFrom = c.CutAfter, c.PrefixFrom
+	case eventID:
 		only.CutAfter = c.CutAfter
 	case "tipo":
 		only.Translate, only.Value = c.Translate, c.Value

@@ -177,6 +177,9 @@ func (m *Mapping) order(c *decode.Document, r *decode.Row) {
 			)
 		}
 	}
+	if column.PrefixFrom != "" && len(r.Order) > 0 {
+		r.Order = slices.Concat(m.identifier(c, column.PrefixFrom), []byte("-"), r.Order)
+	}
 }
 
 func (m *Mapping) time(c *decode.Document, r *decode.Row) {

@@ -60,17 +60,18 @@ type Mapping struct {
 
 // Column describes the place of one column. Settings that do not apply to the column are refused.
 type Column struct {
-	From      string            `toml:"from"`
-	Add       int64             `toml:"add"`       // posicao, versao: added, so that they count from 1
-	Value     string            `toml:"value"`     // tipo, instead of from: the type of all events
-	Order     string            `toml:"order"`     // posicao, instead of from: a number that determines the order
-	Log       string            `toml:"log"`       // posicao: the log that this number counts in, such as a partition
-	CutAfter  string            `toml:"cut_after"` // pedido_id: use only the text after its first occurrence
-	Translate map[string]string `toml:"translate"` // tipo
-	Decode    string            `toml:"decode"`    // payload: "json" (it is text), "base64", "hex"
-	Zone      string            `toml:"zone"`      // ocorrido_em: time zone of times without one
-	Unit      string            `toml:"unit"`      // ocorrido_em: "s", "ms" or "us" since 1970
-	DayFirst  bool              `toml:"day_first"` // ocorrido_em: 14/10/2026 12:30
+	From       string            `toml:"from"`
+	Add        int64             `toml:"add"`         // posicao, versao: added, so that they count from 1
+	Value      string            `toml:"value"`       // tipo, instead of from: the type of all events
+	Order      string            `toml:"order"`       // posicao, instead of from: a number that determines the order
+	Log        string            `toml:"log"`         // posicao: the log that this number counts in, such as a partition
+	CutAfter   string            `toml:"cut_after"`   // pedido_id: use only the text after its first occurrence
+	PrefixFrom string            `toml:"prefix_from"` // pedido_id: this value and a hyphen go before it
+	Translate  map[string]string `toml:"translate"`   // tipo
+	Decode     string            `toml:"decode"`      // payload: "json" (it is text), "base64", "hex"
+	Zone       string            `toml:"zone"`        // ocorrido_em: time zone of times without one
+	Unit       string            `toml:"unit"`        // ocorrido_em: "s", "ms" or "us" since 1970
+	DayFirst   bool              `toml:"day_first"`   // ocorrido_em: 14/10/2026 12:30
 }
 
 // Field is one value of a payload.

@@ -36,7 +36,7 @@ func literal(path string) string {
 // paths lists all that the mapping reads.
 func (m *Mapping) paths() (list []string) {
 	for _, c := range m.Columns {
-		list = append(list, c.From, c.Order, c.Log)
+		list = append(list, c.From, c.Order, c.Log, c.PrefixFrom)
 	}
 	for _, f := range m.Payload {
 		list = append(list, f.From, f.CurrencyFrom)

@@ -10,7 +10,6 @@ import (
 
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/heading"
 )
 
 // Proposal is a mapping for an unknown format, guessed from names and values.
@@ -27,58 +26,40 @@ type Guess struct {
 	From    string   // "" if nothing matches
 	More    string   // further settings of the column, such as a unit
 	Samples []string // some values
+
+	Rivals   []Guess `json:",omitempty"` // other places that fit as well, and have other values
+	ByValues bool    `json:",omitempty"` // its name says nothing
+	Value    string  `json:",omitempty"` // tipo, instead of From: the type of all events
 }
 
-// names are the usual names of the columns, most specific first. A path matches by its last key.
-var names = map[string][]string{
-	"posicao": {"posicao", "global_position", "globalposition", "global_id", "seq_id", "position", "offset"},
-	"id":      {"event_id", "eventid", "evento_id", "id_evento", "id_do_evento", "messageid", "message_id", "uuid", "id", "_id"},
-	"tipo": {
-		"tipo", "event_type", "eventtype", "event_name", "eventname", "type", "event", "kind", "name",
-		"action", "evento",
-	},
-	"pedido_id": {
-		"pedido_id", "pedidoid", "order_id", "orderid", "aggregate_id", "aggregateid", "stream_id",
-		"streamid", "stream_name", "stream", "entity_id", "key", "number", "subject",
-		"pedido", "id_pedido", "numero_pedido", "order", "order_number", "numero_do_pedido", "id_do_pedido",
-	},
-	"versao": {
-		"versao", "version", "stream_version", "sequence_number", "aggregate_version", "revision", "sequence", "seq",
-	},
-	"payload": {"payload", "data", "event_data", "event_json", "body", "detail", "value", "properties"},
-	ocorridoEm: {
-		"ocorrido_em", "occurred_at", "occurredat", "timestamp", "created_at", "createdat", "event_time", "time",
-		"date", "at", "created", "ts",
-	},
+// Known is what a database or a person can tell of the events, beyond their values.
+type Known struct {
+	Table  bool              // the events are its rows, and its own columns come before their members
+	Cursor string            // a column whose number grows with each row, or ""
+	Unique [][]string        // sets of columns that are unique
+	Chosen map[string]string // paths by the archive's column; "": none, and 'TEXT' the type of all events
 }
 
 // Propose guesses the archive's columns from some events.
-func Propose(events []gjson.Result) Proposal {
+func Propose(events []gjson.Result) Proposal { return Known{}.Propose(events) }
+
+// Propose guesses the archive's columns from some events, the oldest first.
+func (k Known) Propose(events []gjson.Result) Proposal {
 	if len(events) == 0 {
 		return Proposal{}
 	}
-	p := Proposal{First: value.Printable(events[0].Raw, maxShown)}
-	leaves := leavesOf(events[0], "", nil)
+	p, s := Proposal{First: value.Printable(events[0].Raw, maxShown)}, newSurvey(k, events)
+	found := s.place()
 	for _, column := range decode.ColumnNames {
-		g := Guess{Column: column}
-		for _, name := range names[column] {
-			if g.From == "" {
-				g.From, g.More = fitting(column, name, leaves, events)
-			}
-		}
-		switch {
-		case column == "payload" && g.From == "":
+		g := found[column]
+		g.Column = column
+		if column == "payload" && g.From == "" && !k.Table {
 			g.From = "."
-		case column == ocorridoEm && g.From == "":
-			g.From, g.More = aTime(leaves, events)
 		}
-		for i := 0; i < len(events) && i < 3 && g.From != ""; i++ {
-			g.Samples = append(g.Samples, value.Excerpt(at(events[i], g.From).String()))
-		}
-		p.Columns = append(p.Columns, g)
+		p.Columns = append(p.Columns, s.sampled(g))
 	}
-	if slices.ContainsFunc(p.Columns, func(g Guess) bool { return g.From == "." }) {
-		p.fields = proposeFields(p.Columns, leaves, events)
+	if !k.Table && found["payload"].From == "" {
+		p.fields = proposeFields(p.Columns, leavesOf(events[0], "", nil), events)
 	}
 	return p
 }
@@ -103,24 +84,10 @@ func at(doc gjson.Result, path string) gjson.Result {
 
 // jsonIn returns the object that a text holds.
 func jsonIn(v gjson.Result) (inner gjson.Result, is bool) {
-	if v.Type != gjson.String || !strings.HasPrefix(v.Str, "{") || !gjson.Valid(v.Str) {
+	if v.Type != gjson.String || !strings.HasPrefix(strings.TrimSpace(v.Str), "{") || !gjson.Valid(v.Str) {
 		return gjson.Result{}, false
 	}
 	return gjson.Parse(v.Str), true
-}
-
-// aTime returns the first text that is a time in all events, whatever it is called.
-func aTime(paths []string, events []gjson.Result) (path, more string) {
-	for _, path := range paths {
-		v := at(events[0], path)
-		if _, number := value.WholeNumber([]byte(v.Str)); number || v.Type != gjson.String {
-			continue
-		}
-		if more, fits := fitsAll(ocorridoEm, path, events); fits {
-			return path, more
-		}
-	}
-	return "", ""
 }
 
 // leavesOf returns the paths of an event, outer ones first.
@@ -144,63 +111,6 @@ func leavesOf(doc gjson.Result, prefix string, depths []string) []string {
 	return append(depths, inner...)
 }
 
-// fitting returns the first path with this name whose values suit the column, and further settings that it needs.
-func fitting(column, name string, paths []string, events []gjson.Result) (path, more string) {
-	for _, path := range paths {
-		key, _, _ := strings.Cut(path, ".$") // MongoDB writes {"_id": {"$oid": …}}
-		last := heading.Stem(key[strings.LastIndexByte(key, '.')+1:])
-		if last != heading.Fold(name) {
-			continue
-		}
-		if more, fits := fitsAll(column, path, events); fits {
-			return path, more
-		}
-	}
-	return "", ""
-}
-
-func fitsAll(column, path string, events []gjson.Result) (more string, fits bool) {
-	seen := map[string]bool{}
-	for _, e := range events {
-		v := at(e, path)
-		text := decode.Written(v)
-		switch column {
-		case "posicao", "versao":
-			n, whole := value.WholeNumber([]byte(text))
-			if !whole || n < 0 {
-				return "", false
-			}
-			if n == 0 {
-				more = "add = 1"
-			}
-			if column == "posicao" && seen[text] {
-				return "", false
-			}
-		case "payload":
-			if !v.IsObject() && !(v.Type == gjson.String && strings.HasPrefix(v.Str, "{") && gjson.Valid(v.Str)) {
-				return "", false
-			}
-			if v.Type == gjson.String {
-				more = `decode = "json"`
-			}
-		case ocorridoEm:
-			unit, known := timeOf(v)
-			if !known {
-				return "", false
-			}
-			if !strings.Contains(more, "day_first") {
-				more = unit
-			}
-		default:
-			if v.Type != gjson.String && v.Type != gjson.Number || text == "" || column == "id" && seen[text] {
-				return "", false
-			}
-		}
-		seen[text] = true
-	}
-	return more, true
-}
-
 // timeOf returns the settings for reading a time.
 func timeOf(v gjson.Result) (more string, known bool) {
 	if v.Type == gjson.String {
@@ -208,11 +118,11 @@ func timeOf(v gjson.Result) (more string, known bool) {
 			return "", true
 		}
 		if _, f := value.ParseInstant([]byte(v.Str), time.UTC); f == nil {
-			return `zone = "UTC"`, true
+			return utc, true
 		}
 		_, notDay := value.DayFirst.Instant([]byte(v.Str), time.UTC)
 		if _, notMonth := value.MonthFirst.Instant([]byte(v.Str), time.UTC); notMonth == nil {
-			return `zone = "UTC"`, true // the whole file shows the order, or the import asks
+			return utc, true // the whole file shows the order, or the import asks
 		} else if notDay == nil {
 			return `day_first = true, zone = "UTC"`, true
 		}
@@ -228,7 +138,7 @@ func timeOf(v gjson.Result) (more string, known bool) {
 // Missing returns the columns that were not found and cannot be derived.
 func (p Proposal) Missing() (list []string) {
 	for _, g := range p.Columns {
-		if g.From == "" && g.Column != "posicao" && g.Column != "versao" {
+		if g.From+g.Value == "" && g.Column != "posicao" && g.Column != "versao" {
 			list = append(list, g.Column)
 		}
 	}
@@ -249,17 +159,28 @@ func (p Proposal) TOML() string {
 		if g.Column == "" || strings.ContainsFunc(g.Column, func(r rune) bool { return r > 'z' }) {
 			g.Column = quoted(g.Column)
 		}
-		sample := ""
+		var remarks []string
 		if len(g.Samples) > 0 {
-			sample = " # " + strings.Map(oneLine, strings.Join(g.Samples, ", "))
+			remarks = append(remarks, strings.Join(g.Samples, ", "))
 		}
 		if strings.Contains(g.More, "zone") {
-			sample += "; of which time zone?"
+			remarks = append(remarks, "of which time zone?")
 		}
 		if strings.Contains(g.More, "currency =") {
-			sample += "; in this currency?"
+			remarks = append(remarks, "in this currency?")
+		}
+		for _, rival := range g.Rivals {
+			remarks = append(remarks, "or "+quoted(rival.From)+"?")
+		}
+		sample := ""
+		if remarks != nil {
+			sample = " # " + strings.Map(oneLine, strings.Join(remarks, "; "))
 		}
 		switch {
+		case g.Value != "":
+			fmt.Fprintf(&b, "%-11s = { value = %s }\n", g.Column, quoted(g.Value))
+		case g.From == "" && g.More != "":
+			fmt.Fprintf(&b, "%-11s = { %s }\n", g.Column, g.More)
 		case g.From != "" && g.More != "":
 			fmt.Fprintf(&b, "%-11s = { from = %s, %s }%s\n", g.Column, quoted(g.From), g.More, sample)
 		case g.From != "":

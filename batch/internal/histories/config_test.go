@@ -34,6 +34,7 @@ type config struct {
 	corrections, retractions     bool
 	fold, fourEyes, live         bool
 	stateless                    bool // unless it folds
+	lines                        bool // the state has child rows
 	putOff                       bool // the provider never takes the payments of one event
 
 	policy     int // index of policies
@@ -68,7 +69,7 @@ func drawConfig(t *rapid.T) config {
 	for i := range c.rules {
 		c.rules[i] = rule{suppressed: chance(t, 8), ifWritten: chance(t, 20), recipient: chance(t, 12)}
 	}
-	c.putOff = chance(t, 20)
+	c.putOff, c.lines = chance(t, 20), chance(t, 50)
 	return c
 }
 
@@ -77,7 +78,7 @@ func (c *config) switches() map[string]*bool {
 	all := map[string]*bool{
 		"ordered": &c.ordered, "mails": &c.mails, "chain": &c.chain, "parts": &c.parts, "corrections": &c.corrections,
 		"retractions": &c.retractions, "fold": &c.fold, "four-eyes": &c.fourEyes, "live": &c.live,
-		"stateless": &c.stateless, "put-off": &c.putOff,
+		"stateless": &c.stateless, "put-off": &c.putOff, "lines": &c.lines,
 	}
 	for i, kind := range kinds {
 		r := &c.rules[i]

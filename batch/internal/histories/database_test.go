@@ -23,6 +23,8 @@ var people = map[string]string{
 
 const teamSQL = `
 	create table account (id text primary key, version bigint not null, n bigint not null);
+	create table digit (id serial primary key, account text not null references account, place int not null,
+		value bigint not null, unique (account, place));
 	create table address (id text primary key);
 	insert into address values ('A')`
 
@@ -70,7 +72,11 @@ func prepare(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	place.State = []roles.Table{{Schema: place.Schema, Name: "account"}, {Schema: place.Schema, Name: "address", ReadOnly: true}}
+	place.State = []roles.Table{
+		{Schema: place.Schema, Name: "account"},
+		{Schema: place.Schema, Name: "digit"},
+		{Schema: place.Schema, Name: "address", ReadOnly: true},
+	}
 	urls := map[string]string{"owner": owner.Config().ConnString()}
 	for person, name := range people {
 		role, _ := roles.Find(name)

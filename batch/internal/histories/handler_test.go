@@ -73,10 +73,30 @@ func (s shop) State() *replay.Table {
 		return nil
 	}
 	t := &replay.Table{Name: "account", Key: "id", Version: "version", Columns: []replay.Column{{Name: "n"}}}
+	if s.lines {
+		t.Children = []replay.Child{{
+			Name: "digits", Table: "digit", Parent: "account", Key: []string{"place"},
+			Columns: []replay.Column{{Name: "place"}, {Name: "value"}},
+		}}
+	}
 	if s.fold {
 		t.Fold, t.Versions = true, replay.Sparse // so a late event changes what later ones have said
 	}
 	return t
+}
+
+// state gives an amount a child row for each of its binary digits that is 1.
+func (s shop) state(n int) any {
+	if !s.lines {
+		return int64(n)
+	}
+	digits := []map[string]int{}
+	for place := 0; n>>place > 0; place++ {
+		if n>>place&1 == 1 {
+			digits = append(digits, map[string]int{"place": place, "value": n})
+		}
+	}
+	return map[string]any{"n": n, "digits": digits}
 }
 
 func (s shop) Project(_ context.Context, events []replay.Event) ([]replay.Result, error) {
@@ -91,7 +111,7 @@ func (s shop) Project(_ context.Context, events []replay.Event) ([]replay.Result
 		}
 		var r replay.Result
 		if s.State() != nil {
-			r.State = int64(before.N + paid.N)
+			r.State = s.state(before.N + paid.N)
 		}
 		for _, w := range s.wants(int(e.Version), before.N+paid.N) {
 			r.Effects = append(r.Effects, replay.Wanted{Kind: w.kind, Part: w.part, Content: contentOf(w.amount)})

@@ -144,15 +144,24 @@ const sightSQL = `
 		(select coalesce(json_object_agg(id, version), '{}') from account),
 		(select coalesce(json_object_agg(id, true), '{}') from evento_arquivado where payload = expurgo_marca()),
 		array(select id from reprocessamento where planejado_em is not null),
-		exists (select from efeito_espera where vez > now())`
+		exists (select from efeito_espera where vez > now()),
+		array(select id from account a where n <> (
+			select coalesce(sum(1::bigint << place), 0) from digit where account = a.id and value = a.n)
+			or exists (select from digit where account = a.id and value <> a.n))`
 
 // look reads what people and the team's tables can tell, after anything has changed.
 func (w *world) look() {
-	var planned []string
+	var planned, torn []string
 	var pausing bool
 	w.ledger, w.states, w.versions, w.purged = nil, nil, nil, nil
 	check(w.pools["owner"].QueryRow(w.ctx, sightSQL).
-		Scan(&w.ledger, &w.states, &w.versions, &w.purged, &planned, &pausing))
+		Scan(&w.ledger, &w.states, &w.versions, &w.purged, &planned, &pausing, &torn))
+	if w.lines && len(w.versions) > 0 {
+		w.meet("child rows")
+		if len(torn) > 0 {
+			w.fail("child rows", "those of %v are not their parent's", torn)
+		}
+	}
 	if pausing { // the database's clock ends these short pauses, so a history would depend on the machine's speed
 		w.exec(`update efeito_espera set vez = now() - interval '1 second' where vez > now()`)
 	}

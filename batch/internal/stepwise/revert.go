@@ -1,6 +1,7 @@
 package stepwise
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -44,7 +45,8 @@ func Revert(ctx context.Context, tx pgx.Tx, t *state.Table, execution string) (r
 		return 0, 0, message.Refuse(message.HiddenReferrer(table), replay.ErrNotAllowed)
 	}
 	// Only a statement that starts after the rows are locked sees every reference to them.
-	if _, err := tx.Exec(ctx, `select count(*) from (`+t.Revertible+`) r`, execution); err != nil {
+	lock := cmp.Or(t.LockChildren(t.Revertible), `select count(*) from (`+t.Revertible+`) r`)
+	if _, err := tx.Exec(ctx, lock, execution); err != nil {
 		return 0, 0, fmt.Errorf("lock the rows of %s: %w", t.Name, err)
 	}
 	err = attempt(ctx, tx, func() error {

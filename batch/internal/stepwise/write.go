@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
@@ -39,7 +40,7 @@ type Writer struct {
 const (
 	deferrableSQL = `
 		select exists (select from pg_constraint
-			where conrelid = $1::text::regclass and condeferrable and contype <> 'f')`
+			where conrelid = any($1::text[]::regclass[]) and condeferrable and contype <> 'f')`
 	mostAlone = 20_000
 )
 
@@ -68,7 +69,7 @@ func (w *Writer) Write(ctx context.Context, final map[string]*projection.Event) 
 		return err
 	}
 	var deferrable bool
-	if err := w.Tx.QueryRow(ctx, deferrableSQL, w.Table.Name).Scan(&deferrable); err != nil {
+	if err := w.Tx.QueryRow(ctx, deferrableSQL, tablesOf(w.Table)).Scan(&deferrable); err != nil {
 		return err
 	}
 	if deferrable && len(steps) <= mostAlone {
@@ -209,19 +210,33 @@ func (w *Writer) run(ctx context.Context, steps []*projection.Event, alone map[s
 	return nil
 }
 
+// tablesOf returns the names of a table and its children.
+func tablesOf(t *state.Table) []string {
+	names := []string{t.Name}
+	for _, c := range t.Children {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
 // put runs one statement, and notes its results if the database took all rows.
 func (w *Writer) put(ctx context.Context, steps []*projection.Event) error {
 	sql := w.Table.Put
 	if steps[0].Delete {
 		sql = w.Table.Remove
 	}
-	_, args := projection.Given(w.Table, steps)
+	keys, args := projection.Given(w.Table, steps)
+	if lock := w.Table.LockChildren(`select unnest($1::text[])`); lock != "" {
+		if _, err := w.Tx.Exec(ctx, lock, keys); err != nil {
+			return err
+		}
+	}
 	did, err := db.Pairs[string, string](ctx, w.Tx, sql, append(args, w.Execution)...)
 	if err != nil {
 		return err
 	}
 	if slices.ContainsFunc(steps, func(p *projection.Event) bool { return did[p.Order] == "dropped" }) {
-		return message.Refuse(message.RowDropped(w.Table.Name), errDropped)
+		return message.Refuse(message.RowDropped(strings.Join(tablesOf(w.Table), ", ")), errDropped)
 	}
 	for _, p := range steps {
 		if did[p.Order] == "written" {

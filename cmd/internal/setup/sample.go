@@ -3,6 +3,7 @@ package setup
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,8 +12,10 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/decode"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -31,38 +34,67 @@ type Type struct {
 	Fields  []string // some members of its payload
 }
 
-// sample decodes the newest rows as a source would. Without an index it takes any rows, to spare the server a sort.
-func (t *Table) sample(ctx context.Context, tx pgx.Tx, by cursor) error {
-	order := ""
+// readRows returns the newest rows and a few of the oldest, which show where versions begin, in their order. Without an
+// index it takes any rows, to spare the server a sort.
+func (t *Table) readRows(ctx context.Context, tx pgx.Tx, by cursor) (documents [][]byte, err error) {
+	statement := `select document from (select row_to_json(t.*)::text, %[2]s from %[1]s t limit $1) r(document, n) order by n`
 	if by.Indexed {
-		order = " order by " + pgx.Identifier{by.Name}.Sanitize() + " desc"
+		statement = `
+			with newest(document, n) as (select row_to_json(t.*)::text, %[2]s from %[1]s t order by %[2]s desc limit $1)
+			select document from (
+				(select row_to_json(t.*)::text, %[2]s from %[1]s t
+					where %[2]s < (select min(n) from newest) order by %[2]s limit $1 / 100)
+				union all table newest) r(document, n)
+			order by n`
 	}
-	rows, err := tx.Query(ctx, "select row_to_json(t.*)::text from "+t.Name+" t"+order+" limit $1", sampleRows)
+	rows, err := tx.Query(ctx, fmt.Sprintf(statement, t.Name, "t."+pgx.Identifier{by.Name}.Sanitize()), sampleRows)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var documents [][]byte
 	var row string
 	size := 0
-	if _, err := pgx.ForEachRow(rows, []any{&row}, func() error {
-		if size < sampleBytes {
-			documents, size = append(documents, []byte(row)), size+len(row)
+	_, err = pgx.ForEachRow(rows, []any{&row}, func() error {
+		documents, size = append(documents, []byte(row)), size+len(row)
+		for size > sampleBytes && len(documents) > 2 { // the oldest stays
+			size -= len(documents[1])
+			documents[1] = documents[0]
+			documents = documents[1:]
 		}
 		return nil
-	}); err != nil {
-		return err
-	}
-	decoded, err := t.decode(ctx, documents, nil)
+	})
+	return documents, err
+}
+
+// sample decodes some rows as a source would: by the user's mapping, as a known format, or by a mapping that it works out.
+func (t *Table) sample(ctx context.Context, tx pgx.Tx, by cursor, chosen map[string]string) error {
+	documents, err := t.readRows(ctx, tx, by)
 	if err != nil {
 		return err
 	}
-	if zoned, err := t.decode(ctx, documents, time.UTC); err == nil && len(zoned.Rejects) < len(decoded.Rejects) {
+	if len(documents) == 0 || t.Archive || t.Mapping != "" {
+		return t.read(ctx, documents, t.Mapping)
+	}
+	if known := *t; len(chosen) == 0 && known.read(ctx, documents, "") == nil {
+		*t = known
+		return nil
+	}
+	return t.propose(ctx, tx, documents, chosen)
+}
+
+// read decodes rows, with the mapping in a file or without one.
+func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) error {
+	decoded, err := t.decode(ctx, documents, mapping, nil)
+	if err != nil {
+		return err
+	}
+	if zoned, err := t.decode(ctx, documents, mapping, time.UTC); err == nil && len(zoned.Rejects) < len(decoded.Rejects) {
 		decoded, t.Zoneless = zoned, true
 		t.Notes = append(t.Notes, bilingual.New(
 			"its times have no zone; unless they are in UTC, change the source's zone before the first pass",
 			"os horários dela não têm fuso; se não forem em UTC, mude o zone da fonte antes da primeira passada"))
 	}
 	t.Sampled, t.Types = len(documents), typesOf(decoded.Rows)
+	t.Handled = t.Types
 	var rejected error
 	if len(decoded.Rejects) > 0 {
 		rejected = bilingual.Errorf("%d of %d rows would be rejected, the first because: %w",
@@ -73,11 +105,29 @@ func (t *Table) sample(ctx context.Context, tx pgx.Tx, by cursor) error {
 	if len(t.Types) == 0 {
 		return cmp.Or[error](rejected, bilingual.New("it has no events yet", "ainda não tem eventos"))
 	}
-	return nil
+	first := decoded.Rows[0]
+	event, err := handler.AppendEvent(nil, replay.Event{
+		Position: cmp.Or(first.Position, 1), ID: string(first.ID), Type: string(first.Kind), OrderID: string(first.Order),
+		Version: cmp.Or(first.Version, 1), OccurredAt: time.UnixMicro(first.At.Micros), Payload: first.Payload,
+		Metadata: first.Metadata,
+	})
+	t.Event, t.Key, t.rows = string(event), string(first.Order), nil
+	for _, r := range decoded.Rows {
+		t.rows = append(t.rows, sampled{string(r.Order), string(r.Kind), r.Version})
+	}
+	return err
 }
 
-func (t *Table) decode(ctx context.Context, documents [][]byte, zone *time.Location) (importer.Decoded, error) {
-	stream, err := importer.NewStream(nil, t.Name, importer.Options{Mapping: t.Mapping, Zone: zone, IgnoreExtras: true})
+// sampled is what the description of a state needs of an event. version is 0 where the archive counts it.
+type sampled struct {
+	key, kind string
+	version   int64
+}
+
+func (t *Table) decode(ctx context.Context, documents [][]byte, mapping string, zone *time.Location) (
+	importer.Decoded, error,
+) {
+	stream, err := importer.NewStream(nil, t.Name, importer.Options{Mapping: mapping, Zone: zone, IgnoreExtras: true})
 	if err != nil {
 		return importer.Decoded{}, err
 	}

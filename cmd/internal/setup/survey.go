@@ -5,12 +5,15 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/schema"
@@ -20,7 +23,8 @@ import (
 // Choice is what the user has decided already. What is empty is found out.
 type Choice struct {
 	Table, Cursor, Mapping string
-	Elsewhere              bool // the database is not the one that Reprise's tables are for
+	Columns                map[string]string // paths, by the archive's column
+	Elsewhere              bool              // the database is not the one that Reprise's tables are for
 }
 
 // Table is a table or view that may hold events.
@@ -35,22 +39,39 @@ type Table struct {
 	Sampled    int    // rows
 	Types      []Type // the most frequent first
 
+	Columns  []mapping.Guess `json:",omitempty"` // of the mapping that was worked out; nil: it needs none, or has one
+	Handled  []Type          `json:"-"`          // those that the handler takes
+	Event    string          // the oldest of the sample, as a handler gets it
+	Key      string          // of that event
+	Serial   bool            `json:"-"` // the cursor is a number
+	proposal string          // the mapping, as TOML
+	rows     []sampled
+
 	Notes []error `json:"-"`
 	Unfit error   `json:"-"` // why it cannot be used
 }
 
-// Rows are read only of relations whose columns sound like a type and a payload. $1: the chosen one; $2: the job queue.
+// Rows are read only of relations that may have a payload, and whose name or columns speak of events.
+// $1: the chosen one; $2: the job queue.
 const relationsSQL = `
 	select format('%I.%I', n.nspname, c.relname) as name, c.relname::text as bare,
 		c.oid is not distinct from to_regclass('evento_arquivado') as archive,
 		$1::text <> '' or coalesce(a.likely, false) as likely
 	from pg_class c join pg_namespace n on n.oid = c.relnamespace
 	cross join lateral (
-		select bool_or(attname ~* 'type|tipo|kind|event') and bool_or(attname ~* '^(event_?)?(payload|data|body)$') as likely
+		select (c.relname ~* $3::text or bool_or(attname ~* 'type|tipo|kind|event')) and bool_or(
+			atttypid in ('json'::regtype, 'jsonb'::regtype) or attname ~* 'payload|data$|body|json|content$|dados|conte.do|corpo'
+		) as likely
 		from pg_attribute where attrelid = c.oid and attnum > 0) a
 	where c.relkind in ('r', 'p', 'v') and n.nspname !~ '^(pg_|information_schema$)' and n.nspname <> $2::text
 		and case when $1::text = '' then not c.relispartition else c.oid = to_regclass(nullif($1::text, '')) end
 	order by 1`
+
+// own matches those of Reprise's tables that could be taken for a team's.
+var own = regexp.MustCompile(`^(efeito_(aplicado|ocorrencia)|fonte_mensagem|mudanca(_dia)?|verificacao|reprocessamento.*)$`)
+
+// ofEvents matches the names that tables of events have.
+var ofEvents = regexp.MustCompile(`(?i)outbox|event|messag|mensage|saida|journal|watermill`)
 
 // Survey returns the relations that may hold events, and the names of the others.
 func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name string),
@@ -59,18 +80,27 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 		Name, Bare      string
 		Archive, Likely bool
 	}
-	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, schema.QueueSchema)
+	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, schema.QueueSchema,
+		ofEvents.String())
 	if err != nil {
 		return nil, nil, err
 	}
+	migrated := slices.ContainsFunc(all, func(r relation) bool { return r.Bare == "reprise_migracao" })
 	for _, r := range all {
+		if migrated && c.Table == "" && own.MatchString(r.Bare) && !r.Archive {
+			continue
+		}
 		if !r.Likely {
 			others = append(others, r.Name)
 			continue
 		}
 		reading(r.Name)
 		t := Table{Name: r.Name, Bare: r.Bare, Archive: r.Archive && !c.Elsewhere, Cursor: c.Cursor, Mapping: c.Mapping}
-		t.Unfit = db.Snapshot(ctx, pool, func(tx pgx.Tx) error { return t.inspect(ctx, tx) })
+		t.Unfit = db.Snapshot(ctx, pool, func(tx pgx.Tx) error { return t.inspect(ctx, tx, c.Columns) })
+		if c.Table == "" && t.Unfit == nil && t.unconvincing() {
+			t.Unfit = bilingual.Errorf("few of its names speak of events; if it has some, say --table %s",
+				"poucos nomes dela falam de eventos; se ela os tem, use --table %s", t.Name)
+		}
 		tables = append(tables, t)
 	}
 	return tables, others, ctx.Err()
@@ -78,7 +108,8 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 
 // cursorsSQL lists the columns that may grow with each row, the safest first. $2: the chosen one.
 const cursorsSQL = `
-	select a.attname::text as name, k.timed,
+	select a.attname::text as name, k.timed, c.relkind = 'p' as partitioned,
+		k.timed and $2::text = '' and a.attname !~* '^((created|inserted|recorded)_?(at|on)?|(criado|inserido)_?em)$' as guessed,
 		c.relkind = 'v' or exists (select from pg_index where indrelid = c.oid and indkey[0] = a.attnum) as indexed
 	from pg_class c join pg_attribute a on a.attrelid = c.oid and a.attnum > 0
 	left join pg_attrdef d on d.adrelid = c.oid and d.adnum = a.attnum
@@ -88,10 +119,10 @@ const cursorsSQL = `
 			a.attidentity <> '' or coalesce(pg_get_expr(d.adbin, d.adrelid) like 'nextval(%', false) as serial) k
 	where c.oid = to_regclass($1) and case
 		when $2::text <> '' then a.attname = $2::text
-		when k.timed then a.attname ~* '^((created|inserted|occurred)_?(at|on)|time(stamp)?|ocorrido_em)$'
+		when k.timed then true
 		else k.whole and (k.serial or a.attname ~* '^(global_?(position|index|id)|seq_id|event_number|posicao)$'
 			or c.relkind = 'v' and a.attname = 'seq') end
-	order by k.timed, not k.serial, indexed desc, a.attnum`
+	order by k.timed, guessed, not k.serial, indexed desc, a.attnum`
 
 const (
 	mayCommissionSQL = `select coalesce(has_table_privilege(to_regclass('comissao'), 'select'), false)`
@@ -99,11 +130,12 @@ const (
 )
 
 type cursor struct {
-	Name           string
-	Timed, Indexed bool
+	Name                        string
+	Timed, Indexed, Partitioned bool
+	Guessed                     bool // a time of which nothing says that it is set once
 }
 
-func (t *Table) inspect(ctx context.Context, tx pgx.Tx) error {
+func (t *Table) inspect(ctx context.Context, tx pgx.Tx, chosen map[string]string) error {
 	if t.Archive {
 		return t.inspectArchive(ctx, tx)
 	}
@@ -111,7 +143,15 @@ func (t *Table) inspect(ctx context.Context, tx pgx.Tx) error {
 	if err != nil {
 		return err
 	}
-	t.Cursor = by.Name
+	t.Cursor, t.Serial = by.Name, !by.Timed
+	unfit := t.sample(ctx, tx, by, chosen)
+	if at := t.Column("ocorrido_em").From; by.Guessed && at != "" && at != by.Name && !strings.Contains(at, ".") {
+		t.Cursor = at
+		by, err = t.findCursor(ctx, tx)
+		if err != nil {
+			return err
+		}
+	}
 	if by.Timed {
 		t.Notes = append(t.Notes, bilingual.Errorf(
 			"%s is a time, so a row that commits over 5 minutes late is missed; a bigserial column is safe",
@@ -119,15 +159,20 @@ func (t *Table) inspect(ctx context.Context, tx pgx.Tx) error {
 			by.Name))
 	}
 	if !by.Indexed {
-		t.Notes = append(t.Notes, bilingual.Errorf("the cursor needs an index: create index concurrently on %s (%s)",
-			"o cursor precisa de um índice: create index concurrently on %s (%s)", t.Name, pgx.Identifier{by.Name}.Sanitize()))
+		create := "create index concurrently"
+		if by.Partitioned { // which PostgreSQL cannot index concurrently
+			create = "create index"
+		}
+		t.Notes = append(t.Notes, bilingual.Errorf("without an index on the cursor each poll reads the whole table: %s on %s (%s)",
+			"sem um índice no cursor cada consulta lê a tabela inteira: %s on %s (%s)",
+			create, t.Name, pgx.Identifier{by.Name}.Sanitize()))
 	}
-	return t.sample(ctx, tx, by)
+	return unfit
 }
 
 func (t *Table) inspectArchive(ctx context.Context, tx pgx.Tx) error {
 	t.Cursor, t.Mapping = "posicao", ""
-	if err := t.sample(ctx, tx, cursor{Name: t.Cursor, Indexed: true}); err != nil {
+	if err := t.sample(ctx, tx, cursor{Name: t.Cursor, Indexed: true}, nil); err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(t.Types, func(e Type) bool { return e.Name == "pedido.pago" }) {

@@ -22,6 +22,7 @@ type Plan struct {
 	Table
 	Database, Source  string // URLs; Source is "" for a table of Database
 	Environment, Zone string
+	State             *State // nil: the handler has effects only
 }
 
 //go:embed reprise.toml.tmpl
@@ -48,9 +49,15 @@ func (p Plan) Write(path string) (created []string, err error) {
 			return nil, err
 		}
 	}
+	if p.proposal != "" {
+		p.Mapping = name(p.Bare) + ".mapping.toml"
+		if err := made.create(filepath.Join(filepath.Dir(path), p.Mapping), p.proposal, 0o644); err != nil {
+			return nil, err
+		}
+	}
 	var text strings.Builder
-	functions := template.FuncMap{"quote": quote, "name": name, "join": strings.Join}
-	if err := template.Must(template.New("").Funcs(functions).Parse(layout)).Execute(&text, p); err != nil {
+	functions := template.FuncMap{"quote": quote, "name": name, "join": strings.Join, "key": key, "each": each}
+	if err := template.Must(template.New("").Funcs(functions).Parse(layout)).Execute(&text, &p); err != nil {
 		return nil, err
 	}
 	if err := made.create(path, text.String(), 0o644); err != nil {
@@ -135,6 +142,23 @@ func quote(s string) string {
 		}
 	}
 	return `"` + b.String() + `"`
+}
+
+// key writes a name as a key of TOML, or of an object in jq.
+func key(name string) string {
+	if identifier.MatchString(name) {
+		return name
+	}
+	return quote(name)
+}
+
+// each joins a text for each name, which takes the place of its %s: as a key, or with %q as a string.
+func each(format string, names []string) string {
+	parts := make([]string, len(names))
+	for i, name := range names {
+		parts[i] = strings.NewReplacer("%s", key(name), "%q", quote(name)).Replace(format)
+	}
+	return strings.Join(parts, ", ")
 }
 
 var word = regexp.MustCompile(`[a-z0-9]+`)

@@ -19,6 +19,9 @@ begin
     new.tentativas := old.tentativas + 1;
     new.tentativa_em := clock_timestamp();
     new.reservada_ate := null;
+    if old.quarentena_ate is not null then -- that of the earlier attempt would let a person decide beside this one
+        new.quarentena_ate := greatest(old.quarentena_ate, new.tentativa_em + interval '5 minutes');
+    end if;
     new.pode_ter_saido := true;
     new.livre := false;
     new.reenvio := false; -- a person's permission is for one send

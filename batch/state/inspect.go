@@ -1,0 +1,43 @@
+package state
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/db"
+)
+
+// Found is a table as the database has it, before anybody has described it.
+type Found struct {
+	Name    string // quoted for SQL
+	Columns []FoundColumn
+}
+
+// FoundColumn says for what a column can serve.
+type FoundColumn struct {
+	Name, Quoted, Type string
+	Kind               string // the type without modifier and domain; "" if a state cannot have it
+	NotNull, Indexed   bool
+	Key                bool // it can be the key of a state
+	Measure            bool // its changes can be summed
+	Automatic          bool // the database fills it, with another value each time
+	Needed             bool // a new row cannot be without it
+}
+
+// Inspect reads the columns of a table. Errors name the handler that is to use it.
+func Inspect(ctx context.Context, q db.Querier, handler, table string) (Found, error) {
+	found, attributes, err := findTable(ctx, q, handler, table)
+	f := Found{Name: found.Name}
+	for _, a := range attributes {
+		k, known := kindOf(a)
+		if !known {
+			k = kind{}
+		}
+		f.Columns = append(f.Columns, FoundColumn{
+			Name: a.Name, Quoted: a.Quoted, Type: a.Type, Kind: k.name, NotNull: a.NotNull, Indexed: a.Indexed,
+			Key: a.Unique && !a.Generated && slices.Contains(keyKinds, k.name), Measure: k.places() >= 0,
+			Automatic: a.Generated || a.Default && !constant.MatchString(a.Initial), Needed: a.NotNull && !a.Default,
+		})
+	}
+	return f, err
+}

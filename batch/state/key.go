@@ -1,0 +1,104 @@
+package state
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+)
+
+// Prefix returns [replay.Table.KeyPrefix]. Reprise's own tables always have the whole key of the event.
+func (t *Table) Prefix() string { return t.described.KeyPrefix }
+
+// Cast converts the key of an event, which [Table.CheckKey] accepts, to that of its row.
+func (t *Table) Cast(text string) string {
+	if t.Prefix() != "" {
+		text = "substr(" + text + ", length(" + literal(t.Prefix()) + ") + 1)"
+	}
+	if t.Key.kind.whole == "text" {
+		return text
+	}
+	return text + "::" + t.Key.kind.whole
+}
+
+// CheckKey refuses an event's key that has no row of its own in the table.
+func (t *Table) CheckKey(key string) error {
+	if prefix := t.Prefix(); prefix != "" && (!strings.HasPrefix(key, prefix) || key == prefix) {
+		return message.NewError(message.LacksPrefix(excerpt(key), prefix))
+	}
+	if _, ok := t.rowOf(key); !ok {
+		return message.NewError(message.BadValue("key", excerpt(key), t.Key.Name, t.Key.Type))
+	}
+	return nil
+}
+
+// mostDigits is the width up to which the number in a key may be padded with zeros.
+const mostDigits = 20
+
+// rowOf returns the key of a row as the database writes it. Behind a prefix a number may have leading zeros, and a
+// uuid capitals: [Table.Twins] finds the keys that meet then.
+func (t *Table) rowOf(key string) (row string, ok bool) {
+	row = strings.TrimPrefix(key, t.Prefix())
+	switch k, loose := t.Key.kind, t.Prefix() != ""; k.name {
+	case "text", "character varying":
+		return row, k.size < 0 || utf8.RuneCountInString(row) <= k.size
+	case "uuid":
+		if loose && row == strings.ToUpper(row) {
+			row = strings.ToLower(row)
+		}
+		return row, canonicalUUID.MatchString(row)
+	default:
+		if n, err := strconv.ParseUint(row, 10, 63); loose && err == nil && len(row) <= mostDigits {
+			row = strconv.FormatUint(n, 10)
+		}
+		text, ok := k.integer(row)
+		return row, ok && text == row
+	}
+}
+
+// These statements find another archived spelling of each row's key. $1: keys; $2: their rows; $3: the prefix; $4: the
+// handler's types; $5: [mostDigits]. Numbers are only looked at if the archive has a padded one.
+const (
+	twinsSQL = `
+		select u.chave, u.linha, o.chave from unnest($1::text[], $2::text[]) u(chave, linha), lateral (%s) o(chave)
+		where o.chave <> u.chave
+			and exists (select from evento_arquivado e where e.pedido_id = o.chave and e.tipo = any($4::text[]) offset 0)`
+	capitalsSQL = `values ($3::text || u.linha), ($3 || upper(u.linha))`
+	paddingsSQL = `
+		select $3::text || lpad(u.linha, width, '0') from generate_series(length(u.linha), $5) width
+		where (select min(pedido_id) from evento_arquivado where pedido_id >= $3 || '0') < $3 || '1'`
+)
+
+// Twins returns why keys fail whose row another key has too, among the archived events of some types.
+func (t *Table) Twins(ctx context.Context, q db.Querier, keys, types []string) (map[string]message.Message, error) {
+	if t.Prefix() == "" || slices.Contains(textKinds, t.Key.kind.name) || len(keys) == 0 {
+		return nil, nil
+	}
+	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
+	rows := make([]string, len(keys))
+	for i, key := range keys {
+		rows[i], _ = t.rowOf(key)
+	}
+	spellings, args := capitalsSQL, []any{keys, rows, t.Prefix(), types}
+	if t.Key.kind.name != "uuid" {
+		spellings, args = paddingsSQL, append(args, mostDigits)
+	}
+	found, err := q.Query(ctx, fmt.Sprintf(twinsSQL, spellings), args...)
+	if err != nil {
+		return nil, fmt.Errorf("keys that share a row of %s: %w", t.Name, err)
+	}
+	twins := map[string]message.Message{}
+	var key, row, other string
+	_, err = pgx.ForEachRow(found, []any{&key, &row, &other}, func() error {
+		twins[key] = message.KeysMeet(key, other, row, t.Name)
+		return nil
+	})
+	return twins, err
+}

@@ -1,0 +1,101 @@
+package cmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/cmd/internal/setup"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (n *initializer) readColumns() error {
+	if n.columns != nil && n.choice.Mapping != "" {
+		return bilingual.New("--column and --mapping exclude each other", "--column e --mapping se excluem")
+	}
+	n.choice.Columns = map[string]string{}
+	for _, flag := range n.columns {
+		part, path, _ := strings.Cut(flag, "=")
+		i := slices.IndexFunc(setup.Parts, func(p [2]string) bool { return p[0] == part })
+		if i < 0 || path == "" && flag != "version=" {
+			return bilingual.Errorf("--column %s: write id, type, key, version, payload or time, then = and a column",
+				"--column %s: escreva id, type, key, version, payload ou time, depois = e uma coluna", flag)
+		}
+		n.choice.Columns[setup.Parts[i][1]] = path
+	}
+	return nil
+}
+
+// settleColumns has a person decide where several columns fit. One answer may settle another question.
+func (n *initializer) settleColumns(ctx context.Context) error {
+	for doubts := n.plan.Doubts(); len(doubts) > 0; doubts = n.plan.Doubts() {
+		if !n.attended() {
+			return usageError{n.undecided(doubts)}
+		}
+		places := append([]mapping.Guess{doubts[0]}, doubts[0].Rivals...)
+		part := setup.Part(doubts[0].Column)
+		n.out.line(text.Text{
+			"In %s, each of these could be an event's %s:", "Em %s, cada uma destas pode ser o %s de um evento:",
+		}, n.plan.Name, part)
+		for i, g := range places {
+			n.out.line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, g.From, strings.Join(g.Samples, ", "))
+		}
+		i, err := n.askNumber(ctx, text.Text{"Number of the column", "Número da coluna"}, "", len(places))
+		if err != nil {
+			return err
+		}
+		n.choice.Columns[doubts[0].Column] = places[i].From
+		if err := n.survey(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (n *initializer) undecided(doubts []mapping.Guess) error {
+	said := []error{bilingual.Errorf("several columns of %s fit; nothing was written",
+		"várias colunas de %s servem; nada foi gravado", n.plan.Name)}
+	for _, doubt := range doubts {
+		part := setup.Part(doubt.Column)
+		said = append(said, bilingual.Errorf("for the %s, add one of:", "para %s, acrescente uma destas:", part))
+		for _, g := range append([]mapping.Guess{doubt}, doubt.Rivals...) {
+			said = append(said, fmt.Errorf("  --column %s=%s   (%s)", part, shellWord(g.From), strings.Join(g.Samples, ", ")))
+		}
+	}
+	return errors.Join(said...)
+}
+
+// findState describes the table of --state.
+func (n *initializer) findState(ctx context.Context) (err error) {
+	if n.state == "" {
+		return nil
+	}
+	n.plan.Commission = false
+	n.plan.State, err = n.plan.DescribeState(ctx, n.pool, n.state, n.children)
+	if err != nil {
+		return usageError{bilingual.Errorf("--state: %w; nothing was written", "--state: %w; nada foi gravado", err)}
+	}
+	// A consumer cannot know what the archive counts, but it knows the number of the row that it has read.
+	_, chosen := n.choice.Columns["versao"]
+	if !chosen && n.plan.State.Alter != "" && n.plan.Counted() && n.plan.Serial && n.plan.Columns != nil {
+		n.choice.Columns["versao"] = n.plan.Cursor
+		if err := n.survey(ctx); err != nil {
+			return err
+		}
+		return n.findState(ctx)
+	}
+	ahead, err := n.plan.State.Ahead(ctx, n.pool, &n.plan.Table)
+	if ahead > 0 {
+		n.plan.State.Notes = append(n.plan.State.Notes, bilingual.Errorf(
+			"in %d rows of %s, %s is beyond the versions of their events, and Reprise would take them for newer. "+
+				"It must hold the version of the row's last event; --column version=NAME says where events have that",
+			"em %d linhas de %s, %s passa das versões dos eventos delas, e o Reprise as tomaria por mais novas. "+
+				"Ela deve ter a versão do último evento da linha; --column version=NOME diz onde os eventos a têm",
+			ahead, n.plan.State.Table, n.plan.State.Version))
+	}
+	return err
+}

@@ -1,0 +1,129 @@
+package setup
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Child describes the table of a list in the state.
+type Child struct {
+	Name, Table, Parent string
+	Key, Columns        []string
+}
+
+// referrersSQL lists the tables with a foreign key to column $2 of table $1 alone.
+const referrersSQL = `
+	select k.conrelid::regclass::text as table, c.relname::text as bare, r.attname::text as parent
+	from pg_constraint k join pg_class c on c.oid = k.conrelid
+	join pg_attribute r on r.attrelid = k.conrelid and k.conkey = array[r.attnum]
+	join pg_attribute p on p.attrelid = k.confrelid and k.confkey = array[p.attnum]
+	where k.contype = 'f' and k.conparentid = 0 and k.confrelid = to_regclass($1) and p.attname = $2
+		and k.conrelid <> k.confrelid
+	order by 1, k.oid`
+
+type referrer struct{ Table, Bare, Parent string }
+
+// ofLines matches the names of tables whose rows are parts of another. Payments refer to an order too, and are not.
+var ofLines = regexp.MustCompile(`(?i)(^|_|[a-z])(lines?|items?|itens|linhas?)($|_)`)
+
+// findChildren describes the named tables; without any, those that refer to the state and are called like lines.
+func (s *State) findChildren(ctx context.Context, q db.Querier, handler string, named []string) error {
+	referrers, err := db.Collect(ctx, q, pgx.RowToStructByName[referrer], referrersSQL, s.Table, s.Key)
+	if err != nil {
+		return err
+	}
+	tables := slices.Clone(named)
+	for _, r := range referrers {
+		if len(named) == 0 && ofLines.MatchString(r.Bare) {
+			tables = append(tables, r.Table)
+		}
+	}
+	for _, table := range tables {
+		found, err := state.Inspect(ctx, q, handler, table)
+		if err == nil && !s.hasChild(found.Name) {
+			err = s.addChild(ctx, q, found, referrers)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, r := range referrers {
+		if !s.hasChild(r.Table) {
+			s.Notes = append(s.Notes, bilingual.Errorf("%s refers to %s, and is left alone; if its rows belong to the state: --child %[1]s",
+				"%s se refere a %s, e fica como está; se as linhas dela fazem parte do estado: --child %[1]s", r.Table, s.Table))
+		}
+	}
+	return nil
+}
+
+func (s *State) hasChild(table string) bool {
+	return slices.ContainsFunc(s.Children, func(c Child) bool { return c.Table == table })
+}
+
+// words returns those of a table's name, without its schema.
+func words(table string) []string {
+	return strings.Split(name(camel.ReplaceAllString(table[strings.LastIndexByte(table, '.')+1:], "${1}_$2")), "-")
+}
+
+var camel = regexp.MustCompile(`([a-z])([A-Z])`)
+
+func (s *State) addChild(ctx context.Context, q db.Querier, found state.Found, referrers []referrer) error {
+	thing := strings.TrimSuffix(strings.Join(words(s.Table), ""), "s")
+	c := Child{Table: found.Name, Parent: parentOf(found, thing, s.Key, referrers)}
+	if c.Parent == "" {
+		return bilingual.Errorf("%s has neither a foreign key to %s nor a column %s_id: describe it in the configuration",
+			"%s não tem chave estrangeira para %s nem coluna %s_id: descreva-a na configuração", c.Table, s.Table, thing)
+	}
+	rest := slices.DeleteFunc(words(c.Table), func(w string) bool { return strings.TrimSuffix(w, "s") == thing })
+	c.Name = strings.Join(rest, "_")
+	for c.Name == "" || slices.Contains(s.Columns, c.Name) ||
+		slices.ContainsFunc(s.Children, func(o Child) bool { return o.Name == c.Name }) {
+		c.Name = strings.TrimPrefix(c.Name+"_rows", "_")
+	}
+	for _, column := range found.Columns {
+		if column.Name != c.Parent {
+			if err := s.take(c.Table, column, &c.Columns); err != nil {
+				return err
+			}
+		} else if !column.Indexed {
+			s.Notes = append(s.Notes, Unindexed(c.Table, column.Quoted))
+		}
+	}
+	unique, err := db.Collect(ctx, q, pgx.RowTo[[]string], uniqueSQL, c.Table, false)
+	for _, set := range unique {
+		key := slices.DeleteFunc(set, func(name string) bool { return name == c.Parent })
+		if c.Key == nil && len(key) > 0 &&
+			!slices.ContainsFunc(key, func(name string) bool { return !slices.Contains(c.Columns, name) }) {
+			c.Key = key
+		}
+	}
+	s.Children = append(s.Children, c)
+	return err
+}
+
+// parentOf returns the column that names a child's parent: by its foreign key, else by its name.
+func parentOf(child state.Found, thing, key string, referrers []referrer) string {
+	if i := slices.IndexFunc(referrers, func(r referrer) bool { return r.Table == child.Name }); i >= 0 {
+		return referrers[i].Parent
+	}
+	for _, c := range child.Columns {
+		if plain := strings.Join(words(c.Name), ""); plain == thing+"id" || plain == "id"+thing || c.Name == key && plain != "id" {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+// Unindexed is the warning for a child table without an index on the column of its parent.
+func Unindexed(table, column string) error {
+	return bilingual.Errorf("%s is read whole for each key, which is slow once it is large: create index on %[1]s (%s)",
+		"%s é lida inteira para cada chave, o que fica lento quando ela cresce: create index on %[1]s (%s)", table, column)
+}
