@@ -210,7 +210,9 @@ func (n *initializer) survey(ctx context.Context) error {
 	}
 	line := newStatusLine()
 	tables, others, err := setup.Survey(ctx, n.events, n.choice, func(name string) {
-		line.show(n.out.say(text.Text{"reading %s", "lendo %s"}, name))
+		if n.plan.Name == "" { // else it reads the same table again
+			line.show(n.out.say(text.Text{"reading %s", "lendo %s"}, name))
+		}
 	})
 	if line.done(); err != nil {
 		return err
@@ -258,6 +260,7 @@ func (n *initializer) askNumber(ctx context.Context, question text.Text, proposa
 		if i, err := strconv.Atoi(answer); err == nil && i >= 1 && i <= most {
 			return i - 1, nil
 		}
+		n.out.line(text.Text{"Type a number from 1 to %s.", "Digite um número de 1 a %s."}, most)
 	}
 }
 

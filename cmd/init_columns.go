@@ -81,7 +81,7 @@ func (n *initializer) findState(ctx context.Context) (err error) {
 	}
 	// A consumer cannot know what the archive counts, but it knows the number of the row that it has read.
 	_, chosen := n.choice.Columns["versao"]
-	if !chosen && n.plan.State.Alter != "" && n.plan.Counted() && n.plan.Serial && n.plan.Columns != nil {
+	if !chosen && n.plan.State.Unversioned && n.plan.Counted() && n.plan.Serial && n.plan.Columns != nil {
 		n.choice.Columns["versao"] = n.plan.Cursor
 		if err := n.survey(ctx); err != nil {
 			return err

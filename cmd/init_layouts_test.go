@@ -68,6 +68,10 @@ func TestInit_WorksOutColumns(t *testing.T) {
 			` partition by hash (stream); create table app.part partition of app.events for values with (modulus 1, remainder 0)`,
 			"6 2 2",
 		},
+		{
+			"outbox", `id serial, aggregate_id text, step int, type text, payload jsonb, created_at timestamptz, unique (aggregate_id, step)`,
+			`n, o, 5 * v, t, p, at`, "", "6 2 10",
+		},
 		{"outbox", `n serial, what text, who text, doc jsonb, moment timestamptz, status text`, `n, t, 'c' || o, p, at, 'new'`, "", "6 c2 2"},
 	} {
 		table := "app." + c.name
@@ -132,6 +136,18 @@ func TestInit_TwoColumnsFit(t *testing.T) {
 		_, _ = terminal.WriteString(turn[1] + "\n") // after the last turn it may have ended
 	}
 	s.must(process.Wait())
+}
+
+func TestInit_NamesWhatItCannotKnow(t *testing.T) {
+	t.Parallel()
+	s := initSite(t, pgtest.NewEmptyURL(t))
+	s.exec(`create table clientes as select n as id, 'c' || o as nome, 'pf' as tipo, p as dados, at as criado_em` + layoutRows + `;
+		create table outbox (id serial, aggregate_type text, event_type text, user_id int, payload jsonb, created_at timestamptz);
+		insert into outbox select n, 'Order', 'Order' || t, o % 2, jsonb_build_object('orderId', o, 'eventId', u), at` + layoutRows)
+	wantPhrases(t, s.want(exitUsage, "init").errout, "--column key=user_id", "--column key=payload.orderId",
+		"--column id=payload.eventId", "few of its names speak of events")
+	wantPhrases(t, s.want(exitDone, "init", "--column", "key=payload.orderId", "--column", "id=id").errout,
+		"prefix_from = 'aggregate_type'")
 }
 
 func TestImport_ProposesAsInit(t *testing.T) {

@@ -86,9 +86,11 @@ func (n *initializer) report(files []string) error {
 	if !t.Commission {
 		out.line(text.Text{
 			"\nThe handler is a skeleton: so far a verdict says only that events arrive and can\n" +
-				"be read. Give it your rules, and try it:\n  %shandler try %s",
+				"be read. Give it your rules before the first pass, which takes its code for\n" +
+				"the one that runs today. To try it:\n  %[1]ssource pull\n  %[1]shandler try %s",
 			"\nO manipulador é um esqueleto: por ora o veredito só diz que os eventos chegam e\n" +
-				"podem ser lidos. Dê a ele suas regras, e experimente:\n  %shandler try %s",
+				"podem ser lidos. Dê a ele suas regras antes da primeira passada, que toma o\n" +
+				"código dele pelo que roda hoje. Para experimentar:\n  %[1]ssource pull\n  %[1]shandler try %s",
 		}, call, shellWord(t.Handled[0].Example))
 	}
 	return nil
@@ -143,8 +145,8 @@ func (n *initializer) reportVersion() {
 		}
 	}
 	out.line(text.Text{
-		"\n%s needs a version, so that no older event overwrites a row. Run this first:",
-		"\n%s precisa de uma versão, para que nenhum evento mais antigo sobrescreva uma linha. Execute antes:",
+		"\n%s needs a version in each row, so that no older event overwrites a row. Run this first:",
+		"\n%s precisa de uma versão em cada linha, para que nenhum evento mais antigo sobrescreva uma linha. Execute antes:",
 	}, s.Table)
 	statement(s.Alter)
 	version := out.S(text.Text{"the event's version, as above", "a versão do evento, como acima"})

@@ -62,7 +62,7 @@ func TestInit_OrdersWithLines(t *testing.T) {
 	s.exec(`update orders set version = 3`)
 	written := regexp.MustCompile(`(?s)program = '''.*?'''`).ReplaceAllLiteralString(s.configText(), ordersProgram)
 	s.must(os.WriteFile(s.config, []byte(written), 0o600))
-	wantPhrases(t, written, `events = ["LineAdded", "Placed"]`, `touched = "updated_at"`, `key = ["sku"]`)
+	wantPhrases(t, written, `events = ["LineAdded", "Placed"]`, `touched = "updated_at"`, `key = ["sku"]`, `versions = "consecutive"`)
 
 	s.want(exitPartial, "run", "--once")
 	verdict := decode[[]replay.Verdict](t, s.run("schedule", "checks", "--json").out)[0]
@@ -71,7 +71,7 @@ func TestInit_OrdersWithLines(t *testing.T) {
 	}
 	simulation := s.text(`select id from reprocessamento`)
 	wantPhrases(t, s.want(exitDone, "replay", "diff", simulation).out, "lines[B].quantity 9 → 2", `lines[B] — → {"sku": "B", "quantity": 3}`)
-	s.want(exitPartial, "verify")
+	wantPhrases(t, s.want(exitPartial, "verify").out, "lines[B].quantity: 9 recorded, 2 by this code")
 	const lines = `select string_agg(l::text, ' ' order by id) from order_lines l`
 	before := s.text(lines)
 
@@ -88,6 +88,10 @@ func TestInit_OrdersWithLines(t *testing.T) {
 	if after := s.text(lines); after != before || s.int(`select count(*) from orders where id = 5`) != 0 {
 		t.Errorf("the lines are %s, and were %s", after, before)
 	}
+	s.exec(`insert into emt_messages (stream_id, stream_position, message_type, message_data, created)
+		values ('order-01', 1, 'Placed', '{"seller": "s"}', now())`)
+	s.want(exitDone, "source", "pull")
+	wantPhrases(t, s.want(exitPartial, "verify").out, "keys order-1 and order-01 both lead to row 1", "keys order-01 and order-1")
 	s.exec(`alter table order_lines drop constraint order_lines_order_id_sku_key`)
 	wantPhrases(t, s.run("doctor").out, "create index on order_lines (order_id)")
 }

@@ -114,7 +114,8 @@ func (s sheet) diff(shape replay.Shape, page []replay.DiffRow) error {
 	if shape.Measure.Column != "" {
 		titles = append(titles, text.ColBefore, text.ColAfter, text.ColDelta)
 	}
-	if len(shape.Columns) > 0 {
+	titles = append(titles, text.ColVersion, text.Text{"NEW VERSION", "VERSÃO NOVA"})
+	if len(shape.Columns) > 0 { // last, so that one long row widens no other
 		titles = append(titles, text.ColChanges)
 	}
 	rows := make([][]any, len(page))
@@ -124,12 +125,12 @@ func (s sheet) diff(shape replay.Shape, page []replay.DiffRow) error {
 			rows[i] = append(rows[i], s.MeasuredOr(shape.Measure, r.Before), s.MeasuredAfter(shape.Measure, r),
 				s.Gained(shape.Measure, r.Delta()))
 		}
+		rows[i] = append(rows[i], digitsOr(r.BeforeVersion), digitsOr(r.AfterVersion))
 		if len(shape.Columns) > 0 {
 			rows[i] = append(rows[i], changes(r, shape, s.S(text.DiffDeleted)))
 		}
-		rows[i] = append(rows[i], digitsOr(r.BeforeVersion), digitsOr(r.AfterVersion))
 	}
-	return s.table(append(titles, text.ColVersion, text.Text{"NEW VERSION", "VERSÃO NOVA"}), rows)
+	return s.table(titles, rows)
 }
 
 // changes describes the old and new value of each changed column, as JSON.

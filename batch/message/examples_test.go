@@ -66,6 +66,7 @@ func examples() []Message {
 		KeyNotUnique("id", "pedido", "id"), VersionNull("versao", "pedido", "versao"), ColumnNeeded("loja"),
 		NoRight("insert", "id"),
 		TableTwice(),
+		ListNeedsKey("shipments"),
 		LacksPrefix("cart-7", "order-"),
 		KeysMeet("order-7", "order-07", "7", "orders"),
 		NotList("lines", "null"),

@@ -19,6 +19,7 @@ const (
 	badValue        Code = "valor-nao-cabe"
 	manyPlaces      Code = "casas-demais"
 	tableTwice      Code = "tabela-repetida"
+	listNeedsKey    Code = "lista-sem-chave"
 	lacksPrefix     Code = "chave-sem-prefixo"
 	keysMeet        Code = "chaves-na-mesma-linha"
 	notList         Code = "nao-e-lista"
@@ -75,6 +76,10 @@ var tables = catalogue{
 	tableTwice: says(
 		"the handler names this table twice: each list needs a table of its own",
 		"o manipulador cita esta tabela duas vezes: cada lista precisa de uma tabela só dela",
+	),
+	listNeedsKey: says(
+		"the list needs a key: without one a row that changes is deleted, and that would reach {tabela} through its foreign key",
+		"a lista precisa de key: sem ela uma linha que muda é apagada, o que atingiria {tabela} pela chave estrangeira",
 	),
 	lacksPrefix: says(
 		"key {chave} names no row: it must be the key_prefix {prefixo} and then the row's key",
@@ -168,6 +173,9 @@ func NoRight(privileges, column string) Message {
 
 // TableTwice: a child table is also the parent's, or that of another list.
 func TableTwice() Message { return say(tableTwice, nil) }
+
+// ListNeedsKey: replacing a child row would cascade to another table.
+func ListNeedsKey(referrer string) Message { return say(listNeedsKey, Args{"tabela": referrer}) }
 
 // LacksPrefix: the key of a row cannot be derived from that of an event.
 func LacksPrefix(key, prefix string) Message {

@@ -115,6 +115,9 @@ func (f *Folder) Fold(ctx context.Context, q db.Querier, threads []*Thread) erro
 		if err := f.open(ctx, q, group); err != nil {
 			return err
 		}
+		if err := f.checkTwins(ctx, q, group); err != nil {
+			return err
+		}
 		if err := f.checkHistory(ctx, q, group); err != nil {
 			return err
 		}
@@ -164,9 +167,11 @@ func (f *Folder) open(ctx context.Context, q db.Querier, group []*Thread) error 
 	if snapshot == nil {
 		return nil
 	}
-	keys, of := make([]string, len(group)), make(map[string]*Thread, len(group))
-	for i, t := range group {
-		keys[i], of[t.Order] = t.Order, t
+	keys, of := make([]string, 0, len(group)), make(map[string]*Thread, len(group))
+	for _, t := range group {
+		if f.events.Table.CheckKey(t.Order) == nil {
+			keys, of[t.Order] = append(keys, t.Order), t
+		}
 	}
 	stored, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], snapshot.States, keys)
 	if err != nil {

@@ -48,6 +48,29 @@ func (f *Folder) checkHistory(ctx context.Context, q db.Querier, group []*Thread
 	return nil
 }
 
+// checkTwins fails the threads whose row is another key's too.
+func (f *Folder) checkTwins(ctx context.Context, q db.Querier, group []*Thread) error {
+	t := f.events.Table
+	if t.Prefix() == "" {
+		return nil
+	}
+	var keys []string
+	for _, thread := range group {
+		if err := t.CheckKey(thread.Order); err != nil {
+			thread.lost, thread.incomplete = message.Of(err), true
+		} else {
+			keys = append(keys, thread.Order)
+		}
+	}
+	twins, err := t.Twins(ctx, q, keys, f.events.Types)
+	for _, thread := range group {
+		if why, met := twins[thread.Order]; met {
+			thread.lost, thread.incomplete = why, true
+		}
+	}
+	return err
+}
+
 // inherited starts a key from the row from which the live consumer once continued.
 func (f *Folder) inherited(s suspect) (Thread, bool) {
 	t := *s.thread

@@ -176,7 +176,7 @@ func (p *Reader) finish(ctx context.Context, q db.Querier, chunk []Event) error 
 	twins, err := p.Table.Twins(ctx, q, keys, p.Types)
 	for i := range chunk {
 		if reason, met := twins[chunk[i].Order]; met && chunk[i].Fate != Passed {
-			chunk[i].Fate, chunk[i].Reason, chunk[i].Effects, chunk[i].Unasked = Poison, reason, nil, true
+			chunk[i].Fate, chunk[i].Reason, chunk[i].Effects = Poison, reason, nil
 		}
 	}
 	return err
@@ -194,7 +194,9 @@ func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
 		return append(chunk, out), nil
 	}
 	if reason := p.refuse(e); !reason.IsZero() {
-		out.Fate, out.Reason, out.Unasked = Poison, reason, true
+		out.Fate, out.Reason = Poison, reason
+		// A prefix is part of the handler, so a key that fails under it is the handler's failure.
+		out.Unasked = out.Purged() || p.Table == nil || p.Table.Prefix() == "" || p.Table.CheckKey(e.OrderID) == nil
 		if out.Purged() && isErased(e.Metadata) && (p.Table == nil || !p.Table.Folds()) {
 			out.Fate = Passed // nobody can or should repair it
 		}

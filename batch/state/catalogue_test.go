@@ -166,3 +166,28 @@ func TestCheckRights(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestRead_ChildMisfits(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	exec(t, pool, `create table pedido (id int primary key, versao bigint not null, total int);
+		create table linha (n serial primary key, pedido bigint, dono uuid, sku text);
+		create table nota (linha int references linha on delete cascade)`)
+	for want, change := range map[string]func(*replay.Child){
+		"":                            func(*replay.Child) {},
+		"would reach nota":            func(c *replay.Child) { c.Key = nil },
+		"no column n, only sku":       func(c *replay.Child) { c.Key = []string{"n"} },
+		"dono is uuid, must be small": func(c *replay.Child) { c.Parent = "dono" },
+		"column total is named twice": func(c *replay.Child) { c.Name = "total" },
+		"names this table twice":      func(c *replay.Child) { c.Table = "pedido" },
+	} {
+		child := replay.Child{Name: "linhas", Table: "linha", Parent: "pedido", Key: []string{"sku"}, Columns: named("sku")}
+		change(&child)
+		_, err := state.Read(t.Context(), pool, "h", replay.Table{
+			Name: "pedido", Key: "id", Version: "versao", Columns: named("total"), Children: []replay.Child{child},
+		})
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}

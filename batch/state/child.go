@@ -42,6 +42,10 @@ func (t *Table) readChildren(ctx context.Context, q db.Querier, handler string) 
 		if err := c.readReferences(ctx, q); err != nil {
 			return err
 		}
+		cascades := slices.IndexFunc(c.references, func(r reference) bool { return r.Cascades })
+		if cascades >= 0 && len(d.Key) == 0 {
+			return misfit(handler, d.Table, message.ListNeedsKey(c.references[cascades].Table))
+		}
 		t.Children = append(t.Children, c)
 		t.Columns = append(t.Columns, column{
 			attribute: attribute{Name: d.Name, Type: "jsonb", NotNull: true}, kind: kind{name: "jsonb", whole: "jsonb"},

@@ -208,6 +208,26 @@ func (w *Writer) followFold(ctx context.Context, tx pgx.Tx, r *Target, chunk []p
 	return fold(ctx, tx, f, threads)
 }
 
+const earlierSQL = `
+	select u.chave, true from unnest($1::text[], $2::bigint[]) u(chave, versao)
+	where exists (select from evento_arquivado e where e.pedido_id = u.chave and e.versao < u.versao offset 0)`
+
+// unversioned returns the keys whose row has version 0, as after its column was added, although they have earlier
+// events. The row may include those, and a fold that went on from it would count them twice.
+func unversioned(ctx context.Context, tx pgx.Tx, stored []state.Stored, oldest map[string]int64) (map[string]bool, error) {
+	var keys []string
+	var versions []int64
+	for _, s := range stored {
+		if s.Version == 0 {
+			keys, versions = append(keys, s.Key), append(versions, oldest[s.Key])
+		}
+	}
+	if len(keys) == 0 {
+		return nil, nil
+	}
+	return db.Pairs[string, bool](ctx, tx, earlierSQL, keys, versions)
+}
+
 // storedThreads start at the stored state of each key, unless one of its events is older than that.
 func storedThreads(ctx context.Context, tx pgx.Tx, r *Target, orders []string,
 	oldest map[string]int64,
@@ -222,10 +242,14 @@ func storedThreads(ctx context.Context, tx pgx.Tx, r *Target, orders []string,
 	if err != nil {
 		return nil, fmt.Errorf("read state: %w", err)
 	}
+	included, err := unversioned(ctx, tx, stored, oldest)
+	if err != nil {
+		return nil, fmt.Errorf("read state: %w", err)
+	}
 	var keys, images []string
 	var versions []int64
 	for _, s := range stored {
-		if s.Version >= oldest[s.Key] {
+		if s.Version >= oldest[s.Key] || included[s.Key] {
 			continue
 		}
 		integer, values, err := r.Table.FromStored(s.Image)

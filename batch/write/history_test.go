@@ -93,3 +93,29 @@ func TestP7_History_Live(t *testing.T) {
 	s.wantFailed(s.live(next))
 	s.wantRows("(A,4,4) (B,8,701)")
 }
+
+// A row of version 0 may include its key's earlier events. Without any, it is an opening balance.
+func TestFold_RowOfVersionZero(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, `n int`)
+	s.table.Fold = true
+	s.exec(`insert into conta values ('A', 0, 30), ('B', 0, 100)`)
+	s.event("A", 1, add(10))
+	s.event("A", 2, add(20))
+	first := s.event("A", 3, add(5))
+	s.event("B", 1, add(1))
+	s.wantFailed(s.live(first))
+	s.wantRows("(A,3,35) (B,1,101)")
+}
+
+func TestFold_UnreadableRowStopsNoOther(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, `n numeric`)
+	s.table.Fold = true
+	s.exec(`insert into conta values ('A', 1, 'NaN')`)
+	s.event("A", 1, add(10))
+	first := s.event("A", 2, add(5))
+	s.event("B", 1, add(1))
+	s.wantFailed(s.live(first))
+	s.wantRows("(A,2,15) (B,1,1)")
+}

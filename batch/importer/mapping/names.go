@@ -22,7 +22,7 @@ func pattern(text string) *regexp.Regexp {
 var names = map[string][]*regexp.Regexp{
 	"posicao": {pattern("posicao|global(position|id|index)|seqid"), pattern("position|offset")},
 	"id": {
-		pattern("EVENT(id|uuid|guid|identifier)|(id|uuid)(d[oa])?EVENT"), pattern("uuid|guid"), pattern("id"),
+		pattern("EVENT(id|uuid|guid|identifier)|(id|uuid)(d[oa])?EVENT"), pattern("uuid|guid"), pattern("id|codigo"),
 	},
 	"tipo": {
 		pattern("EVENT?(type|tipo|typename)|EVENT(name|nome|class)?|(tipo|nome)(d[oae])?EVENT"),
@@ -33,7 +33,7 @@ var names = map[string][]*regexp.Regexp{
 		pattern("(pedido|order)(number|numero)?|(numero|codigo)(d[oe])?pedido|(EVENT|partition)?(key|chave)|number|subject"),
 	},
 	"versao": {
-		pattern("THING?(version|versao|revision|sequencenumber|sequencenr)|THING(position|sequence|seq)|versao(d[oa])?THING"),
+		pattern("THING?(version|versao|revision|seq(uence)?(number|num|nr|no))|THING(position|sequence|seq)|versao(d[oa])?THING"),
 		pattern("sequence|seq|sequencia|position"),
 	},
 	"payload": {

@@ -16,6 +16,8 @@ import (
 type Proposal struct {
 	First   string // the first event, unchanged
 	Columns []Guess
+	// SoleKind is the path that says of which kind each key is, if all are of one so far and the key leaves it out.
+	SoleKind string
 
 	fields []Guess // of a payload that is composed of a table's other columns
 }
@@ -50,6 +52,7 @@ func (k Known) Propose(events []gjson.Result) Proposal {
 	}
 	p, s := Proposal{First: value.Printable(events[0].Raw, maxShown)}, newSurvey(k, events)
 	found := s.place()
+	p.SoleKind = s.soleKind
 	for _, column := range decode.ColumnNames {
 		g := found[column]
 		g.Column = column

@@ -16,11 +16,12 @@ import (
 // survey finds the places of the archive's columns in some events.
 type survey struct {
 	Known
-	events []gjson.Result
-	paths  []string
-	values map[string][]gjson.Result // by path, once they are needed
-	found  map[string]Guess          // by column
-	prefix string                    // path of what goes before the key, or ""
+	events   []gjson.Result
+	paths    []string
+	values   map[string][]gjson.Result // by path, once they are needed
+	found    map[string]Guess          // by column
+	soleKind string                    // see [Proposal]
+	prefix   string                    // path of what goes before the key, or ""
 }
 
 func newSurvey(k Known, events []gjson.Result) *survey {
@@ -121,11 +122,26 @@ func (s *survey) choose(column string, named bool) {
 	slices.SortStableFunc(all, better)
 	g := all[0].Guess
 	for _, other := range all[1:] {
-		if better(all[0], other) == 0 && column != "id" && !slices.Equal(s.texts(g.From), s.texts(other.From)) {
+		if (better(all[0], other) == 0 && column != "id" || s.inDoubt(all[0], other)) && !slices.Equal(s.texts(g.From), s.texts(other.From)) {
 			g.Rivals = append(g.Rivals, s.sampled(other.Guess))
 		}
 	}
 	s.found[column] = g
+}
+
+// inDoubt reports whether a member of the JSON may be meant, although a column ranks before it: the event's own id, or
+// a key beside a column that refers to something of which no type of event speaks, such as the user.
+func (s *survey) inDoubt(best, other candidate) bool {
+	if best.depth >= other.depth || best.rank == 0 {
+		return false
+	}
+	if best.Column != "pedido_id" {
+		return best.Column == "id" && other.rank == 0
+	}
+	name := heading.Stem(best.From)
+	thing := strings.TrimPrefix(strings.TrimSuffix(name, "id"), "id")
+	return !names["pedido_id"][1].MatchString(name) && !slices.ContainsFunc(s.texts(s.found["tipo"].From),
+		func(kind string) bool { return thing != "" && strings.Contains(heading.Fold(kind), thing) })
 }
 
 func (s *survey) candidate(column, path string) candidate {
@@ -136,7 +152,11 @@ func (s *survey) candidate(column, path string) candidate {
 	switch {
 	case column == "id" && c.rank == unranked && (s.unique(path) || path == s.found["posicao"].From):
 		c.rank = len(names[column])
-	case column == "id" && s.Table && c.depth > 0, column == "versao" && s.Table && c.depth > 0:
+	case column == "pedido_id" && heading.Stem(path) == "id":
+		c.rank++ // more likely the number of the row
+	case column == "versao" && c.rank == unranked && s.unique(s.found["pedido_id"].From, path):
+		c.rank = 0
+	case column == "id" && s.Table && c.depth > 0 && c.rank != 0, column == "versao" && s.Table && c.depth > 0:
 		c.rank = unranked // those of a payload are the entity's
 	case c.ByValues && column != ocorridoEm && (c.depth > 0 || !s.Table):
 		c.rank = unranked
@@ -231,6 +251,9 @@ func (s *survey) qualifyKey() {
 			return
 		}
 		s.prefix = ""
+		if category.MatchString(name) && distinct(prefixes) == 1 && !uuid.MatchString(keys[0]) {
+			s.soleKind = path
+		}
 	}
 }
 

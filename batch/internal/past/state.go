@@ -140,6 +140,9 @@ func (p *part) note(t *change.Tally, e *projection.Event, key, kind string, diff
 	for i, d := range differences {
 		if i == 0 {
 			example.Member, example.Recorded, example.Computed = d.Member, excerpt(d.Recorded), excerpt(d.Computed)
+			if c, is := p.firstOfList(row, d.Member); is {
+				example.Member, example.Recorded, example.Computed = c.Column, excerpt(c.Before), excerpt(c.After)
+			}
 		}
 		m := change.Member{Kind: kind, Name: d.Member, Count: 1}
 		if decimal.MatchString(d.Recorded) && decimal.MatchString(d.Computed) {
@@ -154,6 +157,19 @@ func (p *part) note(t *change.Tally, e *projection.Event, key, kind string, diff
 		t.Sum(m)
 	}
 	t.Note(example)
+}
+
+// firstOfList returns the first child row that differs, since an excerpt of the whole list may end before it.
+func (p *part) firstOfList(row *replay.DiffRow, member string) (first replay.Change, is bool) {
+	if row == nil || len(p.Table.Children) == 0 {
+		return first, false
+	}
+	for _, c := range row.Changes(p.Table.Shape()) {
+		if strings.HasPrefix(c.Column, member+"[") {
+			return replay.Change{Column: c.Column, Before: cmp.Or(c.Before, "null"), After: cmp.Or(c.After, "null")}, true
+		}
+	}
+	return first, false
 }
 
 // scaled returns a number of the last decimal place as a decimal number.

@@ -34,6 +34,9 @@ type referrer struct{ Table, Bare, Parent string }
 // ofLines matches the names of tables whose rows are parts of another. Payments refer to an order too, and are not.
 var ofLines = regexp.MustCompile(`(?i)(^|_|[a-z])(lines?|items?|itens|linhas?)($|_)`)
 
+// lineName matches the columns that usually tell lines apart.
+var lineName = regexp.MustCompile(`(?i)^(sku|(product|produto|item)(_?id)?|(line|linha)_?(no|nr|number|numero)?|position|posicao)$`)
+
 // findChildren describes the named tables; without any, those that refer to the state and are called like lines.
 func (s *State) findChildren(ctx context.Context, q db.Querier, handler string, named []string) error {
 	referrers, err := db.Collect(ctx, q, pgx.RowToStructByName[referrer], referrersSQL, s.Table, s.Key)
@@ -104,6 +107,15 @@ func (s *State) addChild(ctx context.Context, q db.Querier, found state.Found, r
 			!slices.ContainsFunc(key, func(name string) bool { return !slices.Contains(c.Columns, name) }) {
 			c.Key = key
 		}
+	}
+	if i := slices.IndexFunc(c.Columns, lineName.MatchString); c.Key == nil && i >= 0 {
+		c.Key = []string{c.Columns[i]}
+		s.Notes = append(s.Notes, bilingual.Errorf("%s: only its name suggests that %s tells the rows of one key apart",
+			"%s: só o nome sugere que %s distingue as linhas de uma chave", c.Table, c.Columns[i]))
+	} else if c.Key == nil {
+		s.Notes = append(s.Notes, bilingual.Errorf(
+			"%s: nothing tells the rows of one key apart, so one that changes is deleted and inserted anew; set its key if you can",
+			"%s: nada distingue as linhas de uma chave, e uma que muda é apagada e inserida de novo; defina key, se puder", c.Table))
 	}
 	s.Children = append(s.Children, c)
 	return err

@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -70,6 +71,13 @@ func (t *Table) propose(ctx context.Context, tx pgx.Tx, documents [][]byte, chos
 	t.proposal = p.TOML()
 	if missing := p.Missing(); len(missing) > 0 {
 		return lacking(missing, events[0])
+	}
+	if p.SoleKind != "" {
+		t.Notes = append(t.Notes, bilingual.Errorf(
+			"all rows have one %s, so the key leaves it out; if other kinds will have the same ids, add prefix_from = '%[1]s' "+
+				"to pedido_id in the mapping before the first pass",
+			"todas as linhas têm um só %s, e a chave o omite; se outros tipos vierem a ter os mesmos ids, acrescente "+
+				"prefix_from = '%[1]s' a pedido_id no mapeamento antes da primeira passada", p.SoleKind))
 	}
 	file, err := os.CreateTemp("", "reprise-mapping-")
 	if err != nil {
@@ -131,11 +139,30 @@ func (t *Table) Doubts() []mapping.Guess {
 
 // unconvincing reports whether a table may just as well be any other with a column of JSON.
 func (t *Table) unconvincing() bool {
-	return !ofEvents.MatchString(t.Bare) && (t.Column("tipo").ByValues || t.Column("payload").ByValues)
+	return !ofEvents.MatchString(t.Bare) && slices.ContainsFunc(t.Columns, func(g mapping.Guess) bool {
+		return g.ByValues && g.Column != "ocorrido_em"
+	})
 }
 
 // Sparse reports whether the number of a row is the version of its event.
 func (t *Table) Sparse() bool { return t.Serial && t.Column("versao").From == t.Cursor }
+
+// Versions returns how the events of a key are numbered, for a fold; "" if the sample does not tell.
+func (t *Table) Versions() string {
+	if t.Sparse() {
+		return replay.Sparse
+	}
+	seen := map[sampled]bool{}
+	for _, e := range t.rows {
+		seen[sampled{key: e.key, version: e.version}] = true
+	}
+	for e := range seen {
+		if e.version == 0 || e.version > 1 && !seen[sampled{key: e.key, version: e.version - 1}] {
+			return ""
+		}
+	}
+	return replay.Consecutive
+}
 
 // Counted reports whether the archive counts the versions of each key.
 func (t *Table) Counted() bool { return t.rows[0].version == 0 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -29,8 +30,9 @@ type State struct {
 	Alter  string `json:",omitempty"`
 	Upsert string `json:",omitempty"`
 
-	Notes []error `json:"-"`
-	found state.Found
+	Unversioned bool    `json:"-"` // it has no column for the version
+	Notes       []error `json:"-"`
+	found       state.Found
 }
 
 // Usual names of a state's columns, without case.
@@ -85,6 +87,12 @@ func (t *Table) DescribeState(ctx context.Context, q db.Querier, table string, c
 	seen := map[string]bool{}
 	for _, e := range t.rows {
 		s.Fold, seen[e.key] = s.Fold || seen[e.key], true
+	}
+	if s.Fold && t.Versions() != replay.Consecutive {
+		s.Notes = append(s.Notes, bilingual.Errorf(
+			"a fold needs all events of a key; if %s has lost old rows, give the state a snapshot, or remove fold",
+			"um fold precisa de todos os eventos de uma chave; se %s perdeu linhas antigas, dê um snapshot ao estado, ou tire fold",
+			t.Name))
 	}
 	t.keepTypes(s.KeyPrefix)
 	return s, s.findChildren(ctx, q, name(t.Bare), children)
@@ -216,7 +224,7 @@ func (s *State) addVersion(nullable []state.FoundColumn) {
 		s.Alter = fmt.Sprintf("update %[1]s set %[2]s = 0 where %[2]s is null;\n"+
 			"alter table %[1]s alter %[2]s set default 0, alter %[2]s set not null;", s.Table, nullable[0].Quoted)
 	} else {
-		s.Version = "version"
+		s.Version, s.Unversioned = "version", true
 		for len(s.columns(func(c state.FoundColumn) bool { return c.Name == s.Version })) > 0 {
 			s.Version = "event_" + s.Version
 		}

@@ -154,8 +154,8 @@ func (t *Table) inspect(ctx context.Context, tx pgx.Tx, chosen map[string]string
 	}
 	if by.Timed {
 		t.Notes = append(t.Notes, bilingual.Errorf(
-			"%s is a time, so a row that commits over 5 minutes late is missed; a bigserial column is safe",
-			"%s é um horário, e uma linha gravada com mais de 5 minutos de atraso se perde; uma coluna bigserial é segura",
+			"%s is a time, so a row that commits over 5 minutes late is missed; a bigserial column is safe (--cursor)",
+			"%s é um horário, e uma linha gravada com mais de 5 minutos de atraso se perde; uma coluna bigserial é segura (--cursor)",
 			by.Name))
 	}
 	if !by.Indexed {
