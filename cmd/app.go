@@ -60,7 +60,7 @@ func (a *app) root() *cobra.Command {
 		Long: "Reprise replays archived events without repeating their effects on the outside world. Each external effect has one " +
 			"row in a ledger, under a key that live consumer and replay share. An effect whose outcome cannot be known goes to a " +
 			"person, never to a blind resend.\n\nWithout a command it opens the dashboard.\n\n" +
-			"Exit codes: 0 done, 1 error, 2 usage or configuration, 3 partial (something needs a person), 4 refused (held by " +
+			"Exit codes: 0 done, 1 error, 2 usage or configuration, 3 partial (something needs a person), 4 refused (in use by " +
 			"another, stale, not allowed), 130 interrupted.",
 		Example:       "  reprise up\n  reprise import day.ndjson.gz\n  reprise replay queue --from 2026-10-14 --to 2026-10-15 --zone America/Sao_Paulo\n  reprise",
 		Version:       a.version,

@@ -107,18 +107,18 @@ func (s sheet) chain(r chain.Report) string {
 	switch {
 	case r.BadID != 0:
 		return s.say(text.Text{
-			"record %s (%s) is not as it was written: %s; the %s before it are in order",
+			"record %s (%s) is not as it was written: %s; the %s before it are intact",
 			"o registro %s (%s) não está como foi escrito: %s; os %s anteriores estão em ordem",
 		}, digits(r.BadID), r.BadKey, r.Problem, r.Decisions)
 	case !r.OK():
 		return s.say(text.Text{
-			"%s in order, but the noted head %s is not among them: records were cut off, or all were rewritten",
+			"%s intact, but the noted head %s is not among them: records were cut off, or all were rewritten",
 			"%s em ordem, mas a ponta anotada %s não está entre elas: registros foram cortados, ou todos reescritos",
 		}, r.Decisions, r.Noted)
 	case r.Decisions == 0:
 		return s.S(text.Text{"none recorded", "nenhuma registrada"})
 	}
-	found := s.say(text.Text{"%s in order, head %s of %s", "%s em ordem, ponta %s de %s"}, r.Decisions, r.Head,
+	found := s.say(text.Text{"%s intact, head %s of %s", "%s em ordem, ponta %s de %s"}, r.Decisions, r.Head,
 		r.HeadAt.UTC().Format(time.RFC3339))
 	if r.Noted != "" {
 		found += s.say(text.Text{"; the noted head is record %s", "; a ponta anotada é o registro %s"}, r.NotedAt)

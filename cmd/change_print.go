@@ -32,7 +32,7 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 		out.fact(text.Text{"error", "erro"}, asIs, strings.TrimRight(line, "\n"))
 	}
 	if c.Since != nil && c.State != change.Comparing && c.Error == "" {
-		out.fact(text.Text{"compared", "comparou"}, text.Text{"%s events since %s", "%s eventos desde %s"}, c.Events, c.From)
+		out.fact(text.Text{"compared", "comparou"}, text.Text{"%s {event|events} since %s", "%s {evento|eventos} desde %s"}, c.Events, c.From)
 		shown := c.Comparison
 		if shown.Differences.Count() == 0 {
 			shown.Differences = c.Found

@@ -150,7 +150,7 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	err = pool.QueryRow(ctx, `
 		select (select count(*) from (select 1 from efeito_aplicado where estado = 'reservado' limit 100000) r),
 			(select count(*) from (select 1 from efeito_aplicado where estado = 'incerto' limit 100000) u)`).Scan(&reserved, &uncertain)
-	d.check(text.Text{"ledger", "registro"}, err, text.Text{"%s reserved, %s uncertain", "%s reservados, %s incertos"},
+	d.check(text.Text{"ledger", "registro"}, err, text.Text{"%s reserved, %s uncertain", "%s reservados, %s {incerto|incertos}"},
 		reserved, uncertain)
 	if a.config != nil && schema.Check(ctx, pool) == nil {
 		d.stops(ctx, a)

@@ -28,7 +28,7 @@ func (d *doctor) pooler(ctx context.Context, pool *pgxpool.Pool) {
 			"ele deu %d conexões de uma vez, e uma importação pode travar com menos de %d: aumente o pool_size dele",
 			got, leastPooled))
 	} else {
-		d.check(label, nil, text.Text{"it gives %s connections at once", "ele dá %s conexões de uma vez"}, got)
+		d.check(label, nil, text.Text{"it gives %s {connection|connections} at once", "ele dá %s {conexão|conexões} de uma vez"}, got)
 	}
 	var compiles bool
 	var role string

@@ -104,8 +104,8 @@ func newImport(a *app) *cobra.Command {
 				}
 				if !o.DryRun && cmd.Context().Err() != nil {
 					fmt.Fprintln(cmd.ErrOrStderr(), out.say(text.Text{
-						"interrupted after %s events were imported; the same command imports the rest",
-						"interrompido após importar %s eventos; o mesmo comando importa o resto",
+						"interrupted after %s {event was|events were} imported; the same command imports the rest",
+						"interrompido após importar %s {evento|eventos}; o mesmo comando importa o resto",
 					}, report.Read))
 				}
 				return err

@@ -13,7 +13,7 @@ import (
 // phases name the database's work while no file is read.
 var phases = map[number.Phase]text.Text{
 	number.Repeats:   {"sort %s events, 1 of 3: find repeated ones", "ordena %s eventos, 1 de 3: procura repetidos"},
-	number.Order:     {"sort %s events, 2 of 3: put them in order", "ordena %s eventos, 2 de 3: põe em ordem"},
+	number.Order:     {"sort %s events, 2 of 3: sort them", "ordena %s eventos, 2 de 3: põe em ordem"},
 	number.Numbers:   {"sort %s events, 3 of 3: give them numbers", "ordena %s eventos, 3 de 3: dá números"},
 	importer.Turn:    {"%s events wait for another import or append", "%s eventos esperam outra importação ou acréscimo"},
 	importer.Account: {"look for gaps among %s events", "procura lacunas entre %s eventos"},
@@ -42,10 +42,10 @@ func (s sheet) importLine(p importer.Progress, elapsed time.Duration) string {
 		}
 	}
 	if p.Rows > 0 {
-		line += s.say(text.Text{", %s events", ", %s eventos"}, p.Rows)
+		line += s.say(text.Text{", %s {event|events}", ", %s {evento|eventos}"}, p.Rows)
 	}
 	if p.Rejected > 0 {
-		line += s.say(text.Text{", %s rejected", ", %s rejeitados"}, p.Rejected)
+		line += s.say(text.Text{", %s rejected", ", %s {rejeitado|rejeitados}"}, p.Rejected)
 	}
 	return line
 }
@@ -53,13 +53,13 @@ func (s sheet) importLine(p importer.Progress, elapsed time.Duration) string {
 // imported prints the result of an import.
 func (s sheet) imported(r importer.Report, took time.Duration) {
 	verb := text.Text{
-		"%s events read in %s: %s imported, %s known already, %s rejected",
-		"%s eventos lidos em %s: %s importados, %s já conhecidos, %s rejeitados",
+		"%s {event|events} read in %s: %s imported, %s known already, %s rejected",
+		"%s {evento lido|eventos lidos} em %s: %s {importado|importados}, %s já {conhecido|conhecidos}, %s {rejeitado|rejeitados}",
 	}
 	if r.DryRun {
 		verb = text.Text{
-			"%s events read in %s: %s would be imported (dry run: nothing was written), %s known already, %s rejected",
-			"%s eventos lidos em %s: %s seriam importados (ensaio: nada foi gravado), %s já conhecidos, %s rejeitados",
+			"%s {event|events} read in %s: %s would be imported (dry run: nothing was written), %s known already, %s rejected",
+			"%s {evento lido|eventos lidos} em %s: %s {seria importado|seriam importados} (ensaio: nada foi gravado), %s já {conhecido|conhecidos}, %s {rejeitado|rejeitados}",
 		}
 	}
 	s.line(verb, r.Read, took, r.Imported, r.Repeated, r.RejectedTotal())
@@ -108,12 +108,12 @@ func (s sheet) contents(r importer.Report) {
 	}
 	s.fact(text.LabelPositions, asIs, positions)
 	s.fact(text.Text{"time", "horário"}, text.Text{"%s to %s", "%s a %s"}, r.From, r.To)
-	s.fact(text.Text{"orders", "pedidos"}, text.Text{"%s, %s versions missing", "%s, faltam %s versões"}, r.Orders,
+	s.fact(text.Text{"orders", "pedidos"}, text.Text{"%s, %s {version|versions} missing", "%s, faltam %s {versão|versões}"}, r.Orders,
 		r.VersionGaps)
 	if r.Headless > 0 {
 		s.under(text.Text{
-			"%s of them begin after version 1: their first events are in no file so far",
-			"%s deles começam depois da versão 1: seus primeiros eventos não estão em nenhum arquivo até agora",
+			"%s of them {begins|begin} after version 1: their first events are in no file so far",
+			"%s deles {começa|começam} depois da versão 1: seus primeiros eventos não estão em nenhum arquivo até agora",
 		}, r.Headless)
 	}
 	for _, t := range sortedKeys(r.Types) {
@@ -126,7 +126,7 @@ func (s sheet) derived(d importer.Derived, rule error) {
 	if d.Positions+d.Versions+d.Backwards == 0 && !d.Taken {
 		return
 	}
-	s.fact(text.Text{"derived", "derivados"}, text.Text{"%s positions, %s versions: %s", "%s posições, %s versões: %s"},
+	s.fact(text.Text{"derived", "derivados"}, text.Text{"%s {position|positions}, %s {version|versions}: %s", "%s {posição|posições}, %s {versão|versões}: %s"},
 		d.Positions, d.Versions, rule)
 	if d.Taken {
 		s.under(text.Text{
@@ -136,8 +136,8 @@ func (s sheet) derived(d importer.Derived, rule error) {
 	}
 	if d.Backwards > 0 {
 		s.under(text.Text{
-			"%s events have an earlier time than one before them in their log: the log's order decided",
-			"%s eventos têm horário anterior ao de um que vem antes no log: valeu a ordem do log",
+			"%s {event has|events have} an earlier time than one before them in their log: their place in the log decided",
+			"%s {evento tem|eventos têm} horário anterior ao de um que vem antes no log: valeu a ordem do log",
 		}, d.Backwards)
 	}
 }
@@ -163,8 +163,8 @@ func (s sheet) feeds(l importer.Live) {
 		}, digits(*l.Position))
 	default:
 		s.fact(live, text.Text{
-			"new: the live consumer, at position %s, processes up to %s events and sends their effects; late ones too",
-			"novidades: o consumidor ao vivo, na posição %s, processa até %s eventos e envia seus efeitos; " +
+			"new: the live consumer, at position %s, processes up to %s {event|events} and sends their effects; late ones too",
+			"novidades: o consumidor ao vivo, na posição %s, processa até %s {evento|eventos} e envia seus efeitos; " +
 				"os atrasados também",
 		}, digits(*l.Position), l.Ahead)
 	}

@@ -59,8 +59,8 @@ func (n *initializer) report(files []string) error {
 		}
 		return printJSON(out.w, result)
 	}
-	out.fact(text.Text{"events", "eventos"}, text.Text{"%s, in the order of %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
-	out.fact(text.Text{"types", "tipos"}, text.Text{"%s, in a sample of %s rows", "%s, em uma amostra de %s linhas"},
+	out.fact(text.Text{"events", "eventos"}, text.Text{"%s, sorted by %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
+	out.fact(text.Text{"types", "tipos"}, text.Text{"%s, in a sample of %s {row|rows}", "%s, em uma amostra de %s {linha|linhas}"},
 		n.types(t), t.Sampled)
 	n.reportColumns()
 	n.reportState()
@@ -124,8 +124,8 @@ func (n *initializer) reportState() {
 	}
 	n.out.fact(text.Text{"state", "estado"}, text.Text{"%s: %s", "%s: %s"}, s.Table, strings.Join(s.Columns, ", "))
 	n.out.under(text.Text{
-		"key %sX is the row whose %s is X; %s of %s sampled keys have one",
-		"a chave %sX é a linha cujo %s é X; %s de %s chaves da amostra têm uma",
+		"key %sX is the row whose %s is X; %s of %s sampled {key has|keys have} one",
+		"a chave %sX é a linha cujo %s é X; %s de %s {chave da amostra tem|chaves da amostra têm} uma",
 	}, s.KeyPrefix, s.Key, s.Rows, s.Keys)
 	for _, c := range s.Children {
 		n.out.under(text.Text{"list %s in %s, by %s: %s", "lista %s em %s, por %s: %s"},

@@ -154,16 +154,16 @@ func (a *app) window(from, to string) (*seed.Window, error) {
 func (s sheet) seedLine(p seed.Progress) string {
 	switch {
 	case p.Doubted > 0:
-		return s.say(text.Text{"%s effects are in doubt so far", "%s efeitos em dúvida até agora"}, p.Doubted)
+		return s.say(text.Text{"%s {effect is|effects are} in doubt so far", "%s {efeito|efeitos} em dúvida até agora"}, p.Doubted)
 	case p.Compared > 0:
-		return s.say(text.Text{"%s keys compared with the handlers'", "%s chaves comparadas com as dos manipuladores"}, p.Compared)
+		return s.say(text.Text{"%s {key|keys} compared with the handlers'", "%s {chave comparada|chaves comparadas} com as dos manipuladores"}, p.Compared)
 	case p.Written:
-		return s.say(text.Text{"%s effects compared with the ledger", "%s efeitos comparados com o ledger"}, p.Effects)
+		return s.say(text.Text{"%s {effect|effects} compared with the ledger", "%s {efeito comparado|efeitos comparados} com o ledger"}, p.Effects)
 	case p.BytesTotal > 0:
-		return s.say(text.Text{"%s effects read, %s of the files", "%s efeitos lidos, %s dos arquivos"}, p.Effects,
+		return s.say(text.Text{"%s {effect|effects} read, %s of the files", "%s {efeito lido|efeitos lidos}, %s dos arquivos"}, p.Effects,
 			s.Share(p.BytesRead, p.BytesTotal))
 	}
-	return s.say(text.Text{"%s effects read", "%s efeitos lidos"}, p.Effects)
+	return s.say(text.Text{"%s {effect|effects} read", "%s {efeito lido|efeitos lidos}"}, p.Effects)
 }
 
 // seeded prints the result of a seed, also after a failure.
@@ -198,11 +198,11 @@ func (s sheet) printSeed(r seed.Report) {
 	switch n := r.Effects(); {
 	case r.Applied:
 		s.line(text.Text{
-			"%s sent effects are recorded in the ledger (decision %s)",
-			"%s efeitos saíram, e o ledger agora sabe disso (decisão %s)",
+			"%s sent {effect is|effects are} recorded in the ledger (decision %s)",
+			"%s {efeito saiu|efeitos saíram}, e o ledger agora sabe disso (decisão %s)",
 		}, n, digits(r.Record))
 	case n > 0:
-		s.line(text.Text{"%s sent effects were counted; nothing is written yet", "%s efeitos saíram; nada foi escrito ainda"}, n)
+		s.line(text.Text{"%s sent {effect was|effects were} counted; nothing is written yet", "%s {efeito saiu|efeitos saíram}; nada foi escrito ainda"}, n)
 	}
 	count(r.New, text.Text{
 		"were unknown: a replay would have sent them", "eram desconhecidos: um replay os teria enviado",

@@ -41,11 +41,11 @@ func newLive(a *app) *cobra.Command {
 			line, out := newStatusLine(), a.sheet(cmd)
 			a.log.Info("live consumer started", "host", eng.Host())
 			err = runner.Live(cmd.Context(), h, begin, func(p engine.LiveProgress) {
-				said := out.say(text.Text{"live: position %s, %s events", "ao vivo: posição %s, %s eventos"},
+				said := out.say(text.Text{"live: position %s, %s {event|events}", "ao vivo: posição %s, %s {evento|eventos}"},
 					digits(p.Position), p.Counters.Read)
 				for _, kind := range kinds(p.Counters) {
 					e := p.Counters.Effects[kind]
-					said += out.say(text.Text{", %s %s applied, %s uncertain", ", %s %s aplicados, %s incertos"}, e.Applied,
+					said += out.say(text.Text{", %s %s applied, %s uncertain", ", %s %s {aplicado|aplicados}, %s {incerto|incertos}"}, e.Applied,
 						kind, e.Uncertain)
 				}
 				if !p.Waiting.IsZero() {

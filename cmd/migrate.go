@@ -22,7 +22,7 @@ func newMigrate(a *app) *cobra.Command {
 			"consumer's tables is adopted as it is: nothing is renamed or dropped, and the consumer's statements keep working. Several hosts may migrate at once. " +
 			"A migration that fails leaves the tables as they were.\n\n" +
 			"Consumers may keep running: they wait until the migration ends. If the tables stay in use for ten seconds, it changes nothing " +
-			"and names who holds them. Runners of the older version get no more work, and are named.\n\n" +
+			"and names who uses them. Runners of the older version get no more work, and are named.\n\n" +
 			"A consumer in Go that was built from release 141b2c0 or an earlier one cannot start on a later schema. " +
 			"Build it with this version's package ledger, deploy the consumer, then migrate. That build starts on schema 70 and every later one.\n\n" +
 			"With --environment it names the database's environment, such as production. From then on only a configuration with the same " +
@@ -92,7 +92,7 @@ func (a *app) migrate(ctx context.Context, pool *pgxpool.Pool) (schema.Report, e
 // migrated prints the result of a migration.
 func (s sheet) migrated(r schema.Report) {
 	said := text.Text{
-		"schema %s is at version %s: %s migrations applied", "o schema %s está na versão %s: %s migrações aplicadas",
+		"schema %s is at version %s: %s {migration|migrations} applied", "o schema %s está na versão %s: %s {migração aplicada|migrações aplicadas}",
 	}
 	if len(r.Applied) == 1 {
 		said = text.Text{
@@ -101,8 +101,8 @@ func (s sheet) migrated(r schema.Report) {
 	}
 	if r.Adopted {
 		said = text.Text{
-			"schema %s is at version %s: %s migrations applied, the existing tables were adopted with their rows",
-			"o schema %s está na versão %s: %s migrações aplicadas, as tabelas existentes foram adotadas com suas linhas",
+			"schema %s is at version %s: %s {migration|migrations} applied, the existing tables were adopted with their rows",
+			"o schema %s está na versão %s: %s {migração aplicada|migrações aplicadas}, as tabelas existentes foram adotadas com suas linhas",
 		}
 	}
 	if len(r.Applied) == 0 {

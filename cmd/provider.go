@@ -144,7 +144,7 @@ func newProviderFaults(a *app) *cobra.Command {
 			if err := askProvider(cmd.Context(), http.MethodPut, args[0], "/_faults", body, &rules); err != nil {
 				return err
 			}
-			a.sheet(cmd).line(text.Text{"%s faults in force", "%s falhas em vigor"}, len(rules))
+			a.sheet(cmd).line(text.Text{"%s {fault|faults} in force", "%s {falha|falhas} em vigor"}, len(rules))
 			return nil
 		},
 	}
@@ -166,7 +166,7 @@ func newProviderDelivered(a *app) *cobra.Command {
 					return err
 				}
 			} else {
-				a.sheet(cmd).line(text.Text{"%s: %s requests, %s deliveries", "%s: %s chamadas, %s entregas"}, args[1],
+				a.sheet(cmd).line(text.Text{"%s: %s {request|requests}, %s {delivery|deliveries}", "%s: %s {chamada|chamadas}, %s {entrega|entregas}"}, args[1],
 					about.Requests, about.Delivered)
 			}
 			if about.Delivered == 0 {

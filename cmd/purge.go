@@ -70,7 +70,7 @@ func newPurge(a *app) *cobra.Command {
 			line := newStatusLine()
 			watch := func(doing text.Text) func(purge.Rows) {
 				return func(r purge.Rows) {
-					line.show(a.sheet(cmd).say(text.Text{"%s: %s rows", "%s: %s linhas"}, doing, r.Sum()))
+					line.show(a.sheet(cmd).say(text.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
 				}
 			}
 			rows, err := p.Count(ctx, a.pool, watch(text.Text{"count", "conta"}))

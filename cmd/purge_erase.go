@@ -32,7 +32,7 @@ func (a *app) erase(cmd *cobra.Command, e purge.Erasure, apply bool) error {
 	line.show(out.say(text.Text{"counting, in the whole ledger", "contando, no ledger inteiro"}))
 	r, err := e.Count(ctx, pool)
 	if err == nil && apply {
-		line.show(out.say(text.Text{"erasing %s rows", "apagando %s linhas"}, r.Rows.Sum()))
+		line.show(out.say(text.Text{"erasing %s {row|rows}", "apagando %s {linha|linhas}"}, r.Rows.Sum()))
 		err = a.noted(ctx, func() (err error) {
 			r, err = e.Apply(ctx, pool, r.Rows)
 			return err
@@ -103,7 +103,7 @@ func (s sheet) erased(r purge.Erased, applied bool, tables []string) {
 	}, r.Unknown)
 	if applied && r.Rows["fonte_mensagem"] > 0 {
 		s.line(text.Text{
-			"if its rejected messages held others back, this archives those: %s",
+			"if others wait behind its rejected messages, this archives those: %s",
 			"se as mensagens rejeitadas retinham outras, isto as arquiva: %s",
 		}, "reprise source retry SOURCE")
 	}

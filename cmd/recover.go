@@ -176,14 +176,14 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 		return err
 	case r.Backup != nil:
 		out.line(text.Text{
-			"%s effects that may have left since the backup of %s are in doubt now; sending resumes for all others",
-			"%s efeitos que podem ter saído desde o backup de %s estão em dúvida agora; todos os outros voltam a ser enviados",
+			"in doubt now: %s {effect|effects} that may have left since the backup of %s; sending resumes for all others",
+			"em dúvida agora: %s {efeito que pode|efeitos que podem} ter saído desde o backup de %s; todos os outros voltam a ser enviados",
 		}, marked, r.Backup)
 		out.coverage(r, covered)
 	case r.Since != nil:
 		out.line(text.Text{
-			"%s effects of events since %s are in doubt now; sending resumes for all others",
-			"%s efeitos de eventos desde %s estão em dúvida agora; todos os outros voltam a ser enviados",
+			"in doubt now: %s {effect|effects} of events since %s; sending resumes for all others",
+			"em dúvida agora: %s {efeito|efeitos} de eventos desde %s; todos os outros voltam a ser enviados",
 		}, marked, r.Since)
 	default:
 		out.line(text.Text{
@@ -206,7 +206,7 @@ func (a *app) markDoubts(ctx context.Context, out sheet, r store.Recovery) (mark
 	defer line.done()
 	err = a.noted(ctx, func() (err error) {
 		marked, err = a.opened.Recover(ctx, r, func(n int64) {
-			line.show(out.say(text.Text{"%s effects are in doubt so far", "%s efeitos em dúvida até agora"}, n))
+			line.show(out.say(text.Text{"%s {effect is|effects are} in doubt so far", "%s {efeito|efeitos} em dúvida até agora"}, n))
 		})
 		return err
 	})

@@ -248,15 +248,15 @@ func (a *app) printPreview(cmd *cobra.Command, p replay.Preview) error {
 		out.fact(text.Text{"as UTC", "em UTC"}, text.Text{"%s to %s", "%s a %s"}, p.UTCFrom.Format(time.RFC3339Nano),
 			p.UTCTo.Format(time.RFC3339Nano))
 	}
-	events := out.say(text.Text{"%s of %s orders", "%s de %s pedidos"}, p.Events, p.Orders)
+	events := out.say(text.Text{"%s of %s {order|orders}", "%s de %s {pedido|pedidos}"}, p.Events, p.Orders)
 	if p.Events > 0 {
 		events += out.say(text.Text{", positions %s to %s", ", posições %s a %s"}, digits(p.First), digits(p.Last))
 	}
 	out.fact(text.LabelEvents, asIs, events)
 	for _, k := range p.Kinds {
 		out.fact(text.Text{"effects", "efeitos"}, text.Text{
-			"%s: %s, at most %s, of which %s are in the ledger (%s uncertain); on failure: %s",
-			"%s: %s, no máximo %s, dos quais %s estão no registro (%s incertos); em caso de falha: %s",
+			"%s: %s, at most %s, of which %s {is|are} in the ledger (%s uncertain); on failure: %s",
+			"%s: %s, no máximo %s, dos quais %s {está|estão} no registro (%s {incerto|incertos}); em caso de falha: %s",
 		}, k.Kind, message.Word(k.Rule.Mode), k.Wanted, k.Registered, k.Uncertain, k.Rule.OnFailure)
 	}
 	for _, o := range p.Overlaps {

@@ -93,7 +93,7 @@ func newReplayApprove(a *app) *cobra.Command {
 func (a *app) approveAgain(cmd *cobra.Command, id, newID string, limit int64, accepted []string) error {
 	ctx, line, out := cmd.Context(), newStatusLine(), a.sheet(cmd)
 	carry := store.Carry{ID: id, NewID: newID, Accepted: accepted, Watch: func(n int64) {
-		line.show(out.say(text.Text{"compare: %s events", "comparando: %s eventos"}, n))
+		line.show(out.say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
 	}}
 	if cmd.Flags().Changed("limit-effects") {
 		carry.Limits = &replay.Limits{Effects: limit}
@@ -122,13 +122,13 @@ func (a *app) printApproval(out sheet, p replay.ApprovalPreview) {
 	out.fact(text.Text{"apply", "aplicar"}, text.Text{"%s, from %s", "%s, de %s"}, p.NewID, p.Simulation.ID)
 	out.fact(text.Text{"database", "banco"}, asIs, a.database.name())
 	if !p.Simulation.EffectsOnly() {
-		out.fact(text.Text{"state", "estado"}, text.Text{"%s orders change, %s are new", "%s pedidos mudam, %s são novos"},
+		out.fact(text.Text{"state", "estado"}, text.Text{"orders that change: %s; new ones: %s", "pedidos que mudam: %s; novos: %s"},
 			out.ChangedRows(p.Totals), p.Totals.New)
 	}
 	for kind, e := range p.Effects {
 		out.fact(text.Text{"effects", "efeitos"}, text.Text{
-			"%s: %s to provider %s, %s registered before stay as they are",
-			"%s: %s para o provedor %s, %s já registrados ficam como estão",
+			"%s: %s will go to provider %s; %s {is|are} already done",
+			"%s: %s {irá|irão} para o provedor %s; %s já {está feito|estão feitos}",
 		}, kind, e.Applied, p.Rules[kind].Provider, e.Registered)
 	}
 	out.fact(text.LabelLimit, asIs, out.Limit(p.Limits, p.Simulation))

@@ -122,16 +122,16 @@ func newReplayCancel(a *app) *cobra.Command {
 // unsent says what a cancellation or a revert makes of the effects that an apply has not sent.
 func (s sheet) unsent(id string, n query.Unsent) {
 	s.fact(text.Text{"unsent", "retirados"}, text.Text{
-		"%s waiting effects are withdrawn, and the apply begins no others",
-		"%s efeitos em espera são retirados, e a aplicação não começa outros",
+		"%s waiting {effect is|effects are} withdrawn, and the apply begins no others",
+		"%s {efeito em espera é retirado|efeitos em espera são retirados}, e a aplicação não começa outros",
 	}, n.Withdrawn)
 	if n.ToReview > 0 {
 		s.under(text.Text{
-			"%s may have left, and go to review: reprise review list --replay %s",
-			"%s podem ter saído, e vão para a revisão: reprise review list --replay %s",
+			"%s may have left, and {goes|go} to review: reprise review list --replay %s",
+			"%s {pode ter saído, e vai|podem ter saído, e vão} para a revisão: reprise review list --replay %s",
 		}, n.ToReview, id)
 	}
 	if n.InFlight > 0 {
-		s.under(text.Text{"%s calls in flight finish", "%s chamadas em curso terminam"}, n.InFlight)
+		s.under(text.Text{"%s {call in flight finishes|calls in flight finish}", "%s {chamada em curso termina|chamadas em curso terminam}"}, n.InFlight)
 	}
 }

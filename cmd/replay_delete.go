@@ -30,7 +30,7 @@ func newReplayDelete(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"deleted": args[0], "rows": rows})
 			}
-			out.line(text.Text{"%s was removed, with %s rows", "%s foi removida, com %s linhas"}, args[0], rows)
+			out.line(text.Text{"%s was removed, with %s {row|rows}", "%s foi removida, com %s {linha|linhas}"}, args[0], rows)
 			return nil
 		},
 	}

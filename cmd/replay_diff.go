@@ -78,8 +78,10 @@ func newReplayDiff(a *app) *cobra.Command {
 				fresh += ", " + out.Measured(m, t.NewAfter)
 			}
 			told := out.value(t.Told)
-			if t.Corrected > 0 {
-				told += out.say(text.Text{", %s corrected", ", %s corrigidos"}, t.Corrected)
+			if t.Corrected > 0 && r.Mode == replay.Simulate {
+				told += out.say(text.Text{", %s would be corrected", ", %s {seria corrigido|seriam corrigidos}"}, t.Corrected)
+			} else if t.Corrected > 0 {
+				told += out.say(text.Text{", %s with a correction", ", %s com correção"}, t.Corrected)
 			}
 			out.line(text.Text{
 				"changed %s; new %s; unchanged %s; sent with another value %s",

@@ -39,8 +39,8 @@ func newReplayRevert(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}
 			a.sheet(cmd).line(text.Text{
-				"%s orders are as before %s; %s were changed by others since, or are held by a constraint, and stay",
-				"%s pedidos estão como antes de %s; %s foram mudados por outros desde então, ou uma restrição os retém, e ficam",
+				"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change or a constraint",
+				"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por uma mudança posterior ou uma restrição",
 			}, reverted, args[0], left)
 			a.sheet(cmd).unsent(args[0], unsent)
 			return nil
@@ -72,13 +72,15 @@ func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string, unse
 	}
 	out := a.sheet(cmd)
 	out.fact(text.Text{"state", "estado"}, text.Text{
-		"%s orders go back to what they were and %s go, unless others changed them since or refer to them",
-		"%s pedidos voltam ao que eram e %s saem, se outros não os mudaram desde então nem se referem a eles",
-	}, t.Changed, t.New)
+		"%s {order gets its|orders get their} former values and %s only the former version; %s {is|are} deleted. " +
+			"What others have changed since, or refer to, stays",
+		"%s {pedido volta|pedidos voltam} aos valores de antes e %s só à versão de antes; %s {é apagado|são apagados}. " +
+			"O que outros mudaram desde então, ou a que se referem, fica",
+	}, t.Changed, t.Same, t.New)
 	for _, s := range sent {
 		out.fact(text.Text{"sent", "enviado"}, text.Text{
-			"%s: %s were sent and %s may have been; that cannot be undone",
-			"%s: %s saíram e %s podem ter saído; isso não se desfaz",
+			"%s: %s {was|were} sent and %s may have been; that cannot be undone",
+			"%s: %s {saiu|saíram} e %s {pode|podem} ter saído; isso não se desfaz",
 		}, s.Kind, s.Sent, s.Unsure)
 		if s.Correction != "" {
 			out.under(text.RevertCorrects, s.Kind, s.Correction)

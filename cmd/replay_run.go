@@ -80,7 +80,7 @@ func (a *app) progressLine(p replay.Progress) string {
 		}
 		line += ", " + out.S(stage)
 	}
-	unit := text.Text{"%s of %s events", "%s de %s eventos"}
+	unit := text.Text{"%s of %s {event|events}", "%s de %s {evento|eventos}"}
 	if p.Stage == replay.Writing {
 		unit = text.Text{"%s of %s parts", "%s de %s partes"}
 	}
@@ -95,7 +95,7 @@ func (a *app) progressLine(p replay.Progress) string {
 	for _, kind := range kinds(p.Total) {
 		e := p.Total.Effects[kind]
 		line += out.say(text.Text{
-			"  %s: %s applied, %s registered, %s uncertain", "  %s: %s aplicados, %s já registrados, %s incertos",
+			"  %s: %s applied, %s already done, %s uncertain", "  %s: %s {aplicado|aplicados}, %s já {feito|feitos}, %s {incerto|incertos}",
 		}, kind, e.Applied, e.Registered, e.Uncertain)
 	}
 	if !p.Replay.Waiting.IsZero() {

@@ -129,7 +129,7 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 		out.fact(text.LabelRest, why)
 	}
 	if r.Holder != "" {
-		out.fact(text.Text{"held by", "com"}, text.Text{"%s since %s", "%s desde %s"}, r.Holder, r.HolderSince)
+		out.fact(text.Text{"worked by", "com"}, text.Text{"%s since %s", "%s desde %s"}, r.Holder, r.HolderSince)
 	}
 	if !r.Waiting.IsZero() {
 		out.fact(text.Text{"waits", "espera"}, asIs, r.Waiting)
@@ -166,8 +166,8 @@ func (s sheet) account(r replay.Replay, sum replay.Summary) {
 	}
 	if sum.Late > 0 {
 		s.fact(text.Text{"late", "tardios"}, text.Text{
-			"%s events became visible behind a checkpoint and were processed",
-			"%s eventos apareceram atrás de um checkpoint e foram processados",
+			"%s {event|events} became visible behind a checkpoint and {was|were} processed",
+			"%s {evento apareceu|eventos apareceram} atrás de um checkpoint e {foi processado|foram processados}",
 		}, sum.Late)
 	}
 	if sum.Elapsed > 0 {
@@ -181,7 +181,7 @@ func (s sheet) account(r replay.Replay, sum replay.Summary) {
 func (s sheet) undone(sum replay.Summary) {
 	if sum.GapCount > 0 {
 		s.fact(text.Text{"gaps", "lacunas"}, text.Text{
-			"%s positions are not in the archive: %s", "%s posições não estão no arquivo: %s",
+			"%s {position is|positions are} not in the archive: %s", "%s {posição não está|posições não estão} no arquivo: %s",
 		}, sum.GapCount, gapText(sum.Gaps, sum.GapCount))
 	}
 	for _, m := range sum.Missing {
@@ -203,30 +203,30 @@ func (s sheet) counters(r replay.Replay, c replay.Counters) {
 	}
 	if c.OtherMode > 0 {
 		s.fact(text.Text{"cents", "centavos"}, text.Text{
-			"%s events give another value in the other arithmetic (IEEE against exact)",
-			"%s eventos dão outro valor na outra aritmética (IEEE contra exata)",
+			"%s {event gives|events give} another value in the other arithmetic (IEEE against exact)",
+			"%s {evento dá|eventos dão} outro valor na outra aritmética (IEEE contra exata)",
 		}, c.OtherMode)
 	}
-	applied := text.Text{"%s applied", "%s aplicados"}
+	applied := text.Text{"%s applied", "%s {aplicado|aplicados}"}
 	if r.Mode == replay.Simulate {
-		applied = text.Text{"%s would be applied", "%s seriam aplicados"}
+		applied = text.Text{"%s would be applied", "%s {seria aplicado|seriam aplicados}"}
 	}
 	for _, kind := range kinds(c) {
 		e := c.Effects[kind]
 		parts := []string{
-			s.say(applied, e.Applied), s.say(text.Text{"%s registered before", "%s já registrados"}, e.Registered),
+			s.say(applied, e.Applied), s.say(text.Text{"%s already done", "%s já {feito|feitos}"}, e.Registered),
 		}
 		for _, p := range []struct {
 			n    int64
 			text text.Text
 		}{
-			{e.Uncertain, text.Text{"%s uncertain", "%s incertos"}},
-			{e.Refused, text.Text{"%s refused by the provider", "%s recusados pelo provedor"}},
-			{e.Suppressed, text.Text{"%s suppressed", "%s suprimidos"}},
-			{e.Superseded, text.Text{"%s not wanted after a newer version", "%s dispensados por versão mais nova"}},
+			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
+			{e.Refused, text.Text{"%s refused by the provider", "%s {recusado|recusados} pelo provedor"}},
+			{e.Suppressed, text.Text{"%s suppressed", "%s {suprimido|suprimidos}"}},
+			{e.Superseded, text.Text{"%s not wanted after a newer version", "%s {dispensado|dispensados} por versão mais nova"}},
 			{e.Waiting, text.Text{"%s waiting", "%s em espera"}},
-			{e.Pending - e.Held - e.Waiting, text.Text{"%s pending", "%s pendentes"}},
-			{e.Held, text.Text{"%s held", "%s retidos"}},
+			{e.Pending - e.Held - e.Waiting, text.Text{"%s pending", "%s {pendente|pendentes}"}},
+			{e.Held, text.Text{"%s held", "%s {retido|retidos}"}},
 		} {
 			if p.n > 0 {
 				parts = append(parts, s.say(p.text, p.n))
@@ -234,12 +234,12 @@ func (s sheet) counters(r replay.Replay, c replay.Counters) {
 		}
 		s.fact(text.Text{"effects", "efeitos"}, text.Text{"%s: %s", "%s: %s"}, kind, strings.Join(parts, ", "))
 		if e.Differs > 0 {
-			s.under(text.Text{"%s of them were sent with another value", "%s deles foram enviados com outro valor"},
+			s.under(text.Text{"%s of them {was|were} sent with another value", "%s deles {foi enviado|foram enviados} com outro valor"},
 				e.Differs)
 		}
 		if e.Unsure > 0 {
 			s.under(text.Text{
-				"%s may have been sent with another value", "%s podem ter sido enviados com outro valor",
+				"%s may have been sent with another value", "%s {pode ter sido enviado|podem ter sido enviados} com outro valor",
 			}, e.Unsure)
 		}
 		s.unknownContent(e.Unknown)

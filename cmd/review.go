@@ -183,7 +183,7 @@ func newReviewShow(a *app) *cobra.Command {
 			}
 			out.standing(standing)
 			if thread.Behind > 0 {
-				out.fact(text.Text{"holds", "segura"}, text.HoldsOthers, thread.Behind)
+				out.fact(text.Text{"blocks", "bloqueia"}, text.HoldsOthers, thread.Behind)
 			}
 			if sentKey != key {
 				out.fact(text.Text{"sent as", "enviado como"}, asIs, sentKey)
@@ -241,7 +241,7 @@ func (s *sheet) uncertain(e ledger.UncertainEffect) {
 	s.version(e.Version)
 	s.fact(text.Text{"decidable", "decidível"}, asIs, s.decidable(e))
 	s.fact(text.Text{"replay", "replay"}, text.Text{
-		"%s, %s attempts, on failure: %s", "%s, %s tentativas, em caso de falha: %s",
+		"%s, %s {attempt|attempts}, on failure: %s", "%s, %s {tentativa|tentativas}, em caso de falha: %s",
 	}, e.Execution, e.Attempts, e.OnFailure)
 	s.fact(text.Text{"content", "conteúdo"}, asIs, string(e.Content))
 }

@@ -117,7 +117,7 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			}
 		}
 		q.After = &page[len(page)-1]
-		line.show(b.out.say(text.Text{"%s: %s effects", "%s: %s efeitos"}, b.verdict, b.decided+b.Requested))
+		line.show(b.out.say(text.Text{"%s: %s {effect|effects}", "%s: %s {efeito|efeitos}"}, b.verdict, b.decided+b.Requested))
 	}
 }
 

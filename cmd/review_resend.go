@@ -24,7 +24,7 @@ type discarding struct {
 func newReviewResend(a *app) *cobra.Command {
 	return newBulk(a, ledger.Resend).command(&cobra.Command{
 		Use: "resend [EFFECT…]", Short: "Send refused effects again, after the cause is fixed",
-		Long: "Releases effects that their provider refused: the named ones, or with --all those that " +
+		Long: "Resends effects that their provider refused: the named ones, or with --all those that " +
 			"\"reprise effects\" lists under the same filters. Each gets a recorded decision. A runner sends them " +
 			"with the content that its handler computes now, so deploy the fix first. Until then " +
 			"\"review undo\" takes a decision back. --all leaves out those that are no longer owed.\n\n" +

@@ -38,7 +38,7 @@ func (s sheet) standing(e query.Standing) {
 	}
 	if e.Waits() {
 		s.under(text.Text{
-			"it is sent when nothing holds it any more; reprise review discard --waiting gives it up",
+			"it is sent when its wait is over; reprise review discard --waiting gives it up",
 			"é enviado quando nada mais o retiver; reprise review discard --waiting desiste dele",
 		})
 	}

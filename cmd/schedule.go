@@ -116,7 +116,11 @@ func newScheduleRun(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), f)
 			}
-			a.sheet(cmd).line(text.Text{"%s: %s %s", "%s: %s %s"}, f.Task, f.State, f.Detail)
+			if f.State == schedule.Done && !f.Detail.IsZero() { // the slot is done, but not the replay that it has queued
+				a.sheet(cmd).line(text.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
+			} else {
+				a.sheet(cmd).line(text.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)
+			}
 			return nil
 		},
 	}

@@ -190,7 +190,7 @@ func (a *app) endSources(cmd *cobra.Command, results any, partial bool, errs []e
 func (s sheet) showReading(line *statusLine, name string, read, left int64) {
 	if left > 0 {
 		line.show(s.say(text.Text{
-			"source %s: %s%%, %s messages read, about %s left", "fonte %s: %s%%, %s mensagens lidas, faltam cerca de %s",
+			"source %s: %s%%, %s {message|messages} read, about %s left", "fonte %s: %s%%, %s {mensagem lida|mensagens lidas}, faltam cerca de %s",
 		}, name, 100*read/(read+left), read, left))
 	}
 }
@@ -202,8 +202,8 @@ func (s sheet) pulled(r source.Report) {
 	}, r.Source, r.Read, r.Imported, r.Known, r.Ignored, r.Rejected)
 	if r.Held > 0 {
 		s.line(text.Text{
-			"  of the rejected, %s only wait for an earlier message of their key",
-			"  das rejeitadas, %s só esperam por uma mensagem anterior da mesma chave",
+			"  of the rejected, %s only {waits|wait} for an earlier message of the same key",
+			"  das rejeitadas, %s só {espera|esperam} por uma mensagem anterior da mesma chave",
 		}, r.Held)
 	}
 	if r.Rejected > 0 {

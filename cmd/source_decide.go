@@ -76,7 +76,7 @@ func newSourceDismiss(a *app) *cobra.Command {
 	var all bool
 	c := &cobra.Command{
 		Use: "dismiss SOURCE [OFFSET…]", Short: "Give up rejected messages, and erase their contents",
-		Long: "Gives up rejected messages. Later ones of their keys, which they held back, are then archived as history; " +
+		Long: "Gives up rejected messages. Later ones of their keys, which waited behind them, are then archived as history; " +
 			"--all does not dismiss those.",
 		Example: "  reprise source dismiss shop 812 --note \"a test order\"", Args: cobra.MinimumNArgs(1),
 		RunE: a.onSource(func(cmd *cobra.Command, s *source.Source, offsets []string) error {

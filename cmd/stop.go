@@ -27,10 +27,10 @@ func newStop(a *app) *cobra.Command {
 	var kind, note string
 	c := &cobra.Command{
 		Use:   "stop",
-		Short: "Emergency stop: hold all effects, or those of one kind, on all hosts and clients",
+		Short: "Emergency stop: send no effects, or none of one kind, on all hosts and clients",
 		Long: "Stops sending at once, until \"reprise lift\". Calls in flight finish. All other effects wait: none " +
 			"is lost, and none becomes uncertain. Under a stop of all, the live consumer reads no further.\n\n" +
-			"The database enforces the stop, so it holds for every host, and for your own consumers: their " +
+			"The database enforces the stop, so it binds every host, and your own consumers: their " +
 			"reservations fail with SQLSTATE RP012, and they must try again later. The command needs no secret of a " +
 			"provider. It is recorded in the chain of decisions, and \"reprise status\" shows the stop.\n\n" +
 			"--kind stops one kind, even one that this host does not know. Corrections and retractions are kinds of " +

@@ -73,7 +73,9 @@ func newVerify(a *app) *cobra.Command {
 			began := time.Now()
 			v := verify.Verifier{Pool: a.pool, Reader: store.Reader, Ledger: effects, Rules: a.config.Rules()}
 			report, err := v.Run(cmd.Context(), h, scope, head,
-				func(n int64) { line.show(out.say(text.Text{"verify: %s events", "conferindo: %s eventos"}, n)) })
+				func(n int64) {
+					line.show(out.say(text.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
+				})
 			line.done()
 			if err != nil {
 				return err
@@ -110,14 +112,14 @@ func newVerify(a *app) *cobra.Command {
 func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duration) error {
 	out := a.sheet(cmd)
 	out.fact(text.Text{"archive", "arquivo"}, text.Text{
-		"%s events read in %s, %s poison", "%s eventos lidos em %s, %s com falha",
+		"%s {event|events} read in %s, %s poison", "%s {evento lido|eventos lidos} em %s, %s com falha",
 	}, r.Events, took, r.Poison)
 	if r.GapCount > 0 {
 		out.fact(text.LabelPositions, text.Text{"%s missing: %s", "faltam %s: %s"}, r.GapCount,
 			gapText(r.Gaps, r.GapCount))
 	}
 	out.fact(text.Text{"state", "estado"}, text.Text{
-		"%s orders differ from what their newest event says", "%s pedidos diferem do que diz seu evento mais novo",
+		"%s {order differs from what its|orders differ from what their} newest event says", "%s {pedido difere|pedidos diferem} do que diz seu evento mais novo",
 	}, r.WrongN)
 	if len(r.Wrong) > 0 { // before: the stored state; after: the correct one
 		if err := out.diff(r.Shape, r.Wrong); err != nil {
@@ -135,12 +137,12 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 	for kind, e := range r.Effects {
 		refused := ""
 		if e.Refused > 0 {
-			refused = out.say(text.Text{" + %s refused", " + %s recusados"}, e.Refused)
+			refused = out.say(text.Text{" + %s refused", " + %s {recusado|recusados}"}, e.Refused)
 		}
 		out.fact(text.Text{"effects", "efeitos"}, text.Text{
 			"%s: %s wanted = %s done + %s uncertain + %s in flight + %s not in the ledger%s; " +
 				"%s sent with another content",
-			"%s: %s desejados = %s feitos + %s incertos + %s em envio + %s fora do registro%s; " +
+			"%s: %s desejados = %s feitos + %s {incerto|incertos} + %s em envio + %s fora do registro%s; " +
 				"%s saíram com outro conteúdo",
 		}, kind, e.Wanted, e.Done, e.Uncertain, e.InFlight, e.Missing, refused, e.Differs)
 		out.unknownContent(e.Unknown)
@@ -150,7 +152,7 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 		out.fact(text.Text{"replay", "replay"}, asIs, run)
 	}
 	out.fact(text.Text{"settled", "decididos"}, text.Text{
-		"%s effects are not as the decisions about them say", "%s efeitos não estão como dizem as decisões sobre eles",
+		"%s {effect is|effects are} not as the decisions about {it|them} say", "%s {efeito não está|efeitos não estão} como dizem as decisões sobre {ele|eles}",
 	}, r.SettledN)
 	for _, u := range r.Settled {
 		out.fact(text.Text{}, text.Text{"%s: %s", "%s: %s"}, u.Key, u.Problem)

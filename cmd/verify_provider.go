@@ -62,7 +62,7 @@ func (a *app) verifyProvider(cmd *cobra.Command, name string, q verify.Sample) e
 		}
 	}
 	r, err := verify.Ask(cmd.Context(), a.pool, a.config.Handlers(), providers[name], q, func(n int64) {
-		line.show(out.say(text.Text{"%s effects asked about", "%s efeitos consultados"}, n))
+		line.show(out.say(text.Text{"%s {effect|effects} asked about", "%s {efeito consultado|efeitos consultados}"}, n))
 	})
 	line.done()
 	if err != nil {
@@ -81,23 +81,23 @@ func (a *app) verifyProvider(cmd *cobra.Command, name string, q verify.Sample) e
 
 func (s sheet) answered(provider string, r verify.ProviderReport) {
 	s.line(text.Text{
-		"%s was asked about %s of %s effects: %s are as the ledger says, %s without a conclusive answer",
-		"%s foi consultado sobre %s de %s efeitos: %s estão como diz o ledger, %s sem resposta conclusiva",
+		"%s was asked about %s of %s {effect|effects}: %s {is|are} as the ledger says, %s without a conclusive answer",
+		"%s foi consultado sobre %s de %s {efeito|efeitos}: %s {está|estão} como diz o ledger, %s sem resposta conclusiva",
 	}, provider, r.Asked, r.Effects, r.Agreed, r.Unanswered)
 	for _, list := range []struct {
 		what    text.Text
 		effects []verify.Compared
 	}{
 		{text.Text{
-			"%s are done in the ledger, and unknown to the provider:", "%s estão feitos no ledger, e o provedor não os conhece:",
+			"%s {is|are} done in the ledger, and unknown to the provider:", "%s {está feito|estão feitos} no ledger, e o provedor não {o|os} conhece:",
 		}, r.OnlyLedger},
 		{text.Text{
-			"%s were done by the provider, and are unknown to the ledger: a replay would send them again",
-			"%s foram feitos pelo provedor, e o ledger não os conhece: um replay os enviaria de novo",
+			"%s {was|were} done by the provider, and {is|are} unknown to the ledger: a replay would send {it|them} again",
+			"%s {foi feito|foram feitos} pelo provedor, e o ledger não {o|os} conhece: um replay {o|os} enviaria de novo",
 		}, r.OnlyProvider},
 		{text.Text{
-			"%s were done by the provider, and are something else in the ledger:",
-			"%s foram feitos pelo provedor, e são outra coisa no ledger:",
+			"%s {was|were} done by the provider, and {is|are} something else in the ledger:",
+			"%s {foi feito|foram feitos} pelo provedor, e {é|são} outra coisa no ledger:",
 		}, r.Differ},
 	} {
 		if len(list.effects) == 0 {

@@ -93,7 +93,7 @@ var holds = catalogue{
 	),
 	unbound: says(
 		"{simulacao} has no list of its effects (an earlier version ran it): its apply "+
-			"is not held to them; for that, simulate again",
+			"is not bound to them; for that, simulate again",
 		"{simulacao} não tem a lista dos seus efeitos (uma versão anterior a executou): "+
 			"a aplicação não fica presa a eles; para isso, simule de novo",
 	),

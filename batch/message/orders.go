@@ -56,7 +56,7 @@ var orders = catalogue{
 		"efeitos cuja chave tem um anterior, fora do escopo, que nunca foi enviado: {n}",
 	),
 	laterSent: says(
-		"effects out of order, because a later one of their key has already left: {n}",
+		"effects out of sequence, because a later one of their key has already left: {n}",
 		"efeitos fora de ordem, porque um posterior da mesma chave já saiu: {n}",
 	),
 }

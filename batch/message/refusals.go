@@ -73,7 +73,7 @@ var refusals = catalogue{
 
 	notFound:    says("no such replay", "esse replay não existe"),
 	exists:      says("a replay of that id exists", "já existe um replay com esse id"),
-	held:        says("held by another", "está com outro"),
+	held:        says("in use by another", "está com outro"),
 	wrongState:  says("not allowed in this state", "não é permitido neste estado"),
 	notAllowed:  says("not allowed", "não é permitido"),
 	usage:       says("invalid request", "solicitação inválida"),
@@ -108,7 +108,7 @@ var refusals = catalogue{
 		"já existe um replay com esse id, de outra configuração ({diferencas}). Escolha outro id",
 	),
 	atWork: says("it is worked by {quem} since {desde}", "está sendo executada por {quem} desde {desde}"),
-	heldBy: says("it is held by {quem} since {desde}", "está com {quem} desde {desde}"),
+	heldBy: says("it is in use by {quem} since {desde}", "está com {quem} desde {desde}"),
 	nothingLost: says(
 		"nothing is in doubt: the database was neither restored nor moved",
 		"nada está em dúvida: o banco está onde estava",
@@ -133,7 +133,7 @@ var refusals = catalogue{
 		"só o dono das tabelas pode expurgar",
 	),
 	wouldPurge: says(
-		"{linhas} rows hold removable data from before {antes}; nothing was removed: use --apply",
+		"rows with removable data from before {antes}: {linhas}; nothing was removed: use --apply",
 		"{linhas} linhas têm dados de antes de {antes} que podem sair; nada foi removido: --apply remove",
 	),
 	purged: says(
@@ -156,7 +156,7 @@ var refusals = catalogue{
 		`no handler "{manipulador}"; there are: {outros}`,
 		`não há manipulador "{manipulador}"; existem: {outros}`,
 	),
-	badMode:       says(`mode "{modo}": simular or aplicar`, `modo "{modo}": simular ou aplicar`),
+	badMode:       says(`mode "{modo}": simulate or apply`, `modo "{modo}": simular ou aplicar`),
 	badPartitions: says("partitions {valor}: 1 to 4096", "partições {valor}: de 1 a 4096"),
 	badPriority:   says("priority {valor}: 1 (first) to 4 (last)", "prioridade {valor}: de 1 (primeiro) a 4 (último)"),
 	badLimit:      says("limit of effects {valor}: 0 (none) or more", "limite de efeitos {valor}: 0 (nenhum) ou mais"),

@@ -25,7 +25,7 @@ var slots = catalogue{
 		"missed: no runner was up, or the previous run was still going",
 		"perdido: nenhum executor estava no ar, ou a execução anterior ainda não tinha terminado",
 	),
-	late:         says("{o} ({atraso} late)", "{o} ({atraso} de atraso)"),
+	late:         says("{o} (begun {atraso} after its slot)", "{o} (começou {atraso} depois do previsto)"),
 	queued:       says("queued {replay}", "{replay} foi posto na fila"),
 	queuedBefore: says("already queued as {replay}", "já estava na fila como {replay}"),
 	swept: counts(
@@ -55,7 +55,9 @@ func Missed() Message { return say(missed, nil) }
 func ReportQueued() Message { return say(reportQueued, nil) }
 
 // Late adds the delay of a slot to its result.
-func Late(did Message, by time.Duration) Message { return say(late, Args{"o": did, "atraso": by}) }
+func Late(did Message, by time.Duration) Message {
+	return say(late, Args{"o": did, "atraso": by.Round(time.Minute)})
+}
 
 func Queued(replay string) Message { return say(queued, Args{"replay": replay}) }
 

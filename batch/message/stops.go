@@ -25,12 +25,12 @@ const (
 
 var stops = catalogue{
 	stoppedAll: says(
-		"an emergency stop holds all effects",
-		"uma parada de emergência retém todos os efeitos",
+		"an emergency stop is in force for all effects",
+		"há uma parada de emergência para todos os efeitos",
 	),
 	stoppedKind: says(
-		"an emergency stop holds effects of kind {tipo}",
-		"uma parada de emergência retém os efeitos do tipo {tipo}",
+		"an emergency stop is in force for kind {tipo}",
+		"há uma parada de emergência para o tipo {tipo}",
 	),
 	stoppedBy: says("by {quem}: {nota}", "por {quem}: {nota}"),
 	stillOwed: says(

@@ -67,7 +67,7 @@ var waits = catalogue{
 			"acrescente [providers.{provedor}] à configuração dela",
 	),
 	overlap: says(
-		"positions are held by {replay} until that apply is run to its end or cancelled",
+		"positions are in use by {replay} until that apply is run to its end or cancelled",
 		"as posições ficam com {replay} até essa aplicação ser executada até o fim ou cancelada",
 	),
 	retry: says("retried after an error: {erro}", "nova tentativa depois de um erro: {erro}"),

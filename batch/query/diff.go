@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -145,7 +146,8 @@ const diffTotalsSQL = `
 // A bucket covers a power of ten of cents, for one sign.
 const diffHistogramSQL = `
 	select sign(d)::int as sign, least(case when d = 0 then 0 else floor(log(abs(d)))::int end, 17) as power,
-		count(*) as orders
+		count(*) as orders, greatest(least(min(d), 1e18), -1e18)::bigint as least,
+		greatest(least(max(d), 1e18), -1e18)::bigint as greatest
 	from (select depois - antes::numeric as d from reprocessamento_diff where execucao_id = $1 and antes is not null) x
 	group by 1, 2`
 
@@ -171,37 +173,27 @@ func (s *Reader) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, 
 
 // magnitude is the number of orders whose change has this magnitude.
 type magnitude struct {
-	Sign, Power int
-	Orders      int64
+	Sign, Power             int
+	Orders, Least, Greatest int64
 }
 
 // histogram returns the buckets, sorted by change.
 func histogram(changes []magnitude) []replay.DiffBucket {
-	counts := make(map[[2]int]int64, len(changes))
-	for _, c := range changes {
-		counts[[2]int{c.Sign, c.Power}] = c.Orders
-	}
-	pow := func(n int) int64 {
-		p := int64(1)
-		for range n {
-			p *= 10
-		}
-		return p
-	}
 	var buckets []replay.DiffBucket
-	for power := 17; power >= 0; power-- {
-		if n := counts[[2]int{-1, power}]; n > 0 {
-			buckets = append(buckets, replay.DiffBucket{From: -pow(power+1) + 1, To: -pow(power) + 1, Orders: n})
+	for _, c := range changes {
+		low := int64(1)
+		for range c.Power {
+			low *= 10
 		}
-	}
-	if n := counts[[2]int{0, 0}]; n > 0 {
-		buckets = append(buckets, replay.DiffBucket{From: 0, To: 1, Orders: n})
-	}
-	for power := range 18 {
-		if n := counts[[2]int{1, power}]; n > 0 {
-			buckets = append(buckets, replay.DiffBucket{From: pow(power), To: pow(power + 1), Orders: n})
+		b := replay.DiffBucket{From: low, To: 10 * low, Orders: c.Orders, Least: c.Least, Greatest: c.Greatest}
+		if c.Sign < 0 {
+			b.From, b.To = 1-10*low, 1-low
+		} else if c.Sign == 0 {
+			b.From, b.To = 0, 1
 		}
+		buckets = append(buckets, b)
 	}
+	slices.SortFunc(buckets, func(a, b replay.DiffBucket) int { return cmp.Compare(a.From, b.From) })
 	return buckets
 }
 

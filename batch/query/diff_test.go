@@ -42,6 +42,11 @@ func TestDiff_NewNegativeAndHugeValues(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, b := range totals.Histogram {
+		if b.Least < b.From || b.Greatest < b.Least || b.Greatest >= b.To {
+			t.Errorf("%+v", b)
+		}
+	}
 	totals.Histogram = nil
 	want := replay.DiffTotals{
 		Shape: replay.Shape{Measure: replay.Measure{Column: "valor_centavos", Unit: "R$", Places: 2}}, New: 3,

@@ -110,6 +110,8 @@ type DiffTotals struct {
 type DiffBucket struct {
 	From, To int64 // of after - before, in whole units; [From, To)
 	Orders   int64
+
+	Least, Greatest int64 // of the changes in it
 }
 
 // ToldSum sums up one number over all effects that were sent with another value: as sent, and as it should be.

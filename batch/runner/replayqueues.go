@@ -164,7 +164,7 @@ func (r *Runner) adopt(ctx context.Context) error {
 			if err != nil || tag.RowsAffected() == 0 {
 				return err
 			}
-			r.log.Warn("the process that held the replay is gone; taking it over", "replay", id)
+			r.log.Warn("the process that worked the replay is gone; taking it over", "replay", id)
 			return r.store.EnqueueJobs(ctx, tx, orphan)
 		})
 		if err != nil {

@@ -186,7 +186,7 @@ func (s *Sender) warnOfLate(ctx context.Context, w *work, fresh map[string][]*ta
 	err := s.survey(ctx, w, fresh, func(tasks []*task) int64 { return w.version(tasks[0]) })
 	for i := range w.tasks {
 		if t := &w.tasks[i]; t.laterSent {
-			s.Log.Warn("the effect is out of order: a later one of its key has already left", "effect", t.effect.Key())
+			s.Log.Warn("the effect is out of sequence: a later one of its key has already left", "effect", t.effect.Key())
 		}
 	}
 	return err

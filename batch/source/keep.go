@@ -182,7 +182,7 @@ func (n *session) reason(f fault) error {
 			f.Reason)
 	case f.Code == value.CodeLate && n.reading == retrying && f.row.Place != nil && f.row.Unplaced:
 		return bilingual.Errorf(
-			`%w; "source pull --again" lets the table's order decide, and "source retry --as-newest" puts it last`,
+			`%w; "source pull --again" lets the table's cursor decide, and "source retry --as-newest" puts it last`,
 			`%w; "source pull --again" deixa a ordem da tabela decidir, e "source retry --as-newest" o põe por último`,
 			f.Reason)
 	}

@@ -31,7 +31,7 @@ func lockFile(ctx context.Context, path string) (unlock func(), err error) {
 		case <-ctx.Done():
 			_ = file.Close()
 			return nil, bilingual.Errorf(
-				"wait for %s, held by another process: %w",
+				"wait for %s, locked by another process: %w",
 				"esperar por %s, que está com outro processo: %w",
 				path, ctx.Err(),
 			)

@@ -14,6 +14,7 @@ const defaultInFlight = 16
 type load struct {
 	events, inFlight, kills int
 	latency                 time.Duration
+	handler                 string                // its part of Reprise's configuration; "": the built-in one
 	provider                *faultprovider.Server // counts, and does not deduplicate
 }
 
@@ -71,8 +72,12 @@ func (b *bench) race(ctx context.Context, name string, l load, rivals ...func(lo
 // sending returns the side of a sender. Without kills, a run counts only if each effect was delivered once.
 func (b *bench) sending(l load, s sender) side {
 	var kills int
+	var build string
+	if s.migrated {
+		build = b.server.Program()
+	}
 	return side{
-		name: s.name, before: s.before,
+		name: s.name, build: build, before: s.before,
 		run: func(ctx context.Context, t *trial) (err error) {
 			l.provider.Reset()
 			kills, err = l.runToEnd(ctx, t, s, b.paid)

@@ -14,6 +14,7 @@ type sender struct {
 	name     string
 	before   step
 	command  func(context.Context, *trial) *exec.Cmd // carries on if it is started again
+	migrated bool                                    // it needs the tables of this build
 	shownSQL string                                  // keys that it leaves to a person
 }
 
@@ -34,7 +35,7 @@ func (b *bench) reprise(l load) sender {
 	return sender{
 		shownSQL: uncertainSQL,
 		before: func(ctx context.Context, t *trial) (err error) {
-			id, err = b.queue(ctx, t, rig.Effects(l.provider.URL, l.inFlight, ages), "--apply")
+			id, err = b.queue(ctx, t, rig.Effects(l.provider.URL, l.inFlight, ages)+l.handler, "--apply")
 			return err
 		},
 		command: func(ctx context.Context, t *trial) *exec.Cmd { return t.Command(ctx, "replay", "run", id) },

@@ -74,7 +74,7 @@ groups:
         for: 4h
         labels: {severity: ticket}
         annotations:
-          summary: A replay has been paused for hours, and its effects are held.
+          summary: A replay has been paused for hours, and its effects wait.
           description: Resume it or cancel it.
       - alert: RepriseHostsDiffer
         expr: max(reprise_needs_person{kind=~"settings|versions"}) > 0

@@ -134,7 +134,7 @@ var (
 	ColType        = Text{"TYPE", "TIPO"}
 	ColOccurred    = Text{"OCCURRED", "OCORRIDO"}
 	ColPosition    = Text{"POSITION", "POSIÇÃO"}
-	ColCorrected   = Text{"CORRECTED", "CORRIGIDO"}
+	ColCorrected   = Text{"CORRECTION", "CORREÇÃO"}
 	ColCorrection  = Text{"CORRECTED BY", "CORRIGIDO POR"}
 	ColEffect      = Text{"EFFECT", "EFEITO"}
 	ColSent        = Text{"SENT", "ENVIADO"}
@@ -169,14 +169,14 @@ var (
 	LabelContent     = Text{"content", "conteúdo"}
 	LabelApprovedBy  = label("approved by")
 	LabelReverted    = Text{"reverted", "revertido"}
-	RevertedBy       = Text{"%s, by %s: %s orders are as before", "%s, por %s: %s pedidos estão como antes"}
+	RevertedBy       = Text{"%s, by %s: %s {order is|orders are} as before", "%s, por %s: %s {pedido está|pedidos estão} como antes"}
 	LabelSimulation  = Text{"simulation", "simulação"}
 	LabelCut         = Text{"partitions", "partições"}
 	LabelStarted     = Text{"started", "início"}
 	LabelFinished    = Text{"finished", "fim"}
 	LabelVersion     = Text{"code", "código"}
-	LabelWaiting     = Text{"waiting for", "aguardando"}
-	LabelHolder      = Text{"held by", "reservado por"}
+	LabelWaiting     = Text{"waits", "aguarda"}
+	LabelHolder      = Text{"worked by", "executado por"}
 	LabelElapsed     = Text{"elapsed", "decorrido"}
 	LabelLeft        = Text{"left", "falta"}
 	LabelRate        = Text{"rate", "ritmo"}
@@ -249,7 +249,7 @@ var (
 		Text{"at most %s effect", "no máximo %s efeito"},
 		Text{"at most %s effects", "no máximo %s efeitos"},
 	}
-	AccountEvents  = Text{"%s events in scope", "%s eventos no escopo"}
+	AccountEvents  = Text{"%s {event|events} in scope", "%s {evento|eventos} no escopo"}
 	AccountRefused = Plural{
 		Text{
 			"%s effect was refused by its provider: it was not delivered",
@@ -260,7 +260,7 @@ var (
 			"%s efeitos foram recusados pelo provedor: não foram entregues",
 		},
 	}
-	AccountOrders = Text{"%s orders, %s with another value", "%s pedidos, %s com outro valor"}
+	AccountOrders = Text{"%s {order|orders}, %s with another value", "%s {pedido|pedidos}, %s com outro valor"}
 	AccountLate   = Plural{
 		Text{"%s late event included", "%s evento atrasado incluído"},
 		Text{"%s late events included", "%s eventos atrasados incluídos"},

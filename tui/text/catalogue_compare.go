@@ -4,7 +4,7 @@ package text
 var (
 	CompareSame   = Text{"%s and %s have the same result", "%s e %s têm o mesmo resultado"}
 	CompareDiffer = Text{"%s and %s differ", "%s e %s diferem"}
-	CompareEvents = Text{"%s events", "%s eventos"}
+	CompareEvents = Text{"%s {event|events}", "%s {evento|eventos}"}
 	CompareCounts = Text{
 		"%s: %s equal, %s differ, %s only in %s, %s only in %s",
 		"%s: %s iguais, %s diferem, %s só em %s, %s só em %s",

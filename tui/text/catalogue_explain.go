@@ -4,7 +4,7 @@ package text
 var (
 	NoOrderChosen     = Text{"no order is selected here", "nenhum pedido está selecionado aqui"}
 	ExplainState      = Text{"%s has %s", "%s tem %s"}
-	ExplainEarlier    = Text{"%s earlier events are left out", "%s eventos anteriores ficam de fora"}
+	ExplainEarlier    = Text{"%s earlier {event is|events are} left out", "%s {evento anterior fica|eventos anteriores ficam} de fora"}
 	ExplainEvent      = Text{"version %s  %s  %s  %s", "versão %s  %s  %s  %s"}
 	ExplainNothing    = Text{"no replay has processed it, and it has no known effect", "nenhum replay o processou, e nenhum efeito dele é conhecido"}
 	ExplainApproved   = Text{", approved by %s", ", aprovado por %s"}

@@ -12,9 +12,9 @@ var (
 	RefusedAll       = Text{"all %s of this list", "todos os %s desta lista"}
 	RefusedNewest    = Text{"the newest %s of this list", "os %s mais novos desta lista"}
 	RefusedSure      = Text{"for all, type %d", "para todos, digite %d"}
-	RefusedReleased  = Text{"refused effects released: %s", "efeitos recusados liberados: %s"}
+	RefusedReleased  = Text{"refused effects to be sent again: %s", "efeitos recusados a reenviar: %s"}
 	RefusedRequested = Text{"waiting for a second person: %s", "à espera de uma segunda pessoa: %s"}
-	RefusedLeft      = Text{"not released: %s (%s)", "não liberados: %s (%s)"}
+	RefusedLeft      = Text{"left as they are: %s (%s)", "ficam como estão: %s (%s)"}
 	RefusedAgain     = Text{"%s is refused again.", "%s está recusado de novo."}
 	RefusedUndo      = Text{
 		"The effect counts as refused again, unless a runner has begun to send it.",

@@ -8,8 +8,8 @@ var (
 	ProgressNoPartitions = Text{"not partitioned yet", "ainda sem partições"}
 	NothingToDo          = Text{"Nothing to do: no event is in scope.", "Nada a fazer: nenhum evento no escopo."}
 	NotPlanned           = Text{"not planned yet", "ainda não planejado"}
-	OfEvents             = Text{"%s of %s events", "%s de %s eventos"}
-	OfEffects            = Text{"%s of %s effects", "%s de %s efeitos"}
+	OfEvents             = Text{"%s of %s {event|events}", "%s de %s {evento|eventos}"}
+	OfEffects            = Text{"%s of %s {effect|effects}", "%s de %s {efeito|efeitos}"}
 	PerSecond            = Text{"%s events/s", "%s eventos/s"}
 	EffectsPerSecond     = Text{"%s effects/s", "%s efeitos/s"}
 	StageOf              = Text{"stage %d of %d: %s", "etapa %d de %d: %s"}
@@ -71,8 +71,8 @@ var (
 	RevertWhat   = Text{"Orders that it wrote and that have not changed since return to their previous value. Later changes by others stay. Effects cannot be undone: what was sent stays sent.", "Os pedidos que ele gravou e que não mudaram desde então voltam ao valor anterior. Mudanças posteriores de outros ficam. Efeitos não se desfazem: o que foi enviado continua enviado."}
 	RevertButton = Text{"Revert", "Reverter"}
 	RevertDone   = Text{
-		"%s orders are as before %s; %s were changed by others or are held by a constraint.",
-		"%s pedidos estão como antes de %s; %s foram mudados por outros ou uma restrição os retém.",
+		"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change or a constraint.",
+		"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por mudança de outros ou por uma restrição.",
 	}
 	RevertSimulation = Text{"%s is a simulation: it changed nothing.", "%s é uma simulação: não mudou nada."}
 
@@ -89,7 +89,7 @@ var (
 	ApproveLooking = Text{"Calculating what approving %s does…", "Calculando o efeito da aprovação de %s…"}
 	ApproveTitle   = Text{"Approve simulation %s", "Aprovar a simulação %s"}
 	ApproveWhat    = Text{"Approving queues %s: the same scope and the same rules, this time for real. State is written and effects are sent.", "Aprovar põe %s na fila: o mesmo escopo e as mesmas regras, desta vez de verdade. O estado é gravado e os efeitos são enviados."}
-	ApproveTotals  = Text{"%s orders change, %s → %s; %s new, %s", "%s pedidos mudam, %s → %s; %s novos, %s"}
+	ApproveTotals  = Text{"%s {order changes|orders change}, %s → %s; %s new, %s", "%s {pedido muda|pedidos mudam}, %s → %s; %s {novo|novos}, %s"}
 	ApproveCounts  = Text{"%s change, %s new", "%s mudam, %s novos"}
 	ApproveAtOnce  = Text{"immediately, at any hour", "imediatamente, a qualquer hora"}
 	ApproveHours   = Text{
@@ -166,7 +166,7 @@ var (
 	QueueNoScope = Text{"Enter a day, a window or positions.", "Informe um dia, uma janela ou posições."}
 
 	PreviewTitle  = Text{"Preview: %s %s", "Prévia: %s %s"}
-	PreviewEvents = Text{"%s events of %s orders", "%s eventos de %s pedidos"}
+	PreviewEvents = Text{"%s {event|events} of %s {order|orders}", "%s {evento|eventos} de %s {pedido|pedidos}"}
 	PreviewKind   = Text{
 		"up to %s wanted · %s already in the ledger · %s of them uncertain",
 		"até %s desejados · %s já no ledger · %s deles incertos",
@@ -176,7 +176,7 @@ var (
 		"Uma simulação não envia nada nem grava fora de suas próprias tabelas.",
 	}
 	PreviewOverlaps = Text{
-		"It will wait: %s holds these positions.",
+		"It will wait: %s has these positions.",
 		"Vai aguardar: %s ocupa estas posições.",
 	}
 

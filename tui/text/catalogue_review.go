@@ -18,9 +18,9 @@ var (
 	DiffersTitle    = label("Sent with another value")
 	DiffersWhat     = Text{"These effects were sent with content that differs from what would be sent now. They are never sent again. If their kind has a correction, it follows.", "Estes efeitos foram enviados com conteúdo diferente do que seria enviado agora. Nunca são reenviados. Segue uma correção, se o tipo deles indicar uma."}
 	DiffersUnsure   = Text{"perhaps sent: not settled", "talvez enviado: não resolvido"}
-	CorrectedRemark = Text{"corrected: %s", "corrigido: %s"}
-	CorrectedYes    = Text{"yes", "sim"}
-	CorrectedNo     = Text{"no", "não"}
+	CorrectedRemark = Text{"correction: %s", "correção: %s"}
+	CorrectedYes    = Text{"follows", "segue"}
+	CorrectedNo     = Text{"none", "nenhuma"}
 	CorrectedLater  = Text{"not yet", "ainda não"}
 	DiffersSent     = Text{"Sent", "Enviado"}
 	DiffersWould    = Text{"Would be sent", "Seria enviado"}
@@ -42,7 +42,7 @@ var (
 	ReviewEmpty    = Text{"Nothing waits for a decision.", "Nada aguarda decisão."}
 	DecisionsTitle = Text{"Decisions, the newest first", "Decisões, as mais novas primeiro"}
 	DecisionsEmpty = Text{"Nothing was decided yet.", "Nada foi decidido ainda."}
-	ReviewCount    = Text{"%s waiting", "%s aguardando"}
+	ReviewCount    = Text{"%s to decide", "%s a decidir"}
 	ReviewOldest   = Text{"oldest %s", "mais antigo %s"}
 
 	QuarantineLeft  = Text{"%s left: a call may still be in flight", "faltam %s: uma chamada ainda pode estar em curso"}
@@ -50,7 +50,7 @@ var (
 	LookUpsMade     = Plural{Text{"%s made", "%s feita"}, Text{"%s made", "%s feitas"}}
 	OccurrencesNone = Text{"no records", "nada registrado"}
 	DecisionForced  = Text{"forced", "forçada"}
-	EventMissing    = Text{"The archive does not hold this event.", "O arquivo não contém este evento."}
+	EventMissing    = Text{"The archive does not have this event.", "O arquivo não contém este evento."}
 	VersionOf       = Text{"version %s", "versão %s"}
 
 	VerdictConfirmed = Text{"confirmed", "confirmado"}
@@ -67,10 +67,10 @@ var (
 	GoneDecided = Text{"%s by %s at %s", "%s por %s às %s"}
 
 	ApproveTold = Text{
-		"%s effects were sent with another value; %s of them are corrected",
-		"%s efeitos saíram com outro valor; %s deles são corrigidos",
+		"%s {effect was|effects were} sent with another value; this apply will correct %s",
+		"%s {efeito saiu|efeitos saíram} com outro valor; esta aplicação vai corrigir %s",
 	}
-	ToldSum        = Text{"%s: %s in all, in place of %s", "%s: %s ao todo, em vez de %s"}
+	ToldSum        = Text{"%s: %s was sent in all; it should have been %s", "%s: saiu %s ao todo; o certo seria %s"}
 	RevertCorrects = Text{
 		"%s: after you fix the handler, a replay of the same events corrects them (%s).",
 		"%s: depois que você corrigir o manipulador, um replay dos mesmos eventos os corrige (%s).",

@@ -21,7 +21,7 @@ var (
 
 	LiftTitle = Text{"Lift the stop?", "Suspender a parada?"}
 	LiftWhat  = Text{
-		"Runners and live consumers send what has waited, unless another stop holds it.",
+		"Runners and live consumers send what has waited, unless another stop is in force.",
 		"Executores e consumidores ao vivo enviam o que esperou, a menos que outra parada o retenha.",
 	}
 	LiftButton = Text{"Lift the stop", "Suspender a parada"}

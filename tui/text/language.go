@@ -5,6 +5,8 @@ package text
 import (
 	"fmt"
 	"os"
+	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -56,12 +58,36 @@ func NewPrinter(l Language, zone *time.Location) *Printer {
 	return &Printer{Language: l, Zone: zone}
 }
 
-// S returns a text with its arguments. Clean arguments from data first.
+// S returns a text with its arguments. Clean arguments from data first. "%s {call|calls}" takes the first form if the
+// argument before it is 1.
 func (p *Printer) S(m Text, args ...any) string {
 	if len(args) == 0 {
 		return m[p.Language]
 	}
-	return fmt.Sprintf(m[p.Language], args...)
+	return fmt.Sprintf(inflect(m[p.Language], args), args...)
+}
+
+var verbOrForms = regexp.MustCompile(`%%|%(?:\[(\d+)\])?[-+#0-9.]*[a-z]|\{([^{}|%]*)\|([^{}|%]*)\}`)
+
+// inflect chooses between the singulars and plurals of a format.
+func inflect(format string, args []any) string {
+	if !strings.Contains(format, "|") {
+		return format
+	}
+	used := 0
+	return verbOrForms.ReplaceAllStringFunc(format, func(found string) string {
+		switch parts := verbOrForms.FindStringSubmatch(found); {
+		case found[0] == '{' && used > 0 && used <= len(args) && fmt.Sprint(args[used-1]) == "1":
+			return parts[2]
+		case found[0] == '{':
+			return parts[3]
+		case parts[1] != "":
+			used, _ = strconv.Atoi(parts[1]) // digits
+		case found != "%%":
+			used++
+		}
+		return found
+	})
 }
 
 // Plural is a singular and a plural.

@@ -352,3 +352,16 @@ func TestEnds(t *testing.T) {
 		}
 	}
 }
+
+func TestSingulars(t *testing.T) {
+	p := NewPrinter(English, time.UTC)
+	calls := Text{"%s: %s%%, %s {call|calls}, %s {is|are} late; %[3]s {was|were} made"}
+	for want, args := range map[string][]any{
+		"1: 1%, 2 calls, 1 is late; 2 were made":     {"1", "1", "2", "1"},
+		"{a|b}: 5%, 1 call, 11 are late; 1 was made": {"{a|b}", "5", "1", "11"},
+	} {
+		if got := p.S(calls, args...); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

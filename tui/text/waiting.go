@@ -4,6 +4,6 @@ package text
 var (
 	EffectWaiting = Text{"waiting", "em espera"}
 	ColBehind     = Text{"BEHIND", "ATRÁS DE"}
-	ColHolds      = Text{"HOLDS", "SEGURA"}
+	ColHolds      = Text{"BLOCKS", "BLOQUEIA"}
 	HoldsOthers   = Text{"later effects that wait for this one: %s", "efeitos posteriores que esperam por este: %s"}
 )

@@ -114,7 +114,9 @@ func (s *Store) totals() replay.DiffTotals {
 		strconv.FormatInt(after, 10)
 	edges[0], edges[8] = -80_000, 200_000
 	for i, n := range buckets {
-		t.Histogram = append(t.Histogram, replay.DiffBucket{From: edges[i], To: edges[i+1], Orders: n})
+		t.Histogram = append(t.Histogram, replay.DiffBucket{
+			From: edges[i], To: edges[i+1], Orders: n, Least: edges[i], Greatest: edges[i+1] - 1,
+		})
 	}
 	return t
 }

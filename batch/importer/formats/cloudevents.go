@@ -18,7 +18,7 @@ var cloudEventsFormat = &decode.Format{
 		return doc.Get("specversion").Exists() && !isChangeEvent(doc) || doc.IsArray() && doc.Get("0.specversion").Exists()
 	},
 	Rule: bilingual.New(
-		"posicao: in the order of (time, line); versao: extension sequence, else the payload's, else counted per order",
+		"posicao: sorted by (time, line); versao: extension sequence, else the payload's, else counted per order",
 		"posicao: na ordem de (horário, linha); versao: a extensão sequence, senão a do payload, senão contada por pedido",
 	),
 	Split: decode.Elements(""),

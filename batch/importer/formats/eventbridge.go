@@ -10,7 +10,7 @@ var eventBridgeFormat = &decode.Format{
 	Name:    "eventbridge",
 	Matches: decode.Has("detail-type"),
 	Rule: bilingual.New(
-		"posicao: in the order of (time, versao, line); versao: the detail's, else counted per order",
+		"posicao: sorted by (time, versao, line); versao: the detail's, else counted per order",
 		"posicao: na ordem de (horário, versao, linha); versao: a de detail, senão contada por pedido",
 	),
 	Decode: func(c *decode.Document, r *decode.Row) {

@@ -18,7 +18,7 @@ var shopifyFormat = &decode.Format{
 		return doc.Get("body.id").Exists() && doc.Get(shopifyHeader(doc, "Topic")).Exists()
 	},
 	Rule: bilingual.New(
-		"posicao: in the order of (updated_at, triggered at); versao: counted per order in that order; payload: total_price in cents and note attribute percentual",
+		"posicao: sorted by (updated_at, triggered at); versao: counted per order, sorted likewise; payload: total_price in cents and note attribute percentual",
 		"posicao: na ordem de (updated_at, triggered at); versao: contada por pedido nessa ordem; payload: total_price em centavos e o atributo percentual",
 	),
 	Decode: func(c *decode.Document, r *decode.Row) {

@@ -69,7 +69,7 @@ var segmentFormat = &decode.Format{
 	Name:    "segment",
 	Matches: decode.Has("messageId", "originalTimestamp", "type"),
 	Rule: bilingual.New(
-		"posicao: in the order of timestamp; versao: counted per order in that order",
+		"posicao: sorted by timestamp; versao: counted per order, sorted likewise",
 		"posicao: na ordem de timestamp; versao: contada por pedido nessa ordem",
 	),
 	Decode: func(c *decode.Document, r *decode.Row) {

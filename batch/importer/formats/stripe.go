@@ -15,7 +15,7 @@ var stripeFormat = &decode.Format{
 		return doc.Get("object").Str == "event" && doc.Get("data.object").Exists()
 	},
 	Rule: bilingual.New(
-		"posicao: in the order of created; versao: counted per order in that order",
+		"posicao: sorted by created; versao: counted per order, sorted likewise",
 		"posicao: na ordem de created; versao: contada por pedido nessa ordem",
 	),
 	Decode: func(c *decode.Document, r *decode.Row) {

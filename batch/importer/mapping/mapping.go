@@ -179,7 +179,7 @@ func (m *Mapping) Complete() bool {
 const ocorridoEm = "ocorrido_em"
 
 var derived = bilingual.New(
-	"posicao: in the order of time, or of the numbers that the mapping names; versao: the mapping's, else counted per order",
+	"posicao: sorted by time, or by the numbers that the mapping names; versao: the mapping's, else counted per order",
 	"posicao: na ordem do horário, ou dos números que o mapeamento indica; versao: a do mapeamento, senão contada por pedido",
 )
 

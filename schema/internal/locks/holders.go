@@ -50,7 +50,7 @@ func Explain(ctx context.Context, pool *pgxpool.Pool, tables []string, err error
 		"%w: uma tabela está em uso, e nada foi alterado; tente de novo quando estas transações terminarem",
 		err), unread, unreadAgain}
 	for _, h := range lasting[:min(len(lasting), mostHolders)] {
-		all = append(all, bilingual.Errorf("%s: held by %s", "%s: em uso por %s", h.Tables, h.Session))
+		all = append(all, bilingual.Errorf("%s: locked by %s", "%s: em uso por %s", h.Tables, h.Session))
 	}
 	return errors.Join(all...)
 }

@@ -39,7 +39,7 @@ func openDiffering(env *screen.Env, source Source, id string) *differing {
 			Title: env.S(text.ColSent) + " " + env.Theme.Right + " " + env.S(text.ColWouldSend), Width: 30, Grow: 4,
 			Keep: 1, By: "sent",
 		},
-		table.Column{Title: env.S(text.ColCorrected), Width: 9, Keep: 2, By: "corrected"},
+		table.Column{Title: env.S(text.ColCorrected), Width: 10, Keep: 2, By: "corrected"},
 	)
 	d.table.Empty = env.S(text.DiffersEmpty)
 	return d

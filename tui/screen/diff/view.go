@@ -204,8 +204,8 @@ func (m *Model) sparkLine(w int) string {
 	for i, b := range buckets {
 		values[i] = float64(b.Orders)
 	}
-	left := e.S(text.DiffDeltas) + "  " + e.Amount(measure, buckets[0].From) + " "
-	right := " " + e.Amount(measure, buckets[len(buckets)-1].To)
+	left := e.S(text.DiffDeltas) + "  " + e.Amount(measure, buckets[0].Least) + " "
+	right := " " + e.Amount(measure, buckets[len(buckets)-1].Greatest)
 	if text.Width(left)+text.Width(right)+len(values) > w {
 		return ""
 	}
@@ -252,7 +252,7 @@ func (m *Model) panel(w, h int) layout.Block {
 			style = t.Warn
 		}
 		buckets[i] = chart.Bucket{
-			Label: e.Amount(measure, b.From) + " " + t.Right + " " + e.Amount(measure, b.To),
+			Label: e.Amount(measure, b.Least) + " " + t.Right + " " + e.Amount(measure, b.Greatest),
 			Value: b.Orders, Style: style,
 		}
 	}

@@ -84,9 +84,9 @@ type Model struct {
 	bulk       *bulk                   // a running decision on many rows, or nil
 	last       []ledger.DecisionRecord // the last decisions from here, for undo
 
-	by    filters
-	pane  detail.Pane
-	width int
+	by            filters
+	pane          detail.Pane
+	width, height int
 }
 
 // New returns the screen. origin is recorded with decisions: host, user and program version.
@@ -149,7 +149,7 @@ func (m *Model) Pollers() []feed.Poller {
 		return []feed.Poller{m.log.list.Poller()}
 	}
 	out := []feed.Poller{m.list.Poller(), m.counts, m.about}
-	if m.pane.Open || m.wide() {
+	if m.pane.Open || m.wide() || m.high() {
 		return m.evidence.Beside(out...)
 	}
 	return out
@@ -168,6 +168,9 @@ func (m *Model) Live() bool {
 }
 
 func (m *Model) wide() bool { return m.width >= 110 }
+
+// high reports whether there is room for the detail below the list.
+func (m *Model) high() bool { return m.height >= 24 }
 
 // Back stops a running decision on many rows, closes the detail, clears marks, then filters.
 func (m *Model) Back() bool {

@@ -54,9 +54,9 @@ func (r rows) Row(i int) table.Row {
 	}}
 }
 
-// View draws the queue, and the detail beside it or in its place.
+// View draws the queue, and the detail beside it, below it or in its place.
 func (m *Model) View(w, h int) layout.Block {
-	m.width = w
+	m.width, m.height = w, h
 	switch {
 	case m.log != nil:
 		return m.log.view(w, h)
@@ -70,7 +70,12 @@ func (m *Model) View(w, h int) layout.Block {
 	if m.pane.Open {
 		return m.detailBlock(w, h, true)
 	}
-	return m.queueBlock(w, h, true)
+	if !m.high() || len(m.shown) == 0 {
+		return m.queueBlock(w, h, true)
+	}
+	const above = 4 // heading, tally, a running decision, titles
+	list := min(len(m.shown)+above, h/2)
+	return append(m.queueBlock(w, list, true), m.detailBlock(w, h-list, false)...)
 }
 
 func (m *Model) queueBlock(w, h int, focused bool) layout.Block {

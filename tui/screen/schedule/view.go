@@ -31,7 +31,7 @@ func (r rows) Row(i int) table.Row {
 	}
 	late, lateStyle := text.None, t.Muted
 	if behind := f.ClaimedAt.Sub(f.Slot); behind >= time.Minute {
-		late, lateStyle = e.Duration(behind), t.Warn
+		late, lateStyle = e.Age(behind), t.Warn
 	}
 	return table.Row{Cells: []table.Cell{
 		{Text: e.Short(f.Slot), Style: t.Text},

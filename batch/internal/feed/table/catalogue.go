@@ -135,7 +135,7 @@ func (l Log) unfit(t relation) *bilingual.Error {
 				"leia a tabela que está por baixo", t.Name)
 	case t.Unordered != nil:
 		return bilingual.Errorf(
-			"sequence %s does not give its numbers in order, so rows would be missed: it needs cache 1, increment 1 and "+
+			"sequence %s does not give its numbers one after the other, so rows would be missed: it needs cache 1, increment 1 and "+
 				"no cycle; or take a time column as the cursor",
 			"a sequência %s não dá os números em ordem, e linhas seriam perdidas: ela precisa de cache 1, increment 1 e "+
 				"no cycle; ou use uma coluna de horário como cursor", *t.Unordered)
