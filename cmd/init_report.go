@@ -86,11 +86,11 @@ func (n *initializer) report(files []string) error {
 	if !t.Commission {
 		out.line(text.Text{
 			"\nThe handler is a skeleton: so far a verdict says only that events arrive and can\n" +
-				"be read. Give it your rules before the first pass, which takes its code for\n" +
-				"the one that runs today. To try it:\n  %[1]ssource pull\n  %[1]shandler try %s",
+				"be read. Give it your rules, best before the first pass: later ones count as a\n" +
+				"deploy. To try it:\n  %[1]ssource pull\n  %[1]shandler try %s",
 			"\nO manipulador é um esqueleto: por ora o veredito só diz que os eventos chegam e\n" +
-				"podem ser lidos. Dê a ele suas regras antes da primeira passada, que toma o\n" +
-				"código dele pelo que roda hoje. Para experimentar:\n  %[1]ssource pull\n  %[1]shandler try %s",
+				"podem ser lidos. Dê a ele suas regras, de preferência antes da primeira passada: depois\n" +
+				"elas contam como um deploy. Para experimentar:\n  %[1]ssource pull\n  %[1]shandler try %s",
 		}, call, shellWord(t.Handled[0].Example))
 	}
 	return nil

@@ -248,7 +248,7 @@ func (a *app) printPreview(cmd *cobra.Command, p replay.Preview) error {
 		out.fact(text.Text{"as UTC", "em UTC"}, text.Text{"%s to %s", "%s a %s"}, p.UTCFrom.Format(time.RFC3339Nano),
 			p.UTCTo.Format(time.RFC3339Nano))
 	}
-	events := out.say(text.Text{"%s of %s {order|orders}", "%s de %s {pedido|pedidos}"}, p.Events, p.Orders)
+	events := out.say(text.Text{"%s, for %s {order|orders}", "%s, de %s {pedido|pedidos}"}, p.Events, p.Orders)
 	if p.Events > 0 {
 		events += out.say(text.Text{", positions %s to %s", ", posições %s a %s"}, digits(p.First), digits(p.Last))
 	}

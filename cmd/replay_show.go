@@ -277,8 +277,12 @@ func (s sheet) scope(scope replay.Scope) string {
 		if zone, err := time.LoadLocation(scope.Zone); err == nil && scope.Zone != "" {
 			at = s.in(zone)
 		}
-		parts = append(parts, at.say(text.Text{"%s to %s (UTC %s to %s)", "%s a %s (UTC %s a %s)"}, scope.From, scope.To,
-			scope.From.UTC().Format(time.RFC3339), scope.To.UTC().Format(time.RFC3339)))
+		window := at.say(text.Text{"%s to %s", "%s a %s"}, scope.From, scope.To)
+		if !strings.HasSuffix(window, " UTC") {
+			window += at.say(text.Text{" (UTC %s to %s)", " (UTC %s a %s)"}, scope.From.UTC().Format(time.RFC3339),
+				scope.To.UTC().Format(time.RFC3339))
+		}
+		parts = append(parts, window)
 	}
 	if scope.FirstPos != nil {
 		parts = append(parts, s.say(text.Text{"positions %s to %s", "posições %s a %s"}, digits(*scope.FirstPos),

@@ -130,7 +130,7 @@ func (a *app) printStops(cmd *cobra.Command, r stopResult, said ...text.Text) (e
 		out.line(text.StopsNone)
 	}
 	for _, s := range r.Stops {
-		out.line(text.Text{"in force since %s: %s, %s", "em vigor desde %s: %s, %s"}, s.Since,
+		out.line(text.Text{"since %s: %s, %s", "desde %s: %s, %s"}, s.Since,
 			message.EmergencyStop(s.Kind), message.StoppedBy(s.By, s.Note))
 		out.line(text.Text{"  $ %s", "  $ %s"}, status.OfStop(s).Command)
 	}

@@ -35,6 +35,14 @@ func (r *reader) outcomes() {
 // why describes the current state and its causes: the state of each handler, the last message, and open problems.
 func (r *reader) why() (said []message.Message) {
 	for _, s := range r.States {
+		for _, run := range r.Runs {
+			if s.At == nil && run.ID == s.By { // the table keeps no time
+				s.At = &run.At
+				if s.Reverted {
+					s.At = run.Reverted
+				}
+			}
+		}
 		if s.Reverted {
 			said = append(said, message.StateRestored(s.Version, s.By, s.At))
 		} else {

@@ -64,8 +64,8 @@ var lacks = catalogue{
 		},
 	),
 	limit: counts(
-		Words{"limit of {n} effect reached", "limite de {n} efeito atingido"},
-		Words{"limit of {n} effects reached", "limite de {n} efeitos atingido"},
+		Words{"the limit of {n} effect is reached", "o limite de {n} efeito foi atingido"},
+		Words{"the limit of {n} effects is reached", "o limite de {n} efeitos foi atingido"},
 	),
 	noPolicy: says(
 		"no policy for effects of kind {tipos}: they were suppressed",
