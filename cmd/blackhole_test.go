@@ -30,7 +30,7 @@ var needDatabase = map[string]string{
 	"reprise live dismiss": "--positions 1:1 --note x", "reprise live forget": "comissao",
 	"reprise source list": "", "reprise source pull": "", "reprise source verify": "", "reprise source rejects": "a",
 	"reprise source retry": "a", "reprise source dismiss": "a --all --note x", "reprise source accept": "a --note x",
-	"reprise source forget":  "a --note x",
+	"reprise source forget": "a --note x", "reprise source reset": "a --note x",
 	"reprise replay approve": "a", "reprise replay revert": "a --confirm a",
 	"reprise review list": "", "reprise review log": "", "reprise review show": "ev-1:notificar-vendedor",
 	"reprise review resend": "--all --note x", "reprise review discard": "--all --note x",

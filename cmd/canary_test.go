@@ -48,8 +48,8 @@ func TestP14_Canary(t *testing.T) {
 			requester(exitRefused, "replay resume fix --limit-effects 10", "has to change its limit")
 			approver(exitUsage, "replay resume fix --limit-effects -1", "-1")
 			approver(exitDone, "replay resume fix --limit-effects 12", "")
-			runner(exitPartial, "replay run fix", "limit of 12 effects reached")
-			requester(exitPartial, "status", "limit of 12 effects reached")
+			runner(exitPartial, "replay run fix", "limit of 12 effects is reached")
+			requester(exitPartial, "status", "limit of 12 effects is reached")
 			r := decode[replay.Replay](t, requester(exitDone, "replay cancel fix --json", "cancelado"))
 			if n := s.provider.Totals().Deliveries; n != 12 || r.Summary.Effects[notify].Applied != 12 {
 				t.Errorf("%d deliveries, want 12: %+v", n, r.Summary)

@@ -97,11 +97,11 @@ func TestCorrections_Commands(t *testing.T) {
 	}
 	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:3")
 	has(s.want(exitDone, "replay", "run", "sim"), "corrigir: 3 would be applied", "3 of them were sent with another value")
-	has(s.want(exitDone, "replay", "diff", "sim", "--totals"), "sent with another value 3, 3 corrected")
+	has(s.want(exitDone, "replay", "diff", "sim", "--totals"), "sent with another value 3, 3 would be corrected")
 	has(s.want(exitDone, "replay", "diff", "sim", "--mismatched"), "CORRECTED BY", "ev-2:corrigir~1",
 		"valorCentavos: ")
 	has(s.want(exitDone, "replay", "approve", "sim", "--id", "fix"),
-		"3 effects were sent with another value; 3 of them are corrected", "valorCentavos: ")
+		"3 effects were sent with another value; this apply will correct 3", "valorCentavos: ")
 	has(s.want(exitDone, "replay", "run", "fix"), "corrigir: 3 applied")
 	has(s.want(exitDone, "review", "show", "ev-1:"+notify), "sent", "ev-1:corrigir~1, applied, by fix")
 	has(s.want(exitDone, "replay", "revert", "fix"), "corrigir: 3 were sent", "cannot be undone", "a replay of the same events",

@@ -155,7 +155,7 @@ func TestExplain_Corrections(t *testing.T) {
 		!strings.Contains(out, ", reverted ") {
 		t.Errorf("after a revert it says\n%s", out)
 	}
-	if out := s.want(exitDone, "replay", "show", "fix-2").out; !strings.Contains(out, ": 1 orders are as before") {
+	if out := s.want(exitDone, "replay", "show", "fix-2").out; !strings.Contains(out, ": 1 order is as before") {
 		t.Errorf("a replay that was reverted:\n%s", out)
 	}
 	if n := s.int(`select count(*) from efeito_revisao where chave = 'fix-2' and decisao = 'reverter' and nota = '1'`); n != 1 {

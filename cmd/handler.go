@@ -172,7 +172,7 @@ func newHandlerTest(a *app) *cobra.Command {
 			if tested == 0 {
 				return usageError{bilingual.Errorf("no case in %s", "nenhum caso em %s", strings.Join(args, ", "))}
 			}
-			a.sheet(cmd).line(text.Text{"%s of %s {case is|cases are} as expected", "%s de %s {caso deu|casos deram} o esperado"}, tested-failed, tested)
+			a.sheet(cmd).line(text.Text{"%s of %s {case|cases} as expected", "%s de %s {caso|casos} com o resultado esperado"}, tested-failed, tested)
 			if failed > 0 {
 				return silent(exitError)
 			}

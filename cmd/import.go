@@ -155,7 +155,7 @@ func newImport(a *app) *cobra.Command {
 // textFlags adds the flags for what a file may leave open.
 func textFlags(c *cobra.Command, dates *value.Dates, encoding *string) {
 	c.Flags().StringVar((*string)(dates), "dates", "",
-		"`order` of dates like 03/10/2026: day-first or month-first (default: as the file shows it, else reject them)")
+		"`form` of dates like 03/10/2026: day-first or month-first (default: as the file shows it, else reject them)")
 	c.Flags().StringVar(encoding, "encoding", "",
 		"code `page` of lines that are not UTF-8, or utf-8 to reject them (default: windows-1252, if a table looks like it)")
 }

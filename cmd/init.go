@@ -85,7 +85,9 @@ func (n *initializer) run(ctx context.Context) error {
 			n.events.Close()
 		}
 	}()
-	steps := []func(context.Context) error{n.askDatabase, n.connect, n.findEvents, n.settleColumns, n.findState, n.findZone}
+	steps := []func(context.Context) error{
+		n.askDatabase, n.connect, n.findEvents, n.settleColumns, n.findState, n.findZone,
+	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err

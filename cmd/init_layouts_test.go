@@ -142,7 +142,8 @@ func TestInit_NamesWhatItCannotKnow(t *testing.T) {
 	t.Parallel()
 	s := initSite(t, pgtest.NewEmptyURL(t))
 	s.exec(`create table clientes as select n as id, 'c' || o as nome, 'pf' as tipo, p as dados, at as criado_em` + layoutRows + `;
-		create table outbox (id serial, aggregate_type text, event_type text, user_id int, payload jsonb, created_at timestamptz);
+		create table outbox (id serial, aggregate_type text, event_type text, user_id int, payload jsonb,
+			created_at timestamptz);
 		insert into outbox select n, 'Order', 'Order' || t, o % 2, jsonb_build_object('orderId', o, 'eventId', u), at` + layoutRows)
 	wantPhrases(t, s.want(exitUsage, "init").errout, "--column key=user_id", "--column key=payload.orderId",
 		"--column id=payload.eventId", "few of its names speak of events")

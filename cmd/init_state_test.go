@@ -75,6 +75,8 @@ func TestInit_OrdersWithLines(t *testing.T) {
 	const lines = `select string_agg(l::text, ' ' order by id) from order_lines l`
 	before := s.text(lines)
 
+	s.want(exitDone, "replay", "queue", "--id", "unrun", "--positions", "1:3")
+	wantPhrases(t, s.want(exitDone, "replay", "diff", "unrun").errout, "unrun has not ended")
 	s.want(exitDone, "replay", "approve", simulation, "--id", "fix")
 	s.want(exitDone, "run", "--once")
 	s.want(exitDone, "verify")

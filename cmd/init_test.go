@@ -52,7 +52,7 @@ func TestInit_ToAVerdict(t *testing.T) {
 	url := pgtest.NewURL(t)
 	s := initSite(t, url)
 	s.exec(shopSQL)
-	wantPhrases(t, s.want(exitDone, "init").out, "public.outbox, in the order of seq", "Placed (24)",
+	wantPhrases(t, s.want(exitDone, "init").out, "public.outbox, sorted by seq", "Placed (24)",
 		"*/10 * * * * /", "run --once --config '"+s.config+"'")
 	written := s.configText()
 	secret, err := os.Stat(filepath.Join(filepath.Dir(s.config), "credentials", "database"))

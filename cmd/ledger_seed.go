@@ -205,7 +205,7 @@ func (s sheet) printSeed(r seed.Report) {
 		s.line(text.Text{"%s sent {effect was|effects were} counted; nothing is written yet", "%s {efeito saiu|efeitos saíram}; nada foi escrito ainda"}, n)
 	}
 	count(r.New, text.Text{
-		"were unknown: a replay would have sent them", "eram desconhecidos: um replay os teria enviado",
+		"new to the ledger, which a replay would have sent", "novos no ledger, que um replay teria enviado",
 	})
 	count(r.Settled, text.Text{
 		"were uncertain or given back, and are settled by this", "estavam incertos ou devolvidos, e ficam resolvidos",

@@ -106,7 +106,7 @@ func TestMigrate_NamesWhoHoldsTheTables(t *testing.T) {
 	_, err = report.Exec(t.Context(), `begin; select from reprocessamento_diff`)
 	s.must(err)
 	s.besideConsumers(func() {
-		s.expect(exitError, "migrate", "stays at version 37", "reprocessamento_diff: held by pid ",
+		s.expect(exitError, "migrate", "stays at version 37", "reprocessamento_diff: locked by pid ",
 			`"monthly-report"`, "idle in transaction")
 	})
 	if n := s.int(`select max(version_id) + (select count(*) from pg_proc where proname ~ '^reprise_') from reprise_migracao`); n != 37 {

@@ -176,7 +176,7 @@ func TestP19_Review_ShowsWhatWaits(t *testing.T) {
 	}{
 		{exitPartial, "replay run a", "2 waiting"},
 		{exitDone, "effects --outcome waiting --reason blocked --replay a", first},
-		{exitDone, "review list", "HOLDS"},
+		{exitDone, "review list", "BLOCKS"},
 		{exitDone, "review list --json", `"Behind": 2`},
 		{exitDone, "review show " + first, "wait for this one: 2"},
 		{exitDone, "review decide " + first + " resend --force --note n", "waited for it: 2"},

@@ -87,7 +87,8 @@ func newRecover(a *app) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&said.backup, "backup", "", "`time` of the backup: date, local time, or timestamp with offset")
 	f.StringArrayVar(&said.replayed, "replayed", nil,
-		"with --backup: `scope` of an apply since then, as FROM..TO or positions A:B (repeat the flag for more)")
+		"with --backup: `scope` of an apply since then, as FROM..TO (TO is not included) or positions A:B; "+
+			"may be repeated")
 	f.StringVar(&said.since, "since", "",
 		"events from this `time` on are in doubt: date, local time, or timestamp with offset")
 	f.BoolVar(&said.nothingLost, "nothing-lost", false, "nothing was sent that the database does not know")

@@ -79,6 +79,6 @@ func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule) {
 		s.under(text.Text{"to repair: reprise replay approve %s", "para reparar: reprise replay approve %s"}, v.Replay)
 	}
 	s.under(text.Text{
-		"to accept: reprise replay acknowledge %s --note TEXT", "para aceitar: reprise replay acknowledge %s --note TEXTO",
+		"to close it without one: reprise replay acknowledge %s --note TEXT", "para fechar sem reparo: reprise replay acknowledge %s --note TEXTO",
 	}, v.Replay)
 }

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -32,6 +33,10 @@ func newReplayDiff(a *app) *cobra.Command {
 			r, err := store.Replay(ctx, args[0])
 			if err != nil {
 				return err
+			}
+			if r.FinishedAt == nil {
+				a.tell(bilingual.Errorf("%s has not ended, so its diff is not complete: reprise replay run %[1]s",
+					"%s não terminou, e as diferenças não estão completas: reprise replay run %[1]s", r.ID))
 			}
 			q.Execution, q.Sort = args[0], replay.DiffSort(sort)
 			switch {

@@ -197,8 +197,8 @@ func (s sheet) counters(r replay.Replay, c replay.Counters) {
 		}, c.Read, c.Written+c.Unchanged, c.Passed, c.Poison) // unchanged if the handler has no state
 	} else {
 		s.fact(text.LabelEvents, text.Text{
-			"%s read = %s written + %s already right + %s with a newer version kept + %s of other types + %s poison",
-			"%s lidos = %s gravados + %s já certos + %s com versão mais nova mantida + %s de outros tipos + %s com falha",
+			"%s read = %s written + %s already correct + %s with a newer version kept + %s of other types + %s poison",
+			"%s {lido|lidos} = %s {gravado|gravados} + %s já {correto|corretos} + %s com versão mais nova mantida + %s de outros tipos + %s com falha",
 		}, c.Read, c.Written, c.Unchanged, c.Newer, c.Passed, c.Poison)
 	}
 	if c.OtherMode > 0 {

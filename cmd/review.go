@@ -98,7 +98,7 @@ func newReviewList(a *app) *cobra.Command {
 	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`")
 	f.StringVar(&q.Execution, "run", "", "the former name of --replay")
 	_ = f.MarkHidden("run")
-	f.StringVar(&sort, "sort", "age", "`order`: age (oldest first), order (by order id) or amount (largest first)")
+	f.StringVar(&sort, "sort", "age", "`column` to sort by: age (oldest first), order (by order id) or amount (largest first)")
 	f.StringVar(&q.Text, "text", "", "only effects with this `text` in key, order, replay or reason; !text: without it")
 	f.IntVar(&q.Limit, "limit", 100, "maximum `number` of effects")
 	f.BoolVar(&counts, "counts", false, "count the matching effects by kind and reason")

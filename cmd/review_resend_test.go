@@ -43,11 +43,11 @@ func TestResend_RefusedAfterTheFix(t *testing.T) {
 	s.answers("review resend --note n", exitUsage, "--all")
 	s.answers("review resend --all", exitUsage, "--note")
 	s.answers("review resend --all --dry-run", exitDone, "selected: 4")
-	s.answers("review resend --all --reason resposta-404 --note n", exitDone, "released: 0")
+	s.answers("review resend --all --reason resposta-404 --note n", exitDone, "sent again: 0")
 	s.answers("review resend nothing "+effectKey(1)+" --note n", exitPartial, "nothing: no refused effect")
 	s.answers("review undo "+effectKey(1)+" --note n", exitDone, "refused again")
 	s.answers("review decide "+effectKey(2)+" resend --note n", exitDone, "computes now")
-	s.answers("review resend --all --replay b --note n", exitDone, "released: 3")
+	s.answers("review resend --all --replay b --note n", exitDone, "sent again: 3")
 	s.answers("verify", exitDone, "4 not in the ledger;")
 	s.answers("run --once", exitDone, "")
 	for i := 1; i <= 4; i++ {
@@ -85,7 +85,7 @@ func TestP1_Killed_ResendingRefused(t *testing.T) {
 				s.env = []string{"REPRISE_FAILPOINT=" + failpoint.AfterDecision}
 				s.answers("review resend --all --note n", -1, "")
 				s.env = []string{"REPRISE_FAILPOINT=" + step}
-				s.answers("review resend --all --note n", exitDone, "released: 2")
+				s.answers("review resend --all --note n", exitDone, "sent again: 2")
 				s.answers("run --once", -1, "")
 				s.env = nil
 				s.age()

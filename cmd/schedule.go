@@ -116,7 +116,7 @@ func newScheduleRun(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), f)
 			}
-			if f.State == schedule.Done && !f.Detail.IsZero() { // the slot is done, but not the replay that it has queued
+			if f.State == schedule.Done && !f.Detail.IsZero() { // its replay is not done yet
 				a.sheet(cmd).line(text.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
 			} else {
 				a.sheet(cmd).line(text.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)

@@ -45,14 +45,14 @@ func TestP20_StopAndLift(t *testing.T) {
 		t.Errorf("%q %q", r.out, r.errout)
 	}
 	s.env = []string{"TOKEN=a-long-secret"}
-	s.answers("doctor", exitError, "holds all effects, by")
+	s.answers("doctor", exitError, "in force for all effects, by")
 	s.answers("status --metrics", exitDone, `reprise_needs_person{kind="stopped"} 3`)
 	s.answers("replay queue --id a --positions 1:4 --apply", exitDone, "")
 	s.answers("run --once", exitPartial, "reprise lift --note WHY")
 	s.answers("lift", exitUsage, "--note")
 	s.answers("lift --kind= --note n", exitUsage, "--kind is empty")
 	s.answers("lift --kind none --note n", exitRefused, "reprise lift --kind typo")
-	s.answers("lift --note n", exitDone, "holds effects of kind "+notify)
+	s.answers("lift --note n", exitDone, "in force for kind "+notify)
 	s.answers("lift --kind typo --note n --json", exitDone, `"Changed": true`)
 	s.answers("run --once", exitPartial, "")
 	s.wantDeliveries(0)

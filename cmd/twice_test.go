@@ -37,11 +37,11 @@ func TestP1_Replay_StartedThreeTimes(t *testing.T) {
 	if first.code != exitDone {
 		t.Errorf("the first: exit %d\n%s%s", first.code, first.out, first.errout)
 	}
-	if second.code != exitRefused || !strings.Contains(second.errout, "held by ") ||
+	if second.code != exitRefused || !strings.Contains(second.errout, "in use by ") ||
 		!strings.Contains(second.errout, " since 20") {
 		t.Errorf("the second: exit %d\n%s%s", second.code, second.out, second.errout)
 	}
-	if scheduled.code != exitPartial || !strings.Contains(scheduled.out, "held by ") {
+	if scheduled.code != exitPartial || !strings.Contains(scheduled.out, "worked by ") {
 		t.Errorf("the scheduled pass: exit %d\n%s%s", scheduled.code, scheduled.out, scheduled.errout)
 	}
 	for i := 1; i <= events; i++ {

@@ -31,9 +31,9 @@ func TestVerifyProvider(t *testing.T) {
 	r := s.want(exitPartial, verify...)
 	for _, said := range []string{
 		"asked about 8 of 8 effects: 5 are as the ledger says, 0 without",
-		"1 are done in the ledger, and unknown to the provider:\n  " + effectKey(7),
-		"1 were done by the provider, and are unknown to the ledger: a replay would send them again\n  " + effectKey(3),
-		"1 were done by the provider, and are something else in the ledger:\n  " + effectKey(2) + "  uncertain",
+		"1 is done in the ledger, and unknown to the provider:\n  " + effectKey(7),
+		"1 was done by the provider, and is unknown to the ledger: a replay would send it again\n  " + effectKey(3),
+		"1 was done by the provider, and is something else in the ledger:\n  " + effectKey(2) + "  uncertain",
 	} {
 		if !strings.Contains(r.out, said) {
 			t.Errorf("it does not say %q:\n%s", said, r.out)

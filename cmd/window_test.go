@@ -31,7 +31,7 @@ func TestQueue_PrintsTheWindow(t *testing.T) {
 		for _, line := range []string{
 			"window    2026-10-14 00:00:00 -03 to 2026-10-15 00:00:00 -03, end not included\n",
 			"as UTC    2026-10-14T03:00:00Z to 2026-10-15T03:00:00Z\n",
-			"events    2 of 2 orders, positions 2 to 3\n",
+			"events    2, for 2 orders, positions 2 to 3\n",
 		} {
 			if !strings.Contains(r.out, line) {
 				t.Errorf("no %q in\n%s", line, r.out)
@@ -72,9 +72,9 @@ func TestFlags_ValueWithAComma(t *testing.T) {
 		select n, 'ev-' || n, t, p, 1, '{"valorCentavos":5000,"percentual":5}', '2026-10-14T12:00:00Z'
 		from unnest('{"P,77",P,77,Q,R}'::text[], '{pedido.pago,pedido.pago,pedido.pago,"pedido,pago",pago}'::text[]) with ordinality x(p, t, n)`)
 	for want, args := range map[string][]string{
-		"events    1 of 1 orders, positions 1 to 1\n": {"--order", "P,77"},
-		"events    3 of 3 orders, positions 1 to 3\n": {"--order", "P,77", "--order", "P", "--order=77"},
-		"events    1 of 1 orders, positions 4 to 4\n": {"--handler", "comissao", "--type", "pedido,pago"},
+		"events    1, for 1 order, positions 1 to 1\n":  {"--order", "P,77"},
+		"events    3, for 3 orders, positions 1 to 3\n": {"--order", "P,77", "--order", "P", "--order=77"},
+		"events    1, for 1 order, positions 4 to 4\n":  {"--handler", "comissao", "--type", "pedido,pago"},
 	} {
 		r := s.want(exitDone, append([]string{"replay", "queue", "--dry-run", "--positions", "1:9"}, args...)...)
 		if !strings.Contains(r.out, want) {

@@ -63,7 +63,7 @@ func TestReadme_YourEvents(t *testing.T) {
 	}
 	for _, want := range []string{
 		`{"effects":[{"content":{"order":"order-400","to":"customer400@shop.example"},"kind":"order-mail"}]}`,
-		"events    50 of 50 orders", "50 read = 50 projected", "order-mail: 50 applied", "the review queue is empty",
+		"events    50, for 50 orders", "50 read = 50 projected", "order-mail: 50 applied", "the review queue is empty",
 		"requests 50, keys 50, deliveries 50, keys delivered more than once 0",
 	} {
 		if !strings.Contains(string(out), want) {
@@ -106,13 +106,13 @@ command = ["sh", "-c", '''n=0; while read -r line; do
 		`,"expect":{"effects":[{"kind":"mail","content":{"n":9007199254740993,"to":"a@b.example"}}]}}`)
 	bad := write("bad.ndjson", `{"name":"a mail","event":`+placed+
 		`,"expect":{"effects":[{"kind":"mail","content":{"to":"x","cc":"y","n":9007199254740992}}]}}`)
-	if out := s.want(0, "handler", "test", good, "--handler", "mails").out; out != "1 of 1 cases are as expected\n" {
+	if out := s.want(0, "handler", "test", good, "--handler", "mails").out; out != "1 of 1 case as expected\n" {
 		t.Error(out)
 	}
 	want := "✗ " + bad + ": a mail\n" +
 		"    effects[0].content.cc: expected \"y\", missing\n" +
 		"    effects[0].content.n: expected 9007199254740992, got 9007199254740993\n" +
-		"    effects[0].content.to: expected \"x\", got \"a@b.example\"\n0 of 1 cases are as expected\n"
+		"    effects[0].content.to: expected \"x\", got \"a@b.example\"\n0 of 1 case as expected\n"
 	if out := s.want(1, "handler", "test", bad, "--handler", "mails").out; out != want {
 		t.Errorf("got\n%swant\n%s", out, want)
 	}

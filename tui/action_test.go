@@ -40,7 +40,7 @@ func TestRevert_NeedsIDTyped(t *testing.T) {
 	r.commanded()
 	r.press(`"aplicar-2026-10-14-v1"`, "enter", "enter")
 	r.advance(time.Second)
-	r.sees("4,781 orders are as before", "31 were changed by others")
+	r.sees("4,781 orders are as before", "31 stay, because of")
 	r.commanded("revert aplicar-2026-10-14-v1")
 	r.open(screen.Progress, "simular-2026-10-14")
 	r.press("R")

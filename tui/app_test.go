@@ -139,7 +139,7 @@ func TestQueue_PreviewFirst(t *testing.T) {
 func TestQueue_ApplyNeedsIDTyped(t *testing.T) {
 	r := newRig(t, rigOptions{w: 100, h: 40})
 	r.press("n", "right", "tab", "tab", "tab", "tab", `"1000:2000"`, "up", "up", "up", "up", "up", "up", "enter")
-	r.sees("Preview: apply", "aplicar-2026-10-14-v2 holds these", "suppressed effects of kind publicar-extrato")
+	r.sees("Preview: apply", "aplicar-2026-10-14-v2 has these", "suppressed effects of kind publicar-extrato")
 	r.press("tab", "enter")
 	if len(r.store.Commanded()) != 0 {
 		t.Fatal("queued without its id")

@@ -32,8 +32,8 @@ func TestEffects_ResendRefused(t *testing.T) {
 		keys, want []string
 		said       string
 	}{
-		"one":       {false, nil, []string{"ev-1103"}, "released: 1"},
-		"all":       {false, []string{"right"}, []string{"ev-1103", "ev-1101"}, "released: 2; not released: 1"},
+		"one":       {false, nil, []string{"ev-1103"}, "sent again: 1"},
+		"all":       {false, []string{"right"}, []string{"ev-1103", "ev-1101"}, "sent again: 2; left as they are: 1"},
 		"read-only": {true, nil, nil, "this dashboard is read-only"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -226,7 +226,7 @@ func TestDecide_QuarantineWaitedOrForced(t *testing.T) {
 func TestReview_FilterByReasonAndRun(t *testing.T) {
 	r := newRig(t, rigOptions{w: 120, h: 40})
 	r.open(screen.Review, "")
-	r.sees("42 wait")
+	r.sees("42 to decide")
 	r.press("w")
 	r.advance(time.Second)
 	r.sees("/process died", "7 waiting  7 process died")
@@ -235,18 +235,18 @@ func TestReview_FilterByReasonAndRun(t *testing.T) {
 	r.sees("/no receipt", "7 waiting  7 no receipt")
 	r.press("esc")
 	r.advance(time.Second)
-	r.sees("42 wait")
+	r.sees("42 to decide")
 	r.press(":", `"run live"`, "enter")
 	r.advance(time.Second)
-	r.sees("/live", "5 wait")
+	r.sees("/live", "5 to decide")
 	r.press("A")
 	r.sees("5 marked")
 	r.press("esc", "e") // of all runs again
 	r.advance(time.Second)
-	r.sees("42 wait")
+	r.sees("42 to decide")
 	r.press("e")
 	r.advance(time.Second)
-	r.sees("/aplicar-2026-10-14-v2", "37 wait")
+	r.sees("/aplicar-2026-10-14-v2", "37 to decide")
 	r.press(":", `"reason resposta-503"`, "enter")
 	r.advance(time.Second)
 	r.sees("7 waiting  7 answer 503")
@@ -390,4 +390,13 @@ func TestDecide_SomethingElseIsTrue(t *testing.T) {
 			r.press("esc")
 		}
 	}
+}
+
+func TestReview_EvidenceBelowTheList(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, rigOptions{w: 100, h: 30})
+	r.open(screen.Review, "")
+	r.press("down")
+	r.advance(time.Second)
+	r.sees("ev-1042", `"ev-1043:notificar-vendedor"`, "uncertain since", "Content to send")
 }

@@ -20,7 +20,7 @@ func TestUndo_LastDecision(t *testing.T) {
 	r.press("enter", "enter")
 	r.sees("ev-1042:notificar-vendedor is uncertain again")
 	r.advance(10 * time.Second)
-	r.sees("42 wait")
+	r.sees("42 to decide")
 	if got := r.decisions("ev-1042:notificar-vendedor"); len(got) != 2 || got[1].Undoes != got[0].ID ||
 		got[1].Note != "decided by mistake" || got[1].Origin != "bastion-1" {
 		t.Fatalf("recorded: %+v", got)
@@ -37,7 +37,7 @@ func TestUndo_LastDecision(t *testing.T) {
 	r.advance(time.Second)
 	r.sees("3 uncertain again")
 	r.advance(10 * time.Second)
-	r.sees("42 wait")
+	r.sees("42 to decide")
 }
 
 // TestUndo_FromTheLog: any decision of the log can be undone once. If it is too late, the dashboard says so.
@@ -56,7 +56,7 @@ func TestUndo_FromTheLog(t *testing.T) {
 	r.sees("This was undone already.")
 	r.press("esc")
 	r.advance(10 * time.Second)
-	r.sees("42 wait")
+	r.sees("42 to decide")
 	r.other("ev-1044:notificar-vendedor", ledger.Resend)
 	r.press("L")
 	r.advance(time.Second)

@@ -91,7 +91,8 @@ func (s *State) table() *replay.Table {
 	for _, name := range slices.Sorted(maps.Keys(s.Children)) {
 		c := s.Children[name]
 		t.Children = append(t.Children, replay.Child{
-			Name: name, Table: c.Table, Parent: c.Parent, Key: append([]string(nil), c.Key...), Columns: columnsOf(c.Columns),
+			Name: name, Table: c.Table, Parent: c.Parent, Key: append([]string(nil), c.Key...),
+			Columns: columnsOf(c.Columns),
 		})
 	}
 	return t

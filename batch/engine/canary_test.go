@@ -154,7 +154,7 @@ func TestP8_InterruptedApply_HoldsItsHandlerOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = b.Store().Resume(t.Context(), r.ID, nil)
-	if !errors.Is(err, replay.ErrHeld) || !strings.Contains(err.Error(), "held by "+rival.ID+" until") {
+	if !errors.Is(err, replay.ErrHeld) || !strings.Contains(err.Error(), "in use by "+rival.ID+" until") {
 		t.Errorf("resumed beside another apply of its handler: %v", err)
 	}
 }

@@ -31,7 +31,7 @@ var labels = map[string]string{
 	"uncertain":               "incertos",
 	"verdict":                 "veredito",
 	"would apply":             "seriam aplicados",
-	"would be written":        "seriam gravados",
+	"computed":                "calculados",
 	"written":                 "gravados",
 	"schedule":                "agendamento",
 }

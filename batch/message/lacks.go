@@ -23,7 +23,7 @@ var lacks = catalogue{
 	),
 	poisonOf: says(
 		"{falhas} of {eventos} events could not be processed",
-		"{falhas} de {eventos} eventos não foram processados",
+		"não foi possível processar {falhas} de {eventos} eventos",
 	),
 	uncertain: counts(
 		Words{"{n} effect is uncertain and waits for review", "{n} efeito está incerto e aguarda revisão"},

@@ -144,8 +144,8 @@ func TestWords(t *testing.T) {
 		{ScopeMoved(1, 2), "the scope holds 1 event, the simulation saw 2", "o escopo tem 1 evento, a simulação viu 2"},
 		{
 			Late(Sweep{Moved: 1, Settled: 1200}.Message(), 200*time.Second),
-			"1 moved to review, 1,200 finished (3m20s late)",
-			"1 levado à revisão, 1.200 concluídos (3m20s de atraso)",
+			"1 moved to review, 1,200 finished (begun 3m after its slot)",
+			"1 levado à revisão, 1.200 concluídos (começou 3m depois do previsto)",
 		},
 		{
 			RequestWrong([]Message{HalfWindow(), BadID("a b")}),

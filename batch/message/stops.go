@@ -35,7 +35,7 @@ var stops = catalogue{
 	stoppedBy: says("by {quem}: {nota}", "por {quem}: {nota}"),
 	stillOwed: says(
 		"resume it, simulate and approve again, or cancel it",
-		"retome-a, simule e aprove de novo, ou cancele-a",
+		"retome, simule e aprove de novo, ou cancele",
 	),
 	sweepOrNot: says(
 		"if a sweep leaves them, replay their events or discard them",

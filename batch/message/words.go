@@ -310,7 +310,7 @@ var explanations = map[Word]Words{
 		"o provedor conhece a chave, mas a chamada anterior ainda podia falhar",
 	},
 	"aguarda-tentativa": {"the next attempt is not due yet", "ainda não é hora da próxima tentativa"},
-	"nao-enviado":       {"nothing left in that attempt", "nada saiu nessa tentativa"},
+	"nao-enviado":       {"nothing was sent in that attempt", "nada saiu nessa tentativa"},
 	"encontrado":        {"the provider acted on this key", "o provedor agiu com esta chave"},
 	"nao-encontrado":    {"the provider does not know this key", "o provedor não conhece esta chave"},
 	"inacessivel":       {"no conclusive answer", "nenhuma resposta conclusiva"},

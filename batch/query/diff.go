@@ -146,8 +146,8 @@ const diffTotalsSQL = `
 // A bucket covers a power of ten of cents, for one sign.
 const diffHistogramSQL = `
 	select sign(d)::int as sign, least(case when d = 0 then 0 else floor(log(abs(d)))::int end, 17) as power,
-		count(*) as orders, greatest(least(min(d), 1e18), -1e18)::bigint as least,
-		greatest(least(max(d), 1e18), -1e18)::bigint as greatest
+		count(*) as orders, greatest(least(min(d), 1e18 - 1), 1 - 1e18)::bigint as least,
+		greatest(least(max(d), 1e18 - 1), 1 - 1e18)::bigint as greatest
 	from (select depois - antes::numeric as d from reprocessamento_diff where execucao_id = $1 and antes is not null) x
 	group by 1, 2`
 

@@ -35,7 +35,7 @@ var (
 	next         = message.Label("Next")
 	events       = message.Label("events")
 	written      = message.Label("written")
-	wouldWrite   = message.Label("would be written")
+	wouldWrite   = message.Label("computed")
 	changed      = message.Words{"orders changed", "pedidos alterados"}
 	sentEffects  = message.Words{"effects applied", "efeitos aplicados"}
 	wouldSendAll = message.Words{"effects would apply", "efeitos seriam aplicados"}

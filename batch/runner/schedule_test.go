@@ -145,7 +145,7 @@ func TestP10_ClockJump_OneCatchUp(t *testing.T) {
 			t.Errorf("%s: %s, want %s", name, got, want)
 		}
 	}
-	if got := batchtest.Scan[string](b, `select detalhe from agenda_disparo where tarefa = 'patient' and estado = 'concluido' and previsto_para > $1`, first); !strings.Contains(got, "4h0m20s late") {
+	if got := batchtest.Scan[string](b, `select detalhe from agenda_disparo where tarefa = 'patient' and estado = 'concluido' and previsto_para > $1`, first); !strings.Contains(got, "begun 4h after its slot") {
 		t.Errorf("a late run says %q", got)
 	}
 }

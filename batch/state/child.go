@@ -75,7 +75,8 @@ func (c *Child) fit(d replay.Child, attributes []attribute) []message.Message {
 	if slices.ContainsFunc(c.parent.Columns, func(other column) bool { return other.Name == d.Name }) {
 		f.wrong = append(f.wrong, message.ColumnTwice(d.Name))
 	}
-	if c.Name == c.parent.Name || slices.ContainsFunc(c.parent.Children, func(o *Child) bool { return o.Name == c.Name }) {
+	same := func(other *Child) bool { return other.Name == c.Name }
+	if c.Name == c.parent.Name || slices.ContainsFunc(c.parent.Children, same) {
 		f.wrong = append(f.wrong, message.TableTwice())
 	}
 	return f.wrong

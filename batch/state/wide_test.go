@@ -105,7 +105,8 @@ var shelves = map[string]shelf{
 		create: `create type app.tom as enum ('claro', 'escuro');
 			create table app.pedido (id bigint primary key, v bigint not null, total bigint not null, nota text default 'x');
 			create table app.linha (n bigint generated always as identity, chave integer not null references app.pedido,
-				linha text not null, item numeric(6,2), e app.tom, resto text default md5(random()::text), unique (chave, linha));
+				linha text not null, item numeric(6,2), e app.tom, resto text default md5(random()::text),
+				unique (chave, linha));
 			create table app."Marca" (pedido bigint references app.pedido on delete cascade, nome text, em timestamp(0))
 				partition by hash (nome);
 			create table app.m0 partition of app."Marca" for values with (modulus 2, remainder 0);

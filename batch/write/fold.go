@@ -214,7 +214,9 @@ const earlierSQL = `
 
 // unversioned returns the keys whose row has version 0, as after its column was added, although they have earlier
 // events. The row may include those, and a fold that went on from it would count them twice.
-func unversioned(ctx context.Context, tx pgx.Tx, stored []state.Stored, oldest map[string]int64) (map[string]bool, error) {
+func unversioned(ctx context.Context, tx pgx.Tx, stored []state.Stored, oldest map[string]int64) (
+	map[string]bool, error,
+) {
 	var keys []string
 	var versions []int64
 	for _, s := range stored {

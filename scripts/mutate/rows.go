@@ -3,17 +3,20 @@ package main
 const (
 	rowStatements = "../batch/state/stepwise.go"
 	rowRevert     = "../batch/state/revert.go"
+	rowChildren   = "../batch/state/children.go"
+	rowKeys       = "../batch/state/key.go"
+	rowFold       = "../batch/write/fold.go"
 	rowLocks      = "../batch/internal/stepwise/refusal.go"
 	rowOrder      = "../batch/internal/stepwise/write.go"
 	rowHistory    = "../batch/projection/history.go"
 )
 
 // rowFiles are tested in batch/write.
-var rowFiles = []string{rowStatements, rowRevert, rowLocks, rowOrder, rowHistory}
+var rowFiles = []string{rowStatements, rowRevert, rowChildren, rowKeys, rowFold, rowLocks, rowOrder, rowHistory}
 
 // A replay never damages a team's table.
 var rows = []mutant{
-	{"rows: a tombstone guards its key", rowStatements, `, {{.Tombstone "n.chave"}})`, ")"},
+	{"rows: a tombstone guards its key", rowStatements, `, {{.Tombstone "n.pedido"}})`, ")"},
 	{"rows: a skipped row fails", rowStatements, "when not v.igual then 'dropped'", ""},
 	{"rows: a deletion excludes writers", rowLocks, "pg_advisory_xact_lock`", "pg_advisory_xact_lock_shared`"},
 	{"rows: a temporary error is no refusal", rowLocks, " && !slices.Contains(temporary, class)", ` && class != ""`},
@@ -23,5 +26,14 @@ var rows = []mutant{
 	{"rows: a revert detaches nothing", rowRevert, " {{.Restorable}}", ""},
 	{"rows: a revert spares a later deletion", rowRevert, ` and d.depois_versao = {{.Tombstone "d.pedido_id"}}`, ""},
 	{"rows: an inherited row is remembered", rowHistory, "case h.Unarchived:", "case false:"},
+	{"rows: a fold does not go on from version 0", rowFold, " || included[s.Key]", " || included[s.Key] && false"},
+	{"rows: keys that meet fail", rowKeys, "where o.chave <> u.chave", "where false"},
+	{"rows: an unchanged child row is not written", rowChildren, "where q.linha is distinct from t.linha", ""},
+	{"rows: a skipped child row fails its key", rowStatements, "when not (table inteiro) then 'dropped'", ""},
+	{"rows: a skipped child row keeps its key from a revert", rowChildren, "where not (table inteiro)", "where false"},
+	{"rows: children are read after their parent's last write", rowChildren, `a."reprise:xmin" = c."reprise:xmin"`, "true"},
+	{"rows: children are locked before they are read", rowOrder, `; lock != ""`, `; lock == "-"`},
+	{"rows: a revert spares a child row that others added to", rowChildren, "where true {{.Deletable}}", ""},
+	{"rows: a revert restores orphans", rowChildren, "from tem{{.N}} where orfa", "from tem{{.N}} where false"},
 	{"rows: a hole fails its key", rowHistory, "case h.Events < h.Newest-base:", "case false:"},
 }

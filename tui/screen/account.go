@@ -27,7 +27,7 @@ func (e *Env) Counters(c replay.Counters, simulation bool, w int) layout.Block {
 	parts := []part{
 		{c.Read, label(c.Read, text.CountRead), t.Bold, true},
 		{c.Written, label(c.Written, written), t.Good, true},
-		{c.Unchanged, label(c.Unchanged, text.CountUnchanged), t.Text, true},
+		{c.Unchanged, label(c.Unchanged, text.CountUnchanged), t.Text, !simulation},
 		{c.Newer, label(c.Newer, text.CountNewer), t.Text, false},
 		{c.Passed, label(c.Passed, text.CountPassed), t.Muted, false},
 		{c.Poison, e.N(text.CountPoison, c.Poison), t.Bad, false},

@@ -232,7 +232,7 @@ var (
 	// Counters.
 	CountRead       = Text{"read", "lidos"}
 	CountWritten    = label("written")
-	CountWouldWrite = label("would be written")
+	CountWouldWrite = label("computed")
 	CountUnchanged  = Text{"already correct", "já corretos"}
 	CountNewer      = Text{"newer version kept", "com versão mais nova"}
 	CountPassed     = Text{"other types", "outros tipos"}

@@ -12,6 +12,8 @@ var (
 	ExplainWrote      = Text{"%s wrote it: %s", "%s gravou: %s"}
 	ExplainWouldWrite = Text{"%s would have written it: %s", "%s teria gravado: %s"}
 	ExplainNewer      = Text{"%s kept version %s, which is newer", "%s manteve a versão %s, que é mais nova"}
+	ExplainWasRight   = Text{"%s found the state correct", "%s achou o estado correto"}
+	ExplainNoRecord   = Text{"%s processed it; no change of state is on record", "%s o processou; não há registro de mudança de estado"}
 	ExplainNoState    = Text{"%s processed it, and changed no state", "%s o processou, e não mudou estado"}
 	ExplainFailed     = Text{"%s could not process it: %s", "%s não pôde processá-lo: %s"}
 	ExplainSame       = Text{"unchanged", "sem mudança"}

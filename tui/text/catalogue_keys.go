@@ -70,7 +70,7 @@ var (
 	KeyUnmark  = Text{"unmark all", "desmarcar todos"}
 	KeyKind    = label("kind")
 	KeyReason  = label("reason")
-	KeyOnlyRun = Text{"only its run", "só sua execução"}
+	KeyOnlyRun = Text{"only its replay", "só seu replay"}
 	KeyLog     = Text{"decisions", "decisões"}
 	KeyItem    = Text{"next / previous", "próximo / anterior"}
 	KeyPager   = Text{"open in less", "abrir no less"}

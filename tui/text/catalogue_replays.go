@@ -24,7 +24,7 @@ var (
 	PartCut              = Text{"interrupted", "interrompidas"}
 	PartLeft             = Text{"not begun", "não iniciadas"}
 	PartWaiting          = Text{"waiting", "aguardando"}
-	PartError            = Text{"failing", "com muitas falhas"}
+	PartError            = Text{"failing", "com falhas"}
 	PartitionGroup       = Text{"#%d–#%d  %s of %s done", "#%d–#%d  %s de %s prontas"}
 	NoHosts              = Text{
 		"no runner is up: start one to continue",
@@ -90,7 +90,7 @@ var (
 	ApproveTitle   = Text{"Approve simulation %s", "Aprovar a simulação %s"}
 	ApproveWhat    = Text{"Approving queues %s: the same scope and the same rules, this time for real. State is written and effects are sent.", "Aprovar põe %s na fila: o mesmo escopo e as mesmas regras, desta vez de verdade. O estado é gravado e os efeitos são enviados."}
 	ApproveTotals  = Text{"%s {order changes|orders change}, %s → %s; %s new, %s", "%s {pedido muda|pedidos mudam}, %s → %s; %s {novo|novos}, %s"}
-	ApproveCounts  = Text{"%s change, %s new", "%s mudam, %s novos"}
+	ApproveCounts  = Text{"%s {changes|change}, %s new", "%s {muda|mudam}, %s {novo|novos}"}
 	ApproveAtOnce  = Text{"immediately, at any hour", "imediatamente, a qualquer hora"}
 	ApproveHours   = Text{
 		"only %s; outside these hours effects wait",

@@ -12,7 +12,7 @@ var (
 	DiffNewWord     = Text{"new", "novos"}
 	DiffSameWord    = Text{"unchanged", "iguais"}
 	DiffNewTotal    = Text{"new, total", "novos, total"}
-	DiffDeltas      = Text{"Deltas, R$", "Diferenças, R$"}
+	DiffDeltas      = Text{"Deltas", "Diferenças"}
 	DiffOrders      = Text{"orders", "pedidos"}
 
 	DiffersTitle    = label("Sent with another value")

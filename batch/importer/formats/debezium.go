@@ -20,7 +20,7 @@ var debeziumFormat = &decode.Format{
 		return isOutbox(doc) || isOutbox(doc.Get("payload")) || isChangeEvent(doc) && isOutbox(changeIn(doc))
 	},
 	Rule: bilingual.New(
-		"posicao: sorted by commits, or of the offset in each partition, merged by time; versao: the payload's, else counted per order",
+		"posicao: sorted by commit, or by the offset in each partition, merged by time; versao: the payload's, else counted per order",
 		"posicao: na ordem dos commits, ou do offset em cada partição, intercaladas por horário; versao: a do payload, senão contada por pedido",
 	),
 	Decode: func(c *decode.Document, r *decode.Row) {

@@ -20,7 +20,7 @@ var kurrentDBFormat = &decode.Format{
 			recorded(doc) || recorded(doc.Get("event"))
 	},
 	Rule: bilingual.New(
-		"posicao: the commit position if every event has one, else sorted by time, and within a stream of eventNumber; versao: eventNumber + 1",
+		"posicao: the commit position if every event has one, else sorted by time, and within a stream by eventNumber; versao: eventNumber + 1",
 		"posicao: a posição de commit se todo evento tem uma, senão na ordem do horário, e dentro de um stream na de eventNumber; versao: eventNumber + 1",
 	),
 	Split: func(d *decode.Decoder, doc gjson.Result) []decode.Part {

@@ -193,9 +193,10 @@ func (s *survey) likely(column string, c candidate) bool {
 	texts := s.texts(c.From)
 	switch column {
 	case "tipo":
-		return !s.Table || c.rank == 0 || distinct(texts) <= max(len(texts)/4, 5) && s.most(count(texts, func(t string) bool {
+		named := count(texts, func(t string) bool {
 			return typeName.MatchString(t) && (!c.ByValues || !strings.ContainsAny(t[len(t)-1:], "0123456789"))
-		}))
+		})
+		return !s.Table || c.rank == 0 || distinct(texts) <= max(len(texts)/4, 5) && s.most(named)
 	case "pedido_id":
 		_, time := s.fits(ocorridoEm, c.From)
 		return (c.rank == 0 || !s.unique(c.From)) && (!c.ByValues || !time && (distinct(texts) > 1 || len(texts) == 1))

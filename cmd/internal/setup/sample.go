@@ -65,7 +65,7 @@ func (t *Table) readRows(ctx context.Context, tx pgx.Tx, by cursor) (documents [
 	return documents, err
 }
 
-// sample decodes some rows as a source would: by the user's mapping, as a known format, or by a mapping that it works out.
+// sample decodes some rows as a source would: by the user's mapping, as a known format, or by a new mapping.
 func (t *Table) sample(ctx context.Context, tx pgx.Tx, by cursor, chosen map[string]string) error {
 	documents, err := t.readRows(ctx, tx, by)
 	if err != nil {
@@ -87,7 +87,8 @@ func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) er
 	if err != nil {
 		return err
 	}
-	if zoned, err := t.decode(ctx, documents, mapping, time.UTC); err == nil && len(zoned.Rejects) < len(decoded.Rejects) {
+	zoned, err := t.decode(ctx, documents, mapping, time.UTC)
+	if err == nil && len(zoned.Rejects) < len(decoded.Rejects) {
 		decoded, t.Zoneless = zoned, true
 		t.Notes = append(t.Notes, bilingual.New(
 			"its times have no zone; unless they are in UTC, change the source's zone before the first pass",

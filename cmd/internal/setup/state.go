@@ -181,7 +181,8 @@ func rowKeys(events []sampled) map[string][]string {
 	const mostPrefixes = 20
 	all := map[string][]string{}
 	add := func(prefix, key string) {
-		if keys, known := all[prefix]; (known || len(all) < mostPrefixes) && len(keys) < lookedUp && !slices.Contains(keys, key) {
+		keys, known := all[prefix]
+		if (known || len(all) < mostPrefixes) && len(keys) < lookedUp && !slices.Contains(keys, key) {
 			all[prefix] = append(keys, key)
 		}
 	}

@@ -193,6 +193,14 @@ func (m *Model) difference() (string, theme.Style) {
 	return e.Theme.Up + " " + e.Gained(s.Shape.Measure, d), e.Theme.Good
 }
 
+// deltas is the title of a histogram, whose numbers have no unit of their own.
+func deltas(e *screen.Env, m replay.Measure) string {
+	if m.Unit == "" {
+		return e.S(text.DiffDeltas)
+	}
+	return e.S(text.DiffDeltas) + ", " + text.Clean(m.Unit)
+}
+
 // sparkLine draws the histogram in one line, for small screens.
 func (m *Model) sparkLine(w int) string {
 	e, measure := m.env, m.totals.Value.Shape.Measure
@@ -204,7 +212,7 @@ func (m *Model) sparkLine(w int) string {
 	for i, b := range buckets {
 		values[i] = float64(b.Orders)
 	}
-	left := e.S(text.DiffDeltas) + "  " + e.Amount(measure, buckets[0].Least) + " "
+	left := deltas(e, measure) + "  " + e.Amount(measure, buckets[0].Least) + " "
 	right := " " + e.Amount(measure, buckets[len(buckets)-1].Greatest)
 	if text.Width(left)+text.Width(right)+len(values) > w {
 		return ""
@@ -244,7 +252,7 @@ func (m *Model) panel(w, h int) layout.Block {
 	if s.Changed == 0 || measure.Column == "" {
 		return out
 	}
-	out = append(out, "", e.Section(e.S(text.DiffDeltas), e.S(text.DiffOrders), w))
+	out = append(out, "", e.Section(deltas(e, measure), e.S(text.DiffOrders), w))
 	buckets := make([]chart.Bucket, len(s.Histogram))
 	for i, b := range s.Histogram {
 		style := t.Good

@@ -67,7 +67,7 @@ func (a *account) event(e explain.Event) {
 		a.Time(e.OccurredAt)))
 	a.lines[len(a.lines)-1].Event = e.Payload
 	for _, o := range e.Outcomes {
-		a.outcome(o)
+		a.outcome(o, replay.IsPurged(e.Payload))
 	}
 	for _, f := range e.Effects {
 		a.effect(f)
@@ -77,7 +77,7 @@ func (a *account) event(e explain.Event) {
 	}
 }
 
-func (a *account) outcome(o explain.Outcome) {
+func (a *account) outcome(o explain.Outcome, purged bool) {
 	i := slices.IndexFunc(a.order.Runs, func(r explain.Run) bool { return r.ID == o.Run })
 	if i < 0 { // the live consumer
 		a.say(2, text.ExplainFailed, a.Word(o.Run), a.Message(o.Reason))
@@ -99,8 +99,17 @@ func (a *account) outcome(o explain.Outcome) {
 	case explain.Newer:
 		a.say(2, text.ExplainNewer, who, strconv.FormatInt(*run.Diff.AfterVersion, 10))
 	case explain.NoState:
-		a.say(2, text.ExplainNoState, who)
+		said := text.ExplainNoState
+		if purged { // an erasure takes the diff too
+			said = text.ExplainNoRecord
+		}
+		a.say(2, said, who)
 	case explain.Stood:
+		if d := run.Diff; d.BeforeVersion != nil && d.AfterVersion != nil && *d.BeforeVersion == *d.AfterVersion &&
+			!d.Deleted() && d.Delta() == "0" && len(d.Changes(run.Shape)) == 0 {
+			a.say(2, text.ExplainWasRight, who)
+			return
+		}
 		said := text.ExplainWrote
 		if run.Mode == replay.Simulate {
 			said = text.ExplainWouldWrite
