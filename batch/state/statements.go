@@ -11,15 +11,15 @@ var statements = template.Must(template.New("").Parse(`
 not store its rows first. */ -}}
 {{define "newest"}}
 	{{- if .Integer}}
-		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave, u.pedido_id as pedido, u.versao, u.posicao,
-			u.depois as v1, u.depois is null as apaga
+		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave,{{if .Prefix}} u.pedido_id as pedido,{{end}}
+			u.versao, u.posicao, u.depois as v1, u.depois is null as apaga
 		from (
 			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(depois) from reprocessamento_projetado
 			where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, depois)
 		order by u.pedido_id, u.versao desc
 	{{- else}}
-		select {{.Cast "s.pedido_id"}} as chave, s.pedido_id as pedido, s.versao, s.posicao, {{.Typed}},
-			s.valores is null as apaga
+		select {{.Cast "s.pedido_id"}} as chave,{{if .Prefix}} s.pedido_id as pedido,{{end}} s.versao, s.posicao,
+			{{.Typed}}, s.valores is null as apaga
 		from (
 			select distinct on (u.pedido_id) u.pedido_id, u.versao, u.posicao, u.valores
 			from (
@@ -31,6 +31,9 @@ not store its rows first. */ -}}
 		order by 1
 	{{- end}}
 {{- end}}
+
+{{- /* The event's key in a row of "newest", which carries a second key only where the two differ. */ -}}
+{{define "event"}}{{if .Prefix}}pedido{{else}}chave::text{{end}}{{end}}
 
 {{- /* What the caller says that keys lead to. Keys beyond the last value are deleted. */ -}}
 {{define "given"}}
@@ -52,7 +55,7 @@ faster. */ -}}
 {{define "Diff"}}
 	insert into reprocessamento_diff (execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, depois_estado
 		{{- if not .Integer}}, antes_estado{{end}}{{if .Snapshot}}, abertura{{end}})
-	select $1, n.pedido, {{.MeasureStored "c"}}, {{template "after" .}}, c.{{.Version}}, n.versao, {{template "image" .}}
+	select $1, n.{{template "event" .}}, {{.MeasureStored "c"}}, {{template "after" .}}, c.{{.Version}}, n.versao, {{template "image" .}}
 		{{- if not .Integer}}, {{.ImageStored "c"}}{{end}}{{with .Snapshot}}, {{.Row}}{{end}}
 	from (
 		{{- template "newest" .}}
@@ -61,7 +64,7 @@ faster. */ -}}
 		select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
 	where c.{{.Version}} <= n.versao or c.{{.Version}} is null and not n.apaga and (
 		not exists (select from estado_apagado where tabela = {{.Regclass}})
-		or ({{.Tombstone "n.pedido"}} > n.versao) is not true)
+		or ({{.Tombstone (or (and .Prefix "n.pedido") "n.chave")}} > n.versao) is not true)
 {{- end}}
 
 {{define "Drift"}}
@@ -123,13 +126,13 @@ updated than were meant to be, the images are not true. */ -}}
 	{{- end}}, guardou as (
 		insert into reprocessamento_diff (execucao_id, pedido_id, antes, antes_versao, depois, depois_versao, resto
 			{{- if not .Integer}}, antes_estado, depois_estado{{end}})
-		select $1, pedido, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
+		select $1, {{template "event" .}}, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
 			{{- if not .Integer}}, antes_estado, {{.ImageOf "v"}}{{end}}
 		from {{template "changed" .}} where not $3::boolean order by chave
 	), guardou_de_novo as (
 		insert into reprocessamento_diff as d (execucao_id, pedido_id, antes, antes_versao, depois, depois_versao, resto
 			{{- if not .Integer}}, antes_estado, depois_estado{{end}})
-		select $1, pedido, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
+		select $1, {{template "event" .}}, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
 			{{- if not .Integer}}, antes_estado, {{.ImageOf "v"}}{{end}}
 		from {{template "changed" .}} where $3 order by chave
 		on conflict (execucao_id, pedido_id) do update
@@ -148,7 +151,7 @@ updated than were meant to be, the images are not true. */ -}}
 	from visto v
 	left join lateral (
 		select d.pedido_id from reprocessamento_diff d
-		where $3 and d.execucao_id = $1 and d.pedido_id = v.pedido
+		where $3 and d.execucao_id = $1 and d.pedido_id = v.{{template "event" .}}
 			{{- if .Integer}} and (d.depois, d.depois_versao) = (v.v1, v.versao)
 			and (d.antes, d.antes_versao) is distinct from (d.depois, d.depois_versao)
 			{{- else}} and (d.depois_estado, d.depois_versao) = ({{.ImageOf "v"}}, v.versao)
