@@ -155,7 +155,7 @@ func TestProgress_Stage(t *testing.T) {
 	r.advance(2 * time.Second)
 	r.sees("1/3 50%")
 	r.open(screen.Progress, "aplicar-2026-10-14-v2")
-	r.sees("stage 1 of 3: reading the events", "49.9%", "would be written", "done")
+	r.sees("stage 1 of 3: reading the events", "49.9%", "computed", "done")
 	stage = replay.Writing
 	r.advance(2 * time.Second)
 	r.sees("stage 2 of 3: writing the state", "75.0%  3 of 4 parts", "rate —")

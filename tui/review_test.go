@@ -229,10 +229,10 @@ func TestReview_FilterByReasonAndRun(t *testing.T) {
 	r.sees("42 to decide")
 	r.press("w")
 	r.advance(time.Second)
-	r.sees("/process died", "7 waiting  7 process died")
+	r.sees("/process died", "7 to decide  7 process died")
 	r.press("w", "w")
 	r.advance(time.Second)
-	r.sees("/no receipt", "7 waiting  7 no receipt")
+	r.sees("/no receipt", "7 to decide  7 no receipt")
 	r.press("esc")
 	r.advance(time.Second)
 	r.sees("42 to decide")
@@ -249,10 +249,10 @@ func TestReview_FilterByReasonAndRun(t *testing.T) {
 	r.sees("/aplicar-2026-10-14-v2", "37 to decide")
 	r.press(":", `"reason resposta-503"`, "enter")
 	r.advance(time.Second)
-	r.sees("7 waiting  7 answer 503")
+	r.sees("7 to decide  7 answer 503")
 	r.press("/", `"105"`, "enter")
 	r.advance(time.Second)
-	r.sees("/answer 503 /aplicar-2026-10-14-v2 /105", "2 waiting  2 answer 503")
+	r.sees("/answer 503 /aplicar-2026-10-14-v2 /105", "2 to decide  2 answer 503")
 }
 
 func TestReview_FilterClearsMarks(t *testing.T) {

@@ -108,7 +108,8 @@ func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) er
 	}
 	first := decoded.Rows[0]
 	event, err := handler.AppendEvent(nil, replay.Event{
-		Position: cmp.Or(first.Position, 1), ID: string(first.ID), Type: string(first.Kind), OrderID: string(first.Order),
+		Position: cmp.Or(first.Position, 1), ID: string(first.ID), Type: string(first.Kind),
+		OrderID: string(first.Order),
 		Version: cmp.Or(first.Version, 1), OccurredAt: time.UnixMicro(first.At.Micros), Payload: first.Payload,
 		Metadata: first.Metadata,
 	})
