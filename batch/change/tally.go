@@ -36,6 +36,7 @@ type Hour struct {
 const (
 	Whole = ""  // the effect itself: it was sent, and is not wanted
 	Any   = "*" // a content that is no object or is not stored, or members beyond [mostMembers]
+	New   = "+" // the effect itself: it is wanted, and the earlier code did not give it
 )
 
 // Member is a column of the state, or a member of an effect's content, in which results differ.
@@ -46,6 +47,18 @@ type Member struct {
 	// Recorded and Computed are its sums over these results, where both values are numbers.
 	Recorded, Computed string `json:",omitempty"`
 	Unit               string `json:",omitempty"`
+}
+
+// Path is the name of a member in texts and commands: "total" for a column, "mail.text" for a member of an effect's
+// content, and "mail" for the effect as a whole.
+func (m Member) Path() string {
+	switch {
+	case m.Kind == "":
+		return m.Name
+	case m.Name == Whole || m.Name == Any || m.Name == New:
+		return m.Kind
+	}
+	return m.Kind + "." + m.Name
 }
 
 // Example is one difference.

@@ -82,13 +82,7 @@ func counted(counts []count) (said []message.Message) {
 
 // Message describes the differences in a member, with its sums.
 func (m Member) Message() message.Message {
-	name := m.Name
-	switch {
-	case m.Kind != "" && (name == Whole || name == Any):
-		name = m.Kind
-	case m.Kind != "":
-		name = m.Kind + "." + name
-	}
+	name := m.Path()
 	if m.Recorded == "" {
 		return message.MemberDiffers(name, m.Count)
 	}
