@@ -91,21 +91,42 @@ func standing(c change.Change) any {
 }
 
 func newChangeAccept(a *app) *cobra.Command {
-	c := newChangeDecision(a, (*store.Store).AcceptChange)
+	var members []string
+	c := newChangeDecision(a, func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
+		line, say := newStatusLine(), a.printer()
+		defer line.done()
+		return st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
+			line.show(say.F(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, say.Int(keys)))
+		}})
+	})
 	c.Use, c.Short = "accept [HANDLER]", "Record that a change is meant from now on; earlier results stay"
-	c.Long = "Checks then accept the earlier results where they differ in the members that the finding names, and " +
-		"later replays neither rewrite nor correct them, unless they are queued with --rewrite-accepted. Missing " +
-		"effects and states still count. The note goes into the chain of decisions, with your database role."
-	c.Example = "  reprise change accept --note \"new wording of the message\""
+	c.Long = "In the members that the deploy changed, each row keeps the values that it has now, and earlier messages " +
+		"keep those that they told. A fold goes on from its row, and later events are compared in full. Earlier events " +
+		"want no effect of a new kind. Replays keep all this, unless they are queued with --rewrite-accepted. It " +
+		"refuses a member that had an open fault before the deploy. The note goes into the chain of decisions, with " +
+		"your database role."
+	c.Example = "  reprise change accept --note \"new wording of the message\"\n" +
+		"  reprise change accept --member mail.text --note \"only the wording is meant\""
+	c.Flags().StringArrayVar(&members, "member", nil,
+		"accept only this `member`, as \"reprise change show\" names it; may be repeated")
 	return c
 }
 
 func newChangeAcknowledge(a *app) *cobra.Command {
-	c := newChangeDecision(a, (*store.Store).AcknowledgeChange)
+	var trusts bool
+	c := newChangeDecision(a, func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
+		if trusts {
+			return st.TrustChange(ctx, seen, note)
+		}
+		return st.AcknowledgeChange(ctx, seen, note)
+	})
 	c.Use, c.Short = "acknowledge [HANDLER]", "Close the finding of a change without a repair, with a note"
 	c.Long = "Unlike \"reprise change accept\" this protects nothing: a later replay over those days still repairs " +
-		"the differences. Use it for effects that need not be sent any more, or for a handler that is gone."
-	c.Example = "  reprise change acknowledge --note \"no welcome mail for old orders\""
+		"the differences. Use it for effects that need not be sent any more, or for a handler that is gone. Code that " +
+		"is in doubt stays so, and its scheduled applies wait, until you add --trust."
+	c.Example = "  reprise change acknowledge --note \"known, the fix comes tomorrow\""
+	c.Flags().BoolVar(&trusts, "trust", false,
+		"also end the doubt about the code, so that scheduled applies go ahead and repair their days")
 	return c
 }
 
@@ -172,6 +193,14 @@ func (a *app) change(ctx context.Context, args []string) (change.Change, error) 
 
 func (d dashboardData) AcceptChange(ctx context.Context, seen change.Change, note string) error {
 	return d.app.noted(ctx, func() error { return d.Store.AcceptChange(ctx, seen, note) })
+}
+
+func (d dashboardData) AcceptMembers(ctx context.Context, seen change.Change, members []string, note string) error {
+	return d.app.noted(ctx, func() error { return d.Accept(ctx, seen, store.Acceptance{Members: members, Note: note}) })
+}
+
+func (d dashboardData) TrustChange(ctx context.Context, seen change.Change, note string) error {
+	return d.app.noted(ctx, func() error { return d.Store.TrustChange(ctx, seen, note) })
 }
 
 func (d dashboardData) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {

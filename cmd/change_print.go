@@ -45,6 +45,12 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 	}
 	if c.NeedsPerson() {
 		out.waysOut(c, a.config.Rules())
+	} else if c.Doubted && c.State != change.Comparing && c.ReplacedAt == nil {
+		out.fact(text.Text{"in doubt", "em dúvida"}, asIs, c.Doubt())
+		out.way(text.Text{
+			"Scheduled applies wait until you deploy a fix, or trust the code:",
+			"As aplicações agendadas esperam até você implantar uma correção, ou confiar no código:",
+		}, out.decision("acknowledge", c, "--trust"))
 	}
 	return nil
 }
@@ -91,25 +97,38 @@ func (s sheet) timeline(when change.Timeline) {
 	}
 }
 
+// way prints one way out, with its command if it has one.
+func (s sheet) way(when text.Text, command string) {
+	s.line(text.Text{"%s", "%s"}, when)
+	if command != "" {
+		fmt.Fprintln(s.w, "  $", text.CleanLine(command))
+	}
+}
+
+// decision returns the command of a decision about a change.
+func (s sheet) decision(verb string, c change.Change, flags ...string) string {
+	words := append([]string{"reprise change", verb, status.ShellWord(c.Handler)}, flags...)
+	return strings.Join(append(words, "--note", s.S(text.Text{"TEXT", "TEXTO"})), " ")
+}
+
 // waysOut prints how a finding ends. It does not say which side is right.
 func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
-	way := func(when text.Text, command string) {
-		s.line(text.Text{"%s", "%s"}, when)
-		if command != "" {
-			fmt.Fprintln(s.w, "  $", text.CleanLine(command))
-		}
-	}
-	handler := status.ShellWord(c.Handler)
+	way := s.way
 	if c.State == change.Broken {
 		way(text.Text{"Deploy a fix. No check runs until then.", "Implante uma correção. Até lá nenhuma verificação roda."}, "")
 		return
 	}
 	if c.Doubted {
-		s.fact(text.Text{"in doubt", "em dúvida"}, asIs, message.Unbacked())
+		s.fact(text.Text{"in doubt", "em dúvida"}, asIs, c.Doubt())
 	}
-	way(text.Text{
-		"If the new code is wrong, deploy a fix.", "Se o código novo está errado, implante uma correção.",
-	}, "")
+	if c.DataChanged {
+		way(text.Text{
+			"Put the data back, or have the handler take it from the event or by the event's time.",
+			"Restaure os dados, ou faça o manipulador tirá-los do evento ou pela hora do evento.",
+		}, "")
+	} else {
+		way(text.Text{"If the new code is wrong, deploy a fix.", "Se o código novo está errado, implante uma correção."}, "")
+	}
 	if c.Simulation != "" && c.Differences.Repairable(rules) {
 		approve := "reprise replay approve " + c.Simulation
 		if c.Doubted {
@@ -123,9 +142,35 @@ func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
 		}, "")
 	}
 	if c.Acceptable() {
-		way(text.Text{"If the change is meant from now on:", "Se a mudança vale daqui em diante:"},
-			"reprise change accept "+handler+" --note "+s.S(text.Text{"TEXT", "TEXTO"}))
+		s.waysToAccept(c)
 	}
-	way(text.Text{"To close the finding and do nothing else:", "Para só fechar o achado:"},
-		"reprise change acknowledge "+handler+" --note "+s.S(text.Text{"TEXT", "TEXTO"}))
+	closing := text.Text{"To close the finding and do nothing else:", "Para só fechar o achado:"}
+	if c.Doubted {
+		closing = text.Text{
+			"To close the finding while scheduled applies go on waiting (--trust lets them go):",
+			"Para fechar o achado, com as aplicações agendadas ainda à espera (--trust as libera):",
+		}
+	}
+	way(closing, s.decision("acknowledge", c))
+}
+
+// waysToAccept prints the acceptance of what the deploy changed, and that of the members of which this is not known.
+func (s sheet) waysToAccept(c change.Change) {
+	var unproven, flags []string
+	for _, m := range c.Differences.Members {
+		if m.Unproven {
+			unproven = append(unproven, m.Path())
+			flags = append(flags, "--member", status.ShellWord(m.Path()))
+		}
+	}
+	if len(unproven) < len(c.Differences.Members) {
+		s.way(text.Text{"If the change is meant from now on:", "Se a mudança vale daqui em diante:"}, s.decision("accept", c))
+	}
+	if len(unproven) > 0 {
+		s.line(text.Text{
+			"Only the newest events differ in %s, which may be a fault or an edit. If the deploy changed that too:",
+			"Só os eventos mais novos diferem em %s, o que pode ser uma falha ou edição. Se a implantação mudou isso também:",
+		}, strings.Join(unproven, ", "))
+		fmt.Fprintln(s.w, "  $", text.CleanLine(s.decision("accept", c, flags...)))
+	}
 }

@@ -5,19 +5,23 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
 func newReplayAcknowledge(a *app) *cobra.Command {
 	var note string
+	var keepsRows bool
 	c := &cobra.Command{
 		Use: "acknowledge ID", Short: "Close the finding of a scheduled check without a repair, with a note",
 		Long: "A simulation that a schedule queued is a check. Its finding needs a person until it is repaired " +
 			"(reprise replay approve ID) or acknowledged. The note goes into the chain of decisions, with your " +
-			"database role and the numbers. The finding opens again if events that were lag turn out to have faults.",
+			"database role and the numbers. The finding opens again if events that were lag turn out to have faults. " +
+			"A later repair still rewrites the rows of the finding, unless you add --keep-rows.",
 		Example: "  reprise replay acknowledge nightly-2026-10-14 --note \"test orders\"", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx := cmd.Context()
@@ -25,10 +29,24 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if c, err := st.Change(ctx, args[0]); err == nil && c.Simulation == args[0] {
+			c, err := st.Change(ctx, args[0])
+			isOfChange := err == nil && c.Simulation == args[0]
+			var kept change.Override
+			switch {
+			case isOfChange && keepsRows:
+				return usageError{bilingual.New(
+					"--keep-rows is for a check; for a change use \"reprise change accept\" or \"reprise override add\"",
+					"--keep-rows é para uma verificação; para uma mudança use \"reprise change accept\" ou \"reprise override add\"")}
+			case isOfChange:
 				return a.decideChange(cmd, c, note, (*store.Store).AcknowledgeChange)
+			case keepsRows:
+				kept, err = a.notedOverride(ctx, func() (change.Override, error) {
+					return st.AcknowledgeKeepingRows(ctx, args[0], note, nil)
+				})
+			default:
+				err = a.noted(ctx, func() error { return st.Acknowledge(ctx, args[0], note, nil) })
 			}
-			if err := a.noted(ctx, func() error { return st.Acknowledge(ctx, args[0], note, nil) }); err != nil {
+			if err != nil {
 				return err
 			}
 			r, err := st.Replay(ctx, args[0])
@@ -38,11 +56,21 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), r.Verdict)
 			}
-			a.sheet(cmd).verdict(r.Verdict, r.Rules)
+			out := a.sheet(cmd)
+			out.verdict(r.Verdict, r.Rules)
+			if keepsRows {
+				out.override(kept)
+			} else if r.Verdict.Left.Wrong > 0 {
+				out.under(text.Text{
+					"a later repair still rewrites these rows; to keep one: reprise override add KEY --note TEXT",
+					"um reparo posterior ainda regrava estas linhas; para manter uma: reprise override add CHAVE --note TEXTO",
+				})
+			}
 			return nil
 		},
 	}
 	c.Flags().StringVar(&note, "note", "", "`text` that says why it needs no repair; required")
+	c.Flags().BoolVar(&keepsRows, "keep-rows", false, "the rows with a wrong state are right as they are: override them")
 	return c
 }
 
@@ -77,6 +105,12 @@ func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule) {
 		s.under(asIs, message.CodeInDoubt(v.Doubted))
 	} else if v.Left.Repairable(rules) {
 		s.under(text.Text{"to repair: reprise replay approve %s", "para reparar: reprise replay approve %s"}, v.Replay)
+	}
+	if v.Left.Wrong > 0 {
+		s.under(text.Text{
+			"if the rows are right as they are: reprise replay acknowledge %s --keep-rows --note TEXT",
+			"se as linhas estão certas assim: reprise replay acknowledge %s --keep-rows --note TEXTO",
+		}, v.Replay)
 	}
 	s.under(text.Text{
 		"to close it without one: reprise replay acknowledge %s --note TEXT", "para fechar sem reparo: reprise replay acknowledge %s --note TEXTO",

@@ -2,6 +2,8 @@ package cmd
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -71,7 +73,9 @@ func newVerify(a *app) *cobra.Command {
 			}
 			line, out := newStatusLine(), a.sheet(cmd)
 			began := time.Now()
-			v := verify.Verifier{Pool: a.pool, Reader: store.Reader, Ledger: effects, Rules: a.config.Rules()}
+			v := verify.Verifier{
+				Pool: a.pool, Reader: store.Reader, Ledger: effects, Rules: a.config.Rules(), Lag: a.config.LagOf(h.Name()),
+			}
 			report, err := v.Run(cmd.Context(), h, scope, head,
 				func(n int64) {
 					line.show(out.say(text.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
@@ -134,7 +138,8 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 	for _, key := range r.Incomplete {
 		out.fact(text.Text{}, text.Text{"%s: %s", "%s: %s"}, key.OrderID, key.Reason)
 	}
-	for kind, e := range r.Effects {
+	for _, kind := range slices.Sorted(maps.Keys(r.Effects)) {
+		e := r.Effects[kind]
 		refused := ""
 		if e.Refused > 0 {
 			refused = out.say(text.Text{" + %s refused", " + %s {recusado|recusados}"}, e.Refused)

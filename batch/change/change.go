@@ -44,6 +44,10 @@ type Change struct {
 	Comparison           // with what is left of the differences
 	Found          Tally // when the finding opened
 
+	// DataChanged: the code is that of the version before, and gives other results for the same events than it did.
+	DataChanged bool `json:",omitempty"`
+	// Trusted: a person has said that the code is right, without repairing or accepting anything.
+	Trusted bool `json:",omitempty"`
 	// Doubted: no settled version agrees with it, or that is not known yet. A repair would spread a new bug.
 	Doubted    bool
 	Simulation string     `json:",omitempty"` // of the range that differs; approving it repairs the past
@@ -66,7 +70,7 @@ func (c Change) NeedsPerson() bool {
 
 // Acceptable reports whether the change can be accepted from now on.
 func (c Change) Acceptable() bool {
-	return c.State == Open && c.AcceptedUpTo == nil && c.Differences.Acceptable() > 0
+	return c.State == Open && c.Differences.Acceptable() > 0
 }
 
 // Comparison is the result of comparing a version of the code with the past.
@@ -87,7 +91,9 @@ type Omitted struct {
 	Suppressed  int64 `json:",omitempty"` // effects of kinds that are not sent
 	Unexplained int64 `json:",omitempty"` // rows with a version that no archived event has
 	Stateless   int64 `json:",omitempty"` // rows with the version of an event that gives no state
-	Accepted    int64 `json:",omitempty"` // results that differ as an accepted change allows
+	Accepted    int64 `json:",omitempty"` // results that keep their accepted values
+	Overridden  int64 `json:",omitempty"` // rows that keep the values of an override
+	Earlier     int64 `json:",omitempty"` // differences that the deploy did not cause, which are the checks' to find
 }
 
 // Add adds the counts of another comparison.
@@ -100,14 +106,18 @@ func (o *Omitted) Add(more Omitted) {
 	o.Unexplained += more.Unexplained
 	o.Stateless += more.Stateless
 	o.Accepted += more.Accepted
+	o.Overridden += more.Overridden
+	o.Earlier += more.Earlier
 }
 
 // Version is an earlier version of the code, and how the compared one relates to it.
 type Version struct {
 	Number  int64
 	SeenAt  time.Time
-	Settled bool // see [State.Settled]
+	Settled bool // it was left in use, and is not in doubt
 	Stance  Stance
+	// Chosen: a person has decided for it against the versions before, by approving its repair or by accepting it.
+	Chosen bool `json:",omitempty"`
 }
 
 // Stance says whether two versions give the same results for the events that both have seen.
@@ -120,9 +130,26 @@ const (
 	Unknown     Stance = "unknown" // they have no event in common
 )
 
-// Backed reports whether a settled version agrees with the compared one.
+// Backed reports whether a settled version agrees with the compared one, and no later decision has overruled that.
 func (c Comparison) Backed() bool {
-	return slices.ContainsFunc(c.Versions, func(v Version) bool { return v.Settled && v.Stance == Agrees })
+	return slices.ContainsFunc(c.Versions[c.lastOverruling()+1:], Version.backs)
+}
+
+// Overruled reports whether the compared code agrees only with versions that a person has decided against.
+func (c Comparison) Overruled() bool {
+	return !c.Backed() && slices.ContainsFunc(c.Versions, Version.backs)
+}
+
+func (v Version) backs() bool { return v.Settled && v.Stance == Agrees }
+
+// lastOverruling returns the index of the last chosen version that contradicts the compared one, or -1.
+func (c Comparison) lastOverruling() int {
+	for i, v := range slices.Backward(c.Versions) {
+		if v.Chosen && v.Stance == Contradicts {
+			return i
+		}
+	}
+	return -1
 }
 
 // Prove keeps a comparison without differences from passing for agreement when the code is known to give other results
@@ -130,6 +157,6 @@ func (c Comparison) Backed() bool {
 func (c *Comparison) Prove() {
 	contradicts := slices.ContainsFunc(c.Versions, func(v Version) bool { return v.Stance == Contradicts })
 	if o := c.Omitted; contradicts && !c.Backed() && c.Differences.Count() == 0 {
-		c.Differences.Unproven = o.Unreadable + o.Unknown + o.Unexplained + o.Stateless + o.Accepted
+		c.Differences.Unproven = o.Unreadable + o.Unknown + o.Unexplained + o.Stateless + o.Accepted + o.Overridden
 	}
 }

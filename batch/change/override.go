@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"strconv"
 	"time"
+
+	"reprise.dev/reprise/batch/message"
 )
 
 // Override is a person's decision that some rows are right as they are, whatever the handler gives for them.
@@ -44,4 +46,12 @@ type OverrideRequest struct {
 	Keys    []string
 	Members []string // none: those in which each row differs from the expected one
 	Note    string
+}
+
+// Message describes the values.
+func (r OverriddenRow) Message() message.Message {
+	if string(r.Values) == "null" {
+		return message.KeptWithoutRow(r.Key, r.Version)
+	}
+	return message.KeptValues(r.Key, r.Version, string(r.Values))
 }

@@ -20,6 +20,8 @@ type Tally struct {
 	Failures   int64 `json:",omitempty"` // events that the handler cannot process
 	Unproven   int64 `json:",omitempty"` // see [Comparison.Prove]
 
+	Unexplained int64 `json:",omitempty"` // rows with a version that no archived event has, and none will have
+
 	First, Last *time.Time `json:",omitempty"` // when the affected events occurred
 	Hours       []Hour     `json:",omitempty"` // those that have differences, the earliest first
 	Members     []Member   `json:",omitempty"`
@@ -47,6 +49,9 @@ type Member struct {
 	// Recorded and Computed are its sums over these results, where both values are numbers.
 	Recorded, Computed string `json:",omitempty"`
 	Unit               string `json:",omitempty"`
+	// Unproven: it differs only in events of which the earlier code left no digest, and the deploy did not change it in
+	// any other. So it is accepted only if a person names it.
+	Unproven bool `json:",omitempty"`
 }
 
 // Path is the name of a member in texts and commands: "total" for a column, "mail.text" for a member of an effect's
@@ -75,11 +80,69 @@ const (
 	mostExamples = 3
 )
 
-// Count is the number of results that differ.
-func (t Tally) Count() int64 { return t.Acceptable() + t.Missing + t.Absent + t.Failures + t.Unproven }
+// Of returns the count of a fault.
+func (t *Tally) Of(fault replay.Fault) *int64 {
+	switch fault {
+	case replay.FaultMissing:
+		return &t.Missing
+	case replay.FaultOtherValue:
+		return &t.OtherValue
+	case replay.FaultUnwanted:
+		return &t.Unwanted
+	case replay.FaultWrong:
+		return &t.Wrong
+	case replay.FaultAbsent:
+		return &t.Absent
+	case replay.FaultUnexplained:
+		return &t.Unexplained
+	case replay.FaultFailure:
+		return &t.Failures
+	}
+	panic("a tally has no count of the fault " + fault)
+}
 
-// Acceptable is the number of differences that accepting the change ends.
-func (t Tally) Acceptable() int64 { return t.Wrong + t.OtherValue + t.Unwanted }
+// Count is the number of results that differ.
+func (t Tally) Count() int64 {
+	n := t.Unproven
+	for _, fault := range replay.Faults() {
+		n += *t.Of(fault)
+	}
+	return n
+}
+
+// Acceptable is the number of differences that accepting all members of the change ends.
+func (t Tally) Acceptable() int64 {
+	n := t.Wrong + t.OtherValue + t.Unwanted
+	for _, m := range t.Members {
+		if m.Name == New {
+			n += m.Count
+		}
+	}
+	return n
+}
+
+// Without returns what is left once some members are accepted. While others remain, one result may differ in both, so
+// the counts of values stay until the next comparison.
+func (t Tally) Without(accepted []Member) Tally {
+	t.Examples = nil
+	t.Members = slices.DeleteFunc(slices.Clone(t.Members), func(m Member) bool { return slices.Contains(accepted, m) })
+	for _, m := range accepted {
+		if m.Name == New {
+			t.Missing -= m.Count
+		}
+	}
+	remains := func(is func(Member) bool) bool { return slices.ContainsFunc(t.Members, is) }
+	if !remains(func(m Member) bool { return m.Kind == "" }) {
+		t.Wrong = 0
+	}
+	if !remains(func(m Member) bool { return m.Kind != "" && m.Name == Whole }) {
+		t.Unwanted = 0
+	}
+	if !remains(func(m Member) bool { return m.Kind != "" && m.Name != Whole && m.Name != New }) {
+		t.OtherValue = 0
+	}
+	return t
+}
 
 // Repairable reports whether an apply with these rules would mend any of the differences.
 func (t Tally) Repairable(rules map[string]replay.Rule) bool {
@@ -130,7 +193,7 @@ func (t *Tally) Sum(m Member) {
 		sum := &t.Members[at]
 		sum.Count += m.Count
 		sum.Recorded, sum.Computed = plus(sum.Recorded, m.Recorded), plus(sum.Computed, m.Computed)
-	case len(t.Members) < mostMembers || m.Name == Any || m.Name == Whole:
+	case len(t.Members) < mostMembers || m.Name == Any || m.Name == Whole || m.Name == New:
 		t.Members = slices.Insert(t.Members, at, m)
 	default:
 		t.Sum(Member{Kind: m.Kind, Name: Any, Count: m.Count})
@@ -154,12 +217,9 @@ func places(number string) int {
 
 // Add adds another tally.
 func (t *Tally) Add(more Tally) {
-	t.Wrong += more.Wrong
-	t.OtherValue += more.OtherValue
-	t.Unwanted += more.Unwanted
-	t.Missing += more.Missing
-	t.Absent += more.Absent
-	t.Failures += more.Failures
+	for _, fault := range replay.Faults() {
+		*t.Of(fault) += *more.Of(fault)
+	}
 	t.Unproven += more.Unproven
 	if more.First != nil && more.Last != nil {
 		t.span(*more.First, *more.Last)

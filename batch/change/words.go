@@ -1,6 +1,7 @@
 package change
 
 import (
+	"slices"
 	"strings"
 
 	"reprise.dev/reprise/batch/message"
@@ -15,6 +16,10 @@ func (c Change) Headline() message.Message {
 		return message.CodeComparing(c.Handler, c.DaysDone, c.Days)
 	case c.Since == nil:
 		return message.CodeFirst(c.Handler)
+	case c.DataChanged && (c.State == Open || c.State == Acknowledged):
+		return message.DataDiffers(c.Handler, c.Differences.Count())
+	case c.DataChanged:
+		return message.DataDiffered(c.Handler, c.Found.Count())
 	case c.State == Harmless:
 		return message.CodeHarmless(c.Handler)
 	case c.Differences.Unproven > 0:
@@ -33,10 +38,24 @@ func (c Change) Details() (said []message.Message) {
 	if d := c.Differences; d.First != nil && d.Last != nil {
 		said = append(said, message.Affected(*d.First, *d.Last))
 	}
-	if c.Doubted && c.State == Open {
-		said = append(said, message.Unbacked())
+	if c.Doubted && c.State != Comparing {
+		said = append(said, c.Doubt())
 	}
 	return said
+}
+
+// Doubt says why the code is in doubt.
+func (c Change) Doubt() message.Message {
+	agrees := func(v Version) bool { return v.Stance == Agrees }
+	switch {
+	case c.DataChanged:
+		return message.ReadsChangingData()
+	case c.Overruled():
+		return message.Overruled()
+	case slices.ContainsFunc(c.Versions, agrees):
+		return message.OnlyDoubtedAgree()
+	}
+	return message.Unbacked()
 }
 
 // Counts describes each kind of difference.
@@ -47,6 +66,7 @@ func (t Tally) Counts() []message.Message {
 		{t.Unwanted, message.EffectsUnwanted},
 		{t.Missing, message.EffectsMissing},
 		{t.Absent, message.StatesBehind},
+		{t.Unexplained, message.StatesUnexplained},
 		{t.Failures, message.Poison},
 		{t.Unproven, message.ResultsUnproven},
 	})
@@ -63,6 +83,8 @@ func (o Omitted) Counts() []message.Message {
 		{o.Unexplained, message.StatesUnexplained},
 		{o.Stateless, message.OmittedStateless},
 		{o.Accepted, message.OmittedAccepted},
+		{o.Overridden, message.OmittedOverridden},
+		{o.Earlier, message.OmittedEarlier},
 	})
 }
 
@@ -83,6 +105,9 @@ func counted(counts []count) (said []message.Message) {
 // Message describes the differences in a member, with its sums.
 func (m Member) Message() message.Message {
 	name := m.Path()
+	if m.Name == New {
+		return message.KindIsNew(name, m.Count)
+	}
 	if m.Recorded == "" {
 		return message.MemberDiffers(name, m.Count)
 	}

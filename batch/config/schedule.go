@@ -32,6 +32,13 @@ func (c *Config) OpenSchedules(st *store.Store) []store.Schedule {
 			schedules[i].Watches = c.watches(s)
 			schedules[i].Task = st.CheckEach(c.checksOf(s),
 				func(slot time.Time) []replay.Request { return c.forEach(s, c.request(s, slot)) })
+			schedules[i].CheckDay = st.CheckDay(c.checksOf(s), func(day schedule.Day) []replay.Request {
+				q := c.requestFor(s, day, time.Now())
+				if names := c.checked(s); len(names) == 1 {
+					q.Handler = names[0]
+				}
+				return c.forEach(s, q)
+			})
 		}
 	}
 	return schedules

@@ -54,6 +54,17 @@ func (c *Config) watches(s Schedule) (list []store.Watch) {
 	return list
 }
 
+// LagOf returns for how long the first schedule that checks a handler takes an unprocessed event for lag; 0 for the
+// default.
+func (c *Config) LagOf(handler string) time.Duration {
+	for _, s := range c.Schedules {
+		if slices.Contains(c.checked(s), handler) {
+			return s.TolerateLag
+		}
+	}
+	return 0
+}
+
 // Codes returns a digest of the code of each handler that a schedule checks.
 func (c *Config) Codes() map[string]string {
 	codes := map[string]string{}

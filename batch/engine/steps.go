@@ -105,11 +105,6 @@ func record(ctx context.Context, tx pgx.Tx, recorders []recorder, w worked) erro
 }
 
 func keepStates(ctx context.Context, tx pgx.Tx, w worked) error {
-	if t := w.run.Table; t != nil && !t.Folds() { // a fold has no states yet
-		if err := w.run.Accepted.KeepStates(ctx, tx, t, w.chunk); err != nil {
-			return err
-		}
-	}
 	return write.Keep(ctx, tx, &w.run.Target, w.claim.partition, w.chunk)
 }
 

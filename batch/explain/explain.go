@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -27,6 +28,8 @@ type Order struct {
 	Events  []Event           `json:"events"`  // the newest hundred, oldest first
 	Earlier int64             `json:"earlier"` // number of earlier events
 	Runs    []Run             `json:"runs"`    // replays with any of these events: the newest fifty, oldest first
+
+	Overrides []change.Override `json:"overrides,omitempty"` // oldest first, each with this order's values alone
 }
 
 // State is an order's row in a handler's table.
@@ -145,7 +148,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, from Reader, order string) (O
 			return err
 		}
 		for _, look := range []func(context.Context) error{
-			r.order, r.events, r.runs, r.states, r.failures, r.effects, r.divergences, r.log,
+			r.order, r.events, r.runs, r.states, r.failures, r.effects, r.divergences, r.log, r.decisions,
 		} {
 			if err := look(ctx); err != nil {
 				return fmt.Errorf("explain %s: %w", order, err)
@@ -160,7 +163,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, from Reader, order string) (O
 		return r.Order, message.Refuse(message.OrderUnknown(order), replay.ErrNotFound)
 	}
 	r.outcomes()
-	r.Why = r.why()
+	r.Why = append(r.why(), r.decided...)
 	return r.Order, nil
 }
 
@@ -173,4 +176,5 @@ type reader struct {
 	corrections map[string]string   // result of [replay.Corrections]
 	failed      map[int64][]Outcome // by position
 	deleted     []message.Message   // rows that events deleted
+	decided     []message.Message   // what people decided about its rows
 }

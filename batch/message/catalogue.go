@@ -35,7 +35,7 @@ var all = func() catalogue {
 	for _, topic := range []catalogue{
 		stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
-		effects, needs, silences, seeds, explains, verdicts, changes,
+		effects, needs, silences, seeds, explains, verdicts, changes, decisions,
 	} {
 		maps.Copy(whole, topic)
 	}

@@ -72,6 +72,9 @@ var vocabulary = map[Word]Words{
 	"parar":            {"stop sending", "parar o envio"},
 	"suspender-parada": {"lift the stop", "suspender a parada"},
 	"esquecer":         {"forget a live consumer", "esquecer um consumidor ao vivo"},
+	"fixar":            {"override rows", "fixar linhas"},
+	"pedir-fixar":      {"ask to override rows", "pedir para fixar linhas"},
+	"soltar":           {"lift an override", "suspender uma exceção"},
 
 	// Withdrawals, and their reasons.
 	"retirada":          {"withdrawn", "retirado"},

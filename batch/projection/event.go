@@ -26,6 +26,9 @@ type Event struct {
 
 	// Overtaken: its key's state has a newer version. It is found out only where a rule depends on it.
 	Overtaken bool
+
+	decided *decided // nil unless a decision touches its results
+	inputs  uint64   // see [Event.Inputs]
 }
 
 // fate is the result for an event's state.
@@ -46,3 +49,7 @@ func (p *Event) Leads() bool { return p.Fate != Passed && p.Fate != Poison && p.
 
 // Purged reports whether the event has no result because of a purge: of its payload, or of an earlier one in its fold.
 func (p *Event) Purged() bool { return p.Reason.OfPurge() }
+
+// Inputs is a digest of what the result of a fold depends on, apart from the code: the key's earlier events, its
+// snapshot and its overrides. It is 0 without a fold.
+func (p *Event) Inputs() uint64 { return p.inputs }

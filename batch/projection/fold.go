@@ -7,9 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -43,6 +45,25 @@ type Thread struct {
 
 	deleted    bool // the last state was deleted
 	incomplete bool // lost, because the archive lacks events
+
+	overrides []accepted.Override // of versions that it has not passed
+	decided   *decided            // what the overrides of its last version changed
+	inputs    uint64              // see [Event.Inputs]
+	newest    arrival             // its last event, in scope or not
+}
+
+// arrival says when an event reached the archive, and so whether a live consumer has had its turn.
+type arrival struct {
+	position int64
+	at       time.Time
+	history  bool
+}
+
+// Newest returns the last event of the key that was folded, without a result.
+func (t *Thread) Newest() Event {
+	return Event{
+		Position: t.newest.position, Order: t.Order, Version: t.version, At: t.newest.at, History: t.newest.history,
+	}
 }
 
 // NewThread starts before the first event of a key.
@@ -56,6 +77,7 @@ func NewThread(order string) *Thread {
 // Resume continues after an event's version, with the state at that version.
 func (t *Thread) Resume(version, integer int64, values string) {
 	t.read, t.version, t.integer, t.values, t.found = version, version, integer, values, true
+	t.inputs = mix(uint64(version)^uint64(integer), xxhash.Sum64String(values))
 }
 
 // nextSQL reads the next events of keys, in the order of their versions. $7: the keys; $8 and $9: the versions after
@@ -99,11 +121,18 @@ func NewFolder(h replay.Handler, t *state.Table, s replay.Scope, most int,
 	}
 }
 
+// Respect makes the Folder expect the values of these accepted changes only.
+func (f *Folder) Respect(changes accepted.Changes) *Folder {
+	f.events.Accepted = changes
+	return f
+}
+
 // step is the next event of a key.
 type step struct {
 	replay.Event
-	scoped bool
-	reason message.Message // why the handler cannot process it; or empty
+	scoped  bool
+	history bool
+	reason  message.Message // why the handler cannot process it; or empty
 }
 
 // Fold applies all events of the keys, and passes the results of those in scope to keep.
@@ -113,6 +142,9 @@ func (f *Folder) Fold(ctx context.Context, q db.Querier, threads []*Thread) erro
 	}
 	for group := range slices.Chunk(threads, foldedKeys) {
 		if err := f.open(ctx, q, group); err != nil {
+			return err
+		}
+		if err := f.readOverrides(ctx, q, group); err != nil {
 			return err
 		}
 		if err := f.checkTwins(ctx, q, group); err != nil {
@@ -214,7 +246,7 @@ func (f *Folder) next(ctx context.Context, q db.Querier, group []*Thread, most i
 		if err := rows.Scan(columns...); err != nil {
 			return nil, fmt.Errorf("events of keys: %w", err)
 		}
-		s := step{Event: f.events.event, scoped: scoped, reason: f.events.refuse(f.events.event)}
+		s := step{Event: f.events.event, scoped: scoped, history: f.events.history, reason: f.events.refuse(f.events.event)}
 		s.OccurredAt, s.Payload = f.events.at.Time, slices.Clone(jsonOf(f.events.payload))
 		steps[i-1] = append(steps[i-1], s)
 	}
@@ -241,7 +273,10 @@ func (f *Folder) walk(ctx context.Context, group []*Thread, steps [][]step) erro
 				f.take(s, Event{Fate: Poison, Reason: message.InSnapshot(t.opening), Unasked: true})
 				continue
 			}
-			t.version = s.Version
+			t.override(f.events.Table, s.Version-1) // of versions whose events this handler does not take
+			t.version, t.decided = s.Version, nil
+			t.inputs = mix(t.inputs, uint64(s.Position))
+			t.newest = arrival{s.Position, s.OccurredAt, s.history}
 			if !t.lost.IsZero() {
 				s.reason = t.lost
 			}
@@ -263,9 +298,10 @@ func (f *Folder) walk(ctx context.Context, group []*Thread, steps [][]step) erro
 			return err
 		}
 		for i, r := range results {
-			p := Event{Order: threads[i].Order}
+			p := Event{Order: threads[i].Order, inputs: threads[i].inputs}
 			p.set(r, f.events.Table, f.events.kinds)
 			threads[i].apply(seen[i], &p)
+			threads[i].override(f.events.Table, seen[i].Version)
 			if f.see != nil && threads[i].scoped && threads[i].known() {
 				f.see(threads[i].state(seen[i].Position))
 			}
@@ -294,7 +330,7 @@ func (t *Thread) known() bool { return (t.found || t.deleted) && t.lost.IsZero()
 func (t *Thread) state(position int64) Event {
 	return Event{
 		Position: position, Order: t.Order, Version: t.version, Value: t.integer, Values: t.values, Delete: t.deleted,
-		At: t.when,
+		At: t.when, decided: t.decided,
 	}
 }
 
@@ -313,6 +349,7 @@ func (t *Thread) fail(s step) {
 func (f *Folder) take(s step, p Event) {
 	if s.scoped {
 		p.Position, p.ID, p.Order, p.Version, p.At = s.Position, s.ID, s.OrderID, s.Version, s.OccurredAt
+		p.History = s.history
 		f.scoped = append(f.scoped, p)
 	}
 }

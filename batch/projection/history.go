@@ -105,6 +105,10 @@ func (f *Folder) suspects(ctx context.Context, q db.Querier, group []*Thread) (m
 		base := max(s.thread.opening, 0)
 		anchored := s.thread.found || f.events.Table.Numbering() == replay.Consecutive
 		switch {
+		case h.Purged && f.Live:
+			if resumed, ok := f.inherited(s); ok {
+				*s.thread = resumed
+			}
 		case h.Unarchived:
 			s.why = message.HistoryMissing(*h.Inherited)
 		case h.Stored != nil && h.Newest < *h.Stored && h.Next != nil: // else the row is merely ahead of the archive

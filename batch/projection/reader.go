@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -33,6 +34,8 @@ type Reader struct {
 	Table   *state.Table // nil: the handler has effects only
 	Types   []string
 	kinds   []string
+
+	Accepted accepted.Changes // those whose values are expected; by default all
 
 	// Scan targets for the columns of an archive row.
 	columns []any
@@ -162,10 +165,21 @@ func (p *Reader) readLabels(ctx context.Context, q db.Querier) error {
 	return p.Table.ReadLabels(ctx, q)
 }
 
-// finish projects the rest of a chunk, and fails the events of keys that share a row.
+// finish projects the rest of a chunk, and lays the decided values over its states.
 func (p *Reader) finish(ctx context.Context, q db.Querier, chunk []Event) error {
-	if err := p.project(ctx, chunk); err != nil || p.Table == nil || p.Table.Prefix() == "" {
+	if err := p.project(ctx, chunk); err != nil || p.Table == nil {
 		return err
+	}
+	if err := p.failTwins(ctx, q, chunk); err != nil || p.Table.Folds() {
+		return err
+	}
+	return p.expectStates(ctx, q, chunk)
+}
+
+// failTwins fails the events of keys that share a row.
+func (p *Reader) failTwins(ctx context.Context, q db.Querier, chunk []Event) error {
+	if p.Table.Prefix() == "" {
+		return nil
 	}
 	var keys []string
 	for i := range chunk {

@@ -30,7 +30,8 @@ const (
 			janela_de as from, janela_ate as to, eventos as events, restante as differences, omitido as omitted,
 			versoes as versions, achado as found, duvidosa as doubted, coalesce(execucao_id, '') as simulation,
 			coalesce(erro, '') as error, aberta_em as opened_at, aceito_ate as accepted_up_to,
-			coalesce(decidida_por, '') as decided_by, decidida_em as decided_at, coalesce(nota, '') as note
+			coalesce(decidida_por, '') as decided_by, decidida_em as decided_at, coalesce(nota, '') as note,
+			dados as data_changed, confiada as trusted
 		from mudanca`
 	currentChangesSQL = changesSQL + ` where substituida_em is null order by manipulador`
 	newestChangesSQL  = changesSQL + ` order by numero desc limit $1`

@@ -83,12 +83,14 @@ type Findings struct {
 	Failures   int64 // events that cannot be processed, or whose effects cannot be sent
 	Lag        int64 // events that the live consumer has not reached; in no other count
 
-	Unwanted    int64 `json:",omitempty"` // effects that were sent, that no event wants, and that nothing retracts
+	Unwanted    int64 `json:",omitempty"` // effects that were sent, that no event wants, and that are not retracted
 	Unexplained int64 `json:",omitempty"` // orders with a version that no archived event has
 	Ahead       int64 `json:",omitempty"` // such orders whose events may still be archived; in no other count
 
 	Usual      int64 `json:",omitempty"` // the day is empty, and comparable days have this many events
 	Unfinished bool  `json:",omitempty"` // the simulation failed or was cancelled
+
+	Vanished *VanishedType `json:",omitempty"`
 
 	// Amount is the sum of right minus stored measure, over wrong and absent orders, in the smallest unit. Absolute is
 	// the same sum without signs. Both may exceed 64 bits.
@@ -97,41 +99,53 @@ type Findings struct {
 }
 
 // Count is the number of faults.
-func (f Findings) Count() int64 {
-	return f.Missing + f.OtherValue + f.Wrong + f.Absent + f.Failures + f.Unwanted + f.Unexplained
+func (f Findings) Count() (n int64) {
+	for _, fault := range faults {
+		n += fault.count(f)
+	}
+	return n
 }
 
 // Repairable reports whether an apply with these rules would mend any of the faults.
 func (f Findings) Repairable(rules map[string]Rule) bool {
-	return !f.Unfinished && (f.Missing+f.Wrong+f.Absent > 0 || f.OtherValue > 0 && len(Corrections(rules)) > 0)
+	var corrects, retracts bool
+	for _, rule := range rules {
+		corrects = corrects || (rule.Correction != "" && f.OtherValue > 0)
+		retracts = retracts || (rule.Retraction != "" && f.Unwanted > 0)
+	}
+	return !f.Unfinished && (f.Missing+f.Wrong+f.Absent > 0 || corrects || retracts)
 }
 
 // Beyond reports whether f holds a fault that known does not.
 func (f Findings) Beyond(known Findings) bool {
-	return f.Missing > known.Missing || f.OtherValue > known.OtherValue || f.Wrong > known.Wrong ||
-		f.Absent > known.Absent || f.Failures > known.Failures || f.Usual > 0 && known.Usual == 0 ||
-		f.Unwanted > known.Unwanted || f.Unexplained > known.Unexplained ||
-		f.Unfinished && !known.Unfinished || f.Last != nil && known.Last != nil && f.Last.After(*known.Last)
+	for _, fault := range faults {
+		if fault.count(f) > fault.count(known) {
+			return true
+		}
+	}
+	newlyEmpty := f.Usual > 0 && known.Usual == 0
+	newlyVanished := f.Vanished != nil && known.Vanished == nil
+	newlyUnfinished := f.Unfinished && !known.Unfinished
+	reachesFurther := f.Last != nil && known.Last != nil && f.Last.After(*known.Last)
+	return newlyEmpty || newlyVanished || newlyUnfinished || reachesFurther
 }
 
 // Counts describes each kind of fault that was found.
 func (f Findings) Counts() (said []message.Message) {
-	say := func(n int64, of func(int64) message.Message) {
-		if n > 0 {
-			said = append(said, of(n))
-		}
-	}
 	if f.Unfinished {
 		said = append(said, message.NotChecked())
 	}
-	say(f.Usual, message.EmptyDay)
-	say(f.Missing, message.EffectsMissing)
-	say(f.OtherValue, message.EffectsDiffer)
-	say(f.Unwanted, message.EffectsUnwanted)
-	say(f.Wrong, message.StatesWrong)
-	say(f.Absent, message.StatesAbsent)
-	say(f.Unexplained, message.StatesUnexplained)
-	say(f.Failures, message.Poison)
+	if f.Usual > 0 {
+		said = append(said, message.EmptyDay(f.Usual))
+	}
+	if f.Vanished != nil {
+		said = append(said, f.Vanished.Message())
+	}
+	for _, fault := range faults {
+		if n := fault.count(f); n > 0 {
+			said = append(said, fault.say(n))
+		}
+	}
 	return said
 }
 
@@ -160,8 +174,8 @@ type Tolerance struct {
 	State      int64 `json:",omitempty"` // wrong and absent orders together
 	Amount     int64 `json:",omitempty"` // limits Findings.Absolute of the tolerated orders; 0: no limit
 	EmptyDay   bool  `json:",omitempty"`
-	// Lag is how long an unprocessed event counts as lag: from the check if the live consumer has a checkpoint (0: 12
-	// hours), else from the event (0: an hour).
+	// Lag is how long an unprocessed event counts as lag. 0 means 12 hours if the live consumer has a checkpoint, and
+	// else an hour.
 	Lag time.Duration `json:",omitempty"`
 }
 
@@ -170,9 +184,13 @@ func (t Tolerance) Allows(f Findings) bool {
 	if off, ok := new(big.Int).SetString(f.Absolute, 10); ok && t.Amount > 0 && off.Cmp(big.NewInt(t.Amount)) > 0 {
 		return false
 	}
-	return f.Missing <= t.Missing && f.OtherValue+f.Unwanted <= t.OtherValue &&
-		f.Wrong+f.Absent+f.Unexplained <= t.State && f.Failures <= t.Failures &&
-		(f.Usual == 0 || t.EmptyDay) && !f.Unfinished
+	left := [...]int64{ofMissing: t.Missing, ofValues: t.OtherValue, ofState: t.State, ofFailures: t.Failures}
+	for _, fault := range faults {
+		left[fault.allowance] -= fault.count(f)
+	}
+	lacksEvents := f.Usual > 0 || f.Vanished != nil
+	isReplaced := f.Vanished != nil && f.Vanished.Successor != ""
+	return slices.Min(left[:]) >= 0 && (!lacksEvents || t.EmptyDay) && !isReplaced && !f.Unfinished
 }
 
 // Lacks returns the reasons why a replay is partial, except those that its verdict judges.

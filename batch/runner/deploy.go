@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"os"
 	"slices"
 	"time"
 
@@ -29,7 +30,7 @@ func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedu
 	if err != nil {
 		return err
 	}
-	w := deploy.Watcher{Pool: pool, Store: st, Log: log, Loaded: now}
+	w := deploy.Watcher{Pool: pool, Store: st, Log: log, Loaded: now, Machine: machineName()}
 	for _, s := range schedules {
 		s.Watches = slices.DeleteFunc(slices.Clone(s.Watches),
 			func(h store.Watch) bool { return broken[h.Handler] == nil })
@@ -41,9 +42,17 @@ func NoteBroken(ctx context.Context, pool *pgxpool.Pool, st *store.Store, schedu
 // watchCode records this process's versions of the checked handlers. That comes before any slot, so that a scheduled
 // apply finds new code in doubt.
 func (r *Runner) watchCode(ctx context.Context, schedules []store.Schedule, now time.Time) error {
-	r.deploys = &deploy.Watcher{Pool: r.pool, Store: r.store, Rules: r.store.Rules(), Log: r.log, Loaded: now}
+	r.deploys = &deploy.Watcher{
+		Pool: r.pool, Store: r.store, Rules: r.store.Rules(), Log: r.log, Loaded: now, Machine: machineName(),
+	}
 	r.deploys.Watch(schedules)
 	return r.deploys.Notice(ctx, nil)
+}
+
+// machineName returns "" if the host has no name. Such hosts count as one.
+func machineName() string {
+	name, _ := os.Hostname()
+	return name
 }
 
 const atWorkSQL = `

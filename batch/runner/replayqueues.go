@@ -23,7 +23,8 @@ const heldColumn = `
 
 const activeSQL = `
 	select id, prioridade as priority, coalesce(espera, '') <> '' as waits, manipulador as handler,
-		significado as meaning, experimento as experiment,` + heldColumn + `
+		significado as meaning, experimento as experiment,
+		agenda is not null and planejado_em is null as scheduled,` + heldColumn + `
 	from reprocessamento r
 	where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())
 	order by prioridade, criado_em`
@@ -39,6 +40,7 @@ func (r *Runner) followQueues(ctx context.Context) error {
 		Priority   int
 		Waits      bool
 		Held       bool
+		Scheduled  bool // a slot has queued it, and it has not begun
 		Handler    string
 		Meaning    replay.Meaning
 		Experiment []byte
@@ -56,10 +58,16 @@ func (r *Runner) followQueues(ctx context.Context) error {
 			}
 			continue
 		}
+		one := replay.Replay{ID: a.ID, Handler: a.Handler, Meaning: a.Meaning, Experiment: a.Experiment}
+		if a.Scheduled && r.deploys.MissedDeploy(a.Handler) && len(r.store.Mismatch(one)) == 0 {
+			if err := r.store.WaitFor(ctx, a.ID, message.WaitsForDeploy(machineName(), a.Handler)); err != nil {
+				return err
+			}
+			continue
+		}
 		if urgent == 0 && !a.Waits {
 			urgent = a.Priority
 		}
-		one := replay.Replay{ID: a.ID, Handler: a.Handler, Meaning: a.Meaning, Experiment: a.Experiment}
 		if warning := r.store.UnknownMeaning(one); warning != nil {
 			if _, said := r.othersSaid.LoadOrStore(a.ID, true); !said {
 				r.log.Warn(warning.Error())

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
@@ -168,7 +167,8 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 	}
 	for i := range list {
 		t := &list[i]
-		if t.next.Differs && !t.next.Behind && w.allows(t.event, t.Kind, t.next.Told, t.truth) && !t.begun() {
+		expectation := w.chunk[t.event].Expectation(replay.StoredKind(r.Rules, t.Kind), t.Part)
+		if expectation.Stays && !t.next.Behind && !t.begun() && !t.correctedBy(r.Execution) {
 			t.next = replay.Correction{Of: t.next.Of, Told: t.next.Told}
 			continue // another apply may have been told to correct it
 		}
@@ -198,6 +198,9 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 		if next.Differs {
 			w.applyRule(&c)
 		}
+		if next.Differs && expectation.Held && c.outcome == undecided && !t.begun() {
+			c.bar(message.NewError(message.CorrectionHeld()))
+		}
 		begun := func(e ledger.Entry) bool { return e.State == ledger.Reserved && e.Key == c.effect.Key() }
 		if c.dropped != "" && slices.ContainsFunc(t.Later, begun) {
 			w.giveUp(c.effect.Key(), c.dropped)
@@ -212,20 +215,29 @@ func (t *sentEffect) begun() bool {
 	return slices.ContainsFunc(t.Later, func(e ledger.Entry) bool { return e.State != ledger.Done && e.MayHaveLeft })
 }
 
-// allows reports whether an accepted change lets an effect stay as it was told.
-func (w *work) allows(event int, kind string, told, truth json.RawMessage) bool {
-	p := &w.chunk[event]
-	return w.accepts.Before(p) &&
-		w.accepts.Allows(p, replay.StoredKind(w.Rules, kind), accepted.OfContents(told, truth))
+// correctedBy reports whether an execution has sent a correction of the effect, which it still has to count.
+func (t *sentEffect) correctedBy(execution string) bool {
+	return slices.ContainsFunc(t.Later, func(e ledger.Entry) bool { return e.WasSent() && e.Execution == execution })
 }
 
-// keepAccepted takes the effects for right that differ as an accepted change allows.
-func (w *work) keepAccepted() {
+// takeStayingForRight clears the differences of effects that are right as they were told. Most of them have the
+// expected content anyway, but of some the ledger has only a hash.
+func (w *work) takeStayingForRight() {
 	for i := range w.tasks {
 		t := &w.tasks[i]
-		if t.corrects == nil && t.status.Differs && t.outcome.settled() &&
-			w.allows(t.event, t.effect.Kind, t.status.Content, t.effect.Content) {
-			t.status.Differs = false
+		if t.corrects == nil && t.status.Differs && t.outcome.settled() {
+			kind := replay.StoredKind(w.Rules, t.effect.Kind)
+			t.status.Differs = !w.chunk[t.event].Expectation(kind, t.effect.Part).Stays
+		}
+	}
+}
+
+// barUntold bars the effects whose right numbers nobody knows: see [projection.Expectation].
+func barUntold(r *Run, chunk []projection.Event, tasks []task) {
+	for i := range tasks {
+		t := &tasks[i]
+		if chunk[t.event].Expectation(replay.StoredKind(r.Rules, t.effect.Kind), t.effect.Part).Untold {
+			t.bar(message.NewError(message.EffectHeld()))
 		}
 	}
 }

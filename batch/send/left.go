@@ -241,6 +241,7 @@ func (s *Sender) runOf(ctx context.Context, from origin) (*Run, error) {
 		return nil, err
 	}
 	r.Table, r.Events = table, projection.NewReader(r.Handler, table)
+	r.Events.Accepted = r.Accepted
 	return r, nil
 }
 

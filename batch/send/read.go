@@ -21,11 +21,7 @@ func (s *Sender) read(ctx context.Context, w *work) error {
 }
 
 // findOwed finds what the events still owe: their effects and corrections, each under the rule of its own kind.
-func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, context.Context, *work) error) (err error) {
-	w.accepts, err = w.Accepted.For(ctx, s.Pool, w.Table, w.chunk)
-	if err != nil {
-		return err
-	}
+func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, context.Context, *work) error) error {
 	for {
 		w.keepToLeft()
 		if err := look(s, ctx, w); err != nil {
@@ -42,7 +38,7 @@ func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, conte
 		compareWithLast(w.tasks, w.threads)
 		w.tasks, w.threads = inOrder(w.tasks, more), nil
 	}
-	w.keepAccepted()
+	w.takeStayingForRight()
 	for i := range w.tasks {
 		if t := &w.tasks[i]; t.corrects != nil && t.outcome == undecided {
 			w.applyRule(t) // also one that finishes an earlier attempt

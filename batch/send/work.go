@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -19,7 +18,6 @@ type work struct {
 	tasks   []task       // in archive order
 	threads []sentEffect // whose next correction is not determined yet
 	strays  []sentEffect // that no event wants, and that have no retraction
-	accepts accepted.Rule
 	blocked *Blocked
 	links   []link    // of an ordered handler
 	until   time.Time // no call starts later
@@ -128,11 +126,15 @@ func positionsOf(chunk []projection.Event) []int64 {
 
 // begin lists the effects that a chunk wants, and those that it does not want any more.
 func (s *Sender) begin(ctx context.Context, r *Run, chunk []projection.Event) (*work, error) {
-	if err := projection.UseStoredKinds(ctx, s.Ledger, r.Rules, chunk); err != nil {
+	record := projection.Record{
+		Ledger: s.Ledger, Handler: r.Handler.Name(), Table: r.Table, Rules: r.Rules, Accepted: r.Accepted,
+	}
+	if err := record.ExpectEffects(ctx, s.Pool, chunk); err != nil {
 		return nil, err
 	}
 	tasks := tasksOf(r.Execution, r.Rules, chunk)
 	barCorrections(r, tasks)
+	barUntold(r, chunk, tasks)
 	threads, doubts, err := s.unwanted(ctx, r, chunk)
 	return &work{Run: r, steps: stepsOf(r.Mode), chunk: chunk, tasks: inOrder(tasks, doubts), threads: threads}, err
 }

@@ -8,7 +8,10 @@ const historySQL = `
 			where e.pedido_id = u.chave and e.versao > greatest(c.{{.Version}}, u.base)) as next,
 		h.versao as inherited, h.estado as image,
 		h.versao is not null and not exists (
-			select from evento_arquivado e where e.pedido_id = u.chave and e.versao = h.versao offset 0) as unarchived
+			select from evento_arquivado e where e.pedido_id = u.chave and e.versao = h.versao offset 0) as unarchived,
+		h.versao is not null and exists (
+			select from evento_arquivado e
+			where e.pedido_id = u.chave and e.versao in (1, h.versao) and e.payload = expurgo_marca() offset 0) as purged
 	from unnest($1::text[], $2::bigint[]) u(chave, base)
 	left join lateral (
 		select * from {{.Name}} c where c.{{.Key}} = {{.Cast "u.chave"}} and c.{{.Version}} > u.base offset 0) c on true
@@ -20,14 +23,16 @@ const historySQL = `
 		where e.pedido_id = u.chave and e.versao > u.base and e.versao <= c.{{.Version}}) a
 {{- end}}
 
-{{- /* A row is kept whenever its own event is not archived, and once if the key's first event is not. */ -}}
+{{- /* A row is kept whenever its own event is not archived or is purged, and once if that holds for the key's first. */ -}}
 {{define "Inherit"}}
 	insert into estado_herdado (tabela, chave, versao, estado)
 	select {{.Regclass}}, u.chave, u.versao, u.estado::jsonb
 	from unnest($1::text[], $2::bigint[], $3::text[]) u(chave, versao, estado)
 	where u.versao > 0 and (
-		not exists (select from evento_arquivado e where e.pedido_id = u.chave and e.versao = u.versao offset 0)
-		or not exists (select from evento_arquivado e where e.pedido_id = u.chave and e.versao = 1 offset 0)
+		not exists (select from evento_arquivado e
+			where e.pedido_id = u.chave and e.versao = u.versao and e.payload <> expurgo_marca() offset 0)
+		or not exists (select from evento_arquivado e
+				where e.pedido_id = u.chave and e.versao = 1 and e.payload <> expurgo_marca() offset 0)
 			and not exists (select from estado_herdado h where h.tabela = {{.Regclass}} and h.chave = u.chave offset 0))
 	on conflict (tabela, chave) do update set versao = excluded.versao, estado = excluded.estado
 {{- end}}`
@@ -43,6 +48,7 @@ type History struct {
 	Inherited  *int64 // version of a row from which the live consumer continued
 	Image      []byte // its values
 	Unarchived bool   // its event is not archived
+	Purged     bool   // its event is purged, or the key's first one
 }
 
 // Numbering returns [replay.Table.Versions].

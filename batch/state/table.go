@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -101,6 +103,11 @@ func (t *Table) Tables() []string {
 		names = append(names, c.Name)
 	}
 	return names
+}
+
+// HasColumn reports whether the handler's state has a column or a list of child rows with this name.
+func (t *Table) HasColumn(name string) bool {
+	return slices.ContainsFunc(t.Columns, func(c column) bool { return c.Name == name })
 }
 
 // Folds reports whether the state is a fold over all events of a key.

@@ -50,6 +50,32 @@ func (t *Table) FromStored(object []byte) (integer int64, values string, err err
 	return t.encode(object, true)
 }
 
+// Overlay returns an encoded state with the values of an object that has the names of some columns. It ignores names
+// that the table does not have any more.
+func (t *Table) Overlay(integer int64, values string, object []byte) (int64, string, error) {
+	if t.Integer() && !gjson.GetBytes(object, t.Columns[0].path(true)).Exists() {
+		return integer, values, nil
+	}
+	if t.Integer() {
+		return t.FromStored(object)
+	}
+	texts := make([]string, len(t.Columns))
+	for i, own := range gjson.Parse(values).Array() {
+		c := &t.Columns[i]
+		texts[i] = own.Raw
+		decided := gjson.GetBytes(object, c.path(true))
+		if !decided.Exists() {
+			continue
+		}
+		text, err := c.encode(c.Name, decided, true)
+		if err != nil {
+			return 0, "", err
+		}
+		texts[i] = text
+	}
+	return 0, "[" + strings.Join(texts, ",") + "]", nil
+}
+
 // encode converts a handler's state, or with stored an object that has the names of the columns.
 func (t *Table) encode(object []byte, stored bool) (integer int64, values string, err error) {
 	b := make([]byte, 0, 16*len(t.Columns))

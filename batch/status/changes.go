@@ -6,10 +6,15 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 )
 
-// changes finds the new code that contradicts the past or does not start, and notes how far comparisons are.
+// Override is the kind of the finding that an override waits for a second person.
+const Override Kind = "override"
+
+// changes finds the new code that contradicts the past or does not start, and the overrides that wait. It notes how far
+// comparisons are, and which code is in doubt.
 func (r *reader) changes(ctx context.Context) error {
 	current, err := query.CurrentChanges(ctx, r.tx)
 	for _, c := range current {
@@ -18,10 +23,24 @@ func (r *reader) changes(ctx context.Context) error {
 			r.need(OfChange(c))
 		case c.State == change.Comparing:
 			r.note(OfChange(c))
+		case c.Doubted:
+			f := OfChange(c)
+			f.What, f.Details, f.Count = message.StaysInDoubt(c.Handler), []message.Message{c.Doubt()}, 0
+			r.note(f)
 		default:
 			continue
 		}
 		r.Changes = append(r.Changes, c)
+	}
+	if err != nil {
+		return err
+	}
+	awaiting, err := query.AwaitingOverrides(ctx, r.tx)
+	for _, o := range awaiting {
+		r.need(Finding{
+			Kind: Override, What: message.OverrideAwaits(o.Name(), o.DecidedBy), Count: o.Keys, Since: &o.DecidedAt,
+			Command: "reprise override show " + o.Name(),
+		})
 	}
 	return err
 }

@@ -97,7 +97,7 @@ const (
 // Kinds lists all kinds of findings, so that absent ones report 0.
 var Kinds = []Kind{
 	Interrupted, NoRunner, ProcessGone, Versions, Settings, Clock, Uncertain, Refused, Abandoned, LivePoison, Replay,
-	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped, Change,
+	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped, Change, Override,
 }
 
 // aboutRunners are the kinds that a runner leaves out when it judges the status, for its exit code and its pings. They

@@ -31,6 +31,13 @@ func (s *Store) caveats(ctx context.Context, r replay.Replay, h replay.Handler) 
 	} else if !kept.IsZero() {
 		list = append(list, kept)
 	}
+	if table := h.State(); table != nil {
+		decided, err := s.DecidedRows(ctx, r.ID, table.Fold)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, decided...)
+	}
 	var binding query.Binding
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) (err error) {
 		binding, err = query.BindingOf(ctx, tx, r)

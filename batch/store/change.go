@@ -9,65 +9,47 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// The database adds the role, the time and the archive's last position, and writes the chain of decisions. A runner then
-// compares the days again.
+// The database adds the role and the time, and writes the chain of decisions.
 const (
-	lockChangeSQL   = `select from mudanca where numero = $1 for no key update`
-	acceptChangeSQL = `
-		update mudanca set nota = $2, aceito = $3::jsonb, duvidosa = false,
-			estado = case when $4 then 'aceita' else estado end,
-			restante = case when $4 then '{}' else restante - '{Wrong,OtherValue,Unwanted,Members,Examples}'::text[] end
-		where numero = $1`
-	// A scheduled apply that has not begun will respect the acceptance.
-	repairingSQL = `
-		select r.id from reprocessamento r, mudanca m
-		where m.numero = $1 and r.manipulador = m.manipulador and r.modo = 'aplicar' and r.criado_em > m.vista_em
-			and r.estado not in ('concluido', 'cancelado') and r.revertido_em is null and not r.reescreve
-			and (r.iniciado_em is not null or r.simulacao_id is not null) order by r.criado_em`
+	lockChangeSQL = `select from mudanca where numero = $1 for no key update`
+	// $3: the person also trusts the code. That may follow once the finding is closed.
 	acknowledgeChangeSQL = `
-		update mudanca set nota = $2, estado = 'reconhecida', duvidosa = false, restante = restante - 'Examples'
+		update mudanca set nota = $2, confiada = confiada or $3, duvidosa = duvidosa and not $3, restante = restante - 'Examples',
+			estado = case when estado in ('aberta', 'falhou', 'comparando') then 'reconhecida' else estado end
 		where numero = $1`
 )
 
-// AcceptChange records that a change of code is meant from now on. The results from before it stay as they are, where
-// they differ in the members that the finding names. What is missing keeps the finding open.
-func (s *Store) AcceptChange(ctx context.Context, seen change.Change, note string) error {
+// AcknowledgeChange closes the finding of a change without a repair. Later replays still see its differences, and code
+// that is in doubt stays so.
+func (s *Store) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
+	return s.acknowledgeChange(ctx, seen, note, false)
+}
+
+// TrustChange is [Store.AcknowledgeChange], and also ends the doubt about the code. Scheduled applies then go ahead,
+// and repair what differs on their days.
+func (s *Store) TrustChange(ctx context.Context, seen change.Change, note string) error {
+	return s.acknowledgeChange(ctx, seen, note, true)
+}
+
+func (s *Store) acknowledgeChange(ctx context.Context, seen change.Change, note string, trusts bool) error {
 	return s.decideChange(ctx, seen, note, func(tx pgx.Tx, c change.Change) error {
-		if !c.Acceptable() {
-			return bilingual.Errorf(
-				"%s has no differing values to accept (%w); \"reprise change acknowledge\" closes other findings: %w",
-				"%s não tem valores diferentes a aceitar (%w); \"reprise change acknowledge\" fecha outros achados: %w",
-				c.Name(), asError(c), replay.ErrState)
+		if endsDoubt := trusts && c.Doubted; c.State.Settled() && !endsDoubt {
+			return noOpenFinding(c)
 		}
-		repairing, err := db.Collect(ctx, tx, pgx.RowTo[string], repairingSQL, c.Number)
-		if err != nil {
-			return err
-		}
-		if len(repairing) > 0 {
-			return bilingual.Errorf(
-				"%s: the apply %s would go on rewriting the past; finish or cancel it first: %w",
-				"%s: a aplicação %s continuaria a regravar o passado; termine-a ou cancele-a antes: %w",
-				c.Name(), repairing[0], replay.ErrState)
-		}
-		_, err = tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(accepted.Of(c.Differences)),
-			c.Differences.Count() == c.Differences.Acceptable())
+		_, err := tx.Exec(ctx, acknowledgeChangeSQL, c.Number, note, trusts)
 		return err
 	})
 }
 
-// AcknowledgeChange closes the finding of a change without a repair. Later replays still see its differences.
-func (s *Store) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
-	return s.decideChange(ctx, seen, note, func(tx pgx.Tx, c change.Change) error {
-		_, err := tx.Exec(ctx, acknowledgeChangeSQL, c.Number, note)
-		return err
-	})
+func noOpenFinding(c change.Change) error {
+	return bilingual.Errorf("%s has no open finding (%w): %w", "%s não tem achado em aberto (%w): %w",
+		c.Name(), asError(c), replay.ErrState)
 }
 
 // decideChange refuses a decision about anything but the finding that the person saw.
@@ -89,9 +71,6 @@ func (s *Store) decideChange(ctx context.Context, seen change.Change, note strin
 		case c.ReplacedAt != nil:
 			return bilingual.Errorf("%s: a later deploy has replaced it; see \"reprise change show\": %w",
 				"%s: uma implantação posterior a substituiu; veja \"reprise change show\": %w", c.Name(), replay.ErrState)
-		case c.State.Settled():
-			return bilingual.Errorf("%s has no open finding (%w): %w", "%s não tem achado em aberto (%w): %w",
-				c.Name(), asError(c), replay.ErrState)
 		case c.Differences.Count() > seen.Differences.Count():
 			return bilingual.Errorf("%s: more was found since it was shown; look again: %w",
 				"%s: há mais achados do que os mostrados; olhe de novo: %w", c.Name(), replay.ErrState)

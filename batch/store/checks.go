@@ -52,6 +52,23 @@ func (s *Store) CheckAgain(ctx context.Context, c Checks, requests []replay.Requ
 	return did, err
 }
 
+// CheckDay returns the [DayCheck] of a schedule. Its ids always have a number, since the day's slot may still come.
+func (s *Store) CheckDay(c Checks, requests func(schedule.Day) []replay.Request) DayCheck {
+	return func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error {
+		for _, q := range requests(day) {
+			h, err := s.handlers.Get(q.Handler)
+			if err == nil && h.Name() == handler {
+				q.ID = withNumber(q.ID, 2)
+				_, err = s.queueAgain(ctx, tx, c, q)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
 func (s *Store) queueChecks(ctx context.Context, tx pgx.Tx, c Checks, requests []replay.Request,
 	queue func(context.Context, pgx.Tx, Checks, replay.Request) (string, error),
 ) (schedule.Outcome, error) {
@@ -106,16 +123,20 @@ const takenSQL = `
 
 // freeID returns an id that no replay has: the given one, or that one with a number.
 func freeID(ctx context.Context, q db.Querier, id string) (string, error) {
-	const longest = 100
 	base := numbered.ReplaceAllString(id, "")
 	for n := 2; ; n++ {
 		var taken bool
 		if err := q.QueryRow(ctx, takenSQL, id).Scan(&taken); err != nil || !taken {
 			return id, err
 		}
-		suffix := "." + strconv.Itoa(n)
-		id = base[:min(len(base), longest-len(suffix))] + suffix
+		id = withNumber(base, n)
 	}
+}
+
+func withNumber(id string, n int) string {
+	const longest = 100
+	suffix := "." + strconv.Itoa(n)
+	return id[:min(len(id), longest-len(suffix))] + suffix
 }
 
 func (s *Store) queueAgain(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (_ string, err error) {

@@ -91,15 +91,27 @@ const (
 			update verificacao set removida_em = clock_timestamp()
 			where execucao_id in (table void) and removida_em is null and estado = 'reconhecida')
 		table void`
-	// The next pass takes these handlers' code for their first.
+	// Other events may come at these positions, so no digest holds any more. The findings stay, and the next pass
+	// compares their days again with what is left. $2: the positions.
 	voidChangesSQL = `
-		with void as (select numero from mudanca where manipulador = any($1::text[]) and decidida_em is null),
-			days as (delete from mudanca_dia where mudanca in (select numero from mudanca where manipulador = any($1)))
-		delete from mudanca where numero in (table void)`
+		with digests as (
+			update mudanca_dia set eventos = 0, lidos = -1
+			where mudanca in (select numero from mudanca where manipulador = any($1::text[])))
+		update mudanca set posicao = least(posicao, coalesce((
+			select max(posicao) from evento_arquivado where not posicao <@ $2::text::int8multirange), 0))
+		where manipulador = any($1) and substituida_em is null`
+	// Such a verdict may be about the events that stay, and would go with its simulation.
+	sharedFindingSQL = `
+		select simulation.id from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
+		where verdict.vigiada and verdict.estado = 'aberta' and simulation.faixa && $1::text::int8multirange
+			and exists (select from evento_arquivado event
+				where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate
+					and not event.posicao <@ $1::text::int8multirange)
+		order by 1 limit 1`
 )
 
 // Void removes what was computed from events that leave the archive: the simulations over some positions, an
-// int8multirange, with their verdicts, and what is known of the code of the handlers of some types. It returns the
+// int8multirange, with their verdicts, and the digests of the handlers of some types. It returns the
 // simulations, whose rows [Store.Delete] or a runner clears after the commit.
 func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []string) ([]string, error) {
 	var handlers []string
@@ -108,8 +120,18 @@ func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []s
 			handlers = append(handlers, name)
 		}
 	}
-	if _, err := tx.Exec(ctx, voidChangesSQL, handlers); err != nil {
-		return nil, fmt.Errorf("forget the changes of code: %w", err)
+	shared, err := db.Collect(ctx, tx, pgx.RowTo[string], sharedFindingSQL, positions)
+	if err != nil {
+		return nil, fmt.Errorf("open verdicts: %w", err)
+	}
+	if len(shared) > 0 {
+		return nil, bilingual.Errorf(
+			"the check %s has an open finding, and its day has other events too; repair or acknowledge it first",
+			"a verificação %s tem um achado em aberto, e seu dia tem outros eventos; repare-o ou reconheça-o antes",
+			shared[0]).Because(replay.ErrState)
+	}
+	if _, err := tx.Exec(ctx, voidChangesSQL, handlers, positions); err != nil {
+		return nil, fmt.Errorf("forget the digests of the code: %w", err)
 	}
 	ids, err := db.Collect(ctx, tx, pgx.RowTo[string], voidVerdictsSQL, positions)
 	if err != nil {

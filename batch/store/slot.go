@@ -140,12 +140,16 @@ type Schedule struct {
 	Zone     *time.Location // time zone of the fields
 	Deadline time.Duration  // how late a missed slot is still run; 0: an hour
 	Task     Task
-	Queues   bool    // the task queues a replay, and the slot ends with it
-	Applies  bool    // that replay is an apply
-	Sweeps   bool    // the task sweeps
-	Reports  bool    // the task reports the night
-	Watches  []Watch // the handlers that its replays check
+	Queues   bool     // the task queues a replay, and the slot ends with it
+	Applies  bool     // that replay is an apply
+	Sweeps   bool     // the task sweeps
+	Reports  bool     // the task reports the night
+	Watches  []Watch  // the handlers that its replays check
+	CheckDay DayCheck // nil unless it checks
 }
+
+// DayCheck queues a schedule's check of one handler and day, out of turn.
+type DayCheck func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error
 
 // Task is a schedule's action for a slot. It runs inside the transaction that claims the slot, and only writes the work
 // to be done (a job, a queued replay).

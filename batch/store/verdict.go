@@ -33,29 +33,38 @@ const acknowledgeSQL = `
 // Acknowledge closes the open finding of a check without a repair. seen, unless nil, is what the person was shown: it
 // refuses if more was found since.
 func (s *Store) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
-	if !isNote(note) {
+	return db.InTx(ctx, s.pool, func(tx pgx.Tx) error { return s.acknowledge(ctx, tx, id, note, seen) })
+}
+
+func (s *Store) acknowledge(ctx context.Context, tx pgx.Tx, id, note string, seen *replay.Findings) error {
+	r, err := LockReplay(ctx, tx, id)
+	if err != nil {
+		return err
+	}
+	if err := mayAcknowledge(r, note, seen); err != nil {
+		return err
+	}
+	if _, err := tx.Exec(ctx, nameOriginSQL, s.origin); err != nil {
+		return err
+	}
+	_, err = tx.Exec(ctx, acknowledgeSQL, id, note)
+	return err
+}
+
+func mayAcknowledge(r replay.Replay, note string, seen *replay.Findings) error {
+	switch {
+	case !isNote(note):
 		return bilingual.Errorf(
 			"acknowledge %s: write a note that says why it needs no repair: %w",
-			"reconhecer %s: escreva uma nota que diga por que não precisa de reparo: %w", id, replay.ErrUsage)
+			"reconhecer %s: escreva uma nota que diga por que não precisa de reparo: %w", r.ID, replay.ErrUsage)
+	case !r.Verdict.Open():
+		return bilingual.Errorf(
+			"acknowledge %s: it has no open finding: %w",
+			"reconhecer %s: não há achado em aberto: %w", r.ID, replay.ErrState)
+	case seen != nil && r.Verdict.Left.Beyond(*seen):
+		return bilingual.Errorf(
+			"acknowledge %s: more was found since it was shown; look again: %w",
+			"reconhecer %s: há mais achados do que os mostrados; olhe de novo: %w", r.ID, replay.ErrState)
 	}
-	return db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
-		r, err := LockReplay(ctx, tx, id)
-		switch {
-		case err != nil:
-			return err
-		case !r.Verdict.Open():
-			return bilingual.Errorf(
-				"acknowledge %s: it has no open finding: %w",
-				"reconhecer %s: não há achado em aberto: %w", id, replay.ErrState)
-		case seen != nil && r.Verdict.Left.Beyond(*seen):
-			return bilingual.Errorf(
-				"acknowledge %s: more was found since it was shown; look again: %w",
-				"reconhecer %s: há mais achados do que os mostrados; olhe de novo: %w", id, replay.ErrState)
-		}
-		if _, err := tx.Exec(ctx, nameOriginSQL, s.origin); err != nil {
-			return err
-		}
-		_, err = tx.Exec(ctx, acknowledgeSQL, id, note)
-		return err
-	})
+	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -28,6 +27,7 @@ type Verifier struct {
 	Reader *query.Reader
 	Ledger *ledger.Ledger
 	Rules  map[string]replay.Rule // by kind of effect
+	Lag    time.Duration          // as in [replay.Tolerance]
 }
 
 // Report is the result of a check.
@@ -109,7 +109,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	if err != nil {
 		return Report{}, err
 	}
-	versions, err := past.Versions(ctx, v.Pool, h.Name(), math.MaxInt64)
+	versions, err := past.ReadLineage(ctx, v.Pool, h.Name(), math.MaxInt64)
 	if err != nil {
 		return Report{}, err
 	}
@@ -117,23 +117,25 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	if s.From != nil && s.To != nil {
 		from, to = *s.From, *s.To
 	}
-	known, err := past.KnownOf(ctx, v.Pool, versions, from, to)
+	known, err := versions.Digests(ctx, v.Pool, from, to)
 	if err != nil {
 		return Report{}, err
 	}
 	c := past.Comparer{
 		Pool: v.Pool, Ledger: v.Ledger, Handler: h, Handlers: v.Reader.Handlers(), Table: table, Rules: v.Rules,
 	}
-	found, err := c.Run(ctx, past.Query{Scope: s, Probes: past.ProbesOf(known), Watch: watch})
+	found, err := c.Run(ctx, past.Query{
+		Scope: s, Probes: past.ProbesOf(known), LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch,
+	})
 	if err != nil {
 		return Report{}, err
 	}
-	for _, k := range known {
-		i := slices.IndexFunc(versions, func(v change.Version) bool { return v.Number == k.Version })
-		versions[i].Stance = found.Likeness(k).After(versions[i].Stance)
+	against := make([]map[int64]past.Likeness, len(known))
+	for i, k := range known {
+		against[i] = map[int64]past.Likeness{k.Version: found.Likeness(k)}
 	}
 	report := reportOf(found)
-	report.Comparison.Versions = past.Telling(versions)
+	report.Comparison.Versions = versions.Stances(against)
 	report.Comparison.Prove()
 	if !from.IsZero() {
 		report.Comparison.From, report.Comparison.To = from, to
@@ -141,7 +143,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	if table != nil {
 		report.Shape = table.Shape()
 	}
-	if found.Events == 0 || found.LastPosition-found.FirstPosition == found.Events-1 {
+	if report.Events == 0 || found.LastPosition-found.FirstPosition == report.Events-1 {
 		return report, nil
 	}
 	err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) (err error) {
@@ -153,13 +155,13 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 }
 
 func reportOf(found past.Result) Report {
+	all := &found.Days[0]
 	r := Report{
-		Events: found.Events, Poison: found.Poison, Effects: map[string]EffectCheck{},
+		Events: all.Events, Poison: found.Poison, Effects: map[string]EffectCheck{},
 		Wrong: append([]replay.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
-		Comparison: change.Comparison{Events: found.Compared, Differences: found.Values, Omitted: found.Omitted},
-		blind:      found.States > 0 && found.Omitted.Unexplained == found.States,
+		Comparison: change.Comparison{Events: all.Compared, Differences: all.Differences(), Omitted: all.Omitted},
+		blind:      found.States > 0 && all.Omitted.Unexplained == found.States,
 	}
-	r.Comparison.Differences.Add(found.Presence)
 	for kind, e := range found.Effects {
 		r.Effects[kind] = EffectCheck(*e)
 	}

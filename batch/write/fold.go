@@ -121,12 +121,8 @@ func (t *turn) foldKeys(ctx context.Context, tx pgx.Tx, threads []*projection.Th
 		}
 		return KeepFolded(ctx, tx, r.Execution, scoped)
 	}
-	folder := projection.NewFolder(r.Handler, r.Table, r.Scope, t.chunk, keepScoped)
-	ended, history, err := fold(ctx, tx, folder, threads)
-	if err != nil {
-		return nil, nil, err
-	}
-	return ended, history, r.Accepted.KeepStates(ctx, tx, r.Table, ended)
+	folder := projection.NewFolder(r.Handler, r.Table, r.Scope, t.chunk, keepScoped).Respect(r.Accepted)
+	return fold(ctx, tx, folder, threads)
 }
 
 // fold returns the final states of threads. Their history folds them again: it is rarely needed, and may be long.

@@ -26,7 +26,7 @@ type Target struct {
 	Borders   Borders // shards of the stored results
 	Reached   int64   // checkpoint of a live consumer: the fold of a late event includes those that overtook it
 
-	Accepted accepted.Changes // results from before these stay as they are
+	Accepted accepted.Changes // the accepted changes whose values are expected; Events needs them too
 }
 
 // Writer writes states.

@@ -21,7 +21,7 @@ var ungrouped = text.Text{"Commands:", "Comandos:"}
 var groups = map[string][]group{
 	"reprise": {
 		{text.Text{"Commands to start:", "Comandos para começar:"}, "demo init doctor config up down help"},
-		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay change tui explain history handler import"},
+		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay change override tui explain history handler import"},
 		{text.Text{"Commands to review:", "Comandos para revisar:"}, "review effects report"},
 		{text.Text{"Commands to operate:", "Comandos para operar:"}, "status stop lift run schedule source live verify sweep"},
 		{
@@ -29,10 +29,11 @@ var groups = map[string][]group{
 			"migrate roles four-eyes ledger purge recover chain provider completion",
 		},
 	},
-	"reprise replay": {{ungrouped, "list show queue run diff approve pause resume cancel"}},
-	"reprise change": {{ungrouped, "show list accept"}},
-	"reprise review": {{ungrouped, "list show decide resend discard"}},
-	"reprise source": {{ungrouped, "list pull verify rejects retry"}},
+	"reprise replay":   {{ungrouped, "list show queue run diff approve pause resume cancel"}},
+	"reprise change":   {{ungrouped, "show list accept"}},
+	"reprise override": {{ungrouped, "add list show approve lift"}},
+	"reprise review":   {{ungrouped, "list show decide resend discard"}},
+	"reprise source":   {{ungrouped, "list pull verify rejects retry"}},
 }
 
 // commands returns the subcommands under their headings. Those that no group names come last, by alphabet.

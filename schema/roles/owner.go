@@ -9,8 +9,8 @@ import (
 )
 
 // ownFunctions matches the names of Reprise's functions.
-const ownFunctions = `^(ao_vivo|efeito|evento_arquivado|expurg[ao]|importacao|mudanca|quatro_olhos|reprocessamento|` +
-	`semeadura|somente|reprise|verificacao)(_|$)`
+const ownFunctions = `^(ao_vivo|efeito|evento_arquivado|excecao|expurg[ao]|importacao|mudanca|quatro_olhos|` +
+	`reprocessamento|semeadura|somente|reprise|verificacao)(_|$)`
 
 // handOverSQL makes a role the owner of Reprise's objects, because no grant lets a role alter a table. It does all or
 // nothing. The arguments: the role, the schema, the job queue's schema, the tables, the names of the functions.

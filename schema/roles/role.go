@@ -53,6 +53,7 @@ var (
 	}
 	verdicts  = []string{"verificacao"}
 	changes   = []string{"mudanca", "mudanca_dia"}
+	overrides = []string{"excecao", "excecao_valor"} // whoever computes results reads these; functions write them
 	schedule  = []string{"agenda_disparo", "passada", "passada_agenda"}
 	live      = []string{"ao_vivo", "ao_vivo_lacuna", "efeito_espera"} // a row makes a process send: senders add it
 	stops     = []string{"efeito_parada"}
@@ -60,7 +61,7 @@ var (
 	versions  = []string{"reprise_migracao", "ambiente", "expurgo_alvo", "mapeamento_anterior"} // every role reads these
 
 	everything = slices.Concat(archive, ignored, state, effects, log, decisions, imports, replays, progress,
-		work, schedule, live, processes, versions, verdicts, changes, sources, stops)
+		work, schedule, live, processes, versions, verdicts, changes, overrides, sources, stops)
 
 	decide = []string{
 		"efeito_decide(text, text, text, timestamptz, boolean, text, interval)",
@@ -88,6 +89,12 @@ var (
 	stop   = []string{"efeito_para(text[], text, text)", "efeito_libera(text, text, text)"}
 	forget = []string{"ao_vivo_esquece(text, text)"} // it refuses an operator while effects wait
 )
+
+// override are the functions that record decided values. The roles that approve replays may call them.
+var override = []string{
+	"excecao_registra(text, jsonb, text, text, boolean)", "excecao_decide(bigint, boolean, text, text)",
+	"excecao_guarda(bigint, text[], bigint[], jsonb[], boolean)",
+}
 
 // refuse is the function that records a refused approval.
 var refuse = []string{"reprocessamento_recusa(text, text, text, text)"}
@@ -125,7 +132,7 @@ var All = []Role{
 			{"insert", slices.Concat(archive, ignored, []string{"fonte_mensagem"})},
 			{"insert, update", []string{"fonte", "fonte_trecho"}},
 			{"insert", log},
-			{"execute", slices.Concat(refuse, send, stop, forget)},
+			{"execute", slices.Concat(refuse, send, stop, forget, override)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, pulls: true, addresses: true,
 	},
@@ -145,7 +152,7 @@ var All = []Role{
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
-			{"execute", slices.Concat(send[:1], refuse, stop, forget)},
+			{"execute", slices.Concat(send[:1], refuse, stop, forget, override)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, temp: true, pulls: true, addresses: true,
 	},
@@ -168,7 +175,7 @@ var All = []Role{
 			"vê o painel e as listas, não muda nada",
 		},
 		grants: []grant{{read, slices.Concat(archive, ignored, state, effects, log, decisions, replays, progress,
-			work, schedule, live, processes, versions, verdicts, changes, sources, stops)}},
+			work, schedule, live, processes, versions, verdicts, changes, overrides, sources, stops)}},
 		queue: []string{"select"},
 	},
 	{
@@ -187,7 +194,7 @@ var All = []Role{
 			"o consumidor ao vivo: o do Reprise, a biblioteca em um programa da equipe, ou um que executa os comandos originais",
 		},
 		grants: []grant{
-			{read, slices.Concat(archive, ignored, versions, stops)},
+			{read, slices.Concat(archive, ignored, versions, stops, overrides)},
 			{"insert", archive},
 			{"select, insert, update", slices.Concat(state, progress, processes)},
 			{write, slices.Concat(effects, live)},

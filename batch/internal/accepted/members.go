@@ -4,10 +4,13 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -31,6 +34,25 @@ func OfStates(stored, computed json.RawMessage) []Difference {
 	return between("", gjson.ParseBytes(stored), gjson.ParseBytes(computed), false)
 }
 
+// OfRow returns the columns in which a stored row differs from the expected one.
+func OfRow(t *state.Table, d replay.DiffRow) []Difference {
+	if !t.Integer() {
+		return OfStates(d.BeforeState, d.AfterState)
+	}
+	if d.Before == nil || *d.Before == d.After {
+		return nil
+	}
+	return []Difference{{t.Columns[0].Name, strconv.FormatInt(*d.Before, 10), strconv.FormatInt(d.After, 10)}}
+}
+
+// PathOf returns the name of a member inside another, or at the top if that is "".
+func PathOf(outer, member string) string {
+	if outer == "" && member != "" {
+		return member
+	}
+	return outer + "." + member
+}
+
 // between compares two values, and objects member by member. nested: also the objects inside them.
 func between(name string, a, b gjson.Result, nested bool) (list []Difference) {
 	switch {
@@ -39,11 +61,7 @@ func between(name string, a, b gjson.Result, nested bool) (list []Difference) {
 		all := maps.Clone(left)
 		maps.Copy(all, right)
 		for _, member := range slices.Sorted(maps.Keys(all)) {
-			path := member
-			if name != "" || member == "" {
-				path = name + "." + member
-			}
-			list = append(list, between(path, left[member], right[member], nested)...)
+			list = append(list, between(PathOf(name, member), left[member], right[member], nested)...)
 		}
 	case a.Raw == b.Raw || a.Exists() && b.Exists() && canonical.Equal([]byte(a.Raw), []byte(b.Raw)):
 	case name == "":

@@ -42,6 +42,10 @@ const (
 				select id from reprocessamento union all select execucao_id from reprocessamento_remocao) limit 1)
 		union all (select 'purge', id from alvo where payload = expurgo_marca() limit 1)
 		union all (select 'change', numero::text from mudanca, p where aceito_ate >= lower(p.posicoes) limit 1)
+		union all (select 'override', 'override-' || decision.numero from excecao decision
+			join excecao_valor kept on kept.excecao = decision.numero and kept.efeitos is not null
+			where decision.suspensa_em is null and kept.chave in (
+				select pedido_id from evento_arquivado where posicao in (select posicao from alvo)) limit 1)
 		union all (select 'doubt', d.id::text from efeito_duvida d, p where d.posicoes && p.posicoes limit 1)
 		limit 1`
 
@@ -53,9 +57,10 @@ const (
 )
 
 var referrers = map[string][2]string{
-	"effect": {"the ledger has effect %s", "o registro de efeitos tem o efeito %s"},
-	"apply":  {"apply %s covers them", "a aplicação %s os abrange"},
-	"replay": {"simulation %s has not ended; cancel it first", "a simulação %s não terminou; cancele-a antes"},
+	"effect":   {"the ledger has effect %s", "o registro de efeitos tem o efeito %s"},
+	"override": {"%s keeps the row of one of their keys; lift it first", "%s mantém a linha de uma das suas chaves; suspenda-o antes"},
+	"apply":    {"apply %s covers them", "a aplicação %s os abrange"},
+	"replay":   {"simulation %s has not ended; cancel it first", "a simulação %s não terminou; cancele-a antes"},
 	"live": {
 		"consumer %s has a checkpoint beyond them; if it has sent nothing, see \"reprise live forget\"",
 		"o consumidor %s tem um checkpoint depois deles; se ele nada enviou, veja \"reprise live forget\"",

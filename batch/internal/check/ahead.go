@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -15,9 +15,6 @@ import (
 
 // A simulation leaves out each row with a newer version than its events. That is right only if a later event explains
 // the version. The archive may get that event later than the consumer, so a verdict notes the versions that it saw.
-
-// defaultArchiveLag is a little longer than the wait for a daily import.
-const defaultArchiveLag = 26 * time.Hour
 
 // The arguments of these statements: the table, its key and version, and the cast of a key.
 const (
@@ -70,10 +67,10 @@ func unexplained(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string
 			return 0, 0, fmt.Errorf("rows ahead of the archive: %w", err)
 		}
 	}
-	lag := cmp.Or(was.Tolerance.Lag, defaultArchiveLag)
+	limit := cmp.Or(was.Tolerance.Lag, lag.DefaultOfArchive)
 	if r.Summary.Orders == 0 { // no row at all was compared, so "clean" would say nothing
-		lag = was.Tolerance.Lag
+		limit = was.Tolerance.Lag
 	}
-	err = tx.QueryRow(ctx, fmt.Sprintf(stillAheadSQL, names...), r.ID, lag).Scan(&found, &ahead)
+	err = tx.QueryRow(ctx, fmt.Sprintf(stillAheadSQL, names...), r.ID, limit).Scan(&found, &ahead)
 	return found, ahead, err
 }

@@ -1,18 +1,17 @@
 package check
 
 import (
-	"cmp"
 	"context"
 	_ "embed"
 	"maps"
 	"slices"
 	"strings"
 	"text/template"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 )
@@ -20,16 +19,8 @@ import (
 //go:embed compare.sql
 var compareText string
 
-var compareSQL = template.Must(template.New("compare").Parse(compareText))
-
-// How long an unprocessed event is lag, unless its schedule says otherwise.
-const (
-	// A checkpoint shows that the consumer has yet to come. It may wait for the morning's sending hours, and the status
-	// watches its backlog meanwhile.
-	defaultLag = 12 * time.Hour
-	// Without a checkpoint a slow consumer looks like a dead one, and nothing else would report it.
-	defaultBlindLag = time.Hour
-)
+var compareSQL = template.Must(template.New("compare").
+	Funcs(template.FuncMap{"lagCovers": func() string { return lag.CoversSQL }}).Parse(compareText))
 
 // comparison is the row of compareSQL.
 type comparison struct {
@@ -46,11 +37,16 @@ func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, ta
 	if err := compareSQL.Execute(&sql, table); err != nil {
 		return replay.Findings{}, err
 	}
-	rows, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[comparison], sql.String(), arguments(r, was.Tolerance))
+	excuse, err := lag.Read(ctx, tx, r.Handler, was.Tolerance.Lag, r.ID)
 	if err != nil {
 		return replay.Findings{}, err
 	}
-	c := rows[0]
+	var c comparison
+	err = tx.QueryRow(ctx, sql.String(), arguments(r, excuse)).Scan(&c.Findings, &c.Lag, &c.Amount, &c.Absolute, &c.First,
+		&c.Last, &c.Listed, &c.Replayed)
+	if err != nil {
+		return replay.Findings{}, err
+	}
 	switch {
 	case !finished(r):
 		c.Unfinished = !c.Replayed
@@ -76,7 +72,7 @@ func finished(r replay.Replay) bool {
 	return r.Summary != nil && (r.State == replay.Done || r.State == replay.Partial)
 }
 
-func arguments(r replay.Replay, t replay.Tolerance) pgx.NamedArgs {
+func arguments(r replay.Replay, excuse lag.Excuse) pgx.NamedArgs {
 	ifWritten, sends := []string{}, map[string]any{}
 	for kind, rule := range r.Rules {
 		if rule.When == replay.WhenWritten {
@@ -86,12 +82,13 @@ func arguments(r replay.Replay, t replay.Tolerance) pgx.NamedArgs {
 			sends[kind] = map[string]string{"Mode": rule.Mode}
 		}
 	}
-	return pgx.NamedArgs{
-		"id": r.ID, "handler": r.Handler, "queued": r.CreatedAt, "live": replay.LiveCheckpoint(r.Handler),
+	args := pgx.NamedArgs{
+		"id": r.ID, "handler": r.Handler, "queued": r.CreatedAt,
 		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(r.Rules))),
 		"if_written":  ifWritten, "sends": db.JSON(sends),
-		"lag": cmp.Or(t.Lag, defaultLag), "blind_lag": cmp.Or(t.Lag, defaultBlindLag),
 	}
+	maps.Copy(args, excuse.Args())
+	return args
 }
 
 // usualSQL takes the median of the same weekday in the last five weeks, since a shop may close on Sundays; without one,

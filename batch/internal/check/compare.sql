@@ -1,9 +1,7 @@
 -- Compares the results of a simulation with ledger and state as they are now, in one snapshot. It reads only what the
 -- simulation found missing or different. The template's value is the handler's state table, or nil.
 with simulation as materialized (
-    select r.*, clock_timestamp() as now, coalesce(v.julgada_em, clock_timestamp()) as judged
-    from reprocessamento r join verificacao v on v.execucao_id = r.id and v.removida_em is null
-    where r.id = @id
+    select * from reprocessamento where id = @id
 ), applies as materialized (
     -- thorough: it went through all of its events, and suppressed nothing that the simulation would send.
     select a.*, a.estado in ('concluido', 'parcial') and a.revertido_em is null
@@ -38,20 +36,18 @@ with simulation as materialized (
             {{.Tombstone "a.pedido_id"}}, a.versao))
     {{- end}}
 ), faults as (
-    -- undone: the live consumer would mend it by processing the event.
-    select 'missing' as what, posicao, ocorrido_em, historico, true as undone, null::numeric as amount
+    -- what: the name of a replay.Fault. undone: the live consumer would mend it by processing the event.
+    select 'Missing' as what, posicao, ocorrido_em, historico, true as undone, null::numeric as amount
     from wanted where missing
 
     union all
-    select case when d.stray then 'unwanted' else 'other' end, null, d.ocorrido_em, null, false, null
+    select case when d.unwanted then 'Unwanted' else 'OtherValue' end, null, d.ocorrido_em, null, false, null
     from (
-        select chave, nullif(conteudo, '')::jsonb as truth, ocorrido_em, false as stray from wanted where differs
+        select chave, nullif(conteudo, '')::jsonb as truth, ocorrido_em, false as unwanted from wanted where differs
         union
         select chave, enviaria,
             (select ocorrido_em from evento_arquivado where id = substring(chave from '^(.*):') limit 1),
-            enviaria is null and correcao is null and not em_duvida and not exists (
-                select from simulation s, jsonb_each(s.politica) k(kind, rule)
-                where k.kind = substring(d.chave from ':([^:~]*)(?:~[^:]*)?$') and k.rule ? 'Retraction')
+            enviaria is null
         from reprocessamento_divergencia d
         -- What may have been sent with another value counts until it is known that it was not.
         where execucao_id = @id and not exists (
@@ -69,7 +65,7 @@ with simulation as materialized (
         where c.enviaria is not distinct from d.truth and f.desfecho in ('aplicado', 'confirmado'))
 
     union all
-    select 'failure', null, a.ocorrido_em, null, false, null
+    select 'Failures', null, a.ocorrido_em, null, false, null
     from reprocessamento_falha f
     left join lateral (select * from evento_arquivado where posicao = f.posicao limit 1) a on true
     where f.execucao_id = @id and a.payload is distinct from expurgo_marca()
@@ -81,7 +77,7 @@ with simulation as materialized (
     {{- if .}}
 
     union all
-    select case when c.{{.Version}} is null then 'absent' else 'wrong' end, a.posicao, a.ocorrido_em, a.historico,
+    select case when c.{{.Version}} is null then 'Absent' else 'Wrong' end, a.posicao, a.ocorrido_em, a.historico,
         c.{{.Version}} is distinct from d.depois_versao, d.depois::numeric - coalesce({{.MeasureStored "c"}}, 0)
     from reprocessamento_diff d
     left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "d.pedido_id"}} offset 0) c on true
@@ -94,22 +90,13 @@ with simulation as materialized (
             or c.{{.Version}} <= d.depois_versao and (d.depois_estado = 'null' or
             {{- if .Integer}} {{.Stored "c"}} <> d.depois{{else}} {{.ImageStored "c"}} <> d.depois_estado{{end}}))
     {{- end}}
-), live as materialized (
-    -- Only Reprise's own consumer has a partition, and it never processes history.
-    select now, judged, (select ultima_posicao from reprocessamento_checkpoint where execucao_id = @live) as checkpoint,
-        exists (select from reprocessamento_particao where execucao_id = @live) as own
-    from simulation
 ), judged as (
-    select f.posicao, f.ocorrido_em, f.amount, case when f.undone and case
-        when l.checkpoint is null then l.now < least(f.ocorrido_em, l.judged) + @blind_lag::interval
-        else f.posicao > l.checkpoint and l.now < l.judged + @lag::interval and not (l.own and f.historico is true)
-        end then 'lag' else f.what end as what
-    from faults f, live l offset 0
+    select posicao, ocorrido_em, amount, case when undone and {{lagCovers}} then 'lag' else what end as what
+    from faults offset 0
 )
-select count(*) filter (where what = 'missing') as missing, count(*) filter (where what = 'other') as other_value,
-    count(*) filter (where what = 'unwanted') as unwanted,
-    count(*) filter (where what = 'wrong') as wrong, count(*) filter (where what = 'absent') as absent,
-    count(*) filter (where what = 'failure') as failures, count(distinct posicao) filter (where what = 'lag') as lag,
+select (select coalesce(jsonb_object_agg(what, found), '{}')
+        from (select what, count(*) as found from judged where what <> 'lag' group by what) counted) as faults,
+    count(distinct posicao) filter (where what = 'lag') as lag,
     coalesce(round(sum(amount) filter (where what <> 'lag'))::text, '') as amount,
     coalesce(round(sum(abs(amount)) filter (where what <> 'lag'))::text, '') as absolute,
     min(ocorrido_em) filter (where what <> 'lag' and isfinite(ocorrido_em)) as first,

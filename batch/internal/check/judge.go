@@ -1,5 +1,9 @@
 // Package check judges the simulations of schedules. A verdict always comes from comparing a simulation's results with
 // the present ledger and state. So the same comparison finds a fault, ends the excuse of lag, and proves a repair.
+//
+// A verdict is clean or open. An open one becomes repaired when its faults are gone, acknowledged by a person, or
+// replaced: by a later check of its day, or by the finding of a deploy that holds all of its faults. A closed one opens
+// again if a later comparison finds more. The faults are those of [replay.Fault], and package lag says what is lag.
 package check
 
 import (
@@ -106,6 +110,12 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 	if err != nil {
 		return err
 	}
+	if finished(r) && r.Summary.Events > 0 {
+		now.Vanished, err = vanishedType(ctx, tx, r, types, reader.Handlers())
+		if err != nil {
+			return err
+		}
+	}
 	v = next(v, now)
 	_, err = tx.Exec(ctx, recordSQL, id, v.State, v.Events, db.JSON(v.Measure), db.JSON(v.Found), db.JSON(v.Left),
 		suppressed(r))
@@ -113,7 +123,7 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 		_, err = tx.Exec(ctx, replaceSQL, id)
 	}
 	if err == nil && v.Open() {
-		_, err = tx.Exec(ctx, coveredSQL+` and v.execucao_id = $1`, id)
+		_, err = tx.Exec(ctx, coveredSQL+` and verdict.execucao_id = $2`, faultNames(), id)
 	}
 	return err
 }

@@ -8,42 +8,92 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
 )
 
-// coveredSQL replaces the open verdicts whose faults are a part of an open change's finding: one change is one finding.
-// Faults that the change does not count keep their verdict.
+// coveredSQL replaces the open verdicts that an open change's finding holds in full, so that one change is one finding.
+// The new code has made such a verdict, the comparison of its day has met no fault from before the deploy, and that
+// comparison has as many faults of each kind. $1: the names of the faults.
 const coveredSQL = `
-	update verificacao v set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
-	from reprocessamento r, mudanca m
-	where v.vigiada and v.estado = 'aberta' and r.id = v.execucao_id
-		and m.manipulador = r.manipulador and m.substituida_em is null and m.estado = 'aberta'
-		and (v.restante->>'First')::timestamptz >= (m.restante->>'First')::timestamptz
-		and (v.restante->>'Last')::timestamptz <= (m.restante->>'Last')::timestamptz
-		and not v.restante ?| '{Usual,Unfinished,Unexplained}' and (v.restante->>'Lag')::bigint = 0
+	update verificacao verdict set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
+	from reprocessamento simulation, mudanca version, mudanca_dia day
+	where verdict.vigiada and verdict.estado = 'aberta' and simulation.id = verdict.execucao_id
+		and version.manipulador = simulation.manipulador and version.substituida_em is null and version.estado = 'aberta'
+		and simulation.planejado_em > version.vista_em
+		and (day.mudanca, day.dia, day.fim) = (version.numero, simulation.janela_de, simulation.janela_ate)
+		and day.resultado ? 'Evidence' and not day.resultado ? 'Earlier'
+		and not verdict.restante ?| '{Usual,Unfinished,Vanished}' and (verdict.restante->>'Lag')::bigint = 0
 		and not exists (
-			select from unnest('{Missing,Absent,Failures,Unwanted}'::text[]) k
-			where (v.restante->>k)::bigint > coalesce((m.restante->>k)::bigint, 0))`
+			select from unnest($1::text[]) fault
+			where (verdict.restante->>fault)::bigint > least(coalesce((version.restante->>fault)::bigint, 0),
+				coalesce((day.resultado->'Values'->>fault)::bigint, 0) + coalesce((day.resultado->'Presence'->>fault)::bigint, 0)))`
 
-// The other open verdicts of those days were made by other code, or before a decision.
+// The other open verdicts of those days were made by other code, or before an acceptance.
 const outdatedSQL = `
-	update verificacao v set refazer = true
-	from reprocessamento r
-	where v.vigiada and v.estado = 'aberta' and r.id = v.execucao_id and r.manipulador = $1
-		and (r.planejado_em < $2 or r.criado_em < $5)
-		and exists (select from unnest($3::timestamptz[], $4::timestamptz[]) d(de, ate)
-			where d.de < r.janela_ate and d.ate > r.janela_de)`
+	update verificacao verdict set refazer = true
+	from reprocessamento simulation
+	where verdict.vigiada and verdict.estado = 'aberta' and simulation.id = verdict.execucao_id
+		and simulation.manipulador = @handler
+		and (simulation.criado_em < @accepted
+			or simulation.planejado_em < @seen and (simulation.planejado_em < @unsettled) is not true and exists (
+				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
+				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de))`
 
-// Outdate replaces the open verdicts that a change of a handler's code covers. Other open ones of the days from begins
-// to ends are checked again, if they began before the change was seen or accepted.
-func Outdate(ctx context.Context, tx pgx.Tx, handler string, seen time.Time, accepted *time.Time,
-	begins, ends []time.Time,
-) error {
-	_, err := tx.Exec(ctx, coveredSQL+` and r.manipulador = $1`, handler)
+// Deploy is a change of a handler's code, as its checks see it.
+type Deploy struct {
+	Handler      string
+	SeenAt       time.Time
+	AcceptedAt   *time.Time
+	Begins, Ends []time.Time // of the days whose results it may have changed
+	// UnsettledSince is set while its finding is open. Verdicts from before then stay as they are, because they are the
+	// only evidence of which faults are older than the deploy.
+	UnsettledSince *time.Time
+}
+
+// Outdate replaces the open verdicts that a deploy's finding covers. Other open ones are checked again if they began
+// before the deploy was seen or accepted.
+func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
+	_, err := tx.Exec(ctx, coveredSQL+` and simulation.manipulador = $2`, faultNames(), d.Handler)
 	if err == nil {
-		_, err = tx.Exec(ctx, outdatedSQL, handler, seen, begins, ends, accepted)
+		_, err = tx.Exec(ctx, outdatedSQL, pgx.NamedArgs{
+			"handler": d.Handler, "seen": d.SeenAt, "accepted": d.AcceptedAt, "unsettled": d.UnsettledSince,
+			"begins": d.Begins, "ends": d.Ends,
+		})
 	}
 	if err != nil {
-		return fmt.Errorf("verdicts that the change of %s outdates: %w", handler, err)
+		return fmt.Errorf("verdicts that the change of %s outdates: %w", d.Handler, err)
+	}
+	return nil
+}
+
+func faultNames() (names []string) {
+	for _, fault := range replay.Faults() {
+		names = append(names, string(fault))
+	}
+	return names
+}
+
+// An override may end the faults of open verdicts. Lifting one may bring faults to any day on which its keys have an
+// event from its version on. $1: the override.
+const overriddenSQL = `
+	update verificacao verdict set refazer = true
+	from reprocessamento simulation, excecao decision
+	where decision.numero = $1 and decision.vigente_em is not null
+		and simulation.id = verdict.execucao_id and simulation.manipulador = decision.manipulador
+		and verdict.removida_em is null and verdict.estado <> 'substituida'
+		and (verdict.estado = 'aberta' or decision.suspensa_em is not null)
+		and exists (
+			select from excecao_valor kept
+			cross join lateral (select * from evento_arquivado where pedido_id = kept.chave offset 0) event
+			where kept.excecao = $1 and kept.efeitos is not null
+				and (decision.suspensa_em is null or event.versao >= kept.versao or kept.efeitos <> '{}')
+				and event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate)`
+
+// AfterOverride has the days checked again whose expected results have changed, since an override came into force or
+// was lifted.
+func AfterOverride(ctx context.Context, tx pgx.Tx, override int64) error {
+	if _, err := tx.Exec(ctx, overriddenSQL, override); err != nil {
+		return fmt.Errorf("verdicts that an override outdates: %w", err)
 	}
 	return nil
 }

@@ -11,97 +11,8 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
-	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 )
-
-// recent returns the versions that the new one is measured against: the last settled one, and all after it. What
-// differs from the record under each of them too is not the change's doing, and belongs to the nightly checks.
-func (v version) recent() []change.Version {
-	for i, earlier := range slices.Backward(v.earlier) {
-		if earlier.Settled {
-			return v.earlier[i:]
-		}
-	}
-	return v.earlier
-}
-
-// counts reports which differences of a day count for the change: other values, and results that one side lacks.
-func (v version) counts(d day) (values, presence bool) {
-	evidence := false
-	for _, earlier := range v.recent() {
-		var anywhere []past.Likeness
-		for _, other := range v.days {
-			anywhere = append(anywhere, other.Result.Against[earlier.Number])
-		}
-		has := func(l past.Likeness) bool { return slices.Contains(anywhere, l) }
-		evidence = evidence || has(past.Equal) || has(past.EqualSoFar)
-		switch d.Result.Against[earlier.Number] {
-		case past.Equal, past.NoResults:
-		case past.OtherShape:
-			values, presence = true, true
-		case past.OtherValues:
-			values = true
-		case past.OtherEvents:
-			values, presence = true, presence || has(past.OtherShape)
-		default: // it has not seen all of these events: they are as its other days
-			values = values || has(past.OtherValues) || has(past.OtherShape)
-			presence = presence || has(past.OtherShape)
-		}
-	}
-	return values || !evidence, presence
-}
-
-// summary is what the days of a version add up to.
-type summary struct {
-	change.Comparison
-	unsettled    int64
-	begins, ends []time.Time // of the days that count
-}
-
-func (v version) sum() summary {
-	s := summary{Comparison: change.Comparison{Versions: slices.Clone(v.earlier)}}
-	for _, d := range v.days {
-		if from, _ := schedule.DayOf(d.From, v.zone).Window(); d.ComparedAt == nil || !from.Equal(d.From) {
-			continue // or it is from before a change of the time zone
-		}
-		s.Events += d.Result.Events
-		s.Omitted.Add(d.Result.Omitted)
-		for i, earlier := range s.Versions {
-			s.Versions[i].Stance = d.Result.Against[earlier.Number].After(earlier.Stance)
-		}
-		values, presence := v.counts(d)
-		if values {
-			s.Differences.Add(d.Result.Values)
-			s.unsettled += d.Result.Unsettled
-			s.begins, s.ends = append(s.begins, d.From), append(s.ends, d.To)
-		}
-		if presence {
-			s.Differences.Add(d.Result.Presence)
-		}
-	}
-	s.Versions = past.Telling(s.Versions)
-	if v.AcceptedAt == nil && v.Found.Count() == v.Found.Unproven { // else its differences were seen, and are gone
-		s.Prove()
-	}
-	return s
-}
-
-// next is the state machine of a change, but for the decisions of people.
-func (v version) next(left change.Tally) change.State {
-	switch {
-	case v.State == change.Acknowledged && left.Count() <= v.Differences.Count():
-		return change.Acknowledged
-	case left.Count() > 0:
-		return change.Open
-	case v.AcceptedAt != nil:
-		return change.Accepted
-	case v.OpenedAt != nil:
-		return change.Repaired
-	}
-	return change.Harmless
-}
 
 const (
 	// An acknowledged finding keeps what its reviewer saw.
@@ -131,7 +42,7 @@ const (
 )
 
 // conclude derives a change's finding from its days. It reports whether that may give the queue work.
-func (w *Watcher) conclude(ctx context.Context, h *watched) (moved bool, err error) {
+func (w *Watcher) conclude(ctx context.Context, h *watchedHandler) (moved bool, err error) {
 	var outdated string // a simulation
 	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, turnSQL, h.Handler); err != nil {
@@ -145,17 +56,22 @@ func (w *Watcher) conclude(ctx context.Context, h *watched) (moved bool, err err
 			return err
 		}
 		// A person has decided, or an apply has ended, since some day was compared.
-		moved = slices.ContainsFunc(v.days, func(d day) bool { return v.needs(d, time.Time{}) == compare })
+		moved = slices.ContainsFunc(v.days, func(d storedDay) bool { return v.needs(d, time.Time{}) == needsComparison })
 		if moved {
 			return nil
 		}
-		s := v.sum()
-		state := v.next(s.Differences)
-		moved, err = w.record(ctx, tx, v, s, state)
-		if err != nil || state != change.Open || s.Differences.First == nil {
+		f := v.finding()
+		state := v.nextState(f.Differences)
+		moved, err = w.record(ctx, tx, v, f, state)
+		if err != nil {
 			return err
 		}
-		queued, err := w.simulate(ctx, tx, v, s)
+		referred, err := v.referToChecks(ctx, tx)
+		moved = moved || referred
+		if err != nil || state != change.Open || f.Differences.First == nil {
+			return err
+		}
+		queued, err := w.simulate(ctx, tx, v, f)
 		if queued {
 			moved, outdated = true, v.Simulation
 		}
@@ -171,20 +87,21 @@ func (w *Watcher) conclude(ctx context.Context, h *watched) (moved bool, err err
 }
 
 // record stores the finding if a day has been compared since the last time. It reports whether its state is new.
-func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v version, s summary, state change.State) (bool, error) {
+func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f finding, state change.State) (bool, error) {
 	newer := func(at *time.Time) bool { return at != nil && (v.ConcludedAt == nil || at.After(*v.ConcludedAt)) }
 	decided := newer(v.DecidedAt)
-	if state == v.State && !decided && !slices.ContainsFunc(v.days, func(d day) bool { return newer(d.ComparedAt) }) {
+	compared := slices.ContainsFunc(v.days, func(d storedDay) bool { return newer(d.ComparedAt) })
+	if state == v.State && !decided && !compared {
 		return false, nil
 	}
 	if _, err := tx.Exec(ctx, concludeSQL, pgx.NamedArgs{
-		"change": v.facts.Number, "state": state, "events": s.Events, "omitted": db.JSON(s.Omitted),
-		"versions": db.JSON(append([]change.Version{}, s.Versions...)), "left": db.JSON(s.Differences),
-		"doubted": state == change.Open && !s.Backed() && v.AcceptedAt == nil,
+		"change": v.Number, "state": state, "events": f.Events, "omitted": db.JSON(f.Omitted),
+		"versions": db.JSON(append([]change.Version{}, f.Versions...)), "left": db.JSON(f.Differences),
+		"doubted": v.isDoubted(f),
 	}); err != nil {
 		return false, err
 	}
-	if _, err := tx.Exec(ctx, forgetExamplesSQL, v.facts.Number, state == change.Open, s.begins); err != nil {
+	if _, err := tx.Exec(ctx, forgetExamplesSQL, v.Number, state == change.Open, f.begins); err != nil {
 		return false, err
 	}
 	if state == v.State && !decided {
@@ -192,14 +109,20 @@ func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v version, s summary, s
 	}
 	if state == change.Open {
 		w.Log.Warn("a changed handler gives other results for the past", "handler", v.Change.Handler, "results",
-			s.Differences.Count())
+			f.Differences.Count())
 	}
-	return true, check.Outdate(ctx, tx, v.Change.Handler, v.SeenAt, v.AcceptedAt, s.begins, s.ends)
+	deployed := check.Deploy{
+		Handler: v.Change.Handler, SeenAt: v.SeenAt, AcceptedAt: v.AcceptedAt, Begins: f.begins, Ends: f.ends,
+	}
+	if state == change.Open {
+		deployed.UnsettledSince = new(v.earlier.UnsettledSince(v.SeenAt))
+	}
+	return true, check.Outdate(ctx, tx, deployed)
 }
 
 // simulate queues the simulation whose approval repairs the range of an open finding, unless it has one that serves.
-func (w *Watcher) simulate(ctx context.Context, tx pgx.Tx, v version, s summary) (queued bool, err error) {
-	from, to := s.Differences.First.Truncate(time.Second), s.Differences.Last.Truncate(time.Second).Add(time.Second)
+func (w *Watcher) simulate(ctx context.Context, tx pgx.Tx, v codeVersion, f finding) (queued bool, err error) {
+	from, to := f.Differences.First.Truncate(time.Second), f.Differences.Last.Truncate(time.Second).Add(time.Second)
 	compared := v.Now
 	for _, d := range v.days {
 		if d.Result.Differed && d.ComparedAt.Before(compared) {
@@ -207,7 +130,7 @@ func (w *Watcher) simulate(ctx context.Context, tx pgx.Tx, v version, s summary)
 		}
 	}
 	var serves bool
-	err = tx.QueryRow(ctx, servesSQL, v.facts.Number, s.Differences.First, s.Differences.Last, s.unsettled == 0,
+	err = tx.QueryRow(ctx, servesSQL, v.Number, f.Differences.First, f.Differences.Last, f.unsettled == 0,
 		compared).Scan(&serves)
 	if err != nil || serves {
 		return false, err
@@ -217,7 +140,7 @@ func (w *Watcher) simulate(ctx context.Context, tx pgx.Tx, v version, s summary)
 		Scope: replay.Scope{From: &from, To: &to, Zone: v.zone.String()},
 	})
 	if err == nil {
-		_, err = tx.Exec(ctx, simulatedSQL, v.facts.Number, r.ID)
+		_, err = tx.Exec(ctx, simulatedSQL, v.Number, r.ID)
 	}
 	return err == nil, err
 }
@@ -249,8 +172,8 @@ const (
 			and (m.substituida_em is not null or d.dia >= m.janela_ate)`
 )
 
-// tidy removes the simulations of findings that a deploy has replaced, and the prints that no new version can use.
-func (w *Watcher) tidy(ctx context.Context, h *watched) error {
+// tidy removes the simulations of findings that a deploy has replaced, and the digests that no new version can use.
+func (w *Watcher) tidy(ctx context.Context, h *watchedHandler) error {
 	abandoned, err := db.Collect(ctx, w.Pool, pgx.RowTo[string], abandonedSQL, h.Handler)
 	if err != nil {
 		return err

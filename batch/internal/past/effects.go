@@ -43,16 +43,16 @@ const (
 		from efeito_aplicado where evento_id = any($1::text[]) and chave <> evento_id || ':' || tipo_efeito`
 )
 
-// record is what the ledger has of a chunk.
-type record struct {
+// ledgerRows is what the ledger has of a chunk.
+type ledgerRows struct {
 	right   map[string][]bool       // by kind and event: sent with the wanted content, and without a part
 	entries map[string]ledger.Entry // all other rows, by key
 	later   map[string][]ledger.Entry
 }
 
 // compareEffects compares the wanted effects of a chunk with the ledger, and finds those that nothing wants.
-func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event, rule accepted.Rule) error {
-	if err := projection.UseStoredKinds(ctx, p.Ledger, p.Rules, chunk); err != nil {
+func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+	if err := p.record().ExpectEffects(ctx, tx, chunk); err != nil {
 		return err
 	}
 	var owned []string
@@ -76,8 +76,11 @@ func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection
 		if len(rec.entries) > 0 && known(e) {
 			at[e.ID] = e
 		}
+		if staying := e.StayingEffects(); staying > 0 {
+			p.countsOf(e).Omitted.Accepted += staying
+		}
 		for _, w := range e.Effects {
-			count := p.effects(w.Kind)
+			count := p.found.effects(w.Kind)
 			count.Wanted++
 			right := w.Part == "" && rec.right[w.Kind][i]
 			if right && len(rec.later) == 0 {
@@ -91,10 +94,10 @@ func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection
 				entry, found = ledger.Entry{State: ledger.Done, Result: ledger.Applied, Content: w.Content}, true
 			}
 			if found && entry.State != ledger.Reserved {
-				p.judgeSettled(wanted{e, w, found}, entry, rec, rule)
+				p.judgeSettled(wanted{e, w, found}, entry, rec)
 			} else if !found && len(discarded) > 0 && p.followsAny(e, w, discarded) {
 				count.Missing++
-				p.Omitted.Suppressed++
+				p.countsOf(e).Omitted.Suppressed++
 			} else {
 				open = append(open, wanted{e, w, found})
 			}
@@ -102,7 +105,7 @@ func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection
 	}
 	for _, entry := range rec.entries {
 		if e := at[entry.EventID]; e != nil && slices.Contains(owned, entry.Kind) && kinds.WasWanted(entry) {
-			p.judgeUnwanted(e, entry, rec, rule)
+			p.judgeUnwanted(e, entry, rec)
 		}
 	}
 	return p.judgeOpen(ctx, tx, open)
@@ -110,7 +113,7 @@ func (p *part) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection
 
 // followsAny reports whether an effect comes after one of some others in its chain: after the one with its own part, or
 // else after all of that kind.
-func (p *part) followsAny(e *projection.Event, w replay.Wanted, keys map[string]bool) bool {
+func (p *rangeWork) followsAny(e *projection.Event, w replay.Wanted, keys map[string]bool) bool {
 	rule, _ := replay.RuleOf(p.Rules, w.Kind)
 	leaders := slices.DeleteFunc(slices.Clone(e.Effects), func(l replay.Wanted) bool {
 		return replay.StoredKind(p.Rules, l.Kind) != rule.After
@@ -134,8 +137,10 @@ type wanted struct {
 	reserved bool
 }
 
-func (p *part) readLedger(ctx context.Context, tx pgx.Tx, chunk []projection.Event, owned []string) (record, error) {
-	rec := record{right: map[string][]bool{}, entries: map[string]ledger.Entry{}}
+func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projection.Event, owned []string) (
+	ledgerRows, error,
+) {
+	rec := ledgerRows{right: map[string][]bool{}, entries: map[string]ledger.Entry{}}
 	ids, places, names := make([]string, 0, len(chunk)), make([]int, 0, len(chunk)), slices.Clone(owned)
 	for i := range chunk {
 		if e := &chunk[i]; known(e) {
@@ -173,7 +178,7 @@ func (p *part) readLedger(ctx context.Context, tx pgx.Tx, chunk []projection.Eve
 	}
 	var entries []ledger.Entry
 	for sql, args := range map[string][]string{entriesSQL: others, partsSQL: ids} {
-		if len(args) == 0 || sql == partsSQL && !p.Parts {
+		if len(args) == 0 || sql == partsSQL && !p.ledgerHasParts {
 			continue
 		}
 		more, err := db.Collect(ctx, tx, scanEntry, sql, args)
@@ -228,8 +233,8 @@ func scanEntry(row pgx.CollectableRow) (e ledger.Entry, err error) {
 }
 
 // judgeSettled compares a wanted effect with a row that is done or uncertain.
-func (p *part) judgeSettled(w wanted, entry ledger.Entry, rec record, rule accepted.Rule) {
-	count := p.effects(w.Kind)
+func (p *rangeWork) judgeSettled(w wanted, entry ledger.Entry, rec ledgerRows) {
+	count := p.found.effects(w.Kind)
 	switch {
 	case entry.State == ledger.Uncertain:
 		count.Uncertain++
@@ -243,7 +248,7 @@ func (p *part) judgeSettled(w wanted, entry ledger.Entry, rec record, rule accep
 		}
 		if entry.ContentUnknown() && string(w.Content) != "null" {
 			count.Unknown++
-			p.Omitted.Unknown++
+			p.countsOf(w.event).Omitted.Unknown++
 		}
 	}
 	truth, err := canonical.JSON(w.Content)
@@ -254,23 +259,30 @@ func (p *part) judgeSettled(w wanted, entry ledger.Entry, rec record, rule accep
 		EventID: w.event.ID, Kind: w.Kind, Part: w.Part, First: entry.Content, Right: entry.HasContent(truth),
 	}, truth, rec)
 	kind := replay.StoredKind(p.Rules, w.Kind)
-	switch {
-	case differences == nil:
-	case rule.Allows(w.event, kind, differences):
-		p.Omitted.Accepted++
-	default:
-		if entry.State == ledger.Done {
-			count.Differs++
+	expectation := w.event.Expectation(kind, w.Part)
+	if differences == nil || expectation.Stays {
+		return
+	}
+	if entry.State == ledger.Done {
+		count.Differs++
+	}
+	if last == givenUp {
+		return
+	}
+	if last == unsettled || entry.State != ledger.Done {
+		p.countsOf(w.event).Unsettled++
+	}
+	differences = slices.DeleteFunc(differences, func(d accepted.Difference) bool {
+		return slices.Contains(expectation.Reworded, d.Member)
+	})
+	key := ledger.PartKey(w.event.ID, w.Kind, w.Part)
+	p.note(p.inMembers(replay.FaultOtherValue, w.event, key, kind, differences, nil))
+	if p.ListsKeys {
+		told := ToldOtherwise{Key: w.event.Order, Effect: key}
+		for _, d := range differences {
+			told.Members = append(told.Members, d.Member)
 		}
-		if last == givenUp {
-			return
-		}
-		if last == unsettled || entry.State != ledger.Done {
-			p.Unsettled++
-		}
-		p.Values.OtherValue++
-		p.note(&p.Values, w.event, ledger.PartKey(w.event.ID, w.Kind, w.Part), kind,
-			rule.Left(w.event, kind, differences), nil)
+		p.found.Told = append(p.found.Told, told)
 	}
 }
 
@@ -284,7 +296,7 @@ const (
 )
 
 // lastTold returns how the last message of a thread differs from the truth.
-func (p *part) lastTold(t replay.Thread, truth json.RawMessage, rec record) ([]accepted.Difference, attempt) {
+func (p *rangeWork) lastTold(t replay.Thread, truth json.RawMessage, rec ledgerRows) ([]accepted.Difference, attempt) {
 	t.Follow(p.Rules, rec.later)
 	next := t.Next(p.Rules[t.Kind], truth, "")
 	if !next.Differs {
@@ -305,7 +317,7 @@ func (p *part) lastTold(t replay.Thread, truth json.RawMessage, rec record) ([]a
 	return differences, untried
 }
 
-func (p *part) judgeUnwanted(e *projection.Event, entry ledger.Entry, rec record, rule accepted.Rule) {
+func (p *rangeWork) judgeUnwanted(e *projection.Event, entry ledger.Entry, rec ledgerRows) {
 	kind := replay.StoredKind(p.Rules, entry.Kind)
 	if slices.ContainsFunc(e.Effects, func(w replay.Wanted) bool { // under another name of its kind
 		return w.Part == entry.Part && replay.StoredKind(p.Rules, w.Kind) == kind
@@ -314,21 +326,17 @@ func (p *part) judgeUnwanted(e *projection.Event, entry ledger.Entry, rec record
 	}
 	differences, last := p.lastTold(
 		replay.Thread{EventID: e.ID, Kind: entry.Kind, Part: entry.Part, First: entry.Content}, nil, rec)
-	switch {
-	case differences == nil, last == givenUp:
-	case rule.Allows(e, kind, differences):
-		p.Omitted.Accepted++
-	default:
-		p.Presence.Unwanted++
-		if last == unsettled {
-			p.Unsettled++
-		}
-		p.note(&p.Presence, e, entry.Key, kind, differences, nil)
+	if differences == nil || last == givenUp || e.Expectation(kind, entry.Part).Stays {
+		return
 	}
+	if last == unsettled {
+		p.countsOf(e).Unsettled++
+	}
+	p.note(p.inMembers(replay.FaultUnwanted, e, entry.Key, kind, differences, nil))
 }
 
 // judgeOpen counts the wanted effects that have no row, or a reservation.
-func (p *part) judgeOpen(ctx context.Context, tx pgx.Tx, open []wanted) error {
+func (p *rangeWork) judgeOpen(ctx context.Context, tx pgx.Tx, open []wanted) error {
 	var reserved []ledger.Effect
 	var ifWritten []string
 	for _, w := range open {
@@ -354,31 +362,38 @@ func (p *part) judgeOpen(ctx context.Context, tx pgx.Tx, open []wanted) error {
 		}
 	}
 	for _, w := range open {
-		if !w.reserved {
-			p.judgeMissing(w, versions[w.event.Order] > w.event.Version)
-		}
+		p.judgeMissing(w, versions[w.event.Order] > w.event.Version)
 	}
 	return p.countReserved(ctx, reserved)
 }
 
-func (p *part) judgeMissing(w wanted, overtaken bool) {
-	p.effects(w.Kind).Missing++
+// judgeMissing judges an effect that has not been sent. overtaken: its key's row has a newer version.
+func (p *rangeWork) judgeMissing(w wanted, overtaken bool) {
+	if !w.reserved {
+		p.found.effects(w.Kind).Missing++
+	}
+	counts := p.countsOf(w.event)
 	switch rule, _ := replay.RuleOf(p.Rules, w.Kind); {
 	case rule.Mode != replay.ModeApply:
-		p.Omitted.Suppressed++
-	case rule.When == replay.WhenWritten && overtaken:
+		counts.Omitted.Suppressed++
+	case rule.When == replay.WhenWritten && overtaken && !w.reserved:
 	case p.lags(w.event):
-		p.Omitted.Lag++
+		counts.Omitted.Lag++
 	default:
-		p.Presence.Missing++
-		p.Presence.Note(change.Example{
+		kind := replay.StoredKind(p.Rules, w.Kind)
+		example := change.Example{
 			At: w.event.At, Key: ledger.PartKey(w.event.ID, w.Kind, w.Part), Computed: excerpt(string(w.Content)),
+		}
+		// Whether the kind is a new one shows only when all days are compared.
+		counts.note(difference{
+			fault: replay.FaultMissing, event: w.event, kind: kind, isNotOfCode: w.reserved,
+			members: []change.Member{{Kind: kind, Name: change.New, Count: 1}}, examples: []change.Example{example},
 		})
 	}
 }
 
-// countReserved tells effects in flight from those that were given back. Neither has a result to compare yet.
-func (p *part) countReserved(ctx context.Context, reserved []ledger.Effect) error {
+// countReserved tells effects in flight from those that were given back.
+func (p *rangeWork) countReserved(ctx context.Context, reserved []ledger.Effect) error {
 	if len(reserved) == 0 {
 		return nil
 	}
@@ -387,8 +402,7 @@ func (p *part) countReserved(ctx context.Context, reserved []ledger.Effect) erro
 		return fmt.Errorf("look at the ledger: %w", err)
 	}
 	for i, s := range statuses {
-		p.Omitted.Lag++
-		switch count := p.effects(reserved[i].Kind); s.Standing {
+		switch count := p.found.effects(reserved[i].Kind); s.Standing {
 		case ledger.InFlight, ledger.NeedsReview, ledger.AlreadyDone, ledger.AlreadyUncertain: // done since
 			count.InFlight++
 		default:

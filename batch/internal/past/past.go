@@ -1,5 +1,13 @@
-// Package past compares the results of a handler with what ledger and state record. It only reads, keeps nothing of a
-// result that agrees, and serves both "reprise verify" and the comparison after a deploy.
+// Package past compares the expected results of a handler with what ledger and state record. It only reads, and serves
+// "reprise verify", the comparison after a deploy, and overrides.
+//
+// A comparison has six answers for a result. It agrees, and nothing is kept of it. It differs in some members, is
+// missing, or is unwanted: these are a [replay.Fault]. The consumer has not reached it, which package lag decides. Or it
+// cannot be compared, and [change.Omitted] says why.
+//
+// Who caused a difference is a second question. Each version of the code leaves a [Digest] of its results by day and
+// member. If a deploy changes the digest of "mail.text" and not that of "total", then a wrong text is its doing, and a
+// wrong total was there before: see [Evidence] and [Counts.Causes].
 package past
 
 import (
@@ -15,7 +23,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -36,12 +44,18 @@ type Comparer struct {
 type Query struct {
 	Scope replay.Scope
 	// Within, unless nil, has the events that Scope is a part of. Only these are compared, and a key's state only with
-	// the newest of them. All events of Scope are in the prints.
-	Within     *replay.Scope
-	PrintsOnly bool // ledger and state are not read
-	Probes     []Probe
-	Lag        time.Duration      // how long an unprocessed event is no difference; 0: the default
-	Watch      func(events int64) // may be nil
+	// the newest of them. All events of Scope are in the digests. A fold needs all of Within in its Scope.
+	Within *replay.Scope
+	Days   []Day // whose results are counted apart, oldest first; they cover Scope
+
+	Probes      []Probe
+	ByMember    bool // the digests have members
+	DigestsOnly bool // ledger and state are not read
+	ListsKeys   bool // the result names all that differs, so the scope must be small
+
+	LostTypes []string           // their events count as those for which the handler gives nothing
+	Lag       time.Duration      // how long an unprocessed event is no difference; 0: the default
+	Watch     func(events int64) // may be nil
 }
 
 const (
@@ -52,20 +66,10 @@ const (
 	endsSQL = `
 		select -1 as events, coalesce(min(e.posicao), 0) as first, coalesce(max(e.posicao), -1) as last
 		from evento_arquivado e where` + query.InScope
-	liveSQL = `
-		select clock_timestamp() as now,
-			(select ultima_posicao from reprocessamento_checkpoint where execucao_id = $1) as checkpoint,
-			exists (select from efeito_aplicado where chave <> evento_id || ':' || tipo_efeito) as parts`
+	hasPartsSQL = `select exists (select from efeito_aplicado where chave <> evento_id || ':' || tipo_efeito)`
 )
 
 type extent struct{ Events, First, Last int64 }
-
-// moment is the state of the database in a comparison's snapshot.
-type moment struct {
-	Now        time.Time
-	Checkpoint *int64 // of the live consumer
-	Parts      bool   // the ledger has effects with a part, such as corrections
-}
 
 // Run compares the events of a scope, in one snapshot.
 func (c *Comparer) Run(ctx context.Context, q Query) (r Result, err error) {
@@ -95,22 +99,22 @@ func (c *Comparer) run(ctx context.Context, tx pgx.Tx, q Query) (r Result, err e
 	if err := db.DisableSeqScan(ctx, tx); err != nil {
 		return r, err
 	}
-	common := part{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), read: new(atomic.Int64)}
-	common.moment, err = db.One[moment](ctx, tx, liveSQL, replay.LiveCheckpoint(c.Handler.Name()))
+	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), read: new(atomic.Int64)}
+	common.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), q.Lag, "")
 	if err != nil {
 		return r, err
 	}
-	common.accepted, err = accepted.OfHandler(ctx, tx, c.Handler.Name())
-	if err != nil {
+	if err := tx.QueryRow(ctx, hasPartsSQL).Scan(&common.ledgerHasParts); err != nil {
 		return r, err
 	}
 	parts := common.cut(all, c.workers(all))
 	if err := c.inParallel(ctx, tx, parts); err != nil {
 		return r, err
 	}
-	r = Result{At: common.Now, FirstPosition: all.First, LastPosition: all.Last, prints: newPrints(q.Probes)}
+	r = c.newResult(q)
+	r.At, r.FirstPosition, r.LastPosition = common.excuse.Now, all.First, all.Last
 	for _, p := range parts {
-		r.add(&p.Result)
+		r.add(&p.found)
 	}
 	return r, nil
 }
@@ -129,13 +133,13 @@ func (c *Comparer) workers(all extent) int {
 }
 
 // cut divides the positions among n parts.
-func (p part) cut(all extent, n int) []*part {
-	parts := make([]*part, n)
+func (p rangeWork) cut(all extent, n int) []*rangeWork {
+	parts := make([]*rangeWork, n)
 	step := all.Last/int64(n) - all.First/int64(n)
 	for i := range parts {
 		one := p
 		one.after, one.last = all.First-1+int64(i)*step, all.First-1+int64(i+1)*step
-		one.prints = newPrints(p.Probes)
+		one.found = p.newResult(p.Query)
 		parts[i] = &one
 	}
 	parts[n-1].last = all.Last
@@ -143,7 +147,7 @@ func (p part) cut(all extent, n int) []*part {
 }
 
 // inParallel compares the first part in tx, and the others in transactions with its snapshot.
-func (c *Comparer) inParallel(ctx context.Context, tx pgx.Tx, parts []*part) error {
+func (c *Comparer) inParallel(ctx context.Context, tx pgx.Tx, parts []*rangeWork) error {
 	if len(parts) == 1 {
 		return parts[0].compare(ctx, tx)
 	}

@@ -3,7 +3,6 @@ package past
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -15,22 +14,38 @@ const listed = 100
 type Result struct {
 	At                          time.Time // of its snapshot
 	FirstPosition, LastPosition int64     // of the events in scope
-	Events, Poison              int64
-	Compared                    int64 // the events for which the handler gave a result
+	Poison                      int64
+	States                      int64 // keys that were looked up
 
-	// Values are the results that both sides have, with other values. Presence are those that only one side has.
-	Values, Presence change.Tally
-	Omitted          change.Omitted
-	Unsettled        int64 // of the effects that differ, those that wait for a call or for a reviewer
-	States           int64 // keys that were looked up
+	// Days has the counts of each of the query's days. A query without days has one entry, for all of its scope.
+	Days []Counts
 
 	Effects     map[string]*Effects // by kind
-	Wrong       []replay.DiffRow    // keys whose state contradicts their newest event, lag included
+	Wrong       []replay.DiffRow    // keys whose state contradicts their newest event, unless that is lag
 	WrongN      int64
 	Incomplete  []Incomplete
 	IncompleteN int64
 
-	prints prints
+	// For a query with ListsKeys: all rows that differ, the keys that are lag, and the effects with other values.
+	Rows    []replay.DiffRow
+	Lagging []string
+	Told    []ToldOtherwise
+
+	digests digester
+}
+
+// ToldOtherwise is an effect that was sent with other values than the expected ones.
+type ToldOtherwise struct {
+	Key, Effect string
+	Members     []string
+}
+
+func (c *Comparer) newResult(q Query) Result {
+	r := Result{Days: make([]Counts, max(len(q.Days), 1)), digests: c.newDigester(q)}
+	for i, day := range q.Days {
+		r.Days[i].digestedUpTo = day.DigestedUpTo
+	}
+	return r
 }
 
 // Effects says where the wanted effects of a kind stand in the ledger.
@@ -57,14 +72,11 @@ func (r *Result) effects(kind string) *Effects {
 }
 
 func (r *Result) add(more *Result) {
-	r.Events += more.Events
 	r.Poison += more.Poison
-	r.Compared += more.Compared
-	r.Unsettled += more.Unsettled
 	r.States += more.States
-	r.Values.Add(more.Values)
-	r.Presence.Add(more.Presence)
-	r.Omitted.Add(more.Omitted)
+	for i := range more.Days {
+		r.Days[i].add(&more.Days[i])
+	}
 	for kind, m := range more.Effects {
 		e := r.effects(kind)
 		*e = Effects{
@@ -74,7 +86,10 @@ func (r *Result) add(more *Result) {
 	}
 	r.Wrong, r.WrongN = firstOf(r.Wrong, more.Wrong...), r.WrongN+more.WrongN
 	r.Incomplete, r.IncompleteN = firstOf(r.Incomplete, more.Incomplete...), r.IncompleteN+more.IncompleteN
-	r.prints.add(more.prints)
+	r.Rows = append(r.Rows, more.Rows...)
+	r.Lagging = append(r.Lagging, more.Lagging...)
+	r.Told = append(r.Told, more.Told...)
+	r.digests.add(more.digests)
 }
 
 // firstOf appends to a list up to its limit.

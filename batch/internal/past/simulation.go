@@ -36,9 +36,9 @@ type unlike string
 
 func (u unlike) Error() string { return string(u) }
 
-// again compares a handler with the stored results of a simulation.
-type again struct {
-	*part
+// simulationRerun compares a handler with the stored results of a simulation.
+type simulationRerun struct {
+	*rangeWork
 	simulation replay.Replay
 	rows       int64 // of its diff that were met
 }
@@ -50,7 +50,7 @@ func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch f
 		if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
 			return err
 		}
-		a := again{simulation: simulation, part: &part{
+		a := simulationRerun{simulation: simulation, rangeWork: &rangeWork{
 			Comparer: c, Query: Query{Scope: simulation.Scope, Watch: watch},
 			events: projection.NewReader(c.Handler, c.Table),
 		}}
@@ -58,6 +58,7 @@ func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch f
 		if err != nil {
 			return err
 		}
+		a.events.Accepted = a.accepted
 		return a.compare(ctx, tx)
 	})
 	if other := unlike(""); errors.As(err, &other) {
@@ -66,7 +67,7 @@ func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch f
 	return "", err
 }
 
-func (a *again) compare(ctx context.Context, tx pgx.Tx) error {
+func (a *simulationRerun) compare(ctx context.Context, tx pgx.Tx) error {
 	var last *int64 // nil: it had no events
 	if err := tx.QueryRow(ctx, lastSimulatedSQL, a.simulation.ID).Scan(&last); err != nil || last == nil {
 		return err
@@ -96,7 +97,7 @@ func (a *again) compare(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-func (a *again) chunk(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+func (a *simulationRerun) chunk(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	if a.Table == nil || !a.Table.Folds() {
 		if err := a.sameEffects(ctx, tx, chunk); err != nil || a.Table == nil {
 			return err
@@ -109,6 +110,7 @@ func (a *again) chunk(ctx context.Context, tx pgx.Tx, chunk []projection.Event) 
 	}
 	f := projection.NewFolder(a.Handler, a.Table, a.Scope, readAtOnce,
 		func(ctx context.Context, scoped []projection.Event) error { return a.sameEffects(ctx, tx, scoped) })
+	f.Respect(a.accepted)
 	if err := f.Fold(ctx, tx, threads); err != nil {
 		return err
 	}
@@ -130,9 +132,12 @@ func (a *again) chunk(ctx context.Context, tx pgx.Tx, chunk []projection.Event) 
 	return a.sameStates(ctx, tx, projection.Ended(threads))
 }
 
-func (a *again) sameEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+func (a *simulationRerun) sameEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	if len(chunk) == 0 {
 		return nil
+	}
+	if err := a.record().ExpectEffects(ctx, tx, chunk); err != nil {
+		return err
 	}
 	type effect struct {
 		Position            int64
@@ -172,7 +177,7 @@ func (a *again) sameEffects(ctx context.Context, tx pgx.Tx, chunk []projection.E
 	return nil
 }
 
-func (a *again) simulated(ctx context.Context, tx pgx.Tx, events []projection.Event) (
+func (a *simulationRerun) simulated(ctx context.Context, tx pgx.Tx, events []projection.Event) (
 	map[string]replay.DiffRow, error,
 ) {
 	keys := make([]string, len(events))
@@ -188,11 +193,8 @@ func (a *again) simulated(ctx context.Context, tx pgx.Tx, events []projection.Ev
 }
 
 // sameStates compares states with the simulation's diff. That has no row for a key whose stored state was newer.
-func (a *again) sameStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+func (a *simulationRerun) sameStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	chunk = slices.DeleteFunc(chunk, func(e projection.Event) bool { return !e.Leads() })
-	if err := a.accepted.KeepStates(ctx, tx, a.Table, chunk); err != nil {
-		return err
-	}
 	then, err := a.simulated(ctx, tx, chunk)
 	if err != nil {
 		return err

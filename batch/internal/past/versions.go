@@ -10,33 +10,47 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
 )
-
-// Known is the print of an earlier version of the code.
-type Known struct {
-	Version int64
-	Probe
-	Print
-}
 
 // mostVersions is how many of the newest versions a new one is compared with.
 const mostVersions = 200
 
+// EarlierVersion is a version of a handler's code that a runner has seen.
+type EarlierVersion struct {
+	change.Version
+	Closed bool     // it had no finding, or that was closed; it may be in doubt all the same
+	Types  []string // of the events that it took; nil if a release before noted it
+}
+
+// Lineage is the versions of a handler before some version, oldest first.
+type Lineage []EarlierVersion
+
 const (
+	// A version is chosen from the moment at which its repair is approved, since another host may come before the end.
 	versionsSQL = `
-		select numero, vista_em, estado from mudanca where manipulador = $1 and numero < $2 and erro is null
+		select numero, vista_em, estado, duvidosa, tipos, aceito is not null or aberta_em is not null and exists (
+			select from reprocessamento repair
+			where repair.manipulador = version.manipulador and repair.simulacao_id is not null
+				and repair.criado_em between version.aberta_em and coalesce(version.substituida_em, 'infinity')
+				and repair.estado <> 'cancelado' and repair.revertido_em is null)
+		from mudanca version where manipulador = $1 and numero < $2 and erro is null
 		order by numero desc limit $3`
 	knownSQL = `
-		select mudanca, dia, fim, posicao, eventos, valores, forma from mudanca_dia
-		where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3`
+		select mudanca, dia, fim, posicao, eventos, valores, forma, entradas, membros,
+			coalesce((resultado->>'Waived')::bigint, 0)
+		from mudanca_dia where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3`
 )
 
-// Versions reads the versions of a handler before a number, oldest first. Their stances are not set.
-func Versions(ctx context.Context, q db.Querier, handler string, before int64) ([]change.Version, error) {
-	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v change.Version, err error) {
+// ReadLineage reads the versions of a handler before a number. Their stances are not set.
+func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64) (Lineage, error) {
+	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
-		err = row.Scan(&v.Number, &v.SeenAt, &state)
-		v.Settled, v.Stance = state.Settled(), change.Unknown
+		var doubted bool
+		err = row.Scan(&v.Number, &v.SeenAt, &state, &doubted, &v.Types, &v.Chosen)
+		v.Closed = state.Settled()
+		v.Settled = v.Closed && !doubted
+		v.Stance = change.Unknown
 		return v, err
 	}, versionsSQL, handler, before, mostVersions)
 	if err != nil {
@@ -46,15 +60,76 @@ func Versions(ctx context.Context, q db.Querier, handler string, before int64) (
 	return list, nil
 }
 
-// KnownOf reads the prints that some versions have of the days between two instants.
-func KnownOf(ctx context.Context, q db.Querier, versions []change.Version, from, to time.Time) ([]Known, error) {
-	numbers := make([]int64, len(versions))
-	for i, v := range versions {
+// Recent returns the versions that a new one is measured against: the last one without an open finding, and all after
+// it. What differs from the record under each of them too is not the new version's doing.
+func (l Lineage) Recent() Lineage {
+	for i, earlier := range slices.Backward(l) {
+		if earlier.Closed {
+			return l[i:]
+		}
+	}
+	return l
+}
+
+// UnsettledSince returns when the first version after the last closed one was seen. seen is that time of the version
+// that follows the lineage.
+func (l Lineage) UnsettledSince(seen time.Time) time.Time {
+	for _, earlier := range l.Recent() {
+		if !earlier.Closed {
+			return earlier.SeenAt
+		}
+	}
+	return seen
+}
+
+// LostTypes returns the types of event that a recent version took, and that no handler takes now.
+func (l Lineage) LostTypes(handlers replay.Handlers) (lost []string) {
+	for _, earlier := range l.Recent() {
+		lost = append(lost, earlier.Types...)
+	}
+	for _, h := range handlers {
+		lost = slices.DeleteFunc(lost, func(name string) bool { return slices.Contains(h.Types(), name) })
+	}
+	return lost
+}
+
+// Stances returns the versions that have a stance after some days, and the last one. The others are older than the span.
+func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
+	for i, earlier := range l {
+		for _, day := range days {
+			earlier.Stance = day[earlier.Number].after(earlier.Stance)
+		}
+		if earlier.Stance != change.Unknown || i == len(l)-1 {
+			list = append(list, earlier.Version)
+		}
+	}
+	return list
+}
+
+// Known is the digest of a day that a version of the code has left.
+type Known struct {
+	Version int64
+	Probe
+	Digest
+	Waived int64 // differences of the day that a person has acknowledged as a part of some change
+}
+
+// Digests reads the digests that the versions have of the days between two instants.
+func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) ([]Known, error) {
+	numbers := make([]int64, len(l))
+	for i, v := range l {
 		numbers[i] = v.Number
 	}
+	return DigestsOf(ctx, q, numbers, from, to)
+}
+
+// DigestsOf is [Lineage.Digests] for versions by number.
+func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to time.Time) ([]Known, error) {
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (k Known, err error) {
-		return k, row.Scan(&k.Version, &k.From, &k.To, &k.UpTo, &k.Events, &k.Values, &k.Shape)
-	}, knownSQL, numbers, from, to)
+		err = row.Scan(&k.Version, &k.From, &k.To, &k.UpTo, &k.Events, &k.Values, &k.Shape, &k.Inputs, &k.Members,
+			&k.Waived)
+		return k, err
+	}, knownSQL, versions, from, to)
 	if err != nil {
 		return nil, fmt.Errorf("results of earlier versions: %w", err)
 	}
@@ -75,49 +150,41 @@ type Likeness string
 // The likenesses. "" means that the earlier version has not seen the day.
 const (
 	Equal       Likeness = "equal"
-	EqualSoFar  Likeness = "equal-so-far" // the earlier version has seen only the day's first events
+	equalSoFar  Likeness = "equal-so-far" // as earlier releases stored it for a day of which only a part was known
 	NoResults   Likeness = "no-results"   // neither gives any, which shows nothing
 	OtherValues Likeness = "other-values"
 	OtherShape  Likeness = "other-shape"  // one has states or effects that the other lacks
-	OtherEvents Likeness = "other-events" // a purge or an import has changed the events since
+	OtherEvents Likeness = "other-events" // a purge, an import or a decision has changed the inputs since
 )
 
-// Likeness compares the result with the print of an earlier version.
+// Likeness compares the result with the digest of an earlier version.
 func (r *Result) Likeness(k Known) Likeness {
-	switch now := r.Print(k.Probe); {
+	now := r.Digest(k.Probe)
+	switch {
 	case now.Events != k.Events:
+		return OtherEvents
+	case now.Values == k.Values && k.Shape == 0:
+		return NoResults
+	case now.Values == k.Values:
+		return Equal
+	case k.Inputs != nil && *k.Inputs != *now.Inputs:
 		return OtherEvents
 	case now.Shape != k.Shape:
 		return OtherShape
-	case now.Values != k.Values:
-		return OtherValues
-	case k.UpTo < r.LastPosition && k.Shape == 0:
-		return ""
-	case k.UpTo < r.LastPosition:
-		return EqualSoFar
-	case k.Shape == 0:
-		return NoResults
 	}
-	return Equal
+	return OtherValues
 }
 
-// After returns the stance towards a version after one more day.
-func (l Likeness) After(s change.Stance) change.Stance {
+// Contradicts reports whether the two gave other results for the same inputs.
+func (l Likeness) Contradicts() bool { return l == OtherValues || l == OtherShape }
+
+// after returns the stance towards a version after one more day.
+func (l Likeness) after(s change.Stance) change.Stance {
 	switch {
-	case l == OtherValues || l == OtherShape:
+	case l.Contradicts():
 		return change.Contradicts
-	case s == change.Unknown && (l == Equal || l == EqualSoFar):
+	case s == change.Unknown && (l == Equal || l == equalSoFar):
 		return change.Agrees
 	}
 	return s
-}
-
-// Telling returns the versions that have a stance, and the last one. The others are older than the span.
-func Telling(versions []change.Version) (list []change.Version) {
-	for i, v := range versions {
-		if v.Stance != change.Unknown || i == len(versions)-1 {
-			list = append(list, v)
-		}
-	}
-	return list
 }

@@ -15,6 +15,13 @@ begin
         set payload = ESQUEMA.expurgo_marca(), original = case when e.original is not null then ESQUEMA.expurgo_marca() end,
             metadados_origem = nullif(jsonb_strip_nulls(jsonb_build_object('ce_source', e.metadados_origem->'ce_source')), '{}')
         where e.posicao = any(livres);
+        -- Nothing can be compared with the values that people decided for these events any more.
+        delete from ESQUEMA.excecao_valor v using ESQUEMA.evento_arquivado e
+        where e.posicao = any(livres) and (v.chave, v.versao) = (e.pedido_id, e.versao);
+        -- A runner renews the digests of their days.
+        update ESQUEMA.mudanca_dia d set lidos = -1
+        from (select min(ocorrido_em) as de, max(ocorrido_em) as ate from ESQUEMA.evento_arquivado where posicao = any(livres)) e
+        where d.lidos >= 0 and d.fim > e.de and d.dia <= e.ate;
     end if;
     return cardinality(livres);
 end

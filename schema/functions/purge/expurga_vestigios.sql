@@ -45,6 +45,9 @@ begin
             'pedido_id = any($3) and not exists (select from ' || $nome$ESQUEMA.reprocessamento$nome$ || ' r
                 where r.id = execucao_id and r.terminado_em is null)', null),
         ('estado_herdado', 'chave = any($3) and chave = any($6)', null),
+        ('excecao_valor',
+            'chave = any($3) and (chave = any($6) or (chave, versao) in (
+                select pedido_id, versao from ' || $nome$ESQUEMA.evento_arquivado$nome$ || ' where posicao = any($2)))', null),
         ('mudanca',
             'exists (select from jsonb_array_elements(restante->''Examples'') x
                 where x->>''Key'' = any($1 || $3) or regexp_replace(x->>''Key'', '':[^:]*$'', '''') = any($1))',
@@ -64,6 +67,11 @@ begin
         into n using p_livres, posicoes_livres, pedidos, marca, texto, p_pedidos, p_ids;
         linhas := linhas || jsonb_build_object(alvo.tabela, n);
     end loop;
+    if p_registro is not null then
+        -- The digests of these days are void now, and those of later days too if the handler folds.
+        update ESQUEMA.mudanca_dia set lidos = -1
+        where lidos >= 0 and fim > (select min(ocorrido_em) from ESQUEMA.evento_arquivado where posicao = any(posicoes_livres));
+    end if;
     return linhas;
 end
 $$;

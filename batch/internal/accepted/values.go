@@ -1,0 +1,129 @@
+package accepted
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/state"
+)
+
+// keysAtOnce is how many keys one statement of [StoreValues] takes.
+const keysAtOnce = 20_000
+
+const (
+	// standingSQL reads the rows that an acceptance keeps. Its arguments are [state.Table.States], and whether the
+	// table folds. $1: keys; $2: the last accepted position.
+	standingSQL = `
+		select standing.* from (%s) standing
+		where case when %t
+			-- Every row of a fold holds its key's earlier events.
+			then exists (select from evento_arquivado e where e.pedido_id = standing.key and e.posicao + 0 <= $2 offset 0)
+			else not exists (select from evento_arquivado e
+				where e.pedido_id = standing.key and e.versao = standing.version and e.posicao + 0 > $2 offset 0) end`
+
+	// $3: the decision; $4: whether this is its last page.
+	storeSQL = `
+		select excecao_guarda($3, array_agg(key), array_agg(version::bigint), array_agg(image), $4) from (%s) page`
+
+	unstoredSQL = `
+		select numero as number, membros as members, ate as up_to from excecao
+		where manipulador = $1 and guardada_em is null order by numero`
+
+	// $1: the last key of the page before; $2: the handler's types; $3: the last accepted position.
+	keysSQL = `
+		select distinct pedido_id from evento_arquivado
+		where pedido_id > $1 and tipo = any($2::text[]) and posicao + 0 <= $3 order by pedido_id limit $4`
+)
+
+func standingRows(table *state.Table) string {
+	return fmt.Sprintf(standingSQL, table.States, table.Folds())
+}
+
+func fitting(table *state.Table, keys []string) []string {
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return table.CheckKey(key) != nil })
+}
+
+// standingValues returns the values that the acceptance would store for some keys now.
+func (a Acceptance) standingValues(ctx context.Context, q db.Querier, table *state.Table, keys []string) (
+	[]Override, error,
+) {
+	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], standingRows(table), fitting(table, keys),
+		a.UpTo)
+	if err != nil {
+		return nil, err
+	}
+	overrides := make([]Override, len(rows))
+	for i, row := range rows {
+		values, err := Pick(row.Image, a.Members[""])
+		if err != nil {
+			return nil, err
+		}
+		overrides[i] = Override{Key: row.Key, Decision: a.Number, Version: row.Version, Values: values}
+	}
+	return overrides, nil
+}
+
+// Pick returns some columns of a row's image, as an object.
+func Pick(image json.RawMessage, columns []string) (json.RawMessage, error) {
+	var all map[string]json.RawMessage
+	if err := json.Unmarshal(image, &all); err != nil {
+		return nil, fmt.Errorf("columns of a row: %w", err)
+	}
+	if !slices.Contains(columns, change.Any) {
+		maps.DeleteFunc(all, func(name string, _ json.RawMessage) bool { return !slices.Contains(columns, name) })
+	}
+	return json.Marshal(all)
+}
+
+// StoreValues stores the accepted columns of a handler's rows as they stand, for each acceptance that has no values
+// yet. table is nil for a handler without state. watch, unless nil, is told how many keys have been passed.
+func StoreValues(ctx context.Context, tx pgx.Tx, handler string, types []string, table *state.Table,
+	watch func(keys int64),
+) error {
+	unstored, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[Acceptance], unstoredSQL, handler)
+	if err == nil && len(unstored) > 0 {
+		err = db.RaiseLimits(ctx, tx)
+	}
+	for i := 0; err == nil && i < len(unstored); i++ {
+		err = unstored[i].storeValues(ctx, tx, types, table, watch)
+	}
+	if err != nil {
+		return fmt.Errorf("keep the accepted values of %s: %w", handler, err)
+	}
+	return nil
+}
+
+func (a Acceptance) storeValues(ctx context.Context, tx pgx.Tx, types []string, table *state.Table,
+	watch func(int64),
+) error {
+	if table == nil || !a.keepsColumns() {
+		_, err := tx.Exec(ctx, `select excecao_guarda($1, null, null, null, true)`, a.Number)
+		return err
+	}
+	var passed int64
+	for after := ""; ; {
+		keys, err := db.Collect(ctx, tx, pgx.RowTo[string], keysSQL, after, types, a.UpTo, keysAtOnce)
+		if err != nil {
+			return err
+		}
+		isLast := len(keys) < keysAtOnce
+		var wasOpen bool // false if another runner has stored the values meanwhile
+		err = tx.QueryRow(ctx, fmt.Sprintf(storeSQL, standingRows(table)), fitting(table, keys), a.UpTo, a.Number,
+			isLast).Scan(&wasOpen)
+		if err != nil || isLast || !wasOpen {
+			return err
+		}
+		after = keys[len(keys)-1]
+		passed += int64(len(keys))
+		if watch != nil {
+			watch(passed)
+		}
+	}
+}

@@ -1,0 +1,151 @@
+// Package earlier finds the faults that are older than a deploy, and that nobody has decided about. An acceptance stores
+// values as they stand, so it must not take a member that has such a fault.
+package earlier
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Fault is a member with a wrong value.
+type Fault struct {
+	Kind, Name string
+	Where      string // the check that has it, or else its day
+}
+
+// Touches reports whether accepting a member would keep the fault.
+func (f Fault) Touches(m change.Member) bool {
+	if f.Kind != m.Kind || f.Name == change.New || m.Name == change.New {
+		return false
+	}
+	areValues := f.Name != change.Whole && m.Name != change.Whole
+	return f.Name == m.Name || (areValues && (f.Name == change.Any || m.Name == change.Any))
+}
+
+const (
+	// The verdicts that settled code has made have no difference of the deploy. $2: when the first unsettled version came.
+	openVerdictsSQL = `
+		select simulation.id, simulation.politica as rules, verdict.restante as left
+		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
+		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = $1 and simulation.planejado_em < $2`
+
+	// A table with a single integer has no images. A key that was overridden since is decided about.
+	wrongColumnsSQL = `
+		select distinct coalesce(member.key, '*')
+		from reprocessamento_diff diff
+		left join jsonb_each(case when jsonb_typeof(diff.depois_estado) = 'object' then diff.depois_estado end) member on true
+		where diff.execucao_id = $1 and diff.antes_versao = diff.depois_versao
+			and case when member.key is null then diff.antes <> diff.depois else diff.antes_estado->member.key <> member.value end
+			and not exists (
+				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
+				where kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao and decision.manipulador = $2
+					and decision.mudanca is null and decision.vigente_em is not null and decision.suspensa_em is null)`
+
+	toldOtherwiseSQL = `
+		select chave as key, enviado as told, enviaria as expected from reprocessamento_divergencia
+		where execucao_id = $1 limit 100000`
+
+	// The comparison itself has met these, in members that the deploy did not change on that day.
+	metSQL = `
+		select day.dia, day.resultado->'Earlier' from mudanca_dia day
+		where day.mudanca = $1 and day.resultado->'Earlier' ? 'Members' and coalesce(day.resultado->>'Waived', '0') = '0'
+			and (select verdict.estado from verificacao verdict
+				join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
+				where verdict.dia = day.dia order by verdict.numero desc limit 1) is distinct from 'reconhecida'`
+)
+
+// Faults returns the members in which results were wrong before a change.
+func Faults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, error) {
+	faults, err := ofVerdicts(ctx, q, c)
+	if err != nil {
+		return nil, fmt.Errorf("faults from before %s: %w", c.Name(), err)
+	}
+	rows, err := q.Query(ctx, metSQL, c.Number, c.Handler)
+	if err != nil {
+		return nil, fmt.Errorf("faults from before %s: %w", c.Name(), err)
+	}
+	var day time.Time
+	var met *change.Tally
+	_, err = pgx.ForEachRow(rows, []any{&day, &met}, func() error {
+		for _, m := range met.Members {
+			faults = append(faults, Fault{m.Kind, m.Name, day.Add(12 * time.Hour).UTC().Format(time.DateOnly)})
+		}
+		return nil
+	})
+	return faults, err
+}
+
+type openVerdict struct {
+	ID    string
+	Rules map[string]replay.Rule
+	Left  replay.Findings
+}
+
+func ofVerdicts(ctx context.Context, q db.Querier, c change.Change) (faults []Fault, err error) {
+	lineage, err := past.ReadLineage(ctx, q, c.Handler, c.Number)
+	if err != nil {
+		return nil, err
+	}
+	verdicts, err := db.Collect(ctx, q, pgx.RowToStructByName[openVerdict], openVerdictsSQL, c.Handler,
+		lineage.UnsettledSince(c.SeenAt))
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range verdicts {
+		columns, err := v.wrongColumns(ctx, q, c.Handler)
+		if err != nil {
+			return nil, err
+		}
+		members, err := v.wrongMembers(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		faults = append(append(faults, columns...), members...)
+	}
+	return faults, nil
+}
+
+func (v openVerdict) wrongColumns(ctx context.Context, q db.Querier, handler string) ([]Fault, error) {
+	if v.Left.Wrong == 0 {
+		return nil, nil
+	}
+	return db.Collect(ctx, q, func(row pgx.CollectableRow) (Fault, error) {
+		fault := Fault{Where: v.ID}
+		err := row.Scan(&fault.Name)
+		return fault, err
+	}, wrongColumnsSQL, v.ID, handler)
+}
+
+func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier) (faults []Fault, err error) {
+	if v.Left.OtherValue+v.Left.Unwanted == 0 {
+		return nil, nil
+	}
+	type divergence struct {
+		Key            string
+		Told, Expected []byte
+	}
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[divergence], toldOtherwiseSQL, v.ID)
+	seen := map[Fault]bool{}
+	for _, d := range list {
+		kind, _, _ := strings.Cut(d.Key[strings.LastIndexByte(d.Key, ':')+1:], "~")
+		for _, difference := range accepted.OfContents(d.Told, json.RawMessage(d.Expected)) {
+			fault := Fault{replay.StoredKind(v.Rules, kind), difference.Member, v.ID}
+			if !seen[fault] {
+				seen[fault] = true
+				faults = append(faults, fault)
+			}
+		}
+	}
+	return faults, err
+}

@@ -1,0 +1,247 @@
+package past
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/ledger/canonical"
+)
+
+// Digest stands for a handler's own results for a set of events, in any order. Old code cannot be run again, but its
+// digests can be kept: two versions agree on a set if their digests of it are equal. Digests are stored, so the way in
+// which they are computed never changes. Their sums may wrap.
+type Digest struct {
+	Events int64
+	Values int64 // of everything
+	Shape  int64 // of which states and effects there are, without their values
+
+	// Inputs stands for what the results of a fold depend on beside these events. Digests of earlier releases lack it.
+	Inputs *int64
+	// Members has a digest for each member. It is nil if they were not asked for, or are too many.
+	Members map[MemberID]int64
+}
+
+// MemberID is the hash of a kind of effect and the name of a member. Names are not stored, because a content may use
+// personal data as names.
+type MemberID uint64
+
+// IDOf returns the id of a member. kind is "" for the state.
+func IDOf(kind, name string) MemberID {
+	return MemberID(3*xxhash.Sum64String(kind) + xxhash.Sum64String(name))
+}
+
+// failedName is the member that stands for the events which the handler cannot process.
+const failedName = "!"
+
+// mostMembers limits the size of a stored digest.
+const mostMembers = 256
+
+func (d *Digest) add(more *digestSum) {
+	d.Events += more.events
+	d.Values += more.values
+	d.Shape += more.shape
+	*d.Inputs += more.inputs
+	if more.tooMany {
+		d.Members = nil
+	}
+	for id, sum := range more.members {
+		if d.Members != nil {
+			d.Members[id] += sum
+		}
+	}
+}
+
+// Probe names a set of events: those of a window up to a position.
+type Probe struct {
+	From, To time.Time
+	UpTo     int64
+}
+
+// Digest returns the digest of one of the query's probes.
+func (r *Result) Digest(p Probe) Digest {
+	sum := Digest{Inputs: new(int64)}
+	if r.digests.byMember {
+		sum.Members = map[MemberID]int64{}
+	}
+	for _, w := range r.digests.windows {
+		for i, cut := range w.cuts {
+			if w.from.Equal(p.From) && w.to.Equal(p.To) && cut <= p.UpTo {
+				sum.add(&w.sums[i])
+			}
+		}
+	}
+	if len(sum.Members) > mostMembers {
+		sum.Members = nil
+	}
+	return sum
+}
+
+// digester computes the digests of some probes.
+type digester struct {
+	windows  []digestWindow // sorted by their ends
+	byMember bool
+	table    *state.Table
+	rules    map[string]replay.Rule
+}
+
+// digestWindow has a sum for the events between each two probes of one window.
+type digestWindow struct {
+	from, to time.Time
+	cuts     []int64
+	sums     []digestSum
+}
+
+type digestSum struct {
+	events, values, shape, inputs int64
+	members                       map[MemberID]int64
+	tooMany                       bool
+}
+
+func (c *Comparer) newDigester(q Query) digester {
+	d := digester{byMember: q.ByMember, table: c.Table, rules: c.Rules}
+	sorted := slices.SortedFunc(slices.Values(q.Probes), func(a, b Probe) int {
+		return cmp.Or(a.To.Compare(b.To), a.From.Compare(b.From), cmp.Compare(a.UpTo, b.UpTo))
+	})
+	for _, p := range sorted {
+		n := len(d.windows)
+		if n == 0 || !d.windows[n-1].from.Equal(p.From) || !d.windows[n-1].to.Equal(p.To) {
+			d.windows = append(d.windows, digestWindow{from: p.From, to: p.To})
+		}
+		w := &d.windows[len(d.windows)-1]
+		w.cuts = append(w.cuts, p.UpTo)
+		w.sums = append(w.sums, digestSum{})
+	}
+	return d
+}
+
+func (d digester) add(more digester) {
+	for i, w := range more.windows {
+		for j, other := range w.sums {
+			sum := &d.windows[i].sums[j]
+			sum.events += other.events
+			sum.values += other.values
+			sum.shape += other.shape
+			sum.inputs += other.inputs
+			sum.tooMany = sum.tooMany || other.tooMany
+			for id, value := range other.members {
+				sum.addTo(id, value)
+			}
+		}
+	}
+}
+
+// take adds an event's results to the windows that hold it. Windows overlap only after a change of the time zone.
+func (d digester) take(e *projection.Event) {
+	const longestDay = 26 * time.Hour
+	i := sort.Search(len(d.windows), func(i int) bool { return d.windows[i].to.After(e.At) })
+	for ; i < len(d.windows) && d.windows[i].to.Sub(e.At) <= longestDay; i++ {
+		w := &d.windows[i]
+		at, _ := slices.BinarySearch(w.cuts, e.Position)
+		if at < len(w.cuts) && !e.At.Before(w.from) {
+			d.addEvent(&w.sums[at], e)
+		}
+	}
+}
+
+func (d digester) addEvent(sum *digestSum, e *projection.Event) {
+	var room [256]byte
+	sum.events++
+	sum.inputs += int64(e.Inputs())
+	event := binary.BigEndian.AppendUint64(room[:0], uint64(e.Position))
+	// add adds one result, and returns the hash that tells it from the event's other results.
+	add := func(kind string, result, value []byte) uint64 {
+		shape := xxhash.Sum64(result)
+		whole := xxhash.Sum64(append(append(result, 0), value...))
+		sum.shape += int64(shape)
+		sum.values += int64(whole)
+		if d.byMember {
+			sum.addTo(IDOf(kind, change.Whole), int64(shape))
+			sum.addTo(IDOf(kind, change.Any), int64(whole))
+		}
+		return shape
+	}
+	integer, values, deletes := e.OwnState()
+	switch {
+	case e.Fate == projection.Poison:
+		shape := add("", append(event, 'p'), nil)
+		if d.byMember {
+			sum.addTo(IDOf("", failedName), int64(shape))
+		}
+		return
+	case deletes:
+		add("", append(event, 'd'), nil)
+	case e.Leads():
+		var value [64]byte
+		result := add("", append(event, 's'), append(binary.BigEndian.AppendUint64(value[:0], uint64(integer)), values...))
+		if d.byMember {
+			sum.addColumns(d.table, result, integer, values)
+		}
+	}
+	for _, w := range e.Effects {
+		content, err := canonical.JSON(w.Content)
+		if err != nil {
+			content = w.Content
+		}
+		kind := replay.StoredKind(d.rules, w.Kind)
+		result := add(kind, append(append(append(append(event, 'e'), kind...), '~'), w.Part...), content)
+		if d.byMember {
+			sum.addMembers(kind, "", result, gjson.ParseBytes(content))
+		}
+	}
+}
+
+func (s *digestSum) addColumns(table *state.Table, result uint64, integer int64, values string) {
+	if table.Integer() {
+		s.addValue(IDOf("", table.Columns[0].Name), result, uint64(integer))
+		return
+	}
+	column := 0
+	gjson.Parse(values).ForEach(func(_, value gjson.Result) bool {
+		s.addValue(IDOf("", table.Columns[column].Name), result, xxhash.Sum64String(value.Raw))
+		column++
+		return true
+	})
+}
+
+// addMembers adds the members of an object under the names that [accepted.OfContents] gives them.
+func (s *digestSum) addMembers(kind, outer string, result uint64, object gjson.Result) {
+	if !object.IsObject() {
+		return
+	}
+	object.ForEach(func(key, value gjson.Result) bool {
+		name := accepted.PathOf(outer, key.Str)
+		s.addValue(IDOf(kind, name), result, xxhash.Sum64String(value.Raw))
+		s.addMembers(kind, name, result, value)
+		return true
+	})
+}
+
+// addValue hashes a value together with its result, so that values which change places change the sum.
+func (s *digestSum) addValue(id MemberID, result, value uint64) {
+	var both [16]byte
+	binary.BigEndian.PutUint64(both[:8], result)
+	binary.BigEndian.PutUint64(both[8:], value)
+	s.addTo(id, int64(xxhash.Sum64(both[:])))
+}
+
+func (s *digestSum) addTo(id MemberID, value int64) {
+	if s.tooMany {
+		return
+	}
+	if s.members == nil {
+		s.members = map[MemberID]int64{}
+	}
+	s.members[id] += value
+	s.tooMany = len(s.members) > mostMembers
+}

@@ -1,0 +1,115 @@
+package query
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+const (
+	// overridesSQL takes a further condition for the rows that it shows, and one for the overrides.
+	overridesSQL = `
+		select numero as number, manipulador as handler, nota as note, decidida_por as decided_by, decidida_em as decided_at,
+			vigente_em as in_force_at, coalesce(aprovada_por, '') as approved_by, coalesce(suspensa_por, '') as lifted_by,
+			suspensa_em as lifted_at,
+			(select count(*) from excecao_valor where excecao = numero and efeitos is not null) as keys,
+			(select coalesce(jsonb_agg(jsonb_build_object('Key', chave, 'Version', versao, 'Values', valores, 'Effects', efeitos)), '[]')
+				from (select * from excecao_valor where excecao = numero and efeitos is not null and %s
+					order by chave limit 100) first) as rows
+		from excecao where mudanca is null and %s`
+
+	// $1: the simulation. $2: the most keys to name. A key counts if the simulation would change its row.
+	overriddenSinceSQL = `
+		select count(distinct kept.chave), coalesce((array_agg(distinct kept.chave))[:$2], '{}')
+		from reprocessamento simulation
+		join excecao decision on decision.manipulador = simulation.manipulador and decision.mudanca is null
+			and decision.vigente_em > simulation.iniciado_em and decision.suspensa_em is null
+		join excecao_valor kept on kept.excecao = decision.numero and kept.efeitos is not null
+		where simulation.id = $1 and exists (
+			select from reprocessamento_diff where execucao_id = $1 and pedido_id = kept.chave
+				and (antes, antes_estado) is distinct from (depois, depois_estado))`
+	// The row is still as the acknowledged check saw it, and nobody has overridden it.
+	acknowledgedRowsSQL = `
+		select count(distinct seen.pedido_id), coalesce((array_agg(distinct seen.pedido_id))[:$2], '{}')
+		from reprocessamento simulation
+		join verificacao verdict on verdict.estado = 'reconhecida' and verdict.removida_em is null
+			and (verdict.restante->>'Wrong')::bigint > 0
+		join reprocessamento checked on checked.id = verdict.execucao_id and checked.manipulador = simulation.manipulador
+		cross join lateral (
+			select * from reprocessamento_diff where execucao_id = checked.id and antes_versao is not null
+				and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0) seen
+		cross join lateral (
+			select * from reprocessamento_diff where execucao_id = $1 and pedido_id = seen.pedido_id offset 0) diff
+		where simulation.id = $1 and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
+			and (diff.antes_versao = seen.antes_versao or $3)
+			and not exists (
+				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
+				where kept.chave = seen.pedido_id and kept.versao >= seen.antes_versao and decision.mudanca is null
+					and decision.manipulador = simulation.manipulador and decision.vigente_em is not null
+					and decision.suspensa_em is null)`
+)
+
+func readOverrides(ctx context.Context, q db.Querier, rows, which string, args ...any) ([]change.Override, error) {
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[change.Override], fmt.Sprintf(overridesSQL, rows, which), args...)
+	if err != nil {
+		return nil, fmt.Errorf("overrides: %w", err)
+	}
+	return list, nil
+}
+
+// Overrides lists the overrides of all handlers, newest first.
+func (s *Reader) Overrides(ctx context.Context, limit int) ([]change.Override, error) {
+	return readOverrides(ctx, s.pool, `true`, `true order by numero desc limit $1`, limit)
+}
+
+// OverridesOf lists the overrides of a key, oldest first, each with that key's row alone.
+func OverridesOf(ctx context.Context, q db.Querier, key string) ([]change.Override, error) {
+	return readOverrides(ctx, q, `chave = $1`,
+		`numero in (select excecao from excecao_valor where chave = $1) order by numero`, key)
+}
+
+// AwaitingOverrides lists the overrides that wait for a second person, oldest first.
+func AwaitingOverrides(ctx context.Context, q db.Querier) ([]change.Override, error) {
+	return readOverrides(ctx, q, `false`, `vigente_em is null and suspensa_em is null order by numero limit 20`)
+}
+
+// ReadOverride reads an override by its name.
+func ReadOverride(ctx context.Context, q db.Querier, name string) (change.Override, error) {
+	list, err := readOverrides(ctx, q, `true`, `'override-' || numero = $1`, name)
+	if err != nil {
+		return change.Override{}, err
+	}
+	if len(list) == 0 {
+		return change.Override{}, bilingual.Errorf("%q is no override; see \"reprise override list\"",
+			"%q não é uma exceção; veja \"reprise override list\"", name).Because(replay.ErrNotFound)
+	}
+	return list[0], nil
+}
+
+// DecidedRows tells the approver of a simulation about rows of its diff on which people have decided. folds: the handler
+// folds, so an edit outlasts its key's later events.
+func (s *Reader) DecidedRows(ctx context.Context, id string, folds bool) (said []message.Message, err error) {
+	const mostKeys = 5
+	var n int64
+	var keys []string
+	if err := s.pool.QueryRow(ctx, overriddenSinceSQL, id, mostKeys).Scan(&n, &keys); err != nil {
+		return nil, fmt.Errorf("overridden rows of %s: %w", id, err)
+	}
+	if n > 0 {
+		said = append(said, message.KeepsOverridden(n, keys))
+	}
+	if err := s.pool.QueryRow(ctx, acknowledgedRowsSQL, id, mostKeys, folds).Scan(&n, &keys); err != nil {
+		return nil, fmt.Errorf("acknowledged rows of %s: %w", id, err)
+	}
+	if n > 0 {
+		said = append(said, message.UndoesAcknowledged(n, keys))
+	}
+	return said, nil
+}

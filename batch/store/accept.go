@@ -1,0 +1,184 @@
+package store
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/deploy/earlier"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Acceptance says what of a change is meant from now on.
+type Acceptance struct {
+	Members []string // as [change.Member.Path] names them; none: all that the deploy is shown to have changed
+	Note    string
+	Watch   func(keys int64) // is told how many keys have their values stored; may be nil
+}
+
+const (
+	acceptedSoFarSQL = `select coalesce(aceito, '{}') from mudanca where numero = $1`
+	// The database adds the role, the time and the archive's last position, and writes the chain of decisions. A runner
+	// then compares the days again.
+	acceptChangeSQL = `
+		update mudanca set nota = $2, aceito = $3::jsonb, restante = $4::jsonb, estado = $5::text, duvidosa = duvidosa and $6
+		where numero = $1`
+	// A scheduled apply that has not begun will respect the acceptance.
+	repairingSQL = `
+		select r.id from reprocessamento r, mudanca m
+		where m.numero = $1 and r.manipulador = m.manipulador and r.modo = 'aplicar' and r.criado_em > m.vista_em
+			and r.estado not in ('concluido', 'cancelado') and r.revertido_em is null and not r.reescreve
+			and (r.iniciado_em is not null or r.simulacao_id is not null) order by r.criado_em`
+)
+
+// AcceptChange is [Store.Accept] for all members that the deploy has changed.
+func (s *Store) AcceptChange(ctx context.Context, seen change.Change, note string) error {
+	return s.Accept(ctx, seen, Acceptance{Note: note})
+}
+
+// Accept records that a change of code is meant from now on. In the accepted members, the rows keep the values that they
+// have, and earlier messages those that they told. All other differences keep the finding open.
+func (s *Store) Accept(ctx context.Context, seen change.Change, a Acceptance) error {
+	return s.decideChange(ctx, seen, a.Note, func(tx pgx.Tx, c change.Change) error {
+		chosen, err := chooseMembers(c, a.Members)
+		if err != nil {
+			return err
+		}
+		types, table, err := s.tableWith(ctx, c.Handler, chosen)
+		if err != nil {
+			return err
+		}
+		if err := refuseBesideRepair(ctx, tx, c); err != nil {
+			return err
+		}
+		if err := refuseEarlierFaults(ctx, tx, c, chosen); err != nil {
+			return err
+		}
+		if err := recordAcceptance(ctx, tx, c, chosen, a.Note); err != nil || types == nil {
+			return err
+		}
+		return accepted.StoreValues(ctx, tx, c.Handler, types, table, a.Watch)
+	})
+}
+
+// chooseMembers returns the members of a finding that some paths name.
+func chooseMembers(c change.Change, paths []string) ([]change.Member, error) {
+	if c.State.Settled() {
+		return nil, noOpenFinding(c)
+	}
+	if !c.Acceptable() {
+		return nil, bilingual.Errorf(
+			"%s has no differing values to accept (%w); \"reprise change acknowledge\" closes other findings: %w",
+			"%s não tem valores diferentes a aceitar (%w); \"reprise change acknowledge\" fecha outros achados: %w",
+			c.Name(), asError(c), replay.ErrState)
+	}
+	var all []string
+	var chosen []change.Member
+	for _, m := range c.Differences.Members {
+		all = append(all, m.Path())
+		if slices.Contains(paths, m.Path()) || (len(paths) == 0 && !m.Unproven) {
+			chosen = append(chosen, m)
+		}
+	}
+	for _, path := range paths {
+		if !slices.Contains(all, path) {
+			return nil, bilingual.Errorf("%s does not differ in %q, only in %s: %w",
+				"%s não difere em %q, só em %s: %w", c.Name(), path, strings.Join(all, ", "), replay.ErrUsage)
+		}
+	}
+	if len(chosen) == 0 {
+		return nil, bilingual.Errorf(
+			"%s: nothing shows that the deploy changed %s, so these may be faults; if it did, name them with --member: %w",
+			"%s: nada mostra que a implantação mudou %s, e podem ser falhas; se mudou, indique-os com --member: %w",
+			c.Name(), strings.Join(all, ", "), replay.ErrState)
+	}
+	return chosen, nil
+}
+
+// tableWith returns a handler's types and table. types is nil if this host's configuration lacks the handler or one of
+// the columns. A runner then stores the values.
+func (s *Store) tableWith(ctx context.Context, handler string, members []change.Member) (
+	types []string, table *state.Table, err error,
+) {
+	h, known := s.handlers[handler]
+	if !known {
+		return nil, nil, nil
+	}
+	table, err = s.Table(ctx, h)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, m := range members {
+		if m.Kind == "" && m.Name != change.Any && (table == nil || !table.HasColumn(m.Name)) {
+			return nil, nil, nil
+		}
+	}
+	return h.Types(), table, nil
+}
+
+func refuseBesideRepair(ctx context.Context, tx pgx.Tx, c change.Change) error {
+	repairing, err := db.Collect(ctx, tx, pgx.RowTo[string], repairingSQL, c.Number)
+	if err != nil {
+		return err
+	}
+	if len(repairing) > 0 {
+		return bilingual.Errorf(
+			"%s: the apply %s would go on rewriting the past; finish or cancel it first: %w",
+			"%s: a aplicação %s continuaria a regravar o passado; termine-a ou cancele-a antes: %w",
+			c.Name(), repairing[0], replay.ErrState)
+	}
+	return nil
+}
+
+// refuseEarlierFaults keeps an acceptance from turning a wrong value into the expected one.
+func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen []change.Member) error {
+	faults, err := earlier.Faults(ctx, tx, c)
+	if err != nil {
+		return err
+	}
+	for _, m := range chosen {
+		at := slices.IndexFunc(faults, func(f earlier.Fault) bool { return f.Touches(m) })
+		if at < 0 {
+			continue
+		}
+		return bilingual.Errorf(
+			"%s: %s had a wrong value before the deploy (%s), and accepting would keep it; mend the row, override it, or "+
+				"acknowledge that finding, or accept other members with --member: %w",
+			"%s: %s tinha um valor errado antes da implantação (%s), e aceitar o manteria; conserte a linha, fixe-a ou "+
+				"reconheça esse achado, ou aceite outros membros com --member: %w",
+			c.Name(), m.Path(), faults[at].Where, replay.ErrState)
+	}
+	return nil
+}
+
+func recordAcceptance(ctx context.Context, tx pgx.Tx, c change.Change, chosen []change.Member, note string) error {
+	var members accepted.Members
+	if err := tx.QueryRow(ctx, acceptedSoFarSQL, c.Number).Scan(&members); err != nil {
+		return err
+	}
+	isNew := false
+	for _, m := range chosen {
+		if !slices.Contains(members[m.Kind], m.Name) {
+			members[m.Kind], isNew = append(members[m.Kind], m.Name), true
+		}
+	}
+	if !isNew {
+		return bilingual.Errorf(
+			"%s: these members are accepted already, and what still differs in them needs a repair: %w",
+			"%s: estes membros já foram aceitos, e o que ainda difere neles precisa de reparo: %w", c.Name(), replay.ErrState)
+	}
+	left, after := c.Differences.Without(chosen), change.Open
+	if left.Count() == 0 {
+		left, after = change.Tally{}, change.Accepted
+	}
+	_, err := tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(members), db.JSON(left), after,
+		left.Acceptable() > 0)
+	return err
+}

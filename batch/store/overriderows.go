@@ -1,0 +1,163 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// rowsToOverride returns the values that an override of some keys would store, and why it cannot take the others.
+// columns are those to keep; without any, those in which each row differs.
+func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, columns []string) (
+	rows []change.OverriddenRow, refusals []error, err error,
+) {
+	table, err := s.Table(ctx, h)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := checkOverride(h, table, keys, columns); err != nil {
+		return nil, nil, err
+	}
+	effects := ledger.New(s.pool, ledger.Options{})
+	defer effects.Close()
+	comparer := past.Comparer{Pool: s.pool, Ledger: effects, Handler: h, Handlers: s.handlers, Table: table, Rules: s.rules}
+	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(keys))), 1000) {
+		found, err := comparer.Run(ctx, past.Query{Scope: replay.Scope{Orders: some}, ListsKeys: true})
+		if err != nil {
+			return nil, nil, err
+		}
+		stored, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[state.Stored], table.States, some)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read the rows: %w", err)
+		}
+		for _, key := range some {
+			row, refusal := keyFactsOf(key, table, &found, stored).override(columns)
+			if refusal != nil {
+				refusals = append(refusals, refusal)
+			} else {
+				rows = append(rows, row)
+			}
+		}
+	}
+	return rows, refusals, nil
+}
+
+func checkOverride(h replay.Handler, table *state.Table, keys, columns []string) error {
+	if table == nil {
+		return bilingual.Errorf("the handler %s has no state, so it has no row to override: %w",
+			"o manipulador %s não tem estado, logo não tem linha a fixar: %w", h.Name(), replay.ErrUsage)
+	}
+	if len(keys) == 0 {
+		return bilingual.Errorf("name the keys to override: %w", "indique as chaves a fixar: %w", replay.ErrUsage)
+	}
+	for _, key := range keys {
+		if err := table.CheckKey(key); err != nil {
+			return fmt.Errorf("%w: %w", err, replay.ErrUsage)
+		}
+	}
+	for _, column := range columns {
+		if !table.HasColumn(column) {
+			return bilingual.Errorf("%q is no column of the state of %s: %w", "%q não é coluna do estado de %s: %w",
+				column, h.Name(), replay.ErrUsage)
+		}
+	}
+	return nil
+}
+
+// keyFacts is what is known of a key that a person wants to override.
+type keyFacts struct {
+	key    string
+	table  *state.Table
+	stored *state.Stored   // nil: it has no row
+	diff   *replay.DiffRow // nil: its row is the expected one, is lag, or cannot be compared
+	lags   bool
+	told   map[string][]string // the members in which its effects were told otherwise, by effect
+}
+
+func keyFactsOf(key string, table *state.Table, found *past.Result, stored []state.Stored) keyFacts {
+	facts := keyFacts{key: key, table: table, lags: slices.Contains(found.Lagging, key), told: map[string][]string{}}
+	if at := slices.IndexFunc(stored, func(s state.Stored) bool { return s.Key == key }); at >= 0 {
+		facts.stored = &stored[at]
+	}
+	if at := slices.IndexFunc(found.Rows, func(d replay.DiffRow) bool { return d.OrderID == key }); at >= 0 {
+		facts.diff = &found.Rows[at]
+	}
+	for _, told := range found.Told {
+		if told.Key == key {
+			facts.told[told.Effect] = told.Members
+		}
+	}
+	return facts
+}
+
+// agreementError refuses a key whose row needs no override.
+type agreementError struct{ error }
+
+func (e agreementError) Unwrap() error { return e.error }
+
+func isAgreement(err error) bool { return errors.As(err, new(agreementError)) }
+
+// override returns the values to store for the key, or why there are none.
+func (f keyFacts) override(columns []string) (row change.OverriddenRow, err error) {
+	// A row of version 0 is from before its consumer wrote versions. The person says that it holds all archived events.
+	holdsNewestEvent := f.diff != nil &&
+		(f.stored == nil || f.stored.Version == *f.diff.AfterVersion || f.stored.Version == 0)
+	row.Key = f.key
+	switch {
+	case holdsNewestEvent:
+		row.Version = *f.diff.AfterVersion
+	case f.stored != nil && f.stored.Version > 0 && len(columns) > 0:
+		row.Version = f.stored.Version
+	case f.lags || f.diff != nil:
+		return row, bilingual.Errorf(
+			"%s: its row is not at its newest event; wait for the consumer, or name the columns with --member",
+			"%s: sua linha não está no evento mais novo; espere o consumidor, ou indique as colunas com --member", f.key)
+	case f.stored == nil:
+		return row, agreementError{bilingual.Errorf("%s: it has no row, and no event gives it one",
+			"%s: não tem linha, e nenhum evento lhe dá uma", f.key)}
+	default:
+		return row, agreementError{bilingual.Errorf(
+			"%s: nothing is known to differ in its row; --member keeps columns all the same",
+			"%s: não se sabe de diferença na sua linha; --member fixa colunas mesmo assim", f.key)}
+	}
+	differing := f.differingColumns()
+	if len(columns) == 0 {
+		columns = differing
+	}
+	keepsAll := !slices.ContainsFunc(differing, func(column string) bool { return !slices.Contains(columns, column) })
+	if f.table.Folds() && holdsNewestEvent && keepsAll {
+		row.Effects = f.told // a consumer that went on from the edited row has told its values
+	}
+	if f.stored == nil {
+		row.Values = json.RawMessage("null")
+		return row, nil
+	}
+	row.Values, err = accepted.Pick(f.stored.Image, columns)
+	return row, err
+}
+
+func (f keyFacts) differingColumns() (columns []string) {
+	if f.diff == nil || f.stored == nil {
+		return nil
+	}
+	if f.diff.Deleted() {
+		return []string{change.Any}
+	}
+	for _, d := range accepted.OfRow(f.table, *f.diff) {
+		columns = append(columns, d.Member)
+	}
+	return columns
+}

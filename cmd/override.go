@@ -1,0 +1,234 @@
+package cmd
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+func newOverride(a *app) *cobra.Command {
+	c := &cobra.Command{
+		Use: "override", Short: "Say that a row is right as it is, whatever the handler gives",
+		Long: "When support edits a row, the handler knows nothing of it: checks report the row, and a repair takes the " +
+			"edit back. An override stores the edited values as the expected ones. Checks accept them, repairs keep " +
+			"them, and a fold goes on from them. Without a fold they stand until the key's next event.",
+	}
+	c.AddCommand(newOverrideAdd(a), newOverrideList(a), newOverrideShow(a), newOverrideApprove(a), newOverrideLift(a))
+	return c
+}
+
+func newOverrideAdd(a *app) *cobra.Command {
+	var request change.OverrideRequest
+	c := &cobra.Command{
+		Use: "add KEY...", Short: "Keep the rows of some keys as they are now",
+		Long: "Stores the columns in which each row differs from the expected one, or those that --member names. The " +
+			"other columns are compared and repaired as before. It needs the role that approves replays, and a second " +
+			"person where an apply needs one. The note goes into the chain of decisions, with your database role.",
+		Example: "  reprise override add P-1042 --note \"goodwill, ticket 881\"\n" +
+			"  reprise override add P-7 P-9 --member fee --note \"waived\"",
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, keys []string) error {
+			return a.decideOverride(cmd, func(ctx context.Context, st *store.Store) (change.Override, error) {
+				h, err := a.handler(request.Handler)
+				if err != nil {
+					return change.Override{}, err
+				}
+				request.Handler, request.Keys = h.Name(), keys
+				return st.Override(ctx, request)
+			})
+		},
+	}
+	c.Flags().StringVar(&request.Note, "note", "", "`text` that says why; required")
+	c.Flags().StringArrayVar(&request.Members, "member", nil, "a `column` to keep; may be repeated (default: those that differ)")
+	c.Flags().StringVar(&request.Handler, "handler", "", "`handler` to use (default: the only one)")
+	return c
+}
+
+func newOverrideApprove(a *app) *cobra.Command {
+	c := newOverrideDecision(a, (*store.Store).ApproveOverride, "`text` to record (default: that of the request)")
+	c.Use, c.Short = "approve NAME", "Put an override in force that another person has asked for"
+	c.Example = "  reprise override approve override-3"
+	return c
+}
+
+func newOverrideLift(a *app) *cobra.Command {
+	c := newOverrideDecision(a, (*store.Store).LiftOverride, "`text` that says why; required")
+	c.Use, c.Short = "lift NAME", "End an override, so that the handler's values are expected again"
+	c.Long = "It changes no row. The next pass checks the days of its keys again, and a repair then writes the " +
+		"handler's values. It also withdraws an override that waits for a second person."
+	c.Example = "  reprise override lift override-3 --note \"given by mistake\""
+	return c
+}
+
+type overrideDecision func(st *store.Store, ctx context.Context, name, note string) (change.Override, error)
+
+func newOverrideDecision(a *app, decide overrideDecision, noteUsage string) *cobra.Command {
+	var note string
+	c := &cobra.Command{
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.decideOverride(cmd, func(ctx context.Context, st *store.Store) (change.Override, error) {
+				return decide(st, ctx, args[0], note)
+			})
+		},
+	}
+	c.Flags().StringVar(&note, "note", "", noteUsage)
+	return c
+}
+
+func (a *app) decideOverride(cmd *cobra.Command,
+	decide func(context.Context, *store.Store) (change.Override, error),
+) error {
+	st, err := a.store(cmd.Context())
+	if err != nil {
+		return err
+	}
+	o, err := a.notedOverride(cmd.Context(), func() (change.Override, error) { return decide(cmd.Context(), st) })
+	if err != nil {
+		return adviseRole(err, "operator")
+	}
+	return a.printOverride(cmd, o)
+}
+
+// notedOverride is [app.noted] for a decision that returns an override.
+func (a *app) notedOverride(ctx context.Context, decide func() (change.Override, error)) (o change.Override, err error) {
+	err = a.noted(ctx, func() (err error) {
+		o, err = decide()
+		return err
+	})
+	return o, err
+}
+
+func newOverrideShow(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "show NAME", Short: "Show the keys and values of an override, and who decided it",
+		Example: "  reprise override show override-3", Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if _, err := a.store(cmd.Context()); err != nil {
+				return err
+			}
+			o, err := query.ReadOverride(cmd.Context(), a.pool, args[0])
+			if err != nil {
+				return err
+			}
+			return a.printOverride(cmd, o)
+		},
+	}
+}
+
+func newOverrideList(a *app) *cobra.Command {
+	var limit int
+	c := &cobra.Command{
+		Use: "list", Short: "List the overrides, newest first",
+		Example: "  reprise override list --limit 50", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if limit < 0 {
+				return usageError{bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit)}
+			}
+			st, err := a.store(cmd.Context())
+			if err != nil {
+				return err
+			}
+			list, err := st.Overrides(cmd.Context(), limit)
+			if err != nil {
+				return err
+			}
+			return a.printOverrides(cmd, list)
+		},
+	}
+	c.Flags().IntVar(&limit, "limit", 20, "maximum `number` of overrides")
+	return c
+}
+
+func (a *app) printOverrides(cmd *cobra.Command, list []change.Override) error {
+	if a.json {
+		return printJSON(cmd.OutOrStdout(), list)
+	}
+	if len(list) == 0 {
+		a.sheet(cmd).line(text.Text{"no overrides to list", "nenhuma exceção a listar"})
+		return nil
+	}
+	rows := make([][]any, len(list))
+	for i, o := range list {
+		rows[i] = []any{o.Name(), o.Handler, o.Keys, overrideStanding(o), o.DecidedBy, o.DecidedAt, o.Note}
+	}
+	return a.sheet(cmd).table([]text.Text{
+		{"OVERRIDE", "EXCEÇÃO"},
+		{"HANDLER", "MANIPULADOR"},
+		{"KEYS", "CHAVES"},
+		text.ColState,
+		{"BY", "POR"},
+		{"AT", "EM"},
+		{"NOTE", "NOTA"},
+	}, rows)
+}
+
+func overrideStanding(o change.Override) text.Text {
+	switch {
+	case o.LiftedAt != nil:
+		return text.Text{"lifted", "suspensa"}
+	case o.AwaitsApproval():
+		return text.Text{"awaits a second person", "aguarda uma segunda pessoa"}
+	}
+	return text.Text{"in force", "em vigor"}
+}
+
+func (a *app) printOverride(cmd *cobra.Command, o change.Override) error {
+	if a.json {
+		return printJSON(cmd.OutOrStdout(), o)
+	}
+	a.sheet(cmd).override(o)
+	return nil
+}
+
+func (s sheet) override(o change.Override) {
+	s.line(text.Text{"%s of %s: %s", "%s de %s: %s"}, o.Name(), o.Handler, overrideStanding(o))
+	s.indent = "  "
+	s.fact(text.Text{"decided", "decidida"}, text.Text{"by %s at %s: %s", "por %s em %s: %s"}, o.DecidedBy, o.DecidedAt, o.Note)
+	if o.ApprovedBy != "" {
+		s.fact(text.Text{"approved", "aprovada"}, text.Text{"by %s at %s", "por %s em %s"}, o.ApprovedBy, o.InForceAt)
+	}
+	if o.LiftedAt != nil {
+		s.fact(text.Text{"lifted", "suspensa"}, text.Text{"by %s at %s", "por %s em %s"}, o.LiftedBy, o.LiftedAt)
+	}
+	var rows []message.Message
+	for _, row := range o.Rows {
+		rows = append(rows, row.Message())
+		if len(row.Effects) > 0 {
+			rows = append(rows, message.StayAsTold(strings.Join(slices.Sorted(maps.Keys(row.Effects)), ", ")))
+		}
+	}
+	s.facts(text.Text{"keeps", "mantém"}, rows)
+	if more := o.Keys - int64(len(o.Rows)); more > 0 {
+		s.under(text.StatusMore, more)
+	}
+	if o.AwaitsApproval() {
+		s.line(text.Text{
+			"Another person puts it in force with: reprise override approve %s",
+			"Outra pessoa a põe em vigor com: reprise override approve %s",
+		}, o.Name())
+	}
+}
+
+func (d dashboardData) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
+	return d.app.notedOverride(ctx, func() (change.Override, error) { return d.Store.Override(ctx, request) })
+}
+
+func (d dashboardData) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
+	change.Override, error,
+) {
+	return d.app.notedOverride(ctx, func() (change.Override, error) {
+		return d.Store.AcknowledgeKeepingRows(ctx, id, note, seen)
+	})
+}
