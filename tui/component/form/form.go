@@ -10,7 +10,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/tui/component/input"
-	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/keys"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/text"
@@ -26,7 +25,12 @@ type Field struct {
 	Options []Option
 	// Check returns the error of a value, or "".
 	Check func(string) string
+	// Hidden reports whether the other inputs make the field pointless. It is then neither drawn nor checked, but
+	// keeps its value. nil: it is always shown.
+	Hidden func(Values) bool
 }
+
+func (f Field) hiddenBy(v Values) bool { return f.Hidden != nil && f.Hidden(v) }
 
 // Option is one of several values to choose from.
 type Option struct{ Value, Label string }
@@ -201,8 +205,11 @@ func (f *Form) Decides(msg tea.KeyMsg) bool {
 }
 
 func (f *Form) move(by int) {
-	n := f.cancel() + 1
+	n, values := f.cancel()+1, f.Values()
 	f.focus = (f.focus + by + n) % n
+	for f.focus < f.submit() && f.fields[f.focus].hiddenBy(values) {
+		f.focus = (f.focus + by + n) % n
+	}
 }
 
 func (f *Form) choose(msg tea.KeyMsg) {
@@ -267,7 +274,7 @@ func (f *Form) hint() string {
 // wrong validates a field, and shows its error there.
 func (f *Form) wrong(i int, v Values) bool {
 	fl := &f.fields[i]
-	if fl.Check == nil {
+	if fl.Check == nil || fl.hiddenBy(v) {
 		return false
 	}
 	problem := fl.Check(v[fl.Name])
@@ -288,108 +295,6 @@ func (f *Form) Keys() []key.Binding {
 		out = []key.Binding{k.Yes, k.No, k.Dismiss}
 	}
 	return out
-}
-
-// View draws the form in at most w columns and h rows.
-func (f *Form) View(w, h int) layout.Block {
-	w = min(w, 96)
-	inner := w - 4
-	var body layout.Block
-	if f.spec.Body != nil {
-		body = f.spec.Body(f.Values(), inner)
-	}
-	foot, focus := f.foot(inner)
-	if most := max(h-2, 1); len(foot) > most { // a low window shows the fields around the focus
-		from := max(0, min(focus-most/2, len(foot)-most))
-		foot = foot[from : from+most]
-	}
-	body = f.scrolled(body, inner, max(h-2-len(foot), 0))
-	return modal.Box(f.theme, f.spec.Title, append(body, foot...), w)
-}
-
-// scrolled cuts the body; fields and buttons always fit.
-func (f *Form) scrolled(body layout.Block, w, room int) layout.Block {
-	if len(body) <= room {
-		f.scroll = 0
-		return body
-	}
-	if room < 1 {
-		return nil
-	}
-	f.scroll = max(0, min(f.scroll, len(body)-room+1))
-	cut := append(layout.Block(nil), body[f.scroll:min(len(body), f.scroll+room-1)]...)
-	return append(cut, f.theme.Muted.Render(text.Truncate(f.printer.S(text.FormMore, f.keys.PageDown.Help().Key), w)))
-}
-
-// foot draws the fields, the error and the buttons; focus is the line with the focus.
-func (f *Form) foot(w int) (out layout.Block, focus int) {
-	t := f.theme
-	labels := 0
-	for _, fl := range f.fields {
-		labels = max(labels, text.Width(fl.Label))
-	}
-	labels = min(labels, w/2)
-	if len(f.fields) > 0 {
-		out = append(out, "")
-	}
-	for i := range f.fields {
-		fl := &f.fields[i]
-		focused := i == f.focus
-		style := t.Muted
-		if focused {
-			style, focus = t.Accent, len(out)
-		}
-		room := w - labels - 2
-		var value string
-		if len(fl.Options) > 0 {
-			value = f.options(fl, focused, room)
-		} else {
-			value = fl.line.View(t, room, focused, fl.Hint)
-		}
-		out = append(out, style.Render(text.Pad(fl.Label, labels))+"  "+value)
-	}
-	out = append(out, "")
-	switch {
-	case f.busy:
-		out[len(out)-1] = t.Info.Render(f.printer.S(text.FormBusy))
-	case f.problem != "" || f.hint() != "":
-		said, style := t.Failed+" "+f.problem, t.Bad
-		if f.problem == "" {
-			said, style = f.hint(), t.Muted
-		}
-		lines := text.WrapWords(said, w)
-		for _, line := range lines[:min(len(lines), 4)] {
-			out = append(out, style.Render(line))
-		}
-		out = append(out, "")
-	}
-	button := func(label string, focused bool) string {
-		if focused {
-			return t.ButtonFocused.Render("[ " + label + " ]")
-		}
-		return t.Button.Render("  " + label + "  ")
-	}
-	if f.focus >= f.submit() {
-		focus = len(out)
-	}
-	return append(out, button(f.spec.Submit, f.focus == f.submit())+"  "+
-		button(f.printer.S(text.FormCancel), f.focus == f.cancel())), focus
-}
-
-func (f *Form) options(fl *field, focused bool, w int) string {
-	t := f.theme
-	parts := make([]string, len(fl.Options))
-	for i, o := range fl.Options {
-		switch {
-		case i == fl.choice && focused:
-			parts[i] = t.ButtonFocused.Render("[" + o.Label + "]")
-		case i == fl.choice:
-			parts[i] = t.Bold.Render("[" + o.Label + "]")
-		default:
-			parts[i] = t.Muted.Render(" " + o.Label + " ")
-		}
-	}
-	return text.Truncate(strings.Join(parts, " "), w)
 }
 
 // Owns reports whether a result belongs to this form; the dashboard shows the results of closed ones.
