@@ -229,11 +229,17 @@ func (d *doctor) hosts(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	if err == nil {
 		up, err = st.Hosts(ctx)
 	}
+	overview, _ := a.status(ctx, "24h") // [doctor.live] reports its error.
 	different := 0
 	for _, h := range up {
+		replaced, hasReplacedCode := overview.ReplacedCode(h)
 		if h.Outdated {
 			different++
 			d.fail(text.Text{"host", "máquina"}, message.NewError(message.OlderProcess(h.Role, h.Machine, h.PID, h.Version)))
+		} else if hasReplacedCode {
+			different++
+			said := slices.Concat([]message.Message{replaced.What}, replaced.Details, query.OtherValues(h.Differs))
+			d.warn(text.Text{"host", "máquina"}, message.NewError(message.Join(said)))
 		} else if len(h.Differs) > 0 {
 			different++
 			d.warn(text.Text{"host", "máquina"}, bilingual.Errorf(

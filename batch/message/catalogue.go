@@ -33,7 +33,7 @@ func (s sentence) asStored(text string) sentence {
 var all = func() catalogue {
 	whole := catalogue{}
 	for _, topic := range []catalogue{
-		stateRows, sources, orders, stops, throttles,
+		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
 		effects, needs, silences, seeds, explains, verdicts, changes,
 	} {

@@ -13,6 +13,7 @@ import (
 func examples() []Message {
 	at := time.Date(2026, 10, 14, 9, 30, 0, 0, time.UTC)
 	list := []Message{
+		LiveReplaced("bastion", 7, []string{"shop"}), LiveNeedsRestart(),
 		RowsBusy("orders", []string{"7", "8"}), RowRateUsedUp(500), ReplicaLags("r1", time.Minute, time.Second),
 		ReplicaCatchesUp("r1"), NoReplica(), LagHidden("runner"), LagUnavailable(Text("denied")), BadThrottle(),
 		ThrottleUnused(), RevertUnfinished("fix", 3), RevertOvertaken(),

@@ -69,7 +69,7 @@ func TestCodes_BothLanguages(t *testing.T) {
 func TestCodes_Unique(t *testing.T) {
 	sum := 0
 	for _, topic := range []catalogue{
-		stateRows, sources, orders, stops, throttles,
+		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
 		effects, needs, silences, seeds, explains, verdicts, changes,
 	} {

@@ -134,6 +134,9 @@ func (r *reader) processes(ctx context.Context) error {
 	if len(versions) > 1 {
 		r.need(Finding{Kind: Versions, What: message.OtherVersions(versions), Command: "reprise schedule list"})
 	}
+	if err := r.replacedCode(ctx); err != nil {
+		return err
+	}
 	r.compareSettings()
 	return nil
 }
@@ -141,7 +144,10 @@ func (r *reader) processes(ctx context.Context) error {
 // compareSettings looks for processes that mean something else than the one that was up first: they leave replays and
 // schedules to it.
 func (r *reader) compareSettings() {
-	current := slices.DeleteFunc(slices.Clone(r.Hosts), func(h replay.Host) bool { return h.Outdated })
+	current := slices.DeleteFunc(slices.Clone(r.Hosts), func(h replay.Host) bool {
+		_, awaitsRestart := r.ReplacedCode(h)
+		return h.Outdated || awaitsRestart // Both have a finding of their own.
+	})
 	for _, h := range current {
 		if moved := replay.DifferencesOf(current[0].Meanings, h.Meanings); len(moved) > 0 {
 			f := Finding{
