@@ -70,6 +70,7 @@ var scenes = []scene{
 	{"compare", screen.Diff, "simular-2026-10-14", []string{":", `"compare simular-2026-10-13"`, "enter"}},
 	{"told", screen.Diff, "simular-2026-10-14", []string{"t"}},
 	{"approve", screen.Diff, "simular-2026-10-14", []string{"a"}},
+	{"override", screen.Diff, "simular-2026-10-14", []string{"r"}},
 	{"review", screen.Review, "", []string{"down"}},
 	{"evidence", screen.Review, "", []string{"down", "enter"}},
 	{"decide", screen.Review, "", []string{"r"}},

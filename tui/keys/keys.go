@@ -22,7 +22,7 @@ type Map struct {
 	// Lists with columns, each of which has a letter too
 	Sort key.Binding
 	// Diff
-	Show, History, Differs, Export key.Binding
+	Show, History, Differs, Export, Override key.Binding
 	// Schedule
 	RunNow key.Binding
 	// Effects
@@ -83,6 +83,8 @@ func New(p *text.Printer) *Map {
 		History: b("enter", text.KeyHistory, "enter"),
 		Differs: b("t", text.KeyDiffers, "t"),
 		Export:  b("e", text.KeyExport, "e"),
+
+		Override: b("r", text.KeyOverride, "r"),
 
 		RunNow: b("n", text.KeyRunNow, "n"),
 

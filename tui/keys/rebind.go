@@ -29,12 +29,12 @@ func (m *Map) together() map[string][]*key.Binding {
 			&m.Counts, &m.View, &m.Left, &m.Right, &m.New, &m.Pause, &m.Resume, &m.Cancel, &m.Approve, &m.Revert,
 			&m.ToDiff, &m.ToFailures, &m.ToEffects,
 		},
-		"diff": {&m.History, &m.Show, &m.Differs, &m.Export, &m.Approve, &m.Pager},
+		"diff": {&m.History, &m.Show, &m.Differs, &m.Export, &m.Approve, &m.Pager, &m.Override},
 		"review": {
 			&m.Open, &m.Focus, &m.Confirm, &m.Resend, &m.Discard, &m.Undo, &m.Ask, &m.Mark, &m.MarkAll, &m.Unmark,
 			&m.Kind, &m.Reason, &m.OnlyRun, &m.Log, &m.Item, &m.Pager, &m.View,
 		},
-		"overview": {&m.Open, &m.New, &m.Approve, &m.Cancel},
+		"overview": {&m.Open, &m.Focus, &m.New, &m.Approve, &m.Cancel},
 		"explain":  {&m.ToPayload, &m.ToRun},
 		"schedule": {&m.RunNow},
 		"effects":  {&m.Outcome, &m.Open, &m.Focus, &m.ToRun, &m.Kind, &m.Reason, &m.OnlyRun, &m.Pager, &m.Resend},
@@ -105,12 +105,27 @@ func (m *Map) Rebind(by map[string][]string) error {
 		b.SetKeys(bound...)
 		b.SetHelp(strings.Join(by[name], " "), b.Help().Desc)
 	}
+	if by["override"] == nil {
+		m.yieldOverride()
+	}
 	if len(problems) == 0 {
 		for _, clash := range m.clashes() {
 			say("keys: %q does two things: %s", "keys: %q faz duas coisas: %s", clash[0], clash[1])
 		}
 	}
 	return errors.Join(problems...)
+}
+
+// yieldOverride leaves the default key of the override to another action of the diff. The override got its key after
+// configurations could have taken it, and those must stay valid.
+func (m *Map) yieldOverride() {
+	taken := slices.ContainsFunc(m.together()["diff"], func(other *key.Binding) bool {
+		sameKey := func(k string) bool { return slices.Contains(m.Override.Keys(), k) }
+		return other != &m.Override && slices.ContainsFunc(other.Keys(), sameKey)
+	})
+	if taken {
+		m.Override.Unbind()
+	}
 }
 
 // clashes are the keys that do two things at the same time, and what.

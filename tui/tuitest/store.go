@@ -57,6 +57,9 @@ type Store struct {
 	commanded []string
 	reads     atomic.Int64
 	mostRows  atomic.Int64
+
+	overrides    int64 // how many were made
+	secondPerson bool  // an override waits for an approval
 }
 
 // New returns a store.

@@ -264,6 +264,9 @@ func (m *Model) Keys() []key.Binding {
 	if m.of.Loaded && action.CanApprove(m.of.Value.Replay) {
 		out = append(out, k.Approve)
 	}
+	if m.canOverride() {
+		out = append(out, k.Override)
+	}
 	return append(out, k.Sort, k.Show, k.Differs, k.Export, k.Filter)
 }
 
@@ -312,6 +315,8 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		return m.again()
 	case key.Matches(msg, k.Differs):
 		m.differing = openDiffering(m.env, m.source, m.id)
+	case key.Matches(msg, k.Override):
+		return m.override()
 	case key.Matches(msg, k.Approve):
 		r := replay.Replay{ID: m.id}
 		if m.of.Loaded {

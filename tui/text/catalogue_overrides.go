@@ -1,0 +1,28 @@
+package text
+
+// Overrides: rows that are right as they are.
+var (
+	KeyOverride = Text{"row is right", "linha certa"}
+
+	OverrideTitle = Text{"This row is right as it is: %s", "Esta linha está certa como está: %s"}
+	OverrideWhat  = Text{
+		"The row keeps its present values, whatever %s gives for it: checks accept it, and repairs keep it. " +
+			"Your role and note are recorded.",
+		"A linha fica com os valores atuais, seja qual for o resultado de %s: as verificações a aceitam, " +
+			"e os reparos a mantêm. Seu usuário e a nota ficam registrados.",
+	}
+	OverrideWhy    = Text{"say why the row is right", "diga por que a linha está certa"}
+	OverrideButton = Text{"Keep the row", "Manter a linha"}
+	OverrideDone   = Text{
+		"%s is in force: later repairs keep %s {row|rows}.",
+		"%s está em vigor: os próximos reparos mantêm %s {linha|linhas}.",
+	}
+	OverrideAwaits = Text{
+		"Not in force yet: a second person has to run \"reprise override approve %s\".",
+		"Ainda não vale: uma segunda pessoa precisa executar \"reprise override approve %s\".",
+	}
+
+	KeepRowsField = Text{"The rows are right as they are", "As linhas estão certas assim"}
+	KeepRowsNo    = Text{"no", "não"}
+	KeepRowsYes   = Text{"yes: keep them in later repairs", "sim: mantê-las nos próximos reparos"}
+)
