@@ -20,12 +20,18 @@ type deployed struct {
 	*tuitest.Store
 	change.Change
 	accepted []string // by the approver
+	members  []string // of an acceptance
+
+	busyNight bool // the findings and replays of the store are shown too
 }
 
-func (d *deployed) Status(context.Context) (status.Status, error) {
+func (d *deployed) Status(ctx context.Context) (status.Status, error) {
 	s := status.Status{At: tuitest.Noon, Passes: &status.Passes{}}
+	if d.busyNight {
+		s, _ = d.Store.Status(ctx)
+	}
 	if d.NeedsPerson() {
-		s.Changes, s.Needs = []change.Change{d.Change}, []status.Finding{status.OfChange(d.Change)}
+		s.Changes, s.Needs = []change.Change{d.Change}, slices.Insert(s.Needs, 0, status.OfChange(d.Change))
 	}
 	return s, nil
 }
@@ -41,6 +47,16 @@ func (d *deployed) AcceptChange(_ context.Context, _ change.Change, note string)
 
 func (d *deployed) AcknowledgeChange(_ context.Context, _ change.Change, note string) error {
 	d.State, d.Note = change.Acknowledged, note
+	return nil
+}
+
+func (d *deployed) AcceptMembers(_ context.Context, _ change.Change, members []string, note string) error {
+	d.State, d.Note, d.members = change.Accepted, note, members
+	return nil
+}
+
+func (d *deployed) TrustChange(_ context.Context, _ change.Change, note string) error {
+	d.State, d.Note, d.Doubted = change.Acknowledged, note, false
 	return nil
 }
 
@@ -97,8 +113,8 @@ func TestP21_Overview_ShowsChange(t *testing.T) {
 	r.advance(time.Second)
 	r.sees("events from", "new code")
 	t.Log("\n" + r.frame())
-	r.press("esc", "x")
-	r.sees("fee: 36, in all R$ 18.00 recorded, R$ 180.00 by this code", "deploy a fix", "agrees with the version of")
+	r.press("esc")
+	r.sees("R$ 18.00", "R$ 180.00", "deploy a fix", "agrees with the version of", `P-\x1b[2J1`)
 	t.Log("\n" + r.frame())
 }
 
@@ -115,7 +131,8 @@ func TestP21_Overview_DecidesChange(t *testing.T) {
 	}
 	r, _ := changeRig(t, Options{ReadOnly: true})
 	r.press("x")
-	r.seesNot("accept", "is meant")
+	r.sees("Ways out")
+	r.seesNot("x accept", "a approve", "is meant from now on")
 }
 
 func TestP21_Approve_InDoubt(t *testing.T) {

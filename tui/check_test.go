@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
@@ -42,6 +43,15 @@ func (c *checked) Acknowledge(_ context.Context, id, note string, seen *replay.F
 	}
 	c.last.State, c.last.Note = replay.VerdictAcknowledged, note
 	return nil
+}
+
+func (c *checked) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings,
+) (change.Override, error) {
+	err := c.Acknowledge(ctx, id, note, seen)
+	if err != nil {
+		return change.Override{}, err
+	}
+	return c.Override(ctx, change.OverrideRequest{Handler: "shop", Keys: []string{"P-1", "P-2"}, Note: note})
 }
 
 func checkRig(t *testing.T, o Options) (*rig, *checked) {
@@ -87,7 +97,7 @@ func TestP16_Overview_ClosesFinding(t *testing.T) {
 func TestChecks_ReadOnly(t *testing.T) {
 	r, _ := checkRig(t, Options{ReadOnly: true})
 	r.press("x")
-	r.seesNot("cknowledge")
+	r.seesNot("x acknowledge", "Acknowledge")
 	r.press("5")
 	r.sees(strings.Repeat("✓", 29)+"▲", "up to 1,228", "served by passes")
 }

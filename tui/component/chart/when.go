@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
@@ -14,6 +15,17 @@ import (
 // When draws differences over the time of their events, and marks the changes of code below them. The ends of the axis
 // stand beside it if w allows, else below. It returns nil if nothing differs, or if w is too narrow.
 func When(t *theme.Theme, p *text.Printer, when change.Timeline, w int) layout.Block {
+	return whenBetween(t, p, when, p.Short(when.From.Truncate(time.Minute)), p.Short(when.To.Truncate(time.Minute)), w)
+}
+
+// WhenByDay is [When] with only the days at the ends of the axis, which then fit beside it in a narrow window.
+func WhenByDay(t *theme.Theme, p *text.Printer, when change.Timeline, w int) layout.Block {
+	day := func(at time.Time) string { return message.BareDay.Format(at, p.Language, p.Zone) }
+	lastInstant := when.To.Add(-time.Nanosecond) // A span that ends at midnight has nothing of the next day.
+	return whenBetween(t, p, when, day(when.From), day(lastInstant), w)
+}
+
+func whenBetween(t *theme.Theme, p *text.Printer, when change.Timeline, from, to string, w int) layout.Block {
 	n := len(when.Counts)
 	if n == 0 || w < n {
 		return nil
@@ -22,7 +34,6 @@ func When(t *theme.Theme, p *text.Printer, when change.Timeline, w int) layout.B
 	for i, count := range when.Counts {
 		values[i] = float64(count)
 	}
-	from, to := p.Short(when.From.Truncate(time.Minute)), p.Short(when.To.Truncate(time.Minute))
 	out, margin := layout.Block{Spark(t, values, n, t.Warn)}, ""
 	beside := text.Width(from)+text.Width(to)+n+2 <= w
 	if beside {

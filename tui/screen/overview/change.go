@@ -2,20 +2,13 @@ package overview
 
 import (
 	"context"
-	"slices"
 
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/tui/component/chart"
-	"reprise.dev/reprise/tui/component/form"
-	"reprise.dev/reprise/tui/component/toast"
-	"reprise.dev/reprise/tui/layout"
-	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
 	"reprise.dev/reprise/tui/text"
 )
@@ -26,6 +19,18 @@ type ChangeCloser interface {
 	action.Approver
 	AcceptChange(ctx context.Context, seen change.Change, note string) error
 	AcknowledgeChange(ctx context.Context, seen change.Change, note string) error
+}
+
+// MemberAccepter is a [ChangeCloser] that can limit an acceptance. The dialog offers that if its source is one.
+type MemberAccepter interface {
+	// AcceptMembers takes values of [change.Member.Path]; none means all.
+	AcceptMembers(ctx context.Context, seen change.Change, members []string, note string) error
+}
+
+// ChangeTruster is a [ChangeCloser] that can end the doubt about new code. The dialog offers that if its source is one.
+type ChangeTruster interface {
+	// TrustChange acknowledges a change, and lets scheduled applies run its code.
+	TrustChange(ctx context.Context, seen change.Change, note string) error
 }
 
 // changeOf returns the change behind a finding that needs a person, or nil.
@@ -59,60 +64,5 @@ func (m *Model) closeChange(pressed tea.KeyMsg, c change.Change) tea.Cmd {
 	if key.Matches(pressed, m.env.Keys.Approve) {
 		return action.Approve(m.env, closer, replay.Replay{ID: c.Simulation}, "")
 	}
-	return decide(m.env, closer, c)
-}
-
-func decide(e *screen.Env, closer ChangeCloser, c change.Change) tea.Cmd {
-	const meant = "meant"
-	fields := []form.Field{noteField(e)}
-	if c.Acceptable() {
-		fields = slices.Insert(fields, 0, form.Field{
-			Name: "way", Label: e.S(text.ChangeChoice), Value: meant,
-			Options: []form.Option{
-				{Value: meant, Label: e.S(text.ChangeMeant)}, {Value: "close", Label: e.S(text.ChangeOnlyClose)},
-			},
-		})
-	}
-	return e.Form(form.Spec{
-		Title:  e.S(text.ChangeTitle, text.Clean(c.Handler)),
-		Body:   func(_ form.Values, w int) layout.Block { return changeBody(e, c, w) },
-		Fields: fields,
-		Focus:  len(fields) - 1,
-		Submit: e.S(text.ChangeSubmit),
-		Do: func(values form.Values) (func() (tea.Msg, error), string) {
-			do, done := closer.AcknowledgeChange, text.AcknowledgeDone
-			if values["way"] == meant {
-				do, done = closer.AcceptChange, text.ChangeAccepted
-			}
-			return func() (tea.Msg, error) {
-				ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
-				defer cancel()
-				if err := do(ctx, c, values["note"]); err != nil {
-					return nil, err
-				}
-				return screen.Changed{Toast: screen.Toast{Kind: toast.Good, Text: e.S(done, c.Name())}}, nil
-			}, ""
-		},
-	})
-}
-
-func changeBody(e *screen.Env, c change.Change, w int) layout.Block {
-	body := e.Paragraph(e.Message(c.Headline()), e.Theme.Warn, w)
-	if c.Simulation != "" {
-		body = append(body, e.Paragraph(e.S(text.ChangeWays, e.Keys.Approve.Help().Key), e.Theme.Text, w)...)
-	}
-	say := func(all []message.Message) {
-		for _, m := range all {
-			body = append(body, e.Paragraph(e.Message(m), e.Theme.Muted, w)...)
-		}
-	}
-	for _, member := range c.Differences.Members {
-		say([]message.Message{member.Message()})
-	}
-	body = append(body, chart.When(e.Theme, e.Printer, c.Timeline(c.SeenAt), w)...)
-	say(slices.Concat(c.Details(), c.Stances()))
-	for _, example := range c.Differences.Examples {
-		say([]message.Message{example.Message()})
-	}
-	return body
+	return changeDialog{env: m.env, closer: closer, change: c}.open()
 }

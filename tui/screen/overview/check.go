@@ -6,6 +6,7 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -25,6 +26,13 @@ type Closer interface {
 	Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error
 }
 
+// RowKeeper is a [Closer] that can declare the wrong states of a verdict right. The dialog offers that if its source is
+// one.
+type RowKeeper interface {
+	// AcknowledgeKeepingRows acknowledges a finding, and overrides the rows that have another state.
+	AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (change.Override, error)
+}
+
 // verdictOf returns the verdict behind a finding, or nil.
 func verdictOf(s status.Status, f status.Finding) *replay.Verdict {
 	for _, v := range s.Verdicts {
@@ -35,8 +43,8 @@ func verdictOf(s status.Status, f status.Finding) *replay.Verdict {
 	return nil
 }
 
-// evidence returns the screen that lists a check's faults: the diff, unless that would show none of them.
-func evidence(v replay.Verdict) screen.Go {
+// faultsScreen returns the screen that lists a check's faults: the diff, unless that would show none of them.
+func faultsScreen(v replay.Verdict) screen.Go {
 	switch f := v.Left; {
 	case f.Wrong+f.Absent+f.OtherValue+f.Unwanted > 0:
 		return screen.Go{Screen: screen.Diff, Replay: v.Replay}
@@ -80,40 +88,49 @@ func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
 	return acknowledge(m.env, closer, *e.verdict)
 }
 
-func noteField(e *screen.Env) form.Field {
-	return form.Field{
-		Name: "note", Label: e.S(text.AcknowledgeNote), Hint: e.S(text.AcknowledgeWhy),
-		Check: func(note string) string {
-			if note == "" {
-				return e.S(text.AcknowledgeWhy)
-			}
-			return ""
-		},
-	}
+// canKeepRows reports whether a verdict has wrong states, and its source can declare them right.
+func canKeepRows(source any, v replay.Verdict) bool {
+	_, keepsRows := source.(RowKeeper)
+	return keepsRows && v.Left.Wrong > 0
 }
 
-func acknowledge(e *screen.Env, c Closer, v replay.Verdict) tea.Cmd {
-	id := text.Clean(v.Replay)
+func acknowledge(e *screen.Env, closer Closer, v replay.Verdict) tea.Cmd {
+	var fields []form.Field
+	if canKeepRows(closer, v) {
+		fields = append(fields, form.Field{
+			Name: keepField, Label: e.S(text.KeepRowsField), Options: noOrYes(e, text.KeepRowsNo, text.KeepRowsYes),
+		})
+	}
+	fields = append(fields, action.NoteField(e, text.AcknowledgeWhy))
 	return e.Form(form.Spec{
-		Title: e.S(text.AcknowledgeTitle, id),
+		Title: e.S(text.AcknowledgeTitle, text.Clean(v.Replay)),
 		Body: func(_ form.Values, w int) layout.Block {
-			body := e.Paragraph(e.Message(message.Join(v.Left.Counts())), e.Theme.Warn, w)
-			for _, detail := range v.Left.Details(v.Measure) {
-				body = append(body, e.Paragraph(e.Message(detail), e.Theme.Muted, w)...)
-			}
-			return append(append(body, ""), e.Paragraph(e.S(text.AcknowledgeWhat), e.Theme.Text, w)...)
+			body := e.Paragraph(e.Message(message.Join(v.Left.Counts())), e.Theme.Bold, w)
+			return append(body, e.Paragraph(e.S(text.AcknowledgeWhat), e.Theme.Text, w)...)
 		},
-		Fields: []form.Field{noteField(e)},
+		Fields: fields,
+		Focus:  len(fields) - 1,
 		Submit: e.S(text.AcknowledgeButton),
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
-			return func() (tea.Msg, error) {
-				ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
-				defer cancel()
-				if err := c.Acknowledge(ctx, v.Replay, values["note"], &v.Left); err != nil {
-					return nil, err
-				}
-				return screen.Changed{Toast: screen.Toast{Kind: toast.Good, Text: e.S(text.AcknowledgeDone, id)}}, nil
-			}, ""
+			return func() (tea.Msg, error) { return recordAcknowledgement(e, closer, v, values) }, ""
 		},
 	})
+}
+
+func recordAcknowledgement(e *screen.Env, closer Closer, v replay.Verdict, values form.Values) (tea.Msg, error) {
+	ctx, cancel := context.WithTimeout(e.Ctx, screen.Long)
+	defer cancel()
+	acknowledged := e.S(text.AcknowledgeDone, text.Clean(v.Replay))
+	if values[keepField] != yes {
+		err := closer.Acknowledge(ctx, v.Replay, values["note"], &v.Left)
+		return screen.Changed{Toast: screen.Toast{Kind: toast.Good, Text: acknowledged}}, err
+	}
+	keeper, _ := closer.(RowKeeper)
+	override, err := keeper.AcknowledgeKeepingRows(ctx, v.Replay, values["note"], &v.Left)
+	if err != nil {
+		return nil, err
+	}
+	outcome := action.OverrideToast(e, override)
+	outcome.Text = acknowledged + " " + outcome.Text
+	return screen.Changed{Toast: outcome}, nil
 }

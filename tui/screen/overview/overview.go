@@ -12,7 +12,9 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/feed"
+	"reprise.dev/reprise/tui/internal/detail"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
 	"reprise.dev/reprise/tui/text"
@@ -30,9 +32,10 @@ type Model struct {
 	source   Source
 	night    *feed.Feed[status.Status]
 	width    int
-	selected string // identity of the selected entry
-	index    int    // its index among the selectable ones
-	offset   int    // first visible line
+	selected string      // identity of the selected entry
+	index    int         // its index among the selectable ones
+	offset   int         // first visible line
+	pane     detail.Pane // the evidence of the selected entry
 }
 
 // New returns the screen. The dashboard's frame shows the same status, and owns the feed.
@@ -48,17 +51,28 @@ func (m *Model) Pollers() []feed.Poller { return []feed.Poller{m.night} }
 
 func (m *Model) Live() bool { return false }
 
-func (m *Model) Back() bool { return false }
+// Back takes the focus from the evidence.
+func (m *Model) Back() bool {
+	hadFocus := m.pane.Open
+	m.pane.Open = false
+	return hadFocus
+}
+
+// Text returns the evidence while it has the focus, so that it can be searched.
+func (m *Model) Text() *pager.Pager { return m.pane.Text() }
 
 func (m *Model) Keys() []key.Binding {
 	k := m.env.Keys
-	keys := []key.Binding{k.New}
-	if e, ok := m.current(); ok && e.leads {
-		keys = slices.Concat([]key.Binding{k.Open}, m.closingKeys(e), keys)
-	} else if ok {
-		keys = append(m.closingKeys(e), keys...)
+	selected, _ := m.current()
+	var keys []key.Binding
+	if selected.leads {
+		keys = append(keys, k.Open)
 	}
-	return append(keys, k.Up, k.Down)
+	keys = append(keys, m.closingKeys(selected)...)
+	if selected.hasEvidence() {
+		keys = append(keys, k.Focus)
+	}
+	return append(keys, k.New, k.Up, k.Down)
 }
 
 // Update handles keys; the dashboard reads the status.
@@ -68,6 +82,11 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		return nil
 	}
 	k := m.env.Keys
+	selected, _ := m.current()
+	// Here enter leads to another screen, so only the key of the focus opens the pane.
+	if !key.Matches(pressed, k.Open) && m.pane.Key(k, pressed, selected.hasEvidence()) {
+		return nil
+	}
 	switch {
 	case key.Matches(pressed, k.Up):
 		m.move(-1)
@@ -85,10 +104,8 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		return m.closeFinding(pressed)
 	case key.Matches(pressed, k.New):
 		return action.Queue(m.env, m.source)
-	case key.Matches(pressed, k.Open):
-		if e, ok := m.current(); ok && e.leads {
-			return screen.Send(e.to)
-		}
+	case key.Matches(pressed, k.Open) && selected.leads:
+		return screen.Send(selected.to)
 	}
 	return nil
 }
@@ -105,12 +122,16 @@ func selectable(e entry) bool { return e.id != "" }
 func (m *Model) current() (entry, bool) {
 	all := slices.DeleteFunc(m.entries(m.width), func(e entry) bool { return !selectable(e) })
 	if len(all) == 0 {
+		m.pane.Open = false
 		return entry{}, false
 	}
 	if i := slices.IndexFunc(all, func(e entry) bool { return e.id == m.selected }); i >= 0 {
 		m.index = i
 	}
 	m.index = max(0, min(m.index, len(all)-1))
+	if all[m.index].id != m.selected { // The focus must not stay on the evidence of a finding that has closed.
+		m.pane.Open = false
+	}
 	m.selected = all[m.index].id
 	return all[m.index], true
 }

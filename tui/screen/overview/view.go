@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/chart"
@@ -26,10 +27,11 @@ type entry struct {
 
 	verdict *replay.Verdict // of a check
 	change  *change.Change  // of code, if it needs a person
+	details []message.Message
 }
 
-// View draws the verdict, the entries that fit, and the remedy of the selected one. Items that need a person come
-// first, and are scrolled rather than cut.
+// View draws the verdict, the entries that fit, and the evidence and remedy of the selected one. Items that need a
+// person come first, and are scrolled rather than cut.
 func (m *Model) View(w, h int) layout.Block {
 	const readable = 120 // keep an age near its text
 	full := w
@@ -39,24 +41,67 @@ func (m *Model) View(w, h int) layout.Block {
 	if !m.night.Loaded {
 		return layout.Fit(layout.Block{"", "  " + e.Theme.Muted.Render(e.S(text.Loading))}, full, h)
 	}
-	selected, any := m.current()
-	var lines layout.Block
-	from, to := 0, 0
-	for _, entry := range m.entries(w) {
-		if any && entry.id == selected.id {
-			from, to = len(lines), len(lines)+len(entry.lines)
-		}
-		lines = append(lines, entry.lines...)
-	}
+	selected, _ := m.current()
+	list := m.list(selected, w)
 	room := max(h-2, 1)
-	if m.index == 0 { // keep its title visible
-		from = 0
+	var below layout.Block
+	if selected.hasEvidence() {
+		below = m.evidenceBelow(list, selected, w, room)
+		room = min(room-len(below), len(list.lines))
 	}
-	m.offset = min(max(m.offset, to-room), from)
-	m.offset = max(0, min(m.offset, len(lines)-room))
-	out := layout.Block{m.verdict(w, len(lines) > m.offset+room)}
-	out = append(out, layout.Fit(lines[m.offset:], w, room)...)
+	m.offset = min(max(m.offset, list.to-room), list.from)
+	m.offset = max(0, min(m.offset, len(list.lines)-room))
+	body := append(layout.Fit(list.lines[m.offset:], w, room), below...)
+	out := layout.Block{m.verdict(w, len(list.lines) > m.offset+room)}
+	out = append(out, layout.Fit(body, w, max(h-2, 1))...)
 	return layout.Fit(append(out, m.remedy(selected, w)), full, h)
+}
+
+// entryList has the lines of all entries.
+type entryList struct {
+	lines    layout.Block
+	from, to int   // the lines of the selected entry
+	ends     []int // the line after each entry that is no title
+}
+
+func (m *Model) list(selected entry, w int) entryList {
+	var list entryList
+	for _, entry := range m.entries(w) {
+		if selectable(entry) && entry.id == selected.id {
+			list.from, list.to = len(list.lines), len(list.lines)+len(entry.lines)
+		}
+		list.lines = append(list.lines, entry.lines...)
+		if selectable(entry) {
+			list.ends = append(list.ends, len(list.lines))
+		}
+	}
+	if m.index == 0 { // keep its title visible
+		list.from = 0
+	}
+	return list
+}
+
+// evidenceBelow shares the room between the list and the evidence, and draws the evidence. The list keeps the selected
+// entry, and up to a third of the room for what needs a person: one finding must not hide the others.
+func (m *Model) evidenceBelow(list entryList, selected entry, w, room int) layout.Block {
+	const lowest = 2 // the title and one line
+	airy := m.evidenceOf(selected, w, true)
+	if len(list.lines)+airy.height() <= room {
+		return m.viewEvidence(airy, w, airy.height())
+	}
+	shown := m.evidenceOf(selected, w, false)
+	listHeight := list.to - list.from
+	needs := len(m.night.Value.Needs)
+	for i, end := range list.ends {
+		staysVisible := end <= room-shown.height() || i < needs && end <= room/3
+		if staysVisible {
+			listHeight = max(listHeight, end)
+		}
+	}
+	if room-listHeight < lowest {
+		return nil
+	}
+	return m.viewEvidence(shown, w, room-listHeight)
 }
 
 // verdict sums up the night in one line.
@@ -171,19 +216,23 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 	}
 	body := e.Paragraph(e.Message(f.What), said, w-margin-ages)
 	body[0] = layout.Ends(body[0], e.Theme.Muted.Render(Since(e.Printer, f, e.Now())+" "), w-margin)
-	if len(f.Details) > 0 {
+	out := entry{
+		id: id, command: f.Command, details: f.Details,
+		verdict: verdictOf(m.night.Value, f), change: changeOf(m.night.Value, f),
+	}
+	detailsStandBelow := id == m.selected && out.hasEvidence()
+	if len(f.Details) > 0 && !detailsStandBelow {
 		details := make([]string, len(f.Details))
 		for i, d := range f.Details {
 			details[i] = e.Message(d)
 		}
 		body = append(body, e.Paragraph(strings.Join(details, " "+e.Theme.Dot+" "), e.Theme.Muted, w-margin)...)
 	}
-	to, leads := behind(f)
-	out := entry{id: id, lines: m.lay(id, symbol, style, body), to: to, leads: leads, command: f.Command}
-	if out.verdict = verdictOf(m.night.Value, f); out.verdict != nil {
-		out.to = evidence(*out.verdict)
+	out.lines = m.lay(id, symbol, style, body)
+	out.to, out.leads = behind(f)
+	if out.verdict != nil {
+		out.to = faultsScreen(*out.verdict)
 	}
-	out.change = changeOf(m.night.Value, f)
 	if out.change != nil && out.change.Simulation != "" {
 		out.to, out.leads = screen.Go{Screen: screen.Diff, Replay: out.change.Simulation}, true
 	}

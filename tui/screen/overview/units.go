@@ -1,0 +1,59 @@
+package overview
+
+import (
+	"math"
+	"math/big"
+	"slices"
+	"strconv"
+	"strings"
+
+	"reprise.dev/reprise/batch/change"
+)
+
+// inUnitsOfColumns returns the members with all sums of one amount in the same unit. The sums of the state's measure
+// come in its unit, R$ 18.00, while an effect tells the same amount in cents, 1800.
+func inUnitsOfColumns(members []change.Member) []change.Member {
+	converted := slices.Clone(members)
+	for i, member := range members {
+		isItsColumn := func(column change.Member) bool { return tellsSmallestUnits(member, column) }
+		found := slices.IndexFunc(members, isItsColumn)
+		if found < 0 {
+			continue
+		}
+		places := decimalPlaces(members[found].Computed)
+		converted[i].Unit = members[found].Unit
+		converted[i].Recorded = shifted(member.Recorded, places)
+		converted[i].Computed = shifted(member.Computed, places)
+	}
+	return converted
+}
+
+// tellsSmallestUnits reports whether a member of an effect has the amount of a column, in its smallest units. As in
+// the diff, the names must be the same but for how their words are joined: valorCentavos and valor_centavos.
+func tellsSmallestUnits(member, column change.Member) bool {
+	plainName := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+	sameAmount := member.Kind != "" && column.Kind == "" && plainName(member.Name) == plainName(column.Name)
+	places := decimalPlaces(column.Computed)
+	if !sameAmount || places == 0 || !isWhole(member.Recorded) || !isWhole(member.Computed) {
+		return false
+	}
+	// Whole numbers may also be round prices. So their size must be nearer to the column's cents than to its units.
+	return meanSize(member) > meanSize(column)*math.Sqrt(math.Pow10(places))
+}
+
+func isWhole(number string) bool {
+	return decimalNumber.MatchString(number) && decimalPlaces(number) == 0
+}
+
+// meanSize is roughly how large one value of a member is.
+func meanSize(member change.Member) float64 {
+	recorded, _ := strconv.ParseFloat(member.Recorded, 64)
+	computed, _ := strconv.ParseFloat(member.Computed, 64)
+	return max(math.Abs(recorded), math.Abs(computed)) / float64(member.Count)
+}
+
+// shifted moves the decimal point of a whole number to the left, exactly.
+func shifted(whole string, places int) string {
+	number, _ := new(big.Rat).SetString(whole + "e-" + strconv.Itoa(places))
+	return number.FloatString(places)
+}
