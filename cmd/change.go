@@ -93,10 +93,10 @@ func standing(c change.Change) any {
 func newChangeAccept(a *app) *cobra.Command {
 	var members []string
 	c := newChangeDecision(a, func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
-		line, say := newStatusLine(), a.printer()
+		line, out := newStatusLine(), sheet{Printer: a.printer()}
 		defer line.done()
 		return st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
-			line.show(say.F(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, say.Int(keys)))
+			line.show(out.say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
 		}})
 	})
 	c.Use, c.Short = "accept [HANDLER]", "Record that a change is meant from now on; earlier results stay"

@@ -30,10 +30,14 @@ type dashboardData struct {
 }
 
 var (
-	_ action.LimitApprover  = dashboardData{}
-	_ action.Stopper        = dashboardData{}
-	_ overview.ChangeCloser = dashboardData{}
-	_ diff.Dated            = dashboardData{}
+	_ action.LimitApprover    = dashboardData{}
+	_ action.Stopper          = dashboardData{}
+	_ overview.ChangeCloser   = dashboardData{}
+	_ overview.MemberAccepter = dashboardData{}
+	_ overview.ChangeTruster  = dashboardData{}
+	_ overview.RowKeeper      = dashboardData{}
+	_ action.Overrider        = dashboardData{}
+	_ diff.Dated              = dashboardData{}
 )
 
 // Identity returns the database and role, or the reason why this program cannot use the database.
