@@ -1,0 +1,131 @@
+package months_test
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+var (
+	monthCount  = flag.Int("months", 6, "number of months to play")
+	firstSeed   = flag.Int("months.from", 1, "seed of the first month")
+	workerCount = flag.Int("months.workers", 3, "months at a time; a pass waits for much of its time")
+	otherBinary = flag.String("months.binary", "", "the program to run; default: a build of this checkout")
+)
+
+// TestP16_Months requires that the status is well only if nothing that was compared is wrong, that nothing harmless
+// alarms, that the program writes and sends no false value, and that its remedies end at the right values.
+func TestP16_Months(t *testing.T) {
+	if testing.Short() || os.Getenv("REPRISE_PGTEST_MODE") != "" {
+		t.Skip("the usual run plays the months")
+	}
+	program := newProgram(t)
+	began := time.Now()
+	var takenMonths atomic.Int64
+	var workers sync.WaitGroup
+	var countsLock sync.Mutex
+	stepCounts := map[string]int{}
+	for range *workerCount {
+		workers.Go(func() {
+			for number := takenMonths.Add(1); number <= int64(*monthCount); number = takenMonths.Add(1) {
+				seed := *firstSeed + int(number) - 1
+				t.Run(fmt.Sprint(seed), func(t *testing.T) {
+					playedSteps := newMonth(t, program, seed).play()
+					countsLock.Lock()
+					defer countsLock.Unlock()
+					for _, name := range playedSteps {
+						stepCounts[name]++
+					}
+				})
+			}
+		})
+	}
+	workers.Wait()
+	t.Logf("%.1f s a month", time.Since(began).Seconds()/float64(*monthCount))
+	for _, name := range slices.Sorted(maps.Keys(stepCounts)) {
+		t.Logf("%5d × %s", stepCounts[name], name)
+	}
+}
+
+// month is one drawn story: the team's site, and the model of what is right there.
+type month struct {
+	*site
+	*model
+	dice *rand.Rand
+
+	daysAgo     int          // the day on which new events occur
+	checkedDays map[int]bool // the days that have had a check
+	queuedDays  map[int]bool // the days that the next pass checks
+	newDeploy   bool         // the next pass compares the code with the past
+	deployCount int
+
+	sourceWasReset bool
+
+	// comparedDifferences are the differences that the program has had the chance to find, and that no decision names.
+	comparedDifferences map[difference]finder
+	lastStatus          status
+	overruledCode       *code // an earlier version, against which a person has decided
+}
+
+func newMonth(t *testing.T, program *program, seed int) *month {
+	m := &month{
+		site:                newSite(t, program, seed),
+		dice:                rand.New(rand.NewPCG(uint64(seed), 0)),
+		daysAgo:             dayBeforeSpan,
+		checkedDays:         map[int]bool{},
+		queuedDays:          map[int]bool{},
+		comparedDifferences: map[difference]finder{},
+	}
+	m.model = newModel(code{fold: m.oneIn(2), quotesTotal: m.oneIn(2), rate: 1})
+	return m
+}
+
+// play returns the names of the steps that it has played.
+func (m *month) play() (playedSteps []string) {
+	m.begin()
+	for length := 8 + m.dice.IntN(7); len(playedSteps) < length; {
+		next := m.drawStep()
+		m.say("%s", strings.ToUpper(next.name))
+		next.play(m)
+		playedSteps = append(playedSteps, next.name)
+	}
+	m.end()
+	if *monthCount == 1 {
+		m.t.Log("\n" + strings.Join(m.story, "\n"))
+	}
+	return playedSteps
+}
+
+// begin gives the team a past, part of which is older than the days that a deploy is compared with.
+func (m *month) begin() {
+	m.say("fold: %t; the text quotes the total: %t", m.intended.fold, m.intended.quotesTotal)
+	firstCode := m.intended
+	if m.oneIn(6) {
+		firstCode.bug = m.drawBug()
+	}
+	m.deploy(firstCode)
+	m.newDeploy = false // The first version has nothing to be compared with.
+	m.archiveDay()
+	m.catchUp()
+	m.ordinaryDay()
+}
+
+// end repairs all that is left, and requires the proof.
+func (m *month) end() {
+	m.say("THE END")
+	m.settleEverything()
+	m.requireRightRecord()
+	m.requireVerifyAgrees()
+}
+
+func (m *month) oneIn(chances int) bool { return m.dice.IntN(chances) == 0 }
+
+func drawFrom[T any](m *month, choices []T) T { return choices[m.dice.IntN(len(choices))] }

@@ -1,0 +1,136 @@
+package months_test
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// mostRounds is how often a person follows the remedies before the month gives up.
+const mostRounds = 8
+
+var printedApproval = regexp.MustCompile(`reprise (replay approve [^\n]*)`)
+
+// prepareRepair does what a person who knows the truth does before any repair: one with a bug in the code would spread
+// the bug, and one without an override would take goodwill back.
+func (m *month) prepareRepair() {
+	m.catchUp()
+	m.declareGoodwill()
+	if !m.codeIsRight() {
+		m.deploy(m.intended)
+	}
+}
+
+// followRemedies runs the commands that the findings print, until all is well.
+func (m *month) followRemedies() {
+	m.prepareRepair()
+	m.pass()
+	for round := 0; len(m.lastStatus.Needs) > 0; round++ {
+		if round == mostRounds {
+			m.fail("the remedies do not end", "left: %v; differences: %v", m.lastStatus.Needs, m.differences())
+		}
+		// The first round tries the repair, because it must hold the corrections that cannot be right.
+		differences := m.differences()
+		onlyHeldAreLeft := round > 0 && len(m.repairable(m.openDifferences())) == 0 &&
+			len(m.repairable(differences)) < len(differences)
+		for _, n := range m.lastStatus.Needs {
+			switch {
+			case n.Kind == "replay":
+				m.giveUpReplay(n.Subject)
+			case n.Kind != "check" && n.Kind != "change":
+				m.fail("unexpected finding", "%+v", n)
+			case n.Kind == "check" && m.lastStatus.has("change"):
+				// A verdict advises no repair while the code is in doubt, so the change comes first.
+			case onlyHeldAreLeft:
+				m.acknowledge(n)
+			default:
+				m.approveRepair(n)
+			}
+		}
+		m.pass()
+	}
+}
+
+// approveRepair reads a finding with the command that the status prints, and runs the approval that it finds there.
+func (m *month) approveRepair(n need) {
+	details := m.ask(doneOrPartial, strings.Fields(n.Command)[1:]...).stdout
+	approval := printedApproval.FindStringSubmatch(details)
+	if approval == nil {
+		m.fail("no remedy", "the code is right, but %q offers no repair; differences: %v", n.Command, m.differences())
+	}
+	isRefused := m.runExpecting([]int{exitDone, exitRefused}, strings.Fields(approval[1])...).exitCode == exitRefused
+	if !isRefused {
+		return
+	}
+	m.say("    refused: %s", m.lastOutput)
+	if n.Kind == "change" {
+		m.fail("the printed remedy is refused", "%s", approval[1])
+	}
+	// The simulation is outdated, or has been applied before. A new check of the day replaces it.
+	m.queueCheck(m.dayOfCheck(n.Subject))
+}
+
+// giveUpReplay cancels a repair that has ended partial.
+func (m *month) giveUpReplay(id string) {
+	m.say("%s", m.ask(doneOrPartial, "replay", "show", id).stdout)
+	m.run("replay", "cancel", id)
+}
+
+func (m *month) dayOfCheck(id string) (daysAgo int) {
+	for daysAgo := range m.checkedDays {
+		if strings.Contains(id, m.date(daysAgo)) {
+			return daysAgo
+		}
+	}
+	for _, e := range m.events { // The program may check a day by itself.
+		if strings.Contains(id, m.date(e.daysAgo)) {
+			return e.daysAgo
+		}
+	}
+	m.fail("unexpected finding", "%s is the check of no day of the month", id)
+	return 0
+}
+
+// acknowledge closes a finding without a repair. Its differences may stay unreported until they are compared again.
+func (m *month) acknowledge(n need) {
+	if n.Kind == "change" {
+		m.run("change", "acknowledge", "--note", "seen")
+		maps.DeleteFunc(m.comparedDifferences, func(d difference, by finder) bool {
+			return by != ownVerdict || m.bugTouches(d)
+		})
+		return
+	}
+	m.run("replay", "acknowledge", n.Subject, "--note", "seen")
+	daysAgo := m.dayOfCheck(n.Subject)
+	maps.DeleteFunc(m.comparedDifferences, func(d difference, _ finder) bool {
+		keyIsInDay := slices.ContainsFunc(m.events, func(e *event) bool {
+			return e.key == d.event.key && e.daysAgo == daysAgo
+		})
+		return d.event.daysAgo == daysAgo || (d.member.isColumn() && keyIsInDay)
+	})
+}
+
+// bugTouches reports whether the deployed code has another result for a member than the intended code.
+func (m *month) bugTouches(d difference) bool {
+	withoutBug := m.results(m.intended, func(e *event) values { return e.declared })
+	return m.expectedResults()[d.event][d.member] != withoutBug[d.event][d.member]
+}
+
+// settleEverything also has the days checked on which something is wrong that no finding names.
+func (m *month) settleEverything() {
+	m.prepareRepair()
+	for range 2 { // An acknowledgement of a held correction may have closed a finding with other faults in it.
+		for _, d := range m.repairable(m.differences()) {
+			_, wasCompared := m.comparedDifferences[d]
+			if !wasCompared && !m.queuedDays[d.event.daysAgo] {
+				m.queueCheck(d.event.daysAgo)
+			}
+		}
+		m.followRemedies()
+		if len(m.repairable(m.differences())) == 0 {
+			return
+		}
+	}
+	m.requireRightRecord()
+}
