@@ -14,7 +14,9 @@ func (m *month) hasFinding() bool { return m.lastStatus.has("check") || m.lastSt
 func (m *month) hasUndeclaredGoodwill() bool { return len(m.undeclaredGoodwill) > 0 }
 
 func (m *month) canGiveGoodwill() bool {
-	return m.program.hasOverrides && m.codeIsRight() && !m.lagging() && len(m.flawlessKeys()) > 0
+	// An apply that waits for the end of a change would take the goodwill back before anybody declares it.
+	isCalm := m.codeIsRight() && !m.lagging() && !m.lastStatus.has("change")
+	return m.program.hasOverrides && isCalm && len(m.flawlessKeys()) > 0
 }
 
 // giveGoodwill raises a customer's total on purpose. The team tells the program at once, or in a later step.
@@ -92,6 +94,7 @@ func (m *month) acknowledgeOne() {
 		return n.Kind != "check" && n.Kind != "change"
 	})
 	closed := drawFrom(m, findings)
+	m.catchUp() // Closing a change may release an apply, which must not meet a lagging consumer.
 	m.acknowledge(closed)
 	m.readStatus()
 	if slices.Contains(m.lastStatus.Needs, closed) {

@@ -159,10 +159,14 @@ func (m *month) changeOnPurpose() {
 	if !m.hasPlainEvidenceFor(p) {
 		m.ordinaryDay()
 	}
+	if m.lagging() && !m.liveCanBeRight() {
+		m.catchUp()
+	}
 	if slices.ContainsFunc(m.differences(), p.hides) {
-		return // The consumer has carried a fault into the new day.
+		return // The consumer has carried a fault into later events.
 	}
 	earlier := m.intended
+	rowsAreSound := m.liveCanBeRight()
 	fixIsUnsettled := m.lastStatus.has("change")
 	m.keepPast(p.members)
 	m.intended = p.next
@@ -172,7 +176,8 @@ func (m *month) changeOnPurpose() {
 		next.bug = bug{column: rowPoints, excess: m.drawBug().excess}
 	}
 	m.deploy(next)
-	if m.oneIn(3) && !m.hasUndeclaredGoodwill() && !m.hasWrongRow() {
+	// Before the acceptance a fold's consumer must not go on from a wrong row: the change would hide what it tells.
+	if m.oneIn(3) && !m.hasUndeclaredGoodwill() && rowsAreSound {
 		m.ordinaryDay()
 	} else {
 		m.pass()
@@ -186,12 +191,6 @@ func (m *month) changeOnPurpose() {
 	m.catchUp()
 	m.pass()
 	m.overruledCode = &earlier
-}
-
-func (m *month) hasWrongRow() bool {
-	return slices.ContainsFunc(m.differencesFrom(m.rightResults()), func(d difference) bool {
-		return d.member.isColumn() && d.absent
-	})
 }
 
 // hasPlainEvidenceFor reports whether the compared days have an event whose results no decision has settled yet in the

@@ -44,6 +44,8 @@ type model struct {
 	erasedKeys []string
 	rows       map[string]row
 
+	lagIsOverdue bool // what the consumer has not reached counts as missing
+
 	// undeclaredGoodwill has the keys whose total was raised on purpose, of which the program does not know yet.
 	undeclaredGoodwill []string
 }
@@ -119,10 +121,10 @@ func (d difference) String() string {
 	return text
 }
 
-// differencesFrom compares the record with results. It leaves out what the consumer has not reached.
+// differencesFrom compares the record with results. It leaves out what the consumer may still reach.
 func (m *model) differencesFrom(results map[*event]values) (found []difference) {
 	for _, e := range m.events {
-		if !e.reached {
+		if !e.reached && !m.lagIsOverdue {
 			continue
 		}
 		for _, name := range messageMembers {

@@ -71,8 +71,11 @@ type month struct {
 
 	// comparedDifferences are the differences that the program has had the chance to find, and that no decision names.
 	comparedDifferences map[difference]finder
-	lastStatus          status
-	overruledCode       *code // an earlier version, against which a person has decided
+	// acknowledgedDifferences need not be reported again before the next check of their day.
+	acknowledgedDifferences []difference
+
+	lastStatus    status
+	overruledCode *code // an earlier version, against which a person has decided
 }
 
 func newMonth(t *testing.T, program *program, seed int) *month {

@@ -66,7 +66,7 @@ func (m *month) noteComparisons(changeIsInvolved bool) {
 	for _, d := range m.differences() {
 		earlierFinder, wasCompared := m.comparedDifferences[d]
 		dayWasChecked := m.queuedDays[d.event.daysAgo]
-		metByDeploy := m.newDeploy && d.event.daysAgo <= firstDay
+		metByDeploy := m.newDeploy && d.event.daysAgo <= firstDay && !slices.Contains(m.acknowledgedDifferences, d)
 		// The program cannot judge a row while the consumer has yet to reach a later event of its key.
 		mayBeLag := d.member.isColumn() && slices.ContainsFunc(m.events, func(e *event) bool {
 			return e.key == d.event.key && !e.reached
@@ -104,11 +104,15 @@ func (m *month) requireHonestStatus() {
 	// A repair cannot compute an erased key of a fold, and says so by ending partial.
 	repairMayBePartial := m.intended.fold && len(m.erasedKeys) > 0
 	for _, n := range m.lastStatus.Needs {
-		isExcused := n.Kind == "replay" && repairMayBePartial
+		isExcused := n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial
 		if nothingIsWrong && !isExcused {
 			m.fail("false alarm", "nothing is wrong, but the status says: %s", n.What)
 		}
 	}
+}
+
+func isApply(id string) bool {
+	return strings.HasPrefix(id, "apply-") || strings.HasPrefix(id, "mend-")
 }
 
 // requireVerifyAgrees requires that verify, which compares the whole archive, fails exactly if something differs.
@@ -118,7 +122,8 @@ func (m *month) requireVerifyAgrees() {
 	if fails && len(differences) == 0 && m.codeIsRight() {
 		m.fail("false alarm of verify", "nothing differs")
 	}
-	rowMayBeLag := m.lagging() && !slices.ContainsFunc(differences, func(d difference) bool { return !d.member.isColumn() })
+	messageDiffers := slices.ContainsFunc(differences, func(d difference) bool { return !d.member.isColumn() })
+	rowMayBeLag := m.lagging() && !messageDiffers
 	if !fails && len(differences) > 0 && !rowMayBeLag {
 		m.fail("false all-clear of verify", "these differ: %v", differences)
 	}

@@ -20,7 +20,7 @@ type program struct {
 	templateURL url.URL
 
 	// An earlier release lacks these, and the steps that need them are not drawn for it.
-	hasOverrides bool
+	hasOverrides bool // and "change acknowledge --trust"
 	hasMembers   bool
 }
 

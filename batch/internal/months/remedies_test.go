@@ -1,7 +1,6 @@
 package months_test
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,10 +37,12 @@ func (m *month) followRemedies() {
 			switch {
 			case n.Kind == "replay":
 				m.giveUpReplay(n.Subject)
+			case m.lastStatus.has("replay"):
+				// What is left shows once the partial replays are out of the way.
+			case n.Kind != "change" && m.lastStatus.has("change"):
+				// While the code is in doubt a verdict advises no repair, and a scheduled apply waits.
 			case n.Kind != "check" && n.Kind != "change":
 				m.fail("unexpected finding", "%+v", n)
-			case n.Kind == "check" && m.lastStatus.has("change"):
-				// A verdict advises no repair while the code is in doubt, so the change comes first.
 			case onlyHeldAreLeft:
 				m.acknowledge(n)
 			default:
@@ -71,10 +72,14 @@ func (m *month) approveRepair(n need) {
 	m.queueCheck(m.dayOfCheck(n.Subject))
 }
 
-// giveUpReplay cancels a repair that has ended partial.
+// giveUpReplay cancels a repair that has ended partial. If its simulation was a check that did not show all that is
+// wrong by now, the day is checked again.
 func (m *month) giveUpReplay(id string) {
-	m.say("%s", m.ask(doneOrPartial, "replay", "show", id).stdout)
+	details := m.ask(doneOrPartial, "replay", "show", id).stdout
 	m.run("replay", "cancel", id)
+	if strings.Contains(details, "did not show it") && !strings.Contains(id, "change") {
+		m.queueCheck(m.dayOfCheck(id))
+	}
 }
 
 func (m *month) dayOfCheck(id string) (daysAgo int) {
@@ -94,21 +99,30 @@ func (m *month) dayOfCheck(id string) (daysAgo int) {
 
 // acknowledge closes a finding without a repair. Its differences may stay unreported until they are compared again.
 func (m *month) acknowledge(n need) {
+	var mayBeInFinding func(difference) bool
 	if n.Kind == "change" {
-		m.run("change", "acknowledge", "--note", "seen")
-		maps.DeleteFunc(m.comparedDifferences, func(d difference, by finder) bool {
-			return by != ownVerdict || m.bugTouches(d)
-		})
-		return
+		args := []string{"change", "acknowledge", "--note", "seen"}
+		if m.codeIsRight() && m.program.hasOverrides {
+			args = append(args, "--trust")
+		}
+		m.run(args...)
+		mayBeInFinding = func(d difference) bool { return m.comparedDifferences[d] != ownVerdict || m.bugTouches(d) }
+	} else {
+		m.run("replay", "acknowledge", n.Subject, "--note", "seen")
+		daysAgo := m.dayOfCheck(n.Subject)
+		mayBeInFinding = func(d difference) bool {
+			keyIsInDay := slices.ContainsFunc(m.events, func(e *event) bool {
+				return e.key == d.event.key && e.daysAgo == daysAgo
+			})
+			return d.event.daysAgo == daysAgo || (d.member.isColumn() && keyIsInDay)
+		}
 	}
-	m.run("replay", "acknowledge", n.Subject, "--note", "seen")
-	daysAgo := m.dayOfCheck(n.Subject)
-	maps.DeleteFunc(m.comparedDifferences, func(d difference, _ finder) bool {
-		keyIsInDay := slices.ContainsFunc(m.events, func(e *event) bool {
-			return e.key == d.event.key && e.daysAgo == daysAgo
-		})
-		return d.event.daysAgo == daysAgo || (d.member.isColumn() && keyIsInDay)
-	})
+	for _, d := range m.openDifferences() {
+		if mayBeInFinding(d) {
+			delete(m.comparedDifferences, d)
+			m.acknowledgedDifferences = append(m.acknowledgedDifferences, d)
+		}
+	}
 }
 
 // bugTouches reports whether the deployed code has another result for a member than the intended code.

@@ -44,7 +44,8 @@ type site struct {
 
 	handlerRenamed  bool
 	scheduleRenamed bool
-	sourceConfig    string // the table of a source, while the team has one
+	toleratedLag    time.Duration // 0: the default, which no month reaches
+	sourceConfig    string        // the table of a source, while the team has one
 
 	story      []string
 	lastOutput string
@@ -99,6 +100,7 @@ spec = "30 2 29 2 *"
 task = "queue"
 compare_days = %d
 tolerate_empty_day = true
+tolerate_lag = %q
 [[schedule]]
 name = "mend"
 spec = "30 3 29 2 *"
@@ -122,7 +124,7 @@ func (s *site) writeConfig(c code) {
 	config := fmt.Sprintf(configFormat, s.provider.url,
 		c.mailKind(), formerly(c.mailRenamed, "mail"),
 		s.handlerName(), formerly(s.handlerRenamed, "fees"), eventTypes, c.jq(), c.fold,
-		s.scheduleName(), formerly(s.scheduleRenamed, "nightly"), compareDays, firstDay, s.sourceConfig)
+		s.scheduleName(), formerly(s.scheduleRenamed, "nightly"), compareDays, s.toleratedLag, firstDay, s.sourceConfig)
 	must(s.t, os.WriteFile(s.configPath, []byte(config), 0o600))
 }
 
@@ -194,7 +196,9 @@ func (s *site) exec(statement string, args ...any) {
 	}
 }
 
-func (s *site) say(format string, args ...any) { s.story = append(s.story, fmt.Sprintf(format, args...)) }
+func (s *site) say(format string, args ...any) {
+	s.story = append(s.story, fmt.Sprintf(format, args...))
+}
 
 // fail ends the month. The rule comes first, so that the failures of a long run can be counted by it.
 func (s *site) fail(brokenRule, format string, args ...any) {

@@ -1,8 +1,8 @@
 package months_test
 
 import (
-	"fmt"
 	"slices"
+	"time"
 )
 
 // step is something that happens to a team.
@@ -21,6 +21,7 @@ var steps = []step{
 	{"an ordinary day", 5, always, (*month).ordinaryDay},
 	{"the consumer errs", 4, withRightCode, (*month).consumerErrs},
 	{"the consumer lags", 2, always, (*month).consumerLags},
+	{"the consumer stops", 1, withRightCode, (*month).consumerStops},
 	{"reprise live", 2, (*month).liveCanBeRight, (*month).liveDay},
 	{"a late event", 2, always, (*month).lateEvent},
 	{"a mistake by hand", 3, always, (*month).mistakeByHand},
@@ -40,6 +41,7 @@ var steps = []step{
 	{"goodwill is declared", 6, (*month).hasUndeclaredGoodwill, (*month).declareAndPass},
 	{"a finding is acknowledged", 2, (*month).hasFinding, (*month).acknowledgeOne},
 	{"a repair", 5, (*month).hasFinding, (*month).followRemedies},
+	{"the scheduled apply", 1, withRightCode, (*month).scheduledApply},
 	{"an erasure", 1, func(m *month) bool { return len(m.keys) > 3 }, (*month).erase},
 	{"a source is reset", 1, func(m *month) bool { return !m.sourceWasReset }, (*month).resetSource},
 }
@@ -105,6 +107,33 @@ func (m *month) consumerLags() {
 		m.catchUpWithSlip()
 		m.night(day)
 	}
+}
+
+// consumerStops has the consumer stand still for longer than the check tolerates, and then go on.
+func (m *month) consumerStops() {
+	m.catchUp()
+	day := m.archiveDay()
+	m.say("  the consumer stops, and no lag is tolerated")
+	m.toleratedLag = time.Millisecond
+	m.writeConfig(m.deployed)
+	m.queueCheck(day)
+	m.runExpecting(doneOrPartial, "run", "--once") // The tolerated time begins with the check.
+	m.lagIsOverdue = true
+	m.pass()
+	m.requireVerifyAgrees()
+
+	m.lagIsOverdue = false
+	m.toleratedLag = 0
+	m.writeConfig(m.deployed)
+	m.catchUp()
+	m.pass()
+}
+
+// scheduledApply fires the apply that nobody approves. It may repair faults, and must keep what was decided.
+func (m *month) scheduledApply() {
+	m.prepareRepair()
+	m.run("schedule", "run", "mend")
+	m.pass()
 }
 
 // liveCanBeRight is false while a fold has a wrong row, from which any consumer must go on.
@@ -192,7 +221,7 @@ func (m *month) resetSource() {
 	m.exec(`insert into outbox
 		select $1 + n, 'stray-' || n, 'sale', 'stranger', n, '{"amount": 10}', now() - interval '100 days'
 		from generate_series(1, 2) n`, m.eventCount)
-	m.sourceConfig = fmt.Sprintf("[sources.stray]\ntable = %q\ncursor = %q\n", "outbox", "posicao")
+	m.sourceConfig = "[sources.stray]\ntable = 'outbox'\ncursor = 'posicao'\n"
 	m.writeConfig(m.deployed)
 	m.run("source", "pull")
 	m.run("source", "reset", "stray", "--note", "the wrong table")
