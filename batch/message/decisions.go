@@ -21,7 +21,7 @@ const (
 	correctionHeld     Code = "correcao-retida"
 	effectHeld         Code = "efeito-sem-valor-aceito"
 	decidedMisfit      Code = "valor-decidido-nao-cabe"
-	typeVanished       Code = "tipo-sumiu"
+	typeVanished       Code = "tipo-de-evento-sumiu"
 	typeReplaced       Code = "tipo-substituido"
 	keepsOverridden    Code = "mantem-fixados"
 	undoesAcknowledged Code = "desfaz-reconhecidos"
