@@ -3,33 +3,42 @@ package main
 const (
 	changeTables    = "../schema/migrations/00074_mudanca.sql"
 	changeAccepts   = "../batch/internal/accepted/accepted.go"
-	changeConcludes = "../batch/internal/deploy/conclude.go"
+	changeConcludes = "../batch/internal/deploy/finding.go"
+	changeEvidence  = "../batch/internal/past/evidence.go"
 	changeLikeness  = "../batch/internal/past/versions.go"
 	changeApproves  = "../batch/store/lifecycle.go"
 	changeStore     = "../batch/store/change.go"
+	changeKeeps     = "../batch/store/accept.go"
 )
 
 var changeDecides = function("replay/mudanca_decide")
 
 // changeFiles are tested through the commands.
 var changeFiles = []string{
-	changeTables, changeAccepts, changeConcludes, changeLikeness, changeApproves, changeStore, changeDecides,
+	changeTables, changeAccepts, changeConcludes, changeEvidence, changeLikeness, changeApproves, changeStore,
+	changeKeeps, changeDecides,
 }
 
 // New code is compared with the past, and what a person accepted stays as it is.
 var changes = []mutant{
 	{"change: no decision in a new row", changeTables, "new.decidida_em, new.nota) > 0)", "new.nota) > 9)"},
 	{"change: a decision has a note", changeTables, `coalesce(nota, '') ~ '\S'`, "true"},
-	{"change: an acceptance stays", changeDecides, " or aceita and old.aceito is not null then", " then"},
+	{"change: an acceptance stays", changeDecides, "(acrescidos is null or not new.aceito @> old.aceito)", "false"},
 	{"change: the role decides", changeDecides, "    new.decidida_por := session_user;\n", ""},
 	{"change: accepted up to the archive's end", changeDecides, "new.aceito_ate := (select", "perform (select"},
-	{"change: accepted unless told", changeAccepts, " and not r.reescreve", ""},
-	{"change: accepted columns stay", changeAccepts, "if len(left) == len(all) {", "if len(left) > 0 {"},
-	{"change: only its own doing", changeConcludes, "return values || !evidence, presence", "return true, evidence"},
-	{"change: no results are no evidence", changeConcludes, "evidence || has(", "evidence || has(past.NoResults) || has("},
-	{"change: unproven is no agreement", changeConcludes, "\t\ts.Prove()\n", ""},
+	{"change: accepted unless told", changeAccepts, "not $2::boolean and", "$2::boolean is not null and"},
+	{"change: accepted columns stay", changeAccepts, "table == nil || !hasValues", "table == nil || hasValues"},
+	{
+		"change: only its own doing", changeConcludes,
+		"f.Omitted.Earlier += d.Result.Earlier.Count()", "f.Differences.Add(d.Result.Earlier)",
+	},
+	{
+		"change: no results are no evidence", changeEvidence,
+		"likeness == Equal", "(likeness == Equal || likeness == NoResults)",
+	},
+	{"change: unproven is no agreement", changeConcludes, "\t\tf.Prove()\n", ""},
 	{"change: no results are no agreement", changeLikeness, "\t\treturn NoResults\n", "\t\treturn Equal\n"},
 	{"change: doubt needs accepting", changeApproves, "if p.Doubted && ", "if false && p.Doubted && "},
-	{"change: no acceptance beside a repair", changeStore, "if len(repairing) > 0 {", "if len(repairing) > 9 {"},
+	{"change: no acceptance beside a repair", changeKeeps, "if len(repairing) > 0 {", "if len(repairing) > 9 {"},
 	{"change: no approval from before an acceptance", changeStore, "len(since) == 0 {", "len(since) < 9 {"},
 }

@@ -162,6 +162,8 @@ var likely = map[string]string{
 	changeTables:    "TestP21_Change_Database",
 	changeAccepts:   "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps",
 	changeConcludes: "TestP21_Change_NotIts|TestP21_Change_NoResults|TestP21_Change_Unproven|TestP21_Change_BugFix",
+	changeEvidence:  "TestP21_Change_NoResults|TestP21_Change_NotIts",
+	changeKeeps:     "TestP21_Change_AcceptOrRepair",
 	changeLikeness:  "TestP21_Change_NoResults|TestP21_Change_BugFix",
 	changeApproves:  "TestP21_Change_InDoubt",
 	changeStore:     "TestP21_Change_AcceptOrRepair",
