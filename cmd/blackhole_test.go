@@ -39,7 +39,9 @@ var needDatabase = map[string]string{
 	"reprise change acknowledge": "--note x",
 	"reprise stop":               "", "reprise lift": "--note x",
 	"reprise review decide": "ev-1:notificar-vendedor confirm --note x",
-	"reprise review undo":   "1 --note x", "reprise review ask": "ev-1:notificar-vendedor",
+	"reprise override list": "", "reprise override show": "override-1", "reprise override add": "P-1 --note x",
+	"reprise override approve": "override-1", "reprise override lift": "override-1 --note x",
+	"reprise review undo": "1 --note x", "reprise review ask": "ev-1:notificar-vendedor",
 }
 
 // needNone are those that work without one, and the dashboard, which waits for it.

@@ -46,6 +46,12 @@ func TestP14_Roles_LeastRights(t *testing.T) {
 		"quatro_olhos insert":                "",
 		"quatro_olhos update":                "",
 		"quatro_olhos delete":                "",
+		"excecao insert":                     "",
+		"excecao update":                     "",
+		"excecao delete":                     "",
+		"excecao_valor insert":               "",
+		"excecao_valor update":               "",
+		"excecao_valor delete":               "",
 		"evento_arquivado insert":            "runner operator consumer",
 		"fonte update":                       "runner operator",
 		"fonte_decisao insert":               "operator",
@@ -80,9 +86,11 @@ func TestP14_Roles_LeastRights(t *testing.T) {
 		"reviewer": "ao_vivo_esquece efeito_consulta efeito_decide efeito_desfaz efeito_duvida_abre efeito_duvida_anota " +
 			"efeito_duvida_delimita efeito_duvida_marca efeito_interrompe efeito_libera efeito_para efeito_recibo efeito_recupera " +
 			"efeito_recusa semeadura_duvida_abre semeadura_duvida_marca semeadura_grava semeadura_registra",
-		"operator": "ao_vivo_esquece efeito_continuidade_vista efeito_libera efeito_para reprocessamento_recusa",
+		"operator": "ao_vivo_esquece efeito_continuidade_vista efeito_libera efeito_para excecao_decide " +
+			"excecao_guarda excecao_registra reprocessamento_recusa",
 		"runner": "ao_vivo_esquece efeito_continuidade_vista efeito_detido efeito_interrompe efeito_libera efeito_para " +
-			"efeito_retira efeito_seguido reprocessamento_devedores reprocessamento_recusa",
+			"efeito_retira efeito_seguido excecao_decide excecao_guarda excecao_registra reprocessamento_devedores " +
+			"reprocessamento_recusa",
 		"consumer": "ao_vivo_esquece efeito_continuidade_vista efeito_detido efeito_interrompe efeito_retira efeito_seguido " +
 			"reprocessamento_devedores",
 	}

@@ -72,13 +72,14 @@ func TestErase(t *testing.T) {
 	m.exec(`insert into efeito_ocorrencia (chave, execucao_id, tipo, detalhe) values ($1, '', 'consulta', $2)`,
 		effectKey(1), planted)
 
-	// An open finding of new code, and an open check, have lists, diffs and examples.
+	// An open finding of new code, and an open check, have lists, diffs and examples. An override has values.
 	m.deploy(mailRule + ` | ($text + "!") as $text` + feeResult)
 	m.run("run", "--once")
 	m.check(1)
 	m.run("run", "--once")
-	const everywhere = "efeito_aplicado efeito_ocorrencia evento_arquivado fees mudanca mudanca_dia outbox " +
-		"reprocessamento_diff reprocessamento_divergencia reprocessamento_efeito reprocessamento_falha"
+	m.want(exitDone, "override", "add", "P-1", "--member", "text", "--note", "agreed", "--handler", "fees")
+	const everywhere = "efeito_aplicado efeito_ocorrencia evento_arquivado excecao_valor fees mudanca mudanca_dia " +
+		"outbox reprocessamento_diff reprocessamento_divergencia reprocessamento_efeito reprocessamento_falha"
 	m.wantPlantedIn(everywhere)
 	m.answers("purge --key P-1", exitDone, "--apply erases them")
 	m.wantPlantedIn(everywhere)

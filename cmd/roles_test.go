@@ -86,6 +86,12 @@ var trials = map[string]trial{
 	"change show":        {args: "change show gone", may: readers},
 	"change accept":      {args: "change accept reworded --note n", may: "owner runner operator"},
 	"change acknowledge": {args: "change acknowledge gone --note n", may: "owner runner operator"},
+	// of overrides
+	"override list":    {args: "override list", may: readers},
+	"override show":    {args: "override show override-1", may: readers},
+	"override add":     {args: "override add P-1 --member valor_centavos --note n", may: "owner runner operator"},
+	"override approve": {args: "override approve override-1", may: "owner runner operator"},
+	"override lift":    {args: "override lift override-2 --note n", may: "owner runner operator"},
 	// there is no failure, and no such consumer
 	"live dismiss": {
 		args: "live dismiss --positions 1:1 --note n", may: "owner runner operator consumer", codes: []int{exitRefused},
@@ -238,7 +244,12 @@ task = "queue"
 	s.exec(`insert into verificacao (execucao_id, agenda, dia, estado, julgada_em, revista_em)
 		values ('sim', 'nightly', now(), 'aberta', now(), now())`)
 	s.exec(`insert into mudanca (manipulador, codigo, estado, posicao, janela_de, janela_ate, dias, restante)
-		select h, '', 'aberta', 20, now(), now(), 1, '{"Wrong": 1}' from unnest('{reworded,gone}'::text[]) h`)
+		select h, '', 'aberta', 20, now(), now(), 1, '{"Wrong": 1, "Members": [{"Name": "fee"}]}'
+		from unnest('{reworded,gone}'::text[]) h`)
+	s.exec(`select excecao_registra('comissao',
+			jsonb_build_array(jsonb_build_object('Key', key, 'Version', 1, 'Values', '{"valor_centavos": 7}'::jsonb)),
+			'n', 'test', waits)
+		from (values ('P-19', true), ('P-20', false)) asked(key, waits)`)
 	for _, id := range []string{"waiting", "paused", "fresh", "doomed"} {
 		s.want(exitDone, "replay", "queue", "--id", id, "--positions", "1:20")
 	}
