@@ -237,5 +237,5 @@ func TestP21_Deploy_LiveKeepsItsCode(t *testing.T) {
 	m.deploy(feeText + feeResult)
 	m.background("run")
 	m.until(`select count(*) = 2 from executor`)
-	wantPhrases(t, strings.Join(strings.Fields(m.want(exitPartial, "status").out), " "), "restart it after a deploy")
+	wantPhrases(t, strings.Join(strings.Fields(m.want(exitPartial, "status").out), " "), "restart it with the new code")
 }

@@ -329,6 +329,29 @@ func TestIndexes_AllNeeded(t *testing.T) {
 	}
 }
 
+// TestIndexes_OverrideAmongAcceptedValues: the index lets an override be read without the values of accepted changes.
+func TestIndexes_OverrideAmongAcceptedValues(t *testing.T) {
+	t.Parallel()
+	b := batchtest.New(t)
+	b.Exec(`select excecao_registra('comissao', '[{"Key": "P-1", "Version": 1, "Values": {}}]', 'n', 'test', false);
+		insert into excecao_valor (chave, excecao, versao, valores)
+		select 'P-' || i, 2, 1, '{"valor_centavos": 500}' from generate_series(1, 20000) i;
+		analyze excecao_valor`)
+	blocks := func() int64 {
+		return pgtest.Blocks(t, b.Pool, "excecao_valor", func() {
+			if o, err := query.ReadOverride(t.Context(), b.Pool, "override-1"); err != nil || o.Keys != 1 {
+				t.Fatalf("%+v, %v", o, err)
+			}
+		})
+	}
+	base := blocks()
+	pgtest.WithoutEachIndex(t, b.Pool, "excecao_valor", func(index string) {
+		if n := blocks(); !grown(base, n) {
+			t.Errorf("without %s: %d blocks, %d with it", index, n, base)
+		}
+	})
+}
+
 // replayed sends 400 effects, of orders that exist, and returns the blocks of each table in which a replay has rows for
 // its events.
 func (b *remembering) replayed() map[string]int64 {

@@ -36,7 +36,7 @@ const (
 	typesOfDaysSQL = `
 		select distinct on (other.dia) other.tipos as events,
 			round(extract(epoch from verdict.dia - other.dia) / 86400)::int as ago,
-			other.estado = 'reconhecida' and other.restante ? 'Vanished' as acknowledged
+			coalesce(case when other.estado = 'reconhecida' then other.restante #>> '{Vanished,Type}' end, '') as acknowledged
 		from verificacao verdict
 		join verificacao other on other.agenda = verdict.agenda and other.tipos is not null and (
 			other.numero = verdict.numero
@@ -49,8 +49,8 @@ const (
 // typesOfDay are the events of a checked day, by type.
 type typesOfDay struct {
 	Events       map[string]int64
-	Ago          int  // days before the one that is judged
-	Acknowledged bool // a person has said that a type is gone on purpose
+	Ago          int    // days before the one that is judged
+	Acknowledged string // the type of which a person has said that it is gone on purpose
 }
 
 // vanishedType returns a type of the handler that a check's day lacks, if there is one. all are all handlers.
@@ -80,12 +80,13 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 }
 
 // findVanished compares a day with earlier ones, which are given newest first.
-func findVanished(today map[string]int64, earlier []typesOfDay, types []string, isHandled func(string) bool,
+func findVanished(today map[string]int64, days []typesOfDay, types []string, isHandled func(string) bool,
 ) *replay.VanishedType {
-	if last := slices.IndexFunc(earlier, func(d typesOfDay) bool { return d.Acknowledged }); last >= 0 {
-		earlier = earlier[:last+1]
-	}
 	for _, name := range types {
+		earlier := days
+		if last := slices.IndexFunc(days, func(d typesOfDay) bool { return d.Acknowledged == name }); last >= 0 {
+			earlier = days[:last+1]
+		}
 		found := replay.VanishedType{Type: name, Events: today[name], Usual: usualEvents(earlier, name)}
 		lacks := found.Usual - found.Events
 		isBeyondChance := float64(lacks) >= 2*math.Sqrt(float64(found.Usual))

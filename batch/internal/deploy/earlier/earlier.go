@@ -21,7 +21,7 @@ import (
 // Fault is a member with a wrong value.
 type Fault struct {
 	Kind, Name string
-	Where      string // the check that has it, or else its day
+	Where      string // the check that has it, or else the start of its day
 }
 
 // Touches reports whether accepting a member would keep the fault.
@@ -79,7 +79,7 @@ func Faults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, error)
 	var met *change.Tally
 	_, err = pgx.ForEachRow(rows, []any{&day, &met}, func() error {
 		for _, m := range met.Members {
-			faults = append(faults, Fault{m.Kind, m.Name, day.Add(12 * time.Hour).UTC().Format(time.DateOnly)})
+			faults = append(faults, Fault{m.Kind, m.Name, day.UTC().Format(time.RFC3339)})
 		}
 		return nil
 	})
