@@ -1,6 +1,10 @@
 package cmd
 
-import "fmt"
+import (
+	"fmt"
+
+	"reprise.dev/reprise/schema/pgtest"
+)
 
 // tellDeploys adds the commands for changes of code to what a story has seen. It has a database of its own, which no
 // fixture keeps.
@@ -53,4 +57,20 @@ task = "queue"`, divisor, d.provider.URL))
 		init --table outbox --state orders --zone UTC --config second.toml --json
 		source pull --config second.toml
 		source reset outbox --note test --config second.toml --json`)
+	d.tellOverrides()
+}
+
+// tellOverrides has one person ask for an override, and another approve and lift it. The accepted change has the first
+// number.
+func (s *story) tellOverrides() {
+	s.exec(`update comissao set valor_centavos = 9`)
+	s.steps(`
+		four-eyes on apply
+		override add P-1 --note test --json`)
+	_, s.url = pgtest.Role(s.t, s.pool, `grant `+quoteName(s.text(`select current_user`))+` to %s`)
+	s.steps(`
+		override approve override-2 --json
+		override lift override-2 --note test --json
+		override show override-2 --json
+		override list --json`)
 }
