@@ -183,13 +183,22 @@ func TestP21_Change_NotItsDoing(t *testing.T) {
 	m.exec(`update fees set fee = 1 where id = 'P-3'`)
 	m.pass()
 	m.deploy(feeRule + feeResult + " # a comment")
+	m.pass(status.Check)
+	m.wantChange(change.Harmless, 0)
+	if v := m.verdict("nightly-" + m.date(5) + ".2"); v.Left.Wrong != 1 || v.Left.Count() != 1 {
+		t.Fatalf("the fault must become the finding of its day: %+v", v)
+	}
+
+	// No digest speaks for events that came after the last pass, so their differences count.
 	m.trade(1, 2)
 	m.exec(`update fees set fee = 1 where id = 'P-7'`)
-	m.pass()
-	m.wantChange(change.Harmless, 0)
+	m.deploy(feeRule + feeResult + " # another comment")
+	m.pass(status.Change, status.Check)
+	m.wantChange(change.Open, 1)
+	m.answers("change accept --note meant", exitRefused, "nothing shows that the deploy changed fee")
 
 	m.deploy(feeText + feeResult)
-	m.pass(status.Change)
+	m.pass(status.Change, status.Check)
 	if d := m.change().Differences; d.Missing+d.Absent != 0 || !d.First.After(m.today.AddDate(0, 0, -6)) {
 		t.Errorf("its repair would send the history: %+v", d)
 	}

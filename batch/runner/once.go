@@ -78,7 +78,7 @@ func (r *Runner) lookAround(ctx context.Context) (idle bool, err error) {
 const (
 	workableSQL = `
 		select id, estado = 'enfileirado' and modo = 'aplicar' as unplanned,
-			manipulador as handler, significado as meaning, experimento as experiment,` + heldColumn + `
+			manipulador as handler, significado as meaning, experimento as experiment,` + scheduledColumn + heldColumn + `
 		from reprocessamento r
 		where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())`
 	// Jobs with some consecutive failures, postponed re-sends and unsent reports are left to the next pass.
@@ -105,6 +105,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 		ID         string
 		Unplanned  bool // an apply
 		Held       bool
+		Scheduled  bool
 		Handler    string
 		Meaning    replay.Meaning
 		Experiment []byte
@@ -122,7 +123,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 		one := replay.Replay{Handler: w.Handler, Meaning: w.Meaning, Experiment: w.Experiment}
 		switch {
 		case len(r.store.Mismatch(one)) > 0: // for other hosts
-		case w.Held, r.engine.ClosedByRule(w.ID):
+		case w.Held, w.Scheduled && r.deploys.MissedDeploy(w.Handler), r.engine.ClosedByRule(w.ID):
 		case w.Unplanned:
 			applies = append(applies, w.ID)
 		default:

@@ -17,14 +17,16 @@ import (
 	"reprise.dev/reprise/batch/store"
 )
 
+// scheduledColumn is true for a replay that a slot has queued, and that has not begun.
+const scheduledColumn = ` agenda is not null and planejado_em is null as scheduled,`
+
 // heldColumn is true for an apply of a schedule that must not begin: nobody has looked at what the new code would send.
 const heldColumn = `
 	modo = 'aplicar' and agenda is not null and planejado_em is null and` + query.Doubted + ` as held`
 
 const activeSQL = `
 	select id, prioridade as priority, coalesce(espera, '') <> '' as waits, manipulador as handler,
-		significado as meaning, experimento as experiment,
-		agenda is not null and planejado_em is null as scheduled,` + heldColumn + `
+		significado as meaning, experimento as experiment,` + scheduledColumn + heldColumn + `
 	from reprocessamento r
 	where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())
 	order by prioridade, criado_em`
@@ -40,7 +42,7 @@ func (r *Runner) followQueues(ctx context.Context) error {
 		Priority   int
 		Waits      bool
 		Held       bool
-		Scheduled  bool // a slot has queued it, and it has not begun
+		Scheduled  bool
 		Handler    string
 		Meaning    replay.Meaning
 		Experiment []byte
