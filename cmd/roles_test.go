@@ -86,9 +86,9 @@ var trials = map[string]trial{
 	"change show":        {args: "change show gone", may: readers},
 	"change accept":      {args: "change accept reworded --note n", may: "owner runner operator"},
 	"change acknowledge": {args: "change acknowledge gone --note n", may: "owner runner operator"},
-	// of overrides
-	"override list":    {args: "override list", may: readers},
-	"override show":    {args: "override show override-1", may: readers},
+	// Whoever computes results reads the overrides, and so does a consumer.
+	"override list":    {args: "override list", may: anybody},
+	"override show":    {args: "override show override-1", may: anybody},
 	"override add":     {args: "override add P-1 --member valor_centavos --note n", may: "owner runner operator"},
 	"override approve": {args: "override approve override-1", may: "owner runner operator"},
 	"override lift":    {args: "override lift override-2 --note n", may: "owner runner operator"},
