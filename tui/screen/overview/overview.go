@@ -32,15 +32,15 @@ type Model struct {
 	source   Source
 	night    *feed.Feed[status.Status]
 	width    int
-	selected string      // identity of the selected entry
-	index    int         // its index among the selectable ones
-	offset   int         // first visible line
-	pane     detail.Pane // the evidence of the selected entry
+	selected string       // identity of the selected entry
+	index    int          // its index among the selectable ones
+	offset   int          // first visible line
+	pane     *detail.Pane // the evidence of the selected entry
 }
 
 // New returns the screen. The dashboard's frame shows the same status, and owns the feed.
 func New(env *screen.Env, source Source, night *feed.Feed[status.Status]) *Model {
-	return &Model{env: env, source: source, night: night, width: 80}
+	return &Model{env: env, source: source, night: night, width: 80, pane: new(detail.Pane)}
 }
 
 func (m *Model) ID() screen.ID { return screen.Overview }
