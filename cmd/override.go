@@ -102,7 +102,9 @@ func (a *app) decideOverride(cmd *cobra.Command,
 }
 
 // notedOverride is [app.noted] for a decision that returns an override.
-func (a *app) notedOverride(ctx context.Context, decide func() (change.Override, error)) (o change.Override, err error) {
+func (a *app) notedOverride(ctx context.Context, decide func() (change.Override, error)) (
+	o change.Override, err error,
+) {
 	err = a.noted(ctx, func() (err error) {
 		o, err = decide()
 		return err

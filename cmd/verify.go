@@ -74,7 +74,8 @@ func newVerify(a *app) *cobra.Command {
 			line, out := newStatusLine(), a.sheet(cmd)
 			began := time.Now()
 			v := verify.Verifier{
-				Pool: a.pool, Reader: store.Reader, Ledger: effects, Rules: a.config.Rules(), Lag: a.config.LagOf(h.Name()),
+				Pool: a.pool, Reader: store.Reader, Ledger: effects, Rules: a.config.Rules(),
+				Lag: a.config.LagOf(h.Name()),
 			}
 			report, err := v.Run(cmd.Context(), h, scope, head,
 				func(n int64) {

@@ -32,7 +32,8 @@ func (r *reader) decisions(ctx context.Context) (err error) {
 	overrides, err := query.OverridesOf(ctx, r.tx, r.ID)
 	for _, o := range overrides {
 		r.Overrides = append(r.Overrides, o)
-		r.decided = append(r.decided, message.WasOverridden(o.Name(), o.DecidedBy, o.DecidedAt, o.Note, o.Rows[0].Message()))
+		r.decided = append(r.decided, message.WasOverridden(o.Name(), o.DecidedBy, o.DecidedAt, o.Note,
+			o.Rows[0].Message()))
 		if o.LiftedAt != nil {
 			r.decided = append(r.decided, message.OverrideLifted(o.Name(), o.LiftedBy, *o.LiftedAt))
 		} else if o.AwaitsApproval() {

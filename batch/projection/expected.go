@@ -125,7 +125,8 @@ func (f *Folder) readOverrides(ctx context.Context, q db.Querier, group []*Threa
 		t.overrides = decisions.Overrides[t.Order]
 		if continuesFromRow := t.version > t.opening; continuesFromRow {
 			// The row has the decided values, or a later edit that only a person may take back.
-			t.overrides = slices.DeleteFunc(t.overrides, func(o accepted.Override) bool { return o.Version <= t.version })
+			isInRow := func(o accepted.Override) bool { return o.Version <= t.version }
+			t.overrides = slices.DeleteFunc(t.overrides, isInRow)
 		}
 	}
 	return err

@@ -246,7 +246,8 @@ func (f *Folder) next(ctx context.Context, q db.Querier, group []*Thread, most i
 		if err := rows.Scan(columns...); err != nil {
 			return nil, fmt.Errorf("events of keys: %w", err)
 		}
-		s := step{Event: f.events.event, scoped: scoped, history: f.events.history, reason: f.events.refuse(f.events.event)}
+		s := step{Event: f.events.event, scoped: scoped, history: f.events.history}
+		s.reason = f.events.refuse(s.Event)
 		s.OccurredAt, s.Payload = f.events.at.Time, slices.Clone(jsonOf(f.events.payload))
 		steps[i-1] = append(steps[i-1], s)
 	}

@@ -16,7 +16,8 @@ import (
 const (
 	// overridesSQL takes a further condition for the rows that it shows, and one for the overrides.
 	overridesSQL = `
-		select numero as number, manipulador as handler, nota as note, decidida_por as decided_by, decidida_em as decided_at,
+		select numero as number, manipulador as handler, nota as note, decidida_por as decided_by,
+			decidida_em as decided_at,
 			vigente_em as in_force_at, coalesce(aprovada_por, '') as approved_by, coalesce(suspensa_por, '') as lifted_by,
 			suspensa_em as lifted_at,
 			(select count(*) from excecao_valor where excecao = numero and efeitos is not null) as keys,
@@ -41,7 +42,8 @@ const (
 		from reprocessamento simulation
 		join verificacao verdict on verdict.estado = 'reconhecida' and verdict.removida_em is null
 			and (verdict.restante->>'Wrong')::bigint > 0
-		join reprocessamento checked on checked.id = verdict.execucao_id and checked.manipulador = simulation.manipulador
+		join reprocessamento checked on checked.id = verdict.execucao_id
+			and checked.manipulador = simulation.manipulador
 		cross join lateral (
 			select * from reprocessamento_diff where execucao_id = checked.id and antes_versao is not null
 				and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0) seen
@@ -57,7 +59,8 @@ const (
 )
 
 func readOverrides(ctx context.Context, q db.Querier, rows, which string, args ...any) ([]change.Override, error) {
-	list, err := db.Collect(ctx, q, pgx.RowToStructByName[change.Override], fmt.Sprintf(overridesSQL, rows, which), args...)
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[change.Override], fmt.Sprintf(overridesSQL, rows, which),
+		args...)
 	if err != nil {
 		return nil, fmt.Errorf("overrides: %w", err)
 	}
@@ -93,8 +96,8 @@ func ReadOverride(ctx context.Context, q db.Querier, name string) (change.Overri
 	return list[0], nil
 }
 
-// DecidedRows tells the approver of a simulation about rows of its diff on which people have decided. folds: the handler
-// folds, so an edit outlasts its key's later events.
+// DecidedRows tells the approver of a simulation about rows of its diff on which people have decided. folds: the
+// handler folds, so an edit outlasts its key's later events.
 func (s *Reader) DecidedRows(ctx context.Context, id string, folds bool) (said []message.Message, err error) {
 	const mostKeys = 5
 	var n int64

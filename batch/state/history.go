@@ -11,7 +11,8 @@ const historySQL = `
 			select from evento_arquivado e where e.pedido_id = u.chave and e.versao = h.versao offset 0) as unarchived,
 		h.versao is not null and exists (
 			select from evento_arquivado e
-			where e.pedido_id = u.chave and e.versao in (1, h.versao) and e.payload = expurgo_marca() offset 0) as purged
+			where e.pedido_id = u.chave and e.versao in (1, h.versao)
+				and e.payload = expurgo_marca() offset 0) as purged
 	from unnest($1::text[], $2::bigint[]) u(chave, base)
 	left join lateral (
 		select * from {{.Name}} c where c.{{.Key}} = {{.Cast "u.chave"}} and c.{{.Version}} > u.base offset 0) c on true

@@ -28,7 +28,8 @@ const (
 	// The database adds the role, the time and the archive's last position, and writes the chain of decisions. A runner
 	// then compares the days again.
 	acceptChangeSQL = `
-		update mudanca set nota = $2, aceito = $3::jsonb, restante = $4::jsonb, estado = $5::text, duvidosa = duvidosa and $6
+		update mudanca set nota = $2, aceito = $3::jsonb, restante = $4::jsonb, estado = $5::text, duvidosa = duvidosa
+			and $6
 		where numero = $1`
 	// A scheduled apply that has not begun will respect the acceptance.
 	repairingSQL = `
@@ -43,8 +44,8 @@ func (s *Store) AcceptChange(ctx context.Context, seen change.Change, note strin
 	return s.Accept(ctx, seen, Acceptance{Note: note})
 }
 
-// Accept records that a change of code is meant from now on. In the accepted members, the rows keep the values that they
-// have, and earlier messages those that they told. All other differences keep the finding open.
+// Accept records that a change of code is meant from now on. In the accepted members, the rows keep the values that
+// they have, and earlier messages those that they told. All other differences keep the finding open.
 func (s *Store) Accept(ctx context.Context, seen change.Change, a Acceptance) error {
 	return s.decideChange(ctx, seen, a.Note, func(tx pgx.Tx, c change.Change) error {
 		chosen, err := chooseMembers(c, a.Members)

@@ -102,7 +102,8 @@ const (
 		where manipulador = any($1) and substituida_em is null`
 	// Such a verdict may be about the events that stay, and would go with its simulation.
 	sharedFindingSQL = `
-		select simulation.id from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
+		select simulation.id
+			from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 		where verdict.vigiada and verdict.estado = 'aberta' and simulation.faixa && $1::text::int8multirange
 			and exists (select from evento_arquivado event
 				where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate

@@ -33,7 +33,9 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 	}
 	effects := ledger.New(s.pool, ledger.Options{})
 	defer effects.Close()
-	comparer := past.Comparer{Pool: s.pool, Ledger: effects, Handler: h, Handlers: s.handlers, Table: table, Rules: s.rules}
+	comparer := past.Comparer{
+		Pool: s.pool, Ledger: effects, Handler: h, Handlers: s.handlers, Table: table, Rules: s.rules,
+	}
 	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(keys))), 1000) {
 		found, err := comparer.Run(ctx, past.Query{Scope: replay.Scope{Orders: some}, ListsKeys: true})
 		if err != nil {

@@ -24,7 +24,8 @@ const (
 		select standing.* from (%s) standing
 		where case when %t
 			-- Every row of a fold holds its key's earlier events.
-			then exists (select from evento_arquivado e where e.pedido_id = standing.key and e.posicao + 0 <= $2 offset 0)
+			then exists (select from evento_arquivado e where e.pedido_id = standing.key
+				and e.posicao + 0 <= $2 offset 0)
 			else not exists (select from evento_arquivado e
 				where e.pedido_id = standing.key and e.versao = standing.version and e.posicao + 0 > $2 offset 0) end`
 

@@ -42,7 +42,8 @@ func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, ta
 		return replay.Findings{}, err
 	}
 	var c comparison
-	err = tx.QueryRow(ctx, sql.String(), arguments(r, excuse)).Scan(&c.Findings, &c.Lag, &c.Amount, &c.Absolute, &c.First,
+	err = tx.QueryRow(ctx, sql.String(), arguments(r, excuse)).Scan(&c.Findings, &c.Lag, &c.Amount, &c.Absolute,
+		&c.First,
 		&c.Last, &c.Listed, &c.Replayed)
 	if err != nil {
 		return replay.Findings{}, err

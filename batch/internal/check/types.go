@@ -31,8 +31,8 @@ const (
 		where simulation.id = $1 and verdict.execucao_id = $1 and verdict.removida_em is null and verdict.tipos is null
 			and simulation.janela_ate <= simulation.criado_em`
 
-	// The day itself comes first. A day on which a type has vanished is comparable only once a person has said so, because
-	// a long outage must not become usual.
+	// The day itself comes first. A day on which a type has vanished is comparable only once a person has said so,
+	// because a long outage must not become usual.
 	typesOfDaysSQL = `
 		select distinct on (other.dia) other.tipos as events,
 			round(extract(epoch from verdict.dia - other.dia) / 86400)::int as ago,
@@ -69,7 +69,8 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 		return nil, err
 	}
 	if len(r.Scope.Types) > 0 {
-		types = slices.DeleteFunc(slices.Clone(types), func(t string) bool { return !slices.Contains(r.Scope.Types, t) })
+		isOutside := func(name string) bool { return !slices.Contains(r.Scope.Types, name) }
+		types = slices.DeleteFunc(slices.Clone(types), isOutside)
 	}
 	isHandled := func(name string) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(all)), func(h replay.Handler) bool {

@@ -31,7 +31,8 @@ func TestP16_VanishedType(t *testing.T) {
 		"it was acknowledged":           {events{"viewed": 500}, acknowledged("paid"), nil},
 		"another type was acknowledged": {events{"viewed": 500}, acknowledged("refunded"), gone},
 		"half of the producers have renamed it": {
-			events{"paid": 10, "paid.v2": 10, "refunded": 2}, days,
+			events{"paid": 10, "paid.v2": 10, "refunded": 2},
+			days,
 			&replay.VanishedType{Type: "paid", Events: 10, Usual: 20, Successor: "paid.v2", SuccessorEvents: 10},
 		},
 	} {

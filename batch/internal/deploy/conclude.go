@@ -56,7 +56,10 @@ func (w *Watcher) conclude(ctx context.Context, h *watchedHandler) (moved bool, 
 			return err
 		}
 		// A person has decided, or an apply has ended, since some day was compared.
-		moved = slices.ContainsFunc(v.days, func(d storedDay) bool { return v.needs(d, time.Time{}) == needsComparison })
+		moved = slices.ContainsFunc(v.days, func(d storedDay) bool {
+			return v.needs(d,
+				time.Time{}) == needsComparison
+		})
 		if moved {
 			return nil
 		}

@@ -202,7 +202,8 @@ func (w *Watcher) noticeData(ctx context.Context, v codeVersion, since time.Time
 		}
 		w.Log.Warn("unchanged code gives other results than before: comparing it with the past",
 			"handler", v.Change.Handler)
-		return w.insert(ctx, tx, v.watchedHandler, v.Now, newVersion{since: &since, ofData: true, machines: was.Machines})
+		next := newVersion{since: &since, ofData: true, machines: was.Machines}
+		return w.insert(ctx, tx, v.watchedHandler, v.Now, next)
 	})
 }
 

@@ -39,7 +39,9 @@ func (w *Watcher) Tend(ctx context.Context, r Round) (moved bool, err error) {
 	return moved, err
 }
 
-func (w *Watcher) tend(ctx context.Context, r Round, h *watchedHandler, effects *ledger.Ledger) (moved bool, err error) {
+func (w *Watcher) tend(ctx context.Context, r Round, h *watchedHandler, effects *ledger.Ledger) (
+	moved bool, err error,
+) {
 	v, err := w.read(ctx, w.Pool, h)
 	if db.IsNoRows(err) { // other runners have newer code
 		return false, nil

@@ -70,11 +70,13 @@ const (
 // default. check is the id of the check that asks, if one does.
 //
 // Without a checkpoint, only recent events are lag. With one, all events after it are lag while it moves, and only
-// recent ones once it has stood for the limit. In both cases the excuse ends that long after a check first saw an event.
+// recent ones once it has stood for the limit. In both cases the excuse ends that long after a check first saw an
+// event.
 func Read(ctx context.Context, q db.Querier, handler string, limit time.Duration, check string) (x Excuse, err error) {
 	var checkpoint, overdue *int64
 	var moved *time.Time
-	err = q.QueryRow(ctx, consumerSQL, replay.LiveCheckpoint(handler)).Scan(&x.Now, &checkpoint, &moved, &x.SkipsHistory)
+	err = q.QueryRow(ctx, consumerSQL, replay.LiveCheckpoint(handler)).Scan(&x.Now, &checkpoint, &moved,
+		&x.SkipsHistory)
 	if err != nil {
 		return x, fmt.Errorf("lag of the live consumer: %w", err)
 	}

@@ -60,7 +60,8 @@ func (r *Result) Evidence(recent Lineage, known []Known) Evidence {
 			e.AnyValue = true
 			e.AnyPresence = e.AnyPresence || likeness == OtherShape
 		default:
-			for _, id := range slices.Concat(slices.Collect(maps.Keys(k.Members)), slices.Collect(maps.Keys(now.Members))) {
+			ids := slices.AppendSeq(slices.Collect(maps.Keys(k.Members)), maps.Keys(now.Members))
+			for _, id := range ids {
 				if k.Members[id] != now.Members[id] {
 					changed[id] = true
 				}

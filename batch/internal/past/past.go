@@ -2,8 +2,8 @@
 // "reprise verify", the comparison after a deploy, and overrides.
 //
 // A comparison has six answers for a result. It agrees, and nothing is kept of it. It differs in some members, is
-// missing, or is unwanted: these are a [replay.Fault]. The consumer has not reached it, which package lag decides. Or it
-// cannot be compared, and [change.Omitted] says why.
+// missing, or is unwanted: these are a [replay.Fault]. The consumer has not reached it, which package lag decides. Or
+// it cannot be compared, and [change.Omitted] says why.
 //
 // Who caused a difference is a second question. Each version of the code leaves a [Digest] of its results by day and
 // member. If a deploy changes the digest of "mail.text" and not that of "total", then a wrong text is its doing, and a

@@ -93,7 +93,8 @@ func (l Lineage) LostTypes(handlers replay.Handlers) (lost []string) {
 	return lost
 }
 
-// Stances returns the versions that have a stance after some days, and the last one. The others are older than the span.
+// Stances returns the versions that have a stance after some days, and the last one. The others are older than the
+// span.
 func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
 	for i, earlier := range l {
 		for _, day := range days {

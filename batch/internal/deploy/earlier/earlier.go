@@ -1,5 +1,5 @@
-// Package earlier finds the faults that are older than a deploy, and that nobody has decided about. An acceptance stores
-// values as they stand, so it must not take a member that has such a fault.
+// Package earlier finds the faults that are older than a deploy, and that nobody has decided about. An acceptance
+// stores values as they stand, so it must not take a member that has such a fault.
 package earlier
 
 import (
@@ -34,7 +34,8 @@ func (f Fault) Touches(m change.Member) bool {
 }
 
 const (
-	// The verdicts that settled code has made have no difference of the deploy. $2: when the first unsettled version came.
+	// The verdicts that settled code has made have no difference of the deploy. $2: when the first unsettled version
+	// came.
 	openVerdictsSQL = `
 		select simulation.id, simulation.politica as rules, verdict.restante as left
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
@@ -46,7 +47,8 @@ const (
 		from reprocessamento_diff diff
 		left join jsonb_each(case when jsonb_typeof(diff.depois_estado) = 'object' then diff.depois_estado end) member on true
 		where diff.execucao_id = $1 and diff.antes_versao = diff.depois_versao
-			and case when member.key is null then diff.antes <> diff.depois else diff.antes_estado->member.key <> member.value end
+			and case when member.key is null then diff.antes <> diff.depois
+				else diff.antes_estado->member.key <> member.value end
 			and not exists (
 				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
 				where kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao and decision.manipulador = $2
