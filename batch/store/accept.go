@@ -28,8 +28,8 @@ const (
 	// The database adds the role, the time and the archive's last position, and writes the chain of decisions. A runner
 	// then compares the days again.
 	acceptChangeSQL = `
-		update mudanca set nota = $2, aceito = $3::jsonb, restante = $4::jsonb, estado = $5::text, duvidosa = duvidosa
-			and $6
+		update mudanca set nota = $2, aceito = $3::jsonb, restante = $4::jsonb, estado = $5::text,
+			duvidosa = duvidosa and $6
 		where numero = $1`
 	// A scheduled apply that has not begun will respect the acceptance.
 	repairingSQL = `

@@ -43,8 +43,7 @@ func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, ta
 	}
 	var c comparison
 	err = tx.QueryRow(ctx, sql.String(), arguments(r, excuse)).Scan(&c.Findings, &c.Lag, &c.Amount, &c.Absolute,
-		&c.First,
-		&c.Last, &c.Listed, &c.Replayed)
+		&c.First, &c.Last, &c.Listed, &c.Replayed)
 	if err != nil {
 		return replay.Findings{}, err
 	}

@@ -56,10 +56,8 @@ func (w *Watcher) conclude(ctx context.Context, h *watchedHandler) (moved bool, 
 			return err
 		}
 		// A person has decided, or an apply has ended, since some day was compared.
-		moved = slices.ContainsFunc(v.days, func(d storedDay) bool {
-			return v.needs(d,
-				time.Time{}) == needsComparison
-		})
+		isOutdated := func(d storedDay) bool { return v.needs(d, time.Time{}) == needsComparison }
+		moved = slices.ContainsFunc(v.days, isOutdated)
 		if moved {
 			return nil
 		}

@@ -1,8 +1,6 @@
 package histories_test
 
 import (
-	"slices"
-
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
@@ -41,9 +39,7 @@ func (w *world) acceptStep(step) {
 
 // stays reports whether what a recipient was told last is accepted. A retracted effect is as good as missing.
 func (w *world) stays(t thread) bool {
-	return w.told(t) != nothing && slices.ContainsFunc(w.events, func(e *event) bool {
-		return e.archived > 0 && e.position <= w.acceptance.position && (e == t.event || w.fold && e.key == t.key)
-	})
+	return w.told(t) != nothing && t.event.archived > 0 && t.event.position <= w.acceptance.position
 }
 
 // judgeAccepted allows a later replay only to finish a correction that may have left.
