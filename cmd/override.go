@@ -98,7 +98,17 @@ func (a *app) decideOverride(cmd *cobra.Command,
 	if err != nil {
 		return adviseRole(err, "operator")
 	}
-	return a.printOverride(cmd, o)
+	if err := a.printOverride(cmd, o); err != nil || o.LiftedAt == nil {
+		return err
+	}
+	kept, err := st.AcceptedSinceOverride(cmd.Context(), o.Number)
+	if kept > 0 {
+		sheet{Printer: a.printer(), w: cmd.ErrOrStderr()}.line(text.Text{
+			"A later acceptance still keeps the values of %s {key|keys}. Set the right ones by hand, and override those.",
+			"Um aceite posterior ainda mantém os valores de %s {chave|chaves}. Grave os certos à mão, e fixe-os.",
+		}, kept)
+	}
+	return err
 }
 
 // notedOverride is [app.noted] for a decision that returns an override.

@@ -189,3 +189,46 @@ func TestP21_Change_HostMissedTheDeploy(t *testing.T) {
 	m.wantChange(change.Open, 2)
 	m.answers("replay show "+day, exitDone, "has missed a deploy of fees")
 }
+
+// TestP22_Accept_PutOffEffect: a retry under the new code does not make its number the accepted one.
+func TestP22_Accept_PutOffEffect(t *testing.T) {
+	for name, c := range map[string]struct {
+		content string
+		sent    int
+	}{
+		"it has the earlier number": {`{"fee": 500, "text": "fee"}`, 1},
+		"a retry has replaced it":   {`{"fee": 1000, "text": "fee"}`, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(3, 1)
+			m.sell(3, 1)
+			m.exec(`insert into fees values ('P-2', 1, 500, 'fee')`)
+			m.pass()
+			m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + feeResult)
+			m.pass(status.Change)
+			m.want(exitDone, "change", "accept", "--note", "doubled")
+			m.exec(`select efeito_falha(chave, dono, 'nao-enviado')
+				from efeito_reserva('ev-2', 'notificar-vendedor', $1::jsonb)`, c.content)
+			m.want(exitDone, "replay", "queue", "--id", "send", "--positions", "2:2", "--handler", "fees", "--apply")
+			m.run("replay", "run", "send")
+			told := m.provider.Bodies(effectKey(2))
+			if len(told) != c.sent || (c.sent > 0 && !strings.Contains(string(told[0]), "500")) {
+				t.Errorf("the customer was told %q beside a row of 500, want %d messages", told, c.sent)
+			}
+		})
+	}
+}
+
+// TestP22_Override_OutlastedByAcceptance: lifting says when the values stay all the same.
+func TestP22_Override_OutlastedByAcceptance(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.exec(`update fees set fee = 0 where id = 'P-1'`)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "waived")
+	m.pass()
+	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.answers("override lift override-1 --note no", exitDone, "still keeps the values of 1 key")
+}

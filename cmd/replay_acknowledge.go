@@ -58,6 +58,12 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			}
 			out := a.sheet(cmd)
 			out.verdict(r.Verdict, r.Rules)
+			if keepsRows && r.Verdict.Left.Absent > 0 {
+				out.under(text.Text{
+					"orders without a row are not kept so; if one was deleted on purpose: reprise override add KEY --note TEXT",
+					"pedidos sem linha não ficam assim; se um foi apagado de propósito: reprise override add CHAVE --note TEXTO",
+				})
+			}
 			if keepsRows {
 				out.override(kept)
 			} else if r.Verdict.Left.Wrong > 0 {

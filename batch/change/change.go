@@ -116,7 +116,7 @@ type Version struct {
 	SeenAt  time.Time
 	Settled bool // it was left in use, and is not in doubt
 	Stance  Stance
-	// Chosen: a person has decided for it against the versions before, by approving its repair or by accepting it.
+	// Chosen: a person has decided for it against the versions before, by a repair, an acceptance or trust.
 	Chosen bool `json:",omitempty"`
 }
 

@@ -226,7 +226,7 @@ func (r Record) expectOf(c coveredEvent, told toldEffects) {
 		case at < 0 && slices.Contains(c.newKinds, name.kind) && !told.waiting[key]:
 			continue
 		case len(members) == 0:
-		case at >= 0 && (entries[at].State != ledger.Reserved || !entries[at].ContentUnknown()):
+		case at >= 0 && hasAcceptedValues(entries[at], w):
 			w = r.expectTold(c.Event, w, entries[at], told, members)
 		case c.rowStays && accepted.HasNumbers(w.Content, members):
 			// Without a fold, a row that the present code gives as well shows that its numbers are the right ones.
@@ -244,6 +244,16 @@ func (r Record) expectOf(c coveredEvent, told toldEffects) {
 		}
 	}
 	c.Effects = expected
+}
+
+// hasAcceptedValues reports whether a row of the ledger has an effect's values from before the acceptance. An unsent
+// one with just the content of the present code may have got it from a retry since the deploy.
+func hasAcceptedValues(entry ledger.Entry, w replay.Wanted) bool {
+	if entry.State != ledger.Reserved || (entry.MayHaveLeft && !entry.ContentUnknown()) {
+		return true
+	}
+	computed, err := canonical.JSON(w.Content)
+	return err == nil && !entry.HasContent(computed)
 }
 
 // membersOf returns the accepted members of a kind, under whichever of its names they were accepted.

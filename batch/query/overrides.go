@@ -116,3 +116,21 @@ func (s *Reader) DecidedRows(ctx context.Context, id string, folds bool) (said [
 	}
 	return said, nil
 }
+
+const acceptedSinceOverrideSQL = `
+	select count(distinct kept.chave) from excecao override
+	join excecao_valor kept on kept.excecao = override.numero and kept.efeitos is not null
+	cross join lateral (select * from excecao_valor where chave = kept.chave offset 0) later
+	join excecao acceptance on acceptance.numero = later.excecao and acceptance.mudanca is not null
+	where override.numero = $1 and acceptance.manipulador = override.manipulador
+		and acceptance.vigente_em > override.decidida_em and later.regravado_por is null
+		and exists (select from jsonb_object_keys(later.valores) name where kept.valores ? name)`
+
+// AcceptedSinceOverride counts the keys of an override whose columns a later acceptance has stored as they stood. Those
+// values outlast the override.
+func (s *Reader) AcceptedSinceOverride(ctx context.Context, override int64) (keys int64, err error) {
+	if err := s.pool.QueryRow(ctx, acceptedSinceOverrideSQL, override).Scan(&keys); err != nil {
+		return 0, fmt.Errorf("accepted values of overridden keys: %w", err)
+	}
+	return keys, nil
+}

@@ -29,7 +29,8 @@ type Lineage []EarlierVersion
 const (
 	// A version is chosen from the moment at which its repair is approved, since another host may come before the end.
 	versionsSQL = `
-		select numero, vista_em, estado, duvidosa, tipos, aceito is not null or aberta_em is not null and exists (
+		select numero, vista_em, estado, duvidosa, tipos,
+			aceito is not null or confiada or aberta_em is not null and exists (
 			select from reprocessamento repair
 			where repair.manipulador = version.manipulador and repair.simulacao_id is not null
 				and repair.criado_em between version.aberta_em and coalesce(version.substituida_em, 'infinity')
