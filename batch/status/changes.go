@@ -10,9 +10,6 @@ import (
 	"reprise.dev/reprise/batch/query"
 )
 
-// Override is the kind of the finding that an override waits for a second person.
-const Override Kind = "override"
-
 // changes finds the new code that contradicts the past or does not start, and the overrides that wait. It notes how far
 // comparisons are, and which code is in doubt.
 func (r *reader) changes(ctx context.Context) error {

@@ -92,6 +92,8 @@ const (
 	Reports     Kind = "reports" // could not be sent
 	Change      Kind = "change"  // a handler's new code gives other results for the past, or does not start
 	Check       Kind = "check"   // the verdict of a scheduled simulation
+
+	Override Kind = "override" // waits for the approval of a second person
 )
 
 // Kinds lists all kinds of findings, so that absent ones report 0.

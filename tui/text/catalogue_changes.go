@@ -2,9 +2,10 @@ package text
 
 // Changes of a handler's code.
 var (
-	ShortChange = Text{"new code", "código novo"}
-	ChangeMark  = Text{"new code", "código novo"}
-	KeyDecide   = Text{"accept", "aceitar"}
+	ShortChange   = Text{"new code", "código novo"}
+	ShortOverride = Text{"override", "exceção"}
+	ChangeMark    = Text{"new code", "código novo"}
+	KeyDecide     = Text{"accept", "aceitar"}
 
 	ChangeTitle       = Text{"The new code of %s", "O código novo de %s"}
 	ChangeChoice      = Text{"The change", "A mudança"}
