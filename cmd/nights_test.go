@@ -198,10 +198,14 @@ func TestP16_ThirtyNights(t *testing.T) {
 			_, err := os.Stat(filepath.Join(m.folder, check+".html"))
 			m.must(err)
 			m.want(exitDone, "replay", "approve", check)
-		case 18: // the consumer is dead, and its checkpoint stands still
+		case 18: // the consumer is dead, and its checkpoint has stood for longer than lag is excused
 			m.sell()
-			if f := m.pass(status.LiveLag)[0]; f.Count != ordersADay || !f.Since.Equal(m.noon) {
+			needs := m.pass(status.Check, status.LiveLag)
+			if f := needs[0]; f.Count != ordersADay || !f.Since.Equal(m.noon) {
 				t.Errorf("%+v", f)
+			}
+			if f := needs[1]; f.Subject != check || f.Count != 2*ordersADay {
+				t.Errorf("each order lacks its state and its effect: %+v", f)
 			}
 		case 22: // nothing reaches the archive
 			m.pass(status.Archive, status.Check)
