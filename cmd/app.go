@@ -181,7 +181,7 @@ func (a *app) newStore(pool *pgxpool.Pool) (*store.Store, error) { return a.stor
 // storeOf returns a store with the policies of a configuration.
 func (a *app) storeOf(pool *pgxpool.Pool, c *config.Config) (*store.Store, error) {
 	return store.New(pool, store.Options{
-		Handlers: c.Handlers(), Rules: c.Rules(), Meanings: c.Meanings(),
+		Handlers: c.Handlers(), Rules: c.Rules(), Meanings: c.Meanings(), Codes: c.Codes,
 		FourEyes: a.config.Review.FourEyes, Origin: origin(a.version), CodeVersion: a.version,
 		Throttle: replay.Throttle{RowsPerSecond: c.Run.RowsPerSecond, MaxReplicaLag: c.Run.MaxReplicaLag},
 	})

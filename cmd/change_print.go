@@ -39,6 +39,9 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 		}
 		out.comparison(shown, shown.Timeline(c.SeenAt))
 	}
+	if len(c.AcceptedMembers) > 0 {
+		out.fact(text.Text{"accepted", "aceitou"}, asIs, strings.Join(c.AcceptedMembers, ", "))
+	}
 	if c.DecidedAt != nil {
 		out.fact(text.Text{"decided", "decidida"}, text.Text{"by %s at %s: %s", "por %s em %s: %s"}, c.DecidedBy, c.DecidedAt,
 			c.Note)

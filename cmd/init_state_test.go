@@ -11,6 +11,10 @@ import (
 	"reprise.dev/reprise/schema/pgtest"
 )
 
+// checkedNoonSQL is the noon of the day that the last slot of init's nightly schedule checks. Until 02:30 that slot is
+// yesterday's.
+const checkedNoonSQL = `(now() at time zone 'UTC' - interval '150 minutes')::date - interval '12 hours'`
+
 // Events in the columns of Emmett, and a read model whose consumer lost each order's second line last night.
 const ordersWithLinesSQL = `
 	create table emt_messages (stream_position bigint not null, global_position bigserial, created timestamptz not null,
@@ -22,10 +26,10 @@ const ordersWithLinesSQL = `
 	create table emt_messages_default partition of emt_messages default;
 	insert into emt_messages (stream_id, stream_position, message_type, message_data, created)
 	select 'order-' || o, v, case v when 1 then 'Placed' else 'LineAdded' end,
-		jsonb_build_object('seller', 's' || o % 2, 'sku', chr(63 + v), 'quantity', o), current_date - interval '12 hours'
+		jsonb_build_object('seller', 's' || o % 2, 'sku', chr(63 + v), 'quantity', o), ` + checkedNoonSQL + `
 	from generate_series(1, 5) o, generate_series(1, 3) v;
 	insert into emt_messages (stream_id, stream_position, message_type, message_data, created)
-	select 'cart-' || o, 1, 'CartOpened', '{}', current_date - interval '12 hours' from generate_series(1, 6) o;
+	select 'cart-' || o, 1, 'CartOpened', '{}', ` + checkedNoonSQL + ` from generate_series(1, 6) o;
 
 	create type phase as enum ('open', 'paid');
 	create table orders (id bigint primary key, seller text not null, status phase not null default 'open',
@@ -34,7 +38,7 @@ const ordersWithLinesSQL = `
 		quantity int not null, unique (order_id, sku));
 	create table payments (id serial, order_id bigint references orders);
 	insert into orders (id, seller, total, placed)
-	select o, 's' || o % 2, 2 * o, current_date - interval '12 hours' from generate_series(1, 6) o where o <> 5;
+	select o, 's' || o % 2, 2 * o, ` + checkedNoonSQL + ` from generate_series(1, 6) o where o <> 5;
 	insert into order_lines (order_id, sku, quantity) select o, 'A', o from generate_series(1, 4) o;
 	insert into order_lines (order_id, sku, quantity) values (1, 'B', 1), (2, 'B', 9)`
 

@@ -12,7 +12,7 @@ import (
 // mistaken has pulled and checked an outbox with the customer as the key, between events of somebody else.
 func mistaken(t *testing.T) *site {
 	s := initSite(t, pgtest.NewURL(t))
-	s.exec(twoKeysSQL + `; update outbox set created_at = (now() at time zone 'UTC')::date - interval '12 hours'`)
+	s.exec(twoKeysSQL + `; update outbox set created_at = ` + checkedNoonSQL)
 	s.want(exitDone, "init", "--column", "key=customer_id", "--column", "time=created_at")
 	const other = `select evento_arquivado_acrescenta($1, 'Other', $1, '{}', p_historico => true)`
 	s.exec(other, "before")

@@ -54,10 +54,12 @@ type Change struct {
 	Error      string     `json:",omitempty"` // why it does not start
 	OpenedAt   *time.Time `json:",omitempty"`
 
-	AcceptedUpTo *int64     `json:",omitempty"` // the last position whose results stay
-	DecidedBy    string     `json:",omitempty"`
-	DecidedAt    *time.Time `json:",omitempty"`
-	Note         string     `json:",omitempty"`
+	AcceptedUpTo *int64 `json:",omitempty"` // the last position whose results stay
+	// AcceptedMembers are named as by [Member.Path].
+	AcceptedMembers []string   `json:",omitempty"`
+	DecidedBy       string     `json:",omitempty"`
+	DecidedAt       *time.Time `json:",omitempty"`
+	Note            string     `json:",omitempty"`
 }
 
 // Name is the name of a change in commands, and of its first simulation.
@@ -128,6 +130,9 @@ const (
 	Agrees      Stance = "agrees"
 	Contradicts Stance = "contradicts"
 	Unknown     Stance = "unknown" // they have no event in common
+	// AgreesAsAccepted: only some members of that version were accepted. The compared code gives the same in those, and
+	// in all others what the last settled version gave.
+	AgreesAsAccepted Stance = "agrees-as-accepted"
 )
 
 // Backed reports whether a settled version agrees with the compared one, and no later decision has overruled that.
@@ -140,7 +145,9 @@ func (c Comparison) Overruled() bool {
 	return !c.Backed() && slices.ContainsFunc(c.Versions, Version.backs)
 }
 
-func (v Version) backs() bool { return v.Settled && v.Stance == Agrees }
+func (v Version) backs() bool {
+	return v.Stance == AgreesAsAccepted || (v.Settled && v.Stance == Agrees)
+}
 
 // lastOverruling returns the index of the last chosen version that contradicts the compared one, or -1.
 func (c Comparison) lastOverruling() int {

@@ -138,6 +138,8 @@ func (c Comparison) Stances() (said []message.Message) {
 		switch {
 		case v.Stance == Contradicts:
 			said = append(said, message.ContradictsCode(versions))
+		case v.Stance == AgreesAsAccepted:
+			said = append(said, message.AgreesAsAccepted(versions))
 		case v.Stance == Agrees && v.Settled:
 			said = append(said, message.AgreesWithCode(versions))
 		case v.Stance == Agrees:

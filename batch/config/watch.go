@@ -5,12 +5,10 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"io"
 	"maps"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -79,17 +77,10 @@ func (c *Config) Codes() map[string]string {
 // code returns a digest of all that determines a handler's results. For a handler in Go that includes the program
 // itself: nobody has to remember to raise a version.
 func (c *Config) code(name string, m replay.Meaning) string {
-	sum := sha256.New()
-	for _, key := range slices.Sorted(maps.Keys(m)) {
-		own := strings.HasPrefix(key, "handlers.") || strings.HasPrefix(key, "commission.")
-		if own && !strings.HasSuffix(key, replay.AsWritten) {
-			fmt.Fprintf(sum, "%q %q\n", key, m[key])
-		}
-	}
 	if slices.Contains(c.added, name) {
-		fmt.Fprintln(sum, program())
+		return m.CodeDigest(program())
 	}
-	return hex.EncodeToString(sum.Sum(nil)[:16])
+	return m.CodeDigest()
 }
 
 // program returns a digest of this program's file; "" if that cannot be read.

@@ -89,7 +89,7 @@ func New(pool *pgxpool.Pool, store *store.Store, l *ledger.Ledger, providers map
 	e.grace = longest + 10*time.Second
 	e.sender = &send.Sender{
 		Pool: pool, Reader: store.Reader, Ledger: l, Handlers: o.Handlers, Rules: o.Rules, Providers: providers,
-		Chunk: e.opts.Chunk, Grace: e.grace, Stopping: e.stopping, Log: log,
+		Chunk: e.opts.Chunk, Grace: e.grace, Stopping: e.stopping, Log: log, MayTrust: store.MayTrust,
 	}
 	return e
 }

@@ -86,7 +86,7 @@ func (e *Engine) runOf(ctx context.Context, rep replay.Replay) (*run, error) {
 	r := &run{waiting: !rep.Waiting.IsZero(), traced: traced, generation: rep.Generation, Run: send.Run{
 		Target: write.Target{
 			Execution: rep.ID, Mode: rep.Mode, Scope: rep.Scope, Handler: handler, Table: table,
-			Events: projection.NewReader(handler, table), Rules: rep.Rules, Accepted: kept,
+			Events: projection.NewReader(handler, table), Rules: rep.Rules,
 		},
 		Corrections: replay.Corrections(rep.Rules), Limits: rep.Limits, Deadline: time.Now().Add(e.opts.Slice),
 		Stopped: new(atomic.Bool), Stopping: e.stopping, Simulation: rep.Simulation,

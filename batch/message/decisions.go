@@ -13,6 +13,8 @@ const (
 	readsChangingData  Code = "le-dados-que-mudam"
 	overruled          Code = "codigo-superado"
 	onlyDoubtedAgree   Code = "so-duvidosas-concordam"
+	agreesAsAccepted   Code = "concorda-com-o-aceito"
+	heldForCode        Code = "retido-pelo-codigo"
 	staysInDoubt       Code = "segue-em-duvida"
 	hostBehind         Code = "maquina-atrasada"
 	kindIsNew          Code = "tipo-novo"
@@ -67,6 +69,13 @@ var decisions = catalogue{
 	),
 	onlyDoubtedAgree: says(
 		"the versions that agree with it are in doubt too", "as versões que concordam com ele também estão em dúvida"),
+	agreesAsAccepted: says("agrees with what was accepted of {que}", "concorda com o que foi aceito: {que}"),
+	heldForCode: says(
+		"the code of {h} would change an effect that was put off, and is in doubt or not compared yet; see "+
+			"\"reprise change show\"",
+		"o código de {h} mudaria um efeito adiado, e está em dúvida ou ainda não foi comparado; veja "+
+			"\"reprise change show\"",
+	),
 	staysInDoubt: says(
 		"the code of {h} is in doubt, so its scheduled applies wait",
 		"o código de {h} está em dúvida, e suas aplicações agendadas esperam",
@@ -177,6 +186,12 @@ func StaysInDoubt(handler string) Message { return say(staysInDoubt, Args{"h": h
 func WaitsForDeploy(host, handler string) Message {
 	return say(waitsForCode, Args{"que": say(hostBehind, Args{"host": host, "h": handler})})
 }
+
+// AgreesAsAccepted names versions of which only some members were accepted.
+func AgreesAsAccepted(versions Message) Message { return say(agreesAsAccepted, Args{"que": versions}) }
+
+// HeldForCode says why a sweep does not give an effect that was put off another content.
+func HeldForCode(handler string) Message { return say(heldForCode, Args{"h": handler}) }
 
 // KindIsNew counts the missing effects of a kind that the earlier code did not give.
 func KindIsNew(kind string, n int64) Message { return say(kindIsNew, Args{"nome": kind, "n": n}) }

@@ -142,6 +142,7 @@ func examples() []Message {
 		OmittedUnreadable(3), OmittedLag(3), OmittedUnknown(3),
 		OmittedSuppressed(3), OmittedAccepted(3), KeepsAccepted(at), RewritesAccepted(at),
 		DataDiffers("h", 3), DataDiffered("h", 3), ReadsChangingData(), Overruled(), OnlyDoubtedAgree(),
+		AgreesAsAccepted(Versions(1, at, at)), HeldForCode("h"),
 		StaysInDoubt("h"), WaitsForDeploy("b", "h"), KindIsNew("welcome", 3), OmittedOverridden(3), OmittedEarlier(3),
 		CorrectionHeld(), EffectHeld(), DecidedMisfit(Text("x")), TypeVanished("t", 20),
 		TypeReplaced("t", 3, 20, "t.v2", 17), KeepsOverridden(3, []string{"K1"}), UndoesAcknowledged(3, []string{"K1"}),

@@ -10,7 +10,6 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 )
@@ -58,13 +57,11 @@ func (p *Event) expect(name effectName, expectation Expectation) {
 	p.decided.effects[name] = expectation
 }
 
-// Record is where the decided values of a handler's effects are: the ledger has what was told.
-type Record struct {
-	Ledger   *ledger.Ledger
-	Handler  string
-	Table    *state.Table // nil: the handler has effects only
-	Rules    map[string]replay.Rule
-	Accepted accepted.Changes
+// record is where the decided values of a handler's effects are: the ledger has what was told.
+type record struct {
+	*Reader
+	Ledger *ledger.Ledger
+	Rules  map[string]replay.Rule
 }
 
 // coveredEvent is an event from before some decision, with what the decisions cover.
@@ -77,11 +74,15 @@ type coveredEvent struct {
 }
 
 // ExpectEffects turns the effects that the handler gave for a chunk into the expected ones, under their stored names.
-func (r Record) ExpectEffects(ctx context.Context, q db.Querier, chunk []Event) error {
-	if err := UseStoredKinds(ctx, r.Ledger, r.Rules, chunk); err != nil || len(chunk) == 0 {
+// The reader is nil for events that no handler takes, about which nothing can have been decided.
+func (p *Reader) ExpectEffects(ctx context.Context, q db.Querier, l *ledger.Ledger, rules map[string]replay.Rule,
+	chunk []Event,
+) error {
+	if err := UseStoredKinds(ctx, l, rules, chunk); err != nil || len(chunk) == 0 || p == nil {
 		return err
 	}
-	decisions, err := r.Accepted.Read(ctx, q, r.Handler, r.Table, func() []string { return keysOf(chunk) })
+	r := record{Reader: p, Ledger: l, Rules: rules}
+	decisions, err := p.Accepted.Read(ctx, q, p.Handler.Name(), p.Table, func() []string { return keysOf(chunk) })
 	if err != nil || decisions.None() {
 		return err
 	}
@@ -102,7 +103,7 @@ func (r Record) ExpectEffects(ctx context.Context, q db.Querier, chunk []Event) 
 }
 
 // cover returns what the decisions say about an event's effects, if they say anything.
-func (r Record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, is bool) {
+func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, is bool) {
 	if e.Fate == Passed || e.Fate == Poison || (e.decided != nil && e.decided.effectsDone) {
 		return c, false
 	}
@@ -145,7 +146,7 @@ func joined(some, more accepted.Members) accepted.Members {
 }
 
 // kindsOf returns the stored kinds of effect that decisions cover for an event.
-func (r Record) kindsOf(c coveredEvent) (kinds []string) {
+func (r record) kindsOf(c coveredEvent) (kinds []string) {
 	for kind := range c.members {
 		if kind != "" {
 			kinds = append(kinds, replay.StoredKind(r.Rules, kind))
@@ -170,7 +171,7 @@ type toldEffects struct {
 const waitingSQL = `
 	select chave, true from efeito_espera where execucao_id = $1 and posicao = any($2::bigint[])`
 
-func (r Record) readTold(ctx context.Context, q db.Querier, covered []coveredEvent) (told toldEffects, err error) {
+func (r record) readTold(ctx context.Context, q db.Querier, covered []coveredEvent) (told toldEffects, err error) {
 	if len(covered) == 0 {
 		return told, nil
 	}
@@ -203,13 +204,14 @@ func (r Record) readTold(ctx context.Context, q db.Querier, covered []coveredEve
 		}
 	}
 	if len(withNewKinds) > 0 {
-		told.waiting, err = db.Pairs[string, bool](ctx, q, waitingSQL, replay.LiveCheckpoint(r.Handler), withNewKinds)
+		told.waiting, err = db.Pairs[string, bool](ctx, q, waitingSQL, replay.LiveCheckpoint(r.Handler.Name()),
+			withNewKinds)
 	}
 	return told, err
 }
 
 // expectOf replaces the effects of one event by the expected ones.
-func (r Record) expectOf(c coveredEvent, told toldEffects) {
+func (r record) expectOf(c coveredEvent, told toldEffects) {
 	stateDecided, _ := c.StateDecided()
 	own := decided{effectsDone: true}
 	if c.decided != nil {
@@ -257,7 +259,7 @@ func hasAcceptedValues(entry ledger.Entry, w replay.Wanted) bool {
 }
 
 // membersOf returns the accepted members of a kind, under whichever of its names they were accepted.
-func (r Record) membersOf(c coveredEvent, kind string) (members []string) {
+func (r record) membersOf(c coveredEvent, kind string) (members []string) {
 	for name, list := range c.members {
 		if name != "" && replay.StoredKind(r.Rules, name) == kind {
 			members = append(members, list...)
@@ -271,7 +273,7 @@ func valueMembers(members []string) []string {
 }
 
 // expectTold returns an effect with the accepted members of its last message.
-func (r Record) expectTold(e *Event, w replay.Wanted, first ledger.Entry, told toldEffects, members []string,
+func (r record) expectTold(e *Event, w replay.Wanted, first ledger.Entry, told toldEffects, members []string,
 ) replay.Wanted {
 	name := effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}
 	last := first

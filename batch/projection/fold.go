@@ -121,9 +121,10 @@ func NewFolder(h replay.Handler, t *state.Table, s replay.Scope, most int,
 	}
 }
 
-// Respect makes the Folder expect the values of these accepted changes only.
-func (f *Folder) Respect(changes accepted.Changes) *Folder {
-	f.events.Accepted = changes
+// NewFolder returns a Folder of the reader's handler, which expects the values of the same accepted changes.
+func (p *Reader) NewFolder(s replay.Scope, most int, keep func(context.Context, []Event) error) *Folder {
+	f := NewFolder(p.Handler, p.Table, s, most, keep)
+	f.events.Accepted = p.Accepted
 	return f
 }
 

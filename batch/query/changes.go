@@ -31,7 +31,10 @@ const (
 			versoes as versions, achado as found, duvidosa as doubted, coalesce(execucao_id, '') as simulation,
 			coalesce(erro, '') as error, aberta_em as opened_at, aceito_ate as accepted_up_to,
 			coalesce(decidida_por, '') as decided_by, decidida_em as decided_at, coalesce(nota, '') as note,
-			dados as data_changed, confiada as trusted
+			dados as data_changed, confiada as trusted,
+			(select array_agg(path order by path) from (
+				select distinct concat_ws('.', nullif(kind.key, ''), case when name <> all('{"",*,+}') or kind.key = '' then name end)
+				from jsonb_each(aceito) kind, jsonb_array_elements_text(kind.value) name) member(path)) as accepted_members
 		from mudanca`
 	currentChangesSQL = changesSQL + ` where substituida_em is null order by manipulador`
 	newestChangesSQL  = changesSQL + ` order by numero desc limit $1`

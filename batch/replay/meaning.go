@@ -2,7 +2,10 @@ package replay
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -67,6 +70,22 @@ func (m Meaning) WithCodeOf(other Meaning) Meaning {
 		}
 	}
 	return both
+}
+
+// CodeDigest returns the digest under which runners record the code of a handler with these settings. programs are the
+// digests of what else determines its results.
+func (m Meaning) CodeDigest(programs ...string) string {
+	sum := sha256.New()
+	for _, key := range slices.Sorted(maps.Keys(m)) {
+		ofHandler := strings.HasPrefix(key, "handlers.") || strings.HasPrefix(key, "commission.")
+		if ofHandler && !strings.HasSuffix(key, AsWritten) {
+			fmt.Fprintf(sum, "%q %q\n", key, m[key])
+		}
+	}
+	for _, program := range programs {
+		fmt.Fprintln(sum, program)
+	}
+	return hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
 // OnlyCode reports whether there are differences, and all are in a handler's code.

@@ -20,8 +20,8 @@ import (
 const holdFor = 15 * time.Second
 
 const (
-	inDoubtSQL = `select` + heldColumn + ` from reprocessamento r where id = $1`
-	holdSQL    = `
+	heldSQL = `select` + scheduledColumn + heldColumn + ` from reprocessamento r where id = $1`
+	holdSQL = `
 		update reprocessamento
 		set condutor = $2, condutor_desde = clock_timestamp(), condutor_ate = clock_timestamp() + $3
 		where id = $1`
@@ -119,12 +119,8 @@ func (r *Runner) hold(ctx context.Context, id string) (replay.Replay, error) {
 				return err
 			}
 		}
-		var inDoubt bool
-		if err := tx.QueryRow(ctx, inDoubtSQL, id).Scan(&inDoubt); err != nil {
+		if err := r.refuseHeld(ctx, tx, now); err != nil {
 			return err
-		}
-		if inDoubt {
-			return message.Refuse(message.WaitsForCode(now.Handler), replay.ErrNotAllowed)
 		}
 		if now.Holder != "" && !process.IsDead(now.Holder) {
 			return message.Refuse(message.HeldBy(now.Holder, *now.HolderSince), replay.ErrHeld)
@@ -199,4 +195,23 @@ func (r *Runner) releaseForeground(ctx context.Context, id string) {
 	if err != nil {
 		r.log.Warn("let go of the replay", "replay", id, "error", err)
 	}
+}
+
+// refuseHeld refuses a scheduled replay that a runner would not begin either with this code.
+func (r *Runner) refuseHeld(ctx context.Context, tx pgx.Tx, one replay.Replay) error {
+	var scheduled, inDoubt bool
+	if err := tx.QueryRow(ctx, heldSQL, one.ID).Scan(&scheduled, &inDoubt); err != nil {
+		return err
+	}
+	if inDoubt {
+		return message.Refuse(message.WaitsForCode(one.Handler), replay.ErrNotAllowed)
+	}
+	if !scheduled || one.Mode != replay.Apply {
+		return nil
+	}
+	isBehind, err := r.store.HasReplacedCode(ctx, tx, one.Handler)
+	if err == nil && isBehind {
+		return message.Refuse(message.WaitsForDeploy(machineName(), one.Handler), replay.ErrNotAllowed)
+	}
+	return err
 }

@@ -220,9 +220,9 @@ func (t *sentEffect) correctedBy(execution string) bool {
 	return slices.ContainsFunc(t.Later, func(e ledger.Entry) bool { return e.WasSent() && e.Execution == execution })
 }
 
-// takeStayingForRight clears the differences of effects that are right as they were told. Most of them have the
+// clearAcceptedDifferences clears the differences of effects that are right as they were told. Most of them have the
 // expected content anyway, but of some the ledger has only a hash.
-func (w *work) takeStayingForRight() {
+func (w *work) clearAcceptedDifferences() {
 	for i := range w.tasks {
 		t := &w.tasks[i]
 		if t.corrects == nil && t.status.Differs && t.outcome.settled() {

@@ -149,7 +149,14 @@ func (s *Sender) handlerOf(l leftover) (name string, owned bool) {
 func (s *Sender) takeTurn(ctx context.Context, from origin, rows []leftover, report *SweepReport) ([]leftover, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Grace+s.Grace/2)
 	defer cancel()
-	w, err := s.takeUp(ctx, from, rows)
+	rows, err := s.withoutDoubted(ctx, from, rows, report)
+	if err == nil && len(rows) == 0 {
+		return nil, nil
+	}
+	var w *work
+	if err == nil {
+		w, err = s.takeUp(ctx, from, rows)
+	}
 	if err == nil {
 		w.turn = s.Grace / 8
 		err = s.carryOut(ctx, w)
@@ -221,12 +228,13 @@ func (s *Sender) runOf(ctx context.Context, from origin) (*Run, error) {
 		Corrections: replay.Corrections(s.Rules), Holder: sweepHolder, Live: true,
 		Stopped: new(atomic.Bool), Stopping: s.Stopping,
 	}
+	var respected accepted.Changes
 	if from.execution != ledger.Live {
 		apply, err := s.Reader.Replay(ctx, from.execution)
 		if err == nil {
 			r.Live, r.Scope, r.Simulation = false, apply.Scope, apply.Simulation
 			r.redeployed = len(s.Reader.Mismatch(apply)) > 0
-			r.Accepted, err = accepted.OfReplay(ctx, s.Pool, apply.ID)
+			respected, err = accepted.OfReplay(ctx, s.Pool, apply.ID)
 		}
 		if err != nil && !errors.Is(err, replay.ErrNotFound) { // else from another program
 			return nil, err
@@ -241,7 +249,7 @@ func (s *Sender) runOf(ctx context.Context, from origin) (*Run, error) {
 		return nil, err
 	}
 	r.Table, r.Events = table, projection.NewReader(r.Handler, table)
-	r.Events.Accepted = r.Accepted
+	r.Events.Accepted = respected
 	return r, nil
 }
 

@@ -38,7 +38,7 @@ func (s *Sender) findOwed(ctx context.Context, w *work, look func(*Sender, conte
 		compareWithLast(w.tasks, w.threads)
 		w.tasks, w.threads = inOrder(w.tasks, more), nil
 	}
-	w.takeStayingForRight()
+	w.clearAcceptedDifferences()
 	for i := range w.tasks {
 		if t := &w.tasks[i]; t.corrects != nil && t.outcome == undecided {
 			w.applyRule(t) // also one that finishes an earlier attempt

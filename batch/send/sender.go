@@ -40,6 +40,8 @@ type Sender struct {
 	Grace     time.Duration // time limit for a call and its record
 	Stopping  <-chan struct{}
 	Log       *slog.Logger
+	// MayTrust reports whether this process's code of a handler may act unasked. nil: all may.
+	MayTrust func(ctx context.Context, handler string) (bool, error)
 
 	manyDiffer atomic.Bool // many effects of the last simulated chunk were sent with another content
 

@@ -126,10 +126,7 @@ func positionsOf(chunk []projection.Event) []int64 {
 
 // begin lists the effects that a chunk wants, and those that it does not want any more.
 func (s *Sender) begin(ctx context.Context, r *Run, chunk []projection.Event) (*work, error) {
-	record := projection.Record{
-		Ledger: s.Ledger, Handler: r.Handler.Name(), Table: r.Table, Rules: r.Rules, Accepted: r.Accepted,
-	}
-	if err := record.ExpectEffects(ctx, s.Pool, chunk); err != nil {
+	if err := r.Events.ExpectEffects(ctx, s.Pool, s.Ledger, r.Rules, chunk); err != nil {
 		return nil, err
 	}
 	tasks := tasksOf(r.Execution, r.Rules, chunk)

@@ -3,11 +3,12 @@ package status
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // changes finds the new code that contradicts the past or does not start, and the overrides that wait. It notes how far
@@ -42,9 +43,21 @@ func (r *reader) changes(ctx context.Context) error {
 	return err
 }
 
-// ofChange reports whether a replay is the simulation of a finding, which then speaks for it.
-func (r *reader) ofChange(id string) bool {
-	return slices.ContainsFunc(r.Changes, func(c change.Change) bool { return c.Simulation == id })
+// A replaced version keeps its simulation only if that was approved.
+const ofChangesSQL = `select execucao_id, true from mudanca where execucao_id = any($1)`
+
+// ofChanges returns those of some replays that are the simulation of a change. Its finding speaks for such a one.
+func (r *reader) ofChanges(ctx context.Context, replays []replay.Replay) (map[string]bool, error) {
+	var ids []string
+	for _, one := range replays {
+		if one.State == replay.Partial {
+			ids = append(ids, one.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return map[string]bool{}, nil
+	}
+	return db.Pairs[string, bool](ctx, r.tx, ofChangesSQL, ids)
 }
 
 // OfChange describes a change of code.

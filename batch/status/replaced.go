@@ -3,10 +3,7 @@ package status
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -149,7 +146,7 @@ func (h consumedHandler) replacedInVersions(consumer replay.Host) []time.Time {
 	if mayBeAhead || current.Broken {
 		return nil
 	}
-	own, known := h.versionOf(codeDigest(meaning), consumer.StartedAt)
+	own, known := h.versionOf(meaning.CodeDigest(), consumer.StartedAt)
 	if !known || own.Code == current.Code || own.ReplacedAt == nil {
 		return nil
 	}
@@ -171,17 +168,4 @@ func (h consumedHandler) versionOf(digest string, startedAt time.Time) (codeVers
 		}
 	}
 	return codeVersion{}, false
-}
-
-// codeDigest returns the digest under which runners record a handler with these settings. It repeats the one of
-// package config, which imports this package; a test keeps the two equal.
-func codeDigest(meaning replay.Meaning) string {
-	sum := sha256.New()
-	for _, key := range slices.Sorted(maps.Keys(meaning)) {
-		ofHandler := strings.HasPrefix(key, "handlers.") || strings.HasPrefix(key, "commission.")
-		if ofHandler && !strings.HasSuffix(key, replay.AsWritten) {
-			fmt.Fprintf(sum, "%q %q\n", key, meaning[key])
-		}
-	}
-	return hex.EncodeToString(sum.Sum(nil)[:16])
 }

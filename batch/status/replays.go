@@ -119,6 +119,10 @@ func (r *reader) ended(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	ofChange, err := r.ofChanges(ctx, list)
+	if err != nil {
+		return fmt.Errorf("simulations of changes: %w", err)
+	}
 	var short int64 // beyond those that are listed
 	for _, c := range r.Ended {
 		if len(list) == mostEnded && c.Mode == replay.Simulate &&
@@ -132,7 +136,7 @@ func (r *reader) ended(ctx context.Context) error {
 			short--
 		}
 		switch f := ofEnded(one); {
-		case f.What.IsZero(), one.State == replay.Partial && r.ofChange(one.ID):
+		case f.What.IsZero(), ofChange[one.ID]:
 		case listed < mostEnded:
 			listed++
 			r.need(f)

@@ -88,6 +88,43 @@ func isNote(note string) bool {
 	return strings.TrimSpace(note) != "" && utf8.ValidString(note) && !strings.ContainsRune(note, 0)
 }
 
+// $2 is null if this process does not know the digest of its code.
+const codeStandingSQL = `
+	select coalesce(bool_or(duvidosa) filter (where substituida_em is null), false) as doubted,
+		coalesce(bool_or(codigo <> $2) filter (where substituida_em is null), false) as differs,
+		coalesce(bool_or(codigo = $2) filter (where substituida_em is not null), false) as was_replaced
+	from mudanca where manipulador = $1`
+
+// codeStanding says how this process's code of a handler relates to the versions that runners have seen.
+type codeStanding struct {
+	Doubted     bool // the current version is
+	Differs     bool // from the current version
+	WasReplaced bool // an earlier version had it
+}
+
+func (s *Store) codeStanding(ctx context.Context, q db.Querier, handler string) (codeStanding, error) {
+	var code *string
+	if s.codes != nil {
+		if digest, isChecked := s.codes()[handler]; isChecked {
+			code = &digest
+		}
+	}
+	return db.One[codeStanding](ctx, q, codeStandingSQL, handler, code)
+}
+
+// MayTrust reports whether this process's code of a handler is the version that runners have compared, and is not in
+// doubt. The code of a handler without a scheduled check is never compared, and always trusted.
+func (s *Store) MayTrust(ctx context.Context, handler string) (bool, error) {
+	standing, err := s.codeStanding(ctx, s.pool, handler)
+	return !standing.Doubted && !standing.Differs, err
+}
+
+// HasReplacedCode reports whether a deploy has replaced this process's code of a handler on the runners.
+func (s *Store) HasReplacedCode(ctx context.Context, q db.Querier, handler string) (bool, error) {
+	standing, err := s.codeStanding(ctx, q, handler)
+	return standing.Differs && standing.WasReplaced, err
+}
+
 // A person who simulates by hand has looked at the code. Checks and changes offer their repair unasked.
 const doubtSQL = `select` + query.IsCheck + ` from reprocessamento r where id = $1 and` + query.Doubted
 

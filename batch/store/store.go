@@ -17,6 +17,7 @@ const RiverSchema = "river"
 type Store struct {
 	*query.Reader
 	pool     *pgxpool.Pool
+	codes    func() map[string]string
 	handlers replay.Handlers
 	rules    map[string]replay.Rule
 	meanings map[string]replay.Meaning
@@ -37,6 +38,8 @@ type Options struct {
 	FourEyes    bool
 	Origin      string // host and user of approvals, for the record
 	CodeVersion string
+	// Codes returns the digests of this process's code, for the handlers that a schedule checks. It may be nil.
+	Codes func() map[string]string
 }
 
 // Rules returns the rules that new replays get, by kind of effect.
@@ -51,6 +54,6 @@ func New(pool *pgxpool.Pool, o Options) (*Store, error) {
 	return &Store{
 		Reader: query.NewReader(pool, o.Handlers, o.Meanings),
 		pool:   pool, handlers: o.Handlers, rules: o.Rules, meanings: o.Meanings, fourEyes: o.FourEyes,
-		origin: o.Origin, version: o.CodeVersion, jobs: jobs, throttle: o.Throttle,
+		origin: o.Origin, version: o.CodeVersion, jobs: jobs, throttle: o.Throttle, codes: o.Codes,
 	}, nil
 }

@@ -125,14 +125,15 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 		Pool: v.Pool, Ledger: v.Ledger, Handler: h, Handlers: v.Reader.Handlers(), Table: table, Rules: v.Rules,
 	}
 	found, err := c.Run(ctx, past.Query{
-		Scope: s, Probes: past.ProbesOf(known), LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch,
+		Scope: s, Probes: past.ProbesOf(known), ByMember: versions.NeedsMembers(),
+		LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch,
 	})
 	if err != nil {
 		return Report{}, err
 	}
 	against := make([]map[int64]past.Likeness, len(known))
 	for i, k := range known {
-		against[i] = map[int64]past.Likeness{k.Version: found.Likeness(k)}
+		against[i] = map[int64]past.Likeness{k.Version: found.Towards(k, versions, known)}
 	}
 	report := reportOf(found)
 	report.Comparison.Versions = versions.Stances(against)

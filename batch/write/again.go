@@ -63,7 +63,7 @@ func (w *Writer) refold(ctx context.Context, r *Target, positions []int64, chunk
 		}
 		return nil
 	}
-	f := projection.NewFolder(r.Handler, r.Table, scope, w.chunk, keep).Respect(r.Accepted)
+	f := r.Events.NewFolder(scope, w.chunk, keep)
 	f.Live = live
 	return f.Fold(ctx, w.pool, slices.Collect(maps.Values(threads)))
 }

@@ -121,7 +121,7 @@ func (t *turn) foldKeys(ctx context.Context, tx pgx.Tx, threads []*projection.Th
 		}
 		return KeepFolded(ctx, tx, r.Execution, scoped)
 	}
-	folder := projection.NewFolder(r.Handler, r.Table, r.Scope, t.chunk, keepScoped).Respect(r.Accepted)
+	folder := r.Events.NewFolder(r.Scope, t.chunk, keepScoped)
 	return fold(ctx, tx, folder, threads)
 }
 

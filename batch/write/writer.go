@@ -6,7 +6,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/giveway"
 	"reprise.dev/reprise/batch/internal/throttle"
 	"reprise.dev/reprise/batch/projection"
@@ -25,8 +24,6 @@ type Target struct {
 	Rules     map[string]replay.Rule
 	Borders   Borders // shards of the stored results
 	Reached   int64   // checkpoint of a live consumer: the fold of a late event includes those that overtook it
-
-	Accepted accepted.Changes // the accepted changes whose values are expected; Events needs them too
 }
 
 // Writer writes states.

@@ -91,23 +91,45 @@ func arguments(r replay.Replay, excuse lag.Excuse) pgx.NamedArgs {
 	return args
 }
 
-// usualSQL takes the median of the same weekday in the last five weeks, since a shop may close on Sundays; without one,
-// the median of at least three other days. Empty days count unless they were a fault, or still are one: a long outage
-// must not become usual. Days are rounded, because of clock changes.
-const usualSQL = `
-	select coalesce(
-		percentile_disc(0.5) within group (order by d.eventos desc) filter (where ago % 7 = 0),
-		case when count(*) >= 3 then percentile_disc(0.5) within group (order by d.eventos desc) end, 0)
-	from verificacao v cross join lateral (
-		select distinct on (e.dia) e.eventos, round(extract(epoch from v.dia - e.dia) / 86400)::int as ago
-		from verificacao e
-		where e.agenda = v.agenda and e.dia < v.dia and e.dia > v.dia - interval '36 days'
-			and (e.eventos > 0 or e.estado in ('em-ordem', 'reconhecida') and not e.restante ? 'Unfinished')
-		order by e.dia desc, e.numero desc) d
-	where v.execucao_id = $1 and v.removida_em is null`
+// Empty days count unless they were a fault, or still are one: a long outage must not become usual. Days are rounded,
+// because of clock changes.
+const earlierDaysSQL = `
+	select distinct on (other.dia) coalesce(other.eventos, 0) as events,
+		round(extract(epoch from verdict.dia - other.dia) / 86400)::int as ago
+	from verificacao verdict
+	join verificacao other on other.agenda = verdict.agenda
+		and other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days'
+		and (other.eventos > 0 or other.estado in ('em-ordem', 'reconhecida') and not other.restante ? 'Unfinished')
+	where verdict.execucao_id = $1 and verdict.removida_em is null
+	order by other.dia desc, other.numero desc`
+
+// eventsOfDay is how many events a checked day had, of all types or of one.
+type eventsOfDay struct {
+	Events int64
+	Ago    int // days before the one that is judged
+}
 
 // usual returns how many events comparable days of the same schedule had; 0 if that is unknown.
 func usual(ctx context.Context, tx pgx.Tx, id string) (events int64, err error) {
-	err = tx.QueryRow(ctx, usualSQL, id).Scan(&events)
-	return events, err
+	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[eventsOfDay], earlierDaysSQL, id)
+	return usualOf(days), err
+}
+
+// usualOf returns the median of the same weekday, since a shop may close on Sundays. Without one it returns that of at
+// least three other days, and else 0.
+func usualOf(earlier []eventsOfDay) int64 {
+	var sameWeekday, all []int64
+	for _, day := range earlier {
+		all = append(all, day.Events)
+		if day.Ago%7 == 0 {
+			sameWeekday = append(sameWeekday, day.Events)
+		}
+	}
+	if len(sameWeekday) > 0 {
+		all = sameWeekday
+	} else if len(all) < 3 {
+		return 0
+	}
+	slices.Sort(all)
+	return all[len(all)/2]
 }

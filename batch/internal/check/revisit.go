@@ -40,17 +40,19 @@ func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, paus
 	return err
 }
 
-// An empty or failed simulation has no range. Only a revert can undo a repair.
+// An empty or failed simulation has no range. A row may also be mended by the apply of a later event of its key. Only a
+// revert can undo a repair.
 const touchedSQL = `
 	select s.id from reprocessamento a
 	cross join lateral (
-		select numero, execucao_id from verificacao where vigiada
+		select numero, execucao_id, restante from verificacao where vigiada
 		union
-		select numero, execucao_id from verificacao
+		select numero, execucao_id, restante from verificacao
 		where a.revertido_em is not null and estado in ('reparada', 'em-ordem') and removida_em is null) v
 	cross join lateral (select * from reprocessamento where id = v.execucao_id limit 1) s
 	where a.id = $1 and s.manipulador = a.manipulador and s.terminado_em is not null
-		and (s.faixa && a.faixa or coalesce(s.eventos, 0) = 0)
+		and (s.faixa && a.faixa or coalesce(s.eventos, 0) = 0
+			or (v.restante->>'Wrong')::bigint + (v.restante->>'Absent')::bigint > 0)
 	order by v.numero desc`
 
 // AfterApply judges the checks again whose events an apply has worked, or has reverted.

@@ -113,21 +113,11 @@ func findVanished(today map[string]int64, days []typesOfDay, types []string, isH
 // isNewType reports whether most of the earlier days lack a type.
 func isNewType(earlier []typesOfDay, name string) bool { return usualEvents(earlier, name) == 0 }
 
-// usualEvents returns the median of the same weekday, since a shop may close on Sundays. Without one it returns that of
-// at least three other days, and else 0. The rule is that of usualSQL, for one type.
+// usualEvents returns how many events of one type the earlier days usually had.
 func usualEvents(earlier []typesOfDay, name string) int64 {
-	var sameWeekday, all []int64
-	for _, day := range earlier {
-		all = append(all, day.Events[name])
-		if day.Ago%7 == 0 {
-			sameWeekday = append(sameWeekday, day.Events[name])
-		}
+	days := make([]eventsOfDay, len(earlier))
+	for i, day := range earlier {
+		days[i] = eventsOfDay{Events: day.Events[name], Ago: day.Ago}
 	}
-	if len(sameWeekday) > 0 {
-		all = sameWeekday
-	} else if len(all) < 3 {
-		return 0
-	}
-	slices.Sort(all)
-	return all[len(all)/2]
+	return usualOf(days)
 }

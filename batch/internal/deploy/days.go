@@ -230,7 +230,7 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		}
 		for _, k := range known {
 			if k.Version != v.Number {
-				result.Against[k.Version] = found.Likeness(k)
+				result.Against[k.Version] = found.Towards(k, v.earlier, known)
 				result.Waived = max(result.Waived, k.Waived)
 			}
 		}

@@ -52,7 +52,7 @@ type ledgerRows struct {
 
 // compareEffects compares the wanted effects of a chunk with the ledger, and finds those that nothing wants.
 func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
-	if err := p.record().ExpectEffects(ctx, tx, chunk); err != nil {
+	if err := p.events.ExpectEffects(ctx, tx, p.Ledger, p.Rules, chunk); err != nil {
 		return err
 	}
 	var owned []string
@@ -178,7 +178,7 @@ func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projectio
 	}
 	var entries []ledger.Entry
 	for sql, args := range map[string][]string{entriesSQL: others, partsSQL: ids} {
-		if len(args) == 0 || sql == partsSQL && !p.ledgerHasParts {
+		if len(args) == 0 || (sql == partsSQL && !p.ledgerHasParts) {
 			continue
 		}
 		more, err := db.Collect(ctx, tx, scanEntry, sql, args)

@@ -60,11 +60,8 @@ func (r *Result) Evidence(recent Lineage, known []Known) Evidence {
 			e.AnyValue = true
 			e.AnyPresence = e.AnyPresence || likeness == OtherShape
 		default:
-			ids := slices.AppendSeq(slices.Collect(maps.Keys(k.Members)), maps.Keys(now.Members))
-			for _, id := range ids {
-				if k.Members[id] != now.Members[id] {
-					changed[id] = true
-				}
+			for _, id := range (memberDigests{earlier: k.Members, now: now.Members}).differing() {
+				changed[id] = true
 			}
 		}
 	}

@@ -13,7 +13,6 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
@@ -30,7 +29,6 @@ type rangeWork struct {
 	found Result
 
 	within         replay.Scope
-	accepted       accepted.Changes
 	excuse         lag.Excuse
 	ledgerHasParts bool // it has effects with a part, such as corrections
 	after, last    int64
@@ -52,12 +50,6 @@ func (p *rangeWork) lags(e *projection.Event) bool {
 }
 
 func (p *rangeWork) folds() bool { return p.Table != nil && p.Table.Folds() }
-
-func (p *rangeWork) record() projection.Record {
-	return projection.Record{
-		Ledger: p.Ledger, Handler: p.Handler.Name(), Table: p.Table, Rules: p.Rules, Accepted: p.accepted,
-	}
-}
 
 func (p *rangeWork) compare(ctx context.Context, tx pgx.Tx) error {
 	p.events = projection.NewReader(p.Handler, p.Table)
@@ -175,7 +167,7 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 		return err
 	}
 	lastCompared := make(map[string]eventPlace, len(threads))
-	folder := projection.NewFolder(p.Handler, p.Table, p.Scope, readAtOnce,
+	folder := p.events.NewFolder(p.Scope, readAtOnce,
 		func(ctx context.Context, scoped []projection.Event) error {
 			p.notePlaces(lastCompared, scoped)
 			return p.compareEvents(ctx, tx, scoped)

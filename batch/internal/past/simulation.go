@@ -54,11 +54,10 @@ func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch f
 			Comparer: c, Query: Query{Scope: simulation.Scope, Watch: watch},
 			events: projection.NewReader(c.Handler, c.Table),
 		}}
-		a.accepted, err = accepted.OfReplay(ctx, tx, simulation.ID)
+		a.events.Accepted, err = accepted.OfReplay(ctx, tx, simulation.ID)
 		if err != nil {
 			return err
 		}
-		a.events.Accepted = a.accepted
 		return a.compare(ctx, tx)
 	})
 	if other := unlike(""); errors.As(err, &other) {
@@ -108,9 +107,8 @@ func (a *simulationRerun) chunk(ctx context.Context, tx pgx.Tx, chunk []projecti
 	if err != nil {
 		return err
 	}
-	f := projection.NewFolder(a.Handler, a.Table, a.Scope, readAtOnce,
+	f := a.events.NewFolder(a.Scope, readAtOnce,
 		func(ctx context.Context, scoped []projection.Event) error { return a.sameEffects(ctx, tx, scoped) })
-	f.Respect(a.accepted)
 	if err := f.Fold(ctx, tx, threads); err != nil {
 		return err
 	}
@@ -136,7 +134,7 @@ func (a *simulationRerun) sameEffects(ctx context.Context, tx pgx.Tx, chunk []pr
 	if len(chunk) == 0 {
 		return nil
 	}
-	if err := a.record().ExpectEffects(ctx, tx, chunk); err != nil {
+	if err := a.events.ExpectEffects(ctx, tx, a.Ledger, a.Rules, chunk); err != nil {
 		return err
 	}
 	type effect struct {

@@ -10,6 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -21,6 +22,8 @@ type EarlierVersion struct {
 	change.Version
 	Closed bool     // it had no finding, or that was closed; it may be in doubt all the same
 	Types  []string // of the events that it took; nil if a release before noted it
+
+	Accepted accepted.Members
 }
 
 // Lineage is the versions of a handler before some version, oldest first.
@@ -29,7 +32,7 @@ type Lineage []EarlierVersion
 const (
 	// A version is chosen from the moment at which its repair is approved, since another host may come before the end.
 	versionsSQL = `
-		select numero, vista_em, estado, duvidosa, tipos,
+		select numero, vista_em, estado, duvidosa, tipos, aceito,
 			aceito is not null or confiada or aberta_em is not null and exists (
 			select from reprocessamento repair
 			where repair.manipulador = version.manipulador and repair.simulacao_id is not null
@@ -48,7 +51,7 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
 		var doubted bool
-		err = row.Scan(&v.Number, &v.SeenAt, &state, &doubted, &v.Types, &v.Chosen)
+		err = row.Scan(&v.Number, &v.SeenAt, &state, &doubted, &v.Types, &v.Accepted, &v.Chosen)
 		v.Closed = state.Settled()
 		v.Settled = v.Closed && !doubted
 		v.Stance = change.Unknown
@@ -98,9 +101,11 @@ func (l Lineage) LostTypes(handlers replay.Handlers) (lost []string) {
 // span.
 func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
 	for i, earlier := range l {
-		for _, day := range days {
-			earlier.Stance = day[earlier.Number].after(earlier.Stance)
+		likenesses := make([]Likeness, len(days))
+		for n, day := range days {
+			likenesses[n] = day[earlier.Number]
 		}
+		earlier.Stance = stanceOf(likenesses)
 		if earlier.Stance != change.Unknown || i == len(l)-1 {
 			list = append(list, earlier.Version)
 		}
@@ -157,6 +162,10 @@ const (
 	OtherValues Likeness = "other-values"
 	OtherShape  Likeness = "other-shape"  // one has states or effects that the other lacks
 	OtherEvents Likeness = "other-events" // a purge, an import or a decision has changed the inputs since
+
+	// These two are for a version that was accepted in part; see [Result.Towards].
+	asAccepted  Likeness = "as-accepted"
+	otherInPart Likeness = "other-in-part" // it differs, and the day cannot show whether only outside that part
 )
 
 // Likeness compares the result with the digest of an earlier version.
@@ -180,13 +189,17 @@ func (r *Result) Likeness(k Known) Likeness {
 // Contradicts reports whether the two gave other results for the same inputs.
 func (l Likeness) Contradicts() bool { return l == OtherValues || l == OtherShape }
 
-// after returns the stance towards a version after one more day.
-func (l Likeness) after(s change.Stance) change.Stance {
+// stanceOf returns the stance towards a version, from the likenesses of all days.
+func stanceOf(days []Likeness) change.Stance {
 	switch {
-	case l.Contradicts():
+	case slices.ContainsFunc(days, Likeness.Contradicts):
 		return change.Contradicts
-	case s == change.Unknown && (l == Equal || l == equalSoFar):
+	case slices.Contains(days, asAccepted):
+		return change.AgreesAsAccepted
+	case slices.Contains(days, otherInPart):
+		return change.Contradicts
+	case slices.Contains(days, Equal), slices.Contains(days, equalSoFar):
 		return change.Agrees
 	}
-	return s
+	return change.Unknown
 }

@@ -93,7 +93,7 @@ func (m *Model) evidenceBelow(list entryList, selected entry, w, room int) layou
 	listHeight := list.to - list.from
 	needs := len(m.night.Value.Needs)
 	for i, end := range list.ends {
-		staysVisible := end <= room-shown.height() || i < needs && end <= room/3
+		staysVisible := end <= room-shown.height() || (i < needs && end <= room/3)
 		if staysVisible {
 			listHeight = max(listHeight, end)
 		}
