@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -157,23 +158,33 @@ func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
 	way(closing, s.decision("acknowledge", c))
 }
 
-// waysToAccept prints the acceptance of what the deploy changed, and that of the members of which this is not known.
+// waysToAccept prints the acceptance of what the deploy changed, and those of the members that a person has to name.
 func (s sheet) waysToAccept(c change.Change) {
-	var unproven, flags []string
+	members := c.Differences.Members
+	if slices.ContainsFunc(members, func(m change.Member) bool { return !m.NeedsNaming() }) {
+		s.way(text.Text{"If the change is meant from now on:", "Se a mudança vale daqui em diante:"}, s.decision("accept", c))
+	}
+	s.wayToAcceptNamed(c, func(m change.Member) bool { return m.Unproven }, text.Text{
+		"Only the newest events differ in %s, which may be a fault or an edit. If the deploy changed that too:",
+		"Só os eventos mais novos diferem em %s, o que pode ser uma falha ou edição. Se a implantação mudou isso também:",
+	})
+	s.wayToAcceptNamed(c, func(m change.Member) bool { return m.Inherited }, text.Text{
+		"An earlier deploy changed %s. If that was no fix, and is meant from now on too:",
+		"Uma implantação anterior mudou %s. Se não foi uma correção, e também vale daqui em diante:",
+	})
+}
+
+// wayToAcceptNamed prints the acceptance of some members, if the finding has any. when takes their paths.
+func (s sheet) wayToAcceptNamed(c change.Change, selects func(change.Member) bool, when text.Text) {
+	var paths, flags []string
 	for _, m := range c.Differences.Members {
-		if m.Unproven {
-			unproven = append(unproven, m.Path())
+		if selects(m) {
+			paths = append(paths, m.Path())
 			flags = append(flags, "--member", status.ShellWord(m.Path()))
 		}
 	}
-	if len(unproven) < len(c.Differences.Members) {
-		s.way(text.Text{"If the change is meant from now on:", "Se a mudança vale daqui em diante:"}, s.decision("accept", c))
-	}
-	if len(unproven) > 0 {
-		s.line(text.Text{
-			"Only the newest events differ in %s, which may be a fault or an edit. If the deploy changed that too:",
-			"Só os eventos mais novos diferem em %s, o que pode ser uma falha ou edição. Se a implantação mudou isso também:",
-		}, strings.Join(unproven, ", "))
+	if len(paths) > 0 {
+		s.line(when, strings.Join(paths, ", "))
 		fmt.Fprintln(s.w, "  $", text.CleanLine(s.decision("accept", c, flags...)))
 	}
 }

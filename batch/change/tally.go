@@ -52,7 +52,13 @@ type Member struct {
 	// Unproven: it differs only in events of which the earlier code left no digest, and the deploy did not change it in
 	// any other. So it is accepted only if a person names it.
 	Unproven bool `json:",omitempty"`
+	// Inherited: an earlier deploy changed it, whose finding was still open, and the last one changed other members. That
+	// deploy may have been a fix, so this member too is accepted only if a person names it.
+	Inherited bool `json:",omitempty"`
 }
+
+// NeedsNaming reports whether an acceptance leaves the member out unless a person names it.
+func (m Member) NeedsNaming() bool { return m.Unproven || m.Inherited }
 
 // Path is the name of a member in texts and commands: "total" for a column, "mail.text" for a member of an effect's
 // content, and "mail" for the effect as a whole.

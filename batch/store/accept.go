@@ -48,7 +48,7 @@ func (s *Store) AcceptChange(ctx context.Context, seen change.Change, note strin
 // they have, and earlier messages those that they told. All other differences keep the finding open.
 func (s *Store) Accept(ctx context.Context, seen change.Change, a Acceptance) error {
 	return s.decideChange(ctx, seen, a.Note, func(tx pgx.Tx, c change.Change) error {
-		chosen, err := chooseMembers(c, a.Members)
+		chosen, err := chooseMembers(c, s.storedPaths(c, a.Members))
 		if err != nil {
 			return err
 		}
@@ -69,6 +69,20 @@ func (s *Store) Accept(ctx context.Context, seen change.Change, a Acceptance) er
 	})
 }
 
+// storedPaths returns paths with the stored name of each kind of effect, which a finding uses also after a rename.
+func (s *Store) storedPaths(c change.Change, paths []string) []string {
+	paths = slices.Clone(paths)
+	for _, m := range c.Differences.Members {
+		renamed := m
+		for _, renamed.Kind = range replay.KindNames(s.rules, m.Kind) {
+			if at := slices.Index(paths, renamed.Path()); at >= 0 {
+				paths[at] = m.Path()
+			}
+		}
+	}
+	return paths
+}
+
 // chooseMembers returns the members of a finding that some paths name.
 func chooseMembers(c change.Change, paths []string) ([]change.Member, error) {
 	if c.State.Settled() {
@@ -84,7 +98,7 @@ func chooseMembers(c change.Change, paths []string) ([]change.Member, error) {
 	var chosen []change.Member
 	for _, m := range c.Differences.Members {
 		all = append(all, m.Path())
-		if slices.Contains(paths, m.Path()) || (len(paths) == 0 && !m.Unproven) {
+		if slices.Contains(paths, m.Path()) || (len(paths) == 0 && !m.NeedsNaming()) {
 			chosen = append(chosen, m)
 		}
 	}
@@ -148,6 +162,14 @@ func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen
 		at := slices.IndexFunc(faults, func(f earlier.Fault) bool { return f.Touches(m) })
 		if at < 0 {
 			continue
+		}
+		if faults[at].OfFix {
+			return bilingual.Errorf(
+				"%s: %s, a fix, found wrong values of %s, and accepting would keep them; go back to that code, repair or "+
+					"acknowledge its finding, and deploy again: %w",
+				"%s: %s, uma correção, achou valores errados de %s, e aceitar os manteria; volte àquele código, repare ou "+
+					"reconheça seu achado, e implante de novo: %w",
+				c.Name(), faults[at].Where, m.Path(), replay.ErrState)
 		}
 		return bilingual.Errorf(
 			"%s: %s had a wrong value before the deploy (%s), and accepting would keep it; mend the row, override it, or "+

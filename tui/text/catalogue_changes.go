@@ -29,6 +29,7 @@ var (
 	}
 	ChangeMembers     = Text{"Members", "Membros"}
 	ChangeMembersAll  = Text{"all", "todos"}
+	ChangeMembersLast = Text{"those it changed", "os que ela mudou"}
 	ChangeMembersSome = Text{"only some", "só alguns"}
 	ChangeMemberOpen  = Text{"stays a finding", "segue como achado"}
 	ChangeMemberMeant = Text{"is accepted", "é aceito"}

@@ -25,27 +25,28 @@ var compareSQL = template.Must(template.New("compare").
 // comparison is the row of compareSQL.
 type comparison struct {
 	replay.Findings
+	Unlisted bool // some wrong values came after the simulation
 	Listed   bool // the simulation has its lists of effects
 	Replayed bool // an apply has processed the whole window since, and it had events
 }
 
 // compare returns what is missing or wrong now, of the results of an ended simulation. was is its verdict so far.
 func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, table *state.Table, was replay.Verdict) (
-	replay.Findings, error,
+	comparison, error,
 ) {
 	var sql strings.Builder
 	if err := compareSQL.Execute(&sql, table); err != nil {
-		return replay.Findings{}, err
+		return comparison{}, err
 	}
 	excuse, err := lag.Read(ctx, tx, r.Handler, was.Tolerance.Lag, r.ID)
 	if err != nil {
-		return replay.Findings{}, err
+		return comparison{}, err
 	}
 	var c comparison
 	err = tx.QueryRow(ctx, sql.String(), arguments(r, excuse)).Scan(&c.Findings, &c.Lag, &c.Amount, &c.Absolute,
-		&c.First, &c.Last, &c.Listed, &c.Replayed)
+		&c.First, &c.Last, &c.Unlisted, &c.Listed, &c.Replayed)
 	if err != nil {
-		return replay.Findings{}, err
+		return comparison{}, err
 	}
 	switch {
 	case !finished(r):
@@ -64,7 +65,7 @@ func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, ta
 	if err == nil && finished(r) && table != nil && !table.Folds() {
 		c.Unexplained, c.Ahead, err = unexplained(ctx, tx, r, types, table, was)
 	}
-	return c.Findings, err
+	return c, err
 }
 
 // finished reports whether an ended simulation went through all of its events.

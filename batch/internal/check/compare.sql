@@ -37,11 +37,13 @@ with simulation as materialized (
     {{- end}}
 ), faults as (
     -- what: the name of a replay.Fault. undone: the live consumer would mend it by processing the event.
-    select 'Missing' as what, posicao, ocorrido_em, historico, true as undone, null::numeric as amount
+    -- unlisted: the wrong value came after the simulation, which therefore does not show it.
+    select 'Missing' as what, posicao, ocorrido_em, historico, true as undone, null::numeric as amount, false as unlisted
     from wanted where missing
 
     union all
-    select case when d.unwanted then 'Unwanted' else 'OtherValue' end, null, d.ocorrido_em, null, false, null
+    select case when d.unwanted then 'Unwanted' else 'OtherValue' end, null, d.ocorrido_em, null, false, null,
+        not exists (select from reprocessamento_divergencia where execucao_id = @id and chave = d.chave offset 0)
     from (
         select chave, nullif(conteudo, '')::jsonb as truth, ocorrido_em, false as unwanted from wanted where differs
         union
@@ -65,7 +67,7 @@ with simulation as materialized (
         where c.enviaria is not distinct from d.truth and f.desfecho in ('aplicado', 'confirmado'))
 
     union all
-    select 'Failures', null, a.ocorrido_em, null, false, null
+    select 'Failures', null, a.ocorrido_em, null, false, null, false
     from reprocessamento_falha f
     left join lateral (select * from evento_arquivado where posicao = f.posicao limit 1) a on true
     where f.execucao_id = @id and a.payload is distinct from expurgo_marca()
@@ -78,7 +80,8 @@ with simulation as materialized (
 
     union all
     select case when c.{{.Version}} is null then 'Absent' else 'Wrong' end, a.posicao, a.ocorrido_em, a.historico,
-        c.{{.Version}} is distinct from d.depois_versao, d.depois::numeric - coalesce({{.MeasureStored "c"}}, 0)
+        c.{{.Version}} is distinct from d.depois_versao, d.depois::numeric - coalesce({{.MeasureStored "c"}}, 0),
+        c.{{.Version}} = d.depois_versao and d.antes_versao is distinct from d.depois_versao
     from reprocessamento_diff d
     left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "d.pedido_id"}} offset 0) c on true
     left join lateral (
@@ -91,7 +94,7 @@ with simulation as materialized (
             {{- if .Integer}} {{.Stored "c"}} <> d.depois{{else}} {{.ImageStored "c"}} <> d.depois_estado{{end}}))
     {{- end}}
 ), judged as (
-    select posicao, ocorrido_em, amount, case when undone and {{lagCovers}} then 'lag' else what end as what
+    select posicao, ocorrido_em, amount, unlisted, case when undone and {{lagCovers}} then 'lag' else what end as what
     from faults offset 0
 )
 select (select coalesce(jsonb_object_agg(what, found), '{}')
@@ -101,6 +104,7 @@ select (select coalesce(jsonb_object_agg(what, found), '{}')
     coalesce(round(sum(abs(amount)) filter (where what <> 'lag'))::text, '') as absolute,
     min(ocorrido_em) filter (where what <> 'lag' and isfinite(ocorrido_em)) as first,
     max(ocorrido_em) filter (where what <> 'lag' and isfinite(ocorrido_em)) as last,
+    coalesce(bool_or(unlisted), false) as unlisted,
     exists (select from reprocessamento_efeito where execucao_id = @id) as listed,
     exists (
         select from applies p, simulation s

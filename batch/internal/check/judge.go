@@ -40,9 +40,12 @@ const (
 		select tolerancia from verificacao
 		where execucao_id = $1 and removida_em is null and estado <> 'substituida' for update`
 
+	// A simulation that does not show all wrong values can neither repair them nor say in which members they are, so its
+	// day is checked again.
 	recordSQL = `
 		update verificacao
-		set estado = $2::text, eventos = $3, medida = $4, achado = $5, restante = $6,
+		set refazer = refazer or $2 = 'aberta' and $8 and not sem_lista, sem_lista = $2 = 'aberta' and $8,
+			estado = $2::text, eventos = $3, medida = $4, achado = $5, restante = $6,
 			omitido = case when $7::text[] is null then omitido
 				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', $7::text[]) end,
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
@@ -51,16 +54,6 @@ const (
 			fechada_em = case when estado = $2 then fechada_em when $2 = 'reparada' then clock_timestamp() end,
 			reconhecida_por = case when estado = $2 then reconhecida_por end, nota = case when estado = $2 then nota end
 		where execucao_id = $1 and removida_em is null`
-
-	// One fault is one finding, however often a schedule checks its day.
-	replaceSQL = `
-		update verificacao o set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
-		from verificacao n, reprocessamento a, reprocessamento b
-		where n.execucao_id = $1 and n.removida_em is null
-			and o.agenda = n.agenda and o.dia = n.dia and o.numero < n.numero and o.estado = 'aberta'
-			and o.removida_em is null and a.id = o.execucao_id and b.id = n.execucao_id
-			and (a.manipulador, a.janela_ate, a.posicao_de, a.posicao_ate, a.tipos, a.pedidos)
-				is not distinct from (b.manipulador, b.janela_ate, b.posicao_de, b.posicao_ate, b.tipos, b.pedidos)`
 )
 
 // Judge records the verdict of a check that has ended, and does nothing for any other replay.
@@ -116,11 +109,11 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 			return err
 		}
 	}
-	v = next(v, now)
+	v = next(v, now.Findings)
 	_, err = tx.Exec(ctx, recordSQL, id, v.State, v.Events, db.JSON(v.Measure), db.JSON(v.Found), db.JSON(v.Left),
-		suppressed(r))
+		suppressed(r), now.Unlisted)
 	if err == nil && finished(r) && now.Lag == 0 {
-		_, err = tx.Exec(ctx, replaceSQL, id)
+		_, err = tx.Exec(ctx, replacedSQL+` and newer.execucao_id = $1`, id)
 	}
 	if err == nil && v.Open() {
 		_, err = tx.Exec(ctx, coveredSQL+` and verdict.execucao_id = $2`, faultNames(), id)

@@ -11,6 +11,27 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
+// replacedSQL replaces the open verdicts of a day that has been checked again in full, so that one fault is one finding.
+// But the wrong values that settled code has found stay while a later deploy is unsettled: its code cannot tell them
+// from its own doing.
+const replacedSQL = `
+	update verificacao older set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
+	from verificacao newer, reprocessamento a, reprocessamento b
+	where older.estado = 'aberta' and older.removida_em is null and newer.removida_em is null
+		and (newer.agenda, newer.dia) = (older.agenda, older.dia) and newer.numero > older.numero
+		and a.id = older.execucao_id and b.id = newer.execucao_id
+		and (a.manipulador, a.janela_ate, a.posicao_de, a.posicao_ate, a.tipos, a.pedidos)
+			is not distinct from (b.manipulador, b.janela_ate, b.posicao_de, b.posicao_ate, b.tipos, b.pedidos)
+		and newer.julgada_em is not null and b.estado in ('concluido', 'parcial') and (newer.restante->>'Lag')::bigint = 0
+		and (
+			(older.restante->>'Wrong')::bigint + (older.restante->>'OtherValue')::bigint > 0
+			and (select estado from mudanca where manipulador = a.manipulador and substituida_em is null)` + unsettled + `
+			and not (select estado from mudanca where manipulador = a.manipulador and vista_em <= a.planejado_em
+				order by numero desc limit 1)` + unsettled + `
+		) is not true`
+
+const unsettled = ` in ('comparando', 'aberta')`
+
 // coveredSQL replaces the open verdicts that an open change's finding holds in full, so that one change is one finding.
 // The new code has made such a verdict, the comparison of its day has met no fault from before the deploy, and that
 // comparison has as many faults of each kind. $1: the names of the faults.
@@ -28,16 +49,19 @@ const coveredSQL = `
 			where (verdict.restante->>fault)::bigint > least(coalesce((version.restante->>fault)::bigint, 0),
 				coalesce((day.resultado->'Values'->>fault)::bigint, 0) + coalesce((day.resultado->'Presence'->>fault)::bigint, 0)))`
 
-// The other open verdicts of those days were made by other code, or before an acceptance.
+// The other open verdicts of those days were made by other code, or before an acceptance. A day is checked again in the
+// name of its newest verdict.
 const outdatedSQL = `
-	update verificacao verdict set refazer = true
-	from reprocessamento simulation
-	where verdict.vigiada and verdict.estado = 'aberta' and simulation.id = verdict.execucao_id
-		and simulation.manipulador = @handler
-		and (simulation.criado_em < @accepted
-			or simulation.planejado_em < @seen and (simulation.planejado_em < @unsettled) is not true and exists (
+	update verificacao set refazer = true where numero in (
+		select (select max(newest.numero) from verificacao newest
+			join reprocessamento its on its.id = newest.execucao_id and its.manipulador = @handler
+			where (newest.agenda, newest.dia) = (verdict.agenda, verdict.dia) and newest.removida_em is null)
+		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
+		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
+			and (simulation.planejado_em < @unsettled) is not true
+			and (simulation.criado_em < @accepted or simulation.planejado_em < @seen and exists (
 				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
-				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de))`
+				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de)))`
 
 // Deploy is a change of a handler's code, as its checks see it.
 type Deploy struct {
@@ -59,6 +83,9 @@ func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 			"handler": d.Handler, "seen": d.SeenAt, "accepted": d.AcceptedAt, "unsettled": d.UnsettledSince,
 			"begins": d.Begins, "ends": d.Ends,
 		})
+	}
+	if err == nil {
+		_, err = tx.Exec(ctx, replacedSQL+` and older.vigiada and a.manipulador = $1`, d.Handler)
 	}
 	if err != nil {
 		return fmt.Errorf("verdicts that the change of %s outdates: %w", d.Handler, err)

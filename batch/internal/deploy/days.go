@@ -231,13 +231,14 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		for _, k := range known {
 			if k.Version != v.Number {
 				result.Against[k.Version] = found.Towards(k, v.earlier, known)
-				result.Waived = max(result.Waived, k.Waived)
+				result.Waived = k.Waived // the newest version comes last
 			}
 		}
 	}
 	result.Causes = counts.Causes(*result.Evidence)
 	result.Events, result.Omitted, result.Unsettled = counts.Compared, counts.Omitted, counts.Unsettled
 	result.Differed = before.Differed || result.Deploy.Count()+result.Gaps.Count() > 0
+	result.Waived = min(result.Waived, result.Earlier.Count())
 	result.Referred = min(before.Referred, result.Earlier.Count())
 	return result
 }

@@ -87,19 +87,40 @@ func (v codeVersion) isCleared(id past.MemberID, ofPresence bool) bool {
 	return !v.isShown(id, ofPresence) && v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
 }
 
-// judgedMembers keeps a kind of missing effects only if it is a new one, and marks the members that the deploy is not
-// shown to have changed.
+// lastChanged returns the members in which the version differs from the newest recent one that gives other results. It
+// is empty unless several versions are recent.
+func (v codeVersion) lastChanged() (members []past.MemberID) {
+	for _, version := range slices.Backward(v.earlier.Recent()) {
+		for _, d := range v.days {
+			if d.Result.Evidence != nil {
+				members = append(members, d.Result.Evidence.ChangedSince[version.Number]...)
+			}
+		}
+		if len(members) > 0 {
+			return members
+		}
+	}
+	return nil
+}
+
+// judgedMembers keeps a kind of missing effects only if it is a new one, and marks the members that the last deploy is
+// not shown to have changed.
 func (v codeVersion) judgedMembers(members []change.Member) (judged []change.Member) {
+	lastChanged := v.lastChanged()
 	for _, m := range members {
+		id := past.IDOf(m.Kind, m.Name)
+		if m.Name == change.New {
+			id = past.IDOf(m.Kind, change.Whole)
+		}
+		isChanged := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, id) })
+		m.Inherited = isChanged && len(lastChanged) > 0 && !slices.Contains(lastChanged, id)
 		if m.Name != change.New {
-			m.Unproven = v.isCleared(past.IDOf(m.Kind, m.Name), m.Name == change.Whole)
+			m.Unproven = v.isCleared(id, m.Name == change.Whole)
 			judged = append(judged, m)
 			continue
 		}
-		kind := past.IDOf(m.Kind, change.Whole)
-		isGivenNow := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, kind) })
-		wasGiven := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Given, kind) })
-		if isGivenNow && !wasGiven {
+		wasGiven := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Given, id) })
+		if isChanged && !wasGiven {
 			judged = append(judged, m)
 		}
 	}

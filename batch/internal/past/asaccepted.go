@@ -70,7 +70,8 @@ type memberDigests struct{ earlier, now map[MemberID]int64 }
 
 func (d memberDigests) differing() []MemberID {
 	ids := slices.AppendSeq(slices.Collect(maps.Keys(d.earlier)), maps.Keys(d.now))
-	return slices.DeleteFunc(ids, func(id MemberID) bool { return d.earlier[id] == d.now[id] })
+	slices.Sort(ids)
+	return slices.DeleteFunc(slices.Compact(ids), func(id MemberID) bool { return d.earlier[id] == d.now[id] })
 }
 
 // membersBeside returns the digests that a version has of the day of another digest, if they prove anything.

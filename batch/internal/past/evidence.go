@@ -16,6 +16,8 @@ type Evidence struct {
 
 	Changed []MemberID `json:",omitempty"`
 	Given   []MemberID `json:",omitempty"` // the members that the recent versions gave at all
+	// ChangedSince has the changed members for each recent version, if there are several.
+	ChangedSince map[int64][]MemberID `json:",omitempty"`
 	// A digest without members shows only that some value changed, or also which results there are.
 	AnyValue    bool `json:",omitempty"`
 	AnyPresence bool `json:",omitempty"`
@@ -41,7 +43,7 @@ func DigestedUpTo(recent Lineage, known []Known) int64 {
 
 // Evidence compares the result with the digests that the recent versions have of one day.
 func (r *Result) Evidence(recent Lineage, known []Known) Evidence {
-	e := Evidence{UpTo: DigestedUpTo(recent, known)}
+	e := Evidence{UpTo: DigestedUpTo(recent, known), ChangedSince: map[int64][]MemberID{}}
 	changed, given := map[MemberID]bool{}, map[MemberID]bool{}
 	allEqual := e.UpTo != math.MinInt64
 	for _, k := range known {
@@ -60,8 +62,12 @@ func (r *Result) Evidence(recent Lineage, known []Known) Evidence {
 			e.AnyValue = true
 			e.AnyPresence = e.AnyPresence || likeness == OtherShape
 		default:
-			for _, id := range (memberDigests{earlier: k.Members, now: now.Members}).differing() {
+			differing := memberDigests{earlier: k.Members, now: now.Members}.differing()
+			for _, id := range differing {
 				changed[id] = true
+			}
+			if len(recent) > 1 {
+				e.ChangedSince[k.Version] = differing
 			}
 		}
 	}

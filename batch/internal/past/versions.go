@@ -36,14 +36,14 @@ const (
 			aceito is not null or confiada or aberta_em is not null and exists (
 			select from reprocessamento repair
 			where repair.manipulador = version.manipulador and repair.simulacao_id is not null
-				and repair.criado_em between version.aberta_em and coalesce(version.substituida_em, 'infinity')
+				and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
 				and repair.estado <> 'cancelado' and repair.revertido_em is null)
 		from mudanca version where manipulador = $1 and numero < $2 and erro is null
 		order by numero desc limit $3`
 	knownSQL = `
 		select mudanca, dia, fim, posicao, eventos, valores, forma, entradas, membros,
 			coalesce((resultado->>'Waived')::bigint, 0)
-		from mudanca_dia where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3`
+		from mudanca_dia where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3 order by mudanca`
 )
 
 // ReadLineage reads the versions of a handler before a number. Their stances are not set.

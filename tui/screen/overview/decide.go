@@ -111,9 +111,13 @@ func (d changeDialog) acceptFields() []form.Field {
 	if !canLimit || len(paths) < 2 {
 		return fields
 	}
+	byDefault := text.ChangeMembersAll
+	if slices.ContainsFunc(d.change.Differences.Members, change.Member.NeedsNaming) {
+		byDefault = text.ChangeMembersLast
+	}
 	fields = append(fields, form.Field{
 		Name: limitField, Label: e.S(text.ChangeMembers),
-		Options: noOrYes(e, text.ChangeMembersAll, text.ChangeMembersSome),
+		Options: noOrYes(e, byDefault, text.ChangeMembersSome),
 		Hidden:  func(values form.Values) bool { return !accepts(values) },
 	})
 	for _, path := range paths {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,7 +22,8 @@ import (
 // Fault is a member with a wrong value.
 type Fault struct {
 	Kind, Name string
-	Where      string // the check that has it, or else the start of its day
+	Where      string // the check or the change that has it, or else the start of its day
+	OfFix      bool   // it is in the finding of a fix, which a further deploy has replaced
 }
 
 // Touches reports whether accepting a member would keep the fault.
@@ -37,7 +39,8 @@ const (
 	// The verdicts that settled code has made have no difference of the deploy. $2: when the first unsettled version
 	// came.
 	openVerdictsSQL = `
-		select simulation.id, simulation.politica as rules, verdict.restante as left
+		select simulation.id, simulation.politica as rules, verdict.restante as left,
+			verdict.sem_lista as unlisted
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = $1 and simulation.planejado_em < $2`
 
@@ -58,9 +61,17 @@ const (
 		select chave as key, enviado as told, enviaria as expected from reprocessamento_divergencia
 		where execucao_id = $1 limit 100000`
 
+	// Code with an open finding that is not in doubt agrees with settled code, so what it found are faults. $2: when the
+	// first unsettled version came; $3: the change.
+	ofFixSQL = `
+		select 'change-' || numero, restante from mudanca
+		where manipulador = $1 and vista_em >= $2 and numero < $3 and estado = 'aberta' and not duvidosa
+		order by numero desc limit 1`
+
 	// The comparison itself has met these, in members that the deploy did not change on that day.
 	metSQL = `
-		select day.dia, day.resultado->'Earlier' from mudanca_dia day
+		select to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), day.resultado->'Earlier'
+		from mudanca_dia day
 		where day.mudanca = $1 and day.resultado->'Earlier' ? 'Members' and coalesce(day.resultado->>'Waived', '0') = '0'
 			and (select verdict.estado from verificacao verdict
 				join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
@@ -69,22 +80,46 @@ const (
 
 // Faults returns the members in which results were wrong before a change.
 func Faults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, error) {
-	faults, err := ofVerdicts(ctx, q, c)
+	faults, err := readFaults(ctx, q, c)
 	if err != nil {
 		return nil, fmt.Errorf("faults from before %s: %w", c.Name(), err)
 	}
-	rows, err := q.Query(ctx, metSQL, c.Number, c.Handler)
+	return faults, nil
+}
+
+func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, error) {
+	lineage, err := past.ReadLineage(ctx, q, c.Handler, c.Number)
 	if err != nil {
-		return nil, fmt.Errorf("faults from before %s: %w", c.Name(), err)
+		return nil, err
 	}
-	var day time.Time
-	var met *change.Tally
-	_, err = pgx.ForEachRow(rows, []any{&day, &met}, func() error {
-		for _, m := range met.Members {
-			faults = append(faults, Fault{m.Kind, m.Name, day.UTC().Format(time.RFC3339)})
+	unsettledSince := lineage.UnsettledSince(c.SeenAt)
+	checked, err := ofVerdicts(ctx, q, c.Handler, unsettledSince)
+	if err != nil {
+		return nil, err
+	}
+	met, err := ofTallies(ctx, q, metSQL, c.Number, c.Handler)
+	if err != nil {
+		return nil, err
+	}
+	fixed, err := ofTallies(ctx, q, ofFixSQL, c.Handler, unsettledSince, c.Number)
+	for i := range fixed {
+		fixed[i].OfFix = true
+	}
+	return slices.Concat(checked, met, fixed), err
+}
+
+// ofTallies returns the members of the tallies that a query selects, each after the name of its place.
+func ofTallies(ctx context.Context, q db.Querier, sql string, args ...any) (faults []Fault, err error) {
+	type placedTally struct {
+		Where string
+		Tally change.Tally
+	}
+	tallies, err := db.Collect(ctx, q, pgx.RowToStructByPos[placedTally], sql, args...)
+	for _, placed := range tallies {
+		for _, m := range placed.Tally.Members {
+			faults = append(faults, Fault{Kind: m.Kind, Name: m.Name, Where: placed.Where})
 		}
-		return nil
-	})
+	}
 	return faults, err
 }
 
@@ -92,20 +127,30 @@ type openVerdict struct {
 	ID    string
 	Rules map[string]replay.Rule
 	Left  replay.Findings
+	// Unlisted: the consumer wrote some of the wrong values after the simulation, which therefore lacks their members.
+	Unlisted bool
 }
 
-func ofVerdicts(ctx context.Context, q db.Querier, c change.Change) (faults []Fault, err error) {
-	lineage, err := past.ReadLineage(ctx, q, c.Handler, c.Number)
-	if err != nil {
-		return nil, err
+// unknownMembers returns a fault in any member, if nothing says which ones are wrong.
+func (v openVerdict) unknownMembers() (faults []Fault) {
+	if v.Unlisted && v.Left.Wrong > 0 {
+		faults = append(faults, Fault{Name: change.Any, Where: v.ID})
 	}
-	verdicts, err := db.Collect(ctx, q, pgx.RowToStructByName[openVerdict], openVerdictsSQL, c.Handler,
-		lineage.UnsettledSince(c.SeenAt))
+	for kind := range v.Rules {
+		if v.Unlisted && v.Left.OtherValue > 0 {
+			faults = append(faults, Fault{Kind: replay.StoredKind(v.Rules, kind), Name: change.Any, Where: v.ID})
+		}
+	}
+	return faults
+}
+
+func ofVerdicts(ctx context.Context, q db.Querier, handler string, before time.Time) (faults []Fault, err error) {
+	verdicts, err := db.Collect(ctx, q, pgx.RowToStructByName[openVerdict], openVerdictsSQL, handler, before)
 	if err != nil {
 		return nil, err
 	}
 	for _, v := range verdicts {
-		columns, err := v.wrongColumns(ctx, q, c.Handler)
+		columns, err := v.wrongColumns(ctx, q, handler)
 		if err != nil {
 			return nil, err
 		}
@@ -113,7 +158,7 @@ func ofVerdicts(ctx context.Context, q db.Querier, c change.Change) (faults []Fa
 		if err != nil {
 			return nil, err
 		}
-		faults = append(append(faults, columns...), members...)
+		faults = slices.Concat(faults, columns, members, v.unknownMembers())
 	}
 	return faults, nil
 }
@@ -142,7 +187,7 @@ func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier) (faults []F
 	for _, d := range list {
 		kind, _, _ := strings.Cut(d.Key[strings.LastIndexByte(d.Key, ':')+1:], "~")
 		for _, difference := range accepted.OfContents(d.Told, json.RawMessage(d.Expected)) {
-			fault := Fault{replay.StoredKind(v.Rules, kind), difference.Member, v.ID}
+			fault := Fault{Kind: replay.StoredKind(v.Rules, kind), Name: difference.Member, Where: v.ID}
 			if !seen[fault] {
 				seen[fault] = true
 				faults = append(faults, fault)
