@@ -19,9 +19,7 @@ func (m *team) wantFee(key string, want int) {
 
 // TestP22_Override: an overridden column survives checks and repairs, a fold goes on from it, and it can be lifted.
 func TestP22_Override(t *testing.T) {
-	m := newTeam(t, "")
-	m.configure(`measure = "fee"`, `measure = "fee", fold = true`)
-	m.deploy(feeRule + feeFold)
+	m := newFoldTeam(t)
 	m.trade(3, 2)
 	m.pass()
 	m.answers("override add P-1 --handler fees --note n", exitRefused, "nothing is known to differ")
@@ -67,9 +65,7 @@ func TestP22_Override_SecondPerson(t *testing.T) {
 
 // TestP22_Accept_FoldGoesOn: after an acceptance a fold goes on from its row, and later results are compared in full.
 func TestP22_Accept_FoldGoesOn(t *testing.T) {
-	m := newTeam(t, "")
-	m.configure(`measure = "fee"`, `measure = "fee", fold = true`)
-	m.deploy(feeRule + feeFold)
+	m := newFoldTeam(t)
 	m.trade(3, 1)
 	m.pass()
 	m.deploy(`(.payload.cents / 5) as $fee | "a fee" as $text` + feeFold)

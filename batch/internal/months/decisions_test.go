@@ -91,7 +91,7 @@ func (m *month) declareAndPass() {
 // acknowledgeOne closes one finding without a repair. All others must stay.
 func (m *month) acknowledgeOne() {
 	findings := slices.DeleteFunc(slices.Clone(m.lastStatus.Needs), func(n need) bool {
-		return n.Kind != "check" && n.Kind != "change"
+		return (n.Kind != "check" && n.Kind != "change") || n.Subject == ""
 	})
 	closed := drawFrom(m, findings)
 	m.catchUp() // Closing a change may release an apply, which must not meet a lagging consumer.

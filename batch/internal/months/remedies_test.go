@@ -41,6 +41,8 @@ func (m *month) followRemedies() {
 				// What is left shows once the partial replays are out of the way.
 			case n.Kind != "change" && m.lastStatus.has("change"):
 				// While the code is in doubt a verdict advises no repair, and a scheduled apply waits.
+			case n.Kind == "check" && n.Subject == "":
+				// It counts the findings that the status has no room for. They show once others are closed.
 			case n.Kind != "check" && n.Kind != "change":
 				m.fail("unexpected finding", "%+v", n)
 			case onlyHeldAreLeft:

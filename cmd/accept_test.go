@@ -1,0 +1,337 @@
+package cmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/status"
+)
+
+const (
+	doubledFee = `(.payload.cents / 5) as $fee | "fee" as $text`
+	toldFee    = "notificar-vendedor.fee"
+	toldText   = "notificar-vendedor.text"
+)
+
+// TestP22_Accept_PartThenFix: a fix is backed by what was accepted and by the code before, member by member.
+func TestP22_Accept_PartThenFix(t *testing.T) {
+	for name, c := range map[string]struct {
+		fix    string
+		backed bool
+	}{
+		"the accepted text and the earlier fee": {feeText, true},
+		"another text":                          {`(.payload.cents / 10) as $fee | "my fee" as $text`, false},
+		"another fee":                           {`(.payload.cents / 5) as $fee | "your fee" as $text`, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(3, 2)
+			m.pass()
+			m.deploy(`(.payload.cents / 100) as $fee | "your fee" as $text` + feeResult)
+			m.pass(status.Change)
+			m.answers("change accept --member text --member "+toldText+" --note meant", exitDone, toldText+", text")
+
+			m.deploy(c.fix + feeResult)
+			if passes := m.run("verify", "--fail-on-difference").code == exitDone; passes != c.backed {
+				t.Errorf("verify passes: %t, want %t", passes, c.backed)
+			}
+			m.run("run", "--once")
+			if fix := m.change(); fix.Doubted == c.backed || (fix.State == change.Harmless) != c.backed {
+				t.Errorf("want backed: %t: %+v", c.backed, fix)
+			}
+		})
+	}
+}
+
+// TestP22_Accept_LeavesAnEarlierFix: what a fix has found is not accepted with the deploy that follows it.
+func TestP22_Accept_LeavesAnEarlierFix(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(feeBug + feeResult)
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(feeRule + feeResult)
+	m.pass(status.Change)
+	m.deploy(feeText + feeResult)
+	m.pass(status.Change)
+	m.answers("change show", exitDone, "An earlier deploy changed fee, "+toldFee)
+	m.want(exitDone, "change", "accept", "--note", "reworded")
+	m.pass(status.Change)
+	if c := m.wantChange(change.Open, 4); !slices.Equal(c.AcceptedMembers, []string{toldText, "text"}) {
+		t.Errorf("it has accepted %v, want the texts alone", c.AcceptedMembers)
+	}
+}
+
+// TestP22_Accept_KeepsNoFaultOfAFix: a new rate does not bury the wrong fees that a rollback has found.
+func TestP22_Accept_KeepsNoFaultOfAFix(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(4, 1)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.trade(3, 1)
+	m.pass(status.Change)
+	m.deploy(feeRule + feeResult)
+	m.pass(status.Change)
+	m.deploy(doubledFee + feeResult)
+	m.pass(status.Change)
+	m.answers("change accept --note doubled", exitRefused, "change-3, a fix, found wrong values of fee")
+}
+
+// TestP22_Accept_FaultOutlastsACheckByNewCode: only the earlier code can tell its faults from a deploy's doing.
+func TestP22_Accept_FaultOutlastsACheckByNewCode(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.exec(`update fees set fee = 0 where id = 'P-2'`)
+	day := m.check(3)
+	m.pass(status.Check)
+	m.deploy(doubledFee + feeResult)
+	m.check(3)
+	m.pass(status.Change, status.Check)
+	m.answers("change accept --note meant", exitRefused, "had a wrong value before the deploy ("+day+")")
+
+	m.deploy(feeRule + feeResult)
+	m.run("run", "--once")
+	if open := m.int(`select count(*) from verificacao where estado = 'aberta'`); open != 1 {
+		t.Errorf("%d verdicts are open after the rollback, want one for the one fault", open)
+	}
+}
+
+// TestP16_Check_WrongAfterLag: a day is checked again when its consumer catches up with a wrong value, so that the
+// finding can be repaired.
+func TestP16_Check_WrongAfterLag(t *testing.T) {
+	for name, c := range map[string]struct{ row, told int }{"a row": {1, 500}, "an effect": {500, 1}} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(3, 1)
+			m.sell(3, 1)
+			m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
+			day := m.check(3)
+			m.pass()
+			m.exec(`insert into fees values ('P-2', 1, $1, 'fee')`, c.row)
+			m.exec(`select efeito_conclui(chave, dono) from efeito_reserva('ev-2', 'notificar-vendedor', $1::jsonb)`,
+				fmt.Sprintf(`{"fee": %d, "text": "fee"}`, c.told))
+			m.exec(`update reprocessamento_checkpoint set ultima_posicao = 2 where execucao_id = 'ao-vivo/fees'`)
+			if found := m.pass(status.Check); found[0].Subject != day+".2" {
+				t.Fatalf("the finding is %s, whose simulation does not show the wrong value", found[0].Subject)
+			}
+			m.want(exitDone, "replay", "approve", day+".2")
+			m.pass()
+			m.want(exitDone, "verify", "--fail-on-difference")
+		})
+	}
+}
+
+// TestP16_Check_RowMendedByALaterDay: the repair of one day closes the verdict of another that has the same row.
+func TestP16_Check_RowMendedByALaterDay(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(3, 1)
+	m.tradeAgain("P-1", 2)
+	m.exec(`update fees set fee = 1`)
+	m.check(3)
+	later := m.check(2)
+	m.pass(status.Check, status.Check)
+	m.want(exitDone, "replay", "approve", later)
+	m.pass()
+}
+
+func newFoldTeam(t *testing.T) *team {
+	t.Helper()
+	m := newTeam(t, "")
+	m.configure(`measure = "fee"`, `measure = "fee", fold = true`)
+	m.deploy(feeRule + feeFold)
+	return m
+}
+
+// tradeAgain processes a further event of a key.
+func (m *team) tradeAgain(key string, daysAgo int) {
+	m.t.Helper()
+	m.events++
+	m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+		select $1::int, 'ev-' || $1::int, 'paid', $2::text, max(versao) + 1, '{"cents": 100}', $3
+		from evento_arquivado where pedido_id = $2`, m.events, key, m.today.AddDate(0, 0, -daysAgo))
+	m.replay(fmt.Sprint("live-", m.events), fmt.Sprintf("%d:%[1]d", m.events), "--apply")
+}
+
+// TestP21_Change_WaiverEndsWithItsDifferences: what was acknowledged under a bug hides no later fault of that day.
+func TestP21_Change_WaiverEndsWithItsDifferences(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.check(3)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "acknowledge", "--note", "known")
+	m.deploy(feeRule + feeResult)
+	m.pass()
+	m.exec(`update fees set fee = 1 where id = 'P-1'`)
+	m.deploy(feeRule + feeResult + " # a comment")
+	m.pass(status.Check)
+}
+
+// TestP21_Change_OverruledCode: a decision for one version puts a rollback to the contradicted one in doubt.
+func TestP21_Change_OverruledCode(t *testing.T) {
+	for name, decide := range map[string]func(*team){
+		"trust": func(m *team) { m.want(exitDone, "change", "acknowledge", "--trust", "--note", "right") },
+		"a repair whose finding has opened again": func(m *team) {
+			m.want(exitDone, "replay", "approve", "change-2", "--accept", "change")
+			m.pass()
+			m.exec(`update fees set fee = 1`)
+			m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
+			m.want(exitDone, "override", "lift", "override-1", "--note", "not after all")
+			m.pass(status.Change)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.deploy(feeBug + feeResult)
+			m.trade(3, 1)
+			m.pass()
+			m.deploy(feeRule + feeResult)
+			m.pass(status.Change)
+			decide(m)
+			m.deploy(feeBug + feeResult)
+			m.run("run", "--once")
+			if c := m.change(); !c.Doubted || !c.Overruled() {
+				t.Errorf("the rollback to the bug is not in doubt: %+v", c)
+			}
+		})
+	}
+}
+
+// TestP21_Change_DoubtHoldsTheSweep: a sweep gives an effect that was put off no content of code that is in doubt.
+func TestP21_Change_DoubtHoldsTheSweep(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.pass()
+	m.sell(0, 2)
+	for event, fee := range map[string]int{"ev-2": 500, "ev-3": 50} {
+		m.exec(`select efeito_falha(chave, dono, 'nao-enviado') from efeito_reserva($1, 'notificar-vendedor', $2::jsonb)`,
+			event, fmt.Sprintf(`{"fee": %d, "text": "fee"}`, fee))
+	}
+	m.deploy(feeBug + feeResult)
+	for range 2 { // before the new code is compared, and after
+		wantPhrases(t, m.run("run", "--once").out, "would change an effect that was put off")
+	}
+	if changed, same := m.provider.Bodies(effectKey(2)), m.provider.Bodies(effectKey(3)); len(changed) != 0 || len(same) != 1 {
+		t.Fatalf("the sweep has sent %q and %q, want only the one whose content is unchanged", changed, same)
+	}
+	m.deploy(feeRule + feeResult)
+	m.run("run", "--once")
+	if told := m.provider.Bodies(effectKey(2)); len(told) != 1 || !strings.Contains(string(told[0]), "500") {
+		t.Errorf("after the rollback the customer was told %q, want 500", told)
+	}
+}
+
+// TestP21_Change_ReplacedCodeRunsNoScheduledApply: a host that is behind applies nothing scheduled by hand either.
+func TestP21_Change_ReplacedCodeRunsNoScheduledApply(t *testing.T) {
+	m := newTeam(t, `
+[[schedule]]
+name = "mend"
+spec = "30 3 29 2 *"
+task = "queue"
+mode = "apply"`)
+	m.trade(1, 1)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "meant")
+	m.deploy(feeRule + feeResult)
+	m.want(exitDone, "schedule", "run", "mend")
+	m.answers("replay run mend-"+m.date(1), exitRefused, "has missed a deploy of fees")
+}
+
+// TestP21_Change_LostType: a misspelt type is a finding, also for a key that has no other event.
+func TestP21_Change_LostType(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.configure(`events = ["paid"]`, `events = ["payed"]`)
+	m.want(exitPartial, "verify", "--fail-on-difference")
+	m.pass(status.Change)
+	if c := m.change(); c.Differences.Unwanted != 2 || !c.Doubted {
+		t.Errorf("want both messages unwanted, and the code in doubt: %+v", c)
+	}
+}
+
+// TestP21_Change_DataUnderTheCode: unchanged code that contradicts itself is in doubt, and the text blames its data.
+func TestP21_Change_DataUnderTheCode(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	// The stored digests now stand for other results, as after a change of the handler's data.
+	m.exec(`update mudanca_dia set valores = valores + 1, membros = null where eventos > 0; update fees set fee = 400`)
+	day := m.check(3)
+	m.pass(status.Change, status.Check)
+	if c := m.change(); !c.DataChanged || !c.Doubted {
+		t.Fatalf("want changed data, in doubt: %+v", c)
+	}
+	m.answers("change show", exitDone, "Put the data back")
+	m.answers("replay approve "+day, exitRefused, "--accept change")
+}
+
+// TestP22_Accept_HoldsACorrection: no correction leaves whose text contradicts an accepted number.
+func TestP22_Accept_HoldsACorrection(t *testing.T) {
+	code := func(divisor int, points string) string {
+		return fmt.Sprintf(`(.payload.cents / %d) as $fee | {state: {$fee, text: "fee"},
+			effects: [{kind: "notificar-vendedor", content: {$fee, text: "you pay \($fee)", points: %s}}]}`, divisor, points)
+	}
+	m := newTeam(t, "")
+	m.deploy(code(10, "0"))
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(code(5, "0"))
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.deploy(code(5, "7"))
+	m.pass(status.Change)
+	m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change", "--id", "fix")
+	m.run("run", "--once")
+	m.wantCorrected()
+	m.wantChange(change.Open, 1)
+	m.want(exitPartial, "status")
+}
+
+// TestP22_Accept_RewriteAndRevert: a rewrite ends the accepted values of its rows, and its revert brings them back.
+func TestP22_Accept_RewriteAndRevert(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(doubledFee + feeFold)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.replay("rewrite", "1:1", "--apply", "--rewrite-accepted")
+	m.wantFee("P-1", 1000)
+	m.want(exitDone, "verify")
+	m.want(exitDone, "replay", "revert", "rewrite", "--confirm", "rewrite")
+	m.want(exitDone, "verify")
+	m.tradeAgain("P-1", 2)
+	m.wantFee("P-1", 520)
+}
+
+// TestP22_Accept_RenamedKind: a member may be named with the present name of its kind.
+func TestP22_Accept_RenamedKind(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.pass()
+	m.configure(`[effects.notificar-vendedor]`, "[effects.notice]\nformerly = [\"notificar-vendedor\"]")
+	m.configure(`effects = ["notificar-vendedor"]`, `effects = ["notice"]`)
+	m.deploy(strings.ReplaceAll(feeText+feeResult, "notificar-vendedor", "notice"))
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--member", "text", "--member", "notice.text", "--note", "meant")
+	m.wantChange(change.Accepted, 0)
+}
+
+// TestP22_Override_NoLongerFits: a decided value that its column cannot hold is a failure, and is not dropped.
+func TestP22_Override_NoLongerFits(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.exec(`update fees set fee = 0`)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "waived")
+	m.exec(`update excecao_valor set valores = '{"fee": "none"}'`)
+	m.want(exitPartial, "verify", "--fail-on-difference")
+	m.want(exitDone, "replay", "queue", "--id", "mend", "--positions", "1:1", "--handler", "fees", "--apply")
+	m.want(exitPartial, "replay", "run", "mend")
+	m.wantFee("P-1", 0)
+}
