@@ -98,6 +98,24 @@ func TestP22_Accept_FaultOutlastsACheckByNewCode(t *testing.T) {
 	}
 }
 
+// TestP22_Accept_LagEndsUnderNewCode: what a lagging consumer writes with the new code is no fault from before it.
+func TestP22_Accept_LagEndsUnderNewCode(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.sell(3, 1)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
+	m.check(3)
+	m.pass()
+	m.deploy(doubledFee + feeResult)
+	m.exec(`insert into fees values ('P-2', 1, 1000, 'fee')`)
+	m.exec(`select efeito_conclui(chave, dono)
+		from efeito_reserva('ev-2', 'notificar-vendedor', '{"fee": 1000, "text": "fee"}')`)
+	m.exec(`update reprocessamento_checkpoint set ultima_posicao = 2 where execucao_id = 'ao-vivo/fees'`)
+	m.run("run", "--once")
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.pass()
+}
+
 // TestP16_Check_WrongAfterLag: a day is checked again when its consumer catches up with a wrong value, so that the
 // finding can be repaired.
 func TestP16_Check_WrongAfterLag(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -45,6 +46,30 @@ func TestSourceReset(t *testing.T) {
 		s.text(`select string_agg(estado || eventos, ',') from verificacao`) != "em-ordem12" {
 		t.Errorf("%d events, and the verdicts %s", n, s.run("schedule", "checks").out)
 	}
+}
+
+// TestSourceReset_KeepsEarlierDigests: the code from before a reset still backs a fix after it.
+func TestSourceReset_KeepsEarlierDigests(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(`(.payload.cents / 100) as $fee | "your fee" as $text` + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--member", "text", "--member", toldText, "--note", "reworded")
+
+	const source = "[sources.stray]\ntable = 'outbox'\ncursor = 'posicao'\n[[schedule]]"
+	m.exec(`create table outbox as
+		select 3::bigint as posicao, 'stray' as id, tipo, 'stranger' as pedido_id, versao, payload,
+			ocorrido_em - interval '99 days' as ocorrido_em
+		from evento_arquivado where posicao = 1;
+		alter table outbox add primary key (posicao)`)
+	m.configure("[[schedule]]", source)
+	m.want(exitDone, "source", "pull")
+	m.want(exitDone, "source", "reset", "stray", "--note", "the wrong table")
+	m.configure(source, "[[schedule]]")
+
+	m.deploy(feeText + feeResult)
+	m.pass()
 }
 
 func TestSourceReset_Refused(t *testing.T) {

@@ -91,11 +91,12 @@ const (
 			update verificacao set removida_em = clock_timestamp()
 			where execucao_id in (table void) and removida_em is null and estado = 'reconhecida')
 		table void`
-	// Other events may come at these positions, so no digest holds any more. The findings stay, and the next pass
-	// compares their days again with what is left. $2: the positions.
+	// Other events may come at these positions, so no digest that reaches them holds any more. The findings stay, and
+	// the next pass compares their days again with what is left. $2: the positions.
 	voidChangesSQL = `
 		with digests as (
-			update mudanca_dia set eventos = 0, lidos = -1
+			update mudanca_dia
+			set eventos = case when posicao < lower($2::text::int8multirange) then eventos else 0 end, lidos = -1
 			where mudanca in (select numero from mudanca where manipulador = any($1::text[])))
 		update mudanca set posicao = least(posicao, coalesce((
 			select max(posicao) from evento_arquivado where not posicao <@ $2::text::int8multirange), 0))

@@ -41,8 +41,8 @@ alter table mudanca
     add column maquinas text[] not null default '{}';
 alter table mudanca_dia add column entradas bigint, add column membros jsonb;
 alter table verificacao add column tipos jsonb,
-    -- Some of its wrong values came after its simulation, which does not list them.
-    add column sem_lista boolean not null default false;
+    -- Since when it has wrong values that came after its simulation, which does not list them.
+    add column sem_lista_em timestamptz;
 
 alter table efeito_revisao drop constraint efeito_revisao_decisao_check,
     add constraint efeito_revisao_decisao_check check (decisao in (

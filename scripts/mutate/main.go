@@ -14,6 +14,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -118,8 +119,11 @@ const commands = "./cmd"
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	if slices.Contains(changeFiles, file) || slices.Contains(eraseFiles, file) {
+	if slices.Contains(slices.Concat(changeFiles, judgeFiles, eraseFiles), file) {
 		return commands
+	}
+	if file == judgeTypes || file == judgeContents {
+		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if slices.Contains(sourceFiles, file) {
 		return "./batch/source"
@@ -160,13 +164,27 @@ var likely = map[string]string{
 	blameQueue:      "TestP8_PutOff_",
 	changeDecides:   "TestP21_Change_Database",
 	changeTables:    "TestP21_Change_Database",
-	changeAccepts:   "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps",
-	changeConcludes: "TestP21_Change_NotIts|TestP21_Change_NoResults|TestP21_Change_Unproven|TestP21_Change_BugFix",
+	changeAccepts:   "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps|TestP22_Override",
+	changeConcludes: "TestP21_Change_(NotIts|NoResults|Unproven|BugFix|DoubtOutlasts)",
 	changeEvidence:  "TestP21_Change_NoResults|TestP21_Change_NotIts",
-	changeKeeps:     "TestP21_Change_AcceptOrRepair",
+	changeKeeps:     "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves",
 	changeLikeness:  "TestP21_Change_NoResults|TestP21_Change_BugFix",
 	changeApproves:  "TestP21_Change_InDoubt",
 	changeStore:     "TestP21_Change_AcceptOrRepair",
+	judgeStates:     "TestP16_OneAnswer",
+	judgeEffects:    "TestP16_OneAnswer|TestP21_Change_LostType",
+	judgeLag:        "TestP16_OneAnswer",
+	judgeAsAccepted: "TestP22_Accept_PartThenFix",
+	judgeVerdicts:   "TestP16_Check_",
+	judgeOutdates:   "TestP22_Accept_Fault|TestP22_Override$",
+	judgeTypes:      "TestP16_VanishedType",
+	judgeRevisits:   "TestP16_Check_",
+	judgeEarlier:    "TestP22_Accept_Keeps|TestP22_Accept_Fault|TestP22_Accept_Lag",
+	judgeBacking:    "TestP21_Change_Overruled",
+	judgeExpects:    "TestP22_Override",
+	judgeSweeps:     "TestP21_Change_DoubtHolds",
+	judgeResets:     "TestSourceReset_Keeps",
+	judgeOverrides:  "TestP22_Override_Second",
 	holdApproved:    "TestP17_Approval_Binds",
 	holdResumed:     "TestP17_Approval_Binds",
 	holdImpure:      "TestP17_Without",

@@ -44,7 +44,8 @@ const (
 	// day is checked again.
 	recordSQL = `
 		update verificacao
-		set refazer = refazer or $2 = 'aberta' and $8 and not sem_lista, sem_lista = $2 = 'aberta' and $8,
+		set refazer = refazer or $2 = 'aberta' and $8 and sem_lista_em is null,
+			sem_lista_em = case when $2 = 'aberta' and $8 then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = $2::text, eventos = $3, medida = $4, achado = $5, restante = $6,
 			omitido = case when $7::text[] is null then omitido
 				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', $7::text[]) end,

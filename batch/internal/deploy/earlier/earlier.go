@@ -40,7 +40,7 @@ const (
 	// came.
 	openVerdictsSQL = `
 		select simulation.id, simulation.politica as rules, verdict.restante as left,
-			verdict.sem_lista as unlisted
+			(verdict.sem_lista_em < $2) is true as unlisted
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = $1 and simulation.planejado_em < $2`
 
@@ -128,6 +128,7 @@ type openVerdict struct {
 	Rules map[string]replay.Rule
 	Left  replay.Findings
 	// Unlisted: the consumer wrote some of the wrong values after the simulation, which therefore lacks their members.
+	// Values that were first seen after the deploy do not count, since a lagging consumer writes them with the new code.
 	Unlisted bool
 }
 

@@ -1,0 +1,77 @@
+package main
+
+const (
+	judgeStates     = "../batch/internal/past/state.go"
+	judgeEffects    = "../batch/internal/past/effects.go"
+	judgeLag        = "../batch/internal/lag/lag.go"
+	judgeAsAccepted = "../batch/internal/past/asaccepted.go"
+	judgeVerdicts   = "../batch/internal/check/judge.go"
+	judgeOutdates   = "../batch/internal/check/outdated.go"
+	judgeRevisits   = "../batch/internal/check/revisit.go"
+	judgeTypes      = "../batch/internal/check/types.go"
+	judgeEarlier    = "../batch/internal/deploy/earlier/earlier.go"
+	judgeBacking    = "../batch/change/change.go"
+	judgeExpects    = "../batch/projection/expected.go"
+	judgeContents   = "../batch/internal/accepted/content.go"
+	judgeSweeps     = "../batch/send/leftdoubted.go"
+	judgeResets     = "../batch/store/delete.go"
+)
+
+var judgeOverrides = function("override/excecao_decide")
+
+// judgeFiles are tested through the commands.
+var judgeFiles = []string{
+	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
+	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides,
+}
+
+// Every comparison has the same rules, and what a person decided stays true.
+var judging = []mutant{
+	{"judge: lag is no fault of a row", judgeStates, "if !hasVersion && lags {", "if !hasVersion && lags && false {"},
+	{"judge: lag is no missing effect", judgeEffects, "case p.lags(w.event):", "case p.lags(w.event) && false:"},
+	{"judge: a stuck consumer is no lag", judgeLag, "moved == nil || !moved.After(deadline)", "moved == nil"},
+	{
+		"judge: an effect that no event wants", judgeEffects,
+		"&& kinds.WasWanted(entry) {", "&& kinds.WasWanted(entry) && false {",
+	},
+	{"judge: wrong after lag is checked again", judgeVerdicts, "$8 and sem_lista_em is null,", "$8 and false,"},
+	{
+		"judge: a later day mends a row", judgeRevisits,
+		"(v.restante->>'Absent')::bigint > 0)", "(v.restante->>'Absent')::bigint < 0)",
+	},
+	{"judge: a verdict outlasts an unsettled deploy", judgeOutdates, "\t\t) is not true`", "\t\tand false) is not true`"},
+	{"judge: a lift has its days checked", judgeOutdates, " or decision.suspensa_em is not null)", ")"},
+	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
+	{"judge: a usual type is gone", judgeTypes, "found.Usual >= leastUsual", "found.Usual < 0"},
+	{"judge: a reset keeps the digests before it", judgeResets, "then eventos else 0 end", "then 0 else 0 end"},
+
+	{"judge: a fold goes on from a decision", judgeExpects, "t.overrides = decisions.Overrides[t.Order]", "_ = decisions"},
+	{
+		"judge: a row keeps its decided values", judgeExpects,
+		"e.Value, e.Values, e.Delete = after.integer, after.values, after.absent", "_ = after",
+	},
+	{"judge: a correction keeps accepted values", judgeContents, "kept = append(kept, d.Member)", "_ = kept"},
+	{"judge: a text quotes no other number", judgeContents, "quotesOtherNumber ||", "(quotesOtherNumber && false) ||"},
+	{"judge: no number of a text moves alone", judgeContents, "|| movesUnexplained", "|| (movesUnexplained && false)"},
+	{"judge: an override needs a second person", judgeOverrides, "vista.decidida_por = session_user", "false"},
+	{"judge: a lifted override holds nothing", changeAccepts, " and decision.suspensa_em is null", ""},
+	{"judge: a waiting override holds nothing", changeAccepts, " and decision.vigente_em is not null", ""},
+
+	{"judge: accept takes the last deploy alone", changeKeeps, "&& !m.NeedsNaming())", ")"},
+	{"judge: accept keeps no fault of a verdict", judgeEarlier, "(checked, met, fixed)", "(checked[:0], met, fixed)"},
+	{"judge: accept keeps no fault of a fix", judgeEarlier, "(checked, met, fixed)", "(checked, met, fixed[:0])"},
+	{"judge: late values are the deploy's", judgeEarlier, "verdict.sem_lista_em < $2", "verdict.sem_lista_em < 'infinity'"},
+	{
+		"judge: a fix has the accepted members", judgeAsAccepted,
+		"if !decided.add(version, digests) {", "if !decided.add(version, digests) && false {",
+	},
+	{
+		"judge: a fix has the settled members", judgeAsAccepted,
+		"if !decided.explains(id, digests) {", "if !decided.explains(id, digests) && false {",
+	},
+
+	{"judge: overruled code backs nothing", judgeBacking, "c.Versions[c.lastOverruling()+1:]", "c.Versions"},
+	{"judge: doubt is inherited", changeConcludes, "!baseline.Settled && !contradictsBaseline", "contradictsBaseline && false"},
+	{"judge: doubt holds the sweep", judgeSweeps, "err != nil || trusted", "err != nil || trusted || true"},
+	{"judge: the sweep sends what is unchanged", judgeSweeps, "!unchanged[l.Key]", "len(unchanged) >= 0"},
+}
