@@ -14,6 +14,13 @@ const (
 	doubledFee = `(.payload.cents / 5) as $fee | "fee" as $text`
 	toldFee    = "notificar-vendedor.fee"
 	toldText   = "notificar-vendedor.text"
+
+	scheduledApply = `
+[[schedule]]
+name = "mend"
+spec = "30 3 29 2 *"
+task = "queue"
+mode = "apply"`
 )
 
 // TestP22_Accept_PartThenFix: a fix is backed by what was accepted and by the code before, member by member.
@@ -244,12 +251,7 @@ func TestP21_Change_DoubtHoldsTheSweep(t *testing.T) {
 
 // TestP21_Change_ReplacedCodeRunsNoScheduledApply: a host that is behind applies nothing scheduled by hand either.
 func TestP21_Change_ReplacedCodeRunsNoScheduledApply(t *testing.T) {
-	m := newTeam(t, `
-[[schedule]]
-name = "mend"
-spec = "30 3 29 2 *"
-task = "queue"
-mode = "apply"`)
+	m := newTeam(t, scheduledApply)
 	m.trade(1, 1)
 	m.pass()
 	m.deploy(feeText + feeResult)
@@ -309,6 +311,11 @@ func TestP22_Accept_HoldsACorrection(t *testing.T) {
 	m.wantCorrected()
 	m.wantChange(change.Open, 1)
 	m.want(exitPartial, "status")
+
+	m.want(exitDone, "replay", "cancel", "fix")
+	m.pass(status.Change)
+	m.want(exitDone, "change", "acknowledge", "--note", "told by hand")
+	m.pass()
 }
 
 // TestP22_Accept_RewriteAndRevert: a rewrite ends the accepted values of its rows, and its revert brings them back.
@@ -352,4 +359,105 @@ func TestP22_Override_NoLongerFits(t *testing.T) {
 	m.want(exitDone, "replay", "queue", "--id", "mend", "--positions", "1:1", "--handler", "fees", "--apply")
 	m.want(exitPartial, "replay", "run", "mend")
 	m.wantFee("P-1", 0)
+}
+
+// TestP21_Change_DoubtOutlastsAnotherDeploy: a bug that was only acknowledged is not applied because of a later deploy.
+func TestP21_Change_DoubtOutlastsAnotherDeploy(t *testing.T) {
+	const buggyFee = `(.payload.cents / 100) as $fee`
+	for name, c := range map[string]struct{ bug, accept string }{
+		"a new wording is accepted": {feeBug, "change accept --note reworded"},
+		"one of two bugs is fixed":  {buggyFee + ` | "wrong" as $text`, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, scheduledApply)
+			m.trade(1, 1)
+			m.pass()
+			m.deploy(c.bug + feeResult)
+			m.want(exitDone, "schedule", "run", "mend")
+			m.pass(status.Change)
+			m.want(exitDone, "change", "acknowledge", "--note", "known")
+			if c.accept == "" {
+				m.deploy(feeBug + feeResult)
+			} else {
+				m.deploy(buggyFee + ` | "your fee" as $text` + feeResult)
+				m.run("run", "--once")
+				m.want(exitDone, strings.Fields(c.accept)...)
+			}
+			for range 2 {
+				m.run("run", "--once")
+				if !m.change().Doubted {
+					t.Error("the code is not in doubt")
+				}
+			}
+			m.wantFee("P-1", 500)
+			m.wantCorrected()
+		})
+	}
+}
+
+// TestP22_Accept_KeepsNoMissingRow: a row that is missing or behind would get the new rate for its whole past.
+func TestP22_Accept_KeepsNoMissingRow(t *testing.T) {
+	for name, damage := range map[string]string{
+		"missing": `delete from fees where id = 'P-2'`,
+		"behind":  `update fees set version = 0, fee = 0 where id = 'P-2'`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newFoldTeam(t)
+			m.trade(3, 2)
+			m.exec(damage)
+			m.check(3)
+			m.pass(status.Check)
+			m.deploy(doubledFee + feeFold)
+			m.run("run", "--once")
+			m.answers("change accept --note doubled", exitRefused, "a row was missing or behind before the deploy")
+			m.exec(`insert into fees values ('P-2', 1, 500, 'fee') on conflict (id) do update set version = 1, fee = 500`)
+			m.run("run", "--once")
+			m.want(exitDone, "change", "accept", "--note", "doubled")
+			m.pass()
+			m.wantFee("P-2", 500)
+		})
+	}
+}
+
+// TestP22_Accept_RewriteOfARightRow: a rewrite also ends the accepted value of a row that it need not write.
+func TestP22_Accept_RewriteOfARightRow(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(doubledFee + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.exec(`update fees set fee = 1000 where id = 'P-1'`)
+	m.replay("rewrite", "1:1", "--apply", "--rewrite-accepted")
+	m.want(exitDone, "verify", "--fail-on-difference")
+	m.wantFee("P-2", 500)
+}
+
+// TestP22_Accept_WhileTheConsumerLags: an acceptance ends the verdicts of the new code without waiting for the consumer.
+func TestP22_Accept_WhileTheConsumerLags(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.sell(3, 1)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
+	m.pass()
+	m.deploy(doubledFee + feeResult)
+	m.check(3)
+	m.pass(status.Change, status.Check)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.pass()
+}
+
+// TestP22_Accept_LaterFaultIsNotTheDeploys: a fault in an accepted member is a check's, and puts no code in doubt.
+func TestP22_Accept_LaterFaultIsNotTheDeploys(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(doubledFee + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.exec(`update fees set fee = 1 where id = 'P-1'`)
+	found := m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", found[0].Subject)
+	m.pass()
+	m.wantFee("P-1", 500)
 }

@@ -151,12 +151,7 @@ func TestP16_OneAnswer(t *testing.T) {
 
 // TestP21_Change_DoubtOutlastsItsFinding: only trust lets a scheduled apply of doubted code go.
 func TestP21_Change_DoubtOutlastsItsFinding(t *testing.T) {
-	m := newTeam(t, `
-[[schedule]]
-name = "mend"
-spec = "30 3 29 2 *"
-task = "queue"
-mode = "apply"`)
+	m := newTeam(t, scheduledApply)
 	m.trade(1, 1)
 	m.pass()
 	m.deploy(feeBug + feeResult)

@@ -67,6 +67,7 @@ func TestSourceReset_KeepsEarlierDigests(t *testing.T) {
 	m.want(exitDone, "source", "pull")
 	m.want(exitDone, "source", "reset", "stray", "--note", "the wrong table")
 	m.configure(source, "[[schedule]]")
+	m.pass(status.Change)
 
 	m.deploy(feeText + feeResult)
 	m.pass()

@@ -43,11 +43,13 @@ func (r *reader) changes(ctx context.Context) error {
 	return err
 }
 
-// A replaced version keeps its simulation only if that was approved.
-const ofChangesSQL = `select execucao_id, true from mudanca where execucao_id = any($1)`
+const spokenForSQL = `
+	select execucao_id, true from mudanca where execucao_id = any($1)
+	union select simulacao_id, true from reprocessamento where simulacao_id = any($1)`
 
-// ofChanges returns those of some replays that are the simulation of a change. Its finding speaks for such a one.
-func (r *reader) ofChanges(ctx context.Context, replays []replay.Replay) (map[string]bool, error) {
+// spokenFor returns those of some partial simulations for which something else speaks: the finding of their change, or
+// the apply that was approved from them.
+func (r *reader) spokenFor(ctx context.Context, replays []replay.Replay) (map[string]bool, error) {
 	var ids []string
 	for _, one := range replays {
 		if one.State == replay.Partial {
@@ -57,7 +59,7 @@ func (r *reader) ofChanges(ctx context.Context, replays []replay.Replay) (map[st
 	if len(ids) == 0 {
 		return map[string]bool{}, nil
 	}
-	return db.Pairs[string, bool](ctx, r.tx, ofChangesSQL, ids)
+	return db.Pairs[string, bool](ctx, r.tx, spokenForSQL, ids)
 }
 
 // OfChange describes a change of code.

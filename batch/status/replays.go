@@ -119,9 +119,9 @@ func (r *reader) ended(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ofChange, err := r.ofChanges(ctx, list)
+	spokenFor, err := r.spokenFor(ctx, list)
 	if err != nil {
-		return fmt.Errorf("simulations of changes: %w", err)
+		return fmt.Errorf("partial simulations: %w", err)
 	}
 	var short int64 // beyond those that are listed
 	for _, c := range r.Ended {
@@ -136,7 +136,7 @@ func (r *reader) ended(ctx context.Context) error {
 			short--
 		}
 		switch f := ofEnded(one); {
-		case f.What.IsZero(), ofChange[one.ID]:
+		case f.What.IsZero(), spokenFor[one.ID]:
 		case listed < mostEnded:
 			listed++
 			r.need(f)

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/deploy/earlier"
+	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/schema/bilingual"
@@ -163,6 +164,14 @@ func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen
 		if at < 0 {
 			continue
 		}
+		if faults[at].LacksRow {
+			return bilingual.Errorf(
+				"%s: a row was missing or behind before the deploy (%s), and after accepting a repair would give it the new "+
+					"%s for its whole past; write the row, or repair it with the earlier code, or acknowledge that finding: %w",
+				"%s: uma linha faltava ou estava atrasada antes da implantação (%s), e após aceitar um reparo lhe daria o novo "+
+					"%s para todo o seu passado; grave a linha, ou repare-a com o código anterior, ou reconheça esse achado: %w",
+				c.Name(), faults[at].Where, m.Path(), replay.ErrState)
+		}
 		if faults[at].OfFix {
 			return bilingual.Errorf(
 				"%s: %s, a fix, found wrong values of %s, and accepting would keep them; go back to that code, repair or "+
@@ -201,7 +210,11 @@ func recordAcceptance(ctx context.Context, tx pgx.Tx, c change.Change, chosen []
 	if left.Count() == 0 {
 		left, after = change.Tally{}, change.Accepted
 	}
-	_, err := tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(members), db.JSON(left), after,
-		left.Acceptable() > 0)
+	lineage, err := past.ReadLineage(ctx, tx, c.Handler, c.Number)
+	if err != nil {
+		return err
+	}
+	staysInDoubt := left.Acceptable() > 0 || lineage.PassesOnDoubt(c.Comparison)
+	_, err = tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(members), db.JSON(left), after, staysInDoubt)
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"reprise.dev/reprise/schema/seedsql"
 )
@@ -42,7 +43,8 @@ serve(({ key, payload }) => {
 	withoutHashSQL = `update efeito_aplicado set conteudo_hash = null`
 )
 
-// verify compares events that are all right with the record: by "verify", and by the pass after a harmless deploy.
+// verify compares events that are all right with the record: by "verify", by the pass after a harmless deploy, and
+// by a check. It also measures an acceptance.
 func (b *bench) verify(ctx context.Context) error {
 	folder, err := nodeFolder(b.serveFile)
 	if err != nil {
@@ -59,12 +61,16 @@ func (b *bench) verify(ctx context.Context) error {
 		{"Node", node, right},
 		{"built-in, no hashes", builtIn, append(right, withoutHashSQL, `vacuum full efeito_aplicado`)},
 	} {
-		sides := append(b.setBased(compareSQL), b.verifies(c.config)...)
-		if err := b.hold(ctx, contest{"verify, " + c.name, b.events, c.fixture, append(sides, b.deployed(c.config))}); err != nil {
+		sides := slices.Concat(b.setBased(compareSQL), b.verifies(c.config), b.deployed(c.config))
+		if err := b.hold(ctx, contest{"verify, " + c.name, b.events, c.fixture, sides}); err != nil {
 			return err
 		}
 	}
-	return nil
+	nightly := append(b.setBased(compareSQL), b.checks(builtIn)...)
+	if err := b.hold(ctx, contest{"check, built-in", b.events, right, nightly}); err != nil {
+		return err
+	}
+	return b.hold(ctx, contest{"accept, jq", b.events, right, b.accepts()})
 }
 
 func nodeFolder(serve string) (string, error) {
@@ -108,19 +114,12 @@ const harmlessSQL = `
 	select exists (select from mudanca
 		where substituida_em is null and desde is not null and estado = 'igual' and eventos = $1 and versoes @> '[{"Stance": "agrees"}]')`
 
-// deployed is the side that makes a whole pass, in which the code counts as new.
-func (b *bench) deployed(config string) side {
-	pass := func(ctx context.Context, t *trial) error {
-		_, err := t.output(t.Command(ctx, "run", "--once"))
-		return err
-	}
-	return side{
-		name: "the pass after a deploy", build: b.server.Program(), run: pass,
+// deployed returns the sides that make a whole pass, in which the code counts as new.
+func (b *bench) deployed(config string) []side {
+	sides := b.builds(side{
+		run: command("run", "--once"),
 		before: func(ctx context.Context, t *trial) error {
-			if err := t.Configure(config); err != nil {
-				return err
-			}
-			if _, err := t.Run(ctx, "run", "--once"); err != nil {
+			if err := passWith(ctx, t, config); err != nil {
 				return err
 			}
 			return t.Exec(ctx, `update mudanca set codigo = 'earlier'`)
@@ -132,5 +131,9 @@ func (b *bench) deployed(config string) side {
 			}
 			return errors.New("the deploy was not found harmless")
 		},
+	})
+	for i := range sides {
+		sides[i].name += ", the pass after a deploy"
 	}
+	return sides
 }

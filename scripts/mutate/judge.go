@@ -3,6 +3,7 @@ package main
 const (
 	judgeStates     = "../batch/internal/past/state.go"
 	judgeEffects    = "../batch/internal/past/effects.go"
+	judgeCauses     = "../batch/internal/past/differences.go"
 	judgeLag        = "../batch/internal/lag/lag.go"
 	judgeAsAccepted = "../batch/internal/past/asaccepted.go"
 	judgeVerdicts   = "../batch/internal/check/judge.go"
@@ -17,12 +18,15 @@ const (
 	judgeResets     = "../batch/store/delete.go"
 )
 
-var judgeOverrides = function("override/excecao_decide")
+var (
+	judgeOverrides = function("override/excecao_decide")
+	judgeRewrites  = function("override/excecao_regrava")
+)
 
 // judgeFiles are tested through the commands.
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
-	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides,
+	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -57,9 +61,16 @@ var judging = []mutant{
 	{"judge: a lifted override holds nothing", changeAccepts, " and decision.suspensa_em is null", ""},
 	{"judge: a waiting override holds nothing", changeAccepts, " and decision.vigente_em is not null", ""},
 
+	{"judge: a later fault is a check's", judgeCauses, "!isGap && g.differsOnlyIn(accepted):", "false:"},
+	{
+		"judge: lag keeps no void verdict", judgeOutdates,
+		"and version.aceito is not null", "and version.aceito is null",
+	},
+	{"judge: a rewrite ends what is right", judgeRewrites, "new.estado in ('concluido', 'parcial')", "false"},
 	{"judge: accept takes the last deploy alone", changeKeeps, "&& !m.NeedsNaming())", ")"},
-	{"judge: accept keeps no fault of a verdict", judgeEarlier, "(checked, met, fixed)", "(checked[:0], met, fixed)"},
-	{"judge: accept keeps no fault of a fix", judgeEarlier, "(checked, met, fixed)", "(checked, met, fixed[:0])"},
+	{"judge: accept keeps no fault of a verdict", judgeEarlier, "Concat(checked,", "Concat(checked[:0],"},
+	{"judge: accept keeps no fault of a fix", judgeEarlier, "lacking, fixed)", "lacking, fixed[:0])"},
+	{"judge: accept waits for a missing row", judgeEarlier, "lacking, fixed)", "lacking[:0], fixed)"},
 	{"judge: late values are the deploy's", judgeEarlier, "verdict.sem_lista_em < $2", "verdict.sem_lista_em < 'infinity'"},
 	{
 		"judge: a fix has the accepted members", judgeAsAccepted,
@@ -71,7 +82,8 @@ var judging = []mutant{
 	},
 
 	{"judge: overruled code backs nothing", judgeBacking, "c.Versions[c.lastOverruling()+1:]", "c.Versions"},
-	{"judge: doubt is inherited", changeConcludes, "!baseline.Settled && !contradictsBaseline", "contradictsBaseline && false"},
+	{"judge: doubt is inherited", changeLikeness, "(!contradictsBaseline ||", "(!contradictsBaseline && false ||"},
+	{"judge: doubt stays with its differences", changeLikeness, "c.Omitted.Earlier > 0", "c.Omitted.Earlier < 0"},
 	{"judge: doubt holds the sweep", judgeSweeps, "err != nil || trusted", "err != nil || trusted || true"},
 	{"judge: the sweep sends what is unchanged", judgeSweeps, "!unchanged[l.Key]", "len(unchanged) >= 0"},
 }

@@ -23,6 +23,9 @@ func TestP22_ExpectContent(t *testing.T) {
 		"a sentence would contradict the accepted number": {
 			`{"n":1,"t":"paid 1","u":"a"}`, `{"n":2,"t":"paid 2","u":"b"}`, "n t", "", false,
 		},
+		"a sentence would quote the corrected number beside another than the accepted one": {
+			`{"n":1,"m":5,"t":"paid 1 of 5"}`, `{"n":2,"m":6,"t":"paid 2 of 6"}`, "n", "", false,
+		},
 		"the accepted number is in the sentence alone": {
 			`{"t":"paid 1","u":"a"}`, `{"t":"paid 2","u":"b"}`, "t", "", false,
 		},

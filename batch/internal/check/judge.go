@@ -113,7 +113,7 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 	v = next(v, now.Findings)
 	_, err = tx.Exec(ctx, recordSQL, id, v.State, v.Events, db.JSON(v.Measure), db.JSON(v.Found), db.JSON(v.Left),
 		suppressed(r), now.Unlisted)
-	if err == nil && finished(r) && now.Lag == 0 {
+	if err == nil && finished(r) {
 		_, err = tx.Exec(ctx, replacedSQL+` and newer.execucao_id = $1`, id)
 	}
 	if err == nil && v.Open() {

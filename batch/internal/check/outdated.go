@@ -13,7 +13,7 @@ import (
 
 // replacedSQL replaces the open verdicts of a day that has been checked again in full, so that one fault is one finding.
 // But the wrong values that settled code has found stay while a later deploy is unsettled: its code cannot tell them
-// from its own doing.
+// from its own doing. A check with lag is not a full one, and replaces only what an acceptance has made void.
 const replacedSQL = `
 	update verificacao older set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
 	from verificacao newer, reprocessamento a, reprocessamento b
@@ -22,7 +22,11 @@ const replacedSQL = `
 		and a.id = older.execucao_id and b.id = newer.execucao_id
 		and (a.manipulador, a.janela_ate, a.posicao_de, a.posicao_ate, a.tipos, a.pedidos)
 			is not distinct from (b.manipulador, b.janela_ate, b.posicao_de, b.posicao_ate, b.tipos, b.pedidos)
-		and newer.julgada_em is not null and b.estado in ('concluido', 'parcial') and (newer.restante->>'Lag')::bigint = 0
+		and newer.julgada_em is not null and b.estado in ('concluido', 'parcial')
+		and ((newer.restante->>'Lag')::bigint = 0 or exists (
+			select from mudanca version
+			where version.manipulador = a.manipulador and version.aceito is not null
+				and a.planejado_em between version.vista_em and version.aceita_em and b.planejado_em > version.aceita_em))
 		and (
 			(older.restante->>'Wrong')::bigint + (older.restante->>'OtherValue')::bigint > 0
 			and (select estado from mudanca where manipulador = a.manipulador and substituida_em is null)` + unsettled + `

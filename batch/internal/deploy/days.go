@@ -235,7 +235,7 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 			}
 		}
 	}
-	result.Causes = counts.Causes(*result.Evidence)
+	result.Causes = counts.Causes(*result.Evidence, v.AcceptedMembers)
 	result.Events, result.Omitted, result.Unsettled = counts.Compared, counts.Omitted, counts.Unsettled
 	result.Differed = before.Differed || result.Deploy.Count()+result.Gaps.Count() > 0
 	result.Waived = min(result.Waived, result.Earlier.Count())

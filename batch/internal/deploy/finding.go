@@ -148,17 +148,12 @@ func (v codeVersion) isDoubted(f finding) bool {
 	switch {
 	case v.Trusted || f.Backed():
 		return false
+	case v.earlier.PassesOnDoubt(f.Comparison):
+		return true
 	case v.AcceptedAt != nil:
 		return f.Differences.Acceptable() > 0
 	case f.Differences.Count() > 0:
 		return true
-	case v.OpenedAt != nil || len(v.earlier) == 0:
-		return false
 	}
-	// A deploy that changes nothing inherits the doubt about the code before it.
-	baseline := v.earlier.Recent()[0]
-	contradictsBaseline := slices.ContainsFunc(f.Versions, func(other change.Version) bool {
-		return other.Number == baseline.Number && other.Stance == change.Contradicts
-	})
-	return f.Overruled() || (baseline.Closed && !baseline.Settled && !contradictsBaseline)
+	return v.OpenedAt == nil && f.Overruled()
 }

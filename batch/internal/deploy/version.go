@@ -164,7 +164,8 @@ func (v codeVersion) comparisonIsOutdated(d storedDay, since time.Time) bool {
 	if !isOpen || !differs {
 		return false
 	}
-	mayEndUnseen := d.Result.Unsettled > 0 || v.DataChanged // by a call, or because the data is put back
+	// A call may end a difference, data may be put back, and a person may mend what stands in the way of an acceptance.
+	mayEndUnseen := d.Result.Unsettled+d.Result.Earlier.Count()+d.Result.Gaps.Absent > 0 || v.DataChanged
 	return v.happenedAfter(v.Repaired, compared) || (hasRested && mayEndUnseen) ||
 		v.Now.Sub(compared) > 24*time.Hour || d.Read < 0 || d.Result.Evidence == nil
 }

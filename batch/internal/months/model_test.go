@@ -25,6 +25,8 @@ type event struct {
 	// declared has those of which they have told the program by a decision.
 	meant    values
 	declared values
+
+	rowIsKept bool // a decision has stored the key's row as this event left it
 }
 
 // row is a row of the team's table.
@@ -82,10 +84,11 @@ func (m *model) expectedResults() map[*event]values {
 	return m.results(m.deployed, func(e *event) values { return e.declared })
 }
 
-// presentText returns the text that the intended code gives for an event, even if an earlier one was accepted.
+// presentText returns the text that the intended code gives for an event, even if an earlier one was accepted. A
+// fold can go on only from the rows that were stored, since nobody has the rows between them any more.
 func (m *model) presentText(of *event) any {
 	return m.results(m.intended, func(e *event) values {
-		if e == of {
+		if e == of || !e.rowIsKept {
 			return nil
 		}
 		return e.meant
@@ -191,6 +194,7 @@ func (m *model) declarePast(members []member) {
 				e.meant[name] = right[e][name]
 				e.declared[name] = right[e][name]
 			}
+			e.rowIsKept = e.rowIsKept || (name.isColumn() && e == m.newestReached(e.key))
 		}
 	}
 }
@@ -203,6 +207,7 @@ func (m *model) declareGoodwillOf(key string) {
 		if d.event.key == key && followsFromTotal {
 			d.event.meant[d.member] = right[d.event][d.member]
 			d.event.declared[d.member] = right[d.event][d.member]
+			d.event.rowIsKept = d.event.rowIsKept || d.member == rowTotal
 		}
 	}
 	m.undeclaredGoodwill = slices.DeleteFunc(m.undeclaredGoodwill, func(other string) bool { return other == key })

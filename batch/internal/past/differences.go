@@ -137,12 +137,13 @@ type Causes struct {
 }
 
 // Causes divides the differences by the evidence. A result that differs in several members may be in two tallies.
-func (c *Counts) Causes(e Evidence) (causes Causes) {
+// accepted has the paths of the members that were accepted with the deploy. What still differs in these is a later fault.
+func (c *Counts) Causes(e Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		g := c.groups[key]
 		isGap := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
 		switch {
-		case key.isNotOfCode:
+		case key.isNotOfCode, !isGap && g.differsOnlyIn(accepted):
 			causes.Earlier.Add(g.tally)
 		case !key.digested && isGap:
 			causes.Gaps.Add(g.tally)
@@ -156,6 +157,11 @@ func (c *Counts) Causes(e Evidence) (causes Causes) {
 	}
 	causes.Earlier.Examples, causes.Earlier.Hours = nil, nil
 	return causes
+}
+
+func (g *differenceGroup) differsOnlyIn(paths []string) bool {
+	isOther := func(m change.Member) bool { return !slices.Contains(paths, m.Path()) }
+	return len(g.tally.Members) > 0 && !slices.ContainsFunc(g.tally.Members, isOther)
 }
 
 // divide returns the group with only the members that the deploy changed, and with only the others.

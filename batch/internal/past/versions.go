@@ -75,6 +75,20 @@ func (l Lineage) Recent() Lineage {
 	return l
 }
 
+// PassesOnDoubt reports whether the compared code inherits the doubt about the version before it, whose finding was
+// closed without trust. It does if it changes nothing, or if differences remain that the earlier code had too: no
+// decision about the new deploy is about those.
+func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
+	if len(l) == 0 {
+		return false
+	}
+	baseline := l.Recent()[0]
+	contradictsBaseline := slices.ContainsFunc(c.Versions, func(other change.Version) bool {
+		return other.Number == baseline.Number && other.Stance == change.Contradicts
+	})
+	return baseline.Closed && !baseline.Settled && (!contradictsBaseline || c.Omitted.Earlier > 0)
+}
+
 // UnsettledSince returns when the first version after the last closed one was seen. seen is that time of the version
 // that follows the lineage.
 func (l Lineage) UnsettledSince(seen time.Time) time.Time {

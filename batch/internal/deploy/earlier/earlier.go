@@ -24,6 +24,7 @@ type Fault struct {
 	Kind, Name string
 	Where      string // the check or the change that has it, or else the start of its day
 	OfFix      bool   // it is in the finding of a fix, which a further deploy has replaced
+	LacksRow   bool   // a row is missing or behind, so an acceptance has no right value to store for it
 }
 
 // Touches reports whether accepting a member would keep the fault.
@@ -76,6 +77,17 @@ const (
 			and (select verdict.estado from verificacao verdict
 				join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
 				where verdict.dia = day.dia order by verdict.numero desc limit 1) is distinct from 'reconhecida'`
+
+	// The open verdicts of the days on which the comparison met a row that is missing or behind, and that is not the
+	// deploy's doing. $3: the rows that are missing after the last digest are not its doing either.
+	lacksRowSQL = `
+		select verdict.execucao_id
+		from mudanca_dia day
+		join verificacao verdict on verdict.dia = day.dia and verdict.vigiada and verdict.estado = 'aberta'
+		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
+		where day.mudanca = $1 and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
+			or $3 and (day.resultado#>>'{Presence,Absent}')::bigint > 0)
+		order by verdict.numero`
 )
 
 // Faults returns the members in which results were wrong before a change.
@@ -101,11 +113,19 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 	if err != nil {
 		return nil, err
 	}
+	lacking, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (Fault, error) {
+		fault := Fault{Name: change.Any, LacksRow: true}
+		err := row.Scan(&fault.Where)
+		return fault, err
+	}, lacksRowSQL, c.Number, c.Handler, c.Differences.Absent == 0)
+	if err != nil {
+		return nil, err
+	}
 	fixed, err := ofTallies(ctx, q, ofFixSQL, c.Handler, unsettledSince, c.Number)
 	for i := range fixed {
 		fixed[i].OfFix = true
 	}
-	return slices.Concat(checked, met, fixed), err
+	return slices.Concat(checked, met, lacking, fixed), err
 }
 
 // ofTallies returns the members of the tallies that a query selects, each after the name of its place.
