@@ -74,7 +74,7 @@ var judging = []mutant{
 	{"judge: late values are the deploy's", judgeEarlier, "verdict.sem_lista_em < $2", "verdict.sem_lista_em < 'infinity'"},
 	{
 		"judge: a fix has the accepted members", judgeAsAccepted,
-		"if !decided.add(version, digests) {", "if !decided.add(version, digests) && false {",
+		"digests.earlier[id] != digests.now[id] {", "digests.earlier[id] != digests.now[id] && false {",
 	},
 	{
 		"judge: a fix has the settled members", judgeAsAccepted,

@@ -176,7 +176,7 @@ var likely = map[string]string{
 	judgeLag:        "TestP16_OneAnswer",
 	judgeAsAccepted: "TestP22_Accept_PartThenFix",
 	judgeVerdicts:   "TestP16_Check_",
-	judgeOutdates:   "TestP22_Accept_Fault|TestP22_Accept_While|TestP22_Override$",
+	judgeOutdates:   "TestP22_Accept_Fault|TestP22_Accept_While|TestP22_Override",
 	judgeCauses:     "TestP22_Accept_Later",
 	judgeRewrites:   "TestP22_Accept_Rewrite",
 	judgeTypes:      "TestP16_VanishedType",
