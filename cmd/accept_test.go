@@ -397,19 +397,24 @@ func TestP21_Change_DoubtOutlastsAnotherDeploy(t *testing.T) {
 
 // TestP22_Accept_KeepsNoMissingRow: a row that is missing or behind would get the new rate for its whole past.
 func TestP22_Accept_KeepsNoMissingRow(t *testing.T) {
-	for name, damage := range map[string]string{
-		"missing": `delete from fees where id = 'P-2'`,
-		"behind":  `update fees set version = 0, fee = 0 where id = 'P-2'`,
+	const deletion = `delete from fees where id = 'P-2'`
+	for name, damage := range map[string]struct{ before, after string }{
+		"missing":                  {deletion, `select`},
+		"behind":                   {`update fees set version = 0, fee = 0 where id = 'P-2'`, `select`},
+		"missing since the deploy": {`select`, deletion},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newFoldTeam(t)
 			m.trade(3, 2)
-			m.exec(damage)
+			m.exec(damage.before)
 			m.check(3)
-			m.pass(status.Check)
+			m.run("run", "--once")
 			m.deploy(doubledFee + feeFold)
 			m.run("run", "--once")
-			m.answers("change accept --note doubled", exitRefused, "a row was missing or behind before the deploy")
+			m.exec(damage.after)
+			m.check(3)
+			m.run("run", "--once")
+			m.answers("change accept --note doubled", exitRefused, "a row is missing or behind")
 			m.exec(`insert into fees values ('P-2', 1, 500, 'fee') on conflict (id) do update set version = 1, fee = 500`)
 			m.run("run", "--once")
 			m.want(exitDone, "change", "accept", "--note", "doubled")
@@ -460,4 +465,50 @@ func TestP22_Accept_LaterFaultIsNotTheDeploys(t *testing.T) {
 	m.want(exitDone, "replay", "approve", found[0].Subject)
 	m.pass()
 	m.wantFee("P-1", 500)
+}
+
+// TestP22_Accept_ConsumerKeptTheOldCode: an event that the consumer had not reached is a later one, in its row, its
+// message and its new kind of effect.
+func TestP22_Accept_ConsumerKeptTheOldCode(t *testing.T) {
+	m := newTeam(t, "")
+	m.configure(`effects = ["notificar-vendedor"]`, `effects = ["notificar-vendedor", "sms"]`)
+	m.configure("[effects.corrigir]", "[effects.sms]\nmode = \"aplicar\"\nprovider = \"p\"\n[effects.corrigir]")
+	m.trade(3, 1)
+	m.sell(3, 1)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
+	m.pass()
+	m.deploy(doubledFee + feeResult + ` | .effects += [{kind: "sms", content: {}}]`)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.pass()
+
+	m.exec(`insert into fees values ('P-2', 1, 500, 'fee')`)
+	m.exec(`select efeito_conclui(chave, dono)
+		from efeito_reserva('ev-2', 'notificar-vendedor', '{"fee": 500, "text": "fee"}')`)
+	m.exec(`update reprocessamento_checkpoint set ultima_posicao = 2 where execucao_id = 'ao-vivo/fees'`)
+	found := m.pass(status.Check)
+	if left := m.verdict(found[0].Subject).Left; left.Wrong != 1 || left.OtherValue != 1 || left.Missing != 1 {
+		t.Fatalf("want the row, the message and the sms of the second event: %+v", left)
+	}
+	m.want(exitDone, "replay", "approve", found[0].Subject)
+	m.pass()
+	m.wantFee("P-1", 500)
+	m.wantFee("P-2", 1000)
+}
+
+// TestP21_Change_DoubtOutlastsItsDifferences: a deploy that changes nothing inherits the doubt, whatever the rows say.
+func TestP21_Change_DoubtOutlastsItsDifferences(t *testing.T) {
+	const bugInRows = feeRule + feeResult + ` | .state.fee = 50`
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(bugInRows)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "acknowledge", "--note", "known")
+	m.exec(`update fees set fee = 50`)
+	m.deploy(bugInRows + " # a comment")
+	m.pass()
+	if !m.change().Doubted {
+		t.Error("the code is not in doubt")
+	}
 }

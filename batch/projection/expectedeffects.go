@@ -114,7 +114,9 @@ func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, i
 		inRow := slices.ContainsFunc(overrides, func(o accepted.Override) bool {
 			return o.Decision == a.Number && o.Version >= e.Version
 		})
-		if e.Position > a.UpTo && !inRow {
+		// The row of an event that the consumer had not reached gets the new code's values, and its messages must agree.
+		rowComesLater := e.Position > a.Reached && a.KeepsColumns() && e.Leads() && !e.Delete
+		if (e.Position > a.UpTo || rowComesLater) && !inRow {
 			continue
 		}
 		c.members = joined(c.members, a.Members)

@@ -13,6 +13,7 @@ const (
 	judgeEarlier    = "../batch/internal/deploy/earlier/earlier.go"
 	judgeBacking    = "../batch/change/change.go"
 	judgeExpects    = "../batch/projection/expected.go"
+	judgeCovers     = "../batch/projection/expectedeffects.go"
 	judgeContents   = "../batch/internal/accepted/content.go"
 	judgeSweeps     = "../batch/send/leftdoubted.go"
 	judgeResets     = "../batch/store/delete.go"
@@ -26,7 +27,7 @@ var (
 // judgeFiles are tested through the commands.
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
-	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses,
+	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -61,7 +62,8 @@ var judging = []mutant{
 	{"judge: a lifted override holds nothing", changeAccepts, " and decision.suspensa_em is null", ""},
 	{"judge: a waiting override holds nothing", changeAccepts, " and decision.vigente_em is not null", ""},
 
-	{"judge: a later fault is a check's", judgeCauses, "!isGap && g.differsOnlyIn(accepted):", "false:"},
+	{"judge: a later fault is a check's", judgeCauses, "g.differsOnlyIn(accepted):", "false:"},
+	{"judge: an unreached event is a later one", judgeCovers, "|| rowComesLater)", "|| rowComesLater && false)"},
 	{
 		"judge: lag keeps no void verdict", judgeOutdates,
 		"and version.aceito is not null", "and version.aceito is null",

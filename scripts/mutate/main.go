@@ -177,6 +177,7 @@ var likely = map[string]string{
 	judgeAsAccepted: "TestP22_Accept_PartThenFix",
 	judgeVerdicts:   "TestP16_Check_",
 	judgeOutdates:   "TestP22_Accept_Fault|TestP22_Accept_While|TestP22_Override",
+	judgeCovers:     "TestP22_Accept_Consumer",
 	judgeCauses:     "TestP22_Accept_Later",
 	judgeRewrites:   "TestP22_Accept_Rewrite",
 	judgeTypes:      "TestP16_VanishedType",

@@ -112,7 +112,7 @@ func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *
 		return d, err
 	}
 	isOverride := func(a Acceptance) bool { return a.Members == nil }
-	hasValues := slices.ContainsFunc(all, func(a Acceptance) bool { return isOverride(a) || a.keepsColumns() })
+	hasValues := slices.ContainsFunc(all, func(a Acceptance) bool { return isOverride(a) || a.KeepsColumns() })
 	d.Acceptances = slices.DeleteFunc(all, isOverride)
 	if table == nil || !hasValues {
 		return d, nil
@@ -124,7 +124,7 @@ func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *
 		return d, err
 	}
 	for _, a := range d.Acceptances {
-		if a.Stored || !a.keepsColumns() {
+		if a.Stored || !a.KeepsColumns() {
 			continue
 		}
 		standing, err := a.standingValues(ctx, q, table, asked)
@@ -143,4 +143,5 @@ func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *
 	return d, nil
 }
 
-func (a Acceptance) keepsColumns() bool { return len(a.Members[""]) > 0 }
+// KeepsColumns reports whether the acceptance stores values of rows.
+func (a Acceptance) KeepsColumns() bool { return len(a.Members[""]) > 0 }

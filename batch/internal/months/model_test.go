@@ -184,13 +184,13 @@ func (m *model) keepPast(members []member) {
 	}
 }
 
-// declarePast notes an acceptance of some members. It covers the rows as they stand, and the messages of all archived
-// events.
+// declarePast notes an acceptance of some members. It covers the rows as they stand with their messages, or, without a
+// column, the messages of all archived events.
 func (m *model) declarePast(members []member) {
 	right := m.rightResults()
 	for _, e := range m.events {
 		for _, name := range members {
-			if e.reached || !name.isColumn() {
+			if e.reached || !slices.ContainsFunc(members, member.isColumn) {
 				e.meant[name] = right[e][name]
 				e.declared[name] = right[e][name]
 			}

@@ -142,8 +142,9 @@ func (c *Counts) Causes(e Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		g := c.groups[key]
 		isGap := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
+		isOfNewKind := key.fault == replay.FaultMissing && !slices.Contains(e.Given, IDOf(key.kind, change.Whole))
 		switch {
-		case key.isNotOfCode, !isGap && g.differsOnlyIn(accepted):
+		case key.isNotOfCode, (!isGap || isOfNewKind) && g.differsOnlyIn(accepted):
 			causes.Earlier.Add(g.tally)
 		case !key.digested && isGap:
 			causes.Gaps.Add(g.tally)

@@ -78,15 +78,15 @@ const (
 				join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
 				where verdict.dia = day.dia order by verdict.numero desc limit 1) is distinct from 'reconhecida'`
 
-	// The open verdicts of the days on which the comparison met a row that is missing or behind, and that is not the
-	// deploy's doing. $3: the rows that are missing after the last digest are not its doing either.
+	// The open verdicts with a row that is missing or behind, unless that is the deploy's doing. A verdict counts a row
+	// that is behind as wrong, so the comparison of its day has to say that. $3: the deploy makes no row missing.
 	lacksRowSQL = `
 		select verdict.execucao_id
-		from mudanca_dia day
-		join verificacao verdict on verdict.dia = day.dia and verdict.vigiada and verdict.estado = 'aberta'
+		from verificacao verdict
 		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
-		where day.mudanca = $1 and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
-			or $3 and (day.resultado#>>'{Presence,Absent}')::bigint > 0)
+		left join mudanca_dia day on day.mudanca = $1 and day.dia = verdict.dia
+		where verdict.vigiada and verdict.estado = 'aberta' and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
+			or $3 and greatest((day.resultado#>>'{Presence,Absent}')::bigint, (verdict.restante->>'Absent')::bigint) > 0)
 		order by verdict.numero`
 )
 
