@@ -239,7 +239,8 @@ func TestP21_Change_DoubtHoldsTheSweep(t *testing.T) {
 	for range 2 { // before the new code is compared, and after
 		wantPhrases(t, m.run("run", "--once").out, "would change an effect that was put off")
 	}
-	if changed, same := m.provider.Bodies(effectKey(2)), m.provider.Bodies(effectKey(3)); len(changed) != 0 || len(same) != 1 {
+	changed, same := m.provider.Bodies(effectKey(2)), m.provider.Bodies(effectKey(3))
+	if len(changed) != 0 || len(same) != 1 {
 		t.Fatalf("the sweep has sent %q and %q, want only the one whose content is unchanged", changed, same)
 	}
 	m.deploy(feeRule + feeResult)
@@ -438,7 +439,8 @@ func TestP22_Accept_RewriteOfARightRow(t *testing.T) {
 	m.wantFee("P-2", 500)
 }
 
-// TestP22_Accept_WhileTheConsumerLags: an acceptance ends the verdicts of the new code without waiting for the consumer.
+// TestP22_Accept_WhileTheConsumerLags: an acceptance ends the verdicts of the new code without waiting for the
+// consumer.
 func TestP22_Accept_WhileTheConsumerLags(t *testing.T) {
 	m := newTeam(t, "")
 	m.trade(3, 1)

@@ -52,8 +52,8 @@ type Member struct {
 	// Unproven: it differs only in events of which the earlier code left no digest, and the deploy did not change it in
 	// any other. So it is accepted only if a person names it.
 	Unproven bool `json:",omitempty"`
-	// Inherited: an earlier deploy changed it, whose finding was still open, and the last one changed other members. That
-	// deploy may have been a fix, so this member too is accepted only if a person names it.
+	// Inherited: an earlier deploy changed it, whose finding was still open, and the last one changed other members.
+	// That deploy may have been a fix, so this member too is accepted only if a person names it.
 	Inherited bool `json:",omitempty"`
 }
 

@@ -34,7 +34,8 @@ const (
 			dados as data_changed, confiada as trusted,
 			(select array_agg(path order by path) from (
 				select distinct concat_ws('.', nullif(kind.key, ''), case when name <> all('{"",*,+}') or kind.key = '' then name end)
-				from jsonb_each(aceito) kind, jsonb_array_elements_text(kind.value) name) member(path)) as accepted_members
+				from jsonb_each(aceito) kind, jsonb_array_elements_text(kind.value) name) member(path)
+		) as accepted_members
 		from mudanca`
 	currentChangesSQL = changesSQL + ` where substituida_em is null order by manipulador`
 	newestChangesSQL  = changesSQL + ` order by numero desc limit $1`

@@ -10,11 +10,12 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// A sweep computes an effect that the live consumer has put off anew, so that a fix reaches it. But a sweep runs unasked,
-// like a scheduled apply, and so must not spread a new bug either. An apply's leftovers are bound to its approval.
+// A sweep computes an effect that the live consumer has put off anew, so that a fix reaches it. But a sweep runs
+// unasked, like a scheduled apply, and so must not spread a new bug either. An apply's leftovers are bound to its
+// approval.
 
-// withoutDoubted leaves out the leftovers that code in doubt would send with another content, or withdraw. After an error
-// it returns all of them.
+// withoutDoubted leaves out the leftovers that code in doubt would send with another content, or withdraw. After an
+// error it returns all of them.
 func (s *Sender) withoutDoubted(ctx context.Context, from origin, rows []leftover, report *SweepReport) (
 	[]leftover, error,
 ) {

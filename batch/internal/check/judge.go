@@ -40,8 +40,8 @@ const (
 		select tolerancia from verificacao
 		where execucao_id = $1 and removida_em is null and estado <> 'substituida' for update`
 
-	// A simulation that does not show all wrong values can neither repair them nor say in which members they are, so its
-	// day is checked again.
+	// A simulation that does not show all wrong values can neither repair them nor say in which members they are, so
+	// its day is checked again.
 	recordSQL = `
 		update verificacao
 		set refazer = refazer or $2 = 'aberta' and $8 and sem_lista_em is null,

@@ -11,9 +11,9 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// replacedSQL replaces the open verdicts of a day that has been checked again in full, so that one fault is one finding.
-// But the wrong values that settled code has found stay while a later deploy is unsettled: its code cannot tell them
-// from its own doing. A check with lag is not a full one, and replaces only what an acceptance has made void.
+// replacedSQL replaces the open verdicts of a day that has been checked again in full, so that one fault is one
+// finding. But the wrong values that settled code has found stay while a later deploy is unsettled: its code cannot
+// tell them from its own doing. A check with lag is not a full one, and replaces only what an acceptance has made void.
 const replacedSQL = `
 	update verificacao older set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
 	from verificacao newer, reprocessamento a, reprocessamento b
@@ -26,7 +26,8 @@ const replacedSQL = `
 		and ((newer.restante->>'Lag')::bigint = 0 or exists (
 			select from mudanca version
 			where version.manipulador = a.manipulador and version.aceito is not null
-				and a.planejado_em between version.vista_em and version.aceita_em and b.planejado_em > version.aceita_em))
+				and a.planejado_em between version.vista_em and version.aceita_em
+				and b.planejado_em > version.aceita_em))
 		and (
 			(older.restante->>'Wrong')::bigint + (older.restante->>'OtherValue')::bigint > 0
 			and (select estado from mudanca where manipulador = a.manipulador and substituida_em is null)` + unsettled + `

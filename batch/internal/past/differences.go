@@ -137,7 +137,8 @@ type Causes struct {
 }
 
 // Causes divides the differences by the evidence. A result that differs in several members may be in two tallies.
-// accepted has the paths of the members that were accepted with the deploy. What still differs in these is a later fault.
+// accepted has the paths of the members that were accepted with the deploy. What still differs in these is a later
+// fault.
 func (c *Counts) Causes(e Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		g := c.groups[key]

@@ -62,8 +62,8 @@ const (
 		select chave as key, enviado as told, enviaria as expected from reprocessamento_divergencia
 		where execucao_id = $1 limit 100000`
 
-	// Code with an open finding that is not in doubt agrees with settled code, so what it found are faults. $2: when the
-	// first unsettled version came; $3: the change.
+	// Code with an open finding that is not in doubt agrees with settled code, so what it found are faults. $2: when
+	// the first unsettled version came; $3: the change.
 	ofFixSQL = `
 		select 'change-' || numero, restante from mudanca
 		where manipulador = $1 and vista_em >= $2 and numero < $3 and estado = 'aberta' and not duvidosa
@@ -148,7 +148,8 @@ type openVerdict struct {
 	Rules map[string]replay.Rule
 	Left  replay.Findings
 	// Unlisted: the consumer wrote some of the wrong values after the simulation, which therefore lacks their members.
-	// Values that were first seen after the deploy do not count, since a lagging consumer writes them with the new code.
+	// Values that were first seen after the deploy do not count, since a lagging consumer writes them with the new
+	// code.
 	Unlisted bool
 }
 
