@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/giveway"
 	"reprise.dev/reprise/batch/internal/throttle"
 	"reprise.dev/reprise/batch/projection"
@@ -24,6 +25,9 @@ type Target struct {
 	Rules     map[string]replay.Rule
 	Borders   Borders // shards of the stored results
 	Reached   int64   // checkpoint of a live consumer: the fold of a late event includes those that overtook it
+
+	// Deprecated: Events selects the accepted changes. No other module could ever give this field a value.
+	Accepted accepted.Changes
 }
 
 // Writer writes states.
