@@ -472,7 +472,23 @@ func TestP22_Accept_LaterFaultIsNotTheDeploys(t *testing.T) {
 // TestP22_Accept_ConsumerKeptTheOldCode: an event that the consumer had not reached is a later one, in its row, its
 // message and its new kind of effect.
 func TestP22_Accept_ConsumerKeptTheOldCode(t *testing.T) {
-	m := newTeam(t, "")
+	const all, column, message = "", " --member fee", " --member " + toldFee + " --member sms"
+	for name, steps := range map[string]struct{ before, after []string }{
+		"at once":               {before: []string{all}},
+		"the message first":     {before: []string{message, column}},
+		"the message afterward": {before: []string{column}, after: []string{message}},
+	} {
+		t.Run(name, func(t *testing.T) { consumeWithOldCode(newTeam(t, ""), steps.before, steps.after) })
+	}
+}
+
+// consumeWithOldCode accepts with some flags before the old code processes an event, and with others after that.
+func consumeWithOldCode(m *team, before, after []string) {
+	accept := func(steps []string) {
+		for _, flags := range steps {
+			m.want(exitDone, strings.Fields("change accept --note doubled"+flags)...)
+		}
+	}
 	m.configure(`effects = ["notificar-vendedor"]`, `effects = ["notificar-vendedor", "sms"]`)
 	m.configure("[effects.corrigir]", "[effects.sms]\nmode = \"aplicar\"\nprovider = \"p\"\n[effects.corrigir]")
 	m.trade(3, 1)
@@ -481,16 +497,17 @@ func TestP22_Accept_ConsumerKeptTheOldCode(t *testing.T) {
 	m.pass()
 	m.deploy(doubledFee + feeResult + ` | .effects += [{kind: "sms", content: {}}]`)
 	m.pass(status.Change)
-	m.want(exitDone, "change", "accept", "--note", "doubled")
-	m.pass()
+	accept(before)
+	m.run("run", "--once")
 
 	m.exec(`insert into fees values ('P-2', 1, 500, 'fee')`)
 	m.exec(`select efeito_conclui(chave, dono)
 		from efeito_reserva('ev-2', 'notificar-vendedor', '{"fee": 500, "text": "fee"}')`)
 	m.exec(`update reprocessamento_checkpoint set ultima_posicao = 2 where execucao_id = 'ao-vivo/fees'`)
+	accept(after)
 	found := m.pass(status.Check)
 	if left := m.verdict(found[0].Subject).Left; left.Wrong != 1 || left.OtherValue != 1 || left.Missing != 1 {
-		t.Fatalf("want the row, the message and the sms of the second event: %+v", left)
+		m.t.Fatalf("want the row, the message and the sms of the second event: %+v", left)
 	}
 	m.want(exitDone, "replay", "approve", found[0].Subject)
 	m.pass()

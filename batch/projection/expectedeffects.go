@@ -111,11 +111,9 @@ func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, i
 	overrides := decisions.Overrides[e.Order]
 	for _, a := range decisions.Acceptances {
 		// A row may have been ahead of the archive, and then its events are from before the acceptance too.
-		inRow := slices.ContainsFunc(overrides, func(o accepted.Override) bool {
-			return o.Decision == a.Number && o.Version >= e.Version
-		})
-		// The row of an event that the consumer had not reached gets the new code's values, and its messages must agree.
-		rowComesLater := e.Position > a.Reached && a.KeepsColumns() && e.Leads() && !e.Delete
+		inRow := decisions.KeepsRow(a, e.Order, e.Version)
+		// Such an event is a later one for each step of the acceptance, because its messages must agree with its row.
+		rowComesLater := e.Leads() && !e.Delete && decisions.RowComesLater(a.Change, e.Order, e.Version, e.Position)
 		if (e.Position > a.UpTo || rowComesLater) && !inRow {
 			continue
 		}

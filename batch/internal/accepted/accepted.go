@@ -44,6 +44,7 @@ func OfReplay(ctx context.Context, q db.Querier, id string) (c Changes, err erro
 // Acceptance is one decision that a change of code is meant from now on.
 type Acceptance struct {
 	Number  int64
+	Change  int64 // one change may be accepted in several steps
 	Members Members
 	UpTo    int64 // the archive's last position at that time
 	Reached int64 // the last of these positions that the live consumer had processed, as far as is known
@@ -77,11 +78,11 @@ const (
 
 	// All overrides together are one row without members, because there may be thousands.
 	decisionsSQL = `
-		select numero as number, membros as members, ate as up_to, least(ate, alcancado) as reached,
-			guardada_em is not null as stored
+		select numero as number, mudanca as change, membros as members, ate as up_to,
+			least(ate, alcancado) as reached, guardada_em is not null as stored
 		from excecao decision where mudanca is not null and` + inForce + `
 		union all
-		(select 0, null, 0, 0, true from excecao decision where mudanca is null and` + inForce + ` limit 1)`
+		(select 0, 0, null, 0, 0, true from excecao decision where mudanca is null and` + inForce + ` limit 1)`
 
 	overridesSQL = `
 		select kept.chave as key, kept.excecao as decision, kept.versao as version, kept.valores as values,
@@ -112,7 +113,7 @@ func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *
 		return d, err
 	}
 	isOverride := func(a Acceptance) bool { return a.Members == nil }
-	hasValues := slices.ContainsFunc(all, func(a Acceptance) bool { return isOverride(a) || a.KeepsColumns() })
+	hasValues := slices.ContainsFunc(all, func(a Acceptance) bool { return isOverride(a) || a.keepsColumns() })
 	d.Acceptances = slices.DeleteFunc(all, isOverride)
 	if table == nil || !hasValues {
 		return d, nil
@@ -124,7 +125,7 @@ func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *
 		return d, err
 	}
 	for _, a := range d.Acceptances {
-		if a.Stored || !a.KeepsColumns() {
+		if a.Stored || !a.keepsColumns() {
 			continue
 		}
 		standing, err := a.standingValues(ctx, q, table, asked)
@@ -143,5 +144,26 @@ func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *
 	return d, nil
 }
 
-// KeepsColumns reports whether the acceptance stores values of rows.
-func (a Acceptance) KeepsColumns() bool { return len(a.Members[""]) > 0 }
+// KeepsRow reports whether an acceptance has stored a key's row at a version or a later one.
+func (d Decisions) KeepsRow(a Acceptance, key string, version int64) bool {
+	return slices.ContainsFunc(d.Overrides[key], func(o Override) bool {
+		return o.Decision == a.Number && o.Version >= version
+	})
+}
+
+// RowComesLater reports whether columns of a change were accepted, and always before the live consumer had reached an
+// event. The event's row then gets the values of the new code.
+func (d Decisions) RowComesLater(change int64, key string, version, position int64) (comesLater bool) {
+	for _, a := range d.Acceptances {
+		if a.Change != change || !a.keepsColumns() {
+			continue
+		}
+		if position <= a.Reached || d.KeepsRow(a, key, version) {
+			return false
+		}
+		comesLater = true
+	}
+	return comesLater
+}
+
+func (a Acceptance) keepsColumns() bool { return len(a.Members[""]) > 0 }

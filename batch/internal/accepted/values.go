@@ -104,7 +104,7 @@ func StoreValues(ctx context.Context, tx pgx.Tx, handler string, types []string,
 func (a Acceptance) storeValues(ctx context.Context, tx pgx.Tx, types []string, table *state.Table,
 	watch func(int64),
 ) error {
-	if table == nil || !a.KeepsColumns() {
+	if table == nil || !a.keepsColumns() {
 		_, err := tx.Exec(ctx, `select excecao_guarda($1, null, null, null, true)`, a.Number)
 		return err
 	}
