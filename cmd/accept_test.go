@@ -531,3 +531,17 @@ func TestP21_Change_DoubtOutlastsItsDifferences(t *testing.T) {
 		t.Error("the code is not in doubt")
 	}
 }
+
+// TestP22_Accept_KeepsNoFaultAfterAnOverride: an override excuses only the faults that were found before it.
+func TestP22_Accept_KeepsNoFaultAfterAnOverride(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.exec(`update fees set fee = 490 where id = 'P-1'`)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
+	m.exec(`update fees set fee = 1 where id = 'P-1'`)
+	m.check(3)
+	m.pass(status.Check)
+	m.deploy(doubledFee + feeResult)
+	m.pass(status.Change, status.Check)
+	m.answers("change accept --note doubled", exitRefused, "fee had a wrong value before the deploy")
+}

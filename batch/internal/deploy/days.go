@@ -239,6 +239,6 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 	result.Events, result.Omitted, result.Unsettled = counts.Compared, counts.Omitted, counts.Unsettled
 	result.Differed = before.Differed || result.Deploy.Count()+result.Gaps.Count() > 0
 	result.Waived = min(result.Waived, result.Earlier.Count())
-	result.Referred = min(before.Referred, result.Earlier.Count())
+	result.Referred = min(before.Referred, result.Earlier.Count()+result.Gaps.Count())
 	return result
 }
