@@ -161,6 +161,18 @@ func TestP16_Check_RowMendedByALaterDay(t *testing.T) {
 	m.pass()
 }
 
+// newTeamWithAcceptedFee has two orders with a fee of 500, and has accepted a doubled fee from now on.
+func newTeamWithAcceptedFee(t *testing.T) *team {
+	t.Helper()
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(doubledFee + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	return m
+}
+
 func newFoldTeam(t *testing.T) *team {
 	t.Helper()
 	m := newTeam(t, "")
@@ -232,7 +244,8 @@ func TestP21_Change_DoubtHoldsTheSweep(t *testing.T) {
 	m.pass()
 	m.sell(0, 2)
 	for event, fee := range map[string]int{"ev-2": 500, "ev-3": 50} {
-		m.exec(`select efeito_falha(chave, dono, 'nao-enviado') from efeito_reserva($1, 'notificar-vendedor', $2::jsonb)`,
+		m.exec(`select efeito_falha(chave, dono, 'nao-enviado')
+			from efeito_reserva($1, 'notificar-vendedor', $2::jsonb)`,
 			event, fmt.Sprintf(`{"fee": %d, "text": "fee"}`, fee))
 	}
 	m.deploy(feeBug + feeResult)
@@ -296,7 +309,8 @@ func TestP21_Change_DataUnderTheCode(t *testing.T) {
 func TestP22_Accept_HoldsACorrection(t *testing.T) {
 	code := func(divisor int, points string) string {
 		return fmt.Sprintf(`(.payload.cents / %d) as $fee | {state: {$fee, text: "fee"},
-			effects: [{kind: "notificar-vendedor", content: {$fee, text: "you pay \($fee)", points: %s}}]}`, divisor, points)
+			effects: [{kind: "notificar-vendedor", content: {$fee, text: "you pay \($fee)", points: %s}}]}`,
+			divisor, points)
 	}
 	m := newTeam(t, "")
 	m.deploy(code(10, "0"))
@@ -416,7 +430,8 @@ func TestP22_Accept_KeepsNoMissingRow(t *testing.T) {
 			m.check(3)
 			m.run("run", "--once")
 			m.answers("change accept --note doubled", exitRefused, "a row is missing or behind")
-			m.exec(`insert into fees values ('P-2', 1, 500, 'fee') on conflict (id) do update set version = 1, fee = 500`)
+			m.exec(`insert into fees values ('P-2', 1, 500, 'fee')
+				on conflict (id) do update set version = 1, fee = 500`)
 			m.run("run", "--once")
 			m.want(exitDone, "change", "accept", "--note", "doubled")
 			m.pass()
@@ -427,12 +442,7 @@ func TestP22_Accept_KeepsNoMissingRow(t *testing.T) {
 
 // TestP22_Accept_RewriteOfARightRow: a rewrite also ends the accepted value of a row that it need not write.
 func TestP22_Accept_RewriteOfARightRow(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(3, 2)
-	m.pass()
-	m.deploy(doubledFee + feeResult)
-	m.pass(status.Change)
-	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m := newTeamWithAcceptedFee(t)
 	m.exec(`update fees set fee = 1000 where id = 'P-1'`)
 	m.replay("rewrite", "1:1", "--apply", "--rewrite-accepted")
 	m.want(exitDone, "verify", "--fail-on-difference")
@@ -456,12 +466,7 @@ func TestP22_Accept_WhileTheConsumerLags(t *testing.T) {
 
 // TestP22_Accept_LaterFaultIsNotTheDeploys: a fault in an accepted member is a check's, and puts no code in doubt.
 func TestP22_Accept_LaterFaultIsNotTheDeploys(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(3, 2)
-	m.pass()
-	m.deploy(doubledFee + feeResult)
-	m.pass(status.Change)
-	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m := newTeamWithAcceptedFee(t)
 	m.exec(`update fees set fee = 1 where id = 'P-1'`)
 	found := m.pass(status.Check)
 	m.want(exitDone, "replay", "approve", found[0].Subject)

@@ -102,8 +102,8 @@ var decisions = catalogue{
 	correctionHeld: says(
 		"its text would quote other numbers than those that were accepted; tell the recipient yourself, cancel the "+
 			"apply, and acknowledge the finding",
-		"seu texto citaria outros números que os aceitos; avise você o destinatário, cancele a aplicação, e reconheça "+
-			"o achado",
+		"seu texto citaria outros números que os aceitos; avise você o destinatário, cancele a aplicação, e "+
+			"reconheça o achado",
 	),
 	effectHeld: says(
 		"its numbers are from before an accepted change, and the present code cannot give them; send it yourself, or "+

@@ -112,9 +112,10 @@ func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, i
 	for _, a := range decisions.Acceptances {
 		// A row may have been ahead of the archive, and then its events are from before the acceptance too.
 		inRow := decisions.KeepsRow(a, e.Order, e.Version)
-		// Such an event is a later one for each step of the acceptance, because its messages must agree with its row.
+		// An event whose row the new code has yet to write counts as a later one, so that its messages agree with it.
 		rowComesLater := e.Leads() && !e.Delete && decisions.RowComesLater(a.Change, e.Order, e.Version, e.Position)
-		if (e.Position > a.UpTo || rowComesLater) && !inRow {
+		isLater := e.Position > a.UpTo || rowComesLater
+		if isLater && !inRow {
 			continue
 		}
 		c.members = joined(c.members, a.Members)

@@ -166,10 +166,10 @@ func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen
 		}
 		if faults[at].LacksRow {
 			return bilingual.Errorf(
-				"%s: a row is missing or behind (%s), and after accepting a repair would give it the new "+
-					"%s for its whole past; write the row, or repair it with the earlier code, or acknowledge that finding: %w",
-				"%s: uma linha falta ou está atrasada (%s), e após aceitar um reparo lhe daria o novo "+
-					"%s para todo o seu passado; grave a linha, ou repare-a com o código anterior, ou reconheça esse achado: %w",
+				"%s: a row is missing or behind (%s), and after accepting a repair would give it the new %s for its "+
+					"whole past; write the row, or repair it with the earlier code, or acknowledge that finding: %w",
+				"%s: uma linha falta ou está atrasada (%s), e após aceitar um reparo lhe daria o novo %s para todo o "+
+					"seu passado; grave a linha, ou repare-a com o código anterior, ou reconheça esse achado: %w",
 				c.Name(), faults[at].Where, m.Path(), replay.ErrState)
 		}
 		if faults[at].OfFix {

@@ -44,13 +44,19 @@ var judging = []mutant{
 		"judge: a later day mends a row", judgeRevisits,
 		"(v.restante->>'Absent')::bigint > 0)", "(v.restante->>'Absent')::bigint < 0)",
 	},
-	{"judge: a verdict outlasts an unsettled deploy", judgeOutdates, "\t\t) is not true`", "\t\tand false) is not true`"},
+	{
+		"judge: a verdict outlasts an unsettled deploy", judgeOutdates,
+		"\t\t) is not true`", "\t\tand false) is not true`",
+	},
 	{"judge: a lift has its days checked", judgeOutdates, " or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= leastUsual", "found.Usual < 0"},
 	{"judge: a reset keeps the digests before it", judgeResets, "then eventos else 0 end", "then 0 else 0 end"},
 
-	{"judge: a fold goes on from a decision", judgeExpects, "t.overrides = decisions.Overrides[t.Order]", "_ = decisions"},
+	{
+		"judge: a fold goes on from a decision", judgeExpects,
+		"t.overrides = decisions.Overrides[t.Order]", "_ = decisions",
+	},
 	{
 		"judge: a row keeps its decided values", judgeExpects,
 		"e.Value, e.Values, e.Delete = after.integer, after.values, after.absent", "_ = after",
@@ -63,7 +69,7 @@ var judging = []mutant{
 	{"judge: a waiting override holds nothing", changeAccepts, " and decision.vigente_em is not null", ""},
 
 	{"judge: a later fault is a check's", judgeCauses, "g.differsOnlyIn(accepted):", "false:"},
-	{"judge: an unreached event is a later one", judgeCovers, "|| rowComesLater)", "|| rowComesLater && false)"},
+	{"judge: an unreached event is a later one", judgeCovers, "a.UpTo || rowComesLater", "a.UpTo; _ = rowComesLater"},
 	{
 		"judge: lag keeps no void verdict", judgeOutdates,
 		"and version.aceito is not null", "and version.aceito is null",
@@ -73,7 +79,10 @@ var judging = []mutant{
 	{"judge: accept keeps no fault of a verdict", judgeEarlier, "Concat(checked,", "Concat(checked[:0],"},
 	{"judge: accept keeps no fault of a fix", judgeEarlier, "lacking, fixed)", "lacking, fixed[:0])"},
 	{"judge: accept waits for a missing row", judgeEarlier, "lacking, fixed)", "lacking[:0], fixed)"},
-	{"judge: late values are the deploy's", judgeEarlier, "verdict.sem_lista_em < $2", "verdict.sem_lista_em < 'infinity'"},
+	{
+		"judge: late values are the deploy's", judgeEarlier,
+		"verdict.sem_lista_em < $2", "verdict.sem_lista_em < 'infinity'",
+	},
 	{
 		"judge: a fix has the accepted members", judgeAsAccepted,
 		"digests.earlier[id] != digests.now[id] {", "digests.earlier[id] != digests.now[id] && false {",

@@ -194,7 +194,9 @@ func (m *model) declarePast(members []member) {
 				e.meant[name] = right[e][name]
 				e.declared[name] = right[e][name]
 			}
-			e.rowIsKept = e.rowIsKept || (name.isColumn() && e == m.newestReached(e.key))
+			if name.isColumn() && e == m.newestReached(e.key) {
+				e.rowIsKept = true
+			}
 		}
 	}
 }

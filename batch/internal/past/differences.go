@@ -144,8 +144,9 @@ func (c *Counts) Causes(e Evidence, accepted []string) (causes Causes) {
 		g := c.groups[key]
 		isGap := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
 		isOfNewKind := key.fault == replay.FaultMissing && !slices.Contains(e.Given, IDOf(key.kind, change.Whole))
+		canBeAccepted := !isGap || isOfNewKind
 		switch {
-		case key.isNotOfCode, (!isGap || isOfNewKind) && g.differsOnlyIn(accepted):
+		case key.isNotOfCode, canBeAccepted && g.differsOnlyIn(accepted):
 			causes.Earlier.Add(g.tally)
 		case !key.digested && isGap:
 			causes.Gaps.Add(g.tally)

@@ -56,7 +56,7 @@ const (
 			and not exists (
 				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
 				where kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao and decision.manipulador = $2
-					and decision.mudanca is null and decision.vigente_em is not null and decision.suspensa_em is null
+					and decision.mudanca is null and decision.suspensa_em is null
 					and decision.vigente_em > (select planejado_em from reprocessamento where id = $1))`
 
 	toldOtherwiseSQL = `
