@@ -46,8 +46,10 @@ var judging = []mutant{
 	},
 	{
 		"judge: a verdict outlasts an unsettled deploy", judgeOutdates,
-		"\t\t) is not true`", "\t\tand false) is not true`",
+		"(older.restante->>'OtherValue')::bigint > 0", "(older.restante->>'OtherValue')::bigint < 0",
 	},
+	{"judge: a verdict outlasts doubted code", judgeOutdates, " or present.duvidosa)", ")"},
+	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.Gaps)", "_ = r.Gaps"},
 	{"judge: a lift has its days checked", judgeOutdates, " or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= leastUsual", "found.Usual < 0"},

@@ -114,7 +114,7 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 	_, err = tx.Exec(ctx, recordSQL, id, v.State, v.Events, db.JSON(v.Measure), db.JSON(v.Found), db.JSON(v.Left),
 		suppressed(r), now.Unlisted)
 	if err == nil && finished(r) {
-		_, err = tx.Exec(ctx, replacedSQL+` and newer.execucao_id = $1`, id)
+		_, err = tx.Exec(ctx, replacedSQL+` and newer.execucao_id = $2`, faultNames(), id)
 	}
 	if err == nil && v.Open() {
 		_, err = tx.Exec(ctx, coveredSQL+` and verdict.execucao_id = $2`, faultNames(), id)

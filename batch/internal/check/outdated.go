@@ -12,8 +12,11 @@ import (
 )
 
 // replacedSQL replaces the open verdicts of a day that has been checked again in full, so that one fault is one
-// finding. But the wrong values that settled code has found stay while a later deploy is unsettled: its code cannot
-// tell them from its own doing. A check with lag is not a full one, and replaces only what an acceptance has made void.
+// finding. A check with lag is not a full one, and replaces only what an acceptance has made void.
+//
+// A later deploy must not close what the code before it has found. So wrong values stay while that deploy is unsettled,
+// because its code cannot tell them from its own doing. Any fault stays if code that nobody has vouched for no longer
+// sees it, because that code may have lost the event. $1: the names of the faults.
 const replacedSQL = `
 	update verificacao older set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
 	from verificacao newer, reprocessamento a, reprocessamento b
@@ -28,12 +31,17 @@ const replacedSQL = `
 			where version.manipulador = a.manipulador and version.aceito is not null
 				and a.planejado_em between version.vista_em and version.aceita_em
 				and b.planejado_em > version.aceita_em))
-		and (
-			(older.restante->>'Wrong')::bigint + (older.restante->>'OtherValue')::bigint > 0
-			and (select estado from mudanca where manipulador = a.manipulador and substituida_em is null)` + unsettled + `
-			and not (select estado from mudanca where manipulador = a.manipulador and vista_em <= a.planejado_em
-				order by numero desc limit 1)` + unsettled + `
-		) is not true`
+		and not exists (
+			select from mudanca present, lateral (
+				select * from mudanca where manipulador = a.manipulador and vista_em <= a.planejado_em
+				order by numero desc limit 1) finder
+			where present.manipulador = a.manipulador and present.substituida_em is null
+				and finder.estado not` + unsettled + `
+				and (present.estado` + unsettled + `
+						and (older.restante->>'Wrong')::bigint + (older.restante->>'OtherValue')::bigint > 0
+					or (present.estado` + unsettled + ` or present.duvidosa) and present.numero > finder.numero
+						and exists (select from unnest($1::text[]) fault
+							where (older.restante->>fault)::bigint > coalesce((newer.restante->>fault)::bigint, 0))))`
 
 const unsettled = ` in ('comparando', 'aberta')`
 
@@ -90,7 +98,7 @@ func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 		})
 	}
 	if err == nil {
-		_, err = tx.Exec(ctx, replacedSQL+` and older.vigiada and a.manipulador = $1`, d.Handler)
+		_, err = tx.Exec(ctx, replacedSQL+` and older.vigiada and a.manipulador = $2`, faultNames(), d.Handler)
 	}
 	if err != nil {
 		return fmt.Errorf("verdicts that the change of %s outdates: %w", d.Handler, err)

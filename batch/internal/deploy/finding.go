@@ -34,13 +34,9 @@ func (v codeVersion) finding() (f finding) {
 		if d.Result.Evidence == nil { // an earlier release has judged the day, and the finding has been closed since
 			continue
 		}
-		f.Differences.Add(d.Result.Deploy)
-		f.Omitted.Earlier += d.Result.Earlier.Count()
-		if gapsCount {
-			f.Differences.Add(d.Result.Gaps)
-		} else {
-			f.Omitted.Earlier += d.Result.Gaps.Count()
-		}
+		ofDeploy, earlier := d.Result.divide(gapsCount)
+		f.Differences.Add(ofDeploy)
+		f.Omitted.Earlier += earlier.Count()
 		if d.Result.Differed {
 			f.unsettled += d.Result.Unsettled
 		}
@@ -54,6 +50,19 @@ func (v codeVersion) finding() (f finding) {
 		f.Prove()
 	}
 	return f
+}
+
+// divide returns the differences of a day that belong to the deploy's finding, and those that are left to its check.
+// gapsCount: missing results after the last digest may be the deploy's doing.
+func (r dayResult) divide(gapsCount bool) (ofDeploy, earlier change.Tally) {
+	ofDeploy.Add(r.Deploy)
+	earlier.Add(r.Earlier)
+	if gapsCount {
+		ofDeploy.Add(r.Gaps)
+	} else {
+		earlier.Add(r.Gaps)
+	}
+	return ofDeploy, earlier
 }
 
 // anyEvidence reports whether the evidence of some day meets a condition.

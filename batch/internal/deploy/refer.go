@@ -6,7 +6,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/schedule"
@@ -19,14 +18,9 @@ const referredSQL = `
 // referToChecks queues the check of each day on which the comparison met differences that the deploy did not cause, and
 // that no finding has. They become that day's finding. It reports whether it has queued any.
 func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
-	// While a deploy had a new kind of effect, its finding may have replaced the verdict about another missing result.
-	gapsWereLeft := v.AcceptedAt != nil && !v.mayHaveChangedPresence()
+	gapsCount := v.mayHaveChangedPresence()
 	for _, d := range v.comparedDays() {
-		var earlier change.Tally
-		earlier.Add(d.Result.Earlier)
-		if gapsWereLeft {
-			earlier.Add(d.Result.Gaps)
-		}
+		_, earlier := d.Result.divide(gapsCount)
 		if earlier.Count() <= max(d.Result.Referred, d.Result.Waived) || d.To.After(v.Now) || v.checkDay == nil {
 			continue
 		}

@@ -65,7 +65,8 @@ func (m *month) noteComparisons(changeIsInvolved bool) {
 	compared := map[difference]finder{}
 	for _, d := range m.differences() {
 		earlierFinder, wasCompared := m.comparedDifferences[d]
-		dayWasChecked := m.queuedDays[d.event.daysAgo]
+		// A check passes over a type that the code has lost. Only the finding of that deploy has its messages.
+		dayWasChecked := m.queuedDays[d.event.daysAgo] && m.deployed.handles(d.event)
 		metByDeploy := m.newDeploy && d.event.daysAgo <= firstDay && !slices.Contains(m.acknowledgedDifferences, d)
 		// The program cannot judge a row while the consumer has yet to reach a later event of its key.
 		mayBeLag := d.member.isColumn() && slices.ContainsFunc(m.events, func(e *event) bool {
