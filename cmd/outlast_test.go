@@ -55,3 +55,45 @@ func TestP16_Check_OutlastsANewKind(t *testing.T) {
 		})
 	}
 }
+
+// TestP16_Check_OutlastsARepairOfTheDeploy: the finding of a deploy has no event that was archived after it.
+func TestP16_Check_OutlastsARepairOfTheDeploy(t *testing.T) {
+	const editLateRow = `update fees set fee = 7 where id = 'P-2'`
+	start := func(t *testing.T) *team {
+		m := newTeam(t, "")
+		m.deploy(feeBug + feeResult)
+		m.trade(3, 1)
+		m.pass()
+		m.deploy(feeRule + feeResult)
+		m.pass(status.Change)
+		m.trade(3, 1)
+		m.pass(status.Change)
+		return m
+	}
+	wantLateRow := func(m *team) {
+		m.t.Helper()
+		if found := m.pass(status.Check); m.verdict(found[0].Subject).Left.Wrong != 1 {
+			m.t.Errorf("want the edited row alone: %+v", found)
+		}
+	}
+	t.Run("the repair leaves as many faults as the finding had", func(t *testing.T) {
+		m := start(t)
+		m.exec(editLateRow)
+		checked := m.check(3)
+		m.run("run", "--once")
+		m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
+		wantLateRow(m)
+		if !new(m.verdict(checked)).Open() {
+			t.Error("the finding has replaced a verdict by its counts from before the repair")
+		}
+	})
+	t.Run("one row is mended by hand, and another is edited", func(t *testing.T) {
+		m := start(t)
+		m.exec(`update fees set fee = 500 where id = 'P-1'`)
+		m.exec(editLateRow)
+		m.check(3)
+		m.pass(status.Change)
+		m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
+		wantLateRow(m)
+	})
+}

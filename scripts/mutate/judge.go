@@ -49,6 +49,8 @@ var judging = []mutant{
 		"(older.restante->>'OtherValue')::bigint > 0", "(older.restante->>'OtherValue')::bigint < 0",
 	},
 	{"judge: a verdict outlasts doubted code", judgeOutdates, " or present.duvidosa)", ")"},
+	{"judge: old counts cover no verdict", judgeOutdates, "> day.comparado_em)", "> day.comparado_em and false)"},
+	{"judge: a covered day is checked again", judgeOutdates, "d.UnsettledSince == nil {", "false {"},
 	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.Gaps)", "_ = r.Gaps"},
 	{"judge: a lift has its days checked", judgeOutdates, " or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},

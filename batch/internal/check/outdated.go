@@ -47,7 +47,7 @@ const unsettled = ` in ('comparando', 'aberta')`
 
 // coveredSQL replaces the open verdicts that an open change's finding holds in full, so that one change is one finding.
 // The new code has made such a verdict, the comparison of its day has met no fault from before the deploy, and that
-// comparison has as many faults of each kind. $1: the names of the faults.
+// comparison has as many faults of each kind. Counts from before a repair prove nothing. $1: the names of the faults.
 const coveredSQL = `
 	update verificacao verdict set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
 	from reprocessamento simulation, mudanca version, mudanca_dia day
@@ -57,6 +57,9 @@ const coveredSQL = `
 		and (day.mudanca, day.dia, day.fim) = (version.numero, simulation.janela_de, simulation.janela_ate)
 		and day.resultado ? 'Evidence' and not day.resultado ? 'Earlier'
 		and not verdict.restante ?| '{Usual,Unfinished,Vanished}' and (verdict.restante->>'Lag')::bigint = 0
+		and not exists (
+			select from reprocessamento repair where repair.manipulador = version.manipulador and repair.modo = 'aplicar'
+				and greatest(repair.terminado_em, repair.atualizado_em) > day.comparado_em)
 		and not exists (
 			select from unnest($1::text[]) fault
 			where (verdict.restante->>fault)::bigint > least(coalesce((version.restante->>fault)::bigint, 0),
@@ -76,6 +79,20 @@ const outdatedSQL = `
 				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
 				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de)))`
 
+// uncoveredSQL has the days checked again whose last verdict went into the finding of a deploy, once that finding is
+// gone. It covered them by counts alone, and only a comparison shows that nothing is left. An acknowledged finding was a
+// decision about them. $1: the handler.
+const uncoveredSQL = `
+	update verificacao verdict set refazer = true
+	from reprocessamento simulation
+	where verdict.estado = 'substituida' and verdict.removida_em is null
+		and simulation.id = verdict.execucao_id and simulation.manipulador = $1
+		and not exists (
+			select from verificacao newer
+			where (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero)
+		and (select estado from mudanca where manipulador = $1 and vista_em <= simulation.planejado_em
+			order by numero desc limit 1) <> 'reconhecida'`
+
 // Deploy is a change of a handler's code, as its checks see it.
 type Deploy struct {
 	Handler      string
@@ -88,7 +105,7 @@ type Deploy struct {
 }
 
 // Outdate replaces the open verdicts that a deploy's finding covers. Other open ones are checked again if they began
-// before the deploy was seen or accepted.
+// before the deploy was seen or accepted, and so are the covered ones when no finding is open any more.
 func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 	_, err := tx.Exec(ctx, coveredSQL+` and simulation.manipulador = $2`, faultNames(), d.Handler)
 	if err == nil {
@@ -99,6 +116,9 @@ func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 	}
 	if err == nil {
 		_, err = tx.Exec(ctx, replacedSQL+` and older.vigiada and a.manipulador = $2`, faultNames(), d.Handler)
+	}
+	if err == nil && d.UnsettledSince == nil {
+		_, err = tx.Exec(ctx, uncoveredSQL, d.Handler)
 	}
 	if err != nil {
 		return fmt.Errorf("verdicts that the change of %s outdates: %w", d.Handler, err)

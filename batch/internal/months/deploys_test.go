@@ -217,6 +217,10 @@ func (m *month) acceptAll(p purpose, fixIsUnsettled bool) {
 func (m *month) acceptMembers(p purpose) {
 	args := []string{"change", "accept", "--note", "meant"}
 	for _, name := range p.members {
+		// A member can be named only if it differs. The new code may have written every row of the span since.
+		if !slices.ContainsFunc(m.differences(), func(d difference) bool { return d.member == name }) {
+			continue
+		}
 		path := strings.Replace(string(name), "mail", m.deployed.mailKind(), 1)
 		if name == smsAmount {
 			path = "sms"

@@ -105,11 +105,18 @@ func (m *month) requireHonestStatus() {
 	// A repair cannot compute an erased key of a fold, and says so by ending partial.
 	repairMayBePartial := m.intended.fold && len(m.erasedKeys) > 0
 	for _, n := range m.lastStatus.Needs {
-		isExcused := n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial
+		isExcused := (n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial) || m.lacksEvidence(n)
 		if nothingIsWrong && !isExcused {
 			m.fail("false alarm", "nothing is wrong, but the status says: %s", n.What)
 		}
 	}
+}
+
+// lacksEvidence reports whether a finding asks a person to vouch for code that nothing can vouch for: an erasure has
+// voided the digests of the earlier versions, and the record has decided values.
+func (m *month) lacksEvidence(n need) bool {
+	hasDecisions := slices.ContainsFunc(m.events, func(e *event) bool { return len(e.declared) > 0 })
+	return len(m.erasedKeys) > 0 && hasDecisions && strings.Contains(n.What, "the record cannot show")
 }
 
 func isApply(id string) bool {

@@ -45,7 +45,7 @@ func (m *month) followRemedies() {
 				// It counts the findings that the status has no room for. They show once others are closed.
 			case n.Kind != "check" && n.Kind != "change":
 				m.fail("unexpected finding", "%+v", n)
-			case onlyHeldAreLeft:
+			case onlyHeldAreLeft, m.lacksEvidence(n):
 				m.acknowledge(n)
 			default:
 				m.approveRepair(n)
