@@ -192,6 +192,12 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
 		})
 	}
+	if !said.nothingLost {
+		out.line(text.Text{
+			"The restore has undone every erasure, stop, cancellation and decision of the lost time: repeat them.",
+			"A restauração desfez todo apagamento, parada, cancelamento e decisão do tempo perdido: repita-os.",
+		})
+	}
 	if marked == 0 {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -33,6 +34,12 @@ func (s *Sender) readStops(ctx context.Context, w *work) (map[string]string, err
 	stops, err := db.Pairs[string, string](ctx, s.Pool, stopsSQL)
 	if err != nil {
 		return nil, fmt.Errorf("emergency stops: %w", err)
+	}
+	// The host that gave a stop may not have known the other names of its kind.
+	for stopped, name := range maps.Clone(stops) {
+		for _, other := range replay.KindNames(w.Rules, stopped) {
+			stops[other] = name
+		}
 	}
 	if _, all := stops[""]; all {
 		w.over, w.blocked = true, untilAPerson(message.EmergencyStop(""))
