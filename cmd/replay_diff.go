@@ -152,7 +152,7 @@ func changes(r replay.DiffRow, s replay.Shape, deleted string) string {
 // toldSums prints the total error of the effects that were sent with another value.
 func (s sheet) toldSums(sums []replay.ToldSum) {
 	for _, sum := range sums {
-		s.fact(text.LabelTold, text.ToldSum, sum.Name, sum.Told, sum.True)
+		s.fact(text.LabelTold, text.ToldSum, sum.Path(), sum.Told, sum.True)
 	}
 }
 

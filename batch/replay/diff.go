@@ -114,8 +114,20 @@ type DiffBucket struct {
 	Least, Greatest int64 // of the changes in it
 }
 
-// ToldSum sums up one number over all effects that were sent with another value: as sent, and as it should be.
-type ToldSum struct{ Name, Told, True string }
+// ToldSum sums up one number over the effects of a kind that were sent with another value: as sent, and as it should
+// be.
+type ToldSum struct {
+	Name, Told, True string
+	Kind             string `json:",omitempty"`
+}
+
+// Path is the name of the number with its kind, as in "mail.total".
+func (s ToldSum) Path() string {
+	if s.Kind == "" {
+		return s.Name
+	}
+	return s.Kind + "." + s.Name
+}
 
 // Divergence is an effect that was sent, or may have been, with another value than it would have now.
 type Divergence struct {

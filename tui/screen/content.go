@@ -59,5 +59,5 @@ func (e *Env) ToldSum(m replay.Measure, s replay.ToldSum) string {
 	if m.Column != "" && plainName(s.Name) == plainName(m.Column) {
 		told, truth = e.Measured(m, told), e.Measured(m, truth)
 	}
-	return e.S(text.ToldSum, text.Clean(s.Name), told, truth)
+	return e.S(text.ToldSum, text.Clean(s.Path()), told, truth)
 }
