@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -62,8 +63,15 @@ func (e *Engine) conclude(ctx context.Context, r replay.Replay, whole bool, open
 		if err := e.completeDiff(ctx, tx, r); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
 		}
+		astray, err := e.findAstray(ctx, tx, r)
+		if err != nil {
+			return err
+		}
 		now, err := store.LockReplay(ctx, tx, r.ID)
 		if err != nil || now.State != replay.Running || now.Generation != r.Generation {
+			return err
+		}
+		if err := write.RecordPoison(ctx, tx, r.ID, astray); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(ctx, store.ForgetProjectionSQL, r.ID); err != nil {

@@ -82,6 +82,7 @@ func TestApprove_AppliesTheSimulation(t *testing.T) {
 	if want := "aplicar-" + strings.TrimPrefix(sim.ID, "simular-"); p.NewID != want {
 		t.Errorf("the apply would be called %s, not %s", p.NewID, want)
 	}
+	b.Exec(`update comissao set valor_centavos = 50 where pedido_id = 'P-1'`) // The apply would leave an edited row.
 	r, err := store.Approve(ctx, sim.ID, "fix")
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +101,7 @@ func TestApprove_AppliesTheSimulation(t *testing.T) {
 		t.Errorf("reverted %d, left %d, %v", reverted, left, err)
 	}
 	got := batchtest.Scan[string](b, `select string_agg(pedido_id || '=' || valor_centavos, ' ' order by pedido_id) from comissao where pedido_id in ('P-1', 'P-2', 'P-3', 'P-11')`)
-	if got != "P-1=51 P-2=777 P-3=50" {
+	if got != "P-1=50 P-2=777 P-3=50" {
 		t.Errorf("state after revert: %s", got)
 	}
 	r, err = store.Replay(ctx, "fix")

@@ -23,6 +23,11 @@ func (e *Engine) WriteState(ctx context.Context, a store.StateArgs) (SliceEnd, e
 	if run.Borders, err = write.ReadBorders(ctx, e.pool, run.Execution); err != nil {
 		return SliceWait, err
 	}
+	if run.Simulation != "" {
+		if run.Table, err = run.Table.Approved(); err != nil {
+			return SliceWait, err
+		}
+	}
 	reason := writeReason{engine: e, run: run, heldAt: time.Now()}
 	end, err := e.writer.WriteShards(ctx, &run.Target, write.Turn{
 		Generation: a.Generation, Pass: a.Pass, Writer: a.Writer, Over: run.Halted,

@@ -23,7 +23,7 @@ func examples() []Message {
 		Retry(Text("timeout")), GivenUp(Text("timeout")),
 		Failing(10), Probing(), ClosedHours("08:00-20:00", time.UTC), RateUsedUp(40),
 		Poison(3), Uncertain(3), Pending(3), Barred(3), OpenGap(3, time.Minute), Limit(3), NoPolicy([]string{"sms", "push"}),
-		Unfinished(), OwnLimit("operator"),
+		Unfinished(), OwnLimit("operator"), RowEdited(), RowAstray("simulate-1"), RowsAstray(2),
 		EffectsMissing(2), EffectsDiffer(2), StatesWrong(2), StatesAbsent(2), EmptyDay(9), NotChecked(), NotReached(2),
 		Affected(at, at), OffBy("-5", "5", "R$", 2), OffBy("0", "10", "", 0), amount("", "5", 0), amount("", "5", 2),
 		Tolerated(StatesWrong(1)), MoreFindings(2),

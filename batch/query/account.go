@@ -48,6 +48,9 @@ func countWritten(ctx context.Context, q db.Querier, id string, c *replay.Counte
 	return sum.Parts > 0, nil
 }
 
+const failuresOfCodeSQL = `
+	select count(*) from reprocessamento_falha where execucao_id = $1 and motivo_msg->>'codigo' = $2::text`
+
 // Summarize sums up a replay and lists what is missing. whole: no position is missing, as an earlier check found.
 func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (replay.Summary, error) {
 	parts, err := Partitions(ctx, tx, r.ID)
@@ -88,6 +91,13 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 		}
 	}
 	say(sum.Poison, message.Poison)
+	if r.Simulation != "" {
+		var astray int64
+		if err := tx.QueryRow(ctx, failuresOfCodeSQL, r.ID, message.RowAstray("").Code()).Scan(&astray); err != nil {
+			return sum, fmt.Errorf("summary of %s: %w", r.ID, err)
+		}
+		say(astray, message.RowsAstray)
+	}
 	var doubt, waiting, barred, held, unapproved, repeats int64
 	corrections := replay.Corrections(r.Rules)
 	for kind, c := range sum.Effects {

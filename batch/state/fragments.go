@@ -61,7 +61,7 @@ func (t *Table) IsNot() string {
 
 func (t *Table) nullable() bool {
 	for _, c := range t.Columns {
-		if !c.NotNull {
+		if !c.holdsNoNull() {
 			return true
 		}
 	}

@@ -146,7 +146,10 @@ updated than were meant to be, the images are not true. */ -}}
 		array_agg(v.posicao) filter (where (v.grava or d.pedido_id is not null) and v.posicao is not null) as wrote_at,
 		array_agg(v.posicao) filter (where v.igual and d.pedido_id is null and v.posicao is not null) as same_at,
 		count(*) filter (where v.grava) = {{template "rows written" .}}
-			{{- if .Children}} and (table inteiro) and bool_and(v.parado) is not false{{end}} as sure
+			{{- if .Children}} and (table inteiro) and bool_and(v.parado) is not false{{end}}
+			{{- if and .Given .IsApproved}}{{with .AsOverwritten}}
+			and bool_or(v.grava and {{template "edited" .}} and {{.Has}} is distinct from {{.Wanted}}) is not true
+			{{- end}}{{end}} as sure
 	from visto v
 	left join lateral (
 		select d.pedido_id from reprocessamento_diff d
@@ -261,7 +264,7 @@ as a nested loop. */ -}}
 		from (select * from visto where grava) v full join criou using (chave) full join restos using (chave)) v
 	{{- else if .Unmapped ""}}(select * from visto where grava) v full join criou using (chave)
 	{{- else}}(select *, null::jsonb as resto from visto where grava) v{{end}}
-{{- end}}` + stepwiseSQL + revertSQL + historySQL + childrenSQL + locksSQL))
+{{- end}}` + stepwiseSQL + revertSQL + historySQL + childrenSQL + locksSQL + approvedSQL))
 
 // writing is the value of the template of Write, which takes its states from a stored shard or from its arguments.
 type writing struct {
@@ -283,6 +286,7 @@ func (t *Table) generate() (err error) {
 		"Diff": &t.Diff, "Drift": &t.Drift, "Follow": &t.Follow, "Versions": &t.Versions,
 		"States": &t.States, "Wrong": &t.Wrong, "Put": &t.Put, "Remove": &t.Remove, "History": &t.History,
 		"Inherit": &t.Inherit, "Compare": &t.Compare, "Unlike": &t.Unlike, "Claim": &t.Claim, "Await": &t.Await,
+		"Astray": &t.Astray,
 	} {
 		*statement = build(name, t)
 	}

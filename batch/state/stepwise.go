@@ -10,16 +10,16 @@ func (t *Table) Tombstone(key string) string {
 
 // stepwiseSQL has the statements that know of deletions, and that report on each key.
 const stepwiseSQL = `
-{{- /* The caller locks the row "c", and ends the join. */ -}}
+{{- /* The caller locks the row "c", ends the join, and adds "reasons to leave". */ -}}
 {{define "seen"}}
 	select n.*, {{.MeasureStored "c"}} as antes, c.{{.Version}} as antes_versao,
 		{{if .Integer}}null::jsonb{{else}}{{.ImageStored "c"}}{{end}} as antes_estado,
 		case when n.apaga then {{.Rest "c"}} end as resto,
-		(coalesce(c.{{.Version}}, {{.Tombstone "n.pedido"}}) > n.versao) is true as superado,
+		motivo.mais_novo, motivo.mais_novo or motivo.editado as superado,
 		case when n.apaga then c.{{.Version}} is null
 			else ({{.Stored "c"}}, c.{{.Version}}) is not distinct from ({{.Values "n"}}, n.versao) end as igual
 		{{- with .KeepsUnique "c" "n"}},
-		(c.{{$.Version}} <= n.versao and {{.}}
+		(c.{{$.Version}} <= n.versao and not motivo.editado and {{.}}
 			and ({{$.Stored "c"}}, c.{{$.Version}}) is distinct from ({{$.Values "n"}}, n.versao)) is true as firme
 		{{- end}}
 	from (
@@ -29,13 +29,25 @@ const stepwiseSQL = `
 		select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0
 {{- end}}
 
+{{- /* A write that changes no value loses no edit. */ -}}
+{{define "reasons to leave"}}
+	cross join lateral (
+		select (coalesce(c.{{.Version}}, {{.Tombstone "n.pedido"}}) > n.versao) is true as mais_novo,
+			{{if .IsApproved}}{{with .AsLocked}}
+			case when n.apaga then {{.At}} is not null else {{.Has}} is distinct from {{.Wanted}} end
+				and {{template "edited" .}}
+			{{- end}}{{else}}false{{end}} as editado
+		offset 0) motivo
+{{- end}}
+
 {{- /* What an earlier pass of the same apply wrote counts as written. */ -}}
 {{define "outcome"}}
 	select v.pedido, case
 		{{- if .Children}}
 		when not (table inteiro) then 'dropped'
 		{{- end}}
-		when v.superado then 'newer'
+		when v.mais_novo then 'newer'
+		when v.superado then 'edited'
 		when v.chave in (select chave from feito) then 'written'
 		when not v.igual then 'dropped'
 		when v.versao = (select d.depois_versao from reprocessamento_diff d
@@ -48,7 +60,7 @@ const stepwiseSQL = `
 is never planned as a nested loop. */ -}}
 {{define "Put"}}
 	with visto as materialized (
-		{{- template "seen" .}} ` + lockToUpdate + `) c on true
+		{{- template "seen" .}} ` + lockToUpdate + `) c on true{{template "reasons to leave" .}}
 	){{template "unique values stay" .}}, gravou as (
 		{{- template "insert" .}} where not superado and not igual{{if .SetsUnique}} and not firme{{end}} order by ordem
 		on conflict ({{.Key}}) do update
@@ -81,7 +93,7 @@ is never planned as a nested loop. */ -}}
 {{- /* A row that one apply both created and deleted is no part of its diff. */ -}}
 {{define "Remove"}}
 	with visto as materialized (
-		{{- template "seen" .}} ` + lockToDelete + `) c on true
+		{{- template "seen" .}} ` + lockToDelete + `) c on true{{template "reasons to leave" .}}
 	), alvo as materialized (
 		select * from visto where not superado and not igual
 	)

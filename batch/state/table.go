@@ -24,6 +24,7 @@ type Table struct {
 	lacks        []message.Message
 	unmapped     []attribute // columns that belong to the team
 	references   []reference
+	isApproved   bool // see [Table.Approved]
 
 	Snapshot *Snapshot // start of a fold; nil: before the first event of each key
 
@@ -32,6 +33,9 @@ type Table struct {
 	Diff string
 	// Drift ($1 execution id) counts the rows of a diff whose state has changed since.
 	Drift string
+	// Astray ($1 an approved apply, $2 its simulation) returns an event of each key whose row has not ended as the
+	// simulation showed: position, id, order.
+	Astray string
 	// Write ($1 execution id, $2 part, $3 whether the replay may have written the part before) writes the states unless
 	// the stored version is newer, and stores the previous values in reprocessamento_diff. It returns [Written]. If
 	// Sure is false, or after a unique violation, another writer or a trigger interfered: roll back. Write and Follow
@@ -93,7 +97,7 @@ type Stored struct {
 
 // Integer reports whether the table has a single value, a bigint.
 func (t *Table) Integer() bool {
-	return len(t.Columns) == 1 && t.Columns[0].Type == "bigint" && t.Columns[0].NotNull
+	return len(t.Columns) == 1 && t.Columns[0].Type == "bigint" && t.Columns[0].holdsNoNull()
 }
 
 // Tables returns the names of the table and its children, quoted for SQL.

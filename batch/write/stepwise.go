@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 )
 
@@ -79,8 +80,8 @@ func (t *turn) addToLastShard(ctx context.Context, tx pgx.Tx, events []projectio
 	return keep(ctx, tx, t.target, 0, events, nil, lastPart)
 }
 
-// recordRefused records the events of a batch's refused keys as poison. refused has the final state of each event's
-// key, by the event's position.
+// recordRefused records the events of a batch's refused and edited keys as poison. refused has the final state of each
+// event's key, by the event's position.
 func (t *turn) recordRefused(ctx context.Context, tx pgx.Tx, b *batch, refused map[int64]*projection.Event) error {
 	if len(refused) == 0 {
 		return nil
@@ -93,11 +94,17 @@ func (t *turn) recordRefused(ctx context.Context, tx pgx.Tx, b *batch, refused m
 	keys := map[string]bool{}
 	for i := range events {
 		p := &events[i]
-		p.Fate, p.Reason, keys[p.Order] = projection.Poison, refused[p.Position].Reason, true
+		p.Fate, p.Reason = projection.Poison, refused[p.Position].Reason
+		if p.Reason.Code() != message.RowEdited().Code() { // many edits are no sign of a fault in the table
+			keys[p.Order] = true
+		}
 	}
 	b.refused, b.counts.failed = len(keys), b.counts.failed+int64(len(events))
-	t.log.Warn("the database refuses the state of some keys: their events are left out",
-		"replay", t.target.Execution, "keys", len(keys), "key", events[0].Order, "because", events[0].Reason)
+	if len(keys) > 0 {
+		first := events[slices.IndexFunc(events, func(p projection.Event) bool { return keys[p.Order] })]
+		t.log.Warn("the database refuses the state of some keys: their events are left out",
+			"replay", t.target.Execution, "keys", len(keys), "key", first.Order, "because", first.Reason)
+	}
 	if t.target.Table.Folds() {
 		return KeepFolded(ctx, tx, t.target.Execution, events)
 	}

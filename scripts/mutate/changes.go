@@ -30,7 +30,7 @@ var changes = []mutant{
 	{"change: accepted columns stay", changeAccepts, "table == nil || !hasValues", "table == nil || hasValues"},
 	{
 		"change: only its own doing", changeConcludes,
-		"f.Omitted.Earlier += d.Result.Earlier.Count()", "f.Differences.Add(d.Result.Earlier)",
+		"earlier.Add(r.Earlier)", "ofDeploy.Add(r.Earlier)",
 	},
 	{
 		"change: no results are no evidence", changeEvidence,

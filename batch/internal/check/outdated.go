@@ -80,8 +80,8 @@ const outdatedSQL = `
 				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de)))`
 
 // uncoveredSQL has the days checked again whose last verdict went into the finding of a deploy, once that finding is
-// gone. It covered them by counts alone, and only a comparison shows that nothing is left. An acknowledged finding was a
-// decision about them. $1: the handler.
+// gone. It covered them by counts alone, and only a comparison shows that nothing is left. An acknowledged finding was
+// a decision about them. $1: the handler.
 const uncoveredSQL = `
 	update verificacao verdict set refazer = true
 	from reprocessamento simulation

@@ -272,6 +272,8 @@ func (w *Writer) put(ctx context.Context, steps []*projection.Event) error {
 		switch {
 		case p.Version != final.Version:
 			continue
+		case did[p.Order] == "edited":
+			final.Fate, final.Reason = projection.Poison, message.RowEdited()
 		case w.changed[p.Order]:
 			final.Fate = projection.Written
 		case did[p.Order] == "newer":

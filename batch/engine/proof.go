@@ -1,0 +1,38 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// findAstray compares the rows of an approved apply with its simulation. For each row that has not ended as shown it
+// returns the key's event as a failure. It reads the table itself, so the cause does not matter: a trigger, a handler
+// whose data has changed, or a write that took two values for equal.
+func (e *Engine) findAstray(ctx context.Context, tx pgx.Tx, r replay.Replay) ([]projection.Event, error) {
+	if r.Simulation == "" {
+		return nil, nil
+	}
+	h, err := e.handlerOf(r)
+	if err != nil {
+		return nil, err
+	}
+	table, err := e.store.Table(ctx, h)
+	if err != nil || table == nil {
+		return nil, err
+	}
+	astray, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[projection.Event], table.Astray, r.ID, r.Simulation)
+	if err != nil {
+		return nil, fmt.Errorf("compare the rows of %s with its simulation: %w", r.ID, err)
+	}
+	for i := range astray {
+		astray[i].Fate, astray[i].Reason = projection.Poison, message.RowAstray(r.Simulation)
+	}
+	return astray, nil
+}

@@ -1,0 +1,186 @@
+package cmd
+
+import (
+	"fmt"
+	"testing"
+
+	"reprise.dev/reprise/batch/replay"
+)
+
+// simulateFix has three orders with a wrong fee, and the simulation "sim" of their repair.
+func (m *team) simulateFix(result string) {
+	m.t.Helper()
+	m.deploy(feeBug + result)
+	m.trade(3, 3)
+	m.deploy(feeRule + result)
+	m.replay("sim", "1:3")
+}
+
+// applyFix approves that simulation, and runs the apply "fix".
+func (m *team) applyFix(exit int) {
+	m.t.Helper()
+	m.want(exitDone, "replay", "approve", "sim", "--id", "fix")
+	m.want(exit, "replay", "run", "fix")
+}
+
+// TestP23_EditedRowStays: each way of writing leaves a row alone that was edited after the simulation.
+func TestP23_EditedRowStays(t *testing.T) {
+	const (
+		edit      = `update fees set fee = 7 where id = 'P-2'`
+		oneColumn = ` | {state: {$fee}, effects: [{kind: "notificar-vendedor", content: {$fee}}]}`
+	)
+	for name, c := range map[string]struct {
+		config [2]string
+		result string
+		setUp  string
+		edit   string
+		rows   int // of the edited key that are left
+	}{
+		"several columns": {result: feeResult, edit: edit, rows: 1},
+		"a fold":          {config: [2]string{`measure = "fee"`, `fold = true`}, result: feeFold, edit: edit, rows: 1},
+		"one integer": {
+			config: [2]string{`, text = ""`, ``}, result: oneColumn,
+			setUp: `alter table fees drop column text`, edit: edit, rows: 1,
+		},
+		"a unique column": {result: feeResult, setUp: `create unique index on fees (id, text)`, edit: edit, rows: 1},
+		"a lower version": {result: feeResult, edit: `update fees set fee = 7, version = 0 where id = 'P-2'`, rows: 1},
+		"a deleted row":   {result: feeResult, edit: `delete from fees where id = 'P-2'`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			if c.config[0] != "" {
+				m.configure(c.config[0], c.config[1])
+			}
+			if c.setUp != "" {
+				m.exec(c.setUp)
+			}
+			m.simulateFix(c.result)
+			m.exec(c.edit)
+			m.applyFix(exitPartial)
+			m.want(exitPartial, "replay", "run", "fix")
+			wantPhrases(t, m.want(exitDone, "replay", "show", "fix").out, "P-2", "somebody has edited its row")
+			rows := m.int(`select count(*) from fees where id = 'P-2'`)
+			if edited := m.int(`select count(*) from fees where id = 'P-2' and fee = 7`); rows != c.rows || edited != rows {
+				t.Errorf("%d rows of the key, %d of them as edited; want %d", rows, edited, c.rows)
+			}
+			m.wantFee("P-1", 500)
+			m.wantCorrected(1, 3)
+
+			m.replay("again", "1:3")
+			m.want(exitDone, "replay", "approve", "again", "--id", "rest")
+			m.want(exitDone, "replay", "run", "rest")
+			m.wantFee("P-2", 500)
+			m.wantCorrected(1, 2, 3)
+		})
+	}
+}
+
+func TestP23_EditedRowIsNotDeleted(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.deploy(`{delete: true}`)
+	m.replay("sim", "1:2")
+	m.exec(`update fees set fee = 7 where id = 'P-2'`)
+	m.applyFix(exitPartial)
+	m.wantFee("P-2", 7)
+	if n := m.int(`select count(*) from fees`); n != 1 {
+		t.Errorf("%d rows are left, want the edited one", n)
+	}
+}
+
+// TestP23_EditAfterACanary: an apply that is resumed writes its state again, but not over an edit since.
+func TestP23_EditAfterACanary(t *testing.T) {
+	m := newTeam(t, "")
+	m.simulateFix(feeResult)
+	m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--limit-effects", "1")
+	m.want(exitPartial, "replay", "run", "fix")
+	m.exec(`update fees set fee = 7 where id = 'P-2'`)
+	m.want(exitDone, "replay", "resume", "fix", "--limit-effects", "0")
+	m.want(exitPartial, "replay", "run", "fix")
+	m.wantFee("P-2", 7)
+}
+
+// TestP23_NoEdit: these changes since the simulation lose nothing, so the apply is done.
+func TestP23_NoEdit(t *testing.T) {
+	const laterEvent = `
+		insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-2', 2, '{"cents": 100}', now());
+		update fees set fee = fee + 10, version = 2 where id = 'P-2'`
+	for name, c := range map[string]struct {
+		change func(*team)
+		fee    int
+	}{
+		"progress by an archived event": {func(m *team) { m.exec(laterEvent) }, 510},
+		"the same repair by hand":       {func(m *team) { m.exec(`update fees set fee = 500 where id = 'P-2'`) }, 500},
+		"an override": {func(m *team) {
+			m.exec(`update fees set fee = 7 where id = 'P-2'`)
+			m.want(exitDone, "override", "add", "P-2", "--handler", "fees", "--note", "goodwill")
+		}, 7},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newFoldTeam(t)
+			m.simulateFix(feeFold)
+			c.change(m)
+			m.applyFix(exitDone)
+			m.wantFee("P-2", c.fee)
+		})
+	}
+}
+
+// TestP23_RowDoesNotEndAsShown: the write succeeds, but a trigger has the last word.
+func TestP23_RowDoesNotEndAsShown(t *testing.T) {
+	m := newTeam(t, "")
+	m.simulateFix(feeResult)
+	m.exec(`
+		create function cap() returns trigger language plpgsql as $$ begin new.fee = 100; return new; end $$;
+		create trigger cap before update on fees for each row when (new.id = 'P-2') execute function cap()`)
+	m.applyFix(exitPartial)
+	wantPhrases(t, m.want(exitDone, "replay", "show", "fix").out,
+		"1 row has not ended as the simulation showed", "P-2", "its row has not ended as sim showed")
+
+	m.exec(`drop trigger cap on fees`)
+	m.replay("mend", "2:2", "--apply")
+	m.want(exitDone, "replay", "run", "fix")
+}
+
+// TestP23_DifferenceThatTheColumnHides: the equality of a column must not decide whether its row is right.
+func TestP23_DifferenceThatTheColumnHides(t *testing.T) {
+	for name, c := range map[string]struct{ supportedSQL, damage string }{
+		"a collation that ignores case": {`select count(*) from pg_collation where collprovider = 'i'`, `
+			create collation blind (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+			alter table fees alter text type text collate blind;
+			update fees set text = 'FEE'`},
+		"a null under a constraint that is not validated": {
+			`select (current_setting('server_version_num')::int >= 180000)::int`, `
+			alter table fees alter text drop not null;
+			update fees set text = null;
+			alter table fees add constraint filled not null text not valid`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			if m.int(c.supportedSQL) == 0 {
+				t.Skip("this server lacks the feature")
+			}
+			m.trade(3, 3)
+			m.exec(c.damage)
+			m.want(exitPartial, "verify", "--fail-on-difference")
+			m.replay("sim", "1:3")
+			m.applyFix(exitDone)
+			if n := m.int(`select count(*) from fees where text collate "C" = 'fee'`); n != 3 {
+				t.Errorf("%d of 3 rows are repaired", n)
+			}
+		})
+	}
+}
+
+// TestApproval_SumsByKind: two kinds that tell the same amount do not double it.
+func TestApproval_SumsByKind(t *testing.T) {
+	m := newTeam(t, "[effects.receipt]\nmode = \"aplicar\"\nprovider = \"p\"")
+	m.configure(`effects = ["notificar-vendedor"]`, `effects = ["notificar-vendedor", "receipt"]`)
+	m.simulateFix(feeResult + ` | .effects += [{kind: "receipt", part: "a:b", content: {$fee}}]`)
+	preview := decode[replay.ApprovalPreview](t, m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json").out)
+	if got := fmt.Sprint(preview.Told); got != "[{fee 150 1500 notificar-vendedor} {fee 150 1500 receipt}]" {
+		t.Errorf("sums: %s", got)
+	}
+	m.answers("replay approve sim --dry-run", exitDone, "receipt.fee: 150 was sent in all")
+}
