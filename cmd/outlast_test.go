@@ -3,6 +3,7 @@ package cmd
 import (
 	"testing"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
@@ -96,4 +97,54 @@ func TestP16_Check_OutlastsARepairOfTheDeploy(t *testing.T) {
 		m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
 		wantLateRow(m)
 	})
+}
+
+// TestP21_Change_LostTypeWithoutARecord: the only event of a type was skipped, so the record agrees with code that has
+// lost that type. The deploy is not harmless, and does not close the verdict.
+func TestP21_Change_LostTypeWithoutARecord(t *testing.T) {
+	for name, start := range map[string]func(*testing.T) *team{
+		"a fold": newFoldTeam, "no fold": func(t *testing.T) *team { return newTeam(t, "") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := start(t)
+			m.configure(`events = ["paid"]`, `events = ["paid", "tipped"]`)
+			m.trade(4, 2)
+			m.exec(`insert into evento_arquivado values (3, 'ev-3', 'tipped', 'P-1', 2, '{"cents": 100}', $1)`,
+				m.today.AddDate(0, 0, -3))
+			skipped := m.check(3)
+			m.pass(status.Check)
+			m.configure(`"tipped"`, `"tiped"`)
+			m.run("run", "--once")
+			if c := m.wantChange(change.Open, 1); !c.Doubted || c.Omitted.Lost != 1 {
+				t.Fatalf("want the code in doubt for one event: %+v", c)
+			}
+			m.want(exitDone, "change", "acknowledge", "--note", "seen")
+			m.run("run", "--once")
+			if v := m.verdict(skipped); !v.Open() {
+				t.Errorf("the verdict about the skipped event is closed: %+v", v)
+			}
+		})
+	}
+}
+
+// TestP22_Accept_ColumnAfterItsMessage: between two steps the consumer goes on from a fold's row, and tells its value.
+func TestP22_Accept_ColumnAfterItsMessage(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(doubledFee + feeFold)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--member", toldFee, "--note", "doubled")
+	m.exec(`insert into evento_arquivado values (3, 'ev-3', 'paid', 'P-1', 2, '{"cents": 100}', $1)`,
+		m.today.AddDate(0, 0, -2))
+	m.exec(`
+		update fees set fee = 520, version = 2 where id = 'P-1';
+		insert into efeito_aplicado (chave, evento_id, tipo_efeito, execucao_id, estado, conteudo)
+		values ('ev-3:notificar-vendedor', 'ev-3', 'notificar-vendedor', 'ao-vivo', 'concluido',
+			'{"fee": 520, "text": "fee"}')`)
+	m.run("run", "--once")
+	m.want(exitDone, "change", "accept", "--member", "fee", "--note", "doubled")
+	m.check(2)
+	m.pass()
+	m.want(exitDone, "verify", "--fail-on-difference")
 }

@@ -96,6 +96,7 @@ type Omitted struct {
 	Accepted    int64 `json:",omitempty"` // results that keep their accepted values
 	Overridden  int64 `json:",omitempty"` // rows that keep the values of an override
 	Earlier     int64 `json:",omitempty"` // differences that the deploy did not cause, which are the checks' to find
+	Lost        int64 `json:",omitempty"` // events of a type that an earlier version took, and no handler takes now
 }
 
 // Add adds the counts of another comparison.
@@ -110,6 +111,7 @@ func (o *Omitted) Add(more Omitted) {
 	o.Accepted += more.Accepted
 	o.Overridden += more.Overridden
 	o.Earlier += more.Earlier
+	o.Lost += more.Lost
 }
 
 // Version is an earlier version of the code, and how the compared one relates to it.
@@ -164,6 +166,7 @@ func (c Comparison) lastOverruling() int {
 func (c *Comparison) Prove() {
 	contradicts := slices.ContainsFunc(c.Versions, func(v Version) bool { return v.Stance == Contradicts })
 	if o := c.Omitted; contradicts && !c.Backed() && c.Differences.Count() == 0 {
-		c.Differences.Unproven = o.Unreadable + o.Unknown + o.Unexplained + o.Stateless + o.Accepted + o.Overridden
+		c.Differences.Unproven = o.Unreadable + o.Unknown + o.Unexplained + o.Stateless + o.Accepted + o.Overridden +
+			o.Lost
 	}
 }

@@ -82,6 +82,7 @@ func (o Omitted) Counts() []message.Message {
 		{o.Suppressed, message.OmittedSuppressed},
 		{o.Unexplained, message.StatesUnexplained},
 		{o.Stateless, message.OmittedStateless},
+		{o.Lost, message.OmittedLost},
 		{o.Accepted, message.OmittedAccepted},
 		{o.Overridden, message.OmittedOverridden},
 		{o.Earlier, message.OmittedEarlier},

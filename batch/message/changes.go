@@ -17,6 +17,7 @@ const (
 	codeUnproven    Code = "codigo-sem-prova"
 	resultsUnproven Code = "resultados-sem-prova"
 	omitStateless   Code = "omitidos-sem-estado"
+	omitLost        Code = "omitidos-tipo-perdido"
 	restartLive     Code = "reiniciar-ao-vivo"
 	unbacked        Code = "codigo-sem-apoio"
 	inDoubt         Code = "codigo-em-duvida"
@@ -85,6 +86,10 @@ var changes = catalogue{
 	omitStateless: counts(
 		Words{"{n} order whose last event gives no state", "{n} pedido cujo último evento não dá estado"},
 		Words{"{n} orders whose last event gives no state", "{n} pedidos cujo último evento não dá estado"},
+	),
+	omitLost: counts(
+		Words{"{n} event of a type that the code no longer takes", "{n} evento de um tipo que o código não trata mais"},
+		Words{"{n} events of a type that the code no longer takes", "{n} eventos de um tipo que o código não trata mais"},
 	),
 	restartLive: says(
 		"the live consumer {processo} keeps the code that it started with: restart it after a deploy",
@@ -191,6 +196,9 @@ func CodeUnproven(handler string) Message { return say(codeUnproven, Args{"h": h
 func ResultsUnproven(n int64) Message { return say(resultsUnproven, Args{"n": n}) }
 
 func OmittedStateless(n int64) Message { return say(omitStateless, Args{"n": n}) }
+
+// OmittedLost: an earlier version of the code took the type of these events, and no handler takes it now.
+func OmittedLost(n int64) Message { return say(omitLost, Args{"n": n}) }
 
 // RestartLive names a live consumer that has older code than a runner.
 func RestartLive(machine string, pid int) Message {

@@ -133,7 +133,7 @@ func examples() []Message {
 		SourceRejects("shop", 3),
 		OtherHandlers("a", "b"),
 		CodeBroken("h"), CodeComparing("h", 3, 31), CodeFirst("h"), CodeHarmless("h"), CodeDiffers("h", 3),
-		CodeUnproven("h"), ResultsUnproven(3), OmittedStateless(3), RestartLive("bastion", 7),
+		CodeUnproven("h"), ResultsUnproven(3), OmittedStateless(3), OmittedLost(3), RestartLive("bastion", 7),
 		CodeDiffered("h", 3), Unbacked(), CodeInDoubt("h"), DoubtNotAccepted("h"), WaitsForCode("h"), StatesOther(3),
 		StatesBehind(3), MemberDiffers("text", 3), MemberSums("cents", 3, "1.50", "-15.00", "R$"), Example("P-1", "", "5"),
 		say(noResult, nil), Versions(3, at, at), Versions(1, at, at),

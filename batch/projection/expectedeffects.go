@@ -112,6 +112,10 @@ func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, i
 	for _, a := range decisions.Acceptances {
 		// A row may have been ahead of the archive, and then its events are from before the acceptance too.
 		inRow := decisions.KeepsRow(a, e.Order, e.Version)
+		// A later step may have kept a fold's row with this event in it. Its message has told that row's numbers.
+		if !inRow && r.Table != nil && r.Table.Folds() {
+			inRow = decisions.SomeStepKeepsRow(a.Change, e.Order, e.Version)
+		}
 		// An event whose row the new code has yet to write counts as a later one, so that its messages agree with it.
 		rowComesLater := e.Leads() && !e.Delete && decisions.RowComesLater(a.Change, e.Order, e.Version, e.Position)
 		isLater := e.Position > a.UpTo || rowComesLater

@@ -151,6 +151,13 @@ func (d Decisions) KeepsRow(a Acceptance, key string, version int64) bool {
 	})
 }
 
+// SomeStepKeepsRow is [Decisions.KeepsRow] for all acceptances of a change.
+func (d Decisions) SomeStepKeepsRow(change int64, key string, version int64) bool {
+	return slices.ContainsFunc(d.Acceptances, func(a Acceptance) bool {
+		return a.Change == change && d.KeepsRow(a, key, version)
+	})
+}
+
 // RowComesLater reports whether columns of a change were accepted, and always before the live consumer had reached an
 // event. The event's row then gets the values of the new code.
 func (d Decisions) RowComesLater(change int64, key string, version, position int64) (comesLater bool) {

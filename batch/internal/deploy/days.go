@@ -194,7 +194,8 @@ func ofDay(known []past.Known, day dueDay) []past.Known {
 // contradictsItself reports whether the code gives other results for the same inputs than it did before.
 func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []past.Known) bool {
 	return day.Read >= 0 && slices.ContainsFunc(known, func(k past.Known) bool {
-		return k.Version == v.Number && k.Inputs != nil && found.Likeness(k).Contradicts()
+		hasSameInputs := k.Inputs != nil && *k.Inputs == *found.Digest(k.Probe).Inputs
+		return k.Version == v.Number && hasSameInputs && found.Likeness(k).Contradicts()
 	})
 }
 

@@ -129,6 +129,7 @@ func (p *rangeWork) takeLostTypes(ctx context.Context, tx pgx.Tx, chunk []projec
 	for i := range chunk {
 		if lost[chunk[i].Position] {
 			chunk[i].Fate = projection.Stateless
+			p.countsOf(&chunk[i]).Omitted.Lost++
 		}
 	}
 	if err == nil && p.folds() {

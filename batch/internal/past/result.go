@@ -31,7 +31,8 @@ type Result struct {
 	Lagging []string
 	Told    []ToldOtherwise
 
-	digests digester
+	digests    digester
+	lacksTypes bool // the code has lost a type of event
 }
 
 // ToldOtherwise is an effect that was sent with other values than the expected ones.
@@ -41,7 +42,7 @@ type ToldOtherwise struct {
 }
 
 func (c *Comparer) newResult(q Query) Result {
-	r := Result{Days: make([]Counts, max(len(q.Days), 1)), digests: c.newDigester(q)}
+	r := Result{Days: make([]Counts, max(len(q.Days), 1)), digests: c.newDigester(q), lacksTypes: len(q.LostTypes) > 0}
 	for i, day := range q.Days {
 		r.Days[i].digestedUpTo = day.DigestedUpTo
 	}

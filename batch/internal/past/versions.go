@@ -192,7 +192,7 @@ func (r *Result) Likeness(k Known) Likeness {
 		return NoResults
 	case now.Values == k.Values:
 		return Equal
-	case k.Inputs != nil && *k.Inputs != *now.Inputs:
+	case k.Inputs != nil && *k.Inputs != *now.Inputs && !r.lacksTypes: // else the code itself has dropped inputs
 		return OtherEvents
 	case now.Shape != k.Shape:
 		return OtherShape
