@@ -184,3 +184,19 @@ func TestApproval_SumsByKind(t *testing.T) {
 	}
 	m.answers("replay approve sim --dry-run", exitDone, "receipt.fee: 150 was sent in all")
 }
+
+// TestP23_EditAfterACheck: the check that could not be applied makes way for one that shows the edit.
+func TestP23_EditAfterACheck(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.exec(`update fees set fee = 1 where id = 'P-2'`)
+	checked := m.check(3)
+	m.run("run", "--once")
+	m.exec(`update fees set fee = 7 where id = 'P-2'`)
+	m.want(exitDone, "replay", "approve", checked, "--id", "fix")
+	m.want(exitPartial, "run", "--once")
+	m.wantFee("P-2", 7)
+	m.want(exitDone, "replay", "approve", checked+".2")
+	m.pass()
+	m.wantFee("P-2", 500)
+}

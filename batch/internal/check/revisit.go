@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 )
 
@@ -55,6 +56,14 @@ const touchedSQL = `
 			or (v.restante->>'Wrong')::bigint + (v.restante->>'Absent')::bigint > 0)
 	order by v.numero desc`
 
+// A check whose repair has met an edited row no longer shows the table as it is, and approving it again would not help.
+// $1: the apply; $2: the code of that failure.
+const overtakenByEditSQL = `
+	update verificacao set refazer = true
+	where execucao_id = (select simulacao_id from reprocessamento where id = $1) and removida_em is null
+		and estado <> 'substituida'
+		and exists (select from reprocessamento_falha where execucao_id = $1 and motivo_msg->>'codigo' = $2::text)`
+
 // AfterApply judges the checks again whose events an apply has worked, or has reverted.
 func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply string) error {
 	touched, err := db.Collect(ctx, tx, pgx.RowTo[string], touchedSQL, apply)
@@ -65,6 +74,9 @@ func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply stri
 		if err := Judge(ctx, tx, reader, id); err != nil {
 			return err
 		}
+	}
+	if _, err := tx.Exec(ctx, overtakenByEditSQL, apply, message.RowEdited().Code()); err != nil {
+		return fmt.Errorf("the verdict that %s was to repair: %w", apply, err)
 	}
 	return nil
 }
