@@ -111,6 +111,9 @@ func TestP23_NoEdit(t *testing.T) {
 	}{
 		"progress by an archived event": {func(m *team) { m.exec(laterEvent) }, 510},
 		"the same repair by hand":       {func(m *team) { m.exec(`update fees set fee = 500 where id = 'P-2'`) }, 500},
+		"a revert that removes the row": {func(m *team) {
+			m.want(exitDone, "replay", "revert", "live-3", "--confirm", "live-3")
+		}, 500},
 		"an override": {func(m *team) {
 			m.exec(`update fees set fee = 7 where id = 'P-2'`)
 			m.want(exitDone, "override", "add", "P-2", "--handler", "fees", "--note", "goodwill")

@@ -93,7 +93,8 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 	say(sum.Poison, message.Poison)
 	if r.Simulation != "" {
 		var astray int64
-		if err := tx.QueryRow(ctx, failuresOfCodeSQL, r.ID, message.RowAstray("").Code()).Scan(&astray); err != nil {
+		code := string(message.RowAstray("").Code())
+		if err := tx.QueryRow(ctx, failuresOfCodeSQL, r.ID, code).Scan(&astray); err != nil {
 			return sum, fmt.Errorf("summary of %s: %w", r.ID, err)
 		}
 		say(astray, message.RowsAstray)

@@ -45,7 +45,8 @@ const approvedSQL = `
 {{- end}}
 
 {{- /* The apply $4 would overwrite values that its simulation has not seen, and that nothing explains: neither an
-archived event which the row has reached since, nor an earlier write of this apply. */ -}}
+archived event which the row has reached since, nor the write of this or another apply since, nor a revert that has
+removed the row. Values that a revert has restored count as an edit, because they may be a person's. */ -}}
 {{define "edited"}}
 	exists (
 		select from reprocessamento_diff d
@@ -58,8 +59,15 @@ archived event which the row has reached since, nor an earlier write of this app
 					and (e.versao <= d.antes_versao) is not true
 				offset 0)
 			and not exists (
-				select from reprocessamento_diff d
-				where d.execucao_id = $4::text and d.pedido_id = {{.Event}} and {{template "ends so" .}} offset 0)
+				select from reprocessamento simulation, reprocessamento other, lateral (
+					select * from reprocessamento_diff where execucao_id = other.id and pedido_id = {{.Event}} offset 0) d
+				where simulation.id = (select simulacao_id from reprocessamento where id = $4::text)
+					and other.manipulador = simulation.manipulador and other.modo = 'aplicar'
+					and (greatest(other.terminado_em, other.revertido_em) > simulation.planejado_em
+						or other.terminado_em is null)
+					and ({{template "ends so" .}}
+						or other.revertido_em is not null and {{.At}} is null and d.antes_versao is null)
+				offset 0)
 		offset 0)
 {{- end}}
 

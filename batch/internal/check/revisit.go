@@ -75,7 +75,7 @@ func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply stri
 			return err
 		}
 	}
-	if _, err := tx.Exec(ctx, overtakenByEditSQL, apply, message.RowEdited().Code()); err != nil {
+	if _, err := tx.Exec(ctx, overtakenByEditSQL, apply, string(message.RowEdited().Code())); err != nil {
 		return fmt.Errorf("the verdict that %s was to repair: %w", apply, err)
 	}
 	return nil
