@@ -60,7 +60,8 @@ removed the row. Values that a revert has restored count as an edit, because the
 				offset 0)
 			and not exists (
 				select from reprocessamento simulation, reprocessamento other, lateral (
-					select * from reprocessamento_diff where execucao_id = other.id and pedido_id = {{.Event}} offset 0) d
+					select * from reprocessamento_diff
+					where execucao_id = other.id and pedido_id = {{.Event}} offset 0) d
 				where simulation.id = (select simulacao_id from reprocessamento where id = $4::text)
 					and other.manipulador = simulation.manipulador and other.modo = 'aplicar'
 					and (greatest(other.terminado_em, other.revertido_em) > simulation.planejado_em
