@@ -287,6 +287,10 @@ func TestP21_Change_LostType(t *testing.T) {
 	if c := m.change(); c.Differences.Unwanted != 2 || !c.Doubted {
 		t.Errorf("want both messages unwanted, and the code in doubt: %+v", c)
 	}
+	m.want(exitDone, "change", "acknowledge", "--note", "the fix comes tomorrow")
+	m.want(exitPartial, "verify", "--fail-on-difference")
+	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "these events are not ours any more")
+	m.want(exitDone, "verify", "--fail-on-difference")
 }
 
 // TestP21_Change_DataUnderTheCode: unchanged code that contradicts itself is in doubt, and the text blames its data.

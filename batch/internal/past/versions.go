@@ -101,8 +101,21 @@ func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 }
 
 // LostTypes returns the types of event that a recent version took, and that no handler takes now.
-func (l Lineage) LostTypes(handlers replay.Handlers) (lost []string) {
-	for _, earlier := range l.Recent() {
+func (l Lineage) LostTypes(handlers replay.Handlers) []string { return l.Recent().untaken(handlers) }
+
+// LostSinceSettled is [Lineage.LostTypes] back to the last version that is not in doubt. An acknowledgement closes the
+// finding about a lost type, but does not make its events somebody else's.
+func (l Lineage) LostSinceSettled(handlers replay.Handlers) []string {
+	for i, earlier := range slices.Backward(l) {
+		if earlier.Settled {
+			return l[i:].untaken(handlers)
+		}
+	}
+	return l.untaken(handlers)
+}
+
+func (l Lineage) untaken(handlers replay.Handlers) (lost []string) {
+	for _, earlier := range l {
 		lost = append(lost, earlier.Types...)
 	}
 	for _, h := range handlers {
