@@ -60,7 +60,8 @@ func TestP23_EditedRowStays(t *testing.T) {
 			m.want(exitPartial, "replay", "run", "fix")
 			wantPhrases(t, m.want(exitDone, "replay", "show", "fix").out, "P-2", "somebody has edited its row")
 			rows := m.int(`select count(*) from fees where id = 'P-2'`)
-			if edited := m.int(`select count(*) from fees where id = 'P-2' and fee = 7`); rows != c.rows || edited != rows {
+			edited := m.int(`select count(*) from fees where id = 'P-2' and fee = 7`)
+			if rows != c.rows || edited != rows {
 				t.Errorf("%d rows of the key, %d of them as edited; want %d", rows, edited, c.rows)
 			}
 			m.wantFee("P-1", 500)
@@ -162,7 +163,7 @@ func TestP23_DifferenceThatTheColumnHides(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := newTeam(t, "")
 			if m.int(c.supportedSQL) == 0 {
-				t.Skip("this server lacks the feature")
+				t.Skip("left out: " + name + ", which this server cannot have")
 			}
 			m.trade(3, 3)
 			m.exec(c.damage)
@@ -181,7 +182,8 @@ func TestApproval_SumsByKind(t *testing.T) {
 	m := newTeam(t, "[effects.receipt]\nmode = \"aplicar\"\nprovider = \"p\"")
 	m.configure(`effects = ["notificar-vendedor"]`, `effects = ["notificar-vendedor", "receipt"]`)
 	m.simulateFix(feeResult + ` | .effects += [{kind: "receipt", part: "a:b", content: {$fee}}]`)
-	preview := decode[replay.ApprovalPreview](t, m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json").out)
+	printed := m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json").out
+	preview := decode[replay.ApprovalPreview](t, printed)
 	if got := fmt.Sprint(preview.Told); got != "[{fee 150 1500 notificar-vendedor} {fee 150 1500 receipt}]" {
 		t.Errorf("sums: %s", got)
 	}

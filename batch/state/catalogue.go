@@ -25,8 +25,6 @@ type attribute struct {
 	Arrays    int    // levels of those
 	Enum      uint32 // oid of Base if it is an enum, else 0
 	NotNull   bool
-	Unchecked bool // it is not null by a constraint that is not validated, so old rows may hold nulls
-	Lenient   bool // its collation takes different texts for equal
 	Default   bool
 	Initial   string // the default, as SQL
 	Derived   bool   // computed from other columns
@@ -35,6 +33,9 @@ type attribute struct {
 	InUnique  bool   // part of a unique index to which a foreign key could point
 	Indexed   bool   // an index begins with it
 	Lacks     string // missing permissions of this database role
+
+	NotValidated     bool // it is not null by a constraint that is not validated, so old rows may hold nulls
+	Nondeterministic bool // its collation takes different texts for equal
 }
 
 type relation struct {
@@ -59,8 +60,10 @@ const attributesSQL = `
 		case when y.typname = 'citext' then 'citext' else format_type(b.type, b.modifier) end as base, b.arrays,
 		case when y.typtype = 'e' then y.oid else 0 end as enum, a.attnotnull or b.not_null as not_null,
 		exists (select from pg_constraint k
-			where k.conrelid = a.attrelid and k.contype = 'n' and k.conkey[1] = a.attnum and not k.convalidated) as unchecked,
-		exists (select from pg_collation o where o.oid = a.attcollation and not o.collisdeterministic) as lenient,
+			where k.conrelid = a.attrelid and k.contype = 'n' and k.conkey[1] = a.attnum
+				and not k.convalidated) as not_validated,
+		exists (select from pg_collation o
+			where o.oid = a.attcollation and not o.collisdeterministic) as nondeterministic,
 		a.atthasdef or a.attidentity <> '' or b.has_default as default,
 		a.attgenerated <> '' or a.attidentity = 'a' as generated, a.attgenerated <> '' as derived,
 		coalesce((select pg_get_expr(d.adbin, d.adrelid) from pg_attrdef d
@@ -291,14 +294,14 @@ type column struct {
 }
 
 // holdsNoNull reports whether no stored row has a null in the column.
-func (c column) holdsNoNull() bool { return c.NotNull && !c.Unchecked }
+func (c column) holdsNoNull() bool { return c.NotNull && !c.NotValidated }
 
 // read returns the value of a stored row, in the type in which it is compared.
 func (c column) read(row string) string {
 	switch {
 	case c.child != nil:
 		return c.child.storedList(row)
-	case c.Lenient:
+	case c.Nondeterministic:
 		return "(" + row + "." + c.Quoted + "::" + c.kind.whole + ` collate "C")`
 	case c.Type != c.kind.whole:
 		return row + "." + c.Quoted + "::" + c.kind.whole

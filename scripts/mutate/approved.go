@@ -21,7 +21,7 @@ var approving = []mutant{
 	{"approved: an old version is no progress", approvedRows, "and (e.versao <= d.antes_versao) is not true", ""},
 	{"approved: the rows end as shown", approvedProof, `if r.Simulation == "" {`, "if true {"},
 	{"approved: an override is not astray", approvedRows, "where kept.chave = astray.pedido_id", "where false"},
-	{"approved: case counts", approvedColumns, "case c.Lenient:", "case false:"},
+	{"approved: case counts", approvedColumns, "case c.Nondeterministic:", "case false:"},
 	{"desk: a stop binds every name", approvedStops, "stops[other] = name", "_, _ = other, name"},
-	{"desk: a recovery needs the handlers", approvedRecovery, "s.knowsConsumers(ctx); err != nil", "ctx.Err(); err != nil"},
+	{"desk: a recovery needs the handlers", approvedRecovery, "s.knowsConsumers(ctx);", "ctx.Err();"},
 }

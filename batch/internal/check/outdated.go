@@ -58,7 +58,8 @@ const coveredSQL = `
 		and day.resultado ? 'Evidence' and not day.resultado ? 'Earlier'
 		and not verdict.restante ?| '{Usual,Unfinished,Vanished}' and (verdict.restante->>'Lag')::bigint = 0
 		and not exists (
-			select from reprocessamento repair where repair.manipulador = version.manipulador and repair.modo = 'aplicar'
+			select from reprocessamento repair
+			where repair.manipulador = version.manipulador and repair.modo = 'aplicar'
 				and greatest(repair.terminado_em, repair.atualizado_em) > day.comparado_em)
 		and not exists (
 			select from unnest($1::text[]) fault
