@@ -30,6 +30,7 @@ type dashboardData struct {
 }
 
 var (
+	_ action.PartApprover     = dashboardData{}
 	_ action.LimitApprover    = dashboardData{}
 	_ action.Stopper          = dashboardData{}
 	_ overview.ChangeCloser   = dashboardData{}
@@ -81,7 +82,11 @@ func (d dashboardData) Cancel(ctx context.Context, id string) error {
 }
 
 func (d dashboardData) ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
-	return d.app.approvalPreview(ctx, d.Store, id, newID)
+	return d.PreviewOf(ctx, replay.Approval{Simulation: id, NewID: newID})
+}
+
+func (d dashboardData) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
+	return d.app.approvalPreview(ctx, d.Store, a)
 }
 
 func (d dashboardData) Decide(ctx context.Context, decision ledger.Decision) (ledger.DecisionRecord, error) {
@@ -122,9 +127,13 @@ func (d dashboardData) Approve(ctx context.Context, id, newID string, accepted .
 
 func (d dashboardData) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,
 ) (replay.Replay, error) {
+	return d.ApproveAs(ctx, replay.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
+}
+
+func (d dashboardData) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
 	var r replay.Replay
 	err := d.app.noted(ctx, func() (err error) {
-		r, err = d.Store.ApproveLimited(ctx, id, newID, limits, accepted...)
+		r, err = d.Store.ApproveAs(ctx, a)
 		return err
 	})
 	return r, err
@@ -147,10 +156,10 @@ func (d dashboardData) RunNow(ctx context.Context, task string) (replay.Firing, 
 func (d dashboardData) Handlers() []string { return slices.Sorted(maps.Keys(d.app.config.Handlers())) }
 
 // approvalPreview describes the apply that an approval would start, and its sending hours.
-func (a *app) approvalPreview(ctx context.Context, store *store.Store, id, newID string) (replay.ApprovalPreview,
-	error,
+func (a *app) approvalPreview(ctx context.Context, store *store.Store, approval replay.Approval) (
+	replay.ApprovalPreview, error,
 ) {
-	p, err := store.ApprovalPreview(ctx, id, newID)
+	p, err := store.PreviewOf(ctx, approval)
 	if err == nil {
 		p.Hours = a.sendingHours(p.Rules)
 	}

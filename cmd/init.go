@@ -37,6 +37,7 @@ type initializer struct {
 	state             string
 	events            *pgxpool.Pool // the database that has them
 	upToDate          bool          // the database needs no migration
+	namesDatabase     bool          // the plan has an environment that the database has yet to get
 }
 
 func newInit(a *app) *cobra.Command {
@@ -86,7 +87,7 @@ func (n *initializer) run(ctx context.Context) error {
 		}
 	}()
 	steps := []func(context.Context) error{
-		n.askDatabase, n.connect, n.findEvents, n.settleColumns, n.findState, n.findZone,
+		n.askDatabase, n.connect, n.findEvents, n.settleColumns, n.findState, n.findZone, n.askEnvironment,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
@@ -284,6 +285,29 @@ func (n *initializer) findZone(ctx context.Context) (err error) {
 		}
 		n.out.line(asIs, err)
 	}
+}
+
+// askEnvironment asks for the name of a database that has none. Without one, a copy that was started from a base backup
+// looks like the original, and would send its effects again.
+func (n *initializer) askEnvironment(ctx context.Context) error {
+	for n.attended() && n.plan.Environment == "" {
+		name, err := n.out.ask(ctx, text.Text{
+			"Name of this environment, so that no copy of it sends",
+			"Nome deste ambiente, para que nenhuma cópia dele envie",
+		}, "production")
+		if err != nil {
+			return err
+		}
+		if config.IsEnvironmentName(name) {
+			n.plan.Environment, n.namesDatabase = name, true
+		} else {
+			n.out.line(text.Text{
+				"Type up to 63 letters, digits, dots, hyphens and underscores.",
+				"Digite até 63 letras, dígitos, pontos, hífens e sublinhados.",
+			})
+		}
+	}
+	return nil
 }
 
 func machineZone() string {

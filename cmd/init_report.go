@@ -49,7 +49,9 @@ func (n *initializer) report(files []string) error {
 	pass := shellWord(program) + " run --once --config " + shellWord(n.path)
 	cron := "*/10 * * * * " + user + strings.ReplaceAll(pass, "%", `\%`) // cron takes % for the end of a line
 	next := []string{call + "migrate", call + "run --once", call + "schedule checks"}
-	if n.upToDate {
+	if n.namesDatabase {
+		next[0] += " --environment " + n.plan.Environment
+	} else if n.upToDate {
 		next = next[1:]
 	}
 	if n.json {

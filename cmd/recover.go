@@ -34,9 +34,11 @@ func newRecover(a *app) *cobra.Command {
 			"flag this command shows whether that is the case.\n\n" +
 			"--backup takes the time of the backup, or the last moment that the replica had. Reprise works out which " +
 			"effects may have left since, and sends them to review: those of later events, of events that a live " +
-			"consumer had not read, of queues, and of applies that were open. A consumer without a checkpoint is taken " +
+			"consumer had not read, of queues, of applies that were open, and of those that schedules have queued " +
+			"since. It needs only the database: where this host lacks a handler, every kind of effect of that handler " +
+			"is in doubt. A consumer without a checkpoint is taken " +
 			"to have been up to an hour behind; if it was more, add --since.\n" +
-			"--replayed adds the scope of an apply that was queued after the backup, by a person or a schedule. Reprise " +
+			"--replayed adds the scope of an apply that a person queued after the backup. Reprise " +
 			"cannot know of those, and a later replay would repeat their effects.\n\n" +
 			"--since sends effects of events from that time on to review, unless the ledger has them: no replay " +
 			"and no live consumer sends them without a decision. This also applies to such events that are " +
@@ -167,9 +169,21 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 	if err != nil {
 		return usageError{err}
 	}
-	covered, err := a.opened.Coverage(ctx) // afterwards applies go on
-	if err != nil {
-		return err
+	var covered store.Coverage
+	var scheduled []store.LostApply
+	if !said.nothingLost {
+		if covered, err = a.opened.Coverage(ctx); err != nil { // afterwards applies go on
+			return err
+		}
+	}
+	stated := r
+	if r.Backup != nil {
+		if scheduled, err = a.opened.LostApplies(ctx, a.config.OpenSchedules(a.opened), *r.Backup); err != nil {
+			return err
+		}
+	}
+	for _, lost := range scheduled {
+		r.Replayed = new(append(r.Scopes(), lost.Scope))
 	}
 	marked, err := a.markDoubts(ctx, out, r)
 	switch {
@@ -180,7 +194,7 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 			"in doubt now: %s {effect|effects} that may have left since the backup of %s; sending resumes for all others",
 			"em dúvida agora: %s {efeito que pode|efeitos que podem} ter saído desde o backup de %s; todos os outros voltam a ser enviados",
 		}, marked, r.Backup)
-		out.coverage(r, covered)
+		out.coverage(stated, covered, scheduled)
 	case r.Since != nil:
 		out.line(text.Text{
 			"in doubt now: %s {effect|effects} of events since %s; sending resumes for all others",
@@ -191,6 +205,13 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 			"on record: nothing was lost; sending resumes",
 			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
 		})
+	}
+	if len(covered.Guessed) > 0 {
+		out.line(text.Text{
+			"This host has no handler for %s, so every kind of effect is in doubt for such events, wanted or not.",
+			"Esta máquina não tem manipulador para %s, por isso todo tipo de efeito desses eventos está em dúvida, " +
+				"pedido ou não.",
+		}, strings.Join(covered.Guessed, ", "))
 	}
 	if !said.nothingLost {
 		out.line(text.Text{
@@ -221,7 +242,7 @@ func (a *app) markDoubts(ctx context.Context, out sheet, r store.Recovery) (mark
 }
 
 // coverage says what a recovery from the time of a backup has covered, and what it cannot know.
-func (s sheet) coverage(r store.Recovery, c store.Coverage) {
+func (s sheet) coverage(r store.Recovery, c store.Coverage, scheduled []store.LostApply) {
 	s.indent = "  "
 	from, lag := r.Backup, text.Text{"lag", "atraso"}
 	if r.Since != nil && r.Since.Before(*from) {
@@ -243,13 +264,18 @@ func (s sheet) coverage(r store.Recovery, c store.Coverage) {
 		text.Text{"the effects that waited or were given back", "os efeitos que esperavam ou foram devolvidos"})
 	s.fact(text.Text{"applies", "abertas"}, asIs,
 		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
+	for _, lost := range scheduled {
+		s.fact(text.Text{"schedule", "agenda"}, text.Text{"%s: %s", "%s: %s"}, lost.Schedule, s.scope(lost.Scope))
+	}
 	for _, scope := range r.Scopes() {
 		s.fact(text.Text{"replayed", "refeito"}, asIs, s.scope(scope))
 	}
 	s.line(text.Text{
-		"Reprise cannot know of applies that a person or a schedule queued after the backup. If one is missing above, " +
-			"run this command again with --snapshot and --replayed before you replay its events.",
-		"O Reprise não tem como saber de aplicações que uma pessoa ou um agendamento pôs na fila depois do backup. Se " +
-			"falta alguma acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela.",
+		"Reprise cannot know of applies that a person queued after the backup. If one is missing above, run this " +
+			"command again with --snapshot and --replayed before you replay its events. The corrections of an apply " +
+			"whose approval is lost go to review only when a replay is to send them again.",
+		"O Reprise não tem como saber de aplicações que uma pessoa pôs na fila depois do backup. Se falta alguma " +
+			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. As correções " +
+			"de uma aplicação cuja aprovação se perdeu só vão para a revisão quando um replay for enviá-las de novo.",
 	})
 }

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -13,9 +14,8 @@ import (
 )
 
 func newReplayApprove(a *app) *cobra.Command {
-	var newID string
-	var accepted []string
-	var dry, again bool
+	var approval replay.Approval
+	var dry, again, yes bool
 	var limit int64
 	var throttle throttleFlags
 	c := &cobra.Command{
@@ -25,6 +25,9 @@ func newReplayApprove(a *app) *cobra.Command {
 			"simulation: state, events, configuration, program version. You have to accept each changed " +
 			"configuration key: the apply keeps the simulation's value, and only hosts that still have that value " +
 			"work it. With four-eyes on, the person who requested the simulation cannot approve it.\n\n" +
+			"First it prints what the apply will do. It warns of rows that people have edited or acknowledged, of " +
+			"effects that are too old, and of a kind that the ledger has never seen. After a warning it asks, on a " +
+			"terminal. --without-order and --without-kind leave a part out.\n\n" +
 			"The approval binds: if a simulated event now has a new effect, or one with another content, the " +
 			"apply holds that effect, lists the event among its failures, and ends partial.\n\n" +
 			"With --limit-effects the apply is a canary: it writes all state, sends that many effects, and ends " +
@@ -35,61 +38,46 @@ func newReplayApprove(a *app) *cobra.Command {
 			"While no earlier version agrees with a handler's new code, approving one of its checks needs --accept change.",
 		Example: "  reprise replay approve simular-14 --id fix-14\n" +
 			"  reprise replay approve simular-14 --id fix-14 --limit-effects 10\n" +
+			"  reprise replay approve simular-14 --without-order P-7 --without-kind welcome-mail\n" +
 			"  reprise replay approve fix-14 --again --limit-effects 0",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := throttle.overrule(cmd, a); err != nil {
 				return err
 			}
-			store, err := a.store(cmd.Context())
-			if err != nil {
+			if _, err := a.store(cmd.Context()); err != nil {
 				return err
 			}
 			if limit < 0 {
 				return message.Refuse(message.BadLimit(limit), replay.ErrUsage)
 			}
-			if again && dry {
+			if approval.Simulation = args[0]; cmd.Flags().Changed("limit-effects") {
+				approval.Limits = &replay.Limits{Effects: limit}
+			}
+			switch {
+			case again && dry:
 				return usageError{bilingual.New("--again and --dry-run exclude each other", "--again e --dry-run se excluem")}
-			}
-			if again {
-				return a.approveAgain(cmd, args[0], newID, limit, accepted, throttle)
-			}
-			p, err := a.approvalPreview(cmd.Context(), store, args[0], newID)
-			if err != nil {
-				return err
-			}
-			if cmd.Flags().Changed("limit-effects") {
-				p.Limits.Effects = limit
-			}
-			if dry {
-				if a.json {
-					return printJSON(cmd.OutOrStdout(), p)
+			case again && !approval.LeftOut.IsZero():
+				return usageError{bilingual.New("--again leaves out what the earlier approval did, and no more",
+					"--again deixa de fora o que a aprovação anterior deixou, e nada mais")}
+			case again:
+				return a.approveAgain(cmd, approval, throttle)
+			case dry || !a.json:
+				if err := a.showApproval(cmd, approval, !dry && !yes); err != nil || dry {
+					return err
 				}
-				a.printApproval(a.sheet(cmd), p)
-				return nil
 			}
-			var r replay.Replay
-			err = a.noted(cmd.Context(), func() (err error) {
-				r, err = store.ApproveLimited(cmd.Context(), args[0], newID, &p.Limits, accepted...)
-				return err
-			})
-			if err == nil {
-				r, err = throttle.applyTo(cmd.Context(), store, r)
-			}
-			if err != nil {
-				return err
-			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), r)
-			}
-			a.printApproval(a.sheet(cmd), p)
-			a.sheet(cmd).queued(r)
-			return nil
+			return a.approve(cmd, approval, throttle)
 		},
 	}
-	c.Flags().StringVar(&newID, "id", "",
+	c.Flags().StringVar(&approval.NewID, "id", "",
 		"`name` of the apply (default: the simulation's, with apply- in place of simulate-)")
-	c.Flags().StringArrayVar(&accepted, "accept", nil,
+	c.Flags().StringArrayVar(&approval.Accepted, "accept", nil,
 		"accept that this `key` of the configuration changed since the simulation (repeat the flag for more)")
+	c.Flags().StringArrayVar(&approval.LeftOut.Orders, "without-order", nil,
+		"leave the row and the effects of this `order` alone (repeat the flag for more)")
+	c.Flags().StringArrayVar(&approval.LeftOut.Kinds, "without-kind", nil,
+		"send no effect of this `kind` (repeat the flag for more)")
+	c.Flags().BoolVar(&yes, "yes", false, "on a terminal, do not ask after a warning")
 	c.Flags().Int64Var(&limit, "limit-effects", 0,
 		"stop after exactly this `number` of effects (0: no limit; default: the simulation's limit)")
 	c.Flags().BoolVar(&dry, "dry-run", false, "print what would happen; queue nothing")
@@ -98,15 +86,50 @@ func newReplayApprove(a *app) *cobra.Command {
 	return c
 }
 
-func (a *app) approveAgain(cmd *cobra.Command, id, newID string, limit int64, accepted []string,
-	throttle throttleFlags,
-) error {
+// showApproval prints what an approval would start. mayAsk lets a person at a terminal decline after a warning.
+func (a *app) showApproval(cmd *cobra.Command, approval replay.Approval, mayAsk bool) error {
+	p, err := a.approvalPreview(cmd.Context(), a.opened, approval)
+	if err != nil {
+		return err
+	}
+	if a.json {
+		return printJSON(cmd.OutOrStdout(), p)
+	}
+	out := a.sheet(cmd)
+	a.printApproval(out, p)
+	if !mayAsk || !a.attended() || len(p.Warnings) == 0 {
+		return nil
+	}
+	answer, err := out.ask(cmd.Context(), text.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"}, "n")
+	if err != nil || slices.Contains([]string{"y", "yes", "s", "sim"}, strings.ToLower(answer)) {
+		return err
+	}
+	out.line(text.Text{"nothing was queued", "nada foi posto na fila"})
+	return silent(exitRefused)
+}
+
+func (a *app) approve(cmd *cobra.Command, approval replay.Approval, throttle throttleFlags) error {
+	r, err := dashboardData{Store: a.opened, app: a}.ApproveAs(cmd.Context(), approval)
+	if err == nil {
+		r, err = throttle.applyTo(cmd.Context(), a.opened, r)
+	}
+	if err != nil {
+		return err
+	}
+	if a.json {
+		return printJSON(cmd.OutOrStdout(), r)
+	}
+	a.sheet(cmd).queued(r)
+	return nil
+}
+
+func (a *app) approveAgain(cmd *cobra.Command, approval replay.Approval, throttle throttleFlags) error {
 	ctx, line, out := cmd.Context(), newStatusLine(), a.sheet(cmd)
-	carry := store.Carry{ID: id, NewID: newID, Accepted: accepted, Watch: func(n int64) {
-		line.show(out.say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
-	}}
-	if cmd.Flags().Changed("limit-effects") {
-		carry.Limits = &replay.Limits{Effects: limit}
+	carry := store.Carry{
+		ID: approval.Simulation, NewID: approval.NewID, Limits: approval.Limits, Accepted: approval.Accepted,
+		Watch: func(n int64) {
+			line.show(out.say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
+		},
 	}
 	var r replay.Replay
 	var ended []string
@@ -138,11 +161,21 @@ func (a *app) printApproval(out sheet, p replay.ApprovalPreview) {
 		out.fact(text.Text{"state", "estado"}, text.Text{"orders that change: %s; new ones: %s", "pedidos que mudam: %s; novos: %s"},
 			out.ChangedRows(p.Totals), p.Totals.New)
 	}
-	for kind, e := range p.Effects {
+	for _, kind := range sortedNames(p.Effects) {
+		e := p.Effects[kind]
 		out.fact(text.Text{"effects", "efeitos"}, text.Text{
 			"%s: %s will go to provider %s; %s {is|are} already done",
 			"%s: %s {irá|irão} para o provedor %s; %s já {está feito|estão feitos}",
 		}, kind, e.Applied, p.Rules[kind].Provider, e.Registered)
+	}
+	for _, k := range p.Sends {
+		out.fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, k.Age)
+	}
+	if keys := p.LeftOut.Orders; len(keys) > 0 {
+		out.fact(text.LabelLeftOut, text.LeftOutOrders, strings.Join(keys, ", "))
+	}
+	if kinds := p.LeftOut.Kinds; len(kinds) > 0 {
+		out.fact(text.LabelLeftOut, text.LeftOutKinds, strings.Join(kinds, ", "))
 	}
 	out.fact(text.LabelLimit, asIs, out.Limit(p.Limits, p.Simulation))
 	if p.Totals.Told > 0 {
@@ -159,6 +192,9 @@ func (a *app) printApproval(out sheet, p replay.ApprovalPreview) {
 	}
 	for _, d := range p.Drift {
 		out.fact(text.Text{"drift", "mudou"}, asIs, d)
+	}
+	for _, warning := range p.Warnings {
+		out.fact(text.Text{"warning", "aviso"}, asIs, warning)
 	}
 }
 

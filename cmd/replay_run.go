@@ -22,6 +22,7 @@ func newReplayRun(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			runner.Sources(a.config.OpenSources(a.pool, a.log))
 			a.tell(bilingual.Errorf("%s is worked here, on database %w", "%s é executado aqui, no banco %w", args[0], a.database.name()))
 			if r, err := a.opened.Replay(cmd.Context(), args[0]); err == nil { // else the runner reports it
 				if warning := a.opened.UnknownMeaning(r); warning != nil {

@@ -163,6 +163,9 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 // account prints the results of a replay's events.
 func (s sheet) account(r replay.Replay, sum replay.Summary) {
 	s.counters(r, sum.Counters)
+	if len(r.LeftOut) > 0 {
+		s.fact(text.LabelLeftOut, text.LeftOutCounted, strings.Join(r.LeftOut, ", "))
+	}
 	if !r.EffectsOnly() {
 		s.fact(text.Text{"orders", "pedidos"}, text.Text{
 			"%s in the diff, %s with another value", "%s nas diferenças, %s com outro valor",
@@ -227,7 +230,8 @@ func (s sheet) counters(r replay.Replay, c replay.Counters) {
 			text text.Text
 		}{
 			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
-			{e.Refused, text.Text{"%s refused by the provider", "%s {recusado|recusados} pelo provedor"}},
+			{e.TooOld, text.Text{"%s too old", "%s {antigo|antigos} demais"}},
+			{e.Refused - e.TooOld, text.Text{"%s refused by the provider", "%s {recusado|recusados} pelo provedor"}},
 			{e.Suppressed, text.Text{"%s suppressed", "%s {suprimido|suprimidos}"}},
 			{e.Superseded, text.Text{"%s not wanted after a newer version", "%s {dispensado|dispensados} por versão mais nova"}},
 			{e.Waiting, text.Text{"%s waiting", "%s em espera"}},

@@ -10,7 +10,6 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -46,7 +45,11 @@ func newStop(a *app) *cobra.Command {
 			if err != nil {
 				return adviseRole(err, "operator", "reviewer")
 			}
-			a.warnOfKind(kind, st.Kinds())
+			known, err := st.KnownKinds(cmd.Context())
+			if err != nil { // the stop is in force, and its report must not fail
+				known = st.Kinds()
+			}
+			a.warnOfKind(kind, known)
 			said := []text.Text{text.StopDone, text.StopWhat, stopsClients}
 			if !stopped {
 				said[0] = text.StopAlready
@@ -65,13 +68,14 @@ var stopsClients = text.Text{
 }
 
 // warnOfKind warns of a mistyped kind, whose stop would hold nothing.
-func (a *app) warnOfKind(kind string, configured []string) {
-	known := func(name string) bool { return slices.Contains(configured, name) }
-	if kind != "" && !slices.ContainsFunc(replay.KindNames(a.config.Rules(), kind), known) {
+func (a *app) warnOfKind(kind string, known []string) {
+	if kind != "" && !slices.Contains(known, kind) {
 		a.tell(bilingual.Errorf(
-			"warning: kind %q is not configured here, and is stopped all the same; the configured kinds: %s",
-			"atenção: o tipo %q não está configurado aqui, e foi parado mesmo assim; os tipos configurados: %s",
-			kind, cmp.Or(strings.Join(configured, ", "), text.None)))
+			"warning: kind %q is not configured here, and no runner has recorded it, so this stop may hold nothing; "+
+				"\"reprise stop\" holds all kinds; the known ones: %s",
+			"atenção: o tipo %q não está configurado aqui, e nenhum executor o registrou, por isso esta parada pode "+
+				"não reter nada; \"reprise stop\" retém todos os tipos; os conhecidos: %s",
+			kind, cmp.Or(strings.Join(known, ", "), text.None)))
 	}
 }
 

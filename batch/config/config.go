@@ -110,6 +110,8 @@ type Effect struct {
 	After       string `toml:"after"`      // kind of effect of the same event that must be done first
 	Correction  string `toml:"correction"` // kind of effect that corrects a wrong content
 	Retraction  string `toml:"retraction"` // kind of effect that takes back one that should not have been sent
+	// MaxAge is the age of an event beyond which its effect waits for a person. 0: none.
+	MaxAge time.Duration `toml:"max_age"`
 	// Formerly are its earlier names, oldest first. The pointer keeps an Effect comparable.
 	Formerly *[]string `toml:"formerly" local:"true"`
 }

@@ -29,6 +29,7 @@ func (c *Config) OpenSchedules(st *store.Store) []store.Schedule {
 			schedules[i].Task = st.ReportSchedule(c.targets())
 		default:
 			schedules[i].Queues, schedules[i].Applies = true, replay.Mode(s.Mode) == replay.Apply
+			schedules[i].ScopeOf = func(slot time.Time) replay.Scope { return c.request(s, slot).Scope }
 			schedules[i].Watches = c.watches(s)
 			schedules[i].Task = st.CheckEach(c.checksOf(s),
 				func(slot time.Time) []replay.Request { return c.forEach(s, c.request(s, slot)) })

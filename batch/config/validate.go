@@ -52,6 +52,9 @@ func (p *problems) oneOf(key, value string, list ...string) {
 // environmentName matches the names that the database accepts, and none.
 var environmentName = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9._-]{0,62})?$`)
 
+// IsEnvironmentName reports whether the database accepts a name for its environment.
+func IsEnvironmentName(name string) bool { return name != "" && environmentName.MatchString(name) }
+
 func (p *problems) zone(key, name string) {
 	_, err := schedule.Zone(name)
 	p.value(err != nil, key, name,
@@ -153,6 +156,7 @@ func (c *Config) validateEffect(problems *problems, kind string) {
 		where, e.Provider,
 	)
 	problems.value(e.MaxAttempts < 0, where+".max_attempts", e.MaxAttempts, "not negative", "não pode ser negativo")
+	problems.value(e.MaxAge < 0, where+".max_age", e.MaxAge, "not negative", "não pode ser negativo")
 	c.validateTimes(problems, where, e)
 }
 

@@ -27,7 +27,7 @@ func (e *Engine) findAstray(ctx context.Context, tx pgx.Tx, r replay.Replay) ([]
 	if err != nil || table == nil {
 		return nil, err
 	}
-	astray, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[projection.Event], table.Astray, r.ID, r.Simulation)
+	astray, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[projection.Event], table.Astray, r.Simulation, r.ID)
 	if err != nil {
 		return nil, fmt.Errorf("compare the rows of %s with its simulation: %w", r.ID, err)
 	}

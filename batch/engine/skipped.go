@@ -60,7 +60,8 @@ func recordSkipped(ctx context.Context, tx pgx.Tx, w worked) error {
 const repairedSQL = `
 	update reprocessamento_falha f set encerrada_em = clock_timestamp(), encerrada_por = $8
 	where f.execucao_id = $7 and f.encerrada_em is null
-		and (select r.faixa from reprocessamento r where r.id = $8) @> f.posicao
+		and (select r.faixa @> f.posicao and (f.pedido_id = any(r.pedidos_excluidos)) is not true
+			from reprocessamento r where r.id = $8)
 		and (select e.tipo = any($9::text[]) and` + query.InScope + `
 			from evento_arquivado e where e.posicao = f.posicao)
 		and not exists (select from reprocessamento_falha a where a.execucao_id = $8 and a.posicao = f.posicao)

@@ -91,7 +91,10 @@ func (e *Engine) runOf(ctx context.Context, rep replay.Replay) (*run, error) {
 		Corrections: replay.Corrections(rep.Rules), Limits: rep.Limits, Deadline: time.Now().Add(e.opts.Slice),
 		Stopped: new(atomic.Bool), Stopping: e.stopping, Simulation: rep.Simulation,
 	}}
-	r.Events.Accepted = kept
+	r.Events.Accepted, r.Events.LeftOut = kept, map[string]bool{}
+	for _, key := range rep.LeftOut {
+		r.Events.LeftOut[key] = true
+	}
 	r.steps = e.replaySteps(r)
 	if rep.Mode == replay.Simulate {
 		err = e.pool.QueryRow(ctx, isCheckSQL, rep.ID).Scan(&r.Checks)

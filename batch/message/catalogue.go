@@ -35,7 +35,7 @@ var all = func() catalogue {
 	for _, topic := range []catalogue{
 		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
-		approvedRows,
+		approvedRows, leftRows, approvals, ages, remedies,
 		effects, needs, silences, seeds, explains, verdicts, changes, decisions,
 	} {
 		maps.Copy(whole, topic)

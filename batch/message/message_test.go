@@ -71,7 +71,7 @@ func TestCodes_Unique(t *testing.T) {
 	for _, topic := range []catalogue{
 		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
-		approvedRows,
+		approvedRows, leftRows, approvals, ages, remedies,
 		effects, needs, silences, seeds, explains, verdicts, changes, decisions,
 	} {
 		sum += len(topic)

@@ -70,6 +70,9 @@ func Behind(key, earlier string, position int64, needsPerson bool) Message {
 	return say(code, Args{"chave": key, "anterior": Awaited(earlier, position)})
 }
 
+// IsBehind reports whether the message is [Behind].
+func (m Message) IsBehind() bool { return m.code == behindEarlier || m.code == behindStuck }
+
 // Awaited names an effect, or the event at a position if key is "".
 func Awaited(key string, position int64) Message {
 	if key == "" {

@@ -107,6 +107,7 @@ var vocabulary = map[Word]Words{
 	"chave-invalida":          {"invalid key", "chave inválida"},
 	"endereco-internacional":  {"international address", "endereço internacional"},
 	"conexao-caiu":            {"connection lost", "conexão caiu"},
+	TooOld:                    {"too old", "antigo demais"},
 	"sem-recibo":              {"no receipt", "sem recibo"},
 	"pendente":                {"pending", "pendente"},
 	"disse-nao":               {"said no", "disse não"},
@@ -231,6 +232,10 @@ var explanations = map[Word]Words{
 	WithdrawnEnded: {
 		"its apply was cancelled or reverted, or its live consumer was forgotten",
 		"a aplicação dele foi cancelada ou revertida, ou o consumidor ao vivo foi esquecido",
+	},
+	TooOld: {
+		"its event is older than the max_age of its kind: nothing was sent",
+		"o evento dele é mais antigo que o max_age do tipo: nada foi enviado",
 	},
 	WithdrawnSuppressed: {"its kind is suppressed now", "o tipo dele agora é suprimido"},
 	WithdrawnSuperseded: {"a newer version of its order was kept", "uma versão mais nova do pedido foi mantida"},

@@ -36,6 +36,7 @@ type Reader struct {
 	kinds   []string
 
 	Accepted accepted.Changes // those whose values are expected; by default all
+	LeftOut  map[string]bool  // keys whose events are passed over, because an approval has left them out
 
 	// Scan targets for the columns of an archive row.
 	columns []any
@@ -203,7 +204,7 @@ func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
 	out := Event{
 		Position: e.Position, ID: e.ID, Order: e.OrderID, Version: e.Version, At: p.at.Time, History: p.history,
 	}
-	if !slices.Contains(p.Types, e.Type) {
+	if !slices.Contains(p.Types, e.Type) || p.LeftOut[e.OrderID] {
 		out.Fate = Passed
 		return append(chunk, out), nil
 	}

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -115,6 +116,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 	}
 	if r.Mode == replay.Apply {
 		say(doubt, message.Uncertain)
+		say(sum.AllEffects().TooOld, message.EffectsTooOld)
 		say(waiting, message.Pending)
 		say(sum.AllEffects().Waiting, message.EffectsWait)
 		say(held, message.NotCorrected)
@@ -128,5 +130,30 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 			break
 		}
 	}
-	return sum, nil
+	if r.Mode == replay.Apply {
+		err = ruleOutRemedies(ctx, tx, r.ID, &sum)
+	}
+	return sum, err
+}
+
+// failuresAmongSQL tells whether all failures of $1 have one of the codes $2 or $3, and whether all have one of $3.
+const failuresAmongSQL = `
+	select coalesce(bool_and(code = any($2::text[] || $3::text[])), false),
+		coalesce(bool_and(code = any($3::text[])), false)
+	from (select coalesce(motivo_msg->>'codigo', '') as code from reprocessamento_falha where execucao_id = $1) failure`
+
+// ruleOutRemedies notes what cannot help an apply that lacks nothing but its listed events.
+func ruleOutRemedies(ctx context.Context, q db.Querier, id string, sum *replay.Summary) error {
+	lacksMore := slices.ContainsFunc(sum.Missing, func(m message.Message) bool {
+		return !m.IsOfListedEvents() && !m.Settles()
+	})
+	if lacksMore || len(sum.Missing) == 0 {
+		return nil
+	}
+	err := q.QueryRow(ctx, failuresAmongSQL, id, message.FailuresOfApproval(), message.FailuresForGood()).
+		Scan(&sum.ResumeInVain, &sum.ReplayInVain)
+	if err != nil {
+		return fmt.Errorf("failures of %s: %w", id, err)
+	}
+	return nil
 }

@@ -129,19 +129,25 @@ func (s *Reader) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow
 	return page, nil
 }
 
+// fromTold selects what the replay $1 found sent with another value, without the keys $2 and the kinds $3.
+const fromTold = `
+	from reprocessamento_divergencia d where execucao_id = $1 and not em_duvida
+		and (pedido_id = any($2::text[]) or substring(chave from ':([^:~]*)[^:]*$') = any($3::text[])) is not true`
+
 const diffTotalsSQL = `
 	select count(*) filter (where nova) as new, count(*) filter (where mudou) as changed,
 		count(*) filter (where not nova and not mudou) as same, count(*) filter (where apagada) as deleted,
 		coalesce(sum(depois) filter (where nova), 0)::text as new_after,
 		coalesce(sum(antes) filter (where mudou), 0)::text as changed_before,
 		coalesce(sum(depois) filter (where mudou), 0)::text as changed_after,
-		(select count(*) from reprocessamento_divergencia where execucao_id = $1 and not em_duvida) as told,
-		(select count(correcao) from reprocessamento_divergencia where execucao_id = $1 and not em_duvida) as corrected
+		(select count(*)` + fromTold + `) as told,
+		(select count(correcao)` + fromTold + `
+			and (substring(correcao from ':([^:~]*)[^:]*$') = any($3::text[])) is not true) as corrected
 	from (
 		select antes, depois, antes is null and antes_estado is null as nova, depois_estado = 'null' as apagada,
 			(antes is not null or antes_estado is not null) and (antes, antes_estado) is distinct from (depois,
 				depois_estado) as mudou
-		from reprocessamento_diff where execucao_id = $1) d`
+		from reprocessamento_diff where execucao_id = $1 and (pedido_id = any($2::text[])) is not true) d`
 
 // A bucket covers a power of ten of cents, for one sign.
 const diffHistogramSQL = `
@@ -153,11 +159,29 @@ const diffHistogramSQL = `
 
 // DiffTotals returns the totals of a diff.
 func (s *Reader) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, error) {
+	return s.diffTotals(ctx, id, replay.Exclusion{})
+}
+
+// TotalsWithout returns [Reader.DiffTotals] and [Reader.ToldSums] of a simulation, without the part that an approval
+// leaves out. The histogram is that of the whole diff.
+func (s *Reader) TotalsWithout(ctx context.Context, id string, x replay.Exclusion) (
+	replay.DiffTotals, []replay.ToldSum, error,
+) {
+	totals, err := s.diffTotals(ctx, id, x)
+	if err != nil {
+		return totals, nil, err
+	}
+	sums, err := s.toldSums(ctx, id, x)
+	return totals, sums, err
+}
+
+func (s *Reader) diffTotals(ctx context.Context, id string, x replay.Exclusion) (replay.DiffTotals, error) {
 	shape, err := s.ShapeOf(ctx, id)
 	if err != nil {
 		return replay.DiffTotals{}, err
 	}
-	totals, err := db.Collect(ctx, s.pool, pgx.RowToStructByNameLax[replay.DiffTotals], diffTotalsSQL, id)
+	totals, err := db.Collect(ctx, s.pool, pgx.RowToStructByNameLax[replay.DiffTotals], diffTotalsSQL, id, x.Orders,
+		x.Kinds)
 	if err != nil {
 		return replay.DiffTotals{}, fmt.Errorf("totals of %s: %w", id, err)
 	}

@@ -36,26 +36,6 @@ const (
 		where simulation.id = $1 and exists (
 			select from reprocessamento_diff where execucao_id = $1 and pedido_id = kept.chave
 				and (antes, antes_estado) is distinct from (depois, depois_estado))`
-	// The row is still as the acknowledged check saw it, and nobody has overridden it.
-	acknowledgedRowsSQL = `
-		select count(distinct seen.pedido_id), coalesce((array_agg(distinct seen.pedido_id))[:$2], '{}')
-		from reprocessamento simulation
-		join verificacao verdict on verdict.estado = 'reconhecida' and verdict.removida_em is null
-			and (verdict.restante->>'Wrong')::bigint > 0
-		join reprocessamento checked on checked.id = verdict.execucao_id
-			and checked.manipulador = simulation.manipulador
-		cross join lateral (
-			select * from reprocessamento_diff where execucao_id = checked.id and antes_versao is not null
-				and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0) seen
-		cross join lateral (
-			select * from reprocessamento_diff where execucao_id = $1 and pedido_id = seen.pedido_id offset 0) diff
-		where simulation.id = $1 and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
-			and (diff.antes_versao = seen.antes_versao or $3)
-			and not exists (
-				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-				where kept.chave = seen.pedido_id and kept.versao >= seen.antes_versao and decision.mudanca is null
-					and decision.manipulador = simulation.manipulador and decision.vigente_em is not null
-					and decision.suspensa_em is null)`
 )
 
 func readOverrides(ctx context.Context, q db.Querier, rows, which string, args ...any) ([]change.Override, error) {
@@ -96,23 +76,17 @@ func ReadOverride(ctx context.Context, q db.Querier, name string) (change.Overri
 	return list[0], nil
 }
 
-// DecidedRows tells the approver of a simulation about rows of its diff on which people have decided. folds: the
-// handler folds, so an edit outlasts its key's later events.
-func (s *Reader) DecidedRows(ctx context.Context, id string, folds bool) (said []message.Message, err error) {
+// OverriddenSince tells the approver of a simulation about rows of its diff that a person has overridden since. The
+// message is empty if there are none.
+func (s *Reader) OverriddenSince(ctx context.Context, id string) (said message.Message, err error) {
 	const mostKeys = 5
 	var n int64
 	var keys []string
 	if err := s.pool.QueryRow(ctx, overriddenSinceSQL, id, mostKeys).Scan(&n, &keys); err != nil {
-		return nil, fmt.Errorf("overridden rows of %s: %w", id, err)
+		return said, fmt.Errorf("overridden rows of %s: %w", id, err)
 	}
 	if n > 0 {
-		said = append(said, message.KeepsOverridden(n, keys))
-	}
-	if err := s.pool.QueryRow(ctx, acknowledgedRowsSQL, id, mostKeys, folds).Scan(&n, &keys); err != nil {
-		return nil, fmt.Errorf("acknowledged rows of %s: %w", id, err)
-	}
-	if n > 0 {
-		said = append(said, message.UndoesAcknowledged(n, keys))
+		said = message.KeepsOverridden(n, keys)
 	}
 	return said, nil
 }

@@ -41,7 +41,8 @@ const replayColumns = laterColumns + storedColumns
 
 // laterColumns are missing from [SelectReplaysSQL], because its text is released. They matter only for an apply.
 const laterColumns = repairedColumn + `
-	linhas_por_segundo as rows_per_second, atraso_maximo as max_replica_lag, revertendo as reverting,`
+	linhas_por_segundo as rows_per_second, atraso_maximo as max_replica_lag, revertendo as reverting,
+	pedidos_excluidos as left_out,`
 
 const storedColumns = `
 	id, manipulador as handler, modo as mode, estado as state, janela_de as window_from, janela_ate as window_to,
@@ -88,6 +89,7 @@ func SelectReplays(ctx context.Context, q db.Querier, sql string, args ...any) (
 	for i := range list {
 		r := later[list[i].ID]
 		list[i].Repaired, list[i].Throttle, list[i].Reverting = r.Repaired, r.Throttle, r.Reverting
+		list[i].LeftOut = r.LeftOut
 	}
 	return list, nil
 }
@@ -103,7 +105,7 @@ type replayRow struct {
 	WindowFrom, WindowTo    *time.Time
 	Zone                    string
 	FirstPos, LastPos       *int64
-	Types, Orders           []string
+	Types, Orders, LeftOut  []string
 	Events                  *int64
 	Partitions              int
 	Staged                  bool
@@ -145,7 +147,7 @@ func (w replayRow) replay() replay.Replay {
 			Orders: w.Orders,
 		},
 		Rules: w.Rules, Limits: w.Limits, Partitions: w.Partitions, Staged: w.Staged, Priority: w.Priority,
-		Events: w.Events, Simulation: w.Simulation,
+		Events: w.Events, Simulation: w.Simulation, LeftOut: w.LeftOut,
 		RequestedBy: w.RequestedBy, ApprovedBy: w.ApprovedBy, Holder: w.Holder, HolderSince: w.HolderSince,
 		Waiting: message.Read(w.Waits, w.WaitsCode), Error: message.Read(w.Failed, w.FailedCode), Summary: w.Summary,
 		CodeVersion: w.CodeVersion, Generation: w.Generation, CreatedAt: w.CreatedAt, PlannedAt: w.PlannedAt,

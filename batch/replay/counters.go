@@ -46,8 +46,8 @@ func (c *Counters) AddEffects(kinds map[string]EffectCounters) {
 func (e EffectCounters) Plus(o EffectCounters) EffectCounters {
 	return EffectCounters{
 		Applied: e.Applied + o.Applied, Registered: e.Registered + o.Registered, Refused: e.Refused + o.Refused,
-		RefusedBefore: e.RefusedBefore + o.RefusedBefore,
-		Uncertain:     e.Uncertain + o.Uncertain, Suppressed: e.Suppressed + o.Suppressed,
+		RefusedBefore: e.RefusedBefore + o.RefusedBefore, TooOld: e.TooOld + o.TooOld,
+		Uncertain: e.Uncertain + o.Uncertain, Suppressed: e.Suppressed + o.Suppressed,
 		Superseded: e.Superseded + o.Superseded, Pending: e.Pending + o.Pending, Differs: e.Differs + o.Differs,
 		Held: e.Held + o.Held, Repeats: e.Repeats + o.Repeats, Unknown: e.Unknown + o.Unknown,
 		Unsure: e.Unsure + o.Unsure, Barred: e.Barred + o.Barred, Waiting: e.Waiting + o.Waiting,

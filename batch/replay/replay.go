@@ -74,6 +74,8 @@ type Replay struct {
 	Priority   int    // 1 goes first, 4 last
 	Events     *int64 // in scope, counted at planning
 	Simulation string // the simulation that an apply was approved from
+	// LeftOut are the keys that its approval has left out. Their events count as passed.
+	LeftOut []string `json:",omitempty"`
 
 	RequestedBy, ApprovedBy string
 	Holder                  string // foreground process that works it, or ""
@@ -167,6 +169,7 @@ type EffectCounters struct {
 	Unknown int64 `json:",omitempty"`
 
 	RefusedBefore int64 `json:",omitempty"` // not attempted by this replay; also counted as refused
+	TooOld        int64 `json:",omitempty"` // beyond the max_age of their kind; also counted as refused
 
 	// Waiting wait for their provider, a retry or an earlier effect; also counted as pending.
 	Waiting int64 `json:",omitempty"`
@@ -196,6 +199,9 @@ type Summary struct {
 	Changed  int64             // of them, with another value
 	Missing  []message.Message // reasons why it is not Done
 	Elapsed  time.Duration
+
+	// Of a partial apply: resuming it would change nothing, and neither would another simulation and approval.
+	ResumeInVain, ReplayInVain bool `json:",omitempty"`
 }
 
 // Partition is a contiguous range of positions with its own checkpoint.

@@ -59,6 +59,10 @@ type ApprovalPreview struct {
 	Hours       string            // when effects may be sent, or ""
 	RequestedBy string
 	Limits      Limits // of the apply
+
+	LeftOut  Exclusion         `json:",omitzero"`
+	Sends    []KindToSend      `json:",omitempty"`
+	Warnings []message.Message `json:",omitempty"` // of what the approver may not expect
 }
 
 // DefaultPartitions is much larger than the number of workers, so that uneven partitions balance out and every replay

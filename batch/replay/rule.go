@@ -1,6 +1,8 @@
 package replay
 
 import (
+	"time"
+
 	"reprise.dev/reprise/ledger"
 )
 
@@ -30,6 +32,8 @@ type Rule struct {
 	// Recipient is the query for the recipient's row; "": none. It is not stored with a replay: a runner must not
 	// execute SQL from whoever may queue one.
 	Recipient string `json:"-"`
+	// MaxAge is the age of an event beyond which its effect waits for a person. 0: none.
+	MaxAge time.Duration `json:",omitempty"`
 	// StoredAs is the first name of a renamed kind, which its keys keep. The rule is a copy of that one's.
 	StoredAs string `json:",omitempty"`
 }

@@ -88,7 +88,7 @@ func (p *pass) run(ctx context.Context) (err error) {
 	if _, err := p.pool.Exec(ctx, tidyJobsSQL); err != nil {
 		return fmt.Errorf("tidy the job queue: %w", err)
 	}
-	p.result.Sources = p.pullSources(ctx)
+	p.result.Sources = p.pull(ctx, p.sources)
 	defer p.followSources(ctx, fireEvery)() // a long pass keeps the following ones out
 
 	unnoticed := p.watchCode(ctx, p.schedules, p.record.Starts[0])

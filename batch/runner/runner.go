@@ -36,6 +36,7 @@ type Runner struct {
 
 	reports     Reporter // nil: no reports
 	sources     []*source.Source
+	catching    catchingUp
 	deploys     *deploy.Watcher
 	replaced    func(context.Context) bool // nil: never
 	pings       *notify.Pings

@@ -11,7 +11,8 @@ import (
 	"reprise.dev/reprise/ledger/sleep"
 )
 
-// Sources has a daemon follow these, and a pass pull them before it fires slots.
+// Sources has a daemon follow these, and a pass pull them before it fires slots. Every runner also pulls them before it
+// plans a replay, and before an apply writes.
 func (r *Runner) Sources(sources []*source.Source) { r.sources = sources }
 
 // followSources follows each source on its own after a delay, until stop is called.
@@ -28,11 +29,11 @@ func (r *Runner) followSources(ctx context.Context, after time.Duration) (stop f
 	return func() { cancel(); all.Wait() }
 }
 
-// pullSources pulls all sources at once. The status shows their errors; the pass goes on.
-func (r *Runner) pullSources(ctx context.Context) []source.Report {
-	reports := make([]source.Report, len(r.sources))
+// pull pulls some sources at once. The status shows their errors; the runner goes on.
+func (r *Runner) pull(ctx context.Context, sources []*source.Source) []source.Report {
+	reports := make([]source.Report, len(sources))
 	var all sync.WaitGroup
-	for i, s := range source.Together(r.sources) {
+	for i, s := range source.Together(sources) {
 		all.Go(func() {
 			var err error
 			if reports[i], err = s.Pull(ctx, s.LogProgress()); err != nil && !errors.Is(err, replay.ErrHeld) {

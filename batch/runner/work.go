@@ -16,6 +16,9 @@ import (
 )
 
 func (r *Runner) plan(ctx context.Context, job *river.Job[store.PlanArgs]) error {
+	if err := r.catchUpToPlan(ctx); err != nil {
+		return err
+	}
 	err := r.engine.Plan(ctx, job.Args)
 	if errors.Is(err, engine.ErrOverlap) {
 		if err := r.store.WaitForOverlap(ctx, job.Args.Execution); err != nil {
@@ -39,6 +42,9 @@ func (r *Runner) slice(ctx context.Context, job *river.Job[store.SliceArgs]) err
 }
 
 func (r *Runner) writeState(ctx context.Context, job *river.Job[store.StateArgs]) error {
+	if err := r.catchUpToWrite(ctx, job.Args.Execution); err != nil {
+		return err
+	}
 	end, err := r.engine.WriteState(ctx, job.Args)
 	if err != nil {
 		return err

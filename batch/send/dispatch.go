@@ -30,6 +30,8 @@ type dispatcher struct {
 	all                *crew
 	feeders            sync.WaitGroup
 	stops              map[string]string // see [Sender.readStops]
+	tooOld             map[string]bool   // by key
+	refuser            ageRefuser
 
 	mu     sync.Mutex // also guards the work and its tasks
 	lanes  map[string]*lane
@@ -75,6 +77,10 @@ func (s *Sender) dispatch(ctx context.Context, w *work, ready []*task) error {
 	if err != nil || w.over {
 		return err
 	}
+	tooOld, err := s.findTooOld(ctx, w)
+	if err != nil {
+		return err
+	}
 	if w.until.IsZero() {
 		w.until = w.Deadline
 		if w.resumed {
@@ -87,7 +93,7 @@ func (s *Sender) dispatch(ctx context.Context, w *work, ready []*task) error {
 	defer context.AfterFunc(ctx, abort)() // calls that outlive the chunk outlive its job too
 	d := &dispatcher{
 		Sender: s, work: w, acquiring: acquiring, calling: calling, all: newCrew(), lanes: map[string]*lane{},
-		stops: stops,
+		stops: stops, tooOld: tooOld, refuser: make(ageRefuser, refusalsAtOnce),
 	}
 	for _, name := range w.providers() {
 		d.lanes[name] = &lane{name: name}
@@ -183,6 +189,9 @@ func (d *dispatcher) push(ready []*task) {
 		}
 		name := t.rule.Provider
 		provider, ok := d.Providers[name]
+		if len(d.tooOld) > 0 && d.tooOld[t.effect.Key()] {
+			name, provider, ok = tooOldLane, d.refuser, true
+		}
 		if !ok {
 			d.end(nil, message.NewError(message.NoProvider(t.effect.Kind, name)))
 			return

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -65,6 +66,8 @@ func countEffects(tasks []task) replay.Counters {
 		tasks[i].countOrder(&kind)
 		if t := &tasks[i]; t.outcome == refused && t.status.Execution != t.effect.Execution {
 			kind.RefusedBefore++
+		} else if t.outcome == refused && t.status.Reason == string(message.TooOld) {
+			kind.TooOld++
 		}
 		if t := &tasks[i]; t.corrects == nil && t.mismatched() {
 			kind.Differs++

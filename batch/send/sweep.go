@@ -80,7 +80,8 @@ func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
 
 // leave counts an effect that stays unfinished.
 func (r *SweepReport) leave(why message.Message) {
-	if r.LeftOver++; !why.IsZero() {
+	// What waits behind another effect must not hide why that one waits.
+	if r.LeftOver++; !why.IsZero() && (r.Waiting.IsZero() || !why.IsBehind()) {
 		r.Waiting = why
 	}
 }

@@ -184,7 +184,7 @@ func (n *session) take(ctx context.Context, b batch, once bool, watch func(Repor
 	}
 	// A single pull has no later batch in which to record that it has caught up.
 	idle := !once && len(b.Messages) == 0 && bytes.Equal(b.Cursor, n.Cursor) && waiting.Equal(n.report.Waiting) &&
-		time.Since(n.written) < renewEvery
+		time.Since(n.written) < renewEvery && !n.isAwaited(ctx)
 	n.report.Behind, n.report.Waiting = b.Behind, waiting
 	n.place(&b)
 	muted := n.report.Muted
@@ -209,6 +209,14 @@ func (n *session) take(ctx context.Context, b batch, once bool, watch func(Repor
 		watch(n.report)
 	}
 	return nil
+}
+
+const replayAtWorkSQL = `select exists (select from reprocessamento where estado in ('enfileirado', 'executando'))`
+
+// isAwaited reports whether a replay may wait for the record that the source has nothing left. A role that cannot read
+// replays leaves that record to the next renewal of its lease.
+func (n *session) isAwaited(ctx context.Context) (awaited bool) {
+	return n.pool.QueryRow(ctx, replayAtWorkSQL).Scan(&awaited) == nil && awaited
 }
 
 // advance moves the cursor, if the lease is still this session's.

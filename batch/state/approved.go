@@ -1,5 +1,7 @@
 package state
 
+import "text/template"
+
 // An approval binds state. The diff of a simulation has each row as the approver saw it, and as it was to end. So the
 // statements of an approved apply leave a row alone that somebody has edited since, and its end is compared with that
 // diff.
@@ -12,29 +14,44 @@ func (t *Table) Approved() (*Table, error) {
 	return &bound, bound.generate()
 }
 
-// IsApproved reports whether the statements are those of an approved apply.
-func (t *Table) IsApproved() bool { return t.isApproved }
+// approvedFuncs are the functions of the templates below.
+var approvedFuncs = template.FuncMap{
+	"isApproved":    func(t *Table) bool { return t.isApproved },
+	"asLocked":      (*Table).asLocked,
+	"asOverwritten": (*Table).asOverwritten,
+	"asSimulated":   (*Table).asSimulated,
+}
 
 // rowAsFound is the value of the templates that compare a row with a diff. Its fields are SQL.
 type rowAsFound struct {
 	*Table
+	Simulation             string // its id
 	Event, At, Has, Wanted string // the event's key; the row's version and values, or nulls; the values to write
 }
 
-// AsLocked describes the row "c" that is to get the values of "n".
-func (t *Table) AsLocked() any {
+const simulationOfApply = `(select simulacao_id from reprocessamento where id = $4::text)`
+
+// asLocked describes the row "c" that is to get the values of "n".
+func (t *Table) asLocked() rowAsFound {
 	if t.Integer() {
-		return rowAsFound{t, "n.pedido", "c." + t.Version.Quoted, t.Stored("c"), "n.v1"}
+		return rowAsFound{t, simulationOfApply, "n.pedido", "c." + t.Version.Quoted, t.Stored("c"), "n.v1"}
 	}
-	return rowAsFound{t, "n.pedido", "c." + t.Version.Quoted, t.ImageStored("c"), t.ImageOf("n")}
+	return rowAsFound{t, simulationOfApply, "n.pedido", "c." + t.Version.Quoted, t.ImageStored("c"), t.ImageOf("n")}
 }
 
-// AsOverwritten describes the image from before that Write has in "v".
-func (t *Table) AsOverwritten() any {
+// asOverwritten describes the image from before that Write has in "v".
+func (t *Table) asOverwritten() rowAsFound {
 	if t.Integer() {
-		return rowAsFound{t, "v.pedido", "v.antes_versao", "v.antes", "v.v1"}
+		return rowAsFound{t, simulationOfApply, "v.pedido", "v.antes_versao", "v.antes", "v.v1"}
 	}
-	return rowAsFound{t, "v.pedido", "v.antes_versao", "v.antes_estado", t.ImageOf("v")}
+	return rowAsFound{t, simulationOfApply, "v.pedido", "v.antes_versao", "v.antes_estado", t.ImageOf("v")}
+}
+
+// asSimulated describes the row "c" of the key that the simulation $1 has as "shown".
+func (t *Table) asSimulated() rowAsFound {
+	row := t.asLocked()
+	row.Simulation, row.Event, row.Wanted = "$1", "shown.pedido_id", ""
+	return row
 }
 
 const approvedSQL = `
@@ -44,13 +61,13 @@ const approvedSQL = `
 		else {{.Has}} = d.depois{{if not .Integer}}_estado{{end}} end) is true
 {{- end}}
 
-{{- /* The apply $4 would overwrite values that its simulation has not seen, and that nothing explains: neither an
+{{- /* An apply would overwrite values that its simulation has not seen, and that nothing explains: neither an
 archived event which the row has reached since, nor the write of this or another apply since, nor a revert that has
 removed the row. Values that a revert has restored count as an edit, because they may be a person's. */ -}}
 {{define "edited"}}
 	exists (
 		select from reprocessamento_diff d
-		where d.execucao_id = (select simulacao_id from reprocessamento where id = $4::text)
+		where d.execucao_id = {{.Simulation}}
 			and d.pedido_id = {{.Event}} and {{.Has}} is distinct from d.antes{{if not .Integer}}_estado{{end}}
 			and not {{template "ends so" .}}
 			and not exists (
@@ -62,7 +79,7 @@ removed the row. Values that a revert has restored count as an edit, because the
 				select from reprocessamento simulation, reprocessamento other, lateral (
 					select * from reprocessamento_diff
 					where execucao_id = other.id and pedido_id = {{.Event}} offset 0) d
-				where simulation.id = (select simulacao_id from reprocessamento where id = $4::text)
+				where simulation.id = {{.Simulation}}
 					and other.manipulador = simulation.manipulador and other.modo = 'aplicar'
 					and (greatest(other.terminado_em, other.revertido_em) > simulation.planejado_em
 						or other.terminado_em is null)
@@ -72,27 +89,49 @@ removed the row. Values that a revert has restored count as an edit, because the
 		offset 0)
 {{- end}}
 
+{{- /* The number of rows that an apply of the simulation $1 would leave as edited, and the first $2 of their keys. It
+leaves out the keys $3, and those that a person has overridden since. */ -}}
+{{define "Edited"}}
+	{{- with asSimulated .}}
+	select count(*), coalesce((array_agg(shown.pedido_id order by shown.pedido_id))[:$2], '{}')
+	from reprocessamento_diff shown
+	left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "shown.pedido_id"}} offset 0) c on true
+	where shown.execucao_id = $1 and (shown.pedido_id = any($3::text[])) is not true
+		and case when {{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}}
+			and (c.{{.Version}} > shown.depois_versao) is not true
+			then {{template "edited" .}} and not {{template "decided since" .}} end
+	{{- end}}
+{{- end}}
+
+{{- /* A person has overridden the row, or lifted its override, since the simulation. */ -}}
+{{define "decided since"}}
+	exists (
+		select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
+		where kept.chave = {{.Event}} and greatest(decision.vigente_em, decision.suspensa_em) > (
+			select planejado_em from reprocessamento where id = {{.Simulation}})
+		offset 0)
+{{- end}}
+
+{{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. The planner is free to join a
+large diff by a hash, which costs a third of one look-up for each row. */ -}}
 {{define "Astray"}}
-	with astray as materialized (
+	with shown as materialized (
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null as is_gone
 		from reprocessamento_diff d
-		left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "d.pedido_id"}} offset 0) c on true
-		where d.execucao_id = $2 and (c.{{.Version}} > d.depois_versao) is not true
-			and not {{template "ends so" .AsLocked}})
+		left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
+		where d.execucao_id = $1 and (c.{{.Version}} > d.depois_versao) is not true
+			and not {{template "ends so" (asLocked .)}})
 	select event.posicao as position, event.id, event.pedido_id as order
-	from astray, lateral (
+	from shown, lateral (
 		select * from evento_arquivado
-		where pedido_id = astray.pedido_id and versao <= astray.depois_versao order by versao desc limit 1) event
-	-- The apply names these keys already.
-	where astray.pedido_id not in (
-			select pedido_id from reprocessamento_falha where execucao_id = $1 and pedido_id is not null)
+		where pedido_id = shown.pedido_id and versao <= shown.depois_versao order by versao desc limit 1) event
+	-- The approval has left these keys out, or the apply names them already.
+	where shown.pedido_id not in (
+			select unnest(pedidos_excluidos) from reprocessamento where id = $2
+			union all
+			select pedido_id from reprocessamento_falha where execucao_id = $2 and pedido_id is not null)
 		-- A later event may have deleted the row.
-		and not (astray.is_gone and exists (
-			select from evento_arquivado where pedido_id = astray.pedido_id and versao > astray.depois_versao offset 0))
-		-- A person has decided about the row since.
-		and not exists (
-			select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-			where kept.chave = astray.pedido_id and greatest(decision.vigente_em, decision.suspensa_em) > (
-				select planejado_em from reprocessamento where id = $2)
-			offset 0)
+		and not (shown.is_gone and exists (
+			select from evento_arquivado where pedido_id = shown.pedido_id and versao > shown.depois_versao offset 0))
+		and not {{template "decided since" (asSimulated .)}}
 {{- end}}`

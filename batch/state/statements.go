@@ -6,7 +6,7 @@ import (
 	"text/template"
 )
 
-var statements = template.Must(template.New("").Parse(`
+var statements = template.Must(template.New("").Funcs(approvedFuncs).Parse(`
 {{- /* The newest version of each key of a part, in the order of the keys. In the select list, unnest does
 not store its rows first. */ -}}
 {{define "newest"}}
@@ -147,7 +147,7 @@ updated than were meant to be, the images are not true. */ -}}
 		array_agg(v.posicao) filter (where v.igual and d.pedido_id is null and v.posicao is not null) as same_at,
 		count(*) filter (where v.grava) = {{template "rows written" .}}
 			{{- if .Children}} and (table inteiro) and bool_and(v.parado) is not false{{end}}
-			{{- if and .Given .IsApproved}}{{with .AsOverwritten}}
+			{{- if and .Given (isApproved .Table)}}{{with asOverwritten .Table}}
 			and bool_or(v.grava and {{template "edited" .}} and {{.Has}} is distinct from {{.Wanted}}) is not true
 			{{- end}}{{end}} as sure
 	from visto v
@@ -286,7 +286,7 @@ func (t *Table) generate() (err error) {
 		"Diff": &t.Diff, "Drift": &t.Drift, "Follow": &t.Follow, "Versions": &t.Versions,
 		"States": &t.States, "Wrong": &t.Wrong, "Put": &t.Put, "Remove": &t.Remove, "History": &t.History,
 		"Inherit": &t.Inherit, "Compare": &t.Compare, "Unlike": &t.Unlike, "Claim": &t.Claim, "Await": &t.Await,
-		"Astray": &t.Astray,
+		"Astray": &t.Astray, "Edited": &t.Edited,
 	} {
 		*statement = build(name, t)
 	}

@@ -33,7 +33,7 @@ const stepwiseSQL = `
 {{define "reasons to leave"}}
 	cross join lateral (
 		select (coalesce(c.{{.Version}}, {{.Tombstone "n.pedido"}}) > n.versao) is true as mais_novo,
-			{{if .IsApproved}}{{with .AsLocked}}
+			{{if isApproved .}}{{with asLocked .}}
 			case when n.apaga then {{.At}} is not null else {{.Has}} is distinct from {{.Wanted}} end
 				and {{template "edited" .}}
 			{{- end}}{{else}}false{{end}} as editado

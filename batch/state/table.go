@@ -33,9 +33,12 @@ type Table struct {
 	Diff string
 	// Drift ($1 execution id) counts the rows of a diff whose state has changed since.
 	Drift string
-	// Astray ($1 an approved apply, $2 its simulation) returns an event of each key whose row has not ended as the
+	// Astray ($1 a simulation, $2 its approved apply) returns an event of each key whose row has not ended as the
 	// simulation showed: position, id, order.
 	Astray string
+	// Edited ($1 a simulation, $2 a number, $3 keys to ignore) counts the rows that somebody has edited since, and
+	// returns the first of their keys.
+	Edited string
 	// Write ($1 execution id, $2 part, $3 whether the replay may have written the part before) writes the states unless
 	// the stored version is newer, and stores the previous values in reprocessamento_diff. It returns [Written]. If
 	// Sure is false, or after a unique violation, another writer or a trigger interfered: roll back. Write and Follow

@@ -68,19 +68,37 @@ func bounded(what message.Message, counted int64) message.Message {
 }
 
 const refusedSQL = `
-	select count(*), min(atualizado_em)
-	from (select atualizado_em from efeito_aplicado where desfecho = 'recusado' and motivo is distinct from 'retirado'
-		order by atualizado_em, chave limit $1) e`
+	select is_too_old, count(*) as effects, min(atualizado_em) as oldest
+	from (select atualizado_em, (resultado ->> 'motivo' = $2) is true as is_too_old from efeito_aplicado
+		where desfecho = 'recusado' and motivo is distinct from 'retirado'
+		order by atualizado_em, chave limit $1) e
+	group by 1 order by 1`
 
-// refused counts the effects that a provider refused and that are still owed, however long ago.
+// refused counts the refused effects that are still owed, however long ago. Those that were too old count apart,
+// because no provider has seen them.
 func (r *reader) refused(ctx context.Context) error {
-	f := Finding{Kind: Refused, Command: "reprise effects --outcome refused"}
-	if err := r.tx.QueryRow(ctx, refusedSQL, countLimit).Scan(&f.Count, &f.Since); err != nil {
+	type group struct {
+		IsTooOld bool
+		Effects  int64
+		Oldest   time.Time
+	}
+	groups, err := db.Collect(ctx, r.tx, pgx.RowToStructByName[group], refusedSQL, countLimit, string(message.TooOld))
+	if err != nil {
 		return fmt.Errorf("refused effects: %w", err)
 	}
-	if f.Count > 0 {
-		f.What, f.Details = bounded(message.Refused(f.Count), f.Count), []message.Message{message.ResendOrDiscard()}
-		r.need(f)
+	var all int64
+	for _, g := range groups {
+		all += g.Effects
+	}
+	for _, g := range groups {
+		what, command := message.Refused(g.Effects), "reprise effects --outcome refused"
+		if g.IsTooOld {
+			what, command = message.EffectsTooOld(g.Effects), command+" --reason "+string(message.TooOld)
+		}
+		r.need(Finding{
+			Kind: Refused, Count: g.Effects, Since: &g.Oldest, What: bounded(what, all), Command: command,
+			Details: []message.Message{message.ResendOrDiscard()},
+		})
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package status
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -195,9 +196,25 @@ func ofEnded(one replay.Replay) Finding {
 		f.What = message.ReplayFailed(one.ID, why)
 	}
 	if one.Mode == replay.Apply {
-		f.Details = []message.Message{message.StillOwed()}
+		f.Details = []message.Message{remedyOf(one)}
 	}
 	return f
+}
+
+// remedyOf names the ways to settle an apply that has ended early, without those that cannot help it.
+func remedyOf(apply replay.Replay) message.Message {
+	sum := apply.Summary
+	switch {
+	case sum == nil || apply.State == replay.Failed:
+		return message.StillOwed()
+	case slices.ContainsFunc(sum.Missing, message.Message.IsLimit):
+		return message.RaiseLimit()
+	case sum.ReplayInVain:
+		return message.OnlyCancel()
+	case sum.ResumeInVain, len(replay.UnknownKinds(apply.Rules, sum.Counters)) > 0: // it keeps its rules
+		return message.SimulateAgain()
+	}
+	return message.StillOwed()
 }
 
 // lacks returns why a replay failed or is partial; empty if the findings about effects and checks cover it.

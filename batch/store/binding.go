@@ -31,12 +31,10 @@ func (s *Store) caveats(ctx context.Context, r replay.Replay, h replay.Handler) 
 	} else if !kept.IsZero() {
 		list = append(list, kept)
 	}
-	if table := h.State(); table != nil {
-		decided, err := s.DecidedRows(ctx, r.ID, table.Fold)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, decided...)
+	if overridden, err := s.OverriddenSince(ctx, r.ID); err != nil {
+		return nil, err
+	} else if !overridden.IsZero() {
+		list = append(list, overridden)
 	}
 	var binding query.Binding
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) (err error) {

@@ -28,7 +28,8 @@ type Carry struct {
 }
 
 // ApproveAgain approves a simulation for the handler's present code, if that gives the same results. It cancels the
-// unfinished applies of the simulation, which it returns; the new one sends what they have not.
+// unfinished applies of the simulation, which it returns; the new one sends what they have not, and leaves out
+// what they left out.
 func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, ended []string, err error) {
 	simulation, err := s.Replay(ctx, c.ID)
 	if err == nil && simulation.Simulation != "" {
@@ -45,7 +46,13 @@ func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, end
 	if err != nil {
 		return r, nil, err
 	}
-	q, apply, err := s.approval(ctx, simulation.ID, c.NewID, c.Limits, c.Accepted, true)
+	again := replay.Approval{Simulation: simulation.ID, NewID: c.NewID, Limits: c.Limits, Accepted: c.Accepted}
+	for _, old := range earlier {
+		leftOut := exclusionOf(old, simulation)
+		again.LeftOut.Orders = append(again.LeftOut.Orders, leftOut.Orders...)
+		again.LeftOut.Kinds = append(again.LeftOut.Kinds, leftOut.Kinds...)
+	}
+	q, apply, err := s.approval(ctx, again, true)
 	if err != nil {
 		return r, nil, err
 	}
@@ -108,8 +115,10 @@ func (s *Store) sameResults(ctx context.Context, simulation replay.Replay, watch
 	}
 	if other != "" {
 		return bilingual.Errorf(
-			"the present code is not shown to give the results of the simulation, for instance for %s; simulate again: %w",
-			"não se pôde mostrar que o código atual dá os resultados da simulação, por exemplo para %s; simule de novo: %w",
+			"the present code is not shown to give the results of the simulation, for instance for %s; an erasure "+
+				"since has that effect too; simulate again: %w",
+			"não se pôde mostrar que o código atual dá os resultados da simulação, por exemplo para %s; um apagamento "+
+				"desde então também tem esse efeito; simule de novo: %w",
 			other, replay.ErrNotAllowed)
 	}
 	return nil

@@ -38,7 +38,7 @@ type Watch struct {
 // CheckEach returns the task that queues the replays of a slot, one for each handler.
 func (s *Store) CheckEach(c Checks, requests func(slot time.Time) []replay.Request) Task {
 	return func(ctx context.Context, tx pgx.Tx, slot time.Time) (schedule.Outcome, error) {
-		return s.queueChecks(ctx, tx, c, requests(slot), s.queueCheck)
+		return s.queueChecks(ctx, tx, c, requests(slot), s.queueForSlot)
 	}
 }
 
@@ -112,6 +112,27 @@ func (s *Store) queueCheck(ctx context.Context, tx pgx.Tx, c Checks, q replay.Re
 		_, err = tx.Exec(ctx, omitsSQL, q.ID, db.JSON(c.Omits))
 	}
 	return q.ID, err
+}
+
+// outOfTurnSQL reports whether the replay $1 is a check of the schedule $2 that none of its slots has queued.
+const outOfTurnSQL = `
+	select exists (
+		select from reprocessamento checked
+		where id = $1 and agenda = $2 and modo = 'simular' and not exists (
+			select from agenda_disparo slot
+			where tarefa = $2 and estado = 'concluido'
+				and checked.criado_em between slot.reivindicado_em - interval '1 second' and slot.terminado_em))`
+
+// queueForSlot queues the replay of a slot. If a person has had its day checked before, it is checked again.
+func (s *Store) queueForSlot(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (string, error) {
+	var wasOutOfTurn bool
+	if err := tx.QueryRow(ctx, outOfTurnSQL, q.ID, c.Schedule).Scan(&wasOutOfTurn); err != nil {
+		return "", fmt.Errorf("earlier check %s: %w", q.ID, err)
+	}
+	if wasOutOfTurn {
+		return s.queueAgain(ctx, tx, c, q)
+	}
+	return s.queueCheck(ctx, tx, c, q)
 }
 
 var numbered = regexp.MustCompile(`\.[0-9]+$`)

@@ -1,10 +1,10 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"maps"
-	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -17,11 +17,21 @@ type Coverage struct {
 	Followed []string // handlers whose live consumer keeps a checkpoint
 	Blind    []string // the others; see [BlindLag]
 	Applies  []string // that were open
+	// Guessed are the types of event whose handlers this host lacks. Each is taken to want every kind of its handler.
+	Guessed []string
 }
 
 // Coverage returns what [Store.Recover] would take into account now.
 func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
-	for _, name := range slices.Sorted(maps.Keys(s.handlers)) {
+	handlers, err := s.handlersInDoubt(ctx)
+	if err != nil {
+		return c, err
+	}
+	for _, events := range handlers {
+		name := events.Handler.Name()
+		if events.IsGuess && len(events.Kinds) > 0 {
+			c.Guessed = append(c.Guessed, events.Handler.Types()...)
+		}
 		var checkpoint bool
 		if err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(name)).Scan(nil, &checkpoint); err != nil {
 			return c, fmt.Errorf("lag of the live consumer: %w", err)
@@ -29,7 +39,7 @@ func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
 		if checkpoint {
 			c.Followed = append(c.Followed, name)
 		} else {
-			c.Blind = append(c.Blind, name)
+			c.Blind = append(c.Blind, cmp.Or(name, strings.Join(events.Handler.Types(), ", ")))
 		}
 	}
 	if c.Applies, err = db.Collect(ctx, s.pool, pgx.RowTo[string], openAppliesSQL); err != nil {

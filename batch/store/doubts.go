@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/internal/doubt"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
 )
 
 // BlindLag is how far a recovery takes a live consumer without a checkpoint to have been behind at the backup.
@@ -34,17 +35,18 @@ const (
 // rangesInDoubt works out the events whose effects may have left in the time that a restore has lost. The database adds
 // the effects that waited or were given back.
 func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.Range, err error) {
-	all := func(h replay.Handler) doubt.Range {
-		return doubt.Range{Handler: h, Kinds: doubt.KindsOf(h, s.handlers, s.rules)}
+	handlers, err := s.handlersInDoubt(ctx)
+	if err != nil {
+		return nil, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.handlers)) {
-		events := all(s.handlers[name])
+	for _, events := range handlers {
 		period := events
 		period.From = r.Since
 		if r.Backup != nil {
 			unread, from := events, *r.Backup
 			var checkpoint bool
-			err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(name)).Scan(&unread.Positions, &checkpoint)
+			err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(events.Handler.Name())).
+				Scan(&unread.Positions, &checkpoint)
 			if err != nil {
 				return nil, fmt.Errorf("lag of the live consumer: %w", err)
 			}
@@ -73,13 +75,30 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 		if !replay.Sends(apply.Rules) {
 			continue
 		}
-		h, err := s.handlers.Get(apply.Handler)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", id, err)
+		name := apply.Handler
+		if h, err := s.handlers.Get(name); err == nil { // it may have been renamed
+			name = h.Name()
 		}
-		ranges = append(ranges, within(all(h), apply.Scope))
+		for _, events := range handlers {
+			if events.Handler.Name() == name {
+				ranges = append(ranges, within(events, apply.Scope))
+			}
+		}
 	}
 	return ranges, nil
+}
+
+// handlersInDoubt returns all events of each handler that may have sent effects: of this host's, and of stand-ins.
+func (s *Store) handlersInDoubt(ctx context.Context) (ranges []doubt.Range, err error) {
+	for _, name := range slices.Sorted(maps.Keys(s.handlers)) {
+		h := s.handlers[name]
+		ranges = append(ranges, doubt.Range{Handler: h, Kinds: doubt.KindsOf(h, s.handlers, s.rules)})
+	}
+	standIns, err := s.standIns(ctx)
+	for _, h := range standIns {
+		ranges = append(ranges, h.allEvents())
+	}
+	return ranges, err
 }
 
 // within narrows a range to the scope of a replay.
@@ -131,5 +150,37 @@ func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) e
 			return err
 		}
 	}
-	return nil
+	return s.markApproved(ctx)
+}
+
+// approvedSQL reads the effects that the open applies were approved to send.
+const approvedSQL = `
+	select event.id as event, listed.tipo_efeito as kind, coalesce(shown.parte, '') as part
+	from reprocessamento apply
+	join reprocessamento_efeito listed on listed.execucao_id = apply.simulacao_id and listed.destino = 'applied'
+	cross join unnest(listed.posicoes, listed.partes) shown(posicao, parte)
+	cross join lateral (select * from evento_arquivado where posicao = shown.posicao offset 0) event
+	where apply.id in (` + openAppliesSQL + `) and apply.politica -> listed.tipo_efeito ->> 'Mode' = 'aplicar'
+		and (event.pedido_id = any(apply.pedidos_excluidos)) is not true and event.payload <> expurgo_marca()`
+
+// markApproved makes the effects uncertain that open applies were approved to send. No handler lists the corrections
+// among them, nor what only the code of that time wanted.
+func (s *Store) markApproved(ctx context.Context) error {
+	return db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
+		rows, err := tx.Query(ctx, approvedSQL)
+		if err != nil {
+			return err
+		}
+		var page doubt.Page
+		var event, kind, part string
+		_, err = pgx.ForEachRow(rows, []any{&event, &kind, &part}, func() error {
+			page.Keys = append(page.Keys, ledger.PartKey(event, kind, part))
+			page.Events, page.Kinds = append(page.Events, event), append(page.Kinds, kind)
+			return nil
+		})
+		if err == nil && len(page.Keys) > 0 {
+			_, err = page.Mark(ctx, tx, nil)
+		}
+		return err
+	})
 }

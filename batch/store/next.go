@@ -199,7 +199,7 @@ func (s *Store) ReopenIncomplete(ctx context.Context, tx pgx.Tx, r replay.Replay
 	for _, p := range parts {
 		left := p.Counters.Poison
 		for _, c := range p.Counters.Effects {
-			left += c.Uncertain + c.Pending
+			left += c.Uncertain + c.Pending + c.TooOld
 		}
 		if left == 0 {
 			continue

@@ -15,7 +15,6 @@ import (
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
-	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -31,7 +30,7 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 	if err := checkOverride(h, table, keys, columns); err != nil {
 		return nil, nil, err
 	}
-	effects := ledger.New(s.pool, ledger.Options{})
+	effects := past.NewLedger(s.pool, s.rules, nil)
 	defer effects.Close()
 	comparer := past.Comparer{
 		Pool: s.pool, Ledger: effects, Handler: h, Handlers: s.handlers, Table: table, Rules: s.rules,

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgerrcode"
@@ -132,19 +133,20 @@ const insertReplaySQL = `
 	insert into reprocessamento (id, manipulador, modo, janela_de, janela_ate, fuso, posicao_de, posicao_ate, tipos,
 		pedidos,
 		particoes, politica, limites, prioridade, simulacao_id, pedido_por, aprovado_por, aprovado_em, versao_codigo,
-			significado, experimento, reescreve, linhas_por_segundo, atraso_maximo)
+			significado, experimento, reescreve, linhas_por_segundo, atraso_maximo, pedidos_excluidos)
 	values (@id, @handler, @mode, @from, @to, nullif(@zone, ''), @first, @last, @types, @orders,
-		@partitions, coalesce((select politica from reprocessamento where id = @simulation), @rules::jsonb),
+		@partitions, coalesce((select reprocessamento_suprime(politica, @suppressed) from reprocessamento
+			where id = @simulation), @rules::jsonb),
 		coalesce((select limites from reprocessamento where id = @simulation), @limits::jsonb),
 		@priority, nullif(@simulation, ''), coalesce(nullif(@requested_by, ''), session_user),
 		nullif(@approved_by, ''), case when @approved_by <> '' then clock_timestamp() end, @version, @meaning::jsonb, @experiment::jsonb,
-		@rewrite, @rows_per_second, @max_lag::bigint * interval '1 microsecond')`
+		@rewrite, @rows_per_second, @max_lag::bigint * interval '1 microsecond', nullif(@left_out::text[], '{}'))`
 
 // insert stores a replay; an identical request returns the existing one.
 func (s *Store) insert(ctx context.Context, on db.Beginner, q replay.Request, r replay.Replay) (replay.Replay, error) {
 	out, err := s.insertNew(ctx, on, q, r)
 	if errors.Is(err, replay.ErrExists) {
-		return s.sameReplay(ctx, q)
+		return s.sameReplay(ctx, q, r)
 	}
 	return out, err
 }
@@ -182,6 +184,7 @@ func (s *Store) insertNew(ctx context.Context, on db.Beginner, q replay.Request,
 			"approved_by": r.ApprovedBy, "version": s.version,
 			"meaning": meaning, "experiment": experiment, "rewrite": q.Rewrite,
 			"rows_per_second": throttle.RowsPerSecond, "max_lag": microseconds(throttle.MaxReplicaLag),
+			"suppressed": suppressedKinds(r.Rules), "left_out": r.LeftOut,
 		})
 		if err != nil {
 			return err
@@ -208,7 +211,7 @@ func (s *Store) insertNew(ctx context.Context, on db.Beginner, q replay.Request,
 }
 
 // sameReplay handles a request whose id is taken: for an identical request it returns the existing replay.
-func (s *Store) sameReplay(ctx context.Context, q replay.Request) (replay.Replay, error) {
+func (s *Store) sameReplay(ctx context.Context, q replay.Request, r replay.Replay) (replay.Replay, error) {
 	old, err := s.Replay(ctx, q.ID)
 	if err != nil {
 		return replay.Replay{}, err
@@ -225,7 +228,9 @@ func (s *Store) sameReplay(ctx context.Context, q replay.Request) (replay.Replay
 		Limits: old.Limits, Priority: old.Priority, Rewrite: rewrites,
 	})
 	b, _ := json.Marshal(q)
-	if string(a) != string(b) {
+	leavesOutOthers := r.Simulation != "" &&
+		(!slices.Equal(old.LeftOut, r.LeftOut) || !slices.Equal(suppressedKinds(old.Rules), suppressedKinds(r.Rules)))
+	if string(a) != string(b) || leavesOutOthers {
 		return replay.Replay{}, message.Wrap(message.Queueing(q.ID),
 			message.Refuse(message.IDTaken(message.Word(old.State)), replay.ErrExists))
 	}

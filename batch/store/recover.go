@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -16,7 +15,6 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -84,11 +82,6 @@ func (s *Store) Recover(ctx context.Context, r Recovery, watch func(marked int64
 		return 0, bilingual.Errorf("recover: replays in the lost time need the time of the backup: %w",
 			"recuperar: replays no tempo perdido pedem a hora do backup: %w", replay.ErrUsage)
 	}
-	if from != nil {
-		if err := s.knowsConsumers(ctx); err != nil {
-			return 0, err
-		}
-	}
 	if r.Backup == nil && r.Since != nil {
 		if err := s.coversUnfinished(ctx, *r.Since); err != nil {
 			return 0, err
@@ -108,31 +101,6 @@ func (s *Store) Recover(ctx context.Context, r Recovery, watch func(marked int64
 		})
 	}
 	return max(0, after-before), refusedRecovery(err)
-}
-
-const consumersSQL = `
-	select execucao_id from reprocessamento_checkpoint where starts_with(execucao_id, $1) order by execucao_id`
-
-// knowsConsumers refuses a host that lacks the handler of some live consumer. Only that handler can say which effects
-// are in doubt, and a recovery without them would let the consumer send them again.
-func (s *Store) knowsConsumers(ctx context.Context) error {
-	const prefix = ledger.Live + "/"
-	consumers, err := db.Collect(ctx, s.pool, pgx.RowTo[string], consumersSQL, prefix)
-	if err != nil {
-		return fmt.Errorf("live consumers: %w", err)
-	}
-	for _, consumer := range consumers {
-		handler := strings.TrimPrefix(consumer, prefix)
-		if _, err := s.handlers.Get(handler); err != nil {
-			return bilingual.Errorf(
-				"recover: this configuration lacks the handler %q, whose live consumer would repeat effects; use the "+
-					"configuration of the runners, or run \"reprise live forget\" if that consumer is gone: %w",
-				"recuperar: falta nesta configuração o manipulador %q, cujo consumidor ao vivo repetiria efeitos; use a "+
-					"configuração dos executores, ou rode \"reprise live forget\" se esse consumidor não existe mais: %w",
-				handler, replay.ErrState)
-		}
-	}
-	return nil
 }
 
 // coversUnfinished refuses an instant after the first event of an unfinished apply: that apply may have continued in

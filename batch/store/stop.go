@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
@@ -21,8 +24,11 @@ func (s *Store) StopSending(ctx context.Context, kind, note string) (stopped boo
 			return false, fmt.Errorf("%w: %w", err, replay.ErrUsage)
 		}
 	}
-	err = s.pool.QueryRow(ctx, `select efeito_para($1, $2, $3)`, replay.KindNames(s.rules, kind), canonical.Text(note),
-		s.origin).Scan(&stopped)
+	names, err := s.namesOfKind(ctx, kind)
+	if err == nil {
+		err = s.pool.QueryRow(ctx, `select efeito_para($1, $2, $3)`, names, canonical.Text(note), s.origin).
+			Scan(&stopped)
+	}
 	if err != nil {
 		return false, bilingual.Errorf("stop sending: %w", "parar o envio: %w", err)
 	}
@@ -37,13 +43,51 @@ func (s *Store) LiftStop(ctx context.Context, kind, note string) (lifted bool, e
 			"suspender a parada: uma nota precisa dizer por quê: %w", replay.ErrUsage)
 	}
 	// A host with another configuration may have stored the stop under another name of the kind.
-	names := append(replay.KindNames(s.rules, canonical.Text(kind)), canonical.Text(kind))
-	err = s.pool.QueryRow(ctx, `select bool_or(efeito_libera(n, $2, $3)) from unnest($1::text[]) n`, names,
-		canonical.Text(note), s.origin).Scan(&lifted)
+	names, err := s.namesOfKind(ctx, canonical.Text(kind))
+	if err == nil {
+		err = s.pool.QueryRow(ctx, `select bool_or(efeito_libera(n, $2, $3)) from unnest($1::text[]) n`,
+			append(names, canonical.Text(kind)), canonical.Text(note), s.origin).Scan(&lifted)
+	}
 	if err != nil {
 		return false, bilingual.Errorf("lift the stop: %w", "suspender a parada: %w", err)
 	}
 	return lifted, nil
+}
+
+// recordedRulesSQL returns the rules of the newest replay that knows the kind $1.
+const recordedRulesSQL = `
+	select politica from (select * from reprocessamento order by criado_em desc limit 1000) newest
+	where politica ? $1 and experimento is null order by criado_em desc limit 1`
+
+// namesOfKind returns all names of a kind, the stored one first. Your own consumers reserve under that one. For a kind
+// that this host does not have, the replays in the database tell them.
+func (s *Store) namesOfKind(ctx context.Context, kind string) ([]string, error) {
+	rules := s.rules
+	if _, isConfigured := rules[kind]; kind != "" && !isConfigured {
+		rules = nil
+		if err := s.pool.QueryRow(ctx, recordedRulesSQL, kind).Scan(&rules); err != nil && !db.IsNoRows(err) {
+			return nil, err
+		}
+	}
+	return replay.KindNames(rules, kind), nil
+}
+
+// recordedKindsSQL returns the kinds that the newest replays and the processes have.
+const recordedKindsSQL = `
+	select jsonb_object_keys(nullif(politica, 'null'))
+	from (select politica from reprocessamento order by criado_em desc limit 1000) newest
+	union
+	select substring(key from '^effects\.(.*)\.mode$')
+	from executor, jsonb_each(nullif(significado, 'null')) settings(handler, meaning), jsonb_object_keys(meaning) key
+	where key like 'effects.%.mode'`
+
+// KnownKinds returns the kinds of effect that this host or the database knows of, sorted.
+func (s *Store) KnownKinds(ctx context.Context) ([]string, error) {
+	recorded, err := db.Collect(ctx, s.pool, pgx.RowTo[string], recordedKindsSQL)
+	if err != nil {
+		return nil, fmt.Errorf("kinds of effect: %w", err)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(append(recorded, s.Kinds()...)))), nil
 }
 
 // Kinds returns the configured kinds of effect, sorted.

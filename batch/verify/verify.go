@@ -126,7 +126,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	}
 	found, err := c.Run(ctx, past.Query{
 		Scope: s, Probes: past.ProbesOf(known), ByMember: versions.NeedsMembers(),
-		LostTypes: versions.LostSinceSettled(c.Handlers), Lag: v.Lag, Watch: watch,
+		LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch,
 	})
 	if err != nil {
 		return Report{}, err

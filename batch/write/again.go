@@ -18,23 +18,33 @@ const foldedAtSQL = `
 
 // Recompute returns the events at some positions with the effects that they want now. It writes nothing.
 func (w *Writer) Recompute(ctx context.Context, r *Target, positions []int64, live bool) ([]projection.Event, error) {
-	chunk, err := r.Events.ReadAt(ctx, w.pool, positions)
-	if err == nil && len(chunk) > 0 && r.Table != nil && r.Table.Folds() {
-		err = w.refold(ctx, r, positions, chunk, live)
-	}
+	chunk, err := w.wantedAt(ctx, w.pool, r, positions, live)
 	if err != nil {
-		return nil, fmt.Errorf("compute the effects of %d events again: %w", len(positions), err)
+		return nil, err
 	}
 	return chunk, w.FindOvertaken(ctx, r, chunk)
 }
 
+func (w *Writer) wantedAt(ctx context.Context, q db.Querier, r *Target, positions []int64, live bool) (
+	[]projection.Event, error,
+) {
+	chunk, err := r.Events.ReadAt(ctx, q, positions)
+	if err == nil && len(chunk) > 0 && r.Table != nil && r.Table.Folds() {
+		err = w.refold(ctx, q, r, positions, chunk, live)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("compute the effects of %d events again: %w", len(positions), err)
+	}
+	return chunk, nil
+}
+
 // refold folds the keys of events up to their versions, unless a replay still has their effects.
-func (w *Writer) refold(ctx context.Context, r *Target, positions []int64, chunk []projection.Event,
+func (w *Writer) refold(ctx context.Context, q db.Querier, r *Target, positions []int64, chunk []projection.Event,
 	live bool,
 ) (err error) {
 	var stored map[int64]string
 	if !live {
-		if stored, err = db.Pairs[int64, string](ctx, w.pool, foldedAtSQL, r.Execution, positions); err != nil {
+		if stored, err = db.Pairs[int64, string](ctx, q, foldedAtSQL, r.Execution, positions); err != nil {
 			return err
 		}
 	}
@@ -65,5 +75,5 @@ func (w *Writer) refold(ctx context.Context, r *Target, positions []int64, chunk
 	}
 	f := r.Events.NewFolder(scope, w.chunk, keep)
 	f.Live = live
-	return f.Fold(ctx, w.pool, slices.Collect(maps.Values(threads)))
+	return f.Fold(ctx, q, slices.Collect(maps.Values(threads)))
 }

@@ -86,6 +86,9 @@ func (t *turn) writeBatch(ctx context.Context, s *shard, offered batch, retried 
 			if err := write(ctx, tx, s, &b); err != nil {
 				return err
 			}
+			if err := t.failOutrun(ctx, tx, &b); err != nil {
+				return err
+			}
 			if err := t.account(ctx, tx, &b); err != nil {
 				return err
 			}
@@ -119,9 +122,16 @@ func needsSteps(err error) bool { return errors.Is(err, stepwise.ErrNeeded) || s
 // prepare computes the final states of a batch. A fold calls the handler for that, so no row is locked yet.
 func (t *turn) prepare(ctx context.Context, tx pgx.Tx, b *batch) error {
 	b.states = make([]*projection.Event, len(b.keys))
-	if t.target.Table.Folds() {
-		return t.foldBatch(ctx, tx, b)
+	if !t.target.Table.Folds() {
+		b.takeNewest()
+	} else if err := t.foldBatch(ctx, tx, b); err != nil {
+		return err
 	}
+	return t.leaveUnaccounted(ctx, tx, b)
+}
+
+// takeNewest makes the newest result of each key its final state.
+func (b *batch) takeNewest() {
 	newest := make([]projection.Event, len(b.keys))
 	b.events = make([]outcome, 0, len(b.keys))
 	for i, results := range b.keys {
@@ -135,7 +145,6 @@ func (t *turn) prepare(ctx context.Context, tx pgx.Tx, b *batch) error {
 	b.history = func(keys map[string]bool, see func(projection.Event)) error {
 		return historyOf(b.eventsOf(keys))(keys, see)
 	}
-	return nil
 }
 
 // eventsOf returns the stored results of some of a batch's keys.
@@ -151,7 +160,9 @@ func (b *batch) eventsOf(keys map[string]bool) (events []projection.Event) {
 // freeStates returns the final states of the keys that the guard does not leave out. From here on the transaction holds
 // rows of the team.
 func (b *batch) freeStates(table *state.Table) (free []*projection.Event, err error) {
-	free = slices.DeleteFunc(slices.Clone(b.states), func(p *projection.Event) bool { return p == nil })
+	free = slices.DeleteFunc(slices.Clone(b.states), func(p *projection.Event) bool {
+		return p == nil || p.Fate == projection.Poison
+	})
 	keys := make([]string, len(free))
 	for i, p := range free {
 		keys[i] = p.Order

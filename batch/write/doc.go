@@ -7,4 +7,7 @@
 // its rows, counts their events and moves the shard on (batch.go). It leaves out a key whose row is locked, which is
 // tried again later, and a key whose row depends on other rows, which moves to a last shard (stepwise.go). The live
 // consumer writes chunk by chunk (live.go).
+//
+// An apply never overtakes what it has not seen. It leaves a row that may hold more than the archive (ahead.go), and
+// moves none past an event that a team's consumer has yet to process (unreached.go).
 package write

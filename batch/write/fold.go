@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -24,7 +25,7 @@ import (
 
 const (
 	touchedSQL = `
-		select u.pedido_id, min(u.versao)
+		select u.pedido_id, min(u.versao), max(u.versao)
 		from reprocessamento_projetado b, unnest(b.pedidos, b.versoes) u(pedido_id, versao)
 		where b.execucao_id = $1 and b.parte = $2 group by 1 order by 1`
 	untouchSQL = `delete from reprocessamento_projetado where execucao_id = $1 and parte = $2`
@@ -40,7 +41,8 @@ const (
 		select e.posicao as position, e.id, e.pedido_id as order, e.versao as version, d.posicao is null as other,
 			d.efeitos as effects
 		from evento_arquivado e left join reprocessamento_dobrado d on d.execucao_id = $8 and d.posicao = e.posicao
-		where` + query.InScope + ` and (d.posicao is not null or not e.tipo = any($9::text[]))
+		where` + query.InScope + `
+			and (d.posicao is not null or not e.tipo = any($9::text[]) or e.pedido_id = any($10::text[]))
 		order by e.posicao limit $7`
 )
 
@@ -66,6 +68,9 @@ func (t *turn) foldShard(ctx context.Context) (found bool, err error) {
 		if _, err := tx.Exec(ctx, untouchSQL, r.Execution, part); err != nil {
 			return fmt.Errorf("keys of part %d: %w", part, err)
 		}
+		if _, err := t.stopBeforeConsumer(ctx, tx, threads); err != nil {
+			return err
+		}
 		ended, _, err := t.foldKeys(ctx, tx, threads, func(*projection.Event) {})
 		if err != nil {
 			return err
@@ -82,21 +87,26 @@ func (t *turn) foldShard(ctx context.Context) (found bool, err error) {
 	return found, err
 }
 
-func scanThread(row pgx.CollectableRow) (*projection.Thread, error) {
-	thread := projection.NewThread("")
-	return thread, row.Scan(&thread.Order, &thread.Since)
+func scanThread(row pgx.CollectableRow) (scopedThread, error) {
+	thread := scopedThread{Thread: projection.NewThread("")}
+	err := row.Scan(&thread.Order, &thread.Since, &thread.lastInScope)
+	return thread, err
 }
 
 // foldBatch folds the keys of an apply's batch.
 func (t *turn) foldBatch(ctx context.Context, tx pgx.Tx, b *batch) error {
-	threads, index := make([]*projection.Thread, len(b.keys)), make(map[string]int, len(b.keys))
+	threads, index := make([]scopedThread, len(b.keys)), make(map[string]int, len(b.keys))
 	for i, results := range b.keys {
-		thread := projection.NewThread(results.key)
+		thread := scopedThread{projection.NewThread(results.key), results.newest.version}
 		thread.Since = results.newest.version
 		for _, r := range results.older {
 			thread.Since = min(thread.Since, r.version)
 		}
 		threads[i], index[results.key] = thread, i
+	}
+	overtaking, err := t.stopBeforeConsumer(ctx, tx, threads)
+	if err != nil {
+		return err
 	}
 	ended, history, err := t.foldKeys(ctx, tx, threads, func(p *projection.Event) {
 		failed := p.Fate == projection.Poison
@@ -104,6 +114,9 @@ func (t *turn) foldBatch(ctx context.Context, tx pgx.Tx, b *batch) error {
 	})
 	for key, p := range newestOf(ended) {
 		b.states[index[key]] = p
+		if why, overtakes := overtaking[key]; overtakes {
+			p.Fate, p.Reason = projection.Poison, why
+		}
 	}
 	b.history = history
 	return err
@@ -111,7 +124,7 @@ func (t *turn) foldBatch(ctx context.Context, tx pgx.Tx, b *batch) error {
 
 // foldKeys folds keys over their events, and returns their final states. It stores the effects of the events in scope,
 // and passes each of these events to see.
-func (t *turn) foldKeys(ctx context.Context, tx pgx.Tx, threads []*projection.Thread, see func(*projection.Event)) (
+func (t *turn) foldKeys(ctx context.Context, tx pgx.Tx, scoped []scopedThread, see func(*projection.Event)) (
 	[]projection.Event, stepwise.History, error,
 ) {
 	r := t.target
@@ -120,6 +133,10 @@ func (t *turn) foldKeys(ctx context.Context, tx pgx.Tx, threads []*projection.Th
 			see(&scoped[i])
 		}
 		return KeepFolded(ctx, tx, r.Execution, scoped)
+	}
+	threads := make([]*projection.Thread, len(scoped))
+	for i := range scoped {
+		threads[i] = scoped[i].Thread
 	}
 	folder := r.Events.NewFolder(r.Scope, t.chunk, keepScoped)
 	return fold(ctx, tx, folder, threads)
@@ -186,7 +203,7 @@ func (w *Writer) ReadFolded(ctx context.Context, r *Target, after, last int64, l
 		ID       string
 		Order    string
 		Version  int64
-		Other    bool // of a type that the handler does not take
+		Other    bool // of a type that the handler does not take, or of a key that is left out
 		Effects  *string
 	}
 	read := func(row pgx.CollectableRow) (projection.Event, error) {
@@ -204,8 +221,9 @@ func (w *Writer) ReadFolded(ctx context.Context, r *Target, after, last int64, l
 		}
 		return p, err
 	}
+	leftOut := slices.Collect(maps.Keys(r.Events.LeftOut))
 	chunk, err = db.Collect(ctx, w.pool, read, readFoldedSQL,
-		append(query.ScopeArgs(r.Scope, after+1, last), limit, r.Execution, r.Events.Types)...)
+		append(query.ScopeArgs(r.Scope, after+1, last), limit, r.Execution, r.Events.Types, leftOut)...)
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("read what events after %d ask for: %w", after, err)
 	}

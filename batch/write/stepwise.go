@@ -9,7 +9,6 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/stepwise"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 )
 
@@ -80,7 +79,7 @@ func (t *turn) addToLastShard(ctx context.Context, tx pgx.Tx, events []projectio
 	return keep(ctx, tx, t.target, 0, events, nil, lastPart)
 }
 
-// recordRefused records the events of a batch's refused and edited keys as poison. refused has the final state of each
+// recordRefused records the events of a batch's refused and left keys as poison. refused has the final state of each
 // event's key, by the event's position.
 func (t *turn) recordRefused(ctx context.Context, tx pgx.Tx, b *batch, refused map[int64]*projection.Event) error {
 	if len(refused) == 0 {
@@ -95,7 +94,7 @@ func (t *turn) recordRefused(ctx context.Context, tx pgx.Tx, b *batch, refused m
 	for i := range events {
 		p := &events[i]
 		p.Fate, p.Reason = projection.Poison, refused[p.Position].Reason
-		if p.Reason.Code() != message.RowEdited().Code() { // many edits are no sign of a fault in the table
+		if !p.Reason.LeavesRow() { // many rows that are left are no sign of a fault in the table
 			keys[p.Order] = true
 		}
 	}

@@ -44,6 +44,7 @@ type turn struct {
 	Turn
 	target *Target
 	sizer  *giveway.Sizer
+	gaps   sourceGaps
 	tried  []int // shards in which only busy keys are left
 	wrote  bool  // a batch has committed
 	steps  bool  // the table has deletions, so no batch can be written at once
@@ -62,9 +63,13 @@ var (
 // WriteShards writes the states of an apply in short batches, or folds the keys of a simulation.
 func (w *Writer) WriteShards(ctx context.Context, r *Target, job Turn) (TurnEnd, error) {
 	t := &turn{Writer: w, Turn: job, target: r, sizer: w.sizerOf(r.Table), tried: []int{}}
-	next := t.writeShard
-	if r.Mode == replay.Simulate {
-		next = t.foldShard
+	next := t.foldShard
+	if r.Mode != replay.Simulate {
+		var err error
+		if t.gaps, err = readSourceGaps(ctx, w.pool, r.Execution); err != nil {
+			return Held, fmt.Errorf("write the state of %s: %w", r.Execution, err)
+		}
+		next = t.writeShard
 	}
 	for !t.Over() {
 		switch found, err := next(ctx); {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -373,6 +374,26 @@ func (s *Store) Approve(ctx context.Context, id, newID string, accepted ...strin
 	s.replays = append([]replay.Replay{r}, s.replays...)
 	s.commanded = append(s.commanded, strings.Join(append([]string{"approve", id, newID}, accepted...), " "))
 	return r, nil
+}
+
+// PreviewOf is [Store.ApprovePreview] for an approval that leaves a part out. Then it also lists what would be sent.
+func (s *Store) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
+	p, err := s.ApprovePreview(ctx, a.Simulation, a.NewID)
+	if p.LeftOut = a.LeftOut; !a.LeftOut.IsZero() {
+		const age = 50 * time.Hour
+		for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
+			p.Sends = append(p.Sends, replay.KindToSend{
+				Kind: kind, Effects: p.Effects[kind].Applied, Oldest: s.now().Add(-age), Age: age,
+			})
+		}
+	}
+	return p, err
+}
+
+// ApproveAs is [Store.ApproveLimited] for an approval that leaves a part out.
+func (s *Store) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
+	without := slices.Concat([]string{"without"}, a.LeftOut.Orders, a.LeftOut.Kinds, a.Accepted)
+	return s.ApproveLimited(ctx, a.Simulation, a.NewID, a.Limits, without...)
 }
 
 func (s *Store) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,

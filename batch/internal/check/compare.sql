@@ -75,6 +75,7 @@ with simulation as materialized (
         select from applies p
         where p.thorough and p.faixa @> a.posicao and tstzrange(p.janela_de, p.janela_ate) @> a.ocorrido_em
             and (p.tipos = '{}' or a.tipo = any(p.tipos)) and (p.pedidos = '{}' or a.pedido_id = any(p.pedidos))
+            and (a.pedido_id = any(p.pedidos_excluidos)) is not true
             and not exists (select from reprocessamento_falha where execucao_id = p.id and posicao = f.posicao))
     {{- if .}}
 
@@ -109,6 +110,7 @@ select (select coalesce(jsonb_object_agg(what, found), '{}')
     exists (
         select from applies p, simulation s
         where p.thorough and p.estado = 'concluido' and p.posicao_de is null and p.pedidos = '{}'
+            and p.pedidos_excluidos is null
             and tstzrange(p.janela_de, p.janela_ate) @> tstzrange(s.janela_de, s.janela_ate)
             and (p.tipos = '{}' or s.tipos <> '{}' and p.tipos @> s.tipos)
             and exists (

@@ -27,7 +27,7 @@ func (w *Watcher) Tend(ctx context.Context, r Round) (moved bool, err error) {
 	if !w.Watches() {
 		return false, nil
 	}
-	effects := ledger.New(w.Pool, ledger.Options{Logger: w.Log})
+	effects := past.NewLedger(w.Pool, w.Rules, w.Log)
 	defer effects.Close()
 	for _, h := range w.handlers {
 		did, failed := w.tend(ctx, r, h, effects)

@@ -100,12 +100,9 @@ func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 	return seen
 }
 
-// LostTypes returns the types of event that a recent version took, and that no handler takes now.
-func (l Lineage) LostTypes(handlers replay.Handlers) []string { return l.Recent().untaken(handlers) }
-
-// LostSinceSettled is [Lineage.LostTypes] back to the last version that is not in doubt. An acknowledgement closes the
-// finding about a lost type, but does not make its events somebody else's.
-func (l Lineage) LostSinceSettled(handlers replay.Handlers) []string {
+// LostTypes returns the types of event that no handler takes now, and that a version took since the last one that is
+// not in doubt. An acknowledgement closes the finding about a lost type, but does not make its events somebody else's.
+func (l Lineage) LostTypes(handlers replay.Handlers) []string {
 	for i, earlier := range slices.Backward(l) {
 		if earlier.Settled {
 			return l[i:].untaken(handlers)

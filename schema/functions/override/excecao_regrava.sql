@@ -21,6 +21,8 @@ begin
             where new.estado in ('concluido', 'parcial') and a.posicao >= lower(new.faixa) and a.posicao < upper(new.faixa)
                 and a.ocorrido_em <@ tstzrange(new.janela_de, new.janela_ate)
                 and (new.tipos = '{}' or a.tipo = any(new.tipos)) and (new.pedidos = '{}' or a.pedido_id = any(new.pedidos))
+                and (a.pedido_id = any(new.pedidos_excluidos)) is not true
+                and not exists (select from ESQUEMA.reprocessamento_falha f where f.execucao_id = new.id and f.posicao = a.posicao)
                 and not exists (select from ESQUEMA.evento_arquivado b where b.pedido_id = a.pedido_id and b.versao > a.versao));
     return null;
 end

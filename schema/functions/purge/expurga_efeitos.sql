@@ -1,5 +1,6 @@
 -- Purges one page of the contents and answers of finished effects, with the payloads of their events. An event
 -- among the failures of a live consumer or an open apply keeps its payload: another of its effects is still to be sent.
+-- A correction quotes what was told, so the effects in the scope of a spared replay that has found some keep theirs.
 create or replace function ESQUEMA.expurga_efeitos(p_antes timestamptz, p_registro bigint, p_manter text[],
     p_depois text[], p_quantos integer, out ultimo text[], out linhas jsonb)
 language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
@@ -9,6 +10,9 @@ declare
     ids text[];
     efeitos bigint;
     ocorrencias bigint;
+    corrigem text[] := array(
+        select id from unnest(ESQUEMA.expurgo_poupa()) id
+        where exists (select from ESQUEMA.reprocessamento_divergencia d where d.execucao_id = id and d.correcao is not null));
     abertas text[] := array(
         select execucao_id from ESQUEMA.reprocessamento_checkpoint where split_part(execucao_id, '/', 1) = 'ao-vivo'
         union all
@@ -25,6 +29,12 @@ begin
     if ultimo[1] is null then
         ultimo := null;
         return;
+    end if;
+    if corrigem <> '{}' then
+        chaves := array(
+            select a.chave from ESQUEMA.efeito_aplicado a where a.chave = any(chaves) and a.evento_id not in (
+                select e.id from ESQUEMA.expurgo_retidos(ids, corrigem) retido
+                join ESQUEMA.evento_arquivado e on e.posicao = retido.posicao where retido.motivo = 'replay'));
     end if;
     if p_registro is null then
         select count(*) into efeitos from ESQUEMA.efeito_aplicado a

@@ -1,6 +1,6 @@
 -- Asked for by who connects. The apply of a simulation is asked for by who asked for that, and approved by who
 -- connects, and it is of exactly the same. Only the handler's code may have been deployed anew: the simulation's list
--- binds the effects all the same.
+-- binds the effects all the same. An approval may also do less: leave keys out, and suppress kinds of effect.
 create or replace function ESQUEMA.reprocessamento_atribui() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 declare
@@ -12,6 +12,11 @@ begin
             select * into simulacao from ESQUEMA.reprocessamento s where s.id = new.simulacao_id;
             if ESQUEMA.reprocessamento_sem_codigo(simulacao.significado) = ESQUEMA.reprocessamento_sem_codigo(new.significado) then
                 simulacao.significado := new.significado;
+            end if;
+            simulacao.pedidos_excluidos := new.pedidos_excluidos;
+            if simulacao.politica <> new.politica and jsonb_typeof(new.politica) = 'object' then
+                simulacao.politica := ESQUEMA.reprocessamento_suprime(simulacao.politica, array(
+                    select tipo from jsonb_each(new.politica) k(tipo, regra) where regra ->> 'Mode' = 'suprimir'));
             end if;
             if simulacao.modo is distinct from 'simular' or ESQUEMA.reprocessamento_resumo(simulacao) <> ESQUEMA.reprocessamento_resumo(new) then
                 raise exception '% is not the simulation of just what % is about', new.simulacao_id, new.id

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -40,6 +41,11 @@ func CanApprove(r replay.Replay) bool {
 // Approve shows what an approval would start, and asks for the new replay's id as a confirmation. newID is its id; "":
 // the program chooses one.
 func Approve(e *screen.Env, a Approver, r replay.Replay, newID string) tea.Cmd {
+	return ApproveWithout(e, a, r, newID, nil)
+}
+
+// ApproveWithout is [Approve] for an apply that leaves some keys out. With keys, a must be a [PartApprover].
+func ApproveWithout(e *screen.Env, a Approver, r replay.Replay, newID string, keys []string) tea.Cmd {
 	id := text.Clean(r.ID)
 	if r.Mode == replay.Apply {
 		return e.Tell(toast.Warn, text.ApproveNotSimulation, id)
@@ -54,12 +60,21 @@ func Approve(e *screen.Env, a Approver, r replay.Replay, newID string) tea.Cmd {
 	return tea.Batch(
 		e.Tell(toast.Info, text.ApproveLooking, id),
 		e.Await(e.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {
-			p, err := a.ApprovePreview(ctx, r.ID, newID)
+			p, err := previewApproval(ctx, a, replay.Approval{
+				Simulation: r.ID, NewID: newID, LeftOut: replay.Exclusion{Orders: keys},
+			})
 			if err != nil {
 				return nil, err
 			}
 			return screen.Show{Modal: approval(e, a, r.ID, p)}, nil
 		})))
+}
+
+func previewApproval(ctx context.Context, a Approver, asked replay.Approval) (replay.ApprovalPreview, error) {
+	if inPart, leavesOut := a.(PartApprover); leavesOut {
+		return inPart.PreviewOf(ctx, asked)
+	}
+	return a.ApprovePreview(ctx, asked.Simulation, asked.NewID)
 }
 
 func approval(e *screen.Env, a Approver, id string, p replay.ApprovalPreview) *form.Form {
@@ -92,8 +107,19 @@ func approval(e *screen.Env, a Approver, id string, p replay.ApprovalPreview) *f
 	if mayLimit { // above the signature: an approval without a limit need not pass it
 		fields, focus = slices.Insert(fields, 0, limitField(e, p.Simulation.Limits)), 1
 	}
+	inPart, leavesOut := a.(PartApprover)
+	if leavesOut && len(p.Sends) > 0 {
+		fields, focus = slices.Insert(fields, 0, kindsField(e, p.Sends)), focus+1
+	}
 	approve := func(ctx context.Context, v form.Values) (replay.Replay, error) {
-		if limits, _ := parseLimit(v["limit"]); limits != nil {
+		limits, _ := parseLimit(v["limit"])
+		leftOut := replay.Exclusion{Orders: p.LeftOut.Orders, Kinds: kindsOf(v[leftOutField])}
+		switch {
+		case !leftOut.IsZero():
+			return inPart.ApproveAs(ctx, replay.Approval{
+				Simulation: id, NewID: newID, Limits: limits, Accepted: accepted, LeftOut: leftOut,
+			})
+		case limits != nil:
 			return limited.ApproveLimited(ctx, id, newID, limits, accepted...)
 		}
 		return a.Approve(ctx, id, newID, accepted...)
@@ -102,7 +128,7 @@ func approval(e *screen.Env, a Approver, id string, p replay.ApprovalPreview) *f
 		Title: e.S(text.ApproveTitle, text.Clean(id)),
 		Body: func(v form.Values, w int) layout.Block {
 			limits, _ := parseLimit(v["limit"])
-			return approvalBody(e, p, *cmp.Or(limits, &p.Simulation.Limits), w)
+			return approvalBody(e, withoutKinds(p, kindsOf(v[leftOutField])), *cmp.Or(limits, &p.Simulation.Limits), w)
 		},
 		Fields: fields,
 		Focus:  focus,
@@ -142,7 +168,11 @@ func approvalBody(e *screen.Env, p replay.ApprovalPreview, limits replay.Limits,
 	if s.Summary != nil && s.Summary.GapCount > 0 {
 		body = append(body, e.Paragraph(e.Theme.Warning+" "+e.Gaps(s.Summary), e.Theme.Warn, w)...)
 	}
-	for _, d := range p.Drift {
+	if keys := p.LeftOut.Orders; len(keys) > 0 {
+		leftOut := e.S(text.LabelLeftOut) + ", " + e.S(text.LeftOutOrders, text.Clean(strings.Join(keys, ", ")))
+		body = append(body, e.Paragraph(e.Theme.Mark+" "+leftOut, e.Theme.Bold, w)...)
+	}
+	for _, d := range slices.Concat(p.Warnings, p.Drift) {
 		body = append(body, e.Paragraph(e.Theme.Warning+" "+e.Message(d), e.Theme.Warn, w)...)
 	}
 	if len(p.Moved) > 0 {
@@ -162,8 +192,11 @@ func approvalBody(e *screen.Env, p replay.ApprovalPreview, limits replay.Limits,
 	if p.Hours != "" {
 		when = e.S(text.ApproveHours, text.Clean(p.Hours))
 	}
-	f := e.Facts().
-		Add(text.LabelSending, when).
+	f := e.Facts()
+	for _, k := range p.Sends {
+		f = f.Add(text.LabelOldest, e.S(text.OldestOfKind, text.Clean(k.Kind), e.Time(k.Oldest), e.Duration(k.Age)))
+	}
+	f = f.Add(text.LabelSending, when).
 		Add(text.LabelChanges, changes(e, p.Totals)).
 		Add(text.LabelScope, e.Scope(s.Scope)).
 		Add(text.LabelUTC, e.ScopeUTC(s.Scope)).

@@ -72,13 +72,14 @@ type Model struct {
 	home   what // shown when nothing was chosen
 	chosen bool // a person has chosen what to show
 	prefix string
+	marked map[string]bool // keys that an approval leaves out
 
 	differing *differing // shown instead of the list, or nil
 }
 
 // New makes the screen of a replay.
 func New(env *screen.Env, source Source, id string) *Model {
-	m := &Model{env: env, source: source, id: id, show: changed}
+	m := &Model{env: env, source: source, id: id, show: changed, marked: map[string]bool{}}
 	m.table = env.Table("diff", table.Order{By: string(replay.ByChange), Desc: true})
 	m.list = paged.New(env.Ctx, page, m.fetch(), true)
 	m.totals = feed.New(env.Ctx, func(ctx context.Context) (replay.DiffTotals,
@@ -267,6 +268,11 @@ func (m *Model) Keys() []key.Binding {
 	if m.canOverride() {
 		out = append(out, k.Override)
 	}
+	if m.canMark() {
+		leaveOut := k.Mark
+		leaveOut.SetHelp(k.Mark.Help().Key, m.env.S(text.KeyLeaveOut))
+		out = append(out, leaveOut)
+	}
 	return append(out, k.Sort, k.Show, k.Differs, k.Export, k.Filter)
 }
 
@@ -318,11 +324,9 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	case key.Matches(msg, k.Override):
 		return m.override()
 	case key.Matches(msg, k.Approve):
-		r := replay.Replay{ID: m.id}
-		if m.of.Loaded {
-			r = m.of.Value.Replay
-		}
-		return action.Approve(m.env, m.source, r, "")
+		return m.approve()
+	case key.Matches(msg, k.Mark): // it comes last, because a configuration may have given its key to another action
+		m.toggleMark()
 	}
 	return nil
 }

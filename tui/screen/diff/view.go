@@ -46,7 +46,11 @@ func (r rows) Row(i int) table.Row {
 		}
 		cells = append(cells, table.Cell{Text: said, Style: t.Text})
 	}
-	return table.Row{Cells: append(cells, table.Cell{Text: versions(t, row), Style: t.Muted})}
+	mark := ""
+	if r.marked[row.OrderID] {
+		mark = t.Mark
+	}
+	return table.Row{Mark: mark, Cells: append(cells, table.Cell{Text: versions(t, row), Style: t.Muted})}
 }
 
 // changes describes each changed value with its old and new one.
@@ -125,6 +129,9 @@ func (m *Model) listBlock(w, h int) layout.Block {
 	title := e.S([]text.Text{text.DiffChanged, text.DiffAll, text.DiffNewOnly}[m.show], text.Clean(m.id))
 	if m.prefix != "" {
 		title += " /" + text.Clean(m.prefix)
+	}
+	if n := len(m.marked); n > 0 {
+		title += ", " + e.S(text.LeftOutMarked, e.Int(int64(n)))
 	}
 	out := layout.Block{e.Section(title,
 		screen.Place(e, m.table.Index(), rows{m}.Len(), query.Count{Rows: m.total()}, m.list), w)}

@@ -1,0 +1,42 @@
+package message
+
+import "time"
+
+// TooOld is the reason of an effect that Reprise itself has refused, because of the max_age of its kind.
+const TooOld Word = "antigo"
+
+const (
+	effectsTooOld Code = "antigos"
+	wouldBeTooOld Code = "seriam-antigos"
+)
+
+var ages = catalogue{
+	effectsTooOld: counts(
+		Words{
+			"{n} effect is older than the max_age of its kind, and waits for a person",
+			"{n} efeito é mais antigo que o max_age do seu tipo, e espera por uma pessoa",
+		},
+		Words{
+			"{n} effects are older than the max_age of their kinds, and wait for a person",
+			"{n} efeitos são mais antigos que o max_age dos seus tipos, e esperam por uma pessoa",
+		},
+	),
+	wouldBeTooOld: counts(
+		Words{
+			"{n} effect of kind {tipo} is older than {idade}, and will wait for a person",
+			"{n} efeito do tipo {tipo} tem mais de {idade}, e vai esperar por uma pessoa",
+		},
+		Words{
+			"{n} effects of kind {tipo} are older than {idade}, and will wait for a person",
+			"{n} efeitos do tipo {tipo} têm mais de {idade}, e vão esperar por uma pessoa",
+		},
+	),
+}
+
+// EffectsTooOld counts the effects that were not sent because of their age.
+func EffectsTooOld(n int64) Message { return say(effectsTooOld, Args{"n": n}) }
+
+// WouldBeTooOld tells an approver how many effects of a kind are beyond its greatest age.
+func WouldBeTooOld(kind string, n int64, age time.Duration) Message {
+	return say(wouldBeTooOld, Args{"n": n, "tipo": kind, "idade": age})
+}

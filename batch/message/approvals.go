@@ -1,0 +1,92 @@
+package message
+
+// What an approver must know before an apply is queued, and why a part cannot be left out.
+const (
+	kindUnseen      Code = "tipo-nunca-visto"
+	keepsEdited     Code = "mantem-editadas"
+	rowsUnversioned Code = "linhas-sem-versao"
+	effectsErased   Code = "efeitos-apagados"
+	keyNotSimulated Code = "chave-nao-simulada"
+	kindNotSent     Code = "tipo-nao-enviado"
+)
+
+var approvals = catalogue{
+	kindUnseen: counts(
+		Words{
+			"the ledger has never seen kind {tipo}; if its {n} effect has left already, run \"reprise ledger seed\" " +
+				"and simulate again",
+			"o registro nunca viu o tipo {tipo}; se o seu {n} efeito já saiu, execute \"reprise ledger seed\" e " +
+				"simule de novo",
+		},
+		Words{
+			"the ledger has never seen kind {tipo}; if some of its {n} effects have left already, run " +
+				"\"reprise ledger seed\" and simulate again",
+			"o registro nunca viu o tipo {tipo}; se alguns dos seus {n} efeitos já saíram, execute " +
+				"\"reprise ledger seed\" e simule de novo",
+		},
+	),
+	keepsEdited: counts(
+		Words{
+			"somebody has edited {n} row since the simulation ({chaves}); the apply leaves it, and ends partial",
+			"alguém editou {n} linha desde a simulação ({chaves}); a aplicação a deixa, e termina parcial",
+		},
+		Words{
+			"somebody has edited {n} rows since the simulation ({chaves}); the apply leaves them, and ends partial",
+			"alguém editou {n} linhas desde a simulação ({chaves}); a aplicação as deixa, e termina parcial",
+		},
+	),
+	rowsUnversioned: counts(
+		Words{
+			"{n} row has version 0 ({chaves}), and loses whatever it holds beyond the archive; import the newest " +
+				"events first",
+			"{n} linha tem a versão 0 ({chaves}), e perde o que contiver além do arquivo; importe antes os " +
+				"eventos mais novos",
+		},
+		Words{
+			"{n} rows have version 0 ({chaves}), and lose whatever they hold beyond the archive; import the newest " +
+				"events first",
+			"{n} linhas têm a versão 0 ({chaves}), e perdem o que contiverem além do arquivo; importe antes os " +
+				"eventos mais novos",
+		},
+	),
+	effectsErased: counts(
+		Words{
+			"{n} effect of the simulation was erased since, and is not sent",
+			"{n} efeito da simulação foi apagado desde então, e não é enviado",
+		},
+		Words{
+			"{n} effects of the simulation were erased since, and are not sent",
+			"{n} efeitos da simulação foram apagados desde então, e não são enviados",
+		},
+	),
+	keyNotSimulated: says(
+		"the simulation has no event of order {chave}, so it cannot be left out",
+		"a simulação não tem evento do pedido {chave}, por isso ele não pode ficar de fora",
+	),
+	kindNotSent: says(
+		"the simulation does not send kind {tipo}, so it cannot be left out",
+		"a simulação não envia o tipo {tipo}, por isso ele não pode ficar de fora",
+	),
+}
+
+// KindUnseen warns of n effects of a kind that the ledger lacks altogether, which usually means a forgotten seed.
+func KindUnseen(kind string, n int64) Message { return say(kindUnseen, Args{"tipo": kind, "n": n}) }
+
+// KeepsEdited names the rows that were edited since a simulation. keys are the first of them.
+func KeepsEdited(n int64, keys []string) Message {
+	return say(keepsEdited, Args{"n": n, "chaves": firstKeys(n, keys)})
+}
+
+// RowsUnversioned names the rows that do not show which events they hold. keys are the first of them.
+func RowsUnversioned(n int64, keys []string) Message {
+	return say(rowsUnversioned, Args{"n": n, "chaves": firstKeys(n, keys)})
+}
+
+// EffectsErased counts the effects of a simulation that an erasure has taken since.
+func EffectsErased(n int64) Message { return say(effectsErased, Args{"n": n}) }
+
+// KeyNotSimulated refuses to leave out a key that a simulation lacks, which is probably mistyped.
+func KeyNotSimulated(key string) Message { return say(keyNotSimulated, Args{"chave": key}) }
+
+// KindNotSent refuses to leave out a kind that a simulation would not send, which is probably mistyped.
+func KindNotSent(kind string) Message { return say(kindNotSent, Args{"tipo": kind}) }

@@ -1,0 +1,60 @@
+package message
+
+import (
+	"slices"
+	"strconv"
+)
+
+// Reasons why an apply leaves a row that it could have written.
+const (
+	sourceUnread      Code = "fonte-nao-lida"
+	sourceRejectedKey Code = "fonte-rejeitou-chave"
+	wouldOvertake     Code = "ultrapassaria"
+	rowOutran         Code = "linha-adiantada"
+)
+
+var leftRows = catalogue{
+	sourceUnread: says(
+		"source {fonte} could not be read, and its row has no version of an archived event, so it may hold more "+
+			"than the archive; pull the source, then resume",
+		"a fonte {fonte} não pôde ser lida, e a linha dele não tem a versão de um evento arquivado, por isso pode "+
+			"conter mais que o arquivo; leia a fonte, depois retome",
+	),
+	sourceRejectedKey: says(
+		"source {fonte} has rejected a message of its key, so its row may hold more than the archive; settle the "+
+			"rejects, then resume",
+		"a fonte {fonte} rejeitou uma mensagem da chave dele, por isso a linha pode conter mais que o arquivo; "+
+			"resolva as rejeições, depois retome",
+	),
+	wouldOvertake: says(
+		"its row has not reached the earlier event {evento} at position {posicao}, whose effects nobody has sent; "+
+			"wait for the consumer or repair that event, then resume",
+		"a linha dele não chegou ao evento anterior {evento}, na posição {posicao}, cujos efeitos ninguém enviou; "+
+			"espere o consumidor ou repare esse evento, depois retome",
+	),
+	rowOutran: says(
+		"its row has moved on beyond the folded events, and is not repaired; resume once the archive has the "+
+			"row's version",
+		"a linha dele avançou além dos eventos dobrados, e não foi reparada; retome quando o arquivo tiver a "+
+			"versão da linha",
+	),
+}
+
+// SourceUnread says that a row may hold events of a source that could not be read.
+func SourceUnread(source string) Message { return say(sourceUnread, Args{"fonte": source}) }
+
+// SourceRejectedKey says that a row may hold an event that a source has rejected.
+func SourceRejectedKey(source string) Message { return say(sourceRejectedKey, Args{"fonte": source}) }
+
+// WouldOvertake says that a write would move a row past an event whose effects a consumer still owes.
+func WouldOvertake(event string, position int64) Message {
+	return say(wouldOvertake, Args{"evento": event, "posicao": strconv.FormatInt(position, 10)})
+}
+
+// RowOutran says that the row of a fold has moved on before its repair was written.
+func RowOutran() Message { return say(rowOutran, nil) }
+
+// LeavesRow reports whether the message says why an apply has chosen not to write a row.
+func (m Message) LeavesRow() bool {
+	return slices.Contains([]Code{rowEdited, sourceUnread, sourceRejectedKey, wouldOvertake, rowOutran}, m.code)
+}

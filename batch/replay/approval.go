@@ -1,0 +1,29 @@
+package replay
+
+import "time"
+
+// Exclusion is the part of a simulation that an approval leaves out.
+type Exclusion struct {
+	Orders []string `json:",omitempty"` // their rows stay, and none of their effects is sent
+	Kinds  []string `json:",omitempty"` // their effects are suppressed
+}
+
+// IsZero reports whether nothing is left out.
+func (x Exclusion) IsZero() bool { return len(x.Orders) == 0 && len(x.Kinds) == 0 }
+
+// Approval asks for the apply of a finished simulation.
+type Approval struct {
+	Simulation string
+	NewID      string   // "": derived from the simulation's
+	Limits     *Limits  // nil: those of the simulation
+	Accepted   []string // the changed configuration keys that the approver has seen
+	LeftOut    Exclusion
+}
+
+// KindToSend describes the effects of one kind that an approval would send.
+type KindToSend struct {
+	Kind    string
+	Effects int64
+	Oldest  time.Time     // when the oldest of their events occurred
+	Age     time.Duration // of that event, by the database's clock
+}

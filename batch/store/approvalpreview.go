@@ -1,0 +1,260 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+)
+
+// ApprovalPreview describes the apply that approving a simulation would start, and what changed since the simulation.
+func (s *Store) ApprovalPreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
+	return s.PreviewOf(ctx, replay.Approval{Simulation: id, NewID: newID})
+}
+
+// PreviewOf is [Store.ApprovalPreview] for an approval with limits, or one that leaves a part out. Its figures are
+// without that part.
+func (s *Store) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
+	p, err := s.outline(ctx, a)
+	if err != nil {
+		return p, err
+	}
+	if p.Totals, p.Told, err = s.TotalsWithout(ctx, a.Simulation, p.LeftOut); err != nil {
+		return p, err
+	}
+	if err := s.DescribeSending(ctx, &p); err != nil {
+		return p, err
+	}
+	countSends(&p)
+	if err := s.warnOfRows(ctx, &p); err != nil {
+		return p, err
+	}
+	drift, err := s.drift(ctx, p.Simulation)
+	p.Drift = append(p.Drift, drift...)
+	return p, err
+}
+
+// outline returns the part of a preview that decides whether an approval is allowed. It reads neither the diff nor the
+// effects.
+func (s *Store) outline(ctx context.Context, a replay.Approval) (p replay.ApprovalPreview, err error) {
+	r, err := s.Replay(ctx, a.Simulation)
+	if err != nil {
+		return p, err
+	}
+	if r.Mode != replay.Simulate || r.State != replay.Done && r.State != replay.Partial {
+		return p, message.Wrap(message.Approving(r.ID),
+			message.Wrap(message.NotSimulation(message.Word(r.Mode), message.Word(r.State)), replay.ErrState))
+	}
+	leftOut, err := s.checkExclusion(ctx, r, a.LeftOut)
+	if err != nil {
+		return p, message.Wrap(message.Approving(r.ID), err)
+	}
+	p = replay.ApprovalPreview{
+		Simulation: r, NewID: cmp.Or(a.NewID, replay.NameOfApply(r.ID, "apply")), RequestedBy: r.RequestedBy,
+		Rules: suppressing(r.Rules, leftOut.Kinds), Limits: *cmp.Or(a.Limits, &r.Limits), LeftOut: leftOut,
+		Moved: s.Differences(r),
+	}
+	if r.Summary != nil {
+		p.Effects = maps.Clone(r.Summary.Effects)
+	}
+	doubted, binds, err := s.doubt(ctx, r.ID)
+	if p.Doubted = binds; doubted {
+		p.Drift = append(p.Drift, message.CodeInDoubt(r.Handler))
+	}
+	return p, err
+}
+
+// countSends brings the simulation's counts of effects to send down to those that the apply sends. A simulation that
+// has lost its list keeps its counts.
+func countSends(p *replay.ApprovalPreview) {
+	for kind, counted := range p.Effects {
+		at := slices.IndexFunc(p.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
+		switch {
+		case at >= 0:
+			counted.Applied = p.Sends[at].Effects
+		case slices.Contains(p.LeftOut.Kinds, kind):
+			counted.Applied, counted.Suppressed = 0, counted.Suppressed+counted.Applied
+		case len(p.LeftOut.Orders) > 0:
+			counted.Applied = 0
+		}
+		p.Effects[kind] = counted
+	}
+}
+
+// mostNamedKeys is how many keys a warning names.
+const mostNamedKeys = 5
+
+// unversionedSQL finds the rows with version 0 that the simulation $1 changes, without the keys $3. With a source the
+// apply itself makes sure that the archive is current.
+const unversionedSQL = `
+	select count(*), coalesce((array_agg(pedido_id order by pedido_id))[:$2], '{}') from reprocessamento_diff d
+	where execucao_id = $1 and antes_versao = 0 and (antes, antes_estado) is distinct from (depois, depois_estado)
+		and (pedido_id = any($3::text[])) is not true and not exists (select from fonte)
+		and not exists (select from evento_arquivado where pedido_id = d.pedido_id and versao = 0 offset 0)`
+
+// acknowledgedSQL finds the rows that the simulation $1 changes, although a person has acknowledged them as they are
+// and nobody has overridden them. It takes whether the handler folds, because an edit then outlasts later events.
+const acknowledgedSQL = `
+	select count(distinct seen.pedido_id), coalesce((array_agg(distinct seen.pedido_id))[:$2], '{}')
+	from reprocessamento simulation
+	join verificacao verdict on verdict.estado = 'reconhecida' and verdict.removida_em is null
+		and (verdict.restante->>'Wrong')::bigint > 0
+	join reprocessamento checked on checked.id = verdict.execucao_id
+		and checked.manipulador = simulation.manipulador
+	cross join lateral (
+		select * from reprocessamento_diff where execucao_id = checked.id and antes_versao is not null
+			and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0) seen
+	cross join lateral (
+		select * from reprocessamento_diff where execucao_id = $1 and pedido_id = seen.pedido_id offset 0) diff
+	where simulation.id = $1 and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
+		and (diff.antes_versao = seen.antes_versao or %t) and (seen.pedido_id = any($3::text[])) is not true
+		and not exists (
+			select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
+			where kept.chave = seen.pedido_id and kept.versao >= seen.antes_versao and decision.mudanca is null
+				and decision.manipulador = simulation.manipulador and decision.vigente_em is not null
+				and decision.suspensa_em is null)`
+
+// warnOfRows names the rows that may hold what the simulation does not know of, and the sources that fail.
+func (s *Store) warnOfRows(ctx context.Context, p *replay.ApprovalPreview) error {
+	unread, err := archive.UnreadSince(ctx, s.pool, p.Simulation.CreatedAt)
+	if err != nil {
+		return err
+	}
+	for _, source := range unread {
+		if source.HasFailed {
+			p.Warnings = append(p.Warnings, message.SourceFails(source.Name))
+		}
+	}
+	table, err := s.tableOf(ctx, p.Simulation)
+	if err != nil || table == nil {
+		return err
+	}
+	for _, rows := range []struct {
+		sql  string
+		warn func(int64, []string) message.Message
+	}{
+		{table.Edited, message.KeepsEdited},
+		{fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
+		{unversionedSQL, message.RowsUnversioned},
+	} {
+		var n int64
+		var keys []string
+		err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
+			return tx.QueryRow(ctx, rows.sql, p.Simulation.ID, mostNamedKeys, p.LeftOut.Orders).Scan(&n, &keys)
+		})
+		if err != nil {
+			return fmt.Errorf("rows of %s that people have changed: %w", p.Simulation.ID, err)
+		}
+		if n > 0 {
+			p.Warnings = append(p.Warnings, rows.warn(n, keys))
+		}
+	}
+	return nil
+}
+
+// tableOf returns the state table of a replay's handler; nil if it has none.
+func (s *Store) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
+	h, err := s.handlers.Get(r.Handler)
+	if err != nil {
+		return nil, err
+	}
+	return s.Table(ctx, h)
+}
+
+// AppliedAs lists the applies that were approved from a simulation.
+func (s *Store) AppliedAs(ctx context.Context, id string) ([]message.Message, error) {
+	rows, err := s.pool.Query(ctx, `select id, estado from reprocessamento where simulacao_id = $1 order by criado_em, id`, id)
+	if err != nil {
+		return nil, fmt.Errorf("applies of %s: %w", id, err)
+	}
+	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (message.Message, error) {
+		var apply string
+		var state message.Word
+		err := row.Scan(&apply, &state)
+		return message.ApprovedAs(apply, state), err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("applies of %s: %w", id, err)
+	}
+	return list, nil
+}
+
+// drift lists the changes since a simulation: applies of it, states under its diff, events in its scope, the
+// configuration.
+func (s *Store) drift(ctx context.Context, r replay.Replay) ([]message.Message, error) {
+	h, err := s.handlers.Get(r.Handler)
+	if err != nil {
+		return nil, err
+	}
+	drift, err := s.AppliedAs(ctx, r.ID)
+	if err != nil {
+		return nil, err
+	}
+	table, err := s.Table(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	caveats, err := s.caveats(ctx, r, h)
+	if err != nil {
+		return nil, err
+	}
+	drift = append(drift, caveats...)
+	var moved, reopened int64
+	if table != nil {
+		if err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
+			if table.Snapshot != nil {
+				if err := tx.QueryRow(ctx, table.Snapshot.Drift, r.ID).Scan(&reopened); err != nil {
+					return err
+				}
+			}
+			return tx.QueryRow(ctx, table.Drift,
+				r.ID).Scan(&moved)
+		}); err != nil {
+			return nil, fmt.Errorf("drift of %s: %w", r.ID, err)
+		}
+	}
+	if reopened > 0 {
+		drift = append(drift, message.SnapshotMoved(table.Snapshot.Name, reopened))
+	}
+	if moved > 0 {
+		drift = append(drift, message.StateMoved(moved))
+	}
+	first, last := query.Bounds(r.Scope)
+	var events int64
+	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
+		return tx.QueryRow(ctx, `select count(*) from evento_arquivado e where`+query.InScope,
+			query.ScopeArgs(r.Scope, first, last)...).Scan(&events)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("drift of %s: %w", r.ID, err)
+	}
+	if r.Summary != nil && events != r.Summary.Events {
+		drift = append(drift, message.ScopeMoved(events, r.Summary.Events))
+	}
+	for _, d := range s.Differences(r) {
+		drift = append(drift, message.ConfigMoved(d.Key, d.Want, d.Have))
+	}
+	for kind, now := range s.rules {
+		if then, ok := r.Rules[kind]; r.Meaning == nil && (!ok || ruleMoved(then, now)) {
+			drift = append(drift, message.PolicyMoved(kind))
+		}
+	}
+	if warning := s.UnknownMeaning(r); warning != nil {
+		drift = append(drift, message.Of(warning))
+	}
+	if r.CodeVersion != s.version {
+		drift = append(drift, message.ProgramMoved(r.CodeVersion, s.version))
+	}
+	slices.SortFunc(drift, func(a, b message.Message) int { return cmp.Compare(a.String(), b.String()) })
+	return drift, nil
+}

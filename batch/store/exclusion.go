@@ -1,0 +1,75 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger/canonical"
+)
+
+// outsideScopeSQL returns those of the keys $7 that have no event in a scope. $1 to $6 as in [query.InScope].
+const outsideScopeSQL = `
+	select key from unnest($7::text[]) key
+	where not exists (select from evento_arquivado e where e.pedido_id = key and` + query.InScope + ` offset 0)`
+
+// checkExclusion returns what an approval leaves out in its stored form: sorted, and each kind under all of its names.
+// It refuses a name that the simulation lacks, because the apply would then change what the approver meant to spare.
+func (s *Store) checkExclusion(ctx context.Context, simulation replay.Replay, x replay.Exclusion) (
+	replay.Exclusion, error,
+) {
+	for _, kind := range x.Kinds {
+		if simulation.Rules[kind].Mode != replay.ModeApply {
+			return x, message.Refuse(message.KindNotSent(kind), replay.ErrUsage)
+		}
+	}
+	x.Kinds = slices.Compact(slices.Sorted(slices.Values(replay.KindNames(simulation.Rules, x.Kinds...))))
+	x.Orders = slices.Compact(slices.Sorted(slices.Values(x.Orders)))
+	for i, key := range x.Orders {
+		x.Orders[i] = canonical.Text(key)
+	}
+	if len(x.Orders) == 0 {
+		return x, nil
+	}
+	first, last := query.Bounds(simulation.Scope)
+	outside, err := db.Collect(ctx, s.pool, pgx.RowTo[string], outsideScopeSQL,
+		append(query.ScopeArgs(simulation.Scope, first, last), x.Orders)...)
+	if err != nil {
+		return x, fmt.Errorf("keys to leave out of %s: %w", simulation.ID, err)
+	}
+	if len(outside) > 0 {
+		return x, message.Refuse(message.KeyNotSimulated(outside[0]), replay.ErrUsage)
+	}
+	return x, nil
+}
+
+// suppressing returns the rules with some kinds suppressed.
+func suppressing(rules map[string]replay.Rule, kinds []string) map[string]replay.Rule {
+	narrowed := maps.Clone(rules)
+	for _, kind := range kinds {
+		rule := narrowed[kind]
+		rule.Mode = replay.ModeSuppress
+		narrowed[kind] = rule
+	}
+	return narrowed
+}
+
+// suppressedKinds returns the kinds that some rules do not send, sorted.
+func suppressedKinds(rules map[string]replay.Rule) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(rules)), func(kind string) bool {
+		return rules[kind].Mode == replay.ModeApply
+	})
+}
+
+// exclusionOf returns what the approval of an apply has left out of its simulation.
+func exclusionOf(apply, simulation replay.Replay) replay.Exclusion {
+	wasNotSent := func(kind string) bool { return simulation.Rules[kind].Mode != replay.ModeApply }
+	return replay.Exclusion{Orders: apply.LeftOut, Kinds: slices.DeleteFunc(suppressedKinds(apply.Rules), wasNotSent)}
+}

@@ -1,0 +1,144 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// A recovery is often run from a host without the runners' configuration. The database knows which types of event
+// their handlers take and which kinds of effect they send, so a stand-in puts all of those effects in doubt.
+
+// standIn has the types and kinds of a handler that this host cannot run.
+type standIn struct {
+	name         string // "": that of a consumer which only the ledger shows
+	types, kinds []string
+}
+
+func (h standIn) Name() string             { return h.name }
+func (h standIn) Types() []string          { return h.types }
+func (h standIn) Kinds() []string          { return h.kinds }
+func (standIn) State() *replay.Table       { return nil }
+func (standIn) Meaning() map[string]string { return nil }
+
+func (standIn) Project(context.Context, []replay.Event) ([]replay.Result, error) {
+	return nil, errors.ErrUnsupported
+}
+
+const (
+	// recordedSQL returns the newest settings of each handler that was at work: it has a live checkpoint or an open
+	// apply, or a process or a replay had it in the last two days that the database knows of. $1 begins a checkpoint.
+	recordedSQL = `
+		with recorded as (
+			select handler, meaning, visto_em as at
+			from executor, jsonb_each(nullif(significado, 'null')) settings(handler, meaning)
+			union all
+			select manipulador, significado, criado_em from reprocessamento where experimento is null
+		), at_work as (
+			select substr(execucao_id, length($1) + 1) as handler from reprocessamento_checkpoint
+			where starts_with(execucao_id, $1)
+			union
+			select manipulador from reprocessamento where id in (` + openAppliesSQL + `)
+			union
+			select handler from recorded
+			where meaning is not null and at > (select vista_em from efeito_continuidade) - interval '2 days')
+		select handler, (select meaning from recorded where handler = at_work.handler and meaning is not null
+			order by at desc limit 1) as meaning
+		from at_work order by handler`
+
+	// sampledSQL returns the kinds of effect that the ledger has for the newest events of each type beyond $1. A
+	// collation that ignores punctuation puts the keys of other events into the range; the limit bounds that cost.
+	sampledSQL = `
+		select event.tipo as type, array_agg(distinct entry.tipo_efeito) as kinds
+		from (select id, tipo from evento_arquivado order by posicao desc limit 10000) event, lateral (
+			select * from efeito_aplicado where chave > event.id || ':' and chave < event.id || ':zzzz'
+			order by chave limit 64) entry
+		where entry.evento_id = event.id and entry.execucao_id = $2 and event.tipo <> all($1::text[])
+		group by 1 order by 1`
+)
+
+// standIns returns one for each handler that was at work and that this host lacks, and one for each type of event that
+// none takes although a live consumer has sent for it. It refuses if the database knows only the name of a handler: a
+// recovery without it would let its consumer send effects again.
+func (s *Store) standIns(ctx context.Context) (list []standIn, err error) {
+	type recorded struct {
+		Handler string
+		Meaning replay.Meaning
+	}
+	atWork, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[recorded], recordedSQL, ledger.Live+"/")
+	if err != nil {
+		return nil, fmt.Errorf("handlers that were at work: %w", err)
+	}
+	taken := []string{}
+	for _, h := range s.handlers {
+		taken = append(taken, h.Types()...)
+	}
+	for _, r := range atWork {
+		if _, err := s.handlers.Get(r.Handler); err == nil || replay.IsSchedule(r.Handler) {
+			continue
+		}
+		h, isKnown := standInFor(r.Handler, r.Meaning)
+		if !isKnown {
+			return nil, unknownHandler(r.Handler)
+		}
+		list, taken = append(list, h), append(taken, h.types...)
+	}
+	type sampled struct {
+		Type  string
+		Kinds []string
+	}
+	others, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[sampled], sampledSQL, taken, ledger.Live)
+	if err != nil {
+		return nil, fmt.Errorf("effects of the newest events: %w", err)
+	}
+	for _, other := range others {
+		list = append(list, standIn{types: []string{other.Type}, kinds: other.Kinds})
+	}
+	return list, nil
+}
+
+// standInFor reads types and kinds from the stored settings of a handler. Corrections follow their originals.
+func standInFor(name string, meaning replay.Meaning) (h standIn, isKnown bool) {
+	h.name = name
+	for _, section := range []string{"handlers." + name, "commission"} {
+		isKnown = isKnown || json.Unmarshal([]byte(meaning[section+".events"]), &h.types) == nil
+	}
+	var corrections []string
+	for _, key := range slices.Sorted(maps.Keys(meaning)) {
+		setting, isOfEffect := strings.CutPrefix(key, "effects.")
+		if kind, isMode := strings.CutSuffix(setting, ".mode"); isOfEffect && isMode {
+			h.kinds = append(h.kinds, kind)
+			corrections = append(corrections, meaning["effects."+kind+".correction"],
+				meaning["effects."+kind+".retraction"])
+		}
+	}
+	h.kinds = slices.DeleteFunc(h.kinds, func(kind string) bool {
+		return meaning["effects."+kind+".mode"] != replay.ModeApply || slices.Contains(corrections, kind)
+	})
+	return h, isKnown
+}
+
+func (h standIn) allEvents() doubt.Range {
+	return doubt.Range{Handler: h, Kinds: h.kinds, IsGuess: true}
+}
+
+func unknownHandler(name string) error {
+	return bilingual.Errorf(
+		"recover: this configuration lacks the handler %q, and the database does not know what it sends; use the "+
+			"configuration of the runners, or run \"reprise live forget\" if its consumer is gone: %w",
+		"recuperar: falta nesta configuração o manipulador %q, e o banco não sabe o que ele envia; use a "+
+			"configuração dos executores, ou rode \"reprise live forget\" se o consumidor dele não existe mais: %w",
+		name, replay.ErrState)
+}

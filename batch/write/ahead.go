@@ -1,0 +1,107 @@
+package write
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+)
+
+// A row may hold events that the archive lacks. If it has a later version, the guard of the write keeps it. If its
+// version is that of no archived event, such as the 0 of a new column, nothing shows what it holds.
+
+// sourceGaps say why the archive may lack events of a key.
+type sourceGaps struct {
+	unread   string            // a source that could not be read; it may have events of any key
+	rejected map[string]string // the source that has a rejected message of a key
+}
+
+const rejectedKeysSQL = `
+	select pedido_id, min(fonte) from fonte_mensagem
+	where documento is not null and pedido_id is not null group by pedido_id`
+
+func readSourceGaps(ctx context.Context, q db.Querier, apply string) (gaps sourceGaps, err error) {
+	unread, err := archive.UnreadBeforeWrite(ctx, q, apply)
+	if err != nil {
+		return gaps, err
+	}
+	if len(unread) > 0 {
+		gaps.unread = unread[0].Name
+	}
+	gaps.rejected, err = db.Pairs[string, string](ctx, q, rejectedKeysSQL)
+	return gaps, err
+}
+
+const unarchivedSQL = `
+	select u.pedido_id, true from unnest($1::text[], $2::bigint[]) u(pedido_id, versao)
+	where not exists (select from evento_arquivado where pedido_id = u.pedido_id and versao = u.versao offset 0)`
+
+// leaveUnaccounted fails the keys of a batch whose rows may hold events that are still in a source.
+func (t *turn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, b *batch) error {
+	var suspects []string
+	for _, p := range b.states {
+		if p != nil && (t.gaps.unread != "" || t.gaps.rejected[p.Order] != "") {
+			suspects = append(suspects, p.Order)
+		}
+	}
+	rowVersions, err := readVersions(ctx, tx, t.target.Table, suspects)
+	if err != nil || len(rowVersions) == 0 {
+		return err
+	}
+	unarchived, err := db.Pairs[string, bool](ctx, tx, unarchivedSQL, suspects, versionsOf(suspects, rowVersions))
+	if err != nil {
+		return fmt.Errorf("rows that may hold more than the archive: %w", err)
+	}
+	for _, p := range b.states {
+		if p == nil || !unarchived[p.Order] {
+			continue
+		}
+		if version, hasRow := rowVersions[p.Order]; !hasRow || version > p.Version {
+			continue
+		}
+		p.Fate, p.Reason = projection.Poison, message.SourceUnread(t.gaps.unread)
+		if source := t.gaps.rejected[p.Order]; source != "" {
+			p.Reason = message.SourceRejectedKey(source)
+		}
+	}
+	return nil
+}
+
+// shownToChangeSQL finds the keys $2 whose values the simulation of the apply $1 has shown to change, and which that
+// apply has not written in an earlier pass.
+const shownToChangeSQL = `
+	select key, true from unnest($2::text[]) key
+	where exists (
+			select from reprocessamento_diff
+			where execucao_id = (select simulacao_id from reprocessamento where id = $1) and pedido_id = key
+				and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0)
+		and not exists (select from reprocessamento_diff where execucao_id = $1 and pedido_id = key offset 0)`
+
+// failOutrun fails the keys of a fold that were to be repaired, and whose rows have moved on beyond the folded events.
+// The consumer has built on the wrong value, so the later version repairs nothing.
+func (t *turn) failOutrun(ctx context.Context, tx pgx.Tx, b *batch) error {
+	var newer []string
+	for _, p := range b.states {
+		if p != nil && p.Fate == projection.Newer {
+			newer = append(newer, p.Order)
+		}
+	}
+	if len(newer) == 0 || !t.target.Table.Folds() {
+		return nil
+	}
+	outrun, err := db.Pairs[string, bool](ctx, tx, shownToChangeSQL, t.target.Execution, newer)
+	if err != nil {
+		return fmt.Errorf("rows that have moved on: %w", err)
+	}
+	for _, p := range b.states {
+		if p != nil && outrun[p.Order] {
+			p.Fate, p.Reason = projection.Poison, message.RowOutran()
+		}
+	}
+	return nil
+}

@@ -1,0 +1,39 @@
+package diff
+
+import (
+	"maps"
+	"slices"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/screen/action"
+)
+
+// canMark reports whether a person may mark the selected row, so that an approval leaves it out.
+func (m *Model) canMark() bool {
+	_, leavesOut := m.source.(action.PartApprover)
+	_, hasRow := m.selected()
+	return leavesOut && hasRow && m.of.Loaded && action.CanApprove(m.of.Value.Replay)
+}
+
+func (m *Model) toggleMark() {
+	if !m.canMark() {
+		return
+	}
+	row, _ := m.selected()
+	if m.marked[row.OrderID] {
+		delete(m.marked, row.OrderID)
+	} else {
+		m.marked[row.OrderID] = true
+	}
+}
+
+// approve opens the dialog that approves the simulation without the marked rows.
+func (m *Model) approve() tea.Cmd {
+	r := replay.Replay{ID: m.id}
+	if m.of.Loaded {
+		r = m.of.Value.Replay
+	}
+	return action.ApproveWithout(m.env, m.source, r, "", slices.Sorted(maps.Keys(m.marked)))
+}
