@@ -147,7 +147,8 @@ func TestInit_Questions(t *testing.T) {
 		dialogue = append(dialogue, [2]string{"needs one: ", ""})
 	}
 	dialogue = append(dialogue, [][2]string{
-		{"[1]: ", "3"}, {"[1]: ", ""}, {"[UTC]: ", "Mars"}, {"[UTC]: ", "Asia/Tokyo"}, {"handler try", ""},
+		{"[1]: ", "3"}, {"[1]: ", ""}, {"[UTC]: ", "Mars"}, {"[UTC]: ", "Asia/Tokyo"},
+		{"[production]: ", "my shop"}, {"[production]: ", ""}, {"migrate --environment production", ""},
 	}...)
 	s.url, s.env = "", append(s.env, "TERM=dumb")
 	process := s.command("init")
@@ -167,7 +168,8 @@ func TestInit_Questions(t *testing.T) {
 	}
 	s.must(process.Wait())
 	c, err := config.Parse(s.configText())
-	if err != nil || c.Zone != "Asia/Tokyo" || c.Sources["outbox-2"].Table != `public."Outbox 2"` {
+	if err != nil || c.Zone != "Asia/Tokyo" || c.Environment != "production" ||
+		c.Sources["outbox-2"].Table != `public."Outbox 2"` {
 		t.Errorf("%v in\n%s", err, s.configText())
 	}
 }

@@ -35,8 +35,8 @@ func newRecover(a *app) *cobra.Command {
 			"--backup takes the time of the backup, or the last moment that the replica had. Reprise works out which " +
 			"effects may have left since, and sends them to review: those of later events, of events that a live " +
 			"consumer had not read, of queues, of applies that were open, and of those that schedules have queued " +
-			"since. It needs only the database: where this host lacks a handler, every kind of effect of that handler " +
-			"is in doubt. A consumer without a checkpoint is taken " +
+			"since. It needs only the database: where this host lacks a handler, its effects go to review when " +
+			"something first tries to send them. A consumer without a checkpoint is taken " +
 			"to have been up to an hour behind; if it was more, add --since.\n" +
 			"--replayed adds the scope of an apply that a person queued after the backup. Reprise " +
 			"cannot know of those, and a later replay would repeat their effects.\n\n" +
@@ -206,20 +206,14 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
 		})
 	}
-	if len(covered.Guessed) > 0 {
-		out.line(text.Text{
-			"This host has no handler for %s, so every kind of effect is in doubt for such events, wanted or not.",
-			"Esta máquina não tem manipulador para %s, por isso todo tipo de efeito desses eventos está em dúvida, " +
-				"pedido ou não.",
-		}, strings.Join(covered.Guessed, ", "))
-	}
+	out.uncovered(covered)
 	if !said.nothingLost {
 		out.line(text.Text{
 			"The restore has undone every erasure, stop, cancellation and decision of the lost time: repeat them.",
 			"A restauração desfez todo apagamento, parada, cancelamento e decisão do tempo perdido: repita-os.",
 		})
 	}
-	if marked == 0 {
+	if marked == 0 && len(covered.Unlisted) == 0 {
 		return nil
 	}
 	out.line(text.Text{
@@ -239,6 +233,24 @@ func (a *app) markDoubts(ctx context.Context, out sheet, r store.Recovery) (mark
 		return err
 	})
 	return marked, err
+}
+
+// uncovered names the types of event for which a recovery has listed no effects.
+func (s sheet) uncovered(c store.Coverage) {
+	if len(c.Unlisted) > 0 {
+		s.line(text.Text{
+			"More are in doubt: this host has no handler for %s. Each effect of such an event goes to review when " +
+				"something first tries to send it.",
+			"Há mais em dúvida: esta máquina não tem manipulador para %s. Cada efeito de um evento desses vai para a " +
+				"revisão quando algo tenta enviá-lo pela primeira vez.",
+		}, strings.Join(c.Unlisted, ", "))
+	}
+	if len(c.Untaken) > 0 {
+		s.line(text.Text{
+			"No handler is known for %s, so none of their effects is in doubt.",
+			"Não se conhece manipulador para %s, por isso nenhum efeito deles está em dúvida.",
+		}, strings.Join(c.Untaken, ", "))
+	}
 }
 
 // coverage says what a recovery from the time of a backup has covered, and what it cannot know.

@@ -39,9 +39,29 @@ func newReplayRun(a *app) *cobra.Command {
 			if err := a.printReplay(cmd, r, replay.Activity(r.State)); err != nil {
 				return err
 			}
+			if err := a.nameFailures(cmd, r); err != nil {
+				return err
+			}
 			return replayExit(r)
 		},
 	}
+}
+
+// nameFailures lists the first failed events of a partial replay. "replay show" lists more.
+func (a *app) nameFailures(cmd *cobra.Command, r replay.Replay) error {
+	const most = 10
+	if a.json || r.State != replay.Partial {
+		return nil
+	}
+	list, err := a.opened.Failures(cmd.Context(), r.ID, nil, most+1)
+	if err != nil || len(list) == 0 {
+		return err
+	}
+	if err := a.printFailures(cmd, list[:min(len(list), most)]); err != nil || len(list) <= most {
+		return err
+	}
+	a.sheet(cmd).line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID)
+	return nil
 }
 
 // replayExit returns the exit code for an ended replay; the reason is printed already.

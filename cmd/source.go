@@ -206,7 +206,13 @@ func (s sheet) pulled(r source.Report) {
 			"  das rejeitadas, %s só {espera|esperam} por uma mensagem anterior da mesma chave",
 		}, r.Held)
 	}
-	if r.Rejected > 0 {
+	if r.RejectedBefore > 0 {
+		s.line(text.Text{
+			"  %s {was|were} rejected before, and still cannot be archived",
+			"  %s já {foi rejeitada|foram rejeitadas}, e ainda não {pode ser arquivada|podem ser arquivadas}",
+		}, r.RejectedBefore)
+	}
+	if r.Rejected+r.RejectedBefore > 0 {
 		s.line(text.Text{"  see why: %s", "  veja por quê: %s"}, "reprise source rejects "+r.Source)
 	}
 	if r.Muted > 0 {

@@ -12,6 +12,12 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
+// chooseJoinSQL has the table $2 read as a whole if the simulation $1 covers a good part of it, which is much faster
+// than a look-up for each row. The planner has no statistics of a new diff, and would not see that.
+const chooseJoinSQL = `
+	select set_config('enable_nestloop', 'off', true) from reprocessamento, pg_class
+	where id = $1 and pg_class.oid = $2::text::regclass and reltuples between 10000 and 4 * (resumo->>'Orders')::bigint`
+
 // findAstray compares the rows of an approved apply with its simulation. For each row that has not ended as shown it
 // returns the key's event as a failure. It reads the table itself, so the cause does not matter: a trigger, a handler
 // whose data has changed, or a write that took two values for equal.
@@ -27,7 +33,14 @@ func (e *Engine) findAstray(ctx context.Context, tx pgx.Tx, r replay.Replay) ([]
 	if err != nil || table == nil {
 		return nil, err
 	}
-	astray, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[projection.Event], table.Astray, r.Simulation, r.ID)
+	var astray []projection.Event
+	_, err = tx.Exec(ctx, chooseJoinSQL, r.Simulation, table.Name)
+	if err == nil {
+		astray, err = db.Collect(ctx, tx, pgx.RowToStructByNameLax[projection.Event], table.Astray, r.Simulation, r.ID)
+	}
+	if err == nil {
+		_, err = tx.Exec(ctx, `set local enable_nestloop to default`)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("compare the rows of %s with its simulation: %w", r.ID, err)
 	}

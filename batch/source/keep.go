@@ -143,7 +143,7 @@ func (n *session) keep(ctx context.Context, tx pgx.Tx, b batch, out []archive.Ou
 	}
 	var code string
 	var open bool
-	_, err = pgx.ForEachRow(rows, []any{&code, &open}, func() error {
+	kept, err := pgx.ForEachRow(rows, []any{&code, &open}, func() error {
 		if open {
 			r.reject(code)
 		} else {
@@ -151,6 +151,9 @@ func (n *session) keep(ctx context.Context, tx pgx.Tx, b batch, out []archive.Ou
 		}
 		return nil
 	})
+	if n.reading == rereading {
+		r.RejectedBefore += int64(len(faults)) - kept.RowsAffected()
+	}
 	return err
 }
 
@@ -182,8 +185,10 @@ func (n *session) reason(f fault) error {
 			f.Reason)
 	case f.Code == value.CodeLate && n.reading == retrying && f.row.Place != nil && f.row.Unplaced:
 		return bilingual.Errorf(
-			`%w; "source pull --again" lets the table's cursor decide, and "source retry --as-newest" puts it last`,
-			`%w; "source pull --again" deixa a ordem da tabela decidir, e "source retry --as-newest" o põe por último`,
+			`%w; "source retry --as-newest" puts it last, and "source dismiss" gives it up; only if the table has it `+
+				`after those events, "source pull --again" archives it`,
+			`%w; "source retry --as-newest" o põe por último, e "source dismiss" desiste dele; só se a tabela o tem `+
+				`depois desses eventos, "source pull --again" o arquiva`,
 			f.Reason)
 	}
 	return f.Reason

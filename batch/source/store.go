@@ -26,6 +26,8 @@ type Report struct {
 	Ignored  int64 // entries that are no events, or of another category or tenant
 	Rejected int64 // messages that are kept for a person
 	Held     int64 `json:",omitempty"` // of those, the ones that only wait for an earlier one of their key
+	// RejectedBefore were read again and cannot be archived, and are among the rejects or were dismissed.
+	RejectedBefore int64 `json:",omitempty"`
 
 	// Muted are new events of a source with feed_live that are archived as history, between these positions.
 	Muted, FirstMuted, LastMuted int64

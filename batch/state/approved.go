@@ -65,7 +65,7 @@ const approvedSQL = `
 archived event which the row has reached since, nor the write of this or another apply since, nor a revert that has
 removed the row. Values that a revert has restored count as an edit, because they may be a person's. */ -}}
 {{define "edited"}}
-	exists (
+	case when exists (
 		select from reprocessamento_diff d
 		where d.execucao_id = {{.Simulation}}
 			and d.pedido_id = {{.Event}} and {{.Has}} is distinct from d.antes{{if not .Integer}}_estado{{end}}
@@ -75,18 +75,19 @@ removed the row. Values that a revert has restored count as an edit, because the
 				where e.pedido_id = {{.Event}} and e.versao = coalesce({{.At}}, {{.Tombstone .Event}})
 					and (e.versao <= d.antes_versao) is not true
 				offset 0)
-			and not exists (
-				select from reprocessamento simulation, reprocessamento other, lateral (
-					select * from reprocessamento_diff
-					where execucao_id = other.id and pedido_id = {{.Event}} offset 0) d
-				where simulation.id = {{.Simulation}}
-					and other.manipulador = simulation.manipulador and other.modo = 'aplicar'
-					and (greatest(other.terminado_em, other.revertido_em) > simulation.planejado_em
-						or other.terminado_em is null)
-					and ({{template "ends so" .}}
-						or other.revertido_em is not null and {{.At}} is null and d.antes_versao is null)
-				offset 0)
 		offset 0)
+	-- Only the few rows that differ may cost a look at the other applies.
+	then not exists (
+		select from reprocessamento simulation, reprocessamento other, lateral (
+			select * from reprocessamento_diff where execucao_id = other.id and pedido_id = {{.Event}} offset 0) d
+		where simulation.id = {{.Simulation}}
+			and other.manipulador = simulation.manipulador and other.modo = 'aplicar'
+			and (greatest(other.terminado_em, other.revertido_em) > simulation.planejado_em
+				or other.terminado_em is null)
+			and ({{template "ends so" .}}
+				or other.revertido_em is not null and {{.At}} is null and d.antes_versao is null)
+		offset 0)
+	else false end
 {{- end}}
 
 {{- /* The number of rows that an apply of the simulation $1 would leave as edited, and the first $2 of their keys. It
@@ -112,8 +113,7 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 		offset 0)
 {{- end}}
 
-{{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. The planner is free to join a
-large diff by a hash, which costs a third of one look-up for each row. */ -}}
+{{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. */ -}}
 {{define "Astray"}}
 	with shown as materialized (
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null as is_gone

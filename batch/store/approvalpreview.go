@@ -62,7 +62,7 @@ func (s *Store) outline(ctx context.Context, a replay.Approval) (p replay.Approv
 	p = replay.ApprovalPreview{
 		Simulation: r, NewID: cmp.Or(a.NewID, replay.NameOfApply(r.ID, "apply")), RequestedBy: r.RequestedBy,
 		Rules: suppressing(r.Rules, leftOut.Kinds), Limits: *cmp.Or(a.Limits, &r.Limits), LeftOut: leftOut,
-		Moved: s.Differences(r),
+		Moved: s.Differences(r), Drift: []message.Message{},
 	}
 	if r.Summary != nil {
 		p.Effects = maps.Clone(r.Summary.Effects)

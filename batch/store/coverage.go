@@ -17,8 +17,10 @@ type Coverage struct {
 	Followed []string // handlers whose live consumer keeps a checkpoint
 	Blind    []string // the others; see [BlindLag]
 	Applies  []string // that were open
-	// Guessed are the types of event whose handlers this host lacks. Each is taken to want every kind of its handler.
-	Guessed []string
+	// Unlisted are the types of event whose handlers this host lacks. Their effects become uncertain only when
+	// something tries to send them.
+	Unlisted []string
+	Untaken  []string // types of the newest events for which no handler is known
 }
 
 // Coverage returns what [Store.Recover] would take into account now.
@@ -29,8 +31,8 @@ func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
 	}
 	for _, events := range handlers {
 		name := events.Handler.Name()
-		if events.IsGuess && len(events.Kinds) > 0 {
-			c.Guessed = append(c.Guessed, events.Handler.Types()...)
+		if isStandIn(events.Handler) && len(events.Kinds) > 0 {
+			c.Unlisted = append(c.Unlisted, events.Handler.Types()...)
 		}
 		var checkpoint bool
 		if err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(name)).Scan(nil, &checkpoint); err != nil {
@@ -41,6 +43,9 @@ func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
 		} else {
 			c.Blind = append(c.Blind, cmp.Or(name, strings.Join(events.Handler.Types(), ", ")))
 		}
+	}
+	if c.Untaken, err = s.untakenTypes(ctx, handlers); err != nil {
+		return c, err
 	}
 	if c.Applies, err = db.Collect(ctx, s.pool, pgx.RowTo[string], openAppliesSQL); err != nil {
 		return c, fmt.Errorf("open applies: %w", err)

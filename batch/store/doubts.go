@@ -39,6 +39,9 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 	if err != nil {
 		return nil, err
 	}
+	if _, err := s.untakenTypes(ctx, handlers); err != nil {
+		return nil, err
+	}
 	for _, events := range handlers {
 		period := events
 		period.From = r.Since
@@ -96,7 +99,7 @@ func (s *Store) handlersInDoubt(ctx context.Context) (ranges []doubt.Range, err 
 	}
 	standIns, err := s.standIns(ctx)
 	for _, h := range standIns {
-		ranges = append(ranges, h.allEvents())
+		ranges = append(ranges, doubt.Range{Handler: h, Kinds: h.kinds})
 	}
 	return ranges, err
 }
@@ -137,6 +140,9 @@ func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) e
 		}
 		if _, err := s.pool.Exec(ctx, openDoubtSQL, in.From, in.To, types, kinds, in.Positions, in.Orders); err != nil {
 			return err
+		}
+		if isStandIn(in.Handler) {
+			continue
 		}
 		err := lister.Each(ctx, in, func(p doubt.Page) error {
 			n, err := p.Mark(ctx, s.pool, nil)

@@ -19,7 +19,8 @@ import (
 )
 
 // A recovery is often run from a host without the runners' configuration. The database knows which types of event
-// their handlers take and which kinds of effect they send, so a stand-in puts all of those effects in doubt.
+// their handlers take and which kinds of effect they send, so a stand-in puts their ranges in doubt. It cannot list
+// the effects: each becomes uncertain when something first tries to send it.
 
 // standIn has the types and kinds of a handler that this host cannot run.
 type standIn struct {
@@ -124,14 +125,40 @@ func standInFor(name string, meaning replay.Meaning) (h standIn, isKnown bool) {
 				meaning["effects."+kind+".retraction"])
 		}
 	}
-	h.kinds = slices.DeleteFunc(h.kinds, func(kind string) bool {
-		return meaning["effects."+kind+".mode"] != replay.ModeApply || slices.Contains(corrections, kind)
-	})
+	h.kinds = slices.DeleteFunc(h.kinds, func(kind string) bool { return slices.Contains(corrections, kind) })
 	return h, isKnown
 }
 
-func (h standIn) allEvents() doubt.Range {
-	return doubt.Range{Handler: h, Kinds: h.kinds, IsGuess: true}
+func isStandIn(h replay.Handler) bool {
+	_, is := h.(standIn)
+	return is
+}
+
+// untakenSQL returns the types of the newest events beyond $1, and whether any event has one of $1.
+const untakenSQL = `
+	select coalesce(array_agg(distinct tipo) filter (where tipo <> all($1::text[])), '{}'),
+		exists (select from evento_arquivado where tipo = any($1::text[]))
+	from (select tipo from evento_arquivado order by posicao desc limit 10000) newest`
+
+// untakenTypes returns the types of the newest events that none of some handlers takes. It refuses if they take no event
+// at all: a recovery would then doubt nothing, and seem to have found nothing.
+func (s *Store) untakenTypes(ctx context.Context, handlers []doubt.Range) (untaken []string, err error) {
+	taken := []string{}
+	for _, events := range handlers {
+		taken = append(taken, events.Handler.Types()...)
+	}
+	var takesSome bool
+	if err := s.pool.QueryRow(ctx, untakenSQL, taken).Scan(&untaken, &takesSome); err != nil {
+		return nil, fmt.Errorf("types of the newest events: %w", err)
+	}
+	if len(untaken) > 0 && !takesSome {
+		return nil, bilingual.Errorf(
+			"recover: neither this configuration nor the database knows a handler for the archived events, such as "+
+				"those of type %q; use the configuration of the runners: %w",
+			"recuperar: nem esta configuração nem o banco conhece um manipulador para os eventos arquivados, como os "+
+				"do tipo %q; use a configuração dos executores: %w", untaken[0], replay.ErrState)
+	}
+	return untaken, nil
 }
 
 func unknownHandler(name string) error {

@@ -42,12 +42,13 @@ const followedSQL = `
 	select u.pedido_id, true from unnest($1::text[], $2::bigint[]) u(pedido_id, versao)
 	where exists (
 		with written as materialized (
-			select d.antes_versao, d.depois_versao from reprocessamento apply, lateral (
+			select d.antes_versao, d.depois_versao, apply.revertido_em from reprocessamento apply, lateral (
 				select * from reprocessamento_diff where execucao_id = apply.id and pedido_id = u.pedido_id offset 0) d
 			where apply.manipulador = $3 and apply.modo = 'aplicar')
 		select from (
 			select u.versao union select antes_versao from written
-			except select depois_versao from written where antes_versao is distinct from depois_versao) had
+			except select depois_versao from written
+			where antes_versao is distinct from depois_versao and revertido_em is null) had
 		where exists (select from evento_arquivado where pedido_id = u.pedido_id and versao = had.versao offset 0))`
 
 const unsentSQL = `

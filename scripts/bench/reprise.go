@@ -46,6 +46,24 @@ func (b *bench) replays(config, mode string) []side {
 	})
 }
 
+// approvedReplays returns the sides that simulate and approve beforehand, and run the apply.
+func (b *bench) approvedReplays() []side {
+	var id string
+	return b.builds(side{
+		before: func(ctx context.Context, t *trial) error {
+			simulation, err := b.queue(ctx, t, "", "--simulate")
+			if err == nil {
+				_, err = t.Run(ctx, "replay", "run", simulation)
+			}
+			if id = b.newName(); err == nil {
+				_, err = t.Run(ctx, "replay", "approve", simulation, "--id", id)
+			}
+			return err
+		},
+		run: func(ctx context.Context, t *trial) error { return t.replay(ctx, id) },
+	})
+}
+
 // replay runs a replay, and fails unless it has read all events.
 func (t *trial) replay(ctx context.Context, id string) error {
 	out, err := t.output(t.Command(ctx, "replay", "run", id))

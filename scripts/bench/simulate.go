@@ -81,6 +81,12 @@ func (b *bench) writeState(ctx context.Context) error {
 	return b.hold(ctx, contest{name: "state", events: b.events, sides: sides})
 }
 
+// repair writes over a wrong value in every row, as an apply that was approved from a simulation.
+func (b *bench) repair(ctx context.Context) error {
+	sides := append(b.setBased(stateSQL), b.approvedReplays()...)
+	return b.hold(ctx, contest{"approved repair", b.events, []string{wrongStateSQL}, sides})
+}
+
 // scale shows whether ten times the events take more memory, or more time each.
 func (b *bench) scale(ctx context.Context) error {
 	for _, n := range []int{b.events, 10 * b.events} {

@@ -6,12 +6,19 @@ const (
 	approvedProof    = "../batch/engine/proof.go"
 	approvedColumns  = "../batch/state/catalogue.go"
 	approvedStops    = "../batch/send/stop.go"
-	approvedRecovery = "../batch/store/recover.go"
+	approvedRecovery = "../batch/store/standin.go"
+	approvedDoubts   = "../batch/store/doubts.go"
+	approvedJobs     = "../batch/runner/work.go"
+	approvedAhead    = "../batch/write/ahead.go"
+	approvedFolds    = "../batch/write/unreached.go"
+	approvedReader   = "../batch/projection/reader.go"
+	approvedAges     = "../batch/send/age.go"
 )
 
 // approvedFiles are tested through the commands.
 var approvedFiles = []string{
-	approvedRows, approvedWrites, approvedProof, approvedColumns, approvedStops, approvedRecovery,
+	approvedRows, approvedWrites, approvedProof, approvedColumns, approvedStops, approvedRecovery, approvedDoubts,
+	approvedJobs, approvedAhead, approvedFolds, approvedReader, approvedAges,
 }
 
 // A repair does what was approved, and an emergency command does not rely on its own host's configuration.
@@ -20,8 +27,20 @@ var approving = []mutant{
 	{"approved: progress is no edit", approvedRows, "and (e.versao <= d.antes_versao) is not true", "and false"},
 	{"approved: an old version is no progress", approvedRows, "and (e.versao <= d.antes_versao) is not true", ""},
 	{"approved: the rows end as shown", approvedProof, `if r.Simulation == "" {`, "if true {"},
-	{"approved: an override is not astray", approvedRows, "where kept.chave = astray.pedido_id", "where false"},
+	{"approved: an override is not astray", approvedRows, "where kept.chave = {{.Event}}", "where false"},
 	{"approved: case counts", approvedColumns, "case c.Nondeterministic:", "case false:"},
 	{"desk: a stop binds every name", approvedStops, "stops[other] = name", "_, _ = other, name"},
-	{"desk: a recovery needs the handlers", approvedRecovery, "s.knowsConsumers(ctx);", "ctx.Err();"},
+	{"desk: a recovery needs some handler", approvedRecovery, "len(untaken) > 0 && !takesSome", "false"},
+	{"desk: the ledger shows a consumer", approvedRecovery, "where entry.evento_id = event.id", "where false"},
+	{"recovery: approved corrections", approvedDoubts, "return s.markApproved(ctx)", "return nil"},
+	{"overtake: sources before the plan", approvedJobs, "r.catchUpToPlan(ctx);", "ctx.Err();"},
+	{"overtake: sources before the write", approvedJobs, "r.catchUpToWrite(ctx, job.Args.Execution);", "ctx.Err();"},
+	{"overtake: an unread source leaves rows", approvedAhead, "gaps.unread = unread[0].Name", ""},
+	{"overtake: an outrun row is named", approvedAhead, "p != nil && outrun[p.Order]", "p != nil && outrun == nil"},
+	{"overtake: a fold stops", approvedFolds, "thread.Until = min(thread.Until, e.Version-1)", ""},
+	{"overtake: a fold leaves", approvedFolds, "overtaking[e.Order].IsZero()", "false"},
+	{"overtake: only a consumer's rows", approvedFolds, "where antes_versao is distinct from depois_versao and", "where false and"},
+	{"left out: a key is passed", approvedReader, " || p.LeftOut[e.OrderID]", ""},
+	{"age: an old effect waits", approvedAges, "age > 0 && t.outcome == undecided", "age < 0"},
+	{"age: a released effect goes", approvedAges, "entry.reenvio or entry.reaberto or entry.pode_ter_saido", "false"},
 }

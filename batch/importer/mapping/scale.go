@@ -15,9 +15,11 @@ const (
 // ErrEarlierScale is the note on amounts that continue an archive of an earlier release.
 var ErrEarlierScale = bilingual.New(
 	`amounts in a currency such as COP or IDR are read as whole units, as an earlier release archived them with this `+
-		`mapping, and not as the minor units of ISO 4217; scale = "earlier" or "iso" in the mapping settles it`,
+		`mapping, and not as the minor units of ISO 4217; scale = "earlier" or "iso" in the mapping settles it, `+
+		`and a source then needs "reprise source accept"`,
 	`valores em moedas como COP ou IDR são lidos em unidades inteiras, como uma versão anterior os arquivou com este `+
-		`mapeamento, e não nas subunidades da ISO 4217; scale = "earlier" ou "iso" no mapeamento resolve isso`)
+		`mapeamento, e não nas subunidades da ISO 4217; scale = "earlier" ou "iso" no mapeamento resolve isso, `+
+		`e uma fonte precisa então de "reprise source accept"`)
 
 // digits returns the decimal digits of a currency. An archive never gets a second scale for one unasked.
 func (f Field) digits(d *decode.Decoder, currency string) (int, *value.Fault) {

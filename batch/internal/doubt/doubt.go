@@ -5,7 +5,6 @@ package doubt
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"math"
@@ -32,7 +31,6 @@ type Range struct {
 	Positions *string    // an int8multirange; nil: any
 	Types     []string   // none: all that the handler takes
 	Orders    []string   // none: any
-	IsGuess   bool       // the handler cannot be asked, and this host has no rules for its kinds
 }
 
 // KindsOf returns every kind that a handler may have sent. It may return one that it does not declare.
@@ -98,9 +96,6 @@ func (l Lister) Each(ctx context.Context, r Range, visit func(Page) error) error
 		return nil
 	}
 	table, mute := l.Reader.Table(ctx, r.Handler) // why the handler cannot be asked
-	if r.IsGuess {
-		l.Rules, mute = nil, errors.ErrUnsupported
-	}
 	target := &write.Target{
 		Mode: replay.Apply, Handler: r.Handler, Table: table, Rules: l.Rules,
 		Events: projection.NewReader(r.Handler, table),

@@ -1,6 +1,8 @@
 package histories_test
 
 import (
+	"encoding/json"
+
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
@@ -9,11 +11,16 @@ import (
 )
 
 // acceptance is a change of code that is meant from now on.
-type acceptance struct{ position, at int }
+type acceptance struct {
+	position, at int
+	begun        map[string]int // the amounts of the effects that were begun by then, by key
+}
 
 const findingSQL = `
 	insert into mudanca (manipulador, codigo, estado, posicao, janela_de, janela_ate, dias, restante)
 	values ($1, '', 'aberta', 0, now(), now(), 1, $2::jsonb)`
+
+const begunSQL = `select chave, conteudo::text from efeito_aplicado where conteudo ? 'n'`
 
 // acceptStep accepts all that the programs differ in, once in a history.
 func (w *world) acceptStep(step) {
@@ -27,7 +34,10 @@ func (w *world) acceptStep(step) {
 	w.exec(findingSQL, handlerName, db.JSON(found))
 	s := w.storeOf("requester")
 	check(s.AcceptChange(w.ctx, must(s.Change(w.ctx, handlerName)), "meant"))
-	w.acceptance.at = w.now()
+	w.acceptance.at, w.acceptance.begun = w.now(), map[string]int{}
+	for _, e := range rows[struct{ Key, Content string }](w.site, begunSQL) {
+		w.acceptance.begun[e.Key] = readAmount(json.RawMessage(e.Content))
+	}
 	for _, e := range w.events {
 		if e.archived > 0 {
 			w.acceptance.position = e.position
@@ -40,6 +50,12 @@ func (w *world) acceptStep(step) {
 // stays reports whether what a recipient was told last is accepted. A retracted effect is as good as missing.
 func (w *world) stays(t thread) bool {
 	return w.told(t) != nothing && t.event.archived > 0 && t.event.position <= w.acceptance.position
+}
+
+// keepsAccepted reports whether a request has the amount with which its effect was begun before the acceptance.
+func (w *world) keepsAccepted(r *request) bool {
+	amount, wasBegun := w.acceptance.begun[r.name]
+	return wasBegun && amount == r.amount
 }
 
 // judgeAccepted allows a later replay only to finish a correction that may have left.

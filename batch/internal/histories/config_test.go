@@ -25,6 +25,9 @@ var kinds = [...]string{pay, mail, fix, void}
 // dedupWindow outlasts the minutes that pass in a history, but not a day.
 const dedupWindow = 12 * time.Hour
 
+// maxAge does so too.
+const maxAge = 12 * time.Hour
+
 // rule is the drawn part of a kind's configuration.
 type rule struct{ suppressed, ifWritten, recipient bool }
 
@@ -36,6 +39,7 @@ type config struct {
 	stateless                    bool // unless it folds
 	lines                        bool // the state has child rows
 	putOff                       bool // the provider never takes the payments of one event
+	ages                         bool // payments have a greatest age
 
 	policy     int // index of policies
 	partitions int // beyond the first
@@ -69,7 +73,7 @@ func drawConfig(t *rapid.T) config {
 	for i := range c.rules {
 		c.rules[i] = rule{suppressed: chance(t, 8), ifWritten: chance(t, 20), recipient: chance(t, 12)}
 	}
-	c.putOff, c.lines = chance(t, 20), chance(t, 50)
+	c.putOff, c.lines, c.ages = chance(t, 20), chance(t, 50), chance(t, 25)
 	return c
 }
 
@@ -78,7 +82,7 @@ func (c *config) switches() map[string]*bool {
 	all := map[string]*bool{
 		"ordered": &c.ordered, "mails": &c.mails, "chain": &c.chain, "parts": &c.parts, "corrections": &c.corrections,
 		"retractions": &c.retractions, "fold": &c.fold, "four-eyes": &c.fourEyes, "live": &c.live,
-		"stateless": &c.stateless, "put-off": &c.putOff, "lines": &c.lines,
+		"stateless": &c.stateless, "put-off": &c.putOff, "lines": &c.lines, "ages": &c.ages,
 	}
 	for i, kind := range kinds {
 		r := &c.rules[i]
@@ -138,6 +142,9 @@ func (c config) productRules() map[string]replay.Rule {
 		if c.rules[i].recipient {
 			r.Recipient = `select id from address where id = @event_key`
 		}
+		if kind == pay && c.ages {
+			r.MaxAge = maxAge
+		}
 		if kind == pay && c.corrections {
 			r.Correction = fix
 		}
@@ -155,8 +162,10 @@ func (c config) productRules() map[string]replay.Rule {
 // meanings keeps a host from working a replay that was queued with another handler or other rules.
 func (c config) meanings() map[string]replay.Meaning {
 	m := replay.Meaning{"handlers." + handlerName + ".program": strconv.Itoa(c.program)}
+	m["handlers."+handlerName+".events"] = fmt.Sprintf("[%q]", eventType)
 	for kind, r := range c.productRules() {
 		m["effects."+kind+".mode"], m["effects."+kind+".when"] = r.Mode, r.When
+		m["effects."+kind+".correction"], m["effects."+kind+".retraction"] = r.Correction, r.Retraction
 	}
 	return map[string]replay.Meaning{handlerName: m}
 }

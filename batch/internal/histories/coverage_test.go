@@ -14,11 +14,13 @@ var features = []string{
 	"fold", "four-eyes", "late event", "live", "changed handler", "changed rule", "approval", "lost list", "canary",
 	"pause", "resume", "cancel", "revert", string(notSent), string(refused), string(acted), string(notActed), "confirm",
 	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "erasure", "restore", "day", "emergency stop",
-	"accepted change", "put off", "closed provider", "child rows", "busy row", "throttle",
+	"accepted change", "put off", "closed provider", "child rows", "busy row", "throttle", "edited row",
+	"lagging consumer", "desk", "left out", "too old",
 }
 
-// exclusive are the pairs that no configuration has: both are policies on failure.
-var exclusive = [][2]string{{"retry", "look-up"}}
+// exclusive are the pairs that no configuration has: two policies on failure, and two consumers. An erasure would end
+// the fold of the second.
+var exclusive = [][2]string{{"retry", "look-up"}, {"live", "lagging consumer"}, {"erasure", "lagging consumer"}}
 
 // meet counts a feature, unless it comes only with the remedies at the end, which every history has.
 func (w *world) meet(feature string) {

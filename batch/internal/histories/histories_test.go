@@ -94,6 +94,7 @@ func (s *site) play(h history) (w *world) {
 		site: s, config: h.config, flying: map[*request]bool{}, met: map[string]bool{}, leftAlone: map[string]bool{},
 		memory: memory{
 			runs: map[string]run{}, known: map[string]knowledge{}, debts: map[debt]bool{}, stops: map[string]bool{},
+			consumed: map[string]bool{},
 		},
 	}
 	defer func() {

@@ -25,6 +25,11 @@ func (w *world) storeOf(person string) *store.Store {
 	}))
 }
 
+// atDesk returns the store of a host that has nothing but the database's URL.
+func (w *world) atDesk(person string) *store.Store {
+	return must(store.New(w.pools[person], store.Options{Handlers: replay.Handlers{}, CodeVersion: "test"}))
+}
+
 // host runs work in a process of its own, which remembers nothing of earlier ones.
 func (w *world) host(person string, work func(*engine.Engine) error) {
 	books := ledger.New(w.pools[person], ledger.Options{})
@@ -153,6 +158,7 @@ func (w *world) turn(j job) (done bool) {
 			end, err = e.Slice(w.ctx, argsOf[store.SliceArgs](j))
 		case store.StateArgs{}.Kind():
 			end, err = e.WriteState(w.ctx, argsOf[store.StateArgs](j))
+			w.judgeOvertakenConsumer(j.Replay)
 		case store.FinishArgs{}.Kind():
 			err = e.Finish(w.ctx, argsOf[store.FinishArgs](j))
 		case store.ResendArgs{}.Kind():

@@ -14,6 +14,7 @@ func (w *world) judge(r *request, k knowledge, context json.RawMessage) {
 	w.judgeStops(r, k)
 	w.judgeApproval(r, k)
 	w.judgeAccepted(r, k)
+	w.judgeAge(r, k)
 	if w.ordered {
 		w.judgeOvertaking(r)
 		w.judgeOvertaken(r)
@@ -62,6 +63,14 @@ func (w *world) judgeRules(r *request) {
 	}
 }
 
+// judgeAge allows an old payment only if a person has released it, or if it may have left while it was young.
+func (w *world) judgeAge(r *request, k knowledge) {
+	isOld := w.ages && r.sort == pay && w.passed-r.event.passed > maxAge
+	if isOld && !r.reviewed && (k.last == nil || !k.last.answer.ambiguous()) {
+		w.fail("too old", "%s", r.name)
+	}
+}
+
 func (w *world) judgeContent(r *request, k knowledge) {
 	truth, retry := w.truth(r.thread), k.last != nil && k.last.answer.ambiguous()
 	if retry && k.last.amount != r.amount {
@@ -74,7 +83,7 @@ func (w *world) judgeContent(r *request, k knowledge) {
 	switch {
 	case r.sort == r.kind && truth == nothing:
 		w.fail("unwanted", "the handler does not return %s", r.name)
-	case retry || seen:
+	case retry || seen || w.keepsAccepted(r):
 	case !w.wasTrue(r):
 		w.fail("untrue", "%s says %d, the truth is %d", r.name, r.amount, truth)
 	case r.sort == r.kind:
@@ -109,7 +118,7 @@ func (w *world) judgeStops(r *request, k knowledge) {
 		if r.by != liveID && r.by != "ao-vivo" && !r.reviewed {
 			w.fail("unasked", "%s by %s", r.name, r.by)
 		}
-	case !run.apply || !run.covers(r.event):
+	case !run.apply || !run.covers(r.event) || r.sort == run.withoutKind:
 		w.fail("unasked", "%s by %s", r.name, r.by)
 	case run.stopped > k.resend:
 		w.fail("after a cancel or revert", "%s by %s", r.name, r.by)

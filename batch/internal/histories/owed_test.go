@@ -116,7 +116,7 @@ func (w *world) givenUp(t thread) bool {
 // owe notes what a run takes on for an event. The live consumer corrects nothing.
 func (w *world) owe(by string, e *event) {
 	for _, t := range w.threads(e) {
-		if kind := w.due(t); kind == t.kind || kind != "" && by != liveID {
+		if kind := w.due(t); kind != w.runs[by].withoutKind && (kind == t.kind || kind != "" && by != liveID) {
 			w.debts[debt{t, kind, by, w.truth(t)}] = true
 		}
 	}
@@ -128,7 +128,8 @@ func (w *world) forgive() {
 		run, replayed := w.runs[d.by]
 		for id, later := range w.runs {
 			ended := w.states[id] == replay.Done || w.states[id] == replay.Partial && later.limit == 0
-			if replayed && later.apply && later.queued > run.queued && later.covers(d.event) && ended {
+			if replayed && later.apply && later.queued > run.queued && later.covers(d.event) && ended &&
+				later.withoutKind == "" {
 				return true
 			}
 		}

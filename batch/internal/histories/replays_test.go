@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/pgtest"
@@ -96,9 +97,29 @@ func (w *world) simulate(first, last int) string {
 }
 
 func (w *world) approve(simulation string, limit int) string {
-	id, of := w.newID("apply"), w.runs[simulation]
-	w.say("approve %s as %s, limit %d", simulation, id, limit)
-	_, err := w.storeOf("approver").ApproveLimited(w.ctx, simulation, id, &replay.Limits{Effects: int64(limit)})
+	return w.approveAs(run{simulation: simulation, limit: limit})
+}
+
+// approveDrawn sometimes leaves a key or a kind of effect out.
+func (w *world) approveDrawn(simulation string, s step) string {
+	asked := run{simulation: simulation, limit: limitOf(s)}
+	e, found := pick(w.events, s.b)
+	switch kind := kinds[1+s.a%2]; {
+	case s.b%7 < 2 && found && e.archived > 0 && w.runs[simulation].covers(e):
+		asked.withoutKey = e.key
+	case s.b%7 == 2 && w.has(kind) && !w.rule(kind).suppressed:
+		asked.withoutKind = kind
+	}
+	return w.approveAs(asked)
+}
+
+func (w *world) approveAs(asked run) string {
+	id, of := w.newID("apply"), w.runs[asked.simulation]
+	without := replay.Exclusion{Orders: strings.Fields(asked.withoutKey), Kinds: strings.Fields(asked.withoutKind)}
+	w.say("approve %s as %s, limit %d, without %v", asked.simulation, id, asked.limit, without)
+	_, err := w.storeOf("approver").ApproveAs(w.ctx, replay.Approval{
+		Simulation: asked.simulation, NewID: id, Limits: &replay.Limits{Effects: int64(asked.limit)}, LeftOut: without,
+	})
 	if of.queued < w.acceptance.at && errors.Is(err, replay.ErrNotAllowed) {
 		// The simulation shows corrections that the acceptance has ruled out.
 		w.say("    refused: %v", err)
@@ -107,7 +128,11 @@ func (w *world) approve(simulation string, limit int) string {
 	if !w.accepted(err) {
 		return ""
 	}
-	w.enter(id, run{apply: true, first: of.first, last: of.last, simulation: simulation, limit: limit})
+	if !without.IsZero() {
+		w.meet("left out")
+	}
+	asked.apply, asked.first, asked.last = true, of.first, of.last
+	w.enter(id, asked)
 	return id
 }
 
@@ -118,7 +143,7 @@ func (w *world) approveStep(s step) {
 		return !r.apply && r.config == w.config && w.states[id] != replay.Cancelled
 	}), s.a)
 	if found {
-		w.approve(id, limitOf(s))
+		w.approveDrawn(id, s)
 	}
 }
 
@@ -131,7 +156,7 @@ func (w *world) queueStep(s step) { w.begin(s, s.b%5) }
 func (w *world) begin(s step, turns int) {
 	var id string
 	if first, last := w.scope(s); w.fourEyes || s.a%7 >= 4 {
-		id = w.approve(w.simulate(first, last), limitOf(s))
+		id = w.approveDrawn(w.simulate(first, last), s)
 	} else {
 		id = w.newID("apply")
 		w.say("queue %s over %d to %d, limit %d", id, first, last, limitOf(s))

@@ -45,6 +45,9 @@ func (w *world) review(r row) {
 
 // decide forces its way past the quarantine, because no call is in flight between two steps.
 func (w *world) decide(r row, verdict ledger.Verdict) {
+	if r.IsTooOld {
+		w.meet("too old")
+	}
 	w.say("decide %s (%s %s %s): %s", r.Key, r.State, r.Result, r.Reason, verdict)
 	var record ledger.DecisionRecord
 	for _, person := range []string{"reviewer", "witness"} {
@@ -69,6 +72,12 @@ func (w *world) decide(r row, verdict ledger.Verdict) {
 		k.settled = true
 		w.meet("confirm")
 	case ledger.Resend:
+		// A reviewer has found that the attempt in doubt did not arrive, and the provider has refused its resend. So
+		// nothing of that content stands, and the next resend may have another.
+		if r.refused() && k.resend > 0 && k.last != nil && k.last.answer.ambiguous() {
+			refusal := *k.last
+			refusal.answer, k.last = refused, &refusal
+		}
 		k.resend, k.allowed = w.now(), true
 	default:
 		k.discarded = w.now()

@@ -32,7 +32,7 @@ type action struct {
 
 // actions that often find nothing to act on have much weight, because then they cost nothing.
 var actions = []action{
-	{"events", 6, true, (*world).addEvents, "live live live replay queue busy"},
+	{"events", 6, true, (*world).addEvents, "live live live replay queue busy consume"},
 	{"live", 6, true, (*world).liveStep, "change change decide discard backup sweep replay"},
 	{"replay", 4, true, (*world).replayStep, "change change decide discard backup pause cancel revert resume purge"},
 	{"queue", 2, true, (*world).queueStep, "events events late pause purge backup busy throttle"},
@@ -42,7 +42,9 @@ var actions = []action{
 	{"change", 5, true, (*world).changeStep, "replay replay queue queue sweep backup accept"},
 	{"accept", 1, false, (*world).acceptStep, "replay replay queue resume work"},
 	{"late", 4, false, (*world).lateStep, "live work purge lose-list"},
-	{"simulate", 1, false, (*world).simulateStep, "late decide approve"},
+	{"simulate", 1, false, (*world).simulateStep, "late decide approve edit"},
+	{"edit", 3, false, (*world).editStep, "resume revert"},
+	{"consume", 5, true, (*world).consumeStep, "events events replay change"},
 	{"approve", 3, false, (*world).approveStep, "late purge lose-list"},
 	{"pause", 4, false, (*world).pauseStep, "sweep decide resume"},
 	{"resume", 4, false, (*world).resumeStep, "work"},
@@ -108,6 +110,7 @@ const mostEvents = 9
 func (w *world) addEvents(s step) {
 	for i := range min(1+s.a%3, mostEvents-len(w.events)) {
 		e := &event{key: string("AAB"[s.b/(i+1)%3]), position: len(w.events) + 1, version: 1, occurred: w.clock()}
+		e.passed = w.passed
 		for _, earlier := range w.events {
 			if earlier.key == e.key {
 				e.version++

@@ -120,16 +120,36 @@ func (w *world) restoreStep(s step) {
 	}
 	w.say("recover")
 	recovery := store.Recovery{Backup: new(b.at.Add(-w.passed)), Replayed: &b.replayed, Note: "restored"}
-	must(w.storeOf("reviewer").Recover(w.ctx, recovery, nil))
+	if s.b%3 != 0 || !w.recoverAtDesk(recovery) {
+		must(w.storeOf("reviewer").Recover(w.ctx, recovery, nil))
+	}
 	w.halted = false
 	for _, e := range afterwards {
 		w.archive(e)
 	}
 }
 
+// recoverAtDesk reports whether the database knew enough.
+func (w *world) recoverAtDesk(recovery store.Recovery) bool {
+	w.say("  at a desk")
+	_, err := w.atDesk("reviewer").Recover(w.ctx, recovery, nil)
+	if !w.accepted(err) {
+		return false
+	}
+	w.meet("desk")
+	return true
+}
+
 func (w *world) stopStep(s step) {
 	kind := []string{"", "", pay, mail, fix}[s.a%5]
-	if (kind == "" || w.has(kind)) && must(w.storeOf("requester").StopSending(w.ctx, kind, "an incident")) {
+	host := w.storeOf("requester")
+	if s.b%3 == 0 {
+		host = w.atDesk("requester")
+	}
+	if (kind == "" || w.has(kind)) && must(host.StopSending(w.ctx, kind, "an incident")) {
+		if s.b%3 == 0 {
+			w.meet("desk")
+		}
 		w.say("emergency stop of %q", kind)
 		w.stops[kind] = true
 	}

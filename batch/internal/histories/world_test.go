@@ -19,7 +19,8 @@ type event struct {
 	position, version int
 	amount            int
 	occurred          time.Time // on the world's clock
-	archived          int       // when it first reached the archive; 0: it is late
+	passed            time.Duration
+	archived          int // when it first reached the archive; 0: it is late
 }
 
 // thread is an effect together with its corrections and retractions.
@@ -44,9 +45,13 @@ type run struct {
 	resumed     int
 	stopped     int // the last cancel or revert; 0: it is active
 	paused      bool
+
+	withoutKey, withoutKind string // what its approval has left out
 }
 
-func (r run) covers(e *event) bool { return r.first <= e.position && e.position <= r.last }
+func (r run) covers(e *event) bool {
+	return r.first <= e.position && e.position <= r.last && e.key != r.withoutKey
+}
 
 // knowledge is what Reprise was told about a key, by its provider or a person.
 type knowledge struct {
@@ -63,6 +68,7 @@ type memory struct {
 	known      map[string]knowledge
 	debts      map[debt]bool
 	stops      map[string]bool // emergency stops, by kind; "": all
+	consumed   map[string]bool // keys whose rows the team's own consumer has written
 	addressed  bool            // key B has got its address
 	decision   decision        // the last one
 	acceptance acceptance      // zero: none
@@ -71,6 +77,7 @@ type memory struct {
 func (m memory) clone() memory {
 	m.runs, m.known = maps.Clone(m.runs), maps.Clone(m.known)
 	m.debts, m.stops = maps.Clone(m.debts), maps.Clone(m.stops)
+	m.consumed = maps.Clone(m.consumed)
 	return m
 }
 
@@ -79,6 +86,7 @@ type row struct {
 	Key, State, Result, Reason string
 	GivenBack, Purged          bool
 	Blind                      bool // it has no trace of a content
+	IsTooOld                   bool
 	Asks                       bool // a look-up is to come
 	Seen                       time.Time
 }
@@ -138,7 +146,8 @@ const sightSQL = `
 	select (select coalesce(json_object_agg(chave, json_build_object('Key', chave, 'State', estado, 'Result', desfecho,
 				'Reason', motivo, 'GivenBack', estado = 'reservado' and livre and not pode_ter_saido and not reenvio,
 				'Blind', conteudo is null and conteudo_hash is null, 'Purged', conteudo = expurgo_marca(),
-				'Asks', estado = 'incerto' and consultar_em is not null, 'Seen', atualizado_em)), '{}')
+				'Asks', estado = 'incerto' and consultar_em is not null, 'Seen', atualizado_em,
+				'IsTooOld', resultado ->> 'motivo' = 'antigo')), '{}')
 			from efeito_aplicado),
 		(select coalesce(json_object_agg(id, estado), '{}') from reprocessamento),
 		(select coalesce(json_object_agg(id, version), '{}') from account),

@@ -1,0 +1,44 @@
+package histories_test
+
+import (
+	"testing"
+	"testing/synctest"
+)
+
+// weatherFor returns a weather in which the first attempt for a key, or a later one, gets some answer.
+func weatherFor(key string, attempt int, wanted answer) (found weather) {
+	for found.answer(key, attempt) != wanted {
+		found++
+	}
+	return found
+}
+
+// TestP20_Histories_Rare plays histories that a draw meets about once in a thousand.
+func TestP20_Histories_Rare(t *testing.T) {
+	chained := config{ordered: true, mails: true, chain: true}
+	chained.rules[0].ifWritten = true
+	for name, h := range map[string]history{
+		// The sweep has to name the payment that is missing, and not what waits behind its mail.
+		"a resent mail whose payment is wanted again": {chained, []step{
+			{action: "events", a: 2}, {action: "replay"}, {action: "events"}, {action: "backup"},
+			{action: "restore", b: 1}, {action: "change", a: 5},
+		}},
+		"another content after a refused resend": {config{live: true, program: 1}, []step{
+			{action: "events"},
+			{action: "live", weather: weatherFor("A1:pay", 0, notActed)},
+			{action: "day"},
+			{action: "decide"},
+			{action: "sweep", weather: weatherFor("A1:pay", 1, refused)},
+			{action: "change", b: 2},
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			urls := prepare(t)
+			synctest.Test(t, func(t *testing.T) {
+				if w := open(t, urls).play(h); len(w.faults) > 0 {
+					t.Errorf("%v\n%s", w.faults, w.report())
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,198 @@
+package cmd
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+const outboxMapping = `
+[columns]
+posicao = { order = "id" }
+id = { from = "id" }
+tipo = { from = "type" }
+pedido_id = { from = "account" }
+versao = { from = "id" }
+payload = { from = "payload" }
+ocorrido_em = { from = "created_at" }`
+
+// newBillingTeam has billed 108 for 100, and has pulled that event. Its consumer writes no versions.
+func newBillingTeam(t *testing.T) *team {
+	t.Helper()
+	m := newTeam(t, "[sources.shop]\ntable = \"outbox\"\ncursor = \"id\"\nmapping = \"outbox.toml\"")
+	m.must(os.WriteFile(filepath.Join(filepath.Dir(m.config), "outbox.toml"), []byte(outboxMapping), 0o600))
+	m.configure(`measure = "fee"`, `measure = "fee", fold = true, versions = "sparse"`)
+	m.deploy(`{state: {fee: (($before.fee // 0) + .payload.cents), text: ""}}`)
+	m.exec(`
+		create table outbox (id bigserial primary key, account text, type text, payload jsonb, created_at timestamptz);
+		insert into outbox values (default, 'P-1', 'paid', '{"cents": 100}', now() - interval '1 day');
+		insert into fees values ('P-1', 0, 108, '')`)
+	m.want(exitDone, "source", "pull")
+	return m
+}
+
+func (m *team) bookPayment() {
+	m.exec(`insert into outbox values (default, 'P-1', 'paid', '{"cents": -60}', now()); update fees set fee = fee - 60`)
+}
+
+// TestP23_RepairReadsItsSources: a payment that no pull has seen yet outlasts the repair, whenever it is booked.
+func TestP23_RepairReadsItsSources(t *testing.T) {
+	t.Run("before the simulation", func(t *testing.T) {
+		m := newBillingTeam(t)
+		m.bookPayment()
+		m.replay("sim", "1:1")
+		if after := m.int(`select depois from reprocessamento_diff where execucao_id = 'sim'`); after != 40 {
+			t.Errorf("the simulation shows %d, want 40", after)
+		}
+		m.applyFix(exitDone)
+		m.wantFee("P-1", 40)
+	})
+	t.Run("between the plan and the write", func(t *testing.T) {
+		m := newBillingTeam(t)
+		m.exec(`
+			create function pay() returns trigger language plpgsql as $$ begin
+				insert into outbox values (default, 'P-1', 'paid', '{"cents": -60}', now());
+				update fees set fee = fee - 60;
+				return null;
+			end $$;
+			create trigger pay after insert on reprocessamento_parte execute function pay()`)
+		m.replay("fix", "1:1", "--apply")
+		m.wantFee("P-1", 40)
+	})
+	t.Run("while a daemon follows the source", func(t *testing.T) {
+		m := newBillingTeam(t)
+		m.background("run")
+		m.until(`select dono is not null from fonte`)
+		m.bookPayment()
+		m.want(exitDone, "replay", "queue", "--id", "fix", "--positions", "1:1", "--handler", "fees", "--apply")
+		m.until(`select estado = 'concluido' from reprocessamento where id = 'fix'`)
+		m.wantFee("P-1", 40)
+	})
+}
+
+func TestP23_UnreadSourceLeavesUnversionedRows(t *testing.T) {
+	m := newBillingTeam(t)
+	m.exec(`
+		insert into outbox values (default, 'P-2', 'paid', '{"cents": 100}', now());
+		insert into fees values ('P-2', 2, 108, '')`)
+	m.want(exitDone, "source", "pull")
+	m.exec(`
+		insert into outbox values (default, 'P-1', 'paid', '{"cents": -60}', now());
+		update fees set fee = 48 where id = 'P-1';
+		alter table outbox rename to hidden`)
+	m.replay("sim", "1:2")
+	m.answers("replay approve sim --id fix", exitDone, "source shop")
+	wantPhrases(t, m.want(exitPartial, "replay", "run", "fix").out, "P-1", "source shop could not be read")
+	m.wantFee("P-1", 48)
+	m.wantFee("P-2", 100)
+
+	m.exec(`alter table hidden rename to outbox`)
+	m.want(exitDone, "replay", "run", "fix")
+	m.wantFee("P-1", 40)
+}
+
+func TestP23_RejectedMessageLeavesItsRow(t *testing.T) {
+	m := newBillingTeam(t)
+	m.exec(`insert into outbox values (default, 'P-1', 'paid', '{"cents": -60}', null); update fees set fee = 48`)
+	m.want(exitPartial, "source", "pull")
+	m.replay("sim", "1:1")
+	m.applyFix(exitPartial)
+	m.wantFee("P-1", 48)
+}
+
+// newLaggingTeam has three events of P-1, which each add 500. The team's own consumer has given the first one 450.
+func newLaggingTeam(t *testing.T) *team {
+	t.Helper()
+	m := newFoldTeam(t)
+	m.exec(`
+		insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+		select g, 'ev-' || g, 'paid', 'P-1', g, '{"cents": 5000}', now() - interval '3 days' from generate_series(1, 3) g;
+		insert into fees values ('P-1', 1, 450, 'fee')`)
+	return m
+}
+
+func (m *team) wantSentFor(events ...string) {
+	m.t.Helper()
+	for i := range events {
+		events[i] += ":" + notify
+	}
+	if sent := m.provider.Keys(); !slices.Equal(sent, events) {
+		m.t.Fatalf("sent %v, want %v", sent, events)
+	}
+}
+
+func TestP23_FoldStopsBeforeTheConsumer(t *testing.T) {
+	m := newLaggingTeam(t)
+	m.replay("sim", "1:1")
+	m.applyFix(exitDone)
+	m.wantFee("P-1", 500)
+
+	// The row is now at a version that an apply has moved it to, and still the consumer's.
+	m.replay("second", "2:2", "--apply")
+	m.replay("once-more", "2:2", "--apply")
+	m.wantFee("P-1", 1000)
+	m.wantSentFor("ev-1", "ev-2")
+}
+
+func TestP23_FoldLeavesAKeyThatItWouldOvertake(t *testing.T) {
+	m := newLaggingTeam(t)
+	m.replay("sim", "3:3")
+	m.applyFix(exitPartial)
+	m.answers("replay show fix", exitDone, "has not reached the earlier event ev-2 at position 2")
+	m.wantFee("P-1", 450)
+	m.wantSentFor()
+
+	m.replay("second", "2:2", "--apply")
+	m.want(exitDone, "replay", "run", "fix")
+	m.wantFee("P-1", 1500)
+	m.wantSentFor("ev-2", "ev-3")
+}
+
+// TestP23_FoldPassesWhatNobodyOwes: in these cases no effect is lost, so the fold takes all events.
+func TestP23_FoldPassesWhatNobodyOwes(t *testing.T) {
+	for name, setUp := range map[string]func(*team){
+		"a row without a version": func(m *team) { m.exec(`update fees set version = 0`) },
+		"a row that is missing":   func(m *team) { m.exec(`delete from fees`) },
+		"events without effects":  func(m *team) { m.deploy(feeRule + feeFold + ` | del(.effects)`) },
+		"effects that have left": func(m *team) {
+			m.exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id)
+				select id || ':' || $1::text, id, $1, 'concluido', 'ao-vivo' from evento_arquivado`, notify)
+		},
+		"a version that only an apply has written": func(m *team) {
+			m.exec(`
+				create table later as select * from evento_arquivado where posicao > 1;
+				delete from evento_arquivado where posicao > 1;
+				update fees set version = 0`)
+			m.replay("first", "1:1", "--apply")
+			m.exec(`insert into evento_arquivado table later`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newLaggingTeam(t)
+			setUp(m)
+			m.replay("fix", "1:1", "--apply")
+			m.wantFee("P-1", 1500)
+		})
+	}
+}
+
+func TestP23_FoldSparesTheLagOfANewKey(t *testing.T) {
+	m := newLaggingTeam(t)
+	m.exec(`delete from fees; update evento_arquivado set ocorrido_em = now() where posicao = 3`)
+	m.replay("fix", "1:1", "--apply")
+	m.wantFee("P-1", 1000)
+}
+
+// TestP23_RowOutrunsItsRepair: the consumer has built on the wrong value, with an event that is not archived yet.
+func TestP23_RowOutrunsItsRepair(t *testing.T) {
+	m := newFoldTeam(t)
+	m.simulateFix(feeFold)
+	m.exec(`update fees set fee = fee + 10, version = 2 where id = 'P-2'`)
+	m.applyFix(exitPartial)
+	m.answers("replay show fix", exitDone, "its row has moved on beyond the folded events")
+
+	m.exec(`insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-2', 2, '{"cents": 100}', now())`)
+	m.want(exitDone, "replay", "run", "fix")
+	m.wantFee("P-2", 510)
+}

@@ -1,0 +1,54 @@
+# shellcheck shell=bash
+# The steps of scripts/test --long, which sources this file. Each draws new cases, and names the command that repeats a
+# failure. A failure does not end the run, so that one night finds all that it can.
+
+long_failures=
+
+# Runs a command, and notes it if it fails.
+repeatable() { # COMMAND...
+  "$@" || long_failures+="  $(printf '%q ' "$@")"$'\n'
+}
+
+new_seed() { echo $((RANDOM * 32768 + RANDOM + 1)); }
+
+property_tests() {
+  local folder seed
+  while read -r folder; do
+    seed=$(new_seed)
+    repeatable env RAPID_SEED="$seed" RAPID_CHECKS="${REPRISE_LONG_CHECKS:-2000}" go test -count=1 -short -timeout 2h "$folder"
+  done < <(grep -rlE --include='*_test.go' 'rapid\.(Check|MakeCheck)\(' ./batch ./cmd ./ledger ./schema ./scripts ./tui |
+    sed 's|/[^/]*$||' | sort -u)
+}
+
+# Each of these prints the flags that play its failed seed alone.
+drawn_histories() {
+  repeatable go test -count=1 -timeout 5h ./batch/internal/histories \
+    -histories "${REPRISE_LONG_HISTORIES:-5000}" -histories.from "$(new_seed)"
+}
+
+drawn_months() {
+  repeatable go test -count=1 -timeout 10h ./batch/internal/months \
+    -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)"
+}
+
+chaos() { repeatable scripts/chaos/run -for "${REPRISE_LONG_CHAOS:-10m}" -seed "$(new_seed)"; }
+
+# Go keeps a failing input in the package's testdata, where the usual tests find it.
+fuzz_targets() {
+  local file target
+  while IFS=: read -r file target; do
+    repeatable go test -run '^$' -fuzz "^${target#func }\$" -fuzztime "${REPRISE_LONG_FUZZ:-1m}" "$(dirname "$file")"
+  done < <(grep -roE --include='*_test.go' '^func Fuzz[A-Za-z0-9_]*' ./batch ./cmd ./ledger ./schema ./scripts ./tui | sort)
+}
+
+mutants() { repeatable go run ./scripts/mutate -only "${REPRISE_LONG_MUTANTS:-}"; }
+
+long_steps() {
+  step "property tests on new seeds" property_tests
+  step "histories on new seeds" drawn_histories
+  step "months on new seeds" drawn_months
+  step "chaos on a new seed" chaos
+  step "fuzz targets" fuzz_targets
+  step mutants mutants
+  [ -z "$long_failures" ] || fail "these commands failed, and repeat the failure:"$'\n'"$long_failures"
+}
