@@ -47,6 +47,7 @@ func TestApproval_LeavesAKindOut(t *testing.T) {
 	m.simulateFix(feeResult)
 	m.answers("replay approve sim --without-kind corigir", exitUsage, "does not send kind corigir")
 	m.answers("replay approve sim --id fix --without-kind corrigir", exitDone, "this apply will correct 0")
+	m.answers("replay approve sim --dry-run --without-kind "+notify, exitDone, "corrigir: 0 will go")
 	m.want(exitDone, "replay", "run", "fix")
 	m.wantFee("P-2", 500)
 	m.wantCorrected()
@@ -92,9 +93,9 @@ func TestApproval_Warns(t *testing.T) {
 	m.exec(`update fees set fee = 7 where id = 'P-1'; update fees set fee = 500, text = 'fee' where id = 'P-3'`)
 	m.want(exitDone, "purge", "--key", "P-4", "--apply")
 	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run").out,
-		"the ledger has never seen kind "+notify+"; if some of its 3 effects", notify+": 3 will go",
+		"the ledger has never seen kind "+notify+"; if some of its 2 effects", notify+": 2 will go",
 		"somebody has edited 1 row since the simulation (P-1)", "1 row has version 0 (P-2)",
-		"for an event of "+m.date(3)+" 00:01", "1 effect of the simulation was erased")
+		"for an event of "+m.date(3)+" 00:02", "1 effect of the simulation was erased")
 
 	m.trade(2, 1)
 	printed := m.want(exitDone, "replay", "approve", "sim", "--dry-run", "--json",

@@ -111,7 +111,14 @@ func TestP1_Recover_ApprovedCorrections(t *testing.T) {
 	m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--without-order", "P-2")
 	m.deploy(feeBug + feeResult)
 	m.answers(m.restored(), exitPartial, "in doubt now: 2 effects")
-	wantPhrases(t, m.want(exitDone, "review", "list").out, "ev-1:corrigir~1", "ev-3:corrigir~1")
+	for _, key := range []string{"ev-1:corrigir~1", "ev-3:corrigir~1"} {
+		m.want(exitDone, "review", "decide", key, "confirm", "--note", "in the provider's log")
+	}
+
+	// The ledger knows what they told, so the code that they were approved for owes no further ones.
+	m.deploy(feeRule + feeResult)
+	m.want(exitDone, "replay", "run", "fix")
+	m.wantCorrected()
 }
 
 // TestP1_Recover_ScheduledApplies: the first pass fires the lost slot again.

@@ -196,3 +196,13 @@ func TestP23_RowOutrunsItsRepair(t *testing.T) {
 	m.want(exitDone, "replay", "run", "fix")
 	m.wantFee("P-2", 510)
 }
+
+// TestP23_CanaryOfAFoldWarns: it writes all state, so the consumer leaves the unsent effects to it.
+func TestP23_CanaryOfAFoldWarns(t *testing.T) {
+	m := newLaggingTeam(t)
+	m.replay("sim", "1:3")
+	m.never("replay approve sim --dry-run", "will then skip")
+	m.answers("replay approve sim --id fix --limit-effects 1", exitDone, "your consumer will then skip (P-1")
+	m.want(exitPartial, "replay", "run", "fix")
+	m.answers("replay cancel fix", exitDone, "your consumer now skips (P-1")
+}

@@ -213,8 +213,11 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 			"A restauração desfez todo apagamento, parada, cancelamento e decisão do tempo perdido: repita-os.",
 		})
 	}
-	if marked == 0 && len(covered.Unlisted) == 0 {
+	switch {
+	case marked == 0 && len(covered.Unlisted) == 0:
 		return nil
+	case marked == 0:
+		return silent(exitPartial)
 	}
 	out.line(text.Text{
 		"settle them with: reprise review list --reason restaurado",
@@ -239,10 +242,12 @@ func (a *app) markDoubts(ctx context.Context, out sheet, r store.Recovery) (mark
 func (s sheet) uncovered(c store.Coverage) {
 	if len(c.Unlisted) > 0 {
 		s.line(text.Text{
-			"More are in doubt: this host has no handler for %s. Each effect of such an event goes to review when " +
-				"something first tries to send it.",
-			"Há mais em dúvida: esta máquina não tem manipulador para %s. Cada efeito de um evento desses vai para a " +
-				"revisão quando algo tenta enviá-lo pela primeira vez.",
+			"More are in doubt: this host has no handler for %s. Each unsent effect of such an event, from two days " +
+				"before the backup on, goes to review when something first tries to send it. If a new schedule " +
+				"applies older days, add them with --replayed.",
+			"Há mais em dúvida: esta máquina não tem manipulador para %s. Cada efeito não enviado de um evento " +
+				"desses, desde dois dias antes do backup, vai para a revisão quando algo tenta enviá-lo pela primeira " +
+				"vez. Se um agendamento novo aplica dias mais antigos, acrescente-os com --replayed.",
 		}, strings.Join(c.Unlisted, ", "))
 	}
 	if len(c.Untaken) > 0 {
@@ -284,10 +289,10 @@ func (s sheet) coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 	}
 	s.line(text.Text{
 		"Reprise cannot know of applies that a person queued after the backup. If one is missing above, run this " +
-			"command again with --snapshot and --replayed before you replay its events. The corrections of an apply " +
-			"whose approval is lost go to review only when a replay is to send them again.",
+			"command again with --snapshot and --replayed before you replay its events. Reprise cannot list the " +
+			"corrections of such an apply: look for them in the provider's records.",
 		"O Reprise não tem como saber de aplicações que uma pessoa pôs na fila depois do backup. Se falta alguma " +
-			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. As correções " +
-			"de uma aplicação cuja aprovação se perdeu só vão para a revisão quando um replay for enviá-las de novo.",
+			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. O Reprise não " +
+			"pode listar as correções de uma aplicação dessas: procure-as nos registros do provedor.",
 	})
 }

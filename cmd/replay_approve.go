@@ -60,7 +60,7 @@ func newReplayApprove(a *app) *cobra.Command {
 				return usageError{bilingual.New("--again leaves out what the earlier approval did, and no more",
 					"--again deixa de fora o que a aprovação anterior deixou, e nada mais")}
 			case again:
-				return a.approveAgain(cmd, approval, throttle)
+				return a.approveAgain(cmd, approval, throttle, !yes)
 			case dry || !a.json:
 				if err := a.showApproval(cmd, approval, !dry && !yes); err != nil || dry {
 					return err
@@ -95,9 +95,17 @@ func (a *app) showApproval(cmd *cobra.Command, approval replay.Approval, mayAsk 
 	if a.json {
 		return printJSON(cmd.OutOrStdout(), p)
 	}
+	a.printApproval(a.sheet(cmd), p)
+	return a.confirmWarnings(cmd, p.Warnings, mayAsk)
+}
+
+// confirmWarnings prints the warnings of an approval, and fails if a person declines.
+func (a *app) confirmWarnings(cmd *cobra.Command, warnings []message.Message, mayAsk bool) error {
 	out := a.sheet(cmd)
-	a.printApproval(out, p)
-	if !mayAsk || !a.attended() || len(p.Warnings) == 0 {
+	for _, warning := range warnings {
+		out.fact(text.Text{"warning", "aviso"}, asIs, warning)
+	}
+	if !mayAsk || !a.attended() || len(warnings) == 0 {
 		return nil
 	}
 	answer, err := out.ask(cmd.Context(), text.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"}, "n")
@@ -123,13 +131,16 @@ func (a *app) approve(cmd *cobra.Command, approval replay.Approval, throttle thr
 	return nil
 }
 
-func (a *app) approveAgain(cmd *cobra.Command, approval replay.Approval, throttle throttleFlags) error {
+func (a *app) approveAgain(cmd *cobra.Command, approval replay.Approval, throttle throttleFlags, mayAsk bool) error {
 	ctx, line, out := cmd.Context(), newStatusLine(), a.sheet(cmd)
 	carry := store.Carry{
 		ID: approval.Simulation, NewID: approval.NewID, Limits: approval.Limits, Accepted: approval.Accepted,
 		Watch: func(n int64) {
 			line.show(out.say(text.Text{"compare: %s {event|events}", "comparando: %s {evento|eventos}"}, n))
 		},
+	}
+	if !a.json {
+		carry.Warn = func(warnings []message.Message) error { return a.confirmWarnings(cmd, warnings, mayAsk) }
 	}
 	var r replay.Replay
 	var ended []string
@@ -167,6 +178,9 @@ func (a *app) printApproval(out sheet, p replay.ApprovalPreview) {
 			"%s: %s will go to provider %s; %s {is|are} already done",
 			"%s: %s {irá|irão} para o provedor %s; %s já {está feito|estão feitos}",
 		}, kind, e.Applied, p.Rules[kind].Provider, e.Registered)
+		if e.Uncertain > 0 {
+			out.under(text.Text{"%s {goes|go} to review instead", "%s {vai|vão} para a revisão"}, e.Uncertain)
+		}
 	}
 	for _, k := range p.Sends {
 		out.fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, k.Age)
@@ -192,9 +206,6 @@ func (a *app) printApproval(out sheet, p replay.ApprovalPreview) {
 	}
 	for _, d := range p.Drift {
 		out.fact(text.Text{"drift", "mudou"}, asIs, d)
-	}
-	for _, warning := range p.Warnings {
-		out.fact(text.Text{"warning", "aviso"}, asIs, warning)
 	}
 }
 

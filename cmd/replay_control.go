@@ -114,7 +114,11 @@ func newReplayCancel(a *app) *cobra.Command {
 			if r.Mode == replay.Apply {
 				out.unsent(r.ID, unsent)
 			}
-			return nil
+			passed, err := st.PassedConsumer(cmd.Context(), r)
+			if !passed.IsZero() {
+				out.fact(text.Text{"warning", "aviso"}, asIs, passed)
+			}
+			return err
 		},
 	}
 }

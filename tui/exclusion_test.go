@@ -17,7 +17,7 @@ func TestApproval_LeavesMarkedRowsOut(t *testing.T) {
 	r.sees("left out, orders: " + key)
 	r.press("up", "up", `"nothing"`, "ctrl+s")
 	r.sees("It would send only these kinds")
-	r.press("ctrl+u", `"notificar-vendedor"`, "ctrl+s")
+	r.press("ctrl+u", `"notificar-vendedor"`, "down", "down", `"aplicar-2026-10-14"`, "ctrl+s")
 	r.commanded("approve simular-2026-10-14 aplicar-2026-10-14 without " + key + " notificar-vendedor")
 }
 

@@ -7,6 +7,7 @@ const TooOld Word = "antigo"
 
 const (
 	effectsTooOld Code = "antigos"
+	leftToReview  Code = "antigos-para-revisao"
 	wouldBeTooOld Code = "seriam-antigos"
 )
 
@@ -19,6 +20,16 @@ var ages = catalogue{
 		Words{
 			"{n} effects are older than the max_age of their kinds, and wait for a person",
 			"{n} efeitos são mais antigos que o max_age dos seus tipos, e esperam por uma pessoa",
+		},
+	),
+	leftToReview: counts(
+		Words{
+			"{n} effect was too old, and was left to a reviewer",
+			"{n} efeito era antigo demais, e ficou para um revisor",
+		},
+		Words{
+			"{n} effects were too old, and were left to a reviewer",
+			"{n} efeitos eram antigos demais, e ficaram para um revisor",
 		},
 	),
 	wouldBeTooOld: counts(
@@ -35,6 +46,9 @@ var ages = catalogue{
 
 // EffectsTooOld counts the effects that were not sent because of their age.
 func EffectsTooOld(n int64) Message { return say(effectsTooOld, Args{"n": n}) }
+
+// LeftToReview is [EffectsTooOld] in the account of an apply, which stays as it is when a reviewer decides.
+func LeftToReview(n int64) Message { return say(leftToReview, Args{"n": n}) }
 
 // WouldBeTooOld tells an approver how many effects of a kind are beyond its greatest age.
 func WouldBeTooOld(kind string, n int64, age time.Duration) Message {

@@ -2,12 +2,14 @@ package message
 
 // What an approver must know before an apply is queued, and why a part cannot be left out.
 const (
-	kindUnseen      Code = "tipo-nunca-visto"
-	keepsEdited     Code = "mantem-editadas"
-	rowsUnversioned Code = "linhas-sem-versao"
-	effectsErased   Code = "efeitos-apagados"
-	keyNotSimulated Code = "chave-nao-simulada"
-	kindNotSent     Code = "tipo-nao-enviado"
+	kindUnseen        Code = "tipo-nunca-visto"
+	keepsEdited       Code = "mantem-editadas"
+	rowsUnversioned   Code = "linhas-sem-versao"
+	effectsErased     Code = "efeitos-apagados"
+	willPassConsumer  Code = "vai-ultrapassar"
+	hasPassedConsumer Code = "ultrapassou"
+	keyNotSimulated   Code = "chave-nao-simulada"
+	kindNotSent       Code = "tipo-nao-enviado"
 )
 
 var approvals = catalogue{
@@ -59,6 +61,18 @@ var approvals = catalogue{
 			"{n} efeitos da simulação foram apagados desde então, e não são enviados",
 		},
 	),
+	willPassConsumer: says(
+		"rows move past events that your consumer will then skip ({chaves}; {n} in all); their effects leave only if "+
+			"this apply or a later one sends them",
+		"linhas avançam além de eventos que o seu consumidor então vai pular ({chaves}; {n} ao todo); os efeitos "+
+			"deles só saem se esta aplicação ou uma posterior os enviar",
+	),
+	hasPassedConsumer: says(
+		"it has moved rows past events that your consumer now skips ({chaves}; {n} in all); to send their effects, "+
+			"simulate and approve again",
+		"ela avançou linhas além de eventos que o seu consumidor agora pula ({chaves}; {n} ao todo); para enviar os "+
+			"efeitos deles, simule e aprove de novo",
+	),
 	keyNotSimulated: says(
 		"the simulation has no event of order {chave}, so it cannot be left out",
 		"a simulação não tem evento do pedido {chave}, por isso ele não pode ficar de fora",
@@ -84,6 +98,16 @@ func RowsUnversioned(n int64, keys []string) Message {
 
 // EffectsErased counts the effects of a simulation that an erasure has taken since.
 func EffectsErased(n int64) Message { return say(effectsErased, Args{"n": n}) }
+
+// WillPassConsumer names the rows of a fold that an apply advances, although it may not send all of their effects.
+func WillPassConsumer(n int64, keys []string) Message {
+	return say(willPassConsumer, Args{"n": n, "chaves": firstKeys(n, keys)})
+}
+
+// HasPassedConsumer is [WillPassConsumer] after such an apply was cancelled.
+func HasPassedConsumer(n int64, keys []string) Message {
+	return say(hasPassedConsumer, Args{"n": n, "chaves": firstKeys(n, keys)})
+}
 
 // KeyNotSimulated refuses to leave out a key that a simulation lacks, which is probably mistyped.
 func KeyNotSimulated(key string) Message { return say(keyNotSimulated, Args{"chave": key}) }

@@ -9,10 +9,10 @@ const (
 
 var approvedRows = catalogue{
 	rowEdited: says(
-		"somebody has edited its row since the simulation, so the row stays and its effects are not sent; "+
-			"override the row if the edit is right, then simulate and approve again",
-		"alguém editou a linha dele desde a simulação, por isso ela fica e os efeitos não saem; "+
-			"fixe a linha se a edição está certa, depois simule e aprove de novo",
+		"somebody has edited its row since the simulation, or a trigger has, so the row stays and no further effect "+
+			"is sent; run \"reprise override add\" if the row is right, then simulate and approve again",
+		"alguém editou a linha dele desde a simulação, ou um gatilho o fez, por isso ela fica e nenhum efeito mais "+
+			"sai; execute \"reprise override add\" se a linha está certa, depois simule e aprove de novo",
 	),
 	rowAstray: says(
 		"its row has not ended as {simulacao} showed; look for a trigger, an edit, or data that the handler reads, "+

@@ -28,6 +28,7 @@ func examples() []Message {
 		KindUnseen("mail", 2), KeepsEdited(2, []string{"7", "8"}), RowsUnversioned(2, []string{"7", "8"}),
 		EffectsErased(2), KeyNotSimulated("7"), KindNotSent("mail"), EffectsTooOld(2),
 		WouldBeTooOld("mail", 2, time.Hour), RaiseLimit(), SimulateAgain(), OnlyCancel(),
+		WillPassConsumer(1, []string{"7"}), HasPassedConsumer(1, []string{"7"}), LeftToReview(2),
 		EffectsMissing(2), EffectsDiffer(2), StatesWrong(2), StatesAbsent(2), EmptyDay(9), NotChecked(), NotReached(2),
 		Affected(at, at), OffBy("-5", "5", "R$", 2), OffBy("0", "10", "", 0), amount("", "5", 0), amount("", "5", 2),
 		Tolerated(StatesWrong(1)), MoreFindings(2),

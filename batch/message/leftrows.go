@@ -34,9 +34,9 @@ var leftRows = catalogue{
 	),
 	rowOutran: says(
 		"its row has moved on beyond the folded events, and is not repaired; resume once the archive has the "+
-			"row's version",
+			"row's version, or put a wrong version right",
 		"a linha dele avançou além dos eventos dobrados, e não foi reparada; retome quando o arquivo tiver a "+
-			"versão da linha",
+			"versão da linha, ou corrija uma versão errada",
 	),
 }
 

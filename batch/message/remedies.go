@@ -30,7 +30,10 @@ func OnlyCancel() Message { return say(onlyCancel, nil) }
 
 // FailuresOfApproval returns the codes of the failures that only another approval ends.
 func FailuresOfApproval() []string {
-	return []string{string(rowEdited), string(heldNew), string(heldChanged), string(heldRepeat), string(heldUnlisted)}
+	return []string{
+		string(rowEdited), string(rowAstray), string(heldNew), string(heldChanged), string(heldRepeat),
+		string(heldUnlisted),
+	}
 }
 
 // FailuresForGood returns the codes of the failures that every replay meets again.

@@ -116,7 +116,7 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 	}
 	if r.Mode == replay.Apply {
 		say(doubt, message.Uncertain)
-		say(sum.AllEffects().TooOld, message.EffectsTooOld)
+		say(sum.AllEffects().TooOld, message.LeftToReview)
 		say(waiting, message.Pending)
 		say(sum.AllEffects().Waiting, message.EffectsWait)
 		say(held, message.NotCorrected)

@@ -31,7 +31,7 @@ const kindSeenSQL = `select exists (select from efeito_aplicado where tipo_efeit
 
 // DescribeSending completes the preview of an approval by what its apply would send, and warns of effects that are too
 // old, erased, or of a kind that the ledger has never seen.
-func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview) error {
+func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview, withoutKeys []string) error {
 	type kindToSend struct {
 		replay.KindToSend
 		Erased, TooOld int64
@@ -39,7 +39,7 @@ func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview)
 	corrections := replay.Corrections(p.Rules)
 	err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
 		kinds, err := db.Collect(ctx, tx, pgx.RowToStructByName[kindToSend], toSendSQL, p.Simulation.ID,
-			p.LeftOut.Orders, db.JSON(p.Rules))
+			withoutKeys, db.JSON(p.Rules))
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,9 @@
 package replay
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Exclusion is the part of a simulation that an approval leaves out.
 type Exclusion struct {
@@ -26,4 +29,15 @@ type KindToSend struct {
 	Effects int64
 	Oldest  time.Time     // when the oldest of their events occurred
 	Age     time.Duration // of that event, by the database's clock
+}
+
+// WithCorrections returns some kinds of effect with the kinds that correct them, under all of their names and sorted.
+// An apply that does not send a kind does not correct it either.
+func WithCorrections(rules map[string]Rule, kinds []string) (all []string) {
+	for _, kind := range kinds {
+		all = append(all, KindNames(rules, kind, rules[kind].Correction, rules[kind].Retraction)...)
+	}
+	all = slices.DeleteFunc(all, func(kind string) bool { return rules[kind].Mode != ModeApply })
+	slices.Sort(all)
+	return slices.Compact(all)
 }

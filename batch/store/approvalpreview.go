@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/archive"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -23,21 +22,32 @@ func (s *Store) ApprovalPreview(ctx context.Context, id, newID string) (replay.A
 }
 
 // PreviewOf is [Store.ApprovalPreview] for an approval with limits, or one that leaves a part out. Its figures are
-// without that part.
+// without that part, and without the rows that the apply leaves as edited.
 func (s *Store) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
 	p, err := s.outline(ctx, a)
 	if err != nil {
 		return p, err
 	}
-	if p.Totals, p.Told, err = s.TotalsWithout(ctx, a.Simulation, p.LeftOut); err != nil {
+	edited, err := s.warnOfRows(ctx, &p)
+	if err != nil {
 		return p, err
 	}
-	if err := s.DescribeSending(ctx, &p); err != nil {
+	spared := replay.Exclusion{Orders: slices.Concat(p.LeftOut.Orders, edited), Kinds: p.LeftOut.Kinds}
+	if p.Totals, p.Told, err = s.TotalsWithout(ctx, a.Simulation, spared); err != nil {
 		return p, err
 	}
-	countSends(&p)
-	if err := s.warnOfRows(ctx, &p); err != nil {
+	if err := s.DescribeSending(ctx, &p, spared.Orders); err != nil {
 		return p, err
+	}
+	countSends(&p, spared)
+	if mayNotSendAll := p.Limits.Effects > 0 || len(spared.Kinds) > 0; mayNotSendAll {
+		advanced, err := s.advancedRows(ctx, p.Simulation, spared.Orders)
+		if err != nil {
+			return p, err
+		}
+		if advanced.Count > 0 {
+			p.Warnings = append(p.Warnings, message.WillPassConsumer(advanced.Count, advanced.Keys))
+		}
 	}
 	drift, err := s.drift(ctx, p.Simulation)
 	p.Drift = append(p.Drift, drift...)
@@ -76,90 +86,23 @@ func (s *Store) outline(ctx context.Context, a replay.Approval) (p replay.Approv
 
 // countSends brings the simulation's counts of effects to send down to those that the apply sends. A simulation that
 // has lost its list keeps its counts.
-func countSends(p *replay.ApprovalPreview) {
+func countSends(p *replay.ApprovalPreview, spared replay.Exclusion) {
+	var corrections int64
 	for kind, counted := range p.Effects {
 		at := slices.IndexFunc(p.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
 		switch {
 		case at >= 0:
 			counted.Applied = p.Sends[at].Effects
-		case slices.Contains(p.LeftOut.Kinds, kind):
+		case slices.Contains(spared.Kinds, kind):
 			counted.Applied, counted.Suppressed = 0, counted.Suppressed+counted.Applied
-		case len(p.LeftOut.Orders) > 0:
+		case len(spared.Orders) > 0:
 			counted.Applied = 0
 		}
-		p.Effects[kind] = counted
-	}
-}
-
-// mostNamedKeys is how many keys a warning names.
-const mostNamedKeys = 5
-
-// unversionedSQL finds the rows with version 0 that the simulation $1 changes, without the keys $3. With a source the
-// apply itself makes sure that the archive is current.
-const unversionedSQL = `
-	select count(*), coalesce((array_agg(pedido_id order by pedido_id))[:$2], '{}') from reprocessamento_diff d
-	where execucao_id = $1 and antes_versao = 0 and (antes, antes_estado) is distinct from (depois, depois_estado)
-		and (pedido_id = any($3::text[])) is not true and not exists (select from fonte)
-		and not exists (select from evento_arquivado where pedido_id = d.pedido_id and versao = 0 offset 0)`
-
-// acknowledgedSQL finds the rows that the simulation $1 changes, although a person has acknowledged them as they are
-// and nobody has overridden them. It takes whether the handler folds, because an edit then outlasts later events.
-const acknowledgedSQL = `
-	select count(distinct seen.pedido_id), coalesce((array_agg(distinct seen.pedido_id))[:$2], '{}')
-	from reprocessamento simulation
-	join verificacao verdict on verdict.estado = 'reconhecida' and verdict.removida_em is null
-		and (verdict.restante->>'Wrong')::bigint > 0
-	join reprocessamento checked on checked.id = verdict.execucao_id
-		and checked.manipulador = simulation.manipulador
-	cross join lateral (
-		select * from reprocessamento_diff where execucao_id = checked.id and antes_versao is not null
-			and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0) seen
-	cross join lateral (
-		select * from reprocessamento_diff where execucao_id = $1 and pedido_id = seen.pedido_id offset 0) diff
-	where simulation.id = $1 and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
-		and (diff.antes_versao = seen.antes_versao or %t) and (seen.pedido_id = any($3::text[])) is not true
-		and not exists (
-			select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-			where kept.chave = seen.pedido_id and kept.versao >= seen.antes_versao and decision.mudanca is null
-				and decision.manipulador = simulation.manipulador and decision.vigente_em is not null
-				and decision.suspensa_em is null)`
-
-// warnOfRows names the rows that may hold what the simulation does not know of, and the sources that fail.
-func (s *Store) warnOfRows(ctx context.Context, p *replay.ApprovalPreview) error {
-	unread, err := archive.UnreadSince(ctx, s.pool, p.Simulation.CreatedAt)
-	if err != nil {
-		return err
-	}
-	for _, source := range unread {
-		if source.HasFailed {
-			p.Warnings = append(p.Warnings, message.SourceFails(source.Name))
+		if p.Effects[kind] = counted; replay.Corrections(p.Rules)[kind] != "" {
+			corrections += counted.Applied
 		}
 	}
-	table, err := s.tableOf(ctx, p.Simulation)
-	if err != nil || table == nil {
-		return err
-	}
-	for _, rows := range []struct {
-		sql  string
-		warn func(int64, []string) message.Message
-	}{
-		{table.Edited, message.KeepsEdited},
-		{fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
-		{unversionedSQL, message.RowsUnversioned},
-	} {
-		var n int64
-		var keys []string
-		err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-			return tx.QueryRow(ctx, rows.sql, p.Simulation.ID, mostNamedKeys, p.LeftOut.Orders).Scan(&n, &keys)
-		})
-		if err != nil {
-			return fmt.Errorf("rows of %s that people have changed: %w", p.Simulation.ID, err)
-		}
-		if n > 0 {
-			p.Warnings = append(p.Warnings, rows.warn(n, keys))
-		}
-	}
-	return nil
+	p.Totals.Corrected = min(p.Totals.Corrected, corrections) // the others have left already, or are uncertain
 }
 
 // tableOf returns the state table of a replay's handler; nil if it has none.

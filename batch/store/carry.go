@@ -25,6 +25,8 @@ type Carry struct {
 	Limits   *replay.Limits // nil: those of the simulation
 	Accepted []string
 	Watch    func(events int64) // may be nil
+	// Warn, unless nil, gets the warnings of the approval before anything is queued. Its error ends the approval.
+	Warn func([]message.Message) error
 }
 
 // ApproveAgain approves a simulation for the handler's present code, if that gives the same results. It cancels the
@@ -55,6 +57,15 @@ func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, end
 	q, apply, err := s.approval(ctx, again, true)
 	if err != nil {
 		return r, nil, err
+	}
+	if c.Warn != nil {
+		p, err := s.PreviewOf(ctx, again)
+		if err == nil {
+			err = c.Warn(p.Warnings)
+		}
+		if err != nil {
+			return r, nil, err
+		}
 	}
 	if err := s.sameResults(ctx, simulation, c.Watch); err != nil {
 		return r, nil, message.Wrap(message.Approving(simulation.ID), err)

@@ -1,10 +1,8 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -38,10 +36,12 @@ func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
 		if err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(name)).Scan(nil, &checkpoint); err != nil {
 			return c, fmt.Errorf("lag of the live consumer: %w", err)
 		}
-		if checkpoint {
+		// The built-in handler of a host without a configuration is nobody's consumer.
+		isUnused := name == replay.Original && !replay.Sends(s.rules)
+		if checkpoint && name != "" {
 			c.Followed = append(c.Followed, name)
-		} else {
-			c.Blind = append(c.Blind, cmp.Or(name, strings.Join(events.Handler.Types(), ", ")))
+		} else if !isStandIn(events.Handler) && !isUnused {
+			c.Blind = append(c.Blind, name)
 		}
 	}
 	if c.Untaken, err = s.untakenTypes(ctx, handlers); err != nil {

@@ -13,11 +13,14 @@ import (
 	"reprise.dev/reprise/batch/internal/doubt"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/ledger"
 )
 
 // BlindLag is how far a recovery takes a live consumer without a checkpoint to have been behind at the backup.
 const BlindLag = time.Hour
+
+// nightlyReach is how far before a backup the day may begin that a nightly apply after it covers. A host without the
+// configuration cannot rule such a schedule out.
+const nightlyReach = 49 * time.Hour
 
 const (
 	// unreadSQL returns the positions that a live consumer had not read, and whether it keeps a checkpoint. Without
@@ -53,7 +56,9 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 			if err != nil {
 				return nil, fmt.Errorf("lag of the live consumer: %w", err)
 			}
-			if !checkpoint {
+			if isStandIn(events.Handler) {
+				from = from.Add(-nightlyReach)
+			} else if !checkpoint {
 				from = from.Add(-BlindLag)
 			}
 			if r.Since == nil || from.Before(*r.Since) {
@@ -156,37 +161,15 @@ func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) e
 			return err
 		}
 	}
-	return s.markApproved(ctx)
+	return s.markApproved(ctx, r)
 }
 
-// approvedSQL reads the effects that the open applies were approved to send.
-const approvedSQL = `
-	select event.id as event, listed.tipo_efeito as kind, coalesce(shown.parte, '') as part
-	from reprocessamento apply
-	join reprocessamento_efeito listed on listed.execucao_id = apply.simulacao_id and listed.destino = 'applied'
-	cross join unnest(listed.posicoes, listed.partes) shown(posicao, parte)
-	cross join lateral (select * from evento_arquivado where posicao = shown.posicao offset 0) event
-	where apply.id in (` + openAppliesSQL + `) and apply.politica -> listed.tipo_efeito ->> 'Mode' = 'aplicar'
-		and (event.pedido_id = any(apply.pedidos_excluidos)) is not true and event.payload <> expurgo_marca()`
-
-// markApproved makes the effects uncertain that open applies were approved to send. No handler lists the corrections
-// among them, nor what only the code of that time wanted.
-func (s *Store) markApproved(ctx context.Context) error {
+// markApproved makes the effects uncertain that open applies were approved to send. They get the approved contents
+// unless another apply may have run, so that a confirmed correction needs no further one.
+func (s *Store) markApproved(ctx context.Context, r Recovery) error {
 	return db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-		rows, err := tx.Query(ctx, approvedSQL)
-		if err != nil {
-			return err
-		}
-		var page doubt.Page
-		var event, kind, part string
-		_, err = pgx.ForEachRow(rows, []any{&event, &kind, &part}, func() error {
-			page.Keys = append(page.Keys, ledger.PartKey(event, kind, part))
-			page.Events, page.Kinds = append(page.Events, event), append(page.Kinds, kind)
-			return nil
-		})
-		if err == nil && len(page.Keys) > 0 {
-			_, err = page.Mark(ctx, tx, nil)
-		}
+		noOtherApply := r.Backup != nil && len(r.Scopes()) == 0
+		_, err := tx.Exec(ctx, `select efeito_duvida_aprovados($1)`, noOtherApply)
 		return err
 	})
 }

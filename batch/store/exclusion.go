@@ -20,7 +20,7 @@ const outsideScopeSQL = `
 	select key from unnest($7::text[]) key
 	where not exists (select from evento_arquivado e where e.pedido_id = key and` + query.InScope + ` offset 0)`
 
-// checkExclusion returns what an approval leaves out in its stored form: sorted, and each kind under all of its names.
+// checkExclusion returns what an approval leaves out in its stored form: sorted, and each kind with its corrections.
 // It refuses a name that the simulation lacks, because the apply would then change what the approver meant to spare.
 func (s *Store) checkExclusion(ctx context.Context, simulation replay.Replay, x replay.Exclusion) (
 	replay.Exclusion, error,
@@ -30,7 +30,7 @@ func (s *Store) checkExclusion(ctx context.Context, simulation replay.Replay, x 
 			return x, message.Refuse(message.KindNotSent(kind), replay.ErrUsage)
 		}
 	}
-	x.Kinds = slices.Compact(slices.Sorted(slices.Values(replay.KindNames(simulation.Rules, x.Kinds...))))
+	x.Kinds = replay.WithCorrections(simulation.Rules, x.Kinds)
 	x.Orders = slices.Compact(slices.Sorted(slices.Values(x.Orders)))
 	for i, key := range x.Orders {
 		x.Orders[i] = canonical.Text(key)

@@ -21,18 +21,17 @@ type LostApply struct {
 }
 
 // lastScheduledSQL returns the newest apply of each schedule beyond $1 that has queued one in the five weeks before
-// the backup $2. Later slots cover later days, or the same day if it had not ended.
+// the backup $2. Later slots cover the same day again, or later ones.
 const lastScheduledSQL = `
-	select distinct on (agenda) agenda as schedule, tipos as types,
-		case when janela_ate <= criado_em then janela_ate else janela_de end as since
+	select distinct on (agenda) agenda as schedule, tipos as types, janela_de as since
 	from reprocessamento
 	where modo = 'aplicar' and simulacao_id is null and agenda is not null and agenda <> all($1::text[])
 		and janela_de is not null and criado_em > $2::timestamptz - interval '35 days'
 	order by agenda, criado_em desc`
 
 // LostApplies returns the applies that schedules may have queued since a backup, for [Recovery.Replayed]. For the
-// given schedules these are their slots since. For any other that the database knows, it is all events that came after
-// its last apply.
+// given schedules these are their slots since. For any other that the database knows, it is all events from the day
+// of its last apply on.
 func (s *Store) LostApplies(ctx context.Context, schedules []Schedule, backup time.Time) (lost []LostApply, err error) {
 	now, err := s.Now(ctx)
 	if err != nil {

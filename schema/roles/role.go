@@ -72,7 +72,7 @@ var (
 		"efeito_duvida_abre(timestamptz, timestamptz, text[], text[])",
 		"efeito_duvida_marca(timestamptz, bigint, timestamptz, text[], text[], int)",
 		"efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[])",
-		"efeito_duvida_anota(bigint, text[], text[], text[])",
+		"efeito_duvida_anota(bigint, text[], text[], text[])", "efeito_duvida_aprovados(boolean)",
 		"efeito_recupera(timestamptz, text, text)",
 		"efeito_interrompe()",
 		"semeadura_registra(text, text, text)",

@@ -32,7 +32,7 @@ var approving = []mutant{
 	{"desk: a stop binds every name", approvedStops, "stops[other] = name", "_, _ = other, name"},
 	{"desk: a recovery needs some handler", approvedRecovery, "len(untaken) > 0 && !takesSome", "false"},
 	{"desk: the ledger shows a consumer", approvedRecovery, "where entry.evento_id = event.id", "where false"},
-	{"recovery: approved corrections", approvedDoubts, "return s.markApproved(ctx)", "return nil"},
+	{"recovery: approved corrections", approvedDoubts, "return s.markApproved(ctx, r)", "return nil"},
 	{"overtake: sources before the plan", approvedJobs, "r.catchUpToPlan(ctx);", "ctx.Err();"},
 	{"overtake: sources before the write", approvedJobs, "r.catchUpToWrite(ctx, job.Args.Execution);", "ctx.Err();"},
 	{"overtake: an unread source leaves rows", approvedAhead, "gaps.unread = unread[0].Name", ""},

@@ -6,7 +6,7 @@ const (
 	changeConcludes = "../batch/internal/deploy/finding.go"
 	changeEvidence  = "../batch/internal/past/evidence.go"
 	changeLikeness  = "../batch/internal/past/versions.go"
-	changeApproves  = "../batch/store/lifecycle.go"
+	changeApproves  = "../batch/store/approve.go"
 	changeStore     = "../batch/store/change.go"
 	changeKeeps     = "../batch/store/accept.go"
 )

@@ -5,7 +5,7 @@ var (
 	KeyLeaveOut = Text{"leave out", "deixar de fora"}
 
 	LabelLeftOut = Text{"left out", "de fora"}
-	LabelOldest  = Text{"oldest", "mais antigo"}
+	LabelOldest  = Text{"oldest", "idade"}
 
 	OldestOfKind = Text{"%s: for an event of %s, %s ago", "%s: para um evento de %s, há %s"}
 

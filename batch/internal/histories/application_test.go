@@ -86,9 +86,10 @@ func (w *world) consumeStep(s step) {
 	if !w.fold || w.live || len(w.stops) > 0 {
 		return
 	}
-	key := string("AAB"[s.a%3])
-	for _, e := range w.events {
-		if e.key != key || e.version != w.versions[key]+1 || e.archived == 0 || w.purged[e.id] {
+	for i := range w.events {
+		e := w.events[(s.a+i)%len(w.events)]
+		key := e.key
+		if e.version != w.versions[key]+1 || e.archived == 0 || w.purged[e.id] {
 			continue
 		}
 		value := w.valueOf(key) + e.amount

@@ -74,6 +74,9 @@ func drawConfig(t *rapid.T) config {
 		c.rules[i] = rule{suppressed: chance(t, 8), ifWritten: chance(t, 20), recipient: chance(t, 12)}
 	}
 	c.putOff, c.lines, c.ages = chance(t, 20), chance(t, 50), chance(t, 25)
+	if c.fold && chance(t, 40) { // The team's own consumer takes its place.
+		c.live = false
+	}
 	return c
 }
 

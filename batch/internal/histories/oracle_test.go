@@ -80,6 +80,10 @@ func (w *world) judgeContent(r *request, k knowledge) {
 	seen := r.reviewed && w.restored > 0 && slices.ContainsFunc(w.requests, func(earlier *request) bool {
 		return earlier.name == r.name && earlier.amount == r.amount
 	})
+	for _, simulation := range w.runs { // A recovery shows the reviewer what an open apply was approved to send.
+		shown, isListed := simulation.shown[r.name]
+		seen = seen || r.reviewed && w.restored > simulation.queued && isListed && shown == r.amount
+	}
 	switch {
 	case r.sort == r.kind && truth == nothing:
 		w.fail("unwanted", "the handler does not return %s", r.name)

@@ -44,7 +44,7 @@ var actions = []action{
 	{"late", 4, false, (*world).lateStep, "live work purge lose-list"},
 	{"simulate", 1, false, (*world).simulateStep, "late decide approve edit"},
 	{"edit", 3, false, (*world).editStep, "resume revert"},
-	{"consume", 5, true, (*world).consumeStep, "events events replay change"},
+	{"consume", 9, true, (*world).consumeStep, "events events replay change"},
 	{"approve", 3, false, (*world).approveStep, "late purge lose-list"},
 	{"pause", 4, false, (*world).pauseStep, "sweep decide resume"},
 	{"resume", 4, false, (*world).resumeStep, "work"},
@@ -63,7 +63,7 @@ var actions = []action{
 	{"busy", 4, false, (*world).busyStep, "pause cancel revert events work"},
 	{"throttle", 2, false, (*world).throttleStep, "work busy revert"},
 	{"minutes", 2, true, (*world).minutesStep, "sweep"},
-	{"day", 2, false, (*world).dayStep, ""},
+	{"day", 2, false, (*world).dayStep, "decide"},
 }
 
 func actionOf(name string) action {
@@ -117,6 +117,9 @@ func (w *world) addEvents(s step) {
 			}
 		}
 		e.id, e.amount = fmt.Sprint(e.key, e.version), 1<<len(w.events)
+		if w.ages && s.b%2 == 0 { // It was delayed on its way.
+			e.passed, e.occurred = e.passed-2*maxAge, e.occurred.Add(-2*maxAge)
+		}
 		w.events = append(w.events, e)
 		if i == 0 && s.a%3 > 0 && s.a%5 >= 3 {
 			w.say("event %s at %d is late", e.id, e.position)

@@ -71,7 +71,7 @@ func ApproveWithout(e *screen.Env, a Approver, r replay.Replay, newID string, ke
 }
 
 func previewApproval(ctx context.Context, a Approver, asked replay.Approval) (replay.ApprovalPreview, error) {
-	if inPart, leavesOut := a.(PartApprover); leavesOut {
+	if inPart, leavesOut := a.(PartApprover); leavesOut && !asked.LeftOut.IsZero() {
 		return inPart.PreviewOf(ctx, asked)
 	}
 	return a.ApprovePreview(ctx, asked.Simulation, asked.NewID)

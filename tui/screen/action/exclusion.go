@@ -42,6 +42,7 @@ func kindsOf(typed string) []string { return strings.Fields(strings.ReplaceAll(t
 
 // withoutKinds returns a preview in which some kinds are suppressed, as they are typed.
 func withoutKinds(p replay.ApprovalPreview, kinds []string) replay.ApprovalPreview {
+	kinds = replay.WithCorrections(p.Rules, kinds)
 	p.Effects, p.Rules, p.Sends = maps.Clone(p.Effects), maps.Clone(p.Rules), slices.Clone(p.Sends)
 	p.Sends = slices.DeleteFunc(p.Sends, func(k replay.KindToSend) bool {
 		if !slices.Contains(kinds, k.Kind) {

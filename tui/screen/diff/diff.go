@@ -268,12 +268,13 @@ func (m *Model) Keys() []key.Binding {
 	if m.canOverride() {
 		out = append(out, k.Override)
 	}
+	out = append(out, k.Sort, k.Show, k.Differs)
 	if m.canMark() {
 		leaveOut := k.Mark
 		leaveOut.SetHelp(k.Mark.Help().Key, m.env.S(text.KeyLeaveOut))
 		out = append(out, leaveOut)
 	}
-	return append(out, k.Sort, k.Show, k.Differs, k.Export, k.Filter)
+	return append(out, k.Export, k.Filter)
 }
 
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
