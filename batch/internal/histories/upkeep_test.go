@@ -2,6 +2,7 @@ package histories_test
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -51,10 +52,16 @@ func (w *world) seedStep(s step) {
 	w.meet("seed")
 }
 
+const leftEditedSQL = `select execucao_id from reprocessamento_falha where posicao = $1 and motivo like '%has edited%'`
+
 // purgeStep purges all that may go, or what is older than half a day, or erases one event. That would end a fold.
 func (w *world) purgeStep(s step) {
 	if e, found := pick(w.events, s.a); found && e.archived > 0 && !w.fold && s.b%3 == 0 {
 		w.say("erase %s", e.id)
+		// An apply that has left an event as failed does not hold its erasure back.
+		for _, apply := range column[string](w.site, leftEditedSQL, e.position) {
+			maps.DeleteFunc(w.debts, func(d debt, _ bool) bool { return d.by == apply && d.event == e })
+		}
 		if must(purge.Erasure{Events: []string{e.id}}.Apply(w.ctx, w.pools["owner"], nil)).Rows["evento_arquivado"] > 0 {
 			w.meet("erasure")
 		}
