@@ -91,14 +91,15 @@ func (r *reader) refused(ctx context.Context) error {
 		all += g.Effects
 	}
 	for _, g := range groups {
-		what, command := message.Refused(g.Effects), "reprise effects --outcome refused"
-		if g.IsTooOld {
-			what, command = message.EffectsTooOld(g.Effects), command+" --reason "+string(message.TooOld)
+		f := Finding{
+			Kind: Refused, Count: g.Effects, Since: &g.Oldest, What: bounded(message.Refused(g.Effects), all),
+			Details: []message.Message{message.ResendOrDiscard()}, Command: "reprise effects --outcome refused",
 		}
-		r.need(Finding{
-			Kind: Refused, Count: g.Effects, Since: &g.Oldest, What: bounded(what, all), Command: command,
-			Details: []message.Message{message.ResendOrDiscard()},
-		})
+		if g.IsTooOld {
+			f.Subject, f.What = string(message.TooOld), bounded(message.EffectsTooOld(g.Effects), all)
+			f.Command += " --reason " + f.Subject
+		}
+		r.need(f)
 	}
 	return nil
 }

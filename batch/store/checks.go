@@ -123,13 +123,17 @@ const outOfTurnSQL = `
 			where tarefa = $2 and estado = 'concluido'
 				and checked.criado_em between slot.reivindicado_em - interval '1 second' and slot.terminado_em))`
 
-// queueForSlot queues the replay of a slot. If a person has had its day checked before, it is checked again.
+// askedNow marks the context of a task that a person runs, and who can be told that its day was checked already.
+type askedNow struct{}
+
+// queueForSlot queues the replay of a slot. If a person has had its day checked before, the slot checks it again
+// instead of failing unattended.
 func (s *Store) queueForSlot(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (string, error) {
 	var wasOutOfTurn bool
 	if err := tx.QueryRow(ctx, outOfTurnSQL, q.ID, c.Schedule).Scan(&wasOutOfTurn); err != nil {
 		return "", fmt.Errorf("earlier check %s: %w", q.ID, err)
 	}
-	if wasOutOfTurn {
+	if wasOutOfTurn && ctx.Value(askedNow{}) == nil {
 		return s.queueAgain(ctx, tx, c, q)
 	}
 	return s.queueCheck(ctx, tx, c, q)

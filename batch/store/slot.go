@@ -115,7 +115,7 @@ func (s *Store) RunNow(ctx context.Context, sched Schedule, by string) (replay.F
 		if _, err := tx.Exec(ctx, ClaimSlotSQL, f.Task, f.Slot, by, f.State, nil, nil); err != nil {
 			return err
 		}
-		did, err := RunTask(ctx, sched.Task, tx, f.Slot)
+		did, err := RunTask(context.WithValue(ctx, askedNow{}, true), sched.Task, tx, f.Slot)
 		if err != nil {
 			return err
 		}

@@ -98,6 +98,7 @@ func (w *world) remedy(needs []status.Finding) (did bool) {
 				w.review(r)
 			}
 		case status.Refused:
+			w.look() // Those that are too old are a finding of their own.
 			for _, r := range w.rowsWhere(row.refused) {
 				w.review(r)
 			}
