@@ -28,7 +28,8 @@ func (m *team) settleOld() {
 func TestP20_MaxAge_Apply(t *testing.T) {
 	m := newAgedTeam(t)
 	m.replay("sim", "1:4")
-	m.answers("replay approve sim --id fix", exitDone, "3 effects of kind "+notify+" are older than")
+	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--id", "fix").out,
+		notify+": 1 will go", "3 effects of kind "+notify+" are older than")
 	m.answers("replay run fix", exitPartial, "1 applied, 0 already done, 3 too old")
 	m.settleOld()
 	m.pass()

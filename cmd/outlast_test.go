@@ -148,3 +148,28 @@ func TestP22_Accept_ColumnAfterItsMessage(t *testing.T) {
 	m.pass()
 	m.want(exitDone, "verify", "--fail-on-difference")
 }
+
+// TestP21_Change_EndsWithItsLastWrongRow: the application has mended the row, and no repair has run.
+func TestP21_Change_EndsWithItsLastWrongRow(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 1)
+	m.pass()
+	m.trade(3, 2)
+	m.exec(`update fees set fee = 1 where id = 'P-2'`)
+	m.deploy(feeRule + feeResult + " # a comment")
+	m.pass(status.Change)
+	m.exec(`update fees set fee = 500 where id = 'P-2'`)
+	m.pass()
+}
+
+// TestP16_Check_AgainUnderThePresentTolerance: a day that has gained an event is not judged by yesterday's settings.
+func TestP16_Check_AgainUnderThePresentTolerance(t *testing.T) {
+	m := newTeam(t, `tolerate_missing = 5`)
+	m.trade(3, 1)
+	m.check(3)
+	m.pass()
+	m.configure(`tolerate_missing = 5`, ``)
+	m.sell(3, 1)
+	m.exec(`insert into fees values ('P-2', 1, 500, 'fee')`)
+	m.pass(status.Check)
+}

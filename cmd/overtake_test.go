@@ -180,6 +180,8 @@ func TestP23_FoldPassesWhatNobodyOwes(t *testing.T) {
 func TestP23_FoldSparesTheLagOfANewKey(t *testing.T) {
 	m := newLaggingTeam(t)
 	m.exec(`delete from fees; update evento_arquivado set ocorrido_em = now() where posicao = 3`)
+	m.replay("sim", "1:3")
+	m.answers("replay approve sim --dry-run --limit-effects 1", exitDone, "your consumer will then skip (P-1")
 	m.replay("fix", "1:1", "--apply")
 	m.wantFee("P-1", 1000)
 }

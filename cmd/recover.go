@@ -206,7 +206,7 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
 		})
 	}
-	out.uncovered(covered)
+	out.uncovered(r, covered)
 	if !said.nothingLost {
 		out.line(text.Text{
 			"The restore has undone every erasure, stop, cancellation and decision of the lost time: repeat them.",
@@ -239,16 +239,20 @@ func (a *app) markDoubts(ctx context.Context, out sheet, r store.Recovery) (mark
 }
 
 // uncovered names the types of event for which a recovery has listed no effects.
-func (s sheet) uncovered(c store.Coverage) {
+func (s sheet) uncovered(r store.Recovery, c store.Coverage) {
 	if len(c.Unlisted) > 0 {
+		from := r.Since
+		if r.Backup != nil && (from == nil || from.After(r.Backup.Add(-store.NightlyReach))) {
+			from = new(r.Backup.Add(-store.NightlyReach))
+		}
 		s.line(text.Text{
-			"More are in doubt: this host has no handler for %s. Each unsent effect of such an event, from two days " +
-				"before the backup on, goes to review when something first tries to send it. If a new schedule " +
-				"applies older days, add them with --replayed.",
+			"More are in doubt: this host has no handler for %s. Each unsent effect of such an event since %s goes " +
+				"to review when something first tries to send it. If a schedule that had not run before the backup " +
+				"applies earlier events, add its days with --replayed.",
 			"Há mais em dúvida: esta máquina não tem manipulador para %s. Cada efeito não enviado de um evento " +
-				"desses, desde dois dias antes do backup, vai para a revisão quando algo tenta enviá-lo pela primeira " +
-				"vez. Se um agendamento novo aplica dias mais antigos, acrescente-os com --replayed.",
-		}, strings.Join(c.Unlisted, ", "))
+				"desses desde %s vai para a revisão quando algo tenta enviá-lo pela primeira vez. Se um agendamento " +
+				"que não tinha rodado antes do backup aplica eventos anteriores, acrescente os dias com --replayed.",
+		}, strings.Join(c.Unlisted, ", "), from)
 	}
 	if len(c.Untaken) > 0 {
 		s.line(text.Text{

@@ -30,7 +30,7 @@ func (c *Config) OpenSchedules(st *store.Store) []store.Schedule {
 		default:
 			schedules[i].Queues, schedules[i].Applies = true, replay.Mode(s.Mode) == replay.Apply
 			schedules[i].ScopeOf = func(slot time.Time) replay.Scope { return c.request(s, slot).Scope }
-			schedules[i].Watches = c.watches(s)
+			schedules[i].Watches, schedules[i].Tolerance = c.watches(s), new(s.tolerance())
 			schedules[i].Task = st.CheckEach(c.checksOf(s),
 				func(slot time.Time) []replay.Request { return c.forEach(s, c.request(s, slot)) })
 			schedules[i].CheckDay = st.CheckDay(c.checksOf(s), func(day schedule.Day) []replay.Request {

@@ -11,20 +11,31 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// toSendSQL sums up the effects that the simulation $1 would send, without those of the keys $2. $3 has the rules.
+// toSendSQL sums up the effects that the simulation $1 would send, without those of the keys $2, by what an apply would
+// make of them now. $3 has the rules.
 const toSendSQL = `
-	select kind, count(*) filter (where not is_erased) as effects, count(*) filter (where is_erased) as erased,
-		count(*) filter (where not is_erased and ($3::jsonb -> kind ->> 'MaxAge')::bigint / 1000
-			* interval '1 microsecond' < now() - at) as too_old,
-		coalesce(min(at) filter (where not is_erased), now()) as oldest,
-		(extract(epoch from now() - coalesce(min(at) filter (where not is_erased), now())) * 1e6)::bigint
-			* interval '1 microsecond' as age
+	select kind, count(*) filter (where fate = 'sent') as effects, count(*) filter (where fate = 'erased') as erased,
+		count(*) filter (where fate = 'too old') as too_old, count(*) filter (where fate = 'concluido') as settled,
+		count(*) filter (where fate = 'incerto') as uncertain,
+		coalesce(min(at) filter (where fate = 'sent'), now()) as oldest,
+		now() - coalesce(min(at) filter (where fate = 'sent'), now()) as age
 	from (
-		select listed.tipo_efeito as kind, event.ocorrido_em as at, event.payload = expurgo_marca() as is_erased
-		from reprocessamento_efeito listed, unnest(listed.posicoes) position,
-			lateral (select * from evento_arquivado where posicao = position offset 0) event
+		select listed.tipo_efeito as kind, event.ocorrido_em as at, case
+			when event.payload = expurgo_marca() then 'erased'
+			when entry.estado <> 'reservado' then entry.estado
+			when ($3::jsonb -> listed.tipo_efeito ->> 'MaxAge')::bigint / 1000 * interval '1 microsecond'
+				< now() - event.ocorrido_em then 'too old'
+			else 'sent' end as fate
+		from reprocessamento_efeito listed
+		cross join unnest(listed.posicoes, listed.partes) shown(posicao, parte)
+		cross join lateral (select * from evento_arquivado where posicao = shown.posicao offset 0) event
+		left join lateral (
+			select * from efeito_aplicado where chave = case when shown.parte <> ''
+				then efeito_chave(event.id, listed.tipo_efeito, shown.parte) else event.id || ':' || listed.tipo_efeito end
+			offset 0) entry on true
 		where listed.execucao_id = $1 and listed.destino = 'applied'
-			and (event.pedido_id = any($2::text[])) is not true) effect
+			and (event.pedido_id = any($2::text[])) is not true
+		offset 0) effect
 	group by kind order by kind`
 
 const kindSeenSQL = `select exists (select from efeito_aplicado where tipo_efeito = $1)`
@@ -34,7 +45,7 @@ const kindSeenSQL = `select exists (select from efeito_aplicado where tipo_efeit
 func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview, withoutKeys []string) error {
 	type kindToSend struct {
 		replay.KindToSend
-		Erased, TooOld int64
+		Erased, TooOld, Settled, Uncertain int64
 	}
 	corrections := replay.Corrections(p.Rules)
 	err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
@@ -46,17 +57,20 @@ func (s *Reader) DescribeSending(ctx context.Context, p *replay.ApprovalPreview,
 		var erased int64
 		for _, k := range kinds {
 			rule, counted := p.Rules[k.Kind], p.Effects[k.Kind]
-			if rule.Mode != replay.ModeApply {
+			if rule.Mode != replay.ModeApply || p.Effects == nil {
 				continue
 			}
-			if erased += k.Erased; k.Effects == 0 {
-				continue
+			erased += k.Erased
+			counted.Applied = k.Effects
+			counted.Registered, counted.Uncertain = counted.Registered+k.Settled, counted.Uncertain+k.Uncertain
+			if p.Effects[k.Kind] = counted; k.Effects > 0 {
+				p.Sends = append(p.Sends, k.KindToSend)
 			}
-			p.Sends = append(p.Sends, k.KindToSend)
 			if k.TooOld > 0 {
 				p.Warnings = append(p.Warnings, message.WouldBeTooOld(k.Kind, k.TooOld, rule.MaxAge))
 			}
-			isSeen := corrections[k.Kind] != "" || counted.Registered+counted.Uncertain+counted.Refused > 0
+			isSeen := k.Effects == 0 || corrections[k.Kind] != "" ||
+				counted.Registered+counted.Uncertain+counted.Refused > 0
 			if !isSeen {
 				if err := tx.QueryRow(ctx, kindSeenSQL, replay.StoredKind(p.Rules, k.Kind)).Scan(&isSeen); err != nil {
 					return err

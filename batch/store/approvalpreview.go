@@ -84,15 +84,13 @@ func (s *Store) outline(ctx context.Context, a replay.Approval) (p replay.Approv
 	return p, err
 }
 
-// countSends brings the simulation's counts of effects to send down to those that the apply sends. A simulation that
-// has lost its list keeps its counts.
+// countSends takes what an approval spares out of the simulation's counts of effects to send.
 func countSends(p *replay.ApprovalPreview, spared replay.Exclusion) {
 	var corrections int64
 	for kind, counted := range p.Effects {
-		at := slices.IndexFunc(p.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
+		isSent := slices.ContainsFunc(p.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
 		switch {
-		case at >= 0:
-			counted.Applied = p.Sends[at].Effects
+		case isSent:
 		case slices.Contains(spared.Kinds, kind):
 			counted.Applied, counted.Suppressed = 0, counted.Suppressed+counted.Applied
 		case len(spared.Orders) > 0:

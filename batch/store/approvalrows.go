@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -27,9 +28,11 @@ type namedRows struct {
 	Keys  []string
 }
 
-func (s *Store) nameRows(ctx context.Context, sql, id string, most int, without []string) (rows namedRows, err error) {
+func (s *Store) nameRows(ctx context.Context, sql, id string, most int, without []string, more ...any) (
+	rows namedRows, err error,
+) {
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, sql, id, most, without).Scan(&rows.Count, &rows.Keys)
+		return tx.QueryRow(ctx, sql, append([]any{id, most, without}, more...)...).Scan(&rows.Count, &rows.Keys)
 	})
 	if err != nil {
 		return rows, fmt.Errorf("rows of %s that need a look: %w", id, err)
@@ -104,14 +107,14 @@ func (s *Store) warnOfRows(ctx context.Context, p *replay.ApprovalPreview) (edit
 	return edited.Keys, err
 }
 
-// advancedSQL finds the rows that move from one version to a later one. It finds none beside Reprise's own
-// live consumer, which sends the effects of such events all the same.
+// advancedSQL finds the rows that move from one version to a later one, and the new rows whose event is lag: it lies
+// after the position $4 and the time $5.
 const advancedSQL = `
-	select count(*), coalesce((array_agg(pedido_id order by pedido_id))[:$2], '{}') from reprocessamento_diff
-	where execucao_id = $1 and antes_versao > 0 and depois_versao > antes_versao
-		and (pedido_id = any($3::text[])) is not true and not exists (
-			select from reprocessamento_particao where execucao_id = (
-				select 'ao-vivo' || coalesce('/' || nullif(manipulador, 'comissao'), '') from reprocessamento where id = $1))`
+	select count(*), coalesce((array_agg(pedido_id order by pedido_id))[:$2], '{}') from reprocessamento_diff d
+	where execucao_id = $1 and (pedido_id = any($3::text[])) is not true
+		and (antes_versao > 0 and depois_versao > antes_versao or antes_versao is null and exists (
+			select from evento_arquivado
+			where pedido_id = d.pedido_id and versao = d.depois_versao and posicao > $4 and ocorrido_em > $5 offset 0))`
 
 // advancedRows returns the rows that a replay of a fold moves past events, which a team's own consumer then skips.
 func (s *Store) advancedRows(ctx context.Context, r replay.Replay, without []string) (namedRows, error) {
@@ -119,7 +122,11 @@ func (s *Store) advancedRows(ctx context.Context, r replay.Replay, without []str
 	if err != nil || h.State() == nil || !h.State().Fold || !replay.Sends(r.Rules) {
 		return namedRows{}, nil //nolint:nilerr // A host without the handler cannot tell, and may still cancel.
 	}
-	return s.nameRows(ctx, advancedSQL, r.ID, mostNamedKeys, without)
+	excuse, err := lag.Read(ctx, s.pool, h.Name(), 0, "")
+	if isOwnConsumer := excuse.SkipsHistory; err != nil || isOwnConsumer { // It sends their effects all the same.
+		return namedRows{}, err
+	}
+	return s.nameRows(ctx, advancedSQL, r.ID, mostNamedKeys, without, excuse.After, excuse.Since)
 }
 
 // PassedConsumer warns of an apply that has ended before it sent all effects, after it moved rows of a fold past their

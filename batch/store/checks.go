@@ -178,6 +178,11 @@ const claimOutdatedSQL = `
 
 // Recheck queues the day of an outdated check again, unless another runner has. It reports whether it did.
 func (s *Store) Recheck(ctx context.Context, id string) (queued bool, err error) {
+	return s.RecheckUnder(ctx, id, nil)
+}
+
+// RecheckUnder is [Store.Recheck] with the tolerance that the schedule has now. nil keeps that of the earlier check.
+func (s *Store) RecheckUnder(ctx context.Context, id string, tolerance *replay.Tolerance) (queued bool, err error) {
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
 		r, err := LockReplay(ctx, tx, id)
 		if err != nil {
@@ -186,6 +191,9 @@ func (s *Store) Recheck(ctx context.Context, id string) (queued bool, err error)
 		var c Checks
 		if err := tx.QueryRow(ctx, claimOutdatedSQL, id).Scan(&c.Schedule, &c.Tolerance, &c.Omits); err != nil {
 			return err
+		}
+		if tolerance != nil {
+			c.Tolerance = *tolerance
 		}
 		_, err = s.queueAgain(ctx, tx, c, replay.Request{ID: id, Handler: r.Handler, Scope: r.Scope})
 		return err

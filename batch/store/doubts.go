@@ -18,9 +18,9 @@ import (
 // BlindLag is how far a recovery takes a live consumer without a checkpoint to have been behind at the backup.
 const BlindLag = time.Hour
 
-// nightlyReach is how far before a backup the day may begin that a nightly apply after it covers. A host without the
+// NightlyReach is how far before a backup the day may begin that a nightly apply after it covers. A host without the
 // configuration cannot rule such a schedule out.
-const nightlyReach = 49 * time.Hour
+const NightlyReach = 49 * time.Hour
 
 const (
 	// unreadSQL returns the positions that a live consumer had not read, and whether it keeps a checkpoint. Without
@@ -57,7 +57,7 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 				return nil, fmt.Errorf("lag of the live consumer: %w", err)
 			}
 			if isStandIn(events.Handler) {
-				from = from.Add(-nightlyReach)
+				from = from.Add(-NightlyReach)
 			} else if !checkpoint {
 				from = from.Add(-BlindLag)
 			}

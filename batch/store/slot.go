@@ -146,6 +146,8 @@ type Schedule struct {
 	Reports  bool     // the task reports the night
 	Watches  []Watch  // the handlers that its replays check
 	CheckDay DayCheck // nil unless it checks
+	// Tolerance is that of its checks. It is nil unless the task queues replays.
+	Tolerance *replay.Tolerance
 	// ScopeOf returns the scope of the replays that a slot queues. It is nil unless the task queues some.
 	ScopeOf func(slot time.Time) replay.Scope
 }

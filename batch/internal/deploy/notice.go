@@ -37,7 +37,8 @@ type Watcher struct {
 	Machine string    // the name of this host
 	Loaded  time.Time // when this process read its code, by the database's clock
 
-	handlers []*watchedHandler
+	handlers   []*watchedHandler
+	tolerances map[string]*replay.Tolerance // by schedule
 }
 
 // watchedHandler is a handler with all of its checks. Its days are those of the first.
@@ -53,7 +54,9 @@ type watchedHandler struct {
 // Watch adds the handlers that schedules check.
 func (w *Watcher) Watch(schedules []store.Schedule) {
 	of := map[string]*watchedHandler{}
+	w.tolerances = map[string]*replay.Tolerance{}
 	for _, s := range schedules {
+		w.tolerances[s.Name] = s.Tolerance
 		for _, one := range s.Watches {
 			h := of[one.Handler]
 			if h == nil {

@@ -74,7 +74,7 @@ func (w *Watcher) tend(ctx context.Context, r Round, h *watchedHandler, effects 
 			return moved, err
 		}
 		for _, id := range outdated {
-			queued, err := w.Store.Recheck(ctx, id)
+			queued, err := w.Store.RecheckUnder(ctx, id, w.tolerances[name])
 			if err != nil {
 				return moved, err
 			}

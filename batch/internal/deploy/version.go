@@ -166,6 +166,9 @@ func (v codeVersion) comparisonIsOutdated(d storedDay, since time.Time) bool {
 	}
 	// A call may end a difference, data may be put back, and a person may mend what stands in the way of an acceptance.
 	mayEndUnseen := d.Result.Unsettled+d.Result.Earlier.Count()+d.Result.Gaps.Absent > 0 || v.DataChanged
+	// The next event of a key mends its row, and so ends a finding that has nothing but rows.
+	hasOnlyRows := v.Differences.Count() == v.Differences.Wrong+v.Differences.Absent
+	mayEndUnseen = mayEndUnseen || hasOnlyRows
 	return v.happenedAfter(v.Repaired, compared) || (hasRested && mayEndUnseen) ||
 		v.Now.Sub(compared) > 24*time.Hour || d.Read < 0 || d.Result.Evidence == nil
 }
