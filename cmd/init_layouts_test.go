@@ -124,7 +124,10 @@ func TestInit_TwoColumnsFit(t *testing.T) {
 	defer endBy(process, 3*time.Minute).Stop()
 	screen := bufio.NewReader(terminal)
 	for _, turn := range [][2]string{
-		{"column: ", ""}, {"column: ", "2"}, {"column: ", "2"}, {"[production]: ", ""},
+		{"column: ", ""},
+		{"column: ", "2"},
+		{"column: ", "2"},
+		{"[production]: ", ""},
 		{`"key":"C1","version":1,"time":"2026-10-14T12:00:59Z"`, ""},
 	} {
 		for shown := ""; !strings.HasSuffix(shown, turn[0]); {

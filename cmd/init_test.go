@@ -147,8 +147,13 @@ func TestInit_Questions(t *testing.T) {
 		dialogue = append(dialogue, [2]string{"needs one: ", ""})
 	}
 	dialogue = append(dialogue, [][2]string{
-		{"[1]: ", "3"}, {"[1]: ", ""}, {"[UTC]: ", "Mars"}, {"[UTC]: ", "Asia/Tokyo"},
-		{"[production]: ", "my shop"}, {"[production]: ", ""}, {"migrate --environment production", ""},
+		{"[1]: ", "3"},
+		{"[1]: ", ""},
+		{"[UTC]: ", "Mars"},
+		{"[UTC]: ", "Asia/Tokyo"},
+		{"[production]: ", "my shop"},
+		{"[production]: ", ""},
+		{"migrate --environment production", ""},
 	}...)
 	s.url, s.env = "", append(s.env, "TERM=dumb")
 	process := s.command("init")

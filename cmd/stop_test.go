@@ -39,7 +39,7 @@ func TestP20_StopAndLift(t *testing.T) {
 	s.answers("sweep", exitUsage, "TOKEN")
 	s.answers("stop", exitDone, "Calls in flight finish")
 	s.answers("stop", exitDone, "Stopped already: all kinds")
-	s.answers("stop --kind typo", exitDone, "the configured kinds: "+notify)
+	s.answers("stop --kind typo", exitDone, "the known ones: "+notify)
 	if r := s.want(exitDone, "stop", "--kind", notify, "--note", "a\x1b[2Jb"); strings.Contains(r.out, "\x1b") ||
 		r.errout != "" {
 		t.Errorf("%q %q", r.out, r.errout)

@@ -132,7 +132,7 @@ func (s *Store) advancedRows(ctx context.Context, r replay.Replay, without []str
 // PassedConsumer warns of an apply that has ended before it sent all effects, after it moved rows of a fold past their
 // events. The message is empty for any other replay.
 func (s *Store) PassedConsumer(ctx context.Context, r replay.Replay) (message.Message, error) {
-	if r.Mode != replay.Apply || r.Summary == nil || !slices.ContainsFunc(r.Summary.Missing, message.Unfinished().Equal) {
+	if r.Mode != replay.Apply || !slices.ContainsFunc(r.Lacks(), message.Unfinished().Equal) {
 		return message.Message{}, nil
 	}
 	advanced, err := s.advancedRows(ctx, r, nil)

@@ -140,8 +140,8 @@ const untakenSQL = `
 		exists (select from evento_arquivado where tipo = any($1::text[]))
 	from (select tipo from evento_arquivado order by posicao desc limit 10000) newest`
 
-// untakenTypes returns the types of the newest events that none of some handlers takes. It refuses if they take no event
-// at all: a recovery would then doubt nothing, and seem to have found nothing.
+// untakenTypes returns the types of the newest events that none of some handlers takes. It refuses if they take no
+// event at all: a recovery would then doubt nothing, and seem to have found nothing.
 func (s *Store) untakenTypes(ctx context.Context, handlers []doubt.Range) (untaken []string, err error) {
 	taken := []string{}
 	for _, events := range handlers {

@@ -14,7 +14,6 @@ import (
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/ledger"
 )
 
 // A team's own consumer of a fold computes the effects of an event from the row before it. Once a replay has moved the
@@ -51,9 +50,11 @@ const followedSQL = `
 			where antes_versao is distinct from depois_versao and revertido_em is null) had
 		where exists (select from evento_arquivado where pedido_id = u.pedido_id and versao = had.versao offset 0))`
 
+// unsentSQL finds the positions of those effects, by event, kind and part, that the ledger lacks.
 const unsentSQL = `
-	select key, true from unnest($1::text[]) key
-	where not exists (select from efeito_aplicado where chave = key offset 0)`
+	select distinct posicao, true
+	from unnest($1::bigint[], $2::text[], $3::text[], $4::text[]) u(posicao, evento, tipo, parte)
+	where not exists (select from efeito_aplicado where chave = efeito_chave(evento, tipo, parte) offset 0)`
 
 // scopedThread is the fold of a key, with the version of its last event in scope.
 type scopedThread struct {
@@ -163,20 +164,18 @@ func (t *turn) findOwing(ctx context.Context, tx pgx.Tx, positions []int64, byKe
 	if err != nil {
 		return nil, err
 	}
-	wanted := make(map[int64][]string, len(events))
-	var all []string
+	var wantedAt []int64
+	var ids, kinds, parts []string
 	for _, e := range events {
 		for _, effect := range e.Effects {
 			rule := r.Rules[effect.Kind]
 			isSuperseded := rule.When == replay.WhenWritten && e.Version < byKey[e.Order].lastInScope
 			if rule.Mode == replay.ModeApply && !isSuperseded {
-				key := ledger.PartKey(e.ID, replay.StoredKind(r.Rules, effect.Kind), effect.Part)
-				wanted[e.Position], all = append(wanted[e.Position], key), append(all, key)
+				wantedAt, ids = append(wantedAt, e.Position), append(ids, e.ID)
+				kinds, parts = append(kinds, replay.StoredKind(r.Rules, effect.Kind)), append(parts, effect.Part)
 			}
 		}
 	}
-	unsent, err := db.Pairs[string, bool](ctx, tx, unsentSQL, all)
-	return slices.DeleteFunc(events, func(e projection.Event) bool {
-		return !slices.ContainsFunc(wanted[e.Position], func(key string) bool { return unsent[key] })
-	}), err
+	unsent, err := db.Pairs[int64, bool](ctx, tx, unsentSQL, wantedAt, ids, kinds, parts)
+	return slices.DeleteFunc(events, func(e projection.Event) bool { return !unsent[e.Position] }), err
 }

@@ -20,8 +20,12 @@ func TestP20_Histories_Rare(t *testing.T) {
 	for name, h := range map[string]history{
 		// The sweep has to name the payment that is missing, and not what waits behind its mail.
 		"a resent mail whose payment is wanted again": {chained, []step{
-			{action: "events", a: 2}, {action: "replay"}, {action: "events"}, {action: "backup"},
-			{action: "restore", b: 1}, {action: "change", a: 5},
+			{action: "events", a: 2},
+			{action: "replay"},
+			{action: "events"},
+			{action: "backup"},
+			{action: "restore", b: 1},
+			{action: "change", a: 5},
 		}},
 		"another content after a refused resend": {config{live: true, program: 1}, []step{
 			{action: "events"},
