@@ -48,6 +48,15 @@ func TestP23_RepairReadsItsSources(t *testing.T) {
 		m.applyFix(exitDone)
 		m.wantFee("P-1", 40)
 	})
+	t.Run("inside the scope of a state that is no fold", func(t *testing.T) {
+		m := newBillingTeam(t)
+		m.configure(`, fold = true, versions = "sparse"`, ``)
+		m.deploy(`{state: {fee: .payload.cents, text: ""}}`)
+		m.bookPayment()
+		if events := m.replay("sim", "1:2").Summary.Events; events != 2 {
+			t.Errorf("the simulation has read %d of 2 events", events)
+		}
+	})
 	t.Run("between the plan and the write", func(t *testing.T) {
 		m := newBillingTeam(t)
 		m.exec(`
