@@ -111,7 +111,8 @@ func TestP1_Recover_ApprovedCorrections(t *testing.T) {
 	m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--without-order", "P-2")
 	m.deploy(feeBug + feeResult)
 	m.answers(m.restored(), exitPartial, "in doubt now: 2 effects")
-	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run").out, "corrigir: 1 will go", "2 go to review")
+	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--dry-run").out,
+		"corrigir: 1 will go", "2 go to review")
 	for _, key := range []string{"ev-1:corrigir~1", "ev-3:corrigir~1"} {
 		m.want(exitDone, "review", "decide", key, "confirm", "--note", "in the provider's log")
 	}

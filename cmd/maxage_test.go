@@ -48,7 +48,9 @@ func TestP20_MaxAge_Live(t *testing.T) {
 // TestP20_MaxAge_Sweep: an effect grows old while it is given back.
 func TestP20_MaxAge_Sweep(t *testing.T) {
 	m := newAgedTeam(t)
-	m.exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, livre, pode_ter_saido, tentativas)
+	m.exec(`
+		insert into efeito_aplicado
+			(chave, evento_id, tipo_efeito, estado, execucao_id, livre, pode_ter_saido, tentativas)
 		select id || ':' || $1::text, id, $1, 'reservado', 'ao-vivo', true, false, 0 from evento_arquivado`, notify)
 	m.pass(status.Refused)
 	m.settleOld()

@@ -33,7 +33,9 @@ func newBillingTeam(t *testing.T) *team {
 }
 
 func (m *team) bookPayment() {
-	m.exec(`insert into outbox values (default, 'P-1', 'paid', '{"cents": -60}', now()); update fees set fee = fee - 60`)
+	m.exec(`
+		insert into outbox values (default, 'P-1', 'paid', '{"cents": -60}', now());
+		update fees set fee = fee - 60`)
 }
 
 // TestP23_RepairReadsItsSources: a payment that no pull has seen yet outlasts the repair, whenever it is booked.
@@ -116,7 +118,8 @@ func newLaggingTeam(t *testing.T) *team {
 	m := newFoldTeam(t)
 	m.exec(`
 		insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-		select g, 'ev-' || g, 'paid', 'P-1', g, '{"cents": 5000}', now() - interval '3 days' from generate_series(1, 3) g;
+		select g, 'ev-' || g, 'paid', 'P-1', g, '{"cents": 5000}', now() - interval '3 days'
+		from generate_series(1, 3) g;
 		insert into fees values ('P-1', 1, 450, 'fee')`)
 	return m
 }

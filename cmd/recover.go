@@ -296,7 +296,7 @@ func (s sheet) coverage(r store.Recovery, c store.Coverage, scheduled []store.Lo
 			"command again with --snapshot and --replayed before you replay its events. Reprise cannot list the " +
 			"corrections of such an apply: look for them in the provider's records.",
 		"O Reprise não tem como saber de aplicações que uma pessoa pôs na fila depois do backup. Se falta alguma " +
-			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. O Reprise não " +
-			"pode listar as correções de uma aplicação dessas: procure-as nos registros do provedor.",
+			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. " +
+			"O Reprise não pode listar as correções de uma aplicação dessas: procure-as nos registros do provedor.",
 	})
 }

@@ -88,7 +88,8 @@ func TestP21_ComparisonWithShortAges(t *testing.T) {
 	m.pass()
 	m.sell(2, 1)
 	m.exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, dono, reservada_ate)
-		values ('ev-3:' || $1::text, 'ev-3', $1, 'reservado', 'ao-vivo', gen_random_uuid(), now() + interval '1 hour')`, notify)
+		values ('ev-3:' || $1::text, 'ev-3', $1, 'reservado', 'ao-vivo', gen_random_uuid(),
+			now() + interval '1 hour')`, notify)
 	m.deploy(feeText + feeResult)
 	m.pass(status.Change)
 }

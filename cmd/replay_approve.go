@@ -55,7 +55,8 @@ func newReplayApprove(a *app) *cobra.Command {
 			}
 			switch {
 			case again && dry:
-				return usageError{bilingual.New("--again and --dry-run exclude each other", "--again e --dry-run se excluem")}
+				return usageError{bilingual.New("--again and --dry-run exclude each other",
+					"--again e --dry-run se excluem")}
 			case again && !approval.LeftOut.IsZero():
 				return usageError{bilingual.New("--again leaves out what the earlier approval did, and no more",
 					"--again deixa de fora o que a aprovação anterior deixou, e nada mais")}

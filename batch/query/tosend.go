@@ -31,7 +31,8 @@ const toSendSQL = `
 		cross join lateral (select * from evento_arquivado where posicao = shown.posicao offset 0) event
 		left join lateral (
 			select * from efeito_aplicado where chave = case when shown.parte <> ''
-				then efeito_chave(event.id, listed.tipo_efeito, shown.parte) else event.id || ':' || listed.tipo_efeito end
+				then efeito_chave(event.id, listed.tipo_efeito, shown.parte)
+				else event.id || ':' || listed.tipo_efeito end
 			offset 0) entry on true
 		where listed.execucao_id = $1 and listed.destino = 'applied'
 			and (event.pedido_id = any($2::text[])) is not true

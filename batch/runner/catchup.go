@@ -19,7 +19,7 @@ const (
 	// catchUpFor is how long a runner waits for a process that follows a source, or for an open transaction there.
 	catchUpFor   = 5 * time.Second
 	catchUpEvery = 100 * time.Millisecond
-	// A source that could not be read in time is only pulled for this long, so that it does not delay every job.
+	// For this long after a source could not be read, a job pulls once and does not wait. Else every job would be slow.
 	impatientFor = time.Minute
 )
 
@@ -56,12 +56,12 @@ func (r *Runner) catchUp(ctx context.Context, findUnread func() ([]archive.Unrea
 		if unread, err = findUnread(); err != nil || len(unread) == 0 {
 			break
 		}
-		mayCatchUp := slices.ContainsFunc(unread, func(s archive.UnreadSource) bool {
-			return !s.HasFailed && (s.IsFollowed || len(r.pullable([]archive.UnreadSource{s})) > 0)
-		})
 		if isImpatient {
 			return nil
 		}
+		mayCatchUp := slices.ContainsFunc(unread, func(s archive.UnreadSource) bool {
+			return !s.HasFailed && (s.IsFollowed || len(r.pullable([]archive.UnreadSource{s})) > 0)
+		})
 		if !mayCatchUp || time.Now().After(deadline) || !sleep.For(ctx, catchUpEvery) {
 			r.catching.gaveUp = time.Now()
 			for _, s := range unread {

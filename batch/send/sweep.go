@@ -81,7 +81,8 @@ func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
 // leave counts an effect that stays unfinished.
 func (r *SweepReport) leave(why message.Message) {
 	// What waits behind another effect must not hide why that one waits.
-	if r.LeftOver++; !why.IsZero() && (r.Waiting.IsZero() || !why.IsBehind()) {
+	hidesCause := why.IsBehind() && !r.Waiting.IsZero()
+	if r.LeftOver++; !why.IsZero() && !hidesCause {
 		r.Waiting = why
 	}
 }

@@ -61,7 +61,8 @@ func (s *Store) outline(ctx context.Context, a replay.Approval) (p replay.Approv
 	if err != nil {
 		return p, err
 	}
-	if r.Mode != replay.Simulate || r.State != replay.Done && r.State != replay.Partial {
+	hasEnded := r.State == replay.Done || r.State == replay.Partial
+	if r.Mode != replay.Simulate || !hasEnded {
 		return p, message.Wrap(message.Approving(r.ID),
 			message.Wrap(message.NotSimulation(message.Word(r.Mode), message.Word(r.State)), replay.ErrState))
 	}
@@ -112,9 +113,11 @@ func (s *Store) tableOf(ctx context.Context, r replay.Replay) (*state.Table, err
 	return s.Table(ctx, h)
 }
 
+const appliedAsSQL = `select id, estado from reprocessamento where simulacao_id = $1 order by criado_em, id`
+
 // AppliedAs lists the applies that were approved from a simulation.
 func (s *Store) AppliedAs(ctx context.Context, id string) ([]message.Message, error) {
-	rows, err := s.pool.Query(ctx, `select id, estado from reprocessamento where simulacao_id = $1 order by criado_em, id`, id)
+	rows, err := s.pool.Query(ctx, appliedAsSQL, id)
 	if err != nil {
 		return nil, fmt.Errorf("applies of %s: %w", id, err)
 	}

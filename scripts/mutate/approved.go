@@ -39,7 +39,10 @@ var approving = []mutant{
 	{"overtake: an outrun row is named", approvedAhead, "p != nil && outrun[p.Order]", "p != nil && outrun == nil"},
 	{"overtake: a fold stops", approvedFolds, "thread.Until = min(thread.Until, e.Version-1)", ""},
 	{"overtake: a fold leaves", approvedFolds, "overtaking[e.Order].IsZero()", "false"},
-	{"overtake: only a consumer's rows", approvedFolds, "where antes_versao is distinct from depois_versao and", "where false and"},
+	{
+		"overtake: only a consumer's rows", approvedFolds,
+		"where antes_versao is distinct from depois_versao and", "where false and",
+	},
 	{"left out: a key is passed", approvedReader, " || p.LeftOut[e.OrderID]", ""},
 	{"age: an old effect waits", approvedAges, "age > 0 && t.outcome == undecided", "age < 0"},
 	{"age: a released effect goes", approvedAges, "entry.reenvio or entry.reaberto or entry.pode_ter_saido", "false"},

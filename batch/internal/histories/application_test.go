@@ -125,8 +125,8 @@ func (w *world) sendAsConsumer(t thread, amount int) {
 	}))
 }
 
-// judgeOvertakenConsumer follows a write of an apply. A row of the team's consumer must not have passed an event outside
-// the apply's scope whose effects nobody has begun.
+// judgeOvertakenConsumer follows a write of an apply. A row of the team's consumer must not have passed an event
+// outside the apply's scope whose effects nobody has begun.
 func (w *world) judgeOvertakenConsumer(apply string) {
 	for _, e := range w.events {
 		if !w.consumed[e.key] || e.archived == 0 || e.version <= w.versions[e.key] || w.runs[apply].covers(e) {

@@ -82,7 +82,8 @@ func (w *world) judgeContent(r *request, k knowledge) {
 	})
 	for _, simulation := range w.runs { // A recovery shows the reviewer what an open apply was approved to send.
 		shown, isListed := simulation.shown[r.name]
-		seen = seen || r.reviewed && w.restored > simulation.queued && isListed && shown == r.amount
+		hasApprovedAmount := isListed && shown == r.amount && w.restored > simulation.queued
+		seen = seen || (r.reviewed && hasApprovedAmount)
 	}
 	switch {
 	case r.sort == r.kind && truth == nothing:
