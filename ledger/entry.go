@@ -22,6 +22,7 @@ type Entry struct {
 	Content                             json.RawMessage
 	Hash                                []byte    // of the content's canonical form; nil if unknown
 	Since                               time.Time // its last change
+	FirstAttempt                        time.Time // when it was first reserved, or sent if it is seeded; zero if unknown
 	Reason                              string    // why it is uncertain, or "retirado" for a refusal that was withdrawn
 }
 
@@ -63,7 +64,7 @@ func (e Entry) Status(content json.RawMessage) (s Status, known bool) {
 // the kind for each; $3: maximum of parts.
 const entriesSQL = `
 select e.chave, e.evento_id, e.tipo_efeito, e.execucao_id, e.estado, e.desfecho, e.pode_ter_saido, e.conteudo::text,
-    e.conteudo_hash, e.atualizado_em, coalesce(e.motivo, '')
+    e.conteudo_hash, e.atualizado_em, coalesce(e.motivo, ''), e.primeira_tentativa_em
 from unnest($1::text[], $2::text[]) with ordinality as n(evento_id, tipo_efeito, posicao)
     cross join lateral (
         (select * from efeito_aplicado where chave = n.evento_id || ':' || n.tipo_efeito limit 1)
@@ -88,8 +89,10 @@ func scanEntry(rows pgx.CollectableRow) (Entry, error) {
 	var e Entry
 	var result *Result
 	var content *string
+	var firstAttempt *time.Time
 	err := rows.Scan(&e.Key, &e.EventID, &e.Kind, &e.Execution, &e.State, &result, &e.MayHaveLeft, &content, &e.Hash,
-		&e.Since, &e.Reason)
+		&e.Since, &e.Reason, &firstAttempt)
+	e.FirstAttempt = value(firstAttempt)
 	e.Part, e.Result = PartOf(e.Key), value(result)
 	if e.State == Done && e.Result == "" {
 		e.Result = Applied // a consumer that stores no results

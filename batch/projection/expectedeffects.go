@@ -71,6 +71,26 @@ type coveredEvent struct {
 	byKey    accepted.Members // by effect key
 	newKinds []string
 	rowStays bool // its key has accepted values from this event or a later one
+	// acceptances are those that gave it members.
+	acceptances []coveringAcceptance
+}
+
+// coveringAcceptance is an acceptance that came after an event.
+type coveringAcceptance struct {
+	*accepted.Acceptance
+	keepsRow bool // it has stored a row with the event in it
+}
+
+// membersFor returns the accepted members of an effect that the ledger has. An effect that was first reserved after an
+// acceptance has the values of the new code, which nobody decided to keep, so a later fix still reaches it. That does
+// not hold for the effects of a row that the acceptance keeps, which must agree with that row.
+func (c coveredEvent) membersFor(entry ledger.Entry) (members accepted.Members) {
+	for _, a := range c.acceptances {
+		if a.keepsRow || !entry.FirstAttempt.After(a.InForceSince) {
+			members = joined(members, a.Members)
+		}
+	}
+	return members
 }
 
 // ExpectEffects turns the effects that the handler gave for a chunk into the expected ones, under their stored names.
@@ -109,7 +129,7 @@ func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, i
 	}
 	c.Event = e
 	overrides := decisions.Overrides[e.Order]
-	for _, a := range decisions.Acceptances {
+	for i, a := range decisions.Acceptances {
 		// A row may have been ahead of the archive, and then its events are from before the acceptance too.
 		inRow := decisions.KeepsRow(a, e.Order, e.Version)
 		// A later step may have kept a fold's row with this event in it. Its message has told that row's numbers.
@@ -123,6 +143,7 @@ func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, i
 			continue
 		}
 		c.members = joined(c.members, a.Members)
+		c.acceptances = append(c.acceptances, coveringAcceptance{&decisions.Acceptances[i], inRow})
 		c.rowStays = c.rowStays || inRow
 		for kind, members := range a.Members {
 			if e.Position <= a.Reached && slices.Contains(members, change.New) {
@@ -227,8 +248,12 @@ func (r record) expectOf(c coveredEvent, told toldEffects) {
 	expected := make([]replay.Wanted, 0, len(c.Effects))
 	for _, w := range c.Effects {
 		name, key := effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}, ledger.PartKey(c.ID, w.Kind, w.Part)
-		members := valueMembers(slices.Concat(r.membersOf(c, name.kind), c.byKey[key]))
 		at := slices.IndexFunc(entries, func(entry ledger.Entry) bool { return entry.Key == key })
+		byKind := c.members
+		if at >= 0 {
+			byKind = c.membersFor(entries[at])
+		}
+		members := valueMembers(slices.Concat(r.membersOf(byKind, name.kind), c.byKey[key]))
 		switch {
 		case at < 0 && slices.Contains(c.newKinds, name.kind) && !told.waiting[key]:
 			continue
@@ -246,7 +271,7 @@ func (r record) expectOf(c coveredEvent, told toldEffects) {
 		isWanted := slices.ContainsFunc(expected, func(w replay.Wanted) bool {
 			return name == effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}
 		})
-		if !isWanted && entry.WasSent() && slices.Contains(r.membersOf(c, name.kind), change.Whole) {
+		if !isWanted && entry.WasSent() && slices.Contains(r.membersOf(c.membersFor(entry), name.kind), change.Whole) {
 			c.expect(name, Expectation{Stays: true})
 		}
 	}
@@ -264,8 +289,8 @@ func hasAcceptedValues(entry ledger.Entry, w replay.Wanted) bool {
 }
 
 // membersOf returns the accepted members of a kind, under whichever of its names they were accepted.
-func (r record) membersOf(c coveredEvent, kind string) (members []string) {
-	for name, list := range c.members {
+func (r record) membersOf(byKind accepted.Members, kind string) (members []string) {
+	for name, list := range byKind {
 		if name != "" && replay.StoredKind(r.Rules, name) == kind {
 			members = append(members, list...)
 		}

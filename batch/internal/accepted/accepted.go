@@ -49,6 +49,8 @@ type Acceptance struct {
 	UpTo    int64 // the archive's last position at that time
 	Reached int64 // the last of these positions that the live consumer had processed, as far as is known
 	Stored  bool  // its values are stored; until then they are read from the rows as they stand
+
+	InForceSince time.Time
 }
 
 // Override has the decided values of a key at one of its versions.
@@ -79,10 +81,11 @@ const (
 	// All overrides together are one row without members, because there may be thousands.
 	decisionsSQL = `
 		select numero as number, mudanca as change, membros as members, ate as up_to,
-			least(ate, alcancado) as reached, guardada_em is not null as stored
+			least(ate, alcancado) as reached, guardada_em is not null as stored, vigente_em as in_force_since
 		from excecao decision where mudanca is not null and` + inForce + `
 		union all
-		(select 0, 0, null, 0, 0, true from excecao decision where mudanca is null and` + inForce + ` limit 1)`
+		(select 0, 0, null, 0, 0, true, vigente_em from excecao decision
+		where mudanca is null and` + inForce + ` limit 1)`
 
 	overridesSQL = `
 		select kept.chave as key, kept.excecao as decision, kept.versao as version, kept.valores as values,

@@ -47,8 +47,13 @@ func (w *world) acceptStep(step) {
 	w.meet("accepted change")
 }
 
-// stays reports whether what a recipient was told last is accepted. A retracted effect is as good as missing.
+// stays reports whether what a recipient was told last is accepted. A retracted effect is as good as missing, and
+// nobody has decided about one that was begun after the acceptance.
 func (w *world) stays(t thread) bool {
+	entry, isInLedger := w.ledger[t.String()]
+	if !isInLedger || entry.BegunAfterAcceptance {
+		return false
+	}
 	return w.told(t) != nothing && t.event.archived > 0 && t.event.position <= w.acceptance.position
 }
 

@@ -35,6 +35,16 @@ func TestP20_Histories_Rare(t *testing.T) {
 			{action: "sweep", weather: weatherFor("A1:pay", 1, refused)},
 			{action: "change", b: 2},
 		}},
+		// Nobody has accepted what the new code tells, so the fix reaches the part that left and the one that waits.
+		"a fix of effects that were begun after an acceptance": {config{live: true, parts: true, corrections: true}, []step{
+			{action: "events"},
+			{action: "live"},
+			{action: "events"},
+			{action: "change"},
+			{action: "accept"},
+			{action: "live", weather: weatherFor("A2:pay~x", 0, notSent)},
+			{action: "change"},
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			urls := prepare(t)

@@ -87,6 +87,7 @@ type row struct {
 	GivenBack, Purged          bool
 	Blind                      bool // it has no trace of a content
 	IsTooOld                   bool
+	BegunAfterAcceptance       bool
 	Asks                       bool // a look-up is to come
 	Seen                       time.Time
 }
@@ -147,7 +148,8 @@ const sightSQL = `
 				'Reason', motivo, 'GivenBack', estado = 'reservado' and livre and not pode_ter_saido and not reenvio,
 				'Blind', conteudo is null and conteudo_hash is null, 'Purged', conteudo = expurgo_marca(),
 				'Asks', estado = 'incerto' and consultar_em is not null, 'Seen', atualizado_em,
-				'IsTooOld', resultado ->> 'motivo' = 'antigo')), '{}')
+				'IsTooOld', resultado ->> 'motivo' = 'antigo',
+				'BegunAfterAcceptance', primeira_tentativa_em > (select max(vigente_em) from excecao))), '{}')
 			from efeito_aplicado),
 		(select coalesce(json_object_agg(id, estado), '{}') from reprocessamento),
 		(select coalesce(json_object_agg(id, version), '{}') from account),
