@@ -36,7 +36,7 @@ func TestP20_Histories_Rare(t *testing.T) {
 			{action: "change", b: 2},
 		}},
 		// Nobody has accepted what the new code tells, so the fix reaches the part that left and the one that waits.
-		"a fix of effects that were begun after an acceptance": {config{live: true, parts: true, corrections: true}, []step{
+		"a fix of effects begun after an acceptance": {config{live: true, parts: true, corrections: true}, []step{
 			{action: "events"},
 			{action: "live"},
 			{action: "events"},
