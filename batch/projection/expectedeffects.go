@@ -71,14 +71,14 @@ type coveredEvent struct {
 	byKey    accepted.Members // by effect key
 	newKinds []string
 	rowStays bool // its key has accepted values from this event or a later one
-	// acceptances are those that gave it members.
+	// acceptances are the acceptances that cover the event. The field members is the union of theirs.
 	acceptances []coveringAcceptance
 }
 
 // coveringAcceptance is an acceptance that came after an event.
 type coveringAcceptance struct {
 	*accepted.Acceptance
-	keepsRow bool // it has stored a row with the event in it
+	keepsRow bool // the acceptance has stored the key's row at the event's version or a later one
 }
 
 // membersFor returns the accepted members of an effect that the ledger has. An effect that was first reserved after an

@@ -50,6 +50,7 @@ type Acceptance struct {
 	Reached int64 // the last of these positions that the live consumer had processed, as far as is known
 	Stored  bool  // its values are stored; until then they are read from the rows as they stand
 
+	// InForceSince separates the effects whose values were accepted from those that were first reserved afterwards.
 	InForceSince time.Time
 }
 
