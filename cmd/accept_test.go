@@ -524,6 +524,28 @@ func consumeWithOldCode(m *team, before, after []string) {
 	m.wantFee("P-2", 1000)
 }
 
+// TestP22_Accept_ConsumerSendsLater: an acceptance covers what was told before it, and not all events before it.
+func TestP22_Accept_ConsumerSendsLater(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.sell(3, 1)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
+	m.exec(`insert into fees values ('P-2', 1, 500, 'fee')`)
+	m.pass()
+	m.deploy(feeRule + feeResult + ` | .effects[0].content.fee *= 2`)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+
+	m.exec(`select efeito_conclui(chave, dono)
+		from efeito_reserva('ev-2', 'notificar-vendedor', '{"fee": 7, "text": "fee"}')`)
+	m.exec(`update reprocessamento_checkpoint set ultima_posicao = 2 where execucao_id = 'ao-vivo/fees'`)
+	m.check(3)
+	found := m.pass(status.Check)
+	if left := m.verdict(found[0].Subject).Left; left.Wrong != 0 || left.OtherValue != 1 {
+		t.Errorf("want only the message of the second event: %+v", left)
+	}
+}
+
 // TestP21_Change_DoubtOutlastsItsDifferences: a deploy that changes nothing inherits the doubt, whatever the rows say.
 func TestP21_Change_DoubtOutlastsItsDifferences(t *testing.T) {
 	const bugInRows = feeRule + feeResult + ` | .state.fee = 50`

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 // newAgedTeam has three events that are too old for their effects, and one that is not.
@@ -56,4 +57,23 @@ func TestP20_MaxAge_Sweep(t *testing.T) {
 	m.settleOld()
 	m.pass()
 	m.wantSentFor("ev-1", "ev-3", "ev-4")
+}
+
+// TestP20_MaxAge_KilledBeforeTheRefusal: a reservation that was made only to be refused is never retried, although the
+// provider deduplicates.
+func TestP20_MaxAge_KilledBeforeTheRefusal(t *testing.T) {
+	m := newTeam(t, "")
+	m.configure(`on_failure = "manter"`, "on_failure = \"liberar\"\nmax_age = \"3d\"",
+		"deduplicates = false", "deduplicates = true")
+	m.want(exitDone, "replay", "queue", "--id", "fix", "--positions", m.sell(11, 1), "--handler", "fees", "--apply")
+	m.env = []string{"REPRISE_FAILPOINT=" + failpoint.AfterReserve}
+	if r := m.run("replay", "run", "fix"); r.code != -1 {
+		t.Fatalf("not killed: %+v", r)
+	}
+	m.env = nil
+	m.quiet("fix")
+	m.wantSentFor()
+	if waiting := m.int(`select count(*) from efeito_aplicado where estado = 'incerto'`); waiting != 1 {
+		t.Errorf("%d effects wait for a person, want 1", waiting)
+	}
 }

@@ -46,6 +46,14 @@ func (s *Sender) findTooOld(ctx context.Context, w *work) (map[string]bool, erro
 	return tooOld, nil
 }
 
+// withoutRetry returns the policy under which a too-old effect is reserved. If the process dies before it has recorded
+// the refusal, the reservation looks like a call that may have left, and a retry of that would pass the greatest age.
+func withoutRetry(policy ledger.Policy) ledger.Policy {
+	policy.OnFailure = ledger.Keep
+	policy.DedupWindow = 0
+	return policy
+}
+
 // tooOldLane is the lane of those effects. No provider has an empty name.
 const tooOldLane = ""
 

@@ -45,5 +45,6 @@ var approving = []mutant{
 	},
 	{"left out: a key is passed", approvedReader, " || p.LeftOut[e.OrderID]", ""},
 	{"age: an old effect waits", approvedAges, "age > 0 && t.outcome == undecided", "age < 0"},
+	{"age: an abandoned refusal is not retried", approvedAges, "policy.OnFailure = ledger.Keep", ""},
 	{"age: a released effect goes", approvedAges, "entry.reenvio or entry.reaberto or entry.pode_ter_saido", "false"},
 }
