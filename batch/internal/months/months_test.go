@@ -75,6 +75,7 @@ type month struct {
 	acknowledgedDifferences []difference
 
 	lastStatus    status
+	doubtWasLeft  bool  // a person has acknowledged a change, and has not trusted its code
 	overruledCode *code // an earlier version, against which a person has decided
 }
 

@@ -9,7 +9,11 @@ import (
 // mostRounds is how often a person follows the remedies before the month gives up.
 const mostRounds = 8
 
-var printedApproval = regexp.MustCompile(`reprise (replay approve [^\n]*)`)
+var (
+	printedApproval = regexp.MustCompile(`reprise (replay approve [^\n]*)`)
+	printedDoubt    = regexp.MustCompile(`a repair may spread a new bug \(reprise (change show [^)]*)\)`)
+	printedTrust    = regexp.MustCompile(`reprise (change acknowledge \S+ --trust [^\n]*)`)
+)
 
 // prepareRepair does what a person who knows the truth does before any repair: one with a bug in the code would spread
 // the bug, and one without an override would take goodwill back.
@@ -58,6 +62,11 @@ func (m *month) followRemedies() {
 // approveRepair reads a finding with the command that the status prints, and runs the approval that it finds there.
 func (m *month) approveRepair(n need) {
 	details := m.ask(doneOrPartial, strings.Fields(n.Command)[1:]...).stdout
+	// Right code inherits the doubt about a version that was acknowledged without trust, until a person trusts it.
+	if doubt := printedDoubt.FindStringSubmatch(details); doubt != nil && m.doubtWasLeft {
+		m.trustCode(doubt[1])
+		return
+	}
 	approval := printedApproval.FindStringSubmatch(details)
 	if approval == nil {
 		m.fail("no remedy", "the code is right, but %q offers no repair; differences: %v", n.Command, m.differences())
@@ -72,6 +81,16 @@ func (m *month) approveRepair(n need) {
 	}
 	// The simulation is outdated, or has been applied before. A new check of the day replaces it.
 	m.queueCheck(m.dayOfCheck(n.Subject))
+}
+
+// trustCode reads a change with the command that a verdict prints, and runs the command for trust that it finds there.
+func (m *month) trustCode(showChange string) {
+	trust := printedTrust.FindStringSubmatch(m.ask(doneOrPartial, strings.Fields(showChange)...).stdout)
+	if trust == nil {
+		m.fail("no remedy", "the code is right and in doubt, but %q does not say how to trust it", showChange)
+	}
+	m.run(strings.Fields(trust[1])...)
+	m.doubtWasLeft = false
 }
 
 // giveUpReplay cancels a repair that has ended partial. If its simulation was a check that did not show all that is
@@ -106,6 +125,8 @@ func (m *month) acknowledge(n need) {
 		args := []string{"change", "acknowledge", "--note", "seen"}
 		if m.codeIsRight() && m.program.hasOverrides {
 			args = append(args, "--trust")
+		} else {
+			m.doubtWasLeft = true
 		}
 		m.run(args...)
 		mayBeInFinding = func(d difference) bool { return m.comparedDifferences[d] != ownVerdict || m.bugTouches(d) }
