@@ -199,7 +199,7 @@ var likely = map[string]string{
 	approvedAhead:    "TestP23_Unread|TestP23_RowOutruns",
 	approvedFolds:    "TestP23_Fold",
 	approvedReader:   "TestApproval_LeavesAKey",
-	approvedAges:     "TestP20_MaxAge_Apply",
+	approvedAges:     "TestP20_MaxAge_Apply|TestP20_MaxAge_Killed",
 	holdApproved:     "TestP17_Approval_Binds",
 	holdResumed:      "TestP17_Approval_Binds",
 	holdImpure:       "TestP17_Without",
