@@ -22,7 +22,7 @@ type Entry struct {
 	Content                             json.RawMessage
 	Hash                                []byte    // of the content's canonical form; nil if unknown
 	Since                               time.Time // its last change
-	FirstAttempt                        time.Time // when it was first reserved, or sent if it is seeded; zero if unknown
+	FirstAttempt                        time.Time // when it was first reserved, or sent if seeded; zero if unknown
 	Reason                              string    // why it is uncertain, or "retirado" for a refusal that was withdrawn
 }
 
