@@ -123,11 +123,11 @@ func (m *month) acknowledge(n need) {
 	var mayBeInFinding func(difference) bool
 	if n.Kind == "change" {
 		args := []string{"change", "acknowledge", "--note", "seen"}
-		if m.codeIsRight() && m.program.hasOverrides {
+		trustsCode := m.codeIsRight() && m.program.hasOverrides
+		if trustsCode {
 			args = append(args, "--trust")
-		} else {
-			m.doubtWasLeft = true
 		}
+		m.doubtWasLeft = !trustsCode
 		m.run(args...)
 		mayBeInFinding = func(d difference) bool { return m.comparedDifferences[d] != ownVerdict || m.bugTouches(d) }
 	} else {
