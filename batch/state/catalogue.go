@@ -41,12 +41,13 @@ type attribute struct {
 type relation struct {
 	Name, Schema, Kind string
 	MayDelete          bool
+	IsAddressable      bool
 }
 
 // relationSQL finds a table by its SQL name.
 const relationSQL = `
 	select c.oid::regclass::text as name, c.relnamespace::regnamespace::text as schema, c.relkind::text as kind,
-		has_table_privilege(c.oid, 'delete') as may_delete
+		has_table_privilege(c.oid, 'delete') as may_delete, ` + isAddressableSQL + ` as is_addressable
 	from pg_class c where c.oid = to_regclass($1)`
 
 // alikeSQL returns, as SQL writes them, the tables whose name differs only in schema, case or quotes.
@@ -101,7 +102,7 @@ func Read(ctx context.Context, q db.Querier, handler string, described replay.Ta
 	if err != nil {
 		return nil, err
 	}
-	t.Name, t.Schema = found.Name, found.Schema
+	t.Name, t.Schema, t.isAddressable = found.Name, found.Schema, found.IsAddressable
 	if wrong := t.fit(described, attributes); len(wrong) > 0 {
 		return nil, misfit(handler, described.Name, wrong...)
 	}

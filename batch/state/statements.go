@@ -98,13 +98,15 @@ updated than were meant to be, the images are not true. */ -}}
 			c.{{.Version}} is null or a.{{.Version}} is not null as grava,
 			({{.Stored "c"}}, c.{{.Version}}) {{.Is}} ({{.Values "n"}}, n.versao) as igual
 			{{- with .KeepsUnique "a" "n"}}, ({{.}}) is true as firme{{end}}
+			{{- if .ByAddress}}, a."reprise:ctid" as endereco,
+			(a."reprise:ctid" = c."reprise:ctid") is true or ({{template "outdated" .}}) is not true as parado{{end}}
 		from n
 		left join lateral (
-			select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
+			select {{template "found" .}} from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
 		left join lateral (
-			select * from {{.Name}} a
-			where c.{{.Version}} <= n.versao and ({{.Stored "c"}}, c.{{.Version}}) {{.IsNot}} ({{.Values "n"}}, n.versao)
-				and a.{{.Key}} = n.chave
+			select {{template "found" .}} from {{.Name}} a
+			where {{template "outdated" .}}
+				and {{if .ByAddress}}{{template "same address" .}}{{else}}a.{{.Key}} = n.chave{{end}}
 				and a.{{.Version}} <= n.versao and ({{.Stored "a"}}, a.{{.Version}}) {{.IsNot}} ({{.Values "n"}}, n.versao)
 			offset 0 ` + lockToUpdate + `) a on true
 		{{- end}}
@@ -112,10 +114,12 @@ updated than were meant to be, the images are not true. */ -}}
 		{{template "insert" .}} where grava and antes_versao is null{{template "sorted" .}}
 		returning c.{{.Key}} as chave, {{.Rest "c"}} as resto
 	){{template "unique values stay" .}}, gravou as (
+		{{- if .ByAddress}}{{template "update by address" .}}{{else}}
 		{{template "insert" .}} where antes_versao is not null{{if .SetsUnique}} and not firme{{end}}{{template "sorted" .}}
 		on conflict ({{.Key}}) do update
 		set {{.Set}}, {{.Version}} = excluded.{{.Version}}{{if .Touched}}, {{.Touched}} = excluded.{{.Touched}}{{end}}
 		where c.{{.Version}} <= excluded.{{.Version}}
+		{{- end}}
 		returning c.{{.Key}}
 	)
 	{{- if .Children}}, pais as materialized (
@@ -146,7 +150,8 @@ updated than were meant to be, the images are not true. */ -}}
 		array_agg(v.posicao) filter (where (v.grava or d.pedido_id is not null) and v.posicao is not null) as wrote_at,
 		array_agg(v.posicao) filter (where v.igual and d.pedido_id is null and v.posicao is not null) as same_at,
 		count(*) filter (where v.grava) = {{template "rows written" .}}
-			{{- if .Children}} and (table inteiro) and bool_and(v.parado) is not false{{end}}
+			{{- if .Children}} and (table inteiro){{end}}
+			{{- if or .Children .ByAddress}} and bool_and(v.parado) is not false{{end}}
 			{{- if and .Given (isApproved .Table)}}{{with asOverwritten .Table}}
 			and bool_or(v.grava and {{template "edited" .}} and {{.Has}} is distinct from {{.Wanted}}) is not true
 			{{- end}}{{end}} as sure
@@ -161,6 +166,13 @@ updated than were meant to be, the images are not true. */ -}}
 				is distinct from (d.depois_estado, d.depois_versao)
 			{{- end}}
 		offset 0) d on true
+{{- end}}
+
+{{define "found"}}*{{if .ByAddress}}, ctid as "reprise:ctid"{{end}}{{end}}
+
+{{- /* The row "c" is to get the values and the version of "n". */ -}}
+{{define "outdated" -}}
+	c.{{.Version}} <= n.versao and ({{.Stored "c"}}, c.{{.Version}}) {{.IsNot}} ({{.Values "n"}}, n.versao)
 {{- end}}
 
 {{- /* "visto" is stored in the order of its keys. A batch that never waits needs no guarantee of that order. */ -}}
@@ -264,7 +276,7 @@ as a nested loop. */ -}}
 		from (select * from visto where grava) v full join criou using (chave) full join restos using (chave)) v
 	{{- else if .Unmapped ""}}(select * from visto where grava) v full join criou using (chave)
 	{{- else}}(select *, null::jsonb as resto from visto where grava) v{{end}}
-{{- end}}` + stepwiseSQL + revertSQL + historySQL + childrenSQL + locksSQL + approvedSQL))
+{{- end}}` + stepwiseSQL + revertSQL + historySQL + childrenSQL + locksSQL + approvedSQL + addressSQL))
 
 // writing is the value of the template of Write, which takes its states from a stored shard or from its arguments.
 type writing struct {

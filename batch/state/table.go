@@ -24,7 +24,9 @@ type Table struct {
 	lacks        []message.Message
 	unmapped     []attribute // columns that belong to the team
 	references   []reference
-	isApproved   bool // see [Table.Approved]
+
+	isApproved    bool // see [Table.Approved]
+	isAddressable bool // see [isAddressableSQL]
 
 	Snapshot *Snapshot // start of a fold; nil: before the first event of each key
 
