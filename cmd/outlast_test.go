@@ -173,3 +173,20 @@ func TestP16_Check_AgainUnderThePresentTolerance(t *testing.T) {
 	m.exec(`insert into fees values ('P-2', 1, 500, 'fee')`)
 	m.pass(status.Check)
 }
+
+// TestP22_Accept_ColumnOfOlderRows: the consumer has rewritten every compared row, and an older one keeps its fee.
+func TestP22_Accept_ColumnOfOlderRows(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(40, 1)
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(doubledFee + feeResult)
+	m.tradeAgain("P-2", 2)
+	m.pass(status.Change)
+	m.answers("change show", exitDone, "fee: the code gives other values, but no compared row differs")
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.pass()
+	m.want(exitDone, "verify", "--fail-on-difference")
+	m.replay("again", "1:3", "--apply")
+	m.wantFee("P-1", 500)
+}

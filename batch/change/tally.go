@@ -45,7 +45,7 @@ const (
 type Member struct {
 	Kind  string `json:",omitempty"` // of the effect; "": the state
 	Name  string // nested members are joined by dots
-	Count int64
+	Count int64  // 0: the deploy has changed this column, and only rows that were not compared can differ in it
 	// Recorded and Computed are its sums over these results, where both values are numbers.
 	Recorded, Computed string `json:",omitempty"`
 	Unit               string `json:",omitempty"`
@@ -138,7 +138,7 @@ func (t Tally) Without(accepted []Member) Tally {
 		}
 	}
 	remains := func(is func(Member) bool) bool { return slices.ContainsFunc(t.Members, is) }
-	if !remains(func(m Member) bool { return m.Kind == "" }) {
+	if !remains(func(m Member) bool { return m.Kind == "" && m.Count > 0 }) {
 		t.Wrong = 0
 	}
 	if !remains(func(m Member) bool { return m.Kind != "" && m.Name == Whole }) {

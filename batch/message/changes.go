@@ -26,6 +26,7 @@ const (
 	statesOther     Code = "estados-outros"
 	statesBehind    Code = "estados-atrasados"
 	memberDiffers   Code = "membro-difere"
+	memberChanged   Code = "membro-mudou"
 	memberSums      Code = "membro-somas"
 	example         Code = "exemplo"
 	noResult        Code = "nenhum-resultado"
@@ -119,6 +120,10 @@ var changes = catalogue{
 		Words{"{n} orders are not at their newest event", "{n} pedidos não estão no seu evento mais novo"},
 	),
 	memberDiffers: says("{nome}: {n}", "{nome}: {n}"),
+	memberChanged: says(
+		"{nome}: the code gives other values, but no compared row differs",
+		"{nome}: o código dá outros valores, mas nenhuma linha comparada difere",
+	),
 	memberSums: says(
 		"{nome}: {n}, in all {gravado} recorded, {novo} by this code",
 		"{nome}: {n}, ao todo {gravado} registrado, {novo} por este código",
@@ -226,6 +231,9 @@ func StatesOther(n int64) Message { return say(statesOther, Args{"n": n}) }
 func StatesBehind(n int64) Message { return say(statesBehind, Args{"n": n}) }
 
 func MemberDiffers(name string, n int64) Message {
+	if n == 0 {
+		return say(memberChanged, Args{"nome": name})
+	}
 	return say(memberDiffers, Args{"nome": name, "n": n})
 }
 

@@ -54,6 +54,7 @@ var judging = []mutant{
 	{"judge: a lost type is no other input", changeLikeness, " && !r.lacksTypes", ""},
 	{"judge: a later step covers a fold's message", judgeCovers, "if !inRow && r.Table", "if false && r.Table"},
 	{"judge: a later message is compared", judgeCovers, "!entry.FirstAttempt.After(a.InForceSince)", "true"},
+	{"judge: a changed column is accepted", changeConcludes, "v.addChangedColumns(&f.Differences)", ""},
 	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.Gaps)", "_ = r.Gaps"},
 	{"judge: a lift has its days checked", judgeOutdates, " or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},

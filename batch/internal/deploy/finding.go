@@ -45,6 +45,9 @@ func (v codeVersion) finding() (f finding) {
 		}
 	}
 	f.Differences.Members = v.judgedMembers(f.Differences.Members)
+	if f.Differences.Acceptable() > 0 {
+		v.addChangedColumns(&f.Differences)
+	}
 	f.Versions = v.earlier.Stances(against)
 	if neverDiffered := v.Found.Count() == v.Found.Unproven; neverDiffered && v.AcceptedAt == nil {
 		f.Prove()
@@ -134,6 +137,29 @@ func (v codeVersion) judgedMembers(members []change.Member) (judged []change.Mem
 		}
 	}
 	return judged
+}
+
+// addChangedColumns lists the columns that the deploy has changed although no compared row differs in them, for example
+// because the consumer has rewritten those rows since. Rows from before the compared days still have the earlier
+// values, and only an acceptance of the column keeps these.
+func (v codeVersion) addChangedColumns(differences *change.Tally) {
+	for _, column := range v.columns {
+		if v.differsFromAllRecent(past.IDOf("", column)) && !slices.Contains(v.AcceptedMembers, column) {
+			differences.Sum(change.Member{Name: column})
+		}
+	}
+}
+
+// differsFromAllRecent reports whether the digests show that each recent version gave other values for a member. They
+// do not if the deploy only takes back what one of these versions changed.
+func (v codeVersion) differsFromAllRecent(id past.MemberID) bool {
+	recent := v.earlier.Recent()
+	if len(recent) <= 1 {
+		return v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, id) })
+	}
+	return !slices.ContainsFunc(recent, func(earlier past.EarlierVersion) bool {
+		return !v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.ChangedSince[earlier.Number], id) })
+	})
 }
 
 // nextState is the state machine of a change, but for the decisions of people.

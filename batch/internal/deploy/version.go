@@ -19,6 +19,7 @@ type codeVersion struct {
 	*watchedHandler
 	versionFacts
 	folds   bool
+	columns []string // of the state, with its lists of child rows
 	earlier past.Lineage
 	days    []storedDay // newest first
 }
@@ -95,6 +96,12 @@ func (w *Watcher) read(ctx context.Context, q db.Querier, h *watchedHandler) (v 
 	v.watchedHandler, v.versionFacts = h, current.versionFacts
 	if handler, err := w.Store.Handlers().Get(h.Handler); err == nil && handler.State() != nil {
 		v.folds = handler.State().Fold
+		for _, column := range handler.State().Columns {
+			v.columns = append(v.columns, column.Name)
+		}
+		for _, list := range handler.State().Children {
+			v.columns = append(v.columns, list.Name)
+		}
 	}
 	v.Change, err = query.ReadChange(ctx, q, change.Change{Number: current.Number}.Name())
 	if err != nil {

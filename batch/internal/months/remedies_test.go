@@ -29,17 +29,21 @@ func (m *month) prepareRepair() {
 func (m *month) followRemedies() {
 	m.prepareRepair()
 	m.pass()
+	changeRepairWasHeld := false // a repair of the change has ended with held corrections
 	for round := 0; len(m.lastStatus.Needs) > 0; round++ {
 		if round == mostRounds {
 			m.fail("the remedies do not end", "left: %v; differences: %v", m.lastStatus.Needs, m.differences())
 		}
 		// The first round tries the repair, because it must hold the corrections that cannot be right.
 		differences := m.differences()
-		onlyHeldAreLeft := round > 0 && len(m.repairable(m.openDifferences())) == 0 &&
-			len(m.repairable(differences)) < len(differences)
+		someAreHeld := len(m.repairable(differences)) < len(differences)
+		onlyHeldAreLeft := round > 0 && someAreHeld && len(m.repairable(m.openDifferences())) == 0
 		for _, n := range m.lastStatus.Needs {
 			switch {
 			case n.Kind == "replay":
+				if someAreHeld && strings.Contains(n.Subject, "change") && strings.Contains(n.What, "cannot be sent as") {
+					changeRepairWasHeld = true
+				}
 				m.giveUpReplay(n.Subject)
 			case m.lastStatus.has("replay"):
 				// What is left shows once the partial replays are out of the way.
@@ -50,6 +54,9 @@ func (m *month) followRemedies() {
 			case n.Kind != "check" && n.Kind != "change":
 				m.fail("unexpected finding", "%+v", n)
 			case onlyHeldAreLeft, m.lacksEvidence(n):
+				m.acknowledge(n)
+			case n.Kind == "change" && changeRepairWasHeld && m.lastStatus.has("check"):
+				// No repair ends this finding, and the verdicts with the other faults wait for it.
 				m.acknowledge(n)
 			default:
 				m.approveRepair(n)
