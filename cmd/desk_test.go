@@ -104,6 +104,36 @@ func TestP1_Recover_FromADesk(t *testing.T) {
 	}
 }
 
+// TestP1_Recover_DeskMissesADeploy: the backup knows nothing of what a deploy of the lost time has added.
+func TestP1_Recover_DeskMissesADeploy(t *testing.T) {
+	for name, deploy := range map[string]func(*team){
+		"a kind": func(m *team) {
+			m.configure(`[handlers.fees]`, "[effects.sms]\nmode = \"aplicar\"\nprovider = \"p\"\n[handlers.fees]")
+			m.configure(`effects = ["notificar-vendedor"]`, `effects = ["sms"]`)
+			m.deploy(feeRule + feeResult + ` | .effects[0].kind = "sms"`)
+		},
+		"a type": func(m *team) {
+			m.configure(`"paid"`, `"paid", "shipped"`)
+			m.exec(`update evento_arquivado set tipo = 'shipped' where posicao > 1`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(9, 1)
+			positions := m.sell(9, 2)
+			deploy(m)
+			statement := m.restored() + " --replayed 2:2"
+			m.atDesk(func() { m.answers(statement, exitPartial, "every other type") })
+			m.replay("sim", positions)
+			m.answers("replay approve sim --id fix", exitDone, "1 will go")
+			m.answers("replay run fix", exitPartial, "1 uncertain")
+			if sent := m.provider.Keys(); len(sent) != 2 || !strings.HasPrefix(sent[1], "ev-3:") {
+				t.Errorf("sent %v, want the effects of ev-1 and ev-3", sent)
+			}
+		})
+	}
+}
+
 // TestP1_Recover_ApprovedCorrections: after a rollback no handler asks for the corrections that may have left.
 func TestP1_Recover_ApprovedCorrections(t *testing.T) {
 	m := newTeam(t, "")

@@ -254,10 +254,18 @@ func (s sheet) uncovered(r store.Recovery, c store.Coverage) {
 				"que não tinha rodado antes do backup aplica eventos anteriores, acrescente os dias com --replayed.",
 		}, strings.Join(c.Unlisted, ", "), from)
 	}
+	if c.AllTypes {
+		s.line(text.Text{
+			"The same holds for every other type, since a handler may have been added after the backup.",
+			"O mesmo vale para todo outro tipo, pois um manipulador pode ter sido acrescentado depois do backup.",
+		})
+	}
 	if len(c.Untaken) > 0 {
 		s.line(text.Text{
-			"No handler is known for %s, so none of their effects is in doubt.",
-			"Não se conhece manipulador para %s, por isso nenhum efeito deles está em dúvida.",
+			"No handler is known for %s, so none of their effects is in doubt. If the runners have one, stop them " +
+				"now, and run this command again with their configuration and --snapshot.",
+			"Não se conhece manipulador para %s, por isso nenhum efeito deles está em dúvida. Se os executores têm " +
+				"um, pare-os agora, e repita este comando com a configuração deles e --snapshot.",
 		}, strings.Join(c.Untaken, ", "))
 	}
 }

@@ -53,3 +53,21 @@ func TestP1_Doubt_Corrections(t *testing.T) {
 		t.Errorf("what is known is %s", state)
 	}
 }
+
+// TestP1_Doubt_AnyTypeOrKind: an empty text in a range stands for every type, or for every kind.
+func TestP1_Doubt_AnyTypeOrKind(t *testing.T) {
+	t.Parallel()
+	pool := pgtest.New(t)
+	exec(t, pool, `insert into evento_arquivado values
+		(1, 'paid', 'paid', 'A', 1, '{}', now()), (2, 'shipped', 'shipped', 'B', 1, '{}', now())`)
+	exec(t, pool, `insert into efeito_duvida (desde, ate, tipos, efeitos)
+		values ('-infinity', 'infinity', '{paid,""}', '{"",mail}')`)
+	for _, c := range []struct {
+		event, kind string
+		waits       bool
+	}{{"paid", "sms", true}, {"shipped", "mail", true}, {"shipped", "sms", false}} {
+		if taken := reserves(t, pool, c.event+":"+c.kind, c.event, c.kind); taken == c.waits {
+			t.Errorf("%s of %s: reserved %t", c.kind, c.event, taken)
+		}
+	}
+}

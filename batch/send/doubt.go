@@ -16,7 +16,7 @@ const inDoubtSQL = `
 		lateral (select * from evento_arquivado where id = u.evento_id offset 0) e,
 		efeito_duvida d, unnest(d.tipos, d.efeitos) t(tipo, efeito)
 	where efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id)
-		and t.tipo = e.tipo and t.efeito = u.efeito
+		and t.tipo in (e.tipo, '') and t.efeito in (u.efeito, '')
 		and (d.motivo = 'restaurado' or not u.corrige)` // there were no corrections before there was a ledger
 
 // findDoubts marks the effects that an apply would find uncertain, for a simulation. An effect in a range in doubt may

@@ -3,10 +3,12 @@ package store
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/doubt"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -18,6 +20,7 @@ type Coverage struct {
 	// Unlisted are the types of event whose handlers this host lacks. Their effects become uncertain only when
 	// something tries to send them.
 	Unlisted []string
+	AllTypes bool     // the same holds for every other type, since this host has no configuration
 	Untaken  []string // types of the newest events for which no handler is known
 }
 
@@ -29,7 +32,9 @@ func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
 	}
 	for _, events := range handlers {
 		name := events.Handler.Name()
-		if isStandIn(events.Handler) && len(events.Kinds) > 0 {
+		if slices.Contains(events.Handler.Types(), doubt.Any) {
+			c.AllTypes = true
+		} else if isStandIn(events.Handler) {
 			c.Unlisted = append(c.Unlisted, events.Handler.Types()...)
 		}
 		var checkpoint bool

@@ -104,7 +104,7 @@ func (s *Store) handlersInDoubt(ctx context.Context) (ranges []doubt.Range, err 
 	}
 	standIns, err := s.standIns(ctx)
 	for _, h := range standIns {
-		ranges = append(ranges, doubt.Range{Handler: h, Kinds: h.kinds})
+		ranges = append(ranges, doubt.Range{Handler: h, Kinds: h.Kinds()})
 	}
 	return ranges, err
 }

@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -19,18 +17,19 @@ import (
 )
 
 // A recovery is often run from a host without the runners' configuration. The database knows which types of event
-// their handlers take and which kinds of effect they send, so a stand-in puts their ranges in doubt. It cannot list
-// the effects: each becomes uncertain when something first tries to send it.
+// their handlers take, so a stand-in puts their ranges in doubt. It doubts every kind of effect, because a deploy of
+// the lost time may have added one. It cannot list the effects: each becomes uncertain when something first tries to
+// send it.
 
-// standIn has the types and kinds of a handler that this host cannot run.
+// standIn has the types of a handler that this host cannot run.
 type standIn struct {
-	name         string // "": that of a consumer which only the ledger shows
-	types, kinds []string
+	name  string // "": the database does not know it
+	types []string
 }
 
 func (h standIn) Name() string             { return h.name }
 func (h standIn) Types() []string          { return h.types }
-func (h standIn) Kinds() []string          { return h.kinds }
+func (standIn) Kinds() []string            { return []string{doubt.Any} }
 func (standIn) State() *replay.Table       { return nil }
 func (standIn) Meaning() map[string]string { return nil }
 
@@ -59,10 +58,10 @@ const (
 			order by at desc limit 1) as meaning
 		from at_work order by handler`
 
-	// sampledSQL returns the kinds of effect that the ledger has for the newest events of each type beyond $1. A
+	// sampledSQL returns the types beyond $1 of the newest events for which the execution $2 has sent effects. A
 	// collation that ignores punctuation puts the keys of other events into the range; the limit bounds that cost.
 	sampledSQL = `
-		select event.tipo as type, array_agg(distinct entry.tipo_efeito) as kinds
+		select event.tipo
 		from (select id, tipo from evento_arquivado order by posicao desc limit 10000) event, lateral (
 			select * from efeito_aplicado where chave > event.id || ':' and chave < event.id || ':zzzz'
 			order by chave limit 64) entry
@@ -70,8 +69,8 @@ const (
 		group by 1 order by 1`
 )
 
-// standIns returns one for each handler that was at work and that this host lacks, and one for each type of event that
-// none takes although a live consumer has sent for it. It refuses if the database knows only the name of a handler: a
+// standIns returns one for each handler that was at work and that this host lacks, and one for the types of event that
+// none takes although a live consumer has sent for them. It refuses if the database knows only the name of a handler: a
 // recovery without it would let its consumer send effects again.
 func (s *Store) standIns(ctx context.Context) (list []standIn, err error) {
 	type recorded struct {
@@ -96,36 +95,26 @@ func (s *Store) standIns(ctx context.Context) (list []standIn, err error) {
 		}
 		list, taken = append(list, h), append(taken, h.types...)
 	}
-	type sampled struct {
-		Type  string
-		Kinds []string
-	}
-	others, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[sampled], sampledSQL, taken, ledger.Live)
+	others, err := db.Collect(ctx, s.pool, pgx.RowTo[string], sampledSQL, taken, ledger.Live)
 	if err != nil {
 		return nil, fmt.Errorf("effects of the newest events: %w", err)
 	}
-	for _, other := range others {
-		list = append(list, standIn{types: []string{other.Type}, kinds: other.Kinds})
+	if len(others) > 0 {
+		list = append(list, standIn{types: others})
+	}
+	// Without any configuration nothing rules out a handler, or a type, that began its work in the lost time.
+	if len(list) > 0 && !replay.Sends(s.rules) {
+		list = append(list, standIn{types: []string{doubt.Any}})
 	}
 	return list, nil
 }
 
-// standInFor reads types and kinds from the stored settings of a handler. Corrections follow their originals.
+// standInFor reads the types from the stored settings of a handler.
 func standInFor(name string, meaning replay.Meaning) (h standIn, isKnown bool) {
 	h.name = name
 	for _, section := range []string{"handlers." + name, "commission"} {
 		isKnown = isKnown || json.Unmarshal([]byte(meaning[section+".events"]), &h.types) == nil
 	}
-	var corrections []string
-	for _, key := range slices.Sorted(maps.Keys(meaning)) {
-		setting, isOfEffect := strings.CutPrefix(key, "effects.")
-		if kind, isMode := strings.CutSuffix(setting, ".mode"); isOfEffect && isMode {
-			h.kinds = append(h.kinds, kind)
-			corrections = append(corrections, meaning["effects."+kind+".correction"],
-				meaning["effects."+kind+".retraction"])
-		}
-	}
-	h.kinds = slices.DeleteFunc(h.kinds, func(kind string) bool { return slices.Contains(corrections, kind) })
 	return h, isKnown
 }
 
@@ -157,6 +146,9 @@ func (s *Store) untakenTypes(ctx context.Context, handlers []doubt.Range) (untak
 				"those of type %q; use the configuration of the runners: %w",
 			"recuperar: nem esta configuração nem o banco conhece um manipulador para os eventos arquivados, como os "+
 				"do tipo %q; use a configuração dos executores: %w", untaken[0], replay.ErrState)
+	}
+	if slices.Contains(taken, doubt.Any) {
+		return nil, nil
 	}
 	return untaken, nil
 }

@@ -23,6 +23,9 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
+// Any stands for every type of event, or every kind of effect, in a range whose effects are not listed.
+const Any = ""
+
 // Range selects events of one handler, with the kinds of effect that are in doubt for them.
 type Range struct {
 	Handler   replay.Handler
@@ -39,6 +42,9 @@ func KindsOf(h replay.Handler, all replay.Handlers, rules map[string]replay.Rule
 }
 
 func (r Range) types() []string {
+	if len(r.Types) > 0 && slices.Contains(r.Handler.Types(), Any) {
+		return r.Types
+	}
 	return slices.DeleteFunc(slices.Clone(r.Handler.Types()), func(t string) bool {
 		return len(r.Types) > 0 && !slices.Contains(r.Types, t)
 	})

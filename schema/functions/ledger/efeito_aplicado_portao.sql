@@ -40,12 +40,13 @@ begin
         return new;
     end if;
     -- What is in doubt are the kinds that events want; the replay says which of them a correction belongs to.
+    -- An empty type or kind stands for any.
     insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
     select new.chave, new.evento_id, new.tipo_efeito, 'incerto', d.execucao_id, d.motivo, clock_timestamp()
     from ESQUEMA.evento_arquivado e, ESQUEMA.efeito_duvida d, unnest(d.tipos, d.efeitos) t(tipo, efeito)
-    where e.id = new.evento_id and t.tipo = e.tipo
+    where e.id = new.evento_id and t.tipo in (e.tipo, '')
       and ESQUEMA.efeito_duvida_cobre(d, e.ocorrido_em, e.posicao, e.pedido_id)
-      and (t.efeito = new.tipo_efeito or d.motivo = 'restaurado' and exists ( -- no correction is older than the ledger
+      and (t.efeito in (new.tipo_efeito, '') or d.motivo = 'restaurado' and exists ( -- no correction is older than the ledger
           select from ESQUEMA.reprocessamento r where r.id = new.execucao_id
             and new.tipo_efeito in (r.politica -> t.efeito ->> 'Correction', r.politica -> t.efeito ->> 'Retraction')))
     order by d.id limit 1
