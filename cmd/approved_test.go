@@ -68,10 +68,11 @@ func TestP23_EditedRowStays(t *testing.T) {
 			m.wantCorrected(1, 3)
 
 			m.replay("again", "1:3")
-			m.want(exitDone, "replay", "approve", "again", "--id", "rest")
+			m.answers("replay approve again --id rest", exitDone, "an earlier apply has left alone (P-2; 1 in all")
 			m.want(exitDone, "replay", "run", "rest")
 			m.wantFee("P-2", 500)
 			m.wantCorrected(1, 2, 3)
+			m.never("replay approve again --dry-run", "has left alone")
 		})
 	}
 }
@@ -91,14 +92,35 @@ func TestP23_EditedRowIsNotDeleted(t *testing.T) {
 
 // TestP23_EditAfterACanary: an apply that is resumed writes its state again, but not over an edit since.
 func TestP23_EditAfterACanary(t *testing.T) {
-	m := newTeam(t, "")
-	m.simulateFix(feeResult)
-	m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--limit-effects", "1")
-	m.want(exitPartial, "replay", "run", "fix")
-	m.exec(`update fees set fee = 7 where id = 'P-2'`)
-	m.want(exitDone, "replay", "resume", "fix", "--limit-effects", "0")
-	m.want(exitPartial, "replay", "run", "fix")
-	m.wantFee("P-2", 7)
+	const feeBefore = 50
+	afterCanary := func(t *testing.T) *team {
+		m := newTeam(t, "")
+		m.simulateFix(feeResult)
+		m.wantFee("P-2", feeBefore)
+		m.want(exitDone, "replay", "approve", "sim", "--id", "fix", "--limit-effects", "1")
+		m.want(exitPartial, "replay", "run", "fix")
+		return m
+	}
+	for name, fee := range map[string]int{"a new value": 7, "the value from before": feeBefore} {
+		t.Run(name, func(t *testing.T) {
+			m := afterCanary(t)
+			m.exec(`update fees set fee = $1 where id = 'P-2'`, fee)
+			m.want(exitDone, "replay", "resume", "fix", "--limit-effects", "0")
+			m.want(exitPartial, "replay", "run", "fix")
+			m.wantFee("P-2", fee)
+
+			m.answers("replay approve sim --again --id again", exitDone, "edited 1 row since the simulation (P-2")
+			m.want(exitPartial, "replay", "run", "again")
+			m.wantFee("P-2", fee)
+		})
+	}
+	t.Run("its own revert is no edit", func(t *testing.T) {
+		m := afterCanary(t)
+		m.want(exitDone, "replay", "revert", "fix", "--confirm", "fix")
+		m.want(exitDone, "replay", "resume", "fix", "--limit-effects", "0")
+		m.want(exitDone, "replay", "run", "fix")
+		m.wantFee("P-2", 500)
+	})
 }
 
 // TestP23_NoEdit: these changes since the simulation lose nothing, so the apply is done.
@@ -130,13 +152,28 @@ func TestP23_NoEdit(t *testing.T) {
 	}
 }
 
+const capTriggerSQL = `
+	create function cap() returns trigger language plpgsql as $$ begin new.fee = 100; return new; end $$;
+	create trigger cap before update on fees for each row when (new.id = 'P-2') execute function cap()`
+
+// TestP23_RowDoesNotEndAsWritten: the apply takes the row on to an event that its simulation has not seen.
+func TestP23_RowDoesNotEndAsWritten(t *testing.T) {
+	m := newFoldTeam(t)
+	m.simulateFix(feeFold)
+	m.exec(`insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-2', 2, '{"cents": 100}', now())`)
+	m.exec(capTriggerSQL)
+	m.applyFix(exitPartial)
+	m.answers("replay show fix", exitDone, "its row has not ended as sim showed")
+	if version := m.int(`select version from fees where id = 'P-2'`); version != 2 {
+		t.Errorf("the row has version %d, want that of the later event", version)
+	}
+}
+
 // TestP23_RowDoesNotEndAsShown: the write succeeds, but a trigger has the last word.
 func TestP23_RowDoesNotEndAsShown(t *testing.T) {
 	m := newTeam(t, "")
 	m.simulateFix(feeResult)
-	m.exec(`
-		create function cap() returns trigger language plpgsql as $$ begin new.fee = 100; return new; end $$;
-		create trigger cap before update on fees for each row when (new.id = 'P-2') execute function cap()`)
+	m.exec(capTriggerSQL)
 	m.applyFix(exitPartial)
 	wantPhrases(t, m.want(exitDone, "replay", "show", "fix").out,
 		"1 row has not ended as the simulation showed", "P-2", "its row has not ended as sim showed")

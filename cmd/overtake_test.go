@@ -151,7 +151,7 @@ func TestP23_FoldLeavesAKeyThatItWouldOvertake(t *testing.T) {
 	m := newLaggingTeam(t)
 	m.replay("sim", "3:3")
 	m.applyFix(exitPartial)
-	m.answers("replay show fix", exitDone, "has not reached the earlier event ev-2 at position 2")
+	m.answers("replay show fix", exitDone, "has not reached the event ev-2 at position 2")
 	m.wantFee("P-1", 450)
 	m.wantSentFor()
 
@@ -219,4 +219,65 @@ func TestP23_CanaryOfAFoldWarns(t *testing.T) {
 	m.answers("replay approve sim --id fix --limit-effects 1", exitDone, "your consumer will then skip (P-1")
 	m.want(exitPartial, "replay", "run", "fix")
 	m.answers("replay cancel fix", exitDone, "your consumer now skips (P-1")
+}
+
+// TestP23_FoldStopsAtARowThatARepairFilled: only the row of another key shows that a consumer writes versions.
+func TestP23_FoldStopsAtARowThatARepairFilled(t *testing.T) {
+	for name, c := range map[string]struct {
+		isInteger     bool
+		added, wanted int
+	}{
+		"as the repair wrote it":              {wanted: 500},
+		"a single integer":                    {isInteger: true, wanted: 500},
+		"with the event, but not its version": {added: 500, wanted: 1000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newLaggingTeam(t)
+			if c.isInteger {
+				m.configure(`, text = ""`, ``)
+				m.exec(`alter table fees drop column text`)
+				m.deploy(feeRule + feeFold + ` | del(.state.text)`)
+			}
+			m.exec(`insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-2', 1, '{"cents": 5000}', now())`)
+			m.replay("fill", "4:4", "--apply")
+			m.exec(`insert into evento_arquivado values (5, 'ev-5', 'paid', 'P-2', 2, '{"cents": 5000}', now())`)
+			m.exec(`update fees set fee = fee + $1 where id = 'P-2'`, c.added)
+			m.replay("fix", "4:4", "--apply")
+			m.wantFee("P-2", c.wanted)
+		})
+	}
+}
+
+// TestP23_FoldWithoutAKind: the consumer still owes the effects of a kind that an approval leaves out.
+func TestP23_FoldWithoutAKind(t *testing.T) {
+	const approval = "replay approve sim --id fix --without-kind " + notify
+	t.Run("events after the scope", func(t *testing.T) {
+		m := newLaggingTeam(t)
+		m.replay("sim", "1:1")
+		m.answers(approval, exitDone, "left out")
+		m.want(exitDone, "replay", "run", "fix")
+		m.wantFee("P-1", 500)
+	})
+	t.Run("events of which the approver is warned", func(t *testing.T) {
+		m := newLaggingTeam(t)
+		m.replay("sim", "1:3")
+		m.answers(approval, exitDone, "your consumer will then skip (P-1")
+		m.want(exitDone, "replay", "run", "fix")
+		m.wantFee("P-1", 1500)
+	})
+	t.Run("events in scope after the simulation", func(t *testing.T) {
+		m := newLaggingTeam(t)
+		m.exec(`delete from evento_arquivado where posicao > 1`)
+		m.replay("sim", "1:3")
+		m.exec(`insert into evento_arquivado values (2, 'ev-2', 'paid', 'P-1', 2, '{"cents": 5000}', now()),
+			(3, 'ev-3', 'paid', 'P-2', 1, '{"cents": 5000}', now())`)
+		m.answers(approval, exitDone, "left out")
+		wantPhrases(t, m.want(exitPartial, "replay", "run", "fix").out, "reached the event ev-2", "reached the event ev-3")
+		m.wantFee("P-1", 450)
+
+		m.exec(`update fees set fee = 950, version = 2; insert into fees values ('P-2', 1, 500, 'fee')`)
+		m.want(exitDone, "replay", "run", "fix")
+		m.wantFee("P-1", 1000)
+		m.wantSentFor()
+	})
 }

@@ -51,8 +51,8 @@ func newReplayRevert(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}
 			a.sheet(cmd).line(text.Text{
-				"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change or a constraint",
-				"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por uma mudança posterior ou uma restrição",
+				"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change, a trigger or a constraint",
+				"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por uma mudança posterior, um gatilho ou uma restrição",
 			}, reverted, args[0], left)
 			a.sheet(cmd).unsent(args[0], unsent)
 			return nil

@@ -4,6 +4,7 @@ package message
 const (
 	kindUnseen        Code = "tipo-nunca-visto"
 	keepsEdited       Code = "mantem-editadas"
+	undoesEdited      Code = "desfaz-editadas"
 	rowsUnversioned   Code = "linhas-sem-versao"
 	effectsErased     Code = "efeitos-apagados"
 	willPassConsumer  Code = "vai-ultrapassar"
@@ -36,6 +37,12 @@ var approvals = catalogue{
 			"somebody has edited {n} rows since the simulation ({chaves}); the apply leaves them, and ends partial",
 			"alguém editou {n} linhas desde a simulação ({chaves}); a aplicação as deixa, e termina parcial",
 		},
+	),
+	undoesEdited: says(
+		"it overwrites edits that an earlier apply has left alone ({chaves}; {n} in all); to keep them, run "+
+			"\"reprise override add\" first, or use --without-order",
+		"ela sobrescreve edições que uma aplicação anterior poupou ({chaves}; {n} ao todo); para mantê-las, execute "+
+			"antes \"reprise override add\", ou use --without-order",
 	),
 	rowsUnversioned: counts(
 		Words{
@@ -114,3 +121,8 @@ func KeyNotSimulated(key string) Message { return say(keyNotSimulated, Args{"cha
 
 // KindNotSent refuses to leave out a kind that a simulation would not send, which is probably mistyped.
 func KindNotSent(kind string) Message { return say(kindNotSent, Args{"tipo": kind}) }
+
+// UndoesEdited warns of rows that an earlier apply has left as edited, and that a new simulation rewrites.
+func UndoesEdited(n int64, keys []string) Message {
+	return say(undoesEdited, Args{"n": n, "chaves": firstKeys(n, keys)})
+}

@@ -27,9 +27,9 @@ var leftRows = catalogue{
 			"resolva as rejeições, depois retome",
 	),
 	wouldOvertake: says(
-		"its row has not reached the earlier event {evento} at position {posicao}, whose effects nobody has sent; "+
+		"its row has not reached the event {evento} at position {posicao}, whose effects nobody has sent; "+
 			"wait for the consumer or repair that event, then resume",
-		"a linha dele não chegou ao evento anterior {evento}, na posição {posicao}, cujos efeitos ninguém enviou; "+
+		"a linha dele não chegou ao evento {evento}, na posição {posicao}, cujos efeitos ninguém enviou; "+
 			"espere o consumidor ou repare esse evento, depois retome",
 	),
 	rowOutran: says(

@@ -27,24 +27,33 @@ type rowAsFound struct {
 	*Table
 	Simulation             string // its id
 	Event, At, Has, Wanted string // the event's key; the row's version and values, or nulls; the values to write
+	MayHaveWritten         string // false for an "apply" of the simulation that cannot have written the row yet
 }
 
 const simulationOfApply = `(select simulacao_id from reprocessamento where id = $4::text)`
 
 // asLocked describes the row "c" that is to get the values of "n".
 func (t *Table) asLocked() rowAsFound {
-	if t.Integer() {
-		return rowAsFound{t, simulationOfApply, "n.pedido", "c." + t.Version.Quoted, t.Stored("c"), "n.v1"}
+	row := rowAsFound{
+		Table: t, Simulation: simulationOfApply, Event: "n.pedido", At: "c." + t.Version.Quoted,
+		Has: t.ImageStored("c"), Wanted: t.ImageOf("n"), MayHaveWritten: "true",
 	}
-	return rowAsFound{t, simulationOfApply, "n.pedido", "c." + t.Version.Quoted, t.ImageStored("c"), t.ImageOf("n")}
+	if t.Integer() {
+		row.Has, row.Wanted = t.Stored("c"), "n.v1"
+	}
+	return row
 }
 
 // asOverwritten describes the image from before that Write has in "v".
 func (t *Table) asOverwritten() rowAsFound {
-	if t.Integer() {
-		return rowAsFound{t, simulationOfApply, "v.pedido", "v.antes_versao", "v.antes", "v.v1"}
+	row := rowAsFound{
+		Table: t, Simulation: simulationOfApply, Event: "v.pedido", At: "v.antes_versao",
+		Has: "v.antes_estado", Wanted: t.ImageOf("v"), MayHaveWritten: "(apply.id <> $4::text or $5::boolean)",
 	}
-	return rowAsFound{t, simulationOfApply, "v.pedido", "v.antes_versao", "v.antes_estado", t.ImageOf("v")}
+	if t.Integer() {
+		row.Has, row.Wanted = "v.antes", "v.v1"
+	}
+	return row
 }
 
 // asSimulated describes the row "c" of the key that the simulation $1 has as "shown".
@@ -61,20 +70,36 @@ const approvedSQL = `
 		else {{.Has}} = d.depois{{if not .Integer}}_estado{{end}} end) is true
 {{- end}}
 
+{{define "standing applies"}}
+	select id from reprocessamento apply
+	where simulacao_id = {{.Simulation}} and revertido_em is null and {{.MayHaveWritten}}
+{{- end}}
+
+{{- /* An apply of the simulation has written the row, for example as a canary, and no event has moved it on since. If
+the row has its old values all the same, somebody has put them back. The first test is made once for all rows, and
+usually spares them the second. */ -}}
+{{define "written already"}}
+	(exists ({{template "standing applies" .}}) and exists (
+		select from reprocessamento_diff
+		where execucao_id = any(array({{template "standing applies" .}})) and pedido_id = {{.Event}}
+			and (coalesce({{.At}}, {{.Tombstone .Event}}) > depois_versao) is not true
+		offset 0))
+{{- end}}
+
 {{- /* An apply would overwrite values that its simulation has not seen, and that nothing explains: neither an
 archived event which the row has reached since, nor the write of this or another apply since, nor a revert that has
 removed the row. Values that a revert has restored count as an edit, because they may be a person's. */ -}}
 {{define "edited"}}
 	case when exists (
 		select from reprocessamento_diff d
-		where d.execucao_id = {{.Simulation}}
-			and d.pedido_id = {{.Event}} and {{.Has}} is distinct from d.antes{{if not .Integer}}_estado{{end}}
-			and not {{template "ends so" .}}
-			and not exists (
+		where d.execucao_id = {{.Simulation}} and d.pedido_id = {{.Event}}
+			and case when {{.Has}} is distinct from d.antes{{if not .Integer}}_estado{{end}}
+			then not {{template "ends so" .}} and not exists (
 				select from evento_arquivado e
 				where e.pedido_id = {{.Event}} and e.versao = coalesce({{.At}}, {{.Tombstone .Event}})
 					and (e.versao <= d.antes_versao) is not true
 				offset 0)
+			else {{template "written already" .}} and not {{template "ends so" .}} end
 		offset 0)
 	-- Only the few rows that differ may cost a look at the other applies.
 	then not exists (
@@ -98,7 +123,8 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 	from reprocessamento_diff shown
 	left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "shown.pedido_id"}} offset 0) c on true
 	where shown.execucao_id = $1 and (shown.pedido_id = any($3::text[])) is not true
-		and case when {{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}}
+		and case when ({{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}}
+				or exists ({{template "standing applies" .}}))
 			and (c.{{.Version}} > shown.depois_versao) is not true
 			then {{template "edited" .}} and not {{template "decided since" .}} end
 	{{- end}}
@@ -113,14 +139,20 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 		offset 0)
 {{- end}}
 
-{{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. */ -}}
+{{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. A row that the apply
+has taken on to a later event must have the values that the apply gave it. */ -}}
 {{define "Astray"}}
 	with shown as materialized (
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null as is_gone
 		from reprocessamento_diff d
 		left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
-		where d.execucao_id = $1 and (c.{{.Version}} > d.depois_versao) is not true
-			and not {{template "ends so" (asLocked .)}})
+		where d.execucao_id = $1 and case when c.{{.Version}} > d.depois_versao
+			then exists (
+				select from (
+					select * from reprocessamento_diff where execucao_id = $2 and pedido_id = d.pedido_id offset 0) d
+				where d.depois_versao = c.{{.Version}} and not {{template "ends so" (asLocked .)}}
+				offset 0)
+			else not {{template "ends so" (asLocked .)}} end)
 	select event.posicao as position, event.id, event.pedido_id as order
 	from shown, lateral (
 		select * from evento_arquivado

@@ -64,11 +64,34 @@ const acknowledgedSQL = `
 		select * from reprocessamento_diff where execucao_id = $1 and pedido_id = seen.pedido_id offset 0) diff
 	where simulation.id = $1 and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
 		and (diff.antes_versao = seen.antes_versao or %t) and (seen.pedido_id = any($3::text[])) is not true
+		and not exists (` + overridesOfRowSQL + ` and kept.versao >= seen.antes_versao)`
+
+// leftEditedSQL finds the changed rows that an earlier apply has left as edited, and that no apply has written and
+// nobody has overridden since. It takes the code of that failure, and whether the handler folds.
+const leftEditedSQL = `
+	select count(distinct failure.pedido_id), coalesce((array_agg(distinct failure.pedido_id))[:$2], '{}')
+	from reprocessamento simulation
+	join reprocessamento apply on apply.manipulador = simulation.manipulador and apply.simulacao_id <> $1
+		and apply.estado <> 'concluido'
+	cross join lateral (
+		select * from reprocessamento_falha where execucao_id = apply.id and motivo_msg->>'codigo' = '%s' offset 0) failure
+	cross join lateral (
+		select * from reprocessamento_diff where execucao_id = $1 and pedido_id = failure.pedido_id offset 0) diff
+	where simulation.id = $1 and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
+		and (failure.pedido_id = any($3::text[])) is not true
+		and (%t or (diff.antes_versao > (select versao from evento_arquivado where posicao = failure.posicao)) is not true)
 		and not exists (
-			select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-			where kept.chave = seen.pedido_id and kept.versao >= seen.antes_versao and decision.mudanca is null
-				and decision.manipulador = simulation.manipulador and decision.vigente_em is not null
-				and decision.suspensa_em is null)`
+			select from reprocessamento later, lateral (
+				select from reprocessamento_diff where execucao_id = later.id and pedido_id = diff.pedido_id offset 0) written
+			where later.manipulador = simulation.manipulador and later.modo = 'aplicar' and later.id <> apply.id
+				and later.terminado_em > failure.criado_em and later.revertido_em is null)
+		and not exists (` + overridesOfRowSQL + ` and decision.vigente_em > apply.criado_em)`
+
+// overridesOfRowSQL selects the overrides in force for the row "diff" of a "simulation".
+const overridesOfRowSQL = `
+	select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
+	where kept.chave = diff.pedido_id and decision.mudanca is null and decision.manipulador = simulation.manipulador
+		and decision.vigente_em is not null and decision.suspensa_em is null`
 
 // warnOfRows names the sources that fail, and the rows that may hold what the simulation does not know of. It returns
 // the keys of those that were edited since.
@@ -97,14 +120,22 @@ func (s *Store) warnOfRows(ctx context.Context, p *replay.ApprovalPreview) (edit
 		return nil, err
 	}
 	warn(edited, message.KeepsEdited)
-	acknowledged, err := s.nameRows(ctx, fmt.Sprintf(acknowledgedSQL, table.Folds()), id, mostNamedKeys, leftOut)
-	if err != nil {
-		return nil, err
+	spared := slices.Concat(leftOut, edited.Keys)
+	for _, concern := range []struct {
+		sql     string
+		warning func(int64, []string) message.Message
+	}{
+		{fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()), message.UndoesEdited},
+		{fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
+		{unversionedSQL, message.RowsUnversioned},
+	} {
+		rows, err := s.nameRows(ctx, concern.sql, id, mostNamedKeys, spared)
+		if err != nil {
+			return nil, err
+		}
+		warn(rows, concern.warning)
 	}
-	warn(acknowledged, message.UndoesAcknowledged)
-	unversioned, err := s.nameRows(ctx, unversionedSQL, id, mostNamedKeys, leftOut)
-	warn(unversioned, message.RowsUnversioned)
-	return edited.Keys, err
+	return edited.Keys, nil
 }
 
 // advancedSQL finds the rows that move from one version to a later one, and the new rows whose event is lag: it lies

@@ -48,6 +48,8 @@ type turn struct {
 	tried  []int // shards in which only busy keys are left
 	wrote  bool  // a batch has committed
 	steps  bool  // the table has deletions, so no batch can be written at once
+
+	writesVersions *bool // see [turn.consumerWritesVersions]
 }
 
 // writers returns the beginning of the names of all valid jobs.

@@ -3,8 +3,10 @@ package write
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -20,35 +22,59 @@ import (
 // row past that event, the consumer skips it, and the replay sends only the effects of its scope. So a fold ends before
 // the first such event after its scope. If one lies before an event in scope, an apply leaves the key. Reprise's own
 // consumer folds a key again, and needs neither.
+//
+// An apply that leaves a kind out sends less than its scope wants. Its approver was warned of the events that the
+// simulation had seen, so only a later event makes it leave a key.
 
 // unreachedPage is the number of events whose effects are computed at a time.
 const unreachedPage = 2048
 
 // unreachedSQL finds the events outside a scope that the rows of some keys have not reached. $1 to $6 as in
-// [query.InScope]; $7: the keys; $8: the versions of their rows; $9: the handler's types.
+// [query.InScope]; $7: the keys; $8: the versions of their rows; $9: the handler's types. If $10 names a
+// simulation, the statement also finds the events in scope that came after it.
 const unreachedSQL = `
-	select e.posicao as position, e.pedido_id as order, e.versao as version, e.ocorrido_em as at
+	select e.posicao as position, e.pedido_id as order, e.versao as version, e.ocorrido_em as at, e.is_in_scope
 	from unnest($7::text[], $8::bigint[]) u(pedido_id, versao), lateral (
-		select * from evento_arquivado e
+		select *, (` + query.InScope + `) as is_in_scope from evento_arquivado e
 		where e.pedido_id = u.pedido_id and e.versao > u.versao and e.tipo = any($9::text[])
-			and isfinite(e.ocorrido_em) and not (` + query.InScope + `)
+			and isfinite(e.ocorrido_em)
 		offset 0) e
+	where not e.is_in_scope or $10::text <> '' and not exists (
+		select from reprocessamento_diff
+		where execucao_id = $10 and pedido_id = e.pedido_id and depois_versao >= e.versao offset 0)
 	order by e.pedido_id, e.versao`
 
-// followedSQL finds the keys whose row has had the version of an archived event to which no apply of the handler $3
-// has moved it. Only that shows a consumer which writes versions: any other row may hold events beyond its version.
-const followedSQL = `
-	select u.pedido_id, true from unnest($1::text[], $2::bigint[]) u(pedido_id, versao)
-	where exists (
-		with written as materialized (
-			select d.antes_versao, d.depois_versao, apply.revertido_em from reprocessamento apply, lateral (
-				select * from reprocessamento_diff where execucao_id = apply.id and pedido_id = u.pedido_id offset 0) d
-			where apply.manipulador = $3 and apply.modo = 'aplicar')
-		select from (
-			select u.versao union select antes_versao from written
-			except select depois_versao from written
-			where antes_versao is distinct from depois_versao and revertido_em is null) had
-		where exists (select from evento_arquivado where pedido_id = u.pedido_id and versao = had.versao offset 0))`
+// unreachedEvent is a row of [unreachedSQL].
+type unreachedEvent struct {
+	Position, Version int64
+	Order             string
+	At                time.Time
+	IsInScope         bool
+}
+
+// simulatedSQL returns the simulation from which the replay $1 was approved.
+const simulatedSQL = `
+	select id, politica as rules from reprocessamento
+	where id = (select simulacao_id from reprocessamento where id = $1)`
+
+// simulatedRules are the rules of a replay before an approval left kinds out. The consumer sends those kinds too.
+type simulatedRules struct {
+	ID    string // of the simulation; "": no kind is left out
+	Rules map[string]replay.Rule
+}
+
+func readSimulatedRules(ctx context.Context, tx pgx.Tx, r *Target) (simulatedRules, error) {
+	simulated, err := db.One[simulatedRules](ctx, tx, simulatedSQL, r.Execution)
+	if err != nil && !db.IsNoRows(err) {
+		return simulated, fmt.Errorf("rules of the simulation: %w", err)
+	}
+	for kind, rule := range simulated.Rules {
+		if rule.Mode != r.Rules[kind].Mode {
+			return simulated, nil
+		}
+	}
+	return simulatedRules{Rules: r.Rules}, nil
+}
 
 // unsentSQL finds the positions of those effects, by event, kind and part, that the ledger lacks.
 const unsentSQL = `
@@ -67,27 +93,22 @@ type scopedThread struct {
 func (t *turn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads []scopedThread) (
 	map[string]message.Message, error,
 ) {
-	r := t.target
-	if !replay.Sends(r.Rules) {
-		return nil, nil
+	simulated, err := readSimulatedRules(ctx, tx, t.target)
+	if err != nil || !replay.Sends(simulated.Rules) {
+		return nil, err
 	}
 	byKey := make(map[string]scopedThread, len(threads))
 	for _, thread := range threads {
 		byKey[thread.Order] = thread
 	}
-	unreached, err := t.findUnreached(ctx, tx, byKey)
+	unreached, err := t.findUnreached(ctx, tx, byKey, simulated)
 	if err != nil {
 		return nil, fmt.Errorf("events that the consumer has not reached: %w", err)
 	}
 	overtaking := map[string]message.Message{}
 	for page := range slices.Chunk(unreached, unreachedPage) {
-		var positions []int64
-		for _, e := range page {
-			if e.Version < byKey[e.Order].Until {
-				positions = append(positions, e.Position)
-			}
-		}
-		owing, err := t.findOwing(ctx, tx, positions, byKey)
+		toFold := slices.DeleteFunc(page, func(e unreachedEvent) bool { return e.Version >= byKey[e.Order].Until })
+		owing, err := t.findOwing(ctx, tx, toFold, byKey, simulated)
 		if err != nil {
 			return nil, fmt.Errorf("effects that the consumer owes: %w", err)
 		}
@@ -102,29 +123,24 @@ func (t *turn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads []scop
 	return overtaking, nil
 }
 
-// findUnreached returns the events outside the scope that a team's own consumer may still come to, by key and version.
-func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]scopedThread) (
-	[]projection.Event, error,
+// findUnreached returns the events of [unreachedSQL] that a team's own consumer may still come to.
+func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]scopedThread, simulated simulatedRules) (
+	[]unreachedEvent, error,
 ) {
 	r := t.target
 	excuse, err := lag.Read(ctx, tx, r.Handler.Name(), 0, "")
 	if isOwnConsumer := excuse.SkipsHistory; err != nil || isOwnConsumer {
 		return nil, err
 	}
-	var keys []string
-	for key := range byKey {
-		if r.Table.CheckKey(key) == nil {
-			keys = append(keys, key)
-		}
-	}
-	slices.Sort(keys)
+	keys := fittingKeys(r.Table, slices.Sorted(maps.Keys(byKey)))
 	rowVersions, err := readVersions(ctx, tx, r.Table, keys)
 	if err != nil {
 		return nil, err
 	}
 	first, last := query.Bounds(r.Scope)
-	unreached, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[projection.Event], unreachedSQL,
-		append(query.ScopeArgs(r.Scope, first, last), keys, versionsOf(keys, rowVersions), r.Events.Types)...)
+	scope := query.ScopeArgs(r.Scope, first, last)
+	unreached, err := db.Collect(ctx, tx, pgx.RowToStructByName[unreachedEvent], unreachedSQL,
+		append(scope, keys, versionsOf(keys, rowVersions), r.Events.Types, simulated.ID)...)
 	if err != nil || len(unreached) == 0 {
 		return nil, err
 	}
@@ -132,13 +148,12 @@ func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]sc
 	for _, e := range unreached {
 		behind = append(behind, e.Order)
 	}
-	behind = slices.Compact(behind)
-	followed, err := db.Pairs[string, bool](ctx, tx, followedSQL, behind, versionsOf(behind, rowVersions),
-		r.Handler.Name())
-	return slices.DeleteFunc(unreached, func(e projection.Event) bool {
-		// A missing row shows no consumer, so only its recent events are spared, and it is never left.
+	followed, err := t.findFollowed(ctx, tx, slices.Compact(behind), rowVersions)
+	return slices.DeleteFunc(unreached, func(e unreachedEvent) bool {
+		// A missing row shows no consumer, so only its recent events are spared, and none from before the scope.
 		_, hasRow := rowVersions[e.Order]
-		isLagOfNewKey := !hasRow && e.Version > byKey[e.Order].lastInScope && excuse.Covers(e.Position, e.At, false)
+		precedesScope := !e.IsInScope && e.Version < byKey[e.Order].lastInScope
+		isLagOfNewKey := !hasRow && !precedesScope && excuse.Covers(e.Position, e.At, false)
 		return !followed[e.Order] && !isLagOfNewKey
 	}), err
 }
@@ -155,11 +170,17 @@ func versionsOf(keys []string, rowVersions map[string]int64) []int64 {
 	return versions
 }
 
-// findOwing returns the events at some positions that want an effect which the ledger lacks.
-func (t *turn) findOwing(ctx context.Context, tx pgx.Tx, positions []int64, byKey map[string]scopedThread) (
-	[]projection.Event, error,
-) {
+// findOwing returns those events that want an effect which the ledger lacks, and which the replay will not send.
+func (t *turn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unreachedEvent, byKey map[string]scopedThread,
+	simulated simulatedRules,
+) ([]projection.Event, error) {
 	r := t.target
+	var positions []int64
+	isInScope := map[int64]bool{}
+	for _, e := range unreached {
+		positions = append(positions, e.Position)
+		isInScope[e.Position] = e.IsInScope
+	}
 	events, err := t.wantedAt(ctx, tx, r, positions, true)
 	if err != nil {
 		return nil, err
@@ -168,9 +189,10 @@ func (t *turn) findOwing(ctx context.Context, tx pgx.Tx, positions []int64, byKe
 	var ids, kinds, parts []string
 	for _, e := range events {
 		for _, effect := range e.Effects {
-			rule := r.Rules[effect.Kind]
+			rule := simulated.Rules[effect.Kind]
+			isSentByReplay := isInScope[e.Position] && r.Rules[effect.Kind].Mode == replay.ModeApply
 			isSuperseded := rule.When == replay.WhenWritten && e.Version < byKey[e.Order].lastInScope
-			if rule.Mode == replay.ModeApply && !isSuperseded {
+			if rule.Mode == replay.ModeApply && !isSuperseded && !isSentByReplay {
 				wantedAt, ids = append(wantedAt, e.Position), append(ids, e.ID)
 				kinds, parts = append(kinds, replay.StoredKind(r.Rules, effect.Kind)), append(parts, effect.Part)
 			}

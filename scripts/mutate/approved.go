@@ -11,6 +11,7 @@ const (
 	approvedJobs     = "../batch/runner/work.go"
 	approvedAhead    = "../batch/write/ahead.go"
 	approvedFolds    = "../batch/write/unreached.go"
+	approvedFollowed = "../batch/write/followed.go"
 	approvedReader   = "../batch/projection/reader.go"
 	approvedAges     = "../batch/send/age.go"
 )
@@ -18,7 +19,7 @@ const (
 // approvedFiles are tested through the commands.
 var approvedFiles = []string{
 	approvedRows, approvedWrites, approvedProof, approvedColumns, approvedStops, approvedRecovery, approvedDoubts,
-	approvedJobs, approvedAhead, approvedFolds, approvedReader, approvedAges,
+	approvedJobs, approvedAhead, approvedFolds, approvedFollowed, approvedReader, approvedAges,
 }
 
 // A repair does what was approved, and an emergency command does not rely on its own host's configuration.
@@ -26,12 +27,16 @@ var approving = []mutant{
 	{"approved: an edited row stays", approvedWrites, `if run.Simulation != "" {`, "if false {"},
 	{"approved: progress is no edit", approvedRows, "and (e.versao <= d.antes_versao) is not true", "and false"},
 	{"approved: an old version is no progress", approvedRows, "and (e.versao <= d.antes_versao) is not true", ""},
+	{"approved: old values are an edit", approvedRows, `else {{template "written already" .}} and`, "else false and"},
+	{"approved: a revert is no edit", approvedRows, "and revertido_em is null and {{", "and {{"},
+	{"approved: a later write is proved", approvedRows, "where d.depois_versao = c.{{.Version}}", "where false"},
 	{"approved: the rows end as shown", approvedProof, `if r.Simulation == "" {`, "if true {"},
 	{"approved: an override is not astray", approvedRows, "where kept.chave = {{.Event}}", "where false"},
 	{"approved: case counts", approvedColumns, "case c.Nondeterministic:", "case false:"},
 	{"desk: a stop binds every name", approvedStops, "stops[other] = name", "_, _ = other, name"},
 	{"desk: a recovery needs some handler", approvedRecovery, "len(untaken) > 0 && !takesSome", "false"},
 	{"desk: the ledger shows a consumer", approvedRecovery, "where entry.evento_id = event.id", "where false"},
+	{"desk: unknown handlers are in doubt", approvedRecovery, "len(list) > 0 && !replay.Sends(s.rules)", "false"},
 	{"recovery: approved corrections", approvedDoubts, "return s.markApproved(ctx, r)", "return nil"},
 	{"overtake: sources before the plan", approvedJobs, "r.catchUpToPlan(ctx);", "ctx.Err();"},
 	{"overtake: sources before the write", approvedJobs, "r.catchUpToWrite(ctx, job.Args.Execution);", "ctx.Err();"},
@@ -40,9 +45,13 @@ var approving = []mutant{
 	{"overtake: a fold stops", approvedFolds, "thread.Until = min(thread.Until, e.Version-1)", ""},
 	{"overtake: a fold leaves", approvedFolds, "overtaking[e.Order].IsZero()", "false"},
 	{
-		"overtake: only a consumer's rows", approvedFolds,
+		"overtake: only a consumer's rows", approvedFollowed,
 		"where antes_versao is distinct from depois_versao and", "where false and",
 	},
+	{"overtake: other rows show a consumer", approvedFollowed, "followed[key] = writesVersions", "_, _ = key, writesVersions"},
+	{"overtake: a touched row may hold more", approvedFollowed, "written.depois_estado = stored.image", "true"},
+	{"overtake: a kind that is left out is owed", approvedFolds, "rule := simulated.Rules[", "rule := r.Rules["},
+	{"overtake: an event that nobody was shown", approvedFolds, "or $10::text <> '' and", "or $10::text <> '' and false and"},
 	{"left out: a key is passed", approvedReader, " || p.LeftOut[e.OrderID]", ""},
 	{"age: an old effect waits", approvedAges, "age > 0 && t.outcome == undecided", "age < 0"},
 	{"age: an abandoned refusal is not retried", approvedAges, "policy.OnFailure = ledger.Keep", ""},

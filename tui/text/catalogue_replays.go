@@ -71,8 +71,8 @@ var (
 	RevertWhat   = Text{"Orders that it wrote and that have not changed since return to their previous value. Later changes by others stay. Effects cannot be undone: what was sent stays sent.", "Os pedidos que ele gravou e que não mudaram desde então voltam ao valor anterior. Mudanças posteriores de outros ficam. Efeitos não se desfazem: o que foi enviado continua enviado."}
 	RevertButton = Text{"Revert", "Reverter"}
 	RevertDone   = Text{
-		"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change or a constraint.",
-		"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por mudança de outros ou por uma restrição.",
+		"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change, a trigger or a constraint.",
+		"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por mudança de outros, um gatilho ou uma restrição.",
 	}
 	RevertSimulation = Text{"%s is a simulation: it changed nothing.", "%s é uma simulação: não mudou nada."}
 
