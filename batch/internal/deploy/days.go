@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -86,8 +87,15 @@ func (w *Watcher) compareDays(ctx context.Context, r Round, v codeVersion, c *pa
 		if v.folds || day.need == needsNothing {
 			continue
 		}
-		if err := w.work(ctx, v, c, days[i:i+1]); err != nil {
+		together, err := w.emptyTogether(ctx, days[i:])
+		if err != nil {
 			return false, err
+		}
+		if err := w.work(ctx, v, c, together); err != nil {
+			return false, err
+		}
+		for j := range together {
+			together[j].need = needsNothing
 		}
 	}
 	if v.folds {
@@ -113,6 +121,27 @@ func (w *Watcher) count(ctx context.Context, v codeVersion, day *dueDay) error {
 		day.need = needsDigest
 	}
 	return nil
+}
+
+const lastEventSQL = `
+	select max(ocorrido_em) from evento_arquivado where ocorrido_em >= $1 and ocorrido_em < $2`
+
+// emptyTogether returns the first of some days. If that has no events, it adds the days without events that directly
+// follow with the same need, because each would cost a dozen statements.
+func (w *Watcher) emptyTogether(ctx context.Context, days []dueDay) ([]dueDay, error) {
+	if end := slices.IndexFunc(days, func(d dueDay) bool { return d.need != days[0].need }); end > 0 {
+		days = days[:end]
+	}
+	if len(days) == 1 {
+		return days, nil
+	}
+	var lastEvent *time.Time
+	err := w.Pool.QueryRow(ctx, lastEventSQL, days[len(days)-1].From, days[0].To).Scan(&lastEvent)
+	if err != nil || lastEvent == nil {
+		return days, err
+	}
+	empty := slices.IndexFunc(days, func(d dueDay) bool { return !lastEvent.Before(d.From) })
+	return days[:max(empty, 1)], nil
 }
 
 // foldedTogether returns the days from the first to the last that is due. Each result of a fold needs its key's whole
