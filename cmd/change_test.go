@@ -335,19 +335,19 @@ func TestP21_Change_ResumesAfterKill(t *testing.T) {
 	m.trade(1, 2)
 	m.pass()
 	m.deploy(feeBug + feeResult)
-	m.env = []string{"REPRISE_FAILPOINT=" + failpoint.AfterComparedDay + ":4"}
+	m.env = []string{"REPRISE_FAILPOINT=" + failpoint.AfterComparedDay + ":3"} // today, yesterday, six empty days
 	if r := m.run("run", "--once"); r.code != -1 {
 		t.Fatalf("not killed: %+v", r)
 	}
 	m.env = nil
-	wantPhrases(t, strings.Join(strings.Fields(m.run("status").out), " "), "compared with the past: 4 of 10 days")
-	if n := m.int(`select count(*) from mudanca_dia where mudanca = 2 and dia >= $1`, m.today.AddDate(0, 0, -3)); n != 4 {
+	wantPhrases(t, strings.Join(strings.Fields(m.run("status").out), " "), "compared with the past: 8 of 10 days")
+	if n := m.int(`select count(*) from mudanca_dia where mudanca = 2 and dia >= $1`, m.today.AddDate(0, 0, -7)); n != 8 {
 		t.Errorf("%d of the newest days came first", n)
 	}
 	m.exec(`create table first_days as select dia, lido_em from mudanca_dia where mudanca = 2`)
 	m.pass(status.Change)
 	m.wantChange(change.Open, 8)
-	if n := m.int(`select count(*) from first_days natural join mudanca_dia`); n != 4 {
+	if n := m.int(`select count(*) from first_days natural join mudanca_dia`); n != 8 {
 		t.Errorf("it kept %d days", n)
 	}
 }

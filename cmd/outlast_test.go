@@ -190,3 +190,16 @@ func TestP22_Accept_ColumnOfOlderRows(t *testing.T) {
 	m.replay("again", "1:3", "--apply")
 	m.wantFee("P-1", 500)
 }
+
+// TestP16_Check_OfABugBeforeTheSpan: a fix ends what only the bug has found, also on a day that it is not compared with.
+func TestP16_Check_OfABugBeforeTheSpan(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(40, 1)
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.check(40)
+	m.pass(status.Change, status.Check)
+	m.deploy(feeRule + feeResult)
+	m.pass()
+}

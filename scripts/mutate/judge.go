@@ -11,6 +11,7 @@ const (
 	judgeRevisits   = "../batch/internal/check/revisit.go"
 	judgeTypes      = "../batch/internal/check/types.go"
 	judgeEarlier    = "../batch/internal/deploy/earlier/earlier.go"
+	judgeRecords    = "../batch/internal/deploy/conclude.go"
 	judgeBacking    = "../batch/change/change.go"
 	judgeExpects    = "../batch/projection/expected.go"
 	judgeCovers     = "../batch/projection/expectedeffects.go"
@@ -28,6 +29,7 @@ var (
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
+	judgeRecords,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -55,6 +57,7 @@ var judging = []mutant{
 	{"judge: a later step covers a fold's message", judgeCovers, "if !inRow && r.Table", "if false && r.Table"},
 	{"judge: a later message is compared", judgeCovers, "!entry.FirstAttempt.After(a.InForceSince)", "true"},
 	{"judge: a changed column is accepted", changeConcludes, "v.addChangedColumns(&f.Differences)", ""},
+	{"judge: an older day is checked again", judgeRecords, "if len(f.begins) > 0 {", "if false {"},
 	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.Gaps)", "_ = r.Gaps"},
 	{"judge: a lift has its days checked", judgeOutdates, " or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
