@@ -152,16 +152,17 @@ func TestP23_NoEdit(t *testing.T) {
 	}
 }
 
+// capTriggerSQL takes the operation that fires the trigger.
 const capTriggerSQL = `
 	create function cap() returns trigger language plpgsql as $$ begin new.fee = 100; return new; end $$;
-	create trigger cap before update on fees for each row when (new.id = 'P-2') execute function cap()`
+	create trigger cap before %s on fees for each row when (new.id = 'P-2') execute function cap()`
 
 // TestP23_RowDoesNotEndAsWritten: the apply takes the row on to an event that its simulation has not seen.
 func TestP23_RowDoesNotEndAsWritten(t *testing.T) {
 	m := newFoldTeam(t)
 	m.simulateFix(feeFold)
 	m.exec(`insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-2', 2, '{"cents": 100}', now())`)
-	m.exec(capTriggerSQL)
+	m.exec(fmt.Sprintf(capTriggerSQL, "update"))
 	m.applyFix(exitPartial)
 	m.answers("replay show fix", exitDone, "its row has not ended as sim showed")
 	if version := m.int(`select version from fees where id = 'P-2'`); version != 2 {
@@ -169,11 +170,21 @@ func TestP23_RowDoesNotEndAsWritten(t *testing.T) {
 	}
 }
 
+func TestP23_RowDoesNotEndAsWritten_NewKey(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(3, 1)
+	m.replay("sim", "1:3")
+	m.sell(3, 2)
+	m.exec(fmt.Sprintf(capTriggerSQL, "insert"))
+	m.applyFix(exitPartial)
+	wantPhrases(t, m.want(exitDone, "replay", "show", "fix").out, "1 row has not ended", "P-2")
+}
+
 // TestP23_RowDoesNotEndAsShown: the write succeeds, but a trigger has the last word.
 func TestP23_RowDoesNotEndAsShown(t *testing.T) {
 	m := newTeam(t, "")
 	m.simulateFix(feeResult)
-	m.exec(capTriggerSQL)
+	m.exec(fmt.Sprintf(capTriggerSQL, "update"))
 	m.applyFix(exitPartial)
 	wantPhrases(t, m.want(exitDone, "replay", "show", "fix").out,
 		"1 row has not ended as the simulation showed", "P-2", "its row has not ended as sim showed")

@@ -219,6 +219,8 @@ func TestP23_CanaryOfAFoldWarns(t *testing.T) {
 	m.answers("replay approve sim --id fix --limit-effects 1", exitDone, "your consumer will then skip (P-1")
 	m.want(exitPartial, "replay", "run", "fix")
 	m.answers("replay cancel fix", exitDone, "your consumer now skips (P-1")
+	m.answers("replay revert fix", exitDone, "your consumer may have skipped meanwhile (P-1")
+	m.answers("replay revert fix --confirm fix", exitDone, "your consumer may have skipped meanwhile (P-1")
 }
 
 // TestP23_FoldStopsAtARowThatARepairFilled: only the row of another key shows that a consumer writes versions.

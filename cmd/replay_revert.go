@@ -37,6 +37,15 @@ func newReplayRevert(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			warning, err := store.RevertWarning(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			if !warning.IsZero() {
+				out := a.sheet(cmd)
+				out.w = cmd.ErrOrStderr()
+				out.fact(text.Text{"warning", "aviso"}, asIs, warning)
+			}
 			if confirm != args[0] {
 				return a.previewRevert(cmd, store, args[0], unsent)
 			}

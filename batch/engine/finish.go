@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -96,15 +97,15 @@ func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) e
 	if r.Mode == replay.Apply {
 		return nil
 	}
-	h, err := e.handlerOf(r)
-	if err != nil {
+	simulation, err := e.runOf(ctx, r)
+	if err != nil || simulation.Table == nil {
 		return err
 	}
-	table, err := e.store.Table(ctx, h)
-	if err != nil || table == nil {
+	if err := e.writer.Diff(ctx, tx, r, simulation.Table); err != nil {
 		return err
 	}
-	return e.writer.Diff(ctx, tx, r, table)
+	rows := teamrows.Rows{Events: simulation.Events}
+	return rows.DropDeleted(ctx, tx, r.ID)
 }
 
 // stopRun ends a replay early as partial, with the reason, unless it was resumed since the slice began.

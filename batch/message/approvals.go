@@ -9,6 +9,7 @@ const (
 	effectsErased     Code = "efeitos-apagados"
 	willPassConsumer  Code = "vai-ultrapassar"
 	hasPassedConsumer Code = "ultrapassou"
+	fallsBehind       Code = "recua-do-consumidor"
 	keyNotSimulated   Code = "chave-nao-simulada"
 	kindNotSent       Code = "tipo-nao-enviado"
 )
@@ -80,6 +81,12 @@ var approvals = catalogue{
 		"ela avançou linhas além de eventos que o seu consumidor agora pula ({chaves}; {n} ao todo); para enviar os "+
 			"efeitos deles, simule e aprove de novo",
 	),
+	fallsBehind: says(
+		"rows go back behind events that your consumer may have skipped meanwhile ({chaves}; {n} in all); they lack "+
+			"those events until you simulate and approve again",
+		"linhas recuam para antes de eventos que o seu consumidor pode ter pulado nesse meio-tempo ({chaves}; {n} ao "+
+			"todo); elas ficam sem esses eventos até você simular e aprovar de novo",
+	),
 	keyNotSimulated: says(
 		"the simulation has no event of order {chave}, so it cannot be left out",
 		"a simulação não tem evento do pedido {chave}, por isso ele não pode ficar de fora",
@@ -125,4 +132,9 @@ func KindNotSent(kind string) Message { return say(kindNotSent, Args{"tipo": kin
 // UndoesEdited warns of rows that an earlier apply has left as edited, and that a new simulation rewrites.
 func UndoesEdited(n int64, keys []string) Message {
 	return say(undoesEdited, Args{"n": n, "chaves": firstKeys(n, keys)})
+}
+
+// FallsBehindConsumer warns of rows of a fold that a revert takes back behind events which the consumer has passed.
+func FallsBehindConsumer(n int64, keys []string) Message {
+	return say(fallsBehind, Args{"n": n, "chaves": firstKeys(n, keys)})
 }

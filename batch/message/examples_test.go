@@ -24,7 +24,7 @@ func examples() []Message {
 		Failing(10), Probing(), ClosedHours("08:00-20:00", time.UTC), RateUsedUp(40),
 		Poison(3), Uncertain(3), Pending(3), Barred(3), OpenGap(3, time.Minute), Limit(3), NoPolicy([]string{"sms", "push"}),
 		Unfinished(), OwnLimit("operator"), RowEdited(), RowAstray("simulate-1"), RowsAstray(2),
-		UndoesEdited(1, []string{"P-1"}), MemberDiffers("fee", 0),
+		UndoesEdited(1, []string{"P-1"}), MemberDiffers("fee", 0), FallsBehindConsumer(1, []string{"P-1"}),
 		SourceUnread("outbox"), SourceRejectedKey("outbox"), WouldOvertake("ev-2", 2), RowOutran(),
 		KindUnseen("mail", 2), KeepsEdited(2, []string{"7", "8"}), RowsUnversioned(2, []string{"7", "8"}),
 		EffectsErased(2), KeyNotSimulated("7"), KindNotSent("mail"), EffectsTooOld(2),

@@ -3,8 +3,6 @@ package state_test
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -30,10 +28,11 @@ func TestP7_WriteSome_RowMoves(t *testing.T) {
 			ended := make(chan struct{})
 			go func() {
 				defer close(ended)
-				did, err := db.One[state.Written](t.Context(), pool, table.WriteSome,
-					[]string{"a"}, []int64{5}, []int64{2}, "run", false)
-				if err != nil || did.Sure {
-					t.Errorf("got %+v, %v; want a write that is not sure", did, err)
+				var sure bool
+				err := pool.QueryRow(t.Context(), table.WriteSome, []string{"a"}, []int64{5}, []int64{2}, "run", false).
+					Scan(nil, nil, nil, nil, nil, &sure, nil)
+				if err != nil || sure {
+					t.Errorf("sure: %t, error: %v; want a write that is not sure", sure, err)
 				}
 			}()
 			const waitingSQL = `
@@ -67,7 +66,7 @@ func TestWriteSome_LikeAnUpsert(t *testing.T) {
 			exec(t, pool, c.setUp)
 			exec(t, pool, `insert into comissao values ('a', 1, 1), ('b', 1, 1)`)
 			statement := commissions(t, pool).WriteSome
-			want(t, lines(t, pool, statement, []string{"a"}, []int64{5}, []int64{2}, "run", false), "1 1 0 [1] <nil> true")
+			want(t, lines(t, pool, statement, []string{"a"}, []int64{5}, []int64{2}, "run", false), "1 1 0 [1] <nil> true <nil>")
 			want(t, lines(t, pool, stored), c.first, "b 1 1")
 		})
 	}

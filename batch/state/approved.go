@@ -126,8 +126,14 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 		and case when ({{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}}
 				or exists ({{template "standing applies" .}}))
 			and (c.{{.Version}} > shown.depois_versao) is not true
-			then {{template "edited" .}} and not {{template "decided since" .}} end
+			then {{template "edited" .}} and not {{template "decided since" .}}
+				and not ({{.At}} is null and {{template "has later event" .}}) end
 	{{- end}}
+{{- end}}
+
+{{- /* An event after the one that was "shown" may have deleted the row. */ -}}
+{{define "has later event"}}
+	exists (select from evento_arquivado where pedido_id = shown.pedido_id and versao > shown.depois_versao offset 0)
 {{- end}}
 
 {{- /* A person has overridden the row, or lifted its override, since the simulation. */ -}}
@@ -140,7 +146,8 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 {{- end}}
 
 {{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. A row that the apply
-has taken on to a later event must have the values that the apply gave it. */ -}}
+has taken on to a later event must have the values that the apply gave it. So must the row of a key that is new since
+the simulation, which there can be only if the apply has read other events. */ -}}
 {{define "Astray"}}
 	with shown as materialized (
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null as is_gone
@@ -152,7 +159,17 @@ has taken on to a later event must have the values that the apply gave it. */ -}
 					select * from reprocessamento_diff where execucao_id = $2 and pedido_id = d.pedido_id offset 0) d
 				where d.depois_versao = c.{{.Version}} and not {{template "ends so" (asLocked .)}}
 				offset 0)
-			else not {{template "ends so" (asLocked .)}} end)
+			else not {{template "ends so" (asLocked .)}} end
+		union all
+		select d.pedido_id, d.depois_versao, c.{{.Version}} is null
+		from reprocessamento_diff d
+		left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
+		where d.execucao_id = $2 and (
+				(select count(distinct eventos) > 1 from reprocessamento where id in ($1, $2))
+				or exists (select from reprocessamento_particao where execucao_id = $2 and passagens > 1))
+			and case when (c.{{.Version}} > d.depois_versao) is not true and not {{template "ends so" (asLocked .)}}
+				then not exists (
+					select from reprocessamento_diff where execucao_id = $1 and pedido_id = d.pedido_id offset 0) end)
 	select event.posicao as position, event.id, event.pedido_id as order
 	from shown, lateral (
 		select * from evento_arquivado
@@ -162,8 +179,6 @@ has taken on to a later event must have the values that the apply gave it. */ -}
 			select unnest(pedidos_excluidos) from reprocessamento where id = $2
 			union all
 			select pedido_id from reprocessamento_falha where execucao_id = $2 and pedido_id is not null)
-		-- A later event may have deleted the row.
-		and not (shown.is_gone and exists (
-			select from evento_arquivado where pedido_id = shown.pedido_id and versao > shown.depois_versao offset 0))
+		and not (shown.is_gone and {{template "has later event" .}})
 		and not {{template "decided since" (asSimulated .)}}
 {{- end}}`

@@ -155,6 +155,7 @@ updated than were meant to be, the images are not true. */ -}}
 			{{- if and .Given (isApproved .Table)}}{{with asOverwritten .Table}}
 			and bool_or(v.grava and {{template "edited" .}} and {{.Has}} is distinct from {{.Wanted}}) is not true
 			{{- end}}{{end}} as sure
+		{{- if .Given}}, array_agg(v.posicao) filter (where v.grava and v.antes_versao is null) as created_at{{end}}
 	from visto v
 	left join lateral (
 		select d.pedido_id from reprocessamento_diff d

@@ -47,7 +47,7 @@ type Table struct {
 	// know nothing of deletions.
 	Write string
 	// WriteSome ($1 keys, distinct, $2 values, $3 versions, $4 execution id, $5 as $3 of Write) is Write for the given
-	// states. In place of positions it returns the numbers of the keys, from 1.
+	// states. In place of positions it returns the numbers of the keys, from 1, and in created_at those of new rows.
 	WriteSome string
 	// Claim ($1 keys) locks the rows of keys with their child rows, and returns the keys of which another transaction
 	// holds a row. Await ($1 a key) waits for the lock on one row.

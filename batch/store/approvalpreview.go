@@ -40,7 +40,8 @@ func (s *Store) PreviewOf(ctx context.Context, a replay.Approval) (replay.Approv
 		return p, err
 	}
 	countSends(&p, spared)
-	if mayNotSendAll := p.Limits.Effects > 0 || len(spared.Kinds) > 0; mayNotSendAll {
+	mayNotSendAll := p.Limits.Effects > 0 || len(spared.Kinds) > 0
+	if mayNotSendAll && replay.Sends(p.Simulation.Rules) {
 		advanced, err := s.advancedRows(ctx, p.Simulation, spared.Orders)
 		if err != nil {
 			return p, err

@@ -150,7 +150,7 @@ const advancedSQL = `
 // advancedRows returns the rows that a replay of a fold moves past events, which a team's own consumer then skips.
 func (s *Store) advancedRows(ctx context.Context, r replay.Replay, without []string) (namedRows, error) {
 	h, err := s.handlers.Get(r.Handler)
-	if err != nil || h.State() == nil || !h.State().Fold || !replay.Sends(r.Rules) {
+	if err != nil || h.State() == nil || !h.State().Fold {
 		return namedRows{}, nil //nolint:nilerr // A host without the handler cannot tell, and may still cancel.
 	}
 	excuse, err := lag.Read(ctx, s.pool, h.Name(), 0, "")
@@ -163,7 +163,8 @@ func (s *Store) advancedRows(ctx context.Context, r replay.Replay, without []str
 // PassedConsumer warns of an apply that has ended before it sent all effects, after it moved rows of a fold past their
 // events. The message is empty for any other replay.
 func (s *Store) PassedConsumer(ctx context.Context, r replay.Replay) (message.Message, error) {
-	if r.Mode != replay.Apply || !slices.ContainsFunc(r.Lacks(), message.Unfinished().Equal) {
+	isUnfinished := slices.ContainsFunc(r.Lacks(), message.Unfinished().Equal)
+	if r.Mode != replay.Apply || !isUnfinished || !replay.Sends(r.Rules) {
 		return message.Message{}, nil
 	}
 	advanced, err := s.advancedRows(ctx, r, nil)
@@ -171,4 +172,18 @@ func (s *Store) PassedConsumer(ctx context.Context, r replay.Replay) (message.Me
 		return message.Message{}, err
 	}
 	return message.HasPassedConsumer(advanced.Count, advanced.Keys), nil
+}
+
+// RevertWarning names the rows of a fold that an apply has moved past events. A team's consumer skips those events, and
+// does not come back to them after a revert. The message is empty if there are none.
+func (s *Store) RevertWarning(ctx context.Context, id string) (message.Message, error) {
+	r, err := s.Replay(ctx, id)
+	if err != nil || r.Mode != replay.Apply {
+		return message.Message{}, err
+	}
+	advanced, err := s.advancedRows(ctx, r, nil)
+	if err != nil || advanced.Count == 0 {
+		return message.Message{}, err
+	}
+	return message.FallsBehindConsumer(advanced.Count, advanced.Keys), nil
 }

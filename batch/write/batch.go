@@ -25,7 +25,7 @@ type batch struct {
 	together bool // no key may be left out
 
 	// states has the final state of each of the keys, whose fate the write sets. It is nil for a key that is left out,
-	// or whose fold has no state.
+	// whose fold has no state, or whose row the consumer has deleted.
 	states  []*projection.Event
 	events  []outcome // those in scope
 	history stepwise.History
@@ -197,12 +197,19 @@ func (t *turn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *shard, b *batch) e
 	}
 	_, given := projection.Given(table, states)
 	statement := state.WithoutWaiting(table.WriteSome)
-	did, err := db.One[state.Written](ctx, tx, statement, append(given, t.target.Execution, t.Pass > 1)...)
+	type written struct {
+		state.Written
+		CreatedAt []int64
+	}
+	did, err := db.One[written](ctx, tx, statement, append(given, t.target.Execution, t.Pass > 1)...)
 	if err != nil {
 		return err
 	}
 	if !did.Sure {
 		return stepwise.ErrNeeded
+	}
+	if err := t.doubtCreated(ctx, tx, states, did.CreatedAt); err != nil {
+		return err
 	}
 	for _, p := range states {
 		p.Fate = projection.Newer

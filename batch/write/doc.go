@@ -9,5 +9,6 @@
 // consumer writes chunk by chunk (live.go).
 //
 // An apply never overtakes what it has not seen. It leaves a row that may hold more than the archive (ahead.go), and
-// moves none past an event that a team's consumer has yet to process (unreached.go).
+// moves none past an event that a team's consumer has yet to process (unreached.go). Nor does it bring back a row that
+// this consumer has deleted (deleted.go).
 package write

@@ -44,6 +44,9 @@ func (t *turn) writeSteps(ctx context.Context, tx pgx.Tx, s *shard, b *batch) er
 	if err := t.prepare(ctx, tx, b); err != nil {
 		return err
 	}
+	if err := t.skipDeleted(ctx, tx, b); err != nil {
+		return err
+	}
 	if err := stepwise.Begin(ctx, tx, r.Table); err != nil {
 		return err
 	}

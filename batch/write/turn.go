@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/giveway"
+	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/internal/throttle"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -45,11 +46,10 @@ type turn struct {
 	target *Target
 	sizer  *giveway.Sizer
 	gaps   sourceGaps
+	rows   teamrows.Rows
 	tried  []int // shards in which only busy keys are left
 	wrote  bool  // a batch has committed
 	steps  bool  // the table has deletions, so no batch can be written at once
-
-	writesVersions *bool // see [turn.consumerWritesVersions]
 }
 
 // writers returns the beginning of the names of all valid jobs.
@@ -65,6 +65,7 @@ var (
 // WriteShards writes the states of an apply in short batches, or folds the keys of a simulation.
 func (w *Writer) WriteShards(ctx context.Context, r *Target, job Turn) (TurnEnd, error) {
 	t := &turn{Writer: w, Turn: job, target: r, sizer: w.sizerOf(r.Table), tried: []int{}}
+	t.rows.Events = r.Events
 	next := t.foldShard
 	if r.Mode != replay.Simulate {
 		var err error

@@ -132,7 +132,9 @@ func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]sc
 	if isOwnConsumer := excuse.SkipsHistory; err != nil || isOwnConsumer {
 		return nil, err
 	}
-	keys := fittingKeys(r.Table, slices.Sorted(maps.Keys(byKey)))
+	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(byKey)), func(key string) bool {
+		return r.Table.CheckKey(key) != nil
+	})
 	rowVersions, err := readVersions(ctx, tx, r.Table, keys)
 	if err != nil {
 		return nil, err
@@ -148,7 +150,7 @@ func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]sc
 	for _, e := range unreached {
 		behind = append(behind, e.Order)
 	}
-	followed, err := t.findFollowed(ctx, tx, slices.Compact(behind), rowVersions)
+	followed, err := t.rows.Find(ctx, tx, slices.Compact(behind))
 	return slices.DeleteFunc(unreached, func(e unreachedEvent) bool {
 		// A missing row shows no consumer, so only its recent events are spared, and none from before the scope.
 		_, hasRow := rowVersions[e.Order]

@@ -11,7 +11,9 @@ const (
 	approvedJobs     = "../batch/runner/work.go"
 	approvedAhead    = "../batch/write/ahead.go"
 	approvedFolds    = "../batch/write/unreached.go"
-	approvedFollowed = "../batch/write/followed.go"
+	approvedFollowed = "../batch/internal/teamrows/followed.go"
+	approvedDeleted  = "../batch/internal/teamrows/deleted.go"
+	approvedCreated  = "../batch/write/deleted.go"
 	approvedReader   = "../batch/projection/reader.go"
 	approvedAges     = "../batch/send/age.go"
 )
@@ -20,6 +22,7 @@ const (
 var approvedFiles = []string{
 	approvedRows, approvedWrites, approvedProof, approvedColumns, approvedStops, approvedRecovery, approvedDoubts,
 	approvedJobs, approvedAhead, approvedFolds, approvedFollowed, approvedReader, approvedAges,
+	approvedDeleted, approvedCreated,
 }
 
 // A repair does what was approved, and an emergency command does not rely on its own host's configuration.
@@ -30,6 +33,7 @@ var approving = []mutant{
 	{"approved: old values are an edit", approvedRows, `else {{template "written already" .}} and`, "else false and"},
 	{"approved: a revert is no edit", approvedRows, "and revertido_em is null and {{", "and {{"},
 	{"approved: a later write is proved", approvedRows, "where d.depois_versao = c.{{.Version}}", "where false"},
+	{"approved: a new key is proved", approvedRows, "count(distinct eventos) > 1", "count(*) < 0"},
 	{"approved: the rows end as shown", approvedProof, `if r.Simulation == "" {`, "if true {"},
 	{"approved: an override is not astray", approvedRows, "where kept.chave = {{.Event}}", "where false"},
 	{"approved: case counts", approvedColumns, "case c.Nondeterministic:", "case false:"},
@@ -48,10 +52,14 @@ var approving = []mutant{
 		"overtake: only a consumer's rows", approvedFollowed,
 		"where antes_versao is distinct from depois_versao and", "where false and",
 	},
-	{"overtake: other rows show a consumer", approvedFollowed, "followed[key] = writesVersions", "_, _ = key, writesVersions"},
+	{"overtake: other rows show a consumer", approvedFollowed, "followed[key] = hasConsumer", "_, _ = key, hasConsumer"},
 	{"overtake: a touched row may hold more", approvedFollowed, "written.depois_estado = stored.image", "true"},
 	{"overtake: a kind that is left out is owed", approvedFolds, "rule := simulated.Rules[", "rule := r.Rules["},
 	{"overtake: an event that nobody was shown", approvedFolds, "or $10::text <> '' and", "or $10::text <> '' and false and"},
+	{"deleted: a created row is doubted", approvedCreated, "if hasLaterEvent {", "if false {"},
+	{"deleted: it is in no diff", approvedDeleted, "err == nil && len(deleted) > 0", "false"},
+	{"deleted: only by a deletion", approvedDeleted, "if e.Delete {", "if e != nil {"},
+	{"deleted: only beside a consumer", approvedDeleted, "return r.HasConsumer(ctx, q)", "return true, nil"},
 	{"left out: a key is passed", approvedReader, " || p.LeftOut[e.OrderID]", ""},
 	{"age: an old effect waits", approvedAges, "age > 0 && t.outcome == undecided", "age < 0"},
 	{"age: an abandoned refusal is not retried", approvedAges, "policy.OnFailure = ledger.Keep", ""},

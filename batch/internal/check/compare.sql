@@ -83,6 +83,8 @@ with simulation as materialized (
     select case when c.{{.Version}} is null then 'Absent' else 'Wrong' end, a.posicao, a.ocorrido_em, a.historico,
         c.{{.Version}} is distinct from d.depois_versao, d.depois::numeric - coalesce({{.MeasureStored "c"}}, 0),
         c.{{.Version}} = d.depois_versao and d.antes_versao is distinct from d.depois_versao
+            -- The row has gone since. Only a new simulation can tell whether a later event has deleted it.
+            or c.{{.Version}} is null and d.antes_versao is not null
     from reprocessamento_diff d
     left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "d.pedido_id"}} offset 0) c on true
     left join lateral (

@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/lag"
+	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -35,6 +36,7 @@ type rangeWork struct {
 	read           *atomic.Int64 // events of all ranges
 
 	events *projection.Reader
+	rows   teamrows.Rows
 }
 
 // countsOf returns the counts of an event's day.
@@ -53,6 +55,7 @@ func (p *rangeWork) folds() bool { return p.Table != nil && p.Table.Folds() }
 
 func (p *rangeWork) compare(ctx context.Context, tx pgx.Tx) error {
 	p.events = projection.NewReader(p.Handler, p.Table)
+	p.rows = teamrows.Rows{Events: p.events}
 	for after := p.after; after < p.last; {
 		chunk, _, _, err := p.events.Read(ctx, tx, p.Scope, after, p.last, readAtOnce, func(int) bool { return false })
 		if err != nil || len(chunk) == 0 {

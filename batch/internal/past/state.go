@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"math/big"
 	"regexp"
 	"slices"
@@ -17,21 +16,8 @@ import (
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/projection"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
-
-// betweenSQL finds the newest event of each order that is newer than one version and older than another, in scope. $7
-// orders, $8 and $9: versions; $10: types that the handler takes.
-const betweenSQL = `
-	select u.i, e.posicao, e.id, e.tipo, e.pedido_id, e.versao, e.payload, e.ocorrido_em, e.historico is true,
-		e.metadados_origem
-	from unnest($7::text[], $8::bigint[], $9::bigint[]) with ordinality as u(pedido_id, acima, abaixo, i)
-	cross join lateral (
-		select * from evento_arquivado e
-		where e.pedido_id = u.pedido_id and e.versao > u.acima and e.versao < u.abaixo and e.tipo = any($10::text[]) and` +
-	query.InScope + `
-		order by e.versao desc limit 1) e`
 
 // compareStates compares the states of a chunk with the stored ones. An event with other values counts only if it is
 // the newest of its key with a state; the stored state may be newer than the scope. For a fold, lagging has the keys
@@ -237,38 +223,27 @@ func scaled(units int64, places int) string {
 	return new(big.Rat).SetFrac(big.NewInt(units), ten).FloatString(places)
 }
 
-// withoutOvertaken drops the keys for which the archive holds a newer event with a state. Newer events without a state
-// do not count.
-func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow) (wrong []replay.DiffRow,
-	err error,
+// withoutOvertaken drops the keys for which the compared span has a newer event with a state, and those whose rows the
+// consumer has deleted for any later event.
+func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow) (
+	[]replay.DiffRow, error,
 ) {
-	first, last := query.Bounds(p.within)
-	below := slices.Repeat([]int64{math.MaxInt64}, len(suspects))
-	for len(suspects) > 0 {
-		orders, above := make([]string, len(suspects)), make([]int64, len(suspects))
-		for i, d := range suspects {
-			orders[i], above[i] = d.OrderID, *d.AfterVersion
-		}
-		args := append(query.ScopeArgs(p.within, first, last), orders, above, below, p.events.Types)
-		chunk, places, err := p.events.ReadSome(ctx, tx, betweenSQL, args)
-		if err != nil {
-			return nil, fmt.Errorf("newer events: %w", err)
-		}
-		newer := make(map[int]projection.Event, len(suspects))
-		for n, i := range places {
-			newer[i-1] = chunk[n]
-		}
-		var again []replay.DiffRow
-		var belowAgain []int64
-		for i, d := range suspects {
-			switch e, found := newer[i]; {
-			case !found:
-				wrong = append(wrong, d)
-			case !e.Leads():
-				again, belowAgain = append(again, d), append(belowAgain, e.Version)
-			}
-		}
-		suspects, below = again, belowAgain
+	versions := make(map[string]int64, len(suspects))
+	for _, d := range suspects {
+		versions[d.OrderID] = *d.AfterVersion
 	}
-	return wrong, nil
+	newer, err := p.rows.NewestStates(ctx, tx, p.within, versions)
+	if err != nil {
+		return nil, err
+	}
+	missing := map[string]int64{}
+	for _, d := range suspects {
+		if d.BeforeVersion == nil && newer[d.OrderID] == nil {
+			missing[d.OrderID] = *d.AfterVersion
+		}
+	}
+	deleted, err := p.rows.Deleted(ctx, tx, missing)
+	return slices.DeleteFunc(suspects, func(d replay.DiffRow) bool {
+		return newer[d.OrderID] != nil || deleted[d.OrderID]
+	}), err
 }

@@ -1,0 +1,122 @@
+package teamrows
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Deleted returns the keys whose rows are missing because of a later event that deletes them. A team's consumer leaves
+// no tombstone, so a replay of the earlier events would bring such a row back for good. missing has keys without a row,
+// each with the version that it would get.
+//
+// A table without a consumer is built by replays alone, which come to the deletion in their turn. A fold takes the
+// later events anyway.
+func (r *Rows) Deleted(ctx context.Context, q db.Querier, missing map[string]int64) (map[string]bool, error) {
+	if len(missing) == 0 {
+		return nil, nil
+	}
+	if may, err := r.MayBeDeleted(ctx, q); err != nil || !may {
+		return nil, err
+	}
+	newest, err := r.NewestStates(ctx, q, replay.Scope{}, missing)
+	deleted := map[string]bool{}
+	for key, e := range newest {
+		if e.Delete {
+			deleted[key] = true
+		}
+	}
+	return deleted, err
+}
+
+// MayBeDeleted reports whether [Rows.Deleted] can find any key in this table.
+func (r *Rows) MayBeDeleted(ctx context.Context, q db.Querier) (bool, error) {
+	if r.Events.Table.Folds() {
+		return false, nil
+	}
+	return r.HasConsumer(ctx, q)
+}
+
+// betweenSQL finds the newest event of each order that is newer than one version and older than another, in scope. $7
+// orders, $8 and $9: versions; $10: types that the handler takes.
+const betweenSQL = `
+	select u.i, e.posicao, e.id, e.tipo, e.pedido_id, e.versao, e.payload, e.ocorrido_em, e.historico is true,
+		e.metadados_origem
+	from unnest($7::text[], $8::bigint[], $9::bigint[]) with ordinality as u(pedido_id, acima, abaixo, i)
+	cross join lateral (
+		select * from evento_arquivado e
+		where e.pedido_id = u.pedido_id and e.versao > u.acima and e.versao < u.abaixo and e.tipo = any($10::text[]) and` +
+	query.InScope + `
+		order by e.versao desc limit 1) e`
+
+// NewestStates returns the newest event in a scope that sets the state of each key, if that is after the key's version.
+func (r *Rows) NewestStates(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64) (
+	map[string]*projection.Event, error,
+) {
+	first, last := query.Bounds(scope)
+	newest := map[string]*projection.Event{}
+	keys := slices.Sorted(maps.Keys(versions))
+	below := slices.Repeat([]int64{math.MaxInt64}, len(keys))
+	for len(keys) > 0 {
+		above := make([]int64, len(keys))
+		for i, key := range keys {
+			above[i] = versions[key]
+		}
+		args := append(query.ScopeArgs(scope, first, last), keys, above, below, r.Events.Types)
+		events, _, err := r.Events.ReadSome(ctx, q, betweenSQL, args)
+		if err != nil {
+			return nil, fmt.Errorf("newer events: %w", err)
+		}
+		keys, below = nil, nil
+		for i := range events {
+			if e := &events[i]; e.Leads() {
+				newest[e.Order] = e
+			} else {
+				keys, below = append(keys, e.Order), append(below, e.Version)
+			}
+		}
+	}
+	return newest, nil
+}
+
+const (
+	// The cursor lets a diff of any size be read once, in pages.
+	newRowsSQL = `
+		declare new_rows no scroll cursor for
+		select pedido_id, depois_versao from reprocessamento_diff where execucao_id = $1 and antes_versao is null`
+	nextNewRowsSQL = `fetch 5000 from new_rows`
+	dropRowsSQL    = `delete from reprocessamento_diff where execucao_id = $1 and pedido_id = any($2::text[])`
+)
+
+// DropDeleted removes the keys of [Rows.Deleted] from the diff of a simulation, as if their rows were newer. A
+// transaction calls it once.
+func (r *Rows) DropDeleted(ctx context.Context, tx pgx.Tx, simulation string) error {
+	if may, err := r.MayBeDeleted(ctx, tx); err != nil || !may {
+		return err
+	}
+	if _, err := tx.Exec(ctx, newRowsSQL, simulation); err != nil {
+		return err
+	}
+	for {
+		missing, err := db.Pairs[string, int64](ctx, tx, nextNewRowsSQL)
+		if err != nil || len(missing) == 0 {
+			return err
+		}
+		deleted, err := r.Deleted(ctx, tx, missing)
+		if err == nil && len(deleted) > 0 {
+			_, err = tx.Exec(ctx, dropRowsSQL, simulation, slices.Collect(maps.Keys(deleted)))
+		}
+		if err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,98 @@
+// Package teamrows reads from a handler's table what the team's own consumer has done there. That consumer leaves no
+// record but the rows.
+//
+// A row is followed if the consumer goes on from it by its version. Only then does the version say which events the row
+// holds. Beside a consumer that writes no versions a row may hold later ones, which a fold must not leave out.
+package teamrows
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/projection"
+)
+
+// Rows are those of one handler's table. A value serves one goroutine, for one piece of work.
+type Rows struct {
+	Events *projection.Reader
+
+	hasConsumer *bool // nil until [Rows.HasConsumer] has found out
+}
+
+// followedSQL finds the keys whose row has had the version of an archived event to which no apply of the handler $2
+// has moved it. That shows a consumer which writes versions. It takes a query for keys and versions.
+const followedSQL = `
+	select u.pedido_id, true from (%s) u(pedido_id, versao)
+	where exists (
+		with written as materialized (
+			select d.antes_versao, d.depois_versao, apply.revertido_em from reprocessamento apply, lateral (
+				select * from reprocessamento_diff where execucao_id = apply.id and pedido_id = u.pedido_id offset 0) d
+			where apply.manipulador = $2 and apply.modo = 'aplicar')
+		select from (
+			select u.versao union select antes_versao from written
+			except select depois_versao from written
+			where antes_versao is distinct from depois_versao and revertido_em is null) had
+		where exists (select from evento_arquivado where pedido_id = u.pedido_id and versao = had.versao offset 0))`
+
+// untouchedSQL finds those of the keys $1 whose rows are just as an apply of the handler $2 wrote them, so that they
+// hold nothing beyond their versions. It takes [state.Table.States]. The diff of a single integer has no image.
+const untouchedSQL = `
+	select stored.key from (%s) stored
+	where exists (
+		select from reprocessamento apply, lateral (
+			select * from reprocessamento_diff where execucao_id = apply.id and pedido_id = stored.key offset 0) written
+		where apply.manipulador = $2 and apply.modo = 'aplicar' and written.depois_versao = stored.version
+			and coalesce(written.depois_estado = stored.image,
+				to_jsonb(written.depois) = jsonb_path_query_first(stored.image, '$.*')))`
+
+// recentKeysSQL returns the keys of the newest events, as far as these have one of the types $1.
+const recentKeysSQL = `
+	select pedido_id from (select posicao, pedido_id, tipo from evento_arquivado order by posicao desc limit 2000) newest
+	where tipo = any($1::text[]) group by pedido_id order by max(posicao) desc`
+
+// sampleSQL bounds the rows of those keys that are examined, because each costs a look into every apply.
+// It takes [state.Table.States], which has no tombstones: only Reprise writes those.
+const sampleSQL = `select key, version from (%s) stored limit 200`
+
+// Find returns the keys whose rows are followed. A row that only applies have written shows no consumer, for example one
+// that a repair has filled in. It is followed if it is untouched, and other rows show a consumer.
+func (r *Rows) Find(ctx context.Context, q db.Querier, keys []string) (map[string]bool, error) {
+	table, handler := r.Events.Table, r.Events.Handler.Name()
+	followed, err := db.Pairs[string, bool](ctx, q, fmt.Sprintf(followedSQL, table.Versions), keys, handler)
+	if err != nil || len(followed) == len(keys) {
+		return followed, err
+	}
+	others := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return followed[key] })
+	untouched, err := db.Collect(ctx, q, pgx.RowTo[string], fmt.Sprintf(untouchedSQL, table.States), others, handler)
+	if err != nil || len(untouched) == 0 {
+		return followed, err
+	}
+	hasConsumer, err := r.HasConsumer(ctx, q)
+	for _, key := range untouched {
+		followed[key] = hasConsumer
+	}
+	return followed, err
+}
+
+// HasConsumer reports whether the row of some recent event shows a consumer that writes versions.
+func (r *Rows) HasConsumer(ctx context.Context, q db.Querier) (found bool, err error) {
+	if r.hasConsumer != nil {
+		return *r.hasConsumer, nil
+	}
+	table := r.Events.Table
+	keys, err := db.Collect(ctx, q, pgx.RowTo[string], recentKeysSQL, r.Events.Types)
+	if err == nil {
+		keys = slices.DeleteFunc(keys, func(key string) bool { return table.CheckKey(key) != nil })
+		anyFollowed := `select exists (` + fmt.Sprintf(followedSQL, fmt.Sprintf(sampleSQL, table.States)) + `)`
+		err = q.QueryRow(ctx, anyFollowed, keys, r.Events.Handler.Name()).Scan(&found)
+	}
+	if err != nil {
+		return false, fmt.Errorf("signs of a consumer in %s: %w", table.Name, err)
+	}
+	r.hasConsumer = &found
+	return found, nil
+}
