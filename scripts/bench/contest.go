@@ -68,16 +68,26 @@ func (b *bench) hold(ctx context.Context, c contest) error {
 
 func (b *bench) try(ctx context.Context, c contest, s side) (trial, error) {
 	t := trial{Rig: b.databases[s.build], events: c.events}
-	for _, step := range []step{c.reset, s.before, statement("checkpoint"), timed(s.run), weigh, s.after} {
-		if step == nil {
-			continue
-		}
-		if err := step(ctx, &t); err != nil {
-			return t, err
-		}
+	if err := inTurn(c.reset, s.before, statement("checkpoint"), timed(s.run), weigh, s.after)(ctx, &t); err != nil {
+		return t, err
 	}
 	// Otherwise the server would vacuum these rows in the time of the next side.
 	return t, c.reset(ctx, &t)
+}
+
+// inTurn joins steps, of which any may be nil.
+func inTurn(steps ...step) step {
+	return func(ctx context.Context, t *trial) error {
+		for _, step := range steps {
+			if step == nil {
+				continue
+			}
+			if err := step(ctx, t); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 }
 
 func timed(run step) step {

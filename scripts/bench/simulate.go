@@ -81,10 +81,27 @@ func (b *bench) writeState(ctx context.Context) error {
 	return b.hold(ctx, contest{name: "state", events: b.events, sides: sides})
 }
 
-// repair writes over a wrong value in every row, as an apply that was approved from a simulation.
+// repair writes over a wrong value in every row, as an apply that was approved from a simulation. Each run mends the
+// rows, so they are no fixture: each side gets them anew, and must have changed them all.
 func (b *bench) repair(ctx context.Context) error {
 	sides := append(b.setBased(stateSQL), b.approvedReplays()...)
-	return b.hold(ctx, contest{"approved repair", b.events, []string{wrongStateSQL}, sides})
+	for i := range sides {
+		sides[i].before = inTurn(statement(wrongStateSQL), statement(`vacuum analyze comissao`), sides[i].before)
+		sides[i].after = requireAllRepaired
+	}
+	return b.hold(ctx, contest{name: "approved repair", events: b.events, sides: sides})
+}
+
+const repairedSQL = `
+	select count(*), (select count(*) from comissao) from reprocessamento_diff
+	where antes <> depois and execucao_id not in (select id from reprocessamento where modo = 'simular')`
+
+func requireAllRepaired(ctx context.Context, t *trial) error {
+	var repaired, rows int
+	if err := t.Pool.QueryRow(ctx, repairedSQL).Scan(&repaired, &rows); err != nil || repaired == rows {
+		return err
+	}
+	return fmt.Errorf("%d of %d rows were repaired", repaired, rows)
 }
 
 // scale shows whether ten times the events take more memory, or more time each.
