@@ -253,3 +253,23 @@ func TestP23_EditAfterACheck(t *testing.T) {
 	m.pass()
 	m.wantFee("P-2", 500)
 }
+
+// TestP23_LargeApplyProvesEveryRow: the keys of an apply with several shards are proved in two ranges.
+func TestP23_LargeApplyProvesEveryRow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("volume")
+	}
+	const orders = 17_000
+	m := newTeam(t, "")
+	m.deploy(feeRule + feeResult + ` | del(.effects)`)
+	m.replay("sim", m.sell(3, orders))
+	m.exec(`
+		create function cap() returns trigger language plpgsql as $$ begin new.fee = 100; return new; end $$;
+		create trigger cap before insert on fees for each row execute function cap()`)
+	m.applyFix(exitPartial)
+	shards := m.int(`select count(*) from reprocessamento_parte where execucao_id = 'fix'`)
+	named := m.int(`select count(*) from reprocessamento_falha where execucao_id = 'fix'`)
+	if shards < 2 || named != orders {
+		t.Errorf("%d of %d rows are named, in %d shards", named, orders, shards)
+	}
+}

@@ -49,7 +49,7 @@ func (a *flatArray[T]) Encode(value any, buf []byte) ([]byte, error) {
 	if elements == nil {
 		return nil, nil
 	}
-	buf = slices.Grow(buf, 12*len(elements))
+	buf = slices.Grow(buf, encodedSize(value))
 	const dimensions, hasNulls, lowerBound = 1, 0, 1
 	for _, n := range [...]uint32{dimensions, hasNulls, a.ElementType.OID, uint32(len(elements)), lowerBound} {
 		buf = binary.BigEndian.AppendUint32(buf, n)
@@ -58,6 +58,21 @@ func (a *flatArray[T]) Encode(value any, buf []byte) ([]byte, error) {
 		buf = a.appendElement(buf, element)
 	}
 	return buf, nil
+}
+
+// encodedSize returns the bytes of an array in the binary format, so that its buffer is allocated once.
+func encodedSize(array any) int {
+	const header, lengthPrefix, integer = 20, 4, 8
+	size := header
+	switch elements := array.(type) {
+	case []int64:
+		size += (lengthPrefix + integer) * len(elements)
+	case []string:
+		for _, text := range elements {
+			size += lengthPrefix + len(text)
+		}
+	}
+	return size
 }
 
 // literalArray writes an array that is given as text. COPY keeps its dimensions only for the codec of pgx itself.

@@ -60,13 +60,13 @@ func (e *Engine) Finish(ctx context.Context, a store.FinishArgs) error {
 
 // conclude writes the diff, the summary and the final state. whole: no position is missing.
 func (e *Engine) conclude(ctx context.Context, r replay.Replay, whole bool, openGaps message.Message) error {
+	astray, err := e.findAstray(ctx, r)
+	if err != nil {
+		return err
+	}
 	return db.LongTx(ctx, e.pool, func(tx pgx.Tx) error {
 		if err := e.completeDiff(ctx, tx, r); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
-		}
-		astray, err := e.findAstray(ctx, tx, r)
-		if err != nil {
-			return err
 		}
 		now, err := store.LockReplay(ctx, tx, r.ID)
 		if err != nil || now.State != replay.Running || now.Generation != r.Generation {

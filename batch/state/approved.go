@@ -145,6 +145,8 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 		offset 0)
 {{- end}}
 
+{{define "in range"}}($3::text is null or d.pedido_id >= $3) and ($4::text is null or d.pedido_id < $4){{end}}
+
 {{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. A row that the apply
 has taken on to a later event must have the values that the apply gave it. So must the row of a key that is new since
 the simulation, which there can be only if the apply has read other events. */ -}}
@@ -153,7 +155,7 @@ the simulation, which there can be only if the apply has read other events. */ -
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null as is_gone
 		from reprocessamento_diff d
 		left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
-		where d.execucao_id = $1 and case when c.{{.Version}} > d.depois_versao
+		where d.execucao_id = $1 and {{template "in range"}} and case when c.{{.Version}} > d.depois_versao
 			then exists (
 				select from (
 					select * from reprocessamento_diff where execucao_id = $2 and pedido_id = d.pedido_id offset 0) d
@@ -164,7 +166,7 @@ the simulation, which there can be only if the apply has read other events. */ -
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null
 		from reprocessamento_diff d
 		left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
-		where d.execucao_id = $2 and (
+		where d.execucao_id = $2 and {{template "in range"}} and (
 				(select count(distinct eventos) > 1 from reprocessamento where id in ($1, $2))
 				or exists (select from reprocessamento_particao where execucao_id = $2 and passagens > 1))
 			and case when (c.{{.Version}} > d.depois_versao) is not true and not {{template "ends so" (asLocked .)}}

@@ -35,15 +35,17 @@ not store its rows first. */ -}}
 {{- /* The event's key in a row of "newest", which carries a second key only where the two differ. */ -}}
 {{define "event"}}{{if .Prefix}}pedido{{else}}chave::text{{end}}{{end}}
 
+{{define "numbered versions"}}unnest($3::bigint[]), generate_series(1, cardinality($3::bigint[])::bigint){{end}}
+
 {{- /* What the caller says that keys lead to. Keys beyond the last value are deleted. */ -}}
 {{define "given"}}
 	{{- if .Integer}}
 		select {{.Cast "g.chave"}} as chave, g.chave as pedido, g.versao, g.v1, g.v1 is null as apaga, g.ordem
-		from unnest($1::text[], $2::bigint[], $3::bigint[]) with ordinality g(chave, v1, versao, ordem)
+		from (select unnest($1::text[]), unnest($2::bigint[]), {{template "numbered versions"}}) g(chave, v1, versao, ordem)
 	{{- else}}
 		select {{.Cast "g.chave"}} as chave, g.chave as pedido, g.versao, {{.Typed}},
 			g.lista is null as apaga, g.ordem
-		from unnest($1::text[], $2::text[], $3::bigint[]) with ordinality g(chave, lista, versao, ordem)
+		from (select unnest($1::text[]), unnest($2::text[]), {{template "numbered versions"}}) g(chave, lista, versao, ordem)
 		cross join lateral (select g.lista::jsonb as valores offset 0) j{{if .Children}} offset 0{{end}}
 	{{- end}}
 {{- end}}

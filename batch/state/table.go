@@ -35,8 +35,8 @@ type Table struct {
 	Diff string
 	// Drift ($1 execution id) counts the rows of a diff whose state has changed since.
 	Drift string
-	// Astray ($1 a simulation, $2 its approved apply) returns an event of each key whose row has not ended as the
-	// simulation showed: position, id, order.
+	// Astray ($1 a simulation, $2 its approved apply, $3 the first key or null, $4 the key after the last or null)
+	// returns an event of each key whose row has not ended as the simulation showed: position, id, order.
 	Astray string
 	// Edited ($1 a simulation, $2 a number, $3 keys to ignore) counts the rows that somebody has edited since, and
 	// returns the first of their keys.

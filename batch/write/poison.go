@@ -24,8 +24,8 @@ func RecordPoison(ctx context.Context, tx pgx.Tx, execution string, chunk []proj
 	var positions []int64
 	var ids, orders []string
 	var reasons, coded []*string
-	for _, p := range chunk {
-		if p.Fate == projection.Poison {
+	for i := range chunk {
+		if p := &chunk[i]; p.Fate == projection.Poison {
 			positions, ids = append(positions, p.Position), append(ids, p.ID)
 			text, code := p.Reason.Columns()
 			orders, reasons, coded = append(orders, p.Order), append(reasons, text), append(coded, code)
