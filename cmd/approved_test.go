@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 // simulateFix has three orders with a wrong fee, and the simulation "sim" of their repair.
@@ -178,6 +179,32 @@ func TestP23_RowDoesNotEndAsWritten_NewKey(t *testing.T) {
 	m.exec(fmt.Sprintf(capTriggerSQL, "insert"))
 	m.applyFix(exitPartial)
 	wantPhrases(t, m.want(exitDone, "replay", "show", "fix").out, "1 row has not ended", "P-2")
+}
+
+// TestP23_KilledApply: wherever an approved apply dies, it still leaves the edited row and names the altered one.
+func TestP23_KilledApply(t *testing.T) {
+	for _, step := range []string{
+		failpoint.AfterCheckpoint, failpoint.BeforeState, failpoint.AfterBatch, failpoint.AfterState,
+		failpoint.BeforeConclude,
+	} {
+		t.Run(step, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.simulateFix(feeResult)
+			m.exec(`update fees set fee = 7 where id = 'P-1'`)
+			m.exec(fmt.Sprintf(capTriggerSQL, "update"))
+			m.want(exitDone, "replay", "approve", "sim", "--id", "fix")
+			m.env = []string{"REPRISE_FAILPOINT=" + step + ":1"}
+			if r := m.run("replay", "run", "fix"); r.code != -1 {
+				t.Fatalf("not killed: %+v", r)
+			}
+			m.env = nil
+			wantPhrases(t, m.want(exitPartial, "replay", "run", "fix").out,
+				"somebody has edited its row", "its row has not ended as sim showed")
+			m.wantFee("P-1", 7)
+			m.wantFee("P-3", 500)
+			m.wantCorrected(2, 3)
+		})
+	}
 }
 
 // TestP23_RowDoesNotEndAsShown: the write succeeds, but a trigger has the last word.

@@ -93,3 +93,21 @@ func TestP21_ComparisonWithShortAges(t *testing.T) {
 	m.deploy(feeText + feeResult)
 	m.pass(status.Change)
 }
+
+// TestRemedy_AfterACancelledRepair: the approval that a verdict prints queues an apply, although its usual name is taken.
+func TestRemedy_AfterACancelledRepair(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.exec(`update fees set fee = 1`)
+	checked := m.check(3)
+	m.want(exitPartial, "run", "--once")
+	m.want(exitDone, "replay", "approve", checked)
+	m.want(exitDone, "replay", "cancel", "apply-"+checked)
+	m.answers("replay approve "+checked, exitDone, "nothing was queued")
+
+	approval := "replay approve " + checked + " --id apply-" + checked + ".2"
+	m.answers("replay show "+checked, exitDone, approval)
+	m.answers(approval, exitDone, "is queued")
+	m.pass()
+	m.wantFee("P-1", 500)
+}

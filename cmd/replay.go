@@ -281,6 +281,13 @@ func (a *app) printPreview(cmd *cobra.Command, p replay.Preview) error {
 
 // queued explains how a queued replay gets worked.
 func (s sheet) queued(r replay.Replay) {
+	if r.State == replay.Done || r.State == replay.Cancelled {
+		s.line(text.Text{
+			"%s is %s, so nothing was queued; for a new replay give another --id",
+			"%s está %s, por isso nada foi posto na fila; para um novo replay dê outro --id",
+		}, r.ID, r.State)
+		return
+	}
 	s.throttle(r.Throttle)
 	s.line(text.Text{
 		"%s is %s; a running \"reprise run\" takes it up, or work it here: reprise replay run %s",

@@ -57,7 +57,7 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), r.Verdict)
 			}
 			out := a.sheet(cmd)
-			out.verdict(r.Verdict, r.Rules)
+			out.verdict(r.Verdict, r.Rules, "")
 			if keepsRows && r.Verdict.Left.Absent > 0 {
 				out.under(text.Text{
 					"orders without a row are not kept so; if one was deleted on purpose: reprise override add KEY --note TEXT",
@@ -84,8 +84,9 @@ func (d dashboardData) Acknowledge(ctx context.Context, id, note string, seen *r
 	return d.app.noted(ctx, func() error { return d.Store.Acknowledge(ctx, id, note, seen) })
 }
 
-// verdict prints the verdict of a check, if there is one, and the ways to close it.
-func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule) {
+// verdict prints the verdict of a check, if there is one, and the ways to close it. applyID is the name that a repair
+// needs; "": the default.
+func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule, applyID string) {
 	if v == nil {
 		return
 	}
@@ -110,7 +111,11 @@ func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule) {
 	if v.Doubted != "" {
 		s.under(asIs, message.CodeInDoubt(v.Doubted))
 	} else if v.Left.Repairable(rules) {
-		s.under(text.Text{"to repair: reprise replay approve %s", "para reparar: reprise replay approve %s"}, v.Replay)
+		args := v.Replay
+		if applyID != "" {
+			args += " --id " + applyID
+		}
+		s.under(text.Text{"to repair: reprise replay approve %s", "para reparar: reprise replay approve %s"}, args)
 	}
 	if v.Left.Wrong > 0 {
 		s.under(text.Text{

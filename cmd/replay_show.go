@@ -156,8 +156,12 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 			out.fact(text.Text{"accepted", "aceitos"}, asIs, kept)
 		}
 	}
-	out.verdict(r.Verdict, r.Rules)
-	return nil
+	if r.Verdict == nil {
+		return nil
+	}
+	applyID, err := a.opened.NextApplyID(cmd.Context(), r.ID)
+	out.verdict(r.Verdict, r.Rules, applyID)
+	return err
 }
 
 // account prints the results of a replay's events.

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"reprise.dev/reprise/batch/change"
@@ -30,6 +31,21 @@ func (s *Store) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay
 		return replay.Replay{}, err
 	}
 	return s.insert(ctx, s.pool, q, apply)
+}
+
+// NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or
+// reverted; otherwise "". An approval under that name would only return the old apply.
+func (s *Store) NextApplyID(ctx context.Context, simulation string) (string, error) {
+	earlier, err := s.Replay(ctx, replay.NameOfApply(simulation, "apply"))
+	switch {
+	case errors.Is(err, replay.ErrNotFound):
+		return "", nil
+	case err != nil:
+		return "", err
+	case earlier.State == replay.Cancelled || earlier.RevertedAt != nil:
+		return freeID(ctx, s.pool, earlier.ID)
+	}
+	return "", nil
 }
 
 // approval returns the apply of a simulation, or refuses it. again: it is for this process's code, whatever the

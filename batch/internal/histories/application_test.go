@@ -137,7 +137,7 @@ func (w *world) judgeOvertakenConsumer(apply string) {
 		}
 		for _, t := range w.threads(e) {
 			rule := w.rule(t.kind)
-			isSent := !rule.suppressed && !rule.ifWritten && t.kind != w.runs[apply].withoutKind
+			isSent := !rule.suppressed && !rule.ifWritten
 			if isSent && w.truth(t) != nothing && w.ledger[t.String()].Key == "" {
 				w.fail("consumer overtaken", "%s has passed %s", apply, t)
 			}
