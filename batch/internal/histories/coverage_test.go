@@ -19,8 +19,10 @@ var features = []string{
 }
 
 // exclusive are the pairs that no configuration has: two policies on failure, and two consumers. An erasure would end
-// the fold of the second.
-var exclusive = [][2]string{{"retry", "look-up"}, {"live", "lagging consumer"}, {"erasure", "lagging consumer"}}
+// a fold, which the second consumer needs.
+var exclusive = [][2]string{
+	{"retry", "look-up"}, {"live", "lagging consumer"}, {"fold", "erasure"}, {"erasure", "lagging consumer"},
+}
 
 // meet counts a feature, unless it comes only with the remedies at the end, which every history has.
 func (w *world) meet(feature string) {

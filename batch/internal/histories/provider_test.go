@@ -47,6 +47,12 @@ func (w weather) answer(key string, attempt int) answer {
 	return climate[int(sha256.Sum256(fmt.Append(nil, w, key, attempt))[0])%len(climate)]
 }
 
+// isOutage reports whether the provider is down, so that the effects of other handlers have opened its breaker. Few
+// histories have enough effects ready at once to open it themselves.
+func (w weather) isOutage() bool {
+	return slices.Equal(climates[int(w)%len(climates)], []answer{notSent}) && int(w)/len(climates)%2 == 1
+}
+
 // Amounts that are none.
 const (
 	nothing = -1 // no effect stands, or should
@@ -130,6 +136,12 @@ func (w *world) newProvider() *provider {
 		Name: "p", Transport: "world", Transports: map[string]client.Transport{"world": p.answer}, Sharers: 1,
 		BreakerAfter: breakerAfter, BreakerWait: time.Hour,
 	}))
+	for i := 0; w.weather.isOutage() && i < breakerAfter; i++ {
+		var other ledger.Attempt
+		other.Key = fmt.Sprint(outsider, i)
+		_, err := p.Call(w.ctx, outsider, other)
+		p.failed[other.Key] = err != nil
+	}
 	return p
 }
 
@@ -160,6 +172,9 @@ func (p *provider) LookUp(_ context.Context, key string) (ledger.LookUpAnswer, e
 }
 
 func (p *provider) answer(ctx context.Context, _ string, a ledger.Attempt) (json.RawMessage, error) {
+	if strings.HasPrefix(a.Key, outsider) {
+		return nil, &ledger.NotSentError{Err: errors.New("connection refused")}
+	}
 	// A request does not say on whose behalf it comes, but its reservation does.
 	var by string
 	err := p.pools["owner"].QueryRow(ctx, `select execucao_id from efeito_aplicado where chave = $1`, a.Key).Scan(&by)

@@ -56,7 +56,7 @@ const leftEditedSQL = `select execucao_id from reprocessamento_falha where posic
 
 // purgeStep purges all that may go, or what is older than half a day, or erases one event. That would end a fold.
 func (w *world) purgeStep(s step) {
-	if e, found := pick(w.events, s.a); found && e.archived > 0 && !w.fold && s.b%3 == 0 {
+	if e, found := pick(w.events, s.a); found && e.archived > 0 && !w.fold && s.b%2 == 0 {
 		w.say("erase %s", e.id)
 		// An apply that has left an event as failed does not hold its erasure back.
 		for _, apply := range column[string](w.site, leftEditedSQL, e.position) {
