@@ -65,9 +65,22 @@ func TestP23_DeletedRowStaysDeleted(t *testing.T) {
 	t.Run("a later state is no deletion", func(t *testing.T) {
 		m := newDeletingTeam(t, 500)
 		m.consumeDeletion()
-		m.exec(`insert into evento_arquivado values (5, 'ev-5', 'paid', 'P-2', 4, '{"cents": 70}', now())`)
+		m.exec(`update evento_arquivado set payload = '{"cents": 70}' where posicao = 3`)
 		m.replay("fix", "1:2", "--apply")
 		m.wantRows(2)
+	})
+	t.Run("the consumer has yet to create it again", func(t *testing.T) {
+		m := newDeletingTeam(t, 500)
+		m.consumeDeletion()
+		m.exec(`insert into evento_arquivado values (5, 'ev-5', 'paid', 'P-2', 4, '{"cents": 70}', now())`)
+		m.replay("fix", "1:2", "--apply")
+		m.wantRows(1)
+	})
+	t.Run("a revert that brings it back says so", func(t *testing.T) {
+		m := newDeletingTeam(t, 500)
+		m.exec(`insert into evento_arquivado values (3, 'ev-3', 'paid', 'P-2', 2, '{"cents": 0}', now())`)
+		m.replay("fix", "1:3", "--apply")
+		m.answers("replay revert fix", exitDone, "your consumer may have skipped meanwhile (P-2")
 	})
 	t.Run("replays alone build a table step by step", func(t *testing.T) {
 		m := newDeletingTeam(t, 500)
@@ -78,4 +91,15 @@ func TestP23_DeletedRowStaysDeleted(t *testing.T) {
 		m.replay("second", "3:4", "--apply")
 		m.wantRows(1)
 	})
+}
+
+// TestP23_FoldKeepsARowDeleted: the consumer has deleted the row, and has yet to send the effect of that event.
+func TestP23_FoldKeepsARowDeleted(t *testing.T) {
+	m := newFoldTeam(t)
+	m.deploy(`.payload.cents as $cents | ` + feeRule + feeFold + ` | if $cents == 0 then {delete: true, effects} end`)
+	m.sell(3, 2)
+	m.consumeDeletion()
+	m.replay("fix", "2:2", "--apply")
+	m.wantRows(0)
+	m.wantSentFor("ev-2")
 }

@@ -134,7 +134,7 @@ func UndoesEdited(n int64, keys []string) Message {
 	return say(undoesEdited, Args{"n": n, "chaves": firstKeys(n, keys)})
 }
 
-// FallsBehindConsumer warns of rows of a fold that a revert takes back behind events which the consumer has passed.
+// FallsBehindConsumer warns of rows that a revert takes back behind events which the consumer has passed.
 func FallsBehindConsumer(n int64, keys []string) Message {
 	return say(fallsBehind, Args{"n": n, "chaves": firstKeys(n, keys)})
 }

@@ -153,6 +153,13 @@ func (s *Store) advancedRows(ctx context.Context, r replay.Replay, without []str
 	if err != nil || h.State() == nil || !h.State().Fold {
 		return namedRows{}, nil //nolint:nilerr // A host without the handler cannot tell, and may still cancel.
 	}
+	return s.rowsPastConsumer(ctx, r, h, without)
+}
+
+// rowsPastConsumer is [Store.advancedRows] for any state.
+func (s *Store) rowsPastConsumer(ctx context.Context, r replay.Replay, h replay.Handler, without []string) (
+	namedRows, error,
+) {
 	excuse, err := lag.Read(ctx, s.pool, h.Name(), 0, "")
 	if isOwnConsumer := excuse.SkipsHistory; err != nil || isOwnConsumer { // It sends their effects all the same.
 		return namedRows{}, err
@@ -174,14 +181,18 @@ func (s *Store) PassedConsumer(ctx context.Context, r replay.Replay) (message.Me
 	return message.HasPassedConsumer(advanced.Count, advanced.Keys), nil
 }
 
-// RevertWarning names the rows of a fold that an apply has moved past events. A team's consumer skips those events, and
+// RevertWarning names the rows that an apply has moved past events. A team's consumer skips those events, and
 // does not come back to them after a revert. The message is empty if there are none.
 func (s *Store) RevertWarning(ctx context.Context, id string) (message.Message, error) {
 	r, err := s.Replay(ctx, id)
 	if err != nil || r.Mode != replay.Apply {
 		return message.Message{}, err
 	}
-	advanced, err := s.advancedRows(ctx, r, nil)
+	h, err := s.handlers.Get(r.Handler)
+	if err != nil {
+		return message.Message{}, nil //nolint:nilerr // A host without the handler may still show what a revert would do.
+	}
+	advanced, err := s.rowsPastConsumer(ctx, r, h, nil)
 	if err != nil || advanced.Count == 0 {
 		return message.Message{}, err
 	}

@@ -69,6 +69,7 @@ func (w *Writer) refold(ctx context.Context, q db.Querier, r *Target, positions 
 		for _, folded := range scoped {
 			if p := at[folded.Position]; p != nil {
 				p.Effects, p.Fate, p.Reason = folded.Effects, folded.Fate, folded.Reason
+				p.Delete = folded.Delete
 			}
 		}
 		return nil

@@ -31,9 +31,10 @@ const unreachedPage = 2048
 
 // unreachedSQL finds the events outside a scope that the rows of some keys have not reached. $1 to $6 as in
 // [query.InScope]; $7: the keys; $8: the versions of their rows; $9: the handler's types. If $10 names a
-// simulation, the statement also finds the events in scope that came after it.
+// simulation, the statement also finds the events in scope that came after it. $11: the version of a missing row.
 const unreachedSQL = `
-	select e.posicao as position, e.pedido_id as order, e.versao as version, e.ocorrido_em as at, e.is_in_scope
+	select e.posicao as position, e.pedido_id as order, e.versao as version, e.ocorrido_em as at, e.is_in_scope,
+		u.versao <> $11::bigint as has_row
 	from unnest($7::text[], $8::bigint[]) u(pedido_id, versao), lateral (
 		select *, (` + query.InScope + `) as is_in_scope from evento_arquivado e
 		where e.pedido_id = u.pedido_id and e.versao > u.versao and e.tipo = any($9::text[])
@@ -49,7 +50,7 @@ type unreachedEvent struct {
 	Position, Version int64
 	Order             string
 	At                time.Time
-	IsInScope         bool
+	IsInScope, HasRow bool
 }
 
 // simulatedSQL returns the simulation from which the replay $1 was approved.
@@ -142,7 +143,7 @@ func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]sc
 	first, last := query.Bounds(r.Scope)
 	scope := query.ScopeArgs(r.Scope, first, last)
 	unreached, err := db.Collect(ctx, tx, pgx.RowToStructByName[unreachedEvent], unreachedSQL,
-		append(scope, keys, versionsOf(keys, rowVersions), r.Events.Types, simulated.ID)...)
+		append(scope, keys, versionsOf(keys, rowVersions), r.Events.Types, simulated.ID, int64(math.MinInt64))...)
 	if err != nil || len(unreached) == 0 {
 		return nil, err
 	}
@@ -153,9 +154,8 @@ func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]sc
 	followed, err := t.rows.Find(ctx, tx, slices.Compact(behind))
 	return slices.DeleteFunc(unreached, func(e unreachedEvent) bool {
 		// A missing row shows no consumer, so only its recent events are spared, and none from before the scope.
-		_, hasRow := rowVersions[e.Order]
 		precedesScope := !e.IsInScope && e.Version < byKey[e.Order].lastInScope
-		isLagOfNewKey := !hasRow && !precedesScope && excuse.Covers(e.Position, e.At, false)
+		isLagOfNewKey := !e.HasRow && !precedesScope && excuse.Covers(e.Position, e.At, false)
 		return !followed[e.Order] && !isLagOfNewKey
 	}), err
 }
@@ -178,21 +178,33 @@ func (t *turn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unreachedEv
 ) ([]projection.Event, error) {
 	r := t.target
 	var positions []int64
-	isInScope := map[int64]bool{}
+	facts := map[int64]unreachedEvent{}
 	for _, e := range unreached {
 		positions = append(positions, e.Position)
-		isInScope[e.Position] = e.IsInScope
+		facts[e.Position] = e
 	}
 	events, err := t.wantedAt(ctx, tx, r, positions, true)
 	if err != nil {
 		return nil, err
 	}
+	// A row may be missing because the consumer has deleted it, and is about to send that event's effects. A fold that
+	// ended earlier would bring the row back. One that ends with the deletion leaves nothing in the consumer's way.
+	deletedAt := map[string]int64{}
+	for _, e := range events {
+		if e.Delete && !facts[e.Position].HasRow {
+			deletedAt[e.Order] = max(deletedAt[e.Order], e.Version)
+		}
+	}
+	events = slices.DeleteFunc(events, func(e projection.Event) bool {
+		version, isDeleted := deletedAt[e.Order]
+		return isDeleted && e.Version <= version
+	})
 	var wantedAt []int64
 	var ids, kinds, parts []string
 	for _, e := range events {
 		for _, effect := range e.Effects {
 			rule := simulated.Rules[effect.Kind]
-			isSentByReplay := isInScope[e.Position] && r.Rules[effect.Kind].Mode == replay.ModeApply
+			isSentByReplay := facts[e.Position].IsInScope && r.Rules[effect.Kind].Mode == replay.ModeApply
 			isSuperseded := rule.When == replay.WhenWritten && e.Version < byKey[e.Order].lastInScope
 			if rule.Mode == replay.ModeApply && !isSuperseded && !isSentByReplay {
 				wantedAt, ids = append(wantedAt, e.Position), append(ids, e.ID)

@@ -28,12 +28,13 @@ func (r *Rows) Deleted(ctx context.Context, q db.Querier, missing map[string]int
 	if may, err := r.MayBeDeleted(ctx, q); err != nil || !may {
 		return nil, err
 	}
-	newest, err := r.NewestStates(ctx, q, replay.Scope{}, missing)
+	// The consumer may have yet to reach events that create the row again.
+	const mostLaterEvents = 16
+	deletes := func(e *projection.Event) bool { return e.Leads() && e.Delete }
+	deletions, err := r.findNewest(ctx, q, replay.Scope{}, missing, mostLaterEvents, deletes)
 	deleted := map[string]bool{}
-	for key, e := range newest {
-		if e.Delete {
-			deleted[key] = true
-		}
+	for key := range deletions {
+		deleted[key] = true
 	}
 	return deleted, err
 }
@@ -62,11 +63,18 @@ const betweenSQL = `
 func (r *Rows) NewestStates(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64) (
 	map[string]*projection.Event, error,
 ) {
+	return r.findNewest(ctx, q, scope, versions, math.MaxInt, (*projection.Event).Leads)
+}
+
+// findNewest goes back through so many of the events of each key after its version, until one matches.
+func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64, most int,
+	matches func(*projection.Event) bool,
+) (map[string]*projection.Event, error) {
 	first, last := query.Bounds(scope)
 	newest := map[string]*projection.Event{}
 	keys := slices.Sorted(maps.Keys(versions))
 	below := slices.Repeat([]int64{math.MaxInt64}, len(keys))
-	for len(keys) > 0 {
+	for passed := 0; len(keys) > 0 && passed < most; passed++ {
 		above := make([]int64, len(keys))
 		for i, key := range keys {
 			above[i] = versions[key]
@@ -78,7 +86,7 @@ func (r *Rows) NewestStates(ctx context.Context, q db.Querier, scope replay.Scop
 		}
 		keys, below = nil, nil
 		for i := range events {
-			if e := &events[i]; e.Leads() {
+			if e := &events[i]; matches(e) {
 				newest[e.Order] = e
 			} else {
 				keys, below = append(keys, e.Order), append(below, e.Version)
