@@ -78,6 +78,18 @@ func TestP23_EditedRowStays(t *testing.T) {
 	}
 }
 
+// TestP23_EditAfterManyRightRows: a deleted row is found however many rows of the diff lie before it.
+func TestP23_EditAfterManyRightRows(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 9)
+	m.exec(`update fees set fee = 1 where id = 'P-1'`)
+	m.replay("sim", "1:9")
+	m.exec(`delete from fees where id = 'P-9'`)
+	m.applyFix(exitPartial)
+	m.wantFee("P-1", 500)
+	m.wantRows(8)
+}
+
 func TestP23_EditedRowIsNotDeleted(t *testing.T) {
 	m := newTeam(t, "")
 	m.trade(3, 2)

@@ -23,12 +23,12 @@ property_tests() {
 # Each of these prints the flags that play its failed seed alone.
 drawn_histories() {
   repeatable go test -count=1 -timeout 5h ./batch/internal/histories \
-    -histories "${REPRISE_LONG_HISTORIES:-5000}" -histories.from "$(new_seed)"
+    -histories "${REPRISE_LONG_HISTORIES:-5000}" -histories.from "$(new_seed)" -histories.workers 4
 }
 
 drawn_months() {
   repeatable go test -count=1 -timeout 10h ./batch/internal/months \
-    -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)"
+    -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)" -months.workers 8
 }
 
 chaos() { repeatable scripts/chaos/run -for "${REPRISE_LONG_CHAOS:-10m}" -seed "$(new_seed)"; }

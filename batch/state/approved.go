@@ -115,6 +115,27 @@ removed the row. Values that a revert has restored count as an edit, because the
 	else false end
 {{- end}}
 
+{{- /* A row that is as the simulation has "shown" it, and that no apply has written since, cannot be edited. */ -}}
+{{define "may be edited"}}
+	({{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}} or exists ({{template "standing applies" .}}))
+{{- end}}
+
+{{- /* Write has met an edited row. The keys of a batch are mostly neighbours in the diff, so one scan of their range
+finds them at a third of the cost of a look-up for each. Its limit bounds the cost where they are not, and a key beyond
+it is looked up. A full join is never planned as a nested loop. */ -}}
+{{define "overwrites an edit"}}
+	select bool_or(case when v.grava and (shown.pedido_id is null or {{template "may be edited" .}})
+		then {{template "edited" .}} and {{.Has}} is distinct from {{.Wanted}} end)
+	from (select * from visto where grava) v
+	full join (
+		select near.*
+		from (select min(pedido) as first, max(pedido) as last, count(*) as keys from visto where grava) batch, lateral (
+			select pedido_id, antes, antes_estado from reprocessamento_diff
+			where execucao_id = {{.Simulation}} and pedido_id between batch.first and batch.last
+			order by pedido_id limit 3 * batch.keys) near
+	) shown on shown.pedido_id = v.pedido
+{{- end}}
+
 {{- /* The number of rows that an apply of the simulation $1 would leave as edited, and the first $2 of their keys. It
 leaves out the keys $3, and those that a person has overridden since. */ -}}
 {{define "Edited"}}
@@ -123,9 +144,7 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 	from reprocessamento_diff shown
 	left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "shown.pedido_id"}} offset 0) c on true
 	where shown.execucao_id = $1 and (shown.pedido_id = any($3::text[])) is not true
-		and case when ({{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}}
-				or exists ({{template "standing applies" .}}))
-			and (c.{{.Version}} > shown.depois_versao) is not true
+		and case when {{template "may be edited" .}} and (c.{{.Version}} > shown.depois_versao) is not true
 			then {{template "edited" .}} and not {{template "decided since" .}}
 				and not ({{.At}} is null and {{template "has later event" .}}) end
 	{{- end}}

@@ -154,9 +154,9 @@ updated than were meant to be, the images are not true. */ -}}
 		count(*) filter (where v.grava) = {{template "rows written" .}}
 			{{- if .Children}} and (table inteiro){{end}}
 			{{- if or .Children .ByAddress}} and bool_and(v.parado) is not false{{end}}
-			{{- if and .Given (isApproved .Table)}}{{with asOverwritten .Table}}
-			and bool_or(v.grava and {{template "edited" .}} and {{.Has}} is distinct from {{.Wanted}}) is not true
-			{{- end}}{{end}} as sure
+			{{- if and .Given (isApproved .Table)}}
+			and ({{template "overwrites an edit" (asOverwritten .Table)}}) is not true
+			{{- end}} as sure
 		{{- if .Given}}, array_agg(v.posicao) filter (where v.grava and v.antes_versao is null) as created_at{{end}}
 	from visto v
 	left join lateral (

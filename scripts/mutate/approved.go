@@ -34,6 +34,7 @@ var approving = []mutant{
 	{"approved: a revert is no edit", approvedRows, "and revertido_em is null and {{", "and {{"},
 	{"approved: a later write is proved", approvedRows, "where d.depois_versao = c.{{.Version}}", "where false"},
 	{"approved: a new key is proved", approvedRows, "count(distinct eventos) > 1", "count(*) < 0"},
+	{"approved: a far key is looked up", approvedRows, "shown.pedido_id is null or ", ""},
 	{"approved: the rows end as shown", approvedProof, `if r.Simulation == "" {`, "if true {"},
 	{"approved: an override is not astray", approvedRows, "where kept.chave = {{.Event}}", "where false"},
 	{"approved: case counts", approvedColumns, "case c.Nondeterministic:", "case false:"},
