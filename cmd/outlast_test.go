@@ -191,7 +191,7 @@ func TestP22_Accept_ColumnOfOlderRows(t *testing.T) {
 	m.wantFee("P-1", 500)
 }
 
-// TestP16_Check_OfABugBeforeTheSpan: a fix ends what only the bug has found, also on a day that it is not compared with.
+// TestP16_Check_OfABugBeforeTheSpan: a fix ends what only the bug has found, also before the compared days.
 func TestP16_Check_OfABugBeforeTheSpan(t *testing.T) {
 	m := newTeam(t, "")
 	m.trade(40, 1)

@@ -94,7 +94,7 @@ func TestP21_ComparisonWithShortAges(t *testing.T) {
 	m.pass(status.Change)
 }
 
-// TestRemedy_AfterACancelledRepair: the approval that a verdict prints queues an apply, although its usual name is taken.
+// TestRemedy_AfterACancelledRepair: the approval that a verdict prints queues an apply, although its name is taken.
 func TestRemedy_AfterACancelledRepair(t *testing.T) {
 	m := newTeam(t, "")
 	m.trade(3, 1)

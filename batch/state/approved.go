@@ -117,7 +117,8 @@ removed the row. Values that a revert has restored count as an edit, because the
 
 {{- /* A row that is as the simulation has "shown" it, and that no apply has written since, cannot be edited. */ -}}
 {{define "may be edited"}}
-	({{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}} or exists ({{template "standing applies" .}}))
+	({{.Has}} is distinct from shown.antes{{if not .Integer}}_estado{{end}}
+		or exists ({{template "standing applies" .}}))
 {{- end}}
 
 {{- /* Write has met an edited row. The keys of a batch are mostly neighbours in the diff, so one scan of their range
@@ -129,7 +130,8 @@ it is looked up. A full join is never planned as a nested loop. */ -}}
 	from (select * from visto where grava) v
 	full join (
 		select near.*
-		from (select min(pedido) as first, max(pedido) as last, count(*) as keys from visto where grava) batch, lateral (
+		from (select min(pedido) as first, max(pedido) as last, count(*) as keys from visto where grava) batch,
+		lateral (
 			select pedido_id, antes, antes_estado from reprocessamento_diff
 			where execucao_id = {{.Simulation}} and pedido_id between batch.first and batch.last
 			order by pedido_id limit 3 * batch.keys) near

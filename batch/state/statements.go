@@ -41,11 +41,13 @@ not store its rows first. */ -}}
 {{define "given"}}
 	{{- if .Integer}}
 		select {{.Cast "g.chave"}} as chave, g.chave as pedido, g.versao, g.v1, g.v1 is null as apaga, g.ordem
-		from (select unnest($1::text[]), unnest($2::bigint[]), {{template "numbered versions"}}) g(chave, v1, versao, ordem)
+		from (select unnest($1::text[]), unnest($2::bigint[]), {{template "numbered versions"}})
+			g(chave, v1, versao, ordem)
 	{{- else}}
 		select {{.Cast "g.chave"}} as chave, g.chave as pedido, g.versao, {{.Typed}},
 			g.lista is null as apaga, g.ordem
-		from (select unnest($1::text[]), unnest($2::text[]), {{template "numbered versions"}}) g(chave, lista, versao, ordem)
+		from (select unnest($1::text[]), unnest($2::text[]), {{template "numbered versions"}})
+			g(chave, lista, versao, ordem)
 		cross join lateral (select g.lista::jsonb as valores offset 0) j{{if .Children}} offset 0{{end}}
 	{{- end}}
 {{- end}}

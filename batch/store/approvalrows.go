@@ -74,15 +74,18 @@ const leftEditedSQL = `
 	join reprocessamento apply on apply.manipulador = simulation.manipulador and apply.simulacao_id <> $1
 		and apply.estado <> 'concluido'
 	cross join lateral (
-		select * from reprocessamento_falha where execucao_id = apply.id and motivo_msg->>'codigo' = '%s' offset 0) failure
+		select * from reprocessamento_falha
+		where execucao_id = apply.id and motivo_msg->>'codigo' = '%s' offset 0) failure
 	cross join lateral (
 		select * from reprocessamento_diff where execucao_id = $1 and pedido_id = failure.pedido_id offset 0) diff
 	where simulation.id = $1 and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
 		and (failure.pedido_id = any($3::text[])) is not true
-		and (%t or (diff.antes_versao > (select versao from evento_arquivado where posicao = failure.posicao)) is not true)
+		and (%t or (diff.antes_versao > (
+			select versao from evento_arquivado where posicao = failure.posicao)) is not true)
 		and not exists (
 			select from reprocessamento later, lateral (
-				select from reprocessamento_diff where execucao_id = later.id and pedido_id = diff.pedido_id offset 0) written
+				select from reprocessamento_diff
+				where execucao_id = later.id and pedido_id = diff.pedido_id offset 0) written
 			where later.manipulador = simulation.manipulador and later.modo = 'aplicar' and later.id <> apply.id
 				and later.terminado_em > failure.criado_em and later.revertido_em is null)
 		and not exists (` + overridesOfRowSQL + ` and decision.vigente_em > apply.criado_em)`
@@ -190,7 +193,7 @@ func (s *Store) RevertWarning(ctx context.Context, id string) (message.Message, 
 	}
 	h, err := s.handlers.Get(r.Handler)
 	if err != nil {
-		return message.Message{}, nil //nolint:nilerr // A host without the handler may still show what a revert would do.
+		return message.Message{}, nil //nolint:nilerr // A host without the handler may still preview a revert.
 	}
 	advanced, err := s.rowsPastConsumer(ctx, r, h, nil)
 	if err != nil || advanced.Count == 0 {

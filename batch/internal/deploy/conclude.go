@@ -115,7 +115,7 @@ func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f findin
 	deployed := check.Deploy{
 		Handler: v.Change.Handler, SeenAt: v.SeenAt, AcceptedAt: v.AcceptedAt, Begins: f.begins, Ends: f.ends,
 	}
-	// No digest speaks for the days before the span, so a deploy that has changed other days may have changed those too.
+	// No digest speaks for the days before the span, so a deploy that changed other days may have changed those too.
 	if len(f.begins) > 0 {
 		deployed.Begins = append(deployed.Begins, time.Time{})
 		deployed.Ends = append(deployed.Ends, v.From)

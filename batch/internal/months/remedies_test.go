@@ -41,7 +41,8 @@ func (m *month) followRemedies() {
 		for _, n := range m.lastStatus.Needs {
 			switch {
 			case n.Kind == "replay":
-				if someAreHeld && strings.Contains(n.Subject, "change") && strings.Contains(n.What, "cannot be sent as") {
+				holdsEffects := someAreHeld && strings.Contains(n.What, "cannot be sent as")
+				if holdsEffects && strings.Contains(n.Subject, "change") {
 					changeRepairWasHeld = true
 				}
 				m.giveUpReplay(n.Subject)

@@ -51,15 +51,16 @@ const untouchedSQL = `
 
 // recentKeysSQL returns the keys of the newest events, as far as these have one of the types $1.
 const recentKeysSQL = `
-	select pedido_id from (select posicao, pedido_id, tipo from evento_arquivado order by posicao desc limit 2000) newest
+	select pedido_id
+	from (select posicao, pedido_id, tipo from evento_arquivado order by posicao desc limit 2000) newest
 	where tipo = any($1::text[]) group by pedido_id order by max(posicao) desc`
 
 // sampleSQL bounds the rows of those keys that are examined, because each costs a look into every apply.
 // It takes [state.Table.States], which has no tombstones: only Reprise writes those.
 const sampleSQL = `select key, version from (%s) stored limit 200`
 
-// Find returns the keys whose rows are followed. A row that only applies have written shows no consumer, for example one
-// that a repair has filled in. It is followed if it is untouched, and other rows show a consumer.
+// Find returns the keys whose rows are followed. A row that only applies have written shows no consumer, for example
+// one that a repair has filled in. It is followed if it is untouched, and other rows show a consumer.
 func (r *Rows) Find(ctx context.Context, q db.Querier, keys []string) (map[string]bool, error) {
 	table, handler := r.Events.Table, r.Events.Handler.Name()
 	followed, err := db.Pairs[string, bool](ctx, q, fmt.Sprintf(followedSQL, table.Versions), keys, handler)
