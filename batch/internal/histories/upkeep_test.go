@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/purge"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/seed"
@@ -52,14 +53,16 @@ func (w *world) seedStep(s step) {
 	w.meet("seed")
 }
 
-const leftEditedSQL = `select execucao_id from reprocessamento_falha where posicao = $1 and motivo like '%has edited%'`
+// unapprovedSQL finds the applies that have failed an event for one of the reasons $2.
+const unapprovedSQL = `
+	select execucao_id from reprocessamento_falha where posicao = $1 and motivo_msg->>'codigo' = any($2::text[])`
 
 // purgeStep purges all that may go, or what is older than half a day, or erases one event. That would end a fold.
 func (w *world) purgeStep(s step) {
 	if e, found := pick(w.events, s.a); found && e.archived > 0 && !w.fold && s.b%2 == 0 {
 		w.say("erase %s", e.id)
-		// An apply that has left an event as failed does not hold its erasure back.
-		for _, apply := range column[string](w.site, leftEditedSQL, e.position) {
+		// An apply that needs another approval for an event does not hold its erasure back.
+		for _, apply := range column[string](w.site, unapprovedSQL, e.position, message.FailuresOfApproval()) {
 			maps.DeleteFunc(w.debts, func(d debt, _ bool) bool { return d.by == apply && d.event == e })
 		}
 		if must(purge.Erasure{Events: []string{e.id}}.Apply(w.ctx, w.pools["owner"], nil)).Rows["evento_arquivado"] > 0 {
