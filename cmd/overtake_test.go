@@ -283,3 +283,22 @@ func TestP23_FoldWithoutAKind(t *testing.T) {
 		m.wantSentFor()
 	})
 }
+
+// TestP23_FoldStopsAfterTwoWrites: the diff of an apply hides that the consumer moved the row between its two passes.
+func TestP23_FoldStopsAfterTwoWrites(t *testing.T) {
+	m := newFoldTeam(t)
+	m.want(exitDone, "replay", "queue", "--id", "fill", "--positions", m.sell(3, 2), "--handler", "fees", "--apply",
+		"--limit-effects", "1")
+	m.want(exitPartial, "replay", "run", "fill")
+	m.exec(`
+		insert into evento_arquivado values (3, 'ev-3', 'paid', 'P-1', 2, '{"cents": 5000}', now());
+		update fees set fee = 950, version = 2 where id = 'P-1';
+		select efeito_conclui(chave, dono) from efeito_reserva('ev-3', 'notificar-vendedor', '{}')`)
+	m.want(exitDone, "replay", "resume", "fill", "--limit-effects", "0")
+	m.want(exitDone, "replay", "run", "fill")
+	m.wantFee("P-1", 1000)
+
+	m.exec(`insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-1', 3, '{"cents": 5000}', now())`)
+	m.replay("fix", "1:1", "--apply")
+	m.wantFee("P-1", 1000)
+}

@@ -151,7 +151,11 @@ func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]sc
 	for _, e := range unreached {
 		behind = append(behind, e.Order)
 	}
-	followed, err := t.rows.Find(ctx, tx, slices.Compact(behind))
+	var kinds []string
+	for kind := range r.Rules {
+		kinds = append(kinds, replay.StoredKind(r.Rules, kind))
+	}
+	followed, err := t.rows.Find(ctx, tx, slices.Compact(behind), kinds)
 	return slices.DeleteFunc(unreached, func(e unreachedEvent) bool {
 		// A missing row shows no consumer, so only its recent events are spared, and none from before the scope.
 		precedesScope := !e.IsInScope && e.Version < byKey[e.Order].lastInScope

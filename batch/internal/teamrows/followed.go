@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/ledger"
 )
 
 // Rows are those of one handler's table. A value serves one goroutine, for one piece of work.
@@ -40,8 +41,20 @@ const followedSQL = `
 
 // untouchedSQL finds those of the keys $1 whose rows are just as an apply of the handler $2 wrote them, so that they
 // hold nothing beyond their versions. It takes [state.Table.States]. The diff of a single integer has no image.
+//
+// It also returns whether the consumer $3 has reserved an effect of the row's event: one of the kinds $4, or one with a
+// part. An apply that writes a row twice keeps one image from before, which hides the consumer's write in between.
 const untouchedSQL = `
-	select stored.key from (%s) stored
+	select stored.key, exists (
+		select from evento_arquivado event, lateral (
+			(select execucao_id from efeito_aplicado
+				where chave = any(array(select event.id || ':' || unnest($4::text[]))) offset 0)
+			union all
+			(select execucao_id from efeito_aplicado
+				where evento_id = event.id and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
+		where event.pedido_id = stored.key and event.versao = stored.version and entry.execucao_id = $3
+		offset 0)
+	from (%s) stored
 	where exists (
 		select from reprocessamento apply, lateral (
 			select * from reprocessamento_diff where execucao_id = apply.id and pedido_id = stored.key offset 0) written
@@ -60,21 +73,23 @@ const recentKeysSQL = `
 const sampleSQL = `select key, version from (%s) stored limit 200`
 
 // Find returns the keys whose rows are followed. A row that only applies have written shows no consumer, for example
-// one that a repair has filled in. It is followed if it is untouched, and other rows show a consumer.
-func (r *Rows) Find(ctx context.Context, q db.Querier, keys []string) (map[string]bool, error) {
+// one that a repair has filled in. It is followed if it is untouched, and the ledger or other rows show a consumer.
+// kinds are the stored kinds of the handler's effects.
+func (r *Rows) Find(ctx context.Context, q db.Querier, keys, kinds []string) (map[string]bool, error) {
 	table, handler := r.Events.Table, r.Events.Handler.Name()
 	followed, err := db.Pairs[string, bool](ctx, q, fmt.Sprintf(followedSQL, table.Versions), keys, handler)
 	if err != nil || len(followed) == len(keys) {
 		return followed, err
 	}
 	others := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return followed[key] })
-	untouched, err := db.Collect(ctx, q, pgx.RowTo[string], fmt.Sprintf(untouchedSQL, table.States), others, handler)
+	untouched, err := db.Pairs[string, bool](ctx, q, fmt.Sprintf(untouchedSQL, table.States), others, handler,
+		ledger.Live, kinds)
 	if err != nil || len(untouched) == 0 {
 		return followed, err
 	}
 	hasConsumer, err := r.HasConsumer(ctx, q)
-	for _, key := range untouched {
-		followed[key] = hasConsumer
+	for key, consumerHasSent := range untouched {
+		followed[key] = hasConsumer || consumerHasSent
 	}
 	return followed, err
 }
