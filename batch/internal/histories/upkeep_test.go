@@ -53,16 +53,18 @@ func (w *world) seedStep(s step) {
 	w.meet("seed")
 }
 
-// unapprovedSQL finds the applies that have failed an event for one of the reasons $2.
-const unapprovedSQL = `
-	select execucao_id from reprocessamento_falha where posicao = $1 and motivo_msg->>'codigo' = any($2::text[])`
+// gaveUpSQL finds the applies that have listed an event as failed, and will not try it again by themselves:
+// they have ended, or the reason is one of $2.
+const gaveUpSQL = `
+	select id from reprocessamento_falha join reprocessamento on id = execucao_id
+	where posicao = $1 and (terminado_em is not null or motivo_msg->>'codigo' = any($2::text[]))`
 
 // purgeStep purges all that may go, or what is older than half a day, or erases one event. That would end a fold.
 func (w *world) purgeStep(s step) {
 	if e, found := pick(w.events, s.a); found && e.archived > 0 && !w.fold && s.b%2 == 0 {
 		w.say("erase %s", e.id)
-		// An apply that needs another approval for an event does not hold its erasure back.
-		for _, apply := range column[string](w.site, unapprovedSQL, e.position, message.FailuresOfApproval()) {
+		// An apply that has left an event as failed does not hold its erasure back.
+		for _, apply := range column[string](w.site, gaveUpSQL, e.position, message.FailuresOfApproval()) {
 			maps.DeleteFunc(w.debts, func(d debt, _ bool) bool { return d.by == apply && d.event == e })
 		}
 		if must(purge.Erasure{Events: []string{e.id}}.Apply(w.ctx, w.pools["owner"], nil)).Rows["evento_arquivado"] > 0 {
