@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -158,10 +159,9 @@ func TestEffectsOnly(t *testing.T) {
 	b.WantState(b.Replay(replay.Simulate, 40), replay.Done)
 	b.WantState(b.Replay(replay.Apply, 20), replay.Done)
 	id := b.Queue(replay.Apply, 42)
-	late := false
+	var late atomic.Bool
 	b.Provider.OnRequest(func(string) {
-		if !late { // while the replay runs
-			late = true
+		if !late.Swap(true) { // while the replay runs
 			b.Event(41, "P-41", 1, `{"total":1}`)
 		}
 	})
