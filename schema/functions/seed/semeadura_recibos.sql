@@ -1,0 +1,26 @@
+-- Stores the receipts that a seed has read, each as JSON, and returns how many it has stored. They take the form of a
+-- reviewer's receipt, since a person vouches for the file.
+create or replace function ESQUEMA.semeadura_recibos(p_registro bigint, p_chaves text[], p_recibos text[]) returns bigint
+    language plpgsql security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+declare
+    gravados bigint;
+begin
+    perform ESQUEMA.semeadura_consta(p_registro);
+    update ESQUEMA.efeito_aplicado e
+    set resultado = jsonb_build_object('recibo_informado', n.recibo::jsonb, 'revisor', session_user)
+    from unnest(p_chaves, p_recibos) n(chave, recibo)
+    where e.chave = any(p_chaves) and e.chave = n.chave
+        and coalesce(n.recibo::jsonb, 'null') not in ('null', '""')
+        -- Only an effect that was sent has a receipt.
+        and e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+        -- A file replaces neither the provider's answer nor a reviewer's receipt.
+        and e.resultado is null
+        -- An export does not bring back what was purged or erased.
+        and e.conteudo is distinct from ESQUEMA.expurgo_marca()
+        and not exists (select from ESQUEMA.evento_arquivado a
+            where a.id = e.evento_id and a.payload = ESQUEMA.expurgo_marca() and a.metadados_origem ? 'apagado');
+    get diagnostics gravados = row_count;
+    return gravados;
+end
+$$;
+revoke execute on function ESQUEMA.semeadura_recibos(bigint, text[], text[]) from public;
