@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/trace"
@@ -114,6 +115,8 @@ type Effect struct {
 	MaxAge time.Duration `toml:"max_age"`
 	// Formerly are its earlier names, oldest first. The pointer keeps an Effect comparable.
 	Formerly *[]string `toml:"formerly" local:"true"`
+	// Log describes the provider's log for a seed, if its lines have no event ids.
+	Log *seed.Log `toml:"log" local:"true"`
 }
 
 // Schedule is a scheduled task of the runner.

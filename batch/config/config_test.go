@@ -18,6 +18,7 @@ import (
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/seed"
 )
 
 func example(t *testing.T) string {
@@ -45,7 +46,7 @@ func TestExampleIsValid(t *testing.T) {
 	}
 }
 
-var commented = regexp.MustCompile(`(?m)^# (\[(?:handlers|sources).*\]|[a-z_]+ = .*)$`)
+var commented = regexp.MustCompile(`(?m)^# (\[(?:handlers|sources|effects).*\]|[a-z_]+ = .*)$`)
 
 // TestExample_EveryKeyWithItsDefault uncomments every default of the example: the configuration must not change, and
 // the example must list every key.
@@ -68,7 +69,12 @@ func TestExample_EveryKeyWithItsDefault(t *testing.T) {
 		h.MemoryMB != defaultHandler.MemoryMB {
 		t.Errorf("a documented default of a handler is not the default: %+v", h)
 	}
-	with.Described, with.Sources = nil, nil // examples
+	notify := with.Effects["notificar-vendedor"]
+	if problems := notify.Log.Problems("log"); problems != nil || notify.Log.Within != seed.DefaultWithin {
+		t.Errorf("the documented log is %+v: %v", notify.Log, problems)
+	}
+	with.Described, with.Sources, notify.Log = nil, nil, nil // examples
+	with.Effects["notificar-vendedor"] = notify
 	if diff := cmp.Diff(without, with, cmpopts.IgnoreUnexported(Config{}, provider.Config{}),
 		cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("a documented default is not the default (-default +documented):\n%s", diff)

@@ -129,6 +129,9 @@ func (c *Config) validateEffect(problems *problems, kind string) {
 	problems.at(where, ledger.ValidKind(kind))
 	problems.oneOf(where+".mode", e.Mode, replay.ModeApply, replay.ModeSuppress)
 	problems.oneOf(where+".when", e.When, replay.WhenAlways, replay.WhenWritten)
+	if e.Log != nil {
+		*problems = append(*problems, e.Log.Problems(where+".log")...)
+	}
 	policies := []string{string(ledger.Release), string(ledger.Keep), string(ledger.LookUp)}
 	problems.oneOf(where+".on_failure", e.OnFailure, policies...)
 	if e.Mode != replay.ModeApply || !slices.Contains(policies, e.OnFailure) {

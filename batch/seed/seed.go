@@ -43,6 +43,8 @@ type Options struct {
 	Handlers replay.Handlers
 	// Rules tell the first names of renamed kinds.
 	Rules map[string]replay.Rule
+	// Logs describe, by kind, the files whose lines have neither event ids nor keys.
+	Logs map[string]Log
 	// Unknown is a window of events that the files do not cover: their effects become uncertain unless a file or the
 	// ledger has them.
 	Unknown *Window
@@ -87,6 +89,11 @@ type Report struct {
 	Unmatched  map[string]int64 `json:"unmatched,omitempty"`  // keys that no handler is known to make, by cause
 	Mismatches []Mismatch       `json:"mismatches,omitempty"` // the first ones of each cause
 	Withheld   int64            `json:"withheld,omitempty"`   // near misses that are left out
+
+	// Kinds are the kinds of effect that the files are about, sorted. A log is about its kind even if no line matches.
+	Kinds []string `json:"kinds,omitempty"`
+	// Logs has the result of the files without event ids, by kind.
+	Logs map[string]*LogReport `json:"logs,omitempty"`
 
 	Counts
 	Doubted int64 `json:"doubted"` // effects of the unknown window that were marked as uncertain
@@ -213,6 +220,7 @@ func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, repor
 	if err != nil {
 		return err
 	}
+	report.Kinds = slices.Sorted(slices.Values(seeded))
 	if err := o.match(ctx, pool, s, report); err != nil {
 		return fmt.Errorf("compare the keys with those of the handlers: %w", err)
 	}
