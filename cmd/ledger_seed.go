@@ -41,9 +41,16 @@ func newLedgerSeed(a *app) *cobra.Command {
 			"and exports that lack a page, are listed, and the exit code is 3.\n\n" +
 			"Each line identifies an effect by its key (key, idempotency_key or chave: EVENT:KIND), or by its " +
 			"event and kind (event_id or evento_id, kind or tipo_efeito, part or parte). If known, add the time " +
-			"(sent_at or enviado_em) and the content as your handler makes it (content or conteudo). For other " +
-			"column names use a mapping, as for reprise import; its program, in jq, may skip lines:\n\n  program = " +
+			"(sent_at or enviado_em), the content as your handler makes it (content or conteudo) and the " +
+			"provider's id (receipt or recibo). For other column names use a mapping, as for reprise import; its program, in jq, may skip lines:\n\n  program = " +
 			"'select(.status == \"delivered\") | {evento_id: .metadata.event, tipo_efeito: \"order-mail\"}'\n\n" +
+			"A provider's log needs no event ids if the configuration describes it:\n\n" +
+			"  [effects.sms.log]\n  match = { to = \"To\" }\n  time = \"SentDate\"\n  told = { text = \"Body\" }\n\n" +
+			"A line is then of the effect that has the same members, and whose event came at most an hour before " +
+			"it (within). The told members are recorded as the line has them, so that a replay corrects a wrong " +
+			"message. Where a match is not unique, or a line nearly matches, the effects become uncertain, and " +
+			"the exit code is 3. Failed lines count as not sent. Lines that match nothing are counted and shown; " +
+			"if no line matches, nothing is recorded.\n\n" +
 			"Uncertain effects in the files become done, so an export also settles effects that wait in review " +
 			"after a crash or a restore. Effects that are done already, or may be in flight now, stay " +
 			"unchanged.\n\n" +
@@ -91,7 +98,7 @@ func newLedgerSeed(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			o.Handlers, o.Rules = a.config.Handlers(), a.config.Rules()
+			o.Handlers, o.Rules, o.Logs = a.config.Handlers(), a.config.Rules(), a.config.SeedLogs()
 			if w := o.Unknown; w != nil && !a.json {
 				a.sheet(cmd).line(text.Text{"unknown window: %s to %s", "janela desconhecida: %s a %s"}, w.From, w.To)
 			}
@@ -222,6 +229,7 @@ func (s sheet) printSeed(r seed.Report) {
 	for _, key := range r.Keys {
 		fmt.Fprintf(s.w, "%12s  %s\n", "", printable(key))
 	}
+	count(r.Receipts, text.Text{"have a receipt in the files", "têm recibo nos arquivos"})
 	count(r.Effects()-r.Archived-r.Unmatched[seed.Unarchived], text.Text{
 		"are of events that are not in the archive", "são de eventos que não estão no arquivo",
 	})
@@ -240,7 +248,8 @@ func (s sheet) printSeed(r seed.Report) {
 			j.Why))
 	}
 	s.seedFindings(r)
-	if r.Doubted > 0 && r.Applied {
+	s.seedLogs(r)
+	if r.Doubted+r.Reviews() > 0 && r.Applied {
 		s.line(text.Text{
 			"settle them with: reprise review list --reason sem-registro",
 			"decida-os com: reprise review list --reason sem-registro",

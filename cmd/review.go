@@ -163,6 +163,10 @@ func newReviewShow(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			unclear, err := a.seedReview(ctx, key)
+			if err != nil {
+				return err
+			}
 			sentKey := a.contractOf(key).SentKey(key)
 			eventID, _, _ := ledger.SplitKey(key)
 			event, eventErr := store.Event(ctx, eventID)
@@ -171,7 +175,7 @@ func newReviewShow(a *app) *cobra.Command {
 					"uncertain": found, "effect": e, "event": event, "occurrences": occurrences,
 					"answer": thread.Exchanges[key].Answer, "context": thread.Exchanges[key].Context,
 					"decisions": decisions, "thread": thread, "refused": standing.Refused, "sent_key": sentKey,
-					"standing": standing,
+					"standing": standing, "log": unclear,
 				})
 			}
 			out := a.sheet(cmd)
@@ -180,6 +184,9 @@ func newReviewShow(a *app) *cobra.Command {
 			} else {
 				out.line(text.Text{"%s is not uncertain", "%s não está incerto"}, key)
 				out.indent = "  "
+			}
+			if found && unclear != nil {
+				out.fact(text.Text{"log", "log"}, asIs, unclear.Why)
 			}
 			out.standing(standing)
 			if thread.Behind > 0 {

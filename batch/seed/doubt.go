@@ -20,7 +20,8 @@ const (
 	countSQL = `
 		select count(*) from unnest($1::text[]) k(chave)
 		where not exists (select from efeito_aplicado e where e.chave = k.chave offset 0)
-			and not exists (select from semeadura s where s.chave = k.chave)`
+			and not exists (select from semeadura s where s.chave = k.chave)
+			and not exists (select from semeadura_incerta i where i.chave = k.chave)`
 )
 
 // putInDoubt makes the effects of the unknown window uncertain, of some kinds or of all; watch receives the number so

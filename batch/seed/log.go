@@ -69,18 +69,21 @@ func (l Log) Problems(where string) (problems []error) {
 // LogReport says how the lines of logs without event ids were matched to the wanted effects of one kind.
 type LogReport struct {
 	Matched int64    `json:"matched"`           // lines that are of exactly one effect
+	Unclear int64    `json:"unclear"`           // lines that may be of an effect, but prove nothing
 	Review  int64    `json:"review"`            // effects that a person has to decide
 	Reviews []Review `json:"reviews,omitempty"` // the first ones
 	Stray   int64    `json:"stray"`             // lines that match nothing
 	Strays  []Line   `json:"strays,omitempty"`  // the first ones
+	// Reserved are effects in doubt that a sender holds or has given back. They stay as they are, so they may be sent.
+	Reserved int64 `json:"reserved,omitempty"`
 }
 
 // Line is a line of a log.
 type Line struct {
 	File   string            `json:"file"`
 	Line   int64             `json:"line"`
-	At     time.Time         `json:"at"`
-	Values map[string]string `json:"values"` // of the matched and told members, by column
+	At     time.Time         `json:"at,omitzero"`
+	Values map[string]string `json:"values,omitempty"` // of the matched and told members, by column
 }
 
 // Review is an effect of which the log does not show whether it was sent.

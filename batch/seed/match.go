@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/doubt"
 	"reprise.dev/reprise/batch/internal/heading"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
@@ -30,10 +31,10 @@ type Mismatch struct {
 
 // Causes of a [Mismatch].
 const (
-	NearMiss   = "near-miss"  // the handler makes this kind with another part, which the files lack
-	Unwanted   = "unwanted"   // the handler makes no such effect for the event
-	Unarchived = "unarchived" // the event is not in the archive
-	Unchecked  = "unchecked"  // the handler fails on the event
+	NearMiss   = "near-miss"     // the handler makes this kind with another part, which the files lack
+	Unwanted   = "unwanted"      // the handler makes no such effect for the event
+	Unarchived = "unarchived"    // the event is not in the archive
+	Unchecked  = doubt.Unchecked // the handler fails on the event
 )
 
 const (

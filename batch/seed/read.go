@@ -60,8 +60,9 @@ func (r *reader) file(ctx context.Context, name string) error {
 	if err := keysAlone(s, r.Columns); err != nil {
 		return err
 	}
+	format, chosen := r.Mapping.EffectsOrLog(r.Kind, r.Meanings, r.logColumns())
 	d := &decode.Decoder{
-		Format: r.Mapping.EffectsWith(r.Kind, r.Meanings), File: filepath.Base(name), Zone: r.Zone, Dates: r.Dates,
+		Format: format, File: filepath.Base(name), Zone: r.Zone, Dates: r.Dates,
 		Past:   r.past,
 		Shared: &decode.Shared{Memory: map[string]string{}, Notes: r.report.Notes, Said: r.report.Said},
 	}
@@ -83,12 +84,17 @@ func (r *reader) file(ctx context.Context, name string) error {
 			offset = row.Line.Offset
 		}
 		var e effect
-		if fault == nil {
+		log := chosen()
+		if fault == nil && log == nil {
 			e, fault = effectOf(&row, kinds)
 		}
-		if r.count(name, row.Line.Number, fault) {
+		if !r.count(name, row.Line.Number, fault) {
+			return
+		}
+		if file.Lines++; log != nil {
+			r.stage.addLine(log, len(r.report.Files), &row)
+		} else {
 			r.stage.add(e)
-			file.Lines++
 		}
 	}
 	for {
@@ -99,7 +105,7 @@ func (r *reader) file(ctx context.Context, name string) error {
 		if err == nil && r.stage.waiting() >= atOnce {
 			err = r.stage.flush(ctx)
 			r.Progress(Progress{
-				BytesRead: r.read + s.Stored.N.Load(), BytesTotal: r.total, Effects: r.stage.rows,
+				BytesRead: r.read + s.Stored.N.Load(), BytesTotal: r.total, Effects: r.report.Lines - r.report.RejectedTotal(),
 			})
 		}
 		if err != nil {
@@ -108,6 +114,9 @@ func (r *reader) file(ctx context.Context, name string) error {
 	}
 	if file.SHA256, err = s.Sum(); err != nil {
 		return err
+	}
+	if log := chosen(); log != nil {
+		r.report.Logs[log.Kind] = new(LogReport)
 	}
 	if pages.More {
 		r.report.Incomplete = append(r.report.Incomplete, name)
@@ -137,7 +146,10 @@ func (r *reader) files(ctx context.Context) error {
 	}
 	err := bilingual.Errorf("%w: no effect found in %s", "%w: nenhum efeito encontrado em %s",
 		replay.ErrUsage, strings.Join(r.Files, ", "))
-	if len(r.report.Ignored) > 0 && r.Mapping != nil && r.Meanings.NotSent == nil {
+	switch ignored := len(r.report.Ignored) > 0; {
+	case ignored && len(r.report.Logs) > 0:
+		err = bilingual.Errorf("%w: no line of the log counts as sent", "%w: nenhuma linha do log conta como enviada", err)
+	case ignored && r.Mapping != nil && r.Meanings.NotSent == nil:
 		err = bilingual.Errorf(
 			`%w: all was passed over by the program. If the effects are in a list, name it in the mapping (events = "messages")`,
 			`%w: tudo foi deixado de lado pelo programa. Se os efeitos estão em uma lista, indique-a no mapeamento (events = "messages")`,
@@ -193,15 +205,17 @@ func (r *reader) count(file string, line int64, fault *value.Fault) bool {
 		return false
 	}
 	r.report.Lines++
-	if fault == nil {
-		return true
+	if fault != nil {
+		r.report.reject(file, line, fault)
 	}
-	r.report.Rejected[fault.Code]++
-	if len(r.report.Rejects) < mostRejects {
-		r.report.Rejects = append(r.report.Rejects,
-			Reject{File: file, Line: line, Reason: fault.Reason.Error(), Why: fault.Reason})
+	return fault == nil
+}
+
+// reject counts a rejected line, and lists the first ones.
+func (r *Report) reject(file string, line int64, fault *value.Fault) {
+	if r.Rejected[fault.Code]++; len(r.Rejects) < mostRejects {
+		r.Rejects = append(r.Rejects, Reject{File: file, Line: line, Reason: fault.Reason.Error(), Why: fault.Reason})
 	}
-	return false
 }
 
 // effect is an effect that was sent.
@@ -209,11 +223,12 @@ type effect struct {
 	key, event, kind string
 	content          []byte // canonical; nil if unknown
 	at               int64  // microseconds since 1970; 0 if unknown
+	receipt          []byte // JSON; nil if unknown
 }
 
 func effectOf(row *decode.Row, kinds []string) (e effect, fault *value.Fault) {
 	part := string(row.Order)
-	e = effect{event: string(row.ID), kind: string(bytes.TrimSpace(row.Kind)), at: row.At.Micros}
+	e = effect{event: string(row.ID), kind: string(bytes.TrimSpace(row.Kind)), at: row.At.Micros, receipt: row.Receipt}
 	e.key = ledger.PartKey(e.event, e.kind, part)
 	switch {
 	case e.event == "":

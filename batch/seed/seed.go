@@ -118,12 +118,13 @@ type Reject struct {
 
 // Counts are of effects. An effect counts once, even if several lines have it.
 type Counts struct {
-	New      int64    `json:"new"`      // unknown to the ledger before
-	Settled  int64    `json:"settled"`  // were uncertain, or had been given back
-	Known    int64    `json:"known"`    // were done before
-	Differ   int64    `json:"differ"`   // the ledger has them as refused, discarded or sent with another content
-	Left     int64    `json:"left"`     // another process may be sending them, or a person released them for another send
-	Archived int64    `json:"archived"` // their events are archived
+	New      int64    `json:"new"`                // unknown to the ledger before
+	Settled  int64    `json:"settled"`            // were uncertain, or had been given back
+	Known    int64    `json:"known"`              // were done before
+	Differ   int64    `json:"differ"`             // the ledger has them as refused, discarded or sent with another content
+	Left     int64    `json:"left"`               // another process may be sending them, or a person released them for another send
+	Archived int64    `json:"archived"`           // their events are archived
+	Receipts int64    `json:"receipts,omitempty"` // the files have their receipts
 	Keys     []string `json:"keys,omitempty"`
 }
 
@@ -135,6 +136,7 @@ const mostKeys = 20 // in a report
 func (c *Counts) add(o Counts) {
 	c.New, c.Settled, c.Known = c.New+o.New, c.Settled+o.Settled, c.Known+o.Known
 	c.Differ, c.Left, c.Archived = c.Differ+o.Differ, c.Left+o.Left, c.Archived+o.Archived
+	c.Receipts += o.Receipts
 	c.Keys = append(c.Keys, o.Keys...)
 	c.Keys = c.Keys[:min(len(c.Keys), mostKeys)]
 }
@@ -147,8 +149,21 @@ func (r Report) RejectedTotal() (n int64) {
 	return n
 }
 
+// Reviews returns the number of effects that the logs leave for a person to decide.
+func (r Report) Reviews() (n int64) {
+	for _, log := range r.Logs {
+		n += log.Review
+	}
+	return n
+}
+
 // Partial reports whether the result needs a person.
 func (r Report) Partial() bool {
+	for _, log := range r.Logs {
+		if log.Review+log.Reserved > 0 {
+			return true
+		}
+	}
 	return len(r.Rejects)+len(r.Empty)+len(r.Incomplete)+len(r.Unmatched) > 0 || r.Doubted > 0
 }
 
@@ -160,6 +175,7 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 	}
 	report.Rejected, report.Ignored = map[string]int64{}, map[string]int64{}
 	report.Notes, report.Unmatched, report.Said = map[string]int64{}, map[string]int64{}, map[string]error{}
+	report.Logs = map[string]*LogReport{}
 	past, err := archive.PastOf(ctx, pool)
 	if err != nil {
 		return report, err
@@ -169,10 +185,10 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 		if err := r.files(ctx); err != nil {
 			return err
 		}
-		if o.Apply && len(report.Rejects) > 0 && !o.SkipRejected {
-			return message.Refuse(message.SeedRejected(report.RejectedTotal()), replay.ErrUsage)
+		if err := o.refuseRejects(&report); err != nil {
+			return err
 		}
-		if err := s.index(ctx); err != nil {
+		if err := o.compare(ctx, pool, s, &report); err != nil {
 			return err
 		}
 		return o.write(ctx, pool, s, &report)
@@ -191,6 +207,11 @@ func (o *Options) check() error {
 	case o.Dates != "" && o.Dates != value.DayFirst && o.Dates != value.MonthFirst:
 		return bilingual.Errorf("%w: dates %q: it is day-first or month-first", "%w: datas %q: use day-first ou month-first",
 			replay.ErrUsage, o.Dates)
+	}
+	for kind, log := range o.Logs {
+		if problems := log.Problems("effects." + kind + ".log"); problems != nil {
+			return fmt.Errorf("%w: %w", replay.ErrUsage, bilingual.List(problems))
+		}
 	}
 	if o.Progress == nil {
 		o.Progress = func(Progress) {}
@@ -212,34 +233,70 @@ func (o *Options) kinds() (list []string) {
 
 const recordSQL = `select semeadura_registra($1, $2, $3)`
 
-func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {
-	if s.rows == 0 && o.Unknown == nil {
-		return nil
+// refuseRejects stops a seed that would leave rejected lines to a replay, unless a person has allowed that.
+func (o *Options) refuseRejects(report *Report) error {
+	if o.Apply && len(report.Rejects) > 0 && !o.SkipRejected {
+		return message.Refuse(message.SeedRejected(report.RejectedTotal()), replay.ErrUsage)
+	}
+	return nil
+}
+
+// compare compares the staged keys and lines with the effects that the handlers want.
+func (o *Options) compare(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {
+	if err := s.script(ctx, indexSQL); err != nil {
+		return err
 	}
 	seeded, archived, err := s.look(ctx)
 	if err != nil {
 		return err
 	}
-	report.Kinds = slices.Sorted(slices.Values(seeded))
+	for kind := range report.Logs {
+		seeded = append(seeded, replay.StoredKind(o.Rules, kind))
+	}
+	report.Kinds = slices.Compact(slices.Sorted(slices.Values(seeded)))
 	if err := o.match(ctx, pool, s, report); err != nil {
 		return fmt.Errorf("compare the keys with those of the handlers: %w", err)
-	}
-	if s.rows == 0 && o.Unknown == nil {
-		return nil
 	}
 	if !archived && !o.Unarchived && s.rows > 0 {
 		return message.Refuse(message.SeedUnarchived(), replay.ErrUsage)
 	}
+	if err := o.matchLogs(ctx, pool, s, report); err != nil {
+		return err
+	}
+	return o.refuseRejects(report)
+}
+
+// register puts the seed on record, with its sources and the grounds of its doubts.
+func (o *Options) register(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {
+	sources := map[string]any{"arquivos": report.Files, "em_duvida": o.Unknown}
+	grounds, err := s.grounds(ctx)
+	if err != nil {
+		return err
+	}
+	if len(grounds) > 0 {
+		sources["incertos"] = grounds
+	}
+	encoded, err := json.Marshal(sources)
+	if err != nil {
+		return err
+	}
+	return pool.QueryRow(ctx, recordSQL, o.Note, string(encoded), o.Origin).Scan(&report.Record)
+}
+
+func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {
+	if s.rows == 0 && report.Reviews() == 0 && o.Unknown == nil {
+		return nil
+	}
 	var record *int64
 	if o.Apply {
-		sources, err := json.Marshal(map[string]any{"arquivos": report.Files, "em_duvida": o.Unknown})
-		if err != nil {
-			return fmt.Errorf("record the sent effects: %w", err)
-		}
-		if err := pool.QueryRow(ctx, recordSQL, o.Note, string(sources), o.Origin).Scan(&report.Record); err != nil {
+		if err := o.register(ctx, pool, s, report); err != nil {
 			return fmt.Errorf("record the sent effects: %w", err)
 		}
 		record, report.Applied = &report.Record, true
+		// The doubts come first: after an interruption, a ledger with sent effects looks seeded.
+		if err := s.markReviews(ctx, pool, record); err != nil {
+			return err
+		}
 	}
 	if err := s.each(ctx, func(p *page) error {
 		counts, err := p.write(ctx, pool, record)
@@ -252,6 +309,7 @@ func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, repor
 	if o.Unknown == nil {
 		return nil
 	}
+	seeded := report.Kinds
 	if o.Kind != "" {
 		seeded = []string{o.Kind}
 	}

@@ -57,21 +57,29 @@ func TestP1_Seed_Files(t *testing.T) {
 	saying := func(sent, notSent string) seed.Options {
 		return seed.Options{Meanings: mapping.Meanings{Sent: []string{sent}, NotSent: []string{notSent}}}
 	}
-	recipes := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(string(must(os.ReadFile("README.md"))), -1)
+	_, providers, _ := strings.Cut(string(must(os.ReadFile("README.md"))), "## Mappings for providers")
+	recipes := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(providers, -1)
+	logged := plain
+	logged.Handlers = program(`{effects: [{kind: "mail", content: {text: "ref \(.id)"}}]}`, nil)
+	logged.Logs = map[string]seed.Log{"mail": {
+		Match: map[string]string{"text": "Body"}, Time: "date_sent", Receipt: "sid",
+	}}
 	const (
 		done, partial, refused = "done", "partial", "refused"
 
-		right    = "@:mail~buyer"
-		header   = "event_id,kind,part\n"
-		object   = `{"event_id":"@","kind":"mail","part":"buyer"}`
-		page     = `{"object":"list","data":[` + object + `],"has_more":true}` + "\n"
-		failed   = "key,Status\n@:mail~buyer,delivered\n@0:mail~buyer,Failed"
-		unstated = `{"key":"@0:mail~buyer"}` + "\n" + `{"key":"@:mail~buyer","status":"sent"}`
-		pending  = "key,status\n@:mail~buyer,relayed\n@0:mail~buyer,pending"
-		untimed  = "key,sent_at\n@0:mail~buyer,\n@:mail~buyer,2026-10-14T12:30Z"
-		dated    = "key;Sent At (UTC)\n@:mail~buyer;03/10/2026 12:30"
-		mapped   = "[columns]\nevento_id={from='event_id'}\ntipo_efeito={from='kind'}\nparte={from='to'}"
-		twilio   = `{"messages":[{"status":"sent","body":"ref @","date_sent":"Wed, 14 Oct 2026 12:30:05 +0000"},` +
+		right     = "@:mail~buyer"
+		header    = "event_id,kind,part\n"
+		object    = `{"event_id":"@","kind":"mail","part":"buyer"}`
+		page      = `{"object":"list","data":[` + object + `],"has_more":true}` + "\n"
+		failed    = "key,Status\n@:mail~buyer,delivered\n@0:mail~buyer,Failed"
+		unstated  = `{"key":"@0:mail~buyer"}` + "\n" + `{"key":"@:mail~buyer","status":"sent"}`
+		pending   = "key,status\n@:mail~buyer,relayed\n@0:mail~buyer,pending"
+		untimed   = "key,sent_at\n@0:mail~buyer,\n@:mail~buyer,2026-10-14T12:30Z"
+		dated     = "key;Sent At (UTC)\n@:mail~buyer;03/10/2026 12:30"
+		mapped    = "[columns]\nevento_id={from='event_id'}\ntipo_efeito={from='kind'}\nparte={from='to'}"
+		referring = `events = "messages"
+			program = 'select(.status == "sent") | {evento_id: (.body | split("ref ")[1]), enviado_em: .date_sent}'`
+		twilio = `{"messages":[{"status":"sent","body":"ref @","date_sent":"Wed, 14 Oct 2026 12:30:05 +0000"},` +
 			`{"status":"failed","body":"ref @0"}],"next_page_uri":null}`
 	)
 	for i, c := range []struct {
@@ -142,14 +150,16 @@ func TestP1_Seed_Files(t *testing.T) {
 		{files: dated, o: seed.Options{Dates: value.DayFirst, Zone: time.UTC}, ends: done, recorded: right},
 
 		{"id,Created (UTC),Status,event_id (metadata)\nch_1,2026-10-14 12:30,Paid,@", recipes[0][1], plain, done, "", "@:mail"},
-		{twilio, recipes[1][1], plain, done, "", "@:mail"},
-		{strings.Replace(twilio, "null", `"/2"`, 1), recipes[1][1], plain, partial, "incomplete 1", "@:mail"},
+		{twilio, referring, plain, done, "", "@:mail"},
+		{strings.Replace(twilio, `"status"`, `"sid":"SM1","status"`, 1), recipes[1][1], logged, done, "", "@:mail"},
+		{strings.Replace(twilio, "null", `"/2"`, 1), referring, plain, partial, "incomplete 1", "@:mail"},
 		{`[{"event":"delivered","event_id":"@","timestamp":1791981005},{"event":"dropped","event_id":"@0"}]`, recipes[2][1], plain, done, "", "@:mail"},
 		{`{"items":[{"event":"delivered","timestamp":1791981005.160809,"user-variables":{"event_id":"@"}}]}`, recipes[3][1], plain, done, "", "@:mail"},
 	} {
 		id := fmt.Sprintf("e%02d", i)
 		must(pool.Exec(ctx, `insert into evento_arquivado values
-			($1::int + 1, $2::text || '0', 'paid', $2, 1, '{}', now()), ($1::int + 2, $2, 'paid', $2, 2, '{}', now())`, 2*i, id))
+			($1::int + 1, $2::text || '0', 'paid', $2, 1, '{}', $3), ($1::int + 2, $2, 'paid', $2, 2, '{}', $3)`,
+			2*i, id, time.Date(2026, 10, 14, 12, 30, 0, 0, time.UTC)))
 		own := strings.NewReplacer("@", id).Replace
 		write := func(text string) string {
 			path := filepath.Join(t.TempDir(), "file")

@@ -19,7 +19,17 @@ const (
 		set local statement_timeout = '6h';
 		set local work_mem = '128MB';
 		create temporary table semeadura (
-			chave text not null, evento_id text not null, tipo_efeito text not null, conteudo text, saida timestamptz
+			chave text not null, evento_id text not null, tipo_efeito text not null, conteudo text, saida timestamptz,
+			recibo text
+		) on commit drop;
+		create temporary table semeadura_linha (
+			n bigint generated always as identity, tipo_efeito text not null, arquivo bigint not null,
+			linha bigint not null, saida timestamptz not null, semelhanca bigint not null, leituras jsonb not null,
+			celulas text not null, recibo text
+		) on commit drop;
+		create temporary table semeadura_incerta (
+			chave text primary key, evento_id text not null, tipo_efeito text not null, causa text not null,
+			arquivo bigint not null, linha bigint not null
 		) on commit drop`
 	copySQL  = `copy semeadura from stdin with (format binary)`
 	indexSQL = `create index on semeadura (chave); analyze semeadura`
@@ -30,23 +40,24 @@ const (
 			exists (select from semeadura s join evento_arquivado a on a.id = s.evento_id)
 			or not exists (select from evento_arquivado)`
 
-	// If several lines have an effect, the last one with a content counts.
+	// If several lines have an effect, the last one with a content counts. Any of them may have the receipt.
 	eachSQL = `
-		select distinct on (chave) chave, evento_id, tipo_efeito, conteudo, saida
+		select distinct on (chave) chave, evento_id, tipo_efeito, conteudo, saida,
+			coalesce(recibo, max(recibo) over (partition by chave))
 		from semeadura order by chave, conteudo is null, saida desc nulls last`
 
 	writeSQL = `
 		select novos, resolvidos, iguais, outros, pendentes, arquivados, coalesce(divergem, '{}')
 		from semeadura_grava($1, $2, $3, $4, $5, $6)`
+	receiptsSQL = `select semeadura_recibos($1, $2, $3)`
 )
 
 // stage holds the effects in a temporary table, so that memory does not grow with the files, and each effect is written
 // once, in the order of the ledger's index.
 type stage struct {
-	tx   pgx.Tx
-	buf  copyin.Buffer
-	held int   // number of effects in buf
-	rows int64 // number of effects so far
+	tx             pgx.Tx
+	effects, lines copier
+	rows           int64 // number of effects so far
 }
 
 // staged runs f with a stage, and drops it afterwards.
@@ -60,54 +71,81 @@ func staged(ctx context.Context, pool *pgxpool.Pool, f func(*stage) error) error
 		defer cancel()
 		_ = tx.Rollback(ctx)
 	}()
-	if _, err := tx.Exec(ctx, stageSQL, pgx.QueryExecModeSimpleProtocol); err != nil {
-		return fmt.Errorf("stage the sent effects: %w", err)
+	s := &stage{tx: tx, effects: copier{sql: copySQL}, lines: copier{sql: copyLinesSQL}}
+	if err := s.script(ctx, stageSQL); err != nil {
+		return err
 	}
-	return f(&stage{tx: tx})
+	return f(s)
 }
 
 func (s *stage) add(e effect) {
-	if s.held == 0 {
-		s.buf.Begin()
-	}
-	s.held++
 	s.rows++
-	s.buf.Row(5)
-	s.buf.Text([]byte(e.key))
-	s.buf.Text([]byte(e.event))
-	s.buf.Text([]byte(e.kind))
-	if e.content == nil {
-		s.buf.Null()
-	} else {
-		s.buf.Text(e.content)
-	}
+	b := s.effects.row(6)
+	b.Text([]byte(e.key))
+	b.Text([]byte(e.event))
+	b.Text([]byte(e.kind))
+	optional(b, e.content)
 	if e.at == 0 {
-		s.buf.Null()
+		b.Null()
 	} else {
-		s.buf.Timestamptz(e.at)
+		b.Timestamptz(e.at)
 	}
+	optional(b, e.receipt)
 }
 
-func (s *stage) waiting() int { return s.held }
+func (s *stage) waiting() int { return s.effects.held + s.lines.held }
 
 func (s *stage) flush(ctx context.Context) error {
-	if s.held == 0 {
-		return nil
+	if err := s.effects.flush(ctx, s.tx); err != nil {
+		return err
 	}
-	s.buf.End()
-	s.held = 0
-	if _, err := s.tx.Conn().PgConn().CopyFrom(ctx, bytes.NewReader(s.buf), copySQL); err != nil {
+	return s.lines.flush(ctx, s.tx)
+}
+
+// script runs statements without arguments.
+func (s *stage) script(ctx context.Context, sql string) error {
+	if _, err := s.tx.Exec(ctx, sql, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return fmt.Errorf("stage the sent effects: %w", err)
 	}
 	return nil
 }
 
-// index indexes the staged effects.
-func (s *stage) index(ctx context.Context) error {
-	if _, err := s.tx.Exec(ctx, indexSQL, pgx.QueryExecModeSimpleProtocol); err != nil {
+// copier collects the rows of a table for one COPY.
+type copier struct {
+	sql  string
+	buf  copyin.Buffer
+	held int // number of rows in buf
+}
+
+// row begins a row with that many values.
+func (c *copier) row(values int) *copyin.Buffer {
+	if c.held == 0 {
+		c.buf.Begin()
+	}
+	c.held++
+	c.buf.Row(values)
+	return &c.buf
+}
+
+func (c *copier) flush(ctx context.Context, tx pgx.Tx) error {
+	if c.held == 0 {
+		return nil
+	}
+	c.buf.End()
+	c.held = 0
+	if _, err := tx.Conn().PgConn().CopyFrom(ctx, bytes.NewReader(c.buf), c.sql); err != nil {
 		return fmt.Errorf("stage the sent effects: %w", err)
 	}
 	return nil
+}
+
+// optional writes a text, or null for nil.
+func optional(b *copyin.Buffer, text []byte) {
+	if text == nil {
+		b.Null()
+	} else {
+		b.Text(text)
+	}
 }
 
 // look returns the kinds of effect, and whether any of their events is archived.
@@ -123,6 +161,7 @@ type page struct {
 	keys, events, kinds []string
 	contents            []*string
 	times               []*time.Time
+	receipted, receipts []string // the keys that have a receipt, and theirs
 }
 
 // each passes all effects to f, in pages.
@@ -135,13 +174,16 @@ func (s *stage) each(ctx context.Context, f func(*page) error) error {
 	p := new(page)
 	for rows.Next() {
 		var key, event, kind string
-		var content *string
+		var content, receipt *string
 		var at *time.Time
-		if err := rows.Scan(&key, &event, &kind, &content, &at); err != nil {
+		if err := rows.Scan(&key, &event, &kind, &content, &at, &receipt); err != nil {
 			return fmt.Errorf("read the sent effects: %w", err)
 		}
 		p.keys, p.events, p.kinds = append(p.keys, key), append(p.events, event), append(p.kinds, kind)
 		p.contents, p.times = append(p.contents, content), append(p.times, at)
+		if receipt != nil {
+			p.receipted, p.receipts = append(p.receipted, key), append(p.receipts, *receipt)
+		}
 		if len(p.keys) == atOnce {
 			if err := f(p); err != nil {
 				return err
@@ -162,6 +204,9 @@ func (s *stage) each(ctx context.Context, f func(*page) error) error {
 func (p *page) write(ctx context.Context, pool *pgxpool.Pool, record *int64) (c Counts, err error) {
 	err = pool.QueryRow(ctx, writeSQL, record, p.keys, p.events, p.kinds, p.contents, p.times).
 		Scan(&c.New, &c.Settled, &c.Known, &c.Differ, &c.Left, &c.Archived, &c.Keys)
+	if c.Receipts = int64(len(p.receipts)); err == nil && record != nil && c.Receipts > 0 {
+		_, err = pool.Exec(ctx, receiptsSQL, record, p.receipted, p.receipts)
+	}
 	if err != nil {
 		return c, fmt.Errorf("record the sent effects: %w", err)
 	}

@@ -15,17 +15,31 @@ var exponent = regexp.MustCompile(`^\d([.,]\d+)?[Ee]\+\d+$`)
 // checkCells finds what spreadsheets do to names.
 func (d *Decoder) checkCells(r *Row) *value.Fault {
 	for _, name := range [...][]byte{r.ID, r.Order, r.Kind} {
-		if bytes.IndexByte(name, '+') > 0 && exponent.Match(name) {
-			return value.Faultf(value.CodeNumber,
-				"%s is a long number that a spreadsheet has rounded; export again, with that column as text",
-				"%s é um número longo que uma planilha arredondou; exporte de novo, com essa coluna como texto",
-				value.Excerpt(name))
+		if f := rounded(name); f != nil {
+			return f
 		}
 		if len(bytes.TrimSpace(name)) < len(name) {
 			d.Count(errPadded)
 		}
 	}
 	return nil
+}
+
+func rounded(name []byte) *value.Fault {
+	if bytes.IndexByte(name, '+') <= 0 || !exponent.Match(name) {
+		return nil
+	}
+	return value.Faultf(value.CodeNumber,
+		"%s is a long number that a spreadsheet has rounded; export again, with that column as text",
+		"%s é um número longo que uma planilha arredondou; exporte de novo, com essa coluna como texto",
+		value.Excerpt(name))
+}
+
+// Unrounded rejects a table's record if a spreadsheet has rounded a cell that identifies something.
+func (c *Document) Unrounded(cell []byte) {
+	if f := rounded(cell); f != nil && c.InTable() {
+		c.Note(f)
+	}
 }
 
 var errPadded = bilingual.New(

@@ -20,6 +20,7 @@ type Row struct {
 	Payload  []byte
 	Original []byte // source of a converted payload; nil if unchanged
 	Metadata []byte // an object: headers, tenant; nil if there is none
+	Receipt  []byte // of an effect that was sent: the provider's id, as JSON; nil if there is none
 	At       value.Instant
 	OtherAt  int64   // with [Decoder.Ordered]: the other instant that a local time may mean; else 0
 	Former   *Former // set with [Decoder.Former]

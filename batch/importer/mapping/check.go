@@ -24,7 +24,8 @@ func (m *Mapping) check() (problems []error) {
 	if m.Program != "" && m.ProgramFile != "" {
 		problem("program and program_file exclude each other", "program e program_file se excluem")
 	}
-	if len(m.Columns) == 0 && len(m.Payload) == 0 && m.Program == "" && m.ProgramFile == "" && m.Trim == nil {
+	listOfEffects := m.ofEffects() && m.Events != "" // their columns may have the usual names, or those of a log
+	if len(m.Columns)+len(m.Payload) == 0 && m.Program == "" && m.ProgramFile == "" && m.Trim == nil && !listOfEffects {
 		problem("it says nothing: name columns, or a program", "ele não diz nada: indique colunas, ou um programa")
 	}
 	if _, there := m.Columns["payload"]; there && len(m.Payload) > 0 {

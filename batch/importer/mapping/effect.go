@@ -24,6 +24,7 @@ const (
 	part       = "parte"
 	sentAt     = "enviado_em"
 	content    = "conteudo"
+	receipt    = "recibo"
 )
 
 // spellings are the usual column names in a file without a mapping.
@@ -34,11 +35,12 @@ var spellings = map[string][]string{
 	part:       {part, "part"},
 	sentAt:     {sentAt, "sent_at"},
 	content:    {content, "content"},
+	receipt:    {receipt, "receipt"},
 }
 
 // ReadEffects reads a mapping of sent effects. Its program may skip those that were not sent.
 func ReadEffects(path string) (*Mapping, error) {
-	return read(path, []string{key, eventID, effectKind, part, sentAt, content})
+	return read(path, []string{key, eventID, effectKind, part, sentAt, content, receipt})
 }
 
 func (m *Mapping) ofEffects() bool { return m.columns[0] == key }
@@ -50,6 +52,11 @@ func (m *Mapping) Effects(kind string) *decode.Format { return m.EffectsWith(kin
 
 // EffectsWith is [Mapping.Effects] for a file with statuses that a person has explained.
 func (m *Mapping) EffectsWith(kind string, said Meanings) *decode.Format {
+	f, _ := m.effects(kind, said)
+	return f
+}
+
+func (m *Mapping) effects(kind string, said Meanings) (*decode.Format, *export) {
 	f := &decode.Format{Name: "effects", Closed: true}
 	if m == nil {
 		m = new(Mapping)
@@ -66,15 +73,19 @@ func (m *Mapping) EffectsWith(kind string, said Meanings) *decode.Format {
 	}
 	f.End = x.end
 	f.Decode = func(c *decode.Document, r *decode.Row) { x.effect(c, r, kind) }
-	return f
+	return f, x
+}
+
+// original returns a line as the file has it, before any program.
+func original(c *decode.Document, r *decode.Row) gjson.Result {
+	if r.Original != nil {
+		return gjson.ParseBytes(r.Original)
+	}
+	return c.Result
 }
 
 func (x *export) effect(c *decode.Document, r *decode.Row, kind string) {
-	line := c.Result
-	if r.Original != nil {
-		line = gjson.ParseBytes(r.Original)
-	}
-	if !x.survey(c, line) {
+	if !x.survey(c, original(c, r)) {
 		return
 	}
 	if column, found := x.find(c, key); found {
@@ -90,6 +101,27 @@ func (x *export) effect(c *decode.Document, r *decode.Row, kind string) {
 	} else if column, found := x.find(c, content); found {
 		r.Payload = column.json(c)
 	}
+	r.Receipt = x.receipt(c, string(r.Kind))
+}
+
+// receipt reads the provider's id of an effect, as JSON; nil if the line has none.
+func (x *export) receipt(c *decode.Document, kind string) []byte {
+	column, found := x.find(c, receipt)
+	if path := x.receipts[kind]; !found && path != "" {
+		column.From, found, x.read[path] = path, true, true
+	}
+	if !found {
+		return nil
+	}
+	v := c.Get(column.From)
+	switch text := filled(v); {
+	case text == "":
+		return nil
+	case v.Type == gjson.String:
+		c.Unrounded([]byte(text))
+		return gjson.AppendJSONString(nil, text)
+	}
+	return []byte(v.Raw)
 }
 
 // event reads an effect identified by event and kind.

@@ -20,6 +20,9 @@ type export struct {
 	usual   map[string][]string // paths of the members with the usual names of a column, the best first
 	read    map[string]bool     // paths that a line had
 	statuses
+
+	log      *Log              // the one that the file is; nil if it has event ids or keys
+	receipts map[string]string // by kind: the path of the receipt that its log names, in a file with event ids
 }
 
 // mostMembers limits what is remembered of a file.
@@ -69,8 +72,9 @@ func (x *export) bind(names []string) error {
 	}
 	return bilingual.Errorf(
 		"no effect found: there is neither key nor event_id among the columns %s; a mapping says where they are. "+
-			"If that line is no header, give one (--columns event_id,kind,part)",
+			"A log without them needs [effects.KIND.log] in the configuration. If that line is no header, give one (--columns event_id,kind,part)",
 		"nenhum efeito encontrado: não há chave nem evento_id entre as colunas %s; um mapeamento diz onde estão. "+
+			"Um log sem eles precisa de [effects.TIPO.log] na configuração. "+
 			"Se essa linha não é um cabeçalho, informe um (--columns evento_id,tipo_efeito,parte)", listed(names))
 }
 
@@ -95,6 +99,9 @@ func (x *export) end(d *decode.Decoder) error {
 			absent = append(absent, path)
 		}
 	}
-	slices.Sort(absent)
+	if slices.Sort(absent); x.log != nil && absent != nil {
+		return bilingual.Errorf("effects.%s.log reads %s, which the file lacks; it has %s",
+			"effects.%s.log lê %s, que o arquivo não tem; há %s", x.log.Kind, listed(absent), listed(names))
+	}
 	return lacks(absent, names)
 }

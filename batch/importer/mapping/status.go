@@ -79,6 +79,7 @@ type statuses struct {
 	others     int64    // lines with an unknown status beyond those in judged
 	timeColumn string   // the column with the time of sending, if a line had one
 	untimed    int64    // lines without one, or any other sign of success
+	explainIn  string   // the table of the configuration that explains the statuses of a log
 }
 
 // said returns what a person says of a status. A value that is named goes before *.
@@ -211,7 +212,10 @@ func (x *export) survey(c *decode.Document, line gjson.Result) bool {
 		c.Ignore(bilingual.Errorf("not sent, by its %s", "não enviado, pelo seu %s", found[i].column))
 		return false
 	}
-	if i := with(failed); i >= 0 {
+	if i := with(failed); i >= 0 && x.log != nil { // a provider's log has every attempt
+		c.Ignore(bilingual.Errorf("not sent, by its %s", "não enviado, pelo seu %s", found[i].column))
+		return false
+	} else if i >= 0 {
 		c.Fail(value.CodeUndelivered,
 			"%s is %q: a failed delivery, which no replay would send once it is recorded",
 			"%s é %q: uma entrega que falhou, e que nenhum replay enviaria depois de registrada",
@@ -293,6 +297,14 @@ func (x *statuses) unexplained() error {
 	}
 	if list == nil {
 		return nil
+	}
+	if x.explainIn != "" {
+		return bilingual.Errorf(
+			"some lines do not show whether their effect was sent: %s. Say for each value what it means, with "+
+				`sent = ["COLUMN=VALUE"] or not_sent = ["COLUMN=VALUE"] in [%s]; the value may be empty, or * for all that are not known`,
+			"algumas linhas não mostram se o efeito foi enviado: %s. Diga o que cada valor significa, com "+
+				`sent = ["COLUNA=VALOR"] ou not_sent = ["COLUNA=VALOR"] em [%s]; o valor pode ser vazio, ou * para todos os desconhecidos`,
+			strings.Join(list, ", "), x.explainIn).Because(replay.ErrUsage)
 	}
 	return bilingual.Errorf(
 		"some lines do not show whether their effect was sent: %s. Say for each value what it means, with "+

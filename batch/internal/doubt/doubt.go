@@ -101,11 +101,51 @@ func (l Lister) Each(ctx context.Context, r Range, visit func(Page) error) error
 	if len(r.Kinds) == 0 {
 		return nil
 	}
-	table, mute := l.Reader.Table(ctx, r.Handler) // why the handler cannot be asked
-	target := &write.Target{
-		Mode: replay.Apply, Handler: r.Handler, Table: table, Rules: l.Rules,
-		Events: projection.NewReader(r.Handler, table),
+	ask, mute := l.asker(ctx, r.Handler) // why the handler cannot be asked
+	return l.pages(ctx, r, func(positions []int64) (err error) {
+		var chunk []projection.Event
+		if mute == nil {
+			chunk, mute = ask(positions)
+		}
+		if mute != nil {
+			if chunk, err = l.guess(ctx, r, positions); err != nil {
+				return err
+			}
+		}
+		return visit(l.wanted(r, chunk))
+	})
+}
+
+// Results calls visit with each page of a range's events, with all that the handler makes of them, whatever the rules
+// would send. It fails if the handler cannot run on this host.
+func (l Lister) Results(ctx context.Context, r Range, visit func([]projection.Event) error) error {
+	ask, err := l.asker(ctx, r.Handler)
+	if err != nil {
+		return err
 	}
+	return l.pages(ctx, r, func(positions []int64) error {
+		chunk, err := ask(positions)
+		if err != nil {
+			return err
+		}
+		return visit(chunk)
+	})
+}
+
+// asker returns a function that computes a handler's results for the events at some positions.
+func (l Lister) asker(ctx context.Context, h replay.Handler) (func([]int64) ([]projection.Event, error), error) {
+	table, err := l.Reader.Table(ctx, h)
+	target := &write.Target{
+		Mode: replay.Apply, Handler: h, Table: table, Rules: l.Rules, Events: projection.NewReader(h, table),
+	}
+	writer := write.New(l.Pool, pageSize, slog.New(slog.DiscardHandler))
+	return func(positions []int64) ([]projection.Event, error) {
+		return writer.Recompute(ctx, target, positions, true)
+	}, err
+}
+
+// pages calls visit with the positions of a range's events, a page at a time.
+func (l Lister) pages(ctx context.Context, r Range, visit func(positions []int64) error) error {
 	args := pgx.NamedArgs{
 		"from": r.From, "to": r.To, "positions": r.Positions, "types": r.types(), "orders": r.Orders,
 		"page": pageSize, "after": int64(math.MinInt64),
@@ -117,22 +157,12 @@ func (l Lister) Each(ctx context.Context, r Range, visit func(Page) error) error
 		}
 		args["positions"] = span[0]
 	}
-	writer := write.New(l.Pool, pageSize, slog.New(slog.DiscardHandler))
 	for {
 		positions, err := collect[int64](ctx, l.Pool, pageSQL, args)
 		if err != nil || len(positions) == 0 {
 			return err
 		}
-		var chunk []projection.Event
-		if mute == nil {
-			chunk, mute = writer.Recompute(ctx, target, positions, true)
-		}
-		if mute != nil {
-			if chunk, err = l.guess(ctx, r, positions); err != nil {
-				return err
-			}
-		}
-		if err := visit(l.wanted(r, chunk)); err != nil {
+		if err := visit(positions); err != nil {
 			return err
 		}
 		args["after"] = positions[len(positions)-1]

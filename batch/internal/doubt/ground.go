@@ -1,0 +1,48 @@
+package doubt
+
+import "reprise.dev/reprise/schema/bilingual"
+
+// Causes for which a provider's log leaves an effect in doubt.
+const (
+	SharedLine   = "shared-line"
+	SeveralLines = "several-lines"
+	OutsideSpan  = "outside-span"
+	Respelled    = "respelled"
+	Unreadable   = "unreadable"
+	Unchecked    = "unchecked"
+)
+
+// Ground is the line of a log that leaves an effect in doubt. The record of a seed keeps it for the reviewer. It has
+// no value of the line, because nothing can be erased from the chain of decisions.
+type Ground struct {
+	Cause string `json:"causa"`
+	File  int    `json:"arquivo"` // among the seed's files, from 0
+	Line  int64  `json:"linha"`
+}
+
+var causes = map[string][2]string{
+	SharedLine: {"may be of this effect or of another", "pode ser deste efeito ou de outro"},
+	SeveralLines: {
+		"is one of several lines that may be of this effect", "é uma de várias linhas que podem ser deste efeito",
+	},
+	OutsideSpan: {
+		"has the members of this effect, but lies outside its span of time",
+		"tem os membros deste efeito, mas fica fora do seu intervalo de tempo",
+	},
+	Respelled: {
+		"has the members of this effect in another spelling, or one is empty",
+		"tem os membros deste efeito em outra grafia, ou um deles está vazio",
+	},
+	Unreadable: {
+		"is of this effect, but does not show what was told", "é deste efeito, mas não mostra o que foi dito",
+	},
+	Unchecked: {
+		"may be of this event, on which the handler fails", "pode ser deste evento, em que o manipulador falha",
+	},
+}
+
+// Why words a ground for people, with the name of its file.
+func (g Ground) Why(file string) error {
+	cause := causes[g.Cause]
+	return bilingual.Errorf("%s line %d "+cause[0], "%s linha %d "+cause[1], file, g.Line)
+}

@@ -1,0 +1,205 @@
+package seed
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/cell"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+const (
+	periodSQL = `select count(*), min(saida), max(saida) from semeadura_linha where tipo_efeito = $1`
+
+	pairsSQL = `
+		declare semeadura_pares no scroll cursor for
+		select w.n, w.chave, w.evento_id, w.conteudo, l.arquivo, l.linha, l.saida, l.celulas, l.recibo
+		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_posse l on l.n = j.linha
+		where j.causa is null order by l.n`
+	fetchPairsSQL = `fetch 2000 from semeadura_pares`
+	unreadableSQL = `update semeadura_juizo set causa = $2 where querido = any($1)`
+
+	linesSQL = `
+		select (select count(*) from semeadura_posse where donos > 0),
+			(select count(*) from semeadura_posse l join semeadura_juizo j on j.querido = l.dono where j.causa is null),
+			(select count(*)` + straySQL + `)`
+	straysSQL = `select l.arquivo, l.linha, l.saida, l.celulas` + straySQL + ` order by l.n limit @most`
+)
+
+// matcher matches the lines of the logs of one kind to the wanted effects.
+type matcher struct {
+	*Options
+	pool   *pgxpool.Pool
+	stage  *stage
+	report *Report
+
+	log          Log
+	kind, stored string // as the configuration names it, and as keys do
+	result       *LogReport
+
+	wanted    int64           // effects in the period of the lines
+	example   []byte          // the content of one of them
+	fractions map[string]bool // told members that are not a whole number in some content
+}
+
+// matchLogs stages the effects that the logs show as sent, and those that they leave in doubt.
+func (o *Options) matchLogs(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {
+	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
+		m := matcher{
+			Options: o, pool: pool, stage: s, report: report, log: o.Logs[kind], kind: kind,
+			stored: replay.StoredKind(o.Rules, kind), result: report.Logs[kind], fractions: map[string]bool{},
+		}
+		if err := m.run(ctx); err != nil {
+			return bilingual.Errorf("the log of %s: %w", "o log de %s: %w", kind, err)
+		}
+	}
+	return nil
+}
+
+func (m *matcher) run(ctx context.Context) error {
+	var (
+		lines, owned int64
+		first, last  *time.Time
+		tx, s        = m.stage.tx, m.log.spans()
+	)
+	if err := tx.QueryRow(ctx, periodSQL, m.kind).Scan(&lines, &first, &last); err != nil || lines == 0 {
+		return err
+	}
+	if err := m.stage.script(ctx, joinTablesSQL); err != nil {
+		return err
+	}
+	if err := m.stageWanted(ctx, first.Add(-s.span-s.reach), last.Add(s.reach+time.Microsecond)); err != nil {
+		return err
+	}
+	if err := m.join(ctx); err != nil {
+		return err
+	}
+	if err := m.stageMatches(ctx); err != nil {
+		return err
+	}
+	if err := tx.QueryRow(ctx, linesSQL, m.args()).Scan(&owned, &m.result.Matched, &m.result.Stray); err != nil {
+		return err
+	}
+	m.result.Unclear = lines - m.result.Matched - m.result.Stray
+	strays, err := db.Collect(ctx, tx, pgx.RowToStructByName[stagedLine], straysSQL, m.args())
+	if err != nil {
+		return err
+	}
+	for _, l := range strays {
+		m.result.Strays = append(m.result.Strays, m.shown(l))
+	}
+	if owned == 0 {
+		return m.noMatch(ctx, *first, *last)
+	}
+	if err := m.stageReviews(ctx); err != nil {
+		return err
+	}
+	return m.stage.script(ctx, dropJoinTablesSQL)
+}
+
+// pair is a unique match.
+type pair struct {
+	stagedLine
+	N       int64   `db:"n"`
+	Key     string  `db:"chave"`
+	Event   string  `db:"evento_id"`
+	Content string  `db:"conteudo"`
+	Receipt *string `db:"recibo"`
+}
+
+// stageMatches stages each unique match as sent. If its line does not show what was told, the line is rejected, and the
+// effect is in doubt: something has left for it.
+func (m *matcher) stageMatches(ctx context.Context) error {
+	if err := m.stage.script(ctx, pairsSQL); err != nil {
+		return err
+	}
+	for {
+		pairs, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByName[pair], fetchPairsSQL,
+			pgx.QueryExecModeSimpleProtocol)
+		if err != nil {
+			return err
+		}
+		if len(pairs) == 0 {
+			return m.stage.script(ctx, `close semeadura_pares`)
+		}
+		var unreadable []int64
+		for _, p := range pairs {
+			e, err := m.sent(p)
+			if err == nil {
+				m.stage.add(e)
+				continue
+			}
+			unreadable = append(unreadable, p.N)
+			m.report.Files[p.File].Lines--
+			m.report.reject(m.Files[p.File], p.Line, &value.Fault{Code: value.CodeType, Reason: err})
+		}
+		if err := m.stage.flush(ctx); err != nil {
+			return err
+		}
+		if _, err := m.stage.tx.Exec(ctx, unreadableSQL, unreadable, Unreadable); err != nil {
+			return err
+		}
+	}
+}
+
+// sent returns an effect as it has left: the told members are the line's, the others the handler's.
+func (m *matcher) sent(p pair) (e effect, err error) {
+	e = effect{key: p.Key, event: p.Event, kind: m.stored, content: []byte(p.Content), at: p.At.UnixMicro()}
+	if p.Receipt != nil {
+		e.receipt = []byte(*p.Receipt)
+	}
+	matched, told := m.log.members()
+	cells := gjson.Parse(p.Cells).Array()[len(matched):]
+	for i, member := range told {
+		if e.content, err = cell.Tell(e.content, member, cells[i], !m.fractions[member]); err != nil {
+			return e, fmt.Errorf("%s: %w", m.log.Told[member], err)
+		}
+	}
+	return e, nil
+}
+
+// noMatch says why no line matches, as far as the stage shows it.
+func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
+	near, err := m.reviews(ctx, nearMissSQL)
+	if err != nil {
+		return err
+	}
+	var hint error
+	switch {
+	case m.wanted == 0:
+		hint = bilingual.Errorf(
+			"the handlers want no such effect from %s to %s. Import the events first, and check the time zone",
+			"os manipuladores não querem nenhum efeito desses de %s a %s. Importe antes os eventos, e confira o fuso",
+			first.UTC().Format(time.RFC3339), last.UTC().Format(time.RFC3339))
+	case len(near) > 0:
+		hint = bilingual.Errorf("%s comes close: %w. Check the time zone, and match and within in [effects.%s.log]",
+			"%s chega perto: %w. Confira o fuso, e match e within em [effects.%s.log]", near[0].Key, near[0].Why, m.kind)
+	default:
+		hint = bilingual.Errorf("a line has %s, and an effect of that time has %s. Check match in [effects.%s.log]",
+			"uma linha tem %s, e um efeito da mesma época tem %s. Confira match em [effects.%s.log]",
+			m.matched(func(member string) string { return m.result.Strays[0].Values[m.log.Match[member]] }),
+			m.matched(func(member string) string { return cell.Text(cell.Member(m.example, member)) }), m.kind)
+	}
+	return bilingual.Errorf("no line matches an effect, so nothing is recorded: %w",
+		"nenhuma linha corresponde a um efeito, e nada é registrado: %w", hint).Because(replay.ErrUsage)
+}
+
+// matched lists the matched members with their values.
+func (m *matcher) matched(valueOf func(member string) string) string {
+	members, _ := m.log.members()
+	for i, member := range members {
+		members[i] = fmt.Sprintf("%s = %q", member, value.Excerpt(valueOf(member)))
+	}
+	return strings.Join(members, ", ")
+}
