@@ -67,8 +67,10 @@ provider = "p"
 	s.prints("linha 14 pode ser deste efeito ou de outro", exitPartial, "ledger", "seed", export)
 	s.env = nil
 	apply := []string{"--apply", "--note", "Twilio"}
-	s.prints("no line matches an effect", exitUsage, append([]string{"ledger", "seed",
-		seedFile(t, "other.csv", lines[0], "+15559999,Hello,2026-09-14T12:00:00Z,sent")}, apply...)...)
+	s.prints("no line matches an effect", exitUsage, append([]string{
+		"ledger", "seed",
+		seedFile(t, "other.csv", lines[0], "+15559999,Hello,2026-09-14T12:00:00Z,sent"),
+	}, apply...)...)
 	if n := s.int(`select (select count(*) from efeito_aplicado) + (select count(*) from efeito_revisao)`); n != 0 {
 		t.Fatalf("%d rows were written", n)
 	}

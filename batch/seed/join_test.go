@@ -22,8 +22,8 @@ type bill struct {
 
 func (b bill) onTime() bool { return -time.Minute <= b.delay && b.delay <= 61*time.Minute }
 
-// TestP1_Seed_DrawnLogs judges the matching by the truth of drawn histories. No effect that was sent is left to a replay,
-// none is recorded with another one's line, and an effect with no neighbour needs no person.
+// TestP1_Seed_DrawnLogs judges the matching by the truth of drawn histories. No effect that was sent is left to a
+// replay, none is recorded with another one's line, and an effect with no neighbour needs no person.
 func TestP1_Seed_DrawnLogs(t *testing.T) {
 	x := newTexts(t)
 	minutes := func(from, to int) *rapid.Generator[time.Duration] {
@@ -76,7 +76,8 @@ func TestP1_Seed_DrawnLogs(t *testing.T) {
 			}
 		}
 		inReview := int64(strings.Count(x.ledger(), "?"))
-		if log.Review != inReview || log.Matched != r.New || log.Stray < 1 || log.Matched+log.Unclear+log.Stray != delivered {
+		counted := log.Matched + log.Unclear + log.Stray
+		if log.Review != inReview || log.Matched != r.New || log.Stray < 1 || counted != delivered {
 			rt.Errorf("%+v does not describe %v", log, ledger)
 		}
 	})

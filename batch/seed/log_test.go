@@ -203,7 +203,8 @@ func TestP1_Seed_Log(t *testing.T) {
 	}
 }
 
-// TestP1_Seed_LogAndLedger: a log settles what waits in review, and neither doubts nor overwrites what the ledger knows.
+// TestP1_Seed_LogAndLedger: a log settles what waits in review, and neither doubts nor overwrites what the ledger
+// knows.
 func TestP1_Seed_LogAndLedger(t *testing.T) {
 	x := newTexts(t)
 	for _, name := range []string{"answered", "freed", "late", "other", "sent"} {

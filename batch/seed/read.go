@@ -105,7 +105,8 @@ func (r *reader) file(ctx context.Context, name string) error {
 		if err == nil && r.stage.waiting() >= atOnce {
 			err = r.stage.flush(ctx)
 			r.Progress(Progress{
-				BytesRead: r.read + s.Stored.N.Load(), BytesTotal: r.total, Effects: r.report.Lines - r.report.RejectedTotal(),
+				BytesRead: r.read + s.Stored.N.Load(), BytesTotal: r.total,
+				Effects: r.report.Lines - r.report.RejectedTotal(),
 			})
 		}
 		if err != nil {

@@ -34,7 +34,8 @@ func (m *matcher) stageWanted(ctx context.Context, from, to time.Time) error {
 		if !slices.ContainsFunc(doubt.KindsOf(h, m.Handlers, m.Rules), m.isKind) {
 			continue
 		}
-		err := lister.Results(ctx, doubt.Range{Handler: h, From: &from, To: &to}, func(events []projection.Event) error {
+		span := doubt.Range{Handler: h, From: &from, To: &to}
+		err := lister.Results(ctx, span, func(events []projection.Event) error {
 			for i := range events {
 				m.addEvent(wanted, &events[i])
 			}
