@@ -87,7 +87,8 @@ func (a *app) root() *cobra.Command {
 		"configuration `file` (default: $REPRISE_CONFIG, ~/.config/reprise/config.toml, /etc/reprise/reprise.toml)")
 	f.StringVar(&a.databaseFlag, "database", "",
 		"`URL` of the database, without a password, which every user of this machine could see (default: $REPRISE_DATABASE_URL, the configuration's, the development server)")
-	f.StringVar(&a.schema, "schema", "", "`schema` of the tables (default: where the role's search_path leads)")
+	f.StringVar(&a.schema, "schema", "",
+		"`schema` of the tables (default: the configuration's, else where the role's search_path leads)")
 	f.BoolVar(&a.json, "json", false, "print data as JSON")
 	f.BoolVarP(&a.verbose, "verbose", "v", false, "log more")
 	root.AddCommand(newUp(a), newDown(a), newMigrate(a), newDoctor(a), newConfig(a), newImport(a), newReplay(a),

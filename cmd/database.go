@@ -117,6 +117,9 @@ func (a *app) open(ctx context.Context, o schema.Options) (*pgxpool.Pool, error)
 		return nil, err
 	}
 	o.ApplicationName, o.Schema, o.Current = "reprise", a.schema, d.current
+	if a.config != nil && a.config.Schema != "" && (a.schema == "" || a.schema == a.config.Schema) {
+		o.Schema, o.OwnSchema = "", a.config.Schema
+	}
 	if a.sends {
 		o.Environment = &a.config.Environment
 	}

@@ -81,7 +81,7 @@ func (a *app) likeSource(cmd *cobra.Command, name string, o *importer.Options) e
 	}
 	s, err := list[0].ImportOptions(ctx)
 	o.Format, o.Mapping, o.Category, o.Key, o.Tenant = s.Format, s.Mapping, s.Category, s.Key, s.Tenant
-	o.Types = s.Types
+	o.Types, o.Rows = s.Types, s.Rows
 	o.Zone, o.Dates, o.IDPrefix, o.Renumber, o.IgnoreExtras = s.Zone, s.Dates, s.IDPrefix, s.Renumber, s.IgnoreExtras
 	return ofSource(name, err)
 }

@@ -103,6 +103,9 @@ func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
 		return report, err
 	}
 	if before.Database == 0 {
+		if err := createOwnSchema(ctx, own); err != nil {
+			return report, err
+		}
 		if report.Adopted, err = checkAdoption(ctx, own); err != nil {
 			return report, err
 		}

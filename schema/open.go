@@ -37,6 +37,9 @@ type Options struct {
 	ConnectTimeout time.Duration
 	// Schema holds the tables. "" means the first schema in the search_path of the URL or the role.
 	Schema string
+	// OwnSchema holds the tables too, unless Schema is set. It need not exist before [Migrate], and the search_path of
+	// the URL or the role stays that of the application: see [ApplicationNamesSQL].
+	OwnSchema string
 	// Current returns the current URL. It is called before each new connection, so that a changed password needs no
 	// restart. nil: the URL never changes.
 	Current func() (string, error)
@@ -145,7 +148,11 @@ func (o Options) apply(config *pgxpool.Config, plans *stalePlans) {
 		config.MaxConns = int32(o.MaxConns)
 	}
 	pooled := behindPooler(conn)
-	config.AfterConnect = (&sessions{pooled: pooled, schema: o.Schema, environment: o.Environment}).prepare
+	all := &sessions{pooled: pooled, schema: o.Schema, environment: o.Environment}
+	if o.Schema == "" && o.OwnSchema != "" {
+		all.schema, all.own, all.found = o.OwnSchema, true, true
+	}
+	config.AfterConnect = all.prepare
 
 	parameter := func(name, value string) {
 		if _, named := conn.RuntimeParams[name]; !named {

@@ -15,13 +15,16 @@ import (
 // which effects were sent. The error around it names both schemas and the remedy.
 var ErrOtherSchema = bilingual.Errorf("the tables are in another schema", "as tabelas estão em outro schema")
 
+const (
+	consumersTables = `'efeito_aplicado', 'evento_arquivado'`
+	isLasting       = `c.relkind in ('r', 'p', 'v', 'm', 'f') and c.relpersistence <> 't'`
+)
+
 // consumersSQL finds a consumer's tables outside of the current schema.
 const consumersSQL = `
 select n.nspname, string_agg(c.relname, ', ' order by c.relname)
 from pg_class c join pg_namespace n on n.oid = c.relnamespace
-where c.relname in ('efeito_aplicado', 'evento_arquivado') and c.relkind in ('r', 'p', 'v', 'm', 'f')
-	and c.relpersistence <> 't'
-  and n.nspname <> $1
+where c.relname in (` + consumersTables + `) and ` + isLasting + ` and n.nspname <> $1
 group by 1 order by 1`
 
 // CheckPlace returns an [ErrOtherSchema] if another schema has a consumer's tables.

@@ -112,6 +112,7 @@ func sessionError(different string) error {
 // first connection finds the ledger, else the default for a new one.
 type sessions struct {
 	pooled      bool
+	own         bool // the schema is [Options.OwnSchema]
 	environment *string
 
 	mu     sync.Mutex
@@ -152,6 +153,11 @@ func (s *sessions) prepare(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return err
 	}
+	if s.own && !s.pooled {
+		if _, err := conn.Exec(ctx, rememberPathSQL, append(once, name)...); err != nil {
+			return err
+		}
+	}
 	if !s.pooled {
 		if _, err := conn.Exec(ctx, settleSQL, append(once, name)...); err != nil {
 			return err
@@ -165,6 +171,9 @@ func (s *sessions) prepare(ctx context.Context, conn *pgx.Conn) error {
 		return fmt.Errorf("find the schema: %w", err)
 	}
 	if found == nil || *found != name {
+		if s.own {
+			return errOwnBehindPooler(name)
+		}
 		return bilingual.Errorf(
 			"%w: search_path does not lead to schema %s: alter role … set search_path = %s",
 			"%w: search_path não leva ao schema %s: alter role … set search_path = %s",
@@ -230,7 +239,7 @@ func withoutPreparing(conn *pgx.Conn) []any {
 // InUse returns the schema of the tables, existing or not.
 func InUse(ctx context.Context, pool *pgxpool.Pool) (string, error) {
 	var name string
-	if err := pool.QueryRow(ctx, schemaSQL, nil).Scan(&name); err != nil {
+	if err := pool.QueryRow(ctx, `select coalesce(`+ownSetting+`, (`+schemaSQL+`))`, nil).Scan(&name); err != nil {
 		return "", fmt.Errorf("find the schema: %w", err)
 	}
 	return name, nil

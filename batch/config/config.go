@@ -32,6 +32,8 @@ import (
 type Config struct {
 	// the URL, or a reference: env:NAME, file:PATH, credential:NAME
 	Database secret.Ref `toml:"database" local:"true"`
+	// of Reprise's tables, apart from the application's
+	Schema string `toml:"schema" local:"true"`
 	// expected name of the database's environment
 	Environment string `toml:"environment" local:"true"`
 	Zone        string `toml:"zone" local:"true"`

@@ -108,7 +108,7 @@ func overrideFromEnvironment(c *Config, environ []string) error {
 		key := root.Type().Field(i).Tag.Get("toml")
 		f := root.Field(i)
 		switch {
-		case key == ignored || key == "database" || f.Kind() == reflect.Map || f.Kind() == reflect.Slice:
+		case key == ignored || key == "database" || key == "schema" || f.Kind() == reflect.Map || f.Kind() == reflect.Slice:
 		case f.Kind() == reflect.Struct:
 			tables["REPRISE_"+strings.ToUpper(key)+"_"] = true
 			for j := range f.NumField() {

@@ -11,7 +11,13 @@ import (
 )
 
 func (c *Config) validateSources(p *problems) {
+	ofType := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
+		if kind := c.Sources[name].Rows.Type; kind != "" {
+			p.say(ofType[kind] != "", "sources.%s: rows.type %q is also that of sources.%s, so their ids would collide",
+				"sources.%s: rows.type %q é também o de sources.%s, e os ids delas colidiriam", name, kind, ofType[kind])
+			ofType[kind] = name
+		}
 		p.value(name == "" || !environmentName.MatchString(name), "sources", name,
 			"a name has letters, digits, '.', '_' and '-', 63 at most",
 			"um nome tem letras, dígitos, '.', '_' e '-', no máximo 63")

@@ -24,7 +24,13 @@ func rehearse(ctx context.Context, pool *pgxpool.Pool) (l *loader, end func(), e
 		defer cancel()
 		_ = conn.Close(ctx) // rolls back
 	}
-	tx, err := conn.Begin(ctx)
+	var tx pgx.Tx
+	if prepare := pool.Config().AfterConnect; prepare != nil { // which leads it to the schema of the tables
+		err = prepare(ctx, conn)
+	}
+	if err == nil {
+		tx, err = conn.Begin(ctx)
+	}
 	if err == nil {
 		err = archive.Rehearse(ctx, tx)
 	}

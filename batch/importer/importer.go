@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/formats"
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/number"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/replay"
@@ -29,6 +30,8 @@ type Options struct {
 	IgnoreExtras bool
 	Types        map[string]string // renames event types; * matches any text; other types stay
 	Mapping      string            // TOML file with the places of columns; see mapping.Mapping
+	// Rows, in place of Mapping, takes each row of an ordinary table for an event.
+	Rows mapping.Rows
 	// Zone is the time zone of times without one. Nil rejects those, except in formats that define it.
 	Zone *time.Location
 	// Dates is the order of day and month in times like 14/10/2026 12:30. "" rejects them, unless their file shows it.

@@ -218,6 +218,10 @@ func closing(s *input.Source, f func() error) error {
 }
 
 func (r *run) readMapping() (err error) {
+	if r.o.Rows != (mapping.Rows{}) {
+		r.mapped, err = r.o.Rows.Mapping()
+		return err
+	}
 	if r.o.Mapping == "" {
 		return nil
 	}

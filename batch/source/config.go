@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/decode"
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/feed"
 	"reprise.dev/reprise/batch/internal/feed/kafka"
@@ -45,6 +46,7 @@ type Config struct {
 	// As in [importer.Options]. They make ids and keys, so the first event pins them.
 	Format   string            `toml:"format"`
 	Mapping  string            `toml:"mapping"`
+	Rows     mapping.Rows      `toml:"rows"`
 	Category string            `toml:"category"`
 	Key      string            `toml:"key"`
 	Tenant   string            `toml:"tenant"`
@@ -69,6 +71,12 @@ func (c Config) Problems() (problems []error) {
 		problems = append(problems, bilingual.New("name a table, and as its cursor the column that grows with each row; or brokers and a topic",
 			"indique uma tabela (table), e como cursor a coluna que cresce a cada linha; ou brokers e topic"))
 	}
+	mapsOtherwise := c.Format+c.Mapping+c.Category+c.Key+c.Tenant != "" || len(c.TypeMap) > 0
+	if c.ofRows() && (topic || mapsOtherwise) {
+		problems = append(problems, bilingual.New(
+			"rows is for a table, and excludes format, mapping, category, key, tenant and type_map",
+			"rows é para uma tabela, e exclui format, mapping, category, key, tenant e type_map"))
+	}
 	if c.Overlap != 0 && c.Overlap < time.Second {
 		problems = append(problems, bilingual.Errorf("overlap = %s: 1s or more", "overlap = %s: 1s ou mais", c.Overlap))
 	}
@@ -78,6 +86,9 @@ func (c Config) Problems() (problems []error) {
 	}
 	return problems
 }
+
+// ofRows reports whether the table is an ordinary one, whose rows may be updated and deleted.
+func (c Config) ofRows() bool { return c.Rows != mapping.Rows{} }
 
 // place names the log that a cursor counts in.
 func (c Config) place() string { return cmp.Or(c.Topic, c.Table+" ("+c.Cursor+")") }
@@ -94,7 +105,7 @@ func (c Config) log(own *pgxpool.Pool) feed.Log {
 	if c.Topic != "" {
 		return c.topic()
 	}
-	l := table.Log{Table: c.Table, Column: c.Cursor, Overlap: c.Overlap, Zone: c.Zone, Own: own}
+	l := table.Log{Table: c.Table, Column: c.Cursor, Overlap: c.Overlap, Zone: c.Zone, Own: own, Ordinary: c.ofRows()}
 	if c.URL != "" {
 		l.URL = c.URL.Read
 	}
@@ -105,6 +116,7 @@ func (c Config) options() (o importer.Options, err error) {
 	o = importer.Options{
 		Format: c.Format, Mapping: c.Mapping, Category: c.Category, Key: decode.KeyBy(c.Key), Tenant: c.Tenant,
 		Types: c.TypeMap, Dates: value.Dates(c.Dates), IDPrefix: c.IDPrefix, Renumber: c.Renumber, IgnoreExtras: true,
+		Rows: c.Rows,
 	}
 	if c.Zone != "" {
 		if o.Zone, err = schedule.Zone(c.Zone); err != nil {
@@ -114,14 +126,14 @@ func (c Config) options() (o importer.Options, err error) {
 	return o, nil
 }
 
-// pins returns the settings that are pinned, by their keys. mapping is its digest.
-func (c Config) pins(mapping string) map[string]string {
+// pins returns the settings that are pinned, by their keys. digest is that of the mapping.
+func (c Config) pins(digest string) map[string]string {
 	var types []byte
 	if len(c.TypeMap) > 0 {
 		types, _ = json.Marshal(c.TypeMap) // with sorted keys
 	}
 	return map[string]string{
-		"format": c.Format, "mapping": mapping, "category": c.Category, "key": c.Key, "tenant": c.Tenant,
-		"type_map": string(types), "zone": c.Zone, "dates": c.Dates, "id_prefix": c.IDPrefix,
+		"format": c.Format, "mapping": digest, "category": c.Category, "key": c.Key, "tenant": c.Tenant,
+		"type_map": string(types), "zone": c.Zone, "dates": c.Dates, "id_prefix": c.IDPrefix, "rows": c.Rows.String(),
 	}
 }

@@ -19,6 +19,8 @@ type Names struct {
 	Sent   int64  // the time of its message
 	// Resendable: its time depends on the way it came, like that of its message, which the next delivery changes.
 	Resendable bool
+	// Updatable: it is a row of an ordinary table, and stays the same event if its payload or its time changes.
+	Updatable bool
 
 	// Its message repeats headers, of which earlier releases read the first. First is the id that it had then, and Last
 	// its header now; both are "" if its id did not change.

@@ -56,6 +56,7 @@ type Mapping struct {
 	zone    *time.Location
 	program *jq.Program
 	columns []string // allowed names
+	ofRows  bool     // it is that of [Rows]
 }
 
 // Column describes the place of one column. Settings that do not apply to the column are refused.
@@ -219,6 +220,9 @@ func (m *Mapping) Format(base *decode.Format) (*decode.Format, error) {
 		f.Bind = nil // the paths are not those of a record
 	}
 	f.Decode = func(c *decode.Document, r *decode.Row) { m.decode(c, r, base) }
+	if m.ofRows {
+		f.Closed, f.Decode = true, m.decodeRow
+	}
 	return f, nil
 }
 

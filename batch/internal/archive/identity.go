@@ -46,7 +46,7 @@ func (v *view) identify(r *decode.Row) Outcome {
 	}
 	var differs string
 	if own != nil {
-		if differs = own.differences(r); differs == "" {
+		if differs = own.differences(r); differs == "" || own.wasUpdatedTo(r) {
 			return own.known()
 		}
 	}
@@ -65,6 +65,12 @@ func (v *view) identify(r *decode.Row) Outcome {
 		return own.contradicted(differs)
 	}
 	return Outcome{New: true, ID: id}
+}
+
+// wasUpdatedTo reports whether a row is a later form of the event with its id. Two rows of one batch are not: their
+// table has that id twice.
+func (e *event) wasUpdatedTo(r *decode.Row) bool {
+	return namesOf(r).Updatable && e.archived && e.kind == string(r.Kind) && e.order == string(r.Order)
 }
 
 // isTwin reports whether the event under an alias of a row is that row. Offsets and serial numbers repeat in other

@@ -33,6 +33,7 @@ type event struct {
 	position, version, at   int64
 	payload                 []byte
 	history                 bool
+	archived                bool // before this batch
 }
 
 type version struct {
@@ -176,6 +177,7 @@ func (v *view) readEvents(ctx context.Context, ids, payloads []string) error {
 	}
 	return v.each(ctx, byIDSQL, []any{ids, payloads}, targets, func() {
 		found := e
+		found.archived = true
 		if found.at = at.Time.UnixMicro(); found.payload == nil {
 			found.payload = []byte(payloads[i-1])
 		}

@@ -87,6 +87,9 @@ func (q Query) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, err
 		return nil, err
 	}
 	defer func() { _ = tx.Rollback(ctx) }()
+	if _, err := tx.Exec(ctx, schema.ApplicationNamesSQL); err != nil {
+		return nil, err
+	}
 	view := "create temporary view reprise_destinatario as " + placeholder.ReplaceAllLiteralString(q.sql, "null")
 	// Unlike Exec, this protocol takes a single statement.
 	if _, err := tx.Conn().PgConn().ExecParams(ctx, view, nil, nil, nil, nil).Close(); err != nil {
@@ -155,6 +158,7 @@ const readOnlySQL = `
 func (q Query) run(ctx context.Context, pool *pgxpool.Pool, args []any) (found []string, err error) {
 	var batch pgx.Batch
 	batch.Queue(readOnlySQL)
+	batch.Queue(schema.ApplicationNamesSQL)
 	batch.Queue(q.sql, args...).Query(func(rows pgx.Rows) (err error) {
 		found, err = pgx.CollectRows(rows, pgx.RowTo[string])
 		return err

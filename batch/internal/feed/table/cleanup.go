@@ -41,7 +41,7 @@ func (r *reader) checkCleanUp(ctx context.Context) error {
 	if r.Cleared != nil {
 		from = max(from, *r.Cleared)
 	}
-	if t.Filtered || from == start || from >= r.round.goal {
+	if r.Ordinary || t.Filtered || from == start || from >= r.round.goal {
 		return nil
 	}
 	var alive []int64
@@ -74,7 +74,7 @@ func (r *reader) checkCleanUp(ctx context.Context) error {
 
 // blindness returns why a round could not have noticed rows that were deleted unread; nil if it could.
 func (r *reader) blindness() error {
-	if t := r.table; r.round.goal == start && t.Deleted > 0 && t.Sequence == nil && !t.timed() {
+	if t := r.table; !r.Ordinary && r.round.goal == start && t.Deleted > 0 && t.Sequence == nil && !t.timed() {
 		return bilingual.Errorf(
 			"%s is empty after a clean-up, and its sequence cannot be read, so rows that are deleted at once go "+
 				"unnoticed: grant select on the sequence",

@@ -83,7 +83,8 @@ func (r *reader) compareNumber(ctx context.Context) (found evidence, err error) 
 	}
 	if len(rows) == 1 {
 		releasedDiffers := r.Anchor != "" && releasedAnchor(rows[0]) != r.Anchor
-		if releasedDiffers || r.Row.differs(rows[0]) {
+		mayBeUpdated := r.Ordinary && r.Identity == t.identity
+		if releasedDiffers || !mayBeUpdated && r.Row.differs(rows[0]) {
 			return evidence{contradiction: bilingual.Errorf("%s has another row at %d than was read there",
 				"%s tem em %d outra linha que não a que foi lida", t.Name, r.After)}, nil
 		}

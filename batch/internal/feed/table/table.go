@@ -28,6 +28,8 @@ type Log struct {
 	Column  string
 	Overlap time.Duration // for a time column; 0 is five minutes
 	Zone    string        // of a time column without one; "" is UTC
+	// Ordinary: it is no log, so an updated or deleted row is no sign that events were lost.
+	Ordinary bool
 }
 
 // start lies before all values of a column.
