@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -42,6 +43,7 @@ type app struct {
 	untrace  func()      // sends the last spans; nil: tracing is off
 	database database
 	pool     *pgxpool.Pool
+	queries  queryPool
 	effects  *ledger.Ledger
 	opened   *store.Store
 	callees  map[string]*provider.Provider // of the engine
@@ -128,6 +130,7 @@ func (a *app) load(path string) (*config.Config, error) {
 		}
 	}
 	addTransports(&c)
+	c.ConnectQueries(a.queryPool)
 	return &c, nil
 }
 
@@ -240,7 +243,7 @@ func (a *app) engine(ctx context.Context) (*engine.Engine, error) {
 			most, a.config.Run.Workers, least,
 		)}
 	}
-	if err := a.config.CheckRecipients(ctx, a.pool); err != nil {
+	if err := errors.Join(a.config.CheckRecipients(ctx, a.pool), a.config.CheckStatements(ctx, a.pool)); err != nil {
 		return nil, usageError{err}
 	}
 	run := a.config.Run
@@ -300,4 +303,5 @@ func (a *app) close() {
 	if a.pool != nil {
 		a.pool.Close()
 	}
+	a.queries.close()
 }

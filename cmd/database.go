@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/devserver"
@@ -112,6 +114,40 @@ func (a *app) open(ctx context.Context, o schema.Options) (*pgxpool.Pool, error)
 	if a.pool != nil {
 		return a.pool, nil
 	}
+	pool, err := a.connect(ctx, o)
+	a.pool = pool
+	return pool, err
+}
+
+// queryPool has the connections for the queries of handlers. A worker asks its handler while it holds a connection of
+// the main pool, so in one pool all workers could wait for each other.
+type queryPool struct {
+	sync.Mutex
+	pool *pgxpool.Pool
+}
+
+func (a *app) queryPool(ctx context.Context) (_ *pgxpool.Pool, err error) {
+	a.queries.Lock()
+	defer a.queries.Unlock()
+	if a.queries.pool == nil {
+		var c *config.Config
+		if c, err = a.settings(); err == nil {
+			a.queries.pool, err = a.connect(ctx, schema.Options{MaxConns: c.Run.Workers + 1})
+		}
+	}
+	return a.queries.pool, err
+}
+
+func (q *queryPool) close() {
+	q.Lock()
+	defer q.Unlock()
+	if q.pool != nil {
+		q.pool.Close()
+	}
+}
+
+// connect returns a new pool.
+func (a *app) connect(ctx context.Context, o schema.Options) (*pgxpool.Pool, error) {
 	d, err := a.findDatabase(ctx)
 	if err != nil {
 		return nil, err
@@ -123,8 +159,7 @@ func (a *app) open(ctx context.Context, o schema.Options) (*pgxpool.Pool, error)
 	if a.sends {
 		o.Environment = &a.config.Environment
 	}
-	a.pool, err = schema.Open(ctx, d.url, o)
-	return a.pool, err
+	return schema.Open(ctx, d.url, o)
 }
 
 // tellReplica says so if a write was refused because the database is a replica. It must ask, because a primary with

@@ -130,6 +130,7 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	if a.config != nil && schema.Check(ctx, pool) == nil { // otherwise reported above
 		d.environment(ctx, a, pool)
 		d.recipients(ctx, a.config, pool)
+		d.statements(ctx, a.config, pool)
 		d.sources(ctx, a, pool)
 	}
 	if warning, err := roles.CheckShared(ctx, pool); warning != nil {

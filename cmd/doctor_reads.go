@@ -22,6 +22,19 @@ func (d *doctor) recipients(ctx context.Context, c *config.Config, pool *pgxpool
 	}
 }
 
+// statements plans the statements of providers, if there are any.
+func (d *doctor) statements(ctx context.Context, c *config.Config, pool *pgxpool.Pool) {
+	for _, p := range c.Providers {
+		if p.Statement != "" {
+			d.check(text.Text{"statements", "comandos"}, c.CheckStatements(ctx, pool), text.Text{
+				"they are valid; this role may run them if it sends effects",
+				"são válidos; este usuário pode executá-los se envia efeitos",
+			})
+			return
+		}
+	}
+}
+
 // sources tries each source, unless this role may pull none.
 func (d *doctor) sources(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	var pulls bool

@@ -213,6 +213,8 @@ func (v handlerView) way() any {
 	switch {
 	case v.Meaning["program"] != "":
 		return text.Text{"a program in jq", "um programa em jq"}
+	case v.Meaning["query"] != "":
+		return text.Text{"a query", "uma consulta"}
 	case v.Meaning["command"] != "":
 		return v.Meaning["command"]
 	}

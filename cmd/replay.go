@@ -156,17 +156,12 @@ func newReplayQueue(a *app) *cobra.Command {
 
 // with loads another configuration, and returns it with a store that uses it.
 func (a *app) with(path string) (*config.Config, *store.Store, error) {
-	c, err := config.Load(path)
+	c, err := a.load(path)
 	if err != nil {
 		return nil, nil, usageError{err}
 	}
-	for _, h := range a.handlers {
-		if err := c.Add(h); err != nil {
-			return nil, nil, usageError{err}
-		}
-	}
-	s, err := a.storeOf(a.pool, &c)
-	return &c, s, err
+	s, err := a.storeOf(a.pool, c)
+	return c, s, err
 }
 
 // experiment returns a handler's configuration in another file; nil if it is the same here.

@@ -66,7 +66,7 @@ func newRoles(a *app) *cobra.Command {
 				return err
 			}
 			place.Sources, place.Recipients, err = a.config.Reads(cmd.Context(), pool)
-			if err != nil {
+			if err = errors.Join(err, a.config.Uses(cmd.Context(), pool, &place)); err != nil {
 				a.tell(bilingual.Errorf("no right is granted for: %w", "nenhum direito é concedido para: %w", err))
 			}
 			if err := upgrade.WarnOfPrefix(cmd.Context(), pool, prefix, a.tell); err != nil {

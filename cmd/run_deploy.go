@@ -174,5 +174,5 @@ func (a *app) fits(ctx context.Context, c *config.Config) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(st.CheckState(ctx), c.CheckRecipients(ctx, a.pool))
+	return errors.Join(st.CheckState(ctx), c.CheckRecipients(ctx, a.pool), c.CheckStatements(ctx, a.pool))
 }

@@ -64,10 +64,14 @@ select set_config('plan_cache_mode', 'force_generic_plan', true),
 // upsert runs a reservation or a write-back in one round trip and reads its rows with read. It keeps the plan: planning
 // takes longer than execution, and the primary key is the right index for any table size.
 func (l *Ledger) upsert(sql string, args []any, read func(pgx.Rows) error) error {
+	return l.send(upserting(sql, args, read))
+}
+
+func upserting(sql string, args []any, read func(pgx.Rows) error) *pgx.Batch {
 	batch := &pgx.Batch{}
 	batch.Queue(upsertingSQL)
 	batch.Queue(sql, args...).Query(read)
-	return l.send(batch)
+	return batch
 }
 
 // send runs statements in one round trip and one transaction.

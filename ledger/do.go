@@ -83,16 +83,22 @@ func (l *Ledger) Relay(ctx context.Context, e Effect, call Call, handOver func()
 	if err != nil {
 		return Outcome{}, err
 	}
+	if status.Standing != Mine {
+		return withoutAttempt(status), nil
+	}
+	r.handOver = handOver
+	return l.attempt(ctx, r, call)
+}
+
+// withoutAttempt returns the outcome for a caller that got no reservation.
+func withoutAttempt(status Status) Outcome {
 	switch status.Standing {
-	case Mine:
-		r.handOver = handOver
-		return l.attempt(ctx, r, call)
 	case AlreadyDone, AlreadyUncertain:
-		return Outcome{Status: status, Did: DidFind}, nil
+		return Outcome{Status: status, Did: DidFind}
 	case NeedsReview:
-		return Outcome{Status: status, Did: DidReview}, nil
+		return Outcome{Status: status, Did: DidReview}
 	default:
-		return Outcome{Status: status, Did: DidWait}, nil
+		return Outcome{Status: status, Did: DidWait}
 	}
 }
 
@@ -142,6 +148,11 @@ func (l *Ledger) attempt(ctx context.Context, r Reservation, call Call) (Outcome
 	if ctx.Err() != nil && errors.Is(failure, ErrTooOld) {
 		failure = NotSent(ctx.Err())
 	}
+	return l.gaveBack(ctx, r, failure)
+}
+
+// gaveBack records a failure before anything left.
+func (l *Ledger) gaveBack(ctx context.Context, r Reservation, failure error) (Outcome, error) {
 	if err := l.GiveBack(ctx, r, failure); err != nil {
 		return Outcome{Attempt: r.Attempt, Err: failure, Did: DidWait}, err
 	}
@@ -162,20 +173,27 @@ func (l *Ledger) callOnce(ctx context.Context, r Reservation, deadline time.Time
 			err = &AmbiguousError{Reason: ReasonPanic, Err: fmt.Errorf("panic: %v", p)}
 		}
 	}()
-	return call(ctx, Attempt{
-		Key: r.Key(), Number: r.Attempt, Content: r.Content, Overlaps: r.Overlaps, RefusedBefore: r.RefusedBefore,
-		Context: r.Context,
-	})
+	return call(ctx, r.attempt())
 }
 
-func (l *Ledger) applied(ctx context.Context, r Reservation, answer json.RawMessage) (Outcome, error) {
-	out := Outcome{
+func (r Reservation) attempt() Attempt {
+	return Attempt{
+		Key: r.Key(), Number: r.Attempt, Content: r.Content, Overlaps: r.Overlaps, RefusedBefore: r.RefusedBefore,
+		Context: r.Context,
+	}
+}
+
+func (r Reservation) success(answer json.RawMessage) Outcome {
+	return Outcome{
 		Status: Status{Standing: AlreadyDone, Execution: r.Execution, Result: Applied}, Did: DidApply, Answer: answer,
 		Attempt: r.Attempt,
 	}
+}
+
+func (l *Ledger) applied(ctx context.Context, r Reservation, answer json.RawMessage) (Outcome, error) {
 	err := l.Complete(ctx, r, answer)
 	failpoint.Hit(failpoint.AfterRecord)
-	return out, err
+	return r.success(answer), err
 }
 
 // failed records a failure after which a request may have left.

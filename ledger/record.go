@@ -120,6 +120,9 @@ func (l *Ledger) Doubt(ctx context.Context, r Reservation, failure error) (State
 }
 
 func (l *Ledger) record(ctx context.Context, q *recording) error {
+	if q.r.within != nil {
+		return l.recordWithin(ctx, q.r.within, []*recording{q})
+	}
 	q.ctx, q.l, q.done = ctx, l, make(chan struct{})
 	if q.log == logDone && q.r.handOver != nil {
 		l.queueSuccess(q)
@@ -156,27 +159,13 @@ func (l *Ledger) recordGroup(requests []*recording) {
 		}
 		byWay[w] = append(byWay[w], q)
 	}
-	for w, part := range byWay {
-		group.Persist(l.Logger, interrupted, part, func(part []*recording) error {
-			switch w.log {
-			case logDone:
-				return l.recordOnce(part, concludeSQL)
-			case LogRefused:
-				return l.recordOnce(part, refuseSQL)
-			case LogNotSent:
-				return l.recordOnce(part, giveBackSQL)
-			default:
-				return l.recordOnce(part, ambiguousSQL, w.policy.maxAttempts(),
-					microseconds(w.policy.CallTimeout+l.Margin), microseconds(l.quarantine(w.policy)),
-					microseconds(w.backoff))
-			}
-		})
+	for _, part := range byWay {
+		group.Persist(l.Logger, interrupted, part, l.recordOnce)
 	}
 }
 
-// recordOnce is safe to repeat: the owner's token identifies a row that it wrote before.
-func (l *Ledger) recordOnce(part []*recording, sql string, args ...any) error {
-	byKey := make(map[string]*recording, len(part))
+// writeBack returns the statement for results of one kind, with its arguments.
+func (l *Ledger) writeBack(part []*recording) (sql string, args []any) {
 	n := len(part)
 	var (
 		keys, events, kinds, executions = make([]string, n), make([]string, n), make([]string, n), make([]string, n)
@@ -187,26 +176,57 @@ func (l *Ledger) recordOnce(part []*recording, sql string, args ...any) error {
 		keys[i], events[i], kinds[i], executions[i] = q.r.Key(), q.r.EventID, q.r.Kind, q.r.Execution
 		tokens[i], policies[i], logs[i], results[i] = q.r.token, string(q.r.OnFailure), q.log, string(q.result)
 		reasons[i], details[i], answers[i] = q.reason, q.detail, q.answer
-		byKey[keys[i]] = q
 	}
-	columns := []any{keys, events, kinds, executions, tokens, policies, logs, results, reasons, details, answers}
+	args = []any{keys, events, kinds, executions, tokens, policies, logs, results, reasons, details, answers}
+	switch first := part[0]; first.log {
+	case logDone:
+		return concludeSQL, args
+	case LogRefused:
+		return refuseSQL, args
+	case LogNotSent:
+		return giveBackSQL, args
+	default:
+		policy := first.r.Policy
+		return ambiguousSQL, append(args, policy.maxAttempts(), microseconds(policy.CallTimeout+l.Margin),
+			microseconds(l.quarantine(policy)), microseconds(first.backoff))
+	}
+}
+
+// recordOnce is safe to repeat: the owner's token identifies a row that it wrote before.
+func (l *Ledger) recordOnce(part []*recording) error {
+	unwritten, err := l.recordBy(part, l.upsert)
+	if err != nil {
+		return err
+	}
+	return l.late(unwritten)
+}
+
+// recordBy writes results of one kind back, and returns those that changed no row.
+func (l *Ledger) recordBy(part []*recording, upsert func(string, []any, func(pgx.Rows) error) error) (
+	unwritten map[string]*recording, err error,
+) {
+	sql, args := l.writeBack(part)
 	var written []written
-	err := l.upsert(sql, append(columns, args...), func(rows pgx.Rows) (err error) {
+	err = upsert(sql, args, func(rows pgx.Rows) (err error) {
 		written, err = pgx.CollectRows(rows, scanWritten)
 		return err
 	})
 	if err != nil {
-		return err
+		return nil, err
+	}
+	unwritten = make(map[string]*recording, len(part))
+	for _, q := range part {
+		unwritten[q.r.Key()] = q
 	}
 	for _, w := range written {
-		q := byKey[w.key]
+		q := unwritten[w.key]
 		q.state = w.state
 		if w.reason != "" {
 			q.reason = w.reason
 		}
-		delete(byKey, w.key)
+		delete(unwritten, w.key)
 	}
-	return l.late(byKey)
+	return unwritten, nil
 }
 
 // late logs answers from former owners. It leaves out write-backs that succeeded although their reply was lost.

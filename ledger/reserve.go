@@ -29,6 +29,7 @@ type Reservation struct {
 	since         time.Time     // just before the reservation was requested: at least as old as the row
 	window        time.Duration // a retry must end within this of since, while the provider deduplicates; 0: no limit
 	handOver      func() bool   // see [Ledger.Relay]
+	within        pgx.Tx        // the open transaction that made it; nil once it is committed
 }
 
 // followsDoubt reports whether an earlier attempt may have acted or may still act. A person who allows a resend after
@@ -259,27 +260,34 @@ func (l *Ledger) reserveOnce(p Policy, part []*reserving) error {
 		byKey[q.r.Key()] = q
 	}
 	failpoint.Hit(failpoint.BeforeReserve)
-	args := append(l.reservationArgs(p, part), p.maxAttempts(), microseconds(p.CallTimeout+l.Margin))
-	err := l.upsertIfContinuous(reserveSQL, args,
-		func(rows pgx.Rows) error {
-			var key string
-			var taken row
-			_, err := pgx.ForEachRow(rows,
-				[]any{
-					&key, &taken.attempts, &taken.onFailure, &taken.resend, &taken.windowEnd, &taken.now,
-					&taken.overlaps, &taken.reopened, &taken.context,
-				},
-				func() error {
-					byKey[key].mine(&taken)
-					delete(byKey, key)
-					return nil
-				})
-			return err
-		})
-	if err != nil {
+	if err := l.upsertIfContinuous(reserveSQL, l.reserveArgs(p, part), takeReserved(byKey)); err != nil {
 		return err
 	}
 	return l.explain(byKey)
+}
+
+// reserveArgs returns the arguments of reserveSQL.
+func (l *Ledger) reserveArgs(p Policy, part []*reserving) []any {
+	return append(l.reservationArgs(p, part), p.maxAttempts(), microseconds(p.CallTimeout+l.Margin))
+}
+
+// takeReserved reads the rows of reserveSQL, and leaves in byKey the requests that got no reservation.
+func takeReserved(byKey map[string]*reserving) func(pgx.Rows) error {
+	return func(rows pgx.Rows) error {
+		var key string
+		var taken row
+		_, err := pgx.ForEachRow(rows,
+			[]any{
+				&key, &taken.attempts, &taken.onFailure, &taken.resend, &taken.windowEnd, &taken.now,
+				&taken.overlaps, &taken.reopened, &taken.context,
+			},
+			func() error {
+				byKey[key].mine(&taken)
+				delete(byKey, key)
+				return nil
+			})
+		return err
+	}
 }
 
 // mine gives the reservation to the caller. An effect that never left, or that a person released, needs no

@@ -70,6 +70,7 @@ type Config struct {
 	commission bool     // the file has the table of the built-in handler
 	added      []string // handlers in Go
 	handlers   replay.Handlers
+	queries    *queryDatabase
 	renamed    map[string]renames // by section
 	misspelt   problems           // keys with capitals, and durations in nanoseconds
 }

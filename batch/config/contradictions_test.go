@@ -139,7 +139,7 @@ func TestContradictions_NameBothValues(t *testing.T) {
 		},
 		"two ways to say what events mean": {
 			"[handlers.mails]\nevents = [\"a\"]\nprogram = \".\"\ncommand = [\"node\"]\nfolder = \".\"\n",
-			[]string{"handlers.mails", "program, program_file and command"},
+			[]string{"handlers.mails", "program, program_file, query, query_file and command"},
 			[2]string{"program = \".\"\n", ""},
 		},
 		"command without its folder": {

@@ -34,7 +34,7 @@ func (c *Config) Experiment(configured replay.Handler) (json.RawMessage, error) 
 	var e experiment
 	described, own := c.Described[name]
 	switch {
-	case !reflect.DeepEqual(here.State(), configured.State()) || len(described.Command) > 0:
+	case !reflect.DeepEqual(here.State(), configured.State()) || len(described.Command) > 0 || described.isQuery():
 	case !own && name == replay.Original:
 		e.Commission = &c.Commission
 	case own:

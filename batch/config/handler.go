@@ -23,13 +23,16 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Handler configures a handler: a program in jq or a command that interprets events, and the table of their state.
+// Handler configures a handler: a program in jq, a query or a command that interprets events, and the table of their
+// state.
 type Handler struct {
 	Events      []string      `toml:"events"`
 	Effects     []string      `toml:"effects"` // kinds; nil: all that no other handler lists
 	Ordered     bool          `toml:"ordered"` // the effects of a key leave in the order of its versions
 	Program     string        `toml:"program"`
 	ProgramFile string        `toml:"program_file"`
+	Query       string        `toml:"query"`
+	QueryFile   string        `toml:"query_file"`
 	Command     []string      `toml:"command"`
 	Folder      string        `toml:"folder"`
 	Files       []string      `toml:"files"`              // patterns of those in the folder that count; nil: all
@@ -132,7 +135,7 @@ func (c *Config) Handlers() replay.Handlers {
 	return c.handlers
 }
 
-// CheckHandlers starts the processes of handlers on this host, and reports those that fail.
+// CheckHandlers starts the processes of handlers on this host, tries their queries, and reports those that fail.
 func (c *Config) CheckHandlers(ctx context.Context) error {
 	var bad problems
 	broken := c.Broken(ctx)
@@ -174,14 +177,19 @@ func (c *Config) openHandlers(p *problems) {
 
 func (h *Handler) validate(p *problems, where string) {
 	ways := 0
-	for _, given := range []bool{h.Program != "", h.ProgramFile != "", len(h.Command) > 0} {
+	for _, given := range []bool{h.Program != "", h.ProgramFile != "", h.Query != "", h.QueryFile != "", len(h.Command) > 0} {
 		if given {
 			ways++
 		}
 	}
 	p.say(ways != 1,
-		"%s: give one of program, program_file and command",
-		"%s: informe um destes: program, program_file ou command",
+		"%s: give one of program, program_file, query, query_file and command",
+		"%s: informe um destes: program, program_file, query, query_file ou command",
+		where,
+	)
+	p.say(h.isQuery() && h.State != nil,
+		"%s.state: a query has no state; change the table by an effect whose provider is a statement",
+		"%s.state: uma consulta não tem estado; altere a tabela por um efeito cujo provedor seja um statement",
 		where,
 	)
 	p.say(len(h.Events) == 0,
@@ -251,7 +259,7 @@ func (s *State) validateSnapshot(p *problems, where string) {
 	}
 }
 
-// open returns the program or process of a handler. It resolves file names from the configuration's folder.
+// open returns the program, query or process of a handler. It resolves file names from the configuration's folder.
 func (c *Config) open(where string, h Handler) (handler.Source, error) {
 	fold := h.State != nil && h.State.Fold
 	uid, err := userID(h.Owner)
@@ -259,6 +267,8 @@ func (c *Config) open(where string, h Handler) (handler.Source, error) {
 		return nil, fmt.Errorf("%s.owner: %w", where, err)
 	}
 	switch {
+	case h.isQuery():
+		return c.openQuery(where, h, uid)
 	case len(h.Command) > 0:
 		if err := trustedCommand(where, c.beside(h.Folder), h.Command, uid); err != nil {
 			return nil, err

@@ -29,8 +29,8 @@ func (c *Config) Meanings() map[string]replay.Meaning {
 		}
 		for key, value := range h.Meaning() {
 			m[section+"."+key] = shortened(value)
-			if key == "program" {
-				meanLines(m, section+"."+key, value, `"`)
+			if quote := quotes[key]; quote != "" {
+				meanLines(m, section+"."+key, value, quote)
 			}
 		}
 		m[section+".events"] = written(h.Types())
@@ -91,7 +91,9 @@ func mean(m replay.Meaning, table string, v any) {
 }
 
 // quotes has the keys that hold jq or SQL, with the quote of their texts.
-var quotes = map[string]string{"request": `"`, "answer": `"`, "recipient": "'"}
+var quotes = map[string]string{
+	"program": `"`, "request": `"`, "answer": `"`, "query": "'", "recipient": "'", "statement": "'",
+}
 
 // meanLines makes a program that was saved on Windows mean the same as elsewhere, unless a line ends inside a quoted
 // text: that line end is part of a result.

@@ -204,6 +204,11 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 			{Events: []string{"E"}, ProgramFile: file(".")},
 			{Events: []string{"E"}, ProgramFile: file("{}")},
 		},
+		"query": {{Events: []string{"E"}, Query: "select 1"}, {Events: []string{"E"}, Query: "select 2"}},
+		"query_file": {
+			{Events: []string{"E"}, QueryFile: file("select 1")},
+			{Events: []string{"E"}, QueryFile: file("select 2")},
+		},
 		"command": {command(here), echo}, "folder": {command(here), command(there)},
 		"env":   {command(here), command(here, "TERM")},
 		"state": {program("."), state(State{})}, "state.table": {state(State{}), state(State{Table: "t"})},

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/feed/table"
 	"reprise.dev/reprise/batch/internal/recipient"
+	"reprise.dev/reprise/batch/internal/sqlhandler"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
 )
@@ -47,4 +48,39 @@ func (c *Config) Reads(ctx context.Context, pool *pgxpool.Pool) (sources, recipi
 		recipients, err = db.Collect(ctx, pool, pgx.RowToStructByName[roles.Table], relationNamesSQL, asked)
 	}
 	return sources, recipients, errors.Join(append(bad, err)...)
+}
+
+// Uses adds to a place what the queries of handlers read, and what statements read and write. Its error is as that of
+// [Config.Reads].
+func (c *Config) Uses(ctx context.Context, pool *pgxpool.Pool, place *roles.Place) error {
+	var bad problems
+	named := func(where string, relations func(context.Context, *pgxpool.Pool) ([]uint32, error)) []roles.Table {
+		found, err := relations(ctx, pool)
+		bad.at(where, err)
+		tables, err := db.Collect(ctx, pool, pgx.RowToStructByName[roles.Table], relationNamesSQL, found)
+		bad.at(where, err)
+		return tables
+	}
+	handlers := c.Handlers()
+	for _, name := range slices.Sorted(maps.Keys(handlers)) {
+		if query := sqlhandler.Of(handlers[name]); query != nil {
+			place.Queried = append(place.Queried, named("handlers."+name+".query", query.Relations)...)
+		}
+	}
+	for where, s := range c.statements() {
+		writes, err := s.Writes(ctx, pool)
+		if bad.at(where, err); err != nil {
+			continue
+		}
+		for _, table := range named(where, s.Relations) {
+			use := roles.Use{Table: table, Privileges: []string{"select"}}
+			for _, w := range writes {
+				if w.Table == table.Name && !slices.Contains(use.Privileges, w.Privilege) {
+					use.Privileges = append(use.Privileges, w.Privilege)
+				}
+			}
+			place.Statements = append(place.Statements, use)
+		}
+	}
+	return errors.Join(bad...)
 }

@@ -221,7 +221,7 @@ func (c *Config) doubts() (doubts problems) {
 	for _, name := range slices.Sorted(maps.Keys(c.Described)) {
 		h := c.Described[name]
 		doubts.say(len(h.Command) == 0 && (h.MemoryMB != defaultHandler.MemoryMB ||
-			h.Timeout != defaultHandler.Timeout),
+			h.Timeout != defaultHandler.Timeout && !h.isQuery()),
 			"handlers.%s: memory_mb and timeout limit only a command; a program in jq has 64 MiB and 10s on every host",
 			"handlers.%s: memory_mb e timeout só limitam um command; um programa em jq tem 64 MiB e 10s em toda máquina",
 			name)

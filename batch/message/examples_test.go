@@ -13,6 +13,10 @@ import (
 func examples() []Message {
 	at := time.Date(2026, 10, 14, 9, 30, 0, 0, time.UTC)
 	list := []Message{
+		QueryMustRead(), QueryFails("no such table"), QueryColumns([]string{"id", "kind"}), ContentNotJSON(),
+		QuerySlow(256, 3*time.Second), QueryUnknownEvent("ev-9"), QueryKeyTwice("ev-1:mail"), RowsTooLarge(16),
+		SQLLacksRight("permission denied"), NeedsCast("operator is not unique"), LacksMember("@account"),
+		NullMember("@amount"), ToldUnknown("@told.amount"), StatementGaveWay(),
 		LiveReplaced("bastion", 7, []string{"shop"}), LiveNeedsRestart(),
 		RowsBusy("orders", []string{"7", "8"}), RowRateUsedUp(500), ReplicaLags("r1", time.Minute, time.Second),
 		ReplicaCatchesUp("r1"), NoReplica(), LagHidden("runner"), LagUnavailable(Text("denied")), BadThrottle(),

@@ -108,6 +108,8 @@ var vocabulary = map[Word]Words{
 	"endereco-internacional":  {"international address", "endereço internacional"},
 	"conexao-caiu":            {"connection lost", "conexão caiu"},
 	TooOld:                    {"too old", "antigo demais"},
+	NoRowTouched:              {"no row touched", "nenhuma linha afetada"},
+	DatabaseRefused:           {"database refused", "banco recusou"},
 	"sem-recibo":              {"no receipt", "sem recibo"},
 	"pendente":                {"pending", "pendente"},
 	"disse-nao":               {"said no", "disse não"},
@@ -236,6 +238,14 @@ var explanations = map[Word]Words{
 	TooOld: {
 		"its event is older than the max_age of its kind: nothing was sent",
 		"o evento dele é mais antigo que o max_age do tipo: nada foi enviado",
+	},
+	NoRowTouched: {
+		"its statement touched no row: nothing was written",
+		"o comando dele não afetou nenhuma linha: nada foi gravado",
+	},
+	DatabaseRefused: {
+		"a constraint, a trigger or a column's type rejected its statement: nothing was written",
+		"uma restrição, um gatilho ou o tipo de uma coluna rejeitou o comando dele: nada foi gravado",
 	},
 	WithdrawnSuppressed: {"its kind is suppressed now", "o tipo dele agora é suprimido"},
 	WithdrawnSuperseded: {"a newer version of its order was kept", "uma versão mais nova do pedido foi mantida"},

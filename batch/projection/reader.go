@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/sqlhandler"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -45,7 +46,8 @@ type Reader struct {
 	at      pgtype.Timestamptz
 	history bool // imported as history
 
-	batch    int // number of events in the next batch
+	byQuery  bool // the handler reads the archive itself, so it takes many events at once, without their payloads
+	batch    int  // number of events in the next batch
 	unseen   []replay.Event
 	places   []int  // positions of those events in their chunk
 	payloads []byte // of those events
@@ -53,7 +55,7 @@ type Reader struct {
 
 // NewReader returns a reader. t is the handler's table; nil: it has effects only.
 func NewReader(h replay.Handler, t *state.Table) *Reader {
-	p := &Reader{Handler: h, Table: t, Types: h.Types(), kinds: h.Kinds(), batch: 16}
+	p := &Reader{Handler: h, Table: t, Types: h.Types(), kinds: h.Kinds(), batch: 16, byQuery: sqlhandler.Of(h) != nil}
 	e := &p.event
 	p.columns = []any{
 		&e.Position, &e.ID, &e.Type, &e.OrderID, &e.Version, &p.payload, &p.at, &p.history, (*[]byte)(&e.Metadata),
@@ -220,8 +222,14 @@ func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
 	if p.Table != nil && p.Table.Folds() {
 		return append(chunk, out), nil // the handler processes it with the other events of its key
 	}
+	if e.OccurredAt = p.at.Time; p.byQuery {
+		p.unseen, p.places = append(p.unseen, e), append(p.places, len(chunk))
+		if chunk = append(chunk, out); len(p.unseen) < sqlhandler.LargestBatch {
+			return chunk, nil
+		}
+		return chunk, p.project(ctx, chunk)
+	}
 	payload, begin := jsonOf(p.payload), len(p.payloads)
-	e.OccurredAt = p.at.Time
 	if len(payload) >= batchBytes { // processed alone and without a copy
 		if err := p.project(ctx, chunk); err != nil {
 			return nil, err
@@ -274,7 +282,7 @@ func (p *Reader) project(ctx context.Context, chunk []Event) error {
 		return nil
 	}
 	began := time.Now()
-	results, err := Ask(ctx, p.Handler, p.unseen)
+	results, err := Ask(sqlhandler.FromArchive(ctx), p.Handler, p.unseen)
 	if took := time.Since(began); took < batchTime/2 {
 		p.batch = min(2*p.batch, batchEvents)
 	} else if took > batchTime {

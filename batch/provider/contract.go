@@ -21,8 +21,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// Config is a provider's contract, as written in the configuration file. It needs one of URL, Command and Transport;
-// [Default] has the rest.
+// Config is a provider's contract, as written in the configuration file. It needs one of URL, Command, Transport
+// and Statement; [Default] has the rest.
 //
 // The provider's promises and the reading of its answers affect the result of a replay, so all hosts that work a replay
 // must agree on them. Keys with the tag local:"true" may differ between hosts.
@@ -56,6 +56,9 @@ type Config struct {
 	// The team's code in Go: its name among Transports.
 	Transport  string               `toml:"transport"`
 	Transports map[string]Transport `toml:"-"`
+
+	// Statement is SQL that carries out an effect in the ledger's own database.
+	Statement string `toml:"statement"`
 
 	KeyHeader string                `toml:"key_header"`          // carries the idempotency key
 	Headers   map[string]secret.Ref `toml:"headers"`             // sent with every request

@@ -1,7 +1,7 @@
 // Package provider is the client of an external provider, as configured. A call makes at most one request on the wire,
 // and its error claims only what is certain: that nothing left, that the provider refused, or that the outcome is
-// unknown. Each part of a call has its own file: building the request, the limits, and a transport for HTTP, SMTP
-// or the team's code. They share the contract, which keeps them in one package.
+// unknown. Each part of a call has its own file: building the request, the limits, and a transport for HTTP, SMTP,
+// SQL or the team's code. They share the contract, which keeps them in one package.
 package provider
 
 import (

@@ -16,8 +16,10 @@ var givenNames = []string{
 	"original_key", "original_answer", "original_receipt", "after_key", "after_answer", "after_receipt", "recipient",
 }
 
-// Reads reports whether the request program may read a member of [ledger.Effect.Context].
-func (c Config) Reads(name string) bool { return strings.Contains(c.Request, name) }
+// Reads reports whether the request program or the statement may read a member of [ledger.Effect.Context].
+func (c Config) Reads(name string) bool {
+	return strings.Contains(c.Request, name) || strings.Contains(c.Statement, "@"+name)
+}
 
 // whyAbsent explains a member that the context lacks. In its place, "without_" and its name give the effect at fault.
 func whyAbsent(name string, given map[string]any) message.Message {

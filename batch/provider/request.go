@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/internal/mailer"
+	"reprise.dev/reprise/batch/internal/statement"
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
@@ -39,6 +40,8 @@ type shaper struct {
 	program *jq.Program // nil: none
 	to      *url.URL
 	own     []string // canonical names of the contract's headers
+
+	statement *statement.Statement // nil: none
 }
 
 func (c *Config) newShaper(program *jq.Program) *shaper {
@@ -48,7 +51,8 @@ func (c *Config) newShaper(program *jq.Program) *shaper {
 		own = append(own, http.CanonicalHeaderKey(name))
 	}
 	to, _ := url.Parse(c.URL) // checked
-	return &shaper{c, c.way(), program, to, own}
+	sql, _ := statement.Parse(c.Statement)
+	return &shaper{c, c.way(), program, to, own, sql}
 }
 
 // Check returns an error if no request can be built for an effect. It does not contact the provider, and depends on the
@@ -61,7 +65,8 @@ func (p *Provider) Check(ctx context.Context, e ledger.Effect) error {
 	return err
 }
 
-// Asked returns the program's result for an effect, as JSON; nil without a program. It needs no secret.
+// Asked returns the program's result for an effect, or the parameters of the statement, as JSON; nil without either. It
+// needs no secret.
 func (c Config) Asked(ctx context.Context, e ledger.Effect) (json.RawMessage, error) {
 	program, _, err := c.programs("")
 	if err != nil {
@@ -71,7 +76,10 @@ func (c Config) Asked(ctx context.Context, e ledger.Effect) (json.RawMessage, er
 		return nil, err
 	}
 	result, _, err := c.newShaper(program).build(ctx, e.Kind, c.attemptAt(e))
-	if err != nil || program == nil {
+	switch {
+	case err == nil && c.way() == byStatement:
+		return json.Marshal(result)
+	case err != nil || program == nil:
 		return nil, err
 	}
 	return jq.Encode(result)
@@ -90,7 +98,7 @@ func (p *Provider) requestOf(ctx context.Context, kind string, a ledger.Attempt)
 }
 
 // verbatim reports whether any content is sent as it is.
-func (s *shaper) verbatim() bool { return s.program == nil && s.way != bySMTP }
+func (s *shaper) verbatim() bool { return s.program == nil && s.way != bySMTP && s.statement == nil }
 
 // build returns the program's result for an effect, and the request made from it.
 func (s *shaper) build(ctx context.Context, kind string, a ledger.Attempt) (result any, r request, err error) {
@@ -100,6 +108,10 @@ func (s *shaper) build(ctx context.Context, kind string, a ledger.Attempt) (resu
 	kind = cmp.Or(s.Kinds[kind], kind)
 	if s.verbatim() {
 		return nil, request{kind: kind, method: http.MethodPost, url: s.to, body: a.Content}, nil
+	}
+	if s.statement != nil {
+		result, err = s.parameters(a)
+		return result, r, err
 	}
 	if result, err = s.ask(ctx, kind, a); err != nil {
 		return nil, r, err

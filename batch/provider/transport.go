@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/internal/statement"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -24,14 +25,17 @@ type transport interface {
 type way string
 
 const (
-	byHTTP     way = `url = "https://…"`
-	bySMTP     way = `url = "smtp://…"`
-	byCommand  way = "command"
-	byFunction way = "transport"
+	byHTTP      way = `url = "https://…"`
+	bySMTP      way = `url = "smtp://…"`
+	byCommand   way = "command"
+	byFunction  way = "transport"
+	byStatement way = "statement"
 )
 
 func (c Config) way() way {
 	switch {
+	case c.Statement != "":
+		return byStatement
 	case len(c.Command) > 0:
 		return byCommand
 	case c.Transport != "":
@@ -51,24 +55,31 @@ func openTransport(l *limits) (transport, []error) {
 		return newCommand(l)
 	case byFunction:
 		return newFunction(l)
+	case byStatement:
+		return new(database), nil
 	default:
 		return newWeb(l)
 	}
 }
 
+// requestKeys are the keys of every transport whose requests leave the database.
+const requestKeys = "acts_within key_digest key_max_length request request_file "
+
 // commonKeys are the keys of every transport, and ownKeys those that only some have.
 var (
-	commonKeys = strings.Fields(`- timeout acts_within concurrency rate burst key_digest key_max_length request
-		request_file hours zone breaker_after breaker_wait formerly`)
-	ownKeys = map[way][]string{
-		byHTTP: strings.Fields(`url allow_http key_header headers secret signing_keys token_url client_id client_secret
+	commonKeys = strings.Fields(`- timeout concurrency rate burst hours zone breaker_after breaker_wait formerly`)
+	ownKeys    = map[way][]string{
+		byHTTP: strings.Fields(requestKeys + `
+			url allow_http key_header headers secret signing_keys token_url client_id client_secret
 			scopes token_params ca client_certificate client_key proxy deduplicates dedup_window refused_statuses
 			not_sent_statuses done_statuses refused_answers not_sent_answers uncertain_answers receipt answer
 			answer_file look_up_url look_up_found look_up_not_found look_up_proof look_up_denial`),
-		bySMTP: strings.Fields(`url tls user password auth helo from token_url client_id client_secret scopes token_params
+		bySMTP: strings.Fields(requestKeys + `
+			url tls user password auth helo from token_url client_id client_secret scopes token_params
 			ca client_certificate client_key proxy`),
-		byCommand:  strings.Fields(`command folder env deduplicates dedup_window`),
-		byFunction: strings.Fields(`transport deduplicates dedup_window`),
+		byCommand:   strings.Fields(requestKeys + `command folder env deduplicates dedup_window`),
+		byFunction:  strings.Fields(requestKeys + `transport deduplicates dedup_window`),
+		byStatement: {"statement"},
 	}
 )
 
@@ -91,6 +102,10 @@ func (c Config) transportProblems(where string) (problems []error) {
 	case way == byCommand && c.Folder == "":
 		problems = append(problems, bilingual.Errorf("%s.folder: name the folder with the command's files",
 			"%s.folder: indique a pasta com os arquivos do comando", where))
+	case way == byStatement:
+		if _, err := statement.Parse(c.Statement); err != nil {
+			problems = append(problems, fmt.Errorf("%s.statement: %w", where, err))
+		}
 	case way == byHTTP:
 		if err := c.checkURL(c.URL); err != nil {
 			problems = append(problems, fmt.Errorf("%s.url: %w", where, err))

@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/clock"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/sqlhandler"
 	"reprise.dev/reprise/batch/internal/stepwise"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/store"
@@ -61,6 +62,9 @@ func (r jobErrors) HandleError(ctx context.Context, job *rivertype.JobRow, err e
 // mostTries returns the allowed number of consecutive failures. Errors from concurrent writers are temporary, although
 // they look like a refusal.
 func mostTries(err error) int {
+	if errors.Is(err, sqlhandler.ErrFaulty) {
+		return 1
+	}
 	if errors.Is(err, stepwise.ErrTooMany) ||
 		!errors.Is(err, db.ErrMoved) && (schema.Refused(err) || errors.Is(err, ledger.ErrInvalid)) {
 		return lastingTries

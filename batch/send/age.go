@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
@@ -76,6 +78,11 @@ func (places ageRefuser) Acquire(ctx context.Context, _ string) (release func(),
 func (ageRefuser) Check(context.Context, ledger.Effect) error { return nil }
 
 func (ageRefuser) Call(context.Context, string, ledger.Attempt) (json.RawMessage, error) {
+	return nil, ledger.RefusedBy(string(message.TooOld), nil)
+}
+
+// refuseTooOld stands in for a statement in the same way.
+func refuseTooOld(context.Context, pgx.Tx, []ledger.Attempt) ([]json.RawMessage, error) {
 	return nil, ledger.RefusedBy(string(message.TooOld), nil)
 }
 

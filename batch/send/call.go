@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )
@@ -28,12 +31,7 @@ func (s *Sender) callOne(ctx context.Context, r *Run, t *task, provider Provider
 		t.bar(err)
 		return s.returnPermit(ctx, r, t)
 	}
-	out, err := s.Ledger.Relay(ctx, t.effect, func(ctx context.Context, a ledger.Attempt) (json.RawMessage, error) {
-		if t.corrects != nil {
-			a.Content = t.corrects.Body()
-		}
-		return provider.Call(ctx, t.effect.Kind, a)
-	}, release)
+	out, err := s.attempt(ctx, t, provider, release)
 	if err != nil {
 		t.outcome = pending
 		if errors.Is(err, ledger.ErrLostOwnership) {
@@ -73,6 +71,34 @@ func (s *Sender) callOne(ctx context.Context, r *Run, t *task, provider Provider
 		}
 	}
 	return nil
+}
+
+// committer is a [Provider] that may carry out its effects in the ledger's own transaction.
+type committer interface {
+	Commits() bool
+	Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.Pool, e ledger.Effect, body json.RawMessage) (
+		ledger.Outcome, error)
+}
+
+// attempt reserves an effect, carries it out, and records the result.
+func (s *Sender) attempt(ctx context.Context, t *task, provider Provider, release func() bool) (ledger.Outcome, error) {
+	var body json.RawMessage
+	if t.corrects != nil {
+		body = t.corrects.Body()
+	}
+	if own, ok := s.Providers[t.rule.Provider].(committer); ok && own.Commits() {
+		if t.tooOld { // in one transaction too, so that no crash makes it uncertain
+			return s.Ledger.Transactor(refuseTooOld).Do(ctx, t.effect, nil)
+		}
+		ctx = deferral.With(ctx, deferral.Try{Again: t.putOff, Last: true})
+		return own.Commit(ctx, s.Ledger, s.Pool, t.effect, body)
+	}
+	return s.Ledger.Relay(ctx, t.effect, func(ctx context.Context, a ledger.Attempt) (json.RawMessage, error) {
+		if body != nil {
+			a.Content = body
+		}
+		return provider.Call(ctx, t.effect.Kind, a)
+	}, release)
 }
 
 // checkOne bars an effect for which no request can be made. It sends nothing.

@@ -191,7 +191,7 @@ func (d *dispatcher) push(ready []*task) {
 		provider, ok := d.Providers[name]
 		if len(d.tooOld) > 0 && d.tooOld[t.effect.Key()] {
 			name, provider, ok = tooOldLane, d.refuser, true
-			t.effect.Policy = withoutRetry(t.effect.Policy)
+			t.effect.Policy, t.tooOld = withoutRetry(t.effect.Policy), true
 		}
 		if !ok {
 			d.end(nil, message.NewError(message.NoProvider(t.effect.Kind, name)))

@@ -38,6 +38,7 @@ type task struct {
 
 	passive bool // read because others depend on it; neither sent nor counted
 	putOff  bool // its last try was not sent
+	tooOld  bool // it is refused for its age, without a call
 	closed  bool // its provider takes no calls, or its kind is stopped
 
 	blocked, earlierMissing, laterSent bool // see [replay.EffectCounters]

@@ -14,6 +14,7 @@ type Role struct {
 	temp   bool     // may create temporary tables
 
 	pulls, addresses bool // reads the tables of sources, and of recipient queries
+	projects, sends  bool // runs the queries of handlers, and the statements of providers
 }
 
 // Reads returns the team's tables that the role only reads, apart from those of handlers.
@@ -23,6 +24,9 @@ func (r Role) Reads(place Place) (tables []Table) {
 	}
 	if r.addresses {
 		tables = append(tables, place.Recipients...)
+	}
+	if r.projects {
+		tables = append(tables, place.Queried...)
 	}
 	return tables
 }
@@ -136,6 +140,7 @@ var All = []Role{
 			{"execute", slices.Concat(refuse, send, stop, forget, override)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, pulls: true, addresses: true,
+		projects: true, sends: true,
 	},
 	{
 		Name: "operator",
@@ -156,6 +161,7 @@ var All = []Role{
 			{"execute", slices.Concat(send[:1], refuse, stop, forget, override)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, temp: true, pulls: true, addresses: true,
+		projects: true,
 	},
 	{
 		Name: "reviewer",
@@ -167,7 +173,7 @@ var All = []Role{
 			{read, everything},
 			{"execute", slices.Concat(decide, stop, forget)},
 		},
-		queue: []string{"select", "insert", "update"}, temp: true,
+		queue: []string{"select", "insert", "update"}, temp: true, projects: true,
 	},
 	{
 		Name: "viewer",
@@ -205,7 +211,7 @@ var All = []Role{
 			{"delete", slices.Concat(keys, processes)},
 			{"execute", slices.Concat(send, forget)},
 		},
-		queue: []string{"select"}, addresses: true,
+		queue: []string{"select"}, addresses: true, projects: true, sends: true,
 	},
 }
 

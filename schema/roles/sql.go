@@ -27,6 +27,14 @@ type Place struct {
 	State            []Table // state tables of handlers, beside the tables of Reprise
 	Sources          []Table // that are pulled, with their sequences
 	Recipients       []Table // that recipient queries read
+	Queried          []Table // that the queries of handlers read
+	Statements       []Use   // that the statements of providers name
+}
+
+// Use is a team's table with the privileges that a statement needs on it.
+type Use struct {
+	Table
+	Privileges []string
 }
 
 // Table is a team's own table, with its SQL name.
@@ -94,6 +102,15 @@ func (r Role) write(b *strings.Builder, place Place, prefix string) {
 				if strings.Contains(privileges, "insert") {
 					say("%s", block(fmt.Sprintf(grantSequencesSQL, literal(table.Name), literal(name))))
 				}
+			}
+		}
+	}
+	if r.sends {
+		for _, use := range place.Statements {
+			share("usage", "schema", use.Schema)
+			share(strings.Join(use.Privileges, ", "), "table", use.Name)
+			if slices.Contains(use.Privileges, "insert") {
+				say("%s", block(fmt.Sprintf(grantSequencesSQL, literal(use.Name), literal(name))))
 			}
 		}
 	}

@@ -92,7 +92,7 @@ func (g *guarded) guard(ctx context.Context, t *state.Table, keys []string) (bus
 	}
 	limit := indirectWait
 	if reachesTrigger {
-		limit, g.watch = 0, startWatch(ctx, g.pool, g.tx, pid)
+		limit, g.watch = 0, startWatch(ctx, g.pool, g.tx, pid, indirectWait)
 	}
 	if err := g.limitWait(ctx, limit); err != nil || g.way == Hope {
 		return nil, err

@@ -1,6 +1,7 @@
 package giveway
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -47,11 +48,23 @@ type sighting struct {
 	err     error
 }
 
-func startWatch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32) *watch {
+// Watch runs a team's own SQL for some items, and cancels it if it waits for a lock. Then it returns an error that [Met]
+// knows, and the caller must roll the SQL back. pid is the process of the transaction, which has no lock_timeout.
+func Watch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32, items int, run func() error) error {
+	patience := indirectWait
+	if items == 1 {
+		patience = firstRowWait
+	}
+	w := startWatch(ctx, pool, tx, pid, patience)
+	err := run()
+	return cmp.Or(w.stop(), err)
+}
+
+func startWatch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32, patience time.Duration) *watch {
 	w := &watch{stopped: make(chan struct{}), ended: make(chan error, 1)}
 	session := tx.Conn().PgConn()
 	go func() {
-		err := w.awaitLock(ctx, pool, pid)
+		err := w.awaitLock(ctx, pool, pid, patience)
 		for over := err == nil; !over; over = w.isOverIn(indirectWait) {
 			_ = session.CancelRequest(ctx) // it is repeated, since it may be lost, or fall between two statements
 		}
@@ -61,8 +74,8 @@ func startWatch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32) *
 }
 
 // awaitLock returns why the transaction must give way; nil if the watch is stopped first.
-func (w *watch) awaitLock(ctx context.Context, pool *pgxpool.Pool, pid int32) error {
-	for wasBlocked := false; !w.isOverIn(indirectWait / 2); {
+func (w *watch) awaitLock(ctx context.Context, pool *pgxpool.Pool, pid int32, patience time.Duration) error {
+	for wasBlocked := false; !w.isOverIn(patience / 2); {
 		// The look is not waited for at the end: it may need the connection that the transaction is about to free.
 		look := make(chan sighting, 1)
 		go func() {

@@ -1,0 +1,108 @@
+package sqlhandler
+
+import (
+	"context"
+	"time"
+
+	"reprise.dev/reprise/batch/replay"
+)
+
+// The forms of reprise_events. Each has the columns that [Query.over] names.
+const (
+	// archiveAlias marks the scans of reprise_events in a plan.
+	archiveAlias = "reprise_archived"
+
+	// archivedOfTypes needs a condition for the types.
+	archivedOfTypes = `
+		select posicao::bigint, id::text, tipo::text, pedido_id::text, versao::bigint, ocorrido_em, payload::jsonb,
+			metadados_origem
+		from evento_arquivado ` + archiveAlias + ` where tipo `
+
+	// givenEvents are those of the caller, which need not be archived. Its parameters are those of [givenArgs].
+	givenEvents = `
+		select position, id, type, key, version, time, payload::jsonb, metadata::jsonb
+		from unnest($1::bigint[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::timestamptz[],
+				$7::text[], $8::text[])
+			as given(position, id, type, key, version, time, payload, metadata)`
+
+	// noEvents needs no archive, so that a query can be checked before the database is migrated.
+	noEvents = `
+		select null::bigint, null::text, null::text, null::text, null::bigint, null::timestamptz,
+			null::jsonb, null::jsonb
+		offset 0`
+)
+
+// rowsOfQuery is the name of the team's query in what [Query.over] selects.
+const rowsOfQuery = "reprise_effects"
+
+// over returns SQL that selects from the query's rows, with a form of reprise_events.
+func (q *Query) over(events, selected string) string { return wrap(q.sql, events, selected) }
+
+func wrap(sql, events, selected string) string {
+	// The subquery keeps the team's SQL from being a statement that writes, and from containing one.
+	return `with reprise_events(position, id, type, key, version, time, payload, metadata) as not materialized (` + events +
+		`), ` + rowsOfQuery + ` as not materialized (select * from (` + sql + "\n) query) " + selected
+}
+
+func givenArgs(events []replay.Event) []any {
+	n := len(events)
+	positions, versions, times := make([]int64, n), make([]int64, n), make([]time.Time, n)
+	ids, types, keys := make([]string, n), make([]string, n), make([]string, n)
+	payloads, metadata := make([]*string, n), make([]*string, n)
+	for i, e := range events {
+		positions[i], versions[i], times[i] = e.Position, e.Version, e.OccurredAt
+		ids[i], types[i], keys[i] = e.ID, e.Type, e.OrderID
+		if e.Payload != nil {
+			payloads[i] = new(string(e.Payload))
+		}
+		if e.Metadata != nil {
+			metadata[i] = new(string(e.Metadata))
+		}
+	}
+	return []any{positions, ids, types, keys, versions, times, payloads, metadata}
+}
+
+type archivedKey struct{}
+
+// FromArchive returns a context in which a query reads the events of a call from the archive, by their positions. The
+// caller then need not pass their payloads.
+func FromArchive(ctx context.Context) context.Context {
+	return context.WithValue(ctx, archivedKey{}, true)
+}
+
+// selection is a form of reprise_events with its arguments.
+type selection struct {
+	sql  string
+	args []any
+}
+
+// batchOnly returns reprise_events with these events alone.
+func (q *Query) batchOnly(ctx context.Context, events []replay.Event) selection {
+	if ctx.Value(archivedKey{}) == nil {
+		return selection{givenEvents, givenArgs(events)}
+	}
+	positions := make([]int64, len(events))
+	gapless := true
+	for i := range events {
+		positions[i] = events[i].Position
+		gapless = gapless && positions[i] == positions[0]+int64(i)
+	}
+	if gapless { // a range costs the index far less than a list
+		return selection{
+			archivedOfTypes + `= any($1::text[]) and posicao between $2::bigint and $3::bigint`,
+			[]any{q.types, positions[0], positions[len(positions)-1]},
+		}
+	}
+	return selection{archivedOfTypes + `= any($1::text[]) and posicao = any($2::bigint[])`, []any{q.types, positions}}
+}
+
+// wholeArchive returns reprise_events with all events, these among them.
+func (q *Query) wholeArchive(ctx context.Context, events []replay.Event) selection {
+	if ctx.Value(archivedKey{}) != nil {
+		return selection{archivedOfTypes + `= any($1::text[])`, []any{q.types}}
+	}
+	return selection{
+		givenEvents + " union all " + archivedOfTypes + `= any($9::text[]) and id <> all($2::text[])`,
+		append(givenArgs(events), q.types),
+	}
+}

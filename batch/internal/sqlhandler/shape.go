@@ -1,0 +1,111 @@
+package sqlhandler
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgerrcode"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/internal/teamsql"
+	"reprise.dev/reprise/batch/message"
+)
+
+// shape is what the database says about a query.
+type shape struct {
+	hasPart bool
+	alone   bool // the rows of an event depend on no other event
+}
+
+// shapeOn describes the query once.
+func (q *Query) shapeOn(ctx context.Context, pool *pgxpool.Pool) (*shape, error) {
+	if known := q.shape.Load(); known != nil {
+		return known, nil
+	}
+	found, err := q.describe(ctx, pool)
+	if err != nil {
+		return nil, err
+	}
+	found.alone, err = q.takesEventsAlone(ctx, pool)
+	switch {
+	case teamsql.Reply(err).Code == pgerrcode.UndefinedTable:
+		found.alone = true // the database has no archive yet, so there are only the given events
+		return found, nil
+	case err != nil:
+		return nil, blame(err)
+	}
+	q.shape.Store(found)
+	return found, nil
+}
+
+// describe checks the query and its columns. It needs no archive.
+func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error) {
+	var columns []pgconn.FieldDescription
+	all := q.over(noEvents, "select * from "+rowsOfQuery)
+	err := teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
+		described, err := teamsql.Describe(ctx, tx, all)
+		if err != nil {
+			return err
+		}
+		columns = described.Fields
+		if _, err := tx.Exec(ctx, readOnlySQL, q.limits()...); err != nil {
+			return err
+		}
+		// It reads no row, but the database refuses a missing right and "for update" before the first.
+		_, err = tx.Conn().PgConn().ExecParams(ctx, all+" limit 0", nil, nil, nil, nil).Close()
+		return err
+	})
+	if err != nil {
+		return nil, blame(err)
+	}
+	var names []string
+	for _, column := range columns {
+		isJSON := column.DataTypeOID == pgtype.JSONBOID || column.DataTypeOID == pgtype.JSONOID
+		if column.Name == "content" && !isJSON {
+			return nil, faulty(message.ContentNotJSON())
+		}
+		names = append(names, column.Name)
+	}
+	sorted := strings.Join(slices.Sorted(slices.Values(names)), " ")
+	if sorted != "content event_id kind" && sorted != "content event_id kind part" {
+		return nil, faulty(message.QueryColumns(names))
+	}
+	return &shape{hasPart: slices.Contains(names, "part")}, nil
+}
+
+const probedID = "'reprise probe'"
+
+var (
+	// pinned matches a condition that leaves a scan of the archive only the probed event.
+	pinned = regexp.MustCompile(`\(\(?` + archiveAlias + `\w*\.id(\)::text)? = ` + probedID + `::text\)`)
+	// withQuery matches the start of a "with" query. The planner moves no condition into one that is used twice.
+	withQuery = regexp.MustCompile(`(?i)\bas\s*(?:materialized\s*)?\(((?:\s|\(|--[^\n]*\n)*(?:select|with)\b)`)
+)
+
+// takesEventsAlone plans the query for the rows of one event. The planner moves that condition down to a scan of the
+// archive only where that cannot change the result. If it reaches every scan, no other event matters. In doubt the
+// answer is no, which is slower and always right.
+func (q *Query) takesEventsAlone(ctx context.Context, pool *pgxpool.Pool) (alone bool, err error) {
+	probe := func(sql string) error {
+		return teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
+			plan, err := teamsql.Explain(ctx, tx, wrap(sql, archivedOfTypes+"is not null",
+				"select * from "+rowsOfQuery+" where event_id::text = "+probedID))
+			alone = true
+			for step := range plan.All() {
+				if strings.HasPrefix(step.Alias, archiveAlias) && step.Relation != "" {
+					alone = alone && pinned.MatchString(step.IndexCond+step.Recheck+step.Filter)
+				}
+			}
+			return err
+		})
+	}
+	if err = probe(withQuery.ReplaceAllString(q.sql, "as not materialized ($1")); teamsql.AboutSQL(err) {
+		err = probe(q.sql) // the pattern has matched something else
+	}
+	return alone, err
+}

@@ -1,0 +1,140 @@
+// Package statement carries out an effect with SQL that a team writes into its configuration. The SQL runs in the
+// transaction that records the effect (see [ledger.Transactor]), so the effect happens exactly once.
+package statement
+
+import (
+	"encoding/json"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/internal/teamsql"
+	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Statement is a team's statement, ready to run.
+type Statement struct {
+	sql        string
+	parameters []parameter // for $1, $2, …
+}
+
+// parameter is one use of a name. Each use has a number of its own, so that the database finds the type for each.
+type parameter struct {
+	name    string
+	mayNull bool // it is the first argument of coalesce
+}
+
+var (
+	firstWords    = []string{"insert", "update", "delete", "merge", "select", "with"}
+	opensCoalesce = regexp.MustCompile(`(?i)\bcoalesce\s*\(\s*$`)
+	mergeAction   = regexp.MustCompile(`(?i)\bthen\s+(insert|update|delete)\b`)
+	// ofEarlierEffect matches the names that come from [ledger.Effect.Context].
+	ofEarlierEffect = regexp.MustCompile(`^(original|after)_(key|answer|receipt)$`)
+
+	errNoStatement = bilingual.New(
+		"write one insert, update, delete, merge, or select of a function, with parameters such as @account",
+		"escreva um único insert, update, delete, merge, ou select de uma função, com parâmetros como @conta")
+)
+
+// Parse refuses what is plainly no statement; [Statement.Check] asks the database.
+func Parse(text string) (*Statement, error) {
+	if !slices.Contains(firstWords, teamsql.FirstWord(text)) || teamsql.HasNumbered(text) {
+		return nil, errNoStatement
+	}
+	text = teamsql.Trim(text)
+	uses, err := teamsql.Uses(text)
+	if err != nil {
+		return nil, err
+	}
+	s := new(Statement)
+	s.sql = teamsql.Number(text, uses, func(use teamsql.Use) int {
+		s.parameters = append(s.parameters, parameter{use.Name, opensCoalesce.MatchString(text[:use.Start])})
+		return len(s.parameters)
+	})
+	return s, nil
+}
+
+// Values returns the parameters for an effect by their names, or why it has none. It leaves out @event_key, which only
+// the archive has. explain gives the reason why the effect's context lacks a member.
+func (s *Statement) Values(a ledger.Attempt, explain func(name string) message.Message) (map[string]any, error) {
+	values := map[string]any{}
+	for _, p := range s.parameters {
+		if p.name == teamsql.EventKey {
+			continue
+		}
+		value, err := p.valueIn(a)
+		if absent, ok := errors.AsType[*jq.AbsentError](err); ok {
+			return nil, message.Refuse(explain(absent.Name), err)
+		} else if err != nil {
+			return nil, err
+		}
+		values["@"+p.name] = value.Value()
+		if value.Type == gjson.Number || value.Type == gjson.JSON { // a float would round it
+			values["@"+p.name] = json.RawMessage(value.Raw)
+		}
+	}
+	return values, nil
+}
+
+// valueIn finds a parameter's value. Null is an error unless the statement expects it: in SQL it would turn a balance
+// into null, or a condition into false, without a word.
+func (p parameter) valueIn(a ledger.Attempt) (gjson.Result, error) {
+	first, _, _ := strings.Cut(p.name, ".")
+	var value gjson.Result
+	switch content := gjson.ParseBytes(a.Content); {
+	case p.name == teamsql.EventID:
+		event, _, _ := ledger.SplitKey(a.Key)
+		return gjson.Result{Type: gjson.String, Str: event}, nil
+	case ofEarlierEffect.MatchString(first):
+		if gjson.GetBytes(a.Context, first).Type == gjson.Null {
+			return value, &jq.AbsentError{Name: first}
+		}
+		value = gjson.GetBytes(a.Context, p.name)
+	case isCorrection(content):
+		var known bool
+		if value, known = memberOfCorrection(content, p.name); !known {
+			return value, message.NewError(message.ToldUnknown("@" + p.name))
+		}
+	default:
+		value = content.Get(p.name)
+	}
+	switch {
+	case !value.Exists():
+		return value, message.NewError(message.LacksMember("@" + p.name))
+	case value.Type == gjson.Null && !p.mayNull:
+		return value, message.NewError(message.NullMember("@" + p.name))
+	}
+	return value, nil
+}
+
+// The members of a correction's body: see [replay.Correction.Body].
+const told, truth = "told", "true"
+
+func isCorrection(content gjson.Result) bool {
+	return strings.HasPrefix(content.Raw, `{"`+told+`":`) && content.Get(truth).Exists() && len(content.Map()) == 2
+}
+
+// memberOfCorrection reads a path that begins with told or true. Any other is a member of the true content, and in a
+// retraction of what was told. All members of a content that is null are null.
+func memberOfCorrection(body gjson.Result, path string) (value gjson.Result, known bool) {
+	side, rest, _ := strings.Cut(path, ".")
+	if side != told && side != truth {
+		if side, rest = truth, path; body.Get(truth).Type == gjson.Null {
+			side = told
+		}
+	}
+	content := body.Get(side)
+	switch {
+	case side == told && content.Type == gjson.String && content.Str == "unknown":
+		return value, false
+	case rest == "" || content.Type == gjson.Null:
+		return content, true
+	}
+	return content.Get(rest), true
+}

@@ -1,0 +1,94 @@
+package provider
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/ledger"
+)
+
+// database is the transport of a statement. It sends nothing by itself, because the statement must share the ledger's
+// transaction: see [Provider.Commit].
+type database struct {
+	transactors sync.Map // by ledger
+}
+
+func (*database) close() {}
+
+func (*database) send(context.Context, ledger.Attempt, request) (json.RawMessage, error) {
+	return nil, &ledger.NotSentError{Err: errors.New("a statement needs Commit, not Call"), Wait: true}
+}
+
+// parameters returns the values that the statement gets for an effect.
+func (s *shaper) parameters(a ledger.Attempt) (map[string]any, error) {
+	return s.statement.Values(a, func(name string) message.Message {
+		var given map[string]any
+		_ = json.Unmarshal(a.Context, &given) // without a context nothing is given
+		return whyAbsent(name, given)
+	})
+}
+
+// Commits reports whether the provider is a statement, whose effects take [Provider.Commit] in place of a call.
+func (p *Provider) Commits() bool { return p.shaper.way == byStatement }
+
+// Commit runs the statement for an effect in the transaction that records it. The pool is that of the ledger. body
+// replaces the effect's content as the source of the parameters, unless it is nil. The results are those of
+// [ledger.Ledger.Do].
+func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.Pool, e ledger.Effect,
+	body json.RawMessage,
+) (ledger.Outcome, error) {
+	own, ok := p.transport.(*database)
+	if !ok {
+		return ledger.Outcome{}, fmt.Errorf("provider %s has no statement: %w", p.Name, errors.ErrUnsupported)
+	}
+	done, err := p.limits.breaker.allow(e.Key(), deferral.Of(ctx).Again)
+	if err != nil {
+		notSent := ledger.Status{Standing: ledger.Absent, Reason: ledger.ReasonNotSent}
+		return ledger.Outcome{Status: notSent, Did: ledger.DidWait, Err: err}, nil //nolint:nilerr // the provider's
+	}
+	shared, known := own.transactors.Load(l)
+	if !known {
+		shared, _ = own.transactors.LoadOrStore(l, l.Transactor(p.write(pool)))
+	}
+	ctx, ended := p.observe(ctx, e.Kind, ledger.Attempt{Key: e.Key(), Number: 1})
+	out, err := shared.(*ledger.Transactor).Do(ctx, e, body)
+	failure := out.Err
+	if out.Attempt == 0 { // the statement has not run, so the breaker learns nothing
+		failure = &ledger.NotSentError{Err: err, Wait: true}
+	}
+	done(failure)
+	ended(failure)
+	return out, err
+}
+
+// write runs the statement for a group of effects, and returns their answers as the ledger stores them.
+func (p *Provider) write(pool *pgxpool.Pool) ledger.Write {
+	return func(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt) ([]json.RawMessage, error) {
+		results, err := p.shaper.statement.Run(ctx, pool, tx, attempts, p.Timeout)
+		switch {
+		case errors.Is(err, statement.ErrOfEffect):
+			return nil, blamedError{error: err, blame: ofEffect}
+		case errors.Is(err, statement.ErrFaulty):
+			return nil, blamedError{error: err, blame: ofProvider}
+		case err != nil:
+			return nil, blamedError{error: err, blame: ofEither}
+		}
+		answers := make([]json.RawMessage, len(results))
+		for i, r := range results {
+			if answers[i] = fmt.Appendf(nil, `{"linhas":%d}`, r.Rows); r.Row != nil {
+				answers[i] = beside("recibo", evidence(r.Receipt, secret.Mask{}), evidence(r.Row, secret.Mask{}))
+			}
+		}
+		return answers, nil
+	}
+}

@@ -1,0 +1,120 @@
+package ledger
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/ledger/internal/group"
+)
+
+// Write carries out effects in the ledger's own database, inside the transaction that records them. It returns one
+// answer for each attempt, or an error, after which all that it wrote is rolled back.
+//
+// After a [NotSent] or a [RefusedBy] for several attempts, they are tried again in smaller groups. For a single attempt
+// that is its outcome. Any other error counts as one of the database, and is retried for a while.
+//
+// It must leave the transaction open, and the search_path as it found it.
+type Write func(ctx context.Context, tx pgx.Tx, attempts []Attempt) (answers []json.RawMessage, err error)
+
+// Transactor carries out effects that are writes to the ledger's database. Reservation, write and record share one
+// transaction, so an effect happens exactly once, and no crash leaves it uncertain. Concurrent effects share a commit.
+// It is safe for concurrent use, and ends with its ledger.
+type Transactor struct {
+	ledger *Ledger
+	write  Write
+	groups *group.Collector[*transacting]
+	most   atomic.Int64 // effects in one transaction
+}
+
+// A transaction holds the application's rows until it commits. So groups shrink while it takes longer than briefly.
+const (
+	briefly      = 100 * time.Millisecond
+	largestGroup = 64
+)
+
+// Transactor returns a transactor for one way of writing.
+func (l *Ledger) Transactor(write Write) *Transactor {
+	t := &Transactor{ledger: l, write: write}
+	t.most.Store(1)
+	t.groups = group.New(l.FlushSize, 1, t.transactGroup)
+	return t
+}
+
+// transacting is one effect's request within a group.
+type transacting struct {
+	*reserving
+	body    json.RawMessage
+	outcome Outcome
+	mixed   bool // see errMixed
+	// unconfirmed is the outcome of an attempt whose commit got no reply.
+	unconfirmed *Outcome
+}
+
+// Do is [Ledger.Do] for an effect that the transactor writes. The write gets body in place of the effect's content,
+// unless that is nil. After an error the effect has either happened and is recorded, or neither.
+func (t *Transactor) Do(ctx context.Context, e Effect, body json.RawMessage) (Outcome, error) {
+	l := t.ledger
+	if err := l.begin(); err != nil {
+		return Outcome{}, fmt.Errorf("reserve %s: %w", e.Key(), err)
+	}
+	defer l.inFlight.Done()
+	reserving, err := l.newReserving(ctx, e)
+	if err != nil {
+		return Outcome{}, err
+	}
+	q := &transacting{reserving: reserving, body: body}
+	t.groups.Add(q) // never closed: the ledger waits for each call of Do
+	if err = t.groups.Await(ctx, q, q.done); err == nil {
+		err = q.err
+	}
+	if err != nil {
+		return Outcome{}, fmt.Errorf("write %s: %w", e.Key(), l.explained(err))
+	}
+	return q.outcome, nil
+}
+
+// transactGroup commits a group, in transactions of one policy each.
+func (t *Transactor) transactGroup(requests []*transacting) {
+	for len(requests) > 0 {
+		n := 1
+		for n < min(len(requests), int(t.most.Load())) && requests[n].r.Policy == requests[0].r.Policy {
+			n++
+		}
+		began := time.Now()
+		t.persist(requests[:n])
+		switch took := time.Since(began); {
+		case took > briefly:
+			t.most.Store(int64(max(n/2, 1)))
+		case took < briefly/2:
+			t.most.Store(max(t.most.Load(), min(2*int64(n), largestGroup)))
+		}
+		requests = requests[n:]
+	}
+}
+
+// errMixed ends the transaction of a group in which the write has failed for some effect.
+var errMixed = errors.New("the write failed for an effect of the group")
+
+// Finish leaves a request open that is to be tried again in a smaller group.
+func (q *transacting) Finish(err error) {
+	if q.mixed = errors.Is(err, errMixed); !q.mixed {
+		q.reserving.Finish(err)
+	}
+}
+
+// persist finishes each request. It halves a group whose write fails, until the effects that cause it stand alone.
+func (t *Transactor) persist(part []*transacting) {
+	final := func(err error) bool { return interrupted(err) || errors.Is(err, errMixed) }
+	group.Persist(t.ledger.Logger, final, part, t.transactOnce)
+	if left := slices.DeleteFunc(slices.Clone(part), func(q *transacting) bool { return !q.mixed }); len(left) > 0 {
+		t.persist(left[:len(left)/2])
+		t.persist(left[len(left)/2:])
+	}
+}
