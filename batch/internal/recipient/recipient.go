@@ -16,7 +16,6 @@ import (
 
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -118,20 +117,17 @@ func member(name string, contents []json.RawMessage) (value string, found bool) 
 	return "", false
 }
 
-// readOnlySQL stops functions that write, until the end of the batch, which is one transaction. Behind a pooler a batch
-// has the role's settings, so it sets the limits too.
+// readOnlySQL stops functions that write, until the end of the transaction. Behind a pooler that has the role's
+// settings, so it sets the limits too.
 const readOnlySQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
 		set_config('statement_timeout', coalesce(nullif(current_setting('statement_timeout'), '0'), '30s'), true)`
 
 func (q Query) run(ctx context.Context, pool *pgxpool.Pool, args []any) (found []string, err error) {
-	var batch pgx.Batch
-	batch.Queue(readOnlySQL)
-	batch.Queue(schema.ApplicationNamesSQL)
-	batch.Queue(q.sql, args...).Query(func(rows pgx.Rows) (err error) {
+	limits, query := teamsql.SQL{Text: readOnlySQL}, teamsql.SQL{Text: q.sql, Args: args}
+	err = teamsql.Read(ctx, pool, limits, query, func(rows pgx.Rows) (err error) {
 		found, err = pgx.CollectRows(rows, pgx.RowTo[string])
 		return err
 	})
-	err = pool.SendBatch(ctx, &batch).Close()
 	return found, err
 }

@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/schema"
 )
 
 const (
@@ -139,13 +138,10 @@ func (r runner) runOverArchive(ctx context.Context, events []replay.Event, colum
 	return err
 }
 
-// send runs SQL in a transaction that only reads, in one round trip.
+// send runs SQL in a transaction that only reads.
 func (r runner) send(ctx context.Context, sql string, args []any, read func(pgx.Rows) error) error {
-	var batch pgx.Batch
-	batch.Queue(readOnlySQL, r.limits()...)
-	batch.Queue(schema.ApplicationNamesSQL)
-	batch.Queue(sql, args...).Query(read)
-	return r.pool.SendBatch(ctx, &batch).Close()
+	limits := teamsql.SQL{Text: readOnlySQL, Args: r.limits()}
+	return teamsql.Read(ctx, r.pool, limits, teamsql.SQL{Text: sql, Args: args}, read)
 }
 
 const unknownSQL = `
