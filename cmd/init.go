@@ -38,6 +38,7 @@ type initializer struct {
 	events            *pgxpool.Pool // the database that has them
 	upToDate          bool          // the database needs no migration
 	namesDatabase     bool          // the plan has an environment that the database has yet to get
+	installed         bool          // the tables of Reprise exist; known only for a repair
 }
 
 func newInit(a *app) *cobra.Command {
@@ -49,11 +50,13 @@ func newInit(a *app) *cobra.Command {
 			"the source with its mapping, a handler skeleton for the types of its newest events, suppressed effects, and " +
 			"a nightly check. With --state it describes your state table too. Then it shows one event as a handler will " +
 			"get it, and prints the next commands. On a terminal it asks for what the flags leave open.\n\n" +
+			"With --repair it prepares for \"reprise repair\" instead: the rows of any table with an id and a time can stand " +
+			"for the events, the skeleton is a query, and Reprise's tables get a schema of their own, unless they exist.\n\n" +
 			"It only reads the database, and overwrites no file. It writes to --config or $REPRISE_CONFIG, else for " +
 			"root to /etc/reprise/reprise.toml, else to ~/.config/reprise/config.toml. The URL goes into " +
 			"credentials/database beside it.",
 		Example: "  reprise init\n  reprise init --database postgres://shop@localhost/shop --table outbox --zone UTC\n" +
-			"  reprise init --state orders --column key=order_id",
+			"  reprise init --state orders --column key=order_id\n  reprise init --repair --table bills",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.config = new(config.Default()) // the file is yet to be written
@@ -62,6 +65,7 @@ func newInit(a *app) *cobra.Command {
 		},
 	}
 	f := c.Flags()
+	f.BoolVar(&n.plan.Repair, "repair", false, "prepare for \"reprise repair\", with any table that has an id and a time")
 	f.StringVar(&n.choice.Table, "table", "", "`table` or view with the events (default: the only one that is recognised)")
 	f.StringVar(&n.choice.Cursor, "cursor", "",
 		"`column` that grows with each row (default: a serial number, else a time)")
@@ -89,6 +93,11 @@ func (n *initializer) run(ctx context.Context) error {
 	steps := []func(context.Context) error{
 		n.askDatabase, n.connect, n.findEvents, n.settleColumns, n.findState, n.findZone, n.askEnvironment,
 	}
+	if n.plan.Repair {
+		steps = []func(context.Context) error{
+			n.askDatabase, n.placeTables, n.connect, n.findEvents, n.settleColumns, n.findZone,
+		}
+	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
@@ -102,7 +111,11 @@ func (n *initializer) run(ctx context.Context) error {
 }
 
 func (n *initializer) readFlags() (err error) {
-	if n.schema != "" {
+	if n.plan.Repair && n.state != "" {
+		return bilingual.New("--repair and --state exclude each other: a query has no state",
+			"--repair e --state se excluem: uma consulta não tem estado")
+	}
+	if n.schema != "" && !n.plan.Repair {
 		return bilingual.New("a configuration cannot keep --schema: add search_path=NAME to the database's URL",
 			"uma configuração não guarda --schema: acrescente search_path=NOME à URL do banco")
 	}
@@ -210,6 +223,9 @@ func (n *initializer) survey(ctx context.Context) error {
 	d := n.database
 	if n.choice.Elsewhere {
 		d = database{url: n.plan.Source, from: errors.New("--source-url")}
+	}
+	if n.plan.Repair {
+		return n.surveyForRepair(ctx, d)
 	}
 	line := newStatusLine()
 	tables, others, err := setup.Survey(ctx, n.events, n.choice, func(name string) {

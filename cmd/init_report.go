@@ -29,6 +29,9 @@ func (n *initializer) report(files []string) error {
 			n.tell(note)
 		}
 	}
+	if n.plan.Repair {
+		return n.reportRepair(files)
+	}
 	for _, name := range []string{"PGHOST", "PGPORT", "PGDATABASE", "PGUSER", "PGPASSWORD", "PGPASSFILE", "PGSERVICE"} {
 		if os.Getenv(name) != "" {
 			n.tell(bilingual.Errorf("cron will not have $%s: see that the URL in credentials/database is complete",
@@ -40,11 +43,9 @@ func (n *initializer) report(files []string) error {
 	if err != nil {
 		return err
 	}
-	call, crontab, user := "reprise ", "crontab -e", ""
+	call, crontab, user := n.call(), "crontab -e", ""
 	if setup.ForService(n.path) {
-		call, crontab, user = "sudo -u reprise reprise ", "/etc/cron.d/reprise", "reprise "
-	} else if n.configPath != "" {
-		call += "--config " + shellWord(n.path) + " "
+		crontab, user = "/etc/cron.d/reprise", "reprise "
 	}
 	pass := shellWord(program) + " run --once --config " + shellWord(n.path)
 	cron := "*/10 * * * * " + user + strings.ReplaceAll(pass, "%", `\%`) // cron takes % for the end of a line
@@ -96,6 +97,17 @@ func (n *initializer) report(files []string) error {
 		}, call, shellWord(t.Handled[0].Example))
 	}
 	return nil
+}
+
+// call returns the beginning of a command that uses the new configuration.
+func (n *initializer) call() string {
+	switch {
+	case setup.ForService(n.path):
+		return "sudo -u reprise reprise "
+	case n.configPath != "":
+		return "reprise --config " + shellWord(n.path) + " "
+	}
+	return "reprise "
 }
 
 // mostOfEvent is the width of the sample event: its payload comes last, and may be large.
@@ -216,8 +228,10 @@ func (n *initializer) noEvents(d database, unfit []setup.Table, others []string)
 			"  sem colunas de tipo e de conteúdo: %s", firstNames(others)))
 	}
 	return errors.Join(append(said, bilingual.New(
-		"Events in one of these:      reprise init --table NAME, and --column for what it cannot find",
-		"Eventos em uma destas:   reprise init --table NOME, e --column para o que ele não achar"), elsewhere)...)
+		"Events in one of these:      reprise init --table NAME, and --column for what it cannot find\n"+
+			"Rows that need a repair:     reprise init --repair",
+		"Eventos em uma destas:   reprise init --table NOME, e --column para o que ele não achar\n"+
+			"Linhas a reparar:        reprise init --repair"), elsewhere)...)
 }
 
 var plainWord = regexp.MustCompile(`^[\w./:@+-]+$`)

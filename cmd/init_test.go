@@ -155,9 +155,21 @@ func TestInit_Questions(t *testing.T) {
 		{"[production]: ", ""},
 		{"migrate --environment production", ""},
 	}...)
-	s.url, s.env = "", append(s.env, "TERM=dumb")
-	process := s.command("init")
-	terminal, err := pty.Start(process)
+	s.url = ""
+	s.converse([]string{"init"}, dialogue)
+	c, err := config.Parse(s.configText())
+	if err != nil || c.Zone != "Asia/Tokyo" || c.Environment != "production" ||
+		c.Sources["outbox-2"].Table != `public."Outbox 2"` {
+		t.Errorf("%v in\n%s", err, s.configText())
+	}
+}
+
+// converse runs a command on a terminal. In each turn it waits for a text, and types a line.
+func (s *site) converse(args []string, dialogue [][2]string) {
+	s.t.Helper()
+	process := s.command(args...)
+	process.Env = append(process.Environ(), "TERM=dumb")
+	terminal, err := pty.StartWithSize(process, &pty.Winsize{Rows: 40, Cols: 120})
 	s.must(err)
 	defer terminal.Close()
 	defer endBy(process, 3*time.Minute).Stop()
@@ -166,15 +178,10 @@ func TestInit_Questions(t *testing.T) {
 		for shown := ""; !strings.HasSuffix(shown, turn[0]); {
 			r, _, err := screen.ReadRune()
 			if shown += string(r); err != nil {
-				t.Fatalf("%q is not in\n%s", turn[0], shown)
+				s.t.Fatalf("%q is not in\n%s", turn[0], shown)
 			}
 		}
 		_, _ = terminal.WriteString(turn[1] + "\n") // after the last turn it may have ended
 	}
 	s.must(process.Wait())
-	c, err := config.Parse(s.configText())
-	if err != nil || c.Zone != "Asia/Tokyo" || c.Environment != "production" ||
-		c.Sources["outbox-2"].Table != `public."Outbox 2"` {
-		t.Errorf("%v in\n%s", err, s.configText())
-	}
 }

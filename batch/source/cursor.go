@@ -12,3 +12,8 @@ import (
 func CheckCursor(ctx context.Context, tx pgx.Tx, relation, column string) error {
 	return table.Log{Table: relation, Column: column}.Check(ctx, tx)
 }
+
+// CheckCursorOfRows is [CheckCursor] for a source with [Config.Rows], whose cursor may also be a date.
+func CheckCursorOfRows(ctx context.Context, tx pgx.Tx, relation, column string) error {
+	return table.Log{Table: relation, Column: column, Ordinary: true}.Check(ctx, tx)
+}

@@ -69,6 +69,44 @@ func TestOrdinary_NoColumnHasAMeaning(t *testing.T) {
 	}
 }
 
+func TestP18_Ordinary_LateRows(t *testing.T) {
+	t.Parallel()
+	for _, cursor := range []string{"id", "created_at"} {
+		t.Run(cursor, func(t *testing.T) {
+			t.Parallel()
+			s := newBills(t, cursor)
+			s.Rows.Time, s.Zone = "day", "UTC"
+			s.exec(`alter table bills add day date default current_date; select setval('bills_id_seq', 4); insert into bills default values`)
+			s.pull("bills-1 bills-2 bills-3 bills-5")
+			s.exec(`insert into bills (id, created_at) values (4, now() - interval '1 minute')`)
+			s.pull("bills-1 bills-2 bills-3 bills-5 bills-4")
+		})
+	}
+}
+
+func TestP18_Ordinary_DateAsCursor(t *testing.T) {
+	t.Parallel()
+	s := newBills(t, "day")
+	s.Rows.Time, s.Zone = "day", "America/Lima"
+	s.exec(`alter table bills add day date default '2020-03-10'`)
+	s.pull("bills-1 bills-2 bills-3")
+	s.exec(`insert into bills (day) values ('2020-03-09'), ('2020-03-10'), (null)`)
+	s.pull("bills-1 bills-2 bills-3 bills-4 bills-5")
+	s.needs("")
+	s.exec(`update bills set day = '2020-03-11' where day is null`)
+	s.pull("bills-1 bills-2 bills-3 bills-4 bills-5 bills-6")
+	if got := s.text(`select (min(ocorrido_em) at time zone 'UTC')::text from evento_arquivado`); got != "2020-03-09 05:00:00" {
+		t.Errorf("the first day begins at %s", got)
+	}
+
+	log := newBills(t, "day")
+	log.Rows = mapping.Rows{}
+	log.exec(`alter table bills add day date`)
+	if err := log.source().Try(t.Context()); err == nil || !strings.Contains(err.Error(), "must be an integer or a timestamp") {
+		t.Errorf("a log of events by its dates: %v", err)
+	}
+}
+
 func TestOrdinary_IDTwice(t *testing.T) {
 	t.Parallel()
 	s := newBills(t, "id")

@@ -37,6 +37,7 @@ func (o Rows) Mapping() (*Mapping, error) {
 		"id": {From: path(o.ID)}, "pedido_id": {From: path(o.ID)}, "tipo": {Value: o.Type},
 		"payload": {From: "."}, ocorridoEm: {From: path(o.Time)},
 	}}
+	m.Trim = new(false) // to the database, ids that differ in a space are two
 	return m, errors.Join(m.check()...)
 }
 

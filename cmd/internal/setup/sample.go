@@ -90,6 +90,8 @@ func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) er
 	zoned, err := t.decode(ctx, documents, mapping, time.UTC)
 	if err == nil && len(zoned.Rejects) < len(decoded.Rejects) {
 		decoded, t.Zoneless = zoned, true
+	}
+	if t.Zoneless && (t.Rows == nil || !t.Rows.Dated) { // dates get the zone of the configuration
 		t.Notes = append(t.Notes, bilingual.New(
 			"its times have no zone; unless they are in UTC, change the source's zone before the first pass",
 			"os horários dela não têm fuso; se não forem em UTC, mude o zone da fonte antes da primeira passada"))
@@ -129,7 +131,11 @@ type sampled struct {
 func (t *Table) decode(ctx context.Context, documents [][]byte, mapping string, zone *time.Location) (
 	importer.Decoded, error,
 ) {
-	stream, err := importer.NewStream(nil, t.Name, importer.Options{Mapping: mapping, Zone: zone, IgnoreExtras: true})
+	o := importer.Options{Mapping: mapping, Zone: zone, IgnoreExtras: true}
+	if t.Rows != nil {
+		o.Rows = t.Rows.Rows
+	}
+	stream, err := importer.NewStream(nil, t.Name, o)
 	if err != nil {
 		return importer.Decoded{}, err
 	}

@@ -39,6 +39,7 @@ type Table struct {
 	Sampled    int    // rows
 	Types      []Type // the most frequent first
 
+	Rows     *Ordinary       `json:",omitempty"` // nil: it has events
 	Columns  []mapping.Guess `json:",omitempty"` // of the mapping that was worked out; nil: it needs none, or has one
 	Handled  []Type          `json:"-"`          // those that the handler takes
 	Event    string          // the oldest of the sample, as a handler gets it
@@ -114,7 +115,8 @@ const cursorsSQL = `
 	from pg_class c join pg_attribute a on a.attrelid = c.oid and a.attnum > 0
 	left join pg_attrdef d on d.adrelid = c.oid and d.adnum = a.attnum
 	cross join lateral (
-		select a.atttypid in ('timestamp'::regtype, 'timestamptz'::regtype) as timed,
+		select a.atttypid in ('timestamp'::regtype, 'timestamptz'::regtype)
+				or a.atttypid = 'date'::regtype and $2::text <> '' as timed,
 			a.atttypid in ('int4'::regtype, 'int8'::regtype) as whole,
 			a.attidentity <> '' or coalesce(pg_get_expr(d.adbin, d.adrelid) like 'nextval(%', false) as serial) k
 	where c.oid = to_regclass($1) and case
@@ -158,6 +160,11 @@ func (t *Table) inspect(ctx context.Context, tx pgx.Tx, chosen map[string]string
 			"%s é um horário, e uma linha gravada com mais de 5 minutos de atraso se perde; uma coluna bigserial é segura (--cursor)",
 			by.Name))
 	}
+	t.noteIndex(by)
+	return unfit
+}
+
+func (t *Table) noteIndex(by cursor) {
 	if !by.Indexed {
 		create := "create index concurrently"
 		if by.Partitioned { // which PostgreSQL cannot index concurrently
@@ -167,7 +174,6 @@ func (t *Table) inspect(ctx context.Context, tx pgx.Tx, chosen map[string]string
 			"sem um índice no cursor cada consulta lê a tabela inteira: %s on %s (%s)",
 			create, t.Name, pgx.Identifier{by.Name}.Sanitize()))
 	}
-	return unfit
 }
 
 func (t *Table) inspectArchive(ctx context.Context, tx pgx.Tx) error {
@@ -193,8 +199,12 @@ func (t *Table) findCursor(ctx context.Context, tx pgx.Tx) (cursor, error) {
 	if len(columns) == 0 && t.Cursor != "" {
 		columns = []cursor{{Name: t.Cursor}} // the source says that it is absent
 	}
+	check := source.CheckCursor
+	if t.Rows != nil {
+		check = source.CheckCursorOfRows
+	}
 	for _, c := range columns {
-		if err = source.CheckCursor(ctx, tx, t.Name, c.Name); !errors.Is(err, replay.ErrUsage) {
+		if err = check(ctx, tx, t.Name, c.Name); !errors.Is(err, replay.ErrUsage) {
 			return c, err
 		}
 		t.Notes = append(t.Notes, err)

@@ -2,7 +2,7 @@ package setup
 
 import (
 	"cmp"
-	_ "embed"
+	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -23,10 +23,24 @@ type Plan struct {
 	Database, Source  string // URLs; Source is "" for a table of Database
 	Environment, Zone string
 	State             *State // nil: the handler has effects only
+	Repair            bool   // the handler is a query, and nothing is scheduled
+	Schema            string // of Reprise's tables; "" leaves it to the search_path
 }
 
-//go:embed reprise.toml.tmpl
-var layout string
+//go:embed *.toml.tmpl
+var layouts embed.FS
+
+// Query returns the skeleton of a repair's handler. It wants no effect until somebody says which rows need one.
+func (p Plan) Query() string {
+	id, from := "e.key", "reprise_events e  -- e.payload is JSON; join any table"
+	if p.Rows != nil && p.Source == "" { // in another database the table's type is out of reach
+		id = "r." + p.Rows.QuotedID
+		from = "reprise_events e  -- r is the row as it was first read; join any table\n" +
+			"  cross join jsonb_populate_record(null::" + p.Name + ", e.payload) r"
+	}
+	return "  select e.id as event_id, 'fix' as kind, jsonb_build_object('id', " + id + ") as content\n" +
+		"  from " + from + "\n  where false  -- say which rows need the effect\n"
+}
 
 // Write creates the configuration at an absolute path, and files for its URLs beside it, and returns their names. It
 // overwrites nothing, and leaves no file behind unless the result loads.
@@ -56,8 +70,15 @@ func (p Plan) Write(path string) (created []string, err error) {
 		}
 	}
 	var text strings.Builder
-	functions := template.FuncMap{"quote": quote, "name": name, "join": strings.Join, "key": key, "each": each}
-	if err := template.Must(template.New("").Funcs(functions).Parse(layout)).Execute(&text, &p); err != nil {
+	functions := template.FuncMap{
+		"quote": quote, "lines": lines, "name": name, "join": strings.Join, "key": key, "each": each,
+	}
+	layout := "reprise.toml.tmpl"
+	if p.Repair {
+		layout = "repair.toml.tmpl"
+	}
+	all := template.Must(template.New("").Funcs(functions).ParseFS(layouts, "*"))
+	if err := all.ExecuteTemplate(&text, layout, &p); err != nil {
 		return nil, err
 	}
 	if err := made.create(path, text.String(), 0o644); err != nil {
@@ -142,6 +163,14 @@ func quote(s string) string {
 		}
 	}
 	return `"` + b.String() + `"`
+}
+
+// lines writes a text of several lines for TOML: as it is, unless a name in it would end the string or be refused.
+func lines(s string) string {
+	if strings.Contains(s, "'''") || strings.ContainsFunc(s, func(r rune) bool { return r != '\n' && unicode.IsControl(r) }) {
+		return quote(s)
+	}
+	return "'''\n" + s + "'''"
 }
 
 // key writes a name as a key of TOML, or of an object in jq.

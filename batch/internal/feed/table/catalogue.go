@@ -115,7 +115,7 @@ func (l Log) describe(ctx context.Context, tx pgx.Tx) (relation, error) {
 
 func (l Log) unfit(t relation) *bilingual.Error {
 	switch {
-	case t.timed():
+	case t.timed() && (l.Ordinary || !t.dated()): // a date cannot sort the events of a key, but a row has only one
 	case t.Type == "":
 		return bilingual.Errorf("%s has no column %s", "%s não tem a coluna %s", t.Name, l.Column)
 	case t.Type != "bigint" && t.Type != "integer" && t.Type != "smallint":
@@ -147,8 +147,10 @@ func (l Log) unfit(t relation) *bilingual.Error {
 func (t relation) counted() bool { return t.Sequence != nil && !t.Filtered && !t.Computed && !t.Shared }
 
 func (t relation) timed() bool {
-	return strings.HasPrefix(t.Type, "timestamp with") && !strings.HasSuffix(t.Type, "]")
+	return strings.HasPrefix(t.Type, "timestamp with") && !strings.HasSuffix(t.Type, "]") || t.dated()
 }
+
+func (t relation) dated() bool { return t.Type == "date" }
 
 // sql puts the table's names into a statement.
 func (t relation) sql(statement string) string {

@@ -79,6 +79,9 @@ func (r *reader) Read(ctx context.Context) (b feed.Batch, err error) {
 	} else if b.CaughtUp && o.void {
 		b.Waiting = bilingual.Errorf("some rows have no finite value in %s, and are not read",
 			"algumas linhas não têm valor finito em %s, e não são lidas", r.Column)
+		if r.Ordinary && r.table.timed() { // like an unpaid bill, such a row may never get its time
+			b.Warning, b.Waiting = b.Waiting, nil
+		}
 	}
 	b.Warning, r.moved = cmp.Or(r.moved, b.Warning), nil
 	if r.passed != nil {

@@ -33,7 +33,7 @@ type round struct {
 func (r *reader) beginRound(ctx context.Context) (err error) {
 	o := &round{began: time.Now(), at: r.After, goal: start, issued: start, known: r.After, seen: map[uint64]bool{}}
 	zone := "UTC"
-	if r.table.Type == "timestamp without time zone" {
+	if r.table.Type == "timestamp without time zone" || r.table.dated() {
 		zone = cmp.Or(r.Zone, zone)
 	}
 	var highest *int64

@@ -94,4 +94,10 @@ func (l Log) open(ctx context.Context, stored json.RawMessage, again bool) (feed
 	return r, err
 }
 
-func (l Log) overlap() int64 { return cmp.Or(l.Overlap, 5*time.Minute).Microseconds() }
+func (r *reader) overlap() int64 {
+	overlap := cmp.Or(r.Overlap, 5*time.Minute)
+	if r.table.dated() { // a row is written up to a day after the midnight that stands for it
+		overlap += 24 * time.Hour
+	}
+	return overlap.Microseconds()
+}
