@@ -185,7 +185,7 @@ func (n *initializer) askDatabase(ctx context.Context) (err error) {
 func (n *initializer) connect(ctx context.Context) error {
 	pool, err := n.open(ctx, schema.Options{MaxConns: 2})
 	if err != nil {
-		return unreached(err, "--database")
+		return n.unreached(err, "--database")
 	}
 	n.plan.Database = n.database.url
 	err = schema.CheckTables(ctx, pool)
@@ -199,7 +199,10 @@ func (n *initializer) connect(ctx context.Context) error {
 	return err
 }
 
-func unreached(err error, flag string) error {
+func (n *initializer) unreached(err error, flag string) error {
+	if n.plan.Repair {
+		flag = "--repair " + flag
+	}
 	return bilingual.Errorf(
 		"%w\nNothing was written. Try again with: reprise init %s postgres://USER@HOST/NAME\n"+
 			"To see Reprise without a database: reprise demo",
@@ -212,7 +215,7 @@ func (n *initializer) findEvents(ctx context.Context) (err error) {
 	if n.choice.Elsewhere {
 		n.events, err = schema.Open(ctx, n.plan.Source, schema.Options{ApplicationName: "reprise", MaxConns: 1})
 		if err != nil {
-			return unreached(err, "--source-url")
+			return n.unreached(err, "--source-url")
 		}
 	}
 	return n.survey(ctx)

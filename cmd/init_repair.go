@@ -21,7 +21,7 @@ func (n *initializer) placeTables(ctx context.Context) error {
 	n.schema = ""
 	pool, err := n.open(ctx, schema.Options{MaxConns: 1})
 	if err != nil {
-		return unreached(err, "--repair --database")
+		return n.unreached(err, "--database")
 	}
 	defer pool.Close()
 	n.pool = nil

@@ -247,6 +247,8 @@ func TestInitRepair_Refusals(t *testing.T) {
 			t.Fatalf("%+v: something was written", c)
 		}
 	}
+	s.url += "&default_query_exec_mode=exec" // as behind a pooler
+	wantPhrases(t, s.want(exitError, "init", "--repair").errout, "connect to the server itself", "init --repair --database")
 }
 
 func TestInitRepair_MovesNoInstallation(t *testing.T) {
