@@ -98,7 +98,7 @@ func (a *app) root() *cobra.Command {
 		newReview(a), newLive(a), newVerify(a), newTUI(a), newProvider(a), newSchedule(a), newHistory(a), newStatus(a),
 		newReport(a), newEffects(a), newRoles(a), newFourEyes(a), newChain(a), newHandler(a), newRecover(a),
 		newPurge(a), newLedger(a), newExplain(a), newSource(a), newDemo(a), newInit(a), newStop(a), newLift(a),
-		newChange(a), newOverride(a))
+		newChange(a), newOverride(a), newRepairCommand(a))
 	root.RunE = func(cmd *cobra.Command, args []string) error { return a.dashboard(cmd, "", false) }
 	root.Args = cobra.NoArgs
 	return root

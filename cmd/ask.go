@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/term"
@@ -27,6 +28,12 @@ func (s sheet) ask(ctx context.Context, question text.Text, proposal string) (st
 	// A terminal gives one line a read, so the buffer swallows no later answer.
 	line, err := s.answer(ctx, prompt, func() ([]byte, error) { return bufio.NewReader(os.Stdin).ReadBytes('\n') })
 	return cmp.Or(strings.TrimSpace(line), proposal), err
+}
+
+// agrees reports whether the answer is yes, in either language. An empty one is no.
+func (s sheet) agrees(ctx context.Context, question text.Text) (bool, error) {
+	answer, err := s.ask(ctx, question, "n")
+	return err == nil && slices.Contains([]string{"y", "yes", "s", "sim"}, strings.ToLower(answer)), err
 }
 
 // askHidden returns a line that the terminal does not show.

@@ -38,12 +38,12 @@ func newReplay(a *app) *cobra.Command {
 
 func newReplayQueue(a *app) *cobra.Command {
 	var (
-		q                   replay.Request
-		from, to, positions string
-		simulate, apply     bool
-		zone, with          string
-		dry                 bool
-		throttle            throttleFlags
+		q               replay.Request
+		scope           scopeFlags
+		simulate, apply bool
+		with            string
+		dry             bool
+		throttle        throttleFlags
 	)
 	c := &cobra.Command{
 		Use:   "queue",
@@ -71,8 +71,8 @@ func newReplayQueue(a *app) *cobra.Command {
 			} else if throttle.given() {
 				return message.Refuse(message.ThrottleUnused(), replay.ErrUsage)
 			}
-			if err := parseScope(&q.Scope, from, to, positions, zone, a.times()); err != nil {
-				return usageError{err}
+			if err := scope.parse(&q.Scope, a.times()); err != nil {
+				return err
 			}
 			store, err := a.store(cmd.Context())
 			if err != nil {
@@ -133,21 +133,13 @@ func newReplayQueue(a *app) *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&q.ID, "id", "", "`name` of the replay (default: made from mode and scope)")
-	f.StringVar(&from, "from", "", "`start` of the window, inclusive: date, local time, or timestamp with offset")
-	f.StringVar(&to, "to", "", "`end` of the window, exclusive")
-	f.StringVar(&zone, "zone", "", "time `zone` of --from and --to, such as America/Sao_Paulo (default: the configured one)")
-	f.StringVar(&positions, "positions", "", "positions from A to B, both inclusive: `A:B`")
-	f.BoolVar(&q.Rewrite, "rewrite-accepted", false,
-		"also rewrite and correct the results from before a change that was accepted")
-	f.StringArrayVar(&q.Scope.Types, "type", nil, "only events of this `type` (repeat the flag for more)")
-	f.StringArrayVar(&q.Scope.Orders, "order", nil, "only events of this `order` (repeat the flag for more)")
+	scope.define(c, &q)
 	f.BoolVar(&simulate, "simulate", false, "compute the diff and count the effects; change nothing (default)")
 	f.BoolVar(&apply, "apply", false, "write state and send effects")
 	f.IntVar(&q.Partitions, "partitions", 0,
 		fmt.Sprintf("`number` of parallel partitions (default %d)", replay.DefaultPartitions))
 	f.Int64Var(&q.Limits.Effects, "limit-effects", 0, "stop after exactly this `number` of effects (0: no limit)")
 	f.IntVar(&q.Priority, "priority", 0, "`number` from 1, which goes first, to 4 (default 2)")
-	f.StringVar(&q.Handler, "handler", "", "`handler` to use (default: the one for these event types)")
 	f.StringVar(&with, "with", "", "simulate what this configuration `file` says, and not that of the runners")
 	f.BoolVar(&dry, "dry-run", false, "print the scope and its effects; queue nothing")
 	throttle.define(c)
@@ -178,6 +170,29 @@ func (a *app) experiment(other *config.Config, handler string) (json.RawMessage,
 		return nil, usageError{err}
 	}
 	return experiment, nil
+}
+
+// scopeFlags select the events of a replay, and their handler.
+type scopeFlags struct{ from, to, positions, zone string }
+
+func (s *scopeFlags) define(c *cobra.Command, q *replay.Request) {
+	f := c.Flags()
+	f.StringVar(&s.from, "from", "", "`start` of the window, inclusive: date, local time, or timestamp with offset")
+	f.StringVar(&s.to, "to", "", "`end` of the window, exclusive")
+	f.StringVar(&s.zone, "zone", "", "time `zone` of --from and --to, such as America/Sao_Paulo (default: the configured one)")
+	f.StringVar(&s.positions, "positions", "", "positions from A to B, both inclusive: `A:B`")
+	f.BoolVar(&q.Rewrite, "rewrite-accepted", false,
+		"also rewrite and correct the results from before a change that was accepted")
+	f.StringArrayVar(&q.Scope.Types, "type", nil, "only events of this `type` (repeat the flag for more)")
+	f.StringArrayVar(&q.Scope.Orders, "order", nil, "only events of this `order` (repeat the flag for more)")
+	f.StringVar(&q.Handler, "handler", "", "`handler` to use (default: the one for these event types)")
+}
+
+func (s *scopeFlags) parse(scope *replay.Scope, times schedule.Reader) error {
+	if err := parseScope(scope, s.from, s.to, s.positions, s.zone, times); err != nil {
+		return usageError{err}
+	}
+	return nil
 }
 
 // parseScope reads the flags of a scope.

@@ -109,8 +109,8 @@ func (a *app) confirmWarnings(cmd *cobra.Command, warnings []message.Message, ma
 	if !mayAsk || !a.attended() || len(warnings) == 0 {
 		return nil
 	}
-	answer, err := out.ask(cmd.Context(), text.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"}, "n")
-	if err != nil || slices.Contains([]string{"y", "yes", "s", "sim"}, strings.ToLower(answer)) {
+	agrees, err := out.agrees(cmd.Context(), text.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"})
+	if err != nil || agrees {
 		return err
 	}
 	out.line(text.Text{"nothing was queued", "nada foi posto na fila"})
@@ -169,44 +169,49 @@ func (a *app) approveAgain(cmd *cobra.Command, approval replay.Approval, throttl
 func (a *app) printApproval(out sheet, p replay.ApprovalPreview) {
 	out.fact(text.Text{"apply", "aplicar"}, text.Text{"%s, from %s", "%s, de %s"}, p.NewID, p.Simulation.ID)
 	out.fact(text.Text{"database", "banco"}, asIs, a.database.name())
+	out.planned(p, text.LabelLimit)
+}
+
+// planned prints what an apply will write and send. limit is the label of its limit.
+func (s sheet) planned(p replay.ApprovalPreview, limit text.Text) {
 	if !p.Simulation.EffectsOnly() {
-		out.fact(text.Text{"state", "estado"}, text.Text{"orders that change: %s; new ones: %s", "pedidos que mudam: %s; novos: %s"},
-			out.ChangedRows(p.Totals), p.Totals.New)
+		s.fact(text.Text{"state", "estado"}, text.Text{"orders that change: %s; new ones: %s", "pedidos que mudam: %s; novos: %s"},
+			s.ChangedRows(p.Totals), p.Totals.New)
 	}
 	for _, kind := range sortedNames(p.Effects) {
 		e := p.Effects[kind]
-		out.fact(text.Text{"effects", "efeitos"}, text.Text{
+		s.fact(text.Text{"effects", "efeitos"}, text.Text{
 			"%s: %s will go to provider %s; %s {is|are} already done",
 			"%s: %s {irá|irão} para o provedor %s; %s já {está feito|estão feitos}",
 		}, kind, e.Applied, p.Rules[kind].Provider, e.Registered)
 		if e.Uncertain > 0 {
-			out.under(text.Text{"%s {goes|go} to review instead", "%s {vai|vão} para a revisão"}, e.Uncertain)
+			s.under(text.Text{"%s {goes|go} to review instead", "%s {vai|vão} para a revisão"}, e.Uncertain)
 		}
 	}
 	for _, k := range p.Sends {
-		out.fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, k.Age)
+		s.fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, k.Age)
 	}
 	if keys := p.LeftOut.Orders; len(keys) > 0 {
-		out.fact(text.LabelLeftOut, text.LeftOutOrders, strings.Join(keys, ", "))
+		s.fact(text.LabelLeftOut, text.LeftOutOrders, strings.Join(keys, ", "))
 	}
 	if kinds := p.LeftOut.Kinds; len(kinds) > 0 {
-		out.fact(text.LabelLeftOut, text.LeftOutKinds, strings.Join(kinds, ", "))
+		s.fact(text.LabelLeftOut, text.LeftOutKinds, strings.Join(kinds, ", "))
 	}
-	out.fact(text.LabelLimit, asIs, out.Limit(p.Limits, p.Simulation))
+	s.fact(limit, asIs, s.Limit(p.Limits, p.Simulation))
 	if p.Totals.Told > 0 {
-		out.fact(text.LabelTold, text.ApproveTold, p.Totals.Told, p.Totals.Corrected)
-		out.toldSums(p.Told)
+		s.fact(text.LabelTold, text.ApproveTold, p.Totals.Told, p.Totals.Corrected)
+		s.toldSums(p.Told)
 	}
 	if p.Hours != "" {
-		out.fact(text.Text{"sending", "envio"}, text.Text{
+		s.fact(text.Text{"sending", "envio"}, text.Text{
 			"only %s; outside these hours effects wait", "só %s; fora desse horário os efeitos esperam",
 		}, p.Hours)
 	}
 	if p.Simulation.Summary != nil {
-		out.undone(*p.Simulation.Summary)
+		s.undone(*p.Simulation.Summary)
 	}
 	for _, d := range p.Drift {
-		out.fact(text.Text{"drift", "mudou"}, asIs, d)
+		s.fact(text.Text{"drift", "mudou"}, asIs, d)
 	}
 }
 

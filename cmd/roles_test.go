@@ -110,7 +110,8 @@ var trials = map[string]trial{
 	// there is no provider to ask
 	"review ask":  {args: "review ask ev-3:" + notify, may: "owner reviewer", codes: []int{exitRefused}},
 	"sweep":       {args: "sweep", may: "owner runner consumer"},
-	"replay run":  {args: "replay run fresh", may: "owner runner operator"}, // a simulation
+	"replay run":  {args: "replay run fresh", may: "owner runner operator"},                      // a simulation
+	"repair":      {args: "repair --positions 1:5 --nothing-sent", may: "owner runner operator"}, // only the plan
 	"run":         {args: "run --once", may: "owner runner"},
 	"live":        {args: "live", may: "owner runner consumer", stay: true},
 	"verify":      {args: "verify", may: readers},

@@ -147,11 +147,21 @@ func newSourcePull(a *app) *cobra.Command {
 func (a *app) pull(cmd *cobra.Command, names []string,
 	do func(*source.Source, context.Context, func(source.Report)) (source.Report, error),
 ) error {
-	tuneMemory(100) // batches of megabytes are in memory
 	list, err := a.sources(cmd.Context(), names...)
 	if err != nil {
 		return err
 	}
+	reports, errs := a.pullAll(cmd, list, do)
+	partial := slices.ContainsFunc(reports, func(r source.Report) bool {
+		return r.Rejected+r.Muted > 0 || !r.Waiting.IsZero()
+	})
+	return a.endSources(cmd, reports, partial, errs)
+}
+
+func (a *app) pullAll(cmd *cobra.Command, list []*source.Source,
+	do func(*source.Source, context.Context, func(source.Report)) (source.Report, error),
+) ([]source.Report, []error) {
+	tuneMemory(100) // batches of megabytes are in memory
 	out, line := a.sheet(cmd), newStatusLine()
 	reports, errs := make([]source.Report, len(list)), make([]error, len(list))
 	var all sync.WaitGroup
@@ -167,14 +177,12 @@ func (a *app) pull(cmd *cobra.Command, names []string,
 	}
 	all.Wait()
 	line.done()
-	partial := false
 	for i, r := range reports {
-		partial = partial || r.Rejected+r.Muted > 0 || !r.Waiting.IsZero()
 		if errs[i] = ofSource(r.Source, errs[i]); !a.json && (errs[i] == nil || r.Read > 0) {
 			out.pulled(r)
 		}
 	}
-	return a.endSources(cmd, reports, partial, errs)
+	return reports, errs
 }
 
 func (a *app) endSources(cmd *cobra.Command, results any, partial bool, errs []error) error {

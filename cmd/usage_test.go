@@ -24,9 +24,9 @@ func TestUsage_BothLanguages(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ args, english, portuguese string }{
-		{"repaly", `no command "repaly"; did you mean replay?`, `não existe o comando "repaly"; você quis dizer replay?`},
+		{"rplay", `no command "rplay"; did you mean replay?`, `não existe o comando "rplay"; você quis dizer replay?`},
 		{"replay qeue", "did you mean queue?", "você quis dizer queue?"},
-		{"help repaly", "did you mean replay?", "você quis dizer replay?"},
+		{"help rplay", "did you mean replay?", "você quis dizer replay?"},
 		{"replay diff", `write "reprise replay diff ID"`, `escreva "reprise replay diff ID"`},
 		{"import", `write "reprise import FILE…"`, `escreva "reprise import ARQUIVO…"`},
 		{"roles king", "choose from owner, runner", "escolha entre owner, runner"},

@@ -59,29 +59,15 @@ func newVerify(a *app) *cobra.Command {
 			if asked != "" {
 				return a.verifyProvider(cmd, asked, verify.Sample{Scope: scope, Most: most})
 			}
-			store, err := a.store(cmd.Context())
-			if err != nil {
-				return err
-			}
-			effects, err := a.ledger(cmd.Context())
-			if err != nil {
+			if _, err := a.store(cmd.Context()); err != nil {
 				return err
 			}
 			h, err := a.handler(handler)
 			if err != nil {
 				return err
 			}
-			line, out := newStatusLine(), a.sheet(cmd)
 			began := time.Now()
-			v := verify.Verifier{
-				Pool: a.pool, Reader: store.Reader, Ledger: effects, Rules: a.config.Rules(),
-				Lag: a.config.LagOf(h.Name()),
-			}
-			report, err := v.Run(cmd.Context(), h, scope, head,
-				func(n int64) {
-					line.show(out.say(text.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
-				})
-			line.done()
+			report, err := a.verify(cmd, h, scope, head)
 			if err != nil {
 				return err
 			}
@@ -112,6 +98,22 @@ func newVerify(a *app) *cobra.Command {
 	f.IntVar(&most, "limit", 1000, "with --provider: maximum `number` of requests; of more effects, as many are picked evenly")
 	f.StringVar(&handler, "handler", "", "`handler` to use (default: the only one)")
 	return c
+}
+
+// verify compares a scope with state and ledger, with progress.
+func (a *app) verify(cmd *cobra.Command, h replay.Handler, scope replay.Scope, head string) (verify.Report, error) {
+	effects, err := a.ledger(cmd.Context())
+	if err != nil {
+		return verify.Report{}, err
+	}
+	line, out := newStatusLine(), a.sheet(cmd)
+	defer line.done()
+	v := verify.Verifier{
+		Pool: a.pool, Reader: a.opened.Reader, Ledger: effects, Rules: a.config.Rules(), Lag: a.config.LagOf(h.Name()),
+	}
+	return v.Run(cmd.Context(), h, scope, head, func(n int64) {
+		line.show(out.say(text.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
+	})
 }
 
 func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duration) error {

@@ -21,7 +21,7 @@ var ungrouped = text.Text{"Commands:", "Comandos:"}
 var groups = map[string][]group{
 	"reprise": {
 		{text.Text{"Commands to start:", "Comandos para começar:"}, "demo init doctor config up down help"},
-		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay change override tui explain history handler import"},
+		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "repair replay change override tui explain history handler import"},
 		{text.Text{"Commands to review:", "Comandos para revisar:"}, "review effects report"},
 		{text.Text{"Commands to operate:", "Comandos para operar:"}, "status stop lift run schedule source live verify sweep"},
 		{

@@ -1,0 +1,100 @@
+// Package repair reads from the database how far a repair has come. A repair keeps no state of its own: the names of
+// its replays tell which scope they are for.
+package repair
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Name returns what the simulations of a repair are named after. It does not depend on how the scope was written.
+func Name(q replay.Request) string {
+	scope := query.InUTC(q.Scope)
+	scope.Zone = ""
+	scope.Types = slices.Compact(slices.Sorted(slices.Values(scope.Types)))
+	scope.Orders = slices.Compact(slices.Sorted(slices.Values(scope.Orders)))
+	encoded, _ := json.Marshal([]any{q.Handler, scope, q.Rewrite}) // These values always have an encoding.
+	sum := sha256.Sum256(encoded)
+	return fmt.Sprintf("repair-%x", sum[:5])
+}
+
+// History is what earlier runs of a repair have left.
+type History struct {
+	// Simulation is the newest one, unless it was approved or cancelled.
+	Simulation *replay.Replay
+	// Apply is the newest one that still has something to do, whoever approved it.
+	Apply *replay.Replay
+	// Applied is the simulation of the newest apply; "" without one.
+	Applied string
+	// NextID is the name for a new simulation.
+	NextID string
+}
+
+const historySQL = query.SelectReplaysSQL + `
+	where starts_with(coalesce(simulacao_id, id), $1) order by criado_em, id`
+
+// Read returns the history of the repair with this name.
+func Read(ctx context.Context, q db.Querier, name string) (History, error) {
+	prefix := name + "-"
+	all, err := query.SelectReplays(ctx, q, historySQL, prefix)
+	if err != nil {
+		return History{}, err
+	}
+	var h History
+	var last int
+	for _, r := range all {
+		n, err := strconv.Atoi(strings.TrimPrefix(r.ID, prefix))
+		switch {
+		case r.Simulation != "":
+			if h.Simulation != nil && h.Simulation.ID == r.Simulation {
+				h.Simulation = nil
+			}
+			if h.Applied = r.Simulation; IsUnfinished(r) {
+				h.Apply = &r
+			}
+		case err == nil:
+			last, h.Simulation = max(last, n), nil
+			if r.Mode == replay.Simulate && r.State != replay.Cancelled {
+				h.Simulation = &r
+			}
+		}
+	}
+	h.NextID = prefix + strconv.Itoa(last+1)
+	return h, nil
+}
+
+// IsUnfinished reports whether running an apply again may do more. One that lacks only decisions, or has events that
+// failed, is finished: what follows from those needs a new simulation.
+func IsUnfinished(r replay.Replay) bool {
+	switch {
+	case r.State == replay.Done || r.State == replay.Cancelled || r.RevertedAt != nil || r.Repaired:
+		return false
+	case r.State != replay.Partial || r.Summary == nil:
+		return true
+	}
+	effects := r.Summary.AllEffects()
+	return effects.Pending > effects.Barred || slices.ContainsFunc(r.Summary.Missing, message.Message.EndsRun)
+}
+
+const movedSQL = `
+	select exists (
+		select from evento_arquivado e join efeito_aplicado f on f.evento_id = e.id
+		where f.atualizado_em > $7 and` + query.InScope + `)`
+
+// HasLedgerMoved reports whether an effect of a simulation's events was seeded, sent or decided since it was queued.
+func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay) (moved bool, err error) {
+	first, last := query.Bounds(simulation.Scope)
+	args := append(query.ScopeArgs(simulation.Scope, first, last), simulation.CreatedAt)
+	err = q.QueryRow(ctx, movedSQL, args...).Scan(&moved)
+	return moved, err
+}

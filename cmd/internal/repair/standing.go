@@ -1,0 +1,80 @@
+package repair
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+)
+
+// Applied is the outcome of a call on which the provider has acted, by its answer or as a reviewer has confirmed.
+const Applied = "applied"
+
+// Answer is what became of one call.
+type Answer struct {
+	Key     string
+	Outcome string          // [Applied], "refused", "uncertain", "reserved" or "discarded"
+	Reason  message.Word    `json:",omitempty"`
+	Answer  json.RawMessage `json:",omitempty"` // the provider's
+}
+
+const answersSQL = `
+	select chave as key, outcome, coalesce(motivo, resultado->>'motivo', '') as reason, resultado as answer
+	from efeito_aplicado, lateral (select case
+		when estado = 'incerto' then 'uncertain' when estado = 'reservado' then 'reserved'
+		when desfecho = 'recusado' then 'refused' when desfecho = 'descartado' then 'discarded'
+		else 'applied' end as outcome) o
+	where execucao_id = $1 order by outcome = 'discarded', outcome = 'applied', chave limit $2`
+
+// Answers lists the calls of an apply as the ledger has them now, without the effects that it only found there. The
+// unsettled ones come first and the discarded ones last, so all is well if the first is [Applied].
+func Answers(ctx context.Context, q db.Querier, apply string, most int) ([]Answer, error) {
+	return db.Collect(ctx, q, pgx.RowToStructByName[Answer], answersSQL, apply, most)
+}
+
+// Reservations are the effects that an apply has reserved and not settled.
+type Reservations struct {
+	Free   int64      // given back, or released for another send
+	Open   int64      // their calls have no recorded result
+	Leased int64      // those of the open ones that a sweep must still leave alone
+	Until  *time.Time // when the last lease ends
+}
+
+const reservationsSQL = `
+	select count(*) filter (where livre) as free, count(*) filter (where not livre) as open,
+		count(*) filter (where not livre and reservada_ate >= now()) as leased,
+		max(reservada_ate) filter (where not livre) as until
+	from efeito_aplicado where estado = 'reservado' and execucao_id = $1`
+
+// ReservationsOf counts the reservations of an apply.
+func ReservationsOf(ctx context.Context, q db.Querier, apply string) (Reservations, error) {
+	return db.One[Reservations](ctx, q, reservationsSQL, apply)
+}
+
+// Role is what the connected role may do. The database enforces it; a repair reads it so that it does not ask a
+// question whose answer would be refused.
+type Role struct {
+	Name     string
+	FourEyes bool // an apply needs two people
+	Sends    bool
+}
+
+const roleSQL = `
+	select session_user::text as name, exists (select from quatro_olhos where acao = 'aplicar') as four_eyes,
+		has_table_privilege('efeito_aplicado', 'insert') as sends`
+
+// ReadRole describes the connected role.
+func ReadRole(ctx context.Context, q db.Querier) (Role, error) { return db.One[Role](ctx, q, roleSQL) }
+
+const emptySQL = `
+	select not exists (select from pg_class c join pg_namespace n on n.oid = c.relnamespace where n.nspname = $1)`
+
+// IsEmpty reports whether a schema holds no table or view, or does not exist.
+func IsEmpty(ctx context.Context, q db.Querier, schema string) (empty bool, err error) {
+	err = q.QueryRow(ctx, emptySQL, schema).Scan(&empty)
+	return empty, err
+}

@@ -1,0 +1,199 @@
+package cmd
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// repairing is one run of "reprise repair".
+type repairing struct {
+	*app
+	cmd *cobra.Command
+	out sheet
+
+	request     replay.Request
+	finding     string
+	sent        []string
+	zone        string
+	nothingSent bool
+	yes         bool
+	canary      int64
+
+	name      string // of the repair; its simulations are named after it
+	events    int64  // in the scope
+	doubted   bool   // the finding's code may be a new bug
+	isResumed bool   // an earlier run has begun the apply
+	role      repair.Role
+	report    repairReport
+}
+
+// repairReport is what a repair prints as JSON. It has the parts that the run has reached.
+type repairReport struct {
+	Outcome  string                  // "planned", "done", "nothing-to-do" or "stopped"
+	Sources  []source.Report         `json:",omitempty"`
+	Seed     *seed.Report            `json:",omitempty"`
+	Plan     *replay.ApprovalPreview `json:",omitempty"`
+	Requests []tried                 `json:",omitempty"`
+	Apply    *replay.Replay          `json:",omitempty"`
+	Answers  []repair.Answer         `json:",omitempty"` // to the canary
+	Proof    *verify.Report          `json:",omitempty"`
+	Needs    []need
+}
+
+func newRepairCommand(a *app) *cobra.Command {
+	r := repairing{app: a}
+	var scope scopeFlags
+	c := &cobra.Command{
+		Use:   "repair [FINDING]",
+		Short: "Repair a window or a finding from start to end: plan, canary, the rest, proof",
+		Long: "Does a whole repair here, in the foreground. It offers to migrate, pulls the sources, records what " +
+			"--sent has, simulates, and shows the plan. After a yes it writes the state, sends a canary, and shows the " +
+			"provider's answers. After a second yes it sends the rest. It ends with the proof of \"reprise verify\", " +
+			"and with what needs a person. In place of a scope you can name a finding: a change, or the simulation " +
+			"of a check.\n\n" +
+			"Without a terminal it stops at the plan, unless --yes is given. --yes goes by the plan that was shown " +
+			"last, if there is one. It sends nothing if events fail in the simulation, or if the configuration has " +
+			"changed since that plan. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
+			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
+			"--nothing-sent says that none has left. The files are recorded for good, also if you stop at the plan; " +
+			"\"reprise ledger seed\" only counts them, and has more ways to read them.\n\n" +
+			"Run it again after Ctrl-C, a crash or a decision: it does what is left. Its replays are ordinary ones, " +
+			"so a running \"reprise run\" works them too, and roles and four-eyes apply.",
+		Example: "  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv\n" +
+			"  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv --yes\n" +
+			"  reprise repair change-12",
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := scope.parse(&r.request.Scope, a.times()); err != nil {
+				return err
+			}
+			if r.zone = scope.zone; len(args) > 0 {
+				r.finding = args[0]
+			}
+			if err := r.checkFlags(scope); err != nil {
+				return err
+			}
+			stdout := cmd.OutOrStdout()
+			if a.json {
+				cmd.SetOut(io.Discard)
+			}
+			r.cmd, r.out, r.report = cmd, a.sheet(cmd), repairReport{Outcome: "stopped", Needs: []need{}}
+			err := r.end(cmd.Context(), r.run(cmd.Context()))
+			if _, isTold := errors.AsType[silent](err); a.json && (err == nil || isTold) {
+				if err := printJSON(stdout, r.report); err != nil {
+					return err
+				}
+			}
+			return err
+		},
+	}
+	scope.define(c, &r.request)
+	f := c.Flags()
+	f.StringArrayVar(&r.sent, "sent", nil,
+		"`file` with what has left already: a provider's export, or a log (repeat the flag for more)")
+	f.BoolVar(&r.nothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
+	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
+	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first; 0 sends all, also after a bad canary")
+	return c
+}
+
+// checkFlags refuses a wrong command line before anything is migrated or pulled.
+func (r *repairing) checkFlags(scope scopeFlags) error {
+	q := r.request
+	hasRange := scope.from != "" || scope.to != "" || scope.positions != ""
+	switch {
+	case r.canary < 0:
+		return message.Refuse(message.BadLimit(r.canary), replay.ErrUsage)
+	case r.finding == "" && !hasRange:
+		return usageError{bilingual.New("say what to repair: --from and --to, --positions, or a finding",
+			"diga o que reparar: --from e --to, --positions, ou um achado")}
+	case r.finding != "" && (hasRange || q.Handler != "" || q.Rewrite || len(q.Scope.Types)+len(q.Scope.Orders) > 0):
+		return usageError{bilingual.New("a finding has its own scope and handler: name it, or give those",
+			"um achado tem seu próprio escopo e manipulador: informe o achado, ou esses")}
+	case (scope.from == "") != (scope.to == ""):
+		return message.Refuse(message.HalfWindow(), replay.ErrUsage)
+	}
+	return nil
+}
+
+// run does what is left of the repair.
+func (r *repairing) run(ctx context.Context) error {
+	for _, step := range []func(context.Context) error{r.openDatabase, r.pullSources, r.findScope, r.seed} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	past, err := repair.Read(ctx, r.pool, r.name)
+	if err != nil {
+		return err
+	}
+	if past.Apply != nil && len(r.opened.Differences(*past.Apply)) == 0 {
+		return r.goOn(ctx, *past.Apply)
+	}
+	isReplaced, err := r.dropOutdated(ctx, &past)
+	if err != nil {
+		return err
+	}
+	simulation, err := r.simulate(ctx, past)
+	if err != nil {
+		return err
+	}
+	plan, err := r.showPlan(ctx, simulation)
+	if err != nil {
+		return err
+	}
+	if simulation.State == replay.Done && len(plan.Sends) == 0 && plan.Totals.New+plan.Totals.Changed == 0 {
+		r.report.Outcome = "nothing-to-do"
+		r.out.line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
+		return r.prove(ctx, simulation)
+	}
+	if err := r.checkPlan(plan, isReplaced); err != nil {
+		return err
+	}
+	if !r.mayAct() {
+		r.report.Outcome = "planned"
+		r.out.line(text.Text{
+			"This is only the plan: nothing was sent. To carry it out, add --yes or use a terminal.",
+			"Isto é só o plano: nada foi enviado. Para executá-lo, acrescente --yes ou use um terminal.",
+		})
+		return nil
+	}
+	return r.start(ctx, plan)
+}
+
+// mayAct reports whether questions get an answer.
+func (r *repairing) mayAct() bool { return r.yes || r.attended() }
+
+// confirm asks a question, and fails with an exit code unless the answer is yes.
+func (r *repairing) confirm(ctx context.Context, declined silent, question text.Text, args ...any) error {
+	if r.yes {
+		return nil
+	}
+	asked := r.out.say(question, args...)
+	agrees, err := r.out.agrees(ctx, text.Text{asked + " (y/n)", asked + " (s/n)"})
+	if err != nil || agrees {
+		return err
+	}
+	r.out.line(text.Text{
+		"Stopped. The same command goes on from here.", "Parado. O mesmo comando continua daqui.",
+	})
+	return declined
+}
+
+// heading begins a step.
+func (r *repairing) heading(title text.Text, args ...any) {
+	r.out.line(text.Text{})
+	r.out.line(text.Text{"== %s", "== %s"}, r.out.say(title, args...))
+}

@@ -1,0 +1,129 @@
+package cmd
+
+import (
+	"context"
+	"time"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// need is something that a repair leaves to a person.
+type need struct {
+	Kind  string
+	Count int64  `json:",omitempty"`
+	Next  string `json:",omitempty"` // the command for it
+	said  string
+}
+
+func (r *repairing) need(kind string, count int64, next string, what text.Text, args ...any) {
+	r.report.Needs = append(r.report.Needs, need{Kind: kind, Count: count, Next: next, said: r.out.say(what, args...)})
+}
+
+// stop ends the run with a need.
+func (r *repairing) stop(kind string, count int64, next string, what text.Text, args ...any) error {
+	r.need(kind, count, next, what, args...)
+	return silent(exitPartial)
+}
+
+// endedEarly ends the run with a replay that has failed, or that somebody has paused or cancelled.
+func (r *repairing) endedEarly(one replay.Replay) error {
+	if err := r.printReplay(r.cmd, one, replay.Activity(one.State)); err != nil {
+		return err
+	}
+	r.need("replay", 0, "reprise replay show "+one.ID, text.Text{
+		"%s has not reached its end: %s.", "%s não chegou ao fim: %s.",
+	}, one.ID, one.State)
+	return replayExit(one)
+}
+
+// prove compares the scope with state and ledger, and notes what is still open. last is the newest replay.
+func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
+	h, err := r.handler(last.Handler)
+	if err != nil {
+		return err
+	}
+	began := time.Now()
+	proof, err := r.verify(r.cmd, h, last.Scope, "")
+	if err != nil {
+		return err
+	}
+	r.report.Proof = &proof
+	r.heading(text.Text{"Proof", "Prova"})
+	if err := r.printVerify(r.cmd, proof, time.Since(began)); err != nil {
+		return err
+	}
+	before := len(r.report.Needs)
+	if err := r.nameUnsettled(ctx, last); err != nil {
+		return err
+	}
+	isExplained := len(r.report.Needs) > before
+	switch {
+	case repair.IsUnfinished(last) || last.State != replay.Done && !isExplained:
+		r.need("unfinished", 0, "reprise replay show "+last.ID, text.Text{
+			"%s has not done everything. Once the cause is gone, run this command again.",
+			"%s não fez tudo. Quando a causa acabar, repita este comando.",
+		}, last.ID)
+	case !proof.OK() || !isExplained && proof.Comparison.Differences.Repairable(last.Rules):
+		r.need("proof", 0, "", text.Text{
+			"The proof above still finds differences.", "A prova acima ainda encontra diferenças.",
+		})
+	}
+	return nil
+}
+
+// nameUnsettled notes the effects and events of a replay that wait for a person.
+func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
+	open, err := r.opened.Undecided(ctx, of.ID)
+	if err != nil {
+		return err
+	}
+	if n := open.Uncertain; n > 0 {
+		r.need("uncertain", n, "reprise review list", text.Text{
+			"%s {effect|effects} may have been sent. Decide, then run this command again.",
+			"%s {efeito pode ter sido enviado|efeitos podem ter sido enviados}. Decida, e depois repita este comando.",
+		}, n)
+	}
+	if n := open.Refused; n > 0 {
+		r.need("refused", n, "reprise effects --outcome refused --replay "+of.ID, text.Text{
+			`%s {effect was|effects were} refused; "reprise review" resends or discards {it|them}.`,
+			`%s {efeito foi recusado|efeitos foram recusados}; "reprise review" {o|os} reenvia ou descarta.`,
+		}, n)
+	}
+	if n := failedEvents(of); n > 0 {
+		r.need("failed-events", n, "reprise replay show "+of.ID, text.Text{
+			"%s {event or effect has|events or effects have} failed, or {differs|differ} from the plan. " +
+				"The next run simulates anew.",
+			"%s {evento ou efeito falhou|eventos ou efeitos falharam}, ou {difere|diferem} do plano. " +
+				"A próxima execução simula de novo.",
+		}, n)
+	}
+	return nil
+}
+
+// end prints what needs a person, and returns the exit of the run.
+func (r *repairing) end(ctx context.Context, err error) error {
+	if ctx.Err() != nil && r.report.Apply != nil {
+		r.tell(bilingual.Errorf(
+			`the same command goes on with %s, and so does a "reprise run"; to end it: reprise replay cancel %s`,
+			`o mesmo comando continua %s, e um "reprise run" também; para encerrar: reprise replay cancel %s`,
+			r.report.Apply.ID, r.report.Apply.ID))
+	}
+	if len(r.report.Needs) == 0 {
+		if err == nil && r.report.Proof != nil {
+			r.out.line(text.Text{})
+			r.out.line(text.Text{"The repair is complete. Nothing needs a person.", "O reparo está completo. Nada precisa de uma pessoa."})
+		}
+		return err
+	}
+	r.heading(text.Text{"Needs a person", "Precisa de uma pessoa"})
+	for _, n := range r.report.Needs {
+		r.out.way(text.Text{n.said, n.said}, n.Next)
+	}
+	if err == nil {
+		return silent(exitPartial)
+	}
+	return err
+}

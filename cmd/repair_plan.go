@@ -1,0 +1,224 @@
+package cmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+// A plan shows this many rows, and requests of each kind.
+const planExamples = 3
+
+// dropOutdated cancels an apply of another configuration. isReplaced: a plan that somebody may have seen is void.
+func (r *repairing) dropOutdated(ctx context.Context, past *repair.History) (isReplaced bool, err error) {
+	earlier := past.Apply
+	if earlier == nil {
+		earlier = past.Simulation
+	}
+	if earlier == nil || len(r.opened.Differences(*earlier)) == 0 {
+		return false, nil
+	}
+	r.out.line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
+	r.out.differences(text.Text{}, r.opened.Differences(*earlier))
+	if past.Apply == nil {
+		return earlier.State == replay.Done, nil
+	}
+	if err := r.cancel(ctx, earlier.ID); err != nil {
+		return false, err
+	}
+	r.out.line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, earlier.ID)
+	return true, nil
+}
+
+func (r *repairing) cancel(ctx context.Context, id string) error {
+	return r.noted(ctx, func() error { _, err := r.opened.Cancel(ctx, id); return err })
+}
+
+// simulate returns an ended simulation: the earlier one if that serves, or else a new one.
+func (r *repairing) simulate(ctx context.Context, past repair.History) (replay.Replay, error) {
+	if earlier := past.Simulation; earlier != nil {
+		serves, err := r.serves(ctx, *earlier)
+		switch {
+		case err != nil:
+			return *earlier, err
+		case serves:
+			return r.work(ctx, *earlier)
+		case earlier.State != replay.Done: // It would stay in the queue, or among the problems of the status.
+			if err := r.cancel(ctx, earlier.ID); err != nil {
+				return *earlier, err
+			}
+		}
+	}
+	r.request.ID = past.NextID
+	var queued replay.Replay
+	err := r.noted(ctx, func() (err error) { queued, err = r.opened.Queue(ctx, r.request); return err })
+	if err != nil {
+		return queued, err
+	}
+	return r.work(ctx, queued)
+}
+
+// serves reports whether a run goes on with an earlier simulation. Whoever looks at a plan gets a new one, because a
+// handler may read tables that have changed. --yes and a second person go by the plan that was shown.
+func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, error) {
+	switch earlier.State {
+	case replay.Queued, replay.Running, replay.Paused:
+	case replay.Done:
+		isSecondPerson := r.attended() && r.hasFourEyes() && earlier.RequestedBy != r.role.Name
+		if !r.yes && !isSecondPerson || earlier.Summary.Events != r.events {
+			return false, nil
+		}
+	default:
+		return false, nil
+	}
+	if len(r.opened.Differences(earlier)) > 0 {
+		return false, nil
+	}
+	var moved bool
+	err := db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
+		moved, err = repair.HasLedgerMoved(ctx, tx, earlier)
+		return err
+	})
+	return !moved, err
+}
+
+// showPlan prints what an approval of the simulation would do, with examples.
+func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (plan replay.ApprovalPreview, err error) {
+	r.heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
+	if simulation.State != replay.Done && simulation.State != replay.Partial {
+		return plan, r.endedEarly(simulation)
+	}
+	approval := replay.Approval{Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.canary}}
+	if plan, err = r.approvalPreview(ctx, r.opened, approval); err != nil {
+		return plan, err
+	}
+	r.report.Plan = &plan
+	r.out.fact(text.Text{"database", "banco"}, asIs, r.database.name())
+	r.out.planned(plan, text.Text{"canary", "canário"})
+	for _, warning := range plan.Warnings {
+		// For a kind that the ledger has never seen, a repair has a rule instead of a warning.
+		if warning.Code() != message.KindUnseen("", 0).Code() {
+			r.out.fact(text.Text{"warning", "aviso"}, asIs, warning)
+		}
+	}
+	if plan.Totals.New+plan.Totals.Changed > 0 {
+		rows, err := r.opened.Diff(ctx, replay.DiffQuery{
+			Execution: simulation.ID, ChangedOnly: plan.Totals.Changed > 0, Limit: planExamples,
+		})
+		if err != nil {
+			return plan, err
+		}
+		r.out.line(text.Text{"Rows, of all in %s:", "Linhas, de todas em %s:"}, "reprise replay diff "+simulation.ID)
+		if err := r.out.diff(plan.Totals.Shape, rows); err != nil {
+			return plan, err
+		}
+	}
+	if err := r.showRequests(ctx, plan); err != nil {
+		return plan, err
+	}
+	return plan, r.nameFailures(r.cmd, simulation)
+}
+
+// showRequests prints the first requests of each kind, as they would leave.
+func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPreview) error {
+	if len(plan.Sends) > 0 {
+		r.out.line(text.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
+			"reprise effects --outcome applied --replay "+plan.Simulation.ID)
+	}
+	for _, k := range plan.Sends {
+		effects, err := r.opened.Effects(ctx, query.Effects{
+			Outcome: "applied", Execution: plan.Simulation.ID, Kind: k.Kind, Limit: planExamples,
+		})
+		if err != nil {
+			return err
+		}
+		for _, e := range effects {
+			event, _, _ := ledger.SplitKey(e.Key)
+			result, err := json.Marshal(map[string]any{"effects": []any{
+				map[string]any{"kind": k.Kind, "part": ledger.PartOf(e.Key), "content": e.Content},
+			}})
+			if err != nil {
+				return err
+			}
+			request := tried{Effect: e.Key, Request: e.Content} // A provider without a program gets the content.
+			if built := r.requestsOf(ctx, event, result); len(built) > 0 {
+				request = built[0]
+			}
+			r.report.Requests = append(r.report.Requests, request)
+			if request.Needs == "" {
+				request.print(r.out)
+				continue
+			}
+			r.out.line(text.Text{
+				"    %s has the content %s; its request also takes %s, when it is sent",
+				"    %s tem o conteúdo %s; a chamada também recebe %s, na hora do envio",
+			}, e.Key, string(e.Content), request.Needs)
+		}
+	}
+	return nil
+}
+
+// checkPlan stops a plan that must not be carried out, or not by this run.
+func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) error {
+	simulation := plan.Simulation
+	unseen := r.unseenKinds(plan)
+	for _, k := range unseen {
+		r.need("unseen-kind", k.Effects, "", text.Text{
+			"The ledger has never seen %s, so it cannot tell which of these %s left before. Give a log of that kind " +
+				"with --sent FILE, or say --nothing-sent.",
+			"O ledger nunca viu %s, e não sabe quais destes %s já saíram. Informe um log desse tipo com " +
+				"--sent ARQUIVO, ou diga --nothing-sent.",
+		}, k.Kind, k.Effects)
+	}
+	isAsked := r.attended() && !r.yes
+	switch {
+	case len(unseen) > 0:
+		return silent(exitUsage)
+	case simulation.State != replay.Done && !isAsked:
+		return r.stop("simulation", simulation.Summary.Poison, "reprise replay show "+simulation.ID, text.Text{
+			"The simulation is incomplete, so nothing was sent. Mend the cause, or repair the rest on a terminal.",
+			"A simulação está incompleta, por isso nada foi enviado. Corrija a causa, ou repare o resto num terminal.",
+		})
+	case r.doubted && r.yes:
+		return r.stop("doubted-code", 0, "reprise change show "+simulation.Handler, text.Text{
+			"The handler's new code may be a new bug, so nothing was sent. Check it, and repair without --yes.",
+			"O código novo do manipulador pode ser um novo erro, por isso nada foi enviado. Confira, e repare sem --yes.",
+		})
+	case isReplaced && r.yes:
+		return r.stop("new-plan", 0, "", text.Text{
+			"This plan replaces the one that was shown, so nothing was sent. If it is right, run the same command again.",
+			"Este plano substitui o que foi mostrado, por isso nada foi enviado. Se estiver certo, repita o comando.",
+		})
+	case r.needsSecondPerson(simulation):
+		return r.stopForSecondPerson(fmt.Sprintf("reprise replay approve %s --limit-effects %d", simulation.ID, r.canary))
+	}
+	return nil
+}
+
+// unseenKinds returns the kinds of which the ledger knows nothing, and about which the command line says nothing.
+func (r *repairing) unseenKinds(plan replay.ApprovalPreview) (unseen []replay.KindToSend) {
+	for _, k := range plan.Sends {
+		isSeeded := r.report.Seed != nil && slices.Contains(r.report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
+		isSaid := r.nothingSent || isSeeded || len(r.sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider)
+		if !isSaid && slices.ContainsFunc(plan.Warnings, message.KindUnseen(k.Kind, k.Effects).Equal) {
+			unseen = append(unseen, k)
+		}
+	}
+	return unseen
+}
+
+// isStatement reports whether a provider is a statement in the database, of which no export could tell.
+func (r *repairing) isStatement(provider string) bool {
+	return r.config.Providers[provider].Statement != ""
+}

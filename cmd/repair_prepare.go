@@ -1,0 +1,212 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// openDatabase opens a migrated database, and checks that this host can run replays.
+func (r *repairing) openDatabase(ctx context.Context) (err error) {
+	if err := r.offerMigration(ctx); err != nil {
+		return err
+	}
+	// A pool that sends checks the database's environment as it connects, which the migration's pool could not.
+	r.pool.Close()
+	r.pool = nil
+	if _, _, err := r.runner(ctx); err != nil {
+		return err
+	}
+	r.role, err = repair.ReadRole(ctx, r.pool)
+	return err
+}
+
+// offerMigration migrates if a person agrees. A plan cannot be made without the tables, so they are created unasked if
+// nobody can answer and their schema is empty: that changes nothing that anybody uses.
+func (r *repairing) offerMigration(ctx context.Context) error {
+	if _, err := r.settings(); err != nil {
+		return err
+	}
+	pool, err := r.open(ctx, schema.Options{MaxConns: 4})
+	if err != nil {
+		return err
+	}
+	versions, err := schema.ReadStatus(ctx, pool)
+	if err != nil || !errors.Is(versions.Err(), schema.ErrNotMigrated) {
+		return err
+	}
+	place, err := schema.InUse(ctx, pool)
+	if err != nil {
+		return err
+	}
+	isEmpty, err := repair.IsEmpty(ctx, pool, place)
+	if err != nil {
+		return err
+	}
+	question := text.Text{
+		"Create Reprise's tables in schema %s of %s?", "Criar as tabelas do Reprise no schema %s de %s?",
+	}
+	if versions.Database > 0 {
+		question = text.Text{
+			"Upgrade Reprise's tables in schema %s of %s? Runners of the older version then get no more work.",
+			"Atualizar as tabelas do Reprise no schema %s de %s? Executores da versão anterior ficam sem trabalho.",
+		}
+	}
+	if r.mayAct() {
+		err = r.confirm(ctx, exitRefused, question, place, r.database.name())
+	} else if !isEmpty || versions.QueueDatabase > 0 {
+		err = bilingual.Errorf(
+			`a plan needs Reprise's tables, and a migration would change schema %s, which is in use: `+
+				`run "reprise migrate" first, or use a terminal`,
+			`um plano precisa das tabelas do Reprise, e uma migração mudaria o schema %s, que está em uso: `+
+				`execute "reprise migrate" antes, ou use um terminal`, place).Because(replay.ErrNotAllowed)
+	}
+	if err != nil {
+		return err
+	}
+	migrated, err := r.migrate(ctx, pool)
+	if err == nil {
+		r.out.migrated(migrated)
+	}
+	return err
+}
+
+// pullSources archives what the sources have. One that a runner follows is left to it: a replay waits for that.
+func (r *repairing) pullSources(ctx context.Context) error {
+	reports, errs := r.pullAll(r.cmd, r.config.OpenSources(r.pool, r.log), (*source.Source).Pull)
+	r.report.Sources = reports
+	for i, pulled := range reports {
+		if errs[i] != nil && !errors.Is(errs[i], replay.ErrHeld) {
+			return errs[i]
+		}
+		if n := pulled.Rejected + pulled.RejectedBefore; n > 0 {
+			r.need("rejected-messages", n, "reprise source rejects "+status.ShellWord(pulled.Source), text.Text{
+				"%s {message|messages} of a source could not be archived, and {is|are} not repaired.",
+				"%s {mensagem|mensagens} de uma fonte não {pôde ser arquivada|puderam ser arquivadas}, e {fica|ficam} sem reparo.",
+			}, n)
+		}
+	}
+	return ctx.Err()
+}
+
+// findScope completes the request, and names the repair.
+func (r *repairing) findScope(ctx context.Context) error {
+	if r.finding != "" {
+		if err := r.takeFinding(ctx); err != nil {
+			return err
+		}
+	} else if err := r.splitScope(ctx, &r.request.Scope, r.config.Handlers()); err != nil {
+		return err
+	}
+	p, err := r.opened.Preview(ctx, r.request)
+	if err != nil {
+		return err
+	}
+	r.request, r.events = p.Request, p.Events
+	if r.name == "" {
+		r.name = repair.Name(r.request)
+	}
+	h, err := r.handler(r.request.Handler)
+	if err != nil {
+		return err
+	}
+	r.out.fact(text.LabelScope, text.Text{"%s: %s {event|events}, handler %s", "%s: %s {evento|eventos}, manipulador %s"},
+		r.out.scope(p.Request.Scope), p.Events, h.Name())
+	for _, warning := range p.Warnings {
+		// A mistyped scope must not end with "nothing to do".
+		if warning.Equal(message.NoEvents()) || warning.Equal(message.NoneTaken(h.Name(), h.Types())) {
+			return message.Refuse(warning, replay.ErrUsage)
+		}
+	}
+	return nil
+}
+
+// takeFinding takes handler and scope from a change or a check. The repair is named after the finding, whose range may
+// shrink between two runs.
+func (r *repairing) takeFinding(ctx context.Context) error {
+	id, name := r.finding, r.finding
+	switch c, err := r.opened.Change(ctx, r.finding); {
+	case errors.Is(err, replay.ErrNotFound):
+	case err != nil:
+		return err
+	default:
+		id, name = c.Simulation, c.Name()
+	}
+	r.name = repair.Name(replay.Request{Handler: "finding " + name})
+	past, err := repair.Read(ctx, r.pool, r.name)
+	if err != nil {
+		return err
+	}
+	if id = cmp.Or(id, past.Applied); id == "" {
+		return bilingual.Errorf(`%s has no range to repair; see "reprise change show %s"`,
+			`%s não tem trecho a reparar; veja "reprise change show %s"`, name, name).Because(replay.ErrState)
+	}
+	found, err := r.opened.ApprovalPreview(ctx, id, "")
+	if errors.Is(err, replay.ErrNotFound) {
+		return usageError{bilingual.Errorf(`%q is neither a change nor a simulation; "reprise status" lists the findings`,
+			`%q não é uma mudança nem uma simulação; "reprise status" lista os achados`, r.finding)}
+	}
+	if err != nil {
+		return err
+	}
+	r.request = replay.Request{Handler: found.Simulation.Handler, Scope: found.Simulation.Scope}
+	r.doubted = found.Doubted
+	return nil
+}
+
+// seed records what the files have. It counts first, because a ledger with a part of an export looks seeded to a later
+// run that lacks --sent.
+func (r *repairing) seed(ctx context.Context) (err error) {
+	if len(r.sent) == 0 {
+		return nil
+	}
+	line := newStatusLine()
+	o := seed.Options{
+		Files: r.sent, Handlers: r.config.Handlers(), Rules: r.config.Rules(), Logs: r.config.SeedLogs(),
+		Note: r.name, Origin: origin(r.version),
+		Progress: func(p seed.Progress) { line.show(r.out.seedLine(p)) },
+	}
+	if r.zone != "" {
+		if o.Zone, err = schedule.Zone(r.zone); err != nil {
+			return usageError{err}
+		}
+	}
+	found, err := seed.Run(ctx, r.pool, o)
+	isFlawed := len(found.Rejects)+len(found.Empty)+len(found.Incomplete) > 0 || found.Withheld > 0
+	if o.Apply = err == nil && !isFlawed && found.New+found.Settled+found.Reviews()+found.Receipts > 0; o.Apply {
+		err = r.noted(ctx, func() (err error) { found, err = seed.Run(ctx, r.pool, o); return err })
+	}
+	line.done()
+	r.report.Seed = &found
+	if found.Lines > 0 || err == nil {
+		r.heading(text.Text{"Sent before", "Enviado antes"})
+		r.out.printSeed(found)
+	}
+	byHand := "reprise ledger seed"
+	for _, file := range r.sent {
+		byHand += " " + status.ShellWord(file)
+	}
+	switch {
+	case errors.Is(err, replay.ErrUsage):
+		return bilingual.Errorf("%w; options for the files belong to %q, after which a repair needs no --sent",
+			"%w; as opções para os arquivos são de %q, e depois dele um reparo não precisa de --sent", err, byHand)
+	case err == nil && isFlawed:
+		return r.stop("flawed-export", 0, byHand, text.Text{
+			"%s may lack effects that have left, so nothing was recorded. Mend that, or seed by hand.",
+			"Em %s podem faltar efeitos que saíram, por isso nada foi registrado. Corrija isso, ou registre à mão.",
+		}, strings.Join(r.sent, ", "))
+	}
+	return err
+}
