@@ -1,12 +1,15 @@
 package ledger_test
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"pgregory.net/rapid"
 
@@ -35,6 +38,7 @@ func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 		rt.Repeat(map[string]func(*rapid.T){
 			"reserve":          m.reserve,
 			"report":           m.report,
+			"transact":         m.transact,
 			"sweep":            m.sweep,
 			"decide":           m.decide,
 			"undo":             m.undo,
@@ -155,6 +159,36 @@ func (m *machine) report(rt *rapid.T) {
 	if !owned && m.row != before {
 		rt.Fatalf("the model let a former owner change %+v", before)
 	}
+}
+
+// transact is a reservation and its report in one step. The model check covers it as those two.
+func (m *machine) transact(rt *rapid.T) {
+	e, c := m.draw(rt)
+	c.token = int8(len(m.tokens))
+	told, ran := rapid.SampledFrom([]answer{acted, refusedIt, unsent}).Draw(rt, "answer"), false
+	out, err := m.l.Transactor(func(context.Context, pgx.Tx, []ledger.Attempt) ([]json.RawMessage, error) {
+		ran = true
+		return make([]json.RawMessage, 1), map[answer]error{refusedIt: errRefused, unsent: errNoRoute}[told]
+	}).Do(m.t.Context(), e, nil)
+	if err != nil {
+		rt.Fatal(err)
+	}
+	mine := m.row.reserve(c, none)
+	isRetry := mine && m.row.attempts > 1 && !m.row.resend
+	if mine != (out.Attempt > 0) || ran != (mine && !isRetry) {
+		rt.Fatalf("did %s, and wrote: %v; the model says mine: %v, a retry: %v", out.Did, ran, mine, isRetry)
+	}
+	switch {
+	case !mine:
+		return
+	case isRetry || told == refusedIt:
+		m.row.refuse(c.token, none)
+	case told == unsent:
+		m.row.giveBack(c.token, none)
+	default:
+		m.row.conclude(c.token, none)
+	}
+	m.tokens[c.token] = cmp.Or(m.owner(), "gone")
 }
 
 func (m *machine) sweep(rt *rapid.T) {

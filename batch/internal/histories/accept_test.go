@@ -93,7 +93,7 @@ func (w *world) judgeComparison() {
 	books := ledger.New(w.pools["runner"], ledger.Options{})
 	defer books.Close()
 	v := verify.Verifier{Pool: w.pools["runner"], Reader: w.storeOf("runner").Reader, Ledger: books, Rules: w.productRules()}
-	if d := must(v.Run(w.ctx, shop{w.config}, replay.Scope{}, "", nil)).Comparison.Differences; d.OtherValue+d.Unwanted != untrue {
+	if d := must(v.Run(w.ctx, w.handler(), replay.Scope{}, "", nil)).Comparison.Differences; d.OtherValue+d.Unwanted != untrue {
 		w.fail("comparison", "%d recipients were told something else than the truth, and it finds %+v", untrue, d)
 	}
 }

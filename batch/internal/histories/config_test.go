@@ -40,6 +40,8 @@ type config struct {
 	lines                        bool // the state has child rows
 	putOff                       bool // the provider never takes the payments of one event
 	ages                         bool // payments have a greatest age
+	query                        bool // the handler is one, if it has no state
+	statement                    bool // the provider is one
 
 	policy     int // index of policies
 	partitions int // beyond the first
@@ -86,6 +88,7 @@ func (c *config) switches() map[string]*bool {
 		"ordered": &c.ordered, "mails": &c.mails, "chain": &c.chain, "parts": &c.parts, "corrections": &c.corrections,
 		"retractions": &c.retractions, "fold": &c.fold, "four-eyes": &c.fourEyes, "live": &c.live,
 		"stateless": &c.stateless, "put-off": &c.putOff, "lines": &c.lines, "ages": &c.ages,
+		"query": &c.query, "statement": &c.statement,
 	}
 	for i, kind := range kinds {
 		r := &c.rules[i]

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"reprise.dev/reprise/batch/internal/sqlhandler"
 )
 
 // features are counted where they take part in a history, not where they are merely configured.
@@ -15,13 +17,28 @@ var features = []string{
 	"pause", "resume", "cancel", "revert", string(notSent), string(refused), string(acted), string(notActed), "confirm",
 	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "erasure", "restore", "day", "emergency stop",
 	"accepted change", "put off", "closed provider", "child rows", "busy row", "throttle", "edited row",
-	"lagging consumer", "desk", "left out", "too old",
+	"lagging consumer", "desk", "left out", "too old", "query", "statement",
 }
 
 // exclusive are the pairs that no configuration has: two policies on failure, and two consumers. An erasure would end
-// a fold, which the second consumer needs.
+// a fold, which the second consumer needs. A statement is never in doubt, and a query has no state.
 var exclusive = [][2]string{
-	{"retry", "look-up"}, {"live", "lagging consumer"}, {"fold", "erasure"}, {"erasure", "lagging consumer"},
+	{"retry", "look-up"},
+	{"live", "lagging consumer"},
+	{"fold", "erasure"},
+	{"erasure", "lagging consumer"},
+	{"retry", "statement"},
+	{"look-up", "statement"},
+	{string(acted), "statement"},
+	{string(notActed), "statement"},
+	{"superseded", "query"},
+	{"fold", "query"},
+	{"child rows", "query"},
+	{"busy row", "query"},
+	{"throttle", "query"},
+	{"edited row", "query"},
+	{"lagging consumer", "query"},
+	{"suppressed", "query"},
 }
 
 // meet counts a feature, unless it comes only with the remedies at the end, which every history has.
@@ -54,6 +71,8 @@ func (w *world) meetRequest(r *request, k knowledge) {
 		"canary":     run.limit > 0 && run.begun+1 >= run.limit,
 		"resend":     k.allowed,
 		"put off":    w.putsOff(r.name),
+		"query":      sqlhandler.Of(w.handler()) != nil,
+		"statement":  w.statement,
 	} {
 		if met {
 			w.meet(feature)

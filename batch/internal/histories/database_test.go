@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/internal/sqlhandler"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/roles"
@@ -63,7 +64,7 @@ const toolsSQL = `
 // prepare makes a database, and returns the URL of its owner and of each of the people.
 func prepare(t *testing.T) map[string]string {
 	owner := pgtest.New(t)
-	for _, sql := range []string{teamSQL, toolsSQL} {
+	for _, sql := range []string{teamSQL, toolsSQL, booksSQL} {
 		if _, err := owner.Exec(t.Context(), sql, pgx.QueryExecModeSimpleProtocol); err != nil {
 			t.Fatal(err)
 		}
@@ -92,6 +93,8 @@ type site struct {
 	pools  map[string]*pgxpool.Pool
 	played int
 
+	queries map[string]*sqlhandler.Query // by their texts
+
 	statements atomic.Int64 // since the engine was last called
 	halt       atomic.Pointer[func()]
 }
@@ -100,7 +103,7 @@ type site struct {
 const mostStatements = 3000
 
 func open(t *testing.T, urls map[string]string) *site {
-	s := &site{ctx: t.Context(), pools: map[string]*pgxpool.Pool{}}
+	s := &site{ctx: t.Context(), pools: map[string]*pgxpool.Pool{}, queries: map[string]*sqlhandler.Query{}}
 	for person, url := range urls {
 		model := must(schema.Open(s.ctx, url, schema.Options{ApplicationName: person, MaxConns: 4, Lazy: true}))
 		c := model.Config()
@@ -132,6 +135,7 @@ func (*site) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
 func (s *site) reset() {
 	s.exec(`select blank.put_back()`)
+	s.exec(`delete from outside.entry`)
 	s.played++
 	if s.played%50 == 0 { // the tests' server has no autovacuum
 		s.exec(`vacuum (truncate false, index_cleanup on)`)

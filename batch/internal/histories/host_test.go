@@ -17,7 +17,7 @@ import (
 
 var liveID = replay.LiveCheckpoint(handlerName)
 
-func (w *world) handlers() replay.Handlers { return replay.Handlers{handlerName: shop{w.config}} }
+func (w *world) handlers() replay.Handlers { return replay.Handlers{handlerName: w.handler()} }
 
 func (w *world) storeOf(person string) *store.Store {
 	return must(store.New(w.pools[person], store.Options{
@@ -51,7 +51,7 @@ func (w *world) host(person string, work func(*engine.Engine) error) {
 func (w *world) follow() {
 	w.say("  live")
 	w.host("consumer", func(e *engine.Engine) error {
-		f, err := e.Follow(w.ctx, shop{w.config}, new(int64))
+		f, err := e.Follow(w.ctx, w.handler(), new(int64))
 		if err == nil {
 			_, err = f.Slice(w.ctx, nil)
 		}

@@ -132,11 +132,15 @@ type provider struct {
 
 func (w *world) newProvider() *provider {
 	p := &provider{world: w, failed: map[string]bool{}}
-	p.Provider = must(client.New(client.Config{
+	contract := client.Config{
 		Name: "p", Transport: "world", Transports: map[string]client.Transport{"world": p.answer}, Sharers: 1,
 		BreakerAfter: breakerAfter, BreakerWait: time.Hour,
-	}))
-	for i := 0; w.weather.isOutage() && i < breakerAfter; i++ {
+	}
+	if w.statement {
+		contract.Transport, contract.Statement = "", bookStatement
+	}
+	p.Provider = must(client.New(contract))
+	for i := 0; !w.statement && w.weather.isOutage() && i < breakerAfter; i++ {
 		var other ledger.Attempt
 		other.Key = fmt.Sprint(outsider, i)
 		_, err := p.Call(w.ctx, outsider, other)
@@ -197,6 +201,24 @@ func (p *provider) answer(ctx context.Context, _ string, a ledger.Attempt) (json
 	return nil, &ledger.AmbiguousError{Reason: "sem-resposta"}
 }
 
+// nextAnswer returns the answer to the next request of a key.
+func (w *world) nextAnswer(key string) answer {
+	attempt := 0
+	for _, earlier := range w.requests {
+		if earlier.name == key {
+			attempt++
+		}
+	}
+	switch drawn := w.weather.answer(key, attempt); {
+	case w.putsOff(key), w.statement && drawn == notActed:
+		return notSent
+	case w.statement && drawn == acted:
+		return ok
+	default:
+		return drawn
+	}
+}
+
 func (w *world) receive(a ledger.Attempt, by string, unreserved error) *request {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -212,16 +234,7 @@ func (w *world) receive(a ledger.Attempt, by string, unreserved error) *request 
 		_ = json.Unmarshal(a.Content, &body) // the oracle refuses the amounts of a malformed one
 		r.told, r.amount = readAmount(body.Told), readAmount(body.True)
 	}
-	attempt := 0
-	for _, earlier := range w.requests {
-		if earlier.name == r.name {
-			attempt++
-		}
-	}
-	r.answer = w.weather.answer(r.name, attempt)
-	if w.putsOff(r.name) {
-		r.answer = notSent
-	}
+	r.answer = w.nextAnswer(r.name)
 	r.delivered = (r.answer == ok || r.answer == acted) && !(w.deduplicates() && w.delivery(r.name) != nil)
 	w.say("    > %s", r)
 	if unreserved != nil {

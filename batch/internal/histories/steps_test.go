@@ -101,6 +101,7 @@ var histories = rapid.Custom(func(t *rapid.T) history {
 			h.steps = append(h.steps, step{action: name, a: uniform(t, 720), b: uniform(t, 720)})
 		}
 	}
+	h.config.query, h.config.statement = chance(t, 60), h.config.policy == 0 && chance(t, 50)
 	return h
 })
 

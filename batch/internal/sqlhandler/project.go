@@ -130,7 +130,7 @@ func (r runner) runOverArchive(ctx context.Context, events []replay.Event, colum
 	if err := r.send(ctx, r.over(all.sql, ofBatch), append(all.args, ids), found.read); err != nil {
 		return err
 	}
-	ofOthers := fmt.Sprintf("%s where event_id::text <> all($%d::text[])", columns, len(batch.args)+1)
+	ofOthers := fmt.Sprintf("%s where event_id::text = any($%d::text[]) is not true", columns, len(batch.args)+1)
 	err := r.send(ctx, r.over(batch.sql, ofOthers), append(batch.args, ids), found.read)
 	if teamsql.AboutValues(err) {
 		return nil // the query is not written for a part of the events
@@ -138,8 +138,9 @@ func (r runner) runOverArchive(ctx context.Context, events []replay.Event, colum
 	return err
 }
 
-// send runs SQL in a transaction that only reads.
+// send runs SQL in a transaction that only reads. It is planned each time, because the best plan depends on the events.
 func (r runner) send(ctx context.Context, sql string, args []any, read func(pgx.Rows) error) error {
+	args = append([]any{pgx.QueryExecModeExec}, args...)
 	limits := teamsql.SQL{Text: readOnlySQL, Args: r.limits()}
 	return teamsql.Read(ctx, r.pool, limits, teamsql.SQL{Text: sql, Args: args}, read)
 }

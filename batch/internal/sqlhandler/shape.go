@@ -48,14 +48,14 @@ func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error
 	var columns []pgconn.FieldDescription
 	all := q.over(noEvents, "select * from "+rowsOfQuery)
 	err := teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, readOnlySQL, q.limits()...); err != nil {
+			return err
+		}
 		described, err := teamsql.Describe(ctx, tx, all)
 		if err != nil {
 			return err
 		}
 		columns = described.Fields
-		if _, err := tx.Exec(ctx, readOnlySQL, q.limits()...); err != nil {
-			return err
-		}
 		// It reads no row, but the database refuses a missing right and "for update" before the first.
 		_, err = tx.Conn().PgConn().ExecParams(ctx, all+" limit 0", nil, nil, nil, nil).Close()
 		return err
@@ -78,11 +78,13 @@ func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error
 	return &shape{hasPart: slices.Contains(names, "part")}, nil
 }
 
-const probedID = "'reprise probe'"
+// probedID stands for the id of an event. The planner must not know its value, or it would drop the scans of a query
+// that returns another constant.
+const probedID = "current_setting('server_encoding'::text)"
 
 var (
 	// pinned matches a condition that leaves a scan of the archive only the probed event.
-	pinned = regexp.MustCompile(`\(\(?` + archiveAlias + `\w*\.id(\)::text)? = ` + probedID + `::text\)`)
+	pinned = regexp.MustCompile(`\(\(?` + archiveAlias + `\w*\.id(\)::text)? = ` + regexp.QuoteMeta(probedID) + `\)`)
 	// withQuery matches the start of a "with" query. The planner moves no condition into one that is used twice.
 	withQuery = regexp.MustCompile(`(?i)\bas\s*(?:materialized\s*)?\(((?:\s|\(|--[^\n]*\n)*(?:select|with)\b)`)
 )
