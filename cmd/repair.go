@@ -139,12 +139,12 @@ func (r *repairing) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if past.Apply != nil && len(r.opened.Differences(*past.Apply)) == 0 {
-		return r.goOn(ctx, *past.Apply)
-	}
 	isReplaced, err := r.dropOutdated(ctx, &past)
 	if err != nil {
 		return err
+	}
+	if past.Apply != nil {
+		return r.goOn(ctx, *past.Apply)
 	}
 	simulation, err := r.simulate(ctx, past)
 	if err != nil {

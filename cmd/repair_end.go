@@ -95,9 +95,9 @@ func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
 	if n := failedEvents(of); n > 0 {
 		r.need("failed-events", n, "reprise replay show "+of.ID, text.Text{
 			"%s {event or effect has|events or effects have} failed, or {differs|differ} from the plan. " +
-				"The next run simulates anew.",
+				"See why, then run this command again.",
 			"%s {evento ou efeito falhou|eventos ou efeitos falharam}, ou {difere|diferem} do plano. " +
-				"A próxima execução simula de novo.",
+				"Veja por quê, e depois repita este comando.",
 		}, n)
 	}
 	return nil

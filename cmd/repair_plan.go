@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -20,23 +21,31 @@ import (
 // A plan shows this many rows, and requests of each kind.
 const planExamples = 3
 
-// dropOutdated cancels an apply of another configuration. isReplaced: a plan that somebody may have seen is void.
+// dropOutdated cancels an apply whose plan no longer holds. isReplaced: a plan that somebody may have seen is void.
 func (r *repairing) dropOutdated(ctx context.Context, past *repair.History) (isReplaced bool, err error) {
-	earlier := past.Apply
+	earlier := cmp.Or(past.Apply, past.Simulation)
 	if earlier == nil {
-		earlier = past.Simulation
-	}
-	if earlier == nil || len(r.opened.Differences(*earlier)) == 0 {
 		return false, nil
 	}
-	r.out.line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
-	r.out.differences(text.Text{}, r.opened.Differences(*earlier))
+	switch moved := r.opened.Differences(*earlier); {
+	case len(moved) > 0:
+		r.out.line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
+		r.out.differences(text.Text{}, moved)
+	case earlier.State == replay.Partial && earlier.Summary != nil && earlier.Summary.AllEffects().Held > 0:
+		r.out.line(text.Text{
+			"The handler now gives other effects than the plan of %s showed.",
+			"O manipulador agora dá outros efeitos que os do plano de %s.",
+		}, earlier.ID)
+	default:
+		return false, nil
+	}
 	if past.Apply == nil {
 		return earlier.State == replay.Done, nil
 	}
 	if err := r.cancel(ctx, earlier.ID); err != nil {
 		return false, err
 	}
+	past.Apply = nil
 	r.out.line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, earlier.ID)
 	return true, nil
 }

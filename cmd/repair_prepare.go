@@ -170,7 +170,7 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 // run that lacks --sent.
 func (r *repairing) seed(ctx context.Context) (err error) {
 	if len(r.sent) == 0 {
-		return nil
+		return r.refuseOpenSeed(ctx)
 	}
 	line := newStatusLine()
 	o := seed.Options{
@@ -190,7 +190,12 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 	}
 	line.done()
 	r.report.Seed = &found
-	if found.Lines > 0 || err == nil {
+	if err == nil && !o.Apply && !found.Partial() && found.Known == found.Effects() && found.Known > 0 {
+		r.out.line(text.Text{
+			"the ledger has what the files say already: %s {effect|effects}",
+			"o ledger já tem o que os arquivos dizem: %s {efeito|efeitos}",
+		}, found.Known)
+	} else if found.Lines > 0 || err == nil {
 		r.heading(text.Text{"Sent before", "Enviado antes"})
 		r.out.printSeed(found)
 	}
@@ -209,4 +214,17 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 		}, strings.Join(r.sent, ", "))
 	}
 	return err
+}
+
+// refuseOpenSeed stops a run without files after one that may have recorded only a part of them.
+func (r *repairing) refuseOpenSeed(ctx context.Context) error {
+	mayLack, err := repair.MayLackSeed(ctx, r.pool, r.name)
+	if err != nil || !mayLack {
+		return err
+	}
+	r.need("interrupted-seed", 0, "", text.Text{
+		"An earlier run may have recorded only a part of its files. Give them again with --sent.",
+		"Uma execução anterior pode ter registrado só uma parte dos arquivos. Informe-os de novo com --sent.",
+	})
+	return silent(exitUsage)
 }

@@ -140,10 +140,10 @@ func TestP1_Repair_FirstUse(t *testing.T) {
 
 func TestP1_Repair_KilledBeforeSending(t *testing.T) {
 	for _, step := range []string{
-		failpoint.BeforeCursor, failpoint.MidSeed, failpoint.AfterPlan, failpoint.BeforeConclude,
+		failpoint.BeforeCursor, failpoint.MidSeed + ":2", failpoint.AfterPlan, failpoint.BeforeConclude,
 	} {
 		t.Run(step, func(t *testing.T) {
-			if step != failpoint.MidSeed {
+			if step != failpoint.AfterPlan {
 				fullOnly(t, "the whole matrix")
 			}
 			s, log := newBilling(t)

@@ -98,3 +98,17 @@ func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay)
 	err = q.QueryRow(ctx, movedSQL, args...).Scan(&moved)
 	return moved, err
 }
+
+// A seed of a repair has its name as the note, and the repair's replays move only once that seed is complete.
+const openSeedSQL = `
+	select exists (
+		select from (select nota, criado_em from efeito_revisao where decisao = 'semear' order by id desc limit 1) seed
+		where nota = $1 and not exists (
+			select from reprocessamento
+			where starts_with(coalesce(simulacao_id, id), $1 || '-') and atualizado_em > seed.criado_em))`
+
+// MayLackSeed reports whether the newest seed is this repair's, and may have been interrupted.
+func MayLackSeed(ctx context.Context, q db.Querier, name string) (mayLack bool, err error) {
+	err = q.QueryRow(ctx, openSeedSQL, name).Scan(&mayLack)
+	return mayLack, err
+}
