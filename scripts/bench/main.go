@@ -42,6 +42,7 @@ var suites = map[string]func(*bench, context.Context) error{
 	"effects": (*bench).send, "slow": (*bench).sendSlowly, "peers": (*bench).peers, "kills": (*bench).killed,
 	"simulate": (*bench).simulate, "state": (*bench).writeState, "scale": (*bench).scale, "compare": (*bench).compare,
 	"repair": (*bench).repair, "verify": (*bench).verify, "lines": (*bench).writeLines, "node": (*bench).withNode,
+	"query": (*bench).simulateQuery, "statements": (*bench).bookByStatements,
 }
 
 func main() {
