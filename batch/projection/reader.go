@@ -69,6 +69,11 @@ const ReadSQL = selectEvents + fromScope
 const (
 	readWithMetadataSQL = selectEvents + `, e.metadados_origem` + fromScope
 
+	// readForQuerySQL leaves out payload and metadata, unless they tell of a purge.
+	readForQuerySQL = `
+	select e.posicao, e.id, e.tipo, e.pedido_id, e.versao, case when e.payload = expurgo_marca() then e.payload end,
+		e.ocorrido_em, e.historico is true, case when e.payload = expurgo_marca() then e.metadados_origem end` + fromScope
+
 	selectEvents = `
 	select e.posicao, e.id, e.tipo, e.pedido_id, e.versao, e.payload, e.ocorrido_em, e.historico is true`
 	fromScope = `
@@ -108,7 +113,11 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 	if err := p.readLabels(ctx, q); err != nil {
 		return nil, 0, false, err
 	}
-	rows, err := q.Query(reading, readWithMetadataSQL, append(query.ScopeArgs(s, after+1, last), limit)...)
+	sql := readWithMetadataSQL
+	if p.byQuery {
+		sql = readForQuerySQL
+	}
+	rows, err := q.Query(reading, sql, append(query.ScopeArgs(s, after+1, last), limit)...)
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/internal/deferral"
 	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
@@ -29,13 +30,15 @@ func (*database) send(context.Context, ledger.Attempt, request) (json.RawMessage
 	return nil, &ledger.NotSentError{Err: errors.New("a statement needs Commit, not Call"), Wait: true}
 }
 
-// parameters returns the values that the statement gets for an effect.
-func (s *shaper) parameters(a ledger.Attempt) (map[string]any, error) {
-	return s.statement.Values(a, func(name string) message.Message {
+// lacks returns why the statement has no value for an effect; nil if it has all.
+func (s *shaper) lacks(a ledger.Attempt) error {
+	err := s.statement.Lacks(a)
+	if absent, ok := errors.AsType[*jq.AbsentError](err); ok {
 		var given map[string]any
 		_ = json.Unmarshal(a.Context, &given) // without a context nothing is given
-		return whyAbsent(name, given)
-	})
+		return message.Refuse(whyAbsent(absent.Name, given), err)
+	}
+	return err
 }
 
 // Commits reports whether the provider is a statement, whose effects take [Provider.Commit] in place of a call.

@@ -75,10 +75,11 @@ func (c Config) Asked(ctx context.Context, e ledger.Effect) (json.RawMessage, er
 	if _, err := url.Parse(c.URL); err != nil {
 		return nil, err
 	}
-	result, _, err := c.newShaper(program).build(ctx, e.Kind, c.attemptAt(e))
+	shaper, attempt := c.newShaper(program), c.attemptAt(e)
+	result, _, err := shaper.build(ctx, e.Kind, attempt)
 	switch {
-	case err == nil && c.way() == byStatement:
-		return json.Marshal(result)
+	case err == nil && shaper.statement != nil:
+		return json.Marshal(shaper.statement.Values(attempt))
 	case err != nil || program == nil:
 		return nil, err
 	}
@@ -110,8 +111,7 @@ func (s *shaper) build(ctx context.Context, kind string, a ledger.Attempt) (resu
 		return nil, request{kind: kind, method: http.MethodPost, url: s.to, body: a.Content}, nil
 	}
 	if s.statement != nil {
-		result, err = s.parameters(a)
-		return result, r, err
+		return nil, r, s.lacks(a)
 	}
 	if result, err = s.ask(ctx, kind, a); err != nil {
 		return nil, r, err

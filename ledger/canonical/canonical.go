@@ -30,6 +30,9 @@ func JSON(content json.RawMessage) (json.RawMessage, error) {
 	if flat(content) {
 		return bytes.Clone(content), nil
 	}
+	if sorted := sortedFlat(content); sorted != nil {
+		return sorted, nil
+	}
 	return rewritten(content)
 }
 

@@ -70,6 +70,22 @@ func TestCanonical_Recognised(t *testing.T) {
 	})
 }
 
+func TestCanonical_FlatFromTheDatabase(t *testing.T) {
+	t.Parallel()
+	const stored, want = `{"b": -1, "n": null, "ab": "x, y", "ok": true, "price": 0.50}`,
+		`{"ab":"x, y","b":-1,"n":null,"ok":true,"price":0.50}`
+	if got := sortedFlat([]byte(stored)); string(got) != want {
+		t.Errorf("%s", got)
+	}
+	member := rapid.StringMatching(`"[ab!]{0,2}": ?("[a"\\ ,]{0,2}"|-?[01.e]{1,4}|\{\}|null|truee?)`)
+	rapid.Check(t, func(t *rapid.T) {
+		in := []byte("{" + strings.Join(rapid.SliceOfN(member, 1, 3).Draw(t, "members"), ", ") + "}")
+		if out, err := rewritten(in); sortedFlat(in) != nil && (err != nil || !bytes.Equal(sortedFlat(in), out)) {
+			t.Errorf("%s is %s, not %s: %v", in, out, sortedFlat(in), err)
+		}
+	})
+}
+
 // Content that was stored hashes like content that is about to be.
 func TestCanonical_SurvivesDatabase(t *testing.T) {
 	t.Parallel()
@@ -154,6 +170,9 @@ func FuzzCanonical(f *testing.F) {
 		}
 		if out, err := rewritten(in); flat(in) && (err != nil || !bytes.Equal(in, out)) {
 			t.Errorf("%q is taken for canonical, and becomes %q: %v", in, out, err)
+		}
+		if out, err := rewritten(in); len(in) > 0 && (err != nil || !bytes.Equal(once, out)) {
+			t.Errorf("%q becomes %q, and the long way %q: %v", in, once, out, err)
 		}
 		twice, err := JSON(once)
 		if err != nil || !bytes.Equal(once, twice) {

@@ -91,8 +91,8 @@ func TestSides_DoTheWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer server.Close()
-	o, sides := small, 8+2+2+2+3
-	o.only, o.peersFile = "simulate,state,lines,compare,peers", build(t, "peers")
+	o, sides := small, 8+2+2+2+3+2+2
+	o.only, o.peersFile = "simulate,state,lines,compare,peers,query,statements", build(t, "peers")
 	if _, err := os.Stat("../clients/node/node_modules"); err == nil { // scripts/test says if it is missing
 		o.only, sides = o.only+",effects", sides+2
 	}

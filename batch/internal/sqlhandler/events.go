@@ -2,6 +2,7 @@ package sqlhandler
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"reprise.dev/reprise/batch/replay"
@@ -76,21 +77,22 @@ type selection struct {
 	args []any
 }
 
-// batchOnly returns reprise_events with these events alone.
+// A range of positions costs the index far less than a list, as long as it has no more than so many for each event.
+const widestRange = 4
+
+// batchOnly returns reprise_events with these events, and perhaps some that lie between them.
 func (q *Query) batchOnly(ctx context.Context, events []replay.Event) selection {
 	if ctx.Value(archivedKey{}) == nil {
 		return selection{givenEvents, givenArgs(events)}
 	}
 	positions := make([]int64, len(events))
-	gapless := true
 	for i := range events {
 		positions[i] = events[i].Position
-		gapless = gapless && positions[i] == positions[0]+int64(i)
 	}
-	if gapless { // a range costs the index far less than a list
+	if first, last := slices.Min(positions), slices.Max(positions); last-first < widestRange*int64(len(events)) {
 		return selection{
 			archivedOfTypes + `= any($1::text[]) and posicao between $2::bigint and $3::bigint`,
-			[]any{q.types, positions[0], positions[len(positions)-1]},
+			[]any{q.types, first, last},
 		}
 	}
 	return selection{archivedOfTypes + `= any($1::text[]) and posicao = any($2::bigint[])`, []any{q.types, positions}}

@@ -25,9 +25,15 @@ const (
 )
 
 // readOnlySQL stops functions that write, until the end of the transaction. $1 and $2 are the [Query.limits].
+//
+// The planner takes each run for the only one, and would rather read a whole joined table than use its index, again for
+// each batch. The costs here are those of tables that the batches before have brought into memory. Partitions already
+// run in parallel.
 const readOnlySQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
-		set_config('statement_timeout', $1, true), set_config('lock_timeout', $2, true)`
+		set_config('statement_timeout', $1, true), set_config('lock_timeout', $2, true),
+		set_config('random_page_cost', '1.1', true), set_config('cpu_tuple_cost', '0.05', true),
+		set_config('max_parallel_workers_per_gather', '0', true)`
 
 // limits returns the time for a run, and for a lock. That is shorter, so that a table under migration makes the query
 // wait for another try, and does not make it look slow.

@@ -3,8 +3,8 @@
 package statement
 
 import (
+	"cmp"
 	"encoding/json"
-	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,7 +27,8 @@ type Statement struct {
 // parameter is one use of a name. Each use has a number of its own, so that the database finds the type for each.
 type parameter struct {
 	name    string
-	mayNull bool // it is the first argument of coalesce
+	earlier string // the member of the effect's context that has it; "" if the content has it
+	mayNull bool   // it is the first argument of coalesce
 }
 
 var (
@@ -54,46 +55,49 @@ func Parse(text string) (*Statement, error) {
 	}
 	s := new(Statement)
 	s.sql = teamsql.Number(text, uses, func(use teamsql.Use) int {
-		s.parameters = append(s.parameters, parameter{use.Name, opensCoalesce.MatchString(text[:use.Start])})
+		first, _, _ := strings.Cut(use.Name, ".")
+		s.parameters = append(s.parameters, parameter{
+			name: use.Name, earlier: ofEarlierEffect.FindString(first), mayNull: opensCoalesce.MatchString(text[:use.Start]),
+		})
 		return len(s.parameters)
 	})
 	return s, nil
 }
 
-// Values returns the parameters for an effect by their names, or why it has none. It leaves out @event_key, which only
-// the archive has. explain gives the reason why the effect's context lacks a member.
-func (s *Statement) Values(a ledger.Attempt, explain func(name string) message.Message) (map[string]any, error) {
-	values := map[string]any{}
+// Lacks returns why an effect has no value for some parameter; nil if it has all. It leaves out @event_key, which only
+// the archive has. A member that the effect's context lacks is a [*jq.AbsentError], as in a request.
+func (s *Statement) Lacks(a ledger.Attempt) error {
 	for _, p := range s.parameters {
-		if p.name == teamsql.EventKey {
-			continue
-		}
-		value, err := p.valueIn(a)
-		if absent, ok := errors.AsType[*jq.AbsentError](err); ok {
-			return nil, message.Refuse(explain(absent.Name), err)
-		} else if err != nil {
-			return nil, err
-		}
-		values["@"+p.name] = value.Value()
-		if value.Type == gjson.Number || value.Type == gjson.JSON { // a float would round it
-			values["@"+p.name] = json.RawMessage(value.Raw)
+		if _, err := p.valueIn(a); err != nil && p.name != teamsql.EventKey {
+			return err
 		}
 	}
-	return values, nil
+	return nil
+}
+
+// Values returns the parameters of an effect that lacks none, by their names, for a person to read.
+func (s *Statement) Values(a ledger.Attempt) map[string]json.RawMessage {
+	values := map[string]json.RawMessage{}
+	for _, p := range s.parameters {
+		if value, _ := p.valueIn(a); p.name != teamsql.EventKey {
+			values["@"+p.name] = json.RawMessage(cmp.Or(value.Raw, "null"))
+		}
+	}
+	return values
 }
 
 // valueIn finds a parameter's value. Null is an error unless the statement expects it: in SQL it would turn a balance
 // into null, or a condition into false, without a word.
 func (p parameter) valueIn(a ledger.Attempt) (gjson.Result, error) {
-	first, _, _ := strings.Cut(p.name, ".")
 	var value gjson.Result
 	switch content := gjson.ParseBytes(a.Content); {
 	case p.name == teamsql.EventID:
 		event, _, _ := ledger.SplitKey(a.Key)
-		return gjson.Result{Type: gjson.String, Str: event}, nil
-	case ofEarlierEffect.MatchString(first):
-		if gjson.GetBytes(a.Context, first).Type == gjson.Null {
-			return value, &jq.AbsentError{Name: first}
+		quoted, err := json.Marshal(event)
+		return gjson.ParseBytes(quoted), err
+	case p.earlier != "":
+		if gjson.GetBytes(a.Context, p.earlier).Type == gjson.Null {
+			return value, &jq.AbsentError{Name: p.earlier}
 		}
 		value = gjson.GetBytes(a.Context, p.name)
 	case isCorrection(content):

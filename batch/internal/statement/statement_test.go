@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -42,12 +41,12 @@ func TestValues(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		values, err := s.Values(ledger.Attempt{
+		a := ledger.Attempt{
 			Key: "ev:1:kind~part", Content: json.RawMessage(c.content),
 			Context: json.RawMessage(`{"after_answer": {"id": 7}, "after_receipt": "r"}`),
-		}, message.NotGiven)
-		got, _ := json.Marshal(values)
-		if err != nil {
+		}
+		got, _ := json.Marshal(s.Values(a))
+		if err := s.Lacks(a); err != nil {
 			got = []byte(err.Error())
 		}
 		if !strings.Contains(string(got), c.want) {
