@@ -121,7 +121,7 @@ func (l *Ledger) Doubt(ctx context.Context, r Reservation, failure error) (State
 
 func (l *Ledger) record(ctx context.Context, q *recording) error {
 	if q.r.within != nil {
-		return l.recordWithin(ctx, q.r.within, []*recording{q})
+		return l.recordWithin(ctx, q)
 	}
 	q.ctx, q.l, q.done = ctx, l, make(chan struct{})
 	if q.log == logDone && q.r.handOver != nil {

@@ -119,18 +119,12 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 			keys, tokens, answers = append(keys, q.r.Key()), append(tokens, q.r.token), append(answers, q.answer)
 		}
 	}
-	read := func(rows pgx.Rows) error {
-		var token string
-		var context []byte
-		_, err := pgx.ForEachRow(rows, []any{&token, &context}, func() error {
-			g := byToken[token]
-			if g.written = true; g.reserving != nil {
-				g.reserving.mine(&row{attempts: 1, onFailure: g.reserving.r.Policy.OnFailure, context: context})
-			}
-			return nil
-		})
-		return err
-	}
+	read := eachToken(func(token string, context []byte) {
+		g := byToken[token]
+		if g.written = true; g.reserving != nil {
+			g.reserving.mineAsNew(context)
+		}
+	})
 	batch := &pgx.Batch{}
 	if len(byPolicy) == 0 {
 		batch.Queue(relayingSQL)
@@ -145,4 +139,22 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 		batch.Queue(succeedSQL, keys, tokens, answers).Query(read)
 	}
 	return l.send(batch)
+}
+
+// eachToken reads the rows of reserveNewSQL and succeedSQL.
+func eachToken(take func(token string, context []byte)) func(pgx.Rows) error {
+	return func(rows pgx.Rows) error {
+		var token string
+		var context []byte
+		_, err := pgx.ForEachRow(rows, []any{&token, &context}, func() error {
+			take(token, context)
+			return nil
+		})
+		return err
+	}
+}
+
+// mineAsNew gives the caller the reservation of a key that had no row.
+func (q *reserving) mineAsNew(context []byte) {
+	q.mine(&row{attempts: 1, onFailure: q.r.Policy.OnFailure, context: context})
 }

@@ -50,6 +50,7 @@ func (l *Ledger) Transactor(write Write) *Transactor {
 // transacting is one effect's request within a group.
 type transacting struct {
 	*reserving
+	of      *Transactor
 	body    json.RawMessage
 	outcome Outcome
 	mixed   bool // see errMixed
@@ -69,8 +70,9 @@ func (t *Transactor) Do(ctx context.Context, e Effect, body json.RawMessage) (Ou
 	if err != nil {
 		return Outcome{}, err
 	}
-	q := &transacting{reserving: reserving, body: body}
+	q := &transacting{reserving: reserving, of: t, body: body}
 	t.groups.Add(q) // never closed: the ledger waits for each call of Do
+	t.groups.Arrived()
 	if err = t.groups.Await(ctx, q, q.done); err == nil {
 		err = q.err
 	}
@@ -102,9 +104,11 @@ func (t *Transactor) transactGroup(requests []*transacting) {
 // errMixed ends the transaction of a group in which the write has failed for some effect.
 var errMixed = errors.New("the write failed for an effect of the group")
 
-// Finish leaves a request open that is to be tried again in a smaller group.
+// Finish leaves a request open that is to be tried again in a smaller group. A finished one frees a place of its caller,
+// so the next group waits a moment for its successor. Otherwise two halves of the places would take turns.
 func (q *transacting) Finish(err error) {
 	if q.mixed = errors.Is(err, errMixed); !q.mixed {
+		q.of.groups.Expect(q.of.ledger.linger)
 		q.reserving.Finish(err)
 	}
 }

@@ -4,9 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/failpoint"
@@ -19,18 +22,11 @@ func (t *Transactor) transactOnce(part []*transacting) error {
 	ctx, cancel := context.WithTimeout(context.Background(),
 		l.StatementTimeout+time.Duration(len(part))*policy.CallTimeout)
 	defer cancel()
-	unreserved := make(map[string]*reserving, len(part))
-	requests := make([]*reserving, len(part))
-	for i, q := range part {
-		unreserved[q.r.Key()], requests[i] = q.reserving, q.reserving
-	}
+	var unreserved map[string]*reserving
 	var mine []*transacting
 	failpoint.Hit(failpoint.BeforeReserve)
-	err := pgx.BeginFunc(ctx, l.pool, func(tx pgx.Tx) error {
-		var batch pgx.Batch
-		l.place.check(&batch, upsertingSQL+continuousSQL)
-		batch.Queue(reserveSQL, l.reserveArgs(policy, requests)...).Query(takeReserved(unreserved))
-		if err := tx.SendBatch(ctx, &batch).Close(); err != nil {
+	err := pgx.BeginFunc(ctx, l.pool, func(tx pgx.Tx) (err error) {
+		if unreserved, err = t.reserve(ctx, tx, part); err != nil {
 			return err
 		}
 		for _, q := range part {
@@ -56,6 +52,32 @@ func (t *Transactor) transactOnce(part []*transacting) error {
 		failpoint.Hit(failpoint.AfterRecord)
 	}
 	return t.explain(part, unreserved)
+}
+
+// reserve takes the new keys, and then those that reserveSQL allows. It returns the requests that it has left, by key.
+func (t *Transactor) reserve(ctx context.Context, tx pgx.Tx, part []*transacting) (map[string]*reserving, error) {
+	l, policy := t.ledger, part[0].r.Policy
+	byToken := make(map[string]*reserving, len(part))
+	for _, q := range part {
+		byToken[q.r.token] = q.reserving
+	}
+	var batch pgx.Batch
+	l.place.check(&batch, upsertingSQL+continuousSQL)
+	batch.Queue(reserveNewSQL, l.reservationArgs(policy, slices.Collect(maps.Values(byToken)))...).
+		Query(eachToken(func(token string, context []byte) {
+			byToken[token].mineAsNew(context)
+			delete(byToken, token)
+		}))
+	if err := tx.SendBatch(ctx, &batch).Close(); err != nil || len(byToken) == 0 {
+		return nil, err
+	}
+	known := slices.Collect(maps.Values(byToken))
+	unreserved := make(map[string]*reserving, len(known))
+	for _, q := range known {
+		unreserved[q.r.Key()] = q
+	}
+	retaking := upserting(reserveSQL, l.reserveArgs(policy, known), takeReserved(unreserved))
+	return unreserved, tx.SendBatch(ctx, retaking).Close()
 }
 
 // explain gives an outcome to the requests that got no reservation.
@@ -119,13 +141,23 @@ func (t *Transactor) carryOut(ctx context.Context, tx pgx.Tx, mine []*transactin
 }
 
 func (t *Transactor) conclude(ctx context.Context, tx pgx.Tx, written []*transacting, answers []json.RawMessage) error {
-	records := make([]*recording, len(written))
+	keys, tokens, stored := make([]string, len(written)), make([]string, len(written)), make([]*string, len(written))
 	for i, q := range written {
 		q.outcome = q.r.success(answers[i])
-		records[i] = &recording{r: q.r, log: logDone, result: Applied, answer: canonical.Answer(answers[i])}
+		keys[i], tokens[i], stored[i] = q.r.Key(), q.r.token, canonical.Answer(answers[i])
 	}
-	return t.ledger.recordWithin(ctx, tx, records)
+	var batch pgx.Batch
+	batch.Queue(relayingSQL)
+	batch.Queue(succeedSQL, keys, tokens, stored).Exec(func(tag pgconn.CommandTag) error {
+		if tag.RowsAffected() != int64(len(written)) {
+			return errRowsChanged
+		}
+		return nil
+	})
+	return tx.SendBatch(ctx, &batch).Close()
 }
+
+var errRowsChanged = fmt.Errorf("the write has changed the ledger's own rows: %w", ErrLostOwnership)
 
 // recordFailure takes back what a failed write has done, and keeps the reservation to record why.
 func (t *Transactor) recordFailure(ctx context.Context, tx pgx.Tx, q *transacting, failure error) (err error) {
@@ -140,13 +172,10 @@ func (t *Transactor) recordFailure(ctx context.Context, tx pgx.Tx, q *transactin
 	return err
 }
 
-// recordWithin writes results of one kind back in the transaction that has made their reservations.
-func (l *Ledger) recordWithin(ctx context.Context, tx pgx.Tx, part []*recording) error {
-	unwritten, err := l.recordBy(part, func(sql string, args []any, read func(pgx.Rows) error) error {
-		return tx.SendBatch(ctx, upserting(sql, args, read)).Close()
+// recordWithin writes a failure back in the transaction that has made its reservation, and so still owns it.
+func (l *Ledger) recordWithin(ctx context.Context, q *recording) error {
+	_, err := l.recordBy([]*recording{q}, func(sql string, args []any, read func(pgx.Rows) error) error {
+		return q.r.within.SendBatch(ctx, upserting(sql, args, read)).Close()
 	})
-	if err == nil && len(unwritten) > 0 {
-		return fmt.Errorf("the write has changed the ledger's own rows: %w", ErrLostOwnership)
-	}
 	return err
 }
