@@ -97,7 +97,7 @@ func withTables(err error, tables []setup.Relation) error {
 // reportRepair prints what was found and written for a repair, and what to do next.
 func (n *initializer) reportRepair(files []string) error {
 	stderr().Flush(lastWords)
-	t, out, next := n.plan.Table, n.out, n.call()+"repair --from DAY --to DAY"
+	t, out, next := n.plan.Table, n.out, n.call()+"repair --from FIRST-DAY --to DAY-AFTER"
 	if n.json {
 		return printJSON(out.w, map[string]any{"table": t, "schema": n.plan.Schema, "files": files, "next": []string{next}})
 	}

@@ -155,6 +155,9 @@ func (r *repairing) run(ctx context.Context) error {
 		return err
 	}
 	if simulation.State == replay.Done && len(plan.Sends) == 0 && plan.Totals.New+plan.Totals.Changed == 0 {
+		if r.finding == "" && past.Applied == "" && r.wantsNothing(simulation) {
+			return r.refuseEmptyPlan(simulation)
+		}
 		r.report.Outcome = "nothing-to-do"
 		r.out.line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
 		return r.prove(ctx, simulation)

@@ -4,6 +4,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/schema/bilingual"
@@ -59,6 +62,9 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if err := r.nameUnsettled(ctx, last); err != nil {
 		return err
 	}
+	if _, err := r.nameDrift(ctx, last); err != nil {
+		return err
+	}
 	isExplained := len(r.report.Needs) > before
 	switch {
 	case repair.IsUnfinished(last) || last.State != replay.Done && !isExplained:
@@ -72,6 +78,29 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 		})
 	}
 	return nil
+}
+
+// nameDrift notes a handler whose results have changed under its own apply. Such a handler may drop the remaining
+// effects of an event, and a later run would correct or retract what is right.
+func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrifted bool, err error) {
+	h, err := r.handler(apply.Handler)
+	if err != nil || apply.Mode != replay.Apply {
+		return false, err
+	}
+	var key string
+	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
+		key, err = repair.Drifted(ctx, tx, h, apply)
+		return err
+	})
+	if key != "" {
+		r.need("drifting-handler", 0, "", text.Text{
+			"The handler no longer returns %s as it was sent, so it may also lose effects that are still owed. Does it " +
+				"read a value that the repair changes? Take that from the event's payload, and run this command again.",
+			"O manipulador não devolve mais %s como foi enviado, e pode perder também efeitos ainda devidos. Ele lê um " +
+				"valor que o reparo altera? Tire-o do payload do evento, e repita este comando.",
+		}, key)
+	}
+	return key != "", err
 }
 
 // nameUnsettled notes the effects and events of a replay that wait for a person.

@@ -178,6 +178,31 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 	return nil
 }
 
+// wantsNothing reports whether a handler without state has returned no effect that is ever sent.
+func (r *repairing) wantsNothing(simulation replay.Replay) bool {
+	effects := simulation.Summary.AllEffects()
+	effects.Suppressed = 0
+	h, err := r.handler(simulation.Handler)
+	return err == nil && h.State() == nil && effects == replay.EffectCounters{}
+}
+
+// refuseEmptyPlan keeps a query that finds nothing from passing for a repair that is complete.
+func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
+	if n := simulation.Summary.AllEffects().Suppressed; n > 0 {
+		r.need("no-effects", n, "", text.Text{
+			`The handler's %s {effect is|effects are} suppressed, so nothing is repaired. Give the kind mode = "apply".`,
+			`%s {efeito do manipulador está suprimido|efeitos do manipulador estão suprimidos}, e nada é reparado. ` +
+				`Dê ao tipo mode = "apply".`,
+		}, n)
+	} else {
+		r.need("no-effects", 0, "", text.Text{
+			"The handler returns no effect for these events, so nothing is repaired. Check its query, and the scope.",
+			"O manipulador não devolve nenhum efeito para estes eventos, e nada é reparado. Confira a consulta e o escopo.",
+		})
+	}
+	return silent(exitUsage)
+}
+
 // checkPlan stops a plan that must not be carried out, or not by this run.
 func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) error {
 	simulation := plan.Simulation

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -113,6 +114,11 @@ func (r *repairing) carryOut(ctx context.Context, apply replay.Replay) (err erro
 		if err := r.settleCanary(ctx, apply.ID); err != nil {
 			return err
 		}
+		if apply, err = r.repeatLostCanary(ctx, apply); err != nil {
+			return err
+		}
+	}
+	if isAtCanary(apply) {
 		if apply, err = r.sendRest(ctx, apply); err != nil {
 			return err
 		}
@@ -159,12 +165,52 @@ func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 	return nil
 }
 
+// repeatLostCanary sends another canary if a process was killed after it had taken the whole limit, and before any of
+// those effects reached the ledger.
+func (r *repairing) repeatLostCanary(ctx context.Context, apply replay.Replay) (replay.Replay, error) {
+	if !r.isResumed || r.canary == 0 || !hasMetLimit(apply) {
+		return apply, nil
+	}
+	answers, err := repair.Answers(ctx, r.pool, apply.ID, 1)
+	if err != nil || len(answers) > 0 {
+		return apply, err
+	}
+	limit := apply.Limits.Effects + r.canary
+	if r.needsSecondPerson(apply) {
+		return apply, r.stopForSecondPerson(fmt.Sprintf("reprise replay resume %s --limit-effects %d", apply.ID, limit))
+	}
+	question := text.Text{
+		"The canary was interrupted before it left. Send it now?", "O canário foi interrompido antes de sair. Enviá-lo agora?",
+	}
+	if err := r.confirm(ctx, exitRefused, question); err != nil {
+		return apply, err
+	}
+	return r.resume(ctx, apply, limit)
+}
+
+// resume works an apply with another limit; 0 is none.
+func (r *repairing) resume(ctx context.Context, apply replay.Replay, limit int64) (replay.Replay, error) {
+	err := r.noted(ctx, func() (err error) {
+		apply, err = r.opened.Resume(ctx, apply.ID, &replay.Limits{Effects: limit})
+		return err
+	})
+	if err != nil {
+		return apply, err
+	}
+	return r.work(ctx, apply)
+}
+
 // sendRest shows the answers to a canary, asks, and works the apply without its limit.
 func (r *repairing) sendRest(ctx context.Context, apply replay.Replay) (replay.Replay, error) {
 	lift := "reprise replay resume " + apply.ID + " --limit-effects 0"
 	isGood, err := r.showCanary(ctx, apply)
 	if err != nil {
 		return apply, err
+	}
+	if r.canary > 0 {
+		if hasDrifted, err := r.nameDrift(ctx, apply); err != nil || hasDrifted {
+			return apply, cmp.Or[error](err, silent(exitPartial))
+		}
 	}
 	if !isGood && r.canary > 0 {
 		if err := r.nameUnsettled(ctx, apply); err != nil {
@@ -183,14 +229,7 @@ func (r *repairing) sendRest(ctx context.Context, apply replay.Replay) (replay.R
 	if err := r.confirm(ctx, exitPartial, text.Text{"Send the rest?", "Enviar o resto?"}); err != nil {
 		return apply, err
 	}
-	err = r.noted(ctx, func() (err error) {
-		apply, err = r.opened.Resume(ctx, apply.ID, &replay.Limits{})
-		return err
-	})
-	if err != nil {
-		return apply, err
-	}
-	return r.work(ctx, apply)
+	return r.resume(ctx, apply, 0)
 }
 
 // showCanary prints the provider's answers. A canary is good if a call has succeeded, no other is unsettled, and no more

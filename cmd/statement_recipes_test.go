@@ -21,7 +21,8 @@ const billing = `
 	insert into bills select g, g, 1000 * g, 100 * g, 1200 * g - 100 * g * (g % 2) from generate_series(1, 6) g;
 	insert into accounts select account, total from bills;
 	insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-	select id, 'ev-' || id, 'bill.issued', id, 1, '{}', '2026-10-14T12:00:00Z'::timestamptz + id * interval '1 minute'
+	select id, 'ev-' || id, 'bill.issued', id, 1, jsonb_build_object('id', id),
+		'2026-10-14T12:00:00Z'::timestamptz + id * interval '1 minute'
 	from bills`
 
 const (

@@ -18,7 +18,8 @@ func (s *site) manyBills(n int) {
 		insert into bills select g, 1 + g %% 2, 10, 1, 12 from generate_series(7, 6 + %[1]d) g;
 		update accounts set balance = balance + %[1]d / 2 where id <= 2;
 		insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-		select id, 'ev-' || id, 'bill.issued', id, 1, '{}', '2026-10-14T13:00:00Z' from bills where id > 6`, n))
+		select id, 'ev-' || id, 'bill.issued', id, 1, jsonb_build_object('id', id), '2026-10-14T13:00:00Z'
+		from bills where id > 6`, n))
 }
 
 const openEffectsSQL = `select count(*) from efeito_aplicado where estado <> 'concluido'`
@@ -122,7 +123,7 @@ func TestStatement_Stop(t *testing.T) {
 func TestQuery_Faulty_SendsNothing(t *testing.T) {
 	t.Parallel()
 	s := billingSite(t, bookADifference)
-	s.configure("join bills b on b.id = e.key::bigint", "join bills b on b.id >= e.key::bigint")
+	s.configure("on b.id = ", "on b.id >= ")
 	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:6")
 	s.answers("replay run sim", exitError, "tax-refund twice: correct its joins")
 	if r := s.run("replay", "approve", "sim"); r.code == exitDone {

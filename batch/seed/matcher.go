@@ -177,6 +177,9 @@ func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
 	}
 	var hint error
 	switch {
+	case m.wanted == 0 && m.report.Unmatched[Unchecked] > 0:
+		hint = bilingual.New("the handler fails on the events of that time. Mend it first",
+			"o manipulador falha nos eventos dessa época. Corrija-o antes")
 	case m.wanted == 0:
 		hint = bilingual.Errorf(
 			"the handlers want no such effect from %s to %s. Import the events first, and check the time zone",

@@ -140,6 +140,15 @@ func TestRun_ValuesStayValues(t *testing.T) {
 	b.want(allRowsSQL, "202 0 0 0")
 }
 
+func TestRun_EventKey(t *testing.T) {
+	t.Parallel()
+	b := newBooks(t)
+	b.want(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+		values (1, 'ev-1', 'paid', '2', 1, '{}', now()) returning id`, "ev-1")
+	b.run(`update accounts set note = @event_id where id = @event_key`, `{"event_key": 1}`, time.Minute)
+	b.want(`select string_agg(id || note, '') from accounts`, "2ev-1")
+}
+
 // TestRun_FailuresLeaveNothing also covers statements that have written before they fail.
 func TestRun_FailuresLeaveNothing(t *testing.T) {
 	t.Parallel()
