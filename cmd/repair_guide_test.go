@@ -17,7 +17,8 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// doubleTaxSQL has 120 accounts with a bill each. The first 50 have the tax twice, and support has credited the seventh.
+// doubleTaxSQL has 120 accounts with a bill each. The first 50 have the tax twice, and support has credited
+// the seventh.
 const doubleTaxSQL = `
 	create table accounts (id bigint primary key, phone text not null, balance bigint not null);
 	create table bills (id bigserial primary key, account bigint references accounts, net bigint, tax bigint,

@@ -104,8 +104,8 @@ func (t *Transactor) transactGroup(requests []*transacting) {
 // errMixed ends the transaction of a group in which the write has failed for some effect.
 var errMixed = errors.New("the write failed for an effect of the group")
 
-// Finish leaves a request open that is to be tried again in a smaller group. A finished one frees a place of its caller,
-// so the next group waits a moment for its successor. Otherwise two halves of the places would take turns.
+// Finish leaves a request open that is to be tried again in a smaller group. A finished one frees a place of its
+// caller, so the next group waits a moment for its successor. Otherwise two halves of the places would take turns.
 func (q *transacting) Finish(err error) {
 	if q.mixed = errors.Is(err, errMixed); !q.mixed {
 		q.of.groups.Expect(q.of.ledger.linger)

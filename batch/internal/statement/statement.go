@@ -57,7 +57,8 @@ func Parse(text string) (*Statement, error) {
 	s.sql = teamsql.Number(text, uses, func(use teamsql.Use) int {
 		first, _, _ := strings.Cut(use.Name, ".")
 		s.parameters = append(s.parameters, parameter{
-			name: use.Name, earlier: ofEarlierEffect.FindString(first), mayNull: opensCoalesce.MatchString(text[:use.Start]),
+			name: use.Name, earlier: ofEarlierEffect.FindString(first),
+			mayNull: opensCoalesce.MatchString(text[:use.Start]),
 		})
 		return len(s.parameters)
 	})
