@@ -35,7 +35,7 @@ func newRoles(a *app) *cobra.Command {
 		Short: "Print the SQL for database roles with the least privileges that each needs",
 		Long: "Prints the statements that make the roles and grant them their rights in the configured database; with --apply it runs them, all or none. " +
 			"Run them again after each upgrade; they take back any other rights on the tables of Reprise. " +
-			"On your own tables they keep all rights, and grant those that the configuration needs: for state, sources and recipients. " +
+			"On your own tables they keep all rights, and grant those that the configuration needs: for state, sources, queries and statements. " +
 			"The roles cannot connect themselves: give each person and machine a role of its own that is a member, so that decisions carry names.\n\n" +
 			"{roles}\n--apply needs the right to create roles, but no superuser. It gives the tables of Reprise to role owner, " +
 			"and makes their former owner a member.",

@@ -162,10 +162,14 @@ func TestP1_Transact_AfterAnotherProvider(t *testing.T) {
 	l, pool := open(t, ledger.Options{})
 	reserve(t, l, effect("ev-1", ledger.Release))
 	age(t, pool, time.Hour)
-	transact(t, l.Transactor(booking(t, pool, succeeds)), effect("ev-1", ledger.Keep), ledger.DidUncertain)
+	by, e := l.Transactor(booking(t, pool, succeeds)), effect("ev-1", ledger.Keep)
+	transact(t, by, e, ledger.DidUncertain)
 	if n := count(t, pool, `select count(*) from booked`); n != 0 {
 		t.Errorf("%d rows", n)
 	}
+	age(t, pool, time.Hour)
+	decide(t, l, e.Key(), ledger.Resend)
+	transact(t, by, e, ledger.DidApply)
 }
 
 func TestP1_Transact_Restored(t *testing.T) {

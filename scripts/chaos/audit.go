@@ -92,7 +92,11 @@ func (s *site) audit(ctx context.Context, a *audit) error {
 		func() error { effects[key] = e; return nil }); err != nil {
 		return err
 	}
-	s.auditDeliveries(a, effects)
+	if !s.Statement {
+		s.auditDeliveries(a, effects)
+	} else if err := s.auditBooks(ctx, a); err != nil {
+		return err
+	}
 	s.auditEvents(a, effects)
 	s.order.audit(a)
 	if err := s.auditState(ctx, a); err != nil {

@@ -40,7 +40,7 @@ func TestChaos(t *testing.T) {
 	}
 	for _, p := range plans {
 		p.Chaos = 6 * time.Second
-		t.Run(result{Policy: string(p.Policy), Control: p.Control, Ordered: p.Ordered}.name(), func(t *testing.T) {
+		t.Run(p.name(), func(t *testing.T) {
 			t.Parallel()
 			var log strings.Builder
 			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute) // for the processes that it starts

@@ -91,16 +91,11 @@ mode = "aplicar"
 on_failure = %q
 provider = "p"
 [providers.p]
-url = %q
+%s
 timeout = %q
-acts_within = "1s"
 concurrency = %d
 rate = %d.0
 burst = %d
-deduplicates = %v
-receipt = "recibo"
-refused_statuses = [422]
-not_sent_statuses = [503]
 breaker_after = %d
 breaker_wait = %q
 [[schedule]]
@@ -108,7 +103,6 @@ name = "sweep"
 spec = "@every %s"
 task = "sweep"
 `, h.zone, h.rowRate, h.workers, h.slice, h.chunk, h.gapWait, sweepAge, h.divisor, s.Ordered, notify, s.Policy,
-		s.gateway.url+"/notify",
-		callTimeout, h.concurrency, h.rate, h.burst, s.deduplicates(), h.breaker, h.breakerWait, h.sweepPeriod)
+		s.transport(), callTimeout, h.concurrency, h.rate, h.burst, h.breaker, h.breakerWait, h.sweepPeriod)
 	return os.WriteFile(path, []byte(text), 0o600)
 }

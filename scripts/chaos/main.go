@@ -22,15 +22,20 @@ import (
 )
 
 type plan struct {
-	Policy   ledger.OnFailure // of the effects; none in the control
-	Control  bool             // the applier without a ledger
-	Ordered  bool             // the effects of an order must leave in the order of its versions
-	Seed     uint64
-	Chaos    time.Duration // duration of the faults
-	Patience time.Duration // how long replays may take to end by themselves afterwards; 0: commands resume them at once
-	Events   int           // in the archive
-	Binary   string        // path of the program
-	Hosts    bool          // each process has its own configuration and clock
+	Policy    ledger.OnFailure // of the effects; none in the control
+	Control   bool             // the applier without a ledger
+	Ordered   bool             // the effects of an order must leave in the order of its versions
+	Statement bool             // the provider is a statement in the database
+	Seed      uint64
+	Chaos     time.Duration // duration of the faults
+	Patience  time.Duration // how long replays may take to end by themselves afterwards; 0: commands resume them at once
+	Events    int           // in the archive
+	Binary    string        // path of the program
+	Hosts     bool          // each process has its own configuration and clock
+}
+
+func (p plan) name() string {
+	return result{Policy: string(p.Policy), Control: p.Control, Ordered: p.Ordered, Statement: p.Statement}.name()
 }
 
 func main() {
@@ -40,7 +45,7 @@ func main() {
 	long := flag.Duration("for", 5*time.Minute, "how long things go wrong, for each policy")
 	seed := flag.Uint64("seed", 0, "what happens and to whom (default: random)")
 	events := flag.Int("events", 0, "events of the archive (default: 100 for each second)")
-	policy := flag.String("policy", "", "manter, at a provider that does not deduplicate, liberar, at one that does, or ordered (default: all)")
+	policy := flag.String("policy", "", "manter, at a provider that does not deduplicate, liberar, at one that does, ordered or statement (default: all)")
 	control := flag.Bool("control", false, "only the control: an applier without a ledger")
 	asJSON := flag.Bool("json", false, "print the table as JSON")
 	binary := flag.String("reprise", "bin/reprise", "the program")
@@ -85,9 +90,12 @@ func main() {
 	exit(errors.Join(err, verdict(results)))
 }
 
-// plansFor returns one run for each policy, one with order, and a shorter control.
+// plansFor returns one run for each policy, one with order, one with a statement, and a shorter control.
 func plansFor(base plan, policy string, control bool) ([]plan, error) {
 	var plans []plan
+	ordered, booking := base, base
+	ordered.Policy, ordered.Ordered = ledger.Keep, true
+	booking.Policy, booking.Statement = ledger.Keep, true
 	switch on := ledger.OnFailure(policy); {
 	case control:
 	case policy == "":
@@ -96,16 +104,16 @@ func plansFor(base plan, policy string, control bool) ([]plan, error) {
 			p.Policy = on
 			plans = append(plans, p)
 		}
-		fallthrough
+		plans = append(plans, ordered, booking)
 	case policy == "ordered":
-		p := base
-		p.Policy, p.Ordered = ledger.Keep, true
-		plans = append(plans, p)
+		plans = append(plans, ordered)
+	case policy == "statement":
+		plans = append(plans, booking)
 	case on == ledger.Keep || on == ledger.Release:
 		base.Policy = on
 		plans = append(plans, base)
 	default:
-		return nil, fmt.Errorf("policy %q: manter, liberar or ordered", policy)
+		return nil, fmt.Errorf("policy %q: manter, liberar, ordered or statement", policy)
 	}
 	c := base
 	c.Policy, c.Control = "", true

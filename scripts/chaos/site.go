@@ -82,7 +82,7 @@ func newSite(ctx context.Context, p plan, log io.Writer) (s *site, err error) {
 	if _, err := schema.Migrate(ctx, s.pool); err != nil {
 		return s, err
 	}
-	if _, err := s.pool.Exec(ctx, watchSQL); err != nil {
+	if _, err := s.pool.Exec(ctx, watchSQL+booksSQL); err != nil {
 		return s, fmt.Errorf("watch the tables: %w", err)
 	}
 	s.provider, err = faultprovider.Start(faultprovider.Options{
@@ -162,8 +162,7 @@ func (s *site) reprise(ctx context.Context, args ...string) (code int, out strin
 }
 
 func (s *site) say(format string, args ...any) {
-	name := result{Policy: string(s.Policy), Control: s.Control, Ordered: s.Ordered}.name()
-	fmt.Fprintf(s.log, "%s %-8s %s\n", time.Now().Format(time.TimeOnly), name, fmt.Sprintf(format, args...))
+	fmt.Fprintf(s.log, "%s %-9s %s\n", time.Now().Format(time.TimeOnly), s.name(), fmt.Sprintf(format, args...))
 }
 
 // close ends everything; keep preserves the directory with the logs.

@@ -16,6 +16,7 @@ type result struct {
 	Policy     string           `json:"policy,omitempty"`
 	Control    bool             `json:"control,omitempty"`
 	Ordered    bool             `json:"ordered,omitempty"`
+	Statement  bool             `json:"statement,omitempty"`
 	Hosts      bool             `json:"hosts,omitempty"`
 	Seed       uint64           `json:"seed"`
 	Chaos      time.Duration    `json:"chaos_ns"`
@@ -33,6 +34,9 @@ func (r result) name() string {
 	if r.Ordered {
 		return "ordered"
 	}
+	if r.Statement {
+		return "statement"
+	}
 	return r.Policy
 }
 
@@ -47,7 +51,8 @@ func (r result) untried() (missing []string) {
 	}
 	for _, mood := range moods {
 		for _, rule := range mood {
-			if name := faults + string(rule.Fault); rule.Fault != faultprovider.OK && !slices.Contains(all, name) {
+			if name := faults + string(rule.Fault); rule.Fault != faultprovider.OK && !r.Statement &&
+				!slices.Contains(all, name) {
 				all = append(all, name)
 			}
 		}

@@ -122,7 +122,7 @@ func home(file string) string {
 	if slices.Contains(slices.Concat(changeFiles, judgeFiles, approvedFiles, eraseFiles), file) {
 		return commands
 	}
-	if file == judgeTypes || file == judgeContents {
+	if file == judgeTypes || file == judgeContents || slices.Contains(teamSQLFiles, file) {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if slices.Contains(sourceFiles, file) {
@@ -210,6 +210,7 @@ var likely = map[string]string{
 	holdOrphans:      "TestP1_Rename_",
 	holdRenamed:      "TestP1_Rename_",
 	"relay.go":       "TestP1_Relay_|TestP5_Relay_|TestRelay_|TestP1_Reserve_Durable",
+	transacts:        "TestP1_Transact_|TestModel_Is",
 	"entry.go":       "TestLook_",
 	rowStatements:    "TestP7_Delete|TestP8_Table_Trigger",
 	rowRevert:        "TestRevert_",

@@ -1,0 +1,33 @@
+package main
+
+const (
+	transacts       = "transactonce.go"
+	statementRuns   = "../batch/internal/statement/run.go"
+	statementValues = "../batch/internal/statement/statement.go"
+	queryRuns       = "../batch/internal/sqlhandler/project.go"
+	queryRows       = "../batch/internal/sqlhandler/rows.go"
+	queryShape      = "../batch/internal/sqlhandler/shape.go"
+)
+
+// teamSQLFiles are tested in their own packages.
+var teamSQLFiles = []string{statementRuns, statementValues, queryRuns, queryRows, queryShape}
+
+var teamSQL = []mutant{
+	{"transact: not after a restore", transacts, "l.place.check(&batch, upsertingSQL+continuousSQL)", "batch.Queue(upsertingSQL)"},
+	{"transact: not after another provider", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "false;"},
+	{"transact: after a person's resend", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "q.r.Attempt > 1;"},
+	{"transact: a failed write is taken back", transacts, "rollback to savepoint", "release savepoint"},
+	{"transact: a failure is of one effect", transacts, "return errMixed", "return failure"},
+	{"transact: a lost commit keeps its outcome", transacts, "q.outcome = *earlier", "q.outcome = withoutAttempt(q.status)"},
+	{"statement: must touch a row", statementRuns, "return r.Rows == 0", "return false"},
+	{"statement: deferred constraints are its own", statementRuns, "`set constraints all immediate`", "`select`"},
+	{"statement: has a time limit", statementRuns, "set_config('statement_timeout', $1, true)", "$1::text"},
+	{"statement: a lock is no refusal", statementRuns, "case giveway.Met(err), said", "case said"},
+	{"statement: null only where expected", statementValues, "gjson.Null && !p.mayNull", "gjson.Null && false"},
+	{"statement: no absent member", statementValues, "case !value.Exists():", "case false:"},
+	{"statement: not with an unknown told", statementValues, `content.Str == "unknown"`, "false"},
+	{"query: only reads", queryRuns, "'transaction_read_only', 'on'", "'transaction_read_only', 'off'"},
+	{"query: no unknown event", queryRuns, "if len(ids) == 0 {", "if true {"},
+	{"query: no key twice", queryRows, "a.Kind == b.Kind && a.Part == b.Part", "a.Kind == b.Kind && false"},
+	{"query: sees the other events", queryShape, "alone = alone && pinned.MatchString(", "_ = pinned.MatchString("},
+}
