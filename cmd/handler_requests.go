@@ -62,7 +62,8 @@ func (a *app) requestsOf(ctx context.Context, event string, said json.RawMessage
 		request, err := a.config.Providers[rule.Provider].Asked(ctx, effect)
 		switch absent, ok := errors.AsType[*jq.AbsentError](err); {
 		case ok && (absent.Name == "recipient" && rule.Recipient != "" ||
-			strings.HasPrefix(absent.Name, "after_") && rule.After != ""):
+			strings.HasPrefix(absent.Name, "after_") && rule.After != "" ||
+			strings.HasPrefix(absent.Name, "original_") && replay.Corrections(rules)[e.Kind] != ""):
 			all = append(all, tried{Effect: effect.Key(), Needs: absent.Name})
 		case err != nil:
 			all = append(all, tried{Effect: effect.Key(), Error: message.Of(err), barred: true})

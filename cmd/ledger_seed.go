@@ -218,6 +218,10 @@ func (s sheet) printSeed(r seed.Report) {
 		"were uncertain or given back, and are settled by this", "estavam incertos ou devolvidos, e ficam resolvidos",
 	})
 	count(r.Known, text.Text{"were known already", "já eram conhecidos"})
+	count(r.Amended, text.Text{
+		"of those get another content, because the handler or the log's settings have changed",
+		"desses recebem outro conteúdo, porque o manipulador ou as definições do log mudaram",
+	})
 	count(r.Differ, text.Text{
 		"are known otherwise (refused, discarded, or sent with another content) and stay as they are",
 		"são conhecidos de outra forma (recusados, descartados ou enviados com outro conteúdo) e ficam como estão",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,15 +27,16 @@ type repairing struct {
 	request     replay.Request
 	finding     string
 	sent        []string
-	zone        string
+	sentZone    string
 	nothingSent bool
 	yes         bool
 	canary      int64
 
-	name      string // of the repair; its simulations are named after it
-	events    int64  // in the scope
-	doubted   bool   // the finding's code may be a new bug
-	isResumed bool   // an earlier run has begun the apply
+	began     time.Time // by the database's clock
+	name      string    // of the repair; its simulations are named after it
+	events    int64     // in the scope
+	doubted   bool      // the finding's code may be a new bug
+	isResumed bool      // an earlier run has begun the apply
 	role      repair.Role
 	report    repairReport
 }
@@ -67,7 +69,8 @@ func newRepairCommand(a *app) *cobra.Command {
 			"last, if there is one. It sends nothing if events fail in the simulation, or if the configuration has " +
 			"changed since that plan. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
 			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
-			"--nothing-sent says that none has left. The files are recorded for good, also if you stop at the plan; " +
+			"--nothing-sent says that none has left. A kind with a log needs one of them each time. The files are " +
+			"recorded for good, also if you stop at the plan; " +
 			"\"reprise ledger seed\" only counts them, and has more ways to read them.\n\n" +
 			"Run it again after Ctrl-C, a crash or a decision: it does what is left. Its replays are ordinary ones, " +
 			"so a running \"reprise run\" works them too, and roles and four-eyes apply.",
@@ -79,7 +82,7 @@ func newRepairCommand(a *app) *cobra.Command {
 			if err := scope.parse(&r.request.Scope, a.times()); err != nil {
 				return err
 			}
-			if r.zone = scope.zone; len(args) > 0 {
+			if len(args) > 0 {
 				r.finding = args[0]
 			}
 			if err := r.checkFlags(scope); err != nil {
@@ -103,6 +106,7 @@ func newRepairCommand(a *app) *cobra.Command {
 	f := c.Flags()
 	f.StringArrayVar(&r.sent, "sent", nil,
 		"`file` with what has left already: a provider's export, or a log (repeat the flag for more)")
+	f.StringVar(&r.sentZone, "sent-zone", "", "time `zone` of the times in those files that have none")
 	f.BoolVar(&r.nothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
 	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
 	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first; 0 sends all, also after a bad canary")

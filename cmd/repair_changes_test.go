@@ -123,7 +123,7 @@ func TestP1_Repair_InterruptedSeed(t *testing.T) {
 	s.repairs(exitUsage, "interrupted-seed", "--yes")
 	s.wantDeliveries(0)
 	s.repairs(exitDone, "", "--sent", log)
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--nothing-sent")
 	s.wantBillsRepaired()
 }
 

@@ -2,12 +2,15 @@ package cmd
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -65,19 +68,41 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if _, err := r.nameDrift(ctx, last); err != nil {
 		return err
 	}
-	isExplained := len(r.report.Needs) > before
+	isExplained, differences := len(r.report.Needs) > before, proof.Comparison.Differences
 	switch {
 	case repair.IsUnfinished(last) || last.State != replay.Done && !isExplained:
 		r.need("unfinished", 0, "reprise replay show "+last.ID, text.Text{
 			"%s has not done everything. Once the cause is gone, run this command again.",
 			"%s não fez tudo. Quando a causa acabar, repita este comando.",
 		}, last.ID)
-	case !proof.OK() || !isExplained && proof.Comparison.Differences.Repairable(last.Rules):
+	case !proof.OK() || !isExplained && differences.Repairable(last.Rules):
 		r.need("proof", 0, "", text.Text{
 			"The proof above still finds differences.", "A prova acima ainda encontra diferenças.",
 		})
+	case !isExplained && differences.OtherValue+differences.Unwanted > 0:
+		r.need("uncorrected", differences.OtherValue+differences.Unwanted, "", text.Text{
+			"%s {effect was|effects were} sent with another value, or {is|are} not wanted. To mend that, give the kind " +
+				"a correction or a retraction, and run this command again.",
+			"%s {efeito saiu|efeitos saíram} com outro valor, ou não {é desejado|são desejados}. Para corrigir, dê ao " +
+				"tipo uma correction ou uma retraction, e repita este comando.",
+		}, differences.OtherValue+differences.Unwanted)
 	}
-	return nil
+	return r.nameUnread(ctx, last.Scope)
+}
+
+// nameUnread notes the sources that may have more events for a window. The proof knows only the archive.
+func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
+	if scope.From == nil {
+		return nil
+	}
+	unread, err := repair.UnreadSources(ctx, r.pool, slices.Collect(maps.Keys(r.config.Sources)), r.began)
+	for _, name := range unread {
+		r.need("unread-source", 0, "reprise source pull "+status.ShellWord(name), text.Text{
+			"Source %s could not be read to its end, so events may be missing. Once it can, run this command again.",
+			"A fonte %s não pôde ser lida até o fim, e podem faltar eventos. Quando puder, repita este comando.",
+		}, name)
+	}
+	return err
 }
 
 // nameDrift notes a handler whose results have changed under its own apply. Such a handler may drop the remaining
@@ -136,13 +161,21 @@ func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
 func (r *repairing) end(ctx context.Context, err error) error {
 	if ctx.Err() != nil && r.report.Apply != nil {
 		r.tell(bilingual.Errorf(
-			`the same command goes on with %s, and so does a "reprise run"; to end it: reprise replay cancel %s`,
-			`o mesmo comando continua %s, e um "reprise run" também; para encerrar: reprise replay cancel %s`,
+			`the same command goes on with %s, and a "reprise run" finishes what was agreed to; to end it: `+
+				`reprise replay cancel %s`,
+			`o mesmo comando continua %s, e um "reprise run" termina o que foi aceito; para encerrar: `+
+				`reprise replay cancel %s`,
 			r.report.Apply.ID, r.report.Apply.ID))
 	}
 	if len(r.report.Needs) == 0 {
 		if err == nil && r.report.Proof != nil {
 			r.out.line(text.Text{})
+			if n := r.report.Proof.Comparison.Omitted.Unknown; n > 0 {
+				r.out.line(text.Text{
+					"Nothing records what %s {effect|effects} said, so {it was|they were} neither checked nor corrected.",
+					"Nada registra o conteúdo de %s {efeito|efeitos}, por isso não houve conferência nem correção.",
+				}, n)
+			}
 			r.out.line(text.Text{"The repair is complete. Nothing needs a person.", "O reparo está completo. Nada precisa de uma pessoa."})
 		}
 		return err

@@ -209,9 +209,9 @@ func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) erro
 	unseen := r.unseenKinds(plan)
 	for _, k := range unseen {
 		r.need("unseen-kind", k.Effects, "", text.Text{
-			"The ledger has never seen %s, so it cannot tell which of these %s left before. Give a log of that kind " +
+			"For %s, the ledger cannot tell which of these %s left before. Give a log of that kind " +
 				"with --sent FILE, or say --nothing-sent.",
-			"O ledger nunca viu %s, e não sabe quais destes %s já saíram. Informe um log desse tipo com " +
+			"De %s, o ledger não sabe quais destes %s já saíram. Informe um log desse tipo com " +
 				"--sent ARQUIVO, ou diga --nothing-sent.",
 		}, k.Kind, k.Effects)
 	}
@@ -245,7 +245,9 @@ func (r *repairing) unseenKinds(plan replay.ApprovalPreview) (unseen []replay.Ki
 	for _, k := range plan.Sends {
 		isSeeded := r.report.Seed != nil && slices.Contains(r.report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
 		isSaid := r.nothingSent || isSeeded || len(r.sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider)
-		if !isSaid && slices.ContainsFunc(plan.Warnings, message.KindUnseen(k.Kind, k.Effects).Equal) {
+		// A log is matched only to the effects that were wanted at the time, so an earlier seed says nothing of these.
+		hasLog := r.config.Effects[replay.StoredKind(plan.Rules, k.Kind)].Log != nil
+		if !isSaid && (hasLog || slices.ContainsFunc(plan.Warnings, message.KindUnseen(k.Kind, k.Effects).Equal)) {
 			unseen = append(unseen, k)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 
+	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
@@ -84,8 +85,11 @@ func (r *repairing) offerMigration(ctx context.Context) error {
 }
 
 // pullSources archives what the sources have. One that a runner follows is left to it: a replay waits for that.
-func (r *repairing) pullSources(ctx context.Context) error {
-	reports, errs := r.pullAll(r.cmd, r.config.OpenSources(r.pool, r.log), (*source.Source).Pull)
+func (r *repairing) pullSources(ctx context.Context) (err error) {
+	if r.began, err = r.opened.Now(ctx); err != nil {
+		return err
+	}
+	reports, errs := r.pullAll(r.cmd, r.config.OpenSources(r.pool, r.log), r.pullWhole)
 	r.report.Sources = reports
 	for i, pulled := range reports {
 		if errs[i] != nil && !errors.Is(errs[i], replay.ErrHeld) {
@@ -99,6 +103,23 @@ func (r *repairing) pullSources(ctx context.Context) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// pullWhole pulls a source. An ordinary table that is read by its times is then read again, because a row may have come
+// with an earlier time.
+func (r *repairing) pullWhole(s *source.Source, ctx context.Context, //nolint:revive // as in a method expression
+	watch func(source.Report),
+) (source.Report, error) {
+	pulled, err := s.Pull(ctx, watch)
+	c := r.config.Sources[s.Name]
+	isByTime := c.Rows.Time != "" && (c.Overlap > 0 || c.Cursor == c.Rows.Time)
+	if err != nil || !isByTime || !pulled.Waiting.IsZero() {
+		return pulled, err
+	}
+	again, err := s.Repair(ctx, watch)
+	pulled.Read, pulled.Imported = pulled.Read+again.Imported, pulled.Imported+again.Imported
+	pulled.Read, pulled.Rejected = pulled.Read+again.Rejected, pulled.Rejected+again.Rejected
+	return pulled, err
 }
 
 // findScope completes the request, and names the repair.
@@ -178,14 +199,15 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 		Note: r.name, Origin: origin(r.version),
 		Progress: func(p seed.Progress) { line.show(r.out.seedLine(p)) },
 	}
-	if r.zone != "" {
-		if o.Zone, err = schedule.Zone(r.zone); err != nil {
+	if r.sentZone != "" {
+		if o.Zone, err = schedule.Zone(r.sentZone); err != nil {
 			return usageError{err}
 		}
 	}
 	found, err := seed.Run(ctx, r.pool, o)
 	isFlawed := len(found.Rejects)+len(found.Empty)+len(found.Incomplete) > 0 || found.Withheld > 0
-	if o.Apply = err == nil && !isFlawed && found.New+found.Settled+found.Reviews()+found.Receipts > 0; o.Apply {
+	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts > 0
+	if o.Apply = err == nil && !isFlawed && hasNews; o.Apply {
 		err = r.noted(ctx, func() (err error) { found, err = seed.Run(ctx, r.pool, o); return err })
 	}
 	line.done()
@@ -204,9 +226,16 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 		byHand += " " + status.ShellWord(file)
 	}
 	switch {
+	case found.Rejected[value.CodeNoZone] > 0:
+		return r.stop("flawed-export", 0, "", text.Text{
+			"The files have times without a zone, so nothing was recorded. Name it with --sent-zone; here --zone is " +
+				"that of the window.",
+			"Os arquivos têm horários sem fuso, por isso nada foi registrado. Informe-o com --sent-zone; aqui --zone é " +
+				"o da janela.",
+		})
 	case errors.Is(err, replay.ErrUsage):
-		return bilingual.Errorf("%w; options for the files belong to %q, after which a repair needs no --sent",
-			"%w; as opções para os arquivos são de %q, e depois dele um reparo não precisa de --sent", err, byHand)
+		return bilingual.Errorf("%w; options for the files belong to %q, after which a repair takes --nothing-sent",
+			"%w; as opções para os arquivos são de %q, e depois dele um reparo leva --nothing-sent", err, byHand)
 	case err == nil && isFlawed:
 		return r.stop("flawed-export", 0, byHand, text.Text{
 			"%s may lack effects that have left, so nothing was recorded. Mend that, or seed by hand.",

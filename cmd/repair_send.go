@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/tui/text"
 )
@@ -257,12 +259,25 @@ func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood
 		}
 		r.out.line(text.Text{"    %s", "    %s"}, said)
 	}
+	for _, kind := range slices.Sorted(maps.Keys(simulation.Summary.Effects)) {
+		hasAllAnswers := len(r.report.Answers) < canaryAnswers
+		if hasAllAnswers && simulation.Summary.Effects[kind].Applied > 0 && !r.hasAnswerOf(kind) {
+			r.out.line(text.Text{"    the canary has no %s", "    o canário não tem nenhum %s"}, kind)
+		}
+	}
 	hasArrived := len(r.report.Answers) > 0 && r.report.Answers[0].Outcome == repair.Applied
 	if !hasArrived || failedEvents(apply) > failedEvents(simulation) {
 		r.out.undone(*apply.Summary)
 		return false, r.nameFailures(r.cmd, apply)
 	}
 	return true, nil
+}
+
+func (r *repairing) hasAnswerOf(kind string) bool {
+	return slices.ContainsFunc(r.report.Answers, func(a repair.Answer) bool {
+		_, its, _ := ledger.SplitKey(a.Key)
+		return its == kind
+	})
 }
 
 var canaryOutcomes = map[string]text.Text{

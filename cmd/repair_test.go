@@ -228,7 +228,7 @@ func TestP1_Repair_UnseenKind(t *testing.T) {
 	s.configure(`{effects: [`, `{effects: [{kind: "mail", content: {}}, `,
 		"[effects.sms]", "[effects.mail]\nmode = \"apply\"\nprovider = \"p\"\n[effects.sms]")
 	s.repairs(exitUsage, "unseen-kind unseen-kind", "--yes")
-	s.prints("never seen mail, so", exitUsage, repairArgs("--yes", "--sent", log)...)
+	s.prints("For mail, the ledger cannot tell", exitUsage, repairArgs("--yes", "--sent", log)...)
 	s.wantDeliveries(0)
 	s.repairs(exitDone, "", "--yes", "--sent", log, "--nothing-sent")
 	s.wantDeliveries(16)
@@ -248,7 +248,7 @@ func TestRepair_SeededSinceThePlan(t *testing.T) {
 	s, log := newBilling(t)
 	s.repairs(exitUsage, "unseen-kind", "--yes")
 	s.want(exitDone, "ledger", "seed", log, "--apply", "--note", "export")
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--nothing-sent")
 	s.wantBillsRepaired()
 }
 
@@ -321,17 +321,17 @@ func TestP14_Repair_ChangedConfiguration(t *testing.T) {
 	s.want(exitDone, "migrate")
 	s.repairs(exitDone, "", "--sent", log)
 	s.configure("You owe 60", "You owe 61")
-	s.repairs(exitPartial, "new-plan", "--yes")
+	s.repairs(exitPartial, "new-plan", "--yes", "--sent", log)
 	s.wantDeliveries(0)
 
-	s.killedAt(failpoint.BeforeReserve, "--yes")
+	s.killedAt(failpoint.BeforeReserve, "--yes", "--sent", log)
 	s.configure("You owe 61", "You owe 62")
-	s.repairs(exitPartial, "new-plan", "--yes")
+	s.repairs(exitPartial, "new-plan", "--yes", "--sent", log)
 	s.wantDeliveries(0)
 	if n := s.int(`select count(*) from reprocessamento where modo = 'aplicar' and estado = 'cancelado'`); n != 1 {
 		t.Errorf("%d cancelled applies", n)
 	}
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--sent", log)
 	s.wantBillsRepaired()
 	if n := s.int(`select count(*) from efeito_aplicado where conteudo::text like '%You owe 62%'`); n != 8 {
 		t.Errorf("%d effects have the newest text", n)

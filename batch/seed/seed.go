@@ -125,6 +125,7 @@ type Counts struct {
 	Left     int64    `json:"left"`               // another process may be sending them, or a person released them for another send
 	Archived int64    `json:"archived"`           // their events are archived
 	Receipts int64    `json:"receipts,omitempty"` // the files have their receipts
+	Amended  int64    `json:"amended,omitempty"`  // of the known ones, those to which a log now gives another content
 	Keys     []string `json:"keys,omitempty"`
 }
 
@@ -136,7 +137,7 @@ const mostKeys = 20 // in a report
 func (c *Counts) add(o Counts) {
 	c.New, c.Settled, c.Known = c.New+o.New, c.Settled+o.Settled, c.Known+o.Known
 	c.Differ, c.Left, c.Archived = c.Differ+o.Differ, c.Left+o.Left, c.Archived+o.Archived
-	c.Receipts += o.Receipts
+	c.Receipts, c.Amended = c.Receipts+o.Receipts, c.Amended+o.Amended
 	c.Keys = append(c.Keys, o.Keys...)
 	c.Keys = c.Keys[:min(len(c.Keys), mostKeys)]
 }
@@ -299,7 +300,15 @@ func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, repor
 		}
 	}
 	if err := s.each(ctx, func(p *page) error {
+		amended, err := o.amend(ctx, pool, record, p, report)
+		if err != nil {
+			return err
+		}
 		counts, err := p.write(ctx, pool, record)
+		if counts.Amended = int64(len(amended)); record == nil { // they still differ
+			counts.Known, counts.Differ = counts.Known+counts.Amended, counts.Differ-counts.Amended
+			counts.Keys = slices.DeleteFunc(counts.Keys, func(key string) bool { return slices.Contains(amended, key) })
+		}
 		report.add(counts)
 		o.Progress(Progress{Effects: report.Effects(), Written: true})
 		return err

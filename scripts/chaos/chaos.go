@@ -126,7 +126,8 @@ func (s *site) result(ctx context.Context, a *audit) result {
 	s.tally.add(requests, totals.Requests)
 	s.tally.add(deliveries, totals.Deliveries)
 	r := result{
-		Policy: string(s.Policy), Control: s.Control, Ordered: s.Ordered, Statement: s.Statement, Hosts: s.Hosts, Seed: s.Seed, Chaos: s.Chaos,
+		Policy: string(s.Policy), Control: s.Control, Ordered: s.Ordered, Statement: s.Statement, Hosts: s.Hosts,
+		Seed: s.Seed, Chaos: s.Chaos,
 		Slowest: time.Duration(s.slowest.Load()),
 		Counts:  s.tally.n, Duplicates: a.duplicates, Violations: a.violations,
 	}

@@ -28,7 +28,7 @@ type plan struct {
 	Statement bool             // the provider is a statement in the database
 	Seed      uint64
 	Chaos     time.Duration // duration of the faults
-	Patience  time.Duration // how long replays may take to end by themselves afterwards; 0: commands resume them at once
+	Patience  time.Duration // for replays to end by themselves afterwards; 0: commands resume them at once
 	Events    int           // in the archive
 	Binary    string        // path of the program
 	Hosts     bool          // each process has its own configuration and clock

@@ -125,6 +125,9 @@ func home(file string) string {
 	if file == judgeTypes || file == judgeContents || slices.Contains(teamSQLFiles, file) {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
+	if file == seedAmends {
+		return "./batch/seed"
+	}
 	if slices.Contains(sourceFiles, file) {
 		return "./batch/source"
 	}

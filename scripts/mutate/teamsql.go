@@ -6,6 +6,7 @@ const (
 	statementValues = "../batch/internal/statement/statement.go"
 	queryRuns       = "../batch/internal/sqlhandler/project.go"
 	queryRows       = "../batch/internal/sqlhandler/rows.go"
+	seedAmends      = functionFolder + "seed/semeadura_emenda.sql"
 	queryShape      = "../batch/internal/sqlhandler/shape.go"
 )
 
@@ -26,6 +27,8 @@ var teamSQL = []mutant{
 	{"statement: null only where expected", statementValues, "gjson.Null && !p.mayNull", "gjson.Null && false"},
 	{"statement: no absent member", statementValues, "case !value.Exists():", "case false:"},
 	{"statement: not with an unknown told", statementValues, `content.Str == "unknown"`, "false"},
+	{"amend: only what a seed has recorded", seedAmends, "and starts_with(e.execucao_id, 'semeadura/') and e.tentativa_em is null", ""},
+	{"amend: not behind a correction", seedAmends, "c.tipo_efeito = any(p_corretoras)", "false"},
 	{"query: only reads", queryRuns, "'transaction_read_only', 'on'", "'transaction_read_only', 'off'"},
 	{"query: no unknown event", queryRuns, "if len(ids) == 0 {", "if true {"},
 	{"query: no key twice", queryRows, "a.Kind == b.Kind && a.Part == b.Part", "a.Kind == b.Kind && false"},

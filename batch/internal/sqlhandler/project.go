@@ -24,7 +24,7 @@ const (
 	shrinkBy           = 8
 )
 
-// readOnlySQL stops functions that write, until the end of the transaction. $1 and $2 are the [Query.limits].
+// readOnlySQL stops functions that write, until the end of the transaction. Its arguments are the [Query.limits].
 //
 // The planner takes each run for the only one, and would rather read a whole joined table than use its index, again for
 // each batch. The costs here are those of tables that the batches before have brought into memory. Partitions already
@@ -32,14 +32,15 @@ const (
 const readOnlySQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
 		set_config('statement_timeout', $1, true), set_config('lock_timeout', $2, true),
+		set_config('TimeZone', $3, true),
 		set_config('random_page_cost', '1.1', true), set_config('cpu_tuple_cost', '0.05', true),
 		set_config('max_parallel_workers_per_gather', '0', true)`
 
-// limits returns the time for a run, and for a lock. That is shorter, so that a table under migration makes the query
-// wait for another try, and does not make it look slow.
-func (q *Query) limits() []any {
+// limits returns the time for a run, that for a lock, and the time zone. A lock gets less time, so that a table under
+// migration makes the query wait for another try, and does not make it look slow.
+func (q *Query) limits(zone string) []any {
 	millis := max(q.timeout.Milliseconds(), 2)
-	return []any{strconv.FormatInt(millis, 10), strconv.FormatInt(millis/2, 10)}
+	return []any{strconv.FormatInt(millis, 10), strconv.FormatInt(millis/2, 10), zone}
 }
 
 // Project returns the result of each event. Its error is an [ErrFaulty], or temporary.
@@ -147,7 +148,7 @@ func (r runner) runOverArchive(ctx context.Context, events []replay.Event, colum
 // send runs SQL in a transaction that only reads. It is planned each time, because the best plan depends on the events.
 func (r runner) send(ctx context.Context, sql string, args []any, read func(pgx.Rows) error) error {
 	args = append([]any{pgx.QueryExecModeExec}, args...)
-	limits := teamsql.SQL{Text: readOnlySQL, Args: r.limits()}
+	limits := teamsql.SQL{Text: readOnlySQL, Args: r.limits(r.zone)}
 	return teamsql.Read(ctx, r.pool, limits, teamsql.SQL{Text: sql, Args: args}, read)
 }
 

@@ -14,10 +14,12 @@ import (
 
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/schema"
 )
 
 // shape is what the database says about a query.
 type shape struct {
+	zone    string // in which it runs
 	hasPart bool
 	alone   bool // the rows of an event depend on no other event
 }
@@ -45,10 +47,14 @@ func (q *Query) shapeOn(ctx context.Context, pool *pgxpool.Pool) (*shape, error)
 
 // describe checks the query and its columns. It needs no archive.
 func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error) {
+	zone, err := schema.ApplicationZone(ctx, pool)
+	if err != nil {
+		return nil, err
+	}
 	var columns []pgconn.FieldDescription
 	all := q.over(noEvents, "select * from "+rowsOfQuery)
-	err := teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, readOnlySQL, q.limits()...); err != nil {
+	err = teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, readOnlySQL, q.limits(zone)...); err != nil {
 			return err
 		}
 		described, err := teamsql.Describe(ctx, tx, all)
@@ -75,7 +81,7 @@ func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error
 	if sorted != "content event_id kind" && sorted != "content event_id kind part" {
 		return nil, faulty(message.QueryColumns(names))
 	}
-	return &shape{hasPart: slices.Contains(names, "part")}, nil
+	return &shape{zone: zone, hasPart: slices.Contains(names, "part")}, nil
 }
 
 // probedID stands for the id of an event. The planner must not know its value, or it would drop the scans of a query

@@ -37,10 +37,10 @@ type Result struct {
 }
 
 // prepareSQL gives the team's SQL the planner's usual choice, and its own time limit. No lock_timeout is set, because a
-// trigger could catch its error: see [giveway.Watch]. $2 are the events whose keys are needed.
+// trigger could catch its error: see [giveway.Watch]. $2 are the events whose keys are needed, $3 is the time zone.
 const prepareSQL = `
 	select pg_backend_pid(), set_config('plan_cache_mode', 'auto', true), set_config('lock_timeout', '0', true),
-		set_config('statement_timeout', $1, true),
+		set_config('statement_timeout', $1, true), set_config('TimeZone', $3, true),
 		(select jsonb_object_agg(id, pedido_id) from unnest($2::text[]) wanted(id),
 			lateral (select pedido_id from evento_arquivado e where e.id = wanted.id offset 0) event)::text`
 
@@ -48,7 +48,7 @@ const prepareSQL = `
 func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, attempts []ledger.Attempt,
 	timeout time.Duration,
 ) (results []Result, err error) {
-	pid, eventKeys, err := s.prepare(ctx, tx, attempts, timeout)
+	pid, eventKeys, err := s.prepare(ctx, pool, tx, attempts, timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -72,9 +72,16 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 }
 
 // prepare sets the transaction up for the team's SQL. It returns its process, and the keys of events by their ids.
-func (s *Statement) prepare(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, timeout time.Duration) (
-	pid int32, eventKeys map[string]string, err error,
-) {
+func (s *Statement) prepare(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, attempts []ledger.Attempt,
+	timeout time.Duration,
+) (pid int32, eventKeys map[string]string, err error) {
+	if s.zone.Load() == nil {
+		zone, err := schema.ApplicationZone(ctx, pool)
+		if err != nil {
+			return 0, nil, err
+		}
+		s.zone.Store(&zone)
+	}
 	events := []string{}
 	if slices.ContainsFunc(s.parameters, func(p parameter) bool { return p.name == teamsql.EventKey }) {
 		for _, a := range attempts {
@@ -84,9 +91,8 @@ func (s *Statement) prepare(ctx context.Context, tx pgx.Tx, attempts []ledger.At
 	}
 	var keys []byte
 	var batch pgx.Batch
-	batch.Queue(prepareSQL, strconv.FormatInt(timeout.Milliseconds(), 10), events).QueryRow(func(row pgx.Row) error {
-		return row.Scan(&pid, nil, nil, nil, &keys)
-	})
+	batch.Queue(prepareSQL, strconv.FormatInt(timeout.Milliseconds(), 10), events, *s.zone.Load()).
+		QueryRow(func(row pgx.Row) error { return row.Scan(&pid, nil, nil, nil, nil, &keys) })
 	batch.Queue(schema.ApplicationNamesSQL)
 	if err = tx.SendBatch(ctx, &batch).Close(); err == nil && keys != nil {
 		err = json.Unmarshal(keys, &eventKeys)
@@ -126,7 +132,7 @@ func (s *Statement) execute(ctx context.Context, session *pgconn.PgConn, values 
 	}
 	// A deferred constraint or trigger would otherwise fail the commit, where nobody can tell whose fault it is.
 	batch.ExecParams(`set constraints all immediate`, nil, nil, nil, nil)
-	batch.ExecParams(schema.OwnNamesSQL, nil, nil, nil, nil)
+	batch.ExecParams(schema.OwnNamesSQL+`, set_config('TimeZone', 'UTC', true)`, nil, nil, nil, nil)
 	replies := session.ExecBatch(ctx, &batch)
 	var results []Result
 	for len(results) < len(values) && replies.NextResult() {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/tidwall/gjson"
 
@@ -22,6 +23,8 @@ import (
 type Statement struct {
 	sql        string
 	parameters []parameter // for $1, $2, …
+
+	zone atomic.Pointer[string] // in which it runs; nil until the first run
 }
 
 // parameter is one use of a name. Each use has a number of its own, so that the database finds the type for each.

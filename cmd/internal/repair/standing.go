@@ -19,12 +19,15 @@ type Answer struct {
 	Key     string
 	Outcome string          // [Applied], "refused", "uncertain", "reserved" or "discarded"
 	Reason  message.Word    `json:",omitempty"`
-	Answer  json.RawMessage `json:",omitempty"` // the provider's
+	Answer  json.RawMessage `json:",omitempty"` // the provider's; of a reserved one, why its last try failed
 }
 
 const answersSQL = `
-	select chave as key, outcome, coalesce(motivo, resultado->>'motivo', '') as reason, resultado as answer
-	from efeito_aplicado, lateral (select case
+	select chave as key, outcome, coalesce(motivo, resultado->>'motivo', '') as reason,
+		coalesce(resultado, case when outcome = 'reserved' then (
+			select to_jsonb(detalhe) from efeito_ocorrencia where chave = f.chave
+			order by id desc limit 1) end) as answer
+	from efeito_aplicado f, lateral (select case
 		when estado = 'incerto' then 'uncertain' when estado = 'reservado' then 'reserved'
 		when desfecho = 'recusado' then 'refused' when desfecho = 'descartado' then 'discarded'
 		else 'applied' end as outcome) o
@@ -53,6 +56,15 @@ const reservationsSQL = `
 // ReservationsOf counts the reservations of an apply.
 func ReservationsOf(ctx context.Context, q db.Querier, apply string) (Reservations, error) {
 	return db.One[Reservations](ctx, q, reservationsSQL, apply)
+}
+
+const unreadSQL = `
+	select name from unnest($1::text[]) source(name)
+	where not exists (select from fonte where nome = name and em_dia_em >= $2) order by 1`
+
+// UnreadSources returns those of the named sources that nobody has read to their end since an instant.
+func UnreadSources(ctx context.Context, q db.Querier, names []string, since time.Time) ([]string, error) {
+	return db.Collect(ctx, q, pgx.RowTo[string], unreadSQL, names, since)
 }
 
 // Role is what the connected role may do. The database enforces it; a repair reads it so that it does not ask a

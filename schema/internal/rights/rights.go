@@ -15,7 +15,8 @@ const closedFunctions = `{
 	expurga_vestigios, expurgo_consta, expurgo_registra, expurgo_retidos, mudanca_decide, quatro_olhos_registra,
 	reprocessamento_aprova_limites, reprocessamento_devedores, reprocessamento_recusa, reprocessamento_registra,
 	reprocessamento_registra_reversao, reprocessamento_retira, semeadura_consta, semeadura_duvida_abre,
-	semeadura_duvida_marca, semeadura_grava, semeadura_recibos, semeadura_registra, verificacao_reconhece}`
+	semeadura_duvida_marca, semeadura_emenda, semeadura_grava, semeadura_recibos, semeadura_registra,
+	verificacao_reconhece}`
 
 // readableTables are read by triggers and functions that run with the rights of any caller.
 const readableTables = `{efeito_continuidade, expurgo_alvo, mapeamento_anterior}`
