@@ -142,7 +142,7 @@ func TestQuery_Faulty(t *testing.T) {
 		head + `payload as content from reprise_events, generate_series(1, 2)`:                       "ev-1:mail twice",
 		head + `payload as content, 'a' as part from reprise_events, generate_series(1, 2)`:          "ev-1:mail~a twice",
 		head + `payload as content from reprise_events, pg_sleep(60)`:                                "longer than 1s",
-		`select key as event_id, 'mail' as kind, payload as content from reprise_events`:             "event_id 1, which is not",
+		`select type as event_id, 'mail' as kind, payload as content from reprise_events`:            "event_id paid, which",
 		`select null as event_id, 'mail' as kind, payload as content from reprise_events`:            "event_id null",
 		`select max(key) as event_id, 'mail' as kind, '1'::jsonb as content from reprise_events`:     "event_id 2, which",
 	} {
