@@ -158,8 +158,10 @@ func (r *repairing) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if simulation.State == replay.Done && len(plan.Sends) == 0 && plan.Totals.New+plan.Totals.Changed == 0 {
-		if r.finding == "" && past.Applied == "" && r.wantsNothing(simulation) {
+	// An effect that is too old is not among those to send, but only an apply hands it to a reviewer.
+	hasEffects := len(plan.Sends) > 0 || simulation.Summary.AllEffects().Applied > 0
+	if simulation.State == replay.Done && !hasEffects && plan.Totals.New+plan.Totals.Changed == 0 {
+		if r.finding == "" && past.Last == nil && r.wantsNothing(simulation) {
 			return r.refuseEmptyPlan(simulation)
 		}
 		r.report.Outcome = "nothing-to-do"
@@ -167,6 +169,9 @@ func (r *repairing) run(ctx context.Context) error {
 		return r.prove(ctx, simulation)
 	}
 	if err := r.checkPlan(plan, isReplaced); err != nil {
+		return err
+	}
+	if err := r.checkReversal(ctx, plan, past); err != nil {
 		return err
 	}
 	if !r.mayAct() {

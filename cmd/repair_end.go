@@ -81,10 +81,12 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 		})
 	case !isExplained && differences.OtherValue+differences.Unwanted > 0:
 		r.need("uncorrected", differences.OtherValue+differences.Unwanted, "", text.Text{
-			"%s {effect was|effects were} sent with another value, or {is|are} not wanted. To mend that, give the kind " +
-				"a correction or a retraction, and run this command again.",
-			"%s {efeito saiu|efeitos saíram} com outro valor, ou não {é desejado|são desejados}. Para corrigir, dê ao " +
-				"tipo uma correction ou uma retraction, e repita este comando.",
+			"%s {effect was|effects were} sent with another value, or {is|are} not wanted. If the handler reads rows " +
+				"that were mended since, take those from the event's payload. If it is right, give the kind a " +
+				"correction or a retraction. Then run this command again.",
+			"%s {efeito saiu|efeitos saíram} com outro valor, ou não {é desejado|são desejados}. Se o manipulador lê " +
+				"linhas que foram corrigidas depois, tire-as do payload do evento. Se ele está certo, dê ao tipo uma " +
+				"correction ou uma retraction. Depois repita este comando.",
 		}, differences.OtherValue+differences.Unwanted)
 	}
 	return r.nameUnread(ctx, last.Scope)
@@ -108,15 +110,10 @@ func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
 // nameDrift notes a handler whose results have changed under its own apply. Such a handler may drop the remaining
 // effects of an event, and a later run would correct or retract what is right.
 func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrifted bool, err error) {
-	h, err := r.handler(apply.Handler)
-	if err != nil || apply.Mode != replay.Apply {
-		return false, err
+	if apply.Mode != replay.Apply {
+		return false, nil
 	}
-	var key string
-	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
-		key, err = repair.Drifted(ctx, tx, h, apply)
-		return err
-	})
+	key, err := r.drifted(ctx, apply)
 	if key != "" {
 		r.need("drifting-handler", 0, "", text.Text{
 			"The handler no longer returns %s as it was sent, so it may also lose effects that are still owed. Does it " +
@@ -126,6 +123,18 @@ func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrif
 		}, key)
 	}
 	return key != "", err
+}
+
+func (r *repairing) drifted(ctx context.Context, apply replay.Replay) (key string, err error) {
+	h, err := r.handler(apply.Handler)
+	if err != nil {
+		return "", err
+	}
+	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
+		key, err = repair.Drifted(ctx, tx, h, apply)
+		return err
+	})
+	return key, err
 }
 
 // nameUnsettled notes the effects and events of a replay that wait for a person.

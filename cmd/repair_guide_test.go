@@ -121,6 +121,9 @@ func TestP1_RepairGuide(t *testing.T) {
 			t.Errorf("the plan lacks %q:\n%s", line, plan)
 		}
 	}
+	if !strings.Contains(plan, `"text":"Correction: You owe 1111"`) {
+		t.Errorf("the plan does not show a correction as it leaves:\n%s", plan)
+	}
 	if len(g.texts) > 0 || g.int(`select count(*) from reprise.efeito_aplicado where tipo_efeito <> 'sms'`) > 0 {
 		t.Error("the plan has sent something")
 	}

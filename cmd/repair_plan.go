@@ -154,6 +154,9 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 		}
 		for _, e := range effects {
 			event, _, _ := ledger.SplitKey(e.Key)
+			if e.Content, err = repair.Body(ctx, r.effects, plan.Rules, e.Key, e.Content); err != nil {
+				return err
+			}
 			result, err := json.Marshal(map[string]any{"effects": []any{
 				map[string]any{"kind": k.Kind, "part": ledger.PartOf(e.Key), "content": e.Content},
 			}})
@@ -238,6 +241,37 @@ func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) erro
 		return r.stopForSecondPerson(fmt.Sprintf("reprise replay approve %s --limit-effects %d", simulation.ID, r.canary))
 	}
 	return nil
+}
+
+// checkReversal stops --yes at a plan that nobody has seen, and that takes back what this repair has done. That follows
+// by itself when somebody mends the rows in which a query has found the bug.
+func (r *repairing) checkReversal(ctx context.Context, plan replay.ApprovalPreview, past repair.History) error {
+	if !r.yes || past.Last == nil || plan.Simulation.ID != past.NextID {
+		return nil
+	}
+	var corrects, retracts bool
+	for _, rule := range plan.Rules {
+		for _, k := range plan.Sends {
+			corrects, retracts = corrects || k.Kind == rule.Correction, retracts || k.Kind == rule.Retraction
+		}
+	}
+	isReversal := retracts
+	if corrects && !retracts {
+		drifted, err := r.drifted(ctx, *past.Last)
+		if err != nil {
+			return err
+		}
+		isReversal = drifted != ""
+	}
+	if !isReversal {
+		return nil
+	}
+	return r.stop("new-plan", 0, "", text.Text{
+		"This plan changes or takes back what %s did, so nothing was sent. If the handler reads rows that were mended " +
+			"since, take those from the event's payload. If the plan is right, run the same command again.",
+		"Este plano altera ou desfaz o que %s fez, por isso nada foi enviado. Se o manipulador lê linhas que foram " +
+			"corrigidas depois, tire-as do payload do evento. Se o plano estiver certo, repita o comando.",
+	}, past.Last.ID)
 }
 
 // unseenKinds returns the kinds of which the ledger knows nothing, and about which the command line says nothing.

@@ -148,6 +148,10 @@ func (r *repairing) findScope(ctx context.Context) error {
 	for _, warning := range p.Warnings {
 		// A mistyped scope must not end with "nothing to do".
 		if warning.Equal(message.NoEvents()) || warning.Equal(message.NoneTaken(h.Name(), h.Types())) {
+			before := len(r.report.Needs)
+			if err := r.nameUnread(ctx, r.request.Scope); err != nil || len(r.report.Needs) > before {
+				return cmp.Or[error](err, silent(exitPartial))
+			}
 			return message.Refuse(warning, replay.ErrUsage)
 		}
 	}
@@ -170,7 +174,10 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if id = cmp.Or(id, past.Applied); id == "" {
+	if id == "" && past.Last != nil {
+		id = past.Last.Simulation
+	}
+	if id == "" {
 		return bilingual.Errorf(`%s has no range to repair; see "reprise change show %s"`,
 			`%s não tem trecho a reparar; veja "reprise change show %s"`, name, name).Because(replay.ErrState)
 	}

@@ -96,9 +96,37 @@ func TestRepair_InTheDatabasesZone(t *testing.T) {
 	s.configure("where b.total", "where e.time::date = '2026-10-15' and b.total")
 	s.repairs(exitDone, "", "--nothing-sent", "--yes")
 	s.wantText(`select string_agg(day::text, ' ') from entries`, "2026-10-15 2026-10-15 2026-10-15")
+}
 
-	s.exec(`update bills set tax = 300 where id = 2`)
-	s.prints("its request also takes original_receipt", exitDone, repairArgs()...)
+// TestRepair_TakesNothingBackUnseen: mended rows make a query that reads them want the reverse of its repair.
+func TestRepair_TakesNothingBackUnseen(t *testing.T) {
+	t.Parallel()
+	for mend, shown := range map[string]string{
+		`update bills set total = net + tax`:              `{"told":{"account":2,"cents":-200},"true":null}; its request also takes`,
+		`update bills set total = total - 1 where id = 2`: `{"told":{"account":2,"cents":-200},"true":{"account":2,"cents":-199}}`,
+	} {
+		s := billingSite(t, "Append a compensating entry")
+		s.readsTheTable()
+		s.repairs(exitDone, "", "--nothing-sent", "--yes")
+		s.exec(mend)
+		s.repairs(exitPartial, "new-plan", "--yes")
+		s.wantText(`select sum(cents)::text from entries`, "-1200")
+		s.prints(shown, exitDone, repairArgs()...)
+		s.repairs(exitDone, "", "--yes")
+		s.wantText(`select (sum(cents) + (select sum(total - net - tax) from bills))::text from entries`, "0")
+	}
+}
+
+// TestRepair_TooOld: old effects go to a reviewer, and the repair sends those that are released.
+func TestRepair_TooOld(t *testing.T) {
+	t.Parallel()
+	s := billingSite(t, bookADifference)
+	s.configure(`mode = "apply"`, "mode = \"apply\"\nmax_age = \"1h\"")
+	s.repairs(exitPartial, "refused", "--nothing-sent", "--yes")
+	s.wantText(balancesSQL, wrongBalances)
+	s.want(exitDone, "review", "resend", "--all", "--reason", "antigo", "--note", "still owed")
+	s.repairs(exitDone, "", "--nothing-sent", "--yes")
+	s.wantText(balancesSQL, rightBalances)
 }
 
 func TestRepair_CanarySaysWhy(t *testing.T) {

@@ -21,7 +21,7 @@ const billing = `
 	insert into bills select g, g, 1000 * g, 100 * g, 1200 * g - 100 * g * (g % 2) from generate_series(1, 6) g;
 	insert into accounts select account, total from bills;
 	insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-	select id, 'ev-' || id, 'bill.issued', id, 1, jsonb_build_object('id', id),
+	select id, 'ev-' || id, 'bill.issued', id, 1, to_jsonb(bills),
 		'2026-10-14T12:00:00Z'::timestamptz + id * interval '1 minute'
 	from bills`
 
@@ -47,6 +47,11 @@ func (s *site) repairDay(id string, code int) {
 	s.want(code, "replay", "run", "sim-"+id)
 	s.want(exitDone, "replay", "approve", "sim-"+id, "--id", id)
 	s.want(code, "replay", "run", id)
+}
+
+// readsTheTable makes a recipe read each bill as it is now.
+func (s *site) readsTheTable() {
+	s.configure("cross join jsonb_populate_record(null::bills, e.payload) b", "join bills b on b.id = e.key::bigint")
 }
 
 func (s *site) wantText(sql, want string) {
@@ -76,11 +81,14 @@ func TestRecipe_CompensatingEntry(t *testing.T) {
 			order by e.account, e.id)
 		from entries e left join entries first on first.id = e.corrects`
 	s.repairDay("first", exitDone)
+	s.exec(`update bills set total = net + tax`)
+	s.applyAll("mended", exitDone)
 	s.wantText(entriesSQL, "2:-200, 4:-400, 6:-600")
-	s.exec(`update bills set account = 1 where id = 2; update bills set tax = 800 where id = 4`)
+	s.configure("'account', b.account", "'account', case b.id when 2 then 1 else b.account end",
+		"where b.total", "where b.id <> 4 and b.total")
 	s.repairDay("second", exitDone)
 	s.wantText(entriesSQL, "1:-200 of 2, 2:-200, 2:200 of 2, 4:-400, 4:400 of 4, 6:-600")
-	s.exec(`update bills set tax = 700 where id = 4`)
+	s.configure("b.id <> 4 and ", "", "b.tax - b.total)", "b.tax - b.total + case b.id when 4 then 300 else 0 end)")
 	s.repairDay("third", exitDone)
 	s.applyAll("again", exitDone)
 	s.wantText(entriesSQL, "1:-200 of 2, 2:-200, 2:200 of 2, 4:-400, 4:400 of 4, 4:-100 of 4, 6:-600")

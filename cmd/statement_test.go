@@ -18,7 +18,7 @@ func (s *site) manyBills(n int) {
 		insert into bills select g, 1 + g %% 2, 10, 1, 12 from generate_series(7, 6 + %[1]d) g;
 		update accounts set balance = balance + %[1]d / 2 where id <= 2;
 		insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-		select id, 'ev-' || id, 'bill.issued', id, 1, jsonb_build_object('id', id), '2026-10-14T13:00:00Z'
+		select id, 'ev-' || id, 'bill.issued', id, 1, to_jsonb(bills), '2026-10-14T13:00:00Z'
 		from bills where id > 6`, n))
 }
 
@@ -123,6 +123,7 @@ func TestStatement_Stop(t *testing.T) {
 func TestQuery_Faulty_SendsNothing(t *testing.T) {
 	t.Parallel()
 	s := billingSite(t, bookADifference)
+	s.readsTheTable()
 	s.configure("on b.id = ", "on b.id >= ")
 	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:6")
 	s.answers("replay run sim", exitError, "tax-refund twice: correct its joins")
@@ -141,6 +142,7 @@ func TestQuery_Faulty_SendsNothing(t *testing.T) {
 func TestQuery_ValueChangedAfterApproval(t *testing.T) {
 	t.Parallel()
 	s := billingSite(t, bookADifference)
+	s.readsTheTable()
 	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:6")
 	s.want(exitDone, "replay", "run", "sim")
 	s.want(exitDone, "replay", "approve", "sim", "--id", "a")
@@ -152,6 +154,7 @@ func TestQuery_ValueChangedAfterApproval(t *testing.T) {
 func TestP14_Roles_QueriesAndStatements(t *testing.T) {
 	t.Parallel()
 	s := billingSite(t, "Append a compensating entry")
+	s.readsTheTable()
 	recipe := s.configText()
 	s.configure(recipe, "# nothing yet")
 	runner := s.withRoles()("runner")

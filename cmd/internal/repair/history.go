@@ -34,8 +34,8 @@ type History struct {
 	Simulation *replay.Replay
 	// Apply is the newest one that still has something to do, whoever approved it.
 	Apply *replay.Replay
-	// Applied is the simulation of the newest apply; "" without one.
-	Applied string
+	// Last is the newest apply; nil without one.
+	Last *replay.Replay
 	// NextID is the name for a new simulation.
 	NextID string
 }
@@ -59,7 +59,7 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 			if h.Simulation != nil && h.Simulation.ID == r.Simulation {
 				h.Simulation = nil
 			}
-			if h.Applied = r.Simulation; IsUnfinished(r) {
+			if h.Last = &r; IsUnfinished(r) {
 				h.Apply = &r
 			}
 		case err == nil:
