@@ -40,7 +40,8 @@ func TestSourceReset(t *testing.T) {
 		t.Errorf("left: %s", left)
 	}
 	s.want(exitDone, "source", "pull")
-	s.want(exitDone, "schedule", "run", "nightly")
+	// The day is named, because between midnight and the schedule's hour "yesterday" is a later one.
+	s.want(exitDone, "schedule", "run", "nightly", "--day", s.text(`select min(created_at)::date::text from outbox`))
 	s.want(exitDone, "run", "--once")
 	if n := s.int(`select count(*) from evento_arquivado where pedido_id like 'O_'`); n != 13 ||
 		s.text(`select string_agg(estado || eventos, ',') from verificacao`) != "em-ordem12" {

@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/internal/statement"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // queryDatabase leads the queries of handlers to a database that is named after they were opened.
@@ -22,7 +23,8 @@ type queryDatabase struct{ connect sqlhandler.Connect }
 
 func (d *queryDatabase) pool(ctx context.Context) (*pgxpool.Pool, error) {
 	if d.connect == nil {
-		return nil, errors.New("a handler that is a query needs a database: see Config.ConnectQueries")
+		return nil, bilingual.New("a handler that is a query needs a database: see Config.ConnectQueries",
+			"um handler que é uma consulta precisa de um banco de dados: veja Config.ConnectQueries")
 	}
 	return d.connect(ctx)
 }
