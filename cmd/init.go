@@ -71,7 +71,8 @@ func newInit(a *app) *cobra.Command {
 		"`column` that grows with each row (default: a serial number, else a time)")
 	f.StringVar(&n.choice.Mapping, "mapping", "", "`file` that maps the columns of --table (default: worked out)")
 	f.StringArrayVar(&n.columns, "column", nil,
-		"`PART=COLUMN`: where events have their id, type, key, version, payload or time; may be repeated")
+		"`PART=COLUMN`: where events have their id, type, key, version, payload or time; may be repeated. "+
+			"A key may have several: key=tenant_id,order_id")
 	f.StringVar(&n.state, "state", "", "`table` with a row for each key, which the handler is to check and repair")
 	f.StringArrayVar(&n.children, "child", nil,
 		"`table` whose rows belong to one of --state; may be repeated (default: those called lines or items)")

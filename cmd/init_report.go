@@ -121,6 +121,8 @@ func (n *initializer) reportColumns() {
 		case g.Column == "":
 		case g.Value != "":
 			n.out.fact(label, text.Text{"always %s", "sempre %s"}, g.Value)
+		case g.Parts != nil:
+			n.out.fact(label, text.Text{"%s, joined by /", "%s, unidas por /"}, strings.Join(g.Parts, ", "))
 		case g.From == "":
 			n.out.fact(label, text.Text{"counted for each key, from 1", "contada por chave, a partir de 1"})
 		case g.More != "":

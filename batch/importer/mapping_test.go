@@ -18,7 +18,7 @@ import (
 	"reprise.dev/reprise/schema/pgtest"
 )
 
-func mapping(t *testing.T, text string) string {
+func mapping(t testing.TB, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "map.toml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

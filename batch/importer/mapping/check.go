@@ -36,13 +36,14 @@ func (m *Mapping) check() (problems []error) {
 			problem("columns.%s is none of %s", "columns.%s não é nenhuma de %s", name, strings.Join(m.columns, ", "))
 			continue
 		}
-		if (c.From == "") == (c.Order+c.Value == "") {
+		if c.Parts != nil {
+			problems = append(problems, c.checkParts(name)...)
+		} else if (c.From == "") == (c.Order+c.Value == "") {
 			problem("columns.%s.from is missing", "falta columns.%s.from", name)
 		}
-		path("columns."+name, c.From)
-		path("columns."+name, c.Order)
-		path("columns."+name, c.Log)
-		path("columns."+name, c.PrefixFrom)
+		for _, p := range c.paths() {
+			path("columns."+name, p)
+		}
 		if !reflect.DeepEqual(c, c.of(name)) {
 			problem("columns.%s: a key does not apply to this column", "columns.%s: uma chave não se aplica a esta coluna", name)
 		}
@@ -90,7 +91,7 @@ func (c Column) of(name string) Column {
 	case "versao":
 		only.Add = c.Add
 	case "pedido_id":
-		only.CutAfter, only.PrefixFrom = c.CutAfter, c.PrefixFrom
+		only.CutAfter, only.PrefixFrom, only.Parts = c.CutAfter, c.PrefixFrom, c.Parts
 	case eventID:
 		only.CutAfter = c.CutAfter
 	case "tipo":

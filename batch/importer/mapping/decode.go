@@ -97,7 +97,7 @@ func (m *Mapping) decode(c *decode.Document, r *decode.Row, base *decode.Format)
 		}
 	}
 	for _, f := range faults {
-		found := errors.Is(f.Reason, decode.ErrOrderless) && c.First(m.Columns["pedido_id"].From).Exists()
+		found := errors.Is(f.Reason, decode.ErrOrderless) && c.First(m.Columns["pedido_id"].sources()...).Exists()
 		if f.Code == value.CodeIgnored && !found {
 			c.Note(f)
 			if errors.Is(f.Reason, decode.ErrOtherCategory) || errors.Is(f.Reason, decode.ErrOtherTenant) {
@@ -161,12 +161,17 @@ func (m *Mapping) place(c *decode.Document, r *decode.Row) {
 
 func (m *Mapping) order(c *decode.Document, r *decode.Row) {
 	column := m.Columns["pedido_id"]
-	if column.From == "" {
+	if column.sources() == nil {
 		return
 	}
-	if r.Order = m.identifier(c, column.From); r.Place != nil {
+	if r.Place != nil {
 		r.Category = ""
 	}
+	if column.Parts != nil {
+		r.Order = m.joinedKey(c, column.Parts)
+		return
+	}
+	r.Order = m.identifier(c, column.From)
 	if column.CutAfter != "" {
 		_, id, found := strings.Cut(string(r.Order), column.CutAfter)
 		if r.Order = []byte(id); !found || id == "" {

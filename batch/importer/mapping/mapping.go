@@ -68,11 +68,20 @@ type Column struct {
 	Log        string            `toml:"log"`         // posicao: the log that this number counts in, such as a partition
 	CutAfter   string            `toml:"cut_after"`   // pedido_id: use only the text after its first occurrence
 	PrefixFrom string            `toml:"prefix_from"` // pedido_id: this value and a hyphen go before it
+	Parts      []string          `toml:"parts"`       // pedido_id, instead of from: these values, joined by "/"
 	Translate  map[string]string `toml:"translate"`   // tipo
 	Decode     string            `toml:"decode"`      // payload: "json" (it is text), "base64", "hex"
 	Zone       string            `toml:"zone"`        // ocorrido_em: time zone of times without one
 	Unit       string            `toml:"unit"`        // ocorrido_em: "s", "ms" or "us" since 1970
 	DayFirst   bool              `toml:"day_first"`   // ocorrido_em: 14/10/2026 12:30
+}
+
+// sources returns the paths that a column's value is read from.
+func (c Column) sources() []string {
+	if c.From != "" {
+		return []string{c.From}
+	}
+	return c.Parts
 }
 
 // Field is one value of a payload.
@@ -170,7 +179,7 @@ func (m *Mapping) compile(path string) (err error) {
 // Complete reports whether the mapping has all columns, so that no other format is needed.
 func (m *Mapping) Complete() bool {
 	for _, name := range []string{"id", "tipo", "pedido_id", ocorridoEm} {
-		if c := m.Columns[name]; c.From == "" && c.Value == "" {
+		if c := m.Columns[name]; c.sources() == nil && c.Value == "" {
 			return false
 		}
 	}
@@ -199,7 +208,7 @@ func (m *Mapping) Format(base *decode.Format) (*decode.Format, error) {
 		)
 	case base != nil:
 		f.Name += " over " + base.Name
-		f.Categories = base.Categories && m.Columns["pedido_id"].From == ""
+		f.Categories = base.Categories && m.Columns["pedido_id"].sources() == nil
 		f.Tenants, f.NonEvent = base.Tenants, base.NonEvent
 		if f.Rule = base.Rule; f.Zone == nil {
 			f.Zone = base.Zone

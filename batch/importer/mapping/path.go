@@ -33,10 +33,14 @@ func literal(path string) string {
 	return b.String()
 }
 
+func (c Column) paths() []string {
+	return append([]string{c.From, c.Order, c.Log, c.PrefixFrom}, c.Parts...)
+}
+
 // paths lists all that the mapping reads.
 func (m *Mapping) paths() (list []string) {
 	for _, c := range m.Columns {
-		list = append(list, c.From, c.Order, c.Log, c.PrefixFrom)
+		list = append(list, c.paths()...)
 	}
 	for _, f := range m.Payload {
 		list = append(list, f.From, f.CurrencyFrom)

@@ -32,6 +32,8 @@ type Guess struct {
 	Rivals   []Guess `json:",omitempty"` // other places that fit as well, and have other values
 	ByValues bool    `json:",omitempty"` // its name says nothing
 	Value    string  `json:",omitempty"` // tipo, instead of From: the type of all events
+
+	Parts []string `json:",omitempty"` // pedido_id, instead of From: the paths of a key of several columns
 }
 
 // Known is what a database or a person can tell of the events, beyond their values.
@@ -39,7 +41,7 @@ type Known struct {
 	Table  bool              // the events are its rows, and its own columns come before their members
 	Cursor string            // a column whose number grows with each row, or ""
 	Unique [][]string        // sets of columns that are unique
-	Chosen map[string]string // paths by the archive's column; "": none, and 'TEXT' the type of all events
+	Chosen map[string]string // paths by the archive's column; "": none; 'TEXT': the type of all; A,B: a key's parts
 }
 
 // Propose guesses the archive's columns from some events.
@@ -141,7 +143,7 @@ func timeOf(v gjson.Result) (more string, known bool) {
 // Missing returns the columns that were not found and cannot be derived.
 func (p Proposal) Missing() (list []string) {
 	for _, g := range p.Columns {
-		if g.From+g.Value == "" && g.Column != "posicao" && g.Column != "versao" {
+		if g.Paths() == nil && g.Value == "" && g.Column != "posicao" && g.Column != "versao" {
 			list = append(list, g.Column)
 		}
 	}
@@ -182,6 +184,12 @@ func (p Proposal) TOML() string {
 		switch {
 		case g.Value != "":
 			fmt.Fprintf(&b, "%-11s = { value = %s }\n", g.Column, quoted(g.Value))
+		case g.Parts != nil:
+			parts := make([]string, len(g.Parts))
+			for i, part := range g.Parts {
+				parts[i] = quoted(part)
+			}
+			fmt.Fprintf(&b, "%-11s = { parts = [%s] }\n", g.Column, strings.Join(parts, ", "))
 		case g.From == "" && g.More != "":
 			fmt.Fprintf(&b, "%-11s = { %s }\n", g.Column, g.More)
 		case g.From != "" && g.More != "":

@@ -65,6 +65,8 @@ func (s *survey) place() map[string]Guess {
 		g := Guess{From: path}
 		if text, literal := strings.CutPrefix(path, "'"); literal && column == "tipo" {
 			g = Guess{Value: strings.TrimSuffix(text, "'")}
+		} else if column == "pedido_id" {
+			g = s.chosenKey(path)
 		} else if path != "" {
 			g.More, _ = s.fits(column, path)
 		}
@@ -154,7 +156,7 @@ func (s *survey) candidate(column, path string) candidate {
 		c.rank = len(names[column])
 	case column == "pedido_id" && heading.Stem(path) == "id":
 		c.rank++ // more likely the number of the row
-	case column == "versao" && c.rank == unranked && s.unique(s.found["pedido_id"].From, path):
+	case column == "versao" && c.rank == unranked && s.uniqueInKey(path):
 		c.rank = 0
 	case column == "id" && s.Table && c.depth > 0 && c.rank != 0, column == "versao" && s.Table && c.depth > 0:
 		c.rank = unranked // those of a payload are the entity's
@@ -173,10 +175,15 @@ func (s *survey) unique(paths ...string) bool {
 		})
 }
 
+// uniqueInKey reports whether the database keeps a column unique among the events of each key.
+func (s *survey) uniqueInKey(path string) bool {
+	return s.unique(slices.Concat(s.found["pedido_id"].Paths(), []string{path})...)
+}
+
 // taken reports whether a place is another column's. A position or a version may be the id too.
 func (s *survey) taken(column, path string) bool {
 	for other, g := range s.found {
-		if g.From == path && (other != "posicao" && other != "versao" || column != "id") {
+		if slices.Contains(g.Paths(), path) && (other != "posicao" && other != "versao" || column != "id") {
 			return true
 		}
 	}
@@ -204,8 +211,7 @@ func (s *survey) likely(column string, c candidate) bool {
 		_, number := value.WholeNumber([]byte(texts[0]))
 		return !c.ByValues || !number
 	case "versao":
-		key := s.found["pedido_id"]
-		if s.unique(key.From, c.From) {
+		if s.uniqueInKey(c.From) {
 			return true
 		}
 		keys := s.keys()
@@ -260,10 +266,13 @@ func (s *survey) qualifyKey() {
 
 // keys returns the key of each event.
 func (s *survey) keys() []string {
-	keys := s.texts(s.found["pedido_id"].From)
+	keys, paths := make([]string, len(s.events)), s.found["pedido_id"].Paths()
 	if s.prefix != "" {
-		for i, prefix := range s.texts(s.prefix) {
-			keys[i] = prefix + "-" + keys[i]
+		paths = append([]string{s.prefix}, paths...)
+	}
+	for _, path := range paths {
+		for i, part := range s.texts(path) {
+			keys[i] += partSeparator + part
 		}
 	}
 	return keys

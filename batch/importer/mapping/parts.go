@@ -1,0 +1,68 @@
+package mapping
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/importer/decode"
+	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// partSeparator stands between the parts of a key.
+const partSeparator = "/"
+
+// checkParts lists the errors of a column that has parts.
+func (c Column) checkParts(name string) (problems []error) {
+	if c.From+c.CutAfter+c.PrefixFrom != "" {
+		problems = append(problems, bilingual.Errorf("columns.%s: parts excludes from, cut_after and prefix_from",
+			"columns.%s: parts exclui from, cut_after e prefix_from", name))
+	}
+	if len(c.Parts) < 2 || slices.Contains(c.Parts, "") || distinct(c.Parts) < len(c.Parts) {
+		problems = append(problems, bilingual.Errorf("columns.%s.parts needs two or more different paths",
+			"columns.%s.parts precisa de dois ou mais caminhos diferentes", name))
+	}
+	return problems
+}
+
+// joinedKey reads a key of several parts. It returns none for a faulty row, which must not pass for another thing's.
+func (m *Mapping) joinedKey(c *decode.Document, paths []string) []byte {
+	key := make([]byte, 0, 64)
+	for i, path := range paths {
+		part := m.identifier(c, path)
+		if len(part) == 0 { // the document has the reason
+			return nil
+		}
+		key = append(key, part...)
+		if i == len(paths)-1 {
+			break
+		}
+		if bytes.Contains(part, []byte(partSeparator)) {
+			c.Fail(value.CodeType,
+				`%s: %q has a "/", which only the last part of a key may have: two things could get one key`,
+				`%s: %q tem uma "/", que só a última parte de uma chave pode ter: duas coisas poderiam ter uma só chave`,
+				path, value.Excerpt(part))
+			return nil
+		}
+		key = append(key, partSeparator...)
+	}
+	return key
+}
+
+// chosenKey returns the key that a person has named: one path, or several with commas between them.
+func (s *survey) chosenKey(typed string) Guess {
+	if !strings.Contains(typed, ",") || slices.Contains(s.paths, typed) {
+		return Guess{From: typed}
+	}
+	parts := strings.Split(typed, ",")
+	for i, part := range parts {
+		if !slices.Contains(s.paths, part) {
+			parts[i] = strings.TrimSpace(part)
+		}
+	}
+	return Guess{Parts: parts}
+}
+
+// Paths returns the places that a column is read from: one, or the parts of a key.
+func (g Guess) Paths() []string { return Column{From: g.From, Parts: g.Parts}.sources() }
