@@ -78,6 +78,7 @@ func TestManual_Applier(t *testing.T) {
 		t.Fatal(err)
 	}
 	must(os.Stat(filepath.Join(app, "node_modules/reprise-ledger/ledger.d.ts")))
+	must(os.Stat(filepath.Join(app, "node_modules/reprise-ledger/types.d.ts")))
 
 	applier := string(must(os.ReadFile("testdata/aplicador.js")))
 	write("consumer.js", string(must(os.ReadFile("testdata/consumer.js"))))

@@ -4,52 +4,22 @@ import { createHash, randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { inspect, types } from 'node:util';
 
-/**
- * @typedef {object} Effect
- * @property {string} eventId The event's id in the archive.
- * @property {string} kind
- * @property {unknown} content What the handler of replays returns for this effect, as JSON.
- * @property {string} [part] Tells several effects of one kind and event apart.
- * @property {'manter' | 'liberar' | 'consultar'} [onFailure] After an ambiguous failure: ask a person (default), retry
- *   because the provider deduplicates, or look the key up.
- * @property {number} [timeoutMs] Of the call; 10 seconds.
- * @property {number} [dedupWindowMs] How long the provider deduplicates; for ever.
- * @property {number} [maxAttempts] That may have left; 5.
- * @property {number} [leaseMs] After it a reservation counts as abandoned; 5 minutes.
- * @property {number} [quarantineMs] How long a request may still act; the lease.
- */
+/** @typedef {import('./types.js').Effect} Effect */
+/** @typedef {import('./types.js').Attempt} Attempt */
+/** @typedef {import('./types.js').Outcome} Outcome */
+/** @typedef {import('./types.js').Event} Event */
 
-/**
- * @typedef {object} Attempt
- * @property {string} key The provider's idempotency key.
- * @property {AbortSignal} signal Aborts at the deadline: pass it to the request.
- * @property {number} number Attempts that may have left, with this one.
- * @property {boolean} overlaps An earlier attempt may still act.
- * @property {boolean} refusedBefore The provider refused this key once.
- */
-
-/**
- * @typedef {object} Outcome
- * @property {'aplicado' | 'ja-registrado' | 'recusado' | 'incerto' | 'a-revisar'} status
- * @property {string} key
- * @property {unknown} [answer] The call's, or the stored one.
- * @property {'aplicado' | 'recusado' | 'confirmado' | 'descartado' | null} [result] How a registered effect ended.
- * @property {string | null} [reason]
- * @property {unknown} [error] What the call threw.
- */
-
-/**
- * @typedef {object} Event
- * @property {string} id
- * @property {string} type
- * @property {string} key The order, or whatever the event is about.
- * @property {unknown} payload
- * @property {Date} [occurredAt] Now.
- * @property {number | bigint | string} [version] The key's last one and 1.
- * @property {number | bigint | string} [position] The archive's last one and 1.
- * @property {object} [metadata]
- * @property {boolean} [history] Keeps "reprise live" from processing it.
- */
+// The database stores Portuguese words. These are their English names.
+const ENGLISH = new Map(Object.entries({
+  aplicado: 'applied', 'ja-registrado': 'already-done', recusado: 'refused', incerto: 'uncertain',
+  'a-revisar': 'needs-review', confirmado: 'confirmed', descartado: 'discarded',
+  'em-andamento': 'in-progress', 'resposta-tardia': 'late-answer', 'sem-resposta': 'no-answer',
+  'nao-enviado': 'not-sent', 'aguarda-tentativa': 'waits-for-retry', 'anterior-em-curso': 'still-in-progress',
+  abandonada: 'abandoned', 'conteudo-difere': 'content-differs', 'erro-desconhecido': 'unknown-error',
+  'janela-encerrada': 'window-over', 'recusa-apos-duvida': 'retry-refused', 'tentativas-esgotadas': 'attempts-used-up',
+  restaurado: 'database-restored', 'sem-registro': 'in-no-source',
+}));
+const STORED_POLICIES = new Map(Object.entries({ review: 'manter', retry: 'liberar', 'look-up': 'consultar' }));
 
 class Failure extends Error {
   /**
@@ -79,6 +49,8 @@ export class Pending extends Error {
     this.name = 'Pending';
     this.key = key;
     this.reason = reason;
+    /** @type {string} The reason in English. */
+    this.why = english(reason);
   }
 }
 
@@ -144,14 +116,17 @@ export class Ledger {
     refuseUnknown(unknown);
     if (typeof call !== 'function') throw new TypeError('once needs a function that makes the call');
     const age = stopwatch();
+    const policy = STORED_POLICIES.get(onFailure ?? '') ?? onFailure;
     const row = await this.#reserve([
-      text('eventId', eventId), text('kind', kind), exactJSON(content), randomUUID(), this.#environment, onFailure,
+      text('eventId', eventId), text('kind', kind), exactJSON(content), randomUUID(), this.#environment, policy,
       text('part', part), this.#execution, timeoutMs, dedupWindowMs, maxAttempts, leaseMs, quarantineMs, this.#mark,
     ]);
     const key = row.chave;
     if (row.situacao === 'em-andamento') throw new Pending(key, row.motivo ?? row.situacao);
     if (row.situacao !== 'minha') {
-      return { status: row.situacao, key, reason: row.motivo, result: row.desfecho, answer: row.resultado };
+      const { situacao: status, motivo: reason, desfecho: result, resultado: answer } = row;
+      const names = { state: english(status), ending: english(result), why: english(reason) };
+      return { ...names, status, key, reason, result, answer };
     }
 
     /** @param {{answer?: unknown, error?: unknown}} ended */
@@ -186,7 +161,7 @@ export class Ledger {
     if (status === 'em-andamento' || status === 'resposta-tardia') {
       throw new Pending(key, reason ?? status, ended.error);
     }
-    return { status, key, reason, ...ended };
+    return { state: english(status), why: english(reason), status, key, reason, ...ended };
   }
 
   /**
@@ -320,6 +295,11 @@ function select(expression, order, lockMs = LOCK_MS) {
 
 function ignore() {}
 
+/** A reason of the caller's own, or of a provider, stays as it is. @param {any} stored @returns {any} */
+function english(stored) {
+  return ENGLISH.get(stored) ?? stored;
+}
+
 /** @param {import('pg').PoolClient} client */
 async function inTransaction(client) {
   const status = client.getTransactionStatus?.();
@@ -381,7 +361,9 @@ function describe(error) {
   const kind = error instanceof NotSent ? 'nao-enviado' : error instanceof Refused ? 'recusado' : 'falha-ambigua';
   const detail = failure.cause instanceof Error ? withCauses(failure.cause) : anyJSON(failure.cause);
   const wait = Math.ceil(Number(failure.retryAfterMs));
-  const words = [failure.message, detail].map((s) => s?.replaceAll('\0', '\uFFFD'));
+  // The database acts on this one reason, so it must get its own word for it.
+  const reason = failure.message === 'still-in-progress' ? 'anterior-em-curso' : failure.message;
+  const words = [reason, detail].map((s) => s?.replaceAll('\0', '\uFFFD'));
   return [kind, ...words, anyJSON(failure.answer), Number.isSafeInteger(wait) ? wait : null];
 }
 

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
-import { InTransaction, Ledger } from './ledger.js';
+import { Ambiguous, InTransaction, Ledger, NotSent, Refused } from './ledger.js';
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1, idleTimeoutMillis: 0 });
 after(() => pool.end());
@@ -23,6 +23,25 @@ test('nothing is reserved in a transaction', async (t) => {
   await pool.query('commit');
   assert.equal((await ledger.once(e, call)).status, 'aplicado');
   assert.equal(call.mock.callCount(), 1);
+});
+
+const throwing = (error) => () => Promise.reject(error);
+const names = ({ state, status, ending, why }) => [state, status, ending, why].filter(Boolean).join(' ');
+
+test('a consumer needs only English words', async () => {
+  const [sent, refused, lost] = [effect(), effect(), effect({ onFailure: 'review' })];
+  assert.equal(names(await ledger.once(sent, () => 1)), 'applied aplicado');
+  assert.equal(names(await ledger.once(sent, () => 1)), 'already-done ja-registrado applied');
+  assert.equal(names(await ledger.once(refused, throwing(new Refused('no-user')))), 'refused recusado no-user');
+  assert.equal((await ledger.once(refused, () => 1)).ending, 'refused');
+  assert.equal(names(await ledger.once(lost, throwing(new Error('?')))), 'uncertain incerto unknown-error');
+  await assert.rejects(ledger.once(effect(), throwing(new NotSent('busy'))), { why: 'not-sent', reason: 'nao-enviado' });
+  for (const [onFailure, stored] of [['review', 'manter'], ['retry', 'liberar'], ['look-up', 'consultar']]) {
+    const e = effect({ onFailure });
+    await ledger.once(e, throwing(new Ambiguous('still-in-progress'))).catch(() => {});
+    assert.equal((await rows('efeito_aplicado', e))[0].ao_falhar, stored);
+    assert.match((await rows('efeito_ocorrencia', e))[0].detalhe, /^anterior-em-curso/);
+  }
 });
 
 test('the deadline aborts the call, and a late answer is logged', async () => {

@@ -18,7 +18,7 @@ from concurrent.futures import Future, wait
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Literal
+from typing import Any, Literal, cast
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
@@ -36,6 +36,18 @@ _LOCK_MS, _APPEND_LOCK_MS, _APPEND_SECONDS = 25_000, 1000, 30
 _TRANSIENT = ("08", "40", "53", "57", "55P03", "25P04", "25006")
 # Without these a silent network would hold a statement for hours.
 _TIMEOUTS = {"connect_timeout": 30, "keepalives_idle": 15, "keepalives_interval": 5, "tcp_user_timeout": 30_000}
+# The database stores Portuguese words. These are their English names; any other reason stays as it is.
+_ENGLISH = {
+    "aplicado": "applied", "ja-registrado": "already-done", "recusado": "refused", "incerto": "uncertain",
+    "a-revisar": "needs-review", "confirmado": "confirmed", "descartado": "discarded", "em-andamento": "in-progress",
+    "resposta-tardia": "late-answer", "sem-resposta": "no-answer", "nao-enviado": "not-sent", "abandonada": "abandoned",
+    "aguarda-tentativa": "waits-for-retry", "anterior-em-curso": "still-in-progress", "janela-encerrada": "window-over",
+    "conteudo-difere": "content-differs", "erro-desconhecido": "unknown-error", "recusa-apos-duvida": "retry-refused",
+    "tentativas-esgotadas": "attempts-used-up", "restaurado": "database-restored", "sem-registro": "in-no-source",
+}
+_STORED_POLICIES = {"review": "manter", "retry": "liberar", "look-up": "consultar"}
+State = Literal["applied", "already-done", "refused", "uncertain", "needs-review"]
+Ending = Literal["applied", "refused", "confirmed", "discarded"]
 
 
 class _Failure(Exception):
@@ -67,7 +79,7 @@ class Pending(Exception):
 
     def __init__(self, key: str, reason: str) -> None:
         super().__init__(key, reason)
-        self.key, self.reason = key, reason
+        self.key, self.reason, self.why = key, reason, _ENGLISH.get(reason, reason)
 
     def __str__(self) -> str:
         return f"effect {self.key} is not settled ({self.reason}): process its event again"
@@ -86,7 +98,7 @@ class Effect:
     content: object  # what the handler of replays returns for this effect, as JSON
     part: str = ""  # tells several effects of one kind and event apart
     # After an ambiguous failure: ask a person, retry because the provider deduplicates, or look the key up.
-    on_failure: Literal["manter", "liberar", "consultar"] = "manter"
+    on_failure: Literal["review", "retry", "look-up", "manter", "liberar", "consultar"] = "manter"
     timeout: float = 10
     dedup_window: float | None = None  # for ever
     max_attempts: int = 5  # that may have left
@@ -118,6 +130,18 @@ class Outcome:
     reason: str | None = None
     result: Literal["aplicado", "recusado", "confirmado", "descartado"] | None = None  # of a registered effect
     error: BaseException | None = None  # what the call raised
+
+    @property
+    def state(self) -> State:  # the status in English
+        return cast(State, _ENGLISH[self.status])
+
+    @property
+    def ending(self) -> Ending | None:  # the result in English
+        return cast(Ending, _ENGLISH[self.result]) if self.result else None
+
+    @property
+    def why(self) -> str | None:  # the reason in English
+        return self.reason and _ENGLISH.get(self.reason, self.reason)
 
 
 @dataclass(frozen=True)
@@ -230,8 +254,9 @@ class Ledger:
     def _reserve(self, e: Effect, owner: uuid.UUID) -> Any:
         if not all(isinstance(name, str) for name in (e.event_id, e.kind, e.part)):
             raise TypeError("event_id, kind and part must be strings")
+        policy = _STORED_POLICIES.get(e.on_failure, e.on_failure)
         values = [
-            e.event_id, e.kind, _exact_json(e.content), owner, self._environment, e.on_failure, e.part,
+            e.event_id, e.kind, _exact_json(e.content), owner, self._environment, policy, e.part,
             self._execution, _ms(e.timeout), _ms(e.dedup_window), e.max_attempts, _ms(e.lease), _ms(e.quarantine),
             self._mark,
         ]
@@ -353,7 +378,9 @@ def _describe(error: BaseException) -> list[object]:
     while cause is not None and len(causes) < 5:
         causes.append(f"{type(cause).__name__}: {cause}")
         cause = cause.__cause__
-    words = [str(failure), ": ".join(causes)]
+    # The database acts on this one reason, so it must get its own word for it.
+    reason = "anterior-em-curso" if str(failure) == "still-in-progress" else str(failure)
+    words = [reason, ": ".join(causes)]
     words = [w.encode(errors="replace").decode().replace("\0", "\ufffd") for w in words]
     return [failure.kind, *words, _any_json(failure.answer), _wait_ms(failure.retry_after)]
 

@@ -8,6 +8,7 @@ import time
 import unittest
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Any
@@ -16,7 +17,7 @@ from unittest.mock import AsyncMock, Mock, patch
 import psycopg
 from psycopg.rows import dict_row
 
-from reprise_ledger import Ambiguous, Attempt, Effect, InTransaction, Ledger, NotSent, Pending
+from reprise_ledger import Ambiguous, Attempt, Effect, InTransaction, Ledger, NotSent, Pending, Refused
 
 URL = os.environ["DATABASE_URL"]
 ledger = Ledger(URL, environment="staging")
@@ -51,6 +52,30 @@ class TestLedger(unittest.TestCase):
             with self.assertWarnsRegex(UserWarning, "commit"):
                 shared.once(effect(), lambda _: connection.execute("select pg_current_xact_id()"))
             self.assertEqual(connection.execute("show lock_timeout").fetchall(), [("0",)])
+
+    def test_a_consumer_needs_only_english_words(self) -> None:
+        def names(e: Effect, error: Exception | None = None) -> str:
+            o = ledger.once(e, Mock(return_value=1, side_effect=error))
+            return " ".join(filter(None, [o.state, o.status, o.ending, o.why]))
+
+        sent, refused = effect(), effect()
+        self.assertEqual(names(sent), "applied aplicado")
+        self.assertEqual(names(sent), "already-done ja-registrado applied")
+        self.assertEqual(names(refused, Refused("no-user")), "refused recusado no-user")
+        self.assertEqual(ledger.once(refused, Mock()).ending, "refused")
+        self.assertEqual(names(effect(), OSError()), "uncertain incerto unknown-error")
+        with self.assertRaises(Pending) as pending:
+            names(effect(), NotSent("busy"))
+        self.assertEqual((pending.exception.why, pending.exception.reason), ("not-sent", "nao-enviado"))
+        for e, stored in (
+            (replace(effect(), on_failure="review"), "manter"),
+            (replace(effect(), on_failure="retry"), "liberar"),
+            (replace(effect(), on_failure="look-up"), "consultar"),
+        ):
+            with suppress(Pending):
+                names(e, Ambiguous("still-in-progress"))
+            self.assertEqual(rows("efeito_aplicado", e)[0]["ao_falhar"], stored)
+            self.assertRegex(rows("efeito_ocorrencia", e)[0]["detalhe"], "^anterior-em-curso")
 
     def test_the_cursors_of_the_application_do_not_matter(self) -> None:
         with psycopg.connect(URL, cursor_factory=Mock()) as connection:
