@@ -85,6 +85,17 @@ var english = map[string]string{
 	"look-up": string(ledger.LookUp), "lookup": string(ledger.LookUp),
 }
 
+// inEnglish returns the words that the manual uses for stored values.
+func inEnglish(values []string) []string {
+	words := slices.Clone(values)
+	for _, word := range []string{"apply", "suppress", "simulate", "always", "if-written", "retry", "review", "look-up"} {
+		if i := slices.Index(values, english[word]); i >= 0 {
+			words[i] = word
+		}
+	}
+	return words
+}
+
 // stored translates a value that stands for one of a key's choices. An error quotes any other as written.
 func stored(value string, choices ...string) string {
 	word := strings.NewReplacer(" ", "-", "_", "-").Replace(value)

@@ -46,6 +46,21 @@ func TestTyped_SpellingsMeanTheSame(t *testing.T) {
 	}
 }
 
+func TestTyped_ChoicesInTheReadersLanguage(t *testing.T) {
+	wrong := strings.NewReplacer("aplicar", "APPLY", "se-gravado", "x", "liberar", "x", "simular", "x")
+	c, err := Parse(wrong.Replace(typedFile))
+	if err == nil {
+		err = c.Validate()
+	}
+	for _, want := range []string{
+		`"APPLY": apply or suppress`, "always or if-written", "retry, review or look-up", "simulate or apply",
+	} {
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
 func TestTyped_DurationNeedsUnit(t *testing.T) {
 	for text, want := range map[string]string{
 		"[providers.p]\nacts_within = 3600":         `providers.p.acts_within = "3600" has no unit: write it like 30s`,

@@ -44,9 +44,11 @@ func (p *problems) value(bad bool, key string, value any, english, portuguese st
 
 // oneOf reports a value that is not in the list.
 func (p *problems) oneOf(key, value string, list ...string) {
-	last := len(list) - 1
-	most := strings.TrimPrefix(strings.Join(list[:last], ", "), ", ") // "" stands for an omitted key
-	p.value(!slices.Contains(list, value), key, value, most+" or "+list[last], most+" ou "+list[last])
+	choices := func(words []string, or string) string {
+		last := len(words) - 1
+		return strings.TrimPrefix(strings.Join(words[:last], ", "), ", ") + or + words[last] // "" is an omitted key
+	}
+	p.value(!slices.Contains(list, value), key, value, choices(inEnglish(list), " or "), choices(list, " ou "))
 }
 
 // environmentName matches the names that the database accepts, and none.
@@ -148,13 +150,13 @@ func (c *Config) validateEffect(problems *problems, kind string) {
 	}
 	onFailure := ledger.OnFailure(e.OnFailure)
 	problems.say(onFailure == ledger.Release && !p.Deduplicates,
-		"%s.on_failure = \"liberar\" and providers.%s.deduplicates = false contradict: "+
-			"a retry would be a second delivery; use manter or consultar",
+		"%s.on_failure = \"liberar\" (retry) and providers.%s.deduplicates = false contradict: "+
+			"a retry would be a second delivery; use review or look-up",
 		"%s.on_failure = \"liberar\" e providers.%s.deduplicates = false se contradizem: uma nova tentativa seria uma segunda entrega; use manter ou consultar",
 		where, e.Provider,
 	)
 	problems.say(onFailure == ledger.LookUp && p.LookUpURL == "",
-		"%s.on_failure = \"consultar\" and no providers.%s.look_up_url contradict: there is nothing to ask",
+		"%s.on_failure = \"consultar\" (look-up) and no providers.%s.look_up_url contradict: there is nothing to ask",
 		"%s.on_failure = \"consultar\" sem providers.%s.look_up_url: não há onde consultar",
 		where, e.Provider,
 	)
@@ -176,8 +178,8 @@ func (c *Config) validateTimes(problems *problems, where string, e Effect) {
 	)
 	release := e.OnFailure == string(ledger.Release)
 	problems.say(release && p.DedupWindow > 0 && p.DedupWindow <= sweepAge+call,
-		"%s.on_failure = \"liberar\" and providers.%s.dedup_window = %s contradict: what was abandoned is found at "+
-			"ledger.sweep_age = %s, too late for another call (%s); shorten the sweep age, or use manter",
+		"%s.on_failure = \"liberar\" (retry) and providers.%s.dedup_window = %s contradict: what was abandoned is found at "+
+			"ledger.sweep_age = %s, too late for another call (%s); shorten the sweep age, or use review",
 		"%s.on_failure = \"liberar\" e providers.%s.dedup_window = %s se contradizem: o que foi abandonado só é achado com ledger.sweep_age = %s, tarde demais para outra chamada (%s); diminua sweep_age, ou use manter",
 		where, e.Provider, p.DedupWindow, sweepAge, calls,
 	)
