@@ -5,7 +5,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -36,7 +35,11 @@ func newLedgerSeed(a *app) *cobra.Command {
 			"--apply it only counts them. Use an export of your provider, or your own log of deliveries: CSV or " +
 			"JSON lines, compressed or not. A line whose status says that it failed is rejected. A status that is " +
 			"no known success, or a time of sending that only some lines have, stops the seed until --sent or " +
-			"--not-sent says what it means.\n\n" +
+			"--not-sent says what it means. These flags take any column, or a path into JSON such as error.code; one " +
+			"that no line has is an error.\n\n" +
+			"Any other column whose values look like outcomes, such as true and false or times and blanks, is a " +
+			"question on a terminal. Elsewhere it is a warning, and its lines count as sent. So is an unknown status " +
+			"that all lines share. --sent 'COLUMN=*' says that a column is harmless.\n\n" +
 			"Each key is compared with those that the handlers make for its archived event. Keys that do not match, " +
 			"and exports that lack a page, are listed, and the exit code is 3.\n\n" +
 			"Each line identifies an effect by its key (key, idempotency_key or chave: EVENT:KIND), or by its " +
@@ -66,11 +69,8 @@ func newLedgerSeed(a *app) *cobra.Command {
 			if o.Apply && strings.TrimSpace(o.Note) == "" {
 				return usageError{bilingual.Errorf("--note must say why", "--note precisa dizer por quê")}
 			}
-			for _, said := range slices.Concat(o.Meanings.Sent, o.Meanings.NotSent) {
-				if strings.Index(said, "=") < 1 {
-					return usageError{bilingual.Errorf("--sent and --not-sent take COLUMN=VALUE, not %q",
-						"--sent e --not-sent recebem COLUNA=VALOR, e não %q", said)}
-				}
+			if err := checkMeanings(o.Meanings, "--sent"); err != nil {
+				return err
 			}
 			if zone != "" {
 				if o.Zone, err = schedule.Zone(zone); err != nil {
@@ -94,24 +94,22 @@ func newLedgerSeed(a *app) *cobra.Command {
 			if o.Unknown, err = a.window(from, to); err != nil {
 				return err
 			}
-			pool, err := a.migrated(cmd.Context())
-			if err != nil {
+			if _, err := a.migrated(cmd.Context()); err != nil {
 				return err
 			}
 			o.Handlers, o.Rules, o.Logs = a.config.Handlers(), a.config.Rules(), a.config.SeedLogs()
 			if w := o.Unknown; w != nil && !a.json {
 				a.sheet(cmd).line(text.Text{"unknown window: %s to %s", "janela desconhecida: %s a %s"}, w.From, w.To)
 			}
-			line := newStatusLine()
-			o.Progress = func(p seed.Progress) { line.show(a.sheet(cmd).seedLine(p)) }
-			var report seed.Report
-			run := func() (err error) { report, err = seed.Run(cmd.Context(), pool, o); return err }
-			if o.Apply {
-				err = a.noted(cmd.Context(), run)
-			} else {
-				err = run()
+			o.StopIfUnclear = a.attended()
+			out := a.sheet(cmd)
+			report, err := out.seedAsking(cmd.Context(), &o, func() (seed.Report, error) {
+				return a.runSeed(cmd.Context(), out, o)
+			})
+			for _, u := range report.Unclear {
+				a.tell(bilingual.Errorf("warning: %w. Until then they count as sent",
+					"atenção: %w. Até lá elas contam como enviadas", unclearAdvice(u, "")))
 			}
-			line.done()
 			return a.seeded(cmd, report, err)
 		},
 	}
@@ -133,6 +131,18 @@ func newLedgerSeed(a *app) *cobra.Command {
 	f.BoolVar(&o.SkipRejected, "skip-rejected", false, "record the rest although lines were rejected")
 	f.BoolVar(&o.Unarchived, "unarchived", false, "accept effects of events that are not in the archive, even if none is")
 	return c
+}
+
+// runSeed counts or records, and shows the progress.
+func (a *app) runSeed(ctx context.Context, out sheet, o seed.Options) (report seed.Report, err error) {
+	line := newStatusLine()
+	defer line.done()
+	o.Progress = func(p seed.Progress) { line.show(out.seedLine(p)) }
+	if !o.Apply {
+		return seed.Run(ctx, a.pool, o)
+	}
+	err = a.noted(ctx, func() (err error) { report, err = seed.Run(ctx, a.pool, o); return err })
+	return report, err
 }
 
 // window returns the window of two flags; nil without them.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/seed"
@@ -28,6 +29,7 @@ type repairing struct {
 	finding     string
 	sent        []string
 	sentZone    string
+	meanings    mapping.Meanings
 	nothingSent bool
 	yes         bool
 	canary      int64
@@ -71,7 +73,9 @@ func newRepairCommand(a *app) *cobra.Command {
 			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
 			"--nothing-sent says that none has left. A kind with a log needs one of them each time. The files are " +
 			"recorded for good, also if you stop at the plan; " +
-			"\"reprise ledger seed\" only counts them, and has more ways to read them.\n\n" +
+			"\"reprise ledger seed\" only counts them, and has more ways to read them. A column whose values look " +
+			"like outcomes, such as true and false, stops the repair, also with --yes, until an answer on the " +
+			"terminal, --not-sent or --sent-if says what they mean.\n\n" +
 			"Run it again after Ctrl-C, a crash or a decision: it does what is left. Its replays are ordinary ones, " +
 			"so a running \"reprise run\" works them too, and roles and four-eyes apply.",
 		Example: "  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv\n" +
@@ -107,6 +111,10 @@ func newRepairCommand(a *app) *cobra.Command {
 	f.StringArrayVar(&r.sent, "sent", nil,
 		"`file` with what has left already: a provider's export, or a log (repeat the flag for more)")
 	f.StringVar(&r.sentZone, "sent-zone", "", "time `zone` of the times in those files that have none")
+	f.StringArrayVar(&r.meanings.Sent, "sent-if", nil,
+		"a `COLUMN=VALUE` in those files that means sent; COLUMN=* for a harmless column; may be repeated")
+	f.StringArrayVar(&r.meanings.NotSent, "not-sent", nil,
+		"a `COLUMN=VALUE` in those files whose lines were not sent; may be repeated")
 	f.BoolVar(&r.nothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
 	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
 	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first; 0 sends all, also after a bad canary")
@@ -128,9 +136,15 @@ func (r *repairing) checkFlags(scope scopeFlags) error {
 			"um achado tem seu próprio escopo e manipulador: informe o achado, ou esses")}
 	case (scope.from == "") != (scope.to == ""):
 		return message.Refuse(message.HalfWindow(), replay.ErrUsage)
+	case len(r.sent) == 0 && len(r.meanings.Sent)+len(r.meanings.NotSent) > 0:
+		return usageError{bilingual.New("--sent-if and --not-sent explain the files of --sent: name one",
+			"--sent-if e --not-sent explicam os arquivos de --sent: informe um")}
 	}
-	return nil
+	return checkMeanings(r.meanings, sentIfFlag)
 }
+
+// sentIfFlag is the seed's --sent, which in a repair names the files.
+const sentIfFlag = "--sent-if"
 
 // run does what is left of the repair.
 func (r *repairing) run(ctx context.Context) error {

@@ -200,25 +200,35 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 	if len(r.sent) == 0 {
 		return r.refuseOpenSeed(ctx)
 	}
-	line := newStatusLine()
 	o := seed.Options{
 		Files: r.sent, Handlers: r.config.Handlers(), Rules: r.config.Rules(), Logs: r.config.SeedLogs(),
 		Note: r.name, Origin: origin(r.version),
-		Progress: func(p seed.Progress) { line.show(r.out.seedLine(p)) },
+		Meanings: r.meanings, SentFlag: sentIfFlag, StopIfUnclear: true,
 	}
 	if r.sentZone != "" {
 		if o.Zone, err = schedule.Zone(r.sentZone); err != nil {
 			return usageError{err}
 		}
 	}
-	found, err := seed.Run(ctx, r.pool, o)
+	var found seed.Report
+	run := func() (seed.Report, error) { return r.runSeed(ctx, r.out, o) }
+	if r.attended() && !r.yes { // a yes to everything cannot tell which lines were sent
+		found, err = r.out.seedAsking(ctx, &o, run)
+	} else {
+		found, err = run()
+	}
 	isFlawed := len(found.Rejects)+len(found.Empty)+len(found.Incomplete) > 0 || found.Withheld > 0
 	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts > 0
 	if o.Apply = err == nil && !isFlawed && hasNews; o.Apply {
-		err = r.noted(ctx, func() (err error) { found, err = seed.Run(ctx, r.pool, o); return err })
+		found, err = run()
 	}
-	line.done()
-	r.report.Seed = &found
+	if r.report.Seed = &found; errors.Is(err, seed.ErrUnclear) {
+		for _, u := range found.Unclear {
+			r.need("unclear-column", 0, "", text.Text{"Nothing was recorded, because %s.", "Nada foi registrado, porque %s."},
+				unclearAdvice(u, sentIfFlag))
+		}
+		return silent(exitPartial)
+	}
 	if err == nil && !o.Apply && !found.Partial() && found.Known == found.Effects() && found.Known > 0 {
 		r.out.line(text.Text{
 			"the ledger has what the files say already: %s {effect|effects}",
@@ -232,6 +242,7 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 	for _, file := range r.sent {
 		byHand += " " + status.ShellWord(file)
 	}
+	byHand = strings.TrimSpace(byHand + " " + meaningFlags(o.Meanings, ""))
 	switch {
 	case found.Rejected[value.CodeNoZone] > 0:
 		return r.stop("flawed-export", 0, "", text.Text{
@@ -241,8 +252,8 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 				"o da janela.",
 		})
 	case errors.Is(err, replay.ErrUsage):
-		return bilingual.Errorf("%w; options for the files belong to %q, after which a repair takes --nothing-sent",
-			"%w; as opções para os arquivos são de %q, e depois dele um reparo leva --nothing-sent", err, byHand)
+		return bilingual.Errorf("%w; more options for the files belong to %q, after which a repair takes --nothing-sent",
+			"%w; outras opções para os arquivos são de %q, e depois dele um reparo leva --nothing-sent", err, byHand)
 	case err == nil && isFlawed:
 		return r.stop("flawed-export", 0, byHand, text.Text{
 			"%s may lack effects that have left, so nothing was recorded. Mend that, or seed by hand.",

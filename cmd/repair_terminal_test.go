@@ -3,6 +3,7 @@ package cmd
 import (
 	"bufio"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,8 @@ import (
 )
 
 const controlC = "\x03"
+
+var yesOrNo = regexp.MustCompile(`\(y/n\)( \[n\])?:$`)
 
 // repairsAtTerminal answers the questions of a repair, and returns all that the terminal showed.
 func (s *site) repairsAtTerminal(code int, answers string, args ...string) string {
@@ -24,7 +27,7 @@ func (s *site) repairsAtTerminal(code int, answers string, args ...string) strin
 	var shown strings.Builder
 	screen := bufio.NewReader(terminal)
 	for _, answer := range answers {
-		for from := shown.Len(); !strings.HasSuffix(shown.String()[from:], "(y/n) [n]:"); {
+		for from := shown.Len(); !yesOrNo.MatchString(shown.String()[from:]); {
 			part, err := screen.ReadString(':')
 			if shown.WriteString(part); err != nil {
 				s.t.Fatalf("no question for %q: %v\n%s", answer, err, &shown)

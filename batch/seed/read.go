@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/formats"
 	"reprise.dev/reprise/batch/importer/input"
+	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -29,12 +30,13 @@ const (
 // reader stages the effects in files.
 type reader struct {
 	Options
-	stage  *stage
-	report *Report
-	total  int64 // bytes of all files; 0 is unknown
-	read   int64 // of finished files
-	past   decode.Past
-	ended  bool // a file was the last page of a list
+	stage    *stage
+	report   *Report
+	outcomes mapping.Outcomes
+	total    int64 // bytes of all files; 0 is unknown
+	read     int64 // of finished files
+	past     decode.Past
+	ended    bool // a file was the last page of a list
 }
 
 func (r *reader) file(ctx context.Context, name string) error {
@@ -60,7 +62,7 @@ func (r *reader) file(ctx context.Context, name string) error {
 	if err := keysAlone(s, r.Columns); err != nil {
 		return err
 	}
-	format, chosen := r.Mapping.EffectsOrLog(r.Kind, r.Meanings, r.logColumns())
+	format, chosen := r.Mapping.EffectsOrLog(r.Kind, &r.outcomes, r.logColumns())
 	d := &decode.Decoder{
 		Format: format, File: filepath.Base(name), Zone: r.Zone, Dates: r.Dates,
 		Past:   r.past,
@@ -131,11 +133,15 @@ func (r *reader) file(ctx context.Context, name string) error {
 }
 
 // files reads all files.
-func (r *reader) files(ctx context.Context) error {
+func (r *reader) files(ctx context.Context) (err error) {
+	r.outcomes = mapping.Outcomes{Meanings: r.Meanings, SentFlag: r.SentFlag}
 	for _, name := range r.Files {
 		if err := r.file(ctx, name); err != nil {
 			return err
 		}
+	}
+	if r.report.Unclear, err = r.outcomes.Unclear(); err != nil {
+		return err
 	}
 	if more := r.report.Incomplete; r.ended && more != nil {
 		note := bilingual.New("a file has a next page, and another one is a last page: check that none between them is missing",
@@ -145,12 +151,14 @@ func (r *reader) files(ctx context.Context) error {
 	if r.report.Lines > 0 || r.Unknown != nil {
 		return nil
 	}
-	err := bilingual.Errorf("%w: no effect found in %s", "%w: nenhum efeito encontrado em %s",
+	err = bilingual.Errorf("%w: no effect found in %s", "%w: nenhum efeito encontrado em %s",
 		replay.ErrUsage, strings.Join(r.Files, ", "))
 	switch ignored := len(r.report.Ignored) > 0; {
+	case ignored && len(r.report.Logs) == 0 && r.Meanings.NotSent != nil:
+		err = bilingual.Errorf("%w: no line counts as sent", "%w: nenhuma linha conta como enviada", err)
 	case ignored && len(r.report.Logs) > 0:
 		err = bilingual.Errorf("%w: no line of the log counts as sent", "%w: nenhuma linha do log conta como enviada", err)
-	case ignored && r.Mapping != nil && r.Meanings.NotSent == nil:
+	case ignored && r.Mapping != nil:
 		err = bilingual.Errorf(
 			`%w: all was passed over by the program. If the effects are in a list, name it in the mapping (events = "messages")`,
 			`%w: tudo foi deixado de lado pelo programa. Se os efeitos estão em uma lista, indique-a no mapeamento (events = "messages")`,

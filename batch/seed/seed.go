@@ -35,6 +35,10 @@ type Options struct {
 	Stdin   io.Reader
 
 	Meanings mapping.Meanings // of statuses that are no known success or failure
+	// SentFlag is what messages call the option for Meanings.Sent; "" is --sent.
+	SentFlag string
+	// StopIfUnclear ends the seed with [ErrUnclear], before it writes, if [Report.Unclear] has a column.
+	StopIfUnclear bool
 
 	Dates    value.Dates // the order of day and month; "": as each file shows it
 	Encoding string      // code page of lines that are not UTF-8; "" recognises tables in Windows-1252
@@ -57,6 +61,10 @@ type Options struct {
 
 	Progress func(Progress)
 }
+
+// ErrUnclear says that a column may show unsent effects, and that [Options.Meanings] does not settle it.
+var ErrUnclear = bilingual.New("a column may show that some effects were not sent",
+	"uma coluna pode mostrar que alguns efeitos não foram enviados")
 
 // Window is a period of events, without its end.
 type Window struct {
@@ -89,6 +97,9 @@ type Report struct {
 	Unmatched  map[string]int64 `json:"unmatched,omitempty"`  // keys that no handler is known to make, by cause
 	Mismatches []Mismatch       `json:"mismatches,omitempty"` // the first ones of each cause
 	Withheld   int64            `json:"withheld,omitempty"`   // near misses that are left out
+
+	// Unclear are the columns that may show unsent effects. Their lines count as sent.
+	Unclear []mapping.UnclearColumn `json:"unclear_columns,omitempty"`
 
 	// Kinds are the kinds of effect that the files are about, sorted. A log is about its kind even if no line matches.
 	Kinds []string `json:"kinds,omitempty"`
@@ -188,6 +199,9 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 		}
 		if err := o.refuseRejects(&report); err != nil {
 			return err
+		}
+		if o.StopIfUnclear && len(report.Unclear) > 0 {
+			return ErrUnclear
 		}
 		if err := o.compare(ctx, pool, s, &report); err != nil {
 			return err

@@ -130,7 +130,7 @@ func TestP1_Seed_Files(t *testing.T) {
 		{files: "key,bounced\n" + right + ",f\n@0:mail~buyer,t", o: skipping, ends: partial, recorded: right},
 		{files: "key,last_error\n" + right + ",\n@0:mail~buyer,timeout", ends: refused, says: `"last_error=timeout" (1)`},
 		{files: "key,status\n" + right + ",sent\n@0:mail~buyer,", ends: refused, says: `"status=" (1)`},
-		{files: "key,status\n" + right + ",1", ends: refused, says: `"status=1" (1)`},
+		{files: "key,status\n" + right + ",1\n@0:mail~buyer,2", ends: refused, says: `"status=1" (1)`},
 		{files: pending, o: skipping, ends: refused, says: `"status=pending" (1), "status=relayed" (1)`},
 		{files: pending, o: saying("status=relayed", "Status=*"), ends: done, recorded: right},
 		{files: pending, o: saying("status=*", "status=pending"), ends: done, recorded: right},

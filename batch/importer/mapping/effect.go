@@ -52,11 +52,13 @@ func (m *Mapping) Effects(kind string) *decode.Format { return m.EffectsWith(kin
 
 // EffectsWith is [Mapping.Effects] for a file with statuses that a person has explained.
 func (m *Mapping) EffectsWith(kind string, said Meanings) *decode.Format {
-	f, _ := m.effects(kind, said)
+	outcomes := &Outcomes{Meanings: said}
+	f, x := m.effects(kind, outcomes)
+	f.End = func(d *decode.Decoder) error { return cmp.Or(x.end(d), outcomes.remark(d)) }
 	return f
 }
 
-func (m *Mapping) effects(kind string, said Meanings) (*decode.Format, *export) {
+func (m *Mapping) effects(kind string, outcomes *Outcomes) (*decode.Format, *export) {
 	f := &decode.Format{Name: "effects", Closed: true}
 	if m == nil {
 		m = new(Mapping)
@@ -65,13 +67,13 @@ func (m *Mapping) effects(kind string, said Meanings) (*decode.Format, *export) 
 	}
 	x := &export{
 		Mapping: m, members: map[string]bool{}, usual: map[string][]string{}, read: map[string]bool{},
-		statuses: statuses{Meanings: said, stems: map[string]string{}, judged: map[status]*judgement{}},
+		outcomes: outcomes, sayings: outcomes.sayings(), absent: map[*saying]*member{},
+		root: member{inner: map[string]*member{}}, made: member{inner: map[string]*member{}, isWhole: true},
 	}
 	m.locate(f)
 	if mapped := f.Bind; mapped != nil {
 		f.Bind = func(d *decode.Decoder, names []string) error { return cmp.Or(x.bind(names), mapped(d, names)) }
 	}
-	f.End = x.end
 	f.Decode = func(c *decode.Document, r *decode.Row) { x.effect(c, r, kind) }
 	return f, x
 }

@@ -3,7 +3,6 @@ package mapping
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/tidwall/gjson"
@@ -19,7 +18,18 @@ type export struct {
 	members map[string]bool     // the names in the file, and whether each is a status
 	usual   map[string][]string // paths of the members with the usual names of a column, the best first
 	read    map[string]bool     // paths that a line had
-	statuses
+
+	outcomes   *Outcomes
+	sayings    sayings
+	root, made member              // hold the members of a line, and of what the program makes of it
+	met        []*member           // all members
+	absent     map[*saying]*member // stand for the named members in lines that lack them
+	cells      []cell              // of the present line
+	isTooWide  bool                // some members are not remembered
+	lines      int64
+	unproven   int64  // lines that count as sent without a sign of success
+	timeColumn string // the column with the time of sending, if a line had one
+	untimed    int64  // lines without one, or any other sign of success
 
 	log      *Log              // the one that the file is; nil if it has event ids or keys
 	receipts map[string]string // by kind: the path of the receipt that its log names, in a file with event ids
@@ -36,8 +46,7 @@ func (x *export) meet(name string) bool {
 	}
 	stem := heading.Stem(name)
 	// A program that reads the status has decided what counts as sent.
-	status = isStatus(stem) && !x.uses(name) &&
-		!regexp.MustCompile(`[."]`+regexp.QuoteMeta(name)+`(\W|$)`).MatchString(x.Program)
+	status = isStatus(stem) && !x.uses(name) && !x.programReads(name)
 	if len(x.members) < mostMembers {
 		x.members[name] = status
 	}
@@ -80,7 +89,7 @@ func (x *export) bind(names []string) error {
 
 // end names the members that were not used, and refuses a mapped column that no line had.
 func (x *export) end(d *decode.Decoder) error {
-	if err := x.unexplained(); err != nil {
+	if err := x.outcomes.add(d, x); err != nil {
 		return err
 	}
 	if x.program != nil || len(x.read) == 0 {
@@ -88,7 +97,8 @@ func (x *export) end(d *decode.Decoder) error {
 	}
 	names := slices.Sorted(maps.Keys(x.members))
 	unused := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return x.members[name] || x.read[gjson.Escape(name)] || x.uses(name)
+		return x.members[name] || x.read[gjson.Escape(name)] || x.uses(name) ||
+			len(x.sayings.about(name, "")) > 0
 	})
 	if len(unused) > 0 {
 		d.Count(bilingual.Errorf("columns that were not used: %s", "colunas que não foram usadas: %s", listed(unused)))

@@ -25,9 +25,9 @@ type Log struct {
 
 // EffectsOrLog is [Mapping.EffectsWith] for a file that may also be one of some logs. Its header or its first line
 // decides; from then on chosen returns that log, or nil. A row of a log has no ID, and its Payload is a list of the
-// cells of Match and Told.
-func (m *Mapping) EffectsOrLog(kind string, said Meanings, logs []Log) (f *decode.Format, chosen func() *Log) {
-	f, x := m.effects(kind, said)
+// cells of Match and Told. After the last file, ask [Outcomes.Unclear].
+func (m *Mapping) EffectsOrLog(kind string, outcomes *Outcomes, logs []Log) (f *decode.Format, chosen func() *Log) {
+	f, x := m.effects(kind, outcomes)
 	var (
 		decided bool
 		refusal error
@@ -158,8 +158,7 @@ func (x *export) adopt(f *decode.Format, l Log, names []string) error {
 		own.Payload[strconv.Itoa(i)] = Field{From: path} // so that it counts as used, and as no status
 	}
 	x.Mapping, x.log = &own, &l
-	x.Sent, x.NotSent = slices.Concat(x.Sent, l.Sent), slices.Concat(x.NotSent, l.NotSent)
-	x.explainIn = "effects." + l.Kind + ".log"
+	x.sayings = append(x.sayings, l.sayings()...) // after those of the command line, which outrank them
 	return nil
 }
 

@@ -1,9 +1,6 @@
 package mapping
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,16 +11,14 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/internal/heading"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/internal/outcome"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // An effect that is recorded as sent is never sent, and one that is left out is sent again. So neither is guessed.
 
-// Meanings are what a person says of statuses, each as COLUMN=VALUE. The value may be empty, or * for all others.
-type Meanings struct{ Sent, NotSent []string }
-
-// Patterns of names and values, in lower case and without signs.
+// Patterns of names, in lower case and without signs. A name only makes a column stricter: [Outcomes] judges
+// all others by their values.
 var (
 	statusName = regexp.MustCompile(`status|^(delivery)?(state|result|outcome)$|^(event|estado|situacao|evento|resultado)$`)
 	sentFlag   = regexp.MustCompile(`^(is|was|foi)?(\w*mail|sms|message)?` +
@@ -33,25 +28,14 @@ var (
 		`datesent|sentdate|(enviad[oa]|entregue)em|dataenvio)$`)
 
 	report = regexp.MustCompile(`^(delivery|result|response|status|entrega|resultado|resposta)$`) // may hold a status
-
-	success = regexp.MustCompile(`^(sent|delivered|delivery|success(ful)?|succeeded|ok|done|completed?|paid|opened|open|` +
-		`clicked|click|read|true|yes|2\d\d(\d{3})?(ok.*)?|enviad[oa]|entregue|sucesso|concluid[oa]|pag[oa]|verdadeiro|sim)$`)
-	failure = regexp.MustCompile(`^((send|delivery|permanent)?(fail(ed|ure)?|error(ed)?)|dropped|(hard|soft)?bounced?|` +
-		`undeliver(ed|able)|reject(ed)?|refused|declined|blocked|suppressed|cancell?ed|not(sent|delivered)|unsent|false|no|` +
-		`[45]\d\d(\d{3})?(\D.*)?|falh(a|ou)|erro|(rejeitad|recusad|devolvid|bloquead|cancelad)[oa]|` +
-		`nao(enviad[oa]|entregue)?|falso)$`)
-	yes = regexp.MustCompile(`^(t|true|1|y|yes|s|sim|verdadeiro)$`)
-	no  = regexp.MustCompile(`^(f|false|0|n|no|nao|falso)$`)
 )
 
 func isStatus(stem string) bool {
 	return statusName.MatchString(stem) || sentFlag.MatchString(stem) || failedFlag.MatchString(stem)
 }
 
-// mostStatuses limits the values that are remembered, and named.
+// mostStatuses limits the values of a column whose judgements are remembered, and named.
 const mostStatuses = 20
-
-type status struct{ column, value string }
 
 type meaning int
 
@@ -63,253 +47,175 @@ const (
 	notSent // as a person says
 )
 
+// judgement is what one value of a column means.
 type judgement struct {
 	meaning
-	note  error
-	lines int64
+	isVouched   bool // a person has named this very value as sent
+	isAmbiguous bool // it counts as sent, but may mean the opposite
+	note        error
 }
 
-// statuses is what one file has shown of deliveries.
-type statuses struct {
-	Meanings
-	stems      map[string]string
-	judged     map[status]*judgement
-	expected   []string // the columns of statuses
-	lines      int64    // without a sign of success
-	others     int64    // lines with an unknown status beyond those in judged
-	timeColumn string   // the column with the time of sending, if a line had one
-	untimed    int64    // lines without one, or any other sign of success
-	explainIn  string   // the table of the configuration that explains the statuses of a log
-}
-
-// said returns what a person says of a status. A value that is named goes before *.
-func (m Meanings) said(s status, wildcard bool) meaning {
-	names := func(said string) bool {
-		column, text, _ := strings.Cut(said, "=")
-		return heading.Stem(column) == heading.Stem(s.column) &&
-			(wildcard && text == "*" || !wildcard && strings.EqualFold(text, s.value))
-	}
+// usualMeaning returns what a value means everywhere in a status of this name.
+func usualMeaning(stem, text string) meaning {
+	word, flag := heading.Fold(text), sentFlag.MatchString(stem)
+	_, untimely := value.ParseInstant([]byte(text), time.UTC)
 	switch {
-	case slices.ContainsFunc(m.NotSent, names):
-		return notSent
-	case slices.ContainsFunc(m.Sent, names):
-		return sent
-	}
-	return unknown
-}
-
-// usual returns what a status means everywhere.
-func (s status) usual() meaning {
-	stem, word := heading.Stem(last(s.column)), heading.Fold(s.value)
-	flag := sentFlag.MatchString(stem)
-	_, untimely := value.ParseInstant([]byte(s.value), time.UTC)
-	switch {
-	case failedFlag.MatchString(stem) && (s.value == "" || no.MatchString(word)):
+	case failedFlag.MatchString(stem) && (text == "" || outcome.No.MatchString(word)):
 		return silent
-	case failedFlag.MatchString(stem) && yes.MatchString(word):
+	case failedFlag.MatchString(stem) && outcome.Yes.MatchString(word):
 		return failed
-	case failedFlag.MatchString(stem), strings.HasPrefix(s.value, "-"):
+	case failedFlag.MatchString(stem), strings.HasPrefix(text, "-"):
 		return unknown
-	case failure.MatchString(word), flag && no.MatchString(word):
+	case text == outcome.Others: // an object, whose members are judged
+		return silent
+	case outcome.Failure.MatchString(word), flag && outcome.No.MatchString(word):
 		return failed
-	case success.MatchString(word), flag && (yes.MatchString(word) || untimely == nil):
+	case outcome.Success.MatchString(word), flag && (outcome.Yes.MatchString(word) || untimely == nil):
 		return sent
 	}
 	return unknown
 }
 
-func (x *statuses) judge(s status) *judgement {
-	j := x.judged[s]
-	if j == nil {
-		j = &judgement{meaning: cmp.Or(x.said(s, false), s.usual(), x.said(s, true))}
-		if len(x.judged) < mostStatuses {
-			j.note = bilingual.Errorf("%s is %q, which counts as sent", "%s é %q, o que conta como enviado", s.column, s.value)
-			x.judged[s] = j
-		} else if j.meaning == unknown {
-			x.others++
+// judge returns what a value means. A value that a person names goes before the usual meanings, and * after them.
+func (m *member) judge(text string) judgement {
+	j, known := m.judged[text]
+	if known {
+		return j
+	}
+	j.meaning = m.sayings.of(text)
+	j.isVouched = j.meaning == sent && text != ""
+	if j.meaning == unknown && m.role == statusRole {
+		j.meaning = usualMeaning(m.stem, text)
+		// As an event, "open" says that a mail was read. As a status it may be a task that is not done.
+		j.isAmbiguous = j.meaning == sent && strings.EqualFold(text, "open") && m.stem != "event" &&
+			m.sayings.ofOthers() != sent
+	}
+	// "Not sent if it has any error" must leave the lines without one.
+	staysOpen := text == "" && m.role != statusRole && m.sayings.allAre(notSent)
+	if j.meaning == unknown && !staysOpen {
+		j.meaning = m.sayings.ofOthers()
+	}
+	if j.meaning == unknown && m.role == timeRole && text != "" {
+		j.meaning = silent
+	}
+	if len(m.judged) < mostStatuses {
+		if j.meaning == sent && m.role == statusRole {
+			j.note = bilingual.Errorf("%s is %q, which counts as sent", "%s é %q, o que conta como enviado",
+				m.path, value.Excerpt(text))
 		}
+		m.judged[strings.Clone(text)] = j
 	}
 	return j
 }
 
 // filled returns a value without its spaces; "" for the ways in which exports write null.
-func filled(v gjson.Result) string {
-	text := strings.TrimSpace(v.String())
-	if text == `\N` || strings.EqualFold(text, "null") {
+func filled(v gjson.Result) string { return filledText(v.String()) }
+
+func filledText(text string) string {
+	if text = strings.TrimSpace(text); text == `\N` || strings.EqualFold(text, "null") {
 		return ""
 	}
 	return text
 }
 
-// stem remembers [heading.Stem], because every line has the same names.
-func (x *statuses) stem(name string) string {
-	stem, known := x.stems[name]
-	if !known {
-		stem = heading.Stem(name)
-		if len(x.stems) < mostMembers {
-			x.stems[name] = stem
-		}
-	}
-	return stem
-}
-
-// statusesOf returns the statuses of a line. One that it lacks and other lines have is empty.
-func (x *export) statusesOf(line gjson.Result) (found []status) {
-	add := func(name string, v gjson.Result) {
-		if v.Type != gjson.JSON {
-			found = append(found, status{name, value.Excerpt(filled(v))})
-		}
-	}
-	line.ForEach(func(name, v gjson.Result) bool {
-		if x.meet(name.Str) {
-			add(name.Str, v)
-		}
-		if v.IsObject() && x.program == nil && report.MatchString(x.stem(name.Str)) && !x.uses(name.Str) {
-			v.ForEach(func(inner, v gjson.Result) bool {
-				if isStatus(x.stem(inner.Str)) {
-					add(name.Str+"."+inner.Str, v)
-				}
-				return true
-			})
-		}
-		return true
-	})
-	for _, said := range x.NotSent { // known in advance, so that it holds for the first lines too
-		column, text, _ := strings.Cut(said, "=")
-		if (text == "" || text == "*") && isStatus(x.stem(last(column))) {
-			x.expect(column)
-		}
-	}
-	for _, s := range found {
-		x.expect(s.column)
-	}
-	for _, column := range x.expected {
-		if !slices.ContainsFunc(found, func(s status) bool { return x.stem(s.column) == x.stem(column) }) {
-			found = append(found, status{column, ""})
-		}
-	}
-	return found
-}
-
-// expect notes a column of statuses, which earlier lines lacked.
-func (x *statuses) expect(column string) {
-	if len(x.expected) < mostStatuses && !slices.Contains(x.expected, column) {
-		x.expected = append(x.expected, column)
-		x.judge(status{column, ""}).lines += x.lines
-	}
-}
-
-// last returns the last key of a path.
-func last(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
-
 // survey looks at the members of a line as the file has it, and reports whether it may be that of a delivery.
 func (x *export) survey(c *decode.Document, line gjson.Result) bool {
-	found := x.statusesOf(line)
-	with := func(m meaning) int {
-		return slices.IndexFunc(found, func(s status) bool { return x.judge(s).meaning == m })
+	cells := x.cellsOf(c, line)
+	first := func(is func(cell) bool) *cell {
+		if i := slices.IndexFunc(cells, is); i >= 0 {
+			return &cells[i]
+		}
+		return nil
 	}
-	if i := with(notSent); i >= 0 {
-		c.Ignore(bilingual.Errorf("not sent, by its %s", "não enviado, pelo seu %s", found[i].column))
-		return false
-	}
-	if i := with(failed); i >= 0 && x.log != nil { // a provider's log has every attempt
-		c.Ignore(bilingual.Errorf("not sent, by its %s", "não enviado, pelo seu %s", found[i].column))
-		return false
-	} else if i >= 0 {
+	var (
+		withheld = first(func(c cell) bool { return c.meaning == notSent })
+		failure  = first(func(c cell) bool { return c.meaning == failed })
+		voucher  = first(func(c cell) bool { return c.isVouched })
+		proof    = first(func(c cell) bool { return c.meaning == sent && c.role == statusRole })
+	)
+	switch {
+	case withheld != nil:
+		leaveOut(c, withheld.path)
+	case x.leftOutByAbsence(c):
+	case failure != nil && voucher != nil:
+		c.Fail(value.CodeUndelivered,
+			"%s is %q, which you call sent, but %s is %q: a failed delivery. Say also what that value means",
+			"%s é %q, o que você chama de enviado, mas %s é %q: uma entrega que falhou. Diga também o que esse valor significa",
+			voucher.path, value.Excerpt(voucher.text), failure.path, value.Excerpt(failure.text))
+	case failure != nil && x.log != nil: // a provider's log has every attempt
+		leaveOut(c, failure.path)
+	case failure != nil:
 		c.Fail(value.CodeUndelivered,
 			"%s is %q: a failed delivery, which no replay would send once it is recorded",
 			"%s é %q: uma entrega que falhou, e que nenhum replay enviaria depois de registrada",
-			found[i].column, found[i].value)
-		return false
+			failure.path, value.Excerpt(failure.text))
+	default:
+		isProven := proof != nil || voucher != nil
+		x.countLine(c, cells, isProven, voucher != nil)
+		x.noteTime(c, cells, isProven)
+		return true
 	}
-	proven := with(sent) >= 0
-	if !proven {
-		x.lines++
+	return false
+}
+
+// leaveOut leaves a line to a replay.
+func leaveOut(c *decode.Document, column string) {
+	c.Ignore(bilingual.Errorf("not sent, by its %s", "não enviado, pelo seu %s", column))
+}
+
+// countLine counts the values of a line that counts as sent.
+func (x *export) countLine(c *decode.Document, cells []cell, isProven, isVouched bool) {
+	x.root.objects++
+	if !isProven {
+		x.unproven++
 	}
-	for _, s := range found {
-		if proven && s.value == "" { // it contradicts nothing
+	for _, cell := range cells {
+		cell.count(cell.text, cell.judgement, 1)
+		if cell.isObject {
+			cell.objects++
+		}
+		if cell.role != statusRole {
 			continue
 		}
-		j := x.judge(s)
-		j.lines++
-		if j.meaning == sent && j.note != nil {
-			c.D.Count(j.note)
+		if !isProven {
+			cell.unproven++
+		}
+		isExcused := isVouched || (isProven && cell.text == "") // an empty status contradicts nothing
+		if cell.meaning == unknown && !isExcused {
+			cell.blocking.Add(cell.text, 1)
+		}
+		if cell.note != nil && cell.text != "" {
+			c.D.Count(cell.note)
 		}
 	}
-	return x.timed(c, line, proven)
 }
 
-// timed looks at the time of sending, which an outbox leaves empty until it has sent. proven: a status says it has.
-func (x *export) timed(c *decode.Document, line gjson.Result, proven bool) bool {
-	var columns []string
-	column, has := x.find(c, sentAt)
-	if column.From != "" {
-		columns = append(columns, column.From)
-	}
-	has = has && filled(c.Get(column.From)) != ""
-	if has {
+// noteTime looks at the time of sending, which an outbox leaves empty until it has sent.
+func (x *export) noteTime(c *decode.Document, cells []cell, isProven bool) {
+	column, hasTime := x.find(c, sentAt)
+	if hasTime = hasTime && filled(c.Get(column.From)) != ""; hasTime {
 		x.timeColumn = column.From
 	}
-	line.ForEach(func(name, v gjson.Result) bool {
-		if column.From == "" && x.program == nil && sentTime.MatchString(x.stem(name.Str)) {
-			columns = append(columns, name.Str)
-			if filled(v) != "" {
-				x.timeColumn, has = name.Str, true
-			}
+	empty := ""
+	for _, cell := range cells {
+		switch {
+		case cell.role != timeRole:
+		case cell.text == "" && empty == "":
+			empty = cell.path
+		case cell.text != "" && column.From == "":
+			x.timeColumn, hasTime = cell.path, true
 		}
-		return true
-	})
-	if has || proven {
-		return true
 	}
-	for _, name := range append(columns, x.timeColumn) {
-		switch x.said(status{name, ""}, false) {
-		case sent:
-			return true
-		case notSent:
-			c.Ignore(bilingual.Errorf("not sent, by its %s", "não enviado, pelo seu %s", name))
-			return false
-		}
+	isExplained := func(path string) bool {
+		said := x.sayings.about(path, "")
+		return said.of("") == sent || said.ofOthers() == sent
+	}
+	if hasTime || isProven || slices.ContainsFunc([]string{column.From, empty, x.timeColumn}, isExplained) {
+		return
 	}
 	x.untimed++
-	if len(columns) > 0 && line.Get(columns[0]).Exists() {
+	if empty != "" {
 		c.D.Count(bilingual.Errorf("%s is empty, which counts as sent while no line has a time",
-			"%s está vazio, o que conta como enviado enquanto nenhuma linha tem horário", columns[0]))
+			"%s está vazio, o que conta como enviado enquanto nenhuma linha tem horário", empty))
 	}
-	return true
-}
-
-// unexplained returns the error for statuses of which nobody has said what they mean.
-func (x *statuses) unexplained() error {
-	var list []string
-	for _, s := range slices.SortedFunc(maps.Keys(x.judged), func(a, b status) int {
-		return cmp.Or(cmp.Compare(a.column, b.column), cmp.Compare(a.value, b.value))
-	}) {
-		if j := x.judged[s]; j.meaning == unknown && j.lines > 0 {
-			list = append(list, fmt.Sprintf("%q (%d)", s.column+"="+s.value, j.lines))
-		}
-	}
-	if x.timeColumn != "" && x.untimed > 0 {
-		list = append(list, fmt.Sprintf("%q (%d)", x.timeColumn+"=", x.untimed))
-	}
-	if x.others > 0 {
-		list = append(list, "…")
-	}
-	if list == nil {
-		return nil
-	}
-	if x.explainIn != "" {
-		return bilingual.Errorf(
-			"some lines do not show whether their effect was sent: %s. Say for each value what it means, with "+
-				`sent = ["COLUMN=VALUE"] or not_sent = ["COLUMN=VALUE"] in [%s]; the value may be empty, or * for all that are not known`,
-			"algumas linhas não mostram se o efeito foi enviado: %s. Diga o que cada valor significa, com "+
-				`sent = ["COLUNA=VALOR"] ou not_sent = ["COLUNA=VALOR"] em [%s]; o valor pode ser vazio, ou * para todos os desconhecidos`,
-			strings.Join(list, ", "), x.explainIn).Because(replay.ErrUsage)
-	}
-	return bilingual.Errorf(
-		"some lines do not show whether their effect was sent: %s. Say for each value what it means, with "+
-			"--sent COLUMN=VALUE or --not-sent COLUMN=VALUE; the value may be empty, or * for all that are not known",
-		"algumas linhas não mostram se o efeito foi enviado: %s. Diga o que cada valor significa, com "+
-			"--sent COLUNA=VALOR ou --not-sent COLUNA=VALOR; o valor pode ser vazio, ou * para todos os desconhecidos",
-		strings.Join(list, ", ")).Because(replay.ErrUsage)
 }

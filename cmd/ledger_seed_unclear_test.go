@@ -1,0 +1,75 @@
+package cmd
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// dispatchLog has the first effect as sent, and the second one as not sent.
+func dispatchLog(t *testing.T) string {
+	return seedFile(t, "log.csv", "key,left the house", effectKey(1)+",true", effectKey(2)+",false")
+}
+
+func (s *site) wantRecorded(want int) {
+	s.t.Helper()
+	if n := s.int(`select count(*) from efeito_aplicado`); n != want {
+		s.t.Fatalf("the ledger has %d effects, want %d", n, want)
+	}
+}
+
+func TestP1_Seed_UnclearColumn(t *testing.T) {
+	s := newOwing(t, "")
+	seed := []string{"ledger", "seed", dispatchLog(t), "--apply", "--note", "n"}
+	warning := s.want(exitDone, seed[:3]...).errout
+	for _, said := range []string{`"left the house=false" (1)`, "--not-sent 'left the house=false'", "--sent 'left the house=*'"} {
+		if !strings.Contains(warning, said) {
+			t.Errorf("the warning lacks %s: %s", said, warning)
+		}
+	}
+	s.want(exitUsage, append(seed, "--not-sent", "left=false")...)
+	s.repairsAtTerminal(exitInterrupted, controlC, seed...)
+	s.wantRecorded(0)
+
+	shown := s.repairsAtTerminal(exitDone, "?nny", seed...) // a slip; not all; false is not sent; true is
+	if flags := "--sent 'left the house=true' --not-sent 'left the house=false'"; !strings.Contains(shown, flags) {
+		t.Errorf("the terminal lacks %s:\n%s", flags, shown)
+	}
+	s.wantRecorded(1)
+	s.repairsAtTerminal(exitDone, "y", seed...)
+	s.wantRecorded(2)
+}
+
+func TestP1_Repair_UnclearColumn(t *testing.T) {
+	s := newOwing(t, "")
+	log := dispatchLog(t)
+	s.repairs(exitPartial, "unclear-column", "--sent", log, "--yes")
+	shown := s.repairsAtTerminal(exitPartial, "", repairArgs("--sent", log, "--yes")...)
+	if !strings.Contains(shown, "--sent-if 'left the house=*'") {
+		t.Errorf("the terminal lacks the flag:\n%s", shown)
+	}
+	s.want(exitUsage, repairArgs("--sent", log, "--yes", "--not-sent", "left=false")...)
+	s.want(exitUsage, repairArgs("--sent", log, "--yes", "--sent-if", "left the house")...)
+	s.want(exitUsage, repairArgs("--nothing-sent", "--yes", "--not-sent", "left the house=false")...)
+	s.wantRecorded(0)
+
+	s.repairsAtTerminal(exitRefused, "nnyn", repairArgs("--sent", log)...) // the last answer declines the plan
+	s.wantRecorded(1)
+	s.repairs(exitDone, "", "--sent", log, "--yes", "--not-sent", "left the house=false")
+	first, second := s.provider.Delivered(effectKey(1)), s.provider.Delivered(effectKey(2))
+	if first != 0 || second != 1 {
+		t.Errorf("the sent effect was delivered %d times and the unsent one %d, want 0 and 1", first, second)
+	}
+}
+
+func TestP1_Repair_UnclearColumnOfALog(t *testing.T) {
+	s, log := newBilling(t)
+	lines, err := os.ReadFile(log)
+	s.must(err)
+	marked := strings.NewReplacer("Status", "Status,Promo", "delivered", "delivered,no").Replace(string(lines))
+	log = seedFile(t, "log.csv", strings.Replace(marked, ",no", ",yes", 1))
+	s.repairs(exitPartial, "unclear-column", "--sent", log, "--yes")
+	s.wantRecorded(0)
+	s.repairs(exitDone, "", "--sent", log, "--yes", "--sent-if", "promo=*")
+	s.wantBillsRepaired()
+}
