@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,7 +23,8 @@ func TestMigrate_Notes(t *testing.T) {
 		s.exec(olderSQL, "run")
 		s.exec(olderSQL, "live")
 		named := []string{"runner on forgotten (pid 77, version v0) is older", "live consumer on forgotten"}
-		said := s.expect(exitDone, "migrate", append(named, "deploy the consumer")...).errout
+		breaks := []string{"deploy the consumer", "scheduled applies wait", "schedules are concerned: payout\n"}
+		said := s.expect(exitDone, "migrate", slices.Concat(named, breaks)...).errout
 		if strings.Contains(said, "which send effects: payout.") != fires {
 			t.Errorf("from %s: %s", release, said)
 		}

@@ -21,6 +21,7 @@ const (
 	leasesStored       = 15
 	passesFire         = 45
 	clientsAcceptLater = 71
+	doubtNeedsTrust    = 80 // applies wait for doubted code since 74, but an acknowledgement released them
 )
 
 // announce tells what works otherwise than under the schema version before the migration.
@@ -34,16 +35,17 @@ func announce(from int64, c *config.Config, tell func(error)) {
 				"novo. A ordem segura é: implante o consumidor com o pacote ledger desta versão, e depois migre. "+
 				"Se ainda não o implantou, faça isso agora"))
 	}
-	if from >= passesFire {
-		return
-	}
 	var applies []string
 	for _, s := range c.Schedules {
 		if s.Task == "queue" && replay.Mode(s.Mode) == replay.Apply {
 			applies = append(applies, s.Name)
 		}
 	}
+	if from < doubtNeedsTrust {
+		tell(waitingApplies(applies))
+	}
 	switch {
+	case from >= passesFire:
 	case len(applies) > 0:
 		tell(bilingual.Errorf(
 			`from now on "reprise run --once" fires schedules, and these queue applies, which send effects: %s. `+
@@ -57,6 +59,22 @@ func announce(from int64, c *config.Config, tell func(error)) {
 			`daqui em diante "reprise run --once" dispara agendamentos, inclusive aplicações. Esta configuração não `+
 				`tem nenhum: se os executores têm outra, veja-a com "reprise config check" antes da próxima passada`))
 	}
+}
+
+// waitingApplies tells that a deploy can stop these schedules, which an earlier release went on with.
+func waitingApplies(schedules []string) error {
+	concerned := bilingual.New("This configuration schedules no apply", "Esta configuração não agenda nenhuma aplicação")
+	if len(schedules) > 0 {
+		concerned = bilingual.Errorf("These schedules are concerned: %s", "Isso vale para estes agendamentos: %s",
+			strings.Join(schedules, ", "))
+	}
+	return bilingual.Errorf(
+		`after a deploy that changes a handler's past results, its code is in doubt: scheduled applies wait, and `+
+			`approving a check needs "--accept change". "reprise change accept" or "reprise change acknowledge --trust" `+
+			"ends that, and nothing is lost. %w",
+		`depois de um deploy que muda resultados passados de um manipulador, o código dele fica em dúvida: aplicações `+
+			`agendadas esperam, e aprovar uma verificação exige "--accept change". "reprise change accept" ou `+
+			`"reprise change acknowledge --trust" encerra isso, e nada se perde. %w`, concerned)
 }
 
 const (
