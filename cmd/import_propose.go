@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"strings"
@@ -16,6 +17,9 @@ import (
 // given.
 func (s sheet) proposeMapping(unknown *formats.UnknownError, path string, err error) error {
 	p := mapping.Propose(unknown.Events)
+	if p.Refusal != nil {
+		return usageError{fmt.Errorf("%s: %w", unknown.File, p.Refusal)}
+	}
 	if len(p.Columns) == 0 {
 		return err
 	}

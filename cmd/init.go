@@ -39,6 +39,10 @@ type initializer struct {
 	upToDate          bool          // the database needs no migration
 	namesDatabase     bool          // the plan has an environment that the database has yet to get
 	installed         bool          // the tables of Reprise exist; known only for a repair
+
+	findings      setup.Findings
+	flagged, kept map[string]bool // the topics of concerns that a flag has decided, and that an answer has
+	declined      []string        // places that a person has not chosen when asked, as PART=PATH
 }
 
 func newInit(a *app) *cobra.Command {
@@ -50,6 +54,8 @@ func newInit(a *app) *cobra.Command {
 			"the source with its mapping, a handler skeleton for the types of its newest events, suppressed effects, and " +
 			"a nightly check. With --state it describes your state table too. Then it shows one event as a handler will " +
 			"get it, and prints the next commands. On a terminal it asks for what the flags leave open.\n\n" +
+			"It tests its guesses against the rows. Where those speak for another key, time or order, it asks on a " +
+			"terminal; elsewhere it warns, and names the flag. It works out at most 10,000 columns and members of JSON.\n\n" +
 			"With --repair it prepares for \"reprise repair\" instead: the rows of any table with an id and a time can stand " +
 			"for the events, the skeleton is a query, and Reprise's tables get a schema of their own, unless they exist.\n\n" +
 			"It only reads the database, and overwrites no file. It writes to --config or $REPRISE_CONFIG, else for " +
@@ -92,11 +98,11 @@ func (n *initializer) run(ctx context.Context) error {
 		}
 	}()
 	steps := []func(context.Context) error{
-		n.askDatabase, n.connect, n.findEvents, n.settleColumns, n.findState, n.findZone, n.askEnvironment,
+		n.askDatabase, n.connect, n.findEvents, n.settleEvents, n.findState, n.findZone, n.askEnvironment,
 	}
 	if n.plan.Repair {
 		steps = []func(context.Context) error{
-			n.askDatabase, n.placeTables, n.connect, n.findEvents, n.settleColumns, n.findZone,
+			n.askDatabase, n.placeTables, n.connect, n.findEvents, n.settleEvents, n.findZone,
 		}
 	}
 	for _, step := range steps {
@@ -249,9 +255,26 @@ func (n *initializer) survey(ctx context.Context) error {
 			n.tell(bilingual.Errorf("%s is left out: %w", "%s fica de fora: %w", t.Name, t.Unfit))
 		}
 	}
-	n.plan.Table, err = n.choose(ctx, fit)
+	n.plan.Table, err = n.choose(ctx, n.preferKnown(fit))
 	n.choice.Table = n.plan.Name
 	return err
+}
+
+// preferKnown leaves out the tables whose columns are only guessed, if another has those of a known format.
+func (n *initializer) preferKnown(tables []setup.Table) (preferred []setup.Table) {
+	if !slices.ContainsFunc(tables, func(t setup.Table) bool { return t.Known }) {
+		return tables
+	}
+	for _, t := range tables {
+		if t.Known || t.Archive {
+			preferred = append(preferred, t)
+			continue
+		}
+		n.tell(bilingual.Errorf("%s may have events too, but a table of a known format comes first; to take it: --table %s",
+			"%s também pode ter eventos, mas uma tabela de formato conhecido vem antes; para usá-la: --table %s",
+			t.Name, shellWord(t.Name)))
+	}
+	return preferred
 }
 
 func (n *initializer) choose(ctx context.Context, tables []setup.Table) (setup.Table, error) {

@@ -19,14 +19,23 @@ func (n *initializer) readColumns() error {
 	}
 	n.choice.Columns = map[string]string{}
 	for _, flag := range n.columns {
-		part, path, _ := strings.Cut(flag, "=")
-		i := slices.IndexFunc(setup.Parts, func(p [2]string) bool { return p[0] == part })
-		if i < 0 || path == "" && flag != "version=" {
-			return bilingual.Errorf("--column %s: write id, type, key, version, payload or time, then = and a column",
-				"--column %s: escreva id, type, key, version, payload ou time, depois = e uma coluna", flag)
+		if err := n.readColumn(flag); err != nil {
+			return err
 		}
-		n.choice.Columns[setup.Parts[i][1]] = path
 	}
+	n.kept = map[string]bool{}
+	n.flagged = map[string]bool{setup.OfKey: n.choice.Columns["pedido_id"] != "", setup.OfOrder: n.choice.Cursor != ""}
+	return nil
+}
+
+func (n *initializer) readColumn(flag string) error {
+	part, path, _ := strings.Cut(flag, "=")
+	i := slices.IndexFunc(setup.Parts, func(p [2]string) bool { return p[0] == part })
+	if i < 0 || (path == "" && flag != "version=") {
+		return bilingual.Errorf("--column %s: write id, type, key, version, payload or time, then = and a column",
+			"--column %s: escreva id, type, key, version, payload ou time, depois = e uma coluna", flag)
+	}
+	n.choice.Columns[setup.Parts[i][1]] = path
 	return nil
 }
 
@@ -49,6 +58,9 @@ func (n *initializer) settleColumns(ctx context.Context) error {
 			return err
 		}
 		n.choice.Columns[doubts[0].Column] = places[i].From
+		for _, other := range slices.Delete(places, i, i+1) {
+			n.declined = append(n.declined, part+"="+other.From)
+		}
 		if err := n.survey(ctx); err != nil {
 			return err
 		}

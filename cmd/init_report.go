@@ -24,6 +24,7 @@ func (n *initializer) report(files []string) error {
 				"%s: só os valores sugerem que %s é o %s; --column %[3]s=NOME indica outra", t.Name, g.From, setup.Part(g.Column)))
 		}
 	}
+	n.warnOfConcerns(n.findings.Concerns)
 	if s := n.plan.State; s != nil {
 		for _, note := range s.Notes {
 			n.tell(note)
@@ -131,6 +132,7 @@ func (n *initializer) reportColumns() {
 			n.out.fact(label, asIs, g.From)
 		}
 	}
+	n.reportEvidence()
 }
 
 func (n *initializer) reportState() {
@@ -236,7 +238,7 @@ func (n *initializer) noEvents(d database, unfit []setup.Table, others []string)
 			"Linhas a reparar:        reprise init --repair"), elsewhere)...)
 }
 
-var plainWord = regexp.MustCompile(`^[\w./:@+-]+$`)
+var plainWord = regexp.MustCompile(`^[\w./:@+,-]+$`)
 
 // shellWord quotes an argument of a command that the user may copy.
 func shellWord(s string) string {

@@ -182,6 +182,7 @@ func (n *session) take(ctx context.Context, b batch, once bool, watch func(Repor
 		n.report.Warning = warning
 		n.log.Warn("pull", "warning", warning)
 	}
+	n.warnOfTies(b.ties())
 	// A single pull has no later batch in which to record that it has caught up.
 	idle := !once && len(b.Messages) == 0 && bytes.Equal(b.Cursor, n.Cursor) && waiting.Equal(n.report.Waiting) &&
 		time.Since(n.written) < renewEvery && !n.isAwaited(ctx)

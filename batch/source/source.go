@@ -94,6 +94,7 @@ type session struct {
 	appender archive.Appender
 	passed   int64 // see [decode.Place.Passed]
 	previous int64 // the time of the last event
+	ties     int   // events that only their place on disk has sorted
 	reading  reading
 	written  time.Time // when it last moved the cursor
 	report   Report

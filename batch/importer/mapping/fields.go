@@ -13,10 +13,10 @@ import (
 )
 
 // proposeFields composes a payload of the columns that have no other use, if there are amounts among them.
-func proposeFields(used []Guess, paths []string, events []gjson.Result) (fields []Guess) {
-	converts, currency := false, ""
+func (s *survey) proposeFields(used []Guess, paths []string) (fields []Guess) {
+	converts, currency, named := false, "", map[string]bool{}
 	for _, path := range paths {
-		if v := at(events[0], path); v.Type != gjson.String && v.Type != gjson.Null { // no table
+		if v := s.at(path)[0]; v.Type != gjson.String && v.Type != gjson.Null { // no table
 			return nil
 		}
 		if name := heading.Stem(path); name == "currency" || name == "moeda" {
@@ -29,13 +29,14 @@ func proposeFields(used []Guess, paths []string, events []gjson.Result) (fields 
 		}
 		g := Guess{Column: heading.Snake(path), From: path}
 		var cells []string
-		for _, e := range events {
-			cells = append(cells, at(e, path).Str)
+		for _, v := range s.at(path) {
+			cells = append(cells, v.Str)
 		}
 		g.convert(cells, currency)
-		for slices.ContainsFunc(fields, func(other Guess) bool { return other.Column == g.Column }) {
+		for named[g.Column] {
 			g.Column += "_"
 		}
+		named[g.Column] = true
 		g.Samples = []string{value.Excerpt(cells[0])}
 		fields, converts = append(fields, g), converts || g.More != ""
 	}

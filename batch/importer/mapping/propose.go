@@ -16,8 +16,9 @@ import (
 type Proposal struct {
 	First   string // the first event, unchanged
 	Columns []Guess
-	// SoleKind is the path that says of which kind each key is, if all are of one so far and the key leaves it out.
+	// SoleKind is the path that says of which kind or tenant each key is, if all have one so far and the key lacks it.
 	SoleKind string
+	Refusal  error `json:"-"` // why there is no proposal
 
 	fields []Guess // of a payload that is composed of a table's other columns
 }
@@ -42,6 +43,8 @@ type Known struct {
 	Cursor string            // a column whose number grows with each row, or ""
 	Unique [][]string        // sets of columns that are unique
 	Chosen map[string]string // paths by the archive's column; "": none; 'TEXT': the type of all; A,B: a key's parts
+
+	Required []string // columns that are never null
 }
 
 // Propose guesses the archive's columns from some events.
@@ -52,7 +55,11 @@ func (k Known) Propose(events []gjson.Result) Proposal {
 	if len(events) == 0 {
 		return Proposal{}
 	}
-	p, s := Proposal{First: value.Printable(events[0].Raw, maxShown)}, newSurvey(k, events)
+	s, err := newSurvey(k, events)
+	if err != nil {
+		return Proposal{Refusal: err}
+	}
+	p := Proposal{First: value.Printable(events[0].Raw, maxShown)}
 	found := s.place()
 	p.SoleKind = s.soleKind
 	for _, column := range decode.ColumnNames {
@@ -64,7 +71,7 @@ func (k Known) Propose(events []gjson.Result) Proposal {
 		p.Columns = append(p.Columns, s.sampled(g))
 	}
 	if !k.Table && found["payload"].From == "" {
-		p.fields = proposeFields(p.Columns, leavesOf(events[0], "", nil), events)
+		p.fields = s.proposeFields(p.Columns, leavesOf(events[0], "", nil))
 	}
 	return p
 }

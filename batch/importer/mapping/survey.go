@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -18,29 +19,10 @@ type survey struct {
 	Known
 	events   []gjson.Result
 	paths    []string
-	values   map[string][]gjson.Result // by path, once they are needed
+	values   map[string][]gjson.Result // by path
 	found    map[string]Guess          // by column
 	soleKind string                    // see [Proposal]
 	prefix   string                    // path of what goes before the key, or ""
-}
-
-func newSurvey(k Known, events []gjson.Result) *survey {
-	s := &survey{Known: k, events: events, values: map[string][]gjson.Result{}, found: map[string]Guess{}}
-	for _, path := range slices.Concat(leavesOf(events[0], "", nil), leavesOf(events[len(events)-1], "", nil)) {
-		if !slices.Contains(s.paths, path) {
-			s.paths = append(s.paths, path)
-		}
-	}
-	return s
-}
-
-func (s *survey) at(path string) []gjson.Result {
-	if s.values[path] == nil {
-		for _, e := range s.events {
-			s.values[path] = append(s.values[path], at(e, path))
-		}
-	}
-	return s.values[path]
 }
 
 func (s *survey) texts(path string) []string {
@@ -162,8 +144,39 @@ func (s *survey) candidate(column, path string) candidate {
 		c.rank = unranked // those of a payload are the entity's
 	case c.ByValues && column != ocorridoEm && (c.depth > 0 || !s.Table):
 		c.rank = unranked
+	case c.ByValues && column == ocorridoEm && s.Table && c.depth == 0 && s.setLater(path):
+		c.rank = byValues + 2
 	}
 	return c
+}
+
+// setLater reports whether a column may get its time after its row was written: it may be null, and follows a time that
+// may not.
+func (s *survey) setLater(path string) bool {
+	if slices.Contains(s.Required, path) || !s.timed(path) {
+		return false
+	}
+	return slices.ContainsFunc(s.Required, func(column string) bool {
+		if !s.timed(escaped(column)) || distinct(s.texts(escaped(column))) == 1 {
+			return false
+		}
+		for i, first := range s.texts(escaped(column)) {
+			if v := s.at(path)[i]; v.Str != "" && v.Str < first { // PostgreSQL writes times so that they sort as texts
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// timed reports whether the first text in a place is a time.
+func (s *survey) timed(path string) bool {
+	i := slices.IndexFunc(s.at(path), func(v gjson.Result) bool { return v.Str != "" })
+	if i < 0 {
+		return false
+	}
+	_, fault := value.ParseInstant([]byte(s.at(path)[i].Str), time.UTC)
+	return fault == nil
 }
 
 // unique reports whether the database keeps some columns unique, or numbers its rows by them.
@@ -205,8 +218,9 @@ func (s *survey) likely(column string, c candidate) bool {
 		})
 		return !s.Table || c.rank == 0 || distinct(texts) <= max(len(texts)/4, 5) && s.most(named)
 	case "pedido_id":
-		_, time := s.fits(ocorridoEm, c.From)
-		return (c.rank == 0 || !s.unique(c.From)) && (!c.ByValues || !time && (distinct(texts) > 1 || len(texts) == 1))
+		_, isTime := s.fits(ocorridoEm, c.From)
+		varies := distinct(texts) > 1 || len(texts) == 1
+		return (c.rank == 0 || !s.unique(c.From)) && (!c.ByValues || (!isTime && varies))
 	case ocorridoEm:
 		_, number := value.WholeNumber([]byte(texts[0]))
 		return !c.ByValues || !number
@@ -258,7 +272,7 @@ func (s *survey) qualifyKey() {
 			return
 		}
 		s.prefix = ""
-		if category.MatchString(name) && distinct(prefixes) == 1 && !uuid.MatchString(keys[0]) {
+		if distinct(prefixes) == 1 && name != "partition" && !uuid.MatchString(keys[0]) {
 			s.soleKind = path
 		}
 	}

@@ -44,6 +44,8 @@ const uniqueSQL = `
 	from pg_index i where i.indrelid = to_regclass($1) and i.indisunique and i.indpred is null and i.indexprs is null
 	order by not i.indisprimary, i.indexrelid`
 
+const requiredSQL = `select attname::text from pg_attribute where attrelid = to_regclass($1) and attnum > 0 and attnotnull`
+
 // proposedRows is the number of rows from each end of a sample that a proposal looks at.
 const proposedRows = 500
 
@@ -57,6 +59,9 @@ func (t *Table) propose(ctx context.Context, tx pgx.Tx, documents [][]byte, chos
 	if err != nil {
 		return err
 	}
+	if known.Required, err = db.Collect(ctx, tx, pgx.RowTo[string], requiredSQL, t.Name); err != nil {
+		return err
+	}
 	var events []gjson.Result
 	for i, document := range documents {
 		if i < proposedRows || i >= len(documents)-proposedRows {
@@ -64,6 +69,9 @@ func (t *Table) propose(ctx context.Context, tx pgx.Tx, documents [][]byte, chos
 		}
 	}
 	p := known.Propose(events)
+	if p.Refusal != nil {
+		return p.Refusal
+	}
 	t.Columns = slices.Clone(p.Columns)
 	for i := range p.Columns {
 		p.Columns[i].Samples = nil // anybody may read the file, and no erasure reaches it
@@ -74,9 +82,9 @@ func (t *Table) propose(ctx context.Context, tx pgx.Tx, documents [][]byte, chos
 	}
 	if p.SoleKind != "" {
 		t.Notes = append(t.Notes, bilingual.Errorf(
-			"all rows have one %s, so the key leaves it out; if other kinds will have the same ids, add prefix_from = '%[1]s' "+
+			"all rows have one %s, so the key leaves it out; if others will have the same ids, add prefix_from = '%[1]s' "+
 				"to pedido_id in the mapping before the first pass",
-			"todas as linhas têm um só %s, e a chave o omite; se outros tipos vierem a ter os mesmos ids, acrescente "+
+			"todas as linhas têm um só %s, e a chave o omite; se outros vierem a ter os mesmos ids, acrescente "+
 				"prefix_from = '%[1]s' a pedido_id no mapeamento antes da primeira passada", p.SoleKind))
 	}
 	file, err := os.CreateTemp("", "reprise-mapping-")

@@ -74,7 +74,12 @@ func (t *Table) sample(ctx context.Context, tx pgx.Tx, by cursor, chosen map[str
 	if len(documents) == 0 || t.Archive || t.Mapping != "" {
 		return t.read(ctx, documents, t.Mapping)
 	}
-	if known := *t; len(chosen) == 0 && known.read(ctx, documents, "") == nil {
+	if t.unique, err = uniqueIndexes(ctx, tx, t.Name); err != nil {
+		return err
+	}
+	known := *t
+	known.Known = true
+	if t.Known = known.read(ctx, documents, "") == nil; t.Known && len(chosen) == 0 {
 		*t = known
 		return nil
 	}
@@ -117,15 +122,20 @@ func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) er
 	})
 	t.Event, t.Key, t.rows = string(event), string(first.Order), nil
 	for _, r := range decoded.Rows {
-		t.rows = append(t.rows, sampled{string(r.Order), string(r.Kind), r.Version})
+		t.rows = append(t.rows, sampled{
+			id: string(r.ID), key: string(r.Order), kind: string(r.Kind), version: r.Version, micros: r.At.Micros,
+			payload: string(r.Payload), document: string(documents[r.Line.Number]),
+		})
 	}
 	return err
 }
 
-// sampled is what the description of a state needs of an event. version is 0 where the archive counts it.
+// sampled is an event of the sample.
 type sampled struct {
-	key, kind string
-	version   int64
+	id, key, kind     string
+	version           int64  // 0 where the archive counts it
+	micros            int64  // its time
+	payload, document string // the latter is its whole row
 }
 
 func (t *Table) decode(ctx context.Context, documents [][]byte, mapping string, zone *time.Location) (

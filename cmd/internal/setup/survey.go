@@ -34,6 +34,7 @@ type Table struct {
 	Cursor     string
 	Mapping    string `json:",omitempty"`
 	Archive    bool   // it is Reprise's archive, which needs no source
+	Known      bool   `json:"-"` // it has the columns of a known format
 	Commission bool   `json:"-"` // the built-in handler has a state beside it
 	Zoneless   bool   `json:"-"` // its times are rejected unless the source names their zone
 	Sampled    int    // rows
@@ -47,17 +48,19 @@ type Table struct {
 	Serial   bool            `json:"-"` // the cursor is a number
 	proposal string          // the mapping, as TOML
 	rows     []sampled
+	unique   []uniqueIndex
 
 	Notes []error `json:"-"`
 	Unfit error   `json:"-"` // why it cannot be used
 }
 
-// Rows are read only of relations that may have a payload, and whose name or columns speak of events.
+// Rows are read of relations that may have a payload, and whose name or columns speak of events. Any text may be a
+// payload, so a relation that only has the name is possible.
 // $1: the chosen one; $2: the job queue.
 const relationsSQL = `
 	select format('%I.%I', n.nspname, c.relname) as name, c.relname::text as bare,
 		c.oid is not distinct from to_regclass('evento_arquivado') as archive,
-		$1::text <> '' or coalesce(a.likely, false) as likely
+		$1::text <> '' or coalesce(a.likely, false) as likely, c.relname ~* $3::text as possible
 	from pg_class c join pg_namespace n on n.oid = c.relnamespace
 	cross join lateral (
 		select (c.relname ~* $3::text or bool_or(attname ~* 'type|tipo|kind|event')) and bool_or(
@@ -78,8 +81,8 @@ var ofEvents = regexp.MustCompile(`(?i)outbox|event|messag|mensage|saida|journal
 func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name string),
 ) (tables []Table, others []string, err error) {
 	type relation struct {
-		Name, Bare      string
-		Archive, Likely bool
+		Name, Bare                string
+		Archive, Likely, Possible bool
 	}
 	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, schema.QueueSchema,
 		ofEvents.String())
@@ -87,14 +90,10 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 		return nil, nil, err
 	}
 	migrated := slices.ContainsFunc(all, func(r relation) bool { return r.Bare == "reprise_migracao" })
-	for _, r := range all {
-		if migrated && c.Table == "" && own.MatchString(r.Bare) && !r.Archive {
-			continue
-		}
-		if !r.Likely {
-			others = append(others, r.Name)
-			continue
-		}
+	all = slices.DeleteFunc(all, func(r relation) bool {
+		return migrated && c.Table == "" && own.MatchString(r.Bare) && !r.Archive
+	})
+	inspect := func(r relation) Table {
 		reading(r.Name)
 		t := Table{Name: r.Name, Bare: r.Bare, Archive: r.Archive && !c.Elsewhere, Cursor: c.Cursor, Mapping: c.Mapping}
 		t.Unfit = db.Snapshot(ctx, pool, func(tx pgx.Tx) error { return t.inspect(ctx, tx, c.Columns) })
@@ -102,7 +101,25 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 			t.Unfit = bilingual.Errorf("few of its names speak of events; if it has some, say --table %s",
 				"poucos nomes dela falam de eventos; se ela os tem, use --table %s", t.Name)
 		}
-		tables = append(tables, t)
+		return t
+	}
+	for _, r := range all {
+		if r.Likely {
+			tables = append(tables, inspect(r))
+		}
+	}
+	noneFits := !slices.ContainsFunc(tables, func(t Table) bool { return t.Unfit == nil })
+	for _, r := range all {
+		if r.Likely {
+			continue
+		}
+		if noneFits && r.Possible {
+			if t := inspect(r); t.Unfit == nil {
+				tables = append(tables, t)
+				continue
+			}
+		}
+		others = append(others, r.Name)
 	}
 	return tables, others, ctx.Err()
 }
@@ -110,7 +127,7 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 // cursorsSQL lists the columns that may grow with each row, the safest first. $2: the chosen one.
 const cursorsSQL = `
 	select a.attname::text as name, k.timed, c.relkind = 'p' as partitioned,
-		k.timed and $2::text = '' and a.attname !~* '^((created|inserted|recorded)_?(at|on)?|(criado|inserido)_?em)$' as guessed,
+		k.timed and $2::text = '' and a.attname !~* $3::text as guessed,
 		c.relkind = 'v' or exists (select from pg_index where indrelid = c.oid and indkey[0] = a.attnum) as indexed
 	from pg_class c join pg_attribute a on a.attrelid = c.oid and a.attnum > 0
 	left join pg_attrdef d on d.adrelid = c.oid and d.adnum = a.attnum
@@ -124,7 +141,10 @@ const cursorsSQL = `
 		when k.timed then true
 		else k.whole and (k.serial or a.attname ~* '^(global_?(position|index|id)|seq_id|event_number|posicao)$'
 			or c.relkind = 'v' and a.attname = 'seq') end
-	order by k.timed, guessed, not k.serial, indexed desc, a.attnum`
+	order by k.timed, guessed, not k.serial, k.timed and not a.attnotnull and a.attname !~* $3::text, indexed desc, a.attnum`
+
+// ofCreation matches the names of times that are set once.
+const ofCreation = `^((created|inserted|recorded)_?(at|on)?|(criado|inserido)_?em)$`
 
 const (
 	mayCommissionSQL = `select coalesce(has_table_privilege(to_regclass('comissao'), 'select'), false)`
@@ -146,13 +166,14 @@ func (t *Table) inspect(ctx context.Context, tx pgx.Tx, chosen map[string]string
 		return err
 	}
 	t.Cursor, t.Serial = by.Name, !by.Timed
+	refusals := slices.Clip(t.Notes)
 	unfit := t.sample(ctx, tx, by, chosen)
 	if at := t.Column("ocorrido_em").From; by.Guessed && at != "" && at != by.Name && !strings.Contains(at, ".") {
-		t.Cursor = at
-		by, err = t.findCursor(ctx, tx)
-		if err != nil {
+		t.Cursor, t.Notes = at, refusals
+		if by, err = t.findCursor(ctx, tx); err != nil {
 			return err
 		}
+		unfit = t.sample(ctx, tx, by, chosen) // in the order of the new cursor
 	}
 	if by.Timed {
 		t.Notes = append(t.Notes, bilingual.Errorf(
@@ -192,7 +213,7 @@ func (t *Table) inspectArchive(ctx context.Context, tx pgx.Tx) error {
 
 // findCursor returns the first column that a source accepts, and notes why it refuses better ones.
 func (t *Table) findCursor(ctx context.Context, tx pgx.Tx) (cursor, error) {
-	columns, err := db.Collect(ctx, tx, pgx.RowToStructByName[cursor], cursorsSQL, t.Name, t.Cursor)
+	columns, err := db.Collect(ctx, tx, pgx.RowToStructByName[cursor], cursorsSQL, t.Name, t.Cursor, ofCreation)
 	if err != nil {
 		return cursor{}, err
 	}

@@ -1,0 +1,98 @@
+package cmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/cmd/internal/setup"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// settleEvents tests the guesses about the events against the rows. A remedy may raise another question.
+func (n *initializer) settleEvents(ctx context.Context) error {
+	for {
+		if err := n.settleColumns(ctx); err != nil {
+			return err
+		}
+		n.findings = n.plan.Test(n.choice.Columns)
+		changed, err := n.askConcerns(ctx, n.findings.Concerns)
+		if err != nil || !changed {
+			return err
+		}
+		if err := n.survey(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// askConcerns has a person at a terminal decide on each concern, until one decision changes a choice.
+func (n *initializer) askConcerns(ctx context.Context, concerns []setup.Concern) (changed bool, err error) {
+	for _, c := range concerns {
+		isNew := func(r setup.Remedy) bool { return !slices.Contains(n.declined, r.Value) }
+		if c.Remedies != nil && !slices.ContainsFunc(c.Remedies, isNew) {
+			n.kept[c.Topic] = true
+		}
+		if !n.attended() || n.kept[c.Topic] || n.flagged[c.Topic] {
+			continue
+		}
+		n.out.line(asIs, c.Reason)
+		for i, r := range c.Remedies {
+			n.out.line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, flagOf(r), r.Evidence)
+		}
+		keep := len(c.Remedies)
+		n.out.line(text.Text{"  %s  keep it as it is\n  %s  stop", "  %s  manter como está\n  %s  parar"}, keep+1, keep+2)
+		i, err := n.askNumber(ctx, text.Text{"Number of your choice", "Número da sua escolha"}, "", keep+2)
+		switch {
+		case err != nil:
+			return false, err
+		case i < keep:
+			return true, n.take(c.Remedies[i])
+		case i > keep:
+			return false, usageError{bilingual.New("nothing was written", "nada foi gravado")}
+		}
+		n.kept[c.Topic] = true
+	}
+	return false, nil
+}
+
+// take does what the flag of a remedy would.
+func (n *initializer) take(r setup.Remedy) error {
+	if r.Flag == "--cursor" {
+		n.choice.Cursor = r.Value
+		return nil
+	}
+	return n.readColumn(r.Value)
+}
+
+func flagOf(r setup.Remedy) string {
+	if part, path, _ := strings.Cut(r.Value, "="); r.Flag == "--column" {
+		return r.Flag + " " + part + "=" + shellWord(path)
+	}
+	return r.Flag + " " + shellWord(r.Value)
+}
+
+// warnOfConcerns prints those that nobody has decided on, each with its flags.
+func (n *initializer) warnOfConcerns(concerns []setup.Concern) {
+	for _, c := range slices.DeleteFunc(slices.Clone(concerns), func(c setup.Concern) bool { return n.kept[c.Topic] }) {
+		said := []error{bilingual.Errorf("warning: %w", "atenção: %w", c.Reason)}
+		if c.Remedies != nil {
+			said = append(said, bilingual.New("to change it, remove the written files before the first pull, and add:",
+				"para mudar isso, remova os arquivos gravados antes da primeira leitura, e acrescente:"))
+		}
+		for _, r := range c.Remedies {
+			said = append(said, fmt.Errorf("  %s   (%w)", flagOf(r), r.Evidence))
+		}
+		n.tell(errors.Join(said...))
+	}
+}
+
+// reportEvidence says what the rows showed for the guesses that passed.
+func (n *initializer) reportEvidence() {
+	for _, evidence := range n.findings.Evidence {
+		n.out.fact(text.Text{"tested", "testado"}, asIs, evidence)
+	}
+}
