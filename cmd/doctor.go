@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/setup"
 	"reprise.dev/reprise/schema"
@@ -124,8 +125,8 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	d.check(text.Text{"state", "estado"}, a.checkState(ctx), text.Text{
 		"the tables of all handlers are as they need them", "as tabelas de todos os manipuladores estão como eles precisam",
 	})
-	for _, slow := range a.unindexedChildren(ctx) {
-		d.warn(text.Text{"state", "estado"}, slow)
+	for _, warning := range a.tableWarnings(ctx) {
+		d.warn(text.Text{"state", "estado"}, warning)
 	}
 	if a.config != nil && schema.Check(ctx, pool) == nil { // otherwise reported above
 		d.environment(ctx, a, pool)
@@ -190,17 +191,24 @@ func (a *app) checkState(ctx context.Context) error {
 	return err
 }
 
-// unindexedChildren returns a warning for each child table that is read whole for each parent.
-func (a *app) unindexedChildren(ctx context.Context) (warnings []error) {
+// tableWarnings names the tables in which Reprise cannot create rows, and those that it has to read whole.
+func (a *app) tableWarnings(ctx context.Context) (warnings []error) {
 	store, err := a.store(ctx)
 	if err != nil {
 		return nil // [app.checkState] has said so
 	}
 	all, _ := store.Tables(ctx)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
+		tables := []*state.Table{all[name]}
 		for _, child := range all[name].Children {
-			if !child.Key.Indexed {
-				warnings = append(warnings, setup.Unindexed(child.Name, child.Key.Quoted))
+			tables = append(tables, child.Table)
+		}
+		for _, t := range tables {
+			if !t.IsKeyIndexed() {
+				warnings = append(warnings, setup.Unindexed(t.Name, t.KeyNames()))
+			}
+			if required := t.Required(); len(required) > 0 {
+				warnings = append(warnings, message.NewError(message.CreatesNoRows(t.Name, required)))
 			}
 		}
 	}

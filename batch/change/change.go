@@ -97,6 +97,7 @@ type Omitted struct {
 	Overridden  int64 `json:",omitempty"` // rows that keep the values of an override
 	Earlier     int64 `json:",omitempty"` // differences that the deploy did not cause, which are the checks' to find
 	Lost        int64 `json:",omitempty"` // events of a type that an earlier version took, and no handler takes now
+	Marked      int64 `json:",omitempty"` // events of rows that the application has marked as deleted
 }
 
 // Add adds the counts of another comparison.
@@ -112,6 +113,7 @@ func (o *Omitted) Add(more Omitted) {
 	o.Overridden += more.Overridden
 	o.Earlier += more.Earlier
 	o.Lost += more.Lost
+	o.Marked += more.Marked
 }
 
 // Version is an earlier version of the code, and how the compared one relates to it.

@@ -83,6 +83,7 @@ func (o Omitted) Counts() []message.Message {
 		{o.Unexplained, message.StatesUnexplained},
 		{o.Stateless, message.OmittedStateless},
 		{o.Lost, message.OmittedLost},
+		{o.Marked, message.OmittedMarked},
 		{o.Accepted, message.OmittedAccepted},
 		{o.Overridden, message.OmittedOverridden},
 		{o.Earlier, message.OmittedEarlier},

@@ -45,68 +45,7 @@ type Handler struct {
 	Formerly []string `toml:"formerly" local:"true"`
 }
 
-// State configures the table of a handler's states.
-type State struct {
-	Table     string            `toml:"table"`
-	Key       string            `toml:"key"`
-	KeyPrefix string            `toml:"key_prefix"`
-	Version   string            `toml:"version"`
-	Touched   string            `toml:"touched"`
-	Columns   map[string]string `toml:"columns"`
-	Children  map[string]Child  `toml:"children"` // by the name of the list
-	Fold      bool              `toml:"fold"`
-	Snapshot  *Snapshot         `toml:"snapshot"`
-	Versions  string            `toml:"versions"`
-	Measure   string            `toml:"measure"`
-	Unit      string            `toml:"unit"`
-	Places    int               `toml:"places"`
-	Word      string            `toml:"word"`
-}
-
-// Child configures the table of a list in the state.
-type Child struct {
-	Table   string            `toml:"table"`
-	Parent  string            `toml:"parent"`
-	Key     []string          `toml:"key"`
-	Columns map[string]string `toml:"columns"`
-}
-
-// Snapshot configures the table from which a fold starts. Names default to those of the state's table.
-type Snapshot struct {
-	Table   string            `toml:"table"`
-	Key     string            `toml:"key"`
-	Version string            `toml:"version"`
-	Columns map[string]string `toml:"columns"`
-}
-
 var defaultHandler = Handler{Timeout: 3 * time.Second, MemoryMB: 1024}
-
-func (s *State) table() *replay.Table {
-	if s == nil {
-		return nil
-	}
-	t := &replay.Table{
-		Name: s.Table, Key: s.Key, Version: s.Version, Touched: s.Touched, Fold: s.Fold,
-		Snapshot: (*replay.Snapshot)(s.Snapshot), Versions: s.Versions,
-		Measure: s.Measure, Unit: s.Unit, Places: s.Places, Word: s.Word,
-		KeyPrefix: s.KeyPrefix, Columns: columnsOf(s.Columns),
-	}
-	for _, name := range slices.Sorted(maps.Keys(s.Children)) {
-		c := s.Children[name]
-		t.Children = append(t.Children, replay.Child{
-			Name: name, Table: c.Table, Parent: c.Parent, Key: append([]string(nil), c.Key...),
-			Columns: columnsOf(c.Columns),
-		})
-	}
-	return t
-}
-
-func columnsOf(sources map[string]string) (columns []replay.Column) {
-	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		columns = append(columns, replay.Column{Name: name, Source: sources[name]})
-	}
-	return columns
-}
 
 // Add registers a handler written in Go, beside those of the file. The built-in handler is then left out, unless the
 // file has its table [commission].
@@ -217,45 +156,7 @@ func (h *Handler) validate(p *problems, where string) {
 	p.value(h.Timeout <= 0 || h.Timeout > 5*time.Second, where+".timeout", h.Timeout, "up to 5s", "no máximo 5s")
 	p.value(h.MemoryMB < 16, where+".memory_mb", h.MemoryMB, "16 or more", "16 ou mais")
 	if s := h.State; s != nil {
-		p.value(!slices.Contains([]string{"", replay.Consecutive, replay.Sparse}, s.Versions), where+".state.versions",
-			s.Versions, `"consecutive" or "sparse"`, `"consecutive" ou "sparse"`)
-		p.say(s.Versions != "" && !s.Fold, "%s goes with fold = true alone", "%s só vale com fold = true",
-			where+".state.versions")
-		if s.Snapshot != nil {
-			s.validateSnapshot(p, where+".state.snapshot")
-		}
-		for _, name := range slices.Sorted(maps.Keys(s.Children)) {
-			c := s.Children[name]
-			p.say(c.Table == "" || c.Parent == "" || len(c.Columns) == 0,
-				"%s.state.children.%s needs table, parent (the column with the parent's key) and columns",
-				"%s.state.children.%s precisa de table, parent (a coluna com a chave da linha-mãe) e columns", where, name)
-		}
-		for _, key := range [...]struct{ name, value string }{
-			{"table", s.Table},
-			{"key", s.Key},
-			{"version", s.Version},
-		} {
-			p.say(key.value == "", "%s.state.%s is missing", "falta %s.state.%s", where, key.name)
-		}
-		p.say(len(s.Columns) == 0,
-			`%s.state.columns: name the columns that the state is written to, as in { total = "" }`,
-			`%s.state.columns: diga em que colunas o estado é gravado, como em { total = "" }`,
-			where,
-		)
-	}
-}
-
-func (s *State) validateSnapshot(p *problems, where string) {
-	p.say(!s.Fold, "%s goes with fold = true alone", "%s só vale com fold = true", where)
-	p.say(s.Snapshot.Table == "", "%s.table is missing", "falta %s.table", where)
-	for _, name := range slices.Sorted(maps.Keys(s.Snapshot.Columns)) {
-		_, known := s.Columns[name]
-		_, list := s.Children[name]
-		p.say(!known && !list,
-			"%s.columns: %s is no column of the state",
-			"%s.columns: %s não é uma coluna do estado",
-			where, name,
-		)
+		s.validate(p, where)
 	}
 }
 

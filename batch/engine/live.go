@@ -14,6 +14,7 @@ import (
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
+	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
@@ -112,6 +113,9 @@ func (f *Follower) Slice(ctx context.Context, watch func(LiveProgress)) (more bo
 	}
 	if errors.Is(err, replay.ErrFenced) {
 		return false, nil // another live consumer took over
+	}
+	if errors.Is(err, state.ErrAltered) {
+		return true, nil // the next slice reads the table again
 	}
 	if err != nil {
 		waiting = message.Retry(message.Of(err))

@@ -17,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
+	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/trace"
 	"reprise.dev/reprise/batch/write"
@@ -137,6 +138,9 @@ func (e *Engine) Slice(ctx context.Context, a store.SliceArgs) (SliceEnd, error)
 	if errors.Is(err, replay.ErrFenced) {
 		e.log.Warn("another slice took the partition over", "replay", a.Execution, "partition", a.Partition)
 		return SliceWait, nil
+	}
+	if errors.Is(err, state.ErrAltered) {
+		return SliceYield, nil // the next slice reads the table again
 	}
 	if err != nil {
 		return SliceWait, fmt.Errorf("partition %d of %s: %w", a.Partition, a.Execution, err)

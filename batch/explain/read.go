@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -116,13 +117,16 @@ func (r *reader) states(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			if version, ok := tombstones[r.ID]; ok {
+			if version, ok := tombstones[r.ID]; version == state.MarkedVersion {
+				r.deleted = append(r.deleted, message.StateMarked(t.Name))
+			} else if ok {
 				r.deleted = append(r.deleted, message.StateDeleted(t.Name, version))
 			}
 		}
 		for _, s := range found {
 			if t.Touched != "" {
-				touched := `select ` + t.Touched + `::timestamptz from ` + t.Name + ` where ` + t.Key.Quoted + ` = ` + t.Cast("$1::text")
+				touched := `select ` + t.Touched + `::timestamptz from ` + t.Name + ` c where ` +
+					t.MatchEvent("c", "$1::text")
 				if err := r.tx.QueryRow(ctx, touched, r.ID).Scan(&s.At); err != nil {
 					return err
 				}

@@ -110,8 +110,10 @@ var tables = catalogue{
 		"{campo} = {valor} não cabe na coluna {coluna}, que é {tipo}",
 	),
 	manyPlaces: says(
-		"{campo} = {valor} has more decimal places than column {coluna}, which is {tipo}: round it in the handler",
-		"{campo} = {valor} tem mais casas decimais que a coluna {coluna}, que é {tipo}: arredonde no manipulador",
+		"{campo} = {valor} has more decimal places than column {coluna}, which is {tipo}: round it in the handler, "+
+			"or name the column in round = [...]",
+		"{campo} = {valor} tem mais casas decimais que a coluna {coluna}, que é {tipo}: arredonde no manipulador, "+
+			"ou cite a coluna em round = [...]",
 	),
 }
 

@@ -26,6 +26,8 @@ type Event struct {
 
 	// Overtaken: its key's state has a newer version. It is found out only where a rule depends on it.
 	Overtaken bool
+	// RowMarked says that the application has marked its key's row as deleted: see [FindMarked].
+	RowMarked bool
 
 	decided *decided // nil unless a decision touches its results
 	inputs  uint64   // see [Event.Inputs]

@@ -179,6 +179,12 @@ func (f *Folder) fold(ctx context.Context, q db.Querier, group []*Thread) error 
 		if err := f.walk(ctx, group, steps); err != nil {
 			return err
 		}
+		hasFailed := func(t *Thread) bool { return !t.lost.IsZero() }
+		if slices.ContainsFunc(group, hasFailed) { // see [mayHaveMisfit]
+			if err := f.events.Table.CheckUnaltered(ctx, q); err != nil {
+				return err
+			}
+		}
 		if err := f.keep(ctx, f.scoped); err != nil {
 			return err
 		}

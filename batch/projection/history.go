@@ -51,7 +51,7 @@ func (f *Folder) checkHistory(ctx context.Context, q db.Querier, group []*Thread
 // checkTwins fails the threads whose row is another key's too.
 func (f *Folder) checkTwins(ctx context.Context, q db.Querier, group []*Thread) error {
 	t := f.events.Table
-	if t.Prefix() == "" {
+	if !t.ParsesKeys() {
 		return nil
 	}
 	var keys []string

@@ -1,6 +1,10 @@
 package projection
 
 import (
+	"strconv"
+
+	"github.com/tidwall/gjson"
+
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/state"
 )
@@ -42,9 +46,15 @@ func Given(t *state.Table, events []*Event) (orders []string, args []any) {
 		if p.Delete {
 			continue
 		}
-		if t.Integer() {
+		// A stored result has the other form if the only column has become a bigint since, or was one.
+		switch hasInteger := p.Values == ""; {
+		case t.Integer() && hasInteger:
 			integers = append(integers, p.Value)
-		} else {
+		case t.Integer():
+			integers = append(integers, gjson.Get(p.Values, "0").Int())
+		case hasInteger:
+			values = append(values, "["+strconv.FormatInt(p.Value, 10)+"]")
+		default:
 			values = append(values, p.Values)
 		}
 	}

@@ -2,7 +2,6 @@ package projection
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -182,11 +181,23 @@ func (p *Reader) finish(ctx context.Context, q db.Querier, chunk []Event) error 
 	if err := p.project(ctx, chunk); err != nil || p.Table == nil {
 		return err
 	}
-	if err := p.failTwins(ctx, q, chunk); err != nil || p.Table.Folds() {
+	if err := p.failTwins(ctx, q, chunk); err != nil {
 		return err
 	}
-	return p.expectStates(ctx, q, chunk)
+	if !p.Table.Folds() {
+		if err := p.expectStates(ctx, q, chunk); err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(chunk, mayHaveMisfit) {
+		return p.Table.CheckUnaltered(ctx, q)
+	}
+	return nil
 }
+
+// mayHaveMisfit reports whether an event may have failed for the type of a column. It must not if the column has been
+// widened since the table was read.
+func mayHaveMisfit(e Event) bool { return e.Fate == Poison && !e.Purged() }
 
 // failTwins fails the events of keys that share a row.
 func (p *Reader) failTwins(ctx context.Context, q db.Querier, chunk []Event) error {
@@ -221,8 +232,7 @@ func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
 	}
 	if reason := p.refuse(e); !reason.IsZero() {
 		out.Fate, out.Reason = Poison, reason
-		// A prefix is part of the handler, so a key that fails under it is the handler's failure.
-		out.Unasked = out.Purged() || p.Table == nil || p.Table.Prefix() == "" || p.Table.CheckKey(e.OrderID) == nil
+		out.Unasked = out.Purged() || p.Table == nil || !p.Table.ParsesKeys() || p.Table.CheckKey(e.OrderID) == nil
 		if out.Purged() && isErased(e.Metadata) && (p.Table == nil || !p.Table.Folds()) {
 			out.Fate = Passed // nobody can or should repair it
 		}
@@ -309,86 +319,6 @@ func (p *Reader) project(ctx context.Context, chunk []Event) error {
 func (p *Reader) reset() {
 	clear(p.unseen) // do not keep a large payload
 	p.unseen, p.places, p.payloads = p.unseen[:0], p.places[:0], p.payloads[:0]
-}
-
-// set stores a handler's result for an event.
-func (p *Event) set(r replay.Result, t *state.Table, kinds []string) {
-	err := r.Err
-	if err == nil {
-		err = checkEffects(kinds, r.Effects)
-	}
-	switch {
-	case err != nil:
-	case r.Delete && (r.State != nil || r.Skip != ""):
-		err = message.NewError(message.DeletesAndKeeps())
-	case r.Delete && t != nil:
-		p.Delete = true
-	case r.State == nil || t == nil:
-		p.Fate = Stateless
-	default:
-		p.Value, p.Values, err = t.EncodeFor(p.Order, r.State)
-	}
-	if err != nil {
-		p.Fate, p.Reason = Poison, message.Of(err)
-		return
-	}
-	p.Effects, p.Differs = r.Effects, r.Differs
-}
-
-// checkEffects refuses effects whose keys would clash. kinds are those that the handler declared.
-func checkEffects(kinds []string, effects []replay.Wanted) error {
-	if len(effects) == 1 && effects[0].Part == "" && slices.Contains(kinds, effects[0].Kind) {
-		return nil
-	}
-	seen := map[[2]string]bool{}
-	for _, w := range effects {
-		if err := errors.Join(ledger.ValidKind(w.Kind), ledger.ValidPart(w.Kind, w.Part)); err != nil {
-			return err
-		}
-		key := [2]string{w.Kind, w.Part}
-		if seen[key] {
-			return message.NewError(message.SameEffect(w.Kind, w.Part))
-		}
-		seen[key] = true
-	}
-	return nil
-}
-
-// Ask passes events to a handler. If the handler fails, Ask halves the batch until it finds the event that causes it.
-func Ask(ctx context.Context, h replay.Handler, events []replay.Event) ([]replay.Result, error) {
-	results, failure, err := attempt(ctx, h, events)
-	if err != nil {
-		return nil, fmt.Errorf("handler %s: %w", h.Name(), err)
-	}
-	if failure == "" {
-		return results, nil
-	}
-	if len(events) == 1 {
-		return []replay.Result{{Err: message.NewError(message.Panicked(h.Name(), failure))}}, nil
-	}
-	half := len(events) / 2
-	first, err := Ask(ctx, h, events[:half])
-	if err != nil {
-		return nil, err
-	}
-	second, err := Ask(ctx, h, events[half:])
-	return append(first, second...), err
-}
-
-// attempt calls a handler once. failure is its panic.
-func attempt(ctx context.Context, h replay.Handler, events []replay.Event) (results []replay.Result, failure string,
-	err error,
-) {
-	defer func() {
-		if r := recover(); r != nil {
-			failure = fmt.Sprint("panic: ", r)
-		}
-	}()
-	results, err = h.Project(ctx, events)
-	if err == nil && len(results) != len(events) {
-		failure = fmt.Sprintf("%d results for %d events", len(results), len(events))
-	}
-	return results, failure, err
 }
 
 // jsonOf strips the version byte of the binary form of jsonb, when the connection uses it.

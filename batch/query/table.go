@@ -20,7 +20,8 @@ type tables struct {
 	read map[string]*state.Table // by handler
 }
 
-// Table returns the state table of a handler, with its statements; nil if it has effects only.
+// Table returns the state table of a handler, with its statements; nil if it has effects only. It reads
+// the table again if that was altered.
 func (s *Reader) Table(ctx context.Context, h replay.Handler) (*state.Table, error) {
 	described := h.State()
 	if described == nil {
@@ -29,7 +30,14 @@ func (s *Reader) Table(ctx context.Context, h replay.Handler) (*state.Table, err
 	s.tables.mu.Lock()
 	defer s.tables.mu.Unlock()
 	if t, ok := s.tables.read[h.Name()]; ok {
-		return t, nil
+		if t.WasJustCompared() {
+			return t, nil
+		}
+		if err := t.CheckUnaltered(ctx, s.pool); err == nil {
+			return t, nil
+		} else if !errors.Is(err, state.ErrAltered) {
+			return nil, err
+		}
 	}
 	t, err := state.Read(ctx, s.pool, h.Name(), *described)
 	if err != nil {

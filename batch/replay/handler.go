@@ -72,6 +72,12 @@ type Table struct {
 	Touched string // column for the time of the last write, or ""
 	Columns []Column
 
+	// KeyColumns takes the place of Key for a key of several columns. An event's key has their values in this sequence,
+	// with KeySeparator between them: one character, or "/" if it is empty.
+	KeyColumns   []string `json:",omitempty"`
+	KeySeparator string   `json:",omitempty"`
+	// Deleted is the column with which the application marks a row as deleted; "": it has none.
+	Deleted string `json:",omitempty"`
 	// KeyPrefix is the start of each event's key that the row's key lacks: with "order-", order-7 is row 7.
 	KeyPrefix string `json:",omitempty"`
 	// Children are the lists of a state whose items are rows of other tables.
@@ -116,12 +122,17 @@ type Child struct {
 	Parent  string   // column that holds the key of the parent's row
 	Key     []string // those of Columns that tell the rows of one parent apart; none: a changed row is replaced
 	Columns []Column // their sources are paths in an item
+
+	// ParentColumns takes the place of Parent if the parent has [Table.KeyColumns], in the sequence of those.
+	ParentColumns []string `json:",omitempty"`
 }
 
 // Column is one value of a state.
 type Column struct {
 	Name   string
 	Source string // path of its member in [Result.State]; "": Name
+	// Rounds lets the column take a number with more digits, which is rounded as the database would.
+	Rounds bool `json:",omitempty"`
 }
 
 // Original is the handler of the live consumer that existed before Reprise. Its checkpoint has the id [ledger.Live].

@@ -106,6 +106,9 @@ func (s *Sender) unwanted(ctx context.Context, r *Run, chunk []projection.Event)
 		if p.Fate == projection.Passed || p.Fate == projection.Poison {
 			continue // their results are unknown
 		}
+		if p.RowMarked {
+			continue
+		}
 		place[p.ID] = i
 		for _, kind := range retracted {
 			events, names = append(events, p.ID), append(names, kind)

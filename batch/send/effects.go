@@ -57,6 +57,8 @@ func ruledOut(rule *replay.Rule, p *projection.Event) outcome {
 	switch {
 	case rule.Mode != replay.ModeApply:
 		return suppressed
+	case p.RowMarked:
+		return superseded
 	case rule.When == replay.WhenWritten && (p.Fate == projection.Newer || p.Overtaken):
 		return superseded
 	}

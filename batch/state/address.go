@@ -20,11 +20,9 @@ func (w writing) ByAddress() bool { return w.Given && w.isAddressable && len(w.C
 // addressSQL also compares the keys, because the table may have gained a child table since it was described. "is true"
 // keeps the planner from using that comparison for a look-up.
 const addressSQL = `
-{{define "same address"}}a.ctid = c."reprise:ctid" and (a.{{.Key}} = n.chave) is true{{end}}
+{{define "same address"}}a.ctid = c."reprise:ctid" and ({{.Match "a" "n.chave"}}) is true{{end}}
 
 {{define "update by address"}}
-		update {{.Name}} c
-		set {{.Restore "v"}}, {{.Version}} = v.versao{{if .Touched}}, {{.Touched}} = now(){{end}}
-		from visto v
-		where c.ctid = v.endereco and (c.{{.Key}} = v.chave) is true{{if .SetsUnique}} and not v.firme{{end}}
+		{{- template "update" .}}
+		where c.ctid = v.endereco and ({{.Match "c" "v.chave"}}) is true{{if .SetsUnique}} and not v.firme{{end}}
 {{- end}}`

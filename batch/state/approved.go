@@ -144,17 +144,18 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 	{{- with asSimulated .}}
 	select count(*), coalesce((array_agg(shown.pedido_id order by shown.pedido_id))[:$2], '{}')
 	from reprocessamento_diff shown
-	left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "shown.pedido_id"}} offset 0) c on true
+	left join lateral (select * from {{.Name}} c where {{.MatchEvent "c" "shown.pedido_id"}} offset 0) c on true
 	where shown.execucao_id = $1 and (shown.pedido_id = any($3::text[])) is not true
 		and case when {{template "may be edited" .}} and (c.{{.Version}} > shown.depois_versao) is not true
 			then {{template "edited" .}} and not {{template "decided since" .}}
-				and not ({{.At}} is null and {{template "has later event" .}}) end
+				and not ({{.At}} is null and {{template "may be deleted" .}}) end
 	{{- end}}
 {{- end}}
 
-{{- /* An event after the one that was "shown" may have deleted the row. */ -}}
-{{define "has later event"}}
-	exists (select from evento_arquivado where pedido_id = shown.pedido_id and versao > shown.depois_versao offset 0)
+{{- /* An event after the one that was "shown" may have deleted the row, or the application has marked it. */ -}}
+{{define "may be deleted"}}
+	(exists (select from evento_arquivado where pedido_id = shown.pedido_id and versao > shown.depois_versao offset 0)
+		or {{.IsMarked "shown.pedido_id"}})
 {{- end}}
 
 {{- /* A person has overridden the row, or lifted its override, since the simulation. */ -}}
@@ -175,7 +176,7 @@ the simulation, which there can be only if the apply has read other events. */ -
 	with shown as materialized (
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null as is_gone
 		from reprocessamento_diff d
-		left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
+		left join {{.Name}} c on {{.MatchEvent "c" "d.pedido_id"}}
 		where d.execucao_id = $1 and {{template "in range"}} and case when c.{{.Version}} > d.depois_versao
 			then exists (
 				select from (
@@ -186,7 +187,7 @@ the simulation, which there can be only if the apply has read other events. */ -
 		union all
 		select d.pedido_id, d.depois_versao, c.{{.Version}} is null
 		from reprocessamento_diff d
-		left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
+		left join {{.Name}} c on {{.MatchEvent "c" "d.pedido_id"}}
 		where d.execucao_id = $2 and {{template "in range"}} and (
 				(select count(distinct eventos) > 1 from reprocessamento where id in ($1, $2))
 				or exists (select from reprocessamento_particao where execucao_id = $2 and passagens > 1))
@@ -202,6 +203,6 @@ the simulation, which there can be only if the apply has read other events. */ -
 			select unnest(pedidos_excluidos) from reprocessamento where id = $2
 			union all
 			select pedido_id from reprocessamento_falha where execucao_id = $2 and pedido_id is not null)
-		and not (shown.is_gone and {{template "has later event" .}})
+		and not (shown.is_gone and {{template "may be deleted" .}})
 		and not {{template "decided since" (asSimulated .)}}
 {{- end}}`

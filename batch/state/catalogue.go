@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/jackc/pgerrcode"
@@ -32,6 +31,7 @@ type attribute struct {
 	Unique    bool   // has a unique index of its own, usable by "on conflict"
 	InUnique  bool   // part of a unique index to which a foreign key could point
 	Indexed   bool   // an index begins with it
+	Checked   bool   // a check constraint reads it
 	Lacks     string // missing permissions of this database role
 
 	NotValidated     bool // it is not null by a constraint that is not validated, so old rows may hold nulls
@@ -77,6 +77,8 @@ const attributesSQL = `
 				and a.attnum = any((i.indkey::int2[])[0:i.indnkeyatts - 1])) as in_unique,
 		exists (select from pg_index i
 			where i.indrelid = a.attrelid and i.indisvalid and i.indpred is null and i.indkey[0] = a.attnum) as indexed,
+		exists (select from pg_constraint k
+			where k.conrelid = a.attrelid and k.contype = 'c' and a.attnum = any(k.conkey)) as checked,
 		concat_ws(', ', case when not has_column_privilege(a.attrelid, a.attnum, 'select') then 'select' end,
 			case when not has_column_privilege(a.attrelid, a.attnum, 'insert') then 'insert' end,
 			case when not has_column_privilege(a.attrelid, a.attnum, 'update') then 'update' end) as lacks
@@ -98,8 +100,14 @@ const attributesSQL = `
 // are returned as one error with both sides of each.
 func Read(ctx context.Context, q db.Querier, handler string, described replay.Table) (*Table, error) {
 	t := Table{described: described, measure: -1}
+	if err := t.readDefinition(ctx, q); err != nil {
+		return nil, err
+	}
 	found, attributes, err := findTable(ctx, q, handler, described.Name)
 	if err != nil {
+		return nil, err
+	}
+	if t.indexes, err = readIndexes(ctx, q, found.Name); err != nil {
 		return nil, err
 	}
 	t.Name, t.Schema, t.isAddressable = found.Name, found.Schema, found.IsAddressable
@@ -158,113 +166,6 @@ func isBadName(err error) bool {
 
 func misfit(handler, table string, wrong ...message.Message) error {
 	return message.Refuse(message.StateMisfit(handler, table, wrong), replay.ErrUsage)
-}
-
-// fitting matches described columns with those of a table, and collects the mismatches.
-type fitting struct {
-	attributes []attribute
-	used       []string
-	absent     bool // a described column is not there
-	wrong      []message.Message
-}
-
-// find returns a column, which must have one of some types.
-func (f *fitting) find(name string, known []string) (c column, found bool) {
-	i := slices.IndexFunc(f.attributes, func(a attribute) bool { return a.Name == name })
-	switch {
-	case i < 0:
-		f.wrong, f.absent = append(f.wrong, message.NoColumn(name, namesOf(f.attributes))), true
-		return c, false
-	case slices.Contains(f.used, name):
-		f.wrong = append(f.wrong, message.ColumnTwice(name))
-		return c, false
-	}
-	f.used = append(f.used, name)
-	a := f.attributes[i]
-	if a.Generated {
-		f.wrong = append(f.wrong, message.GeneratedColumn(name))
-	}
-	k, ok := kindOf(a)
-	if !ok || !slices.Contains(known, k.name) {
-		f.wrong = append(f.wrong, message.WrongType(a.Name, a.Type, known))
-	}
-	return column{attribute: a, kind: k}, true
-}
-
-// values gives a table its value columns, and those that are left to the team. lists is the number of its other values.
-func (f *fitting) values(t *Table, described []replay.Column, lists int) {
-	for _, d := range described {
-		if c, ok := f.find(d.Name, kinds); ok {
-			c.source = sourceOf(d)
-			t.Columns = append(t.Columns, c)
-		}
-	}
-	if n := len(described); n == 0 || n+lists > mostColumns {
-		f.wrong = append(f.wrong, message.ColumnCount(n, mostColumns-lists))
-	}
-	for _, a := range f.attributes {
-		switch used := slices.Contains(f.used, a.Name); {
-		case !used && a.NotNull && !a.Default && !a.Generated && !f.absent: // it may be a misspelt one
-			f.wrong = append(f.wrong, message.ColumnNeeded(a.Name))
-		case !used && !a.Derived:
-			t.unmapped = append(t.unmapped, a)
-		case used && a.Lacks != "":
-			t.lacks = append(t.lacks, message.NoRight(a.Lacks, a.Name))
-		}
-	}
-}
-
-// fit matches the described columns with the table's, and returns the mismatches.
-func (t *Table) fit(described replay.Table, attributes []attribute) []message.Message {
-	f := fitting{attributes: attributes}
-	if c, ok := f.find(described.Key, keyKinds); ok {
-		t.Key, t.Key.source = c, sourceOf(replay.Column{Name: c.Name})
-		if !c.Unique {
-			f.wrong = append(f.wrong, message.KeyNotUnique(c.Name, t.Name, c.Quoted))
-		}
-	}
-	if c, ok := f.find(described.Version, []string{"bigint", "integer", "smallint"}); ok {
-		t.Version = c
-		if !c.NotNull {
-			f.wrong = append(f.wrong, message.VersionNull(c.Name, t.Name, c.Quoted))
-		}
-	}
-	if described.Touched != "" {
-		c, _ := f.find(described.Touched, []string{zoned, zoneless})
-		t.Touched = c.Quoted
-	}
-	f.values(t, described.Columns, len(described.Children))
-	for i, c := range t.Columns {
-		if c.source == t.Key.source { // a value, although it has the key's name
-			t.Key.source = ""
-		}
-		if c.Name == described.Measure {
-			t.measure = i
-			if c.kind.places() < 0 {
-				f.wrong = append(f.wrong, message.WrongMeasure(c.Name, c.Type))
-			}
-		}
-	}
-	if described.Measure != "" && t.measure < 0 && len(t.Columns) > 0 {
-		f.wrong = append(f.wrong, message.NoColumn(described.Measure, columnNames(described)))
-	}
-	return f.wrong
-}
-
-func namesOf(attributes []attribute) []string {
-	names := make([]string, len(attributes))
-	for i, a := range attributes {
-		names[i] = a.Name
-	}
-	return names
-}
-
-func columnNames(described replay.Table) []string {
-	names := make([]string, len(described.Columns))
-	for i, c := range described.Columns {
-		names[i] = c.Name
-	}
-	return names
 }
 
 // CheckRights refuses a role that cannot write the states. Reading diffs does not need this permission.

@@ -68,7 +68,7 @@ func TestRead_Misfits(t *testing.T) {
 			`alter table app.pedido drop constraint pedido_pkey`, func(*replay.Table) {},
 			"column id is the key and has no unique index of its own: create unique index on app.pedido (id)",
 		},
-		"a partial index": {`alter table app.pedido drop constraint pedido_pkey; create unique index on app.pedido (id) where total > 0`, func(*replay.Table) {}, "no unique index of its own"},
+		"a partial index": {`alter table app.pedido drop constraint pedido_pkey; create unique index on app.pedido (id) where total > 0`, func(*replay.Table) {}, "is unique only where (total > (0)::numeric)"},
 		"a deferred key":  {`alter table app.pedido drop constraint pedido_pkey; alter table app.pedido add primary key (id) deferrable`, func(*replay.Table) {}, "no unique index of its own"},
 		"a nullable order": {
 			`alter table app.pedido alter versao drop not null`, func(*replay.Table) {},
@@ -82,13 +82,30 @@ func TestRead_Misfits(t *testing.T) {
 			`alter table app.pedido alter id type numeric using 0`, func(*replay.Table) {},
 			"column id is numeric, must be text, character varying, smallint, integer, bigint, uuid",
 		},
-		"a needed column": {
-			`alter table app.pedido add loja text not null`, func(*replay.Table) {},
-			"column loja must not be null and has no default",
+		"a required column of the team": {`alter table app.pedido add loja text not null`, func(*replay.Table) {}, ""},
+		"a part of the key": {
+			`alter table app.pedido drop constraint pedido_pkey, add loja text, add primary key (loja, id)`,
+			func(*replay.Table) {}, "only loja, id are unique together: name them in key_columns",
+		},
+		"a key of two columns without an index": {
+			`alter table app.pedido add loja text`, func(d *replay.Table) { d.KeyColumns = []string{"loja", "id"} },
+			"create unique index on app.pedido (loja, id)",
+		},
+		"an index that leaves out other rows than the deleted ones": {
+			`alter table app.pedido drop constraint pedido_pkey; create unique index on app.pedido (id) where em is not null`,
+			func(d *replay.Table) { d.Deleted = "em" }, "is unique only where (em IS NOT NULL)",
+		},
+		"a mark that every row has": {
+			`alter table app.pedido alter em set not null`, func(d *replay.Table) { d.Deleted = "em" },
+			"cannot mark deleted rows",
+		},
+		"a mark that the handler writes": {``, func(d *replay.Table) { d.Deleted = "total" }, "total is named twice"},
+		"a text that rounds": {
+			``, func(d *replay.Table) { d.Columns[0].Rounds = true }, "column status is text, must be smallint",
 		},
 		"two at once": {
-			`alter table app.pedido alter versao drop not null, add loja text not null`,
-			func(*replay.Table) {}, "set not null; column loja",
+			`alter table app.pedido alter versao drop not null, alter status type point using null`,
+			func(*replay.Table) {}, "set not null; column status",
 		},
 	} {
 		for _, sql := range strings.Split(create+";"+tc.change, ";") {

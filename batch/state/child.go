@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// Child is the table of a list in the state. Its Key is the column that names the parent; it has no statements of its
+// Child is the table of a list in the state. Its key is the columns that name the parent; it has no statements of its
 // own. A list is an array of objects with the names of the columns, and its order says nothing.
 type Child struct {
 	*Table
@@ -33,6 +33,10 @@ func (t *Table) readChildren(ctx context.Context, q db.Querier, handler string) 
 			return err
 		}
 		c := &Child{Table: &Table{Name: found.Name, Schema: found.Schema}, parent: t, name: d.Name, number: i + 1}
+		c.described.KeySeparator = t.described.KeySeparator
+		if c.indexes, err = readIndexes(ctx, q, found.Name); err != nil {
+			return err
+		}
 		if wrong := c.fit(d, attributes); len(wrong) > 0 {
 			return misfit(handler, d.Table, wrong...)
 		}
@@ -57,13 +61,11 @@ func (t *Table) readChildren(ctx context.Context, q db.Querier, handler string) 
 
 func (c *Child) fit(d replay.Child, attributes []attribute) []message.Message {
 	f := fitting{attributes: attributes}
-	alike := []string{c.parent.Key.kind.name}
-	for _, family := range [][]string{wholeKinds, textKinds} {
-		if slices.Contains(family, alike[0]) {
-			alike = family
-		}
+	names, parentKey := oneOrSeveral(d.Parent, d.ParentColumns), c.parent.keyColumns()
+	if len(names) != len(parentKey) {
+		return []message.Message{message.ParentColumnCount(c.parent.keyColumnNames())}
 	}
-	c.Key, _ = f.find(d.Parent, alike)
+	f.findKey(c.Table, names, func(place int) []string { return kindsLike(parentKey[place].kind) })
 	f.values(c.Table, d.Columns, 0)
 	for _, name := range d.Key {
 		i := slices.IndexFunc(c.Columns, func(c column) bool { return c.Name == name })
@@ -80,6 +82,16 @@ func (c *Child) fit(d replay.Child, attributes []attribute) []message.Message {
 		f.wrong = append(f.wrong, message.TableTwice())
 	}
 	return f.wrong
+}
+
+// kindsLike returns the types whose values can be compared with those of a key's column.
+func kindsLike(k kind) []string {
+	for _, family := range [][]string{wholeKinds, textKinds} {
+		if slices.Contains(family, k.name) {
+			return family
+		}
+	}
+	return []string{k.name}
 }
 
 // encodeRows converts a list, and sorts it: a fold must see the same list whether it comes from the table or from the
@@ -152,8 +164,8 @@ func (c *Child) keyOf(row []string) string {
 
 // storedList returns the list of a row of the parent's table.
 func (c *Child) storedList(row string) string {
-	return c.sorted(fmt.Sprintf("select %s from %s filha where filha.%s = %s.%s",
-		c.image("filha"), c.Name, c.Key, row, c.parent.Key))
+	return c.sorted(fmt.Sprintf("select %s from %s filha where (%s) = (%s)",
+		c.image("filha"), c.Name, c.keyOfRow("filha"), c.parent.keyOfRow(row)))
 }
 
 // givenList gives a list from [Table.Encode] the form and order that it has when it is stored.

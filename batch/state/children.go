@@ -67,9 +67,9 @@ func (r childRows) Referenced() bool { return len(r.references) > 0 }
 // Surplus selects the child rows "c" of a parent "n" that an image lacks, each with its identity in "i".
 func (r childRows) Surplus(image string) string {
 	return fmt.Sprintf(`select from %s c, lateral (select %s as identidade offset 0) i
-		where c.%s = n.chave
+		where %s
 			and not exists (select from jsonb_array_elements(%s -> %s) l(linha) where %s = i.identidade)`,
-		r.Name, r.Identity(r.Image("c")), r.Key, image, r.List, r.Identity("l.linha"))
+		r.Name, r.Identity(r.Image("c")), r.Match("c", "n.chave"), image, r.List, r.Identity("l.linha"))
 }
 
 // Identity returns what tells the image of a row from those of the same parent.
@@ -92,7 +92,7 @@ const childrenSQL = `
 {{define "child"}}, tem{{.N}} as materialized (
 		select p.chave, p.antes is null as orfa, c.* from pais p, lateral (
 			select c.tableoid as tabela, c.ctid as lugar, {{.Image "c"}} as linha, {{.Rest "c"}} as resto
-			from {{.Name}} c where c.{{.Key}} = p.chave offset 0) c
+			from {{.Name}} c where {{.Match "c" "p.chave"}} offset 0) c
 		where p.antes -> {{.List}} is distinct from p.depois -> {{.List}}
 	), par{{.N}} as materialized (
 		select chave, identidade, vez, q.linha, t.tabela, t.lugar, t.resto{{if .Back}}, q.resto as guardado{{end}}
@@ -115,8 +115,8 @@ const childrenSQL = `
 		where c.ctid = n.lugar and c.tableoid = n.tabela and (select count(*) from tirou{{.N}}) >= 0
 		returning 1
 	), pos{{.N}} as (
-		insert into {{.Name}} as c ({{.Key}}, {{.Names}}{{if .Back}}{{.Unmapped ""}}) overriding system value{{else}}){{end}}
-		select chave, {{.Own "n"}}{{if .Back}}{{.Kept}}{{end}}
+		insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}{{if .Back}}{{.Unmapped ""}}) overriding system value{{else}}){{end}}
+		select {{.KeyValues "chave"}}, {{.Own "n"}}{{if .Back}}{{.Kept}}{{end}}
 		from (
 			select chave, {{.FromImage "linha"}}
 			{{- if .Back}}, (
@@ -125,7 +125,7 @@ const childrenSQL = `
 			{{- end}}
 			from par{{.N}} p where lugar is null and (select count(*) from mudou{{.N}}) >= 0
 			order by chave, identidade offset 0) n
-		returning c.{{.Key}} as chave
+		returning {{.KeyOf "c"}} as chave
 			{{- if .Unmapped ""}}, {{.Identity (.Image "c")}} as identidade, {{.Rest "c"}} as resto{{end}}
 	)
 {{- end}}
@@ -185,16 +185,16 @@ const childrenSQL = `
 "parado": nobody changed it before it was locked. */ -}}
 {{define "seen with children"}}
 	select n.*, {{.MeasureStored "a"}} as antes, a.{{.Version}} as antes_versao, i.antes as antes_estado,
-		i.depois as depois_estado, c.{{.Version}} is null or a.{{.Version}} is not null as grava,
+		i.depois as depois_estado, {{template "is written" .}} as grava,
 		(i.antes, c.{{.Version}}) = (i.depois, n.versao) as igual, a."reprise:xmin" = c."reprise:xmin" as parado
 		{{- with .KeepsUnique "a" "n"}}, ({{.}}) is true as firme{{end}}
 	from n
 	left join lateral (
-		select *, xmin as "reprise:xmin" from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
+		select *, xmin as "reprise:xmin" from {{.Name}} c where {{.Match "c" "n.chave"}} offset 0) c on true
 	cross join lateral (select {{.ImageStored "c"}} as antes, {{.ImageOf "n"}} as depois offset 0) i
 	left join lateral (
 		select *, xmin as "reprise:xmin" from {{.Name}} a
 		where c.{{.Version}} <= n.versao and (i.antes, c.{{.Version}}) <> (i.depois, n.versao)
-			and a.{{.Key}} = n.chave and a.{{.Version}} <= n.versao
+			and {{.Match "a" "n.chave"}} and a.{{.Version}} <= n.versao
 		offset 0 ` + lockToUpdate + `) a on true
 {{- end}}`

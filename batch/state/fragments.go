@@ -16,6 +16,14 @@ func (t *Table) Typed() string {
 	})
 }
 
+// EventKey returns the column with the event's key in a projected row, which has two keys only where they differ.
+func (t *Table) EventKey() string {
+	if t.Prefix() == "" {
+		return "chave::text"
+	}
+	return "pedido"
+}
+
 // Stored returns the values of a row of the table.
 func (t *Table) Stored(row string) string {
 	return t.list(func(_ int, c column) string { return c.read(row) })

@@ -15,7 +15,7 @@ const historySQL = `
 				and e.payload = expurgo_marca() offset 0) as purged
 	from unnest($1::text[], $2::bigint[]) u(chave, base)
 	left join lateral (
-		select * from {{.Name}} c where c.{{.Key}} = {{.Cast "u.chave"}} and c.{{.Version}} > u.base offset 0) c on true
+		select * from {{.Name}} c where {{.MatchEvent "c" "u.chave"}} and c.{{.Version}} > u.base offset 0) c on true
 	left join lateral (
 		select * from estado_herdado h
 		where h.tabela = {{.Regclass}} and h.chave = u.chave and h.versao > u.base offset 0) h on true

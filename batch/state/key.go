@@ -17,15 +17,19 @@ import (
 // Prefix returns [replay.Table.KeyPrefix]. Reprise's own tables always have the whole key of the event.
 func (t *Table) Prefix() string { return t.described.KeyPrefix }
 
+// ParsesKeys reports whether the description says how an event's key is built. A key of another form is then the
+// handler's failure, and not one that no code could process.
+func (t *Table) ParsesKeys() bool { return t.Prefix() != "" || t.hasCompositeKey() }
+
 // Cast converts the key of an event, which [Table.CheckKey] accepts, to that of its row.
 func (t *Table) Cast(text string) string {
 	if t.Prefix() != "" {
 		text = "substr(" + text + ", length(" + literal(t.Prefix()) + ") + 1)"
 	}
-	if t.Key.kind.whole == "text" {
+	if t.hasCompositeKey() {
 		return text
 	}
-	return text + "::" + t.Key.kind.whole
+	return t.Key.fromText(text)
 }
 
 // CheckKey refuses an event's key that has no row of its own in the table.
@@ -33,20 +37,39 @@ func (t *Table) CheckKey(key string) error {
 	if prefix := t.Prefix(); prefix != "" && (!strings.HasPrefix(key, prefix) || key == prefix) {
 		return message.NewError(message.LacksPrefix(excerpt(key), prefix))
 	}
-	if _, ok := t.rowOf(key); !ok {
-		return message.NewError(message.BadValue("key", excerpt(key), t.Key.Name, t.Key.Type))
+	if !t.hasCompositeKey() {
+		return t.checkPart(t.Key, key, strings.TrimPrefix(key, t.Prefix()))
+	}
+	parts, ok := t.splitKey(strings.TrimPrefix(key, t.Prefix()))
+	if !ok {
+		return message.NewError(message.KeyLacksParts(excerpt(key), t.keyColumnNames(), t.separator()))
+	}
+	for i, c := range t.keyStart {
+		if err := t.checkPart(c, key, parts[i]); err != nil {
+			return err
+		}
+	}
+	return t.checkPart(t.Key, key, parts[len(t.keyStart)])
+}
+
+func (t *Table) checkPart(c column, key, part string) error {
+	if _, ok := t.storedForm(c, part); !ok {
+		return message.NewError(message.BadValue("key", excerpt(key), c.Name, c.Type))
 	}
 	return nil
 }
 
+// allowsSpellings reports whether a number in a key may have leading zeros, and a uuid capitals. [Table.Twins] finds
+// the keys that meet then.
+func (t *Table) allowsSpellings() bool { return t.Prefix() != "" && !t.hasCompositeKey() }
+
 // mostDigits is the width up to which the number in a key may be padded with zeros.
 const mostDigits = 20
 
-// rowOf returns the key of a row as the database writes it. Behind a prefix a number may have leading zeros, and a
-// uuid capitals: [Table.Twins] finds the keys that meet then.
-func (t *Table) rowOf(key string) (row string, ok bool) {
-	row = strings.TrimPrefix(key, t.Prefix())
-	switch k, loose := t.Key.kind, t.Prefix() != ""; k.name {
+// storedForm returns a part of a key as the database writes it.
+func (t *Table) storedForm(c column, part string) (row string, ok bool) {
+	row = part
+	switch k, loose := c.kind, t.allowsSpellings(); k.name {
 	case "text", "character varying":
 		return row, k.size < 0 || utf8.RuneCountInString(row) <= k.size
 	case "uuid":
@@ -78,13 +101,13 @@ const (
 
 // Twins returns why keys fail whose row another key has too, among the archived events of some types.
 func (t *Table) Twins(ctx context.Context, q db.Querier, keys, types []string) (map[string]message.Message, error) {
-	if t.Prefix() == "" || slices.Contains(textKinds, t.Key.kind.name) || len(keys) == 0 {
+	if !t.allowsSpellings() || slices.Contains(textKinds, t.Key.kind.name) || len(keys) == 0 {
 		return nil, nil
 	}
 	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
 	rows := make([]string, len(keys))
 	for i, key := range keys {
-		rows[i], _ = t.rowOf(key)
+		rows[i], _ = t.storedForm(t.Key, strings.TrimPrefix(key, t.Prefix()))
 	}
 	spellings, args := capitalsSQL, []any{keys, rows, t.Prefix(), types}
 	if t.Key.kind.name != "uuid" {

@@ -24,6 +24,7 @@ type kind struct {
 	whole        string // the type in which values are compared, with its modifier
 	size, digits int    // numeric(size, digits), character varying(size), timestamp(size); size -1: any
 	element      *kind  // of an array
+	rounds       bool   // it takes a number with more digits, as the database would
 	enum         uint32
 	labels       *atomic.Pointer[[]string] // of an enum
 }
@@ -36,10 +37,11 @@ const (
 
 // The types that a column may have.
 var (
-	wholeKinds = []string{"smallint", "integer", "bigint"}
-	textKinds  = []string{"text", "character varying"}
-	keyKinds   = slices.Concat(textKinds, wholeKinds, []string{"uuid"})
-	kinds      = slices.Concat(wholeKinds, []string{"numeric"}, textKinds, []string{
+	wholeKinds  = []string{"smallint", "integer", "bigint"}
+	textKinds   = []string{"text", "character varying"}
+	numberKinds = slices.Concat(wholeKinds, []string{"numeric", "real", "double precision"})
+	keyKinds    = slices.Concat(textKinds, wholeKinds, []string{"uuid"})
+	kinds       = slices.Concat(wholeKinds, []string{"numeric"}, textKinds, []string{
 		"character", "citext", "boolean", "uuid", "real", "double precision", "date", clock, zoneless, zoned, "jsonb",
 		"json", "enum", "array",
 	})
@@ -101,6 +103,30 @@ func (k kind) scalar() kind {
 	return k
 }
 
+// setRounding lets a kind of numbers round, and reports whether it is one.
+func (k *kind) setRounding() bool {
+	if k.element != nil {
+		element := *k.element
+		k.element = &element
+		return element.setRounding()
+	}
+	k.rounds = slices.Contains(numberKinds, k.name)
+	return k.rounds
+}
+
+// round rounds a number to the places of the type if the column is set to: halves away from zero, as PostgreSQL does.
+func (k kind) round(s string) string {
+	hasAnyScale := k.name == "numeric" && k.size < 0
+	if !k.rounds || hasAnyScale {
+		return s
+	}
+	exact, ok := decimal(s)
+	if !ok {
+		return s
+	}
+	return exact.FloatString(k.digits)
+}
+
 // places returns the decimal places of a measure of this type; -1 if it cannot be one, because its sums must be exact
 // in 64 bits.
 func (k kind) places() int {
@@ -143,13 +169,13 @@ func (k kind) encode(v gjson.Result) (text string, ok bool) {
 	case "jsonb", "json":
 		return v.Raw, storable(v)
 	case "smallint", "integer", "bigint":
-		return k.integer(numberOf(v))
+		return k.integer(k.round(numberOf(v)))
 	case "numeric":
-		return k.numeric(numberOf(v))
+		return k.numeric(k.round(numberOf(v)))
 	case "real":
-		return float(numberOf(v), 32)
+		return k.float(numberOf(v), 32)
 	case "double precision":
-		return float(numberOf(v), 64)
+		return k.float(numberOf(v), 64)
 	case "array":
 		return k.array(v)
 	}
@@ -204,14 +230,18 @@ func (k kind) time(s string) (text string, ok bool) {
 	return "", false
 }
 
-// float accepts the numbers that a column of so many bits gives back.
-func float(s string, bits int) (text string, ok bool) {
+// float accepts the numbers that a column of so many bits gives back. Rounding makes no number 0, which PostgreSQL
+// refuses too.
+func (k kind) float(s string, bits int) (text string, ok bool) {
 	exact, ok := decimal(s)
 	f, err := strconv.ParseFloat(s, bits)
 	if !ok || err != nil {
 		return "", false
 	}
 	text = strconv.FormatFloat(f, 'g', -1, bits)
+	if k.rounds && f != 0 {
+		return text, true
+	}
 	stored, ok := decimal(text)
 	return text, ok && stored.Cmp(exact) == 0
 }

@@ -26,12 +26,12 @@ const locksSQL = `
 {{- end}}
 
 {{define "busy"}}
-	(select count(*) from {{.Name}} c where c.{{.Key}} = n.chave) >
-		(select count(*) from (select from {{.Name}} c where c.{{.Key}} = n.chave for no key update skip locked) c)
+	(select count(*) from {{.Name}} c where {{.Match "c" "n.chave"}}) >
+		(select count(*) from (select from {{.Name}} c where {{.Match "c" "n.chave"}} for no key update skip locked) c)
 {{- end}}
 
 {{define "Await"}}
-	select from {{.Name}} c where c.{{.Key}} = {{.Cast "$1::text"}} for no key update
+	select from {{.Name}} c where {{.MatchEvent "c" "$1::text"}} for no key update
 {{- end}}`
 
 // LockChildren returns a statement that locks the rows of some keys and their child rows; "" without children. It must
@@ -48,12 +48,13 @@ func (t *Table) lockChildren(keys, lock string) string {
 	}
 	counts := make([]string, len(t.Children))
 	for i, c := range t.Children {
-		counts[i] = fmt.Sprintf("(select count(*) from (select from %s f where f.%s = c.chave %s) f)", c.Name, c.Key, lock)
+		counts[i] = fmt.Sprintf("(select count(*) from (select from %s f where %s %s) f)", c.Name,
+			c.Match("f", "c.chave"), lock)
 	}
 	return fmt.Sprintf(`
 		select sum(%s) from (%s) u(chave),
-			lateral (select c.%s as chave from %s c where c.%[3]s = %[5]s offset 0 %[6]s) c`,
-		strings.Join(counts, " + "), keys, t.Key, t.Name, t.Cast("u.chave"), lock)
+			lateral (select %s as chave from %s c where %s offset 0 %s) c`,
+		strings.Join(counts, " + "), keys, t.KeyOf("c"), t.Name, t.MatchEvent("c", "u.chave"), lock)
 }
 
 // An upsert that assigns a column of a unique index locks the row against foreign keys even if the value stays. An
@@ -65,6 +66,9 @@ func (t *Table) SetsUnique() bool { return t.KeepsUnique("c", "n") != "" }
 
 // KeepsUnique returns the condition under which a projected row has exactly the unique values of a stored one.
 func (t *Table) KeepsUnique(stored, projected string) string {
+	if t.AvoidsUpserts() {
+		return ""
+	}
 	var same []string
 	for i, c := range t.Columns {
 		if c.InUnique {

@@ -44,12 +44,20 @@ func (t *Table) readReferences(ctx context.Context, q db.Querier) (err error) {
 		return fmt.Errorf("foreign keys to %s: %w", t.Name, err)
 	}
 	for _, c := range t.Children { // they come and go with their parent
-		tie := "r." + c.Key.Quoted + " = c." + t.Key.Quoted
-		t.references = slices.DeleteFunc(t.references, func(r reference) bool {
-			return r.Table == c.Name && slices.Contains(strings.Split(r.Match, " and "), tie)
-		})
+		t.references = slices.DeleteFunc(t.references, c.isTiedBy)
 	}
 	return nil
+}
+
+// isTiedBy reports whether a foreign key leads from the rows of the child to their parent.
+func (c *Child) isTiedBy(r reference) bool {
+	parentKey := c.parent.keyColumns()
+	for i, own := range c.keyColumns() {
+		if !slices.Contains(strings.Split(r.Match, " and "), "r."+own.Quoted+" = c."+parentKey[i].Quoted) {
+			return false
+		}
+	}
+	return r.Table == c.Name
 }
 
 // HiddenReferrer returns a table that a revert could change through a foreign key, and that this role cannot read
@@ -126,7 +134,7 @@ func (t reverting) Deletable() string {
 	}
 	for _, r := range t.references {
 		if r.Self {
-			r.Match += fmt.Sprintf(" and r.%s <> c.%[1]s", t.Key)
+			r.Match += fmt.Sprintf(" and (%s) <> (%s)", t.keyOfRow("r"), t.keyOfRow("c"))
 		}
 		if r.Readable {
 			fmt.Fprintf(&b, " and not exists (select from %s r where %s)", r.Table, r.Match)
@@ -192,11 +200,11 @@ would read the whole table in each batch. */ -}}
 
 {{define "ours"}}
 	with nossas as materialized (
-		select c.{{.Key}} as chave, {{template "before" .}}
+		select c.chave, {{template "before" .}}
 		from {{template "images" .}}
 		cross join lateral (
-			select c.{{.Key}} from {{.Name}} c
-			where c.{{.Key}} = {{.Cast "d.pedido_id"}} and c.{{.Version}} = d.depois_versao
+			select {{.KeyOf "c"}} as chave from {{.Name}} c
+			where {{.MatchEvent "c" "d.pedido_id"}} and c.{{.Version}} = d.depois_versao
 				{{- if .Integer}} and {{.Stored "c"}} = d.depois and d.depois_estado is null
 				{{- else}} and {{.ImageStored "c"}} = d.depois_estado{{end}}
 			offset 0 ` + lockToUpdate + `) c
@@ -205,7 +213,7 @@ would read the whole table in each batch. */ -}}
 		select {{.Cast "d.pedido_id"}} as chave, {{template "before" .}}
 		from {{template "images" .}}
 		where d.depois_estado = 'null' and d.depois_versao = {{.Tombstone "d.pedido_id"}}
-			and not exists (select from {{.Name}} c where c.{{.Key}} = {{.Cast "d.pedido_id"}} offset 0)
+			and not exists (select from {{.Name}} c where {{.MatchEvent "c" "d.pedido_id"}} offset 0)
 	)
 {{- end}}
 
@@ -213,7 +221,7 @@ would read the whole table in each batch. */ -}}
 	{{- template "ours" .}}
 	select pedido from nossas n where 0 <= 0
 	{{- with .Exposed}} + (select count(*) from (
-		select from {{$.Name}} c where c.{{$.Key}} = n.chave and ({{.}}) ` + lockToDelete + `) c)
+		select from {{$.Name}} c where {{$.Match "c" "n.chave"}} and ({{.}}) ` + lockToDelete + `) c)
 	{{- end}}
 	{{- range .EachChild true}}{{if .Referenced}} + (select count(*) from (
 		{{.Surplus $.Former}} for update of c ` + waits + `) c)
@@ -225,18 +233,18 @@ would read the whole table in each batch. */ -}}
 	{{- template "ours" .}}, restauradas as (
 		update {{.Name}} c
 		set {{.Restore "n"}}, {{.Version}} = n.antes_versao{{if .Touched}}, {{.Touched}} = now(){{end}}
-		from nossas n where c.{{.Key}} = n.chave and n.antes_versao is not null {{.Restorable}}
+		from nossas n where {{.Match "c" "n.chave"}} and n.antes_versao is not null {{.Restorable}}
 			{{- template "removable" .}}
 		returning n.*
 	), apagadas as (
-		delete from {{.Name}} c using nossas n where c.{{.Key}} = n.chave and n.antes_versao is null {{.Deletable}}
+		delete from {{.Name}} c using nossas n where {{.Match "c" "n.chave"}} and n.antes_versao is null {{.Deletable}}
 			{{- template "removable" .}}
 		returning n.*
 	), recriadas as (
-		insert into {{.Name}} ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}}{{.Unmapped ""}})
+		insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}}{{.Unmapped ""}})
 		overriding system value
-		select n.chave, {{.Own "n"}}, n.antes_versao{{if .Touched}}, now(){{end}}{{.Kept}} from ausentes n
-		returning {{.Key}} as chave
+		select {{.KeyValues "n.chave"}}, {{.Own "n"}}, n.antes_versao{{if .Touched}}, now(){{end}}{{.Kept}} from ausentes n
+		returning {{.KeyOf "c"}} as chave
 	), todas as materialized (
 		select n.*, true as voltou from apagadas n
 		union all select n.*, true from restauradas n

@@ -50,9 +50,18 @@ func (t *Table) readSnapshot(ctx context.Context, q db.Querier, handler string,
 		}
 		return a, true
 	}
+	rows := Table{Name: s.Name, described: replay.Table{KeyPrefix: t.Prefix(), KeySeparator: t.described.KeySeparator}}
+	for _, c := range t.keyStart {
+		a, _ := look(c.Name, c)
+		rows.keyStart = append(rows.keyStart, column{attribute: a, kind: c.kind})
+	}
 	key, ok := look(cmp.Or(described.Key, t.Key.Name), t.Key)
-	if ok && !key.Unique {
-		wrong = append(wrong, message.KeyNotUnique(key.Name, s.Name, key.Quoted))
+	rows.Key = column{attribute: key, kind: t.Key.kind}
+	if rows.indexes, err = readIndexes(ctx, q, s.Name); err != nil {
+		return nil, err
+	}
+	if ok {
+		wrong = append(wrong, rows.checkUnique()...)
 	}
 	version, ok := look(cmp.Or(described.Version, t.Version.Name), t.Version)
 	if ok && !version.NotNull {
@@ -68,10 +77,10 @@ func (t *Table) readSnapshot(ctx context.Context, q db.Querier, handler string,
 	s.States = fmt.Sprintf(`
 	select u.chave as key, c.%s as version, jsonb_build_object(%s) as image
 	from unnest($1::text[]) u(chave)
-	cross join lateral (select * from %s c where c.%s = %s offset 0) c`,
-		version.Quoted, image, s.Name, key.Quoted, t.Cast("u.chave"))
+	cross join lateral (select * from %s c where %s offset 0) c`,
+		version.Quoted, image, s.Name, rows.MatchEvent("c", "u.chave"))
 	s.Row = fmt.Sprintf(`coalesce((select jsonb_build_array(c.%s, jsonb_build_object(%s))
-		from %s c where c.%s = n.chave), 'null')`, version.Quoted, image, s.Name, key.Quoted)
+		from %s c where %s), 'null')`, version.Quoted, image, s.Name, rows.Match("c", "n.chave"))
 	s.Drift = fmt.Sprintf(`
 	select count(*) from (select %s as chave, abertura from reprocessamento_diff where execucao_id = $1) n
 	where n.abertura <> %s`, t.Cast("pedido_id"), s.Row)

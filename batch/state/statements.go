@@ -14,7 +14,8 @@ not store its rows first. */ -}}
 		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave,{{if .Prefix}} u.pedido_id as pedido,{{end}}
 			u.versao, u.posicao, u.depois as v1, u.depois is null as apaga
 		from (
-			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(depois) from reprocessamento_projetado
+			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest({{template "integers"}})
+			from reprocessamento_projetado
 			where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, depois)
 		order by u.pedido_id, u.versao desc
 	{{- else}}
@@ -23,7 +24,7 @@ not store its rows first. */ -}}
 		from (
 			select distinct on (u.pedido_id) u.pedido_id, u.versao, u.posicao, u.valores
 			from (
-				select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(valores)
+				select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest({{template "lists"}})
 				from reprocessamento_projetado
 				where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, valores)
 			order by u.pedido_id, u.versao desc) s
@@ -32,8 +33,9 @@ not store its rows first. */ -}}
 	{{- end}}
 {{- end}}
 
-{{- /* The event's key in a row of "newest", which carries a second key only where the two differ. */ -}}
-{{define "event"}}{{if .Prefix}}pedido{{else}}chave::text{{end}}{{end}}
+{{- /* The stored results, which have the other form if their only column has become a bigint since, or was one. */ -}}
+{{define "integers"}}coalesce(depois, array(select (v::jsonb ->> 0)::bigint from unnest(valores) v)){{end}}
+{{define "lists"}}coalesce(valores, array(select '[' || v || ']' from unnest(depois) v)){{end}}
 
 {{define "numbered versions"}}unnest($3::bigint[]), generate_series(1, cardinality($3::bigint[])::bigint){{end}}
 
@@ -59,22 +61,23 @@ faster. */ -}}
 {{define "Diff"}}
 	insert into reprocessamento_diff (execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, depois_estado
 		{{- if not .Integer}}, antes_estado{{end}}{{if .Snapshot}}, abertura{{end}})
-	select $1, n.{{template "event" .}}, {{.MeasureStored "c"}}, {{template "after" .}}, c.{{.Version}}, n.versao, {{template "image" .}}
+	select $1, n.{{.EventKey}}, {{.MeasureStored "c"}}, {{template "after" .}}, c.{{.Version}}, n.versao, {{template "image" .}}
 		{{- if not .Integer}}, {{.ImageStored "c"}}{{end}}{{with .Snapshot}}, {{.Row}}{{end}}
 	from (
 		{{- template "newest" .}}
 	) n
 	left join lateral (
-		select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
+		select * from {{.Name}} c where {{.Match "c" "n.chave"}} offset 0) c on true
 	where c.{{.Version}} <= n.versao or c.{{.Version}} is null and not n.apaga and (
-		not exists (select from estado_apagado where tabela = {{.Regclass}})
-		or ({{.Tombstone (or (and .Prefix "n.pedido") "n.chave")}} > n.versao) is not true)
+		{{- if not .MarksDeletions}}
+		not exists (select from estado_apagado where tabela = {{.Regclass}}) or
+		{{- end}} ({{.Tombstone (or (and .Prefix "n.pedido") "n.chave")}} > n.versao) is not true)
 {{- end}}
 
 {{define "Drift"}}
 	select count(*)
 	from reprocessamento_diff d
-	left join {{.Name}} c on c.{{.Key}} = {{.Cast "d.pedido_id"}}
+	left join {{.Name}} c on {{.MatchEvent "c" "d.pedido_id"}}
 	where d.execucao_id = $1 and (c.{{.Version}} is distinct from d.antes_versao or
 		{{- if .Integer}} {{.Stored "c"}} is distinct from d.antes
 		{{- else}} {{.ImageStored "c"}} is distinct from d.antes_estado
@@ -99,32 +102,35 @@ updated than were meant to be, the images are not true. */ -}}
 		{{- if .Children}}{{template "seen with children" .}}{{else}}
 		select n.*, {{.MeasureStored "a"}} as antes, a.{{.Version}} as antes_versao,
 			{{- if not .Integer}} {{.ImageStored "a"}} as antes_estado,{{end}}
-			c.{{.Version}} is null or a.{{.Version}} is not null as grava,
+			{{template "is written" .}} as grava,
 			({{.Stored "c"}}, c.{{.Version}}) {{.Is}} ({{.Values "n"}}, n.versao) as igual
 			{{- with .KeepsUnique "a" "n"}}, ({{.}}) is true as firme{{end}}
 			{{- if .ByAddress}}, a."reprise:ctid" as endereco,
 			(a."reprise:ctid" = c."reprise:ctid") is true or ({{template "outdated" .}}) is not true as parado{{end}}
 		from n
 		left join lateral (
-			select {{template "found" .}} from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
+			select {{template "found" .}} from {{.Name}} c where {{.Match "c" "n.chave"}} offset 0) c on true
 		left join lateral (
 			select {{template "found" .}} from {{.Name}} a
 			where {{template "outdated" .}}
-				and {{if .ByAddress}}{{template "same address" .}}{{else}}a.{{.Key}} = n.chave{{end}}
+				and {{if .ByAddress}}{{template "same address" .}}{{else}}{{.Match "a" "n.chave"}}{{end}}
 				and a.{{.Version}} <= n.versao and ({{.Stored "a"}}, a.{{.Version}}) {{.IsNot}} ({{.Values "n"}}, n.versao)
 			offset 0 ` + lockToUpdate + `) a on true
 		{{- end}}
 	), criou as (
-		{{template "insert" .}} where grava and antes_versao is null{{template "sorted" .}}
-		returning c.{{.Key}} as chave, {{.Rest "c"}} as resto
+		{{template "insert" .}} where grava and antes_versao is null{{if .Required}} and false{{end}}{{template "sorted" .}}
+		returning {{.KeyOf "c"}} as chave, {{.Rest "c"}} as resto
 	){{template "unique values stay" .}}, gravou as (
-		{{- if .ByAddress}}{{template "update by address" .}}{{else}}
+		{{- if .ByAddress}}{{template "update by address" .}}
+		{{- else if .AvoidsUpserts}}{{template "update" .}}
+		where {{.Match "c" "v.chave"}} and v.antes_versao is not null
+		{{- else}}
 		{{template "insert" .}} where antes_versao is not null{{if .SetsUnique}} and not firme{{end}}{{template "sorted" .}}
-		on conflict ({{.Key}}) do update
+		on conflict {{.Conflict}} do update
 		set {{.Set}}, {{.Version}} = excluded.{{.Version}}{{if .Touched}}, {{.Touched}} = excluded.{{.Touched}}{{end}}
 		where c.{{.Version}} <= excluded.{{.Version}}
 		{{- end}}
-		returning c.{{.Key}}
+		returning 1
 	)
 	{{- if .Children}}, pais as materialized (
 		select chave, antes_estado as antes, depois_estado as depois from visto
@@ -133,13 +139,13 @@ updated than were meant to be, the images are not true. */ -}}
 	{{- end}}, guardou as (
 		insert into reprocessamento_diff (execucao_id, pedido_id, antes, antes_versao, depois, depois_versao, resto
 			{{- if not .Integer}}, antes_estado, depois_estado{{end}})
-		select {{.Execution}}, {{template "event" .}}, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
+		select {{.Execution}}, {{.EventKey}}, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
 			{{- if not .Integer}}, antes_estado, {{.ImageOf "v"}}{{end}}
 		from {{template "changed" .}} where not {{.Again}}{{template "sorted" .}}
 	), guardou_de_novo as (
 		insert into reprocessamento_diff as d (execucao_id, pedido_id, antes, antes_versao, depois, depois_versao, resto
 			{{- if not .Integer}}, antes_estado, depois_estado{{end}})
-		select {{.Execution}}, {{template "event" .}}, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
+		select {{.Execution}}, {{.EventKey}}, antes, antes_versao, {{.MeasureOf "v"}}, versao, resto
 			{{- if not .Integer}}, antes_estado, {{.ImageOf "v"}}{{end}}
 		from {{template "changed" .}} where {{.Again}}{{template "sorted" .}}
 		on conflict (execucao_id, pedido_id) do update
@@ -163,7 +169,7 @@ updated than were meant to be, the images are not true. */ -}}
 	from visto v
 	left join lateral (
 		select d.pedido_id from reprocessamento_diff d
-		where {{.Again}} and d.execucao_id = {{.Execution}} and d.pedido_id = v.{{template "event" .}}
+		where {{.Again}} and d.execucao_id = {{.Execution}} and d.pedido_id = v.{{.EventKey}}
 			{{- if .Integer}} and (d.depois, d.depois_versao) = (v.v1, v.versao)
 			and (d.antes, d.antes_versao) is distinct from (d.depois, d.depois_versao)
 			{{- else}} and (d.depois_estado, d.depois_versao) = ({{.ImageOf "v"}}, v.versao)
@@ -171,6 +177,18 @@ updated than were meant to be, the images are not true. */ -}}
 				is distinct from (d.depois_estado, d.depois_versao)
 			{{- end}}
 		offset 0) d on true
+{{- end}}
+
+{{- /* The key "n" is new, or its row "a" is locked and outdated. A row that cannot be created leaves Write unsure. */ -}}
+{{define "is written" -}}
+	(c.{{.Version}} is null{{if .MarksDeletions}} and not {{.IsMarked (print "n." .EventKey)}}{{end}})
+		or a.{{.Version}} is not null
+{{- end}}
+
+{{define "update"}}
+		update {{.Name}} c
+		set {{.Restore "v"}}, {{.Version}} = v.versao{{if .Touched}}, {{.Touched}} = now(){{end}}
+		from visto v
 {{- end}}
 
 {{define "found"}}*{{if .ByAddress}}, ctid as "reprise:ctid"{{end}}{{end}}
@@ -184,16 +202,16 @@ updated than were meant to be, the images are not true. */ -}}
 {{define "sorted"}}{{if not .Given}} order by chave{{end}}{{end}}
 
 {{define "insert"}}
-		insert into {{.Name}} as c ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-		select chave, {{.Own "v"}}, versao{{if .Touched}}, now(){{end}} from visto v
+		insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
+		select {{.KeyValues "chave"}}, {{.Own "v"}}, versao{{if .Touched}}, now(){{end}} from visto v
 {{- end}}
 
 {{- /* A row of "visto" is "firme" if it is locked, is to be written, and keeps its unique values. */ -}}
 {{define "unique values stay"}}
 	{{- if .SetsUnique}}, manteve as (
 		{{- template "insert" .}} where firme order by chave
-		on conflict ({{.Key}}) do update set {{.SetOthers}}
-		returning c.{{.Key}} as chave, {{.Rest "c"}} as resto
+		on conflict {{.Conflict}} do update set {{.SetOthers}}
+		returning {{.KeyOf "c"}} as chave, {{.Rest "c"}} as resto
 	){{end}}
 {{- end}}
 
@@ -211,23 +229,23 @@ sorts by. */ -}}
 {{- end}}
 
 {{define "follow"}}
-	insert into {{.Name}} as c ({{.Key}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-	select n.chave, {{.Own "n"}}, n.versao{{if .Touched}}, now(){{end}}
+	insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
+	select {{.KeyValues "n.chave"}}, {{.Own "n"}}, n.versao{{if .Touched}}, now(){{end}}
 	from (
 		{{- template "given" .}}
 	) n
 	order by n.chave
-	on conflict ({{.Key}}) do update
+	on conflict {{.Conflict}} do update
 	set {{.Set}}, {{.Version}} = excluded.{{.Version}}{{if .Touched}}, {{.Touched}} = excluded.{{.Touched}}{{end}}
 	where c.{{.Version}} <= excluded.{{.Version}}
 		and ({{.Stored "c"}}, c.{{.Version}}) {{.IsNot}} ({{.Stored "excluded"}}, excluded.{{.Version}})
-	returning c.{{.Key}}::text
+	returning {{.KeyOf "c"}}::text
 {{- end}}
 
 {{define "Versions"}}
 	select * from (
 		select u.chave, coalesce(
-			(select c.{{.Version}} from {{.Name}} c where c.{{.Key}} = {{.Cast "u.chave"}}),
+			(select c.{{.Version}} from {{.Name}} c where {{.MatchEvent "c" "u.chave"}}),
 			{{.Tombstone "u.chave"}}) as versao
 		from unnest($1::text[]) u(chave) offset 0) v
 	where versao is not null
@@ -237,7 +255,7 @@ sorts by. */ -}}
 	select u.chave as key, c.{{.Version}} as version, {{.ImageStored "c"}} as image
 	from unnest($1::text[]) u(chave)
 	cross join lateral (
-		select * from {{.Name}} c where c.{{.Key}} = {{.Cast "u.chave"}} offset 0) c
+		select * from {{.Name}} c where {{.MatchEvent "c" "u.chave"}} offset 0) c
 {{- end}}
 
 {{define "Wrong"}}
@@ -249,7 +267,7 @@ sorts by. */ -}}
 		{{- template "given" .}}
 	) n
 	left join lateral (
-		select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0) c on true
+		select * from {{.Name}} c where {{.Match "c" "n.chave"}} offset 0) c on true
 	where c.{{.Version}} is null and not n.apaga and ({{.Tombstone "n.pedido"}} > n.versao) is not true
 		or c.{{.Version}} <= n.versao and (n.apaga or ({{.Stored "c"}}) {{.IsNot}} ({{.Values "n"}}))
 {{- end}}
@@ -307,7 +325,7 @@ func (t *Table) generate() (err error) {
 	} {
 		*statement = build(name, t)
 	}
-	if len(t.Children) > 0 {
+	if len(t.Children) > 0 || t.AvoidsUpserts() {
 		t.Follow = ""
 	}
 	t.Revert, t.RevertSome = build("Revert", reverting{t, false}), build("Revert", reverting{t, true})

@@ -1,11 +1,18 @@
 package state
 
+import "fmt"
+
 // Regclass returns the table's identity in estado_apagado and estado_herdado.
 func (t *Table) Regclass() string { return literal(t.Name) + "::regclass" }
 
 // Tombstone returns the version at which a key was deleted, or null. It counts only while the key has no row.
 func (t *Table) Tombstone(key string) string {
-	return "(select x.versao from estado_apagado x where x.tabela = " + t.Regclass() + " and x.chave = " + key + "::text)"
+	key += "::text"
+	version := "(select x.versao from estado_apagado x where x.tabela = " + t.Regclass() + " and x.chave = " + key + ")"
+	if t.MarksDeletions() {
+		return fmt.Sprintf("(case when %s then %d else %s end)", t.hasAnyRow(key), int64(MarkedVersion), version)
+	}
+	return version
 }
 
 // stepwiseSQL has the statements that know of deletions, and that report on each key.
@@ -15,7 +22,8 @@ const stepwiseSQL = `
 	select n.*, {{.MeasureStored "c"}} as antes, c.{{.Version}} as antes_versao,
 		{{if .Integer}}null::jsonb{{else}}{{.ImageStored "c"}}{{end}} as antes_estado,
 		case when n.apaga then {{.Rest "c"}} end as resto,
-		motivo.mais_novo, motivo.mais_novo or motivo.editado as superado,
+		motivo.mais_novo, motivo.editado, motivo.mais_novo or motivo.editado
+			{{- if .Required}} or (c.{{.Version}} is null and not n.apaga){{end}} as superado,
 		case when n.apaga then c.{{.Version}} is null
 			else ({{.Stored "c"}}, c.{{.Version}}) is not distinct from ({{.Values "n"}}, n.versao) end as igual
 		{{- with .KeepsUnique "c" "n"}},
@@ -26,7 +34,7 @@ const stepwiseSQL = `
 		{{- template "given" .}}
 	) n
 	left join lateral (
-		select * from {{.Name}} c where c.{{.Key}} = n.chave offset 0
+		select * from {{.Name}} c where {{.Match "c" "n.chave"}} offset 0
 {{- end}}
 
 {{- /* A write that changes no value loses no edit. */ -}}
@@ -47,7 +55,8 @@ const stepwiseSQL = `
 		when not (table inteiro) then 'dropped'
 		{{- end}}
 		when v.mais_novo then 'newer'
-		when v.superado then 'edited'
+		when v.editado then 'edited'
+		when v.superado then 'rowless'
 		when v.chave in (select chave from feito) then 'written'
 		when not v.igual then 'dropped'
 		when v.versao = (select d.depois_versao from reprocessamento_diff d
@@ -62,13 +71,23 @@ is never planned as a nested loop. */ -}}
 	with visto as materialized (
 		{{- template "seen" .}} ` + lockToUpdate + `) c on true{{template "reasons to leave" .}}
 	){{template "unique values stay" .}}, gravou as (
+		{{- if .AvoidsUpserts}}{{template "update" .}}
+		where {{.Match "c" "v.chave"}} and v.antes_versao is not null and not v.superado and not v.igual
+		returning v.chave, null::jsonb as resto
+	), criou as (
+		{{- /* The count makes the updates come first, which may free a unique value. */ -}}
+		{{template "insert" .}}
+		where antes_versao is null and not superado and (select count(*) from gravou) >= 0 order by ordem
+		on conflict {{.Conflict}} do nothing
+		{{- else}}
 		{{- template "insert" .}} where not superado and not igual{{if .SetsUnique}} and not firme{{end}} order by ordem
-		on conflict ({{.Key}}) do update
+		on conflict {{.Conflict}} do update
 		set {{.Set}}, {{.Version}} = excluded.{{.Version}}{{if .Touched}}, {{.Touched}} = excluded.{{.Touched}}{{end}}
-		where c.{{.Key}} in (select v.chave from visto v where v.antes_versao is not null)
-		returning c.{{.Key}} as chave, {{.Rest "c"}} as resto
+		where {{.KeyOf "c"}} in (select v.chave from visto v where v.antes_versao is not null)
+		{{- end}}
+		returning {{.KeyOf "c"}} as chave, {{.Rest "c"}} as resto
 	), feito as materialized (
-		table gravou{{if .SetsUnique}} union all table manteve{{end}}
+		table gravou{{if .SetsUnique}} union all table manteve{{end}}{{if .AvoidsUpserts}} union all table criou{{end}}
 	)
 	{{- if .Children}}, pais as materialized (
 		select chave, antes_estado as antes, {{.ImageOf "v"}} as depois from visto v
@@ -102,8 +121,8 @@ is never planned as a nested loop. */ -}}
 	){{template "children" .}}{{template "rests" .}}
 	{{- end}}, feito as (
 		delete from {{.Name}} c
-		where c.{{.Key}} = any(array(select a.chave from alvo a)){{if .Children}} and (table inteiro){{end}}
-		returning c.{{.Key}} as chave
+		where {{.MatchAny "c" "alvo"}}{{if .Children}} and (table inteiro){{end}}
+		returning {{.KeyOf "c"}} as chave
 	), lembrou as (
 		insert into estado_apagado as x (tabela, chave, versao, execucao_id)
 		select {{.Regclass}}, pedido, versao, $4::text from visto where not superado

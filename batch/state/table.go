@@ -24,6 +24,10 @@ type Table struct {
 	lacks        []message.Message
 	unmapped     []attribute // columns that belong to the team
 	references   []reference
+	keyStart     []column      // the columns of the key before Key
+	mark         *deletionMark // nil: a deleted row is gone
+	indexes      []index
+	definition   *definition
 
 	isApproved    bool // see [Table.Approved]
 	isAddressable bool // see [isAddressableSQL]
@@ -53,7 +57,7 @@ type Table struct {
 	// holds a row. Await ($1 a key) waits for the lock on one row.
 	Claim, Await string
 	// Follow ($1 keys, distinct, $2 values, $3 versions) writes the states unless the stored version is newer, and
-	// returns the written keys. It is "" for a table with children, which needs Put.
+	// returns the written keys. It is "" for a table that needs Put.
 	Follow string
 	// Versions reads the version of each key's row or tombstone ($1 keys): key, version.
 	Versions string
@@ -75,7 +79,7 @@ type Table struct {
 	RevertibleSome string
 	// Put and Remove ($1 keys, distinct, $2 values, $3 versions, $4 execution id or null) write states in the given
 	// order, or delete rows, unless the row or tombstone is newer. They return each key with "written", "same",
-	// "newer", or "dropped", after which the caller must roll back.
+	// "newer", "rowless" if it cannot create the row, or "dropped", after which the caller must roll back.
 	Put, Remove string
 	// History ($1 keys, $2 their bases) returns [History].
 	History string
@@ -117,6 +121,23 @@ func (t *Table) Tables() []string {
 // HasColumn reports whether the handler's state has a column or a list of child rows with this name.
 func (t *Table) HasColumn(name string) bool {
 	return slices.ContainsFunc(t.Columns, func(c column) bool { return c.Name == name })
+}
+
+// Required returns the columns that a new row needs, and the handler does not have. With any, Reprise creates no row.
+func (t *Table) Required() (names []string) {
+	for _, a := range t.unmapped {
+		if a.NotNull && !a.Default {
+			names = append(names, a.Name)
+		}
+	}
+	return names
+}
+
+// AvoidsUpserts reports whether existing rows must be written by plain updates. An upsert first builds a new row
+// without the team's values, which their constraints may refuse, and it knows nothing of marked rows.
+func (t *Table) AvoidsUpserts() bool {
+	isChecked := func(a attribute) bool { return a.Checked }
+	return len(t.Required()) > 0 || t.MarksDeletions() || slices.ContainsFunc(t.unmapped, isChecked)
 }
 
 // Folds reports whether the state is a fold over all events of a key.

@@ -1,8 +1,8 @@
 package state
 
 import (
+	"cmp"
 	"encoding/json"
-	"math/big"
 	"strconv"
 	"strings"
 
@@ -28,21 +28,42 @@ func (t *Table) Encode(state any) (integer int64, values string, err error) {
 // EncodeFor is [Table.Encode] for the state of a key. It refuses a state that names another key, which it would not
 // reach.
 func (t *Table) EncodeFor(key string, state any) (integer int64, values string, err error) {
-	if _, plain := state.(int64); plain || t.Key.source == "" {
+	if _, plain := state.(int64); plain {
 		return t.Encode(state)
 	}
 	object, err := objectOf(state)
 	if err != nil {
 		return 0, "", err
 	}
-	if v := gjson.GetBytes(object, t.Key.source); (v.Type == gjson.String || v.Type == gjson.Number) &&
-		numberOf(v) != key {
-		row, _ := t.rowOf(key)
-		if text, ok := t.Key.kind.encode(v); numberOf(v) != row && (!ok || numberOf(gjson.Parse(text)) != row) {
-			return 0, "", message.NewError(message.OtherKey(t.Key.Name, excerpt(v.Raw), excerpt(key)))
+	if !t.hasCompositeKey() {
+		err = t.checkNamedKey(t.Key, object, key, strings.TrimPrefix(key, t.Prefix()))
+	} else if parts, ok := t.splitKey(strings.TrimPrefix(key, t.Prefix())); ok {
+		for i, c := range t.keyColumns() {
+			err = cmp.Or(err, t.checkNamedKey(c, object, key, parts[i]))
 		}
 	}
+	if err != nil {
+		return 0, "", err
+	}
 	return t.encode(object, false)
+}
+
+// checkNamedKey refuses a state that has another value for a column of the key than that part of its event's key.
+func (t *Table) checkNamedKey(c column, object []byte, key, part string) error {
+	if c.source == "" {
+		return nil
+	}
+	v := gjson.GetBytes(object, c.source)
+	isNamed := v.Type == gjson.String || v.Type == gjson.Number
+	if !isNamed || numberOf(v) == key {
+		return nil
+	}
+	row, _ := t.storedForm(c, part)
+	text, fits := c.kind.encode(v)
+	if numberOf(v) == row || (fits && numberOf(gjson.Parse(text)) == row) {
+		return nil
+	}
+	return message.NewError(message.OtherKey(c.Name, excerpt(v.Raw), excerpt(key)))
 }
 
 // FromStored does the same for an object from [Table.States].
@@ -131,9 +152,8 @@ func (c *column) misfit(field string, v gjson.Result) message.Message {
 	if labels := c.kind.scalar().labels; labels != nil {
 		return message.BadValue(field, excerpt(v.Raw), c.Name, c.Type+" ("+excerpt(strings.Join(*labels.Load(), ", "))+")")
 	}
-	switch c.kind.name {
-	case "smallint", "integer", "bigint", "numeric":
-		if n, ok := decimal(numberOf(v)); ok && !n.Mul(n, new(big.Rat).SetInt(power(c.kind.digits))).IsInt() {
+	if rounding := c.kind; rounding.setRounding() {
+		if _, fitsRounded := rounding.encode(v); fitsRounded {
 			return message.ManyPlaces(field, excerpt(v.Raw), c.Name, c.Type)
 		}
 	}

@@ -125,6 +125,46 @@ var shelves = map[string]shelf{
 			"em": orNull(`"2026-10-14T12:30:05.4Z"`),
 		},
 	},
+	// The uuid holds the separator, and so may the last column.
+	"a key of three columns": {
+		create: `create table app.pedido (dono uuid, loja smallint, id text collate "C", v bigint not null,
+				total bigint not null, nota text default 'x', primary key (id, dono, loja));
+			create table app.linha (n serial, dono uuid, loja bigint, pedido varchar(9), linha text not null, item integer,
+				foreign key (pedido, dono, loja) references app.pedido)`,
+		table: replay.Table{
+			Name: "app.pedido", KeyColumns: []string{"dono", "loja", "id"}, KeySeparator: "-", KeyPrefix: "o:",
+			Version: "v", Columns: named("total"),
+			Children: []replay.Child{{
+				Name: "lines", Table: "app.linha", ParentColumns: []string{"dono", "loja", "pedido"},
+				Key: []string{"linha"}, Columns: named("linha", "item"),
+			}},
+		},
+		keys: []string{
+			"o:00000000-0000-0000-0000-000000000001-1-a", "o:00000000-0000-0000-0000-000000000001-2-a",
+			"o:00000000-0000-0000-0000-000000000002-1-a", "o:00000000-0000-0000-0000-000000000001-1-a-ç",
+		},
+		values: map[string]*rapid.Generator[string]{
+			"total": rapid.SampledFrom([]string{"1", "2"}), "linha": rapid.SampledFrom([]string{`"a"`, `"B"`}),
+			"item": orNull("1", "2"),
+		},
+	},
+	"tenants": {
+		create: `create table app.saldo (dono text, id bigint, v bigint not null, n bigint not null, unique (dono, id))`,
+		table: replay.Table{
+			Name: "app.saldo", KeyColumns: []string{"dono", "id"}, Version: "v", Columns: named("n"),
+		},
+		keys:   []string{"a/1", "a/11", "a1/1", "ç '/-1"},
+		values: map[string]*rapid.Generator[string]{"n": rapid.SampledFrom([]string{"0", "5"})},
+	},
+	"rows that are updated, not upserted": {
+		create: `create table app.saldo (dono text, id bigint, v bigint not null, n bigint not null,
+			limite bigint default 9 check (n < limite), primary key (dono, id), unique (dono, id, n))`,
+		table: replay.Table{
+			Name: "app.saldo", KeyColumns: []string{"dono", "id"}, Version: "v", Columns: named("n"),
+		},
+		keys:   []string{"a/1", "a/2", "b/1"},
+		values: map[string]*rapid.Generator[string]{"n": rapid.SampledFrom([]string{"0", "5"})},
+	},
 	"a number as key": {
 		create: `create table app.estoque (produto integer primary key, v bigint not null, quantidade integer not null)`,
 		table: replay.Table{
@@ -348,7 +388,7 @@ func (s shelf) childRows(t *testing.T, pool *pgxpool.Pool, table *state.Table) m
 	}
 	child := table.Children[0]
 	places, err := db.Pairs[string, string](t.Context(), pool,
-		`select (`+child.Key.Quoted+`, `+child.Names()+`)::text, ctid::text from `+child.Name)
+		`select (`+child.KeyNames()+`, `+child.Names()+`)::text, ctid::text from `+child.Name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,6 +48,11 @@ const unversionedSQL = `
 		and (pedido_id = any($3::text[])) is not true and not exists (select from fonte)
 		and not exists (select from evento_arquivado where pedido_id = d.pedido_id and versao = 0 offset 0)`
 
+// rowlessSQL finds the keys that have no row.
+const rowlessSQL = `
+	select count(*), coalesce((array_agg(pedido_id order by pedido_id))[:$2], '{}') from reprocessamento_diff
+	where execucao_id = $1 and antes_versao is null and (pedido_id = any($3::text[])) is not true`
+
 // acknowledgedSQL finds the changed rows that a person has acknowledged as they are, and that nobody has overridden.
 // It takes whether the handler folds, because an edit then outlasts later events.
 const acknowledgedSQL = `
@@ -124,14 +129,19 @@ func (s *Store) warnOfRows(ctx context.Context, p *replay.ApprovalPreview) (edit
 	}
 	warn(edited, message.KeepsEdited)
 	spared := slices.Concat(leftOut, edited.Keys)
-	for _, concern := range []struct {
+	type concern struct {
 		sql     string
 		warning func(int64, []string) message.Message
-	}{
+	}
+	concerns := []concern{
 		{fmt.Sprintf(leftEditedSQL, message.RowEdited().Code(), table.Folds()), message.UndoesEdited},
 		{fmt.Sprintf(acknowledgedSQL, table.Folds()), message.UndoesAcknowledged},
 		{unversionedSQL, message.RowsUnversioned},
-	} {
+	}
+	if len(table.Required()) > 0 {
+		concerns = append(concerns, concern{rowlessSQL, message.RowsNeeded})
+	}
+	for _, concern := range concerns {
 		rows, err := s.nameRows(ctx, concern.sql, id, mostNamedKeys, spared)
 		if err != nil {
 			return nil, err

@@ -3,6 +3,8 @@ package write
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -10,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/internal/archive"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/state"
 )
 
 // A row may hold events that the archive lacks. If it has a later version, the guard of the write keeps it. If its
@@ -98,8 +101,13 @@ func (t *turn) failOutrun(ctx context.Context, tx pgx.Tx, b *batch) error {
 	if err != nil {
 		return fmt.Errorf("rows that have moved on: %w", err)
 	}
+	versions, err := readVersions(ctx, tx, t.target.Table, slices.Collect(maps.Keys(outrun)))
+	if err != nil {
+		return err
+	}
 	for _, p := range b.states {
-		if p != nil && outrun[p.Order] {
+		// A row that is marked as deleted needs no repair.
+		if p != nil && outrun[p.Order] && versions[p.Order] != state.MarkedVersion {
 			p.Fate, p.Reason = projection.Poison, message.RowOutran()
 		}
 	}

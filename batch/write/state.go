@@ -91,10 +91,14 @@ func readVersions(ctx context.Context, q db.Querier, t *state.Table, orders []st
 }
 
 // FindOvertaken marks the events whose state a newer one supersedes, where an effect depends on it. An apply has
-// written its states by then; a simulation also considers the other events in scope.
+// written its states by then; a simulation also considers the other events in scope. It finds the
+// events of deleted rows too.
 func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projection.Event) error {
 	if r.Table == nil {
 		return nil
+	}
+	if err := projection.FindMarked(ctx, w.pool, r.Table, chunk); err != nil {
+		return err
 	}
 	corrects := false // then any event may need a correction that depends on it, whatever it wants now
 	for _, rule := range r.Rules {
@@ -128,7 +132,7 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 	}
 	for i := range chunk {
 		p := &chunk[i]
-		p.Overtaken = newest[p.Order] > p.Version
+		p.Overtaken = newest[p.Order] > p.Version && !p.RowMarked
 		if p.Overtaken && dependsOnState(r.Rules, p) {
 			p.Fate = projection.Newer
 		}

@@ -16,7 +16,7 @@ import (
 // A simulation leaves out each row with a newer version than its events. That is right only if a later event explains
 // the version. The archive may get that event later than the consumer, so a verdict notes the versions that it saw.
 
-// The arguments of these statements: the table, its key and version, and the cast of a key.
+// The arguments of these statements: the table, the condition that finds the row "c" of the key of "e", and its version.
 const (
 	// $1 to $6 as in [query.InScope]; $7: the simulation; $8: the types that the handler takes.
 	noteAheadSQL = `
@@ -29,7 +29,7 @@ const (
 						and not exists (
 							select from reprocessamento_falha where execucao_id = $7 and posicao = e.posicao)
 					offset 0) e,
-					lateral (select * from %[1]s c where c.%[2]s = %[4]s offset 0) c
+					lateral (select * from %[1]s c where %[2]s offset 0) c
 				where c.%[3]s > e.versao and not exists (
 					select from evento_arquivado a where a.pedido_id = e.pedido_id and a.versao = c.%[3]s offset 0)
 				limit 10000) ahead)
@@ -43,7 +43,7 @@ const (
 					select from evento_arquivado a
 					where a.pedido_id = e.pedido_id and a.versao > e.versao::bigint offset 0) as waits
 			from v, jsonb_each_text(v.adiante) e(pedido_id, versao),
-				lateral (select * from %[1]s c where c.%[2]s = %[4]s offset 0) c
+				lateral (select * from %[1]s c where %[2]s offset 0) c
 			where not exists (select from evento_arquivado a
 				where a.pedido_id = e.pedido_id and a.versao in (e.versao::bigint, c.%[3]s) offset 0)
 		), noted as (
@@ -57,7 +57,7 @@ const (
 func unexplained(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, t *state.Table, was replay.Verdict) (
 	found, ahead int64, err error,
 ) {
-	names := []any{t.Name, t.Key, t.Version, t.Cast("e.pedido_id")}
+	names := []any{t.Name, t.MatchEvent("c", "e.pedido_id"), t.Version}
 	// If each event has its own row in the diff, none was left out.
 	if first := was.JudgedAt.IsZero() || was.Left.Unfinished; first && r.Summary.Orders < r.Summary.Written {
 		from, to := query.Bounds(r.Scope)

@@ -32,8 +32,9 @@ with simulation as materialized (
         and u.conteudo is distinct from expurgo_marca()::text -- erased
     {{- if .}}
         and (f.chave is not null or e.tipo_efeito <> all(@if_written::text[]) or a.versao >= coalesce(
-            (select c.{{.Version}} from {{.Name}} c where c.{{.Key}} = {{.Cast "a.pedido_id"}}),
+            (select c.{{.Version}} from {{.Name}} c where {{.MatchEvent "c" "a.pedido_id"}}),
             {{.Tombstone "a.pedido_id"}}, a.versao))
+        and not {{.IsMarked "a.pedido_id"}}
     {{- end}}
 ), faults as (
     -- what: the name of a replay.Fault. undone: the live consumer would mend it by processing the event.
@@ -54,7 +55,9 @@ with simulation as materialized (
         -- What may have been sent with another value counts until it is known that it was not.
         where execucao_id = @id and not exists (
             select from evento_arquivado
-            where id = substring(d.chave from '^(.*):') and payload = expurgo_marca() and metadados_origem ? 'apagado'
+            where id = substring(d.chave from '^(.*):') and (payload = expurgo_marca() and metadados_origem ? 'apagado'
+                {{- if .}} or {{.IsMarked "evento_arquivado.pedido_id"}}{{end}})
+            offset 0
         ) and (not em_duvida or (
             select pode_ter_saido and coalesce(desfecho, '') not in ('descartado', 'recusado')
                 and (conteudo = d.enviaria) is not true
@@ -86,7 +89,7 @@ with simulation as materialized (
             -- The row has gone since. Only a new simulation can tell whether a later event has deleted it.
             or c.{{.Version}} is null and d.antes_versao is not null
     from reprocessamento_diff d
-    left join lateral (select * from {{.Name}} c where c.{{.Key}} = {{.Cast "d.pedido_id"}} offset 0) c on true
+    left join lateral (select * from {{.Name}} c where {{.MatchEvent "c" "d.pedido_id"}} offset 0) c on true
     left join lateral (
         select * from evento_arquivado where pedido_id = d.pedido_id and versao = d.depois_versao limit 1) a on true
     where d.execucao_id = @id

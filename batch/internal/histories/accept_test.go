@@ -85,7 +85,7 @@ func (w *world) judgeComparison() {
 			if w.unseen(t) {
 				return
 			}
-			if w.delivery(t.String()) != nil && w.told(t) != w.truth(t) && !w.stays(t) {
+			if w.delivery(t.String()) != nil && w.told(t) != w.truth(t) && !w.stays(t) && !w.marked(e.key) {
 				untrue++
 			}
 		}

@@ -3,6 +3,7 @@ package histories_test
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -10,7 +11,7 @@ import (
 
 // busyStep lets the application hold one key's row, while the live consumer and the runners have a turn.
 func (w *world) busyStep(s step) {
-	key := string("AB"[s.a%2])
+	key := keys[s.a%2]
 	if w.versions[key] == 0 {
 		return
 	}
@@ -28,6 +29,20 @@ func (w *world) busyStep(s step) {
 	}
 	w.say("the application lets go")
 }
+
+// markStep lets the application mark a row as deleted, for good. The row then stays as it is, and nothing leaves for it.
+func (w *world) markStep(s step) {
+	key := keys[s.a%2]
+	if !w.marks || w.versions[key] == 0 || w.marked(key) {
+		return
+	}
+	w.say("the application marks %s as deleted", key)
+	w.exec(`update account set marked_as = concat(version, ' ', n) where id = $1`, key)
+	w.meet("marked row")
+	w.look()
+}
+
+func (w *world) marked(key string) bool { return slices.Contains(w.markedKeys, key) }
 
 // throttleStep gives an apply, and so its revert, a rate at which each batch has one key.
 func (w *world) throttleStep(s step) {
@@ -59,8 +74,8 @@ const editedValue = 1 << 20
 // editStep has support edit a row between a simulation and its apply, which must leave it. Support then takes the edit
 // back, so that the truth stays the handler's.
 func (w *world) editStep(s step) {
-	key := string("AB"[s.a%2])
-	if w.versions[key] == 0 {
+	key := keys[s.a%2]
+	if w.versions[key] == 0 || w.marked(key) {
 		return
 	}
 	first, last := w.scope(s)
@@ -89,7 +104,7 @@ func (w *world) consumeStep(s step) {
 	for i := range w.events {
 		e := w.events[(s.a+i)%len(w.events)]
 		key := e.key
-		if e.version != w.versions[key]+1 || e.archived == 0 || w.purged[e.id] {
+		if e.version != w.versions[key]+1 || e.archived == 0 || w.purged[e.id] || w.marked(key) {
 			continue
 		}
 		value := w.valueOf(key) + e.amount

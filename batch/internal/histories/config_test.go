@@ -42,6 +42,8 @@ type config struct {
 	ages                         bool // payments have a greatest age
 	query                        bool // the handler is one, if it has no state
 	statement                    bool // the provider is one
+	marks                        bool // the application may mark a row as deleted
+	tenants                      bool // the key has two columns, unless the state has child rows
 
 	policy     int // index of policies
 	partitions int // beyond the first
@@ -88,7 +90,7 @@ func (c *config) switches() map[string]*bool {
 		"ordered": &c.ordered, "mails": &c.mails, "chain": &c.chain, "parts": &c.parts, "corrections": &c.corrections,
 		"retractions": &c.retractions, "fold": &c.fold, "four-eyes": &c.fourEyes, "live": &c.live,
 		"stateless": &c.stateless, "put-off": &c.putOff, "lines": &c.lines, "ages": &c.ages,
-		"query": &c.query, "statement": &c.statement,
+		"query": &c.query, "statement": &c.statement, "marks": &c.marks, "tenants": &c.tenants,
 	}
 	for i, kind := range kinds {
 		r := &c.rules[i]

@@ -17,7 +17,7 @@ var features = []string{
 	"pause", "resume", "cancel", "revert", string(notSent), string(refused), string(acted), string(notActed), "confirm",
 	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "erasure", "restore", "day", "emergency stop",
 	"accepted change", "put off", "closed provider", "child rows", "busy row", "throttle", "edited row",
-	"lagging consumer", "desk", "left out", "too old", "query", "statement",
+	"lagging consumer", "desk", "left out", "too old", "query", "statement", "marked row", "two key columns",
 }
 
 // exclusive are the pairs that no configuration has: two policies on failure, and two consumers. An erasure would end
@@ -39,6 +39,9 @@ var exclusive = [][2]string{
 	{"edited row", "query"},
 	{"lagging consumer", "query"},
 	{"suppressed", "query"},
+	{"query", "marked row"},
+	{"query", "two key columns"},
+	{"child rows", "two key columns"},
 }
 
 // meet counts a feature, unless it comes only with the remedies at the end, which every history has.

@@ -23,11 +23,18 @@ var people = map[string]string{
 }
 
 const teamSQL = `
-	create table account (id text primary key, version bigint not null, n bigint not null);
+	create table account (id text primary key default '', version bigint not null, n bigint not null,
+		tenant text, number int, unique (tenant, number), marked_as text);
+	create function fill_key() returns trigger language plpgsql as $$ begin
+		new.id := coalesce(new.tenant || '/' || new.number, new.id);
+		new.tenant := split_part(new.id, '/', 1);
+		new.number := split_part(new.id, '/', 2);
+		return new;
+	end $$;
 	create table digit (id serial primary key, account text not null references account, place int not null,
 		value bigint not null, unique (account, place));
 	create table address (id text primary key);
-	insert into address values ('A')`
+	insert into address values ('A/1')`
 
 // toolsSQL writes functions over all tables of the catalogue, so that new tables and columns need no change here.
 // Schema blank has the rows of a new database, schema backup those of a history's backup.
@@ -133,7 +140,13 @@ func (s *site) TraceQueryStart(ctx context.Context, _ *pgx.Conn, _ pgx.TraceQuer
 
 func (*site) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
-func (s *site) reset() {
+// reset empties the tables. A key of two columns needs a trigger for the test's own column id. Other histories go
+// without it, because it rules out the fastest way to write.
+func (s *site) reset(hasTwoKeyColumns bool) {
+	s.exec(`drop trigger if exists fill_key on account`)
+	if hasTwoKeyColumns {
+		s.exec(`create trigger fill_key before insert on account for each row execute function fill_key()`)
+	}
 	s.exec(`select blank.put_back()`)
 	s.exec(`delete from outside.entry`)
 	s.played++

@@ -79,11 +79,19 @@ func (s shop) State() *replay.Table {
 			Columns: []replay.Column{{Name: "place"}, {Name: "value"}},
 		}}
 	}
+	if s.marks {
+		t.Deleted = "marked_as"
+	}
+	if s.hasTwoKeyColumns() {
+		t.Key, t.KeyColumns = "", []string{"tenant", "number"}
+	}
 	if s.fold {
 		t.Fold, t.Versions = true, replay.Sparse // so a late event changes what later ones have said
 	}
 	return t
 }
+
+func (c config) hasTwoKeyColumns() bool { return c.tenants && !c.lines }
 
 // state gives an amount a child row for each of its binary digits that is 1.
 func (s shop) state(n int) any {

@@ -108,7 +108,7 @@ func (s *site) play(h history) (w *world) {
 			panic(ended)
 		}
 	}()
-	s.reset()
+	s.reset(h.config.hasTwoKeyColumns())
 	w.say("%s", h.config)
 	if w.fourEyes {
 		check(roles.SetRule(s.ctx, s.pools["owner"], "aplicar", true, ""))

@@ -50,6 +50,8 @@ func (w *world) judgeRules(r *request) {
 	switch rule := w.rule(r.sort); {
 	case rule.suppressed:
 		w.fail("suppressed", "%s", r.name)
+	case w.marked(r.key):
+		w.fail("marked row", "%s", r.name)
 	case rule.ifWritten && r.version > r.event.version:
 		w.fail("superseded", "%s, while the state has version %d", r.name, r.version)
 	}

@@ -63,7 +63,7 @@ func (w *world) unseen(t thread) bool {
 }
 
 func (w *world) superseded(kind string, e *event) bool {
-	return w.rule(kind).ifWritten && w.versions[e.key] > e.version
+	return w.marked(e.key) || (w.rule(kind).ifWritten && w.versions[e.key] > e.version)
 }
 
 func (w *world) sends(kind string, e *event) bool {

@@ -61,6 +61,7 @@ var actions = []action{
 	{"stop", 2, false, (*world).stopStep, "live work sweep"},
 	{"lift", 3, false, (*world).liftStep, ""},
 	{"busy", 4, false, (*world).busyStep, "pause cancel revert events work"},
+	{"mark", 3, false, (*world).markStep, "events live work replay decide revert"},
 	{"throttle", 2, false, (*world).throttleStep, "work busy revert"},
 	{"minutes", 2, true, (*world).minutesStep, "sweep"},
 	{"day", 2, false, (*world).dayStep, "decide"},
@@ -102,15 +103,19 @@ var histories = rapid.Custom(func(t *rapid.T) history {
 		}
 	}
 	h.config.query, h.config.statement = chance(t, 60), h.config.policy == 0 && chance(t, 50)
+	h.config.marks, h.config.tenants = chance(t, 50), chance(t, 50)
 	return h
 })
 
 const mostEvents = 9
 
+// keys are the same number of two tenants.
+var keys = [2]string{"A/1", "B/1"}
+
 // addEvents lets the source write up to three events. One of them may be slow to reach the archive.
 func (w *world) addEvents(s step) {
 	for i := range min(1+s.a%3, mostEvents-len(w.events)) {
-		e := &event{key: string("AAB"[s.b/(i+1)%3]), position: len(w.events) + 1, version: 1, occurred: w.clock()}
+		e := &event{key: keys[s.b/(i+1)%3/2], position: len(w.events) + 1, version: 1, occurred: w.clock()}
 		e.passed = w.passed
 		for _, earlier := range w.events {
 			if earlier.key == e.key {
@@ -195,8 +200,8 @@ func (w *world) changeStep(s step) {
 // addressStep adds the recipient that is missing at first.
 func (w *world) addressStep(step) {
 	if !w.addressed {
-		w.say("key B gets an address")
-		w.exec(`insert into address values ('B')`)
+		w.say("key %s gets an address", keys[1])
+		w.exec(`insert into address values ($1)`, keys[1])
 		w.addressed = true
 	}
 }

@@ -121,6 +121,8 @@ type world struct {
 	versions map[string]int // of the state, by key
 	purged   map[string]bool
 
+	markedKeys []string
+
 	log    []string
 	faults []fault
 	met    map[string]bool
@@ -156,17 +158,25 @@ const sightSQL = `
 		(select coalesce(json_object_agg(id, true), '{}') from evento_arquivado where payload = expurgo_marca()),
 		array(select id from reprocessamento where planejado_em is not null),
 		exists (select from efeito_espera where vez > now()),
+		array(select id from account where marked_as is not null),
+		array(select id from account where marked_as <> concat(version, ' ', n)),
 		array(select id from account a where n <> (
 			select coalesce(sum(1::bigint << place), 0) from digit where account = a.id and value = a.n)
 			or exists (select from digit where account = a.id and value <> a.n))`
 
 // look reads what people and the team's tables can tell, after anything has changed.
 func (w *world) look() {
-	var planned, torn []string
+	var planned, rewritten, torn []string
 	var pausing bool
 	w.ledger, w.states, w.versions, w.purged = nil, nil, nil, nil
 	check(w.pools["owner"].QueryRow(w.ctx, sightSQL).
-		Scan(&w.ledger, &w.states, &w.versions, &w.purged, &planned, &pausing, &torn))
+		Scan(&w.ledger, &w.states, &w.versions, &w.purged, &planned, &pausing, &w.markedKeys, &rewritten, &torn))
+	if len(rewritten) > 0 {
+		w.fail("marked row written", "%v", rewritten)
+	}
+	if w.hasTwoKeyColumns() && len(w.versions) > 0 {
+		w.meet("two key columns")
+	}
 	if w.lines && len(w.versions) > 0 {
 		w.meet("child rows")
 		if len(torn) > 0 {

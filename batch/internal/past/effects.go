@@ -73,6 +73,9 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 	at := map[string]*projection.Event{}
 	for i := range chunk {
 		e := &chunk[i]
+		if e.RowMarked {
+			continue
+		}
 		if len(rec.entries) > 0 && known(e) {
 			at[e.ID] = e
 		}

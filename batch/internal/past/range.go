@@ -97,6 +97,9 @@ func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projec
 	if err := p.takeLostTypes(ctx, tx, chunk); err != nil {
 		return err
 	}
+	if err := projection.FindMarked(ctx, tx, p.Table, chunk); err != nil {
+		return err
+	}
 	for i := range chunk {
 		p.countEvent(&chunk[i])
 	}
@@ -147,6 +150,8 @@ func (p *rangeWork) countEvent(e *projection.Event) {
 	case e.Purged():
 		counts.Omitted.Purged++
 	case e.Fate == projection.Passed:
+	case e.RowMarked && e.Fate != projection.Poison:
+		counts.Omitted.Marked++
 	case e.Fate != projection.Poison:
 		counts.Compared++
 	case e.Unasked:
@@ -154,7 +159,7 @@ func (p *rangeWork) countEvent(e *projection.Event) {
 		counts.Omitted.Unreadable++
 	default:
 		p.found.Poison++
-		example := change.Example{At: e.At, Key: e.ID, Failure: excerpt(e.Reason.String())}
+		example := change.Example{At: e.At, Key: e.ID, Failure: shorten(e.Reason.String(), longestFailure)}
 		counts.note(difference{fault: replay.FaultFailure, event: e, examples: []change.Example{example}})
 	}
 }
@@ -247,9 +252,13 @@ func (p *rangeWork) newest(ctx context.Context, tx pgx.Tx, s replay.Scope, keys 
 	return newest, nil
 }
 
+// The reason of a failure may be longer than a value, because its remedy comes last.
+const longestValue, longestFailure = 60, 240
+
 // excerpt shortens a value for an example.
-func excerpt(text string) string {
-	const most = 60
+func excerpt(text string) string { return shorten(text, longestValue) }
+
+func shorten(text string, most int) string {
 	if len(text) <= most {
 		return text
 	}

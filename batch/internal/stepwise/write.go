@@ -274,6 +274,8 @@ func (w *Writer) put(ctx context.Context, steps []*projection.Event) error {
 			continue
 		case did[p.Order] == "edited":
 			final.Fate, final.Reason = projection.Poison, message.RowEdited()
+		case did[p.Order] == "rowless":
+			final.Fate, final.Reason = projection.Poison, message.RowNeeded(w.Table.Name, w.Table.Required())
 		case w.changed[p.Order]:
 			final.Fate = projection.Written
 		case did[p.Order] == "newer":

@@ -1,0 +1,117 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// The statements carry a row's key as one value, "chave". For a key of one column that is the column's value. For a key
+// of several it is a text with their values between separators, as the events have it. The fragments here turn that
+// value into columns and back, so no statement needs to know how many there are.
+
+// defaultSeparator is the one with which a mapping joins the parts of a key.
+const defaultSeparator = "/"
+
+// uuidLength lets a uuid be followed by a hyphen, although it holds some.
+const uuidLength = 36
+
+// keyColumns returns all columns of the key. [Table.Key] is the last.
+func (t *Table) keyColumns() []column { return append(slices.Clip(t.keyStart), t.Key) }
+
+func (t *Table) hasCompositeKey() bool { return len(t.keyStart) > 0 }
+
+func (t *Table) separator() string { return cmp.Or(t.described.KeySeparator, defaultSeparator) }
+
+// KeyNames returns the columns of the key, quoted for SQL.
+func (t *Table) KeyNames() string {
+	return join(t.keyColumns(), func(_ int, c column) string { return c.Quoted })
+}
+
+// keyOfRow returns the columns of a row's key.
+func (t *Table) keyOfRow(row string) string {
+	return join(t.keyColumns(), func(_ int, c column) string { return row + "." + c.Quoted })
+}
+
+// KeyOf returns the key of a row as one value.
+func (t *Table) KeyOf(row string) string {
+	if !t.hasCompositeKey() {
+		return row + "." + t.Key.Quoted
+	}
+	var parts []string
+	for _, c := range t.keyColumns() {
+		parts = append(parts, row+"."+c.Quoted+`::text collate "default"`)
+	}
+	return "(" + strings.Join(parts, " || "+literal(t.separator())+" || ") + ")"
+}
+
+// KeyValues returns the value of each column of a key. The last column takes the rest, separators included.
+func (t *Table) KeyValues(key string) string {
+	if !t.hasCompositeKey() {
+		return key
+	}
+	separator, rest := literal(t.separator()), key
+	var values []string
+	for _, c := range t.keyStart {
+		part := fmt.Sprintf("split_part(%s, %s, 1)", rest, separator)
+		next := fmt.Sprintf("strpos(%s, %s) + 1", rest, separator)
+		if c.kind.name == "uuid" {
+			part, next = fmt.Sprintf("left(%s, %d)", rest, uuidLength), fmt.Sprint(uuidLength+2)
+		}
+		values, rest = append(values, c.fromText(part)), fmt.Sprintf("substr(%s, %s)", rest, next)
+	}
+	return strings.Join(append(values, t.Key.fromText(rest)), ", ")
+}
+
+// splitKey is [Table.KeyValues] in Go. It fails if a part is missing.
+func (t *Table) splitKey(key string) (parts []string, ok bool) {
+	for _, c := range t.keyStart {
+		part, rest, found := strings.Cut(key, t.separator())
+		if c.kind.name == "uuid" && len(key) >= uuidLength {
+			part = key[:uuidLength]
+			rest, found = strings.CutPrefix(key[uuidLength:], t.separator())
+		}
+		if !found || part == "" || rest == "" {
+			return nil, false
+		}
+		parts, key = append(parts, part), rest
+	}
+	return append(parts, key), true
+}
+
+// fromText converts a part of an event's key.
+func (c column) fromText(text string) string {
+	if c.kind.whole == "text" {
+		return text
+	}
+	return text + "::" + c.kind.whole
+}
+
+// Match returns the condition under which a row is the state of a key.
+func (t *Table) Match(row, key string) string {
+	same := fmt.Sprintf("(%s) = (%s)", t.keyOfRow(row), t.KeyValues(key))
+	if t.MarksDeletions() {
+		return same + " and " + t.mark.undeleted(row)
+	}
+	return same
+}
+
+// MatchEvent is [Table.Match] for the key of an event.
+func (t *Table) MatchEvent(row, key string) string { return t.Match(row, t.Cast(key)) }
+
+// MatchAny is [Table.Match] for each of the keys "chave" of a relation.
+func (t *Table) MatchAny(row, relation string) string {
+	if t.hasCompositeKey() {
+		return fmt.Sprintf("(%s) in (select %s from %s k)", t.keyOfRow(row), t.KeyValues("k.chave"), relation)
+	}
+	return fmt.Sprintf("%s = any(array(select k.chave from %s k))", t.KeyOf(row), relation)
+}
+
+// Conflict returns the target of "on conflict" that finds the state of a key.
+func (t *Table) Conflict() string {
+	if t.MarksDeletions() {
+		return fmt.Sprintf("(%s) where %s", t.KeyNames(), t.mark.undeleted("c"))
+	}
+	return "(" + t.KeyNames() + ")"
+}
