@@ -119,7 +119,7 @@ const commands = "./cmd"
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	if slices.Contains(slices.Concat(changeFiles, judgeFiles, approvedFiles, eraseFiles), file) {
+	if slices.Contains(slices.Concat(changeFiles, judgeFiles, approvedFiles, eraseFiles, tableFiles), file) {
 		return commands
 	}
 	if file == judgeTypes || file == judgeContents || slices.Contains(teamSQLFiles, file) {
@@ -206,6 +206,12 @@ var likely = map[string]string{
 	approvedDeleted:  "TestP23_Deleted",
 	approvedCreated:  "TestP23_Deleted",
 	approvedReader:   "TestApproval_LeavesAKey",
+	tableMarks:       "TestP7_SoftDeletes",
+	tableKeys:        "TestP7_SoftDeletes",
+	tableMarkedKey:   "TestP7_SoftDeletes",
+	tableWrites:      "TestP7_RequiredColumns|TestP7_CheckedColumns",
+	tableAltered:     "TestP7_AlteredUnderLive",
+	tableCache:       "TestP7_AlteredUnderLive",
 	approvedAges:     "TestP20_MaxAge_Apply|TestP20_MaxAge_Killed",
 	holdApproved:     "TestP17_Approval_Binds",
 	holdResumed:      "TestP17_Approval_Binds",
