@@ -17,6 +17,7 @@ func weatherFor(key string, attempt int, wanted answer) (found weather) {
 func TestP20_Histories_Rare(t *testing.T) {
 	chained := config{ordered: true, mails: true, chain: true}
 	chained.rules[0].ifWritten = true
+	unordered := config{mails: true, chain: true, live: true, rules: chained.rules}
 	for name, h := range map[string]history{
 		// The sweep has to name the payment that is missing, and not what waits behind its mail.
 		"a resent mail whose payment is wanted again": {chained, []step{
@@ -26,6 +27,14 @@ func TestP20_Histories_Rare(t *testing.T) {
 			{action: "backup"},
 			{action: "restore", b: 1},
 			{action: "change", a: 5},
+		}},
+		// The live consumer has no payment of its own to plan again, because a newer version has overtaken it.
+		"a mail behind a payment that another run withdraws": {unordered, []step{
+			{action: "live"},
+			{action: "events"},
+			{action: "replay", weather: weatherFor("A1:pay", 0, notSent)},
+			{action: "events"},
+			{action: "live"},
 		}},
 		"another content after a refused resend": {config{live: true, program: 1}, []step{
 			{action: "events"},
