@@ -33,7 +33,8 @@ func TestP7_ResultsOutlastAMigration(t *testing.T) {
 			values ($4, 0, 0, $1, $2, $3)`, append(given, wider)...)
 
 		exec(t, pool, `alter table stock alter n type `+wider)
-		if err := before.CheckUnaltered(t.Context(), pool); !errors.Is(err, state.ErrAltered) || before.WasJustCompared() {
+		err = before.CheckUnaltered(t.Context(), pool)
+		if !errors.Is(err, state.ErrAltered) || before.WasJustCompared() {
 			t.Fatalf("the table counts as unaltered: %v", err)
 		}
 		after, err := state.Read(t.Context(), pool, "h", described)

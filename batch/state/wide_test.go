@@ -129,8 +129,8 @@ var shelves = map[string]shelf{
 	"a key of three columns": {
 		create: `create table app.pedido (dono uuid, loja smallint, id text collate "C", v bigint not null,
 				total bigint not null, nota text default 'x', primary key (id, dono, loja));
-			create table app.linha (n serial, dono uuid, loja bigint, pedido varchar(9), linha text not null, item integer,
-				foreign key (pedido, dono, loja) references app.pedido)`,
+			create table app.linha (n serial, dono uuid, loja bigint, pedido varchar(9), linha text not null,
+				item integer, foreign key (pedido, dono, loja) references app.pedido)`,
 		table: replay.Table{
 			Name: "app.pedido", KeyColumns: []string{"dono", "loja", "id"}, KeySeparator: "-", KeyPrefix: "o:",
 			Version: "v", Columns: named("total"),

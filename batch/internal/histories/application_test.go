@@ -30,7 +30,7 @@ func (w *world) busyStep(s step) {
 	w.say("the application lets go")
 }
 
-// markStep lets the application mark a row as deleted, for good. The row then stays as it is, and nothing leaves for it.
+// markStep lets the application mark a row as deleted, for good. The row then stays, and nothing leaves for it.
 func (w *world) markStep(s step) {
 	key := keys[s.a%2]
 	if !w.marks || w.versions[key] == 0 || w.marked(key) {

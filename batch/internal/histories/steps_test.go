@@ -122,7 +122,7 @@ func (w *world) addEvents(s step) {
 				e.version++
 			}
 		}
-		e.id, e.amount = fmt.Sprint(e.key, e.version), 1<<len(w.events)
+		e.id, e.amount = fmt.Sprint(e.key[:1], e.version), 1<<len(w.events)
 		if w.ages && s.b%2 == 0 { // It was delayed on its way.
 			e.passed, e.occurred = e.passed-2*maxAge, e.occurred.Add(-2*maxAge)
 		}
