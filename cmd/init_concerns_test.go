@@ -81,6 +81,10 @@ func TestInit_TestsItsGuesses(t *testing.T) {
 				'u' || n % 5, case when n > 25 then 'new' else 'sent' end, 'orders.' || did, v`,
 			said: "keys: 12 in 24 events; 12 of 12 begin with a type that never comes again, such as Placed",
 		},
+		"histories that a clean-up has cut": {
+			columns: usual + "aggregate_id int, topic text", values: "did, '{}', at, o, 'orders.' || did",
+			more: "delete from events where type = 'Placed' and aggregate_id < 4",
+		},
 		"tenants with random ids": {
 			columns: usual + "org text, aggregate_id uuid, version int", values: "did, '{}', at, 't' || o % 2, md5(o::text)::uuid, v",
 			more: "create unique index on events (org, aggregate_id, version)", said: "the versions count",

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -38,14 +39,34 @@ func (x *trial) counters() (counters []*place) {
 	return counters
 }
 
+// mostRivals ends the search among the members of a wide payload.
+const mostRivals = 50
+
+// likeliestFirst returns the columns, then the members that are called like ids or describe the event, then the others.
+func (x *trial) likeliestFirst() []*place {
+	rank := func(p *place) int {
+		switch {
+		case !p.nested:
+			return 0
+		case idOfPair.MatchString(p.path) || aboutEvent.MatchString(p.column):
+			return 1
+		}
+		return 2
+	}
+	return slices.SortedStableFunc(slices.Values(x.places), func(a, b *place) int { return rank(a) - rank(b) })
+}
+
 // askRows returns the keys that the rows suggest, the best founded first.
 func (x *trial) askRows() (remedies []Remedy) {
 	var rivals []rival
 	counters := x.counters()
-	for _, p := range x.places {
+	for _, p := range x.likeliestFirst() {
 		events := p.filled()
 		if len(events)*2 < len(x.rows) || !p.recurs() || p.timed() || x.hasPart(p) {
 			continue
+		}
+		if p.nested && len(rivals) >= mostRivals {
+			break
 		}
 		r := rival{
 			trial: x, other: p, keyed: group(x.rows, events, true), alone: group(x.rows, events, false, p),
@@ -127,6 +148,9 @@ func (r rival) instead(evidence error) *Remedy { return new(r.keyOf([]*place{r.o
 
 func (r rival) beside(evidence error) *Remedy { return new(r.keyWith([]*place{r.other}, evidence)) }
 
+// shared reports whether the values of the place serve several keys, as a tenant's do and a request's do not.
+func (r rival) shared() bool { return len(r.both.groups) >= 2*len(r.alone.groups) }
+
 // recounts finds a column that counts like a version, but only with the other place.
 func (r rival) recounts(counters []*place) *Remedy {
 	for _, counter := range counters {
@@ -158,7 +182,8 @@ func (r rival) opensBetter() *Remedy {
 func (r rival) beginsAnew() *Remedy {
 	// A payload differs from event to event by its nature, so single events prove nothing there.
 	inPayload := r.other.nested && !aboutEvent.MatchString(r.other.column)
-	if r.splitKeys == 0 || (inPayload && !r.later.long()) {
+	likeRequest := !r.shared() && !r.both.allOpened()
+	if r.splitKeys == 0 || likeRequest || (inPayload && !r.later.long()) {
 		return nil
 	}
 	begun, likeFirst := r.keyed.beginnings(), 0
@@ -171,7 +196,8 @@ func (r rival) beginsAnew() *Remedy {
 		return nil
 	}
 	inKey, inBoth := r.keyed.repeating(), r.both.repeating()
-	for _, kind := range slices.Sorted(maps.Keys(inKey)) {
+	kinds := slices.SortedFunc(maps.Keys(inKey), func(a, b string) int { return cmp.Or(begun[b]-begun[a], cmp.Compare(a, b)) })
+	for _, kind := range kinds {
 		if r.keyed.usual(begun[kind]) && inBoth[kind] == 0 {
 			return r.beside(bilingual.Errorf("%d of %d keys begin anew with %s under another %s",
 				"%d de %d chaves recomeçam com %s sob outro %s", inKey[kind], len(r.keyed.groups), kind, r.other.path))
@@ -207,7 +233,7 @@ func (r rival) namesKinds() *Remedy {
 }
 
 // sortsTypes reports whether each type has one value in the place, and each value could have histories of its own: it
-// has several types, or begins keys. A topic that is named after the type has neither.
+// has several types, or begins keys. A topic that is named after the type says no more than the type.
 func (r rival) sortsTypes() bool {
 	valueOf, types, begun := map[string]string{}, map[string]int{}, map[string]int{}
 	for _, i := range r.other.filled() {
@@ -227,7 +253,7 @@ func (r rival) sortsTypes() bool {
 			return false
 		}
 	}
-	return true
+	return len(types) < len(valueOf)
 }
 
 // dividesEvenly finds a column of few values that divides keys into parts of like size. It is the last resort where no
@@ -236,10 +262,9 @@ func (r rival) dividesEvenly() *Remedy {
 	if r.other.nested || r.splitKeys == 0 || !r.mayCollide() || r.keyed.hasOpener() {
 		return nil
 	}
-	shared := len(r.both.groups) >= 2*len(r.alone.groups)
 	severalEvents := r.later.size >= 2*len(r.later.groups)
 	asLongAsOthers := 3*r.later.size*len(r.both.groups) >= 2*r.both.size*len(r.later.groups)
-	if !shared || !severalEvents || !asLongAsOthers {
+	if !r.shared() || !severalEvents || !asLongAsOthers {
 		return nil
 	}
 	return r.beside(bilingual.Errorf("%s divides %d of %d keys, and no type or version shows that the parts belong together",
