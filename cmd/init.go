@@ -29,16 +29,16 @@ import (
 // initializer collects a first configuration from flags, answers and the database.
 type initializer struct {
 	*app
-	out               sheet
-	choice            setup.Choice
-	plan              setup.Plan
-	path              string
-	columns, children []string // as the flags have them
-	state             string
-	events            *pgxpool.Pool // the database that has them
-	upToDate          bool          // the database needs no migration
-	namesDatabase     bool          // the plan has an environment that the database has yet to get
-	installed         bool          // the tables of Reprise exist; known only for a repair
+	out           sheet
+	choice        setup.Choice
+	plan          setup.Plan
+	path          string
+	columns       []string // as the flags have them
+	state         setup.StateChoice
+	events        *pgxpool.Pool // the database that has them
+	upToDate      bool          // the database needs no migration
+	namesDatabase bool          // the plan has an environment that the database has yet to get
+	installed     bool          // the tables of Reprise exist; known only for a repair
 
 	findings      setup.Findings
 	flagged, kept map[string]bool // the topics of concerns that a flag has decided, and that an answer has
@@ -79,8 +79,10 @@ func newInit(a *app) *cobra.Command {
 	f.StringArrayVar(&n.columns, "column", nil,
 		"`PART=COLUMN`: where events have their id, type, key, version, payload or time; may be repeated. "+
 			"A key may have several: key=tenant_id,order_id")
-	f.StringVar(&n.state, "state", "", "`table` with a row for each key, which the handler is to check and repair")
-	f.StringArrayVar(&n.children, "child", nil,
+	f.StringVar(&n.state.Table, "state", "", "`table` with a row for each key, which the handler is to check and repair")
+	f.StringVar(&n.state.Key, "state-key", "",
+		"`column` of --state that has the events' key, or several with commas (default: the unique one that finds most rows)")
+	f.StringArrayVar(&n.state.Children, "child", nil,
 		"`table` whose rows belong to one of --state; may be repeated (default: those called lines or items)")
 	f.StringVar(&n.plan.Source, "source-url", "",
 		"`URL` of another database that has the events; with a password, as env:NAME or file:PATH")
@@ -118,7 +120,7 @@ func (n *initializer) run(ctx context.Context) error {
 }
 
 func (n *initializer) readFlags() (err error) {
-	if n.plan.Repair && n.state != "" {
+	if n.plan.Repair && n.state.Table != "" {
 		return bilingual.New("--repair and --state exclude each other: a query has no state",
 			"--repair e --state se excluem: uma consulta não tem estado")
 	}
@@ -129,8 +131,11 @@ func (n *initializer) readFlags() (err error) {
 	if err := n.readColumns(); err != nil {
 		return err
 	}
-	if n.state == "" && n.children != nil {
+	if n.state.Table == "" && n.state.Children != nil {
 		return bilingual.New("--child goes with --state", "--child acompanha --state")
+	}
+	if n.state.Table == "" && n.state.Key != "" {
+		return bilingual.New("--state-key goes with --state", "--state-key acompanha --state")
 	}
 	if n.choice.Mapping != "" {
 		if n.choice.Mapping, err = filepath.Abs(n.choice.Mapping); err != nil {

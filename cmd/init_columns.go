@@ -83,11 +83,11 @@ func (n *initializer) undecided(doubts []mapping.Guess) error {
 
 // findState describes the table of --state.
 func (n *initializer) findState(ctx context.Context) (err error) {
-	if n.state == "" {
+	if n.state.Table == "" {
 		return nil
 	}
 	n.plan.Commission = false
-	n.plan.State, err = n.plan.DescribeState(ctx, n.pool, n.state, n.children)
+	n.plan.State, err = n.plan.DescribeState(ctx, n.pool, n.state)
 	if err != nil {
 		return usageError{bilingual.Errorf("--state: %w; nothing was written", "--state: %w; nada foi gravado", err)}
 	}
@@ -98,6 +98,11 @@ func (n *initializer) findState(ctx context.Context) (err error) {
 		if err := n.survey(ctx); err != nil {
 			return err
 		}
+		return n.findState(ctx)
+	}
+	if changed, err := n.askConcerns(ctx, n.plan.State.Concerns); err != nil {
+		return err
+	} else if changed {
 		return n.findState(ctx)
 	}
 	ahead, err := n.plan.State.Ahead(ctx, n.pool, &n.plan.Table)

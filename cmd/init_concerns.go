@@ -61,11 +61,15 @@ func (n *initializer) askConcerns(ctx context.Context, concerns []setup.Concern)
 
 // take does what the flag of a remedy would.
 func (n *initializer) take(r setup.Remedy) error {
-	if r.Flag == "--cursor" {
+	switch r.Flag {
+	case "--cursor":
 		n.choice.Cursor = r.Value
-		return nil
+	case "--state-key":
+		n.state.Key = r.Value
+	default:
+		return n.readColumn(r.Value)
 	}
-	return n.readColumn(r.Value)
+	return nil
 }
 
 func flagOf(r setup.Remedy) string {

@@ -85,6 +85,9 @@ func TestInit_TestsItsGuesses(t *testing.T) {
 			columns: usual + "aggregate_id int, topic text", values: "did, '{}', at, o, 'orders.' || did",
 			more: "delete from events where type = 'Placed' and aggregate_id < 4",
 		},
+		"a topic for each type, and no beginning": {
+			columns: usual + "aggregate_id int, topic text", values: "did, '{}', at, o % 3, 'orders.' || did",
+		},
 		"tenants with random ids": {
 			columns: usual + "org text, aggregate_id uuid, version int", values: "did, '{}', at, 't' || o % 2, md5(o::text)::uuid, v",
 			more: "create unique index on events (org, aggregate_id, version)", said: "the versions count",
@@ -121,6 +124,12 @@ func TestInit_WarnsWithoutAFlag(t *testing.T) {
 			type, aggregate_id, category::text from (select n, at, ` + values + thingRows + `) e(n, at, type, aggregate_id, category)`)
 		wantPhrases(t, s.unconfigured().want(exitDone, "init").errout, said)
 	}
+}
+
+func TestInit_NotesASoleTenant(t *testing.T) {
+	t.Parallel()
+	s := repairSite(t, strings.ReplaceAll(twoTenantsSQL, "organization_id", "tenant_id")+`; delete from outbox where tenant_id = 'south'`)
+	wantPhrases(t, s.want(exitDone, "init").errout, "all rows have one tenant_id")
 }
 
 func TestInit_AsksAboutConcerns(t *testing.T) {

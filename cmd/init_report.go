@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -29,6 +30,7 @@ func (n *initializer) report(files []string) error {
 		for _, note := range s.Notes {
 			n.tell(note)
 		}
+		n.warnOfConcerns(s.Concerns)
 	}
 	if n.plan.Repair {
 		return n.reportRepair(files)
@@ -144,10 +146,13 @@ func (n *initializer) reportState() {
 	n.out.under(text.Text{
 		"key %sX is the row whose %s is X; %s of %s sampled {key has|keys have} one",
 		"a chave %sX é a linha cujo %s é X; %s de %s {chave da amostra tem|chaves da amostra têm} uma",
-	}, s.KeyPrefix, s.Key, s.Rows, s.Keys)
+	}, s.KeyPrefix, s.Key+strings.Join(s.KeyColumns, cmp.Or(s.KeySeparator, "/")), s.Rows, s.Keys)
 	for _, c := range s.Children {
 		n.out.under(text.Text{"list %s in %s, by %s: %s", "lista %s em %s, por %s: %s"},
-			c.Name, c.Table, c.Parent, strings.Join(c.Columns, ", "))
+			c.Name, c.Table, c.Parent+strings.Join(c.ParentColumns, " + "), strings.Join(c.Columns, ", "))
+	}
+	for _, evidence := range s.Evidence {
+		n.out.under(asIs, evidence)
 	}
 }
 

@@ -17,19 +17,27 @@ import (
 type Child struct {
 	Name, Table, Parent string
 	Key, Columns        []string
+	ParentColumns       []string `json:",omitempty"` // instead of Parent
 }
 
-// referrersSQL lists the tables with a foreign key to column $2 of table $1 alone.
+// referrersSQL lists the tables with a foreign key to just the columns $2 of table $1, and their own in that sequence.
 const referrersSQL = `
-	select k.conrelid::regclass::text as table, c.relname::text as bare, r.attname::text as parent
+	select k.conrelid::regclass::text as table, c.relname::text as bare, m.parents
 	from pg_constraint k join pg_class c on c.oid = k.conrelid
-	join pg_attribute r on r.attrelid = k.conrelid and k.conkey = array[r.attnum]
-	join pg_attribute p on p.attrelid = k.confrelid and k.confkey = array[p.attnum]
-	where k.contype = 'f' and k.conparentid = 0 and k.confrelid = to_regclass($1) and p.attname = $2
-		and k.conrelid <> k.confrelid
+	cross join lateral (
+		select array_agg(r.attname::text order by array_position($2::text[], p.attname::text)) as parents,
+			array_agg(p.attname::text) as referred
+		from unnest(k.conkey, k.confkey) u(own, other)
+		join pg_attribute r on r.attrelid = k.conrelid and r.attnum = u.own
+		join pg_attribute p on p.attrelid = k.confrelid and p.attnum = u.other) m
+	where k.contype = 'f' and k.conparentid = 0 and k.confrelid = to_regclass($1) and k.conrelid <> k.confrelid
+		and m.referred @> $2::text[] and m.referred <@ $2::text[]
 	order by 1, k.oid`
 
-type referrer struct{ Table, Bare, Parent string }
+type referrer struct {
+	Table, Bare string
+	Parents     []string
+}
 
 // ofLines matches the names of tables whose rows are parts of another. Payments refer to an order too, and are not.
 var ofLines = regexp.MustCompile(`(?i)(^|_|[a-z])(lines?|items?|itens|linhas?)($|_)`)
@@ -39,7 +47,7 @@ var lineName = regexp.MustCompile(`(?i)^(sku|(product|produto|item)(_?id)?|(line
 
 // findChildren describes the named tables; without any, those that refer to the state and are called like lines.
 func (s *State) findChildren(ctx context.Context, q db.Querier, handler string, named []string) error {
-	referrers, err := db.Collect(ctx, q, pgx.RowToStructByName[referrer], referrersSQL, s.Table, s.Key)
+	referrers, err := db.Collect(ctx, q, pgx.RowToStructByName[referrer], referrersSQL, s.Table, s.way.names())
 	if err != nil {
 		return err
 	}
@@ -79,11 +87,16 @@ func words(table string) []string {
 var camel = regexp.MustCompile(`([a-z])([A-Z])`)
 
 func (s *State) addChild(ctx context.Context, q db.Querier, found state.Found, referrers []referrer) error {
-	thing := strings.TrimSuffix(strings.Join(words(s.Table), ""), "s")
-	c := Child{Table: found.Name, Parent: parentOf(found, thing, s.Key, referrers)}
-	if c.Parent == "" {
+	c, thing := Child{Table: found.Name}, s.thing()
+	parents := s.parentsIn(found, referrers)
+	switch len(parents) {
+	case 0:
 		return bilingual.Errorf("%s has neither a foreign key to %s nor a column %s_id: describe it in the configuration",
 			"%s não tem chave estrangeira para %s nem coluna %s_id: descreva-a na configuração", c.Table, s.Table, thing)
+	case 1:
+		c.Parent = parents[0]
+	default:
+		c.ParentColumns = parents
 	}
 	rest := slices.DeleteFunc(words(c.Table), func(w string) bool { return strings.TrimSuffix(w, "s") == thing })
 	c.Name = strings.Join(rest, "_")
@@ -91,18 +104,12 @@ func (s *State) addChild(ctx context.Context, q db.Querier, found state.Found, r
 		slices.ContainsFunc(s.Children, func(o Child) bool { return o.Name == c.Name }) {
 		c.Name = strings.TrimPrefix(c.Name+"_rows", "_")
 	}
-	for _, column := range found.Columns {
-		if column.Name != c.Parent {
-			if err := s.take(c.Table, column, &c.Columns); err != nil {
-				return err
-			}
-		} else if !column.Indexed {
-			s.Notes = append(s.Notes, Unindexed(c.Table, column.Quoted))
-		}
+	if err := s.findChildColumns(ctx, q, &c, found, parents); err != nil {
+		return err
 	}
 	unique, err := db.Collect(ctx, q, pgx.RowTo[[]string], uniqueSQL, c.Table, false)
 	for _, set := range unique {
-		key := slices.DeleteFunc(set, func(name string) bool { return name == c.Parent })
+		key := slices.DeleteFunc(set, func(name string) bool { return slices.Contains(parents, name) })
 		if c.Key == nil && len(key) > 0 &&
 			!slices.ContainsFunc(key, func(name string) bool { return !slices.Contains(c.Columns, name) }) {
 			c.Key = key
@@ -121,17 +128,55 @@ func (s *State) addChild(ctx context.Context, q db.Querier, found state.Found, r
 	return err
 }
 
-// parentOf returns the column that names a child's parent: by its foreign key, else by its name.
-func parentOf(child state.Found, thing, key string, referrers []referrer) string {
-	if i := slices.IndexFunc(referrers, func(r referrer) bool { return r.Table == child.Name }); i >= 0 {
-		return referrers[i].Parent
-	}
-	for _, c := range child.Columns {
-		if plain := strings.Join(words(c.Name), ""); plain == thing+"id" || plain == "id"+thing || c.Name == key && plain != "id" {
-			return c.Name
+// findChildColumns chooses the columns that the handler writes. It needs all required ones, since it inserts the rows.
+func (s *State) findChildColumns(ctx context.Context, q db.Querier, c *Child, found state.Found, parents []string,
+) error {
+	w := way{table: c.Table, separator: s.way.separator, asked: s.way.asked}
+	w.columns = make([]state.FoundColumn, len(parents))
+	var writable []state.FoundColumn
+	for _, column := range found.Columns {
+		if i := slices.Index(parents, column.Name); i >= 0 {
+			w.columns[i] = column
+		} else if column.Kind == "" && column.Needed {
+			return bilingual.Errorf("a state cannot hold %s.%s, which is %s, and a row cannot be without it: give it a default",
+				"um estado não guarda %s.%s, que é %s, e uma linha não fica sem ela: dê a ela um valor padrão",
+				c.Table, column.Quoted, column.Type)
+		} else if s.canWrite(c.Table, column) {
+			writable = append(writable, column)
 		}
 	}
-	return ""
+	var quoted, left []string
+	for _, column := range w.columns {
+		quoted = append(quoted, column.Quoted)
+	}
+	if !slices.ContainsFunc(w.columns, func(column state.FoundColumn) bool { return column.Indexed }) {
+		s.Notes = append(s.Notes, Unindexed(c.Table, strings.Join(quoted, ", ")))
+	}
+	var err error
+	if !slices.ContainsFunc(w.columns, func(column state.FoundColumn) bool { return !canBeKey(column) }) {
+		left, err = s.held.ungiven(ctx, q, w, writable)
+	}
+	c.Columns = s.without(c.Table, writable, left, true)
+	return err
+}
+
+// parentsIn returns the columns that name a child's parent: by its foreign key, else by their names.
+func (s *State) parentsIn(child state.Found, referrers []referrer) (parents []string) {
+	if i := slices.IndexFunc(referrers, func(r referrer) bool { return r.Table == child.Name }); i >= 0 {
+		return referrers[i].Parents
+	}
+	for at, key := range s.way.names() {
+		i := slices.IndexFunc(child.Columns, func(c state.FoundColumn) bool {
+			plain := strings.Join(words(c.Name), "")
+			namesThing := at == len(s.way.columns)-1 && (plain == s.thing()+"id" || plain == "id"+s.thing())
+			return namesThing || (c.Name == key && plain != "id")
+		})
+		if i < 0 {
+			return nil
+		}
+		parents = append(parents, child.Columns[i].Name)
+	}
+	return parents
 }
 
 // Unindexed is the warning for a child table without an index on the column of its parent.

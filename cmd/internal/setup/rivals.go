@@ -75,6 +75,8 @@ func (x *trial) askRows() (remedies []Remedy) {
 		r.later, r.splitKeys = r.both.later()
 		rivals = append(rivals, r)
 	}
+	// Of two that divide the keys alike, the one with fewer values does so less by chance.
+	slices.SortStableFunc(rivals, func(a, b rival) int { return len(a.alone.groups) - len(b.alone.groups) })
 	recounts := func(r rival) *Remedy { return r.recounts(counters) }
 	// A member of the payload, such as a total, may tell things apart by chance. So columns come first.
 	for _, nested := range []bool{false, true} {
@@ -196,8 +198,8 @@ func (r rival) beginsAnew() *Remedy {
 		return nil
 	}
 	inKey, inBoth := r.keyed.repeating(), r.both.repeating()
-	kinds := slices.SortedFunc(maps.Keys(inKey), func(a, b string) int { return cmp.Or(begun[b]-begun[a], cmp.Compare(a, b)) })
-	for _, kind := range kinds {
+	oftenFirst := func(a, b string) int { return cmp.Or(begun[b]-begun[a], cmp.Compare(a, b)) }
+	for _, kind := range slices.SortedFunc(maps.Keys(inKey), oftenFirst) {
 		if r.keyed.usual(begun[kind]) && inBoth[kind] == 0 {
 			return r.beside(bilingual.Errorf("%d of %d keys begin anew with %s under another %s",
 				"%d de %d chaves recomeçam com %s sob outro %s", inKey[kind], len(r.keyed.groups), kind, r.other.path))
@@ -238,11 +240,9 @@ func (r rival) sortsTypes() bool {
 	valueOf, types, begun := map[string]string{}, map[string]int{}, map[string]int{}
 	for _, i := range r.other.filled() {
 		kind, v := r.rows[i].kind, r.other.values[i]
-		if known, seen := valueOf[kind]; !seen {
+		if _, seen := valueOf[kind]; !seen {
 			valueOf[kind] = v
 			types[v]++
-		} else if known != v {
-			return false
 		}
 	}
 	for kind, n := range r.keyed.beginnings() {
@@ -253,7 +253,20 @@ func (r rival) sortsTypes() bool {
 			return false
 		}
 	}
-	return len(types) < len(valueOf)
+	return len(types) < len(valueOf) && r.followsType()
+}
+
+// followsType reports whether each type has one value in the place.
+func (r rival) followsType() bool {
+	valueOf := map[string]string{}
+	for _, i := range r.other.filled() {
+		kind, v := r.rows[i].kind, r.other.values[i]
+		if known, seen := valueOf[kind]; seen && known != v {
+			return false
+		}
+		valueOf[kind] = v
+	}
+	return true
 }
 
 // dividesEvenly finds a column of few values that divides keys into parts of like size. It is the last resort where no
@@ -264,7 +277,7 @@ func (r rival) dividesEvenly() *Remedy {
 	}
 	severalEvents := r.later.size >= 2*len(r.later.groups)
 	asLongAsOthers := 3*r.later.size*len(r.both.groups) >= 2*r.both.size*len(r.later.groups)
-	if !r.shared() || !severalEvents || !asLongAsOthers {
+	if !r.shared() || r.followsType() || !severalEvents || !asLongAsOthers {
 		return nil
 	}
 	return r.beside(bilingual.Errorf("%s divides %d of %d keys, and no type or version shows that the parts belong together",

@@ -124,7 +124,7 @@ func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) er
 	for _, r := range decoded.Rows {
 		t.rows = append(t.rows, sampled{
 			id: string(r.ID), key: string(r.Order), kind: string(r.Kind), version: r.Version, micros: r.At.Micros,
-			payload: string(r.Payload), document: string(documents[r.Line.Number]),
+			payload: string(r.Payload), metadata: string(r.Metadata), document: string(documents[r.Line.Number]),
 		})
 	}
 	return err
@@ -133,9 +133,10 @@ func (t *Table) read(ctx context.Context, documents [][]byte, mapping string) er
 // sampled is an event of the sample.
 type sampled struct {
 	id, key, kind     string
-	version           int64  // 0 where the archive counts it
-	micros            int64  // its time
-	payload, document string // the latter is its whole row
+	version           int64 // 0 where the archive counts it
+	micros            int64 // its time
+	payload, metadata string
+	document          string // its whole row
 }
 
 func (t *Table) decode(ctx context.Context, documents [][]byte, mapping string, zone *time.Location) (

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"reprise.dev/reprise/batch/db"
@@ -18,9 +19,12 @@ import (
 // State describes the table of a handler's states.
 type State struct {
 	Table, Key, Version string
-	KeyPrefix           string `json:",omitempty"`
-	Touched             string `json:",omitempty"`
-	Measure             string `json:",omitempty"`
+	KeyColumns          []string `json:",omitempty"` // instead of Key
+	KeySeparator        string   `json:",omitempty"` // "" is the usual one
+	Deleted             string   `json:",omitempty"`
+	KeyPrefix           string   `json:",omitempty"`
+	Touched             string   `json:",omitempty"`
+	Measure             string   `json:",omitempty"`
 	Columns             []string
 	Children            []Child `json:",omitempty"`
 	Fold                bool
@@ -32,7 +36,10 @@ type State struct {
 
 	Unversioned bool    `json:"-"` // it has no column for the version
 	Notes       []error `json:"-"`
+	Findings    `json:"-"`
 	found       state.Found
+	way         way
+	held        holdings
 }
 
 // Usual names of a state's columns, without case.
@@ -41,61 +48,145 @@ var (
 		`(?i)^_?((last|event|stream|aggregate|ultima)_?){0,2}(version|vers[aã]o(_?(do_?)?evento)?)$|^(last_?)?stream_?position$`)
 	touchedName = regexp.MustCompile(`(?i)^((last_?)?(updated|modified)(_?(at|on))?|(atualizad|alterad|modificad)[oa]_?em)$`)
 	measureName = regexp.MustCompile(`(?i)total|amount|balance|valor|saldo`)
-	prefixed    = regexp.MustCompile(`^\pL[\pL_-]*?[-_:/#.]([0-9]|[0-9a-fA-F]{8}-)|^\pL[\pL_]*[-:/#.]`)
 )
 
-// lookedUp is the number of keys that show which column has them.
-const lookedUp = 200
+// StateChoice is what the user has decided of a state.
+type StateChoice struct {
+	Table    string
+	Key      string   // its columns, with commas between them; "" finds them
+	Children []string // tables
+}
 
-// DescribeState works out a state's table for the events of t. children are the tables that the user named as such.
-func (t *Table) DescribeState(ctx context.Context, q db.Querier, table string, children []string) (*State, error) {
-	found, err := state.Inspect(ctx, q, name(t.Bare), table)
+// DescribeState works out a state's table for the events of t.
+func (t *Table) DescribeState(ctx context.Context, q db.Querier, c StateChoice) (*State, error) {
+	found, err := state.Inspect(ctx, q, name(t.Bare), c.Table)
 	if err != nil {
 		return nil, err
 	}
 	s := &State{Table: found.Name, found: found}
-	if err := s.findKey(ctx, q, t.rows); err != nil {
+	if err := s.findKey(ctx, q, t, c.Key); err != nil {
+		return nil, err
+	}
+	t.keepTypes(s.KeyPrefix)
+	if err := s.findDeleted(ctx, q, t); err != nil {
 		return nil, err
 	}
 	versions := s.columns(func(c state.FoundColumn) bool {
-		return c.Name != s.Key && versionName.MatchString(c.Name) && slices.Contains(wholeKinds, c.Kind)
+		return !s.inKey(c) && versionName.MatchString(c.Name) && slices.Contains(wholeKinds, c.Kind)
 	})
 	if len(versions) > 0 {
 		s.Version = versions[0].Name
 	}
-	for _, c := range found.Columns {
-		switch {
-		case c.Name == s.Key || c.Name == s.Version:
-		case s.Touched == "" && touchedName.MatchString(c.Name) && strings.HasPrefix(c.Kind, "timestamp"):
-			s.Touched = c.Name
-		default:
-			if err := s.take(found.Name, c, &s.Columns); err != nil {
-				return nil, err
-			}
-			if s.Measure == "" && c.Measure && !c.Automatic && measureName.MatchString(c.Name) {
-				s.Measure = c.Name
-			}
-		}
-	}
-	if len(s.Columns) == 0 {
-		return nil, bilingual.Errorf("%s has no column that a handler could write",
-			"%s não tem coluna que um manipulador possa gravar", s.Table)
+	s.held = holdingsOf(t, s.way)
+	if err := s.findColumns(ctx, q); err != nil {
+		return nil, err
 	}
 	if len(versions) == 0 || !versions[0].NotNull {
 		s.addVersion(versions)
 	}
-	seen := map[string]bool{}
-	for _, e := range t.rows {
-		s.Fold, seen[e.key] = s.Fold || seen[e.key], true
+	s.decideFold(t)
+	return s, s.findChildren(ctx, q, name(t.Bare), c.Children)
+}
+
+// findColumns chooses the columns that the handler writes. The others stay the application's.
+func (s *State) findColumns(ctx context.Context, q db.Querier) error {
+	var writable []state.FoundColumn
+	for _, c := range s.found.Columns {
+		switch {
+		case s.inKey(c) || c.Name == s.Version || c.Name == s.Deleted:
+		case s.Touched == "" && touchedName.MatchString(c.Name) && strings.HasPrefix(c.Kind, "timestamp"):
+			s.Touched = c.Name
+		case s.canWrite(s.Table, c):
+			writable = append(writable, c)
+		}
 	}
-	if s.Fold && t.Versions() != replay.Consecutive {
+	if writable == nil {
+		return bilingual.Errorf("%s has no column that a handler could write",
+			"%s não tem coluna que um manipulador possa gravar", s.Table)
+	}
+	left, err := s.held.ungiven(ctx, q, s.way, writable)
+	s.Columns = s.without(s.Table, writable, left, false)
+	for _, c := range writable {
+		if s.Measure == "" && c.Measure && measureName.MatchString(c.Name) && slices.Contains(s.Columns, c.Name) {
+			s.Measure = c.Name
+		}
+	}
+	if required := s.othersRequired(); required != nil {
+		s.Notes = append(s.Notes, bilingual.Errorf(
+			"a new row of %s needs %s, so Reprise checks and repairs the rows that exist, and a key without one fails",
+			"uma linha nova de %s precisa de %s, então o Reprise verifica e repara as que existem, e uma chave sem linha falha",
+			s.Table, strings.Join(required, ", ")))
+	}
+	return err
+}
+
+// without returns the names of some columns without those that no event gives, and notes these. One that cannot be
+// spared stays: a table needs some, and a child's new rows need the required ones.
+func (s *State) without(table string, columns []state.FoundColumn, ungiven []string, ofChild bool) (names []string) {
+	var left, kept []string
+	for _, c := range columns {
+		switch indispensable := len(ungiven) == len(columns) || (ofChild && c.Needed); {
+		case !slices.Contains(ungiven, c.Name):
+			names = append(names, c.Name)
+		case indispensable:
+			names, kept = append(names, c.Name), append(kept, c.Name)
+		default:
+			left = append(left, c.Name)
+		}
+	}
+	if left != nil {
+		s.Notes = append(s.Notes, bilingual.Errorf(
+			"%s: no event holds the values of %s, which stay your application's; add to columns what your handler computes",
+			"%s: nenhum evento tem os valores de %s, que ficam com a sua aplicação; ponha em columns o que o manipulador calcula",
+			table, strings.Join(left, ", ")))
+	}
+	if kept != nil {
+		s.Notes = append(s.Notes, bilingual.Errorf(
+			"%s: no event holds the values of %s, but a row needs them; your handler must compute them, or the table give a default",
+			"%s: nenhum evento tem os valores de %s, mas uma linha precisa deles; o manipulador deve calculá-los, ou a tabela dar um padrão",
+			table, strings.Join(kept, ", ")))
+	}
+	return names
+}
+
+// othersRequired returns the columns that a new row needs, and that the handler does not write.
+func (s *State) othersRequired() (names []string) {
+	for _, c := range s.found.Columns {
+		written := s.inKey(c) || c.Name == s.Version || c.Name == s.Touched || slices.Contains(s.Columns, c.Name)
+		if c.Needed && !written {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// decideFold chooses a fold if a key has several events, and says why.
+func (s *State) decideFold(t *Table) {
+	events, several := map[string]int{}, 0
+	for _, e := range t.rows {
+		if !strings.HasPrefix(e.key, s.KeyPrefix) {
+			continue
+		}
+		if events[e.key]++; events[e.key] == 2 {
+			several++
+		}
+	}
+	if s.Fold = several > 0; !s.Fold {
+		s.Evidence = append(s.Evidence, bilingual.Errorf(
+			"no fold, because each of %d sampled keys has one event, which gives its whole row",
+			"sem fold, porque cada uma das %d chaves da amostra tem um evento, que dá a linha inteira", len(events)))
+		return
+	}
+	s.Evidence = append(s.Evidence, bilingual.Errorf(
+		"a fold, because %d of %d sampled keys have several events; remove it if each event has the whole row",
+		"um fold, porque %d de %d chaves da amostra têm vários eventos; tire-o se cada evento tem a linha inteira",
+		several, len(events)))
+	if t.Versions() != replay.Consecutive {
 		s.Notes = append(s.Notes, bilingual.Errorf(
 			"a fold needs all events of a key; if %s has lost old rows, give the state a snapshot, or remove fold",
 			"um fold precisa de todos os eventos de uma chave; se %s perdeu linhas antigas, dê um snapshot ao estado, ou tire fold",
 			t.Name))
 	}
-	t.keepTypes(s.KeyPrefix)
-	return s, s.findChildren(ctx, q, name(t.Bare), children)
 }
 
 var wholeKinds = []string{"smallint", "integer", "bigint"}
@@ -104,110 +195,30 @@ func (s *State) columns(is func(state.FoundColumn) bool) []state.FoundColumn {
 	return slices.DeleteFunc(slices.Clone(s.found.Columns), func(c state.FoundColumn) bool { return !is(c) })
 }
 
-func (s *State) quoted(name string) string {
-	return s.columns(func(c state.FoundColumn) bool { return c.Name == name })[0].Quoted
+func (s *State) column(name string) state.FoundColumn {
+	return s.columns(func(c state.FoundColumn) bool { return c.Name == name })[0]
 }
 
-// take adds a column to those that the handler writes, or says why it is left to the team.
-func (s *State) take(table string, c state.FoundColumn, to *[]string) error {
+func (s *State) quoted(name string) string { return s.column(name).Quoted }
+
+func (s *State) inKey(c state.FoundColumn) bool { return slices.Contains(s.way.names(), c.Name) }
+
+// thing returns what a row is, as the name of its table says it.
+func (s *State) thing() string { return strings.TrimSuffix(strings.Join(words(s.Table), ""), "s") }
+
+// canWrite reports whether a handler can write a column, and notes why not.
+func (s *State) canWrite(table string, c state.FoundColumn) bool {
 	switch {
 	case c.Automatic:
 		s.Notes = append(s.Notes, bilingual.Errorf("%s.%s is left to the database, which fills it",
 			"%s.%s fica com o banco, que a preenche", table, c.Quoted))
-	case c.Kind == "" && c.Needed:
-		return bilingual.Errorf("a state cannot hold %s.%s, which is %s, and a row cannot be without it: give it a default",
-			"um estado não guarda %s.%s, que é %s, e uma linha não fica sem ela: dê a ela um valor padrão",
-			table, c.Quoted, c.Type)
 	case c.Kind == "":
 		s.Notes = append(s.Notes, bilingual.Errorf("%s.%s is neither written nor compared: a state cannot hold %s",
 			"%s.%s não é gravada nem comparada: um estado não guarda %s", table, c.Quoted, c.Type))
 	default:
-		*to = append(*to, c.Name)
+		return true
 	}
-	return nil
-}
-
-// way is one way from the keys of events to those of rows.
-type way struct {
-	column     state.FoundColumn
-	prefix     string
-	keys, rows int
-	named      bool // the prefix sounds like the table
-}
-
-// findKey chooses the column and the prefix under which the most keys of events have a row.
-func (s *State) findKey(ctx context.Context, q db.Querier, events []sampled) error {
-	var ways []way
-	byPrefix := rowKeys(events)
-	columns := s.columns(func(c state.FoundColumn) bool { return c.Key })
-	for _, c := range columns {
-		for _, prefix := range slices.Sorted(maps.Keys(byPrefix)) {
-			keys := fitting(c, byPrefix[prefix])
-			if len(keys) == 0 {
-				continue
-			}
-			w := way{column: c, prefix: prefix, keys: len(keys)}
-			w.named = prefix != "" && strings.Contains(name(s.Table), strings.TrimRight(name(prefix), "sy"))
-			count := fmt.Sprintf(`select count(*) from %s where %s = any($1::text[]::%s[])`, s.Table, c.Quoted, c.Kind)
-			if err := q.QueryRow(ctx, count, keys).Scan(&w.rows); err != nil {
-				return fmt.Errorf("%s: %w", s.Table, err)
-			}
-			ways = append(ways, w)
-		}
-	}
-	if len(ways) == 0 {
-		return bilingual.Errorf(
-			"%s has no unique column that can hold a key such as %q, or its end; check the events' key, or create a unique index",
-			"%s não tem coluna única que guarde uma chave como %q, ou o fim dela; confira a chave dos eventos, ou crie um índice único",
-			s.Table, events[0].key)
-	}
-	// Numbers of another kind of thing find rows too, so the name counts before their count.
-	score := func(w way) []int {
-		points := map[bool]int{true: 1}
-		return []int{min(w.rows, 1), points[w.named && w.rows > 0], w.rows, points[w.prefix == ""], points[w.named], w.keys}
-	}
-	best := slices.MaxFunc(ways, func(a, b way) int { return slices.Compare(score(a), score(b)) })
-	s.Key, s.KeyPrefix, s.Keys, s.Rows = best.column.Name, best.prefix, best.keys, best.rows
-	if best.rows == 0 {
-		s.Notes = append(s.Notes, bilingual.Errorf(
-			"no key of the sample has a row in %s, so key and key_prefix are guesses: check them in the configuration",
-			"nenhuma chave da amostra tem linha em %s, e key e key_prefix são palpites: confira-os na configuração", s.Table))
-	}
-	return nil
-}
-
-// rowKeys returns some of the newest keys without each prefix that they have; "" has the whole ones.
-func rowKeys(events []sampled) map[string][]string {
-	const mostPrefixes = 20
-	all := map[string][]string{}
-	add := func(prefix, key string) {
-		keys, known := all[prefix]
-		if (known || len(all) < mostPrefixes) && len(keys) < lookedUp && !slices.Contains(keys, key) {
-			all[prefix] = append(keys, key)
-		}
-	}
-	for _, e := range slices.Backward(events) {
-		add("", e.key)
-		if m := prefixed.FindStringSubmatch(e.key); m != nil && !anyUUID.MatchString(e.key) {
-			prefix := strings.TrimSuffix(m[0], m[1])
-			add(prefix, e.key[len(prefix):])
-		}
-	}
-	return all
-}
-
-var (
-	anyUUID = regexp.MustCompile(`^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`)
-	numbers = map[string]*regexp.Regexp{
-		"smallint": regexp.MustCompile(`^0*[0-9]{1,4}$`), "integer": regexp.MustCompile(`^0*1?[0-9]{1,9}$`),
-		"bigint": regexp.MustCompile(`^0*[1-8]?[0-9]{1,18}$`), "uuid": anyUUID,
-	}
-)
-
-// fitting returns the keys that a column can be asked for.
-func fitting(c state.FoundColumn, keys []string) []string {
-	form := numbers[c.Kind]
-	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return form != nil && !form.MatchString(key) })
+	return false
 }
 
 // keepTypes leaves the handler the types of the events whose keys have a prefix.
@@ -232,8 +243,14 @@ func (s *State) addVersion(nullable []state.FoundColumn) {
 		s.found.Columns = append(s.found.Columns, state.FoundColumn{Name: s.Version, Quoted: s.Version})
 		s.Alter = fmt.Sprintf("alter table %s add column %s bigint not null default 0;", s.Table, s.Version)
 	}
-	var names, values, sets []string
-	for i, column := range slices.Concat([]string{s.Key}, s.Columns, []string{s.Version, s.Touched}) {
+	s.Upsert = s.guardedWrite()
+}
+
+// guardedWrite returns the statement with which a consumer writes a row, unless the row is newer. It only updates where
+// a new row would need more than the events give.
+func (s *State) guardedWrite() string {
+	var names, values, upserts, updates []string
+	for i, column := range slices.Concat(s.way.names(), s.Columns, []string{s.Version, s.Touched}) {
 		if column == "" {
 			continue
 		}
@@ -241,11 +258,25 @@ func (s *State) addVersion(nullable []state.FoundColumn) {
 		if column == s.Touched {
 			value = "now()"
 		}
-		names, values, sets = append(names, quoted), append(values, value), append(sets, quoted+" = excluded."+quoted)
+		names, values = append(names, quoted), append(values, value)
+		upserts, updates = append(upserts, quoted+" = excluded."+quoted), append(updates, quoted+" = "+value)
 	}
-	s.Upsert = fmt.Sprintf("insert into %s as t (%s)\nvalues (%s)\non conflict (%s) do update\nset %s\n"+
-		"where t.%s < excluded.%[6]s;", s.Table, strings.Join(names, ", "), strings.Join(values, ", "), names[0],
-		strings.Join(sets[1:], ", "), s.quoted(s.Version))
+	parts, version := len(s.way.columns), s.quoted(s.Version)
+	if s.othersRequired() != nil {
+		conditions := append(slices.Clone(updates[:parts]), version+" < "+values[parts+len(s.Columns)])
+		if s.way.undeleted != "" {
+			conditions = append(conditions, s.way.undeleted)
+		}
+		return fmt.Sprintf("update %s\nset %s\nwhere %s;", s.Table, strings.Join(updates[parts:], ", "),
+			strings.Join(conditions, " and "))
+	}
+	target := "(" + strings.Join(names[:parts], ", ") + ")"
+	if s.way.undeleted != "" {
+		target += " where " + s.way.undeleted
+	}
+	return fmt.Sprintf("insert into %s as t (%s)\nvalues (%s)\non conflict %s do update\nset %s\n"+
+		"where t.%s < excluded.%[6]s;", s.Table, strings.Join(names, ", "), strings.Join(values, ", "), target,
+		strings.Join(upserts[parts:], ", "), version)
 }
 
 // Ahead counts the rows with a version that the sampled events of their keys have not reached. Then the column counts
@@ -260,15 +291,11 @@ func (s *State) Ahead(ctx context.Context, q db.Querier, t *Table) (rows int, er
 			newest[key] = max(newest[key], cmp.Or(e.version, newest[key]+1))
 		}
 	}
-	column := s.columns(func(c state.FoundColumn) bool { return c.Name == s.Key })[0]
-	keys := fitting(column, slices.Collect(maps.Keys(newest)))
-	versions := make([]int64, len(keys))
-	for i, key := range keys {
-		versions[i] = newest[key]
+	stored, err := s.way.look(ctx, q, slices.Collect(maps.Keys(newest)), "s."+s.quoted(s.Version))
+	for _, row := range stored {
+		if version, _ := strconv.ParseInt(row.Value, 10, 64); version > newest[row.Key] { // the column is an integer
+			rows++
+		}
 	}
-	err = q.QueryRow(ctx, fmt.Sprintf(`
-		select count(*) from unnest($1::text[], $2::bigint[]) e(key, version)
-		join %s s on s.%s = e.key::%s and s.%s > e.version`, s.Table, column.Quoted, column.Kind, s.quoted(s.Version)),
-		keys, versions).Scan(&rows)
 	return rows, err
 }
