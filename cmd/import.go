@@ -140,7 +140,7 @@ func newImport(a *app) *cobra.Command {
 	f.BoolVar(&o.FeedLive, "feed-live", false,
 		"have the live consumer process the events and send their effects (default: history, for replays alone)")
 	f.StringVar(&propose, "propose", "",
-		"for up to 10,000 columns, write a mapping for a file of unknown format to this `file` (mapping.toml if none is named)")
+		"for up to 10000 columns, write a mapping for a file of unknown format to this `file` (mapping.toml if none is named)")
 	f.Lookup("propose").NoOptDefVal = "mapping.toml"
 	f.StringVar(&o.Tenant, "tenant", "", "`tenant` to import, of a Marten archive with several")
 	f.StringVar(&o.Operator, "operator", "", "your `name`, recorded beside the database role (default: that role)")

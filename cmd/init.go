@@ -55,7 +55,7 @@ func newInit(a *app) *cobra.Command {
 			"a nightly check. With --state it describes your state table too. Then it shows one event as a handler will " +
 			"get it, and prints the next commands. On a terminal it asks for what the flags leave open.\n\n" +
 			"It tests its guesses against the rows. Where those speak for another key, time or order, it asks on a " +
-			"terminal; elsewhere it warns, and names the flag. It works out at most 10,000 columns and members of JSON.\n\n" +
+			"terminal; elsewhere it warns, and names the flag. It works out at most 10000 columns and members of JSON.\n\n" +
 			"With --repair it prepares for \"reprise repair\" instead: the rows of any table with an id and a time can stand " +
 			"for the events, the skeleton is a query, and Reprise's tables get a schema of their own, unless they exist.\n\n" +
 			"It only reads the database, and overwrites no file. It writes to --config or $REPRISE_CONFIG, else for " +

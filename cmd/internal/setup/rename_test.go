@@ -60,7 +60,7 @@ func TestKey_AnyNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer pool.Close()
-	anyName := rapid.OneOf(rapid.StringMatching(`x[a-z]{3,6}(_id|_type|_at)?`), rapid.SampledFrom(misleading))
+	anyName := rapid.OneOf(rapid.StringMatching(`zz[a-z]{2,5}(_id|_type|_at)?`), rapid.SampledFrom(misleading))
 	rapid.Check(t, func(t *rapid.T) {
 		s := rapid.SampledFrom(shapes).Draw(t, "shape")
 		columns := slices.Concat([]string{
