@@ -180,15 +180,32 @@ func (a *app) store(ctx context.Context) (*store.Store, error) {
 	return a.opened, err
 }
 
+// brakeStore returns a store for the commands that only stop work. It does not know this host's settings, because a
+// handler whose code is elsewhere would have to be reached for them, and a brake must not wait for that.
+func (a *app) brakeStore(ctx context.Context) (*store.Store, error) {
+	pool, err := a.migrated(ctx)
+	if err != nil {
+		return nil, err
+	}
+	a.opened, err = store.New(pool, a.storeOptions(a.config))
+	return a.opened, err
+}
+
 func (a *app) newStore(pool *pgxpool.Pool) (*store.Store, error) { return a.storeOf(pool, a.config) }
 
 // storeOf returns a store with the policies of a configuration.
 func (a *app) storeOf(pool *pgxpool.Pool, c *config.Config) (*store.Store, error) {
-	return store.New(pool, store.Options{
-		Handlers: c.Handlers(), Rules: c.Rules(), Meanings: c.Meanings(), Codes: c.Codes,
+	o := a.storeOptions(c)
+	o.Meanings, o.Codes = c.Meanings(), c.Codes
+	return store.New(pool, o)
+}
+
+func (a *app) storeOptions(c *config.Config) store.Options {
+	return store.Options{
+		Handlers: c.Handlers(), Rules: c.Rules(),
 		FourEyes: a.config.Review.FourEyes, Origin: origin(a.version), CodeVersion: a.version,
 		Throttle: replay.Throttle{RowsPerSecond: c.Run.RowsPerSecond, MaxReplicaLag: c.Run.MaxReplicaLag},
-	})
+	}
 }
 
 func (a *app) ledger(ctx context.Context) (*ledger.Ledger, error) {

@@ -66,13 +66,21 @@ func newChangeList(a *app) *cobra.Command {
 				a.sheet(cmd).line(text.Text{"no versions to list", "nenhuma versão a listar"})
 				return nil
 			}
+			heading := []text.Text{
+				{"CHANGE", "MUDANÇA"}, {"HANDLER", "MANIPULADOR"}, {"SEEN", "VISTA"}, text.ColState, {"DIFFERED", "DIFERIAM"},
+			}
+			statesVersions := slices.ContainsFunc(list, func(c change.Change) bool { return c.StatedVersion != "" })
+			if statesVersions {
+				heading = append(heading, text.Text{"VERSION", "VERSÃO"})
+			}
 			rows := make([][]any, len(list))
 			for i, c := range list {
 				rows[i] = []any{c.Name(), c.Handler, c.SeenAt, standing(c), c.Found.Count()}
+				if statesVersions {
+					rows[i] = append(rows[i], change.ShortVersion(c.StatedVersion))
+				}
 			}
-			return a.sheet(cmd).table([]text.Text{
-				{"CHANGE", "MUDANÇA"}, {"HANDLER", "MANIPULADOR"}, {"SEEN", "VISTA"}, text.ColState, {"DIFFERED", "DIFERIAM"},
-			}, rows)
+			return a.sheet(cmd).table(heading, rows)
 		},
 	}
 	c.Flags().IntVar(&limit, "limit", 20, "maximum `number` of versions")

@@ -34,11 +34,11 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 	}
 	if c.Since != nil && c.State != change.Comparing && c.Error == "" {
 		out.fact(text.Text{"compared", "comparou"}, text.Text{"%s {event|events} since %s", "%s {evento|eventos} desde %s"}, c.Events, c.From)
-		shown := c.Comparison
+		shown := c
 		if shown.Differences.Count() == 0 {
 			shown.Differences = c.Found
 		}
-		out.comparison(shown, shown.Timeline(c.SeenAt))
+		out.comparison(shown.Comparison, shown.MarkedTimeline())
 	}
 	if len(c.AcceptedMembers) > 0 {
 		out.fact(text.Text{"accepted", "aceitou"}, asIs, strings.Join(c.AcceptedMembers, ", "))

@@ -148,7 +148,7 @@ func (d *demo) tell(sums bool) {
 	out.line(text.Text{"  %s", "  %s"}, c.Headline())
 	if sums {
 		out.indent = "  "
-		out.timeline(c.Timeline(c.SeenAt))
+		out.timeline(c.MarkedTimeline())
 	}
 	for _, m := range c.Differences.Members {
 		if sums && m.Kind == "" {

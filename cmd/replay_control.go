@@ -18,7 +18,7 @@ func (a *app) replayCommand(verb, short string,
 	return &cobra.Command{
 		Use: verb + " ID", Short: short, Example: "  reprise replay " + verb + " fix-14", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
+			store, err := a.brakeStore(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -91,7 +91,7 @@ func newReplayCancel(a *app) *cobra.Command {
 			"apply has not sent are withdrawn, and a later replay may send them; those that may have left go to review.",
 		Example: "  reprise replay cancel fix-14", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			st, err := a.store(cmd.Context())
+			st, err := a.brakeStore(cmd.Context())
 			if err != nil {
 				return err
 			}

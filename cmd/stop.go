@@ -37,7 +37,7 @@ func newStop(a *app) *cobra.Command {
 		Example: "  reprise stop\n  reprise stop --kind notificar-vendedor --note \"wrong amounts in the template\"",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			st, err := a.store(cmd.Context())
+			st, err := a.brakeStore(cmd.Context())
 			if err != nil {
 				return err
 			}

@@ -34,6 +34,8 @@ type Change struct {
 	Handler string
 	Code    string // a digest
 	State   State
+	// StatedVersion is what the handler's process calls this version, such as a commit.
+	StatedVersion string `json:",omitempty"`
 	// The code was deployed after Since, when a runner last had the version before, and before SeenAt. The first
 	// version has no Since, and is not compared: it only gives later ones something to agree with.
 	Since      *time.Time `json:",omitempty"`
@@ -124,6 +126,8 @@ type Version struct {
 	Stance  Stance
 	// Chosen: a person has decided for it against the versions before, by a repair, an acceptance or trust.
 	Chosen bool `json:",omitempty"`
+	// StatedVersion is that of [Change].
+	StatedVersion string `json:",omitempty"`
 }
 
 // Stance says whether two versions give the same results for the events that both have seen.

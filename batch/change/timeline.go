@@ -11,6 +11,8 @@ type Timeline struct {
 	Counts      []int64     // of [Columns] equal spans; nil: nothing differs
 	First, Last time.Time   // when the first and the last affected event occurred
 	Changes     []time.Time `json:",omitempty"` // when runners first saw a new version of the code, inside the span
+	// StatedVersions are those of the changes that state one, oldest first.
+	StatedVersions []string `json:",omitempty"`
 }
 
 // Column returns the span that holds an instant, or the nearest one.
@@ -44,17 +46,29 @@ func (c Comparison) Timeline(newest ...time.Time) Timeline {
 	}
 	for i, v := range c.Versions {
 		if i > 0 { // the first version changed nothing
-			t.mark(v.SeenAt)
+			t.Mark(v.SeenAt, v.StatedVersion)
 		}
 	}
 	for _, at := range newest {
-		t.mark(at)
+		t.Mark(at, "")
 	}
 	return t
 }
 
-func (t *Timeline) mark(at time.Time) {
-	if !at.Before(t.From) && !at.After(t.To) {
-		t.Changes = append(t.Changes, at)
+// MarkedTimeline returns the differences over time, with the mark of this change too.
+func (c Change) MarkedTimeline() Timeline {
+	t := c.Timeline()
+	t.Mark(c.SeenAt, c.StatedVersion)
+	return t
+}
+
+// Mark adds a change of code, if it lies inside the span.
+func (t *Timeline) Mark(at time.Time, statedVersion string) {
+	if at.Before(t.From) || at.After(t.To) {
+		return
+	}
+	t.Changes = append(t.Changes, at)
+	if statedVersion != "" {
+		t.StatedVersions = append(t.StatedVersions, ShortVersion(statedVersion))
 	}
 }

@@ -1,6 +1,7 @@
 package change
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -9,25 +10,41 @@ import (
 
 // Headline says in one sentence where a change stands.
 func (c Change) Headline() message.Message {
+	code := c.Handler
+	if c.StatedVersion != "" {
+		code += " (" + ShortVersion(c.StatedVersion) + ")"
+	}
 	switch {
 	case c.State == Broken:
-		return message.CodeBroken(c.Handler)
+		return message.CodeBroken(code)
 	case c.State == Comparing:
-		return message.CodeComparing(c.Handler, c.DaysDone, c.Days)
+		return message.CodeComparing(code, c.DaysDone, c.Days)
 	case c.Since == nil:
-		return message.CodeFirst(c.Handler)
+		return message.CodeFirst(code)
 	case c.DataChanged && (c.State == Open || c.State == Acknowledged):
-		return message.DataDiffers(c.Handler, c.Differences.Count())
+		return message.DataDiffers(code, c.Differences.Count())
 	case c.DataChanged:
-		return message.DataDiffered(c.Handler, c.Found.Count())
+		return message.DataDiffered(code, c.Found.Count())
 	case c.State == Harmless:
-		return message.CodeHarmless(c.Handler)
+		return message.CodeHarmless(code)
 	case c.Differences.Unproven > 0:
-		return message.CodeUnproven(c.Handler)
+		return message.CodeUnproven(code)
 	case c.State == Open || c.State == Acknowledged:
-		return message.CodeDiffers(c.Handler, c.Differences.Count())
+		return message.CodeDiffers(code, c.Differences.Count())
 	}
-	return message.CodeDiffered(c.Handler, c.Found.Count())
+	return message.CodeDiffered(code, c.Found.Count())
+}
+
+// wholeCommit matches the full name of a commit in Git.
+var wholeCommit = regexp.MustCompile(`^[0-9a-f]{40,}$`)
+
+// ShortVersion returns a stated version as people cite it.
+func ShortVersion(stated string) string {
+	const usualDigits = 12
+	if wholeCommit.MatchString(stated) {
+		return stated[:usualDigits]
+	}
+	return stated
 }
 
 // Details are the few facts that go with the headline of a finding.
@@ -128,6 +145,15 @@ func (e Example) Message() message.Message {
 	return message.Example(what, e.Recorded, e.Computed)
 }
 
+// nameVersions names consecutive versions as they state themselves, or else by when they were first seen.
+func nameVersions(versions []Version) message.Message {
+	n, first, last := int64(len(versions)), versions[0], versions[len(versions)-1]
+	if first.StatedVersion == "" || last.StatedVersion == "" {
+		return message.Versions(n, first.SeenAt, last.SeenAt)
+	}
+	return message.StatedVersions(n, ShortVersion(first.StatedVersion), ShortVersion(last.StatedVersion))
+}
+
 // Stances says with which earlier versions the code agrees. Neighbours with the same stance form one sentence.
 func (c Comparison) Stances() (said []message.Message) {
 	for first := 0; first < len(c.Versions); {
@@ -136,7 +162,7 @@ func (c Comparison) Stances() (said []message.Message) {
 			(v.Stance != Agrees || c.Versions[last+1].Settled == v.Settled) {
 			last++
 		}
-		versions := message.Versions(int64(last-first+1), v.SeenAt, c.Versions[last].SeenAt)
+		versions := nameVersions(c.Versions[first : last+1])
 		switch {
 		case v.Stance == Contradicts:
 			said = append(said, message.ContradictsCode(versions))

@@ -142,9 +142,9 @@ func TestContradictions_NameBothValues(t *testing.T) {
 			[]string{"handlers.mails", "program, program_file, query, query_file and command"},
 			[2]string{"program = \".\"\n", ""},
 		},
-		"command without its folder": {
-			"[handlers.mails]\nevents = [\"a\"]\ncommand = [\"node\"]\n#",
-			[]string{"handlers.mails.folder"},
+		"files without their folder": {
+			"[handlers.mails]\nevents = [\"a\"]\ncommand = [\"node\"]\nfiles = [\"*\"]\n#",
+			[]string{"handlers.mails.files", "folder"},
 			[2]string{"#", "folder = \".\"\n"},
 		},
 		"handler without events": {

@@ -136,14 +136,9 @@ func (h *Handler) validate(p *problems, where string) {
 		"%s.events: diga que tipos de evento ele aceita",
 		where,
 	)
-	p.say(len(h.Command) > 0 && h.Folder == "",
-		"%s.folder: name the folder with the command's files; all of it is part of what the events mean",
-		"%s.folder: indique a pasta com os arquivos do comando; tudo nela faz parte do que os eventos significam",
-		where,
-	)
-	p.say(h.Files != nil && (len(h.Command) == 0 || len(h.Files) == 0),
-		"%s.files goes with a command, and names at least one file or folder",
-		"%s.files acompanha um command, e indica ao menos um arquivo ou pasta",
+	p.say(h.Files != nil && (len(h.Command) == 0 || h.Folder == "" || len(h.Files) == 0),
+		"%s.files goes with a command and its folder, and names at least one file or folder",
+		"%s.files acompanha um command e o folder dele, e indica ao menos um arquivo ou pasta",
 		where,
 	)
 	for _, pattern := range h.Files {
@@ -171,11 +166,15 @@ func (c *Config) open(where string, h Handler) (handler.Source, error) {
 	case h.isQuery():
 		return c.openQuery(where, h, uid)
 	case len(h.Command) > 0:
-		if err := trustedCommand(where, c.beside(h.Folder), h.Command, uid); err != nil {
+		folder := h.Folder
+		if folder != "" {
+			folder = c.beside(folder)
+		}
+		if err := trustedCommand(where, folder, h.Command, uid); err != nil {
 			return nil, err
 		}
 		p, err := process.Open(process.Options{
-			Command: h.Command, Folder: c.beside(h.Folder), Files: h.Files, Env: h.Env, Timeout: h.Timeout,
+			Command: h.Command, Folder: folder, Files: h.Files, Env: h.Env, Timeout: h.Timeout,
 			Memory: h.MemoryMB,
 		})
 		if err != nil {
@@ -219,7 +218,7 @@ func (c *Config) openBehindLinks() (warnings []error) {
 		target, err := filepath.EvalSymlinks(c.beside(h.Folder))
 		uid, unknown := userID(h.Owner)
 		_, notLink := os.Readlink(c.beside(h.Folder))
-		if len(h.Command) == 0 || errors.Join(err, unknown, notLink) != nil {
+		if len(h.Command) == 0 || h.Folder == "" || errors.Join(err, unknown, notLink) != nil {
 			continue
 		}
 		if err := secret.TrustedWith(target, uid); err != nil {
@@ -233,8 +232,10 @@ func (c *Config) openBehindLinks() (warnings []error) {
 
 // trustedCommand refuses a command whose files other users may change, but for the one with this id.
 func trustedCommand(where, folder string, command []string, uid int) error {
-	if err := secret.TrustedWith(folder, uid); err != nil {
-		return fmt.Errorf("%s.folder: %w", where, err)
+	if folder != "" {
+		if err := secret.TrustedWith(folder, uid); err != nil {
+			return fmt.Errorf("%s.folder: %w", where, err)
+		}
 	}
 	for _, word := range command { // a program or a script elsewhere
 		if info, err := os.Stat(word); err != nil || !filepath.IsAbs(word) || !info.Mode().IsRegular() {

@@ -195,6 +195,7 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	list := func(c Child) Handler { return state(State{Children: map[string]Child{"lines": c}}) }
+	columns := map[string]string{"a": ""}
 	pairs := map[string][2]Handler{
 		"files":  {both, one},
 		"events": {program("."), {Events: []string{"F"}, Program: "."}}, "program": {program("."), program("{}")},
@@ -228,6 +229,14 @@ func TestP13_Meaning_EveryHandlerKey(t *testing.T) {
 		"state.children.parent":  {list(Child{}), list(Child{Parent: "p"})},
 		"state.children.key":     {list(Child{}), list(Child{Key: []string{"k"}})},
 		"state.children.columns": {list(Child{}), list(Child{Columns: map[string]string{"a": "b"}})},
+
+		"state.key_columns":    {state(State{}), state(State{KeyColumns: []string{"t", "k"}})},
+		"state.key_separator":  {state(State{}), state(State{KeySeparator: ":"})},
+		"state.deleted":        {state(State{}), state(State{Deleted: "d"})},
+		"state.round":          {state(State{}), state(State{Round: []string{"a"}})},
+		"state.children.round": {list(Child{Columns: columns}), list(Child{Columns: columns, Round: []string{"a"}})},
+
+		"state.children.parent_columns": {list(Child{}), list(Child{ParentColumns: []string{"t", "p"}})},
 
 		"state.versions":         {state(State{Fold: true}), state(State{Fold: true, Versions: "sparse"})},
 		"state.snapshot":         {state(State{Fold: true}), from(Snapshot{})},

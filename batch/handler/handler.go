@@ -71,6 +71,22 @@ func (h *Handler) Check(ctx context.Context) error {
 	return nil
 }
 
+// CheckIdentity returns an error if the handler's code cannot be told from another, because it is out of reach.
+func (h *Handler) CheckIdentity() error {
+	if source, ok := h.Source.(interface{ CheckIdentity() error }); ok {
+		return source.CheckIdentity()
+	}
+	return nil
+}
+
+// StatedVersion returns the version that the handler's process has stated, or "".
+func (h *Handler) StatedVersion() string {
+	if source, ok := h.Source.(interface{ StatedVersion() string }); ok {
+		return source.StatedVersion()
+	}
+	return ""
+}
+
 // Project refuses a state from a handler without a table, which would be lost, and effects of other handlers.
 func (h *Handler) Project(ctx context.Context, events []replay.Event) ([]replay.Result, error) {
 	results, err := h.Source.Project(ctx, events)

@@ -30,6 +30,7 @@ const (
 	memberSums      Code = "membro-somas"
 	example         Code = "exemplo"
 	noResult        Code = "nenhum-resultado"
+	statedVersion   Code = "versao-declarada"
 	versionOfCode   Code = "versao-do-codigo"
 	versionsOfCode  Code = "versoes-do-codigo"
 	agreesWith      Code = "concorda"
@@ -130,6 +131,7 @@ var changes = catalogue{
 	),
 	example:        says("{o}: {gravado} recorded, {novo} by this code", "{o}: {gravado} registrado, {novo} por este código"),
 	noResult:       says("nothing", "nada"),
+	statedVersion:  says("version {nome}", "a versão {nome}"),
 	versionOfCode:  says("the version of {de}", "a versão de {de}"),
 	versionsOfCode: says("the {n} versions from {de} to {ate}", "as {n} versões de {de} a {ate}"),
 	agreesWith:     says("agrees with {que}", "concorda com {que}"),
@@ -269,6 +271,14 @@ func Example(what, recorded, computed string) Message {
 func Versions(n int64, first, last time.Time) Message {
 	if n == 1 {
 		return say(versionOfCode, Args{"de": first})
+	}
+	return say(versionsOfCode, Args{"n": n, "de": first, "ate": last})
+}
+
+// StatedVersions is [Versions] for code that states its version.
+func StatedVersions(n int64, first, last string) Message {
+	if n == 1 {
+		return say(statedVersion, Args{"nome": first})
 	}
 	return say(versionsOfCode, Args{"n": n, "de": first, "ate": last})
 }

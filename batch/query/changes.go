@@ -31,7 +31,7 @@ const (
 			versoes as versions, achado as found, duvidosa as doubted, coalesce(execucao_id, '') as simulation,
 			coalesce(erro, '') as error, aberta_em as opened_at, aceito_ate as accepted_up_to,
 			coalesce(decidida_por, '') as decided_by, decidida_em as decided_at, coalesce(nota, '') as note,
-			dados as data_changed, confiada as trusted,
+			coalesce(versao, '') as stated_version, dados as data_changed, confiada as trusted,
 			(select array_agg(path order by path) from (
 				select distinct concat_ws('.', nullif(kind.key, ''), case when name <> all('{"",*,+}') or kind.key = '' then name end)
 				from jsonb_each(aceito) kind, jsonb_array_elements_text(kind.value) name) member(path)

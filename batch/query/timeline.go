@@ -41,7 +41,8 @@ const timelineSQL = `
 	from affected, span group by 1, 3, 4, 5, 6`
 
 const marksSQL = `
-	select vista_em from mudanca where manipulador = $1 and desde is not null and vista_em between $2 and $3
+	select vista_em, coalesce(versao, '') from mudanca
+	where manipulador = $1 and desde is not null and vista_em between $2 and $3
 	order by numero limit 1000`
 
 // Timeline returns the differences of an ended simulation over the time of their events. It is empty for other replays.
@@ -53,6 +54,10 @@ func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeli
 		Index                     int
 		N                         int64
 		First, Last, Begins, Ends time.Time
+	}
+	type mark struct {
+		SeenAt        time.Time
+		StatedVersion string
 	}
 	corrections := []string{}
 	for kind := range replay.Corrections(r.Rules) {
@@ -70,7 +75,10 @@ func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeli
 		for _, c := range columns {
 			t.Counts[c.Index] = c.N
 		}
-		t.Changes, err = db.Collect(ctx, tx, pgx.RowTo[time.Time], marksSQL, r.Handler, t.From, t.To)
+		marks, err := db.Collect(ctx, tx, pgx.RowToStructByPos[mark], marksSQL, r.Handler, t.From, t.To)
+		for _, deploy := range marks {
+			t.Mark(deploy.SeenAt, deploy.StatedVersion)
+		}
 		return err
 	})
 	if err != nil {

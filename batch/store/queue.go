@@ -39,6 +39,12 @@ func (s *Store) Try(ctx context.Context, q replay.Request, experiment json.RawMe
 	if _, err := s.Table(ctx, s.handlers[q.Handler]); err != nil {
 		return replay.Replay{}, err
 	}
+	// No host would ever have the settings of a handler whose version is not known.
+	if h, ok := s.handlers[q.Handler].(interface{ CheckIdentity() error }); ok {
+		if err := h.CheckIdentity(); err != nil {
+			return replay.Replay{}, message.Wrap(message.Queueing(q.ID), err)
+		}
+	}
 	meaning := s.meanings[q.Handler]
 	r, err := s.insert(ctx, s.pool, q, replay.Replay{Rules: s.rules, Meaning: meaning, Experiment: experiment})
 	if moved := r.Meaning.Differences(meaning); err == nil && len(moved) > 0 { // it was there already

@@ -27,10 +27,18 @@ type Effect struct {
 }
 
 // Serve returns at the end of the input. Event is your own type; README.md lists its members.
-func Serve[Event any](handle func(Event) (Result, error)) error {
+func Serve[Event any](handle func(Event) (Result, error)) error { return ServeVersion("", handle) }
+
+// ServeVersion is [Serve] for code that states its version, such as its commit.
+func ServeVersion[Event any](version string, handle func(Event) (Result, error)) error {
 	in, out := bufio.NewReader(os.Stdin), bufio.NewWriter(os.Stdout)
 	os.Stdout = os.Stderr // standard output belongs to the protocol
 	answers := json.NewEncoder(out)
+	if version != "" {
+		if err := answers.Encode(map[string]string{"version": version}); err != nil {
+			return err
+		}
+	}
 	for {
 		line, err := in.ReadBytes('\n')
 		switch {

@@ -5,8 +5,9 @@
 const write = process.stdout.write.bind(process.stdout);
 process.stdout.write = process.stderr.write.bind(process.stderr);
 
-export async function serve(handle) {
-  let answers = '', rest = '';
+// version names the code that this process has loaded, such as its commit.
+export async function serve(handle, { version } = {}) {
+  let answers = version == null ? '' : JSON.stringify({ version }) + '\n', rest = '';
   for await (const chunk of process.stdin.setEncoding('utf8')) {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop();

@@ -6,8 +6,9 @@ import sys
 out, sys.stdout = sys.stdout, sys.stderr  # from this import on, standard output belongs to the protocol
 
 
-def serve(handle):
-    answers = []
+def serve(handle, version=None):
+    """version names the code that this process has loaded, such as its commit."""
+    answers = [] if version is None else [json.dumps({"version": version}) + "\n"]
     for line in sys.stdin:
         if line != "\n":
             event = json.loads(line)

@@ -86,6 +86,24 @@ func TestAdapters_AgreeWithBuiltIn(t *testing.T) {
 	}
 }
 
+// TestAdapters_StateTheirVersion: each adapter can run code that has no folder here.
+func TestAdapters_StateTheirVersion(t *testing.T) {
+	const version = `v"1`
+	t.Setenv("GIT_COMMIT", version)
+	for _, w := range ways {
+		t.Run(w.folder, func(t *testing.T) {
+			o := w.options(t)
+			o.Command = append([]string{"sh", "-c", `cd "$0" && exec "$@"`, o.Folder}, o.Command...)
+			o.Folder, o.Env = "", []string{"GIT_COMMIT"}
+			compare(t, o, paid(t, 1000))
+			p, err := process.Open(o)
+			if err != nil || p.StatedVersion() != version {
+				t.Errorf("it states %q: %v", p.StatedVersion(), err)
+			}
+		})
+	}
+}
+
 func build(t *testing.T, folder string) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(folder, "go.mod"), []byte("module example.org/replay\n\ngo 1.26\n"),

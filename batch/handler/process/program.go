@@ -1,10 +1,14 @@
 package process
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/internal/child"
 	"reprise.dev/reprise/batch/message"
@@ -15,7 +19,7 @@ import (
 // Options describe the process.
 type Options struct {
 	Command []string      // program and arguments
-	Folder  string        // working directory; its files determine the results
+	Folder  string        // working directory; its files determine the results. "": its stated version does
 	Files   []string      // patterns of the files and folders in it that do; nil: all
 	Env     []string      // names of the variables that it receives
 	Timeout time.Duration // of an answer; 0: 3 s
@@ -31,6 +35,11 @@ type Program struct {
 	idle   []*worker
 	closed bool
 	failed map[string]replay.Result // by event: those on which a fresh process failed
+
+	hasStarted   bool
+	version      string // as its first process has stated it
+	identifying  sync.Once
+	unidentified error
 }
 
 // Open reads the files of the process, but does not start it. See [Program.Check].
@@ -48,15 +57,24 @@ func Open(o Options) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := digest(o.Folder, o.Files)
-	if err != nil {
+	p := &Program{o: o, env: env, failed: map[string]replay.Result{}}
+	if p.isElsewhere() {
+		return p, nil
+	}
+	if p.files, err = digest(o.Folder, o.Files); err != nil {
 		return nil, err
 	}
-	return &Program{o: o, env: env, files: files, failed: map[string]replay.Result{}}, nil
+	return p, nil
 }
 
 // Meaning returns the settings that determine the results: the command, a digest of its folder, and its variables.
+// Without a folder they are the command and its version, for which the first call starts a process. The variables then
+// serve to reach the code, and may differ between hosts.
 func (p *Program) Meaning() map[string]string {
+	if p.isElsewhere() {
+		version := cmp.Or(p.StatedVersion(), unknownVersion)
+		return map[string]string{"command": strings.Join(p.o.Command, " "), "version": version}
+	}
 	m := map[string]string{
 		"command": strings.Join(p.o.Command, " "), "files": p.files.files, "env": hashOf(strings.Join(p.env, "\n")),
 	}
@@ -166,6 +184,8 @@ func (p *Program) ask(ctx context.Context, events []replay.Event) ([]replay.Resu
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
+		case errors.Is(err, errOtherVersion):
+			return nil, err
 		case len(events) > 1:
 			return p.askEach(ctx, events)
 		case first: // a fresh process failed on this event alone
@@ -199,6 +219,12 @@ func (p *Program) take(ctx context.Context) (*worker, error) {
 		return w, nil
 	}
 	p.mu.Unlock()
+	if p.isElsewhere() {
+		if err := p.identify(); err != nil {
+			return nil, err
+		}
+		return p.start(ctx, "/")
+	}
 	folder, err := resolve(p.o.Folder) // once, so that the process runs the files that were read
 	if err != nil {
 		return nil, err
@@ -213,13 +239,35 @@ func (p *Program) take(ctx context.Context) (*worker, error) {
 			p.o.Folder,
 		)
 	}
+	return p.start(ctx, folder)
+}
+
+// start starts a process in a folder, and hears its version.
+func (p *Program) start(ctx context.Context, folder string) (*worker, error) {
+	var stated gjson.Result
 	started, err := child.Start(ctx, child.Options{
 		Command: p.o.Command, Folder: folder, Env: p.env, Memory: p.o.Memory,
+		Greets: func(line []byte) (is bool) {
+			if !stated.Exists() {
+				stated, is = statement(line)
+			}
+			return is
+		},
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &worker{Process: started}, nil
+	if stated.Exists() {
+		err = checkVersion(stated)
+	}
+	if err == nil {
+		err = p.admit(stated.Str)
+	}
+	if err != nil {
+		started.End()
+		return nil, err
+	}
+	return &worker{Process: started, admit: p.admit}, nil
 }
 
 func (p *Program) giveBack(w *worker) {

@@ -17,6 +17,7 @@ import (
 type worker struct {
 	*child.Process
 	asked bool // it has seen events
+	admit func(version string) error
 }
 
 // ask processes a batch. After an error the process must not be reused.
@@ -38,7 +39,7 @@ func (w *worker) ask(ctx context.Context, events []replay.Event, timeout time.Du
 	err := w.Exchange(ctx, lines, timeout, func(line []byte) error {
 		a, ok := read(line)
 		if !ok {
-			return message.NewError(message.NoAnswer(handler.Excerpt(string(line))))
+			return w.hear(line)
 		}
 		if next == len(events) || events[next].ID != a.id {
 			next = slices.IndexFunc(events, func(e replay.Event) bool { return e.ID == a.id })
@@ -62,6 +63,18 @@ func (w *worker) ask(ctx context.Context, events []replay.Event, timeout time.Du
 		results[0].Err = unanswered
 	}
 	return results, err
+}
+
+// hear takes a line that answers no event. A process that only relays may state the version of each batch.
+func (w *worker) hear(line []byte) error {
+	stated, is := statement(line)
+	if !is {
+		return message.NewError(message.NoAnswer(handler.Excerpt(string(line))))
+	}
+	if err := checkVersion(stated); err != nil {
+		return err
+	}
+	return w.admit(stated.Str)
 }
 
 // answer is the process's answer for one event: a result or an error.

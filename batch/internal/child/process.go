@@ -44,6 +44,8 @@ type Options struct {
 	Folder  string
 	Env     []string // from [Variables]
 	Memory  int      // in MB
+	// Greets reports whether a line may come in answer to an empty batch; nil: none may.
+	Greets func(line []byte) bool
 }
 
 // Process is one process, for one caller at a time.
@@ -54,6 +56,7 @@ type Process struct {
 	out     *os.File
 	answers *bufio.Scanner
 	said    *tail
+	greets  func(line []byte) bool
 }
 
 // Start starts a process, and waits for its answer to an empty batch.
@@ -76,7 +79,7 @@ func Start(ctx context.Context, o Options) (*Process, error) {
 		return nil, errors.Join(err, life.Close(), lines.Close())
 	}
 	defer answers.Close()
-	p := &Process{life: life, lines: lines, out: out, answers: bufio.NewScanner(out), said: &tail{}}
+	p := &Process{life: life, lines: lines, out: out, answers: bufio.NewScanner(out), said: &tail{}, greets: o.Greets}
 	p.answers.Buffer(nil, maxAnswer)
 	p.cmd = exec.Command("/bin/sh", append([]string{"-c", supervise, "sh", strconv.Itoa(o.Memory << 10)},
 		o.Command...)...)
@@ -106,6 +109,9 @@ func Start(ctx context.Context, o Options) (*Process, error) {
 // Ping exchanges an empty batch.
 func (p *Process) Ping(ctx context.Context) error {
 	return p.Exchange(ctx, nil, startTime, func(line []byte) error {
+		if p.greets != nil && p.greets(line) {
+			return nil
+		}
 		return message.NewError(message.NoAnswer(handler.Excerpt(string(line))))
 	})
 }

@@ -97,10 +97,10 @@ const (
 		update mudanca set substituida_em = clock_timestamp(), restante = restante - 'Examples' where numero = $1`
 	insertSQL = `
 		insert into mudanca (manipulador, codigo, desde, posicao, janela_de, janela_ate, dias, erro, estado, duvidosa,
-			dados, tipos, maquinas)
+			dados, tipos, maquinas, versao)
 		select @handler, @code, @since::timestamptz, coalesce((select max(posicao) from evento_arquivado), 0),
 			@from, @to, @days, nullif(@error, ''), case when @error = '' then 'comparando' else 'falhou' end,
-			@since::timestamptz is not null, @data, @types::text[], @machines::text[]`
+			@since::timestamptz is not null, @data, @types::text[], @machines::text[], nullif(@stated, '')`
 )
 
 // hostsAtWork is for how long after their last pass the hosts of a version are taken to be running it.
@@ -220,12 +220,24 @@ type newVersion struct {
 
 func (w *Watcher) insert(ctx context.Context, tx pgx.Tx, h *watchedHandler, now time.Time, v newVersion) error {
 	today := schedule.DayOf(now, h.zone)
+	stated := ""
+	if v.failure == "" { // a daemon that notes a broken deploy still has the code from before
+		stated = w.statedVersionOf(h)
+	}
 	_, err := tx.Exec(ctx, insertSQL, pgx.NamedArgs{
 		"handler": h.Handler, "code": h.Code, "since": v.since, "from": today.Add(-h.Days).Start(),
 		"to": today.Add(1).Start(), "days": h.Days + 1, "error": v.failure, "data": v.ofData, "types": w.typesOf(h),
-		"machines": v.machines,
+		"machines": v.machines, "stated": stated,
 	})
 	return err
+}
+
+// statedVersionOf returns what a handler calls its version, or "".
+func (w *Watcher) statedVersionOf(h *watchedHandler) string {
+	if stating, ok := w.Store.Handlers()[h.Handler].(interface{ StatedVersion() string }); ok {
+		return stating.StatedVersion()
+	}
+	return ""
 }
 
 func (w *Watcher) typesOf(h *watchedHandler) []string {

@@ -32,7 +32,7 @@ type Lineage []EarlierVersion
 const (
 	// A version is chosen from the moment at which its repair is approved, since another host may come before the end.
 	versionsSQL = `
-		select numero, vista_em, estado, duvidosa, tipos, aceito,
+		select numero, vista_em, coalesce(versao, ''), estado, duvidosa, tipos, aceito,
 			aceito is not null or confiada or aberta_em is not null and exists (
 			select from reprocessamento repair
 			where repair.manipulador = version.manipulador and repair.simulacao_id is not null
@@ -51,7 +51,7 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
 		var doubted bool
-		err = row.Scan(&v.Number, &v.SeenAt, &state, &doubted, &v.Types, &v.Accepted, &v.Chosen)
+		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &doubted, &v.Types, &v.Accepted, &v.Chosen)
 		v.Closed = state.Settled()
 		v.Settled = v.Closed && !doubted
 		v.Stance = change.Unknown

@@ -44,7 +44,11 @@ func whenBetween(t *theme.Theme, p *text.Printer, when change.Timeline, from, to
 		for _, at := range when.Changes {
 			marks[when.Column(at)] = t.Up
 		}
-		line := margin + strings.TrimRight(strings.Join(marks, ""), " ") + " " + p.S(text.ChangeMark)
+		legend := p.S(text.ChangeMark)
+		if len(when.StatedVersions) == len(when.Changes) { // with fewer, nobody could tell which mark has which
+			legend = text.Clean(strings.Join(when.StatedVersions, ", "))
+		}
+		line := margin + strings.TrimRight(strings.Join(marks, ""), " ") + " " + legend
 		out = append(out, t.Info.Render(text.Truncate(line, w)))
 	}
 	if !beside {

@@ -57,7 +57,7 @@ func (s *sheet) addChange(c change.Change, details []message.Message) {
 	}
 	found := c.Differences
 	times := replay.Findings{First: found.First, Last: found.Last}.Details(replay.Measure{})
-	timeline := chart.WhenByDay(t, e.Printer, c.Timeline(c.SeenAt), s.width)
+	timeline := chart.WhenByDay(t, e.Printer, c.MarkedTimeline(), s.width)
 	examples := make([]message.Message, len(found.Examples))
 	for i, example := range found.Examples {
 		examples[i] = example.Message()

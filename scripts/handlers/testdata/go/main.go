@@ -28,7 +28,7 @@ type notice struct {
 }
 
 func main() {
-	err := handlers.Serve(func(e event) (r handlers.Result, err error) {
+	err := handlers.ServeVersion(os.Getenv("GIT_COMMIT"), func(e event) (r handlers.Result, err error) {
 		if e.Payload.ValorCentavos == nil || e.Payload.Percentual == nil {
 			return r, errors.New("payload de pedido.pago invalido")
 		}

@@ -7,4 +7,4 @@ serve((event) => {
     state: { valor_centavos: valorCentavos },
     effects: [{ kind: 'notificar-vendedor', content: { pedidoId: event.key, valorCentavos } }],
   };
-});
+}, { version: process.env.GIT_COMMIT });

@@ -1,4 +1,5 @@
 import math
+import os
 
 from serve import serve
 
@@ -14,4 +15,4 @@ def result(event):
     }
 
 
-serve(result)
+serve(result, version=os.environ.get("GIT_COMMIT"))
