@@ -35,7 +35,7 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 	if c.Since != nil && c.State != change.Comparing && c.Error == "" {
 		out.fact(text.Text{"compared", "comparou"}, text.Text{"%s {event|events} since %s", "%s {evento|eventos} desde %s"}, c.Events, c.From)
 		shown := c
-		if shown.Differences.Count() == 0 {
+		if shown.Differences.Count() == 0 && !c.MayDifferEarlier() {
 			shown.Differences = c.Found
 		}
 		out.comparison(shown.Comparison, shown.MarkedTimeline())
@@ -55,6 +55,13 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 			"Scheduled applies wait until you deploy a fix, or trust the code:",
 			"As aplicações agendadas esperam até você implantar uma correção, ou confiar no código:",
 		}, out.decision("acknowledge", c, "--trust"))
+	}
+	if c.MayDifferEarlier() && c.ReplacedAt == nil {
+		out.way(text.Text{
+			"Rows from before the compared days may differ. To find out:",
+			"Linhas anteriores aos dias comparados podem diferir. Para saber:",
+		}, "reprise verify --handler "+shellWord(c.Handler))
+		out.waysToAccept(c)
 	}
 	return nil
 }

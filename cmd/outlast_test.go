@@ -191,6 +191,34 @@ func TestP22_Accept_ColumnOfOlderRows(t *testing.T) {
 	m.wantFee("P-1", 500)
 }
 
+// TestP22_Accept_OnlyOlderRowsDiffer: a deploy that is harmless to the compared days can be accepted for older rows.
+func TestP22_Accept_OnlyOlderRowsDiffer(t *testing.T) {
+	const stateAlone = ` | {state: {$fee, $text}}`
+	m := newTeam(t, "")
+	m.deploy(feeRule + stateAlone)
+	m.trade(40, 1)
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(feeRule + stateAlone + " # a comment")
+	m.pass()
+	m.answers("change accept --note nothing", exitRefused, "has no open finding")
+	if _, err := m.pool.Exec(t.Context(), `update mudanca set aceito = '{"": ["fee"]}', nota = 'n' where numero = 2`); err == nil {
+		t.Error("the database lets a deploy be accepted that has changed nothing")
+	}
+
+	m.deploy(doubledFee + stateAlone)
+	m.tradeAgain("P-2", 2)
+	m.pass()
+	wantPhrases(t, m.want(exitDone, "change", "show").out, "fee: the code gives other values", "change accept")
+	m.want(exitPartial, "verify", "--fail-on-difference")
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.pass()
+	m.wantChange(change.Accepted, 0)
+	m.want(exitDone, "verify", "--fail-on-difference")
+	m.replay("again", "1:3", "--apply")
+	m.wantFee("P-1", 500)
+}
+
 // TestP16_Check_OfABugBeforeTheSpan: a fix ends what only the bug has found, also before the compared days.
 func TestP16_Check_OfABugBeforeTheSpan(t *testing.T) {
 	m := newTeam(t, "")

@@ -74,8 +74,12 @@ func (c Change) NeedsPerson() bool {
 
 // Acceptable reports whether the change can be accepted from now on.
 func (c Change) Acceptable() bool {
-	return c.State == Open && c.Differences.Acceptable() > 0
+	return (c.State == Open && c.Differences.Acceptable() > 0) || c.MayDifferEarlier()
 }
+
+// MayDifferEarlier reports whether a harmless deploy gives other values for some columns, which are then the members of
+// its differences. No compared row shows that, but rows from before the compared days may.
+func (c Change) MayDifferEarlier() bool { return c.State == Harmless && len(c.Differences.Members) > 0 }
 
 // Comparison is the result of comparing a version of the code with the past.
 type Comparison struct {

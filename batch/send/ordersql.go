@@ -111,7 +111,7 @@ const (
 				from page group by 1, 2, 3 offset 0) b
 			where case
 				when (select` + isCleared + ` from efeito_aplicado f where f.chave = b.atras_chave) then true
-				-- A follower is planned again with the effect that it comes after, unless another run has withdrawn that.
+				-- A follower is planned again with its prerequisite, unless another run has withdrawn that.
 				when b.chained then (select true from efeito_aplicado where chave = b.atras_chave) is null and (
 					select true from efeito_espera
 					where execucao_id = @own and posicao = b.atras_posicao and chave = b.atras_chave limit 1) is null

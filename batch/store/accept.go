@@ -86,7 +86,7 @@ func (s *Store) storedPaths(c change.Change, paths []string) []string {
 
 // chooseMembers returns the members of a finding that some paths name.
 func chooseMembers(c change.Change, paths []string) ([]change.Member, error) {
-	if c.State.Settled() {
+	if c.State.Settled() && !c.Acceptable() {
 		return nil, noOpenFinding(c)
 	}
 	if !c.Acceptable() {

@@ -45,12 +45,12 @@ func (v codeVersion) finding() (f finding) {
 		}
 	}
 	f.Differences.Members = v.judgedMembers(f.Differences.Members)
-	if f.Differences.Acceptable() > 0 {
-		v.addChangedColumns(&f.Differences)
-	}
 	f.Versions = v.earlier.Stances(against)
 	if neverDiffered := v.Found.Count() == v.Found.Unproven; neverDiffered && v.AcceptedAt == nil {
 		f.Prove()
+	}
+	if isHarmless := f.Differences.Count() == 0 && v.OpenedAt == nil; isHarmless || f.Differences.Acceptable() > 0 {
+		v.addChangedColumns(&f.Differences)
 	}
 	return f
 }

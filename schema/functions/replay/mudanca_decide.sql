@@ -6,6 +6,8 @@ declare
     aceita boolean;
     acrescidos jsonb;
     so_confia boolean;
+    aceitavel boolean;
+    decidivel boolean;
 begin
     if tg_relid <> 'ESQUEMA.mudanca'::regclass then
         raise exception 'this function serves mudanca alone' using errcode = 'insufficient_privilege';
@@ -23,8 +25,10 @@ begin
         raise exception 'what was accepted of change % does not change', old.numero using errcode = 'insufficient_privilege';
     end if;
     so_confia := old.duvidosa and new.confiada and not old.confiada;
-    if old.estado not in ('aberta', 'falhou', 'comparando') and not so_confia or aceita and old.estado <> 'aberta'
-            or old.substituida_em is not null then
+    -- A deploy that is harmless to the compared days may have changed a column, in which older rows then differ.
+    aceitavel := old.estado = 'aberta' or (old.estado = 'igual' and old.restante->'Members'->0 is not null);
+    decidivel := case when aceita then aceitavel else old.estado in ('aberta', 'falhou', 'comparando') or so_confia end;
+    if not decidivel or old.substituida_em is not null then
         raise exception 'change % has no open finding', old.numero using errcode = 'check_violation';
     end if;
     new.decidida_por := session_user;

@@ -86,7 +86,9 @@ func measure(ctx context.Context, r *rig.Rig, events, rounds int) (all []result,
 }
 
 // repair makes a table of wrong rows, and returns how long each of the works takes as a whole command.
-func repair(ctx context.Context, r *rig.Rig, l layout, id string, events int) (took [len(works)]time.Duration, err error) {
+func repair(ctx context.Context, r *rig.Rig, l layout, id string, events int) (
+	took [len(works)]time.Duration, err error,
+) {
 	for _, sql := range []string{fmt.Sprintf(tableSQL, l.columns, l.primaryKey), `vacuum analyze`, `checkpoint`} {
 		if err := r.Exec(ctx, sql); err != nil {
 			return took, err
