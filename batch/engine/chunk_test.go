@@ -53,7 +53,8 @@ func TestChunks_SizedByWork(t *testing.T) {
 		took     time.Duration
 		want     int
 	}{
-		{n: 256, bytes: 256 * 100, took: 100 * time.Millisecond, want: 8192},
+		{n: 256, bytes: 256 * 100, took: 10 * time.Millisecond, want: 8192},
+		{n: 600, bytes: 600 * 100, took: 450 * time.Millisecond, want: 1800},
 		{n: 8192, bytes: 8192 * 100, took: 100 * time.Millisecond, want: 20_000},
 		{n: 8192, bytes: 8192 * 100, took: time.Second, want: 8192},
 		{n: 8192, bytes: 8192 * 100, took: 3 * time.Second, want: 4096},

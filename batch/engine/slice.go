@@ -207,7 +207,8 @@ func (e *Engine) nextChunk(n, bytes int, took time.Duration) int {
 	limit := n
 	switch {
 	case took < 500*time.Millisecond:
-		limit *= 32
+		// A fixed factor would overshoot after a chunk that was only just too short, and fill the memory with effects.
+		limit *= int(min(32, 1500*time.Millisecond/max(took, time.Millisecond)))
 	case took > 2*time.Second:
 		limit /= 2
 	}

@@ -99,11 +99,14 @@ func (r *run) rejectsOf(name string) *rejectFile {
 	switch {
 	case r.all != nil:
 		return r.all
-	case name == "-" || strings.HasPrefix(name, "/dev/"):
+	case name == "-" || isDevice(name):
 		name = "stdin"
 	}
 	return &rejectFile{path: name + ".rejects.ndjson"}
 }
+
+// isDevice reports whether a name stands for a stream, beside which no file can be written. /dev/shm holds plain files.
+func isDevice(name string) bool { return strings.HasPrefix(name, "/dev/") && !strings.HasPrefix(name, "/dev/shm/") }
 
 // closeRejects publishes the files of rejects and completes the report.
 func (r *run) closeRejects() error {

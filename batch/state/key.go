@@ -38,22 +38,22 @@ func (t *Table) CheckKey(key string) error {
 		return message.NewError(message.LacksPrefix(excerpt(key), prefix))
 	}
 	if !t.hasCompositeKey() {
-		return t.checkPart(t.Key, key, strings.TrimPrefix(key, t.Prefix()))
+		return t.checkPart(&t.Key, key, strings.TrimPrefix(key, t.Prefix()))
 	}
 	parts, ok := t.splitKey(strings.TrimPrefix(key, t.Prefix()))
 	if !ok {
 		return message.NewError(message.KeyLacksParts(excerpt(key), t.keyColumnNames(), t.separator()))
 	}
-	for i, c := range t.keyStart {
-		if err := t.checkPart(c, key, parts[i]); err != nil {
+	for i := range t.keyStart {
+		if err := t.checkPart(&t.keyStart[i], key, parts[i]); err != nil {
 			return err
 		}
 	}
-	return t.checkPart(t.Key, key, parts[len(t.keyStart)])
+	return t.checkPart(&t.Key, key, parts[len(t.keyStart)])
 }
 
-func (t *Table) checkPart(c column, key, part string) error {
-	if _, ok := t.storedForm(c, part); !ok {
+func (t *Table) checkPart(c *column, key, part string) error {
+	if _, ok := t.storedForm(c.kind, part); !ok {
 		return message.NewError(message.BadValue("key", excerpt(key), c.Name, c.Type))
 	}
 	return nil
@@ -67,9 +67,9 @@ func (t *Table) allowsSpellings() bool { return t.Prefix() != "" && !t.hasCompos
 const mostDigits = 20
 
 // storedForm returns a part of a key as the database writes it.
-func (t *Table) storedForm(c column, part string) (row string, ok bool) {
+func (t *Table) storedForm(k kind, part string) (row string, ok bool) {
 	row = part
-	switch k, loose := c.kind, t.allowsSpellings(); k.name {
+	switch loose := t.allowsSpellings(); k.name {
 	case "text", "character varying":
 		return row, k.size < 0 || utf8.RuneCountInString(row) <= k.size
 	case "uuid":
@@ -107,7 +107,7 @@ func (t *Table) Twins(ctx context.Context, q db.Querier, keys, types []string) (
 	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
 	rows := make([]string, len(keys))
 	for i, key := range keys {
-		rows[i], _ = t.storedForm(t.Key, strings.TrimPrefix(key, t.Prefix()))
+		rows[i], _ = t.storedForm(t.Key.kind, strings.TrimPrefix(key, t.Prefix()))
 	}
 	spellings, args := capitalsSQL, []any{keys, rows, t.Prefix(), types}
 	if t.Key.kind.name != "uuid" {

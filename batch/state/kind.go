@@ -277,11 +277,14 @@ func numberOf(v gjson.Result) string {
 	return v.Raw
 }
 
+var bitsOf = map[string]int{"smallint": 16, "integer": 32, "bigint": 64}
+
 // integer accepts whole numbers in the range of the type, without exponent or decimal places.
 func (k kind) integer(s string) (text string, ok bool) {
-	bits := map[string]int{"smallint": 16, "integer": 32, "bigint": 64}[k.name]
+	bits := bitsOf[k.name]
 	if n, err := strconv.ParseInt(s, 10, bits); err == nil {
-		return strconv.FormatInt(n, 10), number.MatchString(s)
+		text = strconv.FormatInt(n, 10)
+		return text, text == s || number.MatchString(s)
 	}
 	exact, ok := decimal(s)
 	if !ok || !exact.IsInt() {

@@ -51,24 +51,43 @@ func (t *Table) KeyValues(key string) string {
 	if !t.hasCompositeKey() {
 		return key
 	}
-	separator, rest := literal(t.separator()), key
+	separator, rest, place := literal(t.separator()), key, 1 // the next value is at that place of the rest
 	var values []string
-	for _, c := range t.keyStart {
-		part := fmt.Sprintf("split_part(%s, %s, 1)", rest, separator)
-		next := fmt.Sprintf("strpos(%s, %s) + 1", rest, separator)
-		if c.kind.name == "uuid" {
-			part, next = fmt.Sprintf("left(%s, %d)", rest, uuidLength), fmt.Sprint(uuidLength+2)
+	for i, c := range t.keyColumns() {
+		isLast := i == len(t.keyStart)
+		if !t.mayHoldSeparator(c, isLast) { // split_part is faster than the steps below
+			values = append(values, c.fromText(fmt.Sprintf("split_part(%s, %s, %d)", rest, separator, place)))
+			place++
+			continue
 		}
-		values, rest = append(values, c.fromText(part)), fmt.Sprintf("substr(%s, %s)", rest, next)
+		for ; place > 1; place-- {
+			rest = fmt.Sprintf("substr(%s, strpos(%[1]s, %s) + 1)", rest, separator)
+		}
+		if isLast {
+			values = append(values, c.fromText(rest))
+			break
+		}
+		values = append(values, c.fromText(fmt.Sprintf("left(%s, %d)", rest, uuidLength)))
+		rest = fmt.Sprintf("substr(%s, %d)", rest, uuidLength+2)
 	}
-	return strings.Join(append(values, t.Key.fromText(rest)), ", ")
+	return strings.Join(values, ", ")
+}
+
+// mayHoldSeparator reports whether the separator can be a part of a column's value in a key.
+func (t *Table) mayHoldSeparator(c column, isLast bool) bool {
+	occursInNumbers := strings.Contains("-0123456789abcdef", t.separator())
+	if isLast {
+		return occursInNumbers || slices.Contains(textKinds, c.kind.name)
+	}
+	return occursInNumbers && c.kind.name == "uuid"
 }
 
 // splitKey is [Table.KeyValues] in Go. It fails if a part is missing.
 func (t *Table) splitKey(key string) (parts []string, ok bool) {
-	for _, c := range t.keyStart {
+	parts = make([]string, 0, len(t.keyStart)+1)
+	for i := range t.keyStart {
 		part, rest, found := strings.Cut(key, t.separator())
-		if c.kind.name == "uuid" && len(key) >= uuidLength {
+		if t.keyStart[i].kind.name == "uuid" && len(key) >= uuidLength {
 			part = key[:uuidLength]
 			rest, found = strings.CutPrefix(key[uuidLength:], t.separator())
 		}

@@ -35,12 +35,9 @@ func (t *Table) EncodeFor(key string, state any) (integer int64, values string, 
 	if err != nil {
 		return 0, "", err
 	}
-	if !t.hasCompositeKey() {
-		err = t.checkNamedKey(t.Key, object, key, strings.TrimPrefix(key, t.Prefix()))
-	} else if parts, ok := t.splitKey(strings.TrimPrefix(key, t.Prefix())); ok {
-		for i, c := range t.keyColumns() {
-			err = cmp.Or(err, t.checkNamedKey(c, object, key, parts[i]))
-		}
+	err = t.checkNamedKey(&t.Key, len(t.keyStart), object, key)
+	for place := range t.keyStart {
+		err = cmp.Or(err, t.checkNamedKey(&t.keyStart[place], place, object, key))
 	}
 	if err != nil {
 		return 0, "", err
@@ -48,8 +45,8 @@ func (t *Table) EncodeFor(key string, state any) (integer int64, values string, 
 	return t.encode(object, false)
 }
 
-// checkNamedKey refuses a state that has another value for a column of the key than that part of its event's key.
-func (t *Table) checkNamedKey(c column, object []byte, key, part string) error {
+// checkNamedKey refuses a state that has another value for a column of the key than its event's key has at that place.
+func (t *Table) checkNamedKey(c *column, place int, object []byte, key string) error {
 	if c.source == "" {
 		return nil
 	}
@@ -58,7 +55,11 @@ func (t *Table) checkNamedKey(c column, object []byte, key, part string) error {
 	if !isNamed || numberOf(v) == key {
 		return nil
 	}
-	row, _ := t.storedForm(c, part)
+	parts, hasParts := t.splitKey(strings.TrimPrefix(key, t.Prefix()))
+	if !hasParts {
+		return t.CheckKey(key)
+	}
+	row, _ := t.storedForm(c.kind, parts[place])
 	text, fits := c.kind.encode(v)
 	if numberOf(v) == row || (fits && numberOf(gjson.Parse(text)) == row) {
 		return nil

@@ -148,6 +148,14 @@ var shelves = map[string]shelf{
 			"item": orNull("1", "2"),
 		},
 	},
+	"a uuid between two texts": {
+		create: `create table app.saldo (a text, b uuid, c text, v bigint not null, n bigint not null, unique (a, b, c))`,
+		table: replay.Table{
+			Name: "app.saldo", KeyColumns: []string{"a", "b", "c"}, Version: "v", Columns: named("n"),
+		},
+		keys:   []string{"x/00000000-0000-0000-0000-000000000001/y", "x/00000000-0000-0000-0000-000000000001/y/z"},
+		values: map[string]*rapid.Generator[string]{"n": rapid.SampledFrom([]string{"0", "5"})},
+	},
 	"tenants": {
 		create: `create table app.saldo (dono text, id bigint, v bigint not null, n bigint not null, unique (dono, id))`,
 		table: replay.Table{
