@@ -90,10 +90,11 @@ func newMarkingTeam(t *testing.T, result, mark, index string) *team {
 func TestP7_SoftDeletes(t *testing.T) {
 	const partial = `create unique index on fees (id) where `
 	for name, c := range map[string]struct{ result, mark, deleted, index string }{
-		"a partial index":         {feeResult, "timestamptz", "now()", partial + `gone is null`},
-		"a plain key":             {feeResult, "timestamptz", "now()", `create unique index on fees (id)`},
-		"a flag and both indexes": {feeResult, "boolean default false", "true", partial + `not gone; create index on fees (id)`},
-		"a number, and a fold":    {feeFold, "bigint not null default 0", "7", partial + `gone = 0`},
+		"a partial index":           {feeResult, "timestamptz", "now()", partial + `gone is null`},
+		"a plain key":               {feeResult, "timestamptz", "now()", `create unique index on fees (id)`},
+		"a flag and both indexes":   {feeResult, "boolean default false", "true", partial + `not gone; create index on fees (id)`},
+		"a number that may be null": {feeResult, "smallint default 0", "1", `create unique index on fees (id)`},
+		"a number, and a fold":      {feeFold, "bigint not null default 0", "7", partial + `gone = 0`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMarkingTeam(t, c.result, c.mark, c.index)
@@ -137,6 +138,14 @@ func TestP7_SoftDeletes_Lifecycle(t *testing.T) {
 		m.want(exitDone, "replay", "approve", "nightly-"+m.date(3))
 		m.pass()
 		m.wantDeliveries(3)
+	})
+	t.Run("a mark that leaves out everything is named", func(t *testing.T) {
+		m := newMarkingTeam(t, feeResult, "timestamptz", index)
+		m.exec(`update fees set gone = now() where id = 'P-1'`)
+		m.never("doctor", "count as deleted")
+		m.exec(`update fees set gone = now()`)
+		wantPhrases(t, m.run("doctor").out, "3 of 3 rows of fees count as deleted")
+		m.answers("override add P-1 --handler fees --note n", exitRefused, "is marked as deleted")
 	})
 	t.Run("the handler cannot delete a row", func(t *testing.T) {
 		m := newMarkingTeam(t, feeResult, "timestamptz", index)
@@ -206,6 +215,19 @@ func TestP7_AlteredUnderLive(t *testing.T) {
 			m.wantDeliveries(5)
 		})
 	}
+}
+
+// TestP7_NarrowedUnderLive: the database does not round in silence what a column has just become too narrow for.
+func TestP7_NarrowedUnderLive(t *testing.T) {
+	m := newTeam(t, "")
+	m.exec(`alter table fees alter fee type numeric(12,2)`)
+	m.sell(0, 1)
+	m.follow("0", 1)
+	m.exec(`alter table fees alter fee type numeric(12,0);
+		insert into evento_arquivado values (2, 'ev-2', 'paid', 'P-2', 1, '{"cents": 125}', now())`)
+	m.awaitLive(2)
+	m.wantFees("id", "P-1")
+	m.wantDeliveries(1)
 }
 
 func TestP7_ColumnRounds(t *testing.T) {

@@ -191,7 +191,7 @@ func (a *app) checkState(ctx context.Context) error {
 	return err
 }
 
-// tableWarnings names the tables in which Reprise cannot create rows, and those that it has to read whole.
+// tableWarnings names the tables in which Reprise cannot create rows, leaves out nearly all, or has to read all.
 func (a *app) tableWarnings(ctx context.Context) (warnings []error) {
 	store, err := a.store(ctx)
 	if err != nil {
@@ -202,6 +202,16 @@ func (a *app) tableWarnings(ctx context.Context) (warnings []error) {
 		tables := []*state.Table{all[name]}
 		for _, child := range all[name].Children {
 			tables = append(tables, child.Table)
+		}
+		if t := all[name]; t.MarksDeletions() {
+			var rows, marked int64
+			err := a.pool.QueryRow(ctx, t.CountMarked()).Scan(&rows, &marked)
+			if nearlyAll := 10*marked > 9*rows; err == nil && nearlyAll {
+				warnings = append(warnings, bilingual.Errorf(
+					"%d of %d rows of %s count as deleted, and are not checked: is deleted the right column?",
+					"%d de %d linhas de %s contam como apagadas, e não são verificadas: deleted é a coluna certa?",
+					marked, rows, t.Name))
+			}
 		}
 		for _, t := range tables {
 			if !t.IsKeyIndexed() {

@@ -84,8 +84,11 @@ func TestP20_Elsewhere_OutOfReach(t *testing.T) {
 		t.Errorf("a replay of unknown code is queued: %+v", refused)
 	}
 	m.want(exitError, "run", "--once")
-	m.wantChange(change.Broken, 0)
+	m.answers("status", exitPartial, "the code of fees cannot be reached")
 
 	release("v1 500")
 	m.pass()
+	if versions := m.int(`select count(*) from mudanca`); versions != 1 {
+		t.Errorf("an outage has made %d versions of one", versions)
+	}
 }

@@ -58,6 +58,14 @@ func (s sheet) seedFindings(r seed.Report) {
 	for _, name := range r.Empty {
 		s.line(text.Text{"%s is empty: no effect found", "%s está vazio: nenhum efeito encontrado"}, name)
 	}
+	for _, f := range r.Overrecorded {
+		s.line(text.Text{
+			"%s: the earlier seed %s has taken %s more {line|lines} as sent. That stays, so no replay sends those " +
+				"effects: send them yourself, or under a new kind",
+			"%s: a semeadura anterior %s tomou mais %s {linha|linhas} como envio. Isso fica, por isso nenhum replay envia " +
+				"esses efeitos: envie-os você, ou sob um novo tipo",
+		}, f.File, digits(f.Record), f.Lines)
+	}
 	for _, name := range r.Incomplete {
 		s.line(text.Text{
 			"%s is incomplete: it has a next page, whose effects a replay would send again; name all pages",

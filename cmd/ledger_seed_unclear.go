@@ -44,12 +44,20 @@ func unclearAdvice(u mapping.UnclearColumn, sentFlag string) error {
 	for _, value := range u.Suspects {
 		suspects.NotSent = append(suspects.NotSent, u.Pair(value))
 	}
+	var naming any = meaningFlags(suspects, sentFlag)
+	// A text in some lines only may be an error or a receipt, and the wrong guess would repeat effects.
+	isBlank := func(v mapping.UnclearValue) bool { return v.Value == "" }
+	if slices.Equal(u.Suspects, []string{"*"}) && slices.ContainsFunc(u.Values, isBlank) {
+		naming = bilingual.Errorf("%s if a value is an error, or %s if it is a receipt",
+			"%s se um valor é um erro, ou %s se é um recibo",
+			naming, meaningFlags(mapping.Meanings{NotSent: []string{u.Pair("")}}, sentFlag))
+	}
 	return bilingual.Errorf(
 		"a column may show that some effects were not sent: %s. If it does, name those lines, as with %s; "+
 			"if they were all sent, say %s",
 		"uma coluna pode mostrar que alguns efeitos não foram enviados: %s. Se mostra, indique essas linhas, como com %s; "+
 			"se todas foram enviadas, use %s",
-		u.Counts(), meaningFlags(suspects, sentFlag), meaningFlags(mapping.Meanings{Sent: []string{u.Pair("*")}}, sentFlag))
+		u.Counts(), naming, meaningFlags(mapping.Meanings{Sent: []string{u.Pair("*")}}, sentFlag))
 }
 
 // seedAsking runs a seed, and again with a person's answers as long as it stops at unclear columns. The answers stay

@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"reprise.dev/reprise/batch/importer/mapping"
 )
 
 // dispatchLog has the first effect as sent, and the second one as not sent.
@@ -38,6 +40,23 @@ func TestP1_Seed_UnclearColumn(t *testing.T) {
 	s.wantRecorded(1)
 	s.repairsAtTerminal(exitDone, "y", seed...)
 	s.wantRecorded(2)
+}
+
+// TestP1_Seed_SecondThoughts: a flag that comes after its lines were recorded is not passed over in silence.
+func TestP1_Seed_SecondThoughts(t *testing.T) {
+	s := newOwing(t, "")
+	log, unsent := dispatchLog(t), []string{"--not-sent", "left the house=false"}
+	s.want(exitDone, append([]string{"ledger", "seed", log}, unsent...)...)
+	s.want(exitDone, "ledger", "seed", log, "--apply", "--note", "n")
+	wantPhrases(t, s.want(exitPartial, append([]string{"ledger", "seed", log}, unsent...)...).out, "1 more line as sent")
+	s.repairs(exitPartial, "recorded-as-sent", append([]string{"--sent", log, "--yes"}, unsent...)...)
+}
+
+func TestSeed_AdviceForErrorOrReceipt(t *testing.T) {
+	column := mapping.UnclearColumn{
+		Column: "ref", Values: []mapping.UnclearValue{{Value: "*", Lines: 6}, {Lines: 2}}, Suspects: []string{"*"},
+	}
+	wantPhrases(t, unclearAdvice(column, "").Error(), "'ref=*' if a value is an error", "ref=", "if it is a receipt")
 }
 
 func TestP1_Repair_UnclearColumn(t *testing.T) {

@@ -238,6 +238,12 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 		r.heading(text.Text{"Sent before", "Enviado antes"})
 		r.out.printSeed(found)
 	}
+	for _, f := range found.Overrecorded {
+		r.need("recorded-as-sent", f.Lines, "", text.Text{
+			"Unsent lines of %s were recorded as sent before, so this repair does not send their effects.",
+			"Linhas não enviadas de %s foram registradas antes como enviadas, por isso este reparo não envia seus efeitos.",
+		}, f.File)
+	}
 	byHand := "reprise ledger seed"
 	for _, file := range r.sent {
 		byHand += " " + status.ShellWord(file)

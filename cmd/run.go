@@ -72,7 +72,7 @@ func (a *app) batchRunner(ctx context.Context) (*runner.Runner, string, []store.
 	var unstarted startError
 	if errors.As(err, &unstarted) {
 		err = errors.Join(err, runner.NoteBroken(ctx, a.pool, a.opened, a.config.OpenSchedules(a.opened),
-			a.config.Broken(ctx), a.log))
+			brokenByDeploy(a.config, a.config.Broken(ctx)), a.log))
 	}
 	if err != nil {
 		return nil, "", nil, err

@@ -155,7 +155,18 @@ func (d *deploys) note(ctx context.Context, broken map[string]error) error {
 			s.Watches[i].Code = d.state()
 		}
 	}
-	return runner.NoteBroken(ctx, a.pool, a.opened, schedules, broken, a.log)
+	return runner.NoteBroken(ctx, a.pool, a.opened, schedules, brokenByDeploy(d.next, broken), a.log)
+}
+
+// brokenByDeploy leaves out the handlers whose version is not known. An outage is no new code, and must not replace the
+// finding about the present one. c may be nil.
+func brokenByDeploy(c *config.Config, broken map[string]error) map[string]error {
+	if c != nil {
+		for name := range c.Unreached() {
+			delete(broken, name)
+		}
+	}
+	return broken
 }
 
 func closeProviders(providers map[string]*provider.Provider) {

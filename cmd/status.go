@@ -36,6 +36,9 @@ func newStatus(a *app) *cobra.Command {
 		Example: "  reprise status\n  reprise status --since \"2026-10-14 18:00\"\n  reprise status --since 8h --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if c, err := a.settings(); err == nil {
+				c.Unreached() // The limit is the database's, so handlers that are elsewhere are asked before it starts.
+			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), limit)
 			defer cancel()
 			s, err := a.status(ctx, since)

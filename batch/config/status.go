@@ -24,5 +24,6 @@ func (c *Config) StatusLimits() status.Limits {
 func (c *Config) StatusQuery(since time.Time) status.Query {
 	return status.Query{
 		Since: since, Next: c.NextFirings, Limits: c.StatusLimits(), Sources: slices.Collect(maps.Keys(c.Sources)),
+		Unreached: c.Unreached(),
 	}
 }

@@ -113,6 +113,17 @@ func (c *Config) Broken(ctx context.Context) map[string]error {
 	return broken
 }
 
+// Unreached returns the handlers whose code is elsewhere and has not stated its version, with the reasons.
+func (c *Config) Unreached() map[string]error {
+	unreached := map[string]error{}
+	for name, h := range c.Handlers() {
+		if h, ok := h.(*handler.Handler); ok && h.CheckIdentity() != nil {
+			unreached[name] = h.CheckIdentity()
+		}
+	}
+	return unreached
+}
+
 // Close ends the processes of the handlers.
 func (c *Config) Close() {
 	for _, h := range c.handlers {

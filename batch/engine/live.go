@@ -225,6 +225,10 @@ func (f *Follower) workFree(ctx context.Context, r *run, c *claim, chunk []proje
 	if r.Table == nil {
 		return e.workChunk(ctx, r, c, chunk, true)
 	}
+	// The results were encoded for the columns as they were. The database would round them for narrower ones.
+	if err := r.Table.CheckUnaltered(ctx, e.pool); err != nil {
+		return nil, err
+	}
 	var busy *send.Blocked
 	written := 0
 	for busy == nil && written < len(chunk) {

@@ -106,7 +106,9 @@ func (r *run) rejectsOf(name string) *rejectFile {
 }
 
 // isDevice reports whether a name stands for a stream, beside which no file can be written. /dev/shm holds plain files.
-func isDevice(name string) bool { return strings.HasPrefix(name, "/dev/") && !strings.HasPrefix(name, "/dev/shm/") }
+func isDevice(name string) bool {
+	return strings.HasPrefix(name, "/dev/") && !strings.HasPrefix(name, "/dev/shm/")
+}
 
 // closeRejects publishes the files of rejects and completes the report.
 func (r *run) closeRejects() error {

@@ -30,6 +30,7 @@ const (
 	memberSums      Code = "membro-somas"
 	example         Code = "exemplo"
 	noResult        Code = "nenhum-resultado"
+	codeUnreached   Code = "codigo-inalcancado"
 	statedVersion   Code = "versao-declarada"
 	versionOfCode   Code = "versao-do-codigo"
 	versionsOfCode  Code = "versoes-do-codigo"
@@ -129,8 +130,10 @@ var changes = catalogue{
 		"{nome}: {n}, in all {gravado} recorded, {novo} by this code",
 		"{nome}: {n}, ao todo {gravado} registrado, {novo} por este código",
 	),
-	example:        says("{o}: {gravado} recorded, {novo} by this code", "{o}: {gravado} registrado, {novo} por este código"),
-	noResult:       says("nothing", "nada"),
+	example:  says("{o}: {gravado} recorded, {novo} by this code", "{o}: {gravado} registrado, {novo} por este código"),
+	noResult: says("nothing", "nada"),
+	codeUnreached: says("the code of {h} cannot be reached, or does not start",
+		"o código de {h} não pode ser alcançado, ou não inicia"),
 	statedVersion:  says("version {nome}", "a versão {nome}"),
 	versionOfCode:  says("the version of {de}", "a versão de {de}"),
 	versionsOfCode: says("the {n} versions from {de} to {ate}", "as {n} versões de {de} a {ate}"),
@@ -274,6 +277,9 @@ func Versions(n int64, first, last time.Time) Message {
 	}
 	return say(versionsOfCode, Args{"n": n, "de": first, "ate": last})
 }
+
+// CodeUnreached says that a handler whose code is elsewhere has not stated its version.
+func CodeUnreached(handler string) Message { return say(codeUnreached, Args{"h": handler}) }
 
 // StatedVersions is [Versions] for code that states its version.
 func StatedVersions(n int64, first, last string) Message {

@@ -83,7 +83,7 @@ func examples() []Message {
 		KeyLacksParts("7", []string{"loja", "id"}, "/"), ParentColumnCount([]string{"loja", "id"}),
 		WrongMark("nome", "text"), DeletesMarked("pedido"), StateMarked("pedido"), OmittedMarked(2),
 		RowNeeded("pedido", []string{"loja"}), RowsNeeded(1, []string{"P-1"}), CreatesNoRows("pedido", []string{"loja"}),
-		TableAltered("pedido"), StatedVersions(1, "v2", "v2"),
+		TableAltered("pedido"), StatedVersions(1, "v2", "v2"), CodeUnreached("h"),
 		TableTwice(),
 		ListNeedsKey("shipments"),
 		LacksPrefix("cart-7", "order-"),

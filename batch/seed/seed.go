@@ -101,6 +101,9 @@ type Report struct {
 	// Unclear are the columns that may show unsent effects. Their lines count as sent.
 	Unclear []mapping.UnclearColumn `json:"unclear_columns,omitempty"`
 
+	// Overrecorded are the files whose unsent lines an earlier seed has recorded as sent.
+	Overrecorded []Overrecorded `json:"overrecorded,omitempty"`
+
 	// Kinds are the kinds of effect that the files are about, sorted. A log is about its kind even if no line matches.
 	Kinds []string `json:"kinds,omitempty"`
 	// Logs has the result of the files without event ids, by kind.
@@ -176,7 +179,7 @@ func (r Report) Partial() bool {
 			return true
 		}
 	}
-	return len(r.Rejects)+len(r.Empty)+len(r.Incomplete)+len(r.Unmatched) > 0 || r.Doubted > 0
+	return len(r.Rejects)+len(r.Empty)+len(r.Incomplete)+len(r.Unmatched)+len(r.Overrecorded) > 0 || r.Doubted > 0
 }
 
 // Run reads the files and writes their effects into the ledger, or only counts them. An interrupted run may be
@@ -204,6 +207,9 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 			return ErrUnclear
 		}
 		if err := o.compare(ctx, pool, s, &report); err != nil {
+			return err
+		}
+		if err := o.findOverrecorded(ctx, pool, &report); err != nil {
 			return err
 		}
 		return o.write(ctx, pool, s, &report)

@@ -32,10 +32,10 @@ func testsOfUndeleted(a attribute) []string {
 	switch {
 	case a.Base == "boolean":
 		return []string{"(%s IS NOT TRUE)", "(NOT %s)", "(%s = false)", "(%s IS FALSE)", "(%s <> true)", "(%s IS NULL)"}
+	case slices.Contains(wholeKinds, a.Base):
+		return []string{"(COALESCE(%s, 0) = 0)", "(%s = 0)", "(%s IS NULL)"}
 	case !a.NotNull:
 		return []string{"(%s IS NULL)"}
-	case slices.Contains(wholeKinds, a.Base):
-		return []string{"(%s = 0)"}
 	}
 	return nil
 }
@@ -65,6 +65,12 @@ func (m *deletionMark) adopt(condition string) bool {
 		}
 	}
 	return false
+}
+
+// CountMarked returns a statement that reads some rows, and returns how many it has read and how many are marked.
+func (t *Table) CountMarked() string {
+	return fmt.Sprintf("select count(*), count(*) filter (where %s is not true) from (select %s from %s limit 10000) m",
+		t.mark.undeleted("m"), t.mark.Quoted, t.Name)
 }
 
 // IsMarked returns the condition under which an event's key has only rows that are marked as deleted.

@@ -3,7 +3,9 @@ package status
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -139,6 +141,16 @@ func (r *reader) processes(ctx context.Context) error {
 	}
 	r.compareSettings()
 	return nil
+}
+
+// unreached names the handlers without whose version no pass starts.
+func (r *reader) unreached(reasons map[string]error) {
+	for _, name := range slices.Sorted(maps.Keys(reasons)) {
+		r.need(Finding{
+			Kind: Settings, Subject: name, What: message.CodeUnreached(name), Command: "reprise config check",
+			Details: []message.Message{message.Text(strings.Join(strings.Fields(reasons[name].Error()), " "))},
+		})
+	}
 }
 
 // compareSettings looks for processes that mean something else than the one that was up first: they leave replays and

@@ -145,6 +145,8 @@ type Query struct {
 
 	Limits  Limits
 	Sources []string // the configured ones; those that were ever pulled count anyway
+	// Unreached has the reason for each handler whose code is elsewhere, and did not answer this host.
+	Unreached map[string]error
 }
 
 // Limits say when silence needs a person.
@@ -174,6 +176,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 		if q.Next != nil {
 			r.Next = q.Next(r.At)
 		}
+		r.unreached(q.Unreached)
 		for _, look := range []func(context.Context) error{
 			r.stops, r.active, r.processes, r.sources, r.archive, r.live,
 			r.uncertain, r.refused, r.abandoned, r.changes, r.ended, r.reverts, r.checks,

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/schema/bilingual"
@@ -44,8 +45,15 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the rows: %w", err)
 		}
+		versions, err := db.Pairs[string, int64](ctx, s.pool, table.Versions, some)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read the rows: %w", err)
+		}
 		for _, key := range some {
 			row, refusal := keyFactsOf(key, table, &found, stored).override(columns)
+			if versions[key] == state.MarkedVersion {
+				refusal = agreementError{message.NewError(message.About(message.Text(key), message.StateMarked(table.Name)))}
+			}
 			if refusal != nil {
 				refusals = append(refusals, refusal)
 			} else {
