@@ -88,6 +88,16 @@ func (n *initializer) findState(ctx context.Context) (err error) {
 	}
 	n.plan.Commission = false
 	n.plan.State, err = n.plan.DescribeState(ctx, n.pool, n.state)
+	if parts, needed := errors.AsType[setup.PartsError](err); needed && n.choice.Columns["pedido_id"] != parts.Key {
+		n.choice.Columns["pedido_id"] = parts.Key
+		if err := n.survey(ctx); err != nil {
+			return err
+		}
+		if err := n.settleEvents(ctx); err != nil {
+			return err
+		}
+		return n.findState(ctx)
+	}
 	if err != nil {
 		return usageError{bilingual.Errorf("--state: %w; nothing was written", "--state: %w; nada foi gravado", err)}
 	}

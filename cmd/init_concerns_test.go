@@ -118,7 +118,7 @@ func TestInit_WarnsWithoutAFlag(t *testing.T) {
 	s := initSite(t, pgtest.NewEmptyURL(t))
 	for values, said := range map[string]string{
 		"lower(kind || '.' || did), (o + 1) / 2, null":           "6 of 6 keys begin twice, as with invoice.placed and order.placed",
-		"did, o, case when v = 1 or o > 6 then 'a' else 'b' end": "remove prefix_from",
+		"did, o, case when v = 1 or o > 6 then 'a' else 'b' end": "write pedido_id = { from = 'aggregate_id' }",
 	} {
 		s.exec(`drop table if exists events; create table events as select n as global_id, at as created_at, '{}'::jsonb as payload,
 			type, aggregate_id, category::text from (select n, at, ` + values + thingRows + `) e(n, at, type, aggregate_id, category)`)

@@ -181,7 +181,8 @@ func TestInitRepair_Layouts(t *testing.T) {
 		},
 		"view": {
 			sql:   billsSQL + `; create view t as select 'x' as i, 1 as value, 2 as t, number, created_at from bills`,
-			table: "t", written: `id = "number"`, said: "no constraint keeps number unique", ids: "t-B1 t-B2 t-B3",
+			table: "t", flags: "--column id=number", written: `id = "number"`,
+			said: "no constraint keeps number unique", ids: "t-B1 t-B2 t-B3",
 		},
 		"partitions": {
 			sql: `create table t (id bigserial, at timestamptz default now(), primary key (id, at)) partition by range (at);
@@ -235,8 +236,9 @@ func TestInitRepair_Refusals(t *testing.T) {
 		{"", "--state lines", "exclude each other"},
 		{
 			"create table log as select g % 10000 as n, now() as at from generate_series(0, 10000) g", "--table log",
-			"n is no id",
+			"no index shows which column",
 		},
+		{"", "--table log --column id=n", "n is no id"},
 		{"", "", "one of:\n  --table public.lines\n  --table public.log\n"},
 		{`create schema far; create table far."Bills" (at date)`, "--table bills", `--table 'far."Bills"'`},
 		{"", `--table a.b.c"d`, "has no table or view"},

@@ -39,7 +39,7 @@ func TestInit_StateOfTenants(t *testing.T) {
 	t.Parallel()
 	for owner, c := range map[string]struct{ flags, written string }{
 		"org":       {"--column key=org,aggregate_id", "key_columns = [\"shop\", \"id\"]\nversion"},
-		"tenant_id": {"", "key_columns = [\"shop\", \"id\"]\nkey_separator = \"-\""},
+		"tenant_id": {"", "key_columns = [\"shop\", \"id\"]\nversion"},
 	} {
 		t.Run(owner, func(t *testing.T) {
 			t.Parallel()

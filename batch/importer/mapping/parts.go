@@ -66,3 +66,58 @@ func (s *survey) chosenKey(typed string) Guess {
 
 // Paths returns the places that a column is read from: one, or the parts of a key.
 func (g Guess) Paths() []string { return Column{From: g.From, Parts: g.Parts}.sources() }
+
+// joinKey puts the value of a path before a key. A hyphen joins them, unless it could make one key of two, as of
+// (acme, eu-1) and (acme-eu, 1).
+func (s *survey) joinKey(path string, key Guess) {
+	firsts := s.allTexts(path)
+	words := slices.DeleteFunc(slices.Clone(firsts), func(text string) bool {
+		_, isNumber := value.WholeNumber([]byte(text))
+		return isNumber || text == "" || uuid.MatchString(text)
+	})
+	ambiguous := len(words) > 0 && slices.ContainsFunc(slices.Concat(words, s.allTexts(key.From)), hasOwnHyphen)
+	partsRejectAll := count(firsts, hasSeparator) == len(firsts)
+	if ambiguous && !partsRejectAll {
+		key.Parts, key.From, s.prefix = []string{path, key.From}, "", ""
+	} else {
+		key.More = "prefix_from = " + quoted(path)
+	}
+	if ambiguous && partsRejectAll {
+		s.warning = bilingual.Errorf(
+			`each %s has a "/", so a hyphen joins it to %s; the values have hyphens too, and `+
+				`two things could get one key. `+
+				`A view can replace the "/"`,
+			`todo %s tem uma "/", então um hífen o une a %s; os valores também têm hífens, e `+
+				`duas coisas poderiam ter uma `+
+				`só chave. Uma view pode trocar a "/"`, path, key.From)
+	}
+	s.found["pedido_id"] = key
+}
+
+// hasOwnHyphen leaves out a uuid, whose length shows where it ends.
+func hasOwnHyphen(text string) bool { return strings.Contains(text, "-") && !uuid.MatchString(text) }
+
+func hasSeparator(text string) bool { return strings.Contains(text, partSeparator) }
+
+// warnOfSeparators looks at the parts before a key's last one, for the values that [Mapping.joinedKey] rejects.
+func (s *survey) warnOfSeparators(paths []string) {
+	for _, path := range paths {
+		if rows := count(s.allTexts(path), hasSeparator); rows > 0 {
+			s.warning = bilingual.Errorf(
+				`%s has a "/" in %d of the sampled rows, which would be rejected: it parts the `+
+					`key. A view can replace it`,
+				`%s tem uma "/" em %d das linhas da amostra, que seriam rejeitadas: ela divide a `+
+					`chave. Uma view pode trocá-la`,
+				path, rows)
+		}
+	}
+}
+
+// allTexts returns the values of a path in the other events too. One rare tenant is enough to make a key ambiguous.
+func (s *survey) allTexts(path string) []string {
+	texts := s.texts(path)
+	for _, event := range s.Others {
+		texts = append(texts, decode.Written(at(event, path)))
+	}
+	return texts
+}

@@ -19,6 +19,7 @@ type Proposal struct {
 	// SoleKind is the path that says of which kind or tenant each key is, if all have one so far and the key lacks it.
 	SoleKind string
 	Refusal  error `json:"-"` // why there is no proposal
+	Warning  error `json:"-"` // a part of the key holds a separator
 
 	fields []Guess // of a payload that is composed of a table's other columns
 }
@@ -44,7 +45,8 @@ type Known struct {
 	Unique [][]string        // sets of columns that are unique
 	Chosen map[string]string // paths by the archive's column; "": none; 'TEXT': the type of all; A,B: a key's parts
 
-	Required []string // columns that are never null
+	Required []string       // columns that are never null
+	Others   []gjson.Result // further events, of which only the parts of the key are read
 }
 
 // Propose guesses the archive's columns from some events.
@@ -61,7 +63,7 @@ func (k Known) Propose(events []gjson.Result) Proposal {
 	}
 	p := Proposal{First: value.Printable(events[0].Raw, maxShown)}
 	found := s.place()
-	p.SoleKind = s.soleKind
+	p.SoleKind, p.Warning = s.soleKind, s.warning
 	for _, column := range decode.ColumnNames {
 		g := found[column]
 		g.Column = column

@@ -23,6 +23,7 @@ type survey struct {
 	found    map[string]Guess          // by column
 	soleKind string                    // see [Proposal]
 	prefix   string                    // path of what goes before the key, or ""
+	warning  error                     // see [Proposal]
 }
 
 func (s *survey) texts(path string) []string {
@@ -66,6 +67,9 @@ func (s *survey) place() map[string]Guess {
 		}
 	}
 	s.qualifyKey()
+	if parts := s.found["pedido_id"].Parts; parts != nil {
+		s.warnOfSeparators(parts[:len(parts)-1])
+	}
 	s.choose("versao", true)
 	return s.found
 }
@@ -267,8 +271,7 @@ func (s *survey) qualifyKey() {
 			return number
 		}))
 		if numbered || distinct(s.keys()) > distinct(keys) && !uuid.MatchString(keys[0]) {
-			key.More = "prefix_from = " + quoted(path)
-			s.found["pedido_id"] = key
+			s.joinKey(path, key)
 			return
 		}
 		s.prefix = ""

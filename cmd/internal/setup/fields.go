@@ -16,7 +16,6 @@ import (
 type field struct {
 	Name, Quoted     string
 	Timed, Dated     bool // a date is a time too
-	Keylike          bool // its type is one that ids have
 	Serial, Stamped  bool // a sequence fills it; the clock does
 	Required         bool
 	sometimesMissing bool // a time that some rows of the sample lack
@@ -30,8 +29,6 @@ const isTime = `coalesce(nullif(y.typbasetype, 0), y.oid) in ('timestamptz'::reg
 const fieldsSQL = `
 	select a.attname::text as name, quote_ident(a.attname) as quoted, ` + isTime + ` as timed,
 		'date'::regtype in (y.oid, y.typbasetype) as dated,
-		y.typcategory = 'S' or coalesce(nullif(y.typbasetype, 0), y.oid) in ('int4'::regtype, 'int8'::regtype, 'uuid'::regtype)
-			as keylike,
 		a.attidentity <> '' or x.filled like 'nextval(%' as serial,
 		x.filled ~* '^\(?(now\(\)|current_|localtimestamp|\w+_timestamp\(\)|timezone\(.*now\(\))[^+-]*$' as stamped,
 		a.attnotnull as required
@@ -130,12 +127,7 @@ func (l look) times(ctx context.Context, name string) (ranked fields, err error)
 		strings.Join(timed.names(), ", "))
 }
 
-const (
-	distinctSQL = `
-		select v.i from (%s) t cross join lateral (values %s) v(i, value)
-		group by v.i having count(distinct v.value) = count(*) order by v.i`
-	repeatedSQL = `select count(*) - count(distinct t.%s) from %s t`
-)
+const repeatedSQL = `select count(*) - count(distinct t.%s) from %s t`
 
 // ids returns the columns that tell the rows apart, the likeliest first, and whether the database sees to that.
 func (l look) ids(ctx context.Context, name string) (ids fields, enforced bool, err error) {
@@ -155,7 +147,7 @@ func (l look) ids(ctx context.Context, name string) (ids fields, enforced bool, 
 		return found, true, nil
 	}
 	if ids, err = l.chosen("id", name); name == "" {
-		ids, err = l.distinct(ctx)
+		ids, err = l.nearlyEnforced(ctx, keys)
 	}
 	if err != nil {
 		return nil, false, err
@@ -163,29 +155,40 @@ func (l look) ids(ctx context.Context, name string) (ids fields, enforced bool, 
 	return ids, false, l.refuseRepeats(ctx, ids[0])
 }
 
-// distinct returns the columns whose values differ in all rows of the sample, serial numbers first.
-func (l look) distinct(ctx context.Context) (ids fields, err error) {
-	// A part of a key is expected to repeat, even if it has not done so yet. A partition's column is no such part.
-	keys, err := db.Collect(ctx, l.tx, pgx.RowTo[[]string], uniqueSQL, l.table, true)
+// nearlyEnforced returns the unique columns that may be null, and the serial numbers that are unique in each partition.
+// Values alone show nothing: amounts differ too, until two bills have the same.
+func (l look) nearlyEnforced(ctx context.Context, keys [][]string) (ids fields, err error) {
+	inPartitions, err := db.Collect(ctx, l.tx, pgx.RowTo[[]string], uniqueSQL, l.table, true)
 	if err != nil {
 		return nil, err
 	}
-	parts := slices.Concat(slices.DeleteFunc(keys, func(key []string) bool { return len(key) == 1 })...)
-	candidates := append(l.all.where(func(f field) bool { return f.Serial }), l.all.where(func(f field) bool {
-		return !f.Serial && f.Keylike && !slices.Contains(parts, f.Name)
-	})...)
-	var found []int
-	if len(candidates) > 0 {
-		found, err = db.Collect(ctx, l.tx, pgx.RowTo[int], fmt.Sprintf(distinctSQL, l.sample, candidates.values("text")))
+	isKeyIn := func(keys [][]string, f field) bool {
+		return slices.ContainsFunc(keys, func(key []string) bool { return slices.Equal(key, []string{f.Name}) })
 	}
-	for _, i := range found {
-		ids = append(ids, candidates[i])
+	ids = append(l.all.where(func(f field) bool { return f.Serial && isKeyIn(inPartitions, f) }),
+		l.all.where(func(f field) bool { return !f.Serial && isKeyIn(keys, f) })...)
+	if len(ids) > 0 {
+		return ids, nil
 	}
-	if err == nil && len(ids) == 0 {
-		err = bilingual.New("no single column tells its rows apart; a view can join several into an id",
-			"nenhuma coluna sozinha distingue as linhas dela; uma view pode juntar várias em um id")
+	if len(keys) == 0 {
+		return nil, bilingual.New(
+			"no index shows which column tells its rows apart; name one that never repeats or "+
+				"changes with --column id=NAME",
+			"nenhum índice mostra qual coluna distingue as linhas dela; indique uma que nunca "+
+				"se repete nem muda com --column id=NOME")
 	}
-	return ids, err
+	var parts []string
+	for _, name := range keys[0] {
+		parts = append(parts, l.all.named(name)[0].Quoted)
+	}
+	return nil, bilingual.Errorf(
+		"no single column tells its rows apart: its key is %s. Name one that never repeats or changes with "+
+			"--column id=NAME, or join the key in a view, and say --table repair_rows --column id=row_id:\n"+
+			"create view repair_rows as select row(%[1]s)::text as row_id, * from %[2]s;",
+		"nenhuma coluna sozinha distingue as linhas dela: a chave é %s. Indique uma que nunca se repete nem muda com "+
+			"--column id=NOME, ou junte a chave em uma view, e use --table repair_rows --column id=row_id:\n"+
+			"create view repair_rows as select row(%[1]s)::text as row_id, * from %[2]s;",
+		strings.Join(parts, ", "), l.table)
 }
 
 // refuseRepeats reads the whole table, because a source would take a row with a known id for an update, and drop it.

@@ -144,7 +144,7 @@ func judge(t *rapid.T, table *Table, key []string) {
 	}
 	has := pathsOf(x.keyPlaces())
 	for _, c := range concerns {
-		if !slices.Contains(key, has[0]) && strings.Contains(c.Reason.Error(), "remove prefix_from") {
+		if !slices.Contains(key, has[0]) && strings.Contains(c.Reason.Error(), "write pedido_id = { from") {
 			return
 		}
 		for _, r := range c.Remedies {

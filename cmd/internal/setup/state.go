@@ -28,7 +28,7 @@ type State struct {
 	Columns             []string
 	Children            []Child `json:",omitempty"`
 	Fold                bool
-	Keys, Rows          int // keys of the sample that were looked up, and those with a row
+	Keys, Rows          int // keys of the sample that the handler gets, and those with a row
 
 	// Alter gives the table its version, and Upsert is how a consumer writes a row. Both are "" if it has one.
 	Alter  string `json:",omitempty"`
@@ -39,6 +39,7 @@ type State struct {
 	Findings    `json:"-"`
 	found       state.Found
 	way         way
+	partial     []uniqueIndex // those that only their condition keeps from being the key
 	held        holdings
 }
 
@@ -68,6 +69,9 @@ func (t *Table) DescribeState(ctx context.Context, q db.Querier, c StateChoice) 
 		return nil, err
 	}
 	t.keepTypes(s.KeyPrefix)
+	if err := s.countRows(ctx, q, t); err != nil {
+		return nil, err
+	}
 	if err := s.findDeleted(ctx, q, t); err != nil {
 		return nil, err
 	}

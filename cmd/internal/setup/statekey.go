@@ -32,13 +32,17 @@ func (s *State) findKey(ctx context.Context, q db.Querier, t *Table, chosen stri
 		}
 	}
 	if len(ways) == 0 {
-		return s.noWay(t, keys)
+		return t.unlessHyphenJoins(keys, s.noWay(t, keys))
 	}
 	best := slices.MaxFunc(ways, func(a, b way) int { return slices.Compare(a.score(), b.score()) })
 	if chosen == "" {
 		if best, err = s.settleTie(ctx, q, t, best, ways); err != nil {
 			return err
 		}
+	}
+	isFormatsPrefix := t.Columns == nil && best.prefix != "" // it is no part of the row's key
+	if err := t.unlessHyphenJoins([]way{best}, nil); err != nil && !isFormatsPrefix {
+		return err
 	}
 	s.adopt(best)
 	if best.found == 0 {
@@ -54,7 +58,7 @@ func (s *State) findKey(ctx context.Context, q db.Querier, t *Table, chosen stri
 }
 
 func (s *State) adopt(w way) {
-	s.way, s.KeyPrefix, s.Keys, s.Rows = w, w.prefix, len(w.asked), w.found
+	s.way, s.KeyPrefix = w, w.prefix
 	if len(w.columns) == 1 {
 		s.Key = w.columns[0].Name
 		return
@@ -82,9 +86,15 @@ func (s *State) possibleKeys(ctx context.Context, q db.Querier, chosen string) (
 		}
 		hasAll := slices.Equal(slices.Sorted(slices.Values(w.names())), slices.Sorted(slices.Values(index.Columns)))
 		coversStates := index.Condition == "" || w.mark != ""
-		if hasAll && len(names) == len(w.columns) && coversStates && index.Immediate {
+		switch usable := hasAll && len(names) == len(w.columns) && index.Immediate; {
+		case usable && coversStates:
 			keys = append(keys, w)
+		case usable:
+			s.partial = append(s.partial, index)
 		}
+	}
+	if chosen != "" && keys == nil && s.partial != nil {
+		return nil, s.partial[0].unsupported()
 	}
 	if chosen != "" && keys == nil {
 		return nil, bilingual.Errorf("--state-key %s: %s has no unique index on just those columns that a state can use",
@@ -156,10 +166,13 @@ func (s *State) noteBetterColumns(ctx context.Context, q db.Querier, t *Table, k
 		if !w.findsAsMany(s.way) || slices.ContainsFunc(keys, func(key way) bool { return key.String() == c.Name }) {
 			continue
 		}
+		hasColumn := func(u uniqueIndex) bool { return slices.Contains(u.Columns, c.Name) }
 		remedy := bilingual.New("create a unique index on it, and run init again",
 			"crie um índice único nela, e execute init de novo")
 		if i := slices.IndexFunc(keys, func(key way) bool { return slices.Contains(key.names(), c.Name) }); i >= 0 {
 			remedy = keys[i].needsParts(t)
+		} else if i := slices.IndexFunc(s.partial, hasColumn); i >= 0 {
+			remedy = s.partial[i].unsupported()
 		}
 		s.Concerns = append(s.Concerns, Concern{Topic: OfStateKey, Reason: bilingual.Errorf(
 			"%s: its key is taken to be %s, but %s finds rows for %d of %d keys; if that is the key, %w",
@@ -184,6 +197,9 @@ func (s *State) noteOtherPrefixes(ways []way) {
 
 // noWay is the error for a table in which no key of the events can have a row.
 func (s *State) noWay(t *Table, keys []way) error {
+	if s.partial != nil {
+		return fmt.Errorf("%s: %w", s.Table, s.partial[0].unsupported())
+	}
 	if i := slices.IndexFunc(keys, func(w way) bool { return len(w.columns) > 1 }); i >= 0 {
 		return bilingual.Errorf("a key such as %q does not fit the columns %s of %s; %w",
 			"uma chave como %q não cabe nas colunas %s de %s; %w", t.Key, keys[i], s.Table, keys[i].needsParts(t))

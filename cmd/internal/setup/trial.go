@@ -57,7 +57,7 @@ func (t *Table) Test(chosen map[string]string) Findings {
 	}
 	x.byKey = group(t.rows, x.every, true)
 	if t.Mapping == "" { // the flags of the remedies do not go with a mapping of the user's own
-		x.testKey()
+		x.testKey(strings.Contains(chosen["pedido_id"], ","))
 		if _, named := chosen["ocorrido_em"]; !named {
 			x.testTime()
 		}

@@ -9,8 +9,9 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// testKey looks for a sign that the key joins different things, or tears one apart.
-func (x *trial) testKey() {
+// testKey looks for a sign that the key joins different things, or tears one apart. partsNamed says that a person
+// has named all its parts.
+func (x *trial) testKey(partsNamed bool) {
 	if x.key = x.keyPlaces(); x.key == nil {
 		return
 	}
@@ -19,7 +20,7 @@ func (x *trial) testKey() {
 		proof = bilingual.New("the versions count each key's events without a repeat",
 			"as versões contam os eventos de cada chave sem repetição")
 	}
-	if reason := x.needlessPrefix(); reason != nil && proof == nil {
+	if reason := x.needlessPrefix(); reason != nil && proof == nil && !partsNamed {
 		x.doubt(OfKey, reason, nil)
 		return
 	}
@@ -82,7 +83,7 @@ func (x *trial) kindsInTypes() error {
 
 // needlessPrefix notices a prefix that was taken for its name, and cuts histories into parts without a beginning.
 func (x *trial) needlessPrefix() error {
-	if len(x.key) == 1 || x.Column("pedido_id").From == "" {
+	if len(x.key) == 1 || x.Columns == nil {
 		return nil
 	}
 	bare, counters := group(x.rows, x.every, false, x.ownID()), x.counters()
@@ -91,8 +92,12 @@ func (x *trial) needlessPrefix() error {
 		return nil
 	}
 	return bilingual.Errorf(
-		"%s alone gives whole histories, and %s before it cuts them; if so, remove prefix_from from the mapping before the first pull",
-		"%s sozinho dá históricos inteiros, e %s antes dele os corta; se for assim, tire prefix_from do mapeamento antes da primeira leitura",
+		"%s alone gives whole histories, and %s before it cuts them; if so, write "+
+			"pedido_id = { from = '%[1]s' } in the "+
+			"mapping before the first pull",
+		"%s sozinho dá históricos inteiros, e %s antes dele os corta; se for assim, "+
+			"escreva pedido_id = { from = '%[1]s' } "+
+			"no mapeamento antes da primeira leitura",
 		x.ownID().path, x.key[0].path)
 }
 

@@ -140,7 +140,7 @@ func (w way) look(ctx context.Context, q db.Querier, keys []string, expression s
 	}
 	found, err := db.Collect(ctx, q, pgx.RowToStructByPos[keyedRow], fmt.Sprintf(
 		`select distinct e.key, (%s)::text from unnest(%s) e(%s) join %s s on %s limit %d`,
-		expression, arrays, aliases, rows, strings.Join(matches, " and "), sampleRows), args...)
+		expression, arrays, aliases, rows, strings.Join(matches, " and "), max(sampleRows, len(keys))), args...)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", w.table, err)
 	}
@@ -202,6 +202,9 @@ func rowKeys(events []sampled) map[string][]string {
 		if m := prefixed.FindStringSubmatch(e.key); m != nil && !anyUUID.MatchString(e.key) {
 			prefix := strings.TrimSuffix(m[0], m[1])
 			add(prefix, e.key[len(prefix):])
+		}
+		if kind, id, parted := strings.Cut(e.key, usualSeparator); parted && label.MatchString(kind) {
+			add(kind+usualSeparator, id)
 		}
 	}
 	return all
