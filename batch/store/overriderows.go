@@ -52,7 +52,8 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 		for _, key := range some {
 			row, refusal := keyFactsOf(key, table, &found, stored).override(columns)
 			if versions[key] == state.MarkedVersion {
-				refusal = agreementError{message.NewError(message.About(message.Text(key), message.StateMarked(table.Name)))}
+				why := message.About(message.Text(key), message.StateMarked(table.Name))
+				refusal = agreementError{message.NewError(why)}
 			}
 			if refusal != nil {
 				refusals = append(refusals, refusal)
