@@ -122,7 +122,7 @@ func home(file string) string {
 	if slices.Contains(slices.Concat(changeFiles, judgeFiles, approvedFiles, eraseFiles, tableFiles), file) {
 		return commands
 	}
-	if file == judgeTypes || file == judgeContents || slices.Contains(teamSQLFiles, file) {
+	if file == judgeTypes || file == judgeContents || file == statedVersions || slices.Contains(teamSQLFiles, file) {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if file == seedAmends {
@@ -206,6 +206,7 @@ var likely = map[string]string{
 	approvedDeleted:  "TestP23_Deleted",
 	approvedCreated:  "TestP23_Deleted",
 	approvedReader:   "TestApproval_LeavesAKey",
+	statedVersions:   "Version",
 	tableMarks:       "TestP7_SoftDeletes",
 	tableKeys:        "TestP7_SoftDeletes",
 	tableMarkedKey:   "TestP7_SoftDeletes",
