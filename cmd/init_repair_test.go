@@ -63,7 +63,7 @@ func TestInitRepair_ChangesNoTableOfTheTeam(t *testing.T) {
 	before := s.text(teamsObjectsSQL)
 	r := s.want(exitDone, "init", "--repair")
 	wantPhrases(t, strings.Join(strings.Fields(r.out), " "), "the rows of public.bills, sorted by id", "id id or --column id=number",
-		"time created_at or --column time=updated_at or --column time=period_start or --column time=due_on",
+		"time created_at or --column time=period_start or --column time=updated_at or --column time=due_on",
 		"reprise will hold", `"id":"bills-3"`, "edit the query in "+s.config)
 	if text := s.configText(); r.errout != "" || strings.Count(text, "\n") > 25 || !strings.Contains(r.out, " repair --from") {
 		t.Errorf("%s%s%s", r.errout, r.out, text)

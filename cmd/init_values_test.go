@@ -92,6 +92,21 @@ func TestInitRepair_TakesNoAmountForAnID(t *testing.T) {
 	s.answers("source pull", exitDone, "3 imported")
 }
 
+func TestInitRepair_TakesNoTimeOfAnUpdate(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ columns, values, want string }{
+		{"b timestamptz default now(), a timestamptz", "at + (n = 6)::int * interval '3 days', at", `time = "a"`},
+		{"updated_at timestamptz default now(), a timestamptz", "at, at", `time = "a"`},
+		{"updated_at timestamptz", "at", "the time of the last update"},
+	} {
+		s := repairSite(t, `create table rides (id serial primary key, `+c.columns+`);
+			insert into rides select n, `+c.values+`
+			from generate_series(1, 12) n, lateral (select now() - interval '9 days' + n * interval '1 minute') t(at)`)
+		said := s.want(exitDone, "init", "--repair")
+		wantPhrases(t, strings.ReplaceAll(said.out+said.errout+s.configText(), "'", `"`), c.want)
+	}
+}
+
 // Row n is written up to 8 hours after its event, which happened at z.
 func TestInit_JudgesTimesByTheirValues(t *testing.T) {
 	t.Parallel()

@@ -58,6 +58,7 @@ func (s sheet) seedFindings(r seed.Report) {
 	for _, name := range r.Empty {
 		s.line(text.Text{"%s is empty: no effect found", "%s está vazio: nenhum efeito encontrado"}, name)
 	}
+	s.printUncompared(r)
 	for _, f := range r.Overrecorded {
 		s.line(text.Text{
 			"%s: the earlier seed %s has taken %s more {line|lines} as sent. That stays, so no replay sends those " +
@@ -71,5 +72,16 @@ func (s sheet) seedFindings(r seed.Report) {
 			"%s is incomplete: it has a next page, whose effects a replay would send again; name all pages",
 			"%s está incompleto: há uma próxima página, cujos efeitos um replay enviaria de novo; informe todas as páginas",
 		}, name)
+	}
+}
+
+// printUncompared says that ignored lines take nothing back, if the files may be a newer export of what was seeded.
+func (s sheet) printUncompared(r seed.Report) {
+	if r.Known > 0 && len(r.Ignored) > 0 && len(r.Overrecorded) == 0 {
+		s.line(text.Text{
+			"the ignored lines were not compared with the ledger: if an earlier seed took one as sent, that stays",
+			"as linhas ignoradas não foram comparadas com o ledger: se uma semeadura anterior tomou uma como enviada, " +
+				"isso fica",
+		})
 	}
 }

@@ -145,3 +145,11 @@ func TestP1_Repair_UnclearLog(t *testing.T) {
 	s.repairs(exitDone, "", "--yes")
 	s.want(exitDone, "status")
 }
+
+// TestP1_Repair_UnclearLogOutsideTheScope: a repair is not complete while its files have left something to decide.
+func TestP1_Repair_UnclearLogOutsideTheScope(t *testing.T) {
+	s, log := newBilling(t)
+	unclear := seedFile(t, "unclear.csv", "To,Body,SentDate,Status",
+		"+1555005,A,2026-10-14T12:00:05Z,sent", "+1555005,B,2026-10-14T12:00:06Z,sent")
+	s.repairs(exitPartial, "uncertain", "--sent", log, "--sent", unclear, "--yes", "--order", "billed-6")
+}

@@ -89,7 +89,31 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 				"correction ou uma retraction. Depois repita este comando.",
 		}, differences.OtherValue+differences.Unwanted)
 	}
+	if err := r.nameSeededDoubts(ctx); err != nil {
+		return err
+	}
 	return r.nameUnread(ctx, last.Scope)
+}
+
+const seededDoubtsSQL = `
+	select count(*) from efeito_aplicado
+	where estado = 'incerto' and tipo_efeito = any($1::text[]) and starts_with(execucao_id, 'semeadura/')`
+
+// nameSeededDoubts notes the effects outside the scope that the files have made uncertain.
+func (r *repairing) nameSeededDoubts(ctx context.Context) error {
+	isNamed := slices.ContainsFunc(r.report.Needs, func(n need) bool { return n.Kind == "uncertain" })
+	if isNamed || r.report.Seed == nil || r.report.Seed.Reviews() == 0 {
+		return nil
+	}
+	var n int64
+	err := r.pool.QueryRow(ctx, seededDoubtsSQL, r.report.Seed.Kinds).Scan(&n)
+	if n > 0 {
+		r.need("uncertain", n, "reprise review list", text.Text{
+			"By the files, %s {effect|effects} outside the scope may have been sent.",
+			"Pelos arquivos, %s {efeito fora do escopo pode ter sido enviado|efeitos fora do escopo podem ter sido enviados}.",
+		}, n)
+	}
+	return err
 }
 
 // nameUnread notes the sources that may have more events for a window. The proof knows only the archive.

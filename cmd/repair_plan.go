@@ -85,7 +85,10 @@ func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, er
 	case replay.Queued, replay.Running, replay.Paused:
 	case replay.Done:
 		isSecondPerson := r.attended() && r.hasFourEyes() && earlier.RequestedBy != r.role.Name
-		if !r.yes && !isSecondPerson || earlier.Summary.Events != r.events {
+		goesByShownPlan := r.yes || isSecondPerson
+		// An empty plan was never approved, so it would serve for ever.
+		isEmpty := earlier.Summary.AllEffects().Applied == 0 && earlier.Summary.Changed == 0
+		if !goesByShownPlan || isEmpty || earlier.Summary.Events != r.events {
 			return false, nil
 		}
 	default:
@@ -243,35 +246,43 @@ func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) erro
 	return nil
 }
 
-// checkReversal stops --yes at a plan that nobody has seen, and that takes back what this repair has done. That follows
-// by itself when somebody mends the rows in which a query has found the bug.
+// checkReversal warns of a plan that takes back what a repair has done. With the same configuration that follows by
+// itself when somebody mends the rows in which a query has found the bug, so no repeated --yes agrees to it. After a
+// change of the configuration, --yes agrees to it once the plan has been shown.
 func (r *repairing) checkReversal(ctx context.Context, plan replay.ApprovalPreview, past repair.History) error {
-	if !r.yes || past.Last == nil || plan.Simulation.ID != past.NextID {
+	var reversed []replay.Replay
+	err := db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
+		reversed, err = repair.Reversed(ctx, tx, plan.Simulation)
+		return err
+	})
+	if err != nil || len(reversed) == 0 {
+		return err
+	}
+	r.out.fact(text.Text{"warning", "aviso"}, text.Text{
+		"this plan changes or takes back what %s did. If the handler reads rows that were mended since, take those " +
+			"from the event's payload",
+		"este plano altera ou desfaz o que %s fez. Se o manipulador lê linhas que foram corrigidas depois, tire-as " +
+			"do payload do evento",
+	}, reversed[0].ID)
+	hasSameSettings := func(apply replay.Replay) bool { return len(r.opened.Differences(apply)) == 0 }
+	switch {
+	case !r.yes:
 		return nil
+	case slices.ContainsFunc(reversed, hasSameSettings):
+		approve := fmt.Sprintf("reprise replay approve %s --limit-effects %d", plan.Simulation.ID, r.canary)
+		return r.stop("reversal", 0, approve, text.Text{
+			"Changed data makes this plan take back an earlier repair, so nothing was sent. If the plan is right, " +
+				"repair on a terminal without --yes, or approve it and run this command again.",
+			"Dados alterados fazem este plano desfazer um reparo anterior, por isso nada foi enviado. Se o plano " +
+				"estiver certo, repare num terminal sem --yes, ou aprove-o e repita este comando.",
+		})
+	case plan.Simulation.ID == past.NextID:
+		return r.stop("new-plan", 0, "", text.Text{
+			"This plan changes what an earlier repair did, so nothing was sent. If it is right, run the same command again.",
+			"Este plano altera o que um reparo anterior fez, por isso nada foi enviado. Se estiver certo, repita o comando.",
+		})
 	}
-	var corrects, retracts bool
-	for _, rule := range plan.Rules {
-		for _, k := range plan.Sends {
-			corrects, retracts = corrects || k.Kind == rule.Correction, retracts || k.Kind == rule.Retraction
-		}
-	}
-	isReversal := retracts
-	if corrects && !retracts {
-		drifted, err := r.drifted(ctx, *past.Last)
-		if err != nil {
-			return err
-		}
-		isReversal = drifted != ""
-	}
-	if !isReversal {
-		return nil
-	}
-	return r.stop("new-plan", 0, "", text.Text{
-		"This plan changes or takes back what %s did, so nothing was sent. If the handler reads rows that were mended " +
-			"since, take those from the event's payload. If the plan is right, run the same command again.",
-		"Este plano altera ou desfaz o que %s fez, por isso nada foi enviado. Se o manipulador lê linhas que foram " +
-			"corrigidas depois, tire-as do payload do evento. Se o plano estiver certo, repita o comando.",
-	}, past.Last.ID)
+	return nil
 }
 
 // unseenKinds returns the kinds of which the ledger knows nothing, and about which the command line says nothing.

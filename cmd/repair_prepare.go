@@ -234,6 +234,7 @@ func (r *repairing) seed(ctx context.Context) (err error) {
 			"the ledger has what the files say already: %s {effect|effects}",
 			"o ledger já tem o que os arquivos dizem: %s {efeito|efeitos}",
 		}, found.Known)
+		r.out.printUncompared(found)
 	} else if found.Lines > 0 || err == nil {
 		r.heading(text.Text{"Sent before", "Enviado antes"})
 		r.out.printSeed(found)

@@ -109,9 +109,13 @@ func TestRepair_TakesNothingBackUnseen(t *testing.T) {
 		s.readsTheTable()
 		s.repairs(exitDone, "", "--nothing-sent", "--yes")
 		s.exec(mend)
-		s.repairs(exitPartial, "new-plan", "--yes")
-		s.wantText(`select sum(cents)::text from entries`, "-1200")
 		s.prints(shown, exitDone, repairArgs()...)
+		s.prints("takes back what", exitDone, repairArgs()...)
+		s.repairs(exitPartial, "reversal", "--yes", "--order", "2")
+		s.repairs(exitPartial, "reversal", "--yes")
+		stopped := s.repairs(exitPartial, "reversal", "--yes")
+		s.wantText(`select sum(cents)::text from entries`, "-1200")
+		s.want(exitDone, strings.Fields(stopped.Needs[0].Next)[1:]...)
 		s.repairs(exitDone, "", "--yes")
 		s.wantText(`select (sum(cents) + (select sum(total - net - tax) from bills))::text from entries`, "0")
 	}
@@ -137,4 +141,18 @@ func TestRepair_CanarySaysWhy(t *testing.T) {
 	s.configure("[providers.accounts]", "[run]\ngive_up_after = \"1s\"\n[providers.accounts]\nbreaker_after = 1")
 	s.prints(`has not succeeded: "not sent: relation \"absent\" does not exist"`, exitPartial,
 		repairArgs("--nothing-sent", "--yes", "--canary", "1")...)
+}
+
+// TestRepair_EmptyPlanDoesNotServe: after a run that had nothing to do, --yes sees what has changed since.
+func TestRepair_EmptyPlanDoesNotServe(t *testing.T) {
+	t.Parallel()
+	s := billingSite(t, "Append a compensating entry")
+	s.readsTheTable()
+	s.exec(`create table right_bill as select id, total from bills where id = 2; update bills set total = net + tax where id = 2`)
+	for range 2 {
+		s.repairs(exitDone, "", "--nothing-sent", "--yes")
+	}
+	s.exec(`update bills b set total = r.total from right_bill r where b.id = r.id`)
+	s.repairs(exitDone, "", "--yes")
+	s.wantText(`select sum(cents)::text from entries`, "-1200")
 }

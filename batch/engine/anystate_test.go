@@ -81,7 +81,8 @@ func TestAnyState(t *testing.T) {
 	}
 	failures, err := b.Store().Failures(ctx, sim.ID, nil, 10)
 	if err != nil || len(failures) != 2 ||
-		failures[1].Reason.String() != "valor.total = 0.001 has more decimal places than column total, which is numeric(12,2): round it in the handler" {
+		failures[1].Reason.String() != "valor.total = 0.001 has more decimal places than column total, "+
+			"which is numeric(12,2): round it in the handler, or name the column in round = [...]" {
 		t.Errorf("%v %+v", err, failures)
 	}
 	if got := diffOf(b, sim.ID); got != "P-1: status \"aberto\" → \"pago\", total 5.00 → 10.50; P-3: ; P-7: status  → \"pago\", total  → 70.00" {

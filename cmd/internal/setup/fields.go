@@ -3,6 +3,7 @@ package setup
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -81,13 +82,25 @@ func (l look) chosen(part, name string) (fields, error) {
 
 // The time of creation is never missing and never in the future, comes from a clock, and precedes a row's other such
 // times. A clock shows in a default, or in fractions of a second.
+//
+// The time of a row's last update would move an edited row out of its window. It shows by being another time in many
+// rows, and later in the rest. While no row has been edited, only its name tells: $3.
 const timesSQL = `
+	with updating as materialized (
+		select v.i from (%[1]s) t, lateral (values %[2]s) v(i, at), lateral (values %[2]s) other(i, at)
+		group by v.i, other.i
+		having bool_and(v.at > other.at - interval '1 second') and bool_or(v.at > other.at + interval '1 second')
+			and 4 * count(*) filter (where v.at <= other.at + interval '1 second') >= count(*)
+			and count(other.at) = count(*))
 	select v.i, count(*) filter (where isfinite(v.at)) < count(*) as missing
-	from (%s) t cross join lateral (values %s) v(i, at)
+	from (%[1]s) t cross join lateral (values %[2]s) v(i, at)
 	group by v.i having bool_or(isfinite(v.at))
-	order by missing, bool_or(v.at > now() + interval '1 day'), v.i <> all($1::int[]),
+	order by missing, bool_or(v.at > now() + interval '1 day'), v.i in (table updating) or v.i = any($3::int[]),
+		v.i <> all($1::int[]),
 		bool_and(v.at = date_trunc('second', v.at)), v.i = any($2::int[]),
 		avg(extract(epoch from v.at)) filter (where isfinite(v.at)), v.i`
+
+var namesAnUpdate = regexp.MustCompile(`(?i)updat|modif|touch|edited|atualiz|alterad`)
 
 // times returns the columns that can be the time of an event, the likeliest first.
 func (l look) times(ctx context.Context, name string) (ranked fields, err error) {
@@ -102,15 +115,19 @@ func (l look) times(ctx context.Context, name string) (ranked fields, err error)
 		return nil, bilingual.New("an event's time needs a column of type timestamp or date; a view can convert another",
 			"o horário de um evento precisa de uma coluna do tipo timestamp ou date; uma view pode converter outra")
 	}
-	stamped, dated := []int{}, []int{}
+	stamped, dated, ofUpdates := []int{}, []int{}, []int{}
 	for i, f := range timed {
+		if namesAnUpdate.MatchString(f.Name) {
+			ofUpdates = append(ofUpdates, i)
+		}
 		if f.Dated {
 			dated = append(dated, i)
 		} else if f.Stamped {
 			stamped = append(stamped, i)
 		}
 	}
-	rows, err := l.tx.Query(ctx, fmt.Sprintf(timesSQL, l.sample, timed.values("timestamptz")), stamped, dated)
+	rows, err := l.tx.Query(ctx, fmt.Sprintf(timesSQL, l.sample, timed.values("timestamptz")), stamped, dated,
+		ofUpdates)
 	if err != nil {
 		return nil, err
 	}

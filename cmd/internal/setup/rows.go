@@ -73,6 +73,13 @@ func (t *Table) inspectRows(ctx context.Context, tx pgx.Tx, chosen map[string]st
 		Rows:     mapping.Rows{Type: name(t.Bare), ID: id.Name, Time: at.Name},
 		OtherIDs: ids[1:].names(), OtherTimes: times[1:].names(), Dated: at.Dated, QuotedID: id.Quoted,
 	}
+	if chosen["ocorrido_em"] == "" && namesAnUpdate.MatchString(at.Name) {
+		t.Notes = append(t.Notes, bilingual.Errorf(
+			"%s seems to be the time of the last update, so an edited row may lie outside the window of a repair; "+
+				"--column time=NAME names another",
+			"%s parece ser o horário da última alteração, e uma linha editada pode ficar fora da janela de um reparo; "+
+				"--column time=NOME indica outra", at.Name))
+	}
 	if !enforced {
 		t.Notes = append(t.Notes, bilingual.Errorf(
 			"no constraint keeps %s unique and filled; a later row with the same value would pass for an update, and be left out",
