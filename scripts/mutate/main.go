@@ -206,7 +206,7 @@ var likely = map[string]string{
 	approvedDeleted:  "TestP23_Deleted",
 	approvedCreated:  "TestP23_Deleted",
 	approvedReader:   "TestApproval_LeavesAKey",
-	statedVersions:   "Version",
+	statedVersions:   "TestP13_Version|TestVersion_",
 	tableMarks:       "TestP7_SoftDeletes",
 	tableKeys:        "TestP7_SoftDeletes",
 	tableMarkedKey:   "TestP7_SoftDeletes",
