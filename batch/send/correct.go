@@ -208,6 +208,10 @@ func (s *Sender) corrections(ctx context.Context, w *work) ([]task, error) {
 		if c.dropped != "" && slices.ContainsFunc(t.Later, begun) {
 			w.giveUp(c.effect.Key(), c.dropped)
 		}
+		isUncertain := func(e ledger.Entry) bool { return e.State == ledger.Uncertain && e.Key == c.effect.Key() }
+		if c.dropped != "" && slices.ContainsFunc(t.Later, isUncertain) {
+			c.status.Standing = ledger.AlreadyUncertain
+		}
 		tasks = append(tasks, c)
 	}
 	return tasks, nil

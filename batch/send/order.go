@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/ledger"
 )
 
 // earlierPage bounds the earlier events that are evaluated at a time.
@@ -126,8 +127,11 @@ func (w *work) linkUp(fresh map[string][]*task) []span {
 		}
 		keys, before := []string{}, tasksAt(w.tasks, w.links[i-1].event)
 		for j := range before {
-			if !before[j].passive {
-				keys = append(keys, before[j].effect.Key())
+			// A rule may keep a correction from leaving again. If it is uncertain, its row still holds the key.
+			t := &before[j]
+			isLeftInDoubt := t.outcome.clears() && t.status.Standing == ledger.AlreadyUncertain
+			if !t.passive && !isLeftInDoubt {
+				keys = append(keys, t.effect.Key())
 			}
 		}
 		own, _ := json.Marshal(keys) // strings always encode

@@ -36,6 +36,17 @@ func TestP20_Histories_Rare(t *testing.T) {
 			{action: "events"},
 			{action: "live"},
 		}},
+		// A new rule supersedes the first correction, which may have arrived all the same.
+		"a correction behind an uncertain one that is not wanted": {
+			config{ordered: true, corrections: true, program: 1}, []step{
+				{action: "events", a: 2},
+				{action: "replay"},
+				{action: "change", b: 1},
+				{action: "replay", weather: weatherFor("A1:fix~1", 0, notSent)},
+				{action: "sweep", weather: weatherFor("A1:fix~1", 1, notActed)},
+				{action: "change", a: 5, b: 2},
+			},
+		},
 		"another content after a refused resend": {config{live: true, program: 1}, []step{
 			{action: "events"},
 			{action: "live", weather: weatherFor("A1:pay", 0, notActed)},
