@@ -49,8 +49,6 @@ func hits(step string) []int {
 		return []int{1}
 	case failpoint.BeforeCheckpoint, failpoint.AfterCheckpoint:
 		return []int{1, 3, 6} // the first four are of the stage in which nothing is done yet
-	case failpoint.BeforeReserve:
-		return []int{1, 3} // a statement reserves many effects at once: there are few of them
 	}
 	return []int{1, 17}
 }

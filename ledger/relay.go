@@ -113,6 +113,7 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 	for _, g := range legs {
 		byToken[g.EffectKey()] = g
 		if q := g.reserving; q != nil {
+			failpoint.Hit(failpoint.BeforeReserve)
 			byPolicy[q.r.Policy] = append(byPolicy[q.r.Policy], q)
 		} else {
 			q := g.recording
@@ -129,7 +130,6 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 	if len(byPolicy) == 0 {
 		batch.Queue(relayingSQL)
 	} else {
-		failpoint.Hit(failpoint.BeforeReserve)
 		l.place.check(batch, relayingSQL+continuousSQL)
 	}
 	for policy, part := range byPolicy {

@@ -258,8 +258,8 @@ func (l *Ledger) reserveOnce(p Policy, part []*reserving) error {
 	byKey := make(map[string]*reserving, len(part))
 	for _, q := range part {
 		byKey[q.r.Key()] = q
+		failpoint.Hit(failpoint.BeforeReserve)
 	}
-	failpoint.Hit(failpoint.BeforeReserve)
 	if err := l.upsertIfContinuous(reserveSQL, l.reserveArgs(p, part), takeReserved(byKey)); err != nil {
 		return err
 	}
