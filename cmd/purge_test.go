@@ -134,7 +134,7 @@ func TestPurge_Killed(t *testing.T) {
 	tx, err := s.pool.Begin(ctx)
 	s.must(err)
 	defer func() { _ = tx.Rollback(ctx) }()
-	_, err = tx.Exec(ctx, `select from efeito_aplicado where chave = (select max(chave) from efeito_aplicado) for update`)
+	_, err = tx.Exec(ctx, `select from efeito_aplicado order by hashtext(chave) desc limit 1 for update`)
 	s.must(err)
 	p := s.background("purge", "--older-than", "2021-01-01", "--apply")
 	s.waitUntil("the purge waits for the row", func() bool {

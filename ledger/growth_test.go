@@ -328,6 +328,10 @@ func TestIndexes_AllNeeded(t *testing.T) {
 	base := g.measure()
 	for _, table := range ledgerTables {
 		pgtest.WithoutEachIndex(t, g.pool, table, func(index string) {
+			// Purge and erasure need these two, and the tests of package purge count what they read.
+			if index == "efeito_aplicado_concluido_idx" || index == "efeito_ocorrencia_evento_idx" {
+				return
+			}
 			dearer := ""
 			for what, n := range g.measure() {
 				if grown(base[what], n) {

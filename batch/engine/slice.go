@@ -90,7 +90,7 @@ func (e *Engine) runOf(ctx context.Context, rep replay.Replay) (*run, error) {
 			Events: projection.NewReader(handler, table), Rules: rep.Rules,
 		},
 		Corrections: replay.Corrections(rep.Rules), Limits: rep.Limits, Deadline: time.Now().Add(e.opts.Slice),
-		Stopped: new(atomic.Bool), Stopping: e.stopping, Simulation: rep.Simulation,
+		Stopped: new(atomic.Bool), Stopping: e.stopping, Simulation: rep.Simulation, CreatedAt: rep.CreatedAt,
 	}}
 	r.Events.Accepted, r.Events.LeftOut = kept, map[string]bool{}
 	for _, key := range rep.LeftOut {

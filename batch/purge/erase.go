@@ -22,8 +22,10 @@ const (
 	unreadSQL = `
 		select fonte, lugar from fonte_mensagem where documento is not null and pedido_id is null order by fonte, ordem, numero`
 	unknownSQL = `
-		select array(select unnest($1::text[]) except select pedido_id from fonte_mensagem order by 1)
-			|| array(select unnest($2::text[]) except select evento_id from fonte_mensagem order by 1)`
+		select array(select distinct name from unnest($1::text[]) name
+				where not exists (select from fonte_mensagem where pedido_id = name) order by 1)
+			|| array(select distinct name from unnest($2::text[]) name
+				where not exists (select from fonte_mensagem where evento_id = name) order by 1)`
 )
 
 // Erasure removes the data of some orders and events, whatever their age. Later imports and pulls archive such events
@@ -97,7 +99,7 @@ type target struct {
 	By           string
 }
 
-// run has two transactions, because the first keeps replays from starting and the second reads the whole ledger.
+// run has two transactions, because the first keeps replays from starting and so must be short.
 func (e Erasure) run(ctx context.Context, pool *pgxpool.Pool, at time.Time, record *int64) (Erased, error) {
 	keys, events := append([]string{}, e.Keys...), append([]string{}, e.Events...)
 	var targets []target

@@ -3,6 +3,9 @@ package query
 import (
 	"context"
 	"fmt"
+	"maps"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -12,33 +15,30 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// timelineSQL counts what a simulation found by the time of its events: states with other values, effects that were
-// sent otherwise, and effects that are missing. $2: the kinds that correct others; $3: the number of columns.
-const timelineSQL = `
-	with affected as materialized (
-		select * from (
-			select (select ocorrido_em from evento_arquivado
-				where pedido_id = d.pedido_id and versao = d.depois_versao limit 1) as at
-			from reprocessamento_diff d
-			where execucao_id = $1 and (antes, antes_estado) is distinct from (depois, depois_estado)
-			union all
-			select (select ocorrido_em from evento_arquivado where id = substring(d.chave from '^(.*):') limit 1)
-			from reprocessamento_divergencia d where execucao_id = $1
-			union all
-			select (select ocorrido_em from evento_arquivado where posicao = p limit 1)
-			from reprocessamento_efeito e, unnest(e.posicoes) p
-			where execucao_id = $1 and destino = 'applied' and tipo_efeito <> all($2::text[])
-			offset 0) a
-		where isfinite(at)
-	), span as (
-		select min(at) as first, max(at) as last,
-			least((select janela_de from reprocessamento where id = $1), min(at)) as begins,
-			greatest((select janela_ate from reprocessamento where id = $1), max(at)) as ends
-		from affected)
-	select least($3::int - 1, floor(
-			extract(epoch from at - begins) * $3 / greatest(extract(epoch from ends - begins), 0.001)))::int as index,
-		count(*) as n, first, last, begins, ends
-	from affected, span group by 1, 3, 4, 5, 6`
+// affectedSQL reads when the events occurred for which a simulation found something, in Unix microseconds: states with
+// other values, effects that were sent otherwise, and effects that are missing. A time that the simulation has not kept
+// comes from the archive. $2: the kinds that correct others.
+const affectedSQL = `
+	select array_agg(instant) from (
+		select coalesce(instante, (` + selectInstant + `pedido_id = d.pedido_id and versao = d.depois_versao limit 1)) as instant
+		from reprocessamento_diff d
+		where execucao_id = $1 and (antes, antes_estado) is distinct from (depois, depois_estado)
+		union all
+		select (` + selectInstant + `id = substring(d.chave from '^(.*):') limit 1)
+		from reprocessamento_divergencia d where execucao_id = $1
+		offset 0) affected
+	where instant is not null
+	group by instant % 1021 -- An array has a limit of size.
+	union all
+	select coalesce(instantes, array(
+		select event.* from unnest(posicoes) p, lateral (` + selectInstant + `posicao = p limit 1) event))
+	from reprocessamento_efeito where execucao_id = $1 and destino = 'applied' and tipo_efeito <> all($2::text[])`
+
+const selectInstant = `
+	select least(extract(epoch from ocorrido_em) * 1000000, 9e18)::bigint from evento_arquivado where isfinite(ocorrido_em) and `
+
+// instantsInMemory is how many times a timeline holds while it looks for its ends. It reads a longer list twice.
+const instantsInMemory = 4 << 20
 
 const marksSQL = `
 	select vista_em, coalesce(versao, '') from mudanca
@@ -50,30 +50,14 @@ func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeli
 	if r.Mode != replay.Simulate || r.Summary == nil {
 		return t, nil
 	}
-	type column struct {
-		Index                     int
-		N                         int64
-		First, Last, Begins, Ends time.Time
-	}
 	type mark struct {
 		SeenAt        time.Time
 		StatedVersion string
 	}
-	corrections := []string{}
-	for kind := range replay.Corrections(r.Rules) {
-		corrections = append(corrections, kind)
-	}
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-		columns, err := db.Collect(ctx, tx, pgx.RowToStructByName[column], timelineSQL, r.ID, corrections,
-			change.Columns)
-		if err != nil || len(columns) == 0 {
+		t, err = countAffected(ctx, tx, r, instantsInMemory)
+		if err != nil || t.Counts == nil {
 			return err
-		}
-		c := columns[0]
-		t.From, t.To, t.First, t.Last = c.Begins, c.Ends, c.First, c.Last
-		t.Counts = make([]int64, change.Columns)
-		for _, c := range columns {
-			t.Counts[c.Index] = c.N
 		}
 		marks, err := db.Collect(ctx, tx, pgx.RowToStructByPos[mark], marksSQL, r.Handler, t.From, t.To)
 		for _, deploy := range marks {
@@ -85,4 +69,62 @@ func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeli
 		return t, fmt.Errorf("times of the differences of %s: %w", r.ID, err)
 	}
 	return t, nil
+}
+
+// countAffected returns a timeline without marks. It spans the simulation's window and all affected events.
+func countAffected(ctx context.Context, tx pgx.Tx, r replay.Replay, inMemory int) (t change.Timeline, err error) {
+	var held [][]int64
+	total, first, last := 0, int64(math.MaxInt64), int64(math.MinInt64)
+	err = eachAffected(ctx, tx, r, func(instants []int64) {
+		first, last = min(first, slices.Min(instants)), max(last, slices.Max(instants))
+		total += len(instants)
+		if total <= inMemory {
+			held = append(held, slices.Clone(instants))
+		}
+	})
+	if err != nil || total == 0 {
+		return t, err
+	}
+	t.First, t.Last = time.UnixMicro(first).UTC(), time.UnixMicro(last).UTC()
+	t.From, t.To = t.First, t.Last
+	if r.Scope.From != nil && r.Scope.From.Before(t.From) {
+		t.From = r.Scope.From.UTC()
+	}
+	if r.Scope.To != nil && r.Scope.To.After(t.To) {
+		t.To = r.Scope.To.UTC()
+	}
+	t.Counts = make([]int64, change.Columns)
+	const shortest = 1000 // microseconds
+	begin := float64(t.From.UnixMicro())
+	length := max(float64(t.To.UnixMicro())-begin, shortest)
+	count := func(instants []int64) {
+		for _, instant := range instants {
+			column := int((float64(instant) - begin) * change.Columns / length)
+			t.Counts[min(max(column, 0), change.Columns-1)]++
+		}
+	}
+	if total > inMemory {
+		return t, eachAffected(ctx, tx, r, count)
+	}
+	for _, instants := range held {
+		count(instants)
+	}
+	return t, nil
+}
+
+// eachAffected passes the rows of affectedSQL that are not empty.
+func eachAffected(ctx context.Context, tx pgx.Tx, r replay.Replay, take func(instants []int64)) error {
+	corrections := slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(r.Rules)))
+	rows, err := tx.Query(ctx, affectedSQL, r.ID, corrections)
+	if err != nil {
+		return err
+	}
+	var instants []int64
+	_, err = pgx.ForEachRow(rows, []any{&instants}, func() error {
+		if len(instants) > 0 {
+			take(instants)
+		}
+		return nil
+	})
+	return err
 }

@@ -315,6 +315,9 @@ func TestIndexes_AllNeeded(t *testing.T) {
 			if index == "reprocessamento_aberto_idx" || index == "reprocessamento_revertendo_idx" {
 				return
 			}
+			if index == "reprocessamento_diff_sem_versao_idx" { // TestErasure_FindsEveryEffect needs it.
+				return
+			}
 			dearer := ""
 			for what, n := range b.measure() {
 				if 4*n > 5*base[what]+20 { // a preview costs much more than an index saves

@@ -21,11 +21,12 @@ type kept struct {
 	positions []int64
 	parts     []string // nil: no effect has a part
 	contents  []string
+	instants  []int64 // when the events occurred, in Unix microseconds
 }
 
 type groups map[group]*kept
 
-func (g groups) add(kind string, o outcome, position int64, part string, content []byte) {
+func (g groups) add(kind string, o outcome, e *projection.Event, part string, content []byte) {
 	k := g[group{kind, o}]
 	if k == nil {
 		k = &kept{}
@@ -34,10 +35,13 @@ func (g groups) add(kind string, o outcome, position int64, part string, content
 	if part != "" && k.parts == nil {
 		k.parts = make([]string, len(k.positions))
 	}
-	if k.positions = append(k.positions, position); k.parts != nil {
+	if k.positions = append(k.positions, e.Position); k.parts != nil {
 		k.parts = append(k.parts, part)
 	}
 	k.contents = append(k.contents, string(content))
+	if o == applied && !e.At.IsZero() {
+		k.instants = append(k.instants, e.At.UnixMicro())
+	}
 }
 
 // Keep stores the outcome of each effect, for lists and comparisons of replays; barred effects are among the failures
@@ -46,7 +50,7 @@ func (s *Settled) Keep(ctx context.Context, tx pgx.Tx, r *Run, partition int) er
 	all := groups{}
 	for i := range s.tasks {
 		if t := &s.tasks[i]; t.outcome != barred && t.outcome != waiting {
-			all.add(t.effect.Kind, t.outcome, s.chunk[t.event].Position, t.effect.Part, t.effect.Content)
+			all.add(t.effect.Kind, t.outcome, &s.chunk[t.event], t.effect.Part, t.effect.Content)
 		}
 	}
 	all.addRuledOut(r, s.chunk[:s.Events])
@@ -69,7 +73,7 @@ func (g groups) addRuledOut(r *Run, chunk []projection.Event) {
 		for _, w := range p.Effects {
 			rule, _ := replay.RuleOf(r.Rules, w.Kind)
 			if o := ruledOut(&rule, p); o != undecided {
-				g.add(w.Kind, o, p.Position, w.Part, w.Content)
+				g.add(w.Kind, o, p, w.Part, w.Content)
 			}
 		}
 	}
@@ -81,12 +85,16 @@ func (g groups) keep(ctx context.Context, tx pgx.Tx, r *Run, partition int) erro
 	}
 	rows := make([][]any, 0, len(g))
 	for of, k := range g {
+		// Only a simulation has a timeline, which looks the times up if any is unknown here.
+		if r.Mode != replay.Simulate || len(k.instants) != len(k.positions) {
+			k.instants = nil
+		}
 		rows = append(rows, []any{
-			r.Execution, partition, of.kind, of.outcome.String(), k.positions, k.parts, k.contents,
+			r.Execution, partition, of.kind, of.outcome.String(), k.positions, k.parts, k.contents, k.instants,
 		})
 	}
 	_, err := tx.CopyFrom(ctx, pgx.Identifier{"reprocessamento_efeito"},
-		[]string{"execucao_id", "particao", "tipo_efeito", "destino", "posicoes", "partes", "conteudos"},
+		[]string{"execucao_id", "particao", "tipo_efeito", "destino", "posicoes", "partes", "conteudos", "instantes"},
 		pgx.CopyFromRows(rows))
 	if err != nil {
 		return fmt.Errorf("keep what became of effects: %w", err)

@@ -147,7 +147,10 @@ func (s *Sender) findEarlier(ctx context.Context, w *work) error {
 	if len(fresh) == 0 {
 		return nil
 	}
-	open := w.linkUp(fresh)
+	open, err := s.skipSettledPast(ctx, w, w.linkUp(fresh))
+	if err != nil {
+		return err
+	}
 	for most := 1; len(open) > 0; most = max(1, min(8*most, earlierPage/max(len(open), 1))) {
 		keys, from, to, own := columnsOf(open)
 		found, err := collect[earlier](ctx, s.Pool, earlierSQL,
@@ -187,7 +190,7 @@ func nearest(events []earlier, owed map[int64]string) *hold {
 
 // warnOfLate logs the effects of events that reached the archive after later versions of their keys were sent.
 func (s *Sender) warnOfLate(ctx context.Context, w *work, fresh map[string][]*task) error {
-	err := s.survey(ctx, w, fresh, func(tasks []*task) int64 { return w.version(tasks[0]) })
+	_, err := s.survey(ctx, w, fresh, func(key string) int64 { return w.version(fresh[key][0]) })
 	for i := range w.tasks {
 		if t := &w.tasks[i]; t.laterSent {
 			s.Log.Warn("the effect is out of sequence: a later one of its key has already left", "effect", t.effect.Key())

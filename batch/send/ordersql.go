@@ -51,7 +51,7 @@ const (
 	// to, if the event is in its chunk; a @blind caller leaves the corrections to applies. What another run has not
 	// moved for a minute is stuck, so that no replay waits for ever. maybe: only the handler can tell whether an effect
 	// is missing; corrects: or a correction. An apply reads an event again that waits in its queue, and may then
-	// correct what has been sent meanwhile.
+	// correct what has been sent meanwhile. A new reason needs its line in [unsettledSQL].
 	holdOfEvent = `
 		select * from (
 			select case d.id when @own::text then` + unreadHere + `when @live then` + unreadByLive + `

@@ -23,6 +23,7 @@ type Run struct {
 	Checks      bool     // a simulation that also lists the sent effects that no event wants
 	Retired     []string // of a live consumer: see [Sender.Retired]
 	Limits      replay.Limits
+	CreatedAt   time.Time // of a replay
 	Deadline    time.Time
 	Stopped     *atomic.Bool // the replay was paused, cancelled or taken over
 	Stopping    <-chan struct{}

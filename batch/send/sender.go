@@ -44,6 +44,7 @@ type Sender struct {
 	MayTrust func(ctx context.Context, handler string) (bool, error)
 
 	manyDiffer atomic.Bool // many effects of the last simulated chunk were sent with another content
+	pasts      keyPasts
 
 	closed   sync.Map       // the last [closure] of each provider by its name, and of each [stoppedKind]
 	scans    sync.Map       // the [scan] of each queue, by [scanKey]

@@ -12,21 +12,21 @@ not store its rows first. */ -}}
 {{define "newest"}}
 	{{- if .Integer}}
 		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave,{{if .Prefix}} u.pedido_id as pedido,{{end}}
-			u.versao, u.posicao, u.depois as v1, u.depois is null as apaga
+			u.versao, u.posicao, u.instante, u.depois as v1, u.depois is null as apaga
 		from (
-			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest({{template "integers"}})
+			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(instantes), unnest({{template "integers"}})
 			from reprocessamento_projetado
-			where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, depois)
+			where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, instante, depois)
 		order by u.pedido_id, u.versao desc
 	{{- else}}
 		select {{.Cast "s.pedido_id"}} as chave,{{if .Prefix}} s.pedido_id as pedido,{{end}} s.versao, s.posicao,
-			{{.Typed}}, s.valores is null as apaga
+			s.instante, {{.Typed}}, s.valores is null as apaga
 		from (
-			select distinct on (u.pedido_id) u.pedido_id, u.versao, u.posicao, u.valores
+			select distinct on (u.pedido_id) u.pedido_id, u.versao, u.posicao, u.instante, u.valores
 			from (
-				select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest({{template "lists"}})
+				select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(instantes), unnest({{template "lists"}})
 				from reprocessamento_projetado
-				where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, valores)
+				where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, instante, valores)
 			order by u.pedido_id, u.versao desc) s
 		cross join lateral (select s.valores::jsonb as valores offset 0) j
 		order by 1
@@ -60,9 +60,9 @@ looked up in the primary key, and the diff's own index is filled in its order. A
 faster. */ -}}
 {{define "Diff"}}
 	insert into reprocessamento_diff (execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, depois_estado
-		{{- if not .Integer}}, antes_estado{{end}}{{if .Snapshot}}, abertura{{end}})
+		{{- if not .Integer}}, antes_estado{{end}}{{if .Snapshot}}, abertura{{end}}, instante)
 	select $1, n.{{.EventKey}}, {{.MeasureStored "c"}}, {{template "after" .}}, c.{{.Version}}, n.versao, {{template "image" .}}
-		{{- if not .Integer}}, {{.ImageStored "c"}}{{end}}{{with .Snapshot}}, {{.Row}}{{end}}
+		{{- if not .Integer}}, {{.ImageStored "c"}}{{end}}{{with .Snapshot}}, {{.Row}}{{end}}, n.instante
 	from (
 		{{- template "newest" .}}
 	) n

@@ -85,7 +85,7 @@ func (r Report) Differs() bool {
 
 // Run passes the whole archive, or a part of it, through a handler and compares everything in one snapshot. It only
 // reads, so a read-only role or a standby is enough, and it calls no provider. head, unless "", is a noted head of the
-// chain of decisions.
+// chain of decisions. With a window, it leaves out the applies and decisions from before that began.
 func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, head string,
 	watch func(events int64),
 ) (Report, error) {
@@ -93,10 +93,15 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	if err != nil {
 		return report, fmt.Errorf("verify: %w", err)
 	}
-	if report.Runs, err = v.checkRuns(ctx); err != nil {
+	if report.Runs, err = v.checkRuns(ctx, s.From); err != nil {
 		return report, err
 	}
-	if report.Settled, report.SettledN, err = v.Ledger.Reconcile(ctx); err != nil {
+	if s.From == nil {
+		report.Settled, report.SettledN, err = v.Ledger.Reconcile(ctx)
+	} else {
+		report.Settled, report.SettledN, err = v.Ledger.ReconcileSince(ctx, *s.From)
+	}
+	if err != nil {
 		return report, err
 	}
 	report.Chain, err = v.Ledger.VerifyChain(ctx, head)
@@ -170,59 +175,4 @@ func reportOf(found past.Result) Report {
 		r.Incomplete = append(r.Incomplete, Incomplete(key))
 	}
 	return r
-}
-
-// releasedSQL counts, for each execution, the refusals that it met and that a person released afterwards, or a
-// restore put in doubt.
-const releasedSQL = `
-	select o.execucao_id, count(distinct o.chave)
-	from (select chave, criado_em from efeito_revisao where decisao = 'reenviar'
-		union all select chave, atualizado_em from efeito_aplicado where estado = 'incerto') r
-	join efeito_ocorrencia o using (chave)
-	where o.tipo = 'recusado' and o.criado_em < r.criado_em group by 1`
-
-// discardedSQL counts, for each execution, the effects that a person gave up. It may have counted them as registered.
-const discardedSQL = `
-	select execucao_id, count(*) from efeito_aplicado
-	where desfecho = 'descartado' and chave in (select chave from efeito_revisao where decisao = 'descartar') group by 1`
-
-// checkRuns compares the counters of finished applies with their rows in the ledger. A person's later decision moves an
-// effect from uncertain to done, or releases a refused one.
-func (v *Verifier) checkRuns(ctx context.Context) ([]string, error) {
-	done, err := db.Pairs[string, int64](ctx, v.Pool, `
-		select execucao_id, count(*) from efeito_aplicado where estado = 'concluido' group by execucao_id`)
-	if err != nil {
-		return nil, fmt.Errorf("count effects by run: %w", err)
-	}
-	discarded, err := db.Pairs[string, int64](ctx, v.Pool, discardedSQL)
-	if err != nil {
-		return nil, fmt.Errorf("count discarded effects by run: %w", err)
-	}
-	released, err := db.Pairs[string, int64](ctx, v.Pool, releasedSQL)
-	if err != nil {
-		return nil, fmt.Errorf("count released effects by run: %w", err)
-	}
-	runs, err := v.Reader.FinishedApplies(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var wrong []string
-	for _, r := range runs {
-		if r.Summary == nil {
-			continue
-		}
-		var least, most int64
-		for _, c := range r.Summary.Effects {
-			least += c.Applied + c.Refused - c.RefusedBefore
-			most += c.Applied + c.Refused - c.RefusedBefore + c.Uncertain + c.Pending
-		}
-		if n := done[r.ID]; n < least-released[r.ID] || n-discarded[r.ID] > most {
-			wrong = append(wrong, fmt.Sprintf("%s counted %d effects (and %d open ones), the ledger holds %d", r.ID,
-				least, most-least, n))
-		}
-		if !r.Summary.Balanced() {
-			wrong = append(wrong, fmt.Sprintf("%s: its account of %d events does not add up", r.ID, r.Summary.Read))
-		}
-	}
-	return wrong, nil
 }

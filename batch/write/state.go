@@ -30,6 +30,7 @@ func keep(ctx context.Context, tx pgx.Tx, r *Target, partition int, chunk []proj
 		integers  []int64  // for a table with one integer,
 		values    []string // or for any other
 		positions []int64  // for an apply, to list the events that changed nothing
+		instants  []int64  // for a simulation's timeline, in Unix microseconds
 	}
 	parts := borders.parts()
 	kept := make([]part, 2*parts) // the second half has deletions, which have no values
@@ -50,6 +51,8 @@ func keep(ctx context.Context, tx pgx.Tx, r *Target, partition int, chunk []proj
 			}
 			if r.Mode == replay.Apply {
 				k.positions = append(k.positions, p.Position)
+			} else if !r.Table.Folds() { // The state of a fold may have the version of another event.
+				k.instants = append(k.instants, p.At.UnixMicro())
 			}
 		}
 	}
@@ -58,6 +61,7 @@ func keep(ctx context.Context, tx pgx.Tx, r *Target, partition int, chunk []proj
 		if len(k.orders) > 0 {
 			rows = append(rows, []any{
 				r.Execution, partition, firstShard + n%parts, k.orders, k.versions, k.integers, k.values, k.positions,
+				k.instants,
 			})
 		}
 	}
@@ -65,7 +69,7 @@ func keep(ctx context.Context, tx pgx.Tx, r *Target, partition int, chunk []proj
 		return nil
 	}
 	_, err := tx.CopyFrom(ctx, pgx.Identifier{"reprocessamento_projetado"},
-		[]string{"execucao_id", "particao", "parte", "pedidos", "versoes", "depois", "valores", "posicoes"},
+		[]string{"execucao_id", "particao", "parte", "pedidos", "versoes", "depois", "valores", "posicoes", "instantes"},
 		pgx.CopyFromRows(rows))
 	if err != nil {
 		return fmt.Errorf("store the results of events: %w", err)

@@ -56,7 +56,7 @@ var (
 		"reprocessamento_efeito", "reprocessamento_evento", "reprocessamento_remocao",
 	}
 	verdicts  = []string{"verificacao"}
-	changes   = []string{"mudanca", "mudanca_dia"}
+	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada"}
 	overrides = []string{"excecao", "excecao_valor"} // whoever computes results reads these; functions write them
 	schedule  = []string{"agenda_disparo", "passada", "passada_agenda"}
 	live      = []string{"ao_vivo", "ao_vivo_lacuna", "efeito_espera"} // a row makes a process send: senders add it

@@ -24,7 +24,10 @@ export async function serve(handle, { version } = {}) {
 
 async function answer(handle, event) {
   try {
-    return JSON.stringify({ id: event.id, result: await handle(event) }, finite);
+    const reply = { id: event.id, result: await handle(event) };
+    // Looking at each value is slow, and only a null can stand for a number that is not finite.
+    const text = JSON.stringify(reply);
+    return text.includes('null') ? JSON.stringify(reply, finite) : text;
   } catch (error) {
     return JSON.stringify({ id: event.id, error: String(error?.message ?? error) });
   }

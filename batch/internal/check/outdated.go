@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/arrival"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -164,8 +165,11 @@ const (
 	// Counting costs time for each event, so large days wait longer, as in dueSQL. $1: the schedule; $2: the handler;
 	// $3: for how long a day is watched; $4: counts since then are recent enough.
 	watchedSQL = `
-		select id from (
-			select distinct on (v.dia) r.id, r.estado as run, r.janela_ate <= r.criado_em as whole, v.*
+		select id, refazer as is_outdated, janela_de as from, janela_ate as to,
+			coalesce(contada_em, criado_em) as counted_at
+		from (
+			select distinct on (v.dia) r.id, r.estado as run, r.janela_ate <= r.criado_em as whole,
+				r.janela_de, r.janela_ate, r.criado_em, v.*
 			from (select * from verificacao where agenda = $1 order by dia desc, numero desc limit 2000) v,
 				lateral (select * from reprocessamento where id = v.execucao_id and v.removida_em is null limit 1) r
 			where r.manipulador = $2 order by v.dia desc, v.numero desc) v
@@ -173,7 +177,7 @@ const (
 			and julgada_em > clock_timestamp() - $3::interval
 			and coalesce(contada_em, julgada_em) + eventos / 10000 * interval '30 seconds' < $4)`
 	grownSQL = `
-		update verificacao v set contada_em = clock_timestamp(), refazer = refazer or v.eventos < (
+		update verificacao v set contada_em = now(), refazer = refazer or v.eventos < (
 			select count(*) from evento_arquivado e
 			where e.ocorrido_em >= r.janela_de and e.ocorrido_em < r.janela_ate and (r.tipos = '{}' or e.tipo = any(r.tipos)))
 		from reprocessamento r
@@ -181,19 +185,36 @@ const (
 		returning refazer`
 )
 
+// watchedCheck is a row of watchedSQL.
+type watchedCheck struct {
+	ID         string
+	IsOutdated bool
+	From, To   *time.Time
+	CountedAt  time.Time
+}
+
+func (c watchedCheck) mayBeOutdated(arrivals arrival.Arrivals) bool {
+	return c.IsOutdated || c.From == nil || c.To == nil || arrivals.MayHaveGrown(*c.From, *c.To, c.CountedAt)
+}
+
 // Outdated returns a handler's checks of a schedule whose days have to be checked again: they have gained events, or a
-// change of code has outdated their findings. Each is counted at most once since an instant.
+// change of code has outdated their findings. A day is counted only if events may have arrived for it, and at most
+// once since an instant.
 func Outdated(ctx context.Context, on interface {
 	db.Querier
 	db.Beginner
-}, schedule, handler string, days int, since time.Time,
+}, schedule, handler string, days int, since time.Time, arrivals arrival.Arrivals,
 ) (ids []string, err error) {
-	watched, err := db.Collect(ctx, on, pgx.RowTo[string], watchedSQL, schedule, handler,
+	watched, err := db.Collect(ctx, on, pgx.RowToStructByName[watchedCheck], watchedSQL, schedule, handler,
 		time.Duration(days)*24*time.Hour, since)
 	if err != nil {
 		return nil, fmt.Errorf("checks of %s: %w", schedule, err)
 	}
-	for _, id := range watched {
+	for _, c := range watched {
+		if !c.mayBeOutdated(arrivals) {
+			continue
+		}
+		id := c.ID
 		var outdated bool
 		err := db.InTx(ctx, on, func(tx pgx.Tx) error {
 			if err := db.RaiseLimits(ctx, tx); err != nil {

@@ -87,12 +87,19 @@ func (w *Watcher) conclude(ctx context.Context, h *watchedHandler) (moved bool, 
 	return moved, err
 }
 
+func (v codeVersion) followsConclusion(at *time.Time) bool {
+	return at != nil && (v.ConcludedAt == nil || at.After(*v.ConcludedAt))
+}
+
+// isRecorded reports whether the stored finding has a state, and has taken in every decision and comparison.
+func (v codeVersion) isRecorded(state change.State) bool {
+	wasComparedSince := func(d storedDay) bool { return v.followsConclusion(d.ComparedAt) }
+	return state == v.State && !v.followsConclusion(v.DecidedAt) && !slices.ContainsFunc(v.days, wasComparedSince)
+}
+
 // record stores the finding if a day has been compared since the last time. It reports whether its state is new.
 func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f finding, state change.State) (bool, error) {
-	newer := func(at *time.Time) bool { return at != nil && (v.ConcludedAt == nil || at.After(*v.ConcludedAt)) }
-	decided := newer(v.DecidedAt)
-	compared := slices.ContainsFunc(v.days, func(d storedDay) bool { return newer(d.ComparedAt) })
-	if state == v.State && !decided && !compared {
+	if v.isRecorded(state) {
 		return false, nil
 	}
 	if _, err := tx.Exec(ctx, concludeSQL, pgx.NamedArgs{
@@ -105,7 +112,7 @@ func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f findin
 	if _, err := tx.Exec(ctx, forgetExamplesSQL, v.Number, state == change.Open, f.begins); err != nil {
 		return false, err
 	}
-	if state == v.State && !decided {
+	if state == v.State && !v.followsConclusion(v.DecidedAt) {
 		return false, nil
 	}
 	if state == change.Open {

@@ -29,14 +29,14 @@ var errDataChanged = errors.New("the handler's data has changed")
 
 const (
 	countSQL = `
-		update mudanca_dia set contado_em = clock_timestamp() where mudanca = $1 and dia = $2
+		update mudanca_dia set contado_em = now() where mudanca = $1 and dia = $2
 		returning lidos < (select count(*) from evento_arquivado where ocorrido_em >= dia and ocorrido_em < fim)`
 	// A version that was replaced meanwhile keeps no examples.
 	keepSQL = `
 		insert into mudanca_dia as day (mudanca, dia, fim, lidos, posicao, eventos, valores, forma, entradas, membros,
 			resultado, lido_em, contado_em, comparado_em)
 		select numero, @from, @to, @read, @last, @events, @values, @shape, @inputs, nullif(@members::jsonb, 'null'),
-			@result::jsonb, @at::timestamptz, @at::timestamptz, case when @compared then @at::timestamptz end
+			@result::jsonb, @at::timestamptz, @counted::timestamptz, case when @compared then @at::timestamptz end
 		from mudanca where numero = @change and substituida_em is null
 		on conflict (mudanca, dia) do update
 		set (fim, lidos, posicao, eventos, valores, forma, entradas, membros, lido_em, contado_em) = (
@@ -56,6 +56,10 @@ func (v codeVersion) dueDays(r Round) (days []dueDay) {
 		day := dueDay{storedDay: v.day(d.Window())}
 		day.need = v.needs(day.storedDay, r.Since)
 		if day.From.Before(oldest) && day.need < needsComparison && v.State != change.Comparing {
+			day.need = needsNothing
+		}
+		wasCountedAhead := day.CountedAt.After(v.Now) // by a clock that has been set back since
+		if day.need == needsCount && !wasCountedAhead && !r.arrivals.MayHaveGrown(day.From, day.To, day.CountedAt) {
 			day.need = needsNothing
 		}
 		// With each new day, the last one with events is digested again. That shows data which changed under the code.
@@ -245,6 +249,7 @@ func (v codeVersion) keep(ctx context.Context, tx pgx.Tx, found *past.Result, co
 		"events": digest.Events, "values": digest.Values, "shape": digest.Shape, "inputs": digest.Inputs,
 		"members": db.JSON(digest.Members), "result": db.JSON(result), "at": found.At,
 		"compared": day.need == needsComparison,
+		"counted":  v.Now, // It precedes the snapshot, so no event that arrives meanwhile passes for counted.
 	})
 	return err
 }

@@ -73,8 +73,9 @@ func (w *Watcher) Watches() bool { return len(w.handlers) > 0 }
 
 const (
 	// Concurrent runners take turns, also before a handler has a row.
-	turnSQL    = `select pg_advisory_xact_lock(hashtext('mudanca'), hashtext($1))`
-	currentSQL = `
+	turnSQL      = `select pg_advisory_xact_lock(hashtext('mudanca'), hashtext($1))`
+	nowInTurnSQL = `select clock_timestamp() from (` + turnSQL + ` offset 0) turn`
+	currentSQL   = `
 		select numero as number, codigo as code, erro is not null as broken, vista_em as seen_at, ultima_em as last_at,
 			maquinas as machines
 		from mudanca where manipulador = $1 and substituida_em is null for no key update`
@@ -126,11 +127,8 @@ func (w *Watcher) Notice(ctx context.Context, broken map[string]error) (err erro
 }
 
 func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watchedHandler, broken error) error {
-	if _, err := tx.Exec(ctx, turnSQL, h.Handler); err != nil {
-		return err
-	}
 	var now time.Time
-	if err := tx.QueryRow(ctx, `select clock_timestamp()`).Scan(&now); err != nil {
+	if err := tx.QueryRow(ctx, nowInTurnSQL, h.Handler).Scan(&now); err != nil {
 		return err
 	}
 	h.missedDeploy.Store(false)

@@ -15,15 +15,25 @@ const referredSQL = `
 	update mudanca_dia set resultado = resultado || jsonb_build_object('Referred', $3::bigint)
 	where mudanca = $1 and dia = $2`
 
-// referToChecks queues the check of each day on which the comparison met differences that the deploy did not cause, and
-// that no finding has. They become that day's finding. It reports whether it has queued any.
-func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
+// daysToRefer returns the ended days with more differences from before the deploy than were referred or acknowledged.
+func (v codeVersion) daysToRefer() (days []storedDay) {
 	gapsCount := v.mayHaveChangedPresence()
 	for _, d := range v.comparedDays() {
 		_, earlier := d.Result.divide(gapsCount)
 		if earlier.Count() <= max(d.Result.Referred, d.Result.Waived) || d.To.After(v.Now) || v.checkDay == nil {
 			continue
 		}
+		days = append(days, d)
+	}
+	return days
+}
+
+// referToChecks queues the check of each day on which the comparison met differences that the deploy did not cause, and
+// that no finding has. They become that day's finding. It reports whether it has queued any.
+func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
+	gapsCount := v.mayHaveChangedPresence()
+	for _, d := range v.daysToRefer() {
+		_, earlier := d.Result.divide(gapsCount)
 		known, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, d.From)
 		if err != nil && !db.IsNoRows(err) {
 			return false, err

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/arrival"
 	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/ledger"
@@ -19,6 +22,8 @@ import (
 type Round struct {
 	Since time.Time                  // what was compared or counted after this is recent enough
 	Yield func(context.Context) bool // before each day: false ends the round. It may be nil.
+
+	arrivals arrival.Arrivals // read once, for all handlers
 }
 
 // Tend compares the days that are due, concludes, and renews the checks that are outdated. It reports whether it has
@@ -27,6 +32,7 @@ func (w *Watcher) Tend(ctx context.Context, r Round) (moved bool, err error) {
 	if !w.Watches() {
 		return false, nil
 	}
+	r.arrivals, err = arrival.Look(ctx, w.Pool) // After an error the round goes on, and counts every day.
 	effects := past.NewLedger(w.Pool, w.Rules, w.Log)
 	defer effects.Close()
 	for _, h := range w.handlers {
@@ -53,23 +59,25 @@ func (w *Watcher) tend(ctx context.Context, r Round, h *watchedHandler, effects 
 	if err != nil || moved {
 		return moved, err // the night's check goes first
 	}
-	comparer, err := w.comparerOf(ctx, h, effects)
-	if err != nil {
-		return false, err
-	}
-	done, err := w.compareDays(ctx, r, v, comparer)
-	if errors.Is(err, errDataChanged) {
-		return true, nil
-	}
-	if err != nil || !done {
-		return false, err
-	}
-	moved, err = w.conclude(ctx, h)
-	if err != nil {
-		return false, err
+	if !v.isAtRest(r) {
+		comparer, err := w.comparerOf(ctx, h, effects)
+		if err != nil {
+			return false, err
+		}
+		done, err := w.compareDays(ctx, r, v, comparer)
+		if errors.Is(err, errDataChanged) {
+			return true, nil
+		}
+		if err != nil || !done {
+			return false, err
+		}
+		moved, err = w.conclude(ctx, h)
+		if err != nil {
+			return false, err
+		}
 	}
 	for _, name := range h.schedules {
-		outdated, err := check.Outdated(ctx, w.Pool, name, h.Handler, h.Days, r.Since)
+		outdated, err := check.Outdated(ctx, w.Pool, name, h.Handler, h.Days, r.Since, r.arrivals)
 		if err != nil {
 			return moved, err
 		}
@@ -82,6 +90,15 @@ func (w *Watcher) tend(ctx context.Context, r Round, h *watchedHandler, effects 
 		}
 	}
 	return moved, w.tidy(ctx, h)
+}
+
+// isAtRest reports whether a round has nothing to store, compare or conclude for a version.
+func (v codeVersion) isAtRest(r Round) bool {
+	isDue := func(d dueDay) bool { return d.need != needsNothing }
+	if v.LacksValues || v.State == change.Open || slices.ContainsFunc(v.dueDays(r), isDue) {
+		return false
+	}
+	return v.isRecorded(v.nextState(v.finding().Differences)) && len(v.daysToRefer()) == 0
 }
 
 // comparerOf prepares the comparison of a handler. It first stores the values of acceptances that have none yet: those

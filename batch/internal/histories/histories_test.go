@@ -88,6 +88,13 @@ func each(t *testing.T, play func(t *testing.T, s *site, seed int) (goOn bool)) 
 	working.Wait()
 }
 
+// longPastSQL gives each key enough events for the sender to search from what is unsettled. The first one lies so far
+// back that this search never gives up.
+const longPastSQL = `
+	insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em, historico)
+	select 1 - row_number() over (), concat('past ', key, version), 'other', key, version, '{}', '2000-01-01', true
+	from unnest($1::text[]) key, (select generate_series(-64, 0) union all select -100000) past(version)`
+
 // play goes on after a broken promise, and ends only at an error.
 func (s *site) play(h history) (w *world) {
 	w = &world{
@@ -113,6 +120,9 @@ func (s *site) play(h history) (w *world) {
 	if w.fourEyes {
 		check(roles.SetRule(s.ctx, s.pools["owner"], "aplicar", true, ""))
 		check(roles.SetRule(s.ctx, s.pools["owner"], "reenviar", true, ""))
+	}
+	if w.ordered && w.longPast {
+		w.exec(longPastSQL, keys[:])
 	}
 	w.liveStep(step{}) // from now on it owes each event
 	for _, step := range h.steps {

@@ -34,7 +34,11 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 		return nil
 	}
 	var events, deletions []*projection.Event
-	for _, e := range newest {
+	for i := range chunk { // In this order the keys are often sorted already.
+		e := &chunk[i]
+		if newest[e.Order] != e {
+			continue
+		}
 		p.countDecided(e)
 		if e.Delete {
 			deletions = append(deletions, e)

@@ -1,14 +1,17 @@
 -- The second step of an erasure: removes what was made of the events p_livres, which nothing needs, and the rejected
--- messages of the orders and events that were asked for. It returns the rows by table. The ledger has no index by
--- event, so it is read whole.
+-- messages of the orders and events that were asked for. It returns the rows by table.
 create or replace function ESQUEMA.expurga_vestigios(p_antes timestamptz, p_registro bigint, p_livres text[], p_pedidos text[],
         p_ids text[]) returns jsonb
-    language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+    language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan
+    set random_page_cost = 1 as $$
 declare
     marca jsonb := ESQUEMA.expurgo_marca();
     texto text := marca->>'expurgado';
     posicoes_livres bigint[];
     pedidos text[];
+    chaves text[] := ESQUEMA.expurgo_chaves(p_livres);
+    ocupadas int8multirange;
+    execucoes text[];
     linhas jsonb := '{}';
     alvo record;
     n bigint;
@@ -16,10 +19,27 @@ begin
     perform ESQUEMA.expurgo_consta(p_registro, p_antes);
     select array_agg(posicao), array_agg(distinct pedido_id) into posicoes_livres, pedidos
     from ESQUEMA.evento_arquivado where id = any(p_livres);
-    -- $1: the events; $2: their positions; $3: their orders; $4 and $5: the mark, and its text; $6 and $7: what was asked for.
+    -- A replay has rows of an order only if its range has an event of that order.
+    select range_agg(int8range(posicao, posicao, '[]')) into ocupadas
+    from ESQUEMA.evento_arquivado where pedido_id = any(pedidos) and posicao < 9223372036854775807;
+    execucoes := array(
+        select id from ESQUEMA.reprocessamento where faixa is null or isempty(faixa) or faixa && ocupadas
+            -- Somebody has deleted its events, so nothing shows whose they were.
+            or lower(faixa) < (select min(posicao) from ESQUEMA.evento_arquivado)
+        union
+        -- A replay that is being removed, or whose row was deleted by hand, has no range any more.
+        select execucao_id from ESQUEMA.reprocessamento_remocao
+        union
+        (select execucao_id from ESQUEMA.reprocessamento_checkpoint except select id from ESQUEMA.reprocessamento)
+        union
+        -- A team's own applier writes a diff without a replay, and without versions.
+        select execucao_id from ESQUEMA.reprocessamento_diff where depois_versao is null and pedido_id = any(pedidos));
+    -- $1: the events; $2: their positions; $3: their orders; $4 and $5: the mark, and its text; $6 and $7: what was asked for;
+    -- $8: the keys of their effects; $9: the replays that may have rows of them.
     for alvo in select * from (values
         ('efeito_aplicado',
-            'evento_id = any($1) and estado = ''concluido'' and (conteudo <> $4 or resultado <> $4 or contexto is not null)',
+            'chave = any($8) and evento_id = any($1) and estado = ''concluido''
+                and (conteudo <> $4 or resultado <> $4 or contexto is not null)',
             'conteudo = case when conteudo is not null then $4 end, resultado = case when resultado is not null then $4 end,
                 contexto = null'),
         ('efeito_ocorrencia',
@@ -31,7 +51,8 @@ begin
             'enviado = case when enviado is not null then $4 end, enviaria = case when enviaria is not null then $4 end'),
         -- The list keeps its length, by which an approval knows that it is whole.
         ('reprocessamento_efeito',
-            'posicoes && $2 and exists (select from unnest(posicoes, conteudos) u(p, c) where p = any($2) and c <> $4::text)',
+            'execucao_id = any($9) and posicoes && $2
+                and exists (select from unnest(posicoes, conteudos) u(p, c) where p = any($2) and c <> $4::text)',
             'conteudos = array(select case when p = any($2) then $4::text else c end
                 from unnest(posicoes, conteudos) with ordinality u(p, c, i) order by i)'),
         -- Nothing can repair a live consumer's failure any more, so it is closed.
@@ -42,7 +63,7 @@ begin
                 encerrada_em = coalesce(encerrada_em, case when split_part(execucao_id, ''/'', 1) = ''ao-vivo'' then now() end)'),
         -- A row that an unfinished apply has written belongs to events that it keeps.
         ('reprocessamento_diff',
-            'pedido_id = any($3) and not exists (select from ' || $nome$ESQUEMA.reprocessamento$nome$ || ' r
+            'execucao_id = any($9) and pedido_id = any($3) and not exists (select from ' || $nome$ESQUEMA.reprocessamento$nome$ || ' r
                 where r.id = execucao_id and r.terminado_em is null)', null),
         ('estado_herdado', 'chave = any($3) and chave = any($6)', null),
         ('excecao_valor',
@@ -64,7 +85,7 @@ begin
                 when alvo.novo is null then 'with linhas as (delete from %1$s where %2$s returning 1)'
                 else 'with linhas as (update %1$s set %3$s where %2$s returning 1)' end || ' select count(*) from linhas',
             $nome$ESQUEMA.$nome$ || alvo.tabela, alvo.onde, alvo.novo)
-        into n using p_livres, posicoes_livres, pedidos, marca, texto, p_pedidos, p_ids;
+        into n using p_livres, posicoes_livres, pedidos, marca, texto, p_pedidos, p_ids, chaves, execucoes;
         linhas := linhas || jsonb_build_object(alvo.tabela, n);
     end loop;
     if p_registro is not null then
