@@ -42,5 +42,5 @@ var intake = []mutant{
 	{"erase: a replay needs it", eraseNeeds, "r.id = any(p_poupados)", "false"},
 	{"erase: a finished check does not", eraseTargets, " and (r.modo = 'aplicar' or r.terminado_em is null)", ""},
 	{"erase: a count changes nothing", eraseTargets, "where p_registro is not null\n", "where true\n"},
-	{"erase: only their effects", eraseTraces, "'evento_id = any($1) and estado", "'estado"},
+	{"erase: only their effects", eraseTraces, "'chave = any($8) and evento_id = any($1) and estado", "'estado"},
 }
