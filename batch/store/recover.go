@@ -64,7 +64,7 @@ const (
 	recoverSQL = `select efeito_recupera($1, $2, $3)`
 	inDoubtSQL = `select count(*) from efeito_aplicado where estado = 'incerto' and motivo = 'restaurado'`
 	// The ledger also lacks effects that an unfinished apply may have sent since.
-	firstUnfinishedSQL = `select min(e.ocorrido_em) from evento_arquivado e where` + query.InScope
+	firstUnfinishedSQL = `select min(e.ocorrido_em)` + fromScope
 	unfinishedSQL      = `
 		select id from reprocessamento where modo = 'aplicar' and estado in ('enfileirado', 'executando', 'pausado') order by id`
 	knownServerCode = "RP003"

@@ -50,7 +50,11 @@ func (s *Store) WaitForOverlap(ctx context.Context, id string) error {
 	return s.WaitFor(ctx, id, message.Overlap(strings.Join(others, ", ")))
 }
 
-const spanSQL = `select min(e.posicao), max(e.posicao) from evento_arquivado e where` + query.InScope
+// fromScope is for min and max. Without the offset the planner answers those by walking an index from the archive's
+// end until it meets the scope.
+const fromScope = ` from (select posicao, ocorrido_em from evento_arquivado e where` + query.InScope + ` offset 0) e`
+
+const spanSQL = `select min(e.posicao), max(e.posicao)` + fromScope
 
 // Holders lists the other applies of its handler that hold positions of a replay's scope. A queued apply waits for
 // them.
