@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -66,7 +67,8 @@ func (n *session) notePositions(ctx context.Context, tx pgx.Tx, out []archive.Ou
 type Resetting struct {
 	Note  string
 	Force bool // also if the source cannot give them again
-	// Results removes what was computed from the events of some types at some positions, an int8multirange.
+	// Results removes what was computed from the events of some types at some positions, an int8multirange. It is
+	// also called in transactions that are rolled back.
 	Results func(ctx context.Context, tx pgx.Tx, positions string, types []string) error
 	Watch   func(read, left int64) // sees the progress of counting the source's messages; may be nil
 }
@@ -76,7 +78,7 @@ type Resetting struct {
 func (s *Source) Reset(ctx context.Context, how Resetting) (removed int64, err error) {
 	var left int64
 	if !how.Force {
-		left, err = s.countLeft(ctx, how.Watch)
+		left, err = s.countLeft(ctx, how)
 		if err != nil {
 			return 0, err
 		}
@@ -104,6 +106,26 @@ func (s *Source) Reset(ctx context.Context, how Resetting) (removed int64, err e
 		return fmt.Sprintf("%s: %d", about, removed), err
 	})
 	return removed, err
+}
+
+var errRehearsed = errors.New("the reset was only rehearsed")
+
+// rehearse returns the refusal that the database has for a reset, and changes nothing.
+func (s *Source) rehearse(ctx context.Context, how Resetting) error {
+	err := s.decide(ctx, "reiniciar", how.Note, func(tx pgx.Tx) (string, error) {
+		events, err := s.removable(ctx, tx)
+		if err != nil {
+			return "", err
+		}
+		if err := how.Results(ctx, tx, events.Positions, events.Types); err != nil {
+			return "", err
+		}
+		return "", errRehearsed
+	})
+	if errors.Is(err, errRehearsed) {
+		return nil
+	}
+	return err
 }
 
 func (s *Source) removable(ctx context.Context, tx pgx.Tx) (none archive.Removal, err error) {
@@ -134,7 +156,7 @@ func (s *Source) removable(ctx context.Context, tx pgx.Tx) (none archive.Removal
 }
 
 // countLeft counts the messages that the source still has up to its cursor. A clean-up may have taken the others.
-func (s *Source) countLeft(ctx context.Context, watch func(read, left int64)) (count int64, err error) {
+func (s *Source) countLeft(ctx context.Context, how Resetting) (count int64, err error) {
 	st, err := db.One[state](ctx, s.pool, stateSQL, s.Name)
 	switch {
 	case db.IsNoRows(err):
@@ -145,6 +167,10 @@ func (s *Source) countLeft(ctx context.Context, watch func(read, left int64)) (c
 		return 0, bilingual.Errorf("its events came from %s, so nothing shows that %s has them too; --force removes them anyway",
 			"os eventos dela vieram de %s, e nada mostra que %s também os tem; --force os remove mesmo assim",
 			st.Place, s.config.place()).Because(replay.ErrState)
+	}
+	// Reading a source may take hours. So a refusal comes first, and the archive is not locked meanwhile.
+	if err := s.rehearse(ctx, how); err != nil {
+		return 0, err
 	}
 	reader, err := s.config.log(s.pool).Reread(ctx, st.Cursor)
 	if err != nil {
@@ -157,8 +183,8 @@ func (s *Source) countLeft(ctx context.Context, watch func(read, left int64)) (c
 			return 0, err
 		}
 		count += int64(len(b.Messages))
-		if watch != nil {
-			watch(count, b.Behind)
+		if how.Watch != nil {
+			how.Watch(count, b.Behind)
 		}
 		if b.CaughtUp || b.Waiting != nil {
 			return count, b.Waiting

@@ -30,23 +30,27 @@ const (
 	countSQL = targetSQL + `select count(*), coalesce(array_agg(distinct tipo), '{}') from alvo`
 
 	// Later events would take these positions again, so what only names a position refers to them too.
+	// The first row ends the statement, so the branches that read all events or the whole ledger come last. A sample of
+	// the ledger usually spares those.
 	referrerSQL = targetSQL + `
-		(select 'effect', chave from efeito_aplicado where evento_id in (select id from alvo) limit 1)
-		union all (select 'effect', chave from efeito_ocorrencia
-			where substring(chave from '^(.*):') in (select id from alvo) limit 1)
+		(select 'effect', chave from (select chave, evento_id from efeito_aplicado limit 1000) sample, p
+			where (select posicao from evento_arquivado where id = sample.evento_id limit 1) <@ p.posicoes limit 1)
 		union all (select case modo when 'aplicar' then 'apply' else 'replay' end, id from reprocessamento, p
 			where (modo = 'aplicar' or terminado_em is null)
 				and (faixa && p.posicoes or modo = 'aplicar' and faixa is null and terminado_em is null) limit 1)
 		union all (select 'live', execucao_id from reprocessamento_checkpoint, p
 			where ultima_posicao >= lower(p.posicoes) and execucao_id not in (
 				select id from reprocessamento union all select execucao_id from reprocessamento_remocao) limit 1)
-		union all (select 'purge', id from alvo where payload = expurgo_marca() limit 1)
 		union all (select 'change', numero::text from mudanca, p where aceito_ate >= lower(p.posicoes) limit 1)
 		union all (select 'override', 'override-' || decision.numero from excecao decision
 			join excecao_valor kept on kept.excecao = decision.numero and kept.efeitos is not null
-			where decision.suspensa_em is null and kept.chave in (
-				select pedido_id from evento_arquivado where posicao in (select posicao from alvo)) limit 1)
+			where decision.suspensa_em is null and exists (
+				select from evento_arquivado, p where pedido_id = kept.chave and posicao <@ p.posicoes offset 0) limit 1)
 		union all (select 'doubt', d.id::text from efeito_duvida d, p where d.posicoes && p.posicoes limit 1)
+		union all (select 'purge', id from alvo where payload = expurgo_marca() limit 1)
+		union all (select 'effect', chave from efeito_aplicado where evento_id in (select id from alvo) limit 1)
+		union all (select 'effect', chave from efeito_ocorrencia
+			where substring(chave from '^(.*):') in (select id from alvo) limit 1)
 		limit 1`
 
 	removeSQL = targetSQL + `, origens as (
