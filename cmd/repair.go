@@ -80,6 +80,7 @@ func newRepairCommand(a *app) *cobra.Command {
 			"so a running \"reprise run\" works them too, and roles and four-eyes apply.",
 		Example: "  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv\n" +
 			"  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv --yes\n" +
+			"  reprise repair --order P-1042\n" +
 			"  reprise repair change-12",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -124,14 +125,14 @@ func newRepairCommand(a *app) *cobra.Command {
 // checkFlags refuses a wrong command line before anything is migrated or pulled.
 func (r *repairing) checkFlags(scope scopeFlags) error {
 	q := r.request
-	hasRange := scope.from != "" || scope.to != "" || scope.positions != ""
+	hasScope := scope.from != "" || scope.to != "" || scope.positions != "" || len(q.Scope.Orders) > 0
 	switch {
 	case r.canary < 0:
 		return message.Refuse(message.BadLimit(r.canary), replay.ErrUsage)
-	case r.finding == "" && !hasRange:
-		return usageError{bilingual.New("say what to repair: --from and --to, --positions, or a finding",
-			"diga o que reparar: --from e --to, --positions, ou um achado")}
-	case r.finding != "" && (hasRange || q.Handler != "" || q.Rewrite || len(q.Scope.Types)+len(q.Scope.Orders) > 0):
+	case r.finding == "" && !hasScope:
+		return usageError{bilingual.New("say what to repair: --from and --to, --positions, --order, or a finding",
+			"diga o que reparar: --from e --to, --positions, --order, ou um achado")}
+	case r.finding != "" && (hasScope || q.Handler != "" || q.Rewrite || len(q.Scope.Types) > 0):
 		return usageError{bilingual.New("a finding has its own scope and handler: name it, or give those",
 			"um achado tem seu próprio escopo e manipulador: informe o achado, ou esses")}
 	case (scope.from == "") != (scope.to == ""):

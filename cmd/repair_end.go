@@ -116,9 +116,9 @@ func (r *repairing) nameSeededDoubts(ctx context.Context) error {
 	return err
 }
 
-// nameUnread notes the sources that may have more events for a window. The proof knows only the archive.
+// nameUnread notes the sources that may have more events for a window or an order. The proof knows only the archive.
 func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
-	if scope.From == nil {
+	if isOfPositions := scope.From == nil && scope.FirstPos != nil; isOfPositions {
 		return nil
 	}
 	unread, err := repair.UnreadSources(ctx, r.pool, slices.Collect(maps.Keys(r.config.Sources)), r.began)

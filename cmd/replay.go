@@ -47,16 +47,17 @@ func newReplayQueue(a *app) *cobra.Command {
 	)
 	c := &cobra.Command{
 		Use:   "queue",
-		Short: "Queue a replay of a window or of positions; a simulation unless --apply",
+		Short: "Queue a replay of a window, positions or orders; a simulation unless --apply",
 		Long: "Queues a replay. The window includes --from and excludes --to. A date means its first instant in " +
 			"--zone. The window is printed as UTC instants, with the number of events and of effects. A simulation " +
-			"changes nothing and calls no provider.\n\n" +
+			"changes nothing and calls no provider. --order alone takes all events of that order.\n\n" +
 			"--with tests a fix before you deploy it: the simulation uses another configuration file, and the " +
 			"runners work it as usual. You can approve it only after the runners have that configuration. For " +
 			"safety, runners take neither commands nor tables from a replay: if the file changes a handler that " +
 			"uses them, work the simulation yourself with reprise --config FILE replay run ID.",
 		Example: "  reprise replay queue --from 2026-10-14 --to 2026-10-15 --zone America/Sao_Paulo\n" +
 			"  reprise replay queue --id fix-14 --positions 1000:2000 --type pedido.pago --apply\n" +
+			"  reprise replay queue --order P-1042\n" +
 			"  reprise replay queue --id what-if --from 2026-10-14 --to 2026-10-15 --with fixed.toml",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

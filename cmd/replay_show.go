@@ -195,6 +195,9 @@ func (s sheet) undone(sum replay.Summary) {
 			"%s {position is|positions are} not in the archive: %s", "%s {posição não está|posições não estão} no arquivo: %s",
 		}, sum.GapCount, gapText(sum.Gaps, sum.GapCount))
 	}
+	if sum.GapsFrom != nil {
+		s.fact(text.LabelPositions, text.AccountGapsFrom, digits(*sum.GapsFrom))
+	}
 	for _, m := range sum.Missing {
 		s.fact(text.Text{"missing", "falta"}, asIs, m)
 	}

@@ -125,6 +125,9 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 		out.fact(text.LabelPositions, text.Text{"%s missing: %s", "faltam %s: %s"}, r.GapCount,
 			gapText(r.Gaps, r.GapCount))
 	}
+	if r.GapsFrom != nil {
+		out.fact(text.LabelPositions, text.AccountGapsFrom, digits(*r.GapsFrom))
+	}
 	out.fact(text.Text{"state", "estado"}, text.Text{
 		"%s {order differs from what its|orders differ from what their} newest event says", "%s {pedido difere|pedidos diferem} do que diz seu evento mais novo",
 	}, r.WrongN)

@@ -8,10 +8,12 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/gapsearch"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger/sleep"
 )
 
 // waitForGaps waits at missing positions until all transactions that were open have ended: only those could still fill
@@ -20,8 +22,13 @@ import (
 func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, parts []replay.Partition) (missing int64,
 	open message.Message, err error,
 ) {
+	last := parts[len(parts)-1].Last
+	first, err := e.firstFillable(ctx, r.Scope, parts[0].First, last)
+	if err != nil {
+		return 0, open, err
+	}
 	err = db.LongTx(ctx, e.pool, func(tx pgx.Tx) (err error) {
-		_, missing, err = query.MissingPositions(ctx, tx, parts[0].First, parts[len(parts)-1].Last, 1)
+		_, missing, err = query.MissingPositions(ctx, tx, first, last, 1)
 		return err
 	})
 	if err != nil {
@@ -52,6 +59,23 @@ func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, parts []repla
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
+}
+
+// firstFillable returns where the search for gaps begins. It may leave out old positions only after the open
+// transactions have ended, because one of them could fill any gap. It gives them a second.
+func (e *Engine) firstFillable(ctx context.Context, s replay.Scope, first, last int64) (int64, error) {
+	start, err := gapsearch.Start(ctx, e.pool, s, first, last)
+	if err != nil || start == nil {
+		return first, err
+	}
+	var writers []string
+	for range 20 {
+		if writers, err = e.writers(ctx, writers); err != nil || len(writers) == 0 {
+			return *start, err
+		}
+		sleep.For(ctx, 50*time.Millisecond)
+	}
+	return first, nil
 }
 
 // firstMissing is [firstGap] without the positions that an import ignored: no event is expected there.

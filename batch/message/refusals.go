@@ -161,8 +161,8 @@ var refusals = catalogue{
 	badPriority:   says("priority {valor}: 1 (first) to 4 (last)", "prioridade {valor}: de 1 (primeiro) a 4 (último)"),
 	badLimit:      says("limit of effects {valor}: 0 (none) or more", "limite de efeitos {valor}: 0 (nenhum) ou mais"),
 	noScope: says(
-		"scope is empty: give a window (--from, --to) or positions (--positions A:B)",
-		"o escopo está vazio: informe uma janela (--from, --to) ou posições (--positions A:B)",
+		"scope is empty: give a window (--from, --to), positions (--positions A:B) or an order (--order)",
+		"o escopo está vazio: informe uma janela (--from, --to), posições (--positions A:B) ou um pedido (--order)",
 	),
 	halfWindow:    says("window needs both ends", "a janela precisa dos dois limites"),
 	halfPositions: says("positions need both ends", "as posições precisam dos dois limites"),

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/gapsearch"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -80,8 +82,12 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 	if r.Events != nil {
 		sum.Late = max(0, sum.Read-*r.Events)
 	}
-	if !whole && len(parts) > 0 {
-		sum.Gaps, sum.GapCount, err = MissingPositions(ctx, tx, parts[0].First, parts[len(parts)-1].Last, 100)
+	if len(parts) > 0 {
+		first, last := parts[0].First, parts[len(parts)-1].Last
+		sum.GapsFrom, err = gapsearch.Start(ctx, tx, r.Scope, first, last)
+		if err == nil && !whole {
+			sum.Gaps, sum.GapCount, err = MissingPositions(ctx, tx, *cmp.Or(sum.GapsFrom, &first), last, 100)
+		}
 		if err != nil {
 			return sum, err
 		}

@@ -200,6 +200,8 @@ type Summary struct {
 	Missing  []message.Message // reasons why it is not Done
 	Elapsed  time.Duration
 
+	// GapsFrom is set if gaps were searched only from this position on, as in a wide scope of orders.
+	GapsFrom *int64 `json:",omitempty"`
 	// Of a partial apply: resuming it would change nothing, and neither would another simulation and approval.
 	ResumeInVain, ReplayInVain bool `json:",omitempty"`
 }

@@ -132,6 +132,9 @@ func (w writer) scope(s replay.Scope) string {
 	if s.FirstPos != nil && s.LastPos != nil {
 		return w.say(position) + " " + w.number(*s.FirstPos) + " " + w.say(until) + " " + w.number(*s.LastPos)
 	}
+	if len(s.Orders) > 0 {
+		return w.say(ordersNamed) + ": " + w.number(int64(len(s.Orders)))
+	}
 	return ""
 }
 

@@ -26,7 +26,7 @@ func SummarizeStopped(ctx context.Context, tx pgx.Tx, r replay.Replay) (replay.S
 	// Each slice that ends later sums up again, and need not search the whole scope for gaps.
 	sum, err := query.Summarize(ctx, tx, r, r.Summary != nil)
 	if r.Summary != nil {
-		sum.Gaps, sum.GapCount = r.Summary.Gaps, r.Summary.GapCount
+		sum.Gaps, sum.GapCount, sum.GapsFrom = r.Summary.Gaps, r.Summary.GapCount, r.Summary.GapsFrom
 	}
 	return sum, err
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"regexp"
 	"slices"
 	"time"
@@ -105,7 +106,8 @@ func faults(q replay.Request) (wrong []message.Message) {
 	say(q.Partitions < 1 || q.Partitions > 4096, message.BadPartitions(q.Partitions))
 	say(q.Priority < 1 || q.Priority > 4, message.BadPriority(q.Priority))
 	say(q.Limits.Effects < 0, message.BadLimit(q.Limits.Effects))
-	say(sc.From == nil && sc.To == nil && sc.FirstPos == nil && sc.LastPos == nil, message.NoScope())
+	hasRange := sc.From != nil || sc.To != nil || sc.FirstPos != nil || sc.LastPos != nil
+	say(!hasRange && len(sc.Orders) == 0, message.NoScope())
 	say((sc.From == nil) != (sc.To == nil), message.HalfWindow())
 	say((sc.FirstPos == nil) != (sc.LastPos == nil), message.HalfPositions())
 	if sc.From != nil && sc.To != nil {
@@ -129,6 +131,9 @@ func defaultID(q replay.Request) string {
 		what += "-" + q.Scope.From.In(loc).Format("2006-01-02")
 	case q.Scope.FirstPos != nil:
 		what += fmt.Sprintf("-%d-%d", *q.Scope.FirstPos, *cmp.Or(q.Scope.LastPos, new(int64)))
+	case len(q.Scope.Orders) > 0:
+		// A key may be personal data, or have characters that an id may not.
+		what += fmt.Sprintf("-%08x", crc32.ChecksumIEEE(fmt.Append(nil, q.Scope.Orders)))
 	}
 	return what + "-" + time.Now().UTC().Format("150405")
 }

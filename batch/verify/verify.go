@@ -3,6 +3,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -13,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/gapsearch"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -46,6 +48,7 @@ type Report struct {
 	// Gaps are the positions between the events that have none, and that no import ignored; the first hundred ranges.
 	Gaps     []replay.Gap
 	GapCount int64
+	GapsFrom *int64 `json:",omitempty"` // as in [replay.Summary]
 	// Incomplete lists keys of a fold that cannot be checked, because the archive lacks events; a hundred of them.
 	Incomplete  []Incomplete `json:",omitempty"`
 	IncompleteN int64
@@ -148,8 +151,11 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 		return report, nil
 	}
 	err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) (err error) {
-		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, found.FirstPosition, found.LastPosition,
-			100)
+		first, last := found.FirstPosition, found.LastPosition
+		if report.GapsFrom, err = gapsearch.Start(ctx, tx, s, first, last); err != nil {
+			return err
+		}
+		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, *cmp.Or(report.GapsFrom, &first), last, 100)
 		return err
 	})
 	return report, err

@@ -74,6 +74,9 @@ func Account(e *Env, r replay.Replay, w int) layout.Block {
 	if s.GapCount > 0 {
 		more = append(more, e.Gaps(s))
 	}
+	if s.GapsFrom != nil {
+		more = append(more, e.S(text.AccountGapsFrom, e.Int(*s.GapsFrom)))
+	}
 	if len(more) > 0 {
 		out = append(out, e.Paragraph(strings.Join(more, " "+t.Dot+" "), t.Muted, w)...)
 	}

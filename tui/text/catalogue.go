@@ -265,6 +265,10 @@ var (
 		Text{"%s late event included", "%s evento atrasado incluído"},
 		Text{"%s late events included", "%s eventos atrasados incluídos"},
 	}
+	AccountGapsFrom = Text{
+		"gaps before position %s were not searched; \"reprise verify\" lists them",
+		"lacunas antes da posição %s não foram procuradas; \"reprise verify\" as lista",
+	}
 	AccountGaps = Plural{
 		Text{"%s position is not in the archive", "%s posição não está no arquivo"},
 		Text{"%s positions are not in the archive", "%s posições não estão no arquivo"},

@@ -110,7 +110,7 @@ var (
 	ApproveDone   = Text{"%s is queued.", "%s está na fila."}
 
 	QueueTitle         = Text{"New replay", "Novo replay"}
-	QueueWhat          = Text{"A day, a window or a range of positions. You will see a preview before anything is queued.", "Um dia, uma janela ou uma faixa de posições. Você verá uma prévia antes de qualquer coisa entrar na fila."}
+	QueueWhat          = Text{"A day, a window, positions or orders. You will see a preview before anything is queued.", "Um dia, uma janela, posições ou pedidos. Você verá uma prévia antes de qualquer coisa entrar na fila."}
 	QueueMode          = label("mode")
 	QueueFrom          = Text{"from", "de"}
 	QueueTo            = Text{"to (not included)", "até (sem incluir)"}
@@ -163,7 +163,7 @@ var (
 		"Positions are written first:last, as in 1000:2000.",
 		"Posições se escrevem primeira:última, como 1000:2000.",
 	}
-	QueueNoScope = Text{"Enter a day, a window or positions.", "Informe um dia, uma janela ou posições."}
+	QueueNoScope = Text{"Enter a day, a window, positions or orders.", "Informe um dia, uma janela, posições ou pedidos."}
 
 	PreviewTitle  = Text{"Preview: %s %s", "Prévia: %s %s"}
 	PreviewEvents = Text{"%s {event|events} of %s {order|orders}", "%s {evento|eventos} de %s {pedido|pedidos}"}

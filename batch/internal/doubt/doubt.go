@@ -74,15 +74,16 @@ const (
 	pageSize = 5000
 
 	inPeriod = ` (@from::timestamptz is null or ocorrido_em >= @from) and (@to::timestamptz is null or ocorrido_em < @to)`
-	// spanSQL bounds the positions of a period, so that the pages do not read the whole archive.
+	ofOrders = ` and (coalesce(cardinality(@orders::text[]), 0) = 0 or pedido_id = any(@orders))`
+	// spanSQL bounds the positions of a period and of orders, so that the pages do not read the whole archive.
 	spanSQL = `
 		select coalesce(int8multirange(int8range(min(posicao), max(posicao), '[]')), '{}')::text
-		from (select posicao from evento_arquivado where` + inPeriod + ` offset 0) e having count(*) > 0`
+		from (select posicao from evento_arquivado where` + inPeriod + ofOrders + ` offset 0) e having count(*) > 0`
 	pageSQL = `
 		select e.posicao from unnest(@positions::text::int8multirange * int8multirange(int8range(@after::bigint, null, '()'))) r,
 			lateral (select posicao from evento_arquivado
 				where posicao >= lower(r) and posicao < coalesce(upper(r), 9223372036854775807) and` + inPeriod + `
-					and tipo = any(@types::text[]) and (pedido_id = any(nullif(@orders::text[], '{}'))) is not false
+					and tipo = any(@types::text[])` + ofOrders + `
 					and octet_length(id) between 1 and 512
 				order by posicao limit @page) e
 		order by 1 limit @page`

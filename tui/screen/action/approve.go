@@ -168,6 +168,9 @@ func approvalBody(e *screen.Env, p replay.ApprovalPreview, limits replay.Limits,
 	if s.Summary != nil && s.Summary.GapCount > 0 {
 		body = append(body, e.Paragraph(e.Theme.Warning+" "+e.Gaps(s.Summary), e.Theme.Warn, w)...)
 	}
+	if s.Summary != nil && s.Summary.GapsFrom != nil {
+		body = append(body, e.Paragraph(e.S(text.AccountGapsFrom, e.Int(*s.Summary.GapsFrom)), e.Theme.Muted, w)...)
+	}
 	if keys := p.LeftOut.Orders; len(keys) > 0 {
 		leftOut := e.S(text.LabelLeftOut) + ", " + e.S(text.LeftOutOrders, text.Clean(strings.Join(keys, ", ")))
 		body = append(body, e.Paragraph(e.Theme.Mark+" "+leftOut, e.Theme.Bold, w)...)

@@ -83,7 +83,7 @@ func parseRequest(e *screen.Env, v form.Values) (q replay.Request, field, proble
 		}
 		q.Scope.FirstPos, q.Scope.LastPos = &first, &last
 	}
-	if q.Scope.From == nil && q.Scope.FirstPos == nil {
+	if q.Scope.From == nil && q.Scope.FirstPos == nil && len(q.Scope.Orders) == 0 {
 		wrong("from", text.QueueNoScope)
 	}
 	return q, field, problem
