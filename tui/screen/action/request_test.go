@@ -52,6 +52,8 @@ func TestParseRequest(t *testing.T) {
 		"the machine's zone":  {form.Values{"from": "2026-10-14", "zone": "Local"}, "", "", "no time zone"},
 		"no date":             {form.Values{"from": "yesterday", "zone": "UTC"}, "", "", "not a time"},
 		"nothing":             {form.Values{}, "", "", "Enter a day"},
+		"an order alone":      {form.Values{"orders": "P-1"}, "", "", ""},
+		"a type alone":        {form.Values{"types": "a"}, "", "", "Enter a day"},
 		"positions":           {form.Values{"positions": "10:20"}, "", "", ""},
 		"positions backwards": {form.Values{"positions": "20:10"}, "", "", "first:last"},
 		"positions of one":    {form.Values{"positions": "20"}, "", "", "first:last"},
