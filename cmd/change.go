@@ -59,6 +59,7 @@ func newChangeList(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer a.tellLimit(len(list), limit)
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), list)
 			}

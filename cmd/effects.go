@@ -38,6 +38,7 @@ func newEffects(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer a.tellLimit(len(list), q.Limit)
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), list)
 			}

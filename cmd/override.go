@@ -156,6 +156,7 @@ func newOverrideList(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer a.tellLimit(len(list), limit)
 			return a.printOverrides(cmd, list)
 		},
 	}

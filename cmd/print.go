@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/export"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -44,6 +45,13 @@ func (a *app) printCount(cmd *cobra.Command, printed, limit int,
 	}
 	a.sheet(cmd).line(said, printed, all.Rows)
 	return nil
+}
+
+// tellLimit notes that a list which is not counted has reached its limit.
+func (a *app) tellLimit(printed, limit int) {
+	if limit > 0 && printed >= limit {
+		a.tell(bilingual.New("there may be more: raise --limit", "pode haver mais: aumente --limit"))
+	}
 }
 
 // statusLine updates a line on a terminal, and elsewhere prints a line now and then.

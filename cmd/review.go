@@ -55,6 +55,7 @@ func newReviewList(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer a.tellLimit(len(list), q.Limit)
 			out := a.sheet(cmd)
 			if len(list) == 0 && !a.json {
 				out.line(text.Text{"the review queue is empty", "a fila de revisão está vazia"})

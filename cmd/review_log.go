@@ -20,6 +20,7 @@ func newReviewLog(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer a.tellLimit(len(list), limit)
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), list)
 			}
