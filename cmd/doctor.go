@@ -160,6 +160,7 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 		d.replicaIdentities(ctx, a, pool)
 		d.replicas(ctx, a, pool)
 		d.lastPosition(ctx, pool)
+		d.deletion(ctx, a)
 		d.replays(ctx, a.config, pool)
 		d.hosts(ctx, a, pool)
 		d.live(ctx, a)
@@ -172,7 +173,7 @@ func (d *doctor) lastPosition(ctx context.Context, pool *pgxpool.Pool) {
 	var id string
 	// An error is no finding: there is no such event, or this role does not read the archive.
 	if pool.QueryRow(ctx, `select id from evento_arquivado where posicao = $1`, beyond).Scan(&id) == nil {
-		d.fail(text.Text{"archive", "arquivo"}, bilingual.Errorf(
+		d.fail(labelArchive, bilingual.Errorf(
 			"event %q has position %d, which no replay reaches: give it a lower one",
 			"o evento %q tem a posição %d, que nenhum replay alcança: dê a ele uma menor", id, beyond))
 	}

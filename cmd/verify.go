@@ -27,6 +27,8 @@ func newVerify(a *app) *cobra.Command {
 		Long: "Computes the correct state and effects from the archive, and compares them with the database. It " +
 			"exits with 3 if it finds an order whose state contradicts its newest event, a replay whose counters " +
 			"disagree with the ledger, a manipulated decision, or an effect that was settled without a decision. " +
+			"It warns of events that were deleted from the archive, and exits with 3 if a key's versions have " +
+			"provably restarted. " +
 			"It only reads, so an auditor's role or a standby is enough, and it needs no provider's secret. " +
 			"--chain checks only the chain of decisions.\n\n" +
 			"Before a deploy, run it with the working copy's configuration, --last and --fail-on-difference: it sums " +
@@ -118,9 +120,12 @@ func (a *app) verify(cmd *cobra.Command, h replay.Handler, scope replay.Scope, h
 
 func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duration) error {
 	out := a.sheet(cmd)
-	out.fact(text.Text{"archive", "arquivo"}, text.Text{
+	out.fact(labelArchive, text.Text{
 		"%s {event|events} read in %s, %s poison", "%s {evento lido|eventos lidos} em %s, %s com falha",
 	}, r.Events, took, r.Poison)
+	for _, finding := range slices.Concat(describeDeletion(r.Deletion)) {
+		out.under(asIs, finding)
+	}
 	if r.GapCount > 0 {
 		out.fact(text.LabelPositions, text.Text{"%s missing: %s", "faltam %s: %s"}, r.GapCount,
 			gapText(r.Gaps, r.GapCount))

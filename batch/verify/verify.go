@@ -54,6 +54,8 @@ type Report struct {
 	IncompleteN int64
 	// Comparison sums up all differences, as the finding after a deploy does.
 	Comparison change.Comparison
+	// Deletion is about the whole archive, but its keys are those of the scope.
+	Deletion Deletion `json:",omitzero"`
 
 	blind bool
 }
@@ -77,7 +79,8 @@ type EffectCheck struct {
 // OK reports whether everything is consistent. Effects that are missing, uncertain or sent with another value do not
 // count: a person judges those, and an event that was never replayed has no effects.
 func (r Report) OK() bool {
-	return r.WrongN == 0 && r.IncompleteN == 0 && len(r.Runs) == 0 && r.Chain.OK() && r.SettledN == 0
+	return r.WrongN == 0 && r.IncompleteN == 0 && len(r.Runs) == 0 && r.Chain.OK() && r.SettledN == 0 &&
+		!r.Deletion.hasRestartedKey()
 }
 
 // Differs reports whether the handler would give any result otherwise than it is recorded. It also does if rows have
@@ -93,6 +96,9 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	watch func(events int64),
 ) (Report, error) {
 	report, err := v.compare(ctx, h, s, watch)
+	if err == nil {
+		report.Deletion, err = v.checkDeletion(ctx, h, s, report)
+	}
 	if err != nil {
 		return report, fmt.Errorf("verify: %w", err)
 	}
