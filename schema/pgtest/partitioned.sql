@@ -1,5 +1,5 @@
--- Turns the archive and the ledger of a migrated database into partitioned tables, with the rows that they hold. Run it in
--- one transaction while nothing of Reprise, and no consumer, is connected.
+-- Partitions the archive and the ledger of a test's database. It is not for production: the archive must end by position
+-- 1,000, and the new tables get neither the grants nor the storage settings of the old ones.
 
 -- The archive, by range of positions. What it holds becomes the first partition, as it is: nothing is copied.
 alter table evento_arquivado rename to evento_arquivado_ate_1000;
