@@ -133,7 +133,7 @@ func (w writer) scope(s replay.Scope) string {
 		return w.say(position) + " " + w.number(*s.FirstPos) + " " + w.say(until) + " " + w.number(*s.LastPos)
 	}
 	if len(s.Orders) > 0 {
-		return w.say(ordersNamed) + ": " + w.number(int64(len(s.Orders)))
+		return w.say(chosenOrders) + ": " + w.number(int64(len(s.Orders)))
 	}
 	return ""
 }

@@ -55,7 +55,7 @@ var (
 	delta        = message.Words{"change", "mudança"}
 	sent         = message.Label("sent")
 	wouldSend    = message.Words{"would be sent", "seria enviado"}
-	ordersNamed  = message.Words{"orders", "pedidos"}
+	chosenOrders = message.Words{"chosen orders", "pedidos escolhidos"}
 	position     = message.Words{"position", "posição"}
 	event        = message.Words{"event", "evento"}
 	reason       = message.Label("reason")
