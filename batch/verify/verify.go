@@ -3,6 +3,7 @@
 package verify
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -13,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/gapsearch"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -46,11 +48,14 @@ type Report struct {
 	// Gaps are the positions between the events that have none, and that no import ignored; the first hundred ranges.
 	Gaps     []replay.Gap
 	GapCount int64
+	GapsFrom *int64 `json:",omitempty"` // as in [replay.Summary]
 	// Incomplete lists keys of a fold that cannot be checked, because the archive lacks events; a hundred of them.
 	Incomplete  []Incomplete `json:",omitempty"`
 	IncompleteN int64
 	// Comparison sums up all differences, as the finding after a deploy does.
 	Comparison change.Comparison
+	// Deletion is about the whole archive, but its keys are those of the scope.
+	Deletion Deletion `json:",omitzero"`
 
 	blind bool
 }
@@ -74,7 +79,8 @@ type EffectCheck struct {
 // OK reports whether everything is consistent. Effects that are missing, uncertain or sent with another value do not
 // count: a person judges those, and an event that was never replayed has no effects.
 func (r Report) OK() bool {
-	return r.WrongN == 0 && r.IncompleteN == 0 && len(r.Runs) == 0 && r.Chain.OK() && r.SettledN == 0
+	return r.WrongN == 0 && r.IncompleteN == 0 && len(r.Runs) == 0 && r.Chain.OK() && r.SettledN == 0 &&
+		!r.Deletion.hasRestartedKey()
 }
 
 // Differs reports whether the handler would give any result otherwise than it is recorded. It also does if rows have
@@ -90,6 +96,9 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	watch func(events int64),
 ) (Report, error) {
 	report, err := v.compare(ctx, h, s, watch)
+	if err == nil {
+		report.Deletion, err = v.checkDeletion(ctx, h, s, report)
+	}
 	if err != nil {
 		return report, fmt.Errorf("verify: %w", err)
 	}
@@ -153,8 +162,11 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 		return report, nil
 	}
 	err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) (err error) {
-		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, found.FirstPosition, found.LastPosition,
-			100)
+		first, last := found.FirstPosition, found.LastPosition
+		if report.GapsFrom, err = gapsearch.Start(ctx, tx, s, first, last); err != nil {
+			return err
+		}
+		report.Gaps, report.GapCount, err = query.MissingPositions(ctx, tx, *cmp.Or(report.GapsFrom, &first), last, 100)
 		return err
 	})
 	return report, err
