@@ -249,9 +249,8 @@ func (a *app) engine(ctx context.Context) (*engine.Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	effects, err := a.ledger(ctx)
-	if err != nil {
-		return nil, err
+	if a.effects == nil { // The store has checked the schema.
+		a.effects = a.newLedger(a.pool)
 	}
 	if most, least := int(a.pool.Config().MaxConns), a.config.SmallestPool(); most < least {
 		return nil, usageError{bilingual.Errorf(
@@ -264,7 +263,7 @@ func (a *app) engine(ctx context.Context) (*engine.Engine, error) {
 		return nil, usageError{err}
 	}
 	run := a.config.Run
-	return engine.New(a.pool, store, effects, callable(providers), engine.Options{
+	return engine.New(a.pool, store, a.effects, callable(providers), engine.Options{
 		Slice: run.Slice, Chunk: run.Chunk, Workers: run.Workers, GapWait: run.GapWait, GiveUpAfter: run.GiveUpAfter,
 		Handlers: a.config.Handlers(), Experiment: config.OpenExperiment, Rules: a.config.Rules(), Version: a.version,
 		Clock: &a.clock,

@@ -27,7 +27,7 @@ where c.relpersistence = 'u' order by 1`
 
 // notLogged says of each table that a crash would empty how to keep it.
 func notLogged(ctx context.Context, pool *pgxpool.Pool) ([]error, error) {
-	rows, err := pool.Query(ctx, notLoggedSQL)
+	rows, err := pool.Query(ctx, notLoggedSQL, pgx.QueryExecModeExec)
 	if err != nil {
 		return nil, fmt.Errorf("look for unlogged tables: %w", err)
 	}

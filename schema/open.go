@@ -71,10 +71,12 @@ func Open(ctx context.Context, url string, options Options) (*pgxpool.Pool, erro
 	if options.Lazy {
 		return pool, nil
 	}
-	if err := pool.Ping(ctx); err != nil {
+	first, err := pool.Acquire(ctx) // Its set-up runs statements, so a ping would prove nothing more.
+	if err != nil {
 		pool.Close()
 		return nil, unreachable(err)
 	}
+	first.Release()
 	return pool, nil
 }
 

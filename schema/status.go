@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/jackc/pgerrcode"
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 )
@@ -101,7 +102,7 @@ func ReadStatus(ctx context.Context, pool *pgxpool.Pool) (Status, error) {
 
 // versionOf runs one of the queries above; a missing table is version 0.
 func versionOf(ctx context.Context, pool *pgxpool.Pool, query string) (version int64, err error) {
-	err = pool.QueryRow(ctx, query).Scan(&version)
+	err = pool.QueryRow(ctx, query, pgx.QueryExecModeExec).Scan(&version)
 	var pgErr *pgconn.PgError
 	if errors.As(err, &pgErr) && (pgErr.Code == pgerrcode.UndefinedTable || pgErr.Code == pgerrcode.InvalidSchemaName) {
 		return 0, nil

@@ -9,12 +9,13 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 )
 
 // Now returns the database's time, the base of every age.
 func (s *Reader) Now(ctx context.Context) (now time.Time, err error) {
-	if err := s.pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&now); err != nil {
+	if err := roundtrip.Unprepared(s.pool).QueryRow(ctx, `select clock_timestamp()`).Scan(&now); err != nil {
 		return now, fmt.Errorf("database clock: %w", err)
 	}
 	return now, nil

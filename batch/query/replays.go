@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -20,7 +21,7 @@ const endedSinceSQL = SelectReplaysSQL + `
 
 // EndedSince lists the replays that ended since an instant, and the unfinished ones.
 func (s *Reader) EndedSince(ctx context.Context, since time.Time) ([]replay.Replay, error) {
-	return SelectReplays(ctx, s.pool, endedSinceSQL, since)
+	return SelectReplays(ctx, roundtrip.Unprepared(s.pool), endedSinceSQL, since)
 }
 
 const finishedAppliesSQL = `

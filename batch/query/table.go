@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -39,7 +40,7 @@ func (s *Reader) Table(ctx context.Context, h replay.Handler) (*state.Table, err
 			return nil, err
 		}
 	}
-	t, err := state.Read(ctx, s.pool, h.Name(), *described)
+	t, err := state.Read(ctx, roundtrip.Unprepared(s.pool), h.Name(), *described)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/clock"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/store"
 )
 
@@ -37,7 +38,7 @@ const pullBackSQL = `
 
 // compareClocks reads the database's clock, which decides what is due, and logs a deviation of this host's clock.
 func (r *Runner) compareClocks(ctx context.Context) error {
-	ahead, err := r.clock.Read(ctx, r.pool)
+	ahead, err := r.clock.Read(ctx, roundtrip.Unprepared(r.pool))
 	if err != nil {
 		return err
 	}
@@ -51,7 +52,7 @@ func (r *Runner) compareClocks(ctx context.Context) error {
 
 func (r *Runner) pullBack(ctx context.Context) error {
 	var n int64
-	if err := r.pool.QueryRow(ctx, pullBackSQL).Scan(&n); err != nil {
+	if err := roundtrip.Unprepared(r.pool).QueryRow(ctx, pullBackSQL).Scan(&n); err != nil {
 		return err
 	}
 	if n > 0 {

@@ -3,11 +3,14 @@ package runner
 import (
 	"context"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/coreos/go-systemd/v22/daemon"
+	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/pace"
 	"reprise.dev/reprise/batch/process"
@@ -42,18 +45,21 @@ const (
 func (r *Runner) appear(ctx context.Context, role string) (leave func()) {
 	ctx, end := context.WithCancel(context.WithoutCancel(ctx))
 	done := make(chan struct{})
+	r.firstBeat.Add(1)
+	beaten := sync.OnceFunc(r.firstBeat.Done)
 	go func() {
 		defer close(done)
 		tick := time.NewTicker(5 * time.Second)
 		defer tick.Stop()
 		for {
 			r.beat(ctx, role)
+			beaten()
 			r.tellSystemd(daemon.SdNotifyWatchdog) // also without a database: a restart would not help
 			select {
 			case <-ctx.Done():
 				ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 				defer cancel()
-				_, _ = r.pool.Exec(ctx, signOffSQL, r.engine.Host())
+				_, _ = r.pool.Exec(ctx, signOffSQL, pgx.QueryExecModeExec, r.engine.Host())
 				return
 			case <-tick.C:
 			}
@@ -82,7 +88,7 @@ func (r *Runner) beat(ctx context.Context, role string) {
 	}
 	var known bool
 	if err == nil {
-		err = r.pool.QueryRow(ctx, `select efeito_continuidade_vista()`).Scan(&known)
+		err = roundtrip.Unprepared(r.pool).QueryRow(ctx, `select efeito_continuidade_vista()`).Scan(&known)
 	}
 	if err != nil && ctx.Err() == nil {
 		r.log.Warn("heartbeat", "error", err)
@@ -96,8 +102,8 @@ func (r *Runner) beat(ctx context.Context, role string) {
 func (r *Runner) signOn(ctx context.Context, q db.Querier, role string) error {
 	machine, _, _ := process.Split(r.engine.Host())
 	var outdated bool
-	err := q.QueryRow(ctx, heartbeatSQL, r.engine.Host(), machine, os.Getpid(), role, r.engine.Version(),
-		r.store.StoredMeanings(), schema.Version()).Scan(&outdated)
+	err := roundtrip.Unprepared(q).QueryRow(ctx, heartbeatSQL, r.engine.Host(), machine, os.Getpid(), role,
+		r.engine.Version(), r.store.StoredMeanings(), schema.Version()).Scan(&outdated)
 	if outdated && !r.outdated.Swap(true) {
 		r.log.Error("restart this process with the new program", "because", schema.ErrNewer)
 	}

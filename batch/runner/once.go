@@ -3,11 +3,14 @@ package runner
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
@@ -45,7 +48,7 @@ func (r *Runner) TakePass(ctx context.Context) error {
 		if _, err := tx.Exec(ctx, holdProcessesSQL); err != nil {
 			return err
 		}
-		rows, err := tx.Query(ctx, otherPassSQL, passRole, r.engine.Host())
+		rows, err := roundtrip.Unprepared(tx).Query(ctx, otherPassSQL, passRole, r.engine.Host())
 		if err != nil {
 			return err
 		}
@@ -67,8 +70,19 @@ func (r *Runner) TakePass(ctx context.Context) error {
 // Once does a [Runner.Pass] without schedules.
 func (r *Runner) Once(ctx context.Context) (OnceReport, error) { return r.Pass(ctx, nil, 0) }
 
-// lookAround subscribes to the queues of replays, and reports whether this pass has nothing left to work.
+// nothingQueuedSQL counts a replay without jobs too, because a runner replaces lost jobs. $1: the common queues.
+const nothingQueuedSQL = `
+	select not exists (select from reprocessamento where estado in ('enfileirado', 'executando'))
+		and not exists (select from ` + store.RiverSchema + `.river_job j where j.queue = any($1) and` + store.JobIsOpen + `)`
+
+// lookAround subscribes to the queues of replays, and reports whether this pass has nothing left to work. Until the job
+// engine runs, all that is queued counts as work.
 func (r *Runner) lookAround(ctx context.Context) (idle bool, err error) {
+	if r.client == nil {
+		queues := slices.Collect(maps.Keys(r.commonQueues()))
+		err = roundtrip.Unprepared(r.pool).QueryRow(ctx, nothingQueuedSQL, queues).Scan(&idle)
+		return idle, err
+	}
 	if err := r.followQueues(ctx); err != nil {
 		return false, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/internal/passes"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
@@ -44,7 +45,7 @@ func (r *Runner) Pass(ctx context.Context, schedules []store.Schedule, every tim
 	}
 	defer r.appear(ctx, passRole)()
 	defer context.AfterFunc(ctx, r.engine.Stop)()
-	last, err := passes.Last(ctx, r.pool)
+	last, err := passes.Last(ctx, roundtrip.Unprepared(r.pool))
 	if err != nil {
 		return OnceReport{}, err
 	}
@@ -98,7 +99,7 @@ func (p *pass) run(ctx context.Context) (err error) {
 		return unfired
 	}
 	stay, leave := context.WithCancel(ctx)
-	err = p.work(ctx, p.commonQueues(), func(ctx context.Context, end func()) {
+	advance := func(ctx context.Context, end func()) {
 		idle := p.look(ctx)
 		for idle && !p.compared(ctx, stay) { // until it gives the queue work, or takes long
 			idle = p.comparing.ended == nil && ctx.Err() == nil && p.look(ctx)
@@ -114,7 +115,10 @@ func (p *pass) run(ctx context.Context) (err error) {
 		if idle && p.look(ctx) {
 			end()
 		}
-	})
+	}
+	if !p.endsAtFirstLook(ctx, advance) {
+		err = p.work(ctx, p.commonQueues(), advance)
+	}
 	leave()
 	return errors.Join(err, unnoticed, unfired, untended, p.comparing.wait())
 }

@@ -48,6 +48,7 @@ type Runner struct {
 	aheadSaid   sync.Map          // last logged future slot, by schedule
 	othersSaid  sync.Map          // replays whose reason for leaving them to others was logged
 	firstSeen   sync.Map          // when a schedule was first seen, by name; used until its first slot is recorded
+	firstBeat   sync.WaitGroup    // done when the first heartbeat has ended
 	interrupted atomic.Bool       // the pending recovery was logged
 	outdated    atomic.Bool       // a newer program has migrated the database, which gives this one no jobs
 }
@@ -135,6 +136,25 @@ func (r *Runner) work(
 		return errors.Join(schema.ErrNewer, r.stop(ctx))
 	}
 	return r.stop(ctx)
+}
+
+// endsAtFirstLook is [Runner.work] for a pass that finds nothing queued. It reports whether look has called end. To
+// start and stop the job engine would take three more connections, and longer than all the rest of such a pass.
+func (r *Runner) endsAtFirstLook(ctx context.Context, look func(ctx context.Context, end func())) (ended bool) {
+	// The end of the pass would cancel the heartbeat, which also mends the queue and notes the ledger's continuity.
+	r.firstBeat.Wait()
+	if r.outdated.Load() {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookFor)
+	defer cancel()
+	look(ctx, func() { ended = true })
+	if ended {
+		r.tellSystemd(daemon.SdNotifyReady) // Without it a unit of the type notify would count as failed.
+		r.engine.Stop()
+		r.engine.Wait()
+	}
+	return ended
 }
 
 // stop waits for the calls in flight, and then ends the jobs and leases.

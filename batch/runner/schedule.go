@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/robfig/cron/v3"
 
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
@@ -109,7 +110,7 @@ func (r *Runner) miss(ctx context.Context, s store.Schedule, slot time.Time) (sc
 // lastSlot returns the newest recorded slot that is due; nil if there is none. It ignores slots in the
 // future, which were written while the database's clock was ahead.
 func (r *Runner) lastSlot(ctx context.Context, s store.Schedule, now time.Time) (*time.Time, error) {
-	last, ahead, err := store.LastSlot(ctx, r.pool, s.Name, now)
+	last, ahead, err := store.LastSlot(ctx, roundtrip.Unprepared(r.pool), s.Name, now)
 	if err != nil {
 		return nil, err
 	}

@@ -31,9 +31,14 @@ func Zone(name string) (*time.Location, error) {
 // disagree about them.
 func Rules(zone *time.Location) string {
 	sum := sha256.New()
+	var line []byte
+	var previous time.Duration
 	until := time.Date(2038, time.January, 1, 0, 0, 0, 0, time.UTC)
 	for day := time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC); day.Before(until); day = day.AddDate(0, 0, 1) {
-		fmt.Fprintln(sum, when.Offset(day, zone))
+		if offset := when.Offset(day, zone); line == nil || offset != previous {
+			line, previous = fmt.Appendln(nil, offset), offset
+		}
+		sum.Write(line)
 	}
 	return fmt.Sprintf("%s (tzdata %s)", zone, hex.EncodeToString(sum.Sum(nil)[:4]))
 }

@@ -23,7 +23,7 @@ const usualAgeSQL = `
 
 // archive finds an archive that gets no events any more.
 func (r *reader) archive(ctx context.Context) error {
-	if err := r.tx.QueryRow(ctx, newestEventSQL, r.At).Scan(&r.NewestEvent); err != nil {
+	if err := r.from.QueryRow(ctx, newestEventSQL, r.At).Scan(&r.NewestEvent); err != nil {
 		return fmt.Errorf("the newest event: %w", err)
 	}
 	f := Finding{Kind: Archive, What: message.ArchiveEmpty(), Since: r.NewestEvent, Command: "reprise import --help"}
@@ -33,7 +33,7 @@ func (r *reader) archive(ctx context.Context) error {
 		r.need(f)
 	case r.At.Sub(*r.NewestEvent) > limit:
 		var quiet float64
-		if err := r.tx.QueryRow(ctx, usualAgeSQL, r.At).Scan(&quiet); err != nil {
+		if err := r.from.QueryRow(ctx, usualAgeSQL, r.At).Scan(&quiet); err != nil {
 			return fmt.Errorf("the usual age of the newest event: %w", err)
 		}
 		if r.At.Sub(*r.NewestEvent).Seconds() > quiet+min(limit/2, 12*time.Hour).Seconds() {

@@ -14,7 +14,7 @@ import (
 // changes finds the new code that contradicts the past or does not start, and the overrides that wait. It notes how far
 // comparisons are, and which code is in doubt.
 func (r *reader) changes(ctx context.Context) error {
-	current, err := query.CurrentChanges(ctx, r.tx)
+	current, err := query.CurrentChanges(ctx, r.from)
 	for _, c := range current {
 		switch {
 		case c.NeedsPerson():
@@ -33,7 +33,7 @@ func (r *reader) changes(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	awaiting, err := query.AwaitingOverrides(ctx, r.tx)
+	awaiting, err := query.AwaitingOverrides(ctx, r.from)
 	for _, o := range awaiting {
 		r.need(Finding{
 			Kind: Override, What: message.OverrideAwaits(o.Name(), o.DecidedBy), Count: o.Keys, Since: &o.DecidedAt,
@@ -59,7 +59,7 @@ func (r *reader) spokenFor(ctx context.Context, replays []replay.Replay) (map[st
 	if len(ids) == 0 {
 		return map[string]bool{}, nil
 	}
-	return db.Pairs[string, bool](ctx, r.tx, spokenForSQL, ids)
+	return db.Pairs[string, bool](ctx, r.from, spokenForSQL, ids)
 }
 
 // OfChange describes a change of code.

@@ -14,7 +14,7 @@ const mostChecks = 5
 
 // checks finds the open verdicts, newest first, and notes lag and tolerated faults. It follows ended.
 func (r *reader) checks(ctx context.Context) (err error) {
-	if r.Verdicts, err = query.ReadVerdicts(ctx, r.tx, 1, nil); err != nil {
+	if r.Verdicts, err = query.ReadVerdicts(ctx, r.from, 1, nil); err != nil {
 		return err
 	}
 	newest := slices.Clone(r.Verdicts)

@@ -3,6 +3,7 @@ package status
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"reprise.dev/reprise/batch/message"
@@ -13,18 +14,19 @@ import (
 func (r *reader) continuity(ctx context.Context) error {
 	var known bool
 	var seen time.Time
-	if err := r.tx.QueryRow(ctx, store.ContinuitySQL).Scan(&known, &seen); err != nil {
+	if err := r.from.QueryRow(ctx, store.ContinuitySQL).Scan(&known, &seen); err != nil {
 		return fmt.Errorf("continuity of the ledger: %w", err)
 	}
 	if !known {
-		r.need(Finding{Kind: Interrupted, What: message.Interrupted(), Since: &seen, Command: "reprise recover"})
+		f := Finding{Kind: Interrupted, What: message.Interrupted(), Since: &seen, Command: "reprise recover"}
+		r.Needs = slices.Insert(r.Needs, 0, f) // Nothing else helps until it is resolved.
 	}
 	return nil
 }
 
 // stops finds the emergency stops. Only a person ends one.
 func (r *reader) stops(ctx context.Context) error {
-	stops, err := query.ReadStops(ctx, r.tx)
+	stops, err := query.ReadStops(ctx, r.from)
 	for _, s := range stops {
 		r.need(OfStop(s))
 	}

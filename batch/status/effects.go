@@ -28,7 +28,7 @@ func (r *reader) uncertain(ctx context.Context) error {
 		Effects int64
 		Oldest  time.Time
 	}
-	groups, err := db.Collect(ctx, r.tx, pgx.RowToStructByName[group], uncertainSQL, countLimit)
+	groups, err := db.Collect(ctx, r.from, pgx.RowToStructByName[group], uncertainSQL, countLimit)
 	if err != nil {
 		return fmt.Errorf("uncertain effects: %w", err)
 	}
@@ -82,7 +82,7 @@ func (r *reader) refused(ctx context.Context) error {
 		Effects  int64
 		Oldest   time.Time
 	}
-	groups, err := db.Collect(ctx, r.tx, pgx.RowToStructByName[group], refusedSQL, countLimit, string(message.TooOld))
+	groups, err := db.Collect(ctx, r.from, pgx.RowToStructByName[group], refusedSQL, countLimit, string(message.TooOld))
 	if err != nil {
 		return fmt.Errorf("refused effects: %w", err)
 	}
@@ -117,7 +117,7 @@ const abandonedSQL = `
 
 func (r *reader) abandoned(ctx context.Context) error {
 	f := Finding{Kind: Abandoned, Command: "reprise sweep"}
-	if err := r.tx.QueryRow(ctx, abandonedSQL, countLimit, longReserved.Microseconds()).Scan(&f.Count,
+	if err := r.from.QueryRow(ctx, abandonedSQL, countLimit, longReserved.Microseconds()).Scan(&f.Count,
 		&f.Since); err != nil {
 		return fmt.Errorf("old reservations: %w", err)
 	}

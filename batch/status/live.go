@@ -79,12 +79,12 @@ type backlog struct {
 
 // live finds the live consumers that do not keep up.
 func (r *reader) live(ctx context.Context) error {
-	ids, err := query.FailingIDs(ctx, r.tx, ledger.Live)
+	ids, err := query.FailingIDs(ctx, r.from, ledger.Live)
 	if err != nil {
 		return err
 	}
 	for _, id := range ids {
-		b, err := db.One[backlog](ctx, r.tx, backlogSQL, id, backlogLimit)
+		b, err := db.One[backlog](ctx, r.from, backlogSQL, id, backlogLimit)
 		if db.IsNoRows(err) {
 			continue
 		}
@@ -149,7 +149,7 @@ const livePoisonSQL = `
 // livePoison counts the events that live consumers passed without processing them, and that nothing has repaired.
 func (r *reader) livePoison(ctx context.Context) error {
 	f := Finding{Kind: LivePoison, Command: "reprise live failures"}
-	if err := r.tx.QueryRow(ctx, livePoisonSQL, countLimit).Scan(&f.Count, &f.Since); err != nil {
+	if err := r.from.QueryRow(ctx, livePoisonSQL, countLimit).Scan(&f.Count, &f.Since); err != nil {
 		return fmt.Errorf("failures of the live consumer: %w", err)
 	}
 	if f.Count > 0 {

@@ -20,7 +20,7 @@ type Passes struct {
 
 // passes finds out whether passes serve the database, and whether the next is overdue or the last went wrong.
 func (r *reader) passes(ctx context.Context) error {
-	last, err := passes.Last(ctx, r.tx)
+	last, err := passes.Last(ctx, r.from)
 	if err != nil || !last.Serves() || r.served(roleRun) {
 		return err
 	}

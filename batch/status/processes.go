@@ -22,7 +22,7 @@ const clockTolerance = time.Second
 // clock compares this machine's clock with the database's, allowing for the query's duration.
 func (r *reader) clock(ctx context.Context) error {
 	asked := time.Now()
-	if err := r.tx.QueryRow(ctx, `select clock_timestamp()`).Scan(&r.At); err != nil {
+	if err := r.from.QueryRow(ctx, `select clock_timestamp()`).Scan(&r.At); err != nil {
 		return fmt.Errorf("database clock: %w", err)
 	}
 	answered := time.Now()
@@ -67,7 +67,7 @@ func (r *reader) processes(ctx context.Context) error {
 		replay.Host
 		Up bool
 	}
-	known, err := db.Collect(ctx, r.tx, pgx.RowToStructByNameLax[process], processesSQL)
+	known, err := db.Collect(ctx, r.from, pgx.RowToStructByNameLax[process], processesSQL)
 	if err != nil {
 		return fmt.Errorf("processes: %w", err)
 	}
@@ -89,7 +89,7 @@ func (r *reader) processes(ctx context.Context) error {
 	}
 	fires := len(r.Next) > 0
 	if !fires {
-		if err := r.tx.QueryRow(ctx, firedSQL).Scan(&fires); err != nil {
+		if err := r.from.QueryRow(ctx, firedSQL).Scan(&fires); err != nil {
 			return fmt.Errorf("slots of the last days: %w", err)
 		}
 	}

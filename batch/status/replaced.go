@@ -74,7 +74,7 @@ func (r *reader) replacedCode(ctx context.Context) error {
 }
 
 func (r *reader) consumedHandlers(ctx context.Context) ([]consumedHandler, error) {
-	ids, err := db.Collect(ctx, r.tx, pgx.RowTo[string], consumedSQL)
+	ids, err := db.Collect(ctx, r.from, pgx.RowTo[string], consumedSQL)
 	if err != nil {
 		return nil, fmt.Errorf("active live consumers: %w", err)
 	}
@@ -82,7 +82,7 @@ func (r *reader) consumedHandlers(ctx context.Context) ([]consumedHandler, error
 	for i, id := range ids {
 		_, name, _ := strings.Cut(id, "/")
 		name = cmp.Or(name, replay.Original)
-		versions, err := db.Collect(ctx, r.tx, pgx.RowToStructByName[codeVersion], codeVersionsSQL, name)
+		versions, err := db.Collect(ctx, r.from, pgx.RowToStructByName[codeVersion], codeVersionsSQL, name)
 		if err != nil {
 			return nil, fmt.Errorf("versions of the code of %s: %w", name, err)
 		}

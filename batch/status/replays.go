@@ -29,7 +29,7 @@ const activeSQL = query.SelectReplaysSQL + `
 
 // active reads the unfinished replays, and finds those that need a person.
 func (r *reader) active(ctx context.Context) error {
-	list, err := query.SelectReplays(ctx, r.tx, activeSQL, mostActive)
+	list, err := query.SelectReplays(ctx, r.from, activeSQL, mostActive)
 	if err != nil {
 		return err
 	}
@@ -105,18 +105,18 @@ const (
 // ended counts the replays that ended since the given time, and lists incomplete ones.
 func (r *reader) ended(ctx context.Context) error {
 	var err error
-	if r.Ended, err = db.Collect(ctx, r.tx, pgx.RowToStructByName[Count], endedSQL, r.Since); err != nil {
+	if r.Ended, err = db.Collect(ctx, r.from, pgx.RowToStructByName[Count], endedSQL, r.Since); err != nil {
 		return fmt.Errorf("ended replays: %w", err)
 	}
-	r.Newest, err = db.Collect(ctx, r.tx, pgx.RowToStructByName[Outcome], newestSQL, r.Since, mostNewest)
+	r.Newest, err = db.Collect(ctx, r.from, pgx.RowToStructByName[Outcome], newestSQL, r.Since, mostNewest)
 	if err != nil {
 		return fmt.Errorf("newest ended replays: %w", err)
 	}
-	list, err := query.SelectReplays(ctx, r.tx, lackingSQL, r.Since, mostEnded)
+	list, err := query.SelectReplays(ctx, r.from, lackingSQL, r.Since, mostEnded)
 	if err != nil {
 		return err
 	}
-	owing, err := query.SelectReplays(ctx, r.tx, owingSQL, mostOwing)
+	owing, err := query.SelectReplays(ctx, r.from, owingSQL, mostOwing)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func (r *reader) reports(ctx context.Context) error {
 		Since time.Time
 		Why   string
 	}
-	found, err := db.Collect(ctx, r.tx, pgx.RowToStructByName[unsent], reportsSQL, store.ReportQueue, r.Since)
+	found, err := db.Collect(ctx, r.from, pgx.RowToStructByName[unsent], reportsSQL, store.ReportQueue, r.Since)
 	if err != nil {
 		return fmt.Errorf("reports: %w", err)
 	}

@@ -15,7 +15,7 @@ const revertingSQL = query.SelectReplaysSQL + ` where revertendo order by revert
 
 // reverts finds the reverts that have not ended. No runner takes one up, so an interrupted one needs a person.
 func (r *reader) reverts(ctx context.Context) error {
-	list, err := query.SelectReplays(ctx, r.tx, revertingSQL, mostEnded)
+	list, err := query.SelectReplays(ctx, r.from, revertingSQL, mostEnded)
 	for _, one := range list {
 		f := Finding{
 			Kind: Replay, Subject: one.ID, Since: one.RevertedAt, What: message.RevertUnfinished(one.ID, one.Reverted),

@@ -76,7 +76,7 @@ func (r *reader) slots(ctx context.Context) error {
 		}
 	}
 	var err error
-	if r.Fired, err = db.Collect(ctx, r.tx, pgx.RowToStructByName[Outcome], latestSQL, r.Since, sweeps,
+	if r.Fired, err = db.Collect(ctx, r.from, pgx.RowToStructByName[Outcome], latestSQL, r.Since, sweeps,
 		r.At); err != nil {
 		return fmt.Errorf("latest slots: %w", err)
 	}
@@ -90,7 +90,7 @@ func (r *reader) slots(ctx context.Context) error {
 		Why            string
 		Code           []byte
 	}
-	tasks, err := db.Collect(ctx, r.tx, pgx.RowToStructByName[task], slotsSQL, r.Since, sweeps)
+	tasks, err := db.Collect(ctx, r.from, pgx.RowToStructByName[task], slotsSQL, r.Since, sweeps)
 	if err != nil {
 		return fmt.Errorf("slots: %w", err)
 	}
@@ -133,7 +133,7 @@ func (r *reader) unfired(ctx context.Context) error {
 		if err != nil || by.IsZero() {
 			continue
 		}
-		last, _, err := store.LastSlot(ctx, r.tx, n.Task, r.At)
+		last, _, err := store.LastSlot(ctx, r.from, n.Task, r.At)
 		if err != nil {
 			return err
 		}

@@ -44,7 +44,7 @@ const sourcesSQL = `
 
 // sources finds the sources that do not keep the archive current.
 func (r *reader) sources(ctx context.Context) (err error) {
-	r.Sources, err = db.Collect(ctx, r.tx, func(row pgx.CollectableRow) (s SourceState, err error) {
+	r.Sources, err = db.Collect(ctx, r.from, func(row pgx.CollectableRow) (s SourceState, err error) {
 		var current, rejected *time.Time
 		var waiting, failure, loss []string
 		err = row.Scan(&s.Name, &s.Place, &s.Format, &s.Holder, &s.Backfilled, &s.Imported, &s.Behind, &s.Rejected,

@@ -4,6 +4,7 @@ package status
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -160,11 +162,8 @@ type Limits struct {
 func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources}
 	err := db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
-		r.tx = tx
+		r.tx, r.from = tx, roundtrip.Unprepared(tx)
 		if err := db.DisableSeqScan(ctx, tx); err != nil { // where statistics are missing
-			return err
-		}
-		if err := r.continuity(ctx); err != nil { // first: nothing else helps until it is resolved
 			return err
 		}
 		if err := r.clock(ctx); err != nil {
@@ -177,11 +176,11 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 			r.Next = q.Next(r.At)
 		}
 		r.unreached(q.Unreached)
-		for _, look := range []func(context.Context) error{
-			r.stops, r.active, r.processes, r.sources, r.archive, r.live,
-			r.uncertain, r.refused, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
-			r.livePoison, r.slots, r.reports,
-		} {
+		var err error
+		if r.from, err = roundtrip.Prefetch(ctx, tx, func(empty db.Querier) { r.rehearse(ctx, empty) }); err != nil {
+			return fmt.Errorf("read the status: %w", err)
+		}
+		for _, look := range r.looks() {
 			if err := look(ctx); err != nil {
 				return err
 			}
@@ -195,9 +194,28 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 type reader struct {
 	Status
 	tx     pgx.Tx
+	from   db.Querier // reads in tx
 	limits Limits
 
 	configured []string // sources
+}
+
+// looks returns the steps that read the status, in the order of their findings.
+func (r *reader) looks() []func(context.Context) error {
+	return []func(context.Context) error{
+		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live,
+		r.uncertain, r.refused, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
+		r.livePoison, r.slots, r.reports,
+	}
+}
+
+// rehearse shows which statements the looks send whatever the database holds. Its findings are thrown away.
+func (r *reader) rehearse(ctx context.Context, empty db.Querier) {
+	scratch := *r
+	scratch.Status, scratch.from = Status{At: r.At, Since: r.Since, Next: r.Next}, empty
+	for _, look := range scratch.looks() {
+		_ = look(ctx) // A look that expects a row fails here, after its statement was noted.
+	}
 }
 
 func (r *reader) need(f Finding) { r.Needs = append(r.Needs, f) }

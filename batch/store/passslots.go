@@ -10,6 +10,7 @@ import (
 	"github.com/robfig/cron/v3"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/schedule"
 )
 
@@ -30,7 +31,7 @@ func (s *Store) PassSlots(
 	if err != nil {
 		return nil, since, err
 	}
-	known, err := passesSince(ctx, s.pool, sched)
+	known, err := passesSince(ctx, roundtrip.Unprepared(s.pool), sched)
 	if err != nil {
 		return nil, since, err
 	}

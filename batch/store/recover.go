@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -25,7 +26,7 @@ const ContinuitySQL = `
 
 // Continuity reports whether the ledger knows all effects that were sent. If not, everything after seen is uncertain.
 func (s *Store) Continuity(ctx context.Context) (known bool, seen time.Time, err error) {
-	if err = s.pool.QueryRow(ctx, ContinuitySQL).Scan(&known, &seen); err != nil {
+	if err = roundtrip.Unprepared(s.pool).QueryRow(ctx, ContinuitySQL).Scan(&known, &seen); err != nil {
 		return false, seen, fmt.Errorf("continuity of the ledger: %w", err)
 	}
 	return known, seen, nil

@@ -3,6 +3,7 @@ package mapping
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"reprise.dev/reprise/batch/internal/heading"
 )
@@ -18,35 +19,37 @@ func pattern(text string) *regexp.Regexp {
 }
 
 // names has the usual names of the archive's columns in English and Portuguese, by rank. Two names of one rank are
-// equally likely.
-var names = map[string][]*regexp.Regexp{
-	"posicao": {pattern("posicao|global(position|id|index)|seqid"), pattern("position|offset")},
-	"id": {
-		pattern("EVENT(id|uuid|guid|identifier)|(id|uuid)(d[oa])?EVENT"), pattern("uuid|guid"), pattern("id|codigo"),
-	},
-	"tipo": {
-		pattern("EVENT?(type|tipo|typename)|EVENT(name|nome|class)?|(tipo|nome)(d[oae])?EVENT"),
-		pattern("EVENT?kind|name|nome|action|acao|operation|operacao|topic|topico|routingkey|assunto|payloadtype"),
-	},
-	"pedido_id": {
-		pattern("THING(id|uuid|guid|key|identifier)|(id|chave|codigo)(d[oa])?THING|stream(name)?|aggregate|agregado"),
-		pattern("(pedido|order)(number|numero)?|(numero|codigo)(d[oe])?pedido|(EVENT|partition)?(key|chave)|number|subject"),
-	},
-	"versao": {
-		pattern("THING?(version|versao|revision|seq(uence)?(number|num|nr|no))|THING(position|sequence|seq)|versao(d[oa])?THING"),
-		pattern("sequence|seq|sequencia|position"),
-	},
-	"payload": {
-		pattern("EVENT?(payload|data|body|json|content|dados|conteudo|corpo)(json)?|(dados|conteudo)(d[oa])?EVENT|EVENT"),
-		pattern("details?|detalhes|value|properties|carga"),
-	},
-	ocorridoEm: {
-		pattern("EVENT?(occurred|happened|raised|emitted|created|inserted|recorded)(at|on|time|date)?(utc)?" +
-			"|(ocorrid|criad|inserid|registrad|emitid)[oa]em|(data|dt)(hora|(d[aeo])?(criacao|ocorrencia|EVENT))" +
-			"|EVENT?(timestamp|time)|creation(time|date)"),
-		pattern("EVENT?(date|data)|at|ts|when|quando|momento"),
-	},
-}
+// equally likely. They are compiled on first use, because that would slow the start of every command.
+var names = sync.OnceValue(func() map[string][]*regexp.Regexp {
+	return map[string][]*regexp.Regexp{
+		"posicao": {pattern("posicao|global(position|id|index)|seqid"), pattern("position|offset")},
+		"id": {
+			pattern("EVENT(id|uuid|guid|identifier)|(id|uuid)(d[oa])?EVENT"), pattern("uuid|guid"), pattern("id|codigo"),
+		},
+		"tipo": {
+			pattern("EVENT?(type|tipo|typename)|EVENT(name|nome|class)?|(tipo|nome)(d[oae])?EVENT"),
+			pattern("EVENT?kind|name|nome|action|acao|operation|operacao|topic|topico|routingkey|assunto|payloadtype"),
+		},
+		"pedido_id": {
+			pattern("THING(id|uuid|guid|key|identifier)|(id|chave|codigo)(d[oa])?THING|stream(name)?|aggregate|agregado"),
+			pattern("(pedido|order)(number|numero)?|(numero|codigo)(d[oe])?pedido|(EVENT|partition)?(key|chave)|number|subject"),
+		},
+		"versao": {
+			pattern("THING?(version|versao|revision|seq(uence)?(number|num|nr|no))|THING(position|sequence|seq)|versao(d[oa])?THING"),
+			pattern("sequence|seq|sequencia|position"),
+		},
+		"payload": {
+			pattern("EVENT?(payload|data|body|json|content|dados|conteudo|corpo)(json)?|(dados|conteudo)(d[oa])?EVENT|EVENT"),
+			pattern("details?|detalhes|value|properties|carga"),
+		},
+		ocorridoEm: {
+			pattern("EVENT?(occurred|happened|raised|emitted|created|inserted|recorded)(at|on|time|date)?(utc)?" +
+				"|(ocorrid|criad|inserid|registrad|emitid)[oa]em|(data|dt)(hora|(d[aeo])?(criacao|ocorrencia|EVENT))" +
+				"|EVENT?(timestamp|time)|creation(time|date)"),
+			pattern("EVENT?(date|data)|at|ts|when|quando|momento"),
+		},
+	}
+})
 
 var (
 	// reference matches any name of an id, which may be the key; ofRequest those that are not.
@@ -71,7 +74,7 @@ const (
 // rank says how likely a name is that of one of the archive's columns; lower is more likely.
 func rank(column, name string) int {
 	folded := heading.Stem(name)
-	for i, usual := range names[column] {
+	for i, usual := range names()[column] {
 		if usual.MatchString(folded) {
 			return i
 		}
@@ -79,7 +82,7 @@ func rank(column, name string) int {
 	switch {
 	case column == "pedido_id" && !ofRequest.MatchString(folded) &&
 		(reference.MatchString(name) || reference.MatchString(heading.Snake(name))):
-		return len(names[column]) - 1
+		return len(names()[column]) - 1
 	case column == "posicao" || column == "versao" || column == "id":
 		return unranked
 	case column == ocorridoEm && bookkeeping.MatchString(folded):

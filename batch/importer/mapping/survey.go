@@ -128,7 +128,7 @@ func (s *survey) inDoubt(best, other candidate) bool {
 	}
 	name := heading.Stem(best.From)
 	thing := strings.TrimPrefix(strings.TrimSuffix(name, "id"), "id")
-	return !names["pedido_id"][1].MatchString(name) && !slices.ContainsFunc(s.texts(s.found["tipo"].From),
+	return !names()["pedido_id"][1].MatchString(name) && !slices.ContainsFunc(s.texts(s.found["tipo"].From),
 		func(kind string) bool { return thing != "" && strings.Contains(heading.Fold(kind), thing) })
 }
 
@@ -139,7 +139,7 @@ func (s *survey) candidate(column, path string) candidate {
 	c.ByValues = c.rank >= byValues
 	switch {
 	case column == "id" && c.rank == unranked && (s.unique(path) || path == s.found["posicao"].From):
-		c.rank = len(names[column])
+		c.rank = len(names()[column])
 	case column == "pedido_id" && heading.Stem(path) == "id":
 		c.rank++ // more likely the number of the row
 	case column == "versao" && c.rank == unranked && s.uniqueInKey(path):

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
@@ -105,7 +106,8 @@ func After(last *Pass, now time.Time, every time.Duration) *Pass {
 
 // Begin records the start of a host's pass.
 func Begin(ctx context.Context, pool *pgxpool.Pool, host string, p *Pass) error {
-	if _, err := pool.Exec(ctx, beginSQL, host, p.Starts, p.Every.Microseconds(), p.Fires); err != nil {
+	_, err := pool.Exec(ctx, beginSQL, pgx.QueryExecModeExec, host, p.Starts, p.Every.Microseconds(), p.Fires)
+	if err != nil {
 		return fmt.Errorf("record the pass: %w", err)
 	}
 	return nil
@@ -114,7 +116,7 @@ func Begin(ctx context.Context, pool *pgxpool.Pool, host string, p *Pass) error 
 // End records the end of a host's pass, unless a newer one has begun. failure may be nil.
 func End(ctx context.Context, pool *pgxpool.Pool, host string, failure error) error {
 	text, coded := message.Of(failure).Columns()
-	if _, err := pool.Exec(ctx, endSQL, host, text, coded); err != nil {
+	if _, err := pool.Exec(ctx, endSQL, pgx.QueryExecModeExec, host, text, coded); err != nil {
 		return fmt.Errorf("record the end of the pass: %w", err)
 	}
 	return nil

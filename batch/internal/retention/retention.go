@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 )
 
 // Rows of a batch.
@@ -87,7 +88,7 @@ const indexScanSQL = `select set_config('enable_seqscan', 'off', true), set_conf
 
 // ClearAll is [Clear] for all removed simulations that still have rows.
 func ClearAll(ctx context.Context, pool *pgxpool.Pool) error {
-	ids, err := db.Collect(ctx, pool, pgx.RowTo[string], pendingSQL)
+	ids, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], pendingSQL)
 	if err != nil {
 		return fmt.Errorf("removed simulations: %w", err)
 	}
