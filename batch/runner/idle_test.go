@@ -12,8 +12,9 @@ func TestIdlePass_StartsNoJobEngine(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	wantPass(b, "")
-	if n := b.Int(`select count(*) from river.river_queue`); n != 0 {
-		t.Errorf("the pass joined %d queues, want none", n)
+	var n int
+	if err := b.Pool.QueryRow(t.Context(), `select count(*) from river.river_queue`).Scan(&n); err != nil || n != 0 {
+		t.Errorf("the pass joined %d queues, want none: %v", n, err)
 	}
 }
 
