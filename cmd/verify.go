@@ -32,7 +32,9 @@ func newVerify(a *app) *cobra.Command {
 			"It only reads, so an auditor's role or a standby is enough, and it needs no provider's secret. " +
 			"--chain checks only the chain of decisions.\n\n" +
 			"Before a deploy, run it with the working copy's configuration, --last and --fail-on-difference: it sums " +
-			"up which recorded results the new code would give otherwise, and with which deployed versions it agrees.\n\n" +
+			"up which recorded results the new code would give otherwise, and with which deployed versions it agrees. " +
+			"With a window it leaves out the applies that ended, and the effects that were settled, before the " +
+			"window began. It always checks the whole chain.\n\n" +
 			"--provider compares the ledger with the answers of a provider that has a look-up, and lists three " +
 			"kinds of differences. It makes at most --limit requests, at the provider's rate, and needs the " +
 			"provider's secret.",

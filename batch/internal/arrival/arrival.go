@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 )
 
 const (
@@ -100,7 +101,7 @@ const (
 // Look notes the events that have arrived since the last look of any runner, and returns all that is on record.
 func Look(ctx context.Context, pool *pgxpool.Pool) (Arrivals, error) {
 	args := pgx.NamedArgs{"gaps": watchedGaps, "last": lastEvents, "most": mostEvents}
-	arrivals, err := db.One[Arrivals](ctx, pool, lookSQL, args)
+	arrivals, err := db.One[Arrivals](ctx, roundtrip.Unprepared(pool), lookSQL, args)
 	if db.IsNoRows(err) {
 		arrivals, err = db.One[Arrivals](ctx, pool, beginSQL, args)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/arrival"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -205,8 +206,8 @@ func Outdated(ctx context.Context, on interface {
 	db.Beginner
 }, schedule, handler string, days int, since time.Time, arrivals arrival.Arrivals,
 ) (ids []string, err error) {
-	watched, err := db.Collect(ctx, on, pgx.RowToStructByName[watchedCheck], watchedSQL, schedule, handler,
-		time.Duration(days)*24*time.Hour, since)
+	watched, err := db.Collect(ctx, roundtrip.Unprepared(on), pgx.RowToStructByName[watchedCheck], watchedSQL,
+		schedule, handler, time.Duration(days)*24*time.Hour, since)
 	if err != nil {
 		return nil, fmt.Errorf("checks of %s: %w", schedule, err)
 	}

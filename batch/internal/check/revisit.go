@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 )
@@ -31,7 +32,8 @@ const dueSQL = `
 
 // Revisit judges open and lagging checks again, unless that was done within pause. One failure does not stop the rest.
 func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, pause time.Duration) error {
-	due, err := db.Collect(ctx, pool, pgx.RowTo[string], dueSQL, slices.Collect(maps.Keys(reader.Handlers())), pause)
+	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueSQL,
+		slices.Collect(maps.Keys(reader.Handlers())), pause)
 	if err != nil {
 		return fmt.Errorf("open verdicts: %w", err)
 	}

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -187,7 +188,7 @@ const (
 
 // tidy removes the simulations of findings that a deploy has replaced, and the digests that no new version can use.
 func (w *Watcher) tidy(ctx context.Context, h *watchedHandler) error {
-	abandoned, err := db.Collect(ctx, w.Pool, pgx.RowTo[string], abandonedSQL, h.Handler)
+	abandoned, err := db.Collect(ctx, roundtrip.Unprepared(w.Pool), pgx.RowTo[string], abandonedSQL, h.Handler)
 	if err != nil {
 		return err
 	}
@@ -199,6 +200,6 @@ func (w *Watcher) tidy(ctx context.Context, h *watchedHandler) error {
 			return err
 		}
 	}
-	_, err = w.Pool.Exec(ctx, pruneSQL, h.Handler, time.Duration(h.Days+2)*24*time.Hour)
+	_, err = w.Pool.Exec(ctx, pruneSQL, pgx.QueryExecModeExec, h.Handler, time.Duration(h.Days+2)*24*time.Hour)
 	return err
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
@@ -128,7 +129,7 @@ func (w *Watcher) Notice(ctx context.Context, broken map[string]error) (err erro
 
 func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watchedHandler, broken error) error {
 	var now time.Time
-	if err := tx.QueryRow(ctx, nowInTurnSQL, h.Handler).Scan(&now); err != nil {
+	if err := roundtrip.Unprepared(tx).QueryRow(ctx, nowInTurnSQL, h.Handler).Scan(&now); err != nil {
 		return err
 	}
 	h.missedDeploy.Store(false)
@@ -136,7 +137,7 @@ func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watchedHandler, brok
 	if broken != nil {
 		next.failure = canonical.Shorten(canonical.Text(broken.Error()), 2000)
 	}
-	was, err := db.One[currentVersion](ctx, tx, currentSQL, h.Handler)
+	was, err := db.One[currentVersion](ctx, roundtrip.Unprepared(tx), currentSQL, h.Handler)
 	loadedOlderCode := was.SeenAt.After(w.Loaded) && !was.SeenAt.After(now)
 	switch {
 	case db.IsNoRows(err) && broken != nil:
@@ -146,7 +147,7 @@ func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watchedHandler, brok
 	case err != nil:
 		return err
 	case was.Code == h.Code && (!was.Broken || broken != nil):
-		_, err := tx.Exec(ctx, stillSQL, was.Number, w.Machine, w.typesOf(h))
+		_, err := tx.Exec(ctx, stillSQL, pgx.QueryExecModeExec, was.Number, w.Machine, w.typesOf(h))
 		return err
 	case loadedOlderCode:
 		return nil

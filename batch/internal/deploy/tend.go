@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/internal/arrival"
 	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -48,7 +49,7 @@ func (w *Watcher) Tend(ctx context.Context, r Round) (moved bool, err error) {
 func (w *Watcher) tend(ctx context.Context, r Round, h *watchedHandler, effects *ledger.Ledger) (
 	moved bool, err error,
 ) {
-	v, err := w.read(ctx, w.Pool, h)
+	v, err := w.read(ctx, roundtrip.Unprepared(w.Pool), h)
 	if db.IsNoRows(err) { // other runners have newer code
 		return false, nil
 	}
