@@ -227,7 +227,22 @@ func (m *month) acceptMembers(p purpose) {
 		}
 		args = append(args, "--member", path)
 	}
-	m.run(args...)
+	for m.runExpecting([]int{exitDone, exitRefused}, args...).exitCode == exitRefused {
+		m.acknowledgeVerdictOfBug()
+	}
+}
+
+// acknowledgeVerdictOfBug follows the remedy of a refused acceptance. A bug whose finding was only acknowledged has made
+// verdicts, and until a later version is settled the program cannot know that they are false. No other refusal is right.
+func (m *month) acknowledgeVerdictOfBug() {
+	named := slices.IndexFunc(m.lastStatus.Needs, func(n need) bool {
+		return n.Kind == "check" && m.madeByBug[n.Subject] && strings.Contains(m.lastOutput, "("+n.Subject+")")
+	})
+	if named < 0 || !m.doubtWasLeft {
+		m.fail("wrong exit code", "the acceptance is refused")
+	}
+	m.acknowledge(m.lastStatus.Needs[named])
+	m.readStatus()
 }
 
 func (m *month) hasVerdictAboutTotal() bool {

@@ -75,8 +75,9 @@ type month struct {
 	acknowledgedDifferences []difference
 
 	lastStatus    status
-	doubtWasLeft  bool  // a person has acknowledged a change, and has not trusted its code
-	overruledCode *code // an earlier version, against which a person has decided
+	madeByBug     map[string]bool // by finding: the code was wrong when the status first had it
+	doubtWasLeft  bool            // a person has acknowledged a change, and has not trusted its code
+	overruledCode *code           // an earlier version, against which a person has decided
 }
 
 func newMonth(t *testing.T, program *program, seed int) *month {
@@ -86,6 +87,7 @@ func newMonth(t *testing.T, program *program, seed int) *month {
 		daysAgo:             dayBeforeSpan,
 		checkedDays:         map[int]bool{},
 		queuedDays:          map[int]bool{},
+		madeByBug:           map[string]bool{},
 		comparedDifferences: map[difference]finder{},
 	}
 	m.model = newModel(code{fold: m.oneIn(2), quotesTotal: m.oneIn(2), rate: 1})

@@ -57,6 +57,9 @@ func (m *month) readStatus() {
 	}
 	for _, n := range m.lastStatus.Needs {
 		m.say("    needs a person (%s): %s", n.Kind, n.What)
+		if _, wasSeen := m.madeByBug[n.Subject]; !wasSeen {
+			m.madeByBug[n.Subject] = !m.codeIsRight()
+		}
 	}
 }
 
