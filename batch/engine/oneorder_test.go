@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -85,4 +86,13 @@ func TestP8_OneOrder_WaitsForAnOldGap(t *testing.T) {
 	if got, want := r.Summary.Missing[0].String(), message.OpenGap(1, time.Millisecond).String(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+// TestP1_OneOrder_Recover: an open apply of an order puts only that order's effects in doubt.
+func TestP1_OneOrder_Recover(t *testing.T) {
+	s := newShop(t, false)
+	s.add("A1 pay", "B1 pay", "A2 pay")
+	s.Exec(`insert into reprocessamento_checkpoint values ('ao-vivo', 3)`)
+	s.QueueWith(replay.Request{Mode: replay.Apply, Scope: replay.Scope{Orders: []string{"A"}}})
+	s.wantInDoubt(store.Recovery{Backup: new(s.restore())}, "A1:pay A2:pay")
 }
