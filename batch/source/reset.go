@@ -21,7 +21,8 @@ const (
 		with novo as (select * from unnest($2::bigint[], $3::bigint[]) n(de, ate)), junto as (
 			update fonte_trecho t set ate = n.ate from novo n
 			where t.fonte = $1 and t.ate = n.de - 1
-				and t.de = (select max(de) from fonte_trecho where fonte = $1 and de < $2[1]) and n.de = $2[1]
+				and t.de = (select max(de) from fonte_trecho where fonte = $1 and de < ($2::bigint[])[1])
+				and n.de = ($2::bigint[])[1]
 			returning n.de)
 		insert into fonte_trecho select $1, de, ate from novo where de not in (table junto)
 		on conflict (fonte, de) do update set ate = excluded.ate`
