@@ -37,7 +37,8 @@ func describeDeletion(d verify.Deletion) (warnings, faults []error) {
 			faults = append(faults, bilingual.Errorf("the versions of %q have restarted: %w",
 				"as versões de %q recomeçaram: %w", key.OrderID, versions))
 		} else {
-			warnings = append(warnings, bilingual.Errorf("the versions of %q have restarted, unless its source lags: %w",
+			warnings = append(warnings, bilingual.Errorf(
+				"the versions of %q have restarted, unless its source lags: %w",
 				"as versões de %q recomeçaram, a menos que a fonte esteja atrasada: %w", key.OrderID, versions))
 		}
 	}

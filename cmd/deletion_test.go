@@ -80,8 +80,8 @@ func TestDeletion_OfAnImport(t *testing.T) {
 	s := newSite(t, ledger.Keep, "")
 	var lines []byte
 	for n := 501; n <= 505; n++ {
-		lines = fmt.Appendf(lines, `{"posicao":%d,"id":"ev-%[1]d","tipo":"pedido.pago","pedido_id":"P-%[1]d","versao":7,`+
-			`"payload":{"valorCentavos":1000,"percentual":5},"ocorrido_em":"2020-01-01T00:00:00Z"}`+"\n", n)
+		lines = fmt.Appendf(lines, `{"posicao":%d,"id":"ev-%[1]d","tipo":"pedido.pago","pedido_id":"P-%[1]d",`+
+			`"versao":7,"payload":{"valorCentavos":1000,"percentual":5},"ocorrido_em":"2020-01-01T00:00:00Z"}`+"\n", n)
 	}
 	file := filepath.Join(t.TempDir(), "events.jsonl")
 	s.must(os.WriteFile(file, lines, 0o600))

@@ -54,7 +54,8 @@ func printHistoryJSON(ctx context.Context, w io.Writer, archive *query.Reader, o
 // orderHistory prints the pages as one table.
 func (s sheet) orderHistory(ctx context.Context, archive *query.Reader, order string) error {
 	titles := []any{
-		text.ColVersion, text.ColEvent, text.ColType, text.ColOccurred, text.ColPosition, text.Text{"PAYLOAD", "CONTEÚDO"},
+		text.ColVersion, text.ColEvent, text.ColType, text.ColOccurred, text.ColPosition,
+		text.Text{"PAYLOAD", "CONTEÚDO"},
 	}
 	widths, isEmpty := make([]int, len(titles)-1), true
 	err := archive.OrderHistoryPages(ctx, order, func(page []replay.Event) error {

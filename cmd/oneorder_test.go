@@ -31,7 +31,8 @@ func TestRepair_OrderAlone_UnreadSource(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, ledger.Keep, "[sources.shop]\ntable = 'outbox'\ncursor = 'posicao'\n")
 	s.archive(3)
-	s.exec(`create table outbox as select posicao, id, tipo, pedido_id, versao, payload, ocorrido_em from evento_arquivado;
+	s.exec(`create table outbox as
+		select posicao, id, tipo, pedido_id, versao, payload, ocorrido_em from evento_arquivado;
 		alter table outbox add primary key (posicao)`)
 	s.exec(`create function never_caught_up() returns trigger language plpgsql as
 			'begin new.em_dia_em := null; return new; end';

@@ -77,7 +77,8 @@ func TestP8_OneOrder_WaitsForAnOldGap(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = tx.Rollback(t.Context()) }()
-	_, err = tx.Exec(t.Context(), `insert into evento_arquivado values (5, 'ev-5', 'pedido.pago', 'long', 5, '{}', now())`)
+	_, err = tx.Exec(t.Context(),
+		`insert into evento_arquivado values (5, 'ev-5', 'pedido.pago', 'long', 5, '{}', now())`)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,8 @@ func TestCost_EndsOfAScope(t *testing.T) {
 	end := time.Date(2026, 10, 14, 0, 0, 0, 0, time.UTC)
 	b.Exec(`alter table evento_arquivado set (autovacuum_enabled = off)`)
 	b.Exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em, historico)
-		select n, 'ev-' || n, 'pedido.pago', 'P-' || n, 1, '{}', $1::timestamptz - (30001 - n) * interval '1 second', true
+		select n, 'ev-' || n, 'pedido.pago', 'P-' || n, 1, '{}',
+			$1::timestamptz - (30001 - n) * interval '1 second', true
 		from generate_series(1, 30000) n`, end)
 	b.Exec(`analyze evento_arquivado`)
 	b.QueueWith(replay.Request{Mode: replay.Apply, Scope: batchtest.Positions(29_001, 30_000)})

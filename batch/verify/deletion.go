@@ -52,7 +52,8 @@ const deletionSQL = `
 		from fonte, lateral (select de, ate from fonte_trecho where fonte = nome order by de limit 8) run,
 			generate_series(0, 15) step, lateral (select de + (ate - de) * step / 15 as posicao) probe
 		union
-		select p.posicao_de, case when p.particao = 0 and r.posicao_de is not null then p.posicao_ate else p.posicao_de end
+		select p.posicao_de,
+			case when p.particao = 0 and r.posicao_de is not null then p.posicao_ate else p.posicao_de end
 		from (select id, posicao_de from reprocessamento order by criado_em limit 8) r,
 			lateral (select * from reprocessamento_particao where execucao_id = r.id order by particao limit 8) p
 		where p.eventos > 0
@@ -73,7 +74,8 @@ const (
 // newestKeysSQL returns the keys of the types $8 among the newest $7 events of a scope; $1 to $6 as in [query.InScope].
 const newestKeysSQL = `
 	select distinct pedido_id
-	from (select pedido_id, tipo from evento_arquivado e where` + query.InScope + ` order by ocorrido_em desc limit $7) e
+	from (select pedido_id, tipo from evento_arquivado e where` + query.InScope + `
+		order by ocorrido_em desc limit $7) e
 	where tipo = any($8::text[])`
 
 // keysAheadSQL is a format that takes the table, the condition that finds the row "c" of the key of "e", and its

@@ -45,7 +45,8 @@ const (
 		union all (select 'override', 'override-' || decision.numero from excecao decision
 			join excecao_valor kept on kept.excecao = decision.numero and kept.efeitos is not null
 			where decision.suspensa_em is null and exists (
-				select from evento_arquivado, p where pedido_id = kept.chave and posicao <@ p.posicoes offset 0) limit 1)
+				select from evento_arquivado, p where pedido_id = kept.chave and posicao <@ p.posicoes offset 0)
+			limit 1)
 		union all (select 'doubt', d.id::text from efeito_duvida d, p where d.posicoes && p.posicoes limit 1)
 		union all (select 'purge', id from alvo where payload = expurgo_marca() limit 1)
 		union all (select 'effect', chave from efeito_aplicado where evento_id in (select id from alvo) limit 1)
