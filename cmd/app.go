@@ -282,14 +282,17 @@ func callable(providers map[string]*provider.Provider) map[string]send.Provider 
 // runner returns a runner with its engine.
 func (a *app) runner(ctx context.Context) (*runner.Runner, *engine.Engine, error) {
 	engine, err := a.engine(ctx)
-	if err == nil {
-		err = a.opened.CheckState(ctx)
-	}
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := a.config.CheckHandlers(ctx); err != nil {
-		return nil, nil, startError{err}
+	misfit := make(chan error, 1)
+	go func() { misfit <- a.opened.CheckState(ctx) }() // Its round trips pass while the handlers' processes start.
+	unstarted := a.config.CheckHandlers(ctx)
+	if err := <-misfit; err != nil {
+		return nil, nil, err
+	}
+	if unstarted != nil {
+		return nil, nil, startError{unstarted}
 	}
 	return runner.New(a.pool, a.opened, engine, a.log), engine, nil
 }

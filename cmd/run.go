@@ -108,7 +108,8 @@ func leavesWork(report runner.OnceReport) bool {
 }
 
 func (a *app) printOnce(cmd *cobra.Command, report runner.OnceReport) error {
-	night, unread := a.status(cmd.Context(), "24h") // the summary is printed all the same
+	// The summary is printed even if the status cannot be read.
+	night, unread := status.Read(cmd.Context(), a.pool, a.config.StatusQuery(time.Time{}))
 	needs := night.RunnerNeeds()
 	partial := len(needs) > 0 || leavesWork(report)
 	if a.json {

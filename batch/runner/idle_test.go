@@ -12,9 +12,8 @@ func TestIdlePass_StartsNoJobEngine(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	wantPass(b, "")
-	var n int
-	if err := b.Pool.QueryRow(t.Context(), `select count(*) from river.river_queue`).Scan(&n); err != nil || n != 0 {
-		t.Errorf("the pass joined %d queues, want none: %v", n, err)
+	if n := batchtest.Scan[int](b, `select count(*) from river.river_queue`); n != 0 {
+		t.Errorf("the pass joined %d queues, want none", n)
 	}
 }
 
