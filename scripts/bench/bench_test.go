@@ -32,6 +32,36 @@ func TestTable_RatioWithinRounds(t *testing.T) {
 	}
 }
 
+func TestTable_MarksSlips(t *testing.T) {
+	run := func(seconds time.Duration) []trial { return []trial{{events: 100, took: seconds * time.Second}} }
+	c := contest{name: "work", sides: []side{
+		{name: "base"},
+		{name: "Reprise"},
+		{name: "faster", isOtherBuild: true},
+		{name: "alike", isOtherBuild: true},
+		{name: "old", isOtherBuild: true},
+	}}
+	var table strings.Builder
+	if err := print(&table, summarize(c, [][]trial{run(1), run(100), run(89), run(91), nil})); err != nil {
+		t.Fatal(err)
+	}
+	const want = "work: faster 0.89 (0.89–0.89) SLIPPED below 0.9 work: alike 0.91 (0.91–0.91) work: old not compared"
+	if !strings.Contains(strings.Join(strings.Fields(table.String()), " "), want) {
+		t.Errorf("no %q in\n%s", want, &table)
+	}
+}
+
+func TestOptions_ShortForm(t *testing.T) {
+	o := small
+	if o.chooseShortForm(map[string]bool{"against": true, "only": true}); o.only != small.only {
+		t.Errorf("-only was overruled: %+v", o)
+	}
+	o.chooseShortForm(map[string]bool{"against": true, "events": true})
+	if o.only != headlineSuite || o.events != small.events || o.effects != headlineEffects {
+		t.Errorf("got %+v, want the short form with the given events", o)
+	}
+}
+
 func TestHarm(t *testing.T) {
 	for _, c := range []struct {
 		deliveries int
@@ -53,7 +83,7 @@ func TestHarm(t *testing.T) {
 
 var small = options{
 	events: 200, effects: 200, serial: 200, rounds: 1, kills: 2, only: "state", inFlight: "4",
-	applierFile: "../clients/node/applier.bench.js",
+	applierFile: "../clients/node/applier.bench.js", serveFile: "../handlers/serve.mjs",
 }
 
 func TestOptions_Refused(t *testing.T) {
@@ -94,7 +124,7 @@ func TestSides_DoTheWork(t *testing.T) {
 	o, sides := small, 8+2+2+2+3+2+2
 	o.only, o.peersFile = "simulate,state,lines,compare,peers,query,statements", build(t, "peers")
 	if _, err := os.Stat("../clients/node/node_modules"); err == nil { // scripts/test says if it is missing
-		o.only, sides = o.only+",effects", sides+2
+		o.only, sides = o.only+",effects,headline", sides+2+18
 	}
 	if rows, err := measure(ctx, server, o, t.Output()); err != nil || len(rows) != sides {
 		t.Fatalf("%d rows, want %d: %v", len(rows), sides, err)

@@ -21,6 +21,7 @@ type contest struct {
 type side struct {
 	name               string
 	build              string // the program that migrates its database; "": the five original tables
+	isOtherBuild       bool   // it is compared with this build, whose side comes before it
 	before, run, after step
 }
 
@@ -54,7 +55,15 @@ func (b *bench) hold(ctx context.Context, c contest) error {
 	for round := range b.rounds {
 		for turn := range c.sides {
 			i := (round + turn) % len(c.sides)
+			if len(trials[i]) < round {
+				continue // It has failed.
+			}
 			t, err := b.try(ctx, c, c.sides[i])
+			mayLackFeature := b.only == headlineSuite && c.sides[i].isOtherBuild && round == 0
+			if err != nil && mayLackFeature && ctx.Err() == nil {
+				fmt.Fprintf(b.log, "%s: %s is not compared: %v\n", c.name, c.sides[i].name, err)
+				continue
+			}
 			if err != nil {
 				return fmt.Errorf("%s: %s: %w", c.name, c.sides[i].name, err)
 			}

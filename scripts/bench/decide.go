@@ -28,7 +28,7 @@ func (b *bench) checks(config string) []side {
 			_, err := t.Run(ctx, "schedule", "run", "nightly", "--day", yesterday)
 			return err
 		},
-		run:   command("run", "--once"),
+		run:   command("run", "--once", asText),
 		after: requires(`select exists (select from verificacao where estado = 'em-ordem' and eventos > 0)`),
 	})
 }

@@ -42,7 +42,7 @@ var suites = map[string]func(*bench, context.Context) error{
 	"effects": (*bench).send, "slow": (*bench).sendSlowly, "peers": (*bench).peers, "kills": (*bench).killed,
 	"simulate": (*bench).simulate, "state": (*bench).writeState, "scale": (*bench).scale, "compare": (*bench).compare,
 	"repair": (*bench).repair, "verify": (*bench).verify, "lines": (*bench).writeLines, "node": (*bench).withNode,
-	"query": (*bench).simulateQuery, "statements": (*bench).bookByStatements,
+	"query": (*bench).simulateQuery, "statements": (*bench).bookByStatements, headlineSuite: (*bench).headline,
 }
 
 func main() {
@@ -57,8 +57,12 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each side")
 	flag.IntVar(&o.kills, "kills", 20, "kills in each run of -only kills")
 	flag.IntVar(&o.workers, "workers", 0, "run.workers of Reprise; 0 is its default")
-	flag.Func("against", "also measure this `program`, another build of Reprise; may be repeated", o.addBuild)
+	flag.Func("against", "also measure this `program`, another build of Reprise; may be repeated; without -only, "+
+		"compare the headline figures at smaller sizes", o.addBuild)
 	rig.Measure("bench", func(ctx context.Context, r *rig.Rig) ([]row, error) {
+		given := map[string]bool{}
+		flag.Visit(func(f *flag.Flag) { given[f.Name] = true })
+		o.chooseShortForm(given)
 		return measure(ctx, r, o, os.Stderr)
 	}, print)
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -15,7 +14,7 @@ func (b *bench) builds(like side) []side {
 	like.name, like.build = "Reprise", b.server.Program()
 	sides := []side{like}
 	for _, other := range b.against {
-		like.name, like.build = filepath.Base(other), other
+		like.name, like.build, like.isOtherBuild = filepath.Base(other), other, true
 		sides = append(sides, like)
 	}
 	return sides
@@ -64,20 +63,21 @@ func (b *bench) approvedReplays() []side {
 	})
 }
 
+// asText makes a command print what a person sees. That takes more queries than its JSON.
+const asText = "--json=false"
+
 // replay runs a replay, and fails unless it has read all events.
 func (t *trial) replay(ctx context.Context, id string) error {
-	out, err := t.output(t.Command(ctx, "replay", "run", id))
+	out, err := t.output(t.Command(ctx, "replay", "run", id, asText))
 	if err != nil {
 		return err
 	}
-	var r struct{ Summary struct{ Read int } }
-	if err := json.Unmarshal(out, &r); err != nil {
+	const readSQL = `select coalesce((resumo->>'Read')::bigint, 0) from reprocessamento where id = $1`
+	var read int
+	if err := t.Pool.QueryRow(ctx, readSQL, id).Scan(&read); err != nil || read == t.events {
 		return err
 	}
-	if r.Summary.Read != t.events {
-		return fmt.Errorf("%d of %d events were read: %s", r.Summary.Read, t.events, out)
-	}
-	return nil
+	return fmt.Errorf("%d of %d events were read: %s", read, t.events, out)
 }
 
 func (t *trial) output(cmd *exec.Cmd) ([]byte, error) {

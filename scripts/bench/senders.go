@@ -38,7 +38,7 @@ func (b *bench) reprise(l load) sender {
 			id, err = b.queue(ctx, t, rig.Effects(l.provider.URL, l.inFlight, ages)+l.handler, "--apply")
 			return err
 		},
-		command: func(ctx context.Context, t *trial) *exec.Cmd { return t.Command(ctx, "replay", "run", id) },
+		command: func(ctx context.Context, t *trial) *exec.Cmd { return t.Command(ctx, "replay", "run", id, asText) },
 	}
 }
 

@@ -117,7 +117,7 @@ const harmlessSQL = `
 // deployed returns the sides that make a whole pass, in which the code counts as new.
 func (b *bench) deployed(config string) []side {
 	sides := b.builds(side{
-		run: command("run", "--once"),
+		run: command("run", "--once", asText),
 		before: func(ctx context.Context, t *trial) error {
 			if err := passWith(ctx, t, config); err != nil {
 				return err
