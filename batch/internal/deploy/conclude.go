@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -87,12 +88,19 @@ func (w *Watcher) conclude(ctx context.Context, h *watchedHandler) (moved bool, 
 	return moved, err
 }
 
+func (v codeVersion) followsConclusion(at *time.Time) bool {
+	return at != nil && (v.ConcludedAt == nil || at.After(*v.ConcludedAt))
+}
+
+// isRecorded reports whether the stored finding has a state, and has taken in every decision and comparison.
+func (v codeVersion) isRecorded(state change.State) bool {
+	wasComparedSince := func(d storedDay) bool { return v.followsConclusion(d.ComparedAt) }
+	return state == v.State && !v.followsConclusion(v.DecidedAt) && !slices.ContainsFunc(v.days, wasComparedSince)
+}
+
 // record stores the finding if a day has been compared since the last time. It reports whether its state is new.
 func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f finding, state change.State) (bool, error) {
-	newer := func(at *time.Time) bool { return at != nil && (v.ConcludedAt == nil || at.After(*v.ConcludedAt)) }
-	decided := newer(v.DecidedAt)
-	compared := slices.ContainsFunc(v.days, func(d storedDay) bool { return newer(d.ComparedAt) })
-	if state == v.State && !decided && !compared {
+	if v.isRecorded(state) {
 		return false, nil
 	}
 	if _, err := tx.Exec(ctx, concludeSQL, pgx.NamedArgs{
@@ -105,7 +113,7 @@ func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f findin
 	if _, err := tx.Exec(ctx, forgetExamplesSQL, v.Number, state == change.Open, f.begins); err != nil {
 		return false, err
 	}
-	if state == v.State && !decided {
+	if state == v.State && !v.followsConclusion(v.DecidedAt) {
 		return false, nil
 	}
 	if state == change.Open {
@@ -180,7 +188,7 @@ const (
 
 // tidy removes the simulations of findings that a deploy has replaced, and the digests that no new version can use.
 func (w *Watcher) tidy(ctx context.Context, h *watchedHandler) error {
-	abandoned, err := db.Collect(ctx, w.Pool, pgx.RowTo[string], abandonedSQL, h.Handler)
+	abandoned, err := db.Collect(ctx, roundtrip.Unprepared(w.Pool), pgx.RowTo[string], abandonedSQL, h.Handler)
 	if err != nil {
 		return err
 	}
@@ -192,6 +200,6 @@ func (w *Watcher) tidy(ctx context.Context, h *watchedHandler) error {
 			return err
 		}
 	}
-	_, err = w.Pool.Exec(ctx, pruneSQL, h.Handler, time.Duration(h.Days+2)*24*time.Hour)
+	_, err = w.Pool.Exec(ctx, pruneSQL, pgx.QueryExecModeExec, h.Handler, time.Duration(h.Days+2)*24*time.Hour)
 	return err
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
@@ -73,8 +74,9 @@ func (w *Watcher) Watches() bool { return len(w.handlers) > 0 }
 
 const (
 	// Concurrent runners take turns, also before a handler has a row.
-	turnSQL    = `select pg_advisory_xact_lock(hashtext('mudanca'), hashtext($1))`
-	currentSQL = `
+	turnSQL      = `select pg_advisory_xact_lock(hashtext('mudanca'), hashtext($1))`
+	nowInTurnSQL = `select clock_timestamp() from (` + turnSQL + ` offset 0) turn`
+	currentSQL   = `
 		select numero as number, codigo as code, erro is not null as broken, vista_em as seen_at, ultima_em as last_at,
 			maquinas as machines
 		from mudanca where manipulador = $1 and substituida_em is null for no key update`
@@ -126,11 +128,8 @@ func (w *Watcher) Notice(ctx context.Context, broken map[string]error) (err erro
 }
 
 func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watchedHandler, broken error) error {
-	if _, err := tx.Exec(ctx, turnSQL, h.Handler); err != nil {
-		return err
-	}
 	var now time.Time
-	if err := tx.QueryRow(ctx, `select clock_timestamp()`).Scan(&now); err != nil {
+	if err := roundtrip.Unprepared(tx).QueryRow(ctx, nowInTurnSQL, h.Handler).Scan(&now); err != nil {
 		return err
 	}
 	h.missedDeploy.Store(false)
@@ -138,7 +137,7 @@ func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watchedHandler, brok
 	if broken != nil {
 		next.failure = canonical.Shorten(canonical.Text(broken.Error()), 2000)
 	}
-	was, err := db.One[currentVersion](ctx, tx, currentSQL, h.Handler)
+	was, err := db.One[currentVersion](ctx, roundtrip.Unprepared(tx), currentSQL, h.Handler)
 	loadedOlderCode := was.SeenAt.After(w.Loaded) && !was.SeenAt.After(now)
 	switch {
 	case db.IsNoRows(err) && broken != nil:
@@ -148,7 +147,7 @@ func (w *Watcher) notice(ctx context.Context, tx pgx.Tx, h *watchedHandler, brok
 	case err != nil:
 		return err
 	case was.Code == h.Code && (!was.Broken || broken != nil):
-		_, err := tx.Exec(ctx, stillSQL, was.Number, w.Machine, w.typesOf(h))
+		_, err := tx.Exec(ctx, stillSQL, pgx.QueryExecModeExec, was.Number, w.Machine, w.typesOf(h))
 		return err
 	case loadedOlderCode:
 		return nil
