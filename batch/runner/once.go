@@ -73,7 +73,8 @@ func (r *Runner) Once(ctx context.Context) (OnceReport, error) { return r.Pass(c
 // nothingQueuedSQL counts a replay without jobs too, because a runner replaces lost jobs. $1: the common queues.
 const nothingQueuedSQL = `
 	select not exists (select from reprocessamento where estado in ('enfileirado', 'executando'))
-		and not exists (select from ` + store.RiverSchema + `.river_job j where j.queue = any($1) and` + store.JobIsOpen + `)`
+		and not exists (select from ` + store.RiverSchema + `.river_job j
+			where j.queue = any($1) and` + store.JobIsOpen + `)`
 
 // lookAround subscribes to the queues of replays, and reports whether this pass has nothing left to work. Until the job
 // engine runs, all that is queued counts as work.
