@@ -21,6 +21,7 @@ type everydayCommand struct {
 	line    string
 	exit    int
 	says    string // shows that the work was done
+	spares  string // a part of the statements that it must not run at all
 	polls   bool   // it runs the job engine, which repeats statements for as long as the work takes
 }
 
@@ -36,6 +37,7 @@ func everydayCommands(today time.Time) []everydayCommand {
 	return []everydayCommand{
 		{name: "pass with a check", line: "run --once", says: "clean", polls: true},
 		{name: "idle pass", line: "run --once", says: "nothing was queued"},
+		{name: "next idle pass", line: "run --once", spares: "select count(*) from evento_arquivado"},
 		{line: "status"},
 		{line: "status --metrics"},
 		{line: "doctor", exit: exitError, says: "fsync is off"},
@@ -75,9 +77,6 @@ func everydayCommands(today time.Time) []everydayCommand {
 		{name: "ordered apply of a long-lived key", line: "replay run newer", polls: true, prepare: func(s *site) {
 			do(s, "replay cancel behind", "replay cancel held")
 			s.configure("ordered = false", "ordered = true")
-			// The first apply may read the key's past once, to learn that it is settled.
-			queueFiveEvents(s, "new")
-			do(s, "replay run new")
 			queueFiveEvents(s, "newer")
 		}},
 		{name: "purge --key", line: "purge --apply --key " + order},
@@ -115,6 +114,9 @@ func TestCost_TenTimesTheHistory(t *testing.T) {
 		t.Run(cmp.Or(c.name, c.line), func(t *testing.T) {
 			t.Logf("%v after %d days, %v after %d", totalCost(before), youngDays, totalCost(after), oldDays)
 			for sql, cost := range after {
+				if c.spares != "" && strings.Contains(sql, c.spares) {
+					t.Errorf("runs %.300s", sql)
+				}
 				if c.grows(sql, before[sql], cost) {
 					t.Errorf("grows from %v to %v: %.300s", before[sql], cost, sql)
 				}
@@ -132,7 +134,6 @@ func (c statementCost) String() string {
 
 // looksAtEachReplay finds the statements that are known to look at each kept replay, but not at its events.
 var looksAtEachReplay = regexp.MustCompile(strings.Join([]string{
-	`from verificacao where agenda = \$1 order by dia desc`, // a pass, at the newest 2,000 checks
 	`select numero, execucao_id, restante from verificacao`, // a revert, at the checks that it may reopen
 	`filter \(where reprocessamento_retido`,                 // doctor, at what could be removed
 	`from expurga_efeitos_de_replays`,                       // a purge, at the lists of effects
@@ -158,7 +159,7 @@ func (c everydayCommand) grows(sql string, young, old statementCost) bool {
 	}
 	// A busy machine adds calls, but makes none dearer. No poll reads the archive as often as a loop over all days.
 	walksArchive := strings.Contains(sql, "evento_arquivado") && old.Calls > factor*young.Calls+sparePolls
-	return readsMore && eachCallReadsMore || walksArchive
+	return (readsMore && eachCallReadsMore) || walksArchive
 }
 
 func totalCost(costs map[string]statementCost) (total statementCost) {

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/clock"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/send"
@@ -108,7 +109,7 @@ func (e *Engine) Sweep(ctx context.Context) (send.SweepReport, error) {
 	report, err := e.sender.Sweep(ctx)
 	var worksReplays bool
 	if err == nil {
-		err = e.pool.QueryRow(ctx, worksReplaysSQL).Scan(&worksReplays)
+		err = roundtrip.Unprepared(e.pool).QueryRow(ctx, worksReplaysSQL).Scan(&worksReplays)
 	}
 	if worksReplays {
 		report.Released, _, err = e.unblock(ctx, "", time.Now().Add(unblockFor))

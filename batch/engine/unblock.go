@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -62,7 +63,8 @@ func (e *Engine) unblock(ctx context.Context, only string, deadline time.Time) (
 	u := &unblocking{Engine: e, deadline: deadline, moved: true}
 	for u.moved && err == nil {
 		var replays []blockedReplay
-		replays, err = db.Collect(ctx, e.pool, pgx.RowToStructByName[blockedReplay], blockedSQL, only)
+		replays, err = db.Collect(ctx, roundtrip.Unprepared(e.pool), pgx.RowToStructByName[blockedReplay],
+			blockedSQL, only)
 		u.moved, u.more = false, false
 		for _, b := range replays {
 			err = errors.Join(err, u.workReplay(ctx, b))

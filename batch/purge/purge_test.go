@@ -89,7 +89,7 @@ func erase(b *batchtest.Bench, key string) purge.Rows {
 	return erased.Rows
 }
 
-// TestErasure_FindsEveryEffect: also those of a part, of a kind that nothing configures, and under a key of another form.
+// TestErasure_FindsEveryEffect: also those of a part, of a kind that nothing configures, and with an unusual key.
 func TestErasure_FindsEveryEffect(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/roundtrip"
 )
 
 // Abandoned counts the effects of one kind that stay reserved without a process working on them.
@@ -28,7 +29,7 @@ const abandonedSQL = `
 
 // Abandoned lists the effects that sweeps left alone, by kind: the hundred most frequent kinds.
 func (s *Reader) Abandoned(ctx context.Context) ([]Abandoned, error) {
-	list, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[Abandoned], abandonedSQL)
+	list, err := db.Collect(ctx, roundtrip.Unprepared(s.pool), pgx.RowToStructByName[Abandoned], abandonedSQL)
 	if err != nil {
 		return nil, fmt.Errorf("abandoned effects: %w", err)
 	}

@@ -55,6 +55,10 @@ func (s *Reader) Timeline(ctx context.Context, r replay.Replay) (t change.Timeli
 		StatedVersion string
 	}
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
+		// The planner expects a group for each row of affectedSQL, and would sort them.
+		if _, err := tx.Exec(ctx, `set local enable_sort = off`); err != nil {
+			return err
+		}
 		t, err = countAffected(ctx, tx, r, instantsInMemory)
 		if err != nil || t.Counts == nil {
 			return err

@@ -38,7 +38,8 @@ const unsettledSQL = withDebtors + `, long_key as materialized (
 		select waiting.posicao, waiting.posicao
 		from debtor, lateral (select posicao from efeito_espera where execucao_id = debtor.id offset 0) waiting
 		union all
-		select posicao, posicao from reprocessamento_falha where execucao_id in (@live, @own::text) and encerrada_em is null
+		select posicao, posicao from reprocessamento_falha
+		where execucao_id in (@live, @own::text) and encerrada_em is null
 		union all
 		select event.posicao, event.posicao from (
 			select evento_id, tipo_efeito from efeito_aplicado where estado = 'reservado'
@@ -51,7 +52,8 @@ const unsettledSQL = withDebtors + `, long_key as materialized (
 		limit (select look_ups from budget)
 	), unsettled as materialized (
 		select event.* from stretch, lateral (
-			select pedido_id, versao from evento_arquivado where posicao between stretch.first and stretch.last offset 0) event
+			select pedido_id, versao from evento_arquivado
+			where posicao between stretch.first and stretch.last offset 0) event
 		where (select count(*) from stretch) < (select look_ups from budget)
 		limit (select events from budget))
 	select long_key.i::int - 1 as span,

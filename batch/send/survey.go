@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// surveySQL finds, for each key from some version on, the first version with an uncertain or refused effect, and the
-	// last with one that may have left.
+	// surveySQL finds, for each key from some version on, the first version with an uncertain or refused effect, and
+	// the last with one that may have left.
 	surveySQL = `
 		select u.pedido as order,
 			min(e.versao) filter (where f.estado <> 'reservado' and not` + isCleared + `) as stuck,

@@ -11,23 +11,23 @@ var statements = template.Must(template.New("").Funcs(approvedFuncs).Parse(`
 not store its rows first. */ -}}
 {{define "newest"}}
 	{{- if .Integer}}
-		select distinct on (u.pedido_id) {{.Cast "u.pedido_id"}} as chave,{{if .Prefix}} u.pedido_id as pedido,{{end}}
+		select distinct on (u.pedido_id{{.Collation}}) {{.Cast "u.pedido_id"}} as chave,{{if .Prefix}} u.pedido_id as pedido,{{end}}
 			u.versao, u.posicao, u.instante, u.depois as v1, u.depois is null as apaga
 		from (
 			select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(instantes), unnest({{template "integers"}})
 			from reprocessamento_projetado
 			where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, instante, depois)
-		order by u.pedido_id, u.versao desc
+		order by u.pedido_id{{.Collation}}, u.versao desc
 	{{- else}}
 		select {{.Cast "s.pedido_id"}} as chave,{{if .Prefix}} s.pedido_id as pedido,{{end}} s.versao, s.posicao,
 			s.instante, {{.Typed}}, s.valores is null as apaga
 		from (
-			select distinct on (u.pedido_id) u.pedido_id, u.versao, u.posicao, u.instante, u.valores
+			select distinct on (u.pedido_id{{.Collation}}) u.pedido_id, u.versao, u.posicao, u.instante, u.valores
 			from (
 				select unnest(pedidos), unnest(versoes), unnest(posicoes), unnest(instantes), unnest({{template "lists"}})
 				from reprocessamento_projetado
 				where execucao_id = $1 and parte = $2) u(pedido_id, versao, posicao, instante, valores)
-			order by u.pedido_id, u.versao desc) s
+			order by u.pedido_id{{.Collation}}, u.versao desc) s
 		cross join lateral (select s.valores::jsonb as valores offset 0) j
 		order by 1
 	{{- end}}
@@ -306,6 +306,13 @@ type writing struct {
 	*Table
 	Given            bool
 	Execution, Again string // the parameters that hold these
+	Collation        string // always the database's, because writers lock rows in that order
+}
+
+// diffing is the value of the template of Diff. It locks nothing, so it may sort keys by their bytes, which is faster.
+type diffing struct {
+	*Table
+	Collation string
 }
 
 // generate builds the statements.
@@ -318,7 +325,7 @@ func (t *Table) generate() (err error) {
 		return b.String()
 	}
 	for name, statement := range map[string]*string{
-		"Diff": &t.Diff, "Drift": &t.Drift, "Follow": &t.Follow, "Versions": &t.Versions,
+		"Drift": &t.Drift, "Follow": &t.Follow, "Versions": &t.Versions,
 		"States": &t.States, "Wrong": &t.Wrong, "Put": &t.Put, "Remove": &t.Remove, "History": &t.History,
 		"Inherit": &t.Inherit, "Compare": &t.Compare, "Unlike": &t.Unlike, "Claim": &t.Claim, "Await": &t.Await,
 		"Astray": &t.Astray, "Edited": &t.Edited,
@@ -330,6 +337,7 @@ func (t *Table) generate() (err error) {
 	}
 	t.Revert, t.RevertSome = build("Revert", reverting{t, false}), build("Revert", reverting{t, true})
 	t.Revertible, t.RevertibleSome = build("Revertible", reverting{t, false}), build("Revertible", reverting{t, true})
+	t.Diff = build("Diff", diffing{Table: t, Collation: ` collate "C"`})
 	t.Write = build("Write", writing{Table: t, Execution: "$1", Again: "$3::boolean"})
 	t.WriteSome = build("Write", writing{Table: t, Given: true, Execution: "$4::text", Again: "$5::boolean"})
 	return err

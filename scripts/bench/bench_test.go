@@ -33,7 +33,7 @@ func TestTable_RatioWithinRounds(t *testing.T) {
 }
 
 func TestTable_MarksSlips(t *testing.T) {
-	run := func(seconds time.Duration) []trial { return []trial{{events: 100, took: seconds * time.Second}} }
+	run := func(seconds int) []trial { return []trial{{events: 100, took: time.Duration(seconds) * time.Second}} }
 	c := contest{name: "work", sides: []side{
 		{name: "base"},
 		{name: "Reprise"},

@@ -67,7 +67,8 @@ const (
 		), arrived as materialized (
 			select event.* from known, unnest(known.por_ver) gap, lateral (
 				select posicao, ocorrido_em from evento_arquivado
-				where posicao >= coalesce(lower(gap), -9223372036854775807) and posicao < coalesce(upper(gap), 9223372036854775807)
+				where posicao >= coalesce(lower(gap), -9223372036854775807)
+					and posicao < coalesce(upper(gap), 9223372036854775807)
 				order by posicao offset 0) event
 			limit @most::int
 		), looked as materialized (
@@ -88,7 +89,8 @@ const (
 		insert into evento_chegada (desde, marca, horas, por_ver)
 		select clock_timestamp(),` + lastBulkChange + `, '{}', coalesce(` + newestUnseen + `, '{(,)}')
 		from (
-			select int8multirange(int8range(null, (select min(posicao) from evento_arquivado)), int8range(min(posicao), null))
+			select int8multirange(int8range(null, (select min(posicao) from evento_arquivado)),
+					int8range(min(posicao), null))
 				- range_agg(int8range(posicao, posicao, '[]')) as positions
 			from (
 				select posicao from evento_arquivado where posicao < 9223372036854775807

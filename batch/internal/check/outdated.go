@@ -171,9 +171,12 @@ const (
 		from (
 			select distinct on (v.dia) r.id, r.estado as run, r.janela_ate <= r.criado_em as whole,
 				r.janela_de, r.janela_ate, r.criado_em, v.*
-			from (select * from verificacao where agenda = $1 order by dia desc, numero desc limit 2000) v,
+			from (
+				select *, bool_or(refazer or julgada_em > clock_timestamp() - $3::interval)
+					over (partition by dia) as is_watched_day
+				from (select * from verificacao where agenda = $1 order by dia desc, numero desc limit 2000) newest) v,
 				lateral (select * from reprocessamento where id = v.execucao_id and v.removida_em is null limit 1) r
-			where r.manipulador = $2 order by v.dia desc, v.numero desc) v
+			where v.is_watched_day and r.manipulador = $2 order by v.dia desc, v.numero desc) v
 		where estado <> 'pendente' and (refazer or whole and run in ('concluido', 'parcial')
 			and julgada_em > clock_timestamp() - $3::interval
 			and coalesce(contada_em, julgada_em) + eventos / 10000 * interval '30 seconds' < $4)`

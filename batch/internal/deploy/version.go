@@ -67,7 +67,8 @@ const (
 			version.aceita_em as accepted_at, version.concluida_em as concluded_at,
 			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = $1) as values_moved,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as repaired,
-			applies.reverted, exists (select from excecao where manipulador = $1 and guardada_em is null) as lacks_values
+			applies.reverted,
+			exists (select from excecao where manipulador = $1 and guardada_em is null) as lacks_values
 		from mudanca version, lateral (
 			select max(greatest(terminado_em, atualizado_em)) as ended, max(revertido_em) as reverted
 			from reprocessamento

@@ -232,8 +232,9 @@ func (m *month) acceptMembers(p purpose) {
 	}
 }
 
-// acknowledgeVerdictOfBug follows the remedy of a refused acceptance. A bug whose finding was only acknowledged has made
-// verdicts, and until a later version is settled the program cannot know that they are false. No other refusal is right.
+// acknowledgeVerdictOfBug follows the remedy of a refused acceptance. A bug whose finding was only acknowledged has
+// made verdicts, and until a later version is settled the program cannot know that they are false. No other refusal is
+// right.
 func (m *month) acknowledgeVerdictOfBug() {
 	named := slices.IndexFunc(m.lastStatus.Needs, func(n need) bool {
 		return n.Kind == "check" && m.madeByBug[n.Subject] && strings.Contains(m.lastOutput, "("+n.Subject+")")

@@ -26,9 +26,10 @@ begin
         on conflict (resumo) do update set ate = greatest(a.ate, excluded.ate);
     end if;
     -- A finished check needs no payload, and its lists are cleaned. A replay that failed keeps results for its resume.
+    poupados := ESQUEMA.expurgo_poupa();
     poupados := array(
         select r.id from ESQUEMA.reprocessamento r
-        where r.id = any(ESQUEMA.expurgo_poupa()) and (r.modo = 'aplicar' or r.terminado_em is null)
+        where r.id = any(poupados) and (r.modo = 'aplicar' or r.terminado_em is null)
            or r.estado not in ('concluido', 'cancelado') and (
                 (select true from ESQUEMA.reprocessamento_projetado p where p.execucao_id = r.id limit 1)
                 or (select true from ESQUEMA.reprocessamento_dobrado d where d.execucao_id = r.id limit 1)));
