@@ -47,7 +47,8 @@ func relay(link net.Listener, to *pgconn.Config) {
 		if err != nil {
 			return
 		}
-		server, err := net.Dial(pgconn.NetworkAddress(to.Host, to.Port))
+		network, address := pgconn.NetworkAddress(to.Host, to.Port)
+		server, err := net.Dial(network, address)
 		if err != nil {
 			_ = client.Close() // The command then fails, and says so.
 			continue
