@@ -123,6 +123,20 @@ func TestP19_Live(t *testing.T) {
 	wantOfLive(s.Bench, "")
 }
 
+// TestP19_Live_HistoryThatWasNews: such an event is a failure, and holds the news of the same chunk too.
+func TestP19_Live_HistoryThatWasNews(t *testing.T) {
+	s := newShop(t, true)
+	s.add("A1 pay")
+	s.live(0)
+	s.add("A2 pay", "A3 pay", "B1 pay")
+	s.Exec(`update evento_arquivado set historico = true where id = 'A2'`)
+	s.live(1)
+	s.wantRequests("A1:pay B1:pay")
+	s.WantState(s.Run(s.queue(replay.Apply, 2, 2, 1)), replay.Done)
+	s.live(0)
+	s.wantRequests("A1:pay A2:pay A3:pay B1:pay")
+}
+
 // TestP19_AcrossRuns: a replay and the live consumer wait for what the other owes, and for nothing else.
 func TestP19_AcrossRuns(t *testing.T) {
 	s := newShop(t, true)

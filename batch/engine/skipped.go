@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -32,12 +33,8 @@ func recordSkipped(ctx context.Context, tx pgx.Tx, w worked) error {
 	if err := recordGaps(ctx, tx, c, chunk); err != nil {
 		return fmt.Errorf("gaps of the live consumer: %w", err)
 	}
-	var history []int64
 	var unsent []projection.Event
 	for _, p := range chunk {
-		if p.History {
-			history = append(history, p.Position)
-		}
 		for _, w := range p.Effects {
 			if _, known := r.Rules[w.Kind]; !known {
 				p.Fate, p.Reason = projection.Poison, message.NoPolicy([]string{w.Kind})
@@ -46,14 +43,42 @@ func recordSkipped(ctx context.Context, tx pgx.Tx, w worked) error {
 			}
 		}
 	}
-	if len(history) > 0 {
-		own := kinds.Of(r.Handler, nil, r.Rules)
-		text, coded := message.ImportedFirst().Columns()
-		if _, err := tx.Exec(ctx, overtakenSQL, c.execution, history, r.Events.Types, own, text, coded); err != nil {
-			return fmt.Errorf("history that the live consumer skips: %w", err)
-		}
+	if err := recordOvertakingHistory(ctx, tx, w); err != nil {
+		return err
 	}
 	return write.RecordPoison(ctx, tx, c.execution, unsent)
+}
+
+// recordOvertakingHistory lists the history of a chunk that should have been news among the consumer's failures.
+func recordOvertakingHistory(ctx context.Context, tx pgx.Tx, w worked) error {
+	var history []int64
+	for _, p := range w.chunk {
+		if p.History {
+			history = append(history, p.Position)
+		}
+	}
+	if len(history) == 0 {
+		return nil
+	}
+	own := kinds.Of(w.run.Handler, nil, w.run.Rules)
+	text, coded := message.ImportedFirst().Columns()
+	_, err := tx.Exec(ctx, overtakenSQL, w.claim.execution, history, w.run.Events.Types, own, text, coded)
+	if err != nil {
+		return fmt.Errorf("history that the live consumer skips: %w", err)
+	}
+	return nil
+}
+
+// holdBehindHistory records those failures before the chunk's effects, because they hold the later ones of their keys.
+func (e *Engine) holdBehindHistory(r *run) preparer {
+	return func(ctx context.Context, c claim, chunk []projection.Event) error {
+		if !slices.ContainsFunc(chunk, func(p projection.Event) bool { return p.History }) {
+			return nil
+		}
+		return pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
+			return recordOvertakingHistory(ctx, tx, worked{run: r, claim: c, chunk: chunk})
+		})
+	}
 }
 
 // $1 to $6 as in [query.InScope]; $7: the live consumer; $8: the apply; $9: the types that its handler takes.

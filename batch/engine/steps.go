@@ -45,6 +45,9 @@ func (e *Engine) liveSteps(r *run) steps {
 		firstChunk: min(leastChunk, e.opts.Chunk), countState: countFollowed,
 		record: []recorder{recordSkipped, recordPoison, recordEffects}, resumed: []recorder{recordEffects},
 	}
+	if replay.IsOrdered(r.Handler) {
+		s.prepare = append(s.prepare, e.holdBehindHistory(r))
+	}
 	// Each event of a fold is in the state that was written, also one that is overtaken.
 	if r.Table != nil && (r.Table.Folds() || r.Table.MarksDeletions()) {
 		s.prepare = append(s.prepare, e.findOvertaken(r))
