@@ -143,6 +143,9 @@ func TestPurge_Killed(t *testing.T) {
 	})
 	p.signal(syscall.SIGKILL)
 	<-p.ended
+	// The server would finish the waiting statement without its client, and leave nothing to the next purge.
+	s.exec(`select pg_terminate_backend(pid, 60000) from pg_stat_activity
+		where datname = current_database() and wait_event_type = 'Lock'`)
 	s.must(tx.Rollback(ctx))
 	some := s.int(`select count(*) from efeito_aplicado where conteudo ? 'vendedor'`)
 	if some == 0 || some == rows {

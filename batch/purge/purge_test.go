@@ -26,8 +26,8 @@ func wantPurged(b *batchtest.Bench, want purge.Rows, keep ...string) {
 	b.T.Helper()
 	p := purge.Purge{Before: time.Date(2021, 1, 1, 0, 0, 0, 0, time.UTC), Keep: keep}
 	counted, err := p.Count(b.T.Context(), b.Pool, func(purge.Rows) {})
-	if err != nil {
-		b.T.Fatal(err)
+	if _, listsLedger := counted["efeito_aplicado"]; err != nil || !listsLedger {
+		b.T.Fatalf("counted %v, %v; want a count for the ledger, even of 0", counted, err)
 	}
 	removed, err := p.Apply(b.T.Context(), b.Pool, counted, func(purge.Rows) {})
 	for _, rows := range []purge.Rows{counted, removed} {
@@ -74,6 +74,10 @@ func TestPurge_ComesBackForWhatIsLeft(t *testing.T) {
 	wantPurged(b, purge.Rows{"evento_arquivado": 1})
 	b.Exec(`insert into evento_arquivado values (3, 'ev-3', 'paid', 'P-3', 1, '{"name": "x"}', '2020-01-01')`)
 	wantPurged(b, purge.Rows{"evento_arquivado": 1})
+	b.Exec(`delete from evento_arquivado where posicao = 3; -- Both come back from a backup.
+		insert into evento_arquivado values (3, 'ev-3', 'paid', 'P-3', 1, '{"name": "x"}', '2020-01-01');
+		update evento_arquivado set payload = '{"name": "x"}' where posicao = 4`)
+	wantPurged(b, purge.Rows{"evento_arquivado": 2})
 	b.Exec(`update efeito_aplicado set resultado = '{"receipt": "x"}' where chave = 'ev-1:mail'`)
 	wantPurged(b, purge.Rows{"efeito_aplicado": 1})
 	b.Exec(`insert into efeito_ocorrencia (chave, execucao_id, tipo, detalhe) values ('ev-2:mail', 'a', 'falha-ambigua', 'x')`)

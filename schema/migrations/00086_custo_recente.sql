@@ -154,7 +154,9 @@ begin
         where grupo.expurgo <> all(prontos)
         order by em, hash fetch first (p_quantos) rows with ties) pagina;
     if chaves is null then
-        ultimo := null;
+        -- An empty first page is still a page, so that callers list these tables with a count of 0.
+        ultimo := case when p_depois is null then array['infinity', '0'] end;
+        linhas := '{"efeito_aplicado": 0, "efeito_ocorrencia": 0, "evento_arquivado": 0}';
         return;
     end if;
     if corrigem <> '{}' then
@@ -321,8 +323,10 @@ begin
         update ESQUEMA.efeito_aplicado set expurgo = '' where chave = new.chave and expurgo <> '';
     elsif coalesce(pg_partition_root(tg_relid), tg_relid) = 'ESQUEMA.efeito_aplicado'::regclass then
         new.expurgo := '';
+    elsif coalesce(pg_partition_root(tg_relid), tg_relid) = 'ESQUEMA.evento_arquivado'::regclass then
+        update ESQUEMA.efeito_aplicado set expurgo = '' where chave = any(ESQUEMA.expurgo_chaves(array[old.id])) and expurgo <> '';
     else
-        raise exception 'this function serves the ledger alone' using errcode = 'insufficient_privilege';
+        raise exception 'this function serves ledger and archive alone' using errcode = 'insufficient_privilege';
     end if;
     return new;
 end
@@ -336,6 +340,8 @@ create trigger expurgo_reabre before update of conteudo, resultado, contexto on 
     for each row when (old.expurgo <> '' and new.expurgo = old.expurgo) execute function ESQUEMA.expurgo_reabre();
 create trigger expurgo_reabre after insert on ESQUEMA.efeito_ocorrencia
     for each row execute function ESQUEMA.expurgo_reabre();
+create trigger expurgo_reabre after delete or update of payload on ESQUEMA.evento_arquivado
+    for each row when (old.payload = ESQUEMA.expurgo_marca()) execute function ESQUEMA.expurgo_reabre();
 
 -- Whoever keeps the digests of days also looks for their late events.
 do $$

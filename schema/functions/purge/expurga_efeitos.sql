@@ -43,7 +43,9 @@ begin
         where grupo.expurgo <> all(prontos)
         order by em, hash fetch first (p_quantos) rows with ties) pagina;
     if chaves is null then
-        ultimo := null;
+        -- An empty first page is still a page, so that callers list these tables with a count of 0.
+        ultimo := case when p_depois is null then array['infinity', '0'] end;
+        linhas := '{"efeito_aplicado": 0, "efeito_ocorrencia": 0, "evento_arquivado": 0}';
         return;
     end if;
     if corrigem <> '{}' then
