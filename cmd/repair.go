@@ -69,7 +69,8 @@ func newRepairCommand(a *app) *cobra.Command {
 			"of a check.\n\n" +
 			"Without a terminal it stops at the plan, unless --yes is given. --yes goes by the plan that was shown " +
 			"last, if there is one. It sends nothing if events fail in the simulation, or if the configuration has " +
-			"changed since that plan. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
+			"changed since that plan. If new events make another plan, it shows that and stops, so use a window that " +
+			"has ended. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
 			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
 			"--nothing-sent says that none has left. A kind with a log needs one of them each time. The files are " +
 			"recorded for good, also if you stop at the plan; " +
@@ -183,7 +184,11 @@ func (r *repairing) run(ctx context.Context) error {
 		r.out.line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
 		return r.prove(ctx, simulation)
 	}
-	if err := r.checkPlan(plan, isReplaced); err != nil {
+	departs, err := r.departsFromShown(ctx, past.Simulation, simulation)
+	if err != nil {
+		return err
+	}
+	if err := r.checkPlan(plan, isReplaced || departs); err != nil {
 		return err
 	}
 	if err := r.checkReversal(ctx, plan, past); err != nil {

@@ -63,6 +63,27 @@ func TestP14_Repair_DataChangedSinceThePlan(t *testing.T) {
 	s.wantCredits(8)
 }
 
+// TestP14_Repair_ChangedAndSeededSinceThePlan: the seed makes a new simulation, which --yes must not take unseen.
+func TestP14_Repair_ChangedAndSeededSinceThePlan(t *testing.T) {
+	s, log := newCrediting(t)
+	s.repairs(exitDone, "", "--sent", log)
+	s.exec(`update public.accounts set owed = 7`)
+	later := seedFile(t, "later.csv", "To,Body,SentDate,Status", "+1555005,You owe 60,2026-10-14T12:00:05Z,sent")
+	s.repairs(exitPartial, "new-plan", "--sent", later, "--yes")
+	s.wantCredits(0)
+	s.repairs(exitDone, "", "--sent", later, "--yes")
+	s.wantCredits(8)
+}
+
+func TestP14_Repair_EditedAndSentSinceThePlan(t *testing.T) {
+	s := newOwing(t, "")
+	s.repairs(exitDone, "", "--nothing-sent")
+	s.exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) values ('P-2', 7, 1)`)
+	s.exec(`insert into efeito_aplicado values ($1, 'ev-1', $2, 'concluido', 'ao-vivo')`, effectKey(1), notify)
+	s.repairs(exitPartial, "new-plan", "--nothing-sent", "--yes")
+	s.wantText(`select string_agg(valor_centavos::text, ' ') from comissao`, "7")
+}
+
 func TestRepair_EachPlanIsNew(t *testing.T) {
 	s, log := newCrediting(t)
 	s.repairs(exitDone, "", "--sent", log)
@@ -75,6 +96,8 @@ func TestRepair_EventsSinceThePlan(t *testing.T) {
 	s.repairs(exitDone, "", "--nothing-sent")
 	s.exec(`insert into evento_arquivado select 13, 'ev-13', tipo, 'P-13', 1, payload, ocorrido_em
 		from evento_arquivado where posicao = 1`)
+	s.repairs(exitPartial, "new-plan", "--nothing-sent", "--yes")
+	s.wantDeliveries(0)
 	s.prints("13 will go", exitDone, repairArgs("--nothing-sent", "--yes")...)
 	s.wantDeliveries(13)
 }

@@ -87,8 +87,7 @@ func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, er
 		isSecondPerson := r.attended() && r.hasFourEyes() && earlier.RequestedBy != r.role.Name
 		goesByShownPlan := r.yes || isSecondPerson
 		// An empty plan was never approved, so it would serve for ever.
-		isEmpty := earlier.Summary.AllEffects().Applied == 0 && earlier.Summary.Changed == 0
-		if !goesByShownPlan || isEmpty || earlier.Summary.Events != r.events {
+		if !goesByShownPlan || isEmptyPlan(earlier) || earlier.Summary.Events != r.events {
 			return false, nil
 		}
 	default:
@@ -103,6 +102,25 @@ func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, er
 		return err
 	})
 	return !moved, err
+}
+
+func isEmptyPlan(simulation replay.Replay) bool {
+	return simulation.Summary.AllEffects().Applied == 0 && simulation.Summary.Changed == 0
+}
+
+// departsFromShown reports whether --yes had to simulate again, and has got other results than a person has seen.
+func (r *repairing) departsFromShown(ctx context.Context, shown *replay.Replay, simulation replay.Replay) (
+	departs bool, err error,
+) {
+	wasShown := shown != nil && shown.State == replay.Done && !isEmptyPlan(*shown)
+	if !r.yes || !wasShown || shown.ID == simulation.ID {
+		return false, nil
+	}
+	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
+		departs, err = repair.Departs(ctx, tx, *shown, simulation)
+		return err
+	})
+	return departs, err
 }
 
 // showPlan prints what an approval of the simulation would do, with examples.

@@ -1,0 +1,31 @@
+package repair
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// departsSQL compares what the events want, and not what is left to send. So a seed changes nothing here, although it
+// turns some effects into corrections. $1: the shown simulation; $2: the new one; $3: the kinds that correct others.
+const departsSQL = `
+	select exists (
+		select from reprocessamento_efeito list, unnest(posicoes, partes, conteudos) effect(position, part, content)
+		where execucao_id in ($1, $2) and tipo_efeito <> all($3::text[])
+		group by effect.position, tipo_efeito, coalesce(part, ''), content
+		having min(execucao_id) = max(execucao_id)
+	) or exists (
+		select pedido_id, antes, antes_estado, depois, depois_estado from reprocessamento_diff
+		where execucao_id = $2 and (antes, antes_estado) is distinct from (depois, depois_estado)
+		except
+		select pedido_id, antes, antes_estado, depois, depois_estado from reprocessamento_diff where execucao_id = $1)`
+
+// Departs reports whether a plan wants other effects than the one that was shown, or changes a row in another way.
+func Departs(ctx context.Context, q db.Querier, shown, plan replay.Replay) (departs bool, err error) {
+	corrections := slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(plan.Rules)))
+	err = q.QueryRow(ctx, departsSQL, shown.ID, plan.ID, corrections).Scan(&departs)
+	return departs, err
+}
