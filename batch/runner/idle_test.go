@@ -1,10 +1,13 @@
 package runner_test
 
 import (
+	"context"
 	"errors"
 	"testing"
+	"time"
 
 	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema"
 )
 
@@ -27,4 +30,18 @@ func TestIdlePass_AwaitsItsHeartbeat(t *testing.T) {
 	if _, err := b.Runner().Once(t.Context()); !errors.Is(err, schema.ErrNewer) {
 		t.Errorf("got %v, want %v", err, schema.ErrNewer)
 	}
+}
+
+func TestPass_EndsWithItsLastJob(t *testing.T) {
+	t.Parallel()
+	b := batchtest.New(t)
+	b.Engine.PollEvery = time.Hour
+	b.Archive(batchtest.UpTo(20)...)
+	id := b.Queue(replay.Simulate, 20)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if report, err := b.Runner().Once(ctx); err != nil || report.TimeUp {
+		t.Errorf("the pass waited for its next poll: %+v, %v", report, err)
+	}
+	wantEnd(b, id, replay.Done)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgxlisten"
+	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/schema"
 )
@@ -15,13 +16,21 @@ import (
 // lookFor limits one check of the database, to give up silent connections.
 const lookFor = 30 * time.Second
 
-// watch calls changed after each change of a replay and at the poll interval, until ctx ends. A lost notification (or a
-// pooler in between) only costs latency.
+// watch calls changed after each change of a replay, after jobs of this process have ended, and at the poll interval,
+// until ctx ends. A lost notification (or a pooler in between) only costs latency.
 func (r *Runner) watch(ctx context.Context, changed func(context.Context)) {
 	wake := make(chan struct{}, 1)
 	var listener sync.WaitGroup
 	listener.Go(func() { r.listen(ctx, "reprocessamento", wake) })
 	defer listener.Wait()
+	// River records the end of a replay's last job after the replay's notification, and only then is a pass idle.
+	completed, unsubscribe := r.client.Subscribe(river.EventKindJobCompleted)
+	defer unsubscribe()
+	listener.Go(func() {
+		for range completed {
+			poke(wake).wake()
+		}
+	})
 	tick := time.NewTicker(r.engine.Options().PollEvery)
 	defer tick.Stop()
 	for {
