@@ -14,7 +14,7 @@
 //	set-up             config, secret, db
 //	tests              batchtest, faultprovider
 //
-// CONTRIBUTING.md says what each holds and where to begin reading; README.md in this folder has the glossary. Imports
+// CONTRIBUTING.md says what each holds and where to begin reading; cmd/manual has the glossary. Imports
 // point one way:
 //
 //	replay ← query ← store ← engine ← runner

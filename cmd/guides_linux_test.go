@@ -28,8 +28,8 @@ var (
 	guideWord  = regexp.MustCompile(`"([^"]*)"|(\S+)`)
 )
 
-// TestGuides plays OPERATION.md from top to bottom: its files, its SQL, and its commands with their exit codes and the
-// lines of output that it shows. The database has a publication for all tables, as Debezium makes one.
+// TestGuides plays the page Operation from top to bottom: its files, its SQL, and its commands with their exit codes
+// and the lines of output that it shows. The database has a publication for all tables, as Debezium makes one.
 func TestGuides(t *testing.T) {
 	t.Parallel()
 	now := time.Now().UTC()
@@ -47,7 +47,7 @@ func TestGuides(t *testing.T) {
 	r.folder = filepath.Dir(r.config)
 	r.must(os.MkdirAll(r.folder, 0o700))
 	page := strings.NewReplacer("/etc/reprise/", r.folder+"/", "http://127.0.0.1:8025", provider.URL,
-		"2026-10-14", now.AddDate(0, 0, -1).Format(time.DateOnly)).Replace(textOfFile(t, "../OPERATION.md"))
+		"2026-10-14", now.AddDate(0, 0, -1).Format(time.DateOnly)).Replace(textOfFile(t, "manual/04-operation.md"))
 	guides := 0
 	for _, m := range guideBlock.FindAllStringSubmatch(page, -1) {
 		switch guide, language, text := m[1], m[2], m[3]; language {

@@ -18,7 +18,7 @@ var tableRow = regexp.MustCompile("(?m)^\\| [^|]+ \\| `reprise import ([^`]+)` \
 // TestImport_EveryRowOfThePage runs the commands of the importer's page with the named files.
 func TestImport_EveryRowOfThePage(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile(importerDir + "README.md")
+	page, err := os.ReadFile("manual/07-import.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ import (
 // each missing text and each correction once, and leaves the unclear ones to a person.
 func TestP1_Seed_LogWithoutIDs(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../batch/seed/README.md")
+	page, err := os.ReadFile("manual/13-seeding.md")
 	s := newSite(t, ledger.Keep, `
 [handlers.bills]
 events = ["billed"]

@@ -94,13 +94,13 @@ func TestGenerated_JSON(t *testing.T) {
 			fmt.Fprintf(&page, "\n### %s\n\n| at | fields |\n|---|---|\n%s", command, rows)
 		}
 	}
-	byHand, _, _ := strings.Cut(textOfFile(t, "SCRIPTING.md"), "<!--")
+	byHand, _, _ := strings.Cut(textOfFile(t, "manual/24-scripting.md"), "<!--")
 	_, byHand, _ = strings.Cut(byHand, "\nThese commands have no table")
 	for _, path := range runnable(root) {
 		command := strings.TrimPrefix(path, "reprise ")
 		if !strings.Contains(page.String(), "### "+command+"\n") && !strings.Contains(byHand, "`"+command+"`") {
-			t.Errorf("SCRIPTING.md lacks %s: add a step with --json to a story", command)
+			t.Errorf("manual/24-scripting.md lacks %s: add a step with --json to a story", command)
 		}
 	}
-	checkGenerated(t, "SCRIPTING.md", page.String())
+	checkGenerated(t, "manual/24-scripting.md", page.String())
 }

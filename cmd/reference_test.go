@@ -62,12 +62,12 @@ func TestGenerated_Commands(t *testing.T) {
 		}
 	}
 	write(explainedRoot())
-	checkGenerated(t, "README.md", page.String())
+	checkGenerated(t, "manual/23-commands.md", page.String())
 }
 
 func TestGenerated_Metrics(t *testing.T) {
 	t.Parallel()
-	checkGenerated(t, "../scripts/monitoring/README.md",
+	checkGenerated(t, "manual/17-monitoring.md",
 		"\n## Of the database\n\n"+metricsTable(t, query.NewCollector(nil), new(status.Collector))+
 			"\n## Of one process\n\n"+metricsTable(t, append(trace.Counts(), provider.CallSeconds)...))
 }

@@ -30,7 +30,8 @@ func run(t testing.TB, cmd *exec.Cmd) string {
 
 // patched applies the manual's diff to the original applier.
 func patched(t *testing.T, applier string) string {
-	diff := regexp.MustCompile("(?s)```diff\n(.*?)```").FindStringSubmatch(string(must(os.ReadFile("README.md"))))[1]
+	page := string(must(os.ReadFile("../../cmd/manual/12-live-consumer.md")))
+	diff := regexp.MustCompile("(?s)```diff\n(.*?)```").FindStringSubmatch(page)[1]
 	if n := strings.Count(diff, "\n+"); n > 10 {
 		t.Errorf("the manual changes %d lines", n)
 	}

@@ -18,14 +18,14 @@ const root = "../.."
 // pages returns the pages of the manual.
 func pages(t *testing.T) (names []string) {
 	t.Helper()
-	for _, pattern := range []string{"*.md", "*/*.md", "*/*/*.md"} {
+	for _, pattern := range []string{"*.md", "*/*/*.md"} {
 		found, err := fs.Glob(os.DirFS(root), pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatal(pattern, err)
 		}
 		names = append(names, found...)
 	}
-	own := regexp.MustCompile(`^((batch|cmd|ledger|schema|scripts|tui)/|README|OPERATION|CONTRIBUTING|CHANGELOG)`)
+	own := regexp.MustCompile(`^((batch|cmd|ledger|schema|scripts|tui)/|README|CONTRIBUTING|CHANGELOG)`)
 	return slices.DeleteFunc(names, func(name string) bool { return !own.MatchString(name) })
 }
 
@@ -76,6 +76,19 @@ func TestReadme_Pages(t *testing.T) {
 		if page != "README.md" && !strings.Contains(readme, "]("+page+")") {
 			t.Errorf("the README does not list %s", page)
 		}
+	}
+}
+
+func TestReadme_ListsTheManualInReadingOrder(t *testing.T) {
+	t.Parallel()
+	_, contents, _ := strings.Cut(read(t, "README.md"), "\n## Manual\n\n")
+	contents, _, _ = strings.Cut(contents, "\n\n")
+	var listed []string
+	for _, match := range link.FindAllStringSubmatch(contents, -1) {
+		listed = append(listed, match[1])
+	}
+	if files, err := fs.Glob(os.DirFS(root), "cmd/manual/*"); err != nil || !slices.Equal(listed, files) {
+		t.Errorf("the README lists %v; the folder has %v, %v", listed, files, err)
 	}
 }
 

@@ -1,5 +1,5 @@
-// Answers Reprise by the protocol in README.md. Copy this file beside your code, and call serve with the function that
-// says what an event means.
+// Answers Reprise by the protocol in cmd/manual/08-handlers.md. Copy this file beside your code, and call serve with
+// the function that says what an event means.
 
 // Standard output belongs to the protocol: from this import on, the console and every other writer go to standard error.
 const write = process.stdout.write.bind(process.stdout);

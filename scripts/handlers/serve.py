@@ -1,5 +1,5 @@
-"""Answers Reprise by the protocol in README.md. Copy this file beside your code, and call serve with the function that
-says what an event means."""
+"""Answers Reprise by the protocol in cmd/manual/08-handlers.md. Copy this file beside your code, and call serve with
+the function that says what an event means."""
 import json
 import sys
 
