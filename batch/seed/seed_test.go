@@ -57,8 +57,8 @@ func TestP1_Seed_Files(t *testing.T) {
 	saying := func(sent, notSent string) seed.Options {
 		return seed.Options{Meanings: mapping.Meanings{Sent: []string{sent}, NotSent: []string{notSent}}}
 	}
-	page := string(must(os.ReadFile("../../cmd/manual/13-seeding.md")))
-	_, providers, _ := strings.Cut(page, "## Mappings for providers")
+	manual := string(must(os.ReadFile("../../cmd/manual/13-seeding.md")))
+	_, providers, _ := strings.Cut(manual, "## Mappings for providers")
 	recipes := regexp.MustCompile("(?s)```toml\n(.*?)```").FindAllStringSubmatch(providers, -1)
 	logged := plain
 	logged.Handlers = program(`{effects: [{kind: "mail", content: {text: "ref \(.id)"}}]}`, nil)
