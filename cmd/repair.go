@@ -184,7 +184,7 @@ func (r *repairing) run(ctx context.Context) error {
 		r.out.line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
 		return r.prove(ctx, simulation)
 	}
-	departs, err := r.departsFromShown(ctx, past.Simulation, simulation)
+	departs, err := r.departsFromShown(ctx, past.Shown, simulation)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/schema/failpoint"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -100,6 +101,41 @@ func TestRepair_EventsSinceThePlan(t *testing.T) {
 	s.wantDeliveries(0)
 	s.prints("13 will go", exitDone, repairArgs("--nothing-sent", "--yes")...)
 	s.wantDeliveries(13)
+}
+
+// TestP14_Repair_ChangedSinceAFinishedApply: an apply that has held its effects leaves no open plan, but one was shown.
+func TestP14_Repair_ChangedSinceAFinishedApply(t *testing.T) {
+	s, log := newCrediting(t)
+	s.repairs(exitDone, "", "--sent", log)
+	s.exec(`update public.accounts set owed = 7`)
+	s.repairs(exitPartial, "failed-events", "--sent", log, "--yes", "--canary", "0")
+	s.repairs(exitPartial, "new-plan", "--sent", log, "--yes")
+	s.wantCredits(0)
+	s.repairs(exitDone, "", "--sent", log, "--yes")
+	s.wantCredits(8)
+}
+
+func TestP14_Repair_EventsSinceTheApproval(t *testing.T) {
+	s := newOwing(t, "")
+	s.repairs(exitDone, "", "--nothing-sent")
+	s.want(exitDone, "replay", "approve", s.text(`select id from reprocessamento`))
+	s.exec(`insert into evento_arquivado select 13, 'ev-13', tipo, 'P-13', 1, payload, ocorrido_em
+		from evento_arquivado where posicao = 1`)
+	s.repairs(exitPartial, "new-plan", "--nothing-sent", "--yes")
+	s.wantDeliveries(0)
+	s.repairs(exitDone, "", "--nothing-sent", "--yes")
+	s.wantDeliveries(13)
+}
+
+func TestP19_Repair_ResendOfAnOrderedEffect(t *testing.T) {
+	s := newOwing(t, "refused_statuses = [422]\n[commission]\nordered = true\n")
+	s.exec(`update evento_arquivado set pedido_id = 'P-1', versao = posicao`)
+	s.provider.Script(effectKey(8), faultprovider.Refuse)
+	s.repairs(exitPartial, "refused unfinished", "--nothing-sent", "--yes")
+	s.wantDeliveries(7)
+	s.want(exitDone, "review", "resend", effectKey(8), "--note", "mended")
+	s.repairs(exitDone, "", "--yes")
+	s.wantEachOnce()
 }
 
 func TestP1_Repair_InterruptedWhileSending(t *testing.T) {

@@ -27,6 +27,10 @@ func (r *repairing) dropOutdated(ctx context.Context, past *repair.History) (isR
 	if earlier == nil {
 		return false, nil
 	}
+	hasUnplanned, err := r.hasUnplannedEvents(ctx, past.Apply)
+	if err != nil {
+		return false, err
+	}
 	switch moved := r.opened.Differences(*earlier); {
 	case len(moved) > 0:
 		r.out.line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
@@ -35,6 +39,10 @@ func (r *repairing) dropOutdated(ctx context.Context, past *repair.History) (isR
 		r.out.line(text.Text{
 			"The handler now gives other effects than the plan of %s showed.",
 			"O manipulador agora dá outros efeitos que os do plano de %s.",
+		}, earlier.ID)
+	case hasUnplanned:
+		r.out.line(text.Text{
+			"The scope has gained events since the plan of %s.", "O escopo ganhou eventos desde o plano de %s.",
 		}, earlier.ID)
 	default:
 		return false, nil
@@ -48,6 +56,15 @@ func (r *repairing) dropOutdated(ctx context.Context, past *repair.History) (isR
 	past.Apply = nil
 	r.out.line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, earlier.ID)
 	return true, nil
+}
+
+// hasUnplannedEvents reports whether an unfinished apply would take in events that its approval does not bind.
+func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *replay.Replay) (bool, error) {
+	if apply == nil {
+		return false, nil
+	}
+	plan, err := r.opened.Replay(ctx, apply.Simulation)
+	return err == nil && plan.Summary != nil && r.events > plan.Summary.Events, err
 }
 
 func (r *repairing) cancel(ctx context.Context, id string) error {
@@ -112,8 +129,7 @@ func isEmptyPlan(simulation replay.Replay) bool {
 func (r *repairing) departsFromShown(ctx context.Context, shown *replay.Replay, simulation replay.Replay) (
 	departs bool, err error,
 ) {
-	wasShown := shown != nil && shown.State == replay.Done && !isEmptyPlan(*shown)
-	if !r.yes || !wasShown || shown.ID == simulation.ID {
+	if !r.yes || shown == nil || shown.ID == simulation.ID {
 		return false, nil
 	}
 	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {

@@ -107,6 +107,12 @@ func (r *repairing) carryOut(ctx context.Context, apply replay.Replay) (err erro
 			"O papel %s não pode enviar. Faça um executor processar a aplicação, e depois repita este comando.",
 		}, r.role.Name)
 	}
+	if apply.State == replay.Partial && !hasMetLimit(apply) {
+		// Ordered effects may wait behind one that a reviewer has released, which only a sweep or a runner sends.
+		if apply, err = r.sendReleased(ctx, apply); err != nil {
+			return err
+		}
+	}
 	if !hasMetLimit(apply) {
 		if apply, err = r.work(ctx, apply); err != nil {
 			return err
@@ -154,6 +160,21 @@ func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 	if err = cmp.Or(ctx.Err(), err); err != nil || !r.isResumed || reserved.Open+reserved.Free == 0 {
 		return err
 	}
+	return r.sweepLedger(ctx)
+}
+
+// sendReleased sweeps if effects of an apply wait, and returns the apply as it is then.
+func (r *repairing) sendReleased(ctx context.Context, apply replay.Replay) (replay.Replay, error) {
+	if apply.Summary == nil || apply.Summary.AllEffects().Waiting == 0 {
+		return apply, nil
+	}
+	if err := r.sweepLedger(ctx); err != nil {
+		return apply, err
+	}
+	return r.opened.Replay(ctx, apply.ID)
+}
+
+func (r *repairing) sweepLedger(ctx context.Context) error {
 	engine, err := r.engine(ctx)
 	if err != nil {
 		return err

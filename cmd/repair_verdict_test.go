@@ -36,6 +36,7 @@ func TestRepair_BackdatedRow(t *testing.T) {
 		"accounts set balance = balance - @amount where id = @account", "fees set n = coalesce(n, 0) + 1 where id = @id")
 	s.repairs(exitDone, "", "--nothing-sent", "--yes")
 	s.exec(`insert into fees (at) values ('2026-10-14T10:00Z')`)
+	s.repairs(exitPartial, "new-plan", "--yes")
 	s.repairs(exitDone, "", "--yes")
 	s.wantText(`select string_agg(coalesce(n, 0)::text, ' ' order by at) from fees`, "1 1 0")
 }
@@ -153,6 +154,7 @@ func TestRepair_EmptyPlanDoesNotServe(t *testing.T) {
 		s.repairs(exitDone, "", "--nothing-sent", "--yes")
 	}
 	s.exec(`update bills b set total = r.total from right_bill r where b.id = r.id`)
+	s.repairs(exitPartial, "new-plan", "--yes")
 	s.repairs(exitDone, "", "--yes")
 	s.wantText(`select sum(cents)::text from entries`, "-1200")
 }

@@ -32,6 +32,8 @@ func Name(q replay.Request) string {
 type History struct {
 	// Simulation is the newest one, unless it was approved or cancelled.
 	Simulation *replay.Replay
+	// Shown is the newest simulation that has made a complete plan, also one that was approved.
+	Shown *replay.Replay
 	// Apply is the newest one that still has something to do, whoever approved it.
 	Apply *replay.Replay
 	// Last is the newest apply; nil without one.
@@ -66,6 +68,9 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 			last, h.Simulation = max(last, n), nil
 			if r.Mode == replay.Simulate && r.State != replay.Cancelled {
 				h.Simulation = &r
+			}
+			if r.Mode == replay.Simulate && r.State == replay.Done {
+				h.Shown = &r
 			}
 		}
 	}
