@@ -3,6 +3,7 @@ package cmd
 import (
 	"context"
 
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -43,6 +44,18 @@ func describeDeletion(d verify.Deletion) (warnings, faults []error) {
 		}
 	}
 	return warnings, faults
+}
+
+// warnOfUnreachableEffects warns after an erasure, which finds a key's effects through its archived events.
+func (a *app) warnOfUnreachableEffects(ctx context.Context) {
+	found, err := verify.FindDeletion(ctx, a.pool, new(query.Reader)) // Without handlers it looks at no state.
+	if err != nil {
+		a.tell(err)
+	} else if found.Position != nil || found.AtLeast > 0 {
+		a.tell(bilingual.New(
+			"events were deleted or detached, and an erasure does not reach their effects; put them back, and repeat it",
+			"eventos foram apagados ou desanexados, e os efeitos deles não são alcançados; devolva-os, e repita o comando"))
+	}
 }
 
 // deletion names events that have left the archive, and the keys that suffer from it.

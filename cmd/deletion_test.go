@@ -45,6 +45,7 @@ func TestDeletion_RestartedVersions(t *testing.T) {
 		delete from evento_arquivado where posicao <= 2`)
 	wantPhrases(t, s.run("doctor").out, "! archive", saysDeleted+", near position 1")
 	wantPhrases(t, s.want(exitDone, "verify").out, saysDeleted, `"P-2" have restarted, unless its source lags`)
+	wantPhrases(t, s.want(exitDone, "purge", "--key", "P-2").errout, saysDeleted, "does not reach their effects")
 
 	s.appendPaid("d", "P-1", 8000)
 	apply("stale", "P-1")

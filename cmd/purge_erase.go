@@ -41,6 +41,7 @@ func (a *app) erase(cmd *cobra.Command, e purge.Erasure, apply bool) error {
 	if line.done(); err != nil {
 		return err
 	}
+	a.warnOfUnreachableEffects(ctx)
 	if a.json {
 		err = printJSON(out.w, struct {
 			purge.Erased
