@@ -22,6 +22,7 @@ func TestRepair_UnreadSource(t *testing.T) {
 	g.prints("could not be read to its end, so events may be missing", exitPartial, g.send...)
 	_, err = slow.Exec(t.Context(), "commit")
 	g.must(err)
+	g.prints("This plan replaces the one that was shown", exitPartial, g.send...)
 	g.want(exitDone, g.send...)
 	g.wantText(`select count(*)::text from reprise.efeito_aplicado where tipo_efeito = 'tax-refund'`, "52")
 }
