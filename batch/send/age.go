@@ -14,56 +14,59 @@ import (
 )
 
 // An effect whose event is older than the max_age of its kind waits for a person. The ledger records it as refused,
-// without a call, so that every path finds it settled, and a reviewer resends or discards it like any other refusal.
+// without a request, so that no other run sends it. A reviewer resends or discards it like any other refusal.
 
-// tooOldSQL finds the effects whose events are beyond their ages, in microseconds. Outside the archive the first
-// reservation stands for the event. An effect that a person has released goes, and so does the retry of one that may
-// have left: only its provider can settle that.
 const tooOldSQL = `
-	select u.chave, true from unnest($1::text[], $2::text[], $3::bigint[]) u(chave, evento, idade)
-	left join lateral (select * from evento_arquivado where id = u.evento offset 0) event on true
-	left join lateral (select * from efeito_aplicado where chave = u.chave offset 0) entry on true
-	where coalesce(event.ocorrido_em, entry.criado_em) < clock_timestamp() - u.idade * interval '1 microsecond'
+	select asked.key, true
+	from unnest(@keys::text[], @events::text[], @max_ages::bigint[]) asked(key, event_id, max_age)
+	left join lateral (select * from evento_arquivado where id = asked.event_id offset 0) event on true
+	left join lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry on true
+	-- If the event is not in the archive, the time of the first reservation stands for it.
+	where coalesce(event.ocorrido_em, entry.criado_em) < clock_timestamp() - asked.max_age * interval '1 microsecond'
+		-- Age does not stop an effect that a person has released, nor the retry of one that may have been sent.
 		and (entry.reenvio or entry.reaberto or entry.pode_ter_saido) is not true`
 
-// findTooOld returns the keys of the work's open effects that are too old now. It takes the ages from this host: a
-// replay of an earlier release has none, and any other is worked only by a host with its own.
-func (s *Sender) findTooOld(ctx context.Context, w *work) (map[string]bool, error) {
-	var keys, events []string
-	var ages []int64
-	for i := range w.tasks {
-		t := &w.tasks[i]
-		if age := s.Rules[t.effect.Kind].MaxAge; age > 0 && t.outcome == undecided {
-			keys, events = append(keys, t.effect.Key()), append(events, t.effect.EventID)
-			ages = append(ages, age.Microseconds())
+// findTooOld returns the keys of the unsent effects that are too old now. It takes max_age from this host's rules,
+// because replays of earlier releases have not stored it. Newer replays only run on hosts with the same rules.
+func (s *Sender) findTooOld(ctx context.Context, work *chunkWork) (map[string]bool, error) {
+	var keys, eventIDs []string
+	var maxAges []int64
+	for i := range work.tasks {
+		task := &work.tasks[i]
+		if maxAge := s.Rules[task.effect.Kind].MaxAge; maxAge > 0 && task.outcome == outcomeUnsent {
+			keys = append(keys, task.effect.Key())
+			eventIDs = append(eventIDs, task.effect.EventID)
+			maxAges = append(maxAges, maxAge.Microseconds())
 		}
 	}
 	if len(keys) == 0 {
 		return nil, nil
 	}
-	tooOld, err := db.Pairs[string, bool](ctx, s.Pool, tooOldSQL, keys, events, ages)
+	tooOld, err := db.Pairs[string, bool](ctx, s.Pool, tooOldSQL,
+		pgx.StrictNamedArgs{"keys": keys, "events": eventIDs, "max_ages": maxAges})
 	if err != nil {
 		return nil, fmt.Errorf("ages of effects: %w", err)
 	}
 	return tooOld, nil
 }
 
-// withoutRetry returns the policy under which a too-old effect is reserved. If the process dies before it has recorded
-// the refusal, the reservation looks like a call that may have left, and a retry of that would pass the greatest age.
+// withoutRetry returns the policy under which a too-old effect is reserved. If the process dies before it has stored
+// the refusal, the reservation looks like a call that may have been sent. A retry would then send the effect in spite
+// of its age.
 func withoutRetry(policy ledger.Policy) ledger.Policy {
 	policy.OnFailure = ledger.Keep
 	policy.DedupWindow = 0
 	return policy
 }
 
-// tooOldLane is the lane of those effects. No provider has an empty name.
+// tooOldLane is the provider name under which too-old effects are dispatched. No real provider has an empty name.
 const tooOldLane = ""
 
-// refusalsAtOnce is enough for their records to share commits.
+// refusalsAtOnce is the number of refusals that are stored concurrently, so that they can share a commit.
 const refusalsAtOnce = 32
 
-// ageRefuser stands in for the provider of effects that are too old, so that they use none of its rate or hours. It
-// has an element for each refusal that is being recorded.
+// ageRefuser stands in for the provider of effects that are too old, so that refusing them neither uses the real
+// provider's rate nor waits for its sending hours. The channel limits the concurrency.
 type ageRefuser chan struct{}
 
 func (places ageRefuser) Acquire(ctx context.Context, _ string) (release func(), err error) {
@@ -81,11 +84,11 @@ func (ageRefuser) Call(context.Context, string, ledger.Attempt) (json.RawMessage
 	return nil, ledger.RefusedBy(string(message.TooOld), nil)
 }
 
-// refuseTooOld stands in for a statement in the same way.
-func refuseTooOld(context.Context, pgx.Tx, []ledger.Attempt) ([]json.RawMessage, error) {
-	return nil, ledger.RefusedBy(string(message.TooOld), nil)
-}
-
 func (ageRefuser) LookUp(context.Context, string) (ledger.LookUpAnswer, error) {
 	return ledger.LookUpAnswer{}, errors.ErrUnsupported
+}
+
+// refuseTooOld runs in place of a provider's statement for an effect that is too old.
+func refuseTooOld(context.Context, pgx.Tx, []ledger.Attempt) ([]json.RawMessage, error) {
+	return nil, ledger.RefusedBy(string(message.TooOld), nil)
 }

@@ -106,13 +106,13 @@ func BenchmarkTasks(b *testing.B) {
 	r := &Run{Target: write.Target{Mode: replay.Apply, Rules: rules}}
 	b.ReportAllocs()
 	for b.Loop() {
-		tasks := tasksOf("r", rules, chunk)
-		r.provisional.begin(tasks)
+		tasks := wantedTasks("r", rules, chunk)
+		r.progress.reset(tasks)
 		for i := range tasks {
-			tasks[i].outcome = applied
-			r.provisional.count(&tasks[i])
+			tasks[i].outcome = outcomeApplied
+			r.progress.countCall(&tasks[i])
 		}
-		settled, tasks := settledPrefix(chunk, tasks)
+		settled, tasks := concludedPrefix(chunk, tasks)
 		ruledOut, got := CountRuledOut(rules, chunk[:settled]), countEffects(tasks)
 		if len(ruledOut) != 0 || got.Effects[benchKind].Applied != n {
 			b.Fatalf("%+v", got)

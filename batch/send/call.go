@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -14,103 +13,121 @@ import (
 	"reprise.dev/reprise/schema"
 )
 
-// callOne runs the ledger's protocol for one effect. The error is the database's, never the provider's. The effect
-// holds its place at the provider from before the reservation until no successor can be reserved without its answer
-// being recorded, so a crash leaves at most as many effects in doubt as there are places. release frees the place, and
-// reports whether another effect waits for it.
-func (s *Sender) callOne(ctx context.Context, r *Run, t *task, provider Provider, release func() bool) error {
-	release = sync.OnceValue(release)
-	defer release()
-	if err := s.supply(ctx, t, false); err != nil || t.outcome == barred {
-		return errors.Join(err, s.returnPermit(ctx, r, t))
-	}
-	if err := provider.Check(ctx, t.sent()); err != nil {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		t.bar(err)
-		return s.returnPermit(ctx, r, t)
-	}
-	out, err := s.attempt(ctx, t, provider, release)
-	if err != nil {
-		t.outcome = pending
-		if errors.Is(err, ledger.ErrLostOwnership) {
-			return nil // the ledger has logged it, and the row has the result
-		}
-		if errors.Is(err, ledger.ErrInterrupted) {
-			return errors.Join(err, s.returnPermit(ctx, r, t))
-		}
-		if errors.Is(err, ledger.ErrStopped) || applyEnded(err) {
-			t.outcome = undecided
-			return errors.Join(err, s.returnPermit(ctx, r, t))
-		}
-		if errors.Is(err, ledger.ErrInvalid) || schema.RefusedRow(err) {
-			if out.Attempt > 0 {
-				return nil // the answer cannot be recorded: the row will be settled as abandoned
-			}
-			t.bar(err)
-			return s.returnPermit(ctx, r, t)
-		}
-		return fmt.Errorf("effect %s: %w", t.effect.Key(), err)
-	}
-	t.status = out.Status
-	switch out.Did {
-	case ledger.DidApply:
-		t.outcome = applied
-	case ledger.DidRefuse:
-		t.outcome = refused
-	case ledger.DidUncertain:
-		t.outcome = uncertain
-	default:
-		t.settle(out.Status)
-		if t.outcome == undecided {
-			t.outcome = pending
-		}
-		if out.Attempt == 0 {
-			return s.returnPermit(ctx, r, t)
-		}
-	}
-	return nil
+// effectCall is one attempt to send an effect, under one reservation. It works on a copy of its task, because it may go
+// on after its chunk has been recorded.
+type effectCall struct {
+	task     effectTask
+	provider Provider
+	// wasPutOff says that the provider has put off the previous attempt.
+	wasPutOff bool
+	// remainingTries is how often the provider may put the effect off before the reservation is given back.
+	remainingTries int
+	// usesPermit says that the call counts towards the replay's limit of effects.
+	usesPermit bool
 }
 
-// committer is a [Provider] that may carry out its effects in the ledger's own transaction.
-type committer interface {
+// triesWithoutQueue is how often a sweep or a resend tries an effect that the provider puts off for the first time. All
+// other runs try once, and leave further tries to their queue.
+const triesWithoutQueue = 3
+
+func newEffectCall(work *chunkWork, ready readyTask, provider Provider) *effectCall {
+	call := &effectCall{task: *ready.task, provider: provider, wasPutOff: ready.wasPutOff, remainingTries: 1}
+	if work.Queue == nil && !ready.wasPutOff {
+		call.remainingTries = triesWithoutQueue
+	}
+	return call
+}
+
+// statementProvider is a [Provider] that may carry out its effects in the ledger's own transaction.
+type statementProvider interface {
 	Commits() bool
 	Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.Pool, e ledger.Effect, body json.RawMessage) (
 		ledger.Outcome, error)
 }
 
-// attempt reserves an effect, carries it out, and records the result.
-func (s *Sender) attempt(ctx context.Context, t *task, provider Provider, release func() bool) (ledger.Outcome, error) {
-	var body json.RawMessage
-	if t.corrects != nil {
-		body = t.corrects.Body()
+// reserveAndCall has the ledger reserve an effect, carry it out, and store the result.
+func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release func() bool) (ledger.Outcome, error) {
+	task := &call.task
+	var correctionBody json.RawMessage
+	if task.correction != nil {
+		correctionBody = task.correction.Body()
 	}
-	if own, ok := s.Providers[t.rule.Provider].(committer); ok && own.Commits() {
-		if t.tooOld { // in one transaction too, so that no crash makes it uncertain
-			return s.Ledger.Transactor(refuseTooOld).Do(ctx, t.effect, nil)
+	if statement, ok := s.Providers[task.rule.Provider].(statementProvider); ok && statement.Commits() {
+		// A statement must never become uncertain, so its refusal for age also takes only one transaction.
+		if _, isTooOld := call.provider.(ageRefuser); isTooOld {
+			return s.Ledger.Transactor(refuseTooOld).Do(ctx, task.effect, nil)
 		}
-		ctx = deferral.With(ctx, deferral.Try{Again: t.putOff, Last: true})
-		return own.Commit(ctx, s.Ledger, s.Pool, t.effect, body)
+		ctx = deferral.With(ctx, deferral.Try{Again: call.wasPutOff, Last: true})
+		return statement.Commit(ctx, s.Ledger, s.Pool, task.effect, correctionBody)
 	}
-	return s.Ledger.Relay(ctx, t.effect, func(ctx context.Context, a ledger.Attempt) (json.RawMessage, error) {
-		if body != nil {
-			a.Content = body
+	return s.Ledger.Relay(ctx, task.effect, func(ctx context.Context, attempt ledger.Attempt) (json.RawMessage, error) {
+		if correctionBody != nil {
+			attempt.Content = correctionBody
 		}
-		return provider.Call(ctx, t.effect.Kind, a)
+		return call.tryOnce(ctx, attempt)
 	}, release)
 }
 
-// checkOne bars an effect for which no request can be made. It sends nothing.
-func (s *Sender) checkOne(ctx context.Context, t *task) {
-	if t.outcome == barred { // for lack of an approval, so it has no context yet
-		if held := t.why; s.supply(ctx, t, true) != nil || !errors.Is(t.why, held) {
-			return // it stays barred either way
+// tryOnce makes one request. If the provider puts off the last try, the ledger is told to give the reservation back.
+func (c *effectCall) tryOnce(ctx context.Context, attempt ledger.Attempt) (json.RawMessage, error) {
+	c.remainingTries--
+	try := deferral.Try{Again: c.wasPutOff, Last: c.remainingTries <= 0}
+	answer, err := c.provider.Call(deferral.With(ctx, try), c.task.effect.Kind, attempt)
+	if notSent, ok := errors.AsType[*ledger.NotSentError](err); ok && try.Last {
+		return answer, giveBackError{signal: &ledger.NotSentError{Err: notSent.Err, Wait: true}, cause: err}
+	}
+	return answer, err
+}
+
+// giveBackError asks the ledger to give a reservation back at once, and keeps all that the provider's error says.
+type giveBackError struct{ signal, cause error }
+
+func (e giveBackError) Error() string   { return e.cause.Error() }
+func (e giveBackError) Unwrap() []error { return []error{e.signal, e.cause} }
+
+func (s *Sender) handleLedgerResult(ctx context.Context, run *Run, call *effectCall, result ledger.Outcome) error {
+	task := &call.task
+	task.status = result.Status
+	switch result.Did {
+	case ledger.DidApply:
+		task.outcome = outcomeApplied
+	case ledger.DidRefuse:
+		task.outcome = outcomeRefused
+	case ledger.DidUncertain:
+		task.outcome = outcomeUncertain
+	default:
+		task.setStatus(result.Status)
+		if task.outcome == outcomeUnsent {
+			task.outcome = outcomePending
+		}
+		if result.Attempt == 0 {
+			return s.returnPermit(ctx, run, call)
 		}
 	}
-	if p, ok := s.Providers[t.rule.Provider]; ok {
-		if err := p.Check(ctx, t.sent()); err != nil && !s.comesLater(t, err) {
-			t.bar(err)
+	return nil
+}
+
+func (s *Sender) handleLedgerError(ctx context.Context, run *Run, call *effectCall, result ledger.Outcome,
+	err error,
+) error {
+	task := &call.task
+	task.outcome = outcomePending
+	switch {
+	case errors.Is(err, ledger.ErrLostOwnership):
+		// Another process has taken the reservation over. The ledger has logged this call's late answer.
+		return nil
+	case errors.Is(err, ledger.ErrInterrupted):
+		return errors.Join(err, s.returnPermit(ctx, run, call))
+	case errors.Is(err, ledger.ErrStopped), isApplyEnded(err):
+		task.outcome = outcomeUnsent
+		return errors.Join(err, s.returnPermit(ctx, run, call))
+	case errors.Is(err, ledger.ErrInvalid), schema.RefusedRow(err):
+		if result.Attempt > 0 {
+			// The call was made, but its answer cannot be stored. A sweep will treat the reservation as abandoned.
+			return nil
 		}
+		task.bar(err)
+		return s.returnPermit(ctx, run, call)
 	}
+	return fmt.Errorf("effect %s: %w", task.effect.Key(), err)
 }

@@ -41,18 +41,20 @@ func TestCall_AnswerNotRecorded(t *testing.T) {
 			var s Sender
 			s.Pool, s.Ledger = pool, ledger.New(pool, ledger.Options{})
 			t.Cleanup(s.Ledger.Close)
-			one := &task{rule: &replay.Rule{}, effect: ledger.Effect{
+			call := &effectCall{task: effectTask{rule: &replay.Rule{}, effect: ledger.Effect{
 				EventID: "ev-1", Kind: "mail", Execution: "r", Content: json.RawMessage(`{}`),
 				Policy: ledger.Policy{OnFailure: ledger.Keep, CallTimeout: time.Minute},
-			}}
+			}}}
+			one := &call.task
 			calls, released := 0, 0
-			err := s.callOne(t.Context(), &Run{}, one, meddling{meanwhile: func() {
+			call.provider = meddling{meanwhile: func() {
 				calls++
 				if _, err := pool.Exec(t.Context(), c.meanwhile); err != nil {
 					t.Error(err)
 				}
-			}}, func() bool { released++; return false })
-			if (err != nil) != c.fails || one.outcome != pending || one.isFinal() || calls != 1 || released != 1 {
+			}}
+			err := s.makeCall(t.Context(), &Run{}, call, func() bool { released++; return false })
+			if (err != nil) != c.fails || one.outcome != outcomePending || one.isFinal() || calls != 1 || released != 1 {
 				t.Errorf("outcome %v after %d calls, %d places freed: %v", one.outcome, calls, released, err)
 			}
 		})

@@ -11,122 +11,160 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// planChains begins a plan: it forgets the one before, and puts the tasks of each event in their chains.
-func planChains(rules map[string]replay.Rule, chunk []projection.Event, tasks []task) {
+// A kind with the setting "after" forms a chain: its effect, the follower, is sent only when the effect of the named
+// kind, its prerequisite, has been sent for the same event.
+
+// planChains discards the previous plan, and makes each follower wait for its prerequisites.
+func planChains(rules map[string]replay.Rule, chunk []projection.Event, tasks []effectTask) {
 	for i := range tasks {
-		tasks[i].index, tasks[i].gate, tasks[i].hold = i, nil, nil
+		tasks[i].plan = taskPlan{rank: i}
 	}
 	for i := range tasks {
-		if t := &tasks[i]; t.rule.After != "" {
-			planChain(rules, &chunk[t.event], tasksAt(tasks, t.event), t)
+		if task := &tasks[i]; task.rule.After != "" {
+			planFollower(rules, &chunk[task.eventIndex], tasksOfEvent(tasks, task.eventIndex), task)
 		}
 	}
 }
 
-// planChain puts a task behind the effects of its event that it comes after.
-func planChain(rules map[string]replay.Rule, p *projection.Event, siblings []task, t *task) {
-	if t.rule.After == "" || t.outcome != undecided || t.gate != nil {
+// planFollower makes a task wait for its prerequisites among the other tasks of its event. If a prerequisite was
+// discarded or superseded, the task is dropped. If nobody will send a prerequisite, the task is barred.
+func planFollower(rules map[string]replay.Rule, event *projection.Event, siblings []effectTask, task *effectTask) {
+	isPlanned := task.plan.node != nil
+	if task.rule.After == "" || task.outcome != outcomeUnsent || isPlanned {
 		return
 	}
-	g, first := t.ownGate(), prerequisites(rules, siblings, t)
-	lacking := len(first) == 0
-	if rule := rules[t.rule.After]; lacking && ruledOut(&rule, p) == superseded {
-		t.drop(superseded, message.WithdrawnSuperseded)
+	node := task.ensureNode()
+	prerequisites := prerequisitesOf(rules, siblings, task)
+	lacksPrerequisite := len(prerequisites) == 0
+	if rule := rules[task.rule.After]; lacksPrerequisite && outcomeByRule(&rule, event) == outcomeSuperseded {
+		task.drop(outcomeSuperseded, message.WithdrawnSuperseded)
 	}
-	for _, f := range first {
-		switch planChain(rules, p, siblings, f); {
-		case f.wasSent():
-		case f.status.Result == ledger.Discarded:
-			t.drop(suppressed, message.WithdrawnFollower)
-			t.discarded = append(t.discarded, f.effect.Key())
-		case f.dropped == message.WithdrawnFollower:
-			t.drop(suppressed, message.WithdrawnFollower)
-		case f.outcome == barred, f.outcome == suppressed, f.nobodySends():
-			lacking = true
-		case f.outcome == superseded:
-			t.drop(superseded, message.WithdrawnSuperseded)
+	for _, prerequisite := range prerequisites {
+		planFollower(rules, event, siblings, prerequisite)
+		switch {
+		case prerequisite.wasSent():
+			continue
+		case prerequisite.status.Result == ledger.Discarded:
+			task.drop(outcomeSuppressed, message.WithdrawnFollower)
+			task.discardedPrerequisites = append(task.discardedPrerequisites, prerequisite.effect.Key())
+		case prerequisite.dropReason == message.WithdrawnFollower:
+			task.drop(outcomeSuppressed, message.WithdrawnFollower)
+		case prerequisite.outcome == outcomeBarred, prerequisite.outcome == outcomeSuppressed,
+			prerequisite.hasNoSender():
+			lacksPrerequisite = true
+		case prerequisite.outcome == outcomeSuperseded:
+			task.drop(outcomeSuperseded, message.WithdrawnSuperseded)
 		default:
-			g.follow(f.ownGate())
-			t.hold = f.holding(p, t.hold)
+			node.dependOn(prerequisite.ensureNode())
+			task.plan.blocker = prerequisite.blockerForFollowers(event, task.plan.blocker)
 		}
 	}
-	if lacking && t.outcome == undecided {
-		t.bar(message.NewError(message.NoPrerequisite(t.effect.Key(), t.rule.After)))
+	if lacksPrerequisite && task.outcome == outcomeUnsent {
+		task.bar(message.NewError(message.NoPrerequisite(task.effect.Key(), task.rule.After)))
 	}
-	if t.outcome != undecided {
-		t.hold = nil
-		g.waits++ // for ever
+	if task.outcome != outcomeUnsent {
+		// The task has ended. A wait that nothing satisfies keeps its other prerequisites from making it ready.
+		task.plan.blocker = nil
+		node.waitsFor++
 	}
 }
 
-// nobodySends reports whether an event wants an effect that nothing has begun, and that this work leaves alone: the
-// handler has changed since the event was read.
-func (t *task) nobodySends() bool {
-	return t.passive && t.outcome == elsewhere && t.status.Execution == ""
+// hasNoSender reports whether the effect is wanted, but no run has begun it and this work only observes it. That
+// happens when a deploy adds an effect to an event that was processed before.
+func (t *effectTask) hasNoSender() bool {
+	return t.role == roleObserved && t.outcome == outcomeElsewhere && !t.wasBegun()
 }
 
-// prerequisites returns the effect that a task comes after: the one with its own part, or else all of that kind.
-func prerequisites(rules map[string]replay.Rule, siblings []task, t *task) (all []*task) {
+// prerequisitesOf returns the tasks that a follower comes after. If one effect of the prerequisite kind has the
+// follower's own part, only that one counts. Otherwise all effects of that kind do.
+func prerequisitesOf(rules map[string]replay.Rule, siblings []effectTask, follower *effectTask) []*effectTask {
+	var ofKind []*effectTask
 	for i := range siblings {
-		if f := &siblings[i]; replay.StoredKind(rules, f.effect.Kind) == t.rule.After {
-			if f.effect.Part == t.effect.Part {
-				return []*task{f}
-			}
-			all = append(all, f)
-		}
-	}
-	return all
-}
-
-// addPrerequisites adds the effects that tasks come after, where this run would not send any: those in the ledger, and
-// those that their rule keeps from leaving.
-func (s *Sender) addPrerequisites(ctx context.Context, w *work) error {
-	var events, kinds []string
-	place, asked := map[string]int{}, map[string]bool{}
-	for i := range w.tasks {
-		t := &w.tasks[i]
-		if t.rule.After == "" || len(prerequisites(w.Rules, tasksAt(w.tasks, t.event), t)) > 0 {
+		sibling := &siblings[i]
+		if replay.StoredKind(rules, sibling.effect.Kind) != follower.rule.After {
 			continue
 		}
-		for _, kind := range replay.KindNames(w.Rules, t.rule.After) {
-			if id := t.effect.EventID; !asked[ledger.Key(id, kind)] {
-				events, kinds = append(events, id), append(kinds, kind)
-				place[id], asked[ledger.Key(id, kind)] = t.event, true
+		if sibling.effect.Part == follower.effect.Part {
+			return []*effectTask{sibling}
+		}
+		ofKind = append(ofKind, sibling)
+	}
+	return ofKind
+}
+
+// addPrerequisites serves followers whose prerequisite has no task, as when this run suppresses its kind. It adds an
+// observed task for each prerequisite that the ledger has, and for each other one that its rule excludes.
+func (s *Sender) addPrerequisites(ctx context.Context, work *chunkWork) error {
+	var asked entryQuery
+	isAsked := map[string]bool{}
+	indexByID := map[string]int{}
+	for i := range work.tasks {
+		task := &work.tasks[i]
+		if task.rule.After == "" ||
+			len(prerequisitesOf(work.Rules, tasksOfEvent(work.tasks, task.eventIndex), task)) > 0 {
+			continue
+		}
+		eventID := task.effect.EventID
+		for _, kind := range replay.KindNames(work.Rules, task.rule.After) {
+			if key := ledger.Key(eventID, kind); !isAsked[key] {
+				asked.add(eventID, kind)
+				isAsked[key] = true
+				indexByID[eventID] = task.eventIndex
 			}
 		}
 	}
-	if len(events) == 0 {
+	if asked.isEmpty() {
 		return nil
 	}
-	entries, err := s.Ledger.Entries(ctx, events, kinds)
+	entries, err := s.readEntries(ctx, asked)
 	if err != nil {
 		return fmt.Errorf("effects that others come after: %w", err)
 	}
-	entries = slices.DeleteFunc(entries, func(e ledger.Entry) bool { // no decision will come for these
-		return e.Result == ledger.Refused && e.Reason == string(message.Withdrawn)
-	})
-	more, begun := make([]task, 0, len(entries)), map[string]bool{}
-	for _, e := range entries {
-		begun[w.threadOf(e.Key)] = true
-		t := task{
-			event: place[e.EventID], rule: &replay.Rule{}, outcome: elsewhere, passive: true,
-			effect: ledger.Effect{EventID: e.EventID, Kind: e.Kind, Part: e.Part},
-			status: ledger.Status{Standing: ledger.InFlight, Execution: e.Execution},
+
+	var added []effectTask
+	isInLedger := map[string]bool{}
+	for _, entry := range entries {
+		// No reviewer will decide about a refusal that was withdrawn, so a follower must not wait for it.
+		if entry.Result == ledger.Refused && entry.Reason == string(message.Withdrawn) {
+			continue
 		}
-		if e.State == ledger.Done {
-			t.settle(ledger.Status{Standing: ledger.AlreadyDone, Result: e.Result})
+		isInLedger[work.originalKey(entry.Key)] = true
+		effect := ledger.Effect{EventID: entry.EventID, Kind: entry.Kind, Part: entry.Part}
+		task := newObservedTask(indexByID[entry.EventID], effect, outcomeElsewhere)
+		task.status = ledger.Status{Standing: ledger.InFlight, Execution: entry.Execution}
+		if entry.State == ledger.Done {
+			task.setStatus(ledger.Status{Standing: ledger.AlreadyDone, Result: entry.Result})
 		}
-		more = append(more, t)
+		added = append(added, task)
 	}
-	for id, event := range place {
-		for _, wanted := range w.chunk[event].Effects {
-			e, rule := ledger.Effect{EventID: id, Kind: wanted.Kind, Part: wanted.Part}, w.Rules[wanted.Kind]
-			o := ruledOut(&rule, &w.chunk[event])
-			if o != undecided && asked[ledger.Key(id, e.Kind)] && !begun[w.threadOf(e.Key())] {
-				more = append(more, task{event: event, rule: &replay.Rule{}, outcome: o, passive: true, effect: e})
+	for eventID, eventIndex := range indexByID {
+		event := &work.chunk[eventIndex]
+		for _, wanted := range event.Effects {
+			effect := ledger.Effect{EventID: eventID, Kind: wanted.Kind, Part: wanted.Part}
+			rule := work.Rules[wanted.Kind]
+			outcome := outcomeByRule(&rule, event)
+			isPrerequisite := isAsked[ledger.Key(eventID, wanted.Kind)]
+			if outcome != outcomeUnsent && isPrerequisite && !isInLedger[work.originalKey(effect.Key())] {
+				added = append(added, newObservedTask(eventIndex, effect, outcome))
 			}
 		}
 	}
-	w.tasks = inOrder(w.tasks, more)
+	work.tasks = mergeTasks(work.tasks, added)
 	return nil
+}
+
+func newObservedTask(eventIndex int, effect ledger.Effect, outcome effectOutcome) effectTask {
+	return effectTask{
+		role: roleObserved, eventIndex: eventIndex, effect: effect, rule: &replay.Rule{}, outcome: outcome,
+	}
+}
+
+// kindsInChain returns a kind and all kinds that it comes after, including their former names.
+func kindsInChain(rules map[string]replay.Rule, kind string) []string {
+	var names []string
+	for kind != "" && !slices.Contains(names, kind) {
+		names = append(names, replay.KindNames(rules, kind)...)
+		kind = rules[kind].After
+	}
+	return names
 }

@@ -2,312 +2,230 @@ package send
 
 import (
 	"cmp"
-	"container/heap"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
-// A provider that ends fewer than slowCalls calls of a chunk in slowAfter makes way for the others.
+// A provider counts as slow if it ends fewer than fastCalls calls of a chunk within one paceInterval.
 const (
-	slowAfter = 250 * time.Millisecond
-	slowCalls = 32
+	paceInterval = 250 * time.Millisecond
+	fastCalls    = 32
 )
 
-// dispatcher sends the planned effects of a chunk. Each provider has a lane of its own.
-type dispatcher struct {
+// callDispatcher makes the calls for the ready tasks of a chunk. Each provider has a lane of its own, so that a slow
+// provider does not delay the others.
+type callDispatcher struct {
 	*Sender
-	work               *work
-	acquiring, calling context.Context
-	all                *crew
-	feeders            sync.WaitGroup
-	stops              map[string]string // see [Sender.readStops]
-	tooOld             map[string]bool   // by key
-	refuser            ageRefuser
+	work *chunkWork
+	// Cancelling acquireCtx ends the waits for a place at a provider. Cancelling callCtx aborts the calls in flight.
+	acquireCtx, callCtx context.Context
+	goroutines          *goroutinePool
+	laneFeeders         sync.WaitGroup
+	stoppedKinds        map[string]string
+	tooOldKeys          map[string]bool
+	ageRefuser          ageRefuser
 
-	mu     sync.Mutex // also guards the work and its tasks
-	lanes  map[string]*lane
-	failed error
+	// mu guards the fields below it, and also the work and its tasks.
+	mu    sync.Mutex
+	lanes map[string]*providerLane
+	err   error
 }
 
-// lane has the tasks that are ready for one provider. It is a heap in archive order, so that the checkpoint can follow.
-// Effects that the provider has put off come last, so that another one tests a provider that has failed.
-type lane struct {
-	name   string
-	ready  []*task
-	fed    bool // a goroutine starts its calls
-	closed *Blocked
-
-	flying, ended, seen int // calls; seen: those that had ended at the last look
-}
-
-func (l *lane) Len() int      { return len(l.ready) }
-func (l *lane) Swap(i, j int) { l.ready[i], l.ready[j] = l.ready[j], l.ready[i] }
-func (l *lane) Push(t any)    { l.ready = append(l.ready, t.(*task)) }
-
-func (l *lane) Less(i, j int) bool {
-	a, b := l.ready[i], l.ready[j]
-	if a.putOff != b.putOff {
-		return b.putOff
-	}
-	return a.index < b.index
-}
-
-func (l *lane) Pop() any {
-	last := l.ready[len(l.ready)-1]
-	l.ready = l.ready[:len(l.ready)-1]
-	return last
-}
-
-// dispatch sends the ready tasks and those that they let pass, with as much concurrency as each provider allows.
-func (s *Sender) dispatch(ctx context.Context, w *work, ready []*task) error {
-	w.provisional.begin(w.tasks)
+// dispatch sends the ready tasks, and those that become ready on the way, with as much concurrency as each provider
+// allows.
+func (s *Sender) dispatch(ctx context.Context, work *chunkWork, ready []*effectTask) error {
+	work.progress.reset(work.tasks)
 	if len(ready) == 0 {
 		return nil
 	}
-	stops, err := s.readStops(ctx, w)
-	if err != nil || w.over {
+	stoppedKinds, err := s.readEmergencyStops(ctx, work)
+	if err != nil || work.hasEnded() {
 		return err
 	}
-	tooOld, err := s.findTooOld(ctx, w)
+	tooOldKeys, err := s.findTooOld(ctx, work)
 	if err != nil {
 		return err
 	}
-	if w.until.IsZero() {
-		w.until = w.Deadline
-		if w.resumed {
-			w.until = time.Now().Add(w.turn)
+	if work.lastCallAt.IsZero() {
+		work.lastCallAt = work.Deadline
+		if work.isResumed() {
+			work.lastCallAt = time.Now().Add(work.resumed.callingTime)
 		}
 	}
-	acquiring, stopAcquiring := context.WithCancel(ctx)
+	acquireCtx, stopAcquiring := context.WithCancel(ctx)
 	defer stopAcquiring()
-	calling, abort := context.WithCancel(context.WithoutCancel(ctx))
-	defer context.AfterFunc(ctx, abort)() // calls that outlive the chunk outlive its job too
-	d := &dispatcher{
-		Sender: s, work: w, acquiring: acquiring, calling: calling, all: newCrew(), lanes: map[string]*lane{},
-		stops: stops, tooOld: tooOld, refuser: make(ageRefuser, refusalsAtOnce),
+
+	// The caller's context aborts the calls only while this function runs. Calls that go on in the background must
+	// survive the end of the caller's job.
+	callCtx, abortCalls := context.WithCancel(context.WithoutCancel(ctx))
+	detachFromCaller := context.AfterFunc(ctx, abortCalls)
+	defer detachFromCaller()
+
+	d := &callDispatcher{
+		Sender: s, work: work, acquireCtx: acquireCtx, callCtx: callCtx, goroutines: newGoroutinePool(),
+		stoppedKinds: stoppedKinds, tooOldKeys: tooOldKeys, ageRefuser: make(ageRefuser, refusalsAtOnce),
+		lanes: map[string]*providerLane{},
 	}
-	for _, name := range w.providers() {
-		d.lanes[name] = &lane{name: name}
+	for _, name := range work.providerNames() {
+		d.lanes[name] = &providerLane{name: name}
 	}
 	d.mu.Lock()
-	d.push(ready)
+	d.assignLanes(ready)
 	d.mu.Unlock()
-	done := make(chan struct{})
-	go func() { d.all.Wait(); abort(); close(done) }()
-	tick := time.NewTicker(slowAfter)
-	defer tick.Stop()
+
+	callsEnded := make(chan struct{})
+	go func() {
+		d.goroutines.Wait()
+		abortCalls()
+		close(callsEnded)
+	}()
+	ticker := time.NewTicker(paceInterval)
+	defer ticker.Stop()
 	for {
 		select {
-		case <-done:
+		case <-callsEnded:
 			d.blockIfAllClosed()
-			return d.failed
-		case <-tick.C:
+			return d.err
+		case <-ticker.C:
 		}
-		if d.makeWay(ctx) {
+		if d.yieldIfSlow(ctx) {
 			stopAcquiring()
-			d.feeders.Wait()
-			s.detach(done, abort, w.Queue.Landed)
-			return d.failed
+			d.laneFeeders.Wait()
+			s.awaitInBackground(callsEnded, abortCalls, work.Queue.Landed)
+			return d.err
 		}
 	}
 }
 
-// detach waits in the background for calls in flight. A silent database must not keep the process from ending.
-func (s *Sender) detach(done <-chan struct{}, abort, landed func()) {
-	s.detached.Go(func() {
+// awaitInBackground waits for the calls that are still in flight. At shutdown it aborts them after the grace period, so
+// that a database which does not answer cannot keep the process alive.
+func (s *Sender) awaitInBackground(callsEnded <-chan struct{}, abortCalls, notify func()) {
+	s.backgroundCalls.Go(func() {
 		select {
-		case <-done:
+		case <-callsEnded:
 		case <-s.Stopping:
-			defer time.AfterFunc(s.Grace, abort).Stop()
-			<-done
+			defer time.AfterFunc(s.Grace, abortCalls).Stop()
+			<-callsEnded
 		}
-		landed()
+		notify()
 	})
 }
 
-// makeWay ends the dispatch if only slow providers are at work while another one may have work elsewhere. The calls in
-// flight go on, and the ledger gets their answers.
-func (d *dispatcher) makeWay(ctx context.Context) bool {
-	w := d.work
-	var idle, served, fast bool
+// yieldIfSlow ends the dispatch early if only slow providers are busy, while an idle provider may have work in a later
+// chunk or in the queue. The calls in flight go on, and the ledger still gets their answers.
+func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
+	work := d.work
+	var anyIsFast, anyIsIdle, anyHasFinished bool
 	d.mu.Lock()
-	for _, l := range d.lanes {
-		if l.fed || l.flying > 0 {
-			fast = fast || l.ended-l.seen >= slowCalls
-		} else if l.closed == nil {
-			idle, served = true, served || l.ended > 0
+	for _, lane := range d.lanes {
+		if lane.hasFeeder || lane.inFlight > 0 {
+			anyIsFast = anyIsFast || lane.ended-lane.endedAtLastTick >= fastCalls
+		} else if lane.closed == nil {
+			anyIsIdle = true
+			anyHasFinished = anyHasFinished || lane.ended > 0
 		}
-		l.seen = l.ended
+		lane.endedAtLastTick = lane.ended
 	}
 	d.mu.Unlock()
-	if fast || !idle || w.Queue == nil || w.stopped() {
+	if anyIsFast || !anyIsIdle || work.Queue == nil || work.isStopped() {
 		return false
 	}
-	if backlog := w.resumed && served; !backlog && !w.Queue.Unread(ctx) {
+	queueMayHaveMore := work.isResumed() && anyHasFinished
+	if !queueMayHaveMore && !work.Queue.Unread(ctx) {
 		return false
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	w.over, w.cut = true, d.failed == nil && w.blocked == nil
-	return w.cut
+	work.endCalls()
+	if d.err == nil && work.blocked == nil {
+		work.dispatchState = dispatchYielded
+	}
+	return work.hasYielded()
 }
 
-// blockIfAllClosed stops the run where it is if no provider takes calls: reading on would only fill the queue.
-func (d *dispatcher) blockIfAllClosed() {
-	var closed *Blocked
+// blockIfAllClosed blocks the run if none of its providers takes calls, because reading further events would only fill
+// the queue. A run without a queue is blocked by any closed provider.
+func (d *callDispatcher) blockIfAllClosed() {
+	var firstClosed *Blocked
 	for _, name := range slices.Sorted(maps.Keys(d.lanes)) {
-		l := d.lanes[name]
-		if l.closed == nil && d.work.Queue != nil {
+		lane := d.lanes[name]
+		if lane.closed == nil && d.work.Queue != nil {
 			return
 		}
-		closed = cmp.Or(closed, l.closed)
+		firstClosed = cmp.Or(firstClosed, lane.closed)
 	}
-	if closed != nil && !d.work.resumed {
-		d.end(closed, nil)
-	}
-}
-
-// end starts no more calls. Like push and land, it needs the lock.
-func (d *dispatcher) end(why *Blocked, err error) {
-	d.work.over, d.work.blocked, d.failed = true, cmp.Or(d.work.blocked, why), errors.Join(d.failed, err)
-}
-
-func (d *dispatcher) push(ready []*task) {
-	for _, t := range ready {
-		if _, stopped := d.stops[t.effect.Kind]; stopped {
-			t.closed = true
-			continue
-		}
-		name := t.rule.Provider
-		provider, ok := d.Providers[name]
-		if len(d.tooOld) > 0 && d.tooOld[t.effect.Key()] {
-			name, provider, ok = tooOldLane, d.refuser, true
-			t.effect.Policy, t.tooOld = withoutRetry(t.effect.Policy), true
-		}
-		if !ok {
-			d.end(nil, message.NewError(message.NoProvider(t.effect.Kind, name)))
-			return
-		}
-		l := d.lanes[name]
-		if l == nil { // of a kind that the handler has not declared
-			l = &lane{name: name}
-			d.lanes[name] = l
-		}
-		if t.closed = l.closed != nil; t.closed {
-			continue
-		}
-		t.putOff = len(d.work.putOff) > 0 && d.work.putOff[t.effect.Key()]
-		if heap.Push(l, t); !l.fed {
-			l.fed = true
-			d.feeders.Add(1)
-			d.all.Go(func() {
-				defer d.feeders.Done()
-				for d.hasWork(l) {
-					d.start(l, provider)
-				}
-			})
-		}
+	if firstClosed != nil && !d.work.isResumed() {
+		d.endDispatch(firstClosed, nil)
 	}
 }
 
-func (d *dispatcher) hasWork(l *lane) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.work.over = d.work.over || d.work.timeUp()
-	l.fed = !d.work.over && len(l.ready) > 0
-	return l.fed
+// endDispatch keeps further calls from starting. The caller holds the lock, unless all calls have ended.
+func (d *callDispatcher) endDispatch(reason *Blocked, err error) {
+	d.work.endCalls()
+	d.work.blocked = cmp.Or(d.work.blocked, reason)
+	d.err = errors.Join(d.err, err)
 }
 
-// start waits for a place at the provider, and begins the lane's next call.
-func (d *dispatcher) start(l *lane, provider Provider) {
-	w := d.work
-	release, err := provider.Acquire(d.acquiring, w.Holder)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if err != nil {
-		d.turnedAway(l, err)
-		return
-	}
-	if l.flying+l.ended == 0 {
-		d.closed.Delete(l.name)
-	}
-	if w.over || w.timeUp() {
-		release()
-		return
-	}
-	t := heap.Pop(l).(*task)
-	if allowed, err := d.takePermit(d.calling, w.Run, t); !allowed {
-		release()
-		d.end(&Blocked{Why: message.Limit(w.Limits.Effects), Limited: true}, err)
-		return
-	}
-	call := *t // the call may outlive the chunk
-	t.outcome, t.status = pending, ledger.Status{Standing: ledger.InFlight}
-	l.flying++
-	handOver := func() bool {
+// callInBackground marks a task as in flight, and makes its call on another goroutine. The caller holds the lock.
+func (d *callDispatcher) callInBackground(lane *providerLane, task *effectTask, call *effectCall, release func()) {
+	task.outcome = outcomePending
+	task.status = ledger.Status{Standing: ledger.InFlight}
+	lane.inFlight++
+	releasePlace := func() (anotherWaits bool) {
 		defer release()
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		return l.fed
+		return lane.hasFeeder
 	}
-	d.all.Go(func() {
-		err := d.callOne(d.calling, w.Run, &call, w.impatient(provider, &call), handOver)
+	d.goroutines.Go(func() {
+		err := d.makeCall(d.callCtx, d.work.Run, call, releasePlace)
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		l.flying, l.ended = l.flying-1, l.ended+1
-		d.land(t, &call, err)
+		lane.inFlight--
+		lane.ended++
+		d.takeCallResult(task, call, err)
 	})
 }
 
-func (d *dispatcher) turnedAway(l *lane, err error) {
-	if closed, ok := errors.AsType[*replay.ClosedError](err); ok {
-		l.closed = &Blocked{Why: message.Provider(l.name, closed.Why), Closed: closed}
-		d.closed.Store(l.name, closure{*l.closed, time.Now()})
-		for _, t := range l.ready {
-			t.closed = true
-		}
-		l.ready = nil
-	} else if !d.work.cut {
-		d.end(nil, fmt.Errorf("provider %s: %w", l.name, err))
-	}
-}
-
-// land takes the result of a call.
-func (d *dispatcher) land(t, call *task, err error) {
-	if d.work.cut {
+// takeCallResult copies the result of a call to its task, and starts the tasks that waited for it. The caller holds the
+// lock.
+func (d *callDispatcher) takeCallResult(task *effectTask, call *effectCall, err error) {
+	if d.work.hasYielded() {
 		if err != nil {
-			d.Log.Warn("the effect stays in the queue", "effect", call.effect.Key(), "error", err)
+			d.Log.Warn("the effect stays in the queue", "effect", call.task.effect.Key(), "error", err)
 		}
 		return
 	}
-	*t = *call
-	d.work.awaitData(t)
-	d.work.provisional.count(t)
+	*task = call.task
+	d.work.waitForMissingData(task)
+	d.work.progress.countCall(task)
 	switch {
 	case errors.Is(err, ledger.ErrInterrupted):
-		d.end(untilAPerson(message.Interrupted()), nil)
-	case errors.Is(err, ledger.ErrStopped): // the next dispatch reads which stop it is
-		d.end(nil, nil)
-	case applyEnded(err): // before the notice of it has come
+		d.endDispatch(blockedUntilPersonActs(message.Interrupted()), nil)
+	case errors.Is(err, ledger.ErrStopped):
+		// An emergency stop has just begun. The next dispatch reads which kinds it covers.
+		d.endDispatch(nil, nil)
+	case isApplyEnded(err):
+		// The database knows of a pause or a cancellation before this process is notified.
 		d.work.Stopped.Store(true)
 	case err != nil:
-		d.end(nil, err)
-	case t.gate != nil && t.isFinal():
-		d.push(t.gate.pass())
+		d.endDispatch(nil, err)
+	case task.plan.node != nil && task.isFinal():
+		d.assignLanes(task.plan.node.markSent())
 	}
 }
 
-// isFinal reports whether the task was sent, and no correction can follow it. Anything else is for the next plan.
-func (t *task) isFinal() bool {
-	return t.wasSent() && !t.status.Differs && t.truth == nil && (t.corrects == nil || !t.corrects.Behind) &&
-		(t.outcome == applied || t.rule.Correction == "" && t.rule.Retraction == "")
+// isFinal reports whether the effect was sent and no correction can follow it. Only then may the effects behind it
+// start without a new plan.
+func (t *effectTask) isFinal() bool {
+	needsCorrection := t.status.Differs || t.isResending() || t.isOutdatedCorrection()
+	mayBeCorrectedByOthers := t.outcome != outcomeApplied && t.isCorrectable()
+	return t.wasSent() && !needsCorrection && !mayBeCorrectedByOthers
 }

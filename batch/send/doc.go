@@ -1,9 +1,45 @@
-// Package send sends effects through the ledger: those of a replay or a live consumer, chunk by chunk, within each
-// provider's limits; and, in a sweep, those that were left behind. It does not deal with partitions or checkpoints.
+// Package send sends effects through the ledger, within the limits of each provider. It works for replays and live
+// consumers, one chunk of events at a time, and for sweeps, which finish abandoned reservations. Partitions and
+// checkpoints belong to package engine.
 //
-// A chunk goes one way (work.go): read.go, plan.go, dispatch.go (in a simulation predict.go), settled.go. What must
-// not leave any more is withdrawn on that way (withdraw.go). The sweep and a reviewer's resend take it too (left.go).
+// Start reading at gate.go. It has every rule that a call must pass, in the order in which the rules apply.
 //
-// An effect that cannot leave yet goes into the queue of its partition (queue.go), and comes back the same way
-// (wake.go, resume.go). order.go finds what it has to follow.
+// # The stages of an effect
+//
+//  1. Wanted: the handler has returned the effect, and the rule of its kind allows it. It is now an [effectTask].
+//  2. Read: the ledger has said whether the effect was sent before. If it was sent with another value, its correction
+//     becomes a further task. An unsent effect is admitted only if the approval covers it.
+//  3. Planned: the effect is ready, or it has a [blocker], which is an earlier effect that must be sent first.
+//  4. Called: an [effectCall] reserves the effect in the ledger, calls the provider, and stores the answer. A
+//     simulation predicts the result instead.
+//  5. Recorded: the engine stores the chunk's [Settled] result in the transaction that moves its checkpoint.
+//
+// A task's [effectStage] says how far it has come, and its [effectOutcome] says what has become of it. A task that has
+// reached a conclusion skips the remaining stages, except the last.
+//
+// # Why an effect waits
+//
+// An effect that cannot be sent yet goes into the [Queue] of its partition, so that the checkpoint can pass its event.
+// [effectTask.waitReason] chooses one of these reasons:
+//
+//	AwaitsEarlier   An earlier effect of its chain, or of its ordered key, is not sent yet.
+//	AwaitsPerson    That earlier effect is stuck: for example, it is uncertain or refused.
+//	AwaitsProvider  Its provider is closed or busy, or its kind is under an emergency stop.
+//	AwaitsData      The live consumer has not found the recipient's row or a receipt yet.
+//	AwaitsDelivery  The provider has put it off, so it is tried again after a pause.
+//	AwaitsRetry     Its reservation was given back, or the ledger's backoff has not passed.
+//	AwaitsAnswer    A call for it is in flight, in this process or another.
+//
+// [Sender.Resume] takes due effects from the queue. It asks the handler again and passes them through the same gate, so
+// an effect that is no longer wanted is withdrawn instead of sent. A sweep does the same for abandoned reservations.
+//
+// # An example
+//
+// An event wants a transfer, and a mail that comes after the transfer. The ledger knows neither. The plan makes the
+// transfer ready and names it as the mail's blocker. The call for the transfer times out, so the transfer becomes
+// uncertain. The next plan finds the mail's blocker stuck. The mail goes into the queue with AwaitsPerson, and the
+// checkpoint passes the event.
+//
+// The next morning a reviewer confirms the transfer. Resume finds that the blocker is settled, computes the event
+// again, and sends the mail. If the reviewer had discarded the transfer, the mail would have been withdrawn.
 package send

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// The model check runs the real plan and its gates in every interleaving of workers that share the three versions of a
+// The model check runs the real plan and its dependencies in every interleaving of workers that share the three versions of a
 // key, with every answer of the provider, decisions and crashes. The tests of package engine hold the statements to the
 // rules of [model.holds].
 
@@ -54,33 +54,35 @@ type model struct {
 	workers [2]worker
 }
 
-// holds mirrors holdOfEvent, without one of its rules.
+// holds mirrors blockerOfEventSQL, without one of its rules.
 func (m model) holds(v int, without string) bool {
 	owed := func(p place) bool { return m.workers[0].at[v] == p || m.workers[1].at[v] == p }
 	return m.ledger[v] != cleared && (owed(unread) && without != "unread" || owed(queued) && without != "queue" ||
 		m.ledger[v] != free && without != "ledger")
 }
 
-// mayCall returns the versions that plan and gates let a worker call.
+// mayCall returns the versions that the plan lets a worker call.
 func (w worker) mayCall() (calls []int) {
 	chunk := make([]projection.Event, versions)
-	var tasks []task
-	var links []link
+	var tasks []effectTask
+	var links []sequencedEvent
 	for v := range versions {
 		if !w.chunk[v] {
 			continue
 		}
-		outcomes := [...]outcome{free: undecided, flying: pending, inDoubt: uncertain, cleared: registered}
-		tasks = append(tasks, task{event: v, rule: &replay.Rule{}, outcome: outcomes[w.seen[v]]})
-		if links = append(links, link{event: v, first: len(links) == 0}); w.barrier[v] {
-			links[len(links)-1].behind = &hold{}
+		outcomes := [...]effectOutcome{
+			free: outcomeUnsent, flying: outcomePending, inDoubt: outcomeUncertain, cleared: outcomeRegistered,
+		}
+		tasks = append(tasks, effectTask{eventIndex: v, rule: &replay.Rule{}, outcome: outcomes[w.seen[v]]})
+		if links = append(links, sequencedEvent{eventIndex: v, isFirstOfKey: len(links) == 0}); w.barrier[v] {
+			links[len(links)-1].outsideBlocker = &blocker{}
 		}
 	}
-	for ready := plan(nil, chunk, tasks, links); len(ready) > 0; ready = ready[1:] {
-		if t := ready[0]; w.call[t.event] == free {
-			calls = append(calls, t.event)
-		} else if w.call[t.event] == cleared {
-			ready = append(ready, t.gate.pass()...)
+	for ready := planChunk(nil, chunk, tasks, links); len(ready) > 0; ready = ready[1:] {
+		if t := ready[0]; w.call[t.eventIndex] == free {
+			calls = append(calls, t.eventIndex)
+		} else if w.call[t.eventIndex] == cleared {
+			ready = append(ready, t.plan.node.markSent()...)
 		}
 	}
 	return calls

@@ -14,210 +14,255 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// An orphan is an effect in the ledger that no handler returns any more. Beside a new effect of the same event it is
-// the sign of a renamed kind or a changed part. The ledger has no index of events, so the kinds to look for come from
-// the counters of earlier work, and from the keys of a sample of each chunk.
+// An orphan is an effect in the ledger that no handler returns any more. If the same event now wants a new effect, then
+// a kind was probably renamed or a part has changed, and sending the new effect would repeat the old one.
+//
+// The ledger can be searched by event only together with a kind. The kinds to search for therefore come from the
+// counters of earlier runs, and from the keys of a sample of each chunk's events.
 const sampledEvents = 64
 
 const (
-	// Kinds of effect, and whether the handler counted them or only others. $1: its checkpoint; $2: its name.
-	liveKindsSQL = `
-		select k as kind, c.execucao_id = $1 as own
-		from reprocessamento_checkpoint c, lateral (
+	// liveCountersSQL lists the kinds that live consumers have counted, and whether the given checkpoint did so.
+	liveCountersSQL = `
+		select name as kind, consumer.execucao_id = @checkpoint as own
+		from reprocessamento_checkpoint consumer, lateral (
 			select contadores from reprocessamento_particao
-			where execucao_id = c.execucao_id and particao = 0 limit 1) p,
-			jsonb_each(nullif(p.contadores -> 'Effects', 'null')) e(k, n)
-		where split_part(c.execucao_id, '/', 1) = 'ao-vivo' and not n @> '{"Applied":0,"Registered":0,"Uncertain":0}'`
-	countedKindsSQL = `
-		select kind, bool_or(own) from (` + liveKindsSQL + `
-			union all
-			select k, r.manipulador = $2
-			from (select manipulador, resumo from reprocessamento order by criado_em desc limit 100) r,
-				jsonb_object_keys(nullif(r.resumo -> 'Effects', 'null')) k) k
-		group by kind`
-	// A consumer's role cannot read replays.
-	countedLiveSQL = `select kind, bool_or(own) from (` + liveKindsSQL + `) k group by kind`
+			where execucao_id = consumer.execucao_id and particao = 0 limit 1) progress,
+			jsonb_each(nullif(progress.contadores -> 'Effects', 'null')) counted(name, counts)
+		where split_part(consumer.execucao_id, '/', 1) = 'ao-vivo'
+			-- A kind that was only ever suppressed has no rows in the ledger.
+			and not counts @> '{"Applied":0,"Registered":0,"Uncertain":0}'`
 
-	// A collation that ignores punctuation puts the keys of other events into the range; the limit bounds that cost.
-	keysOfSQL = `
-		select f.chave from unnest($1::text[]) e(id), lateral (
-			select chave, evento_id from efeito_aplicado where chave > e.id || ':' and chave < e.id || ':zzzz'
-			order by chave limit 64) f
-		where f.evento_id = e.id`
-	aroundSQL = `
-		with c as (select ultima_posicao from reprocessamento_checkpoint where execucao_id = $1)
-		(select id from evento_arquivado where posicao <= (table c) order by posicao desc limit $2)
-		union all (select id from evento_arquivado where posicao > (table c) order by posicao limit $2)`
+	// earlierKindsSQL lists the kinds that live consumers and recent replays have counted, and whether this handler did
+	// so.
+	earlierKindsSQL = `
+		select kind, bool_or(own) from (` + liveCountersSQL + `
+			union all
+			select name, recent.manipulador = @handler
+			from (select manipulador, resumo from reprocessamento order by criado_em desc limit 100) recent,
+				jsonb_object_keys(nullif(recent.resumo -> 'Effects', 'null')) name) earlier
+		group by kind`
+
+	// earlierLiveKindsSQL is earlierKindsSQL for a live consumer, whose database role cannot read replays.
+	earlierLiveKindsSQL = `select kind, bool_or(own) from (` + liveCountersSQL + `) earlier group by kind`
+
+	keysOfEventsSQL = `
+		select entry.chave from unnest(@events::text[]) event(id), lateral (
+			select chave, evento_id from efeito_aplicado where chave > event.id || ':' and chave < event.id || ':zzzz'
+			-- A collation that ignores punctuation puts keys of other events into the range. The limit bounds that
+			-- cost.
+			order by chave limit 64) entry
+		where entry.evento_id = event.id`
+
+	eventsAroundCheckpointSQL = `
+		with reached as (select ultima_posicao from reprocessamento_checkpoint where execucao_id = @checkpoint)
+		(select id from evento_arquivado where posicao <= (table reached) order by posicao desc limit @most)
+		union all (select id from evento_arquivado where posicao > (table reached) order by posicao limit @most)`
 )
 
-// Retired returns the kinds without a rule that a handler's live consumer has counted, or that the events around its
-// checkpoint have in the ledger; not those of other consumers.
-func (s *Sender) Retired(ctx context.Context, handler string) ([]string, error) {
-	checkpoint := replay.LiveCheckpoint(handler)
-	counted, err := db.Pairs[string, bool](ctx, s.Pool, countedLiveSQL, checkpoint)
-	var events, keys []string
-	if err == nil {
-		events, err = db.Collect(ctx, s.Pool, pgx.RowTo[string], aroundSQL, checkpoint, sampledEvents)
+// eventOrphans are the orphans of a task's event.
+type eventOrphans struct {
+	keys []string
+	// repeatedKey is the orphan that the task's effect seems to repeat. It is empty if there is none.
+	repeatedKey string
+}
+
+func (t *effectTask) isRepeat() bool { return t.orphans != nil && t.orphans.repeatedKey != "" }
+
+func (t *effectTask) holdIfRepeat() {
+	if t.isRepeat() {
+		t.bar(message.NewError(message.HeldRepeat(t.effect.Key(), t.orphans.repeatedKey)))
 	}
-	if err == nil {
-		keys, err = db.Collect(ctx, s.Pool, pgx.RowTo[string], keysOfSQL, events)
+}
+
+// findOrphans attaches to each unsent task the orphans of its event. In a run that sends without an approval, it also
+// holds the likely repeats, because no person has seen them.
+func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) error {
+	suspectKinds, err := s.findSuspectKinds(ctx, run, chunk, tasks)
+	if err != nil || len(suspectKinds) == 0 {
+		return err
 	}
+	var asked entryQuery
+	tasksByEvent := map[string][]*effectTask{}
+	for _, task := range tasks {
+		id := task.effect.EventID
+		if len(tasksByEvent[id]) == 0 {
+			asked.add(id, suspectKinds...)
+		}
+		tasksByEvent[id] = append(tasksByEvent[id], task)
+	}
+	entries, err := s.readEntries(ctx, asked)
 	if err != nil {
-		return nil, fmt.Errorf("kinds of earlier effects: %w", err)
+		return err
 	}
-	kinds := retired(s.Rules, counted)
-	for _, key := range keys {
-		_, kind, _ := ledger.SplitKey(key)
-		_, ruled := s.Rules[kind]
-		if _, known := counted[kind]; !known && !ruled {
-			kinds = append(kinds, kind)
+	for _, entry := range entries {
+		// A restore or a seed puts every configured kind in doubt, whether or not the event ever wanted it. Such a row
+		// is no sign of a rename.
+		_, hasRule := run.Rules[entry.Kind]
+		if hasRule && entry.ContentUnknown() && entry.Result != ledger.Applied {
+			continue
+		}
+		mayBeInFlight := entry.State == ledger.Reserved && entry.MayHaveLeft
+		mayBeSent := entry.WasSent() || entry.State == ledger.Uncertain || mayBeInFlight
+		siblings := tasksByEvent[entry.EventID]
+		if !mayBeSent || len(siblings) == 0 || !s.isOrphan(run, &chunk[siblings[0].eventIndex], entry.Key) {
+			continue
+		}
+		for _, task := range siblings {
+			run.attachOrphan(task, entry)
 		}
 	}
-	slices.Sort(kinds)
-	return slices.Compact(kinds), nil
+	return nil
 }
 
-// retired returns the handler's own kinds that have no rule any more.
-func retired(rules map[string]replay.Rule, counted map[string]bool) (kinds []string) {
-	for kind, own := range counted {
-		if _, ruled := rules[kind]; own && !ruled {
-			kinds = append(kinds, kind)
-		}
+func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {
+	// Every correction has a number as its part, so an orphan without a part was not a correction.
+	if task.correction != nil && orphan.Part == "" {
+		return
 	}
-	return kinds
+	if task.orphans == nil {
+		task.orphans = &eventOrphans{}
+	}
+	task.orphans.keys = append(task.orphans.keys, orphan.Key)
+	if r.seemsToRepeat(task, orphan) {
+		task.orphans.repeatedKey = orphan.Key
+	}
+	if r.Mode == replay.Apply && r.Simulation == "" {
+		task.holdIfRepeat()
+	}
 }
 
-// isOrphan reports whether nothing accounts for a key of an event: no wanted effect, correction, retraction or other
-// handler.
-func (s *Sender) isOrphan(r *Run, p *projection.Event, key string) bool {
+// seemsToRepeat reports whether a new effect seems to take the place of an orphan. That is so if this handler used to
+// send the orphan's kind, if a part was added or dropped, or if the contents are the same. The kinds of other programs
+// that share the ledger do not count.
+func (r *Run) seemsToRepeat(task *effectTask, orphan ledger.Entry) bool {
+	wasOwnKind, wasCounted := r.earlierKinds[orphan.Kind]
+	_, hasRule := r.Rules[orphan.Kind]
+	bothAreLive := r.Live && orphan.Execution == ledger.Live
+	if !hasRule && (wasCounted || bothAreLive) {
+		return wasOwnKind
+	}
+	partWasAddedOrDropped := (orphan.Part == "") != (task.effect.Part == "")
+	if orphan.Kind == task.effect.Kind && partWasAddedOrDropped {
+		return true
+	}
+	return !orphan.ContentUnknown() && orphan.HasContent(task.effect.Content)
+}
+
+// isOrphan reports whether nothing explains a key that the ledger has for an event. A key is explained if the event
+// wants it, if it is a correction, if it will be retracted, or if its kind belongs to another handler.
+func (s *Sender) isOrphan(run *Run, event *projection.Event, key string) bool {
 	_, kind, _ := ledger.SplitKey(key)
-	kind = replay.StoredKind(r.Rules, kind)
+	kind = replay.StoredKind(run.Rules, kind)
 	part := ledger.PartOf(key)
-	if r.Corrections[kind] != "" || slices.ContainsFunc(p.Effects, func(w replay.Wanted) bool {
-		return w.Part == part && replay.StoredKind(r.Rules, w.Kind) == kind
-	}) {
+	isWanted := slices.ContainsFunc(event.Effects, func(wanted replay.Wanted) bool {
+		return wanted.Part == part && replay.StoredKind(run.Rules, wanted.Kind) == kind
+	})
+	if isWanted || run.Corrections[kind] != "" {
 		return false
 	}
-	if slices.Contains(r.Handler.Kinds(), kind) {
-		return r.Rules[r.Rules[kind].Retraction].Mode != replay.ModeApply
+	if slices.Contains(run.Handler.Kinds(), kind) {
+		retraction := run.Rules[kind].Retraction
+		return run.Rules[retraction].Mode != replay.ModeApply
 	}
-	for name, h := range s.Handlers {
-		if name != r.Handler.Name() && slices.Contains(h.Kinds(), kind) {
+	for name, other := range s.Handlers {
+		if name != run.Handler.Name() && slices.Contains(other.Kinds(), kind) {
 			return false
 		}
 	}
 	return true
 }
 
-// suspects returns the kinds of which the events of some tasks may have orphans.
-func (s *Sender) suspects(ctx context.Context, r *Run, chunk []projection.Event, fresh []*task) (
-	kinds []string, err error,
+// findSuspectKinds returns the kinds under which the events of the given tasks may have orphans.
+func (s *Sender) findSuspectKinds(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) (
+	[]string, error,
 ) {
-	checkpoint := replay.LiveCheckpoint(r.Handler.Name())
-	if r.Live {
-		if len(r.Retired) > 0 && r.counted == nil {
-			r.counted, err = db.Pairs[string, bool](ctx, s.Pool, countedLiveSQL, checkpoint)
+	var err error
+	checkpoint := replay.LiveCheckpoint(run.Handler.Name())
+	if run.Live {
+		if len(run.Retired) > 0 && run.earlierKinds == nil {
+			run.earlierKinds, err = s.readEarlierLiveKinds(ctx, checkpoint)
 		}
-		return r.Retired, err
+		return run.Retired, err
 	}
-	if r.counted == nil {
-		r.counted, err = db.Pairs[string, bool](ctx, s.Pool, countedKindsSQL, checkpoint, r.Handler.Name())
+	if run.earlierKinds == nil {
+		run.earlierKinds, err = db.Pairs[string, bool](ctx, s.Pool, earlierKindsSQL,
+			pgx.StrictNamedArgs{"checkpoint": checkpoint, "handler": run.Handler.Name()})
 		if err != nil {
 			return nil, err
 		}
 	}
-	var ids []string
-	sample, n := map[string]*projection.Event{}, min(sampledEvents, len(fresh))
-	for i := range n {
-		p := &chunk[fresh[i*len(fresh)/n].event]
-		sample[p.ID], ids = p, append(ids, p.ID)
+	var sampleIDs []string
+	sample := map[string]*projection.Event{}
+	sampleSize := min(sampledEvents, len(tasks))
+	for i := range sampleSize {
+		event := &chunk[tasks[i*len(tasks)/sampleSize].eventIndex]
+		sample[event.ID] = event
+		sampleIDs = append(sampleIDs, event.ID)
 	}
-	keys, err := db.Collect(ctx, s.Pool, pgx.RowTo[string], keysOfSQL, slices.Compact(ids))
-	kinds = retired(r.Rules, r.counted)
+	keys, err := s.readKeysOfEvents(ctx, slices.Compact(sampleIDs))
+	suspects := ownKindsWithoutRule(run.Rules, run.earlierKinds)
 	for _, key := range keys {
-		event, kind, _ := ledger.SplitKey(key)
-		if p := sample[event]; p != nil && !slices.Contains(kinds, kind) && s.isOrphan(r, p, key) {
-			kinds = append(kinds, kind)
+		eventID, kind, _ := ledger.SplitKey(key)
+		if event := sample[eventID]; event != nil && !slices.Contains(suspects, kind) && s.isOrphan(run, event, key) {
+			suspects = append(suspects, kind)
 		}
 	}
-	return kinds, err
+	return suspects, err
 }
 
-// findOrphans notes the orphans beside new effects. Where nobody has seen a simulation, it holds likely repeats.
-func (s *Sender) findOrphans(ctx context.Context, r *Run, chunk []projection.Event, fresh []*task) error {
-	suspects, err := s.suspects(ctx, r, chunk, fresh)
-	if err != nil || len(suspects) == 0 {
-		return err
+// Retired returns the kinds that a handler's live consumer seems to have sent before, and that have no rule now. It
+// takes them from the consumer's counters, and from the ledger's rows for the events around its checkpoint. Kinds that
+// only other consumers have counted are not included.
+func (s *Sender) Retired(ctx context.Context, handler string) ([]string, error) {
+	checkpoint := replay.LiveCheckpoint(handler)
+	earlierKinds, err := s.readEarlierLiveKinds(ctx, checkpoint)
+	var eventIDs, keys []string
+	if err == nil {
+		eventIDs, err = db.Collect(ctx, s.Pool, pgx.RowTo[string], eventsAroundCheckpointSQL,
+			pgx.StrictNamedArgs{"checkpoint": checkpoint, "most": sampledEvents})
 	}
-	var events, kinds []string
-	of := map[string][]*task{}
-	for _, t := range fresh {
-		id := t.effect.EventID
-		if of[id] = append(of[id], t); len(of[id]) == 1 {
-			events, kinds = append(events, slices.Repeat([]string{id}, len(suspects))...), append(kinds, suspects...)
-		}
+	if err == nil {
+		keys, err = s.readKeysOfEvents(ctx, eventIDs)
 	}
-	entries, err := s.Ledger.Entries(ctx, events, kinds)
 	if err != nil {
-		return err
+		return nil, fmt.Errorf("kinds of earlier effects: %w", err)
 	}
-	for _, e := range entries {
-		if _, ruled := r.Rules[e.Kind]; ruled && e.ContentUnknown() && e.Result != ledger.Applied {
-			continue // a restore or a seeding puts every kind in doubt, whether or not the event wants it
-		}
-		left := e.WasSent() || e.State == ledger.Uncertain || e.State == ledger.Reserved && e.MayHaveLeft
-		beside := of[e.EventID]
-		if !left || len(beside) == 0 || !s.isOrphan(r, &chunk[beside[0].event], e.Key) {
-			continue
-		}
-		for _, t := range beside {
-			if t.corrects != nil && e.Part == "" {
-				continue
-			}
-			if t.orphans == nil {
-				t.orphans = &orphans{}
-			}
-			if t.orphans.keys = append(t.orphans.keys, e.Key); r.repeats(t, e) {
-				t.orphans.repeated = e.Key
-			}
-			if r.Mode == replay.Apply && r.Simulation == "" {
-				t.holdRepeat()
-			}
+	retired := ownKindsWithoutRule(s.Rules, earlierKinds)
+	for _, key := range keys {
+		_, kind, _ := ledger.SplitKey(key)
+		_, hasRule := s.Rules[kind]
+		_, wasCounted := earlierKinds[kind]
+		if !wasCounted && !hasRule {
+			retired = append(retired, kind)
 		}
 	}
-	return nil
+	slices.Sort(retired)
+	return slices.Compact(retired), nil
 }
 
-// orphans are those of a task's event.
-type orphans struct {
-	keys     []string
-	repeated string // the one that the task seems to repeat, or ""
+func (s *Sender) readEarlierLiveKinds(ctx context.Context, checkpoint string) (map[string]bool, error) {
+	return db.Pairs[string, bool](ctx, s.Pool, earlierLiveKindsSQL, pgx.StrictNamedArgs{"checkpoint": checkpoint})
 }
 
-// repeats reports whether a new effect seems to take an orphan's place: the handler has lost the orphan's kind, or the
-// contents are the same. Programs with other configurations may share the ledger; their effects hold nothing back.
-func (r *Run) repeats(t *task, orphan ledger.Entry) bool {
-	own, known := r.counted[orphan.Kind]
-	if _, ruled := r.Rules[orphan.Kind]; !ruled && (known || r.Live && orphan.Execution == ledger.Live) {
-		return own
+func (s *Sender) readKeysOfEvents(ctx context.Context, eventIDs []string) ([]string, error) {
+	return db.Collect(ctx, s.Pool, pgx.RowTo[string], keysOfEventsSQL, pgx.StrictNamedArgs{"events": eventIDs})
+}
+
+func ownKindsWithoutRule(rules map[string]replay.Rule, earlierKinds map[string]bool) []string {
+	var withoutRule []string
+	for kind, isOwn := range earlierKinds {
+		if _, hasRule := rules[kind]; isOwn && !hasRule {
+			withoutRule = append(withoutRule, kind)
+		}
 	}
-	if orphan.Kind == t.effect.Kind && (orphan.Part == "") != (t.effect.Part == "") {
-		return true // a part was added or dropped
-	}
-	return !orphan.ContentUnknown() && orphan.HasContent(t.effect.Content)
+	return withoutRule
 }
 
-func (t *task) isRepeat() bool { return t.orphans != nil && t.orphans.repeated != "" }
-
-func (t *task) holdRepeat() {
-	if t.isRepeat() {
-		t.bar(message.NewError(message.HeldRepeat(t.effect.Key(), t.orphans.repeated)))
-	}
-}
-
-// countOrphans counts each orphan once, by kind.
-func countOrphans(tasks []task) map[string]int64 {
-	kinds, seen := map[string]int64{}, map[string]bool{}
+// countOrphans counts the orphans by kind. An orphan that is attached to several tasks counts once.
+func countOrphans(tasks []effectTask) map[string]int64 {
+	byKind := map[string]int64{}
+	seen := map[string]bool{}
 	for i := range tasks {
 		if tasks[i].orphans == nil {
 			continue
@@ -225,9 +270,9 @@ func countOrphans(tasks []task) map[string]int64 {
 		for _, key := range tasks[i].orphans.keys {
 			if _, kind, _ := ledger.SplitKey(key); !seen[key] {
 				seen[key] = true
-				kinds[kind]++
+				byKind[kind]++
 			}
 		}
 	}
-	return kinds
+	return byKind
 }

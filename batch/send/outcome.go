@@ -2,72 +2,73 @@ package send
 
 import "reprise.dev/reprise/batch/replay"
 
-// outcome is the result for an effect. An event is settled when none of its effects is undecided or pending.
-type outcome byte
+// effectOutcome says what has become of an effect in the work on one chunk. The first two values are open, and all
+// others are conclusions. The checkpoint may pass an event only when each of its effects has reached a conclusion.
+type effectOutcome byte
 
 const (
-	undecided outcome = iota
-	pending           // in flight elsewhere, or given back: look again
-	elsewhere         // in flight elsewhere, in a simulation: only counted
-	barred            // the ledger cannot store or change it, or no request can be made for it
-	waiting           // in the queue of its partition
-	applied
-	registered
-	refused
-	uncertain
-	suppressed
-	superseded
+	outcomeUnsent  effectOutcome = iota // The effect still needs a call.
+	outcomePending                      // A call is in flight, or was made without a final answer.
+
+	outcomeElsewhere  // The effect is unfinished, and it is another run's job to finish it.
+	outcomeBarred     // The effect is held, or the ledger cannot store it, or no request can be built for it.
+	outcomeWaiting    // The effect is in the queue of its partition.
+	outcomeApplied    // This run has sent the effect. In a simulation, the apply would send it.
+	outcomeRegistered // Another run has sent the effect, or a reviewer has discarded it.
+	outcomeRefused    // The provider has refused the effect, or it was too old.
+	outcomeUncertain  // The effect may have been sent, and needs a look-up or a person.
+	outcomeSuppressed // The effect's kind is switched off, or the effect is no longer wanted.
+	outcomeSuperseded // The key's state is newer than the effect's event, or its row is marked as deleted.
 )
 
-func (o outcome) settled() bool { return o > pending }
+func (o effectOutcome) isConcluded() bool { return o > outcomePending }
 
-// clears reports whether the later effects of an ordered key may follow.
-func (o outcome) clears() bool {
-	return o == applied || o == registered || o == suppressed || o == superseded
+// unblocksKey reports whether the later effects of an ordered key may follow an effect with this outcome.
+func (o effectOutcome) unblocksKey() bool {
+	return o == outcomeApplied || o == outcomeRegistered || o == outcomeSuppressed || o == outcomeSuperseded
 }
 
-// String returns the name by which effects are listed.
-func (o outcome) String() string {
+// String returns the name under which a replay's list of effects stores the outcome.
+func (o effectOutcome) String() string {
 	switch o {
-	case applied:
+	case outcomeApplied:
 		return "applied"
-	case registered:
+	case outcomeRegistered:
 		return "registered"
-	case refused:
+	case outcomeRefused:
 		return "refused"
-	case uncertain:
+	case outcomeUncertain:
 		return "uncertain"
-	case suppressed:
+	case outcomeSuppressed:
 		return "suppressed"
-	case superseded:
+	case outcomeSuperseded:
 		return "superseded"
 	default:
 		return "reserved"
 	}
 }
 
-// countOutcome counts an outcome.
-func countOutcome(c *replay.EffectCounters, o outcome) {
-	switch o {
-	case applied:
-		c.Applied++
-	case registered:
-		c.Registered++
-	case refused:
-		c.Refused++
-	case uncertain:
-		c.Uncertain++
-	case suppressed:
-		c.Suppressed++
-	case superseded:
-		c.Superseded++
-	case waiting:
-		c.Pending++
-		c.Waiting++
-	case barred:
-		c.Pending++
-		c.Barred++
+func countOutcome(counters *replay.EffectCounters, outcome effectOutcome) {
+	switch outcome {
+	case outcomeApplied:
+		counters.Applied++
+	case outcomeRegistered:
+		counters.Registered++
+	case outcomeRefused:
+		counters.Refused++
+	case outcomeUncertain:
+		counters.Uncertain++
+	case outcomeSuppressed:
+		counters.Suppressed++
+	case outcomeSuperseded:
+		counters.Superseded++
+	case outcomeWaiting:
+		counters.Pending++
+		counters.Waiting++
+	case outcomeBarred:
+		counters.Pending++
+		counters.Barred++
 	default:
-		c.Pending++
+		counters.Pending++
 	}
 }

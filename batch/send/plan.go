@@ -1,144 +1,149 @@
 package send
 
 import (
-	"sort"
-
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/ledger"
 )
 
-// settle converts the ledger's answer to an outcome. An effect that this replay sent before an interruption counts as
-// applied.
-func (t *task) settle(s ledger.Status) {
-	t.status = s
-	switch s.Standing {
-	case ledger.AlreadyDone:
-		switch {
-		case s.Result == ledger.Refused:
-			t.outcome = refused
-		case s.Execution != t.effect.Execution || s.Result == ledger.Discarded:
-			t.outcome = registered
-		default:
-			t.outcome = applied
-		}
-	case ledger.AlreadyUncertain:
-		t.outcome = uncertain
-	case ledger.InFlight, ledger.NeedsReview:
-		t.outcome = pending
-	default:
-		t.outcome = undecided
-	}
+// taskPlan is a task's place in the latest plan of its chunk.
+type taskPlan struct {
+	// rank is the task's index in the chunk's list. Calls start in this sequence, so that the checkpoint can follow
+	// them.
+	rank int
+	// node is nil if the task depends on no other task, and no other task depends on it.
+	node *dependencyNode
+	// blocker is nil if the task waits for no other effect.
+	blocker *blocker
 }
 
-// hold is an earlier effect that keeps others from leaving.
-type hold struct {
+// blocker is an earlier effect that keeps later ones from being sent.
+type blocker struct {
 	position int64
-	key      string // "": not known, because its event is not read or cannot be processed
-	stuck    bool   // it does not end without a person
+	// key is empty if only the blocking event is known, because no run has read it yet or it is a poison event.
+	key string
+	// isStuck says that the blocker will not go away unless a person acts.
+	isStuck bool
 }
 
-// link is an event of an ordered handler. Links are sorted by key and version.
-type link struct {
-	event  int
-	first  bool  // of its key
-	behind *hold // what lies between it and the link before, apart from the chunk's own tasks
+// sequencedEvent is an event of an ordered handler, in a list that is sorted by key and version.
+type sequencedEvent struct {
+	eventIndex   int
+	isFirstOfKey bool
+	// outsideBlocker is the nearest blocker between this event and the previous one of the list that is not one of the
+	// chunk's own tasks.
+	outsideBlocker *blocker
 }
 
-// gate lets a task leave when all that it depends on is sent. A gate without a task stands for all earlier versions of
-// a key.
-type gate struct {
-	task  *task
-	waits int
-	next  []*gate
+// dependencyNode is a node in the graph of which task must be sent before which. A node without a task stands for all
+// versions of a key up to some event.
+type dependencyNode struct {
+	task       *effectTask
+	waitsFor   int
+	dependents []*dependencyNode
 }
 
-func (g *gate) follow(earlier *gate) { g.waits, earlier.next = g.waits+1, append(earlier.next, g) }
+func (n *dependencyNode) dependOn(earlier *dependencyNode) {
+	n.waitsFor++
+	earlier.dependents = append(earlier.dependents, n)
+}
 
-// pass returns the tasks that may leave once g is passed.
-func (g *gate) pass() (ready []*task) {
-	for _, next := range g.next {
-		switch next.waits--; {
-		case next.waits > 0:
-		case next.task != nil:
-			ready = append(ready, next.task)
-		default:
-			ready = append(ready, next.pass()...)
+// markSent returns the tasks that have become ready because this node's effect was sent.
+func (n *dependencyNode) markSent() []*effectTask {
+	var ready []*effectTask
+	for _, dependent := range n.dependents {
+		dependent.waitsFor--
+		if dependent.waitsFor > 0 {
+			continue
+		}
+		if dependent.task != nil {
+			ready = append(ready, dependent.task)
+		} else {
+			ready = append(ready, dependent.markSent()...)
 		}
 	}
 	return ready
 }
 
-func (t *task) ownGate() *gate {
-	if t.gate == nil {
-		t.gate = &gate{task: t}
+func (t *effectTask) ensureNode() *dependencyNode {
+	if t.plan.node == nil {
+		t.plan.node = &dependencyNode{task: t}
 	}
-	return t.gate
+	return t.plan.node
 }
 
-// holding returns what holds the effects behind t, given the first cause found so far. They all name the same cause, so
-// they are woken together.
-func (t *task) holding(p *projection.Event, found *hold) *hold {
-	own := t.hold
+func (t *effectTask) hasStuckBlocker() bool { return t.plan.blocker != nil && t.plan.blocker.isStuck }
+
+func (t *effectTask) isReady() bool {
+	return t.outcome == outcomeUnsent && t.plan.blocker == nil && t.stage != stageTurnedAway
+}
+
+// blockerForFollowers returns the blocker that the effects behind this task should name. That is the first one found,
+// unless a later one is stuck and the first is not. A task that is itself blocked passes its own blocker on, so that a
+// whole line of effects names the same cause and is woken together.
+func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *blocker) *blocker {
+	own := t.plan.blocker
 	if own == nil {
-		own = &hold{position: p.Position, key: t.effect.Key(), stuck: t.outcome.settled()}
+		own = &blocker{position: event.Position, key: t.effect.Key(), isStuck: t.outcome.isConcluded()}
 	}
-	if found == nil || own.stuck && !found.stuck {
+	if foundSoFar == nil || (own.isStuck && !foundSoFar.isStuck) {
 		return own
 	}
-	return found
+	return foundSoFar
 }
 
-// plan returns the tasks to send now, corrections among them. Those that must follow others get a hold and a gate,
-// pending ones wait, and settled ones are skipped. It does no I/O.
-func plan(rules map[string]replay.Rule, chunk []projection.Event, tasks []task, links []link) (ready []*task) {
+// planChunk returns the tasks that can be sent now. Each task that must follow another one gets a blocker, and a node
+// that makes it ready when its turn comes. The function does no I/O.
+func planChunk(rules map[string]replay.Rule, chunk []projection.Event, tasks []effectTask,
+	sequence []sequencedEvent,
+) []*effectTask {
 	planChains(rules, chunk, tasks)
-	planOrder(chunk, tasks, links)
+	planSequence(chunk, tasks, sequence)
+	var ready []*effectTask
 	for i := range tasks {
-		if t := &tasks[i]; t.outcome == undecided && t.hold == nil && !t.closed {
-			ready = append(ready, t)
+		if tasks[i].isReady() {
+			ready = append(ready, &tasks[i])
 		}
 	}
 	return ready
 }
 
-// planOrder puts each task behind all that is open of the earlier versions of its key.
-func planOrder(chunk []projection.Event, tasks []task, links []link) {
-	var earlier *gate
-	var cause *hold
-	for _, l := range links {
-		if l.first {
-			cause = nil
+// planSequence makes each task of an ordered handler wait for the unfinished effects of its key's earlier versions.
+func planSequence(chunk []projection.Event, tasks []effectTask, sequence []sequencedEvent) {
+	var earlierVersions *dependencyNode
+	var keyBlocker *blocker
+	for _, event := range sequence {
+		if event.isFirstOfKey {
+			keyBlocker = nil
 		}
-		if l.behind != nil {
-			nearest := *l.behind
-			nearest.stuck = nearest.stuck || cause != nil && cause.stuck
-			earlier, cause = &gate{}, &nearest // nothing in this chunk passes it
+		if event.outsideBlocker != nil {
+			nearest := *event.outsideBlocker
+			if keyBlocker != nil && keyBlocker.isStuck {
+				nearest.isStuck = true
+			}
+			keyBlocker = &nearest
+			// No call of this chunk can remove an outside blocker, so its node is never marked as sent.
+			earlierVersions = &dependencyNode{}
 		}
-		through, before, own := &gate{}, cause, tasksAt(tasks, l.event)
-		if before != nil {
-			through.follow(earlier)
+
+		// The tasks of one event do not block each other, so they all get the blocker from before the event.
+		eventBlocker := keyBlocker
+		upToThisVersion := &dependencyNode{}
+		if eventBlocker != nil {
+			upToThisVersion.dependOn(earlierVersions)
 		}
-		for i := range own {
-			t := &own[i]
-			if t.passive || t.outcome.clears() {
+		eventTasks := tasksOfEvent(tasks, event.eventIndex)
+		for i := range eventTasks {
+			task := &eventTasks[i]
+			if task.role == roleObserved || task.outcome.unblocksKey() {
 				continue
 			}
-			if before != nil && t.outcome == undecided {
-				t.ownGate().follow(earlier)
-				t.hold = before
+			if eventBlocker != nil && task.outcome == outcomeUnsent {
+				task.ensureNode().dependOn(earlierVersions)
+				task.plan.blocker = eventBlocker
 			}
-			through.follow(t.ownGate())
-			cause = t.holding(&chunk[l.event], cause)
+			upToThisVersion.dependOn(task.ensureNode())
+			keyBlocker = task.blockerForFollowers(&chunk[event.eventIndex], keyBlocker)
 		}
-		earlier = through
+		earlierVersions = upToThisVersion
 	}
-}
-
-// tasksAt returns the tasks of one event.
-func tasksAt(tasks []task, event int) []task {
-	from := func(event int) int {
-		return sort.Search(len(tasks), func(i int) bool { return tasks[i].event >= event })
-	}
-	return tasks[from(event):from(event+1)]
 }

@@ -3,107 +3,60 @@ package send
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
-	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
 
-// Queue holds the effects of a partition that wait, in the database, so that its run can read on.
+// Queue is the set of a partition's waiting effects. They are stored in the database, so that the checkpoint can pass
+// their events.
 type Queue struct {
 	Checkpoint string
 	Partition  int
-	Counted    *replay.Counters           // of the partition, as last recorded
-	Turn       time.Duration              // how long [Sender.Resume] starts calls
-	Unread     func(context.Context) bool // whether the run has events to read beyond its chunk
-	Landed     func()                     // called when calls that outlived their chunk have ended
-	// Lap makes [Sender.Resume] look once, without rests, at every effect that waits behind another one.
+	// Counted are the partition's counters as they were last recorded.
+	Counted *replay.Counters
+	// Turn is the time for which one call of [Sender.Resume] starts new calls.
+	Turn time.Duration
+	// Unread reports whether the run has events to read beyond its current chunk.
+	Unread func(context.Context) bool
+	// Landed is called when the calls that were still in flight at the end of their chunk have ended.
+	Landed func()
+	// Lap makes successive calls of [Sender.Resume] examine every blocked effect exactly once, without pauses.
+	// [Queue.Lapped] tells when they have.
 	Lap bool
 
-	laps sync.Map // like Sender.scans
-	page int      // events to resume at a time
+	lapScans sync.Map
+	// pageSize is the number of events that are resumed at a time.
+	pageSize int
 }
 
-// waiter is a row of a queue.
-type waiter struct {
+// waitingEffect is a row of a queue.
+type waitingEffect struct {
 	Position int64        `json:"posicao"`
 	Key      string       `json:"chave"`
 	Kind     string       `json:"tipo_efeito"`
 	Reason   message.Word `json:"motivo"`
-	Looks    int          `json:"voltas"`
-	BehindAt int64        `json:"atras_posicao"`
-	Behind   string       `json:"atras_chave,omitempty"`
-	Follows  []string     `json:"segue,omitempty"`
-	Pause    float64      `json:"pausa,omitempty"` // seconds until the next look
+	// Retries counts how often the effect was resumed and had to wait again for the same reason.
+	Retries         int    `json:"voltas"`
+	BlockerPosition int64  `json:"atras_posicao"`
+	BlockerKey      string `json:"atras_chave,omitempty"`
+	// BlockingKinds are the kinds whose effects can block this one.
+	BlockingKinds []string `json:"segue,omitempty"`
+	PauseSeconds  float64  `json:"pausa,omitempty"`
 }
 
-// longestPause has the reasons that end with time. The first two cost only a look: the ledger says when they end.
-var longestPause = map[message.Word]time.Duration{
-	message.AwaitsAnswer: time.Second, message.AwaitsRetry: time.Second, message.AwaitsData: 30 * time.Second,
-}
-
-// dataLooks take about an hour.
-const dataLooks = 127
-
-// awaitData lets a live effect wait for a recipient's row or a receipt, which may come a little after its event. They
-// may also never come, so in the end it is barred, and a person can dismiss it.
-func (w *work) awaitData(t *task) {
-	if !w.Live || w.left != nil || t.outcome != barred || !t.barredBecause().LacksData() {
-		return
-	}
-	key := t.effect.Key()
-	if !slices.ContainsFunc(w.before, func(x waiter) bool {
-		return x.Looks >= dataLooks && x.Reason == message.AwaitsData && x.Key == key
-	}) {
-		t.outcome, t.status.Reason = pending, string(message.AwaitsData)
-	}
-}
-
-// park drops the passive tasks, and returns the rows of those that have to wait. A new effect that only lacked the time
-// stays before the checkpoint instead.
-func (w *work) park() (waiters []waiter) {
-	w.tasks = slices.DeleteFunc(w.tasks, func(t task) bool { return t.passive })
-	readsOn, kinds := w.resumed || w.cut || w.blocked == nil && !w.stopped(), w.kinds()
-	for i := range w.tasks {
-		t := &w.tasks[i]
-		if t.outcome.settled() {
-			continue
-		}
-		x := waiter{Position: w.chunk[t.event].Position, Key: t.effect.Key(), Kind: t.effect.Kind, Reason: t.awaits()}
-		switch h := t.hold; {
-		case h != nil:
-			if x.BehindAt, x.Behind, x.Follows = h.position, h.key, kinds; h.position == x.Position {
-				x.Follows = chainOf(w.Rules, t.rule.After)
-			}
-		case t.outcome == pending && t.status.Execution != "" && w.blocked != nil && w.blocked.Closed != nil:
-			// It was tried. Before the checkpoint it would be the first again whenever the provider opens.
-		case !readsOn, t.outcome == undecided && !t.closed && !w.cut && !w.resumed:
-			continue
-		}
-		if w.Queue == nil {
-			w.blocked = cmp.Or(w.blocked, &Blocked{Why: x.why(1)})
-			continue
-		}
-		t.outcome, waiters = waiting, append(waiters, x)
-	}
-	return waiters
-}
-
-func (t *task) awaits() message.Word {
+// waitReason says why an effect that is still open after the last plan has to wait.
+func (t *effectTask) waitReason() message.Word {
 	switch {
-	case t.hold != nil && t.hold.stuck:
+	case t.hasStuckBlocker():
 		return message.AwaitsPerson
-	case t.hold != nil:
+	case t.plan.blocker != nil:
 		return message.AwaitsEarlier
-	case t.outcome == undecided:
+	case t.outcome == outcomeUnsent:
 		return message.AwaitsProvider
 	case t.status.Reason == string(message.AwaitsData):
 		return message.AwaitsData
@@ -115,118 +68,72 @@ func (t *task) awaits() message.Word {
 	return message.AwaitsAnswer
 }
 
-// why describes n effects that wait like x, and not for their provider.
-func (x waiter) why(n int64) message.Message {
-	switch x.Reason {
-	case message.AwaitsEarlier, message.AwaitsPerson:
-		return message.Behind(x.Key, x.Behind, x.BehindAt, x.Reason == message.AwaitsPerson)
-	case message.AwaitsData:
-		return message.WaitsForData(x.Key)
-	case message.AwaitsAnswer:
-		return message.InFlight(n)
+// belongsInQueue reports whether an open task goes into the queue. Otherwise the checkpoint stays before its event, and
+// the next chunk starts there.
+func (w *chunkWork) belongsInQueue(task *effectTask, runGoesOn bool) bool {
+	if w.isResumed() || w.hasYielded() || task.plan.blocker != nil {
+		return true
 	}
-	return message.Backoff(n)
+	// An effect that was tried before its provider closed may be the cause. If the checkpoint stayed before it, it
+	// would be the first call again each time that the provider opens.
+	wasTried := task.outcome == outcomePending && task.wasBegun()
+	if wasTried && w.blocked != nil && w.blocked.Closed != nil {
+		return true
+	}
+	onlyLackedTime := task.isReady()
+	return runGoesOn && !onlyLackedTime
 }
 
-// chainOf returns a kind and those that it comes after.
-func chainOf(rules map[string]replay.Rule, kind string) (kinds []string) {
-	for ; kind != "" && !slices.Contains(kinds, kind); kind = rules[kind].After {
-		kinds = append(kinds, replay.KindNames(rules, kind)...)
-	}
-	return kinds
-}
-
-// changes are those of a queue after a chunk.
-type changes struct {
-	partition int
-	gone, put []waiter
-	moved     bool            // more has changed than the times of the next looks
-	counters  replay.Counters // takes back what the former rows were counted as
-}
-
-// compare returns the changes between two states of the rows of some events, each in archive order.
-func (r *Run) compare(before, after []waiter) changes {
-	c := changes{partition: r.Queue.Partition}
-	c.counters.Waiting, c.counters.Effects = eventsOf(after)-eventsOf(before), map[string]replay.EffectCounters{}
-	former := make(map[string]waiter, len(before))
-	for _, x := range before {
-		former[x.Key] = x
-		c.counters.Effects[x.Kind] = c.counters.Effects[x.Kind].Plus(replay.EffectCounters{Pending: -1, Waiting: -1})
-	}
-	for _, x := range after {
-		was := former[x.Key]
-		delete(former, x.Key)
-		same := was.Reason == x.Reason && was.BehindAt == x.BehindAt && was.Behind == x.Behind
-		if same {
-			x.Looks = was.Looks + 1
+// moveToQueue removes the observed tasks, and returns the queue's rows for the tasks that have to wait. A run without a
+// queue is blocked instead.
+func (w *chunkWork) moveToQueue() []waitingEffect {
+	w.tasks = slices.DeleteFunc(w.tasks, func(task effectTask) bool { return task.role == roleObserved })
+	runGoesOn := w.blocked == nil && !w.isStopped()
+	allKinds := w.allKindNames()
+	var waiting []waitingEffect
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		if task.outcome.isConcluded() || !w.belongsInQueue(task, runGoesOn) {
+			continue
 		}
-		x.Pause = min(100*time.Millisecond<<min(x.Looks, 10), longestPause[x.Reason]).Seconds()
-		r.delay(&x, was)
-		if c.moved = c.moved || !same; !same || x.Pause > 0 {
-			c.put = append(c.put, x)
+		effect := waitingEffect{
+			Position: w.eventOf(task).Position, Key: task.effect.Key(), Kind: task.effect.Kind,
+			Reason: task.waitReason(),
 		}
+		if cause := task.plan.blocker; cause != nil {
+			effect.BlockerPosition = cause.position
+			effect.BlockerKey = cause.key
+			effect.BlockingKinds = allKinds
+			if cause.position == effect.Position {
+				effect.BlockingKinds = kindsInChain(w.Rules, task.rule.After)
+			}
+		}
+		if w.Queue == nil {
+			w.blocked = cmp.Or(w.blocked, &Blocked{Why: effect.describeWait(1)})
+			continue
+		}
+		task.outcome = outcomeWaiting
+		waiting = append(waiting, effect)
 	}
-	c.gone = slices.Collect(maps.Values(former))
-	c.moved = c.moved || len(c.gone) > 0
-	return c
+	return waiting
 }
 
-func eventsOf(waiters []waiter) (n int64) {
-	for i := range waiters {
-		if i == 0 || waiters[i].Position != waiters[i-1].Position {
-			n++
-		}
-	}
-	return n
-}
+// retriesForData is the number of retries after which an effect stops waiting for data. They take about an hour.
+const retriesForData = 127
 
-const (
-	waiterColumns = `
-		posicao as position, chave as key, tipo_efeito as kind, motivo as reason, voltas as looks,
-		coalesce(atras_posicao, 0) as behind_at, coalesce(atras_chave, '') as behind`
-	waitersSQL = `
-		select` + waiterColumns + ` from unnest($2::bigint[]) p,
-			lateral (select * from efeito_espera where execucao_id = $1 and posicao = p offset 0) w
-		order by posicao`
-	dequeueSQL = `
-		delete from efeito_espera where ctid = any(array(
-			select (select ctid from efeito_espera where execucao_id = $1 and posicao = x.posicao and chave = x.chave)
-			from json_to_recordset($2::json) x(posicao bigint, chave text)))`
-	// For a live consumer that is behind, the wait began before it read the event.
-	enqueueSQL = `
-		insert into efeito_espera (execucao_id, particao, posicao, chave, tipo_efeito, motivo, voltas, atras_posicao,
-			atras_chave, segue, vez, desde)
-		select $1, $2, posicao, chave, tipo_efeito, motivo, voltas, case when segue is not null then atras_posicao end,
-			atras_chave, segue, coalesce(clock_timestamp() + pausa * interval '1 second', '-infinity'),
-			least(now(), (
-				select greatest(em_dia_em, (select ocorrido_em from evento_arquivado where posicao = x.posicao))
-				from ao_vivo where execucao_id = $1))
-		from json_to_recordset($3::json) x(posicao bigint, chave text, tipo_efeito text, motivo text, voltas int,
-			atras_posicao bigint, atras_chave text, segue text[], pausa float8)
-		on conflict (execucao_id, posicao, chave) do update
-		set motivo = excluded.motivo, voltas = excluded.voltas, atras_posicao = excluded.atras_posicao,
-			atras_chave = excluded.atras_chave, segue = excluded.segue, vez = excluded.vez`
-)
-
-func (s *Sender) waitersAt(ctx context.Context, q *Queue, positions []int64) ([]waiter, error) {
-	rows, err := collect[waiter](ctx, s.Pool, waitersSQL, q.Checkpoint, positions)
-	if err != nil {
-		return nil, fmt.Errorf("read the effects that wait: %w", err)
+// waitForMissingData lets an effect of the live consumer wait for a recipient's row or a receipt, which may arrive a
+// little after the event. They may also never arrive, so in the end the effect stays barred, and a person can dismiss
+// it.
+func (w *chunkWork) waitForMissingData(task *effectTask) {
+	if !w.Live || w.swept != nil || task.outcome != outcomeBarred || !task.barMessage().LacksData() {
+		return
 	}
-	return rows, nil
-}
-
-func (c *changes) record(ctx context.Context, tx pgx.Tx, checkpoint string) (err error) {
-	if len(c.gone) > 0 {
-		if err = db.DisableSeqScan(ctx, tx); err == nil {
-			_, err = tx.Exec(ctx, dequeueSQL, checkpoint, db.JSON(c.gone))
-		}
+	key := task.effect.Key()
+	hasWaitedEnough := slices.ContainsFunc(w.waitedBefore(), func(effect waitingEffect) bool {
+		return effect.Retries >= retriesForData && effect.Reason == message.AwaitsData && effect.Key == key
+	})
+	if !hasWaitedEnough {
+		task.outcome = outcomePending
+		task.status.Reason = string(message.AwaitsData)
 	}
-	if err == nil && len(c.put) > 0 {
-		_, err = tx.Exec(ctx, enqueueSQL, checkpoint, c.partition, db.JSON(c.put))
-	}
-	if err != nil {
-		return fmt.Errorf("record the effects that wait: %w", err)
-	}
-	return nil
 }

@@ -3,6 +3,7 @@ package send
 import (
 	"context"
 	"slices"
+	"time"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
@@ -10,131 +11,165 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// Events that are resumed at a time, for each reason and provider.
+// These limit the number of events that are resumed at a time from each section of a queue.
 const (
-	leastPage = 256
-	mostPage  = 2048
+	smallestPage = 256
+	largestPage  = 2048
 )
+
+// resumedEffects describes the effects that pass the gate again after they have waited.
+type resumedEffects struct {
+	waited []waitingEffect
+	// callingTime is the time for which the work starts new calls.
+	callingTime time.Duration
+	putOffKeys  map[string]bool
+	// changedEvents has the indexes of the events for which the handler no longer returns an effect that waited.
+	changedEvents map[int]bool
+}
+
+func (w *chunkWork) waitedBefore() []waitingEffect {
+	if !w.isResumed() {
+		return nil
+	}
+	return w.resumed.waited
+}
+
+func (w *chunkWork) wasPutOff(task *effectTask) bool {
+	return w.isResumed() && w.resumed.putOffKeys[task.effect.Key()]
+}
 
 // Resume takes effects from the run's queue whose turn may have come, and treats them like those of a new chunk.
 func (s *Sender) Resume(ctx context.Context, r *Run) (Settled, error) {
-	q := r.Queue
-	q.page = min(max(q.page, leastPage), mostPage, s.Chunk)
-	positions, err := s.due(ctx, r)
+	queue := r.Queue
+	queue.pageSize = min(max(queue.pageSize, smallestPage), largestPage, s.Chunk)
+	positions, err := s.findDueEvents(ctx, r)
 	if err != nil || len(positions) == 0 {
 		return Settled{}, err
 	}
-	chunk, err := s.recompute(ctx, r, positions)
+	chunk, err := s.recomputeEvents(ctx, r, positions)
 	if err != nil {
 		return Settled{}, err
 	}
-	w, err := s.begin(ctx, r, chunk)
+	work, err := s.newChunkWork(ctx, r, chunk)
 	if err != nil {
 		return Settled{}, err
 	}
-	if w.before, err = s.waitersAt(ctx, q, positions); err != nil {
+	waited, err := s.readWaiting(ctx, queue, positions)
+	if err != nil {
 		return Settled{}, err
 	}
-	w.turn = q.Turn
-	w.narrow()
-	if err := s.carryOut(ctx, w); err != nil {
+	work.restrictToWaiting(waited, queue.Turn)
+	if err := s.passGate(ctx, work); err != nil {
 		return Settled{}, err
 	}
-	queued := r.compare(w.before, w.park())
-	q.page = 2 * len(queued.gone)
+	changes := r.diffQueue(waited, work.moveToQueue())
+	queue.pageSize = 2 * len(changes.removed)
 	return Settled{
-		Blocked: w.blocked, Moved: queued.moved, Cut: w.cut,
-		chunk: w.chunk, tasks: w.tasks, queued: queued, resumed: true,
+		Blocked: work.blocked, Moved: changes.isProgress, Cut: work.hasYielded(),
+		chunk: work.chunk, tasks: work.tasks, queueChanges: changes, isResumed: true,
 	}, nil
 }
 
-// threadOf names an effect together with its corrections.
-func (r *Run) threadOf(key string) string {
-	event, kind, _ := ledger.SplitKey(key)
-	if corrected := r.Corrections[kind]; corrected != "" {
-		return ledger.PartKey(event, corrected, replay.Corrected(ledger.PartOf(key)))
+// restrictToWaiting restricts the work to the effects that have waited, and to their corrections. The other effects of
+// the same events were counted when the checkpoint passed them, so they are only observed.
+func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.Duration) {
+	w.resumed = &resumedEffects{
+		waited: waited, callingTime: callingTime, putOffKeys: map[string]bool{}, changedEvents: map[int]bool{},
 	}
-	return ledger.PartKey(event, replay.StoredKind(r.Rules, kind), ledger.PartOf(key))
-}
-
-// narrow restricts the work to the effects that wait, with their corrections. The others of their events are counted
-// already.
-func (w *work) narrow() {
-	w.resumed, w.changed, w.putOff = true, map[int]bool{}, map[string]bool{}
-	threads, originals := map[string]bool{}, map[string]bool{}
-	for _, x := range w.before {
-		w.putOff[x.Key] = x.putOff()
-		thread := w.threadOf(x.Key)
-		threads[thread], originals[thread] = true, originals[thread] || w.Corrections[x.Kind] == ""
-	}
-	w.threads = slices.DeleteFunc(w.threads, func(t sentEffect) bool { return !threads[w.threadOf(t.Key())] })
-	for i := range w.tasks {
-		t := &w.tasks[i]
-		if t.passive = t.outcome == barred; !t.passive {
-			thread := w.threadOf(t.effect.Key())
-			t.passive, t.followed = !originals[thread], !threads[thread]
-			delete(originals, thread)
+	// An effect is concerned if it or one of its corrections has waited. It needs a task only if it has waited itself.
+	isConcerned := map[string]bool{}
+	needsTask := map[string]bool{}
+	for _, effect := range waited {
+		w.resumed.putOffKeys[effect.Key] = effect.wasPutOff()
+		original := w.originalKey(effect.Key)
+		isConcerned[original] = true
+		if w.Corrections[effect.Kind] == "" {
+			needsTask[original] = true
 		}
 	}
-	place := make(map[int64]int, len(w.chunk))
-	for i := range w.chunk {
-		place[w.chunk[i].Position] = i
+	w.toCorrect = slices.DeleteFunc(w.toCorrect, func(sent sentEffect) bool {
+		return !isConcerned[w.originalKey(sent.Key())]
+	})
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		if task.outcome == outcomeBarred {
+			task.role = roleObserved
+			continue
+		}
+		original := w.originalKey(task.effect.Key())
+		if !needsTask[original] {
+			task.role = roleObserved
+		}
+		task.correctionsChecked = !isConcerned[original]
+		delete(needsTask, original)
 	}
-	var ended []task
-	for _, x := range w.before {
-		if _, archived := place[x.Position]; !archived {
-			id, _, _ := ledger.SplitKey(x.Key)
-			place[x.Position] = len(w.chunk)
+	w.addVanishedEffects(needsTask)
+}
+
+// addVanishedEffects adds a task for each effect that has waited and has got none from its event, so that no effect
+// drops out of the queue unnoticed.
+func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
+	indexByPosition := make(map[int64]int, len(w.chunk))
+	for i := range w.chunk {
+		indexByPosition[w.chunk[i].Position] = i
+	}
+	var added []effectTask
+	for _, effect := range w.resumed.waited {
+		if _, isArchived := indexByPosition[effect.Position]; !isArchived {
+			eventID, _, _ := ledger.SplitKey(effect.Key)
+			indexByPosition[effect.Position] = len(w.chunk)
 			w.chunk = append(w.chunk, projection.Event{
-				Position: x.Position, ID: id, Fate: projection.Poison, Reason: message.Of(replay.ErrNotFound),
+				Position: effect.Position, ID: eventID, Fate: projection.Poison, Reason: message.Of(replay.ErrNotFound),
 			})
 		}
-		if event := place[x.Position]; originals[w.threadOf(x.Key)] || w.chunk[event].Fate == projection.Poison {
-			ended = append(ended, w.unwantedNow(event, x))
+		eventIndex := indexByPosition[effect.Position]
+		if needsTask[w.originalKey(effect.Key)] || w.chunk[eventIndex].Fate == projection.Poison {
+			added = append(added, w.newVanishedTask(eventIndex, effect))
 		}
 	}
-	w.tasks = inOrder(w.tasks, ended)
+	w.tasks = mergeTasks(w.tasks, added)
 }
 
-// unwantedNow returns the end of a waiting effect that its event does not lead to any more.
-func (w *work) unwantedNow(event int, x waiter) task {
-	p := &w.chunk[event]
-	rule, ruled := replay.RuleOf(w.Rules, x.Kind)
-	t := task{event: event, rule: &rule, effect: ledger.Effect{
-		EventID: p.ID, Kind: x.Kind, Part: ledger.PartOf(x.Key), Execution: w.Execution,
+// newVanishedTask returns the task for a waiting effect that has got none from its event. The effect is dropped if it
+// is known to be unwanted or excluded by its rule, and barred if that cannot be known.
+func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effectTask {
+	event := &w.chunk[eventIndex]
+	rule, hasRule := replay.RuleOf(w.Rules, effect.Kind)
+	task := effectTask{eventIndex: eventIndex, rule: &rule, effect: ledger.Effect{
+		EventID: event.ID, Kind: effect.Kind, Part: ledger.PartOf(effect.Key), Execution: w.Execution,
 	}}
-	switch at := w.wants(p, x.Key); {
-	case p.Fate == projection.Poison:
-		t.bar(message.NewError(p.Reason))
-	case at < 0 && w.left != nil && !w.left[x.Key].owned:
-		t.bar(message.NewError(message.NoLongerSent(p.ID, x.Kind)))
-	case at < 0:
-		t.drop(suppressed, message.WithdrawnUnwanted)
-		w.changed[event] = w.left == nil
-	case !ruled:
-		t.bar(message.NewError(message.NoPolicy([]string{x.Kind})))
+	wantedIndex := w.indexOfWanted(event, effect.Key)
+	mayBeAnotherPrograms := w.swept != nil && !w.swept.byKey[effect.Key].handlerDecides
+	switch {
+	case event.Fate == projection.Poison:
+		task.bar(message.NewError(event.Reason))
+	case wantedIndex < 0 && mayBeAnotherPrograms:
+		task.bar(message.NewError(message.NoLongerSent(event.ID, effect.Kind)))
+	case wantedIndex < 0:
+		task.drop(outcomeSuppressed, message.WithdrawnUnwanted)
+		w.resumed.changedEvents[eventIndex] = w.swept == nil
+	case !hasRule:
+		task.bar(message.NewError(message.NoPolicy([]string{effect.Kind})))
 	default:
-		t.effect.Content = p.Effects[at].Content
-		w.applyRule(&t)
+		task.effect.Content = event.Effects[wantedIndex].Content
+		w.dropIfRuledOut(&task)
 	}
-	return t
+	return task
 }
 
-// wants returns the index of an event's effect that has a key, or that the key corrects; -1 if there is none.
-func (r *Run) wants(p *projection.Event, key string) int {
-	return slices.IndexFunc(p.Effects, func(e replay.Wanted) bool {
-		return r.threadOf(ledger.PartKey(p.ID, e.Kind, e.Part)) == r.threadOf(key)
-	})
-}
-
-// leavePassive keeps passive tasks from being sent, except new ones that a changed handler returns in place of an
-// effect that waited.
-func (w *work) leavePassive() {
+// concludeObserved keeps observed tasks from being sent. There is one exception: if a changed handler returns a new
+// effect in place of one that waited, this work takes the new effect over.
+func (w *chunkWork) concludeObserved() {
 	for i := range w.tasks {
-		if t := &w.tasks[i]; t.passive && !t.outcome.settled() {
-			if t.passive = !w.changed[t.event] || t.status.Execution != ""; t.passive {
-				t.outcome = elsewhere
-			}
+		task := &w.tasks[i]
+		if task.role == roleOwned || task.outcome.isConcluded() {
+			continue
+		}
+		replacesWaiting := w.isResumed() && w.resumed.changedEvents[task.eventIndex] && !task.wasBegun()
+		if replacesWaiting {
+			task.role = roleOwned
+		} else {
+			task.outcome = outcomeElsewhere
 		}
 	}
 }

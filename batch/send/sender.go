@@ -8,8 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -17,8 +19,9 @@ import (
 
 // Provider is the part of an external provider's client that a [Sender] uses.
 type Provider interface {
-	// Acquire waits until a call is allowed by concurrency, rate, sending hours and circuit breaker. It returns a
-	// function that frees the place, or a [*replay.ClosedError] if no call is allowed now. Holders share the places.
+	// Acquire waits until concurrency, rate, sending hours and circuit breaker allow a call. The call then occupies one
+	// of the provider's places until release is called. If no call is allowed now, the error is a
+	// [*replay.ClosedError].
 	Acquire(ctx context.Context, holder string) (release func(), err error)
 	// Check returns an error with a message if no request can be made for an effect. It does not contact the provider.
 	Check(ctx context.Context, e ledger.Effect) error
@@ -30,26 +33,68 @@ type Provider interface {
 
 // Sender sends effects through the ledger.
 type Sender struct {
-	Pool      *pgxpool.Pool
-	Reader    *query.Reader
-	Ledger    *ledger.Ledger
-	Handlers  replay.Handlers
-	Rules     map[string]replay.Rule // of the live consumer and the sweep
+	Pool     *pgxpool.Pool
+	Reader   *query.Reader
+	Ledger   *ledger.Ledger
+	Handlers replay.Handlers
+	// Rules are this host's rules by kind, which the live consumer and the sweep use. A replay has stored its own.
+	Rules     map[string]replay.Rule
 	Providers map[string]Provider
-	Chunk     int           // events per read, at most
-	Grace     time.Duration // time limit for a call and its record
-	Stopping  <-chan struct{}
-	Log       *slog.Logger
-	// MayTrust reports whether this process's code of a handler may act unasked. nil: all may.
+	// Chunk is the greatest number of events that are read at a time.
+	Chunk int
+	// Grace is the time limit for making a call and storing its answer.
+	Grace    time.Duration
+	Stopping <-chan struct{}
+	Log      *slog.Logger
+	// MayTrust reports whether this process's code of a handler is free of doubt, so that a sweep may compute effects
+	// with it. If the function is nil, all code is trusted.
 	MayTrust func(ctx context.Context, handler string) (bool, error)
 
-	manyDiffer atomic.Bool // many effects of the last simulated chunk were sent with another content
-	pasts      keyPasts
+	// readsContentsEagerly is set if many effects of the last simulated chunk were sent with another value. The next
+	// chunk then reads the sent contents in its first statement.
+	readsContentsEagerly atomic.Bool
+	keyHistories         keyHistoryCache
 
-	closed   sync.Map       // the last [closure] of each provider by its name, and of each [stoppedKind]
-	scans    sync.Map       // the [scan] of each queue, by [scanKey]
-	detached sync.WaitGroup // calls that outlive their chunk
+	// closures has the latest [providerClosure] of each provider by its name, and of each [stoppedKind].
+	closures sync.Map
+	// blockerScans has the [blockerScan] of each queue by its [blockerScanKey].
+	blockerScans    sync.Map
+	backgroundCalls sync.WaitGroup
 }
 
 // Wait waits for the calls to slow providers that are still in flight after their chunks.
-func (s *Sender) Wait() { s.detached.Wait() }
+func (s *Sender) Wait() { s.backgroundCalls.Wait() }
+
+// entryQuery collects the pairs of an event and a kind whose rows are read from the ledger in one statement.
+type entryQuery struct{ eventIDs, kinds []string }
+
+func (q *entryQuery) add(eventID string, kinds ...string) {
+	for _, kind := range kinds {
+		q.eventIDs = append(q.eventIDs, eventID)
+		q.kinds = append(q.kinds, kind)
+	}
+}
+
+func (q *entryQuery) isEmpty() bool { return len(q.eventIDs) == 0 }
+
+func (s *Sender) readEntries(ctx context.Context, pairs entryQuery) ([]ledger.Entry, error) {
+	return s.Ledger.Entries(ctx, pairs.eventIDs, pairs.kinds)
+}
+
+const forceIndexScansSQL = `
+	select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)`
+
+// collectByIndex reads rows with index scans only. The planner would otherwise scan a whole table that was empty when
+// it was last analyzed, however much it has grown since.
+func collectByIndex[T any](ctx context.Context, pool db.Beginner, sql string, args ...any) ([]T, error) {
+	var rows []T
+	err := db.InTx(ctx, pool, func(tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, forceIndexScansSQL)
+		if err != nil {
+			return err
+		}
+		rows, err = db.Collect(ctx, tx, pgx.RowToStructByNameLax[T], sql, args...)
+		return err
+	})
+	return rows, err
+}

@@ -9,93 +9,113 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/write"
 )
 
-// Settled is the result for the effects of a chunk.
+// Settled is the result for the effects of a chunk, ready to be recorded with the checkpoint.
 type Settled struct {
-	Events  int      // number of events that the checkpoint may pass, from the first on
-	Blocked *Blocked // why the next event waits; nil: the time is over
-	Moved   bool     // effects have left the queue, or wait for something else now
-	Cut     bool     // a slow provider had to make way for other work
+	// Events is the number of events, from the chunk's first on, that the checkpoint may pass.
+	Events int
+	// Blocked says why the next event cannot be finished. It is nil if the chunk is complete, or only time ran out.
+	Blocked *Blocked
+	// Moved says that effects were removed from the queue, or wait for another reason now.
+	Moved bool
+	// Cut says that the sender stopped waiting for a slow provider, in order to serve the others.
+	Cut bool
 
-	chunk   []projection.Event
-	tasks   []task // of those events
-	strays  []sentEffect
-	queued  changes
-	resumed bool
+	chunk         []projection.Event
+	tasks         []effectTask
+	unretractable []sentEffect
+	queueChanges  queueChanges
+	isResumed     bool
 }
 
 // Record lists the effects that wait, those that cannot be sent and those that were sent with another value, under the
 // id of a checkpoint. Call it in the transaction that moves the checkpoint.
 func (s *Settled) Record(ctx context.Context, tx pgx.Tx, checkpoint string) error {
-	if err := s.queued.record(ctx, tx, checkpoint); err != nil {
+	if err := s.queueChanges.store(ctx, tx, checkpoint); err != nil {
 		return err
 	}
-	if err := recordBarred(ctx, tx, checkpoint, s.chunk, s.tasks); err != nil {
+	if err := s.recordBarred(ctx, tx, checkpoint); err != nil {
 		return err
 	}
-	return recordDivergence(ctx, tx, checkpoint, s.chunk, s.tasks, s.strays)
+	return s.recordOtherValues(ctx, tx, checkpoint)
 }
 
-// Counters returns the change of the counters, without the effects that the policy rules out.
-func (s *Settled) Counters() replay.Counters {
-	c := countEffects(s.tasks)
-	if s.resumed {
-		c.Orphans = nil // counted with their events
+// recordBarred lists each event with a barred effect among the failures, with the reason of its first such effect.
+func (s *Settled) recordBarred(ctx context.Context, tx pgx.Tx, checkpoint string) error {
+	var failed []projection.Event
+	for i := range s.tasks {
+		task := &s.tasks[i]
+		if task.outcome != outcomeBarred {
+			continue
+		}
+		event := s.chunk[task.eventIndex]
+		if isListed := len(failed) > 0 && failed[len(failed)-1].Position == event.Position; !isListed {
+			event.Fate = projection.Poison
+			event.Reason = task.barMessage()
+			failed = append(failed, event)
+		}
 	}
-	c.Add(s.queued.counters)
-	return c
+	return write.RecordPoison(ctx, tx, checkpoint, failed)
+}
+
+// Counters returns what has to be added to the partition's counters. [CountRuledOut] counts the effects that their
+// rules exclude.
+func (s *Settled) Counters() replay.Counters {
+	counters := countEffects(s.tasks)
+	if s.isResumed {
+		// The orphans were counted when their events were first read.
+		counters.Orphans = nil
+	}
+	counters.Add(s.queueChanges.counters)
+	return counters
 }
 
 // Empty reports whether there is nothing to record.
 func (s *Settled) Empty() bool {
-	return len(s.queued.gone)+len(s.queued.put) == 0 &&
-		!slices.ContainsFunc(s.tasks, func(t task) bool { return t.outcome != waiting })
+	return len(s.queueChanges.removed)+len(s.queueChanges.written) == 0 &&
+		!slices.ContainsFunc(s.tasks, func(task effectTask) bool { return task.outcome != outcomeWaiting })
 }
 
-// countEffects counts the outcomes, without the effects that the policy rules out.
-func countEffects(tasks []task) replay.Counters {
-	c := replay.Counters{Effects: map[string]replay.EffectCounters{}, Orphans: countOrphans(tasks)}
+func countEffects(tasks []effectTask) replay.Counters {
+	total := replay.Counters{Effects: map[string]replay.EffectCounters{}, Orphans: countOrphans(tasks)}
 	for i := range tasks {
-		kind := c.Effects[tasks[i].effect.Kind]
-		countOutcome(&kind, tasks[i].outcome)
-		if tasks[i].outcome == waiting { // the rest is counted when it leaves the queue
-			c.Effects[tasks[i].effect.Kind] = kind
-			continue
+		task := &tasks[i]
+		counters := total.Effects[task.effect.Kind]
+		countOutcome(&counters, task.outcome)
+		// The details of a waiting effect are counted when it is removed from the queue.
+		if task.outcome != outcomeWaiting {
+			task.countDetails(&counters)
 		}
-		tasks[i].countOrder(&kind)
-		if t := &tasks[i]; t.outcome == refused && t.status.Execution != t.effect.Execution {
-			kind.RefusedBefore++
-		} else if t.outcome == refused && t.status.Reason == string(message.TooOld) {
-			kind.TooOld++
-		}
-		if t := &tasks[i]; t.corrects == nil && t.mismatched() {
-			kind.Differs++
-		} else if t.corrects == nil && t.maybeMismatched() || t.mayNeedAnother() {
-			kind.Unsure++
-		}
-		if t := &tasks[i]; t.outcome == barred && t.barredBecause().IsHeld() {
-			kind.Held++
-		} else if t.isRepeat() {
-			kind.Repeats++
-		} else if t.status.Unknown && t.corrects == nil {
-			kind.Unknown++
-		}
-		c.Effects[tasks[i].effect.Kind] = kind
+		total.Effects[task.effect.Kind] = counters
 	}
-	return c
+	return total
 }
 
-// settledPrefix cuts the chunk before the first event with an unsettled effect.
-func settledPrefix(chunk []projection.Event, tasks []task) (int, []task) {
-	for i := range tasks {
-		if !tasks[i].outcome.settled() {
-			cut := tasks[i].event
-			for i > 0 && tasks[i-1].event == cut {
-				i--
-			}
-			return cut, tasks[:i]
-		}
+// countDetails adds the effect to the counters that qualify its outcome.
+func (t *effectTask) countDetails(counters *replay.EffectCounters) {
+	isOriginal := t.correction == nil
+	switch {
+	case t.outcome == outcomeApplied:
+		t.forecast.addTo(counters)
+	case t.outcome == outcomeRefused && t.status.Execution != t.effect.Execution:
+		counters.RefusedBefore++
+	case t.outcome == outcomeRefused && t.status.Reason == string(message.TooOld):
+		counters.TooOld++
 	}
-	return len(chunk), tasks
+	switch {
+	case isOriginal && t.wasSentWithOtherValue():
+		counters.Differs++
+	case isOriginal && t.mayBeSentWithOtherValue(), t.mayNeedAnotherCorrection():
+		counters.Unsure++
+	}
+	switch {
+	case t.outcome == outcomeBarred && t.barMessage().IsHeld():
+		counters.Held++
+	case t.isRepeat():
+		counters.Repeats++
+	case isOriginal && t.status.Unknown:
+		counters.Unknown++
+	}
 }

@@ -14,48 +14,51 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// The database refuses every reservation under an emergency stop. A dispatch looks first, so that the effects wait in
-// good order and those of other kinds go on.
+// The database refuses every reservation under an emergency stop. The sender still reads the stops before it calls, so
+// that stopped effects go into the queue with the right reason, and effects of other kinds go on.
 
-// stopsSQL maps each name of a stopped kind to the name of its stop; "" stands for all kinds.
-const stopsSQL = `select n, tipo_efeito from efeito_parada, unnest(nomes || tipo_efeito) n`
+// emergencyStopsSQL maps each name of a stopped kind to the name of its stop. An empty name stands for all kinds.
+const emergencyStopsSQL = `select name, tipo_efeito from efeito_parada, unnest(nomes || tipo_efeito) name`
 
-// stoppedKind is the key of a kind's closure.
+// stoppedKind is the map key under which the sender remembers an emergency stop. It has its own type, so that it cannot
+// collide with the name of a provider.
 type stoppedKind string
 
-// untilAPerson blocks a run by something that does not end by itself. It is checked again now and then, and a pass ends
-// meanwhile.
-func untilAPerson(why message.Message) *Blocked {
-	return &Blocked{Why: why, Closed: &replay.ClosedError{Why: why, Until: time.Now().Add(time.Hour)}}
+// blockedUntilPersonActs describes an obstacle that does not end by itself. It looks like a provider that is closed for
+// an hour, so that a daemon checks it now and then, and a pass ends instead of waiting.
+func blockedUntilPersonActs(reason message.Message) *Blocked {
+	return &Blocked{Why: reason, Closed: &replay.ClosedError{Why: reason, Until: time.Now().Add(time.Hour)}}
 }
 
-// readStops returns the kinds that are stopped. A stop of all blocks the work.
-func (s *Sender) readStops(ctx context.Context, w *work) (map[string]string, error) {
-	stops, err := db.Pairs[string, string](ctx, s.Pool, stopsSQL)
+// readEmergencyStops returns the kinds that are stopped. If all kinds are stopped, it also blocks the work.
+func (s *Sender) readEmergencyStops(ctx context.Context, work *chunkWork) (map[string]string, error) {
+	stops, err := db.Pairs[string, string](ctx, s.Pool, emergencyStopsSQL)
 	if err != nil {
 		return nil, fmt.Errorf("emergency stops: %w", err)
 	}
-	// The host that gave a stop may not have known the other names of its kind.
+	// The host on which a person stopped a kind may not have known that the kind was renamed.
 	for stopped, name := range maps.Clone(stops) {
-		for _, other := range replay.KindNames(w.Rules, stopped) {
+		for _, other := range replay.KindNames(work.Rules, stopped) {
 			stops[other] = name
 		}
 	}
-	if _, all := stops[""]; all {
-		w.over, w.blocked = true, untilAPerson(message.EmergencyStop(""))
+	if _, stopsAll := stops[""]; stopsAll {
+		work.endCalls()
+		work.blocked = blockedUntilPersonActs(message.EmergencyStop(""))
 	}
-	for kind := range w.Rules {
-		if name, stopped := stops[kind]; stopped {
-			s.closed.Store(stoppedKind(kind), closure{*untilAPerson(message.EmergencyStop(name)), time.Now()})
+	for kind := range work.Rules {
+		if name, isStopped := stops[kind]; isStopped {
+			blocked := blockedUntilPersonActs(message.EmergencyStop(name))
+			s.closures.Store(stoppedKind(kind), providerClosure{*blocked, time.Now()})
 		} else {
-			s.closed.Delete(stoppedKind(kind))
+			s.closures.Delete(stoppedKind(kind))
 		}
 	}
 	return stops, nil
 }
 
-// applyEnded reports whether a reservation was refused because its apply is paused, cancelled or reverted.
-func applyEnded(err error) bool {
-	said, ok := errors.AsType[*pgconn.PgError](err)
-	return ok && said.Code == "RP013"
+// isApplyEnded reports whether a reservation was refused because its apply is paused, cancelled or reverted.
+func isApplyEnded(err error) bool {
+	refusal, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && refusal.Code == "RP013"
 }

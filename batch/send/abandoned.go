@@ -1,0 +1,259 @@
+package send
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/internal/kinds"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// abandonedReservation is a reservation without an owner: its process died or gave it back, or a reviewer released it.
+// A sweep passes it through the gate like a waiting effect, in the name of the run that reserved it, but under this
+// host's rules.
+type abandonedReservation struct {
+	ledger.Retakable
+	reservationFacts
+	// handlerDecides says that the effect's kind belongs to a handler of this host. Only then does the handler's result
+	// show whether the effect is still wanted.
+	handlerDecides bool
+}
+
+// reservationFacts is what the database knows about an abandoned reservation beyond its row in the ledger.
+type reservationFacts struct {
+	Position  *int64 // The position is nil if the event is not in the archive.
+	EventType string
+	// ApplyState says whether the effect's apply is paused or has ended. It is empty if the effect may be sent.
+	ApplyState string
+	WasPutOff  bool
+}
+
+const reservationFactsSQL = `
+	select event.posicao as position, coalesce(event.tipo, '') as event_type,
+		coalesce(case when asked.execution <> 'ao-vivo' then efeito_detido(asked.execution, asked.key) end, '')
+			as apply_state,
+		(select tipo = 'nao-enviado' from efeito_ocorrencia where chave = asked.key order by id desc limit 1)
+			is true as was_put_off
+	from unnest(@keys::text[], @events::text[], @executions::text[])
+			with ordinality asked(key, event_id, execution, ordinal)
+		left join lateral (select posicao, tipo from evento_arquivado where id = asked.event_id offset 0) event on true
+	order by asked.ordinal`
+
+// reservationGroup identifies the abandoned reservations that can pass the gate together.
+type reservationGroup struct {
+	execution string
+	handler   string // The name is empty if no handler of this host takes the events.
+	// lacksConfiguration says that the replay was queued with another configuration than this host has.
+	lacksConfiguration bool
+}
+
+// finishAbandoned sends or withdraws abandoned reservations, and counts in the report what became of them.
+func (s *Sender) finishAbandoned(ctx context.Context, rows []ledger.Retakable, report *SweepReport) error {
+	groups, err := s.groupAbandoned(ctx, rows, report)
+	if err != nil {
+		return err
+	}
+	oldestFirst := slices.SortedFunc(maps.Keys(groups), func(a, b reservationGroup) int {
+		return compareReservations(groups[a][0], groups[b][0])
+	})
+	for _, group := range oldestFirst {
+		remaining := groups[group]
+		for len(remaining) > 0 {
+			remaining, err = s.sendAbandoned(ctx, group, remaining, report)
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func compareReservations(a, b abandonedReservation) int {
+	if a.Position == nil || b.Position == nil {
+		return cmp.Compare(a.Key, b.Key)
+	}
+	return cmp.Compare(*a.Position, *b.Position)
+}
+
+func (s *Sender) readReservationFacts(ctx context.Context, rows []ledger.Retakable) ([]reservationFacts, error) {
+	var keys, eventIDs, executions []string
+	for _, row := range rows {
+		keys = append(keys, row.Key)
+		eventIDs = append(eventIDs, row.EventID)
+		executions = append(executions, row.Execution)
+	}
+	return collectByIndex[reservationFacts](ctx, s.Pool, reservationFactsSQL,
+		pgx.StrictNamedArgs{"keys": keys, "events": eventIDs, "executions": executions})
+}
+
+// groupAbandoned withdraws the reservations of applies that have ended, and groups those that this host may send.
+func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, report *SweepReport) (
+	map[reservationGroup][]abandonedReservation, error,
+) {
+	ctx, cancel := context.WithTimeout(ctx, s.Grace)
+	defer cancel()
+	facts, err := s.readReservationFacts(ctx, rows)
+	if err != nil {
+		return nil, fmt.Errorf("events of effects that were left: %w", err)
+	}
+	type permissionKey struct {
+		execution string
+		isResend  bool
+	}
+	type hostPermission struct {
+		mayAct bool
+		err    error
+	}
+	permissions := map[permissionKey]hostPermission{}
+	groups := map[reservationGroup][]abandonedReservation{}
+	ofEndedApplies := withdrawalReasons{}
+	for i, row := range rows {
+		reservation := abandonedReservation{Retakable: row, reservationFacts: facts[i]}
+		permission, isKnown := permissions[permissionKey{row.Execution, row.Resend}]
+		if !isKnown {
+			permission.mayAct, permission.err = s.Reader.MayActFor(ctx, row.Execution, row.Resend)
+			permissions[permissionKey{row.Execution, row.Resend}] = permission
+		}
+		// Any host may retry an effect that may have been sent, because the ledger holds it to the same provider and
+		// content. An effect that is computed now, or released by a person, needs a host with the replay's
+		// configuration.
+		needsConfiguration := row.Content == nil || row.Resend
+		rule, hasRule := s.Rules[row.Kind]
+		switch {
+		case reservation.ApplyState == string(replay.Paused):
+			report.countUnfinished(message.HeldByPause(row.Execution))
+		case reservation.ApplyState != "":
+			ofEndedApplies[row.Key] = message.WithdrawnEnded
+		case !hasRule:
+			report.countUnfinished(message.UnknownKind(row.Kind))
+		case rule.Mode == replay.ModeApply && s.Providers[rule.Provider] == nil:
+			report.countUnfinished(message.NoProvider(row.Kind, rule.Provider))
+		case permission.err != nil:
+			report.countUnfinished(message.Of(permission.err))
+		case needsConfiguration && !permission.mayAct:
+			report.countUnfinished(message.LeftToOthers())
+		case reservation.Position == nil && row.Content == nil:
+			report.NoEvent++
+		default:
+			group := reservationGroup{execution: row.Execution, lacksConfiguration: !permission.mayAct}
+			group.handler, reservation.handlerDecides = s.findHandler(reservation)
+			groups[group] = append(groups[group], reservation)
+		}
+	}
+	remaining, err := s.withdrawEffects(ctx, "", ofEndedApplies, nil)
+	for key, reason := range ofEndedApplies {
+		report.countWithdrawal(remaining[key].State, reason)
+	}
+	return groups, cmp.Or(err, ctx.Err())
+}
+
+// findHandler returns the handler that takes a reservation's event and owns its kind. If none owns the kind, it returns
+// the first handler that takes the event.
+func (s *Sender) findHandler(reservation abandonedReservation) (name string, ownsKind bool) {
+	kind := cmp.Or(replay.Corrections(s.Rules)[reservation.Kind], replay.StoredKind(s.Rules, reservation.Kind))
+	for _, candidate := range slices.Sorted(maps.Keys(s.Handlers)) {
+		handler := s.Handlers[candidate]
+		if reservation.Position == nil || !slices.Contains(handler.Types(), reservation.EventType) {
+			continue
+		}
+		if slices.Contains(kinds.Owned(handler, s.Handlers, s.Rules), kind) {
+			return candidate, true
+		}
+		name = cmp.Or(name, candidate)
+	}
+	return name, false
+}
+
+// sendAbandoned passes reservations through the gate, and returns those for which it had no time. It starts calls only
+// during a small part of its time limit. Reaching that limit therefore means that the database does not answer, and not
+// that a provider is slow.
+func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
+	report *SweepReport,
+) ([]abandonedReservation, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.Grace+s.Grace/2)
+	defer cancel()
+	reservations, err := s.skipIfCodeInDoubt(ctx, group, reservations, report)
+	if err == nil && len(reservations) == 0 {
+		return nil, nil
+	}
+	var work *chunkWork
+	if err == nil {
+		work, err = s.newSweepWork(ctx, group, reservations, s.Grace/8)
+	}
+	if err == nil {
+		err = s.passGate(ctx, work)
+	}
+	if err == nil {
+		return s.reportSweepWork(work, reservations, report), nil
+	}
+	if ctx.Err() != nil {
+		// The error is not wrapped: calls that the time limit aborted end as canceled, which would read as the user's
+		// interrupt.
+		return nil, fmt.Errorf("%w: %s", ctx.Err(), err.Error())
+	}
+	// The error is only reported, because the sweep may still succeed with the reservations of other runs.
+	for range reservations {
+		report.countUnfinished(message.Of(err))
+	}
+	return nil, nil
+}
+
+// reportSweepWork counts the results of the work, and returns the reservations that only lacked the time for a call. If
+// that is true of all, it counts them as unfinished instead, so that the sweep ends.
+func (s *Sender) reportSweepWork(work *chunkWork, reservations []abandonedReservation,
+	report *SweepReport,
+) []abandonedReservation {
+	tasks := make(map[string]*effectTask, len(work.tasks))
+	for i := range work.tasks {
+		tasks[work.tasks[i].effect.Key()] = &work.tasks[i]
+	}
+	var untried []abandonedReservation
+	for _, reservation := range reservations {
+		task := tasks[reservation.Key]
+		if task != nil && task.isReady() && work.blocked == nil && !work.isStopped() {
+			untried = append(untried, reservation)
+		} else {
+			s.reportReservation(work, reservation.Key, task, report)
+		}
+	}
+	if len(untried) < len(reservations) {
+		return untried
+	}
+	for range untried {
+		report.countUnfinished(message.Backoff(int64(len(untried))))
+	}
+	return nil
+}
+
+// reportReservation counts what became of one reservation. The task is nil for a correction that is not needed any
+// more.
+func (s *Sender) reportReservation(work *chunkWork, key string, task *effectTask, report *SweepReport) {
+	switch withdrawnFor := work.withdrawals.made[key]; {
+	case withdrawnFor != "":
+		report.countWithdrawal(work.withdrawals.stateAfter[key], withdrawnFor)
+	case task == nil || task.isDropped():
+		report.countUnfinished(message.LeftToOthers())
+	case task.outcome == outcomeBarred:
+		report.countUnfinished(task.barMessage())
+	case task.outcome.isConcluded() && task.outcome != outcomeElsewhere:
+		report.Retried++
+	case task.plan.blocker != nil:
+		report.countUnfinished(message.Behind(key, task.plan.blocker.key, task.plan.blocker.position, false))
+	case task.stage == stageTurnedAway:
+		closure, _ := s.closureOfKind(work.Run, task.effect.Kind)
+		report.countUnfinished(closure.Why)
+	case work.blocked != nil:
+		report.countUnfinished(work.blocked.Why)
+	case task.status.Reason != "":
+		report.countUnfinished(message.Reasoned(task.status.Reason, message.Message{}))
+	default:
+		report.countUnfinished(message.Message{})
+	}
+}

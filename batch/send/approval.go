@@ -1,0 +1,216 @@
+package send
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/scopesql"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger/canonical"
+)
+
+// takeUnadmitted returns the unsent tasks that still have to be compared with orphans and with the approval, and
+// advances them to stageAdmitted.
+func (w *chunkWork) takeUnadmitted() []*effectTask {
+	var candidates []*effectTask
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		if task.outcome != outcomeUnsent || task.stage >= stageAdmitted {
+			continue
+		}
+		task.advanceTo(stageAdmitted)
+		if !w.wasAdmittedBeforeSweep(task) {
+			candidates = append(candidates, task)
+		}
+	}
+	return candidates
+}
+
+// effectAddress identifies an effect in the list of a simulation.
+type effectAddress struct {
+	position   int64
+	kind, part string
+}
+
+// approvedEffects is the part of an approved simulation that concerns some tasks.
+type approvedEffects struct {
+	firstPosition, lastPosition int64
+	// contents has each effect that the simulation listed and did not suppress or supersede.
+	contents map[effectAddress]string
+	// wasSimulated says, by position, whether the simulation is known to have read an event.
+	wasSimulated map[int64]bool
+}
+
+// simulatedEffectsSQL reads the effects that a simulation listed between two positions.
+const simulatedEffectsSQL = `
+	select effect.posicao, list.tipo_efeito, coalesce(effect.parte, ''), effect.conteudo,
+		list.destino not in ('suppressed', 'superseded')
+	from reprocessamento_efeito list, unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo)
+	where list.execucao_id = @simulation
+		-- The list overlaps the range. An index has both ends of each array.
+		and list.posicoes[1] <= @last and list.posicoes[cardinality(list.posicoes)] >= @first
+		and effect.posicao between @first and @last`
+
+func (s *Sender) readApprovedEffects(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) (
+	approvedEffects, error,
+) {
+	approved := approvedEffects{
+		firstPosition: chunk[tasks[0].eventIndex].Position,
+		lastPosition:  chunk[tasks[len(tasks)-1].eventIndex].Position,
+		contents:      map[effectAddress]string{},
+		wasSimulated:  map[int64]bool{},
+	}
+	for _, task := range tasks {
+		approved.wasSimulated[chunk[task.eventIndex].Position] = false
+	}
+	rows, err := s.Pool.Query(ctx, simulatedEffectsSQL, pgx.StrictNamedArgs{
+		"simulation": run.Simulation, "first": approved.firstPosition, "last": approved.lastPosition,
+	})
+	if err != nil {
+		return approved, err
+	}
+	var address effectAddress
+	var content string
+	var isSendable bool
+	columns := []any{&address.position, &address.kind, &address.part, &content, &isSendable}
+	_, err = pgx.ForEachRow(rows, columns, func() error {
+		// Effects from a queue may lie far apart, so the rows between them are not kept in memory.
+		if _, isAsked := approved.wasSimulated[address.position]; !isAsked {
+			return nil
+		}
+		approved.wasSimulated[address.position] = true
+		if isSendable {
+			address.kind = replay.StoredKind(run.Rules, address.kind)
+			approved.contents[address] = content
+		}
+		return nil
+	})
+	return approved, err
+}
+
+// holdUnapproved holds each effect of a simulated event that the simulation did not show, or showed with another
+// content.
+func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) error {
+	approved, err := s.readApprovedEffects(ctx, run, chunk, tasks)
+	if err != nil {
+		return err
+	}
+	reasons := map[*effectTask]message.Message{}
+	for _, task := range tasks {
+		kind := replay.StoredKind(run.Rules, task.effect.Kind)
+		content, wasShown := approved.contents[effectAddress{chunk[task.eventIndex].Position, kind, task.effect.Part}]
+		if !wasShown {
+			reasons[task] = message.HeldNew(task.effect.Key(), run.Simulation)
+		} else if !canonical.Equal([]byte(content), task.effect.Content) {
+			reasons[task] = message.HeldChanged(task.effect.Key(), run.Simulation)
+		}
+	}
+	if len(reasons) == 0 {
+		return nil
+	}
+	if err := s.addEventsWithoutEffects(ctx, run, &approved); err != nil || run.binding == query.NeverListed {
+		return err
+	}
+	for task, reason := range reasons {
+		if run.binding == query.ListGone {
+			// Without the simulation's list, its events cannot be told from those that arrived later, so all are held.
+			reason = message.HeldUnlisted(task.effect.Key(), run.Simulation)
+		} else if !approved.wasSimulated[chunk[task.eventIndex].Position] {
+			// The event arrived after the simulation, so its effects are treated like those of a live consumer.
+			task.holdIfRepeat()
+			continue
+		}
+		task.bar(message.NewError(reason))
+		// If no request can be built either, that is the more useful reason, because a new approval would not help.
+		s.barIfNoRequest(ctx, task)
+	}
+	return ctx.Err()
+}
+
+// eventsWithoutEffectsSQL finds the events between two positions that a simulation read without listing an effect.
+var eventsWithoutEffectsSQL = `
+	-- Earlier releases did not list such events. They have read all events of a partition that has not grown since.
+	with fully_read as materialized (
+		select posicao_de, posicao_ate from reprocessamento_particao part
+		where execucao_id = @simulation
+			-- The case keeps the costly count from running for other partitions, and for simulations that have the
+			-- list.
+			and case when posicao_de <= @last and posicao_ate >= @first and not exists (
+				select from reprocessamento_evento where execucao_id = @simulation and destino = 'no-effects')
+			then (contadores ->> 'Read')::bigint >= (select count(*) from evento_arquivado event
+				where event.posicao between part.posicao_de and part.posicao_ate and` + scopesql.HasEvent + `) end)
+	-- An event that failed in the simulation was read by it.
+	select posicao from reprocessamento_falha where execucao_id = @simulation and posicao between @first and @last
+	union all
+	select listed
+	from unnest(array['no-effects', 'unchanged', 'other-type']) fate, reprocessamento_evento list,
+		unnest(list.posicoes) listed
+	where list.execucao_id = @simulation and list.destino = fate and listed between @first and @last
+		-- Of the lists that begin before the range, only the last one can reach into it.
+		and list.primeira between coalesce((
+			select max(primeira) from reprocessamento_evento
+			where execucao_id = @simulation and destino = fate and primeira <= @first), @first) and @last
+	union all
+	select posicao from fully_read, evento_arquivado
+	where posicao between greatest(posicao_de, @first) and least(posicao_ate, @last)`
+
+// addEventsWithoutEffects marks those events as simulated for which the simulation had no effect to list.
+func (s *Sender) addEventsWithoutEffects(ctx context.Context, run *Run, approved *approvedEffects) error {
+	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
+		if run.binding == 0 {
+			simulation, err := query.ReadReplay(ctx, tx, run.Simulation)
+			if err != nil {
+				return err
+			}
+			run.binding, err = query.BindingOf(ctx, tx, simulation)
+			if err != nil {
+				return err
+			}
+		}
+		if run.binding != query.Listed {
+			return nil
+		}
+		args := scopesql.Args(run.Scope, pgx.StrictNamedArgs{
+			"simulation": run.Simulation, "first": approved.firstPosition, "last": approved.lastPosition,
+		})
+		positions, err := db.Collect(ctx, tx, pgx.RowTo[int64], eventsWithoutEffectsSQL, args)
+		for _, position := range positions {
+			approved.wasSimulated[position] = true
+		}
+		return err
+	})
+}
+
+const storeEventsWithoutEffectsSQL = `
+	insert into reprocessamento_evento (execucao_id, destino, primeira, particao, posicoes)
+	values ($1, 'no-effects', $2, $3, $4)`
+
+// storeEventsWithoutEffects lists the events of a simulation that have a state and no effect. The apply must hold any
+// effect of such an event, but may send the effects of events that arrived later. Only this list tells the two apart.
+func storeEventsWithoutEffects(ctx context.Context, tx pgx.Tx, run *Run, partition int,
+	chunk []projection.Event,
+) error {
+	if run.Mode != replay.Simulate || !replay.Sends(run.Rules) {
+		return nil
+	}
+	var positions []int64
+	for i := range chunk {
+		if event := &chunk[i]; len(event.Effects) == 0 && event.Leads() {
+			positions = append(positions, event.Position)
+		}
+	}
+	if len(positions) == 0 {
+		return nil
+	}
+	_, err := tx.Exec(ctx, storeEventsWithoutEffectsSQL, run.Execution, positions[0], partition, positions)
+	if err != nil {
+		return fmt.Errorf("keep which events have no effect: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,272 @@
+package send
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/ledger"
+)
+
+// earlierEventsPage limits the number of earlier events that the handler computes at a time.
+const earlierEventsPage = 4096
+
+// versionSpan is a half-open range of versions of one key.
+type versionSpan struct {
+	key      string
+	from, to int64
+	// ownKeys is set if the span's first version is in the chunk. It is a JSON array with the keys of that event's
+	// effects, which the plan of the chunk takes care of.
+	ownKeys string
+	// sequenceIndex identifies the [sequencedEvent] that comes right after the span.
+	sequenceIndex int
+}
+
+func spanColumns(spans []versionSpan) (keys []string, from, to []int64, ownKeys []string) {
+	for _, span := range spans {
+		keys = append(keys, span.key)
+		from = append(from, span.from)
+		to = append(to, span.to)
+		ownKeys = append(ownKeys, span.ownKeys)
+	}
+	return keys, from, to, ownKeys
+}
+
+// earlierEvent is an event in a [versionSpan] that may block later versions. [blockerOfEventSQL] explains its fields.
+type earlierEvent struct {
+	Span              int
+	Position, Version int64
+	Key               string
+	IsStuck           bool
+	NeedsHandler      bool
+	MayBeCorrected    bool
+	InChunk           bool
+}
+
+func groupBySpan(events []earlierEvent) map[int][]earlierEvent {
+	bySpan := map[int][]earlierEvent{}
+	for _, event := range events {
+		bySpan[event.Span] = append(bySpan[event.Span], event)
+	}
+	return bySpan
+}
+
+// blockerArgs returns the arguments that all statements about blockers share, together with those of one statement.
+func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
+	ownCheckpoint := ""
+	if r.Queue != nil {
+		ownCheckpoint = r.Queue.Checkpoint
+	}
+	args := pgx.NamedArgs{
+		"kinds":             r.allKindNames(),
+		"types":             r.Handler.Types(),
+		"handler_names":     append([]string{r.Handler.Name()}, replay.LaterNames(r.Handler)...),
+		"live":              replay.LiveCheckpoint(r.Handler.Name()),
+		"own":               ownCheckpoint,
+		"skips_corrections": r.Live && len(r.Corrections) < len(replay.Corrections(r.Rules)),
+	}
+	maps.Copy(args, others)
+	return args
+}
+
+// tasksByKey has the unsent tasks of each key of an ordered handler, sorted by version.
+type tasksByKey map[string][]*effectTask
+
+// takeUnplanned advances the unsent tasks to stagePlanned. If the handler is ordered and any of them is new to the
+// plan, it returns all of them, because the blockers then have to be read again.
+func (w *chunkWork) takeUnplanned() tasksByKey {
+	hasNewTask := false
+	for i := range w.tasks {
+		if task := &w.tasks[i]; task.outcome == outcomeUnsent && task.stage < stagePlanned {
+			task.advanceTo(stagePlanned)
+			hasNewTask = true
+		}
+	}
+	if !hasNewTask || !replay.IsOrdered(w.Handler) {
+		return nil
+	}
+	unsent := tasksByKey{}
+	for i := range w.tasks {
+		if task := &w.tasks[i]; task.outcome == outcomeUnsent {
+			key := w.eventOf(task).Order
+			unsent[key] = append(unsent[key], task)
+		}
+	}
+	for _, tasks := range unsent {
+		slices.SortFunc(tasks, func(a, b *effectTask) int { return cmp.Compare(w.versionOf(a), w.versionOf(b)) })
+	}
+	return unsent
+}
+
+// buildSequence lists the chunk's events of the keys that have something to send. It returns the span of versions
+// before each of those events, which has to be searched for blockers.
+func (w *chunkWork) buildSequence(unsent tasksByKey) []versionSpan {
+	w.sequence = nil
+	for i := range w.chunk {
+		// An event without a result stays inside a span, because only the database knows whether it blocks its key.
+		if event := &w.chunk[i]; unsent[event.Order] != nil && hasResult(event) {
+			w.sequence = append(w.sequence, sequencedEvent{eventIndex: i})
+		}
+	}
+	slices.SortFunc(w.sequence, func(a, b sequencedEvent) int {
+		one := &w.chunk[a.eventIndex]
+		other := &w.chunk[b.eventIndex]
+		return cmp.Or(cmp.Compare(one.Order, other.Order), cmp.Compare(one.Version, other.Version))
+	})
+	spans := make([]versionSpan, len(w.sequence))
+	for i := range w.sequence {
+		event := &w.chunk[w.sequence[i].eventIndex]
+		spans[i] = versionSpan{key: event.Order, from: math.MinInt64, to: event.Version, sequenceIndex: i}
+		w.sequence[i].isFirstOfKey = i == 0 || spans[i-1].key != event.Order
+		if !w.sequence[i].isFirstOfKey {
+			spans[i].from = spans[i-1].to
+			spans[i].ownKeys = ownKeysJSON(tasksOfEvent(w.tasks, w.sequence[i-1].eventIndex))
+		}
+	}
+	return spans
+}
+
+func ownKeysJSON(tasks []effectTask) string {
+	keys := []string{}
+	for i := range tasks {
+		task := &tasks[i]
+		// The plan ignores a correction that its rule excludes. If an earlier attempt at it is uncertain, it must block
+		// its key all the same, so the database has to report it.
+		isExcludedButUncertain := task.outcome.unblocksKey() && task.status.Standing == ledger.AlreadyUncertain
+		if task.role == roleOwned && !isExcludedButUncertain {
+			keys = append(keys, task.effect.Key())
+		}
+	}
+	encoded, _ := json.Marshal(keys) // Encoding strings cannot fail.
+	return string(encoded)
+}
+
+// findOutsideBlockers finds, for each event with something to send, the nearest blocker that is not a task of the
+// chunk. It needs no lock, because a settled effect stays settled unless a person takes a decision back.
+func (s *Sender) findOutsideBlockers(ctx context.Context, work *chunkWork, unsent tasksByKey) error {
+	spans, err := s.skipSettledHistory(ctx, work, work.buildSequence(unsent))
+	if err != nil {
+		return err
+	}
+	// The nearest candidate usually decides, so the search starts with one for each span and then takes larger steps.
+	perSpan := 1
+	for len(spans) > 0 {
+		spans, err = s.searchSpans(ctx, work, spans, perSpan)
+		if err != nil {
+			return err
+		}
+		perSpan = max(1, min(8*perSpan, earlierEventsPage/max(len(spans), 1)))
+	}
+	if work.Live && !work.isResumed() {
+		return s.warnOfLateEvents(ctx, work, unsent)
+	}
+	return nil
+}
+
+// searchSpans examines the last candidates for a blocker in each span. It returns the rest of the spans in which it has
+// found none yet.
+func (s *Sender) searchSpans(ctx context.Context, work *chunkWork, spans []versionSpan, perSpan int) (
+	[]versionSpan, error,
+) {
+	keys, from, to, ownKeys := spanColumns(spans)
+	candidates, err := collectByIndex[earlierEvent](ctx, s.Pool, blockingEventsSQL,
+		work.blockerArgs(pgx.NamedArgs{"keys": keys, "from": from, "to": to, "own_keys": ownKeys, "most": perSpan}))
+	if err != nil {
+		return nil, fmt.Errorf("earlier effects of keys: %w", err)
+	}
+	toCompute := slices.DeleteFunc(slices.Clone(candidates), func(e earlierEvent) bool { return !e.NeedsHandler })
+	blocksKey := func(task *effectTask) bool { return !task.outcome.unblocksKey() }
+	owedKeys, err := s.inspectEvents(ctx, work.Run, toCompute, blocksKey)
+	if err != nil {
+		return nil, err
+	}
+	var remaining []versionSpan
+	for index, events := range groupBySpan(candidates) {
+		span := spans[index]
+		nearest := nearestBlocker(events, owedKeys)
+		work.sequence[span.sequenceIndex].outsideBlocker = nearest
+		if nearest == nil && len(events) == perSpan {
+			span.to = events[perSpan-1].Version
+			remaining = append(remaining, span)
+		}
+	}
+	return remaining, nil
+}
+
+func nearestBlocker(newestFirst []earlierEvent, owedKeys map[int64]string) *blocker {
+	for _, event := range newestFirst {
+		if key, isOwed := owedKeys[event.Position]; isOwed || !event.NeedsHandler {
+			return &blocker{position: event.Position, key: cmp.Or(event.Key, key), isStuck: event.IsStuck}
+		}
+	}
+	return nil
+}
+
+// warnOfLateEvents logs the effects of events that reached the archive after later versions of their keys were sent.
+func (s *Sender) warnOfLateEvents(ctx context.Context, work *chunkWork, unsent tasksByKey) error {
+	_, err := s.readOtherVersions(ctx, work, unsent, func(key string) int64 { return work.versionOf(unsent[key][0]) })
+	for i := range work.tasks {
+		if task := &work.tasks[i]; task.forecast.laterSent {
+			s.Log.Warn("the effect is out of sequence: a later one of its key has already left", "effect", task.effect.Key())
+		}
+	}
+	return err
+}
+
+// inspectEvents computes the tasks of earlier events without sending anything. For each event with a matching task, it
+// returns that effect's key under the event's position. A poison event is returned with an empty key.
+func (s *Sender) inspectEvents(ctx context.Context, run *Run, events []earlierEvent, matches func(*effectTask) bool) (
+	map[int64]string, error,
+) {
+	if len(events) == 0 {
+		return nil, nil
+	}
+	byPosition := map[int64]earlierEvent{}
+	positions := make([]int64, len(events))
+	for i, event := range events {
+		positions[i] = event.Position
+		byPosition[event.Position] = event
+	}
+	inspection := &Run{Target: run.Target, Live: run.Live}
+	if slices.ContainsFunc(events, func(event earlierEvent) bool { return event.MayBeCorrected }) {
+		inspection.Corrections = replay.Corrections(run.Rules)
+	}
+	chunk, err := s.recomputeEvents(ctx, run, positions)
+	if err != nil {
+		return nil, err
+	}
+	work, err := s.newChunkWork(ctx, inspection, chunk)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.findOwedEffects(ctx, work, s.readLedgerOnly); err != nil {
+		return nil, err
+	}
+	// The plan drops the followers of discarded effects, which nobody owes.
+	planChunk(run.Rules, chunk, work.tasks, nil)
+
+	matchingKeys := map[int64]string{}
+	for _, event := range write.Poisoned(chunk) {
+		matchingKeys[event.Position] = ""
+	}
+	for i := range work.tasks {
+		task := &work.tasks[i]
+		event := byPosition[chunk[task.eventIndex].Position]
+		isOwedElsewhere := !event.InChunk
+		if task.correction != nil {
+			isOwedElsewhere = event.MayBeCorrected
+		}
+		if isOwedElsewhere && matches(task) {
+			matchingKeys[event.Position] = task.effect.Key()
+		}
+	}
+	return matchingKeys, nil
+}

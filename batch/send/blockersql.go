@@ -1,0 +1,154 @@
+package send
+
+// An event of an ordered handler blocks the later versions of its key, from the moment that some run has to process it
+// until its effects are settled. At each moment in between, the event is unread, in a queue, in the ledger or among the
+// failures. It moves from one of these places to the next in one transaction, so a single statement always sees it,
+// without a lock.
+//
+// For example, the live consumer is about to send version 3 of a key. Version 2 is in the scope of an apply that has
+// not read it yet. Version 2 is a blocker if the handler finds that it lacks an effect or a correction. If not, version
+// 1 is examined next, and is a blocker if its effect is uncertain.
+//
+// [Run.blockerArgs] supplies the shared arguments: @own is the checkpoint of the run that asks, and @live is that of
+// the handler's live consumer. "offset 0" keeps a subquery as an index look-up, even if the table has no statistics.
+
+// An event may block for several reasons, and the one with the lowest rank is reported. Reasons that are certain come
+// before those that only the handler can confirm. An apply comes before the live consumer, because it also sends
+// corrections.
+const (
+	rankUnreadHere     = ` 1 `
+	rankWaitsHere      = ` 2 `
+	rankOpenInLedger   = ` 3 `
+	rankWaitsElsewhere = ` 4 `
+	rankFailed         = ` 5 `
+	rankUnreadByApply  = ` 6 `
+	rankUnreadByLive   = ` 7 `
+)
+
+// entriesOfEventSQL joins the ledger's rows, as "entry", to an archive row with the alias "event".
+const entriesOfEventSQL = `
+	unnest(@kinds::text[]) kind(name), lateral (
+		(select` + entryColumnsSQL + `where chave = event.id || ':' || kind.name offset 0)
+		union all
+		(select` + entryColumnsSQL + `
+			-- Effects with a part have an index of their own, which has this condition.
+			where evento_id = event.id and tipo_efeito = kind.name and chave <> evento_id || ':' || tipo_efeito
+			offset 0)) entry`
+
+const entryColumnsSQL = `
+	chave, estado, desfecho, motivo, pode_ter_saido, atualizado_em, reservada_ate, livre from efeito_aplicado `
+
+// entryUnblocksSQL is true for a row of the ledger that was sent, discarded, or refused and then withdrawn.
+const entryUnblocksSQL = `
+	(entry.estado = 'concluido'
+		and (entry.desfecho is distinct from 'recusado' or entry.motivo is not distinct from 'retirado'))`
+
+// withActiveRunsSQL lists the applies and the live consumer that may still send effects of the handler. Each comes with
+// the positions that it has not read, its scope, and whether it has made progress in the last minute.
+const withActiveRunsSQL = `
+	with active_run(id, unread, period, types, keys, makes_progress) as materialized (
+		select * from reprocessamento_devedores(@handler_names::text[])
+		union all
+		select execucao_id, int8multirange(int8range(reached.ultima_posicao, null, '()')), '(,)', null, null,
+			greatest(reached.atualizado_em, consumer.em_dia_em) > now() - interval '1 minute'
+		from reprocessamento_checkpoint reached left join ao_vivo consumer using (execucao_id)
+		where execucao_id = @live::text)`
+
+// blockerOfEventSQL returns the reason why the row "event" blocks later versions, or no row if it does not. The column
+// event.own_keys is null unless the event is in the caller's chunk. A new reason must also be added to
+// [unsettledVersionsSQL]. The result has these columns:
+//
+//   - is_stuck says that a person has to act. An event also counts as stuck if another run owes it and has made no
+//     progress for a minute, so that no replay waits for ever.
+//   - needs_handler says that only the handler can tell whether the event lacks an effect.
+//   - may_be_corrected says that a missing correction counts as well.
+const blockerOfEventSQL = `
+	select * from (
+		-- A run has yet to read the event.
+		select case run.id when @own::text then` + rankUnreadHere + `when @live then` + rankUnreadByLive + `
+				else` + rankUnreadByApply + `end as rank,
+			'' as key, run.id <> @own and not run.makes_progress as is_stuck, run.id <> @own as needs_handler,
+			run.id <> @live as may_be_corrected
+		from active_run run
+		-- The caller takes care of the events in its chunk, except for corrections that only an apply would send.
+		where (event.own_keys is null or (@skips_corrections::boolean and run.id <> @live))
+			and case when run.id = @live
+			-- The live consumer skips imported history, and comes back to the gaps before its checkpoint.
+			then event.historico is not true and (run.unread @> event.posicao or event.posicao >= (
+				select de from ao_vivo_lacuna where execucao_id = @live and ate >= event.posicao order by ate limit 1))
+			-- An apply reads the rest of its scope.
+			else (run.unread @> event.posicao and run.period @> event.ocorrido_em
+					and (event.tipo = any(run.types) and event.pedido_id = any(run.keys)) is not false)
+				-- An apply also reads the events in its queue again, and may then correct what was sent meanwhile.
+				or (run.id <> @own and (select true from efeito_espera
+					where execucao_id = run.id and posicao = event.posicao limit 1)) end
+		union all
+		-- An effect of the event waits in a queue.
+		select case when run.id = @own then` + rankWaitsHere + `else` + rankWaitsElsewhere + `end, waiting.chave,
+			waiting.motivo = 'aguarda-decisao' or (run.id <> @own and waiting.desde < now() - interval '1 minute'),
+			false, false
+		from active_run run, lateral (
+			select * from efeito_espera where execucao_id = run.id and posicao = event.posicao offset 0) waiting
+		-- The queue of another run does not count once somebody has settled the effect.
+		where run.id = @own
+			or (select` + entryUnblocksSQL + ` from efeito_aplicado entry where entry.chave = waiting.chave) is not true
+		union all
+		-- An effect of the event is reserved, uncertain or refused. A reservation is stuck once nobody works on it.
+		select` + rankOpenInLedger + `, entry.chave, entry.estado <> 'reservado' or now() > greatest(
+				entry.atualizado_em + interval '1 minute', case when not entry.livre then entry.reservada_ate end),
+			false, false
+		from` + entriesOfEventSQL + ` where not` + entryUnblocksSQL + `
+		union all
+		-- The event has failed for the caller or for the live consumer, and that failure is still open.
+		select` + rankFailed + `, '', true, true, execucao_id <> @live from reprocessamento_falha
+		where execucao_id in (@live, @own) and posicao = event.posicao and encerrada_em is null
+			-- An apply that has the event in its chunk makes up for the failure of the live consumer.
+			and (event.own_keys is null or execucao_id = @own)) blocker
+	-- The plan of the chunk takes care of the caller's own tasks.
+	where (event.own_keys ? blocker.key) is not true
+	order by rank, is_stuck desc, may_be_corrected desc limit 1`
+
+// blockingEventsSQL finds, in each span of versions, the last events that may block later ones.
+const blockingEventsSQL = withActiveRunsSQL + `
+	select span.ordinal::int - 1 as span, candidate.*
+	from unnest(@keys::text[], @from::bigint[], @to::bigint[], @own_keys::text[])
+		with ordinality span(key, first, beyond, own_keys, ordinal),
+	lateral (
+		select event.posicao as position, event.versao as version, blocker.key, blocker.is_stuck,
+			blocker.needs_handler, blocker.may_be_corrected, event.own_keys is not null as in_chunk
+		from (
+			select *, case when versao = span.first then nullif(span.own_keys, '')::jsonb end as own_keys
+			from evento_arquivado
+			where pedido_id = span.key and versao >= span.first and versao < span.beyond
+				-- Events that the handler does not take block nothing.
+				and tipo = any(@types::text[])
+			order by versao desc offset 0) event, lateral (` + blockerOfEventSQL + `) blocker
+		order by event.versao desc limit @most) candidate
+	order by span.ordinal, candidate.version desc`
+
+// unblockedEventsSQL examines one page of a queue's effects that wait behind others. It returns the positions of those
+// whose blocker has gone or has become stuck. If the page is full, it also returns the page's last position.
+const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
+		select posicao, atras_posicao, atras_chave from efeito_espera
+		where particao = @partition and fila = @reason::text and execucao_id = @own::text
+			-- These effects have no due time. Saying so lets the index deliver them sorted by position.
+			and vez = '-infinity' and posicao > @after
+		order by posicao limit @page::int)
+	select (select max(posicao) from page having count(*) = @page) as last, array(
+		select distinct unnest(blocked.positions) from (
+			select atras_posicao, atras_chave, posicao = atras_posicao as is_chain, array_agg(posicao) as positions
+			from page group by 1, 2, 3 offset 0) blocked
+		where case
+			-- The blocker has been settled.
+			when (select` + entryUnblocksSQL + ` from efeito_aplicado entry where entry.chave = blocked.atras_chave)
+				then true
+			-- A follower is resumed with its prerequisite. It is woken here only if that has been withdrawn.
+			when blocked.is_chain then (select true from efeito_aplicado where chave = blocked.atras_chave) is null
+				and (select true from efeito_espera
+					where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave
+					limit 1) is null
+			-- The earlier event blocks no more, or it is stuck and the queue does not say so yet.
+			else (select blocker.is_stuck and @reason <> 'aguarda-decisao'
+				from (select *, null::jsonb as own_keys from evento_arquivado where posicao = blocked.atras_posicao) event,
+					lateral (` + blockerOfEventSQL + `) blocker) is not false end
+		order by 1) as positions`

@@ -1,0 +1,128 @@
+package send
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/write"
+)
+
+// dispatchState says whether the work on a chunk may still start calls.
+type dispatchState byte
+
+const (
+	dispatchOpen dispatchState = iota
+	// dispatchEnded means that no further call starts. The work waits for the calls that are in flight.
+	dispatchEnded
+	// dispatchYielded means that the work has stopped waiting for a slow provider, so that other providers can be
+	// served. The calls in flight go on in the background, and their effects go into the queue.
+	dispatchYielded
+)
+
+// chunkWork holds the effects of one chunk of events while they pass the gate.
+type chunkWork struct {
+	*Run
+	chunk []projection.Event
+	tasks []effectTask // The tasks are sorted by event.
+
+	// toCorrect has the sent effects that still have to be checked for a missing correction or retraction.
+	toCorrect []sentEffect
+	// unretractable has the sent effects that no event wants, and whose kind has no retraction.
+	unretractable []sentEffect
+	// sequence has the events of an ordered handler, sorted by key and version.
+	sequence    []sequencedEvent
+	withdrawals withdrawalLog
+
+	dispatchState dispatchState
+	lastCallAt    time.Time
+	blocked       *Blocked
+
+	// resumed is set if the effects have waited before, in a queue or as abandoned reservations. It is nil for new
+	// events.
+	resumed *resumedEffects
+	// swept is set, in addition to resumed, if the effects are abandoned reservations.
+	swept *sweptReservations
+}
+
+func (w *chunkWork) isResumed() bool { return w.resumed != nil }
+
+func (w *chunkWork) isTimeUp() bool { return w.isStopped() || time.Now().After(w.lastCallAt) }
+
+func (w *chunkWork) hasEnded() bool { return w.dispatchState != dispatchOpen }
+
+func (w *chunkWork) hasYielded() bool { return w.dispatchState == dispatchYielded }
+
+func (w *chunkWork) endCalls() { w.dispatchState = max(w.dispatchState, dispatchEnded) }
+
+func (w *chunkWork) eventOf(task *effectTask) *projection.Event { return &w.chunk[task.eventIndex] }
+
+func (w *chunkWork) versionOf(task *effectTask) int64 { return w.eventOf(task).Version }
+
+// Settle sends the effects that the chunk's events want, and the corrections of effects that were sent before. In a
+// simulation it determines the outcomes without sending. It returns when no effect can be sent any more without
+// waiting, when the run's deadline has passed, or when the run is stopped.
+func (s *Sender) Settle(ctx context.Context, r *Run, chunk []projection.Event) (Settled, error) {
+	work, err := s.newChunkWork(ctx, r, chunk)
+	if err != nil {
+		return Settled{}, err
+	}
+	if err := s.passGate(ctx, work); err != nil {
+		return Settled{}, err
+	}
+	waiting := work.moveToQueue()
+	events, tasks := concludedPrefix(chunk, work.tasks)
+	settled := Settled{
+		Events: events, Blocked: work.blocked, Cut: work.hasYielded(),
+		chunk: chunk, tasks: tasks, unretractable: work.unretractable,
+	}
+	if r.Queue == nil || events == 0 {
+		return settled, nil
+	}
+
+	// Another program may have set a live consumer's checkpoint back. The queue can then already have rows for these
+	// events.
+	var alreadyWaiting []waitingEffect
+	if r.Live && r.Queue.Counted.Waiting > 0 {
+		alreadyWaiting, err = s.readWaiting(ctx, r.Queue, positionsOf(chunk[:events]))
+	}
+	checkpoint := chunk[events-1].Position
+	waiting = slices.DeleteFunc(waiting, func(effect waitingEffect) bool { return effect.Position > checkpoint })
+	settled.queueChanges = r.diffQueue(alreadyWaiting, waiting)
+	return settled, err
+}
+
+// concludedPrefix returns the number of events before the first one with an open effect, and the tasks of those events.
+func concludedPrefix(chunk []projection.Event, tasks []effectTask) (int, []effectTask) {
+	for i := range tasks {
+		if tasks[i].outcome.isConcluded() {
+			continue
+		}
+		openEvent := tasks[i].eventIndex
+		for i > 0 && tasks[i-1].eventIndex == openEvent {
+			i--
+		}
+		return openEvent, tasks[:i]
+	}
+	return len(chunk), tasks
+}
+
+func positionsOf(chunk []projection.Event) []int64 {
+	positions := make([]int64, len(chunk))
+	for i := range chunk {
+		positions[i] = chunk[i].Position
+	}
+	return positions
+}
+
+// recomputeEvents reads events from the archive, and computes their results again.
+func (s *Sender) recomputeEvents(ctx context.Context, run *Run, positions []int64) ([]projection.Event, error) {
+	target := run.Target
+	if run.wasRedeployed {
+		// The apply has stored the results of its fold, but those come from the code before the deploy. Without the
+		// apply's id, the present handler is asked instead.
+		target.Execution = ""
+	}
+	return write.New(s.Pool, s.Chunk, s.Log).Recompute(ctx, &target, positions, run.Live)
+}

@@ -1,0 +1,276 @@
+package send
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// sentEffect is an effect that was sent for an event of the chunk, with the corrections that have followed it.
+type sentEffect struct {
+	replay.Thread
+	eventIndex int
+	rule       replay.Rule
+	// rightContent is what the effect should have said. It is nil if the effect should not have been sent at all.
+	rightContent   json.RawMessage
+	nextCorrection replay.Correction
+}
+
+// wantedCorrection describes a task that corrects or retracts a sent effect.
+type wantedCorrection struct {
+	replay.Correction
+	original *sentEffect
+	// hasWrongKind is set if the task would be a retraction with a content, or a correction without one. That happens
+	// when a restore has lost the content of an unfinished attempt, and the handler's result has changed since.
+	hasWrongKind bool
+}
+
+// reasonRestored is the ledger's reason for an effect that a restore has put in doubt. Its row has no content.
+const reasonRestored = "restaurado"
+
+// isCorrectable reports whether the effect's kind has a correction or a retraction.
+func (t *effectTask) isCorrectable() bool { return t.rule.Correction != "" || t.rule.Retraction != "" }
+
+// isOutdatedCorrection reports whether the task finishes an earlier attempt at a correction whose content is no longer
+// right. Another correction has to follow it.
+func (t *effectTask) isOutdatedCorrection() bool { return t.correction != nil && t.correction.Behind }
+
+// mayNeedAnotherCorrection reports whether the task is an uncertain correction that may have had a wrong content.
+func (t *effectTask) mayNeedAnotherCorrection() bool {
+	if t.correction == nil || t.outcome != outcomeUncertain {
+		return false
+	}
+	contentIsLost := t.status.Reason == reasonRestored && t.correction.Truth != nil
+	return t.correction.Behind || t.correction.hasWrongKind || contentIsLost
+}
+
+// collectCorrectable lists the effects that may need a correction. It takes only effects that are done, because the
+// provider may never have received any other.
+func (w *chunkWork) collectCorrectable() {
+	if len(w.Corrections) == 0 {
+		return
+	}
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		if task.correctionsChecked || task.status.Standing != ledger.AlreadyDone {
+			continue
+		}
+		task.correctionsChecked = true
+
+		// An effect of another run may have been corrected since, even if its first content is the right one again.
+		mayBeWrong := task.status.Execution != w.Execution || task.status.Differs
+		switch {
+		case task.isOutdatedCorrection():
+			w.toCorrect = append(w.toCorrect, *task.correction.original)
+		case task.isCorrectable() && task.wasSent() && mayBeWrong:
+			w.toCorrect = append(w.toCorrect, sentEffect{
+				eventIndex: task.eventIndex, rule: *task.rule, rightContent: task.effect.Content,
+				Thread: replay.Thread{
+					EventID: task.effect.EventID, Kind: task.effect.Kind, Part: task.effect.Part,
+					First: task.status.Content, Right: !task.status.Differs,
+				},
+			})
+		}
+	}
+}
+
+// findCorrections returns a task for the next correction of each sent effect that needs one. The result includes
+// corrections that another process has sent already, so that they are counted.
+func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effectTask, error) {
+	if err := s.readEarlierCorrections(ctx, work.Run, work.toCorrect); err != nil {
+		return nil, err
+	}
+	var tasks []effectTask
+	for i := range work.toCorrect {
+		sent := &work.toCorrect[i]
+		next := sent.nextCorrection
+		expectation := work.chunk[sent.eventIndex].Expectation(replay.StoredKind(work.Rules, sent.Kind), sent.Part)
+
+		// A correction that may have reached the provider is finished and counted, whatever a person has accepted
+		// since.
+		isUnderWay := next.Behind || sent.hasCorrectionInFlight() || sent.wasCorrectedBy(work.Execution)
+		switch {
+		case expectation.Stays && !isUnderWay:
+			// The effect is accepted as it was sent. Its unsent corrections are not withdrawn here, because a person
+			// may have told another apply to correct it in spite of the acceptance.
+			sent.nextCorrection = replay.Correction{Of: next.Of, Told: next.Told}
+		case sent.rightContent == nil && sent.rule.Retraction == "":
+			if next.Differs {
+				work.unretractable = append(work.unretractable, *sent)
+			}
+		default:
+			work.withdrawReplacedCorrections(sent)
+			if next.Kind != "" {
+				tasks = append(tasks, work.newCorrectionTask(sent, expectation))
+			}
+		}
+	}
+	return tasks, nil
+}
+
+// withdrawReplacedCorrections withdraws the unsent and the refused corrections of an effect, except the one it needs
+// now.
+func (w *chunkWork) withdrawReplacedCorrections(sent *sentEffect) {
+	for _, entry := range sent.Later {
+		isUnsent := (entry.State == ledger.Reserved && !entry.MayHaveLeft) || entry.Result == ledger.Refused
+		isNeeded := entry.Kind == sent.nextCorrection.Kind && entry.Part == sent.nextCorrection.Part
+		if isUnsent && !isNeeded {
+			w.withdrawals.request(entry.Key, message.WithdrawnUnwanted)
+		}
+	}
+}
+
+func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.Expectation) effectTask {
+	next := sent.nextCorrection
+	rule, _ := replay.RuleOf(w.Rules, next.Kind)
+	isRetraction := slices.Contains(replay.KindNames(w.Rules, sent.rule.Retraction), next.Kind)
+	needsRetraction := sent.rightContent == nil
+	task := effectTask{
+		eventIndex: sent.eventIndex,
+		rule:       &rule,
+		effect: ledger.Effect{
+			EventID: sent.EventID, Kind: next.Kind, Part: next.Part, Execution: w.Execution,
+			Content: next.Content, Policy: rule.Policy,
+		},
+		correction: &wantedCorrection{
+			Correction: next, original: sent, hasWrongKind: !next.Behind && isRetraction != needsRetraction,
+		},
+	}
+	if next.Differs {
+		w.dropIfRuledOut(&task)
+		if expectation.Held && task.outcome == outcomeUnsent && !sent.hasCorrectionInFlight() {
+			task.bar(message.NewError(message.CorrectionHeld()))
+		}
+	}
+
+	// The ledger is not read for a dropped task, so a row that the correction already has is dealt with here.
+	if task.isDropped() {
+		key := task.effect.Key()
+		if sent.hasCorrection(key, ledger.Reserved) {
+			w.withdrawals.request(key, task.dropReason)
+		}
+		if sent.hasCorrection(key, ledger.Uncertain) {
+			task.status.Standing = ledger.AlreadyUncertain
+		}
+	}
+	return task
+}
+
+// dropExcludedCorrections drops the unsent corrections that their own rule excludes, or that have the wrong kind. This
+// also applies to a correction that would only finish an earlier attempt.
+func (w *chunkWork) dropExcludedCorrections() {
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		if task.correction == nil || task.outcome != outcomeUnsent {
+			continue
+		}
+		w.dropIfRuledOut(task)
+		if task.correction.hasWrongKind {
+			task.drop(outcomeSuppressed, message.WithdrawnUnwanted)
+		}
+	}
+}
+
+func (e *sentEffect) hasCorrection(key string, state ledger.State) bool {
+	return slices.ContainsFunc(e.Later, func(entry ledger.Entry) bool {
+		return entry.State == state && entry.Key == key
+	})
+}
+
+// hasCorrectionInFlight reports whether an unfinished correction may have reached the provider.
+func (e *sentEffect) hasCorrectionInFlight() bool {
+	return slices.ContainsFunc(e.Later, func(entry ledger.Entry) bool {
+		return entry.State != ledger.Done && entry.MayHaveLeft
+	})
+}
+
+func (e *sentEffect) wasCorrectedBy(execution string) bool {
+	return slices.ContainsFunc(e.Later, func(entry ledger.Entry) bool {
+		return entry.WasSent() && entry.Execution == execution
+	})
+}
+
+// readEarlierCorrections reads the corrections that each effect has had so far, and derives the next one from them.
+func (s *Sender) readEarlierCorrections(ctx context.Context, run *Run, effects []sentEffect) error {
+	var asked entryQuery
+	for _, sent := range effects {
+		asked.add(sent.EventID, replay.KindNames(run.Rules, sent.rule.Correction, sent.rule.Retraction)...)
+	}
+	entries, err := s.readEntries(ctx, asked)
+	if err != nil {
+		return fmt.Errorf("look for corrections: %w", err)
+	}
+	byOriginal := replay.Threads(run.Corrections, entries)
+	for i := range effects {
+		sent := &effects[i]
+		sent.Follow(run.Rules, byOriginal)
+		sent.nextCorrection = sent.Next(sent.rule, sent.rightContent, run.Execution)
+	}
+	return s.readOriginalContents(ctx, run, effects)
+}
+
+// readOriginalContents covers effects whose first content is right again, but which have an unfinished correction. The
+// request of that correction quotes the first content, and the ledger's status includes a content only if it differs.
+func (s *Sender) readOriginalContents(ctx context.Context, run *Run, effects []sentEffect) error {
+	var asked entryQuery
+	byKey := map[string]*sentEffect{}
+	for i := range effects {
+		if sent := &effects[i]; sent.Right && sent.nextCorrection.Kind != "" && sent.nextCorrection.Told == nil {
+			asked.add(sent.EventID, sent.Kind)
+			byKey[sent.Key()] = sent
+		}
+	}
+	if asked.isEmpty() {
+		return nil
+	}
+	entries, err := s.readEntries(ctx, asked)
+	if err != nil {
+		return fmt.Errorf("look for what corrections began with: %w", err)
+	}
+	for _, entry := range entries {
+		if sent := byKey[entry.Key]; sent != nil {
+			sent.First = entry.Content
+			sent.nextCorrection = sent.Next(sent.rule, sent.rightContent, run.Execution)
+		}
+	}
+	return nil
+}
+
+// compareWithLastSent updates the status of corrected effects. Whether such an effect counts as sent with another value
+// depends on its last correction, and not on its first content.
+func compareWithLastSent(tasks []effectTask, effects []sentEffect) {
+	byOriginal := make(map[string]*replay.Correction, len(effects))
+	for i := range effects {
+		next := &effects[i].nextCorrection
+		byOriginal[next.Of] = next
+	}
+	for i := range tasks {
+		task := &tasks[i]
+		if task.correction != nil {
+			continue
+		}
+		if next := byOriginal[task.effect.Key()]; next != nil {
+			task.status.Differs = next.Differs
+			task.status.Content = next.Told
+		}
+	}
+}
+
+// clearAcceptedDifferences keeps accepted effects from counting as sent with another value. Most of them do not differ
+// anyway, because their sent content has become the expected one. That is not possible where the ledger has only a
+// hash.
+func (w *chunkWork) clearAcceptedDifferences() {
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		if task.correction == nil && task.status.Differs && task.outcome.isConcluded() {
+			kind := replay.StoredKind(w.Rules, task.effect.Kind)
+			task.status.Differs = !w.eventOf(task).Expectation(kind, task.effect.Part).Stays
+		}
+	}
+}

@@ -1,0 +1,78 @@
+package send
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/canonical"
+)
+
+// If the live consumer reserved an effect and certainly did not send it, a sweep computes its content again, so that a
+// fix reaches it. But nobody reviews a sweep, so it must not spread a new bug either. The reservations of an apply need
+// no such guard, because its approval binds them.
+
+// skipIfCodeInDoubt removes the reservations that code in doubt would withdraw or send with another content. After an
+// error it returns all reservations.
+func (s *Sender) skipIfCodeInDoubt(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
+	report *SweepReport,
+) ([]abandonedReservation, error) {
+	isComputed := func(reservation abandonedReservation) bool { return reservation.Content == nil }
+	dependsOnCode := group.handler != "" && slices.ContainsFunc(reservations, isComputed)
+	if group.execution != ledger.Live || !dependsOnCode || s.MayTrust == nil {
+		return reservations, nil
+	}
+	trusted, err := s.MayTrust(ctx, group.handler)
+	if err != nil || trusted {
+		return reservations, err
+	}
+	unchanged, err := s.findUnchanged(ctx, group, reservations)
+	if err != nil {
+		return reservations, err
+	}
+	var allowed []abandonedReservation
+	for _, reservation := range reservations {
+		if isComputed(reservation) && !unchanged[reservation.Key] {
+			report.countUnfinished(message.HeldForCode(group.handler))
+		} else {
+			allowed = append(allowed, reservation)
+		}
+	}
+	return allowed, nil
+}
+
+// findUnchanged returns the keys of the reservations for which the present code gives the content that was reserved.
+func (s *Sender) findUnchanged(ctx context.Context, group reservationGroup, reservations []abandonedReservation) (
+	map[string]bool, error,
+) {
+	run, err := s.newSweepRun(ctx, group)
+	if err != nil {
+		return nil, err
+	}
+	chunk, err := s.eventsOfReservations(ctx, run, reservations)
+	if err != nil {
+		return nil, err
+	}
+	if err := run.Events.ExpectEffects(ctx, s.Pool, s.Ledger, run.Rules, chunk); err != nil {
+		return nil, err
+	}
+	var asked entryQuery
+	for _, reservation := range reservations {
+		asked.add(reservation.EventID, reservation.Kind)
+	}
+	entries, err := s.readEntries(ctx, asked)
+	unchanged := map[string]bool{}
+	for _, entry := range entries {
+		eventIndex := indexOfEvent(chunk, entry.EventID)
+		if eventIndex < 0 {
+			continue
+		}
+		event := &chunk[eventIndex]
+		if wantedIndex := run.indexOfWanted(event, entry.Key); wantedIndex >= 0 {
+			content, invalid := canonical.JSON(event.Effects[wantedIndex].Content)
+			unchanged[entry.Key] = invalid == nil && entry.HasContent(content)
+		}
+	}
+	return unchanged, err
+}

@@ -1,0 +1,176 @@
+package send
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/message"
+)
+
+// The column efeito_espera.fila divides a queue into sections, so that a long backlog in one section does not hide due
+// effects in another. Each reason for waiting is a section, and the effects that wait for their provider have a section
+// for each kind.
+
+// blockedSections are the sections of a queue whose effects wait behind other effects.
+var blockedSections = []string{string(message.AwaitsEarlier), string(message.AwaitsPerson)}
+
+// timedSections returns the sections of the queue whose effects become due by time alone.
+func (q *Queue) timedSections(skipKind func(kind string) bool) []string {
+	sections := []string{
+		string(message.AwaitsAnswer), string(message.AwaitsRetry), string(message.AwaitsDelivery),
+		string(message.AwaitsData),
+	}
+	for _, kind := range slices.Sorted(maps.Keys(q.Counted.Effects)) {
+		if q.Counted.Effects[kind].Waiting > 0 && !skipKind(kind) {
+			sections = append(sections, ":"+kind)
+		}
+	}
+	return sections
+}
+
+const fromSectionSQL = `
+	from efeito_espera where particao = @partition and fila = section.name and execucao_id = @checkpoint`
+
+const dueEffectsSQL = `
+	select waiting.posicao as position, '' as reason from unnest(@timed::text[]) section(name), lateral (
+		(select posicao` + fromSectionSQL + ` and vez <= now() order by vez, posicao limit @page)
+		union all
+		-- No pause is this long, so the retry was planned while the database's clock was ahead.
+		(select posicao` + fromSectionSQL + ` and vez > now() + interval '10 minutes' order by vez limit @page)
+		union all
+		-- An effect that was put off need not wait out its pause once a reviewer or a sweep has dealt with it.
+		select posicao from (
+			select posicao, chave` + fromSectionSQL + ` and section.name = 'nao-enviado' order by vez limit @page) put_off
+		where (select estado from efeito_aplicado where chave = put_off.chave) <> 'reservado') waiting
+	union all
+	-- Each section of blocked effects adds its name if it has any rows, so that an empty one costs no further
+	-- statement.
+	select 0, section.name from unnest(@blocked::text[]) section(name),
+		lateral (select` + fromSectionSQL + ` order by vez limit 1) waiting`
+
+// findDueEvents returns the positions of the events that have a waiting effect whose turn may have come.
+func (s *Sender) findDueEvents(ctx context.Context, run *Run) ([]int64, error) {
+	queue := run.Queue
+	// A provider that was closed less than a second ago is not asked again yet.
+	sections := queue.timedSections(func(kind string) bool {
+		closure, isClosed := s.closureOfKind(run, kind)
+		return isClosed && time.Since(closure.seenAt) < time.Second && time.Now().Before(closure.Closed.Until)
+	})
+	rows, err := collectByIndex[waitingEffect](ctx, s.Pool, dueEffectsSQL, pgx.StrictNamedArgs{
+		"checkpoint": queue.Checkpoint, "partition": queue.Partition, "page": queue.pageSize,
+		"timed": sections, "blocked": blockedSections,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("effects whose turn has come: %w", err)
+	}
+	var positions []int64
+	hasRows := map[string]bool{}
+	for _, row := range rows {
+		if row.Reason == "" {
+			positions = append(positions, row.Position)
+		} else {
+			hasRows[string(row.Reason)] = true
+		}
+	}
+	for _, section := range blockedSections {
+		unblocked, err := s.scanForUnblocked(ctx, run, section, hasRows[section])
+		if err != nil {
+			return nil, fmt.Errorf("effects that wait behind others: %w", err)
+		}
+		positions = append(positions, unblocked...)
+	}
+	slices.Sort(positions)
+	return slices.Compact(positions), nil
+}
+
+// blockerScan is the cursor of a scan that goes round the blocked effects of a queue, one page at a time. They have to
+// be polled, because any program may settle a blocker without telling this one.
+type blockerScan struct {
+	afterPosition int64
+	// fruitlessPages counts the consecutive full pages in which no effect was unblocked.
+	fruitlessPages int
+	nextPageAt     time.Time
+}
+
+type blockerScanKey struct {
+	checkpoint, section string
+	partition           int
+}
+
+// scanForUnblocked examines the next page of blocked effects, and returns the positions of the events to resume.
+func (s *Sender) scanForUnblocked(ctx context.Context, run *Run, section string, hasRows bool) ([]int64, error) {
+	began := time.Now()
+	queue := run.Queue
+	scans := &s.blockerScans
+	if queue.Lap {
+		scans = &queue.lapScans
+	}
+	key := blockerScanKey{queue.Checkpoint, section, queue.Partition}
+	if !hasRows {
+		scans.Delete(key)
+		return nil, nil
+	}
+	scan := blockerScan{afterPosition: math.MinInt64}
+	if stored, ok := scans.Load(key); ok {
+		scan = stored.(blockerScan)
+	}
+	if !queue.Lap && began.Before(scan.nextPageAt) {
+		return nil, nil
+	}
+	type scannedPage struct {
+		Last      *int64
+		Positions []int64
+	}
+	pages, err := collectByIndex[scannedPage](ctx, s.Pool, unblockedEventsSQL, run.blockerArgs(pgx.NamedArgs{
+		"partition": queue.Partition, "reason": section, "after": scan.afterPosition, "page": min(largestPage, s.Chunk),
+	}))
+	if err != nil {
+		return nil, err
+	}
+	unblocked := pages[0].Positions
+	switch lastOfFullPage := pages[0].Last; {
+	case len(unblocked) > queue.pageSize:
+		unblocked = unblocked[:queue.pageSize]
+		scans.Store(key, blockerScan{afterPosition: unblocked[queue.pageSize-1]})
+	case lastOfFullPage != nil:
+		// The page may end among the effects of one event, so the next page includes that event again.
+		scan.afterPosition = max(*lastOfFullPage-1, scan.afterPosition+1)
+		scan.fruitlessPages++
+		if len(unblocked) > 0 {
+			scan.fruitlessPages = 0
+		}
+		pause := min(time.Since(began)*time.Duration(10*scan.fruitlessPages), run.longestScanPause())
+		scan.nextPageAt = time.Now().Add(pause)
+		scans.Store(key, scan)
+	case queue.Lap:
+		scans.Store(key, blockerScan{afterPosition: math.MaxInt64})
+	default:
+		scans.Delete(key)
+	}
+	return unblocked, nil
+}
+
+// longestScanPause limits the pause of a scan that finds nothing. A replay pauses longer, because each of its
+// partitions has a scan.
+func (r *Run) longestScanPause() time.Duration {
+	if r.Live {
+		return 500 * time.Millisecond
+	}
+	return 5 * time.Second
+}
+
+// Lapped reports whether [Sender.Resume] has examined every blocked effect of a queue that has Lap set.
+func (q *Queue) Lapped() bool {
+	for _, scan := range q.lapScans.Range {
+		if scan.(blockerScan).afterPosition != math.MaxInt64 {
+			return false
+		}
+	}
+	return true
+}

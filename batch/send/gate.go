@@ -1,0 +1,221 @@
+package send
+
+import (
+	"container/heap"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// This file is the only way to a provider. Effects of a new chunk, of a queue, of a sweep and of a reviewer's resend
+// all pass the numbered rules below, from top to bottom. The other files hold the details of each rule.
+
+// newChunkWork lists the effects that a chunk wants, and the sent effects that it does not want any more.
+func (s *Sender) newChunkWork(ctx context.Context, run *Run, chunk []projection.Event) (*chunkWork, error) {
+	// Rule 1: Values that a person has accepted or overridden take precedence over the handler's.
+	if err := run.Events.ExpectEffects(ctx, s.Pool, s.Ledger, run.Rules, chunk); err != nil {
+		return nil, err
+	}
+
+	// Rule 2: An effect that the rule of its kind suppresses or supersedes gets no task.
+	tasks := wantedTasks(run.Execution, run.Rules, chunk)
+
+	// Rule 3: A handler may not return a correction itself, nor an effect that would contradict accepted numbers.
+	barDirectCorrections(run, tasks)
+	barContradictions(run, chunk, tasks)
+
+	unwanted, maybeSent, err := s.findUnwanted(ctx, run, chunk)
+	return &chunkWork{Run: run, chunk: chunk, tasks: mergeTasks(tasks, maybeSent), toCorrect: unwanted}, err
+}
+
+// passGate reads, plans and calls until no effect is ready any more. It always ends with a plan, because the plan says
+// what the remaining effects wait for.
+func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
+	if err := s.addPrerequisites(ctx, work); err != nil {
+		return err
+	}
+	for round := 0; ; round++ {
+		if err := s.readTasks(ctx, work); err != nil {
+			return err
+		}
+		ready, err := s.planTasks(ctx, work)
+		if err != nil {
+			return err
+		}
+		nothingMoreToCall := round > 0 && len(ready) == 0
+		if work.hasEnded() || nothingMoreToCall {
+			return nil
+		}
+		if work.Mode == replay.Apply {
+			err = s.dispatch(ctx, work, ready)
+		} else {
+			err = s.predictCalls(ctx, work)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// readTasks compares the wanted effects with the ledger and with the approval.
+func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
+	// Rule 4: An effect that the ledger has as done or uncertain is not sent again. If it was sent with another value,
+	// it gets a correction, which must pass the rule of its own kind.
+	readLedger := s.readLedgerForSimulation
+	if work.Mode == replay.Apply {
+		readLedger = s.readLedgerForApply
+	}
+	if err := s.findOwedEffects(ctx, work, readLedger); err != nil {
+		return err
+	}
+
+	// Rule 5: An effect is dropped or barred if the effect before it in its chain will never be sent. This comes before
+	// the approval, because a dropped effect needs none.
+	planChains(work.Rules, work.chunk, work.tasks)
+
+	candidates := work.takeUnadmitted()
+	if len(candidates) == 0 {
+		return nil
+	}
+
+	// Rule 6: An effect that seems to have been sent under a former key is held, unless a person has approved it.
+	if err := s.findOrphans(ctx, work.Run, work.chunk, candidates); err != nil {
+		return fmt.Errorf("look for effects under former keys: %w", err)
+	}
+
+	// Rule 7: For the events of its simulation, an approved apply sends only what that simulation showed.
+	if work.Simulation == "" {
+		return nil
+	}
+	if err := s.holdUnapproved(ctx, work.Run, work.chunk, candidates); err != nil {
+		return fmt.Errorf("compare with simulation %s: %w", work.Simulation, err)
+	}
+	return nil
+}
+
+// planTasks returns the tasks that can be called now, and gives a blocker to each one that must wait for another.
+func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask, error) {
+	// Rule 8: An effect that was begun and must not be sent any more is withdrawn, so that it blocks no other effect.
+	if _, err := s.withdrawDropped(ctx, work); err != nil {
+		return nil, err
+	}
+
+	// Rule 9: An effect of an ordered handler waits for the earlier versions of its key, whichever run owes them. A
+	// simulation only reports which effects would wait.
+	readSequence := s.forecastSequence
+	if work.Mode == replay.Apply {
+		readSequence = s.findOutsideBlockers
+	}
+	if unsent := work.takeUnplanned(); len(unsent) > 0 {
+		if err := readSequence(ctx, work, unsent); err != nil {
+			return nil, err
+		}
+	}
+
+	// Rule 10: Within the chunk, an effect waits for those before it in its chain and in its key. A plan can drop
+	// further effects. If one of those may have been sent, it blocks its key after all, and the plan is made again.
+	for {
+		ready := planChunk(work.Rules, work.chunk, work.tasks, work.sequence)
+		stillBlocks, err := s.withdrawDropped(ctx, work)
+		if err != nil || !stillBlocks {
+			return ready, err
+		}
+	}
+}
+
+// assignLanes puts ready tasks into the lanes of their providers. The caller holds the dispatcher's lock.
+func (d *callDispatcher) assignLanes(ready []*effectTask) {
+	for _, task := range ready {
+		// Rule 11: No effect of a kind under an emergency stop is called. Under a stop of all kinds, [Sender.dispatch]
+		// does not get this far.
+		if _, isStopped := d.stoppedKinds[task.effect.Kind]; isStopped {
+			task.stage = stageTurnedAway
+			continue
+		}
+
+		// Rule 12: An effect that is too old goes to a stand-in for its provider, which refuses it without a request.
+		name := task.rule.Provider
+		provider, isConfigured := d.Providers[name]
+		if len(d.tooOldKeys) > 0 && d.tooOldKeys[task.effect.Key()] {
+			name = tooOldLane
+			provider = d.ageRefuser
+			task.effect.Policy = withoutRetry(task.effect.Policy)
+		} else if !isConfigured {
+			d.endDispatch(nil, message.NewError(message.NoProvider(task.effect.Kind, name)))
+			return
+		}
+		d.addToLane(name, provider, task)
+	}
+}
+
+// startNextCall waits until the provider has room, and starts the call for the first task of its lane.
+func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
+	work := d.work
+
+	// Rule 13: The provider's concurrency, rate, sending hours and circuit breaker must allow a call.
+	release, err := provider.Acquire(d.acquireCtx, work.Holder)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if err != nil {
+		d.closeLane(lane, err)
+		return
+	}
+	if isFirstCall := lane.inFlight+lane.ended == 0; isFirstCall {
+		d.closures.Delete(lane.name)
+	}
+
+	// Rule 14: No call starts after the run was stopped or its time is up.
+	if work.hasEnded() || work.isTimeUp() {
+		release()
+		return
+	}
+
+	// Rule 15: A canary sends no more effects than its limit.
+	next := heap.Pop(lane).(readyTask)
+	call := newEffectCall(work, next, provider)
+	if allowed, err := d.takePermit(d.callCtx, work.Run, call); !allowed {
+		release()
+		d.endDispatch(&Blocked{Why: message.Limit(work.Limits.Effects), Limited: true}, err)
+		return
+	}
+	d.callInBackground(lane, next.task, call, release)
+}
+
+// makeCall reserves one effect, calls its provider and stores the answer. It returns errors of the database only. An
+// error of the provider becomes the call's outcome.
+//
+// The release function frees the call's place at the provider, and reports whether another effect waits for that place.
+// The ledger calls it only when no further effect can be reserved without this answer being stored. A crash therefore
+// makes at most as many effects uncertain as the provider has places.
+func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, release func() bool) error {
+	release = sync.OnceValue(release)
+	defer release()
+	task := &call.task
+
+	// Rule 16: The request must be possible. Its recipient must exist, and the provider's client must be able to build
+	// it.
+	if err := s.loadRequestContext(ctx, task, replay.Apply); err != nil || task.outcome == outcomeBarred {
+		return errors.Join(err, s.returnPermit(ctx, run, call))
+	}
+	if err := call.provider.Check(ctx, task.requestEffect()); err != nil {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		task.bar(err)
+		return s.returnPermit(ctx, run, call)
+	}
+
+	// Rule 17: The ledger must grant the reservation. This rule is the one that prevents a duplicate, because all that
+	// was read above may be outdated by now. The database also refuses here after an emergency stop, a pause or a
+	// restore.
+	result, err := s.reserveAndCall(ctx, call, release)
+	if err != nil {
+		return s.handleLedgerError(ctx, run, call, result, err)
+	}
+	return s.handleLedgerResult(ctx, run, call, result)
+}

@@ -1,0 +1,132 @@
+package send
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// sectionHead is the first waiting effect in one section of a queue.
+type sectionHead struct {
+	waitingEffect
+	SectionSize int64 // The count stops at mostCounted.
+	DueIn       time.Duration
+}
+
+const mostCounted = 1000
+
+// retriesUntilReported is the number of retries after which a run reports that a provider keeps putting an effect off.
+const retriesUntilReported = 2
+
+const sectionHeadsSQL = `
+	select` + waitingColumnsSQL + `,
+		(select count(*) from (select` + fromSectionSQL + ` order by vez limit @most) counted) as section_size,
+		greatest(vez, now()) - now() as due_in
+	from unnest(@sections::text[]) with ordinality section(name, ordinal),
+		lateral (select *` + fromSectionSQL + ` order by vez, posicao limit 1) waiting
+	order by section.ordinal`
+
+// Outlook says what the run's queue waits for. Of several reasons it gives the one that is likely to end first. It
+// returns nil if the queue is empty.
+func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
+	queue := r.Queue
+	if queue.Counted.Waiting == 0 {
+		return nil, nil
+	}
+	sections := append(queue.timedSections(func(string) bool { return false }), blockedSections...)
+	heads, err := collectByIndex[sectionHead](ctx, s.Pool, sectionHeadsSQL, pgx.StrictNamedArgs{
+		"checkpoint": queue.Checkpoint, "partition": queue.Partition, "sections": sections, "most": mostCounted,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("what effects wait for: %w", err)
+	}
+	blocked, err := s.chooseWaitReason(ctx, r, heads)
+	if blocked != nil && len(heads) == 1 && heads[0].Reason == message.AwaitsDelivery {
+		blocked.Rest = heads[0].DueIn
+	}
+	return blocked, err
+}
+
+// chooseWaitReason prefers a wait that ends by itself soon. After that, a closed provider comes before an effect that
+// is put off again and again, so that a replay does not give up over one effect while others wait for their sending
+// hours.
+func (s *Sender) chooseWaitReason(ctx context.Context, run *Run, heads []sectionHead) (*Blocked, error) {
+	var closed, putOff, behindOthers *Blocked
+	for _, head := range heads {
+		provider := run.Rules[head.Kind].Provider
+		closure, isClosed := s.closureOfKind(run, head.Kind)
+		if !isClosed && head.Reason == message.AwaitsDelivery {
+			closure, isClosed = s.providerTrouble(provider)
+		}
+		switch {
+		case head.Reason == message.AwaitsEarlier || head.Reason == message.AwaitsPerson:
+			isStuck := head.Reason == message.AwaitsPerson
+			behindOthers = cmp.Or(behindOthers, &Blocked{Why: head.describeWait(1), Follows: true, Stuck: isStuck})
+		case isClosed && head.Reason != message.AwaitsAnswer:
+			closed = cmp.Or(closed, &closure.Blocked)
+		case head.Reason == message.AwaitsProvider:
+			return &Blocked{Why: message.Provider(provider, message.Backlog())}, nil
+		case head.Reason == message.AwaitsDelivery && head.Retries >= retriesUntilReported:
+			var err error
+			putOff, err = s.describePutOff(ctx, provider, head.Key)
+			if err != nil {
+				return nil, err
+			}
+		case head.SectionSize == mostCounted:
+			return &Blocked{Why: message.AtLeast(head.describeWait(mostCounted))}, nil
+		default:
+			return &Blocked{Why: head.describeWait(head.SectionSize)}, nil
+		}
+	}
+	return cmp.Or(closed, putOff, behindOthers), nil
+}
+
+// describeWait returns the text for a number of effects that wait for the same reason as this one.
+func (e waitingEffect) describeWait(effects int64) message.Message {
+	switch e.Reason {
+	case message.AwaitsEarlier, message.AwaitsPerson:
+		return message.Behind(e.Key, e.BlockerKey, e.BlockerPosition, e.Reason == message.AwaitsPerson)
+	case message.AwaitsData:
+		return message.WaitsForData(e.Key)
+	case message.AwaitsAnswer:
+		return message.InFlight(effects)
+	}
+	return message.Backoff(effects)
+}
+
+// providerTrouble reports a provider that is failing for all effects, although it has not declined a call yet. Blaming
+// a single effect could lead a reviewer to discard it for a fault of its provider.
+func (s *Sender) providerTrouble(name string) (closure providerClosure, isFailing bool) {
+	if provider, ok := s.Providers[name].(interface{ Trouble() *replay.ClosedError }); ok {
+		closure.Closed = provider.Trouble()
+	}
+	if closure.Closed == nil {
+		return closure, false
+	}
+	closure.Why = message.Provider(name, closure.Closed.Why)
+	return closure, true
+}
+
+const lastPutOffAnswerSQL = `
+	select coalesce((select detalhe from efeito_ocorrencia where chave = $1 and tipo = 'nao-enviado'
+		order by id desc limit 1), '')`
+
+// describePutOff describes an effect that its provider puts off again and again, with the provider's last answer. The
+// result counts as a failing provider, so a replay that has nothing else to do gives up after a while.
+func (s *Sender) describePutOff(ctx context.Context, provider, key string) (*Blocked, error) {
+	var answer string
+	if err := s.Pool.QueryRow(ctx, lastPutOffAnswerSQL, key).Scan(&answer); err != nil {
+		return nil, fmt.Errorf("why effect %s was not sent: %w", key, err)
+	}
+	quote := deferral.Words(message.Text(strings.TrimPrefix(answer, "not sent: ")))
+	why := message.LastSaid(message.PutOff(key), quote)
+	return &Blocked{Why: message.Provider(provider, why), Closed: &replay.ClosedError{Why: why, Failing: true}}, nil
+}

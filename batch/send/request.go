@@ -1,0 +1,225 @@
+package send
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+	"golang.org/x/sync/errgroup"
+
+	"reprise.dev/reprise/batch/internal/recipient"
+	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// A provider's request may need more than the effect's content: the recipient's row from a table of the team, or the
+// key, answer or receipt of an earlier effect. These values form the request's context, which is a JSON object. The
+// ledger stores it with the reservation, so that a retry sends the same request.
+
+// referringProvider is a [Provider] whose requests can refer to earlier effects.
+type referringProvider interface {
+	Reads(name string) bool
+	SentKey(key string) string
+	ReadStored(stored json.RawMessage) (answer, receipt json.RawMessage)
+}
+
+const (
+	// originalPrefix begins the names of the values that describe the effect which a correction corrects.
+	originalPrefix = "original_"
+	// prerequisitePrefix begins the names of the values that describe the previous effect of a chain.
+	prerequisitePrefix = "after_"
+	// missingPrefix explains a missing value. For example, "without_after_receipt" has the key of the effect that has
+	// no receipt.
+	missingPrefix = "without_"
+)
+
+// contextNeeds says which parts of a context a request uses.
+type contextNeeds struct {
+	original, prerequisite bool
+	recipientQuery         string
+}
+
+func (n contextNeeds) isEmpty() bool { return n == contextNeeds{} }
+
+func (s *Sender) contextNeedsOf(task *effectTask) contextNeeds {
+	needs := contextNeeds{recipientQuery: s.Rules[task.effect.Kind].Recipient}
+	if task.correction == nil && task.rule.After == "" {
+		return needs
+	}
+	if provider, ok := s.Providers[task.rule.Provider].(referringProvider); ok {
+		needs.original = task.correction != nil && provider.Reads(originalPrefix)
+		needs.prerequisite = task.rule.After != "" && provider.Reads(prerequisitePrefix)
+	}
+	return needs
+}
+
+// loadRequestContexts reads the contexts of all unsent tasks for a simulation. An apply reads each context just before
+// its call instead, so that it is current.
+func (s *Sender) loadRequestContexts(ctx context.Context, tasks []effectTask) error {
+	const connectionsPerWorker = 2
+	var group errgroup.Group
+	group.SetLimit(connectionsPerWorker)
+	for i := range tasks {
+		task := &tasks[i]
+		if task.outcome == outcomeUnsent && task.effect.Context == nil && !s.contextNeedsOf(task).isEmpty() {
+			group.Go(func() error { return s.loadRequestContext(ctx, task, replay.Simulate) })
+		}
+	}
+	return group.Wait()
+}
+
+// referredEffects are the earlier effects that a context describes under one prefix.
+type referredEffects struct {
+	prefix string
+	keys   []string
+	// byPart says that each value is an object with an entry for each effect's part.
+	byPart bool
+}
+
+// loadRequestContext sets the context of an effect's request, and bars the effect if its recipient has no row. A
+// missing receipt is not an error here, because the request may not need it in this case.
+func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode replay.Mode) (err error) {
+	needs := s.contextNeedsOf(task)
+	if needs.isEmpty() {
+		return nil
+	}
+	var original, prerequisites referredEffects
+	if needs.original {
+		original = referredEffects{prefix: originalPrefix, keys: []string{task.correction.Of}}
+	}
+	if needs.prerequisite {
+		prerequisites, err = s.readPrerequisiteKeys(ctx, task)
+		if err != nil {
+			return err
+		}
+	}
+	ownKey := task.effect.Key()
+	exchanges, err := s.Ledger.Exchanges(ctx, slices.Concat([]string{ownKey}, original.keys, prerequisites.keys))
+	if err != nil {
+		return err
+	}
+
+	// A retry uses the context of the first attempt, even if the recipient's row is gone by now.
+	task.effect.Context = exchanges[ownKey].Context
+	if task.effect.Context != nil {
+		return nil
+	}
+
+	values := map[string]any{}
+	s.describeEffects(values, task, original, exchanges)
+	// A simulation describes the prerequisites only if the apply cannot learn anything more about them.
+	areFinal := len(prerequisites.keys) == 1 && !prerequisites.byPart && exchanges[prerequisites.keys[0]].Sent
+	if mode == replay.Apply || areFinal {
+		s.describeEffects(values, task, prerequisites, exchanges)
+	}
+	if needs.recipientQuery != "" {
+		values["recipient"], err = s.readRecipient(ctx, task, needs.recipientQuery)
+		if err != nil {
+			return fmt.Errorf("recipient of %s: %w", ownKey, err)
+		}
+	}
+	task.effect.Context, err = json.Marshal(values)
+	return err
+}
+
+// readPrerequisiteKeys finds a follower's prerequisites in the ledger, by the same rule as [prerequisitesOf].
+func (s *Sender) readPrerequisiteKeys(ctx context.Context, task *effectTask) (referredEffects, error) {
+	var asked entryQuery
+	asked.add(task.effect.EventID, replay.KindNames(s.Rules, task.rule.After)...)
+	entries, err := s.readEntries(ctx, asked)
+	ofKind := referredEffects{prefix: prerequisitePrefix}
+	for _, entry := range entries {
+		if entry.Part == task.effect.Part {
+			return referredEffects{prefix: prerequisitePrefix, keys: []string{entry.Key}}, nil
+		}
+		ofKind.keys = append(ofKind.keys, entry.Key)
+		ofKind.byPart = ofKind.byPart || entry.Part != ""
+	}
+	return ofKind, err
+}
+
+// describeEffects adds the key, the answer and the receipt of earlier effects to a context, as far as the task's
+// request uses them.
+func (s *Sender) describeEffects(values map[string]any, task *effectTask, effects referredEffects,
+	exchanges map[string]ledger.Exchange,
+) {
+	ownProvider, _ := s.Providers[task.rule.Provider].(referringProvider)
+	valuesByPart := map[string]map[string]any{}
+	for _, key := range effects.keys {
+		_, kind, _ := ledger.SplitKey(key)
+		itsProvider, isConfigured := s.Providers[s.Rules[kind].Provider].(referringProvider)
+		if !isConfigured {
+			itsProvider = ownProvider
+		}
+		var answer, receipt json.RawMessage
+		if exchanges[key].Sent {
+			answer, receipt = itsProvider.ReadStored(exchanges[key].Answer)
+		}
+		sentKey, _ := json.Marshal(itsProvider.SentKey(key)) // Encoding a string cannot fail.
+		for suffix, value := range map[string]json.RawMessage{"key": sentKey, "answer": answer, "receipt": receipt} {
+			name := effects.prefix + suffix
+			switch {
+			case !ownProvider.Reads(name) || values[missingPrefix+name] != nil:
+				continue
+			case value == nil:
+				values[name] = nil
+				values[missingPrefix+name] = key
+			case effects.byPart:
+				if valuesByPart[name] == nil {
+					valuesByPart[name] = map[string]any{}
+				}
+				valuesByPart[name][ledger.PartOf(key)] = value
+				values[name] = valuesByPart[name]
+			default:
+				values[name] = value
+			}
+		}
+	}
+}
+
+func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string) (json.RawMessage, error) {
+	parsed, err := recipient.Parse(sql)
+	if err != nil {
+		return nil, err
+	}
+	contents := []json.RawMessage{task.effect.Content}
+	if task.correction != nil {
+		// A retraction has no content of its own, so the query's parameters may come from the content that was sent.
+		contents = append(contents, task.correction.Told)
+	}
+	row, whyNoRow, err := parsed.Row(ctx, s.Pool, task.effect.EventID, contents...)
+	if !whyNoRow.IsZero() {
+		task.bar(message.NewError(message.NoRequest(task.effect.Kind, whyNoRow)))
+	}
+	return row, err
+}
+
+// barIfNoRequest bars an effect for which no request can be built. It sends nothing.
+func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
+	if task.outcome == outcomeBarred {
+		// An effect that is held for lack of an approval has no context yet. If the context cannot be read, or its
+		// recipient is missing, the effect simply stays barred.
+		heldError := task.barError
+		if s.loadRequestContext(ctx, task, replay.Simulate) != nil || !errors.Is(task.barError, heldError) {
+			return
+		}
+	}
+	if provider, ok := s.Providers[task.rule.Provider]; ok {
+		if err := provider.Check(ctx, task.requestEffect()); err != nil && !s.lacksFutureAnswer(task, err) {
+			task.bar(err)
+		}
+	}
+}
+
+// lacksFutureAnswer reports whether a request could not be built only because its prerequisite has not been sent yet.
+func (s *Sender) lacksFutureAnswer(task *effectTask, err error) bool {
+	absent, ok := errors.AsType[*jq.AbsentError](err)
+	return ok && s.contextNeedsOf(task).prerequisite && strings.HasPrefix(absent.Name, prerequisitePrefix) &&
+		!gjson.GetBytes(task.effect.Context, missingPrefix+absent.Name).Exists()
+}

@@ -1,0 +1,191 @@
+package send
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/ledger"
+)
+
+// sweepHolder is the name under which sweeps and resends ask a provider for a place.
+const sweepHolder = "sweep"
+
+// sweptReservations are the abandoned reservations that a sweep passes through the gate together.
+type sweptReservations struct {
+	byKey map[string]abandonedReservation
+	// lacksConfiguration says that their replay has another configuration than this host. The host then cannot tell
+	// whether an effect is still wanted, and withdraws none.
+	lacksConfiguration bool
+}
+
+// absentHandler stands in for the handler of events that no handler takes, such as those of a team's own consumer.
+type absentHandler struct{ replay.Handler }
+
+func (absentHandler) Name() string    { return "" }
+func (absentHandler) Types() []string { return nil }
+func (absentHandler) Kinds() []string { return []string{} }
+
+// newSweepRun reconstructs the run that reserved a group of effects, with its scope and its approval.
+func (s *Sender) newSweepRun(ctx context.Context, group reservationGroup) (*Run, error) {
+	target := write.Target{Execution: group.execution, Mode: replay.Apply, Handler: absentHandler{}, Rules: s.Rules}
+	run := &Run{
+		Target: target, Corrections: replay.Corrections(s.Rules), Holder: sweepHolder, Live: true,
+		Stopped: new(atomic.Bool), Stopping: s.Stopping,
+	}
+	var acceptances accepted.Changes
+	if group.execution != ledger.Live {
+		apply, err := s.Reader.Replay(ctx, group.execution)
+		if err == nil {
+			run.Live = false
+			run.Scope = apply.Scope
+			run.Simulation = apply.Simulation
+			run.wasRedeployed = len(s.Reader.Mismatch(apply)) > 0
+			acceptances, err = accepted.OfReplay(ctx, s.Pool, apply.ID)
+		}
+		// An id that names no replay belongs to another program, which is treated like a live consumer.
+		if err != nil && !errors.Is(err, replay.ErrNotFound) {
+			return nil, err
+		}
+	}
+	if group.handler == "" {
+		return run, nil
+	}
+	run.Handler = s.Handlers[group.handler]
+	table, err := s.Reader.Table(ctx, run.Handler)
+	if err != nil {
+		return nil, err
+	}
+	run.Table = table
+	run.Events = projection.NewReader(run.Handler, table)
+	run.Events.Accepted = acceptances
+	return run, nil
+}
+
+// newSweepWork prepares abandoned reservations for the gate, as if they had waited in a queue.
+func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
+	callingTime time.Duration,
+) (*chunkWork, error) {
+	run, err := s.newSweepRun(ctx, group)
+	if err != nil {
+		return nil, err
+	}
+	chunk, err := s.eventsOfReservations(ctx, run, reservations)
+	if err != nil {
+		return nil, err
+	}
+	eventsByID := make(map[string]*projection.Event, len(chunk))
+	isPoison := map[string]bool{}
+	for i := range chunk {
+		eventsByID[chunk[i].ID] = &chunk[i]
+		isPoison[chunk[i].ID] = chunk[i].Fate == projection.Poison
+	}
+	swept := &sweptReservations{byKey: map[string]abandonedReservation{}, lacksConfiguration: group.lacksConfiguration}
+	waited := make([]waitingEffect, 0, len(reservations))
+	for _, reservation := range reservations {
+		event := eventsByID[reservation.EventID]
+		if event == nil {
+			return nil, message.Refuse(message.EventNotFound(reservation.EventID), replay.ErrNotFound)
+		}
+		reservation.handlerDecides = reservation.handlerDecides && !isPoison[reservation.EventID]
+		if !reservation.handlerDecides {
+			run.assumeWanted(event, reservation)
+		}
+		effect := waitingEffect{Position: event.Position, Key: reservation.Key, Kind: reservation.Kind}
+		if reservation.WasPutOff {
+			effect.Reason = message.AwaitsDelivery
+		}
+		swept.byKey[reservation.Key] = reservation
+		waited = append(waited, effect)
+	}
+	if err := write.New(s.Pool, s.Chunk, s.Log).FindOvertaken(ctx, &run.Target, chunk); err != nil {
+		return nil, err
+	}
+	work, err := s.newChunkWork(ctx, run, chunk)
+	if err != nil {
+		return nil, err
+	}
+	work.swept = swept
+	work.restrictToWaiting(waited, callingTime)
+	return work, nil
+}
+
+// assumeWanted adds a reserved effect to its event with the stored content, because no handler can say whether it is
+// wanted. The effect then passes the other rules like any other.
+func (r *Run) assumeWanted(event *projection.Event, reservation abandonedReservation) {
+	isCorrection := r.Corrections[reservation.Kind] != ""
+	if reservation.Content == nil || isCorrection || r.indexOfWanted(event, reservation.Key) >= 0 {
+		return
+	}
+	if event.Fate == projection.Poison {
+		event.Fate = projection.Stateless
+	}
+	event.Effects = append(slices.Clip(event.Effects),
+		replay.Wanted{Kind: reservation.Kind, Part: reservation.Part, Content: reservation.Content})
+}
+
+// eventsOfReservations computes the events of abandoned reservations. If no handler takes them, it returns placeholders
+// that have only an id.
+func (s *Sender) eventsOfReservations(ctx context.Context, run *Run, reservations []abandonedReservation) (
+	[]projection.Event, error,
+) {
+	if run.Events != nil {
+		var positions []int64
+		for _, reservation := range reservations {
+			positions = append(positions, *reservation.Position)
+		}
+		slices.Sort(positions)
+		return s.recomputeEvents(ctx, run, slices.Compact(positions))
+	}
+	var placeholders []projection.Event
+	for _, reservation := range reservations {
+		if indexOfEvent(placeholders, reservation.EventID) < 0 {
+			placeholders = append(placeholders, projection.Event{
+				Position: int64(len(placeholders)), ID: reservation.EventID, Fate: projection.Poison,
+				Reason: message.NoLongerSent(reservation.EventID, reservation.Kind),
+			})
+		}
+	}
+	return placeholders, nil
+}
+
+func indexOfEvent(chunk []projection.Event, id string) int {
+	return slices.IndexFunc(chunk, func(event projection.Event) bool { return event.ID == id })
+}
+
+// restrictToSwept makes sure that a sweep sends only the reservations that it has found, and no new effect or
+// correction. A reservation that may have been sent, or that a reviewer saw, keeps its stored content.
+func (w *chunkWork) restrictToSwept() {
+	if w.swept == nil {
+		return
+	}
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		reservation, isSwept := w.swept.byKey[task.effect.Key()]
+		if !isSwept {
+			task.role = roleObserved
+			continue
+		}
+		task.role = roleOwned
+		if reservation.Content != nil && task.correction == nil && task.stage == stageWanted {
+			task.effect.Content = reservation.Content
+		}
+	}
+}
+
+// wasAdmittedBeforeSweep reports whether a swept effect needs no comparison with the approval. A stored content passed
+// that comparison when it was first reserved, and a reviewer's resend is an approval of its own.
+func (w *chunkWork) wasAdmittedBeforeSweep(task *effectTask) bool {
+	if w.swept == nil {
+		return false
+	}
+	reservation := w.swept.byKey[task.effect.Key()]
+	return reservation.Content != nil || reservation.Resend
+}

@@ -1,0 +1,155 @@
+package send
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// effectStage says how far a task has come through the gate. The gate goes round several times for one chunk, and the
+// stage keeps it from repeating the work of an earlier round.
+type effectStage byte
+
+const (
+	// stageWanted means that the ledger has not been read for the effect.
+	stageWanted effectStage = iota
+	// stageRead means that the task's status shows the effect's row in the ledger.
+	stageRead
+	// stageAdmitted means that the effect was compared with the approval and with orphans, or needs no such comparison.
+	stageAdmitted
+	// stagePlanned means that the effect has a place in the plan. When its turn comes, an [effectCall] takes over.
+	stagePlanned
+	// stageTurnedAway means that the effect's turn came, but its provider was closed or its kind was stopped. Later
+	// plans of the same chunk do not make it ready again.
+	stageTurnedAway
+)
+
+// taskRole says why a task is part of the work on a chunk.
+type taskRole byte
+
+const (
+	// roleOwned is the role of an effect that this work sends and counts.
+	roleOwned taskRole = iota
+	// roleObserved is the role of an effect that is only read, because an owned effect may follow or correct it.
+	roleObserved
+)
+
+// effectTask is one effect on its way through the gate. Each stage fills one group of its fields.
+type effectTask struct {
+	stage   effectStage
+	role    taskRole
+	outcome effectOutcome
+
+	// These fields describe the wanted effect.
+	eventIndex int
+	effect     ledger.Effect
+	rule       *replay.Rule
+	correction *wantedCorrection // The correction is nil for an effect that the handler returned.
+
+	// These fields hold what was read from the ledger.
+	status             ledger.Status
+	orphans            *eventOrphans   // The orphans are nil if the effect's event has none.
+	resend             *reviewerResend // The resend is nil unless a reviewer has released another content for this key.
+	correctionsChecked bool
+
+	// An apply acts on the plan, and a simulation reports the forecast.
+	plan     taskPlan
+	forecast sequenceForecast
+
+	// These fields say why a barred effect cannot be sent, and why a dropped effect must not be.
+	barError               error
+	dropReason             message.Word
+	discardedPrerequisites []string
+}
+
+func (t *effectTask) advanceTo(stage effectStage) { t.stage = max(t.stage, stage) }
+
+// bar ends a task whose effect is wanted but cannot be sent. The effect is listed among the failures with the reason.
+func (t *effectTask) bar(reason error) {
+	t.outcome = outcomeBarred
+	t.barError = reason
+}
+
+func (t *effectTask) barMessage() message.Message {
+	reason := message.Of(t.barError)
+	if reason.OfEffect() {
+		return reason
+	}
+	return message.EffectRefused(t.effect.Kind, reason)
+}
+
+// drop ends a task whose effect must not be sent. If the effect was begun or has waited, the next plan withdraws it.
+func (t *effectTask) drop(outcome effectOutcome, reason message.Word) {
+	t.outcome = outcome
+	t.dropReason = reason
+}
+
+func (t *effectTask) isDropped() bool { return t.dropReason != "" }
+
+// setStatus stores what the ledger says about the effect, and derives the outcome from it. An effect that this same
+// replay sent before an interruption counts as applied, so a resumed replay reports the same numbers.
+func (t *effectTask) setStatus(status ledger.Status) {
+	t.status = status
+	switch status.Standing {
+	case ledger.AlreadyDone:
+		switch {
+		case status.Result == ledger.Refused:
+			t.outcome = outcomeRefused
+		case status.Execution != t.effect.Execution || status.Result == ledger.Discarded:
+			t.outcome = outcomeRegistered
+		default:
+			t.outcome = outcomeApplied
+		}
+	case ledger.AlreadyUncertain:
+		t.outcome = outcomeUncertain
+	case ledger.InFlight, ledger.NeedsReview:
+		t.outcome = outcomePending
+	default:
+		t.outcome = outcomeUnsent
+	}
+}
+
+// wasBegun reports whether any run has reserved the effect in the ledger.
+func (t *effectTask) wasBegun() bool { return t.status.Execution != "" }
+
+func (t *effectTask) wasSent() bool {
+	return t.status.Result == ledger.Applied || t.status.Result == ledger.Confirmed
+}
+
+func (t *effectTask) wasSentWithOtherValue() bool {
+	return t.status.Differs && t.status.Standing == ledger.AlreadyDone
+}
+
+func (t *effectTask) mayBeSentWithOtherValue() bool {
+	return t.status.Differs && t.status.Standing != ledger.AlreadyDone
+}
+
+// requestEffect returns the effect as its provider gets it. The request of a correction also says what was sent before.
+func (t *effectTask) requestEffect() ledger.Effect {
+	effect := t.effect
+	if t.correction != nil {
+		effect.Content = t.correction.Body()
+	}
+	return effect
+}
+
+// mergeTasks adds tasks to a list, and keeps the list sorted by event.
+func mergeTasks(tasks, added []effectTask) []effectTask {
+	if len(added) > 0 {
+		tasks = append(tasks, added...)
+		slices.SortStableFunc(tasks, func(a, b effectTask) int { return cmp.Compare(a.eventIndex, b.eventIndex) })
+	}
+	return tasks
+}
+
+// tasksOfEvent returns the part of a sorted list that belongs to one event of the chunk.
+func tasksOfEvent(tasks []effectTask, eventIndex int) []effectTask {
+	firstOf := func(eventIndex int) int {
+		return sort.Search(len(tasks), func(i int) bool { return tasks[i].eventIndex >= eventIndex })
+	}
+	return tasks[firstOf(eventIndex):firstOf(eventIndex+1)]
+}

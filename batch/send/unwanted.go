@@ -1,0 +1,96 @@
+package send
+
+import (
+	"context"
+	"fmt"
+
+	"reprise.dev/reprise/batch/internal/kinds"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// retractableKinds returns the kinds in which the run looks for unwanted effects. A replay looks only where it could
+// send a retraction. A check looks in all kinds, so that it can report what it finds.
+func (s *Sender) retractableKinds(run *Run) []string {
+	if len(run.Corrections) == 0 && !run.Checks {
+		return nil
+	}
+	var names []string
+	for _, kind := range kinds.Owned(run.Handler, s.Handlers, run.Rules) {
+		if rule := run.Rules[kind]; rule.Mode == replay.ModeApply && (rule.Retraction != "" || run.Checks) {
+			names = append(names, replay.KindNames(run.Rules, kind)...)
+		}
+	}
+	return names
+}
+
+// hasResult reports whether the handler has computed the event in this chunk.
+func hasResult(event *projection.Event) bool {
+	return event.Fate != projection.Passed && event.Fate != projection.Poison
+}
+
+// findUnwanted finds the effects in the ledger that their events do not want any more. Those that were sent can be
+// retracted. Those that only may have been sent are returned as tasks, so that the run reports them.
+func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.Event) (
+	sent []sentEffect, maybeSent []effectTask, err error,
+) {
+	searchedKinds := s.retractableKinds(run)
+	if len(searchedKinds) == 0 {
+		return nil, nil, nil
+	}
+	var asked entryQuery
+	indexByID := map[string]int{}
+	isExplained := map[string]bool{}
+	for i := range chunk {
+		event := &chunk[i]
+		if !hasResult(event) || event.RowMarked {
+			continue
+		}
+		indexByID[event.ID] = i
+		asked.add(event.ID, searchedKinds...)
+		for _, wanted := range event.Effects {
+			isExplained[ledger.PartKey(event.ID, replay.StoredKind(run.Rules, wanted.Kind), wanted.Part)] = true
+		}
+	}
+	entries, err := s.readEntries(ctx, asked)
+	if err != nil {
+		return nil, nil, fmt.Errorf("look for effects to retract: %w", err)
+	}
+	for _, entry := range entries {
+		key := ledger.PartKey(entry.EventID, replay.StoredKind(run.Rules, entry.Kind), entry.Part)
+		rule := run.Rules[entry.Kind]
+		if isExplained[key] || (rule.Retraction == "" && !kinds.WasWanted(entry)) {
+			continue
+		}
+		eventIndex := indexByID[entry.EventID]
+		switch {
+		case entry.WasSent():
+			// An effect that was sent under several names of its kind gets only one retraction.
+			isExplained[key] = true
+			sent = append(sent, sentEffect{eventIndex: eventIndex, rule: rule, Thread: replay.Thread{
+				EventID: entry.EventID, Kind: entry.Kind, Part: entry.Part, First: entry.Content,
+			}})
+		case entry.State == ledger.Uncertain, entry.State == ledger.Reserved && entry.MayHaveLeft:
+			maybeSent = append(maybeSent, newMaybeSentTask(run, eventIndex, rule, entry))
+		}
+	}
+	return sent, maybeSent, nil
+}
+
+// newMaybeSentTask returns the task for an unwanted effect that is uncertain or reserved. A reserved one is dropped, so
+// that nobody retries it.
+func newMaybeSentTask(run *Run, eventIndex int, rule replay.Rule, entry ledger.Entry) effectTask {
+	task := effectTask{
+		eventIndex: eventIndex, rule: &rule, outcome: outcomeUncertain,
+		effect: ledger.Effect{EventID: entry.EventID, Kind: entry.Kind, Part: entry.Part, Execution: run.Execution},
+		status: ledger.Status{Standing: ledger.AlreadyUncertain, Differs: true, Content: entry.Content},
+	}
+	if entry.State == ledger.Reserved {
+		task.drop(outcomeElsewhere, message.WithdrawnUnwanted)
+		task.status.Standing = ledger.InFlight
+		task.status.Execution = entry.Execution
+	}
+	return task
+}

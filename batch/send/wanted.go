@@ -1,0 +1,106 @@
+package send
+
+import (
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+)
+
+// outcomeByRule returns the outcome of an effect that the rule of its kind excludes. It returns outcomeUnsent if the
+// rule allows the effect.
+func outcomeByRule(rule *replay.Rule, event *projection.Event) effectOutcome {
+	stateIsNewer := event.Fate == projection.Newer || event.Overtaken
+	switch {
+	case rule.Mode != replay.ModeApply:
+		return outcomeSuppressed
+	case event.RowMarked:
+		return outcomeSuperseded
+	case rule.When == replay.WhenWritten && stateIsNewer:
+		return outcomeSuperseded
+	}
+	return outcomeUnsent
+}
+
+// dropIfRuledOut drops a task that the rule of its own kind suppresses or supersedes.
+func (w *chunkWork) dropIfRuledOut(task *effectTask) {
+	switch outcomeByRule(task.rule, w.eventOf(task)) {
+	case outcomeSuppressed:
+		task.drop(outcomeSuppressed, message.WithdrawnSuppressed)
+	case outcomeSuperseded:
+		task.drop(outcomeSuperseded, message.WithdrawnSuperseded)
+	}
+}
+
+// wantedTasks returns a task for each effect that the chunk's events want and the rules allow.
+func wantedTasks(execution string, rules map[string]replay.Rule, chunk []projection.Event) []effectTask {
+	if !replay.Sends(rules) {
+		return nil
+	}
+	total := 0
+	for i := range chunk {
+		total += len(chunk[i].Effects)
+	}
+	tasks := make([]effectTask, 0, total)
+	sharedRules := map[string]*replay.Rule{}
+	for i := range chunk {
+		event := &chunk[i]
+		for _, wanted := range event.Effects {
+			rule := sharedRules[wanted.Kind]
+			if rule == nil {
+				found, _ := replay.RuleOf(rules, wanted.Kind)
+				rule = &found
+				sharedRules[wanted.Kind] = rule
+			}
+			if outcomeByRule(rule, event) != outcomeUnsent {
+				continue
+			}
+			tasks = append(tasks, effectTask{eventIndex: i, rule: rule, effect: ledger.Effect{
+				EventID: event.ID, Kind: wanted.Kind, Part: wanted.Part, Execution: execution,
+				Content: wanted.Content, Policy: rule.Policy,
+			}})
+		}
+	}
+	return tasks
+}
+
+// barDirectCorrections bars the effects that a handler returns under a kind which is configured as a correction or
+// retraction. Their keys could collide with those of real corrections.
+func barDirectCorrections(run *Run, tasks []effectTask) {
+	if len(run.Corrections) == 0 {
+		return
+	}
+	for i := range tasks {
+		if kind := tasks[i].effect.Kind; run.Corrections[kind] != "" {
+			tasks[i].bar(message.NewError(message.OnlyCorrects(kind, run.Corrections[kind])))
+		}
+	}
+}
+
+// barContradictions bars unsent effects whose row keeps accepted numbers that the present code cannot produce. Such an
+// effect would tell its recipient other numbers than the row has.
+func barContradictions(run *Run, chunk []projection.Event, tasks []effectTask) {
+	for i := range tasks {
+		task := &tasks[i]
+		kind := replay.StoredKind(run.Rules, task.effect.Kind)
+		if chunk[task.eventIndex].Expectation(kind, task.effect.Part).Untold {
+			task.bar(message.NewError(message.EffectHeld()))
+		}
+	}
+}
+
+// CountRuledOut counts, by kind, the effects of a chunk that their rules suppress or supersede.
+func CountRuledOut(rules map[string]replay.Rule, chunk []projection.Event) map[string]replay.EffectCounters {
+	byKind := map[string]replay.EffectCounters{}
+	for i := range chunk {
+		for _, wanted := range chunk[i].Effects {
+			rule, _ := replay.RuleOf(rules, wanted.Kind)
+			if outcome := outcomeByRule(&rule, &chunk[i]); outcome != outcomeUnsent {
+				counters := byKind[wanted.Kind]
+				countOutcome(&counters, outcome)
+				byKind[wanted.Kind] = counters
+			}
+		}
+	}
+	return byKind
+}

@@ -1,0 +1,152 @@
+package send
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/failpoint"
+)
+
+// withdrawalReasons maps the keys of effects that must not be sent any more to the reason.
+type withdrawalReasons map[string]message.Word
+
+// withdrawalLog has the withdrawals of the work on one chunk.
+type withdrawalLog struct {
+	requested withdrawalReasons
+	made      withdrawalReasons
+	// stateAfter has the state of each withdrawn effect's row in the ledger. It is empty if there is no row any more.
+	stateAfter map[string]ledger.State
+}
+
+// request notes an effect for the next withdrawal, unless this work has withdrawn it already.
+func (l *withdrawalLog) request(key string, reason message.Word) {
+	if l.requested == nil {
+		l.requested = withdrawalReasons{}
+		l.made = withdrawalReasons{}
+		l.stateAfter = map[string]ledger.State{}
+	}
+	if l.made[key] == "" {
+		l.requested[key] = reason
+	}
+}
+
+const withdrawSQL = `select efeito_retira($1, $2, $3), efeito_seguido($1, $4)`
+
+// withdrawEffects has the database withdraw effects, and returns those of their rows that remain in the ledger. The
+// database also notes the discarded prerequisites, so that a reviewer cannot undo a discard that has had consequences.
+func (s *Sender) withdrawEffects(ctx context.Context, execution string, effects withdrawalReasons,
+	discardedPrerequisites []string,
+) (map[string]ledger.Entry, error) {
+	if len(effects) == 0 {
+		return nil, nil
+	}
+	var keys, reasons []string
+	var asked entryQuery
+	for key, reason := range effects {
+		eventID, kind, _ := ledger.SplitKey(key)
+		keys = append(keys, key)
+		reasons = append(reasons, string(reason))
+		asked.add(eventID, kind)
+	}
+	if _, err := s.Pool.Exec(ctx, withdrawSQL, execution, keys, reasons, discardedPrerequisites); err != nil {
+		return nil, fmt.Errorf("withdraw %d effects: %w", len(keys), err)
+	}
+	failpoint.Hit(failpoint.AfterWithdrawal)
+	entries, err := s.readEntries(ctx, asked)
+	remaining := make(map[string]ledger.Entry, len(entries))
+	for _, entry := range entries {
+		remaining[entry.Key] = entry
+	}
+	return remaining, err
+}
+
+// requestWithdrawals notes the dropped effects that were begun or have waited. An effect whose prerequisite was
+// discarded is noted in any case, because that record tells a later check that the effect is not missing.
+func (w *chunkWork) requestWithdrawals() (discardedPrerequisites []string) {
+	hasWaited := map[string]bool{}
+	for _, effect := range w.waitedBefore() {
+		hasWaited[effect.Key] = true
+	}
+	for i := range w.tasks {
+		task := &w.tasks[i]
+		if !task.isDropped() && len(hasWaited) == 0 {
+			continue
+		}
+		key := task.effect.Key()
+		needsRecord := hasWaited[key] || task.wasBegun() || task.dropReason == message.WithdrawnFollower
+		if task.isDropped() && needsRecord && task.role == roleOwned {
+			w.withdrawals.request(key, task.dropReason)
+			discardedPrerequisites = append(discardedPrerequisites, task.discardedPrerequisites...)
+		}
+		delete(hasWaited, key)
+	}
+	// An effect that has waited and has no task now is a correction that is not needed any more.
+	for key := range hasWaited {
+		w.withdrawals.request(key, message.WithdrawnUnwanted)
+	}
+	return discardedPrerequisites
+}
+
+// withdrawDropped withdraws the effects that the work has dropped. It reports whether any of them still blocks its key,
+// because the effect turned out to be uncertain or in flight.
+func (s *Sender) withdrawDropped(ctx context.Context, work *chunkWork) (stillBlocks bool, err error) {
+	lacksConfiguration := work.swept != nil && work.swept.lacksConfiguration
+	if work.Mode != replay.Apply || lacksConfiguration {
+		return false, nil
+	}
+	discardedPrerequisites := work.requestWithdrawals()
+	withdrawals := &work.withdrawals
+	remaining, err := s.withdrawEffects(ctx, work.Execution, withdrawals.requested, discardedPrerequisites)
+	if err != nil || len(withdrawals.requested) == 0 {
+		return false, err
+	}
+	for i := range work.tasks {
+		task := &work.tasks[i]
+		key := task.effect.Key()
+		if withdrawals.requested[key] == "" || !task.outcome.unblocksKey() {
+			continue
+		}
+		switch remaining[key].State {
+		case ledger.Uncertain:
+			task.outcome = outcomeUncertain
+			stillBlocks = true
+		case ledger.Reserved:
+			task.outcome = outcomePending
+			task.advanceTo(stageRead)
+			stillBlocks = true
+		}
+	}
+	for key, reason := range withdrawals.requested {
+		withdrawals.made[key] = reason
+		withdrawals.stateAfter[key] = remaining[key].State
+	}
+	clear(withdrawals.requested)
+	return stillBlocks, nil
+}
+
+const reopenRefusalsSQL = `
+	update efeito_aplicado set motivo = null where chave = any($1::text[]) and desfecho = 'recusado'`
+
+// reopenWithdrawnRefusals takes back the withdrawal of refused effects that are wanted again, so that they return to
+// the reviewer.
+func (s *Sender) reopenWithdrawnRefusals(ctx context.Context, work *chunkWork) error {
+	var keys []string
+	for i := range work.tasks {
+		if task := &work.tasks[i]; task.outcome == outcomeRefused && task.status.Reason == string(message.Withdrawn) {
+			task.status.Reason = ""
+			keys = append(keys, task.effect.Key())
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	slices.Sort(keys)
+	if _, err := s.Pool.Exec(ctx, reopenRefusalsSQL, keys); err != nil {
+		return fmt.Errorf("refused effects that are wanted again: %w", err)
+	}
+	return nil
+}
