@@ -1,6 +1,40 @@
-// Package engine executes replays: it plans them, works their partitions and finishes them, and works slices of the
-// live consumer. Package projection computes the results of events, package write writes the states, and package send
-// sends the effects. Each function does a bounded piece of work, and package runner calls it repeatedly.
+// Package engine executes replays and live consumers. It owns their partitions, leases and checkpoints. Package
+// projection computes the results of events, package write writes the states, and package send sends the effects. Each
+// exported method does a bounded piece of work, and package runner calls them from its jobs.
 //
-// Start reading at slice.go; pipeline.go has the stages of an apply in order.
+// Start reading at slice.go, and then at chunk.go.
+//
+// # The stages of a replay
+//
+//  1. [Engine.Plan] counts the scope and cuts it into partitions. The replay changes from queued to running.
+//  2. In the projection stage, [Engine.Slice] computes the new states of each partition and stores them aside.
+//  3. In the state stage, [Engine.WriteState] writes them into the team's table, shard by shard.
+//  4. In the effects stage, [Engine.Slice] reads each partition again and sends its effects.
+//  5. [Engine.Finish] counts the archive again. If events have arrived behind a checkpoint, the stages start over for
+//     them. Otherwise it writes the summary, and the replay is done, or partial if anything is missing.
+//
+// The transaction that ends a stage inserts the jobs of the next one. A handler without a state skips stages 2 and 3.
+// So does a simulation, which computes states and effects in one reading, unless its handler is a fold.
+//
+// A live consumer is a [Follower]. It has one partition without an end, and writes the states of each chunk just before
+// it sends the chunk's effects.
+//
+// # The states of a partition
+//
+// A partition is free, leased or done. A slice takes a [partitionLease], works for some seconds, and frees the
+// partition again. A partition is done when it has read all its events, and its queue is empty or holds only effects
+// that wait for a person. After that person's decision, a runner sends those effects without reopening the partition.
+//
+// A pause or a cancellation stops the slices at their next call. Resuming raises the replay's generation, and jobs of
+// an older generation do nothing.
+//
+// # An example
+//
+// An apply has written its states, and a slice leases the partition of positions 1 to 1,000 with epoch 7. It sends the
+// effects of the first chunk, and moves the checkpoint to 256. During the second chunk its host freezes, after 40
+// calls.
+//
+// The lease expires, and another host leases the partition with epoch 8. That host reads from position 257. The ledger
+// shows the 40 effects as sent by this same replay, so they are counted and not sent again. When the first host wakes
+// up, its checkpoint statement names epoch 7 and matches no row, so nothing is counted twice.
 package engine

@@ -24,36 +24,43 @@ import (
 type Engine struct {
 	pool     *pgxpool.Pool
 	store    *store.Store
-	writer   *write.Writer // writes states
-	handlers replay.Handlers
-	sender   *send.Sender           // sends effects
-	rules    map[string]replay.Rule // of the live consumer; a replay has its own
+	writer   *write.Writer
+	sender   *send.Sender
 	opts     Options
-	version  string
 	log      *slog.Logger
-	host     string        // identity of this process in the database
-	stopping chan struct{} // closed when no new work may start
+	host     string
+	grace    time.Duration
+	watcher  *replayWatcher
+	stopping chan struct{} // The channel is closed when no new work may start.
 	stopOnce sync.Once
-	watch    *watcher
-	rests    sync.Map      // of partitions, by holder: see [Engine.Rest]
-	grace    time.Duration // how long a slice may exceed its time: its calls in flight, and a margin
+	// nextRetryIn has, by partition name, the time until the partition's next effect is due. [Engine.Rest] reads it.
+	nextRetryIn sync.Map
 }
 
 // Options configure an [Engine]. Zero values take the defaults of [Defaults].
 type Options struct {
-	Slice       time.Duration // how long a slice works before it yields
-	Chunk       int           // events per chunk, at most
-	Workers     int           // concurrent slices in this process
-	GapWait     time.Duration // how long to wait for transactions that may still fill a gap
-	GiveUpAfter time.Duration // how long a failing provider may delay a replay before it ends partial
-	PollEvery   time.Duration // interval of polling without notifications
+	// Slice is how long a slice works before it lets other jobs run.
+	Slice time.Duration
+	// Chunk is the greatest number of events in a chunk.
+	Chunk int
+	// Workers is the number of concurrent slices in this process.
+	Workers int
+	// GapWait is how long the engine waits for transactions that may still fill a gap in the archive.
+	GapWait time.Duration
+	// GiveUpAfter is how long a failing provider may delay a replay before the replay ends as partial.
+	GiveUpAfter time.Duration
+	// PollEvery is the interval at which the engine looks for changes that it is not notified of.
+	PollEvery time.Duration
 
 	Handlers replay.Handlers
 	// Experiment returns the handler of a simulation that tests another configuration.
 	Experiment func(configured replay.Handler, experiment json.RawMessage) (replay.Handler, error)
-	Rules      map[string]replay.Rule // of the live consumer and the sweep; a replay keeps its own
-	Version    string                 // of the program
-	Clock      *clock.Clock           // the database's time; providers may share it
+	// Rules are this host's rules by kind, which the live consumer and the sweep use. A replay has stored its own.
+	Rules map[string]replay.Rule
+	// Version is the version of the program.
+	Version string
+	// Clock tells the database's time. Providers may share it.
+	Clock *clock.Clock
 }
 
 // Defaults returns the default options.
@@ -65,11 +72,14 @@ func Defaults() Options {
 }
 
 func (o Options) withDefaults() Options {
-	d := Defaults()
+	defaults := Defaults()
 	o.Clock = cmp.Or(o.Clock, new(clock.Clock))
-	o.Slice, o.Chunk, o.Workers = cmp.Or(o.Slice, d.Slice), cmp.Or(o.Chunk, d.Chunk), cmp.Or(o.Workers, d.Workers)
-	o.GapWait, o.GiveUpAfter = cmp.Or(o.GapWait, d.GapWait), cmp.Or(o.GiveUpAfter, d.GiveUpAfter)
-	o.PollEvery = cmp.Or(o.PollEvery, d.PollEvery)
+	o.Slice = cmp.Or(o.Slice, defaults.Slice)
+	o.Chunk = cmp.Or(o.Chunk, defaults.Chunk)
+	o.Workers = cmp.Or(o.Workers, defaults.Workers)
+	o.GapWait = cmp.Or(o.GapWait, defaults.GapWait)
+	o.GiveUpAfter = cmp.Or(o.GiveUpAfter, defaults.GiveUpAfter)
+	o.PollEvery = cmp.Or(o.PollEvery, defaults.PollEvery)
 	return o
 }
 
@@ -77,55 +87,58 @@ func (o Options) withDefaults() Options {
 func New(pool *pgxpool.Pool, store *store.Store, l *ledger.Ledger, providers map[string]send.Provider, o Options,
 	log *slog.Logger,
 ) *Engine {
-	e := &Engine{
-		pool: pool, store: store, handlers: o.Handlers, rules: o.Rules,
-		opts: o.withDefaults(), version: o.Version, log: log,
-		host: process.New(), stopping: make(chan struct{}),
-	}
-	e.watch, e.writer = newWatcher(), write.New(pool, e.opts.Chunk, log)
-	longest := 10 * time.Second
+	o = o.withDefaults()
+	longestCall := 10 * time.Second
 	for _, rule := range o.Rules {
-		longest = max(longest, rule.CallTimeout)
+		longestCall = max(longestCall, rule.CallTimeout)
 	}
-	e.grace = longest + 10*time.Second
+	e := &Engine{
+		pool: pool, store: store, writer: write.New(pool, o.Chunk, log), opts: o, log: log, host: process.New(),
+		grace: longestCall + 10*time.Second, watcher: newReplayWatcher(), stopping: make(chan struct{}),
+	}
 	e.sender = &send.Sender{
 		Pool: pool, Reader: store.Reader, Ledger: l, Handlers: o.Handlers, Rules: o.Rules, Providers: providers,
-		Chunk: e.opts.Chunk, Grace: e.grace, Stopping: e.stopping, Log: log, MayTrust: store.MayTrust,
+		Chunk: o.Chunk, Grace: e.grace, Stopping: e.stopping, Log: log, MayTrust: store.MayTrust,
 	}
 	return e
 }
 
-// handlerOf returns the handler of a replay.
 func (e *Engine) handlerOf(r replay.Replay) (replay.Handler, error) {
-	h, err := e.handlers.Get(r.Handler)
+	handler, err := e.opts.Handlers.Get(r.Handler)
 	if err != nil || r.Experiment == nil || r.Mode != replay.Simulate {
-		return h, err
+		return handler, err
 	}
-	return e.opts.Experiment(h, r.Experiment)
+	return e.opts.Experiment(handler, r.Experiment)
 }
 
-// Sweep settles abandoned reservations (see [send.Sender.Sweep]), and sends what waited behind settled ones.
+// mayWorkReplaysSQL is false for the database role of a live consumer, which sweeps but has no rights to replays.
+const mayWorkReplaysSQL = `select has_any_column_privilege('reprocessamento', 'update')`
+
+// Sweep settles abandoned reservations, as [send.Sender.Sweep] describes. Then it sends the effects of finished
+// partitions whose blockers have been settled.
 func (e *Engine) Sweep(ctx context.Context) (send.SweepReport, error) {
 	report, err := e.sender.Sweep(ctx)
-	var worksReplays bool
+	var mayWorkReplays bool
 	if err == nil {
-		err = roundtrip.Unprepared(e.pool).QueryRow(ctx, worksReplaysSQL).Scan(&worksReplays)
+		err = roundtrip.Unprepared(e.pool).QueryRow(ctx, mayWorkReplaysSQL).Scan(&mayWorkReplays)
 	}
-	if worksReplays {
-		report.Released, _, err = e.unblock(ctx, "", time.Now().Add(unblockFor))
+	if mayWorkReplays {
+		report.Released, _, err = e.sendUnblocked(ctx, allReplays, time.Now().Add(longestUnblocking))
 	}
 	return report, err
 }
 
-// WatchClock protects calls in flight if the database's clock was set forward; see [ledger.Ledger.WatchClock].
+// WatchClock keeps calls in flight from counting as abandoned after the database's clock was set forward. See
+// [ledger.Ledger.WatchClock].
 func (e *Engine) WatchClock(ctx context.Context) error { return e.sender.WatchClock(ctx) }
 
-// Resend follows a reviewer's decision: it makes the one send that it allows, if any, and then sends the effects that
-// waited for it. wait reports that some of this is not possible now.
+// Resend acts on a reviewer's decision about an effect. It sends the effect if the reviewer allowed that, and then
+// sends the effects that waited for it. It returns true if some of this has to be tried again later.
 func (e *Engine) Resend(ctx context.Context, key string) (wait bool, err error) {
 	deadline := time.Now().Add(e.opts.Slice)
-	if wait, err = e.sender.Resend(ctx, key); err == nil && !wait {
-		_, wait, err = e.unblock(ctx, "", deadline)
+	wait, err = e.sender.Resend(ctx, key)
+	if err == nil && !wait {
+		_, wait, err = e.sendUnblocked(ctx, allReplays, deadline)
 	}
 	return wait, err
 }
@@ -139,11 +152,11 @@ func (e *Engine) LookUp(ctx context.Context) error { return e.sender.LookUp(ctx)
 // Stop makes all work end after the calls in flight, and does not wait for it. A stopped engine cannot be restarted.
 func (e *Engine) Stop() { e.stopOnce.Do(func() { close(e.stopping) }) }
 
-// Host identifies this process in the database: machine, process id, start.
+// Host identifies this process in the database by its machine, its process id and its start time.
 func (e *Engine) Host() string { return e.host }
 
 // Version returns the program's version.
-func (e *Engine) Version() string { return e.version }
+func (e *Engine) Version() string { return e.opts.Version }
 
 // Clock returns the database's time. A runner updates it.
 func (e *Engine) Clock() *clock.Clock { return e.opts.Clock }
@@ -151,5 +164,5 @@ func (e *Engine) Clock() *clock.Clock { return e.opts.Clock }
 // Options returns the options with their defaults.
 func (e *Engine) Options() Options { return e.opts }
 
-// Grace is how long a slice may exceed its time: its calls in flight, and a margin.
+// Grace is how long a slice may exceed its time. It covers the longest call that can be in flight, and a margin.
 func (e *Engine) Grace() time.Duration { return e.grace }

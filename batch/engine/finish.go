@@ -18,49 +18,46 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// Finish ends a replay whose partitions are all done. It counts the archive in scope again, and has events processed
-// that became visible behind a checkpoint.
+// Finish ends a replay whose partitions are all done. It first counts the scope's events again. If some became visible
+// after a checkpoint had passed their positions, it reopens those partitions instead.
 func (e *Engine) Finish(ctx context.Context, a store.FinishArgs) error {
 	r, err := e.store.Replay(ctx, a.Execution)
+	if err != nil || !isCurrent(r, a.Generation) {
+		return err
+	}
+	partitions, err := query.Partitions(ctx, e.pool, r.ID)
 	if err != nil {
 		return err
 	}
-	if r.Generation != a.Generation || r.State != replay.Running {
-		return nil
+	var gaps gapReport
+	if len(partitions) == 0 {
+		return e.endReplay(ctx, r, gaps)
 	}
-	parts, err := query.Partitions(ctx, e.pool, r.ID)
+	isComplete, err := e.hasReadEveryPosition(ctx, r, partitions)
 	if err != nil {
 		return err
 	}
-	if len(parts) == 0 {
-		return e.conclude(ctx, r, true, message.Message{})
-	}
-	complete, err := e.readEveryPosition(ctx, r, parts)
-	if err != nil {
-		return err
-	}
-	var missing int64
-	var open message.Message
-	if !complete {
-		if missing, open, err = e.waitForGaps(ctx, r, parts); err != nil {
+	if !isComplete {
+		gaps, err = e.waitForGaps(ctx, r, partitions)
+		if err != nil {
 			return err
 		}
-		if again, err := e.reopenLate(ctx, r, parts); err != nil || again {
+		if reopened, err := e.reopenForLateEvents(ctx, r, partitions); err != nil || reopened {
 			return err
 		}
 	}
-	if replay.Total(parts).Waiting > 0 {
-		if _, _, err := e.unblock(ctx, r.ID, time.Now().Add(unblockFor)); err != nil {
+	if replay.Total(partitions).Waiting > 0 {
+		if _, _, err := e.sendUnblocked(ctx, r.ID, time.Now().Add(longestUnblocking)); err != nil {
 			return err
 		}
 	}
 	failpoint.Hit(failpoint.BeforeConclude)
-	return e.conclude(ctx, r, missing == 0, open)
+	return e.endReplay(ctx, r, gaps)
 }
 
-// conclude writes the diff, the summary and the final state. whole: no position is missing.
-func (e *Engine) conclude(ctx context.Context, r replay.Replay, whole bool, openGaps message.Message) error {
-	astray, err := e.findAstray(ctx, r)
+// endReplay writes the replay's diff, its summary and its final state.
+func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport) error {
+	deviating, err := e.findDeviatingRows(ctx, r)
 	if err != nil {
 		return err
 	}
@@ -68,36 +65,36 @@ func (e *Engine) conclude(ctx context.Context, r replay.Replay, whole bool, open
 		if err := e.completeDiff(ctx, tx, r); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
 		}
-		now, err := store.LockReplay(ctx, tx, r.ID)
-		if err != nil || now.State != replay.Running || now.Generation != r.Generation {
+		locked, err := store.LockReplay(ctx, tx, r.ID)
+		if err != nil || !isCurrent(locked, r.Generation) {
 			return err
 		}
-		if err := write.RecordPoison(ctx, tx, r.ID, astray); err != nil {
+		if err := write.RecordPoison(ctx, tx, r.ID, deviating); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(ctx, store.ForgetProjectionSQL, r.ID); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
 		}
-		s, err := query.Summarize(ctx, tx, now, whole)
+		summary, err := query.Summarize(ctx, tx, locked, gaps.missingPositions == 0)
 		if err != nil {
 			return err
 		}
-		if err := e.closeRepaired(ctx, tx, now, s); err != nil {
+		if err := e.closeRepairedFailures(ctx, tx, locked, summary); err != nil {
 			return err
 		}
-		if !openGaps.IsZero() {
-			s.Missing = append(s.Missing, openGaps)
+		if !gaps.warning.IsZero() {
+			summary.Missing = append(summary.Missing, gaps.warning)
 		}
-		return e.store.End(ctx, tx, now, s)
+		return e.store.End(ctx, tx, locked, summary)
 	})
 }
 
-// completeDiff computes the diff of a simulation. An apply writes its diff with its states.
+// completeDiff computes the diff of a simulation. An apply has written its diff together with its states.
 func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
 	if r.Mode == replay.Apply {
 		return nil
 	}
-	simulation, err := e.runOf(ctx, r)
+	simulation, err := e.newReplayRun(ctx, r)
 	if err != nil || simulation.Table == nil {
 		return err
 	}
@@ -108,62 +105,65 @@ func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) e
 	return rows.DropDeleted(ctx, tx, r.ID)
 }
 
-// stopRun ends a replay early as partial, with the reason, unless it was resumed since the slice began.
-func (e *Engine) stopRun(ctx context.Context, of *run, why message.Message) error {
+// endAsPartial ends a replay early, with the reason. It does nothing if a person has stopped or resumed the replay
+// since the slice began.
+func (e *Engine) endAsPartial(ctx context.Context, run *sliceRun, reason message.Message) error {
 	return pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
-		r, err := store.LockReplay(ctx, tx, of.Execution)
-		if err != nil || r.State != replay.Running || r.Generation != of.generation {
+		locked, err := store.LockReplay(ctx, tx, run.Execution)
+		if err != nil || !isCurrent(locked, run.generation) {
 			return err
 		}
-		s, err := store.SummarizeStopped(ctx, tx, r)
+		summary, err := store.SummarizeStopped(ctx, tx, locked)
 		if err != nil {
 			return err
 		}
-		s.Missing = append([]message.Message{why}, s.Missing...)
-		return e.store.End(ctx, tx, r, s)
+		summary.Missing = append([]message.Message{reason}, summary.Missing...)
+		return e.store.End(ctx, tx, locked, summary)
 	})
 }
 
-// endedSQL reports whether the replay was cancelled or reached its limit while slices were still working. Timestamps
-// cannot tell: a checkpoint that the summary lacks may have been written before the end and committed after it. The
-// lock waits for a summary that is being written.
-const endedSQL = `
-	select resumo is not null and (estado = 'cancelado' or estado = 'parcial' and exists (
-		select from reprocessamento_particao c where c.execucao_id = r.id and not c.concluida))
-	from reprocessamento r where id = $1 for share`
+// endedEarlySQL reports whether the replay has ended while slices may still have been working. It does not compare
+// timestamps, because a checkpoint that the summary lacks may have been written before the end and committed after it.
+const endedEarlySQL = `
+	select resumo is not null and (estado = 'cancelado' or (estado = 'parcial' and exists (
+		select from reprocessamento_particao part where part.execucao_id = replay.id and not part.concluida)))
+	-- The lock waits for a summary that is being written.
+	from reprocessamento replay where id = @execution for share`
 
 // refreshSummary updates the summary of a replay that was cancelled or reached its limit while calls were in flight.
 func (e *Engine) refreshSummary(ctx context.Context, id string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), e.grace)
 	defer cancel()
-	var ended bool
-	err := e.pool.QueryRow(ctx, endedSQL, id).Scan(&ended)
-	if err == nil && ended {
-		err = pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error { return e.amendSummary(ctx, tx, id) })
+	var endedEarly bool
+	err := e.pool.QueryRow(ctx, endedEarlySQL, pgx.StrictNamedArgs{"execution": id}).Scan(&endedEarly)
+	if err == nil && endedEarly {
+		err = pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error { return amendSummary(ctx, tx, id) })
 	}
 	if err != nil {
 		e.log.Warn("the summary of an ended replay lacks the effects that were in flight", "replay", id, "error", err)
 	}
 }
 
-// amendSummary sums up an ended replay again. reasons are new ones for which it cannot go on.
-func (e *Engine) amendSummary(ctx context.Context, tx pgx.Tx, id string, reasons ...message.Message) error {
-	r, err := store.LockReplay(ctx, tx, id)
-	if err != nil || r.Summary == nil || r.State != replay.Partial && r.State != replay.Cancelled {
+// amendSummary computes the summary of a partial or cancelled replay again. A partial replay's list of what is missing
+// begins with the reasons why it ended, the new ones first.
+func amendSummary(ctx context.Context, tx pgx.Tx, id string, newReasons ...message.Message) error {
+	locked, err := store.LockReplay(ctx, tx, id)
+	isIncomplete := locked.State == replay.Partial || locked.State == replay.Cancelled
+	if err != nil || locked.Summary == nil || !isIncomplete {
 		return err
 	}
-	s, err := store.SummarizeStopped(ctx, tx, r)
+	summary, err := store.SummarizeStopped(ctx, tx, locked)
 	if err != nil {
 		return err
 	}
-	s.Elapsed = r.Summary.Elapsed
-	if r.State == replay.Partial { // the reason for the end comes first
-		earlier := slices.DeleteFunc(r.Summary.Missing, func(m message.Message) bool {
-			return !m.EndsRun() || slices.ContainsFunc(reasons, m.Equal)
+	summary.Elapsed = locked.Summary.Elapsed
+	if locked.State == replay.Partial {
+		earlierReasons := slices.DeleteFunc(locked.Summary.Missing, func(line message.Message) bool {
+			return !line.EndsRun() || slices.ContainsFunc(newReasons, line.Equal)
 		})
-		s.Missing = slices.Concat(reasons, earlier, s.Missing)
+		summary.Missing = slices.Concat(newReasons, earlierReasons, summary.Missing)
 	}
-	if err := store.AmendSummary(ctx, tx, id, s); err != nil {
+	if err := store.AmendSummary(ctx, tx, id, summary); err != nil {
 		return err
 	}
 	return store.Notify(ctx, tx, id)

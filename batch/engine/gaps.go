@@ -16,61 +16,69 @@ import (
 	"reprise.dev/reprise/ledger/sleep"
 )
 
-// waitForGaps waits at missing positions until all transactions that were open have ended: only those could still fill
-// a gap, since a position is assigned inside a transaction. The wait is bounded; it returns the gaps that are still
-// open.
-func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, parts []replay.Partition) (missing int64,
-	open message.Message, err error,
-) {
-	last := parts[len(parts)-1].Last
-	first, err := e.firstFillable(ctx, r.Scope, parts[0].First, last)
+// gapReport describes the positions in a replay's range that have no event.
+type gapReport struct {
+	missingPositions int64
+	// warning is set if a transaction that could fill one of them was still open when the wait ended.
+	warning message.Message
+}
+
+// waitForGaps waits until the transactions that are open now have ended, if any position of the replay has no event.
+// Only those transactions can still fill a gap, because a position is assigned inside a transaction. The wait is
+// limited to [Options.GapWait].
+func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []replay.Partition) (gapReport, error) {
+	var report gapReport
+	last := partitions[len(partitions)-1].Last
+	first, err := e.startOfGapSearch(ctx, r.Scope, partitions[0].First, last)
 	if err != nil {
-		return 0, open, err
+		return report, err
 	}
 	err = db.LongTx(ctx, e.pool, func(tx pgx.Tx) (err error) {
-		_, missing, err = query.MissingPositions(ctx, tx, first, last, 1)
+		_, report.missingPositions, err = query.MissingPositions(ctx, tx, first, last, 1)
 		return err
 	})
 	if err != nil {
-		return 0, open, fmt.Errorf("count gaps of %s: %w", r.ID, err)
+		return report, fmt.Errorf("count gaps of %s: %w", r.ID, err)
 	}
-	if missing == 0 {
-		return 0, open, nil
+	if report.missingPositions == 0 {
+		return report, nil
 	}
 	deadline := time.Now().Add(e.opts.GapWait)
-	for writers := []string(nil); ; {
-		if writers, err = e.writers(ctx, writers); err != nil {
-			return missing, open, err
-		}
-		if len(writers) == 0 {
-			return missing, open, nil
+	var writers []string
+	for {
+		writers, err = e.openWriters(ctx, writers)
+		if err != nil || len(writers) == 0 {
+			return report, err
 		}
 		if time.Now().After(deadline) {
-			return missing, message.OpenGap(missing, e.opts.GapWait), nil
+			report.warning = message.OpenGap(report.missingPositions, e.opts.GapWait)
+			return report, nil
 		}
-		if err := e.store.WaitFor(ctx, r.ID, message.Gap(missing)); err != nil {
-			return missing, open, err
+		if err := e.store.WaitFor(ctx, r.ID, message.Gap(report.missingPositions)); err != nil {
+			return report, err
 		}
 		select {
 		case <-ctx.Done():
-			return missing, open, ctx.Err()
+			return report, ctx.Err()
 		case <-e.stopping:
-			return missing, open, replay.ErrStopped
+			return report, replay.ErrStopped
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
 
-// firstFillable returns where the search for gaps begins. It may leave out old positions only after the open
-// transactions have ended, because one of them could fill any gap. It gives them a second.
-func (e *Engine) firstFillable(ctx context.Context, s replay.Scope, first, last int64) (int64, error) {
-	start, err := gapsearch.Start(ctx, e.pool, s, first, last)
+// startOfGapSearch returns the position at which the search for gaps begins. A scope of a few orders may span years of
+// the archive, so its old positions are skipped. That is safe only after the open transactions have ended, because one
+// of them could fill any gap. If they take more than a second, nothing is skipped.
+func (e *Engine) startOfGapSearch(ctx context.Context, scope replay.Scope, first, last int64) (int64, error) {
+	start, err := gapsearch.Start(ctx, e.pool, scope, first, last)
 	if err != nil || start == nil {
 		return first, err
 	}
 	var writers []string
 	for range 20 {
-		if writers, err = e.writers(ctx, writers); err != nil || len(writers) == 0 {
+		writers, err = e.openWriters(ctx, writers)
+		if err != nil || len(writers) == 0 {
 			return *start, err
 		}
 		sleep.For(ctx, 50*time.Millisecond)
@@ -78,21 +86,37 @@ func (e *Engine) firstFillable(ctx context.Context, s replay.Scope, first, last 
 	return first, nil
 }
 
-// firstMissing is [firstGap] without the positions that an import ignored: no event is expected there.
-func (e *Engine) firstMissing(ctx context.Context, chunk []projection.Event, after int64) (int, error) {
-	gap := firstGap(chunk, after)
-	if gap == len(chunk) {
-		return gap, nil
+// countConsecutive returns the number of events at the start of a chunk that follow a position without a gap.
+func countConsecutive(chunk []projection.Event, after int64) int {
+	for i := range chunk {
+		if chunk[i].Position != after+1 {
+			return i
+		}
+		after = chunk[i].Position
 	}
-	ignored, err := db.Collect(ctx, e.pool, pgx.RowToStructByName[replay.Gap], ignoredSQL, after+1,
+	return len(chunk)
+}
+
+const ignoredPositionsSQL = `
+	select de as first, ate as last from posicao_ignorada where de between $1::bigint & -1024 and $2 order by de`
+
+// countBeforeOpenGap is like [countConsecutive], but passes the positions that an import has ignored, because no event
+// is expected there.
+func (e *Engine) countBeforeOpenGap(ctx context.Context, chunk []projection.Event, after int64) (int, error) {
+	if countConsecutive(chunk, after) == len(chunk) {
+		return len(chunk), nil
+	}
+	ignored, err := db.Collect(ctx, e.pool, pgx.RowToStructByName[replay.Gap], ignoredPositionsSQL, after+1,
 		chunk[len(chunk)-1].Position)
 	if err != nil {
 		return 0, fmt.Errorf("ignored positions: %w", err)
 	}
-	// Judge by the chunk, not by the archive, where an event may have filled a gap since the chunk was read.
+	// The gaps are taken from the chunk and not from the archive, where an event may have arrived since the chunk was
+	// read.
 	for i := range chunk {
-		for ; len(ignored) > 0 && ignored[0].First <= after+1; ignored = ignored[1:] {
+		for len(ignored) > 0 && ignored[0].First <= after+1 {
 			after = max(after, ignored[0].Last)
+			ignored = ignored[1:]
 		}
 		if chunk[i].Position > after+1 {
 			return i, nil
@@ -102,24 +126,24 @@ func (e *Engine) firstMissing(ctx context.Context, chunk []projection.Event, aft
 	return len(chunk), nil
 }
 
-const ignoredSQL = `
-	select de as first, ate as last from posicao_ignorada where de between $1::bigint & -1024 and $2 order by de`
+// openWritersSQL lists the open transactions that may be inserting an event. Prepared transactions cannot be among
+// them, because the archive's trigger uses NOTIFY, which they do not allow.
+const openWritersSQL = `
+	select coalesce(array_agg(distinct held.virtualtransaction), '{}')
+	from pg_locks held join pg_class class on class.oid = held.relation
+	-- Transactions in other databases of the server cannot fill a gap here.
+	where held.database = (select oid from pg_database where datname = current_database())
+		-- A writer keeps this lock on the table, or on the sequence that assigned the position, until it ends.
+		and held.mode = 'RowExclusiveLock' and held.granted and class.relkind in ('r', 'p', 'S')
+		and class.relnamespace <> 'pg_catalog'::regnamespace and held.pid <> pg_backend_pid()
+		-- Transactions that began after the first look take later positions.
+		and (@among::text[] is null or held.virtualtransaction = any(@among))`
 
-// A writer holds a row-exclusive lock on the table, or on the sequence that assigned the position, until its
-// transaction ends. Prepared transactions cannot be among them, because the archive's trigger uses NOTIFY, which they
-// do not allow.
-const writersSQL = `
-	select coalesce(array_agg(distinct l.virtualtransaction), '{}')
-	from pg_locks l join pg_class c on c.oid = l.relation
-	where l.database = (select oid from pg_database where datname = current_database())
-		and l.mode = 'RowExclusiveLock' and l.granted and c.relkind in ('r', 'p', 'S')
-		and c.relnamespace <> 'pg_catalog'::regnamespace and l.pid <> pg_backend_pid()
-		and ($1::text[] is null or l.virtualtransaction = any($1))`
-
-// writers returns the open transactions that have written to this database, or which of the given ones are still open.
-// Transactions in other databases of the server cannot fill a gap here.
-func (e *Engine) writers(ctx context.Context, of []string) (open []string, err error) {
-	if err := e.pool.QueryRow(ctx, writersSQL, of).Scan(&open); err != nil {
+// openWriters returns the open transactions that have written to this database. Given the result of an earlier call, it
+// returns those of them that are still open.
+func (e *Engine) openWriters(ctx context.Context, among []string) ([]string, error) {
+	var open []string
+	if err := e.pool.QueryRow(ctx, openWritersSQL, pgx.StrictNamedArgs{"among": among}).Scan(&open); err != nil {
 		return nil, fmt.Errorf("open transactions: %w", err)
 	}
 	return open, nil

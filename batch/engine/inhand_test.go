@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/faultprovider"
@@ -126,7 +128,11 @@ func TestProgress_ProvisionalCountsExpire(t *testing.T) {
 		batchtest.Scan[int64](b, `select epoca from reprocessamento_particao where execucao_id = $1 and particao = 0`, r.ID)
 	position := batchtest.Scan[int64](b,
 		`select ultima_posicao from reprocessamento_particao where execucao_id = $1 and particao = 0`, r.ID)
-	show := func(epoch, position int64) { b.Exec(engine.ShowSQL, r.ID, 0, epoch, `{"read": 77}`, position) }
+	show := func(epoch, position int64) {
+		b.Exec(engine.ShowSQL, pgx.NamedArgs{
+			"execution": r.ID, "partition": 0, "epoch": epoch, "counters": `{"read": 77}`, "checkpoint": position,
+		})
+	}
 	show(epoch, position-1)
 	show(epoch-1, position)
 	if after := batchtest.Scan[string](b, counted, r.ID); after != before {

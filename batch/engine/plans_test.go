@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/internal/scopesql"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -22,17 +23,22 @@ func TestPlans_CostWhatTheyReturn(t *testing.T) {
 	pool := pgtest.New(t)
 	first, last := int64(50_000), int64(50_100)
 	scope := replay.Scope{FirstPos: &first, LastPos: &last}
+	lease := pgx.NamedArgs{
+		"execution": "r-7", "partition": 3, "host": "host", "duration": time.Minute, "projects": true,
+		"epoch": int64(1), "checkpoint": int64(5), "counters": "{}", "done": false,
+	}
+	borders := pgx.StrictNamedArgs{"borders": []int64{first, first + 50, last + 1}}
 	statements := map[string]struct {
 		sql  string
 		args []any
 	}{
-		"claim":      {claimSQL, []any{"r-7", 3, "host", time.Minute, true}},
-		"checkpoint": {checkpointSQL, []any{"r-7", 3, int64(1), int64(5), "{}", false, time.Minute}},
+		"claim":      {leasePartitionSQL, []any{lease}},
+		"checkpoint": {effectsCheckpointSQL, []any{lease}},
 		"partitions": {query.PartitionsSQL, []any{"r-7"}},
 		"read":       {projection.ReadSQL, append(query.ScopeArgs(scope, first, last), 100)},
-		"recount":    {recountSQL, append(query.ScopeArgs(scope, first, last), []int64{first, first + 50, last + 1})},
+		"recount":    {recountSQL, []any{scopesql.Args(scope, borders)}},
 		"gaps":       {query.MissingPositionsSQL, []any{first, last, 100}},
-		"ignored":    {ignoredSQL, []any{first, last}},
+		"ignored":    {ignoredPositionsSQL, []any{first, last}},
 		"part":       {write.OpenPartSQL, []any{"r-7"}},
 		"project":    {store.OpenProjectionSQL, []any{"r-7"}},
 		"newest": {projection.NewestSQL, append(query.ScopeArgs(scope, first, last), []string{"P-50007"},

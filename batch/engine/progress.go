@@ -2,43 +2,51 @@ package engine
 
 import (
 	"context"
+	"sync"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 )
 
-// A late statement, after the checkpoint has moved, changes nothing: it would revert the counters.
-const publishSQL = `
-	update reprocessamento_particao set contadores = $4,
-		atualizado_em = case when contadores = $4 then atualizado_em else clock_timestamp() end
-	where execucao_id = $1 and particao = $2 and epoca = $3 and ultima_posicao = $5`
+const publishProgressSQL = `
+	update reprocessamento_particao set contadores = @counters,
+		atualizado_em = case when contadores = @counters then atualizado_em else clock_timestamp() end
+	where` + holdsLeaseSQL + `
+		-- A statement that arrives after the checkpoint has moved must not put the older counters back.
+		and ultima_posicao = @checkpoint`
 
-// publishProgress writes the counts of the current chunk beside the checkpoint's counters, at most once a second, until
-// stopped; the next checkpoint clears them. A failure is harmless.
-func (e *Engine) publishProgress(ctx context.Context, r *run, c claim) (stop func()) {
+// publishProgress stores the counts of the current chunk once a second, for the dashboard, until stop is called. The
+// next checkpoint clears them. A failure is harmless.
+func (e *Engine) publishProgress(ctx context.Context, run *sliceRun, lease partitionLease) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		tick := time.NewTicker(time.Second)
-		defer tick.Stop()
+	var publishing sync.WaitGroup
+	publishing.Go(func() {
+		ticker := time.NewTicker(time.Second)
+		defer ticker.Stop()
 		for {
 			select {
 			case <-ctx.Done():
 				return
-			case <-tick.C:
+			case <-ticker.C:
 			}
-			kinds, settled := r.InHand()
-			if kinds == nil {
+			byKind, finishedEvents := run.InHand()
+			if byKind == nil {
 				continue
 			}
-			counters := c.Counters
-			counters.InHand, counters.Reached = kinds, max(counters.Reached, counters.Read-counters.Waiting+settled)
-			_, err := e.pool.Exec(ctx, publishSQL, c.execution, c.partition, c.Epoch, db.JSON(counters), c.Position)
+			counters := lease.Counters
+			counters.InHand = byKind
+			counters.Reached = max(counters.Reached, counters.Read-counters.Waiting+finishedEvents)
+			_, err := e.pool.Exec(ctx, publishProgressSQL,
+				lease.fencedArgs(pgx.StrictNamedArgs{"counters": db.JSON(counters), "checkpoint": lease.Checkpoint}))
 			if err != nil && ctx.Err() == nil {
-				e.log.Debug("publish the progress", "replay", c.execution, "error", err)
+				e.log.Debug("publish the progress", "replay", lease.execution, "error", err)
 			}
 		}
-	}()
-	return func() { cancel(); <-done }
+	})
+	return func() {
+		cancel()
+		publishing.Wait()
+	}
 }

@@ -15,24 +15,24 @@ import (
 	"reprise.dev/reprise/batch/write"
 )
 
-// chooseJoinSQL has the table $2 read as a whole if the simulation $1 covers a good part of it, which is much faster
+// chooseJoinSQL has the team's table read as a whole if the simulation covers a good part of it, which is much faster
 // than a look-up for each row. The planner has no statistics of a new diff, and would not see that.
 const chooseJoinSQL = `
 	select set_config('enable_nestloop', 'off', true) from reprocessamento, pg_class
 	where id = $1 and pg_class.oid = $2::text::regclass and reltuples between 10000 and 4 * (resumo->>'Orders')::bigint`
 
-// findAstray compares the rows of an approved apply with its simulation. For each row that has not ended as shown it
-// returns the key's event as a failure. It reads the table itself, so the cause does not matter: a trigger, a handler
-// whose data has changed, or a write that took two values for equal.
-func (e *Engine) findAstray(ctx context.Context, r replay.Replay) ([]projection.Event, error) {
+// findDeviatingRows compares the rows of an approved apply with its simulation. For each row that does not have the
+// values that were shown, it returns the key's event as a failure. It reads the table itself, so it finds a deviation
+// of any cause, such as a trigger, or a change in the data that the handler reads.
+func (e *Engine) findDeviatingRows(ctx context.Context, r replay.Replay) ([]projection.Event, error) {
 	if r.Simulation == "" {
 		return nil, nil
 	}
-	h, err := e.handlerOf(r)
+	handler, err := e.handlerOf(r)
 	if err != nil {
 		return nil, err
 	}
-	table, err := e.store.Table(ctx, h)
+	table, err := e.store.Table(ctx, handler)
 	if err != nil || table == nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (e *Engine) findAstray(ctx context.Context, r replay.Replay) ([]projection.
 	if err != nil {
 		return nil, err
 	}
-	ranges := halvesOf(borders)
+	ranges := splitInHalves(borders)
 	found := make([][]projection.Event, len(ranges))
 	group, ctx := errgroup.WithContext(ctx)
 	for i, keys := range ranges {
@@ -58,18 +58,20 @@ func (e *Engine) findAstray(ctx context.Context, r replay.Replay) ([]projection.
 	if err := group.Wait(); err != nil {
 		return nil, fmt.Errorf("compare the rows of %s with its simulation: %w", r.ID, err)
 	}
-	astray := slices.Concat(found...)
-	for i := range astray {
-		astray[i].Fate, astray[i].Reason = projection.Poison, message.RowAstray(r.Simulation)
+	deviating := slices.Concat(found...)
+	for i := range deviating {
+		deviating[i].Fate = projection.Poison
+		deviating[i].Reason = message.RowAstray(r.Simulation)
 	}
-	return astray, nil
+	return deviating, nil
 }
 
-// keyRange is a range of keys in the database's order. An end that is nil is open.
+// keyRange is a range of keys as the database sorts them. An end that is nil is open.
 type keyRange struct{ from, before *string }
 
-// halvesOf divides the keys of a large apply between two connections, because nothing else runs while it is proved.
-func halvesOf(borders write.Borders) []keyRange {
+// splitInHalves divides the keys of a large apply between two connections. The apply's other workers are idle during
+// the final comparison, so there is room for both.
+func splitInHalves(borders write.Borders) []keyRange {
 	if len(borders) == 0 {
 		return []keyRange{{}}
 	}

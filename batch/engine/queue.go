@@ -15,141 +15,157 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// Whether run $1 has events to read, while its partition $2 works those up to position $3.
+// These statements tell whether a run has events to read beyond the chunk that one of its partitions is working on.
 const (
-	unreadPartitionSQL = `
+	replayHasUnreadSQL = `
 		select exists (select from reprocessamento_particao
-			where execucao_id = $1 and posicao_ate > case when particao = $2 then $3 else ultima_posicao end)`
-	unreadArchiveSQL = `
+			where execucao_id = @execution
+				and posicao_ate > case when particao = @partition then @last_read else ultima_posicao end)`
+	liveHasUnreadSQL = `
 		select exists (select from reprocessamento_particao
-			where execucao_id = $1 and particao = $2 and (select max(posicao) from evento_arquivado) > $3)`
+			where execucao_id = @execution and particao = @partition
+				and (select max(posicao) from evento_arquivado) > @last_read)`
 )
 
-// openQueue gives a run the queue of the partition that it has claimed.
-func (e *Engine) openQueue(ctx context.Context, r *run, c *claim, unreadSQL string) {
-	r.Queue = &send.Queue{
-		Checkpoint: c.execution, Partition: c.partition, Counted: &c.Counters, Turn: e.opts.Slice / 4,
-		Unread: func(ctx context.Context) (unread bool) {
-			// After an error the run keeps to its chunk, whose next statement reports it.
-			return e.pool.QueryRow(ctx, unreadSQL, c.execution, c.partition, r.readTo).Scan(&unread) == nil && unread
+// attachQueue gives a run the queue of the partition that it has leased.
+func (e *Engine) attachQueue(ctx context.Context, run *sliceRun, lease *partitionLease, hasUnreadSQL string) {
+	run.Queue = &send.Queue{
+		Checkpoint: lease.execution, Partition: lease.partition, Counted: &lease.Counters, Turn: e.opts.Slice / 4,
+		Unread: func(ctx context.Context) bool {
+			var hasUnread bool
+			err := e.pool.QueryRow(ctx, hasUnreadSQL, pgx.StrictNamedArgs{
+				"execution": lease.execution, "partition": lease.partition, "last_read": run.lastRead,
+			}).Scan(&hasUnread)
+			// The error can be ignored: the run stays with its chunk, and its next statement reports a lasting failure.
+			return err == nil && hasUnread
 		},
 		Landed: func() {
-			if r.ends {
-				e.refreshSummary(ctx, r.Execution)
+			if !run.Live {
+				e.refreshSummary(ctx, run.Execution)
 			}
 		},
 	}
 }
 
-const resumedSQL = `
-	update reprocessamento_particao set contadores = $4, ocupada_ate = clock_timestamp() + $5,
-		atualizado_em = case when contadores = $4 then atualizado_em else clock_timestamp() end
-	where execucao_id = $1 and particao = $2 and epoca = $3`
+const countResumedSQL = `
+	update reprocessamento_particao set contadores = @counters, ocupada_ate = clock_timestamp() + @duration,
+		atualizado_em = case when contadores = @counters then atualizado_em else clock_timestamp() end
+	where` + holdsLeaseSQL
 
-// resume gives the effects in a partition's queue one turn, and records the result.
-func (e *Engine) resume(ctx context.Context, r *run, c *claim) (send.Settled, error) {
-	if r.readTo = c.Position; c.Counters.Waiting == 0 || r.Halted() {
+// resumeWaiting tries the due effects of a partition's queue once, and records the result.
+func (e *Engine) resumeWaiting(ctx context.Context, run *sliceRun, lease *partitionLease) (send.Settled, error) {
+	run.lastRead = lease.Checkpoint
+	if lease.Counters.Waiting == 0 || run.Halted() {
 		return send.Settled{}, nil
 	}
-	settled, err := e.sender.Resume(ctx, &r.Run)
+	settled, err := e.sender.Resume(ctx, &run.Run)
 	if err != nil || settled.Empty() {
 		return settled, err
 	}
-	counters := c.Counters.Plus(settled.Counters())
+	counters := lease.Counters.Plus(settled.Counters())
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), e.grace)
 	defer cancel()
 	err = db.InTx(ctx, e.pool, func(tx pgx.Tx) error {
-		if r.Queue.Lap { // its summary may change, and everybody locks a replay before its partitions
-			if _, err := store.LockReplay(ctx, tx, c.execution); err != nil {
+		// Work on the queue of a finished partition may change the replay's summary. To avoid deadlocks, every
+		// transaction locks a replay before its partitions.
+		if run.Queue.Lap {
+			if _, err := store.LockReplay(ctx, tx, lease.execution); err != nil {
 				return err
 			}
 		}
-		tag, err := tx.Exec(ctx, resumedSQL, c.execution, c.partition, c.Epoch, db.JSON(counters), e.opts.Slice+e.grace)
+		tag, err := tx.Exec(ctx, countResumedSQL,
+			lease.fencedArgs(pgx.StrictNamedArgs{"counters": db.JSON(counters), "duration": e.leaseDuration()}))
 		if err != nil {
 			return fmt.Errorf("count the effects that waited: %w", err)
 		}
 		if tag.RowsAffected() == 0 {
 			return replay.ErrFenced
 		}
-		if err := record(ctx, tx, r.resumed, worked{run: r, claim: *c, settled: &settled}); err != nil {
+		result := chunkResult{run: run, lease: *lease, settled: &settled}
+		if err := result.recordWith(ctx, tx, run.steps.afterResume); err != nil {
 			return err
 		}
 		failpoint.Hit(failpoint.BeforeWaited)
-		return store.MoveCheckpoint(ctx, tx, c.execution)
+		return store.MoveCheckpoint(ctx, tx, lease.execution)
 	})
 	if err == nil {
-		c.Counters = counters
+		lease.Counters = counters
 	}
 	return settled, err
 }
 
-// A slice that has got on looks at its queue a few more times before it frees its worker for a second.
+// A slice that has made progress polls its queue a few more times before it ends, because the next slice starts only
+// after a second.
 const (
-	lingerLooks = 4
-	lingerPause = 60 * time.Millisecond
+	extraPolls     = 4
+	extraPollPause = 60 * time.Millisecond
 )
 
-// drain works the queue of a partition that has read all. The partition is done when what is left needs a person.
-func (e *Engine) drain(ctx context.Context, r *run, c *claim, moved bool) (SliceEnd, error) {
-	for idle := 0; !r.Halted(); idle++ {
-		before := c.Counters
-		settled, err := e.resume(ctx, r, c)
+// drainQueue works the queue of a partition that has read all its events. The partition is done when the queue is
+// empty, or when all that remains in it needs a person.
+func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partitionLease, madeProgress bool) (
+	SliceEnd, error,
+) {
+	for idlePolls := 0; !run.Halted(); idlePolls++ {
+		before := lease.Counters
+		settled, err := e.resumeWaiting(ctx, run, lease)
 		if err != nil || settled.Blocked != nil {
-			return e.interrupt(ctx, r, settled.Blocked, err)
+			return e.endBlockedSlice(ctx, run, settled.Blocked, err)
 		}
-		if c.Counters.Waiting < before.Waiting {
-			if err := e.gotOn(ctx, r, before, c.Counters); err != nil {
+		if lease.Counters.Waiting < before.Waiting {
+			if err := e.noteProgress(ctx, run, before, lease.Counters); err != nil {
 				return SliceWait, err
 			}
 		}
-		if settled.Cut && r.Queue.Unread(ctx) {
-			break // another partition may need the worker
+		if settled.Cut && run.Queue.Unread(ctx) {
+			// This partition waits for a slow provider, while another one has unread events and may need the worker.
+			break
 		}
-		if c.Counters.Waiting > 0 && (settled.Moved || settled.Cut) {
-			idle, moved = 0, true
+		if lease.Counters.Waiting > 0 && (settled.Moved || settled.Cut) {
+			idlePolls = 0
+			madeProgress = true
 			continue
 		}
-		block, err := e.sender.Outlook(ctx, &r.Run)
-		if block != nil && block.Rest > 0 {
-			e.rests.Store(r.Holder, block.Rest)
+		blocked, err := e.sender.Outlook(ctx, &run.Run)
+		if blocked != nil && blocked.Rest > 0 {
+			e.nextRetryIn.Store(run.Holder, blocked.Rest)
 		}
 		switch {
 		case err != nil:
 			return SliceWait, err
-		case block == nil || block.Stuck:
-			return e.endPartition(ctx, *c)
-		case block.Closed != nil:
-			// Neither the replay nor a pass ends while other providers may have work.
-			block.Follows = r.Queue.Unread(ctx)
-			return e.interrupt(ctx, r, block, nil)
-		case !moved || idle >= lingerLooks || block.Rest > lingerLooks*lingerPause:
-			return e.interrupt(ctx, r, block, nil)
+		case blocked == nil || blocked.Stuck:
+			return e.finishPartition(ctx, *lease)
+		case blocked.Closed != nil:
+			// One closed provider must end neither the replay nor a pass while unread events may have work for others.
+			blocked.Follows = run.Queue.Unread(ctx)
+			return e.endBlockedSlice(ctx, run, blocked, nil)
+		case !madeProgress || idlePolls >= extraPolls || blocked.Rest > extraPolls*extraPollPause:
+			return e.endBlockedSlice(ctx, run, blocked, nil)
 		}
-		sleep.For(ctx, lingerPause)
+		sleep.For(ctx, extraPollPause)
 	}
 	return SliceYield, nil
 }
 
-// longestRest keeps a job below the five seconds from which River leaves it to its scheduler.
+// longestRest stays below five seconds. River, the job queue, hands a job that waits longer to its scheduler, which
+// adds a delay of its own.
 const longestRest = 4 * time.Second
 
-// Rest returns how long a partition should wait after a slice that ended with [SliceWait]: a second, or longer if none
-// of its effects is due by then.
+// Rest returns how long a partition should wait after a slice that ended with [SliceWait]. That is a second, or longer
+// if none of its effects is due by then.
 func (e *Engine) Rest(a store.SliceArgs) time.Duration {
-	stored, _ := e.rests.LoadAndDelete(holderOf(a))
+	stored, _ := e.nextRetryIn.LoadAndDelete(partitionName(a))
 	rest, _ := stored.(time.Duration)
 	return min(max(rest, time.Second), longestRest)
 }
 
-func holderOf(a store.SliceArgs) string { return fmt.Sprintf("%s/%d", a.Execution, a.Partition) }
-
-func (e *Engine) endPartition(ctx context.Context, c claim) (SliceEnd, error) {
-	c.Counters.InHand = nil
+func (e *Engine) finishPartition(ctx context.Context, lease partitionLease) (SliceEnd, error) {
+	lease.Counters.InHand = nil
 	err := db.InTx(ctx, e.pool, func(tx pgx.Tx) error {
-		if err := e.advance(ctx, tx, c, checkpointSQL, store.OpenWorkSQL, true); err != nil {
+		if err := e.advanceStage(ctx, tx, effectsStage, lease, true); err != nil {
 			return err
 		}
-		return store.MoveCheckpoint(ctx, tx, c.execution)
+		return store.MoveCheckpoint(ctx, tx, lease.execution)
 	})
 	if err != nil {
 		return SliceWait, err

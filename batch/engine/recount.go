@@ -7,71 +7,71 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/internal/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 )
 
-// recountSQL counts events by partition: number n starts at the n-th position of $7. Number 0 lies before the first
-// partition, and the last number behind the last one.
-const recountSQL = `
-	select width_bucket(e.posicao, $7::bigint[]) as place, count(*) as events,
-		min(e.posicao) as first, max(e.posicao) as last
-	from evento_arquivado e where` + query.InScope + ` group by 1`
+// recountSQL counts the scope's events between the given borders. Bucket 0 lies before the first border.
+var recountSQL = `
+	select width_bucket(event.posicao, @borders::bigint[]) as bucket, count(*) as events,
+		min(event.posicao) as first, max(event.posicao) as last
+	from evento_arquivado event where` + scopesql.HasEvent + ` group by 1`
 
-type counted struct {
-	Place               int
-	Events, First, Last int64
-}
-
-// recount counts the current events of each partition. Events in scope before the first partition or behind the last
-// one are counted as partition -1 and len(parts).
-func (e *Engine) recount(ctx context.Context, r replay.Replay, parts []replay.Partition) (map[int]counted, error) {
+// recountPartitions returns the events that the archive has now for each partition, by its index. Events of the scope
+// before the first partition have the index -1, and those after the last one have the index len(partitions).
+func (e *Engine) recountPartitions(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
+	map[int]scopeExtent, error,
+) {
 	var borders []int64
-	for _, p := range parts {
-		borders = append(borders, p.First)
+	for _, part := range partitions {
+		borders = append(borders, part.First)
 	}
-	borders = append(borders, parts[len(parts)-1].Last+1)
-	first, last := query.Bounds(r.Scope)
-	found := map[int]counted{}
+	borders = append(borders, partitions[len(partitions)-1].Last+1)
+	type bucketExtent struct {
+		Bucket int
+		scopeExtent
+	}
+	archived := map[int]scopeExtent{}
 	err := db.LongTx(ctx, e.pool, func(tx pgx.Tx) error {
-		// There are few groups, but the planner expects as many as events, and would clear all memory that it may use
-		// for them.
+		// There are few groups, but the planner expects one for each event. With more memory it would spend time on
+		// preparing a huge hash table.
 		if _, err := tx.Exec(ctx, `set local work_mem = '4MB'`); err != nil {
 			return err
 		}
-		groups, err := db.Collect(ctx, tx, pgx.RowToStructByName[counted], recountSQL,
-			append(query.ScopeArgs(r.Scope, first, last), borders)...)
-		for _, c := range groups {
-			found[c.Place-1] = c
+		buckets, err := db.Collect(ctx, tx, pgx.RowToStructByName[bucketExtent], recountSQL,
+			scopesql.Args(r.Scope, pgx.StrictNamedArgs{"borders": borders}))
+		for _, bucket := range buckets {
+			archived[bucket.Bucket-1] = bucket.scopeExtent
 		}
 		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("recount %s: %w", r.ID, err)
 	}
-	return found, nil
+	return archived, nil
 }
 
-// readEveryPosition reports whether the partitions have read an event at each of their positions, in each stage, and
-// the scope has no others. Then there is no room for a gap or a late event, which take much longer to look for.
-func (e *Engine) readEveryPosition(ctx context.Context, r replay.Replay, parts []replay.Partition) (bool, error) {
-	stateful, err := e.projectsFirst(r)
+// hasReadEveryPosition reports whether the partitions have read an event at each of their positions, in each stage, and
+// the scope has no other events. If so, the costly search for gaps and late events is not needed.
+func (e *Engine) hasReadEveryPosition(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
+	bool, error,
+) {
+	readsTwice, err := e.hasProjectionStage(r)
 	if err != nil {
 		return false, err
 	}
-	read := extent{First: parts[0].First, Last: parts[len(parts)-1].Last}
-	for _, p := range parts {
-		n := p.Counters.Read
-		if n != p.Last-p.First+1 || stateful && p.Projection.Read != n {
+	read := scopeExtent{First: partitions[0].First, Last: partitions[len(partitions)-1].Last}
+	for _, part := range partitions {
+		stagesDisagree := readsTwice && part.Projection.Read != part.Counters.Read
+		if part.Counters.Read != part.Last-part.First+1 || stagesDisagree {
 			return false, nil
 		}
-		read.Events += n
+		read.Events += part.Counters.Read
 	}
-	var archived extent
-	first, last := query.Bounds(r.Scope)
+	var archived scopeExtent
 	err = db.LongTx(ctx, e.pool, func(tx pgx.Tx) (err error) {
-		archived, err = db.One[extent](ctx, tx, extentSQL, query.ScopeArgs(r.Scope, first, last)...)
+		archived, err = db.One[scopeExtent](ctx, tx, scopeExtentSQL, scopesql.Args(r.Scope, nil))
 		return err
 	})
 	if err != nil {
@@ -80,78 +80,89 @@ func (e *Engine) readEveryPosition(ctx context.Context, r replay.Replay, parts [
 	return archived == read, nil
 }
 
-// projectsFirst reports whether the replay reads its events twice: for their states, and then for their effects.
-func (e *Engine) projectsFirst(r replay.Replay) (bool, error) {
-	h, err := e.handlerOf(r)
-	return err == nil && r.Staged && h.State() != nil, err
+// hasProjectionStage reports whether the replay reads its events twice: for their states, and then for their effects.
+func (e *Engine) hasProjectionStage(r replay.Replay) (bool, error) {
+	handler, err := e.handlerOf(r)
+	return err == nil && r.Staged && handler.State() != nil, err
 }
 
-// reopenLate compares the events that each partition read with the archive's current count. It restarts a partition
-// that gained events behind its checkpoint: finished effects are registered and states are current, so only the late
-// events cause work.
-func (e *Engine) reopenLate(ctx context.Context, r replay.Replay, parts []replay.Partition) (again bool, err error) {
-	found, err := e.recount(ctx, r, parts)
+// grownPartition is a partition that has gained events, with its new limits.
+type grownPartition struct {
+	replay.Partition
+	// startsOver is false if all new events lie after the partition's checkpoint.
+	startsOver bool
+}
+
+// reopenForLateEvents reopens the partitions that have gained events, and reports whether there were any. Starting a
+// partition over is safe, because its states are current and the ledger knows its effects, so only the late events
+// change anything.
+func (e *Engine) reopenForLateEvents(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
+	bool, error,
+) {
+	archived, err := e.recountPartitions(ctx, r, partitions)
 	if err != nil {
 		return false, err
 	}
-	stateful, err := e.projectsFirst(r)
+	readsTwice, err := e.hasProjectionStage(r)
 	if err != nil {
 		return false, err
 	}
-	type reopening struct {
-		replay.Partition
-		restart bool
-	}
-	var reopen []reopening
-	for i, p := range parts {
-		inside := found[i]
-		all, read := inside.Events, p.Counters.Read
-		// Events that arrived between the stages have no state yet.
-		between := stateful && p.Projection.Read != read
-		restart := all != read || between
-		if before := found[-1]; i == 0 && before.Events > 0 {
-			all, p.First, restart = all+before.Events, before.First, true
+	var grown []grownPartition
+	for i, part := range partitions {
+		events := archived[i].Events
+		read := part.Counters.Read
+		// Events that arrived between the two stages have been counted, but their states are not written yet.
+		stagesDisagree := readsTwice && part.Projection.Read != read
+		startsOver := events != read || stagesDisagree
+		if before := archived[-1]; i == 0 && before.Events > 0 {
+			events += before.Events
+			part.First = before.First
+			startsOver = true
 		}
-		if behind := found[len(parts)]; i == len(parts)-1 && behind.Events > 0 {
-			all, p.Last = all+behind.Events, behind.Last
+		if after := archived[len(partitions)]; i == len(partitions)-1 && after.Events > 0 {
+			events += after.Events
+			part.Last = after.Last
 		}
-		if all == read && !between {
+		if events == read && !stagesDisagree {
 			continue
 		}
-		reopen = append(reopen, reopening{p, restart})
-		e.log.Info("events became visible behind the checkpoint", "replay", r.ID, "partition", p.Index, "read", read,
-			"archived", all)
+		grown = append(grown, grownPartition{part, startsOver})
+		e.log.Info("events became visible behind the checkpoint", "replay", r.ID, "partition", part.Index, "read", read,
+			"archived", events)
 	}
-	if len(reopen) == 0 {
+	if len(grown) == 0 {
 		return false, nil
 	}
-	err = pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
-		now, err := store.LockReplay(ctx, tx, r.ID)
-		if err != nil || now.State != replay.Running || now.Generation != r.Generation {
-			return err
-		}
-		for _, p := range reopen {
-			if err := store.ReopenPartition(ctx, tx, r.ID, p.Partition, p.restart); err != nil {
-				return err
-			}
-		}
-		if r.Staged {
-			if err := store.StartOver(ctx, tx, r.ID); err != nil {
-				return err
-			}
-		}
-		_, err = tx.Exec(ctx, `
-			update reprocessamento r set faixa = (
-				select int8range(min(posicao_de), max(posicao_ate), '[]') from reprocessamento_particao
-					where execucao_id = r.id)
-			where id = $1`, r.ID)
-		if err != nil {
-			return err
-		}
-		return e.store.EnqueueNextStage(ctx, tx, now)
-	})
+	err = pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error { return e.reopenPartitions(ctx, tx, r, grown) })
 	if err != nil {
 		return false, fmt.Errorf("take late events of %s: %w", r.ID, err)
 	}
 	return true, nil
+}
+
+const widenRangeSQL = `
+	update reprocessamento replay set faixa = (
+		select int8range(min(posicao_de), max(posicao_ate), '[]') from reprocessamento_particao
+		where execucao_id = replay.id)
+	where id = @execution`
+
+func (e *Engine) reopenPartitions(ctx context.Context, tx pgx.Tx, r replay.Replay, grown []grownPartition) error {
+	locked, err := store.LockReplay(ctx, tx, r.ID)
+	if err != nil || !isCurrent(locked, r.Generation) {
+		return err
+	}
+	for _, part := range grown {
+		if err := store.ReopenPartition(ctx, tx, r.ID, part.Partition, part.startsOver); err != nil {
+			return err
+		}
+	}
+	if r.Staged {
+		if err := store.StartOver(ctx, tx, r.ID); err != nil {
+			return err
+		}
+	}
+	if _, err := tx.Exec(ctx, widenRangeSQL, pgx.StrictNamedArgs{"execution": r.ID}); err != nil {
+		return err
+	}
+	return e.store.EnqueueNextStage(ctx, tx, locked)
 }

@@ -12,148 +12,167 @@ import (
 	"reprise.dev/reprise/batch/write"
 )
 
-// steps are what a run does with a chunk. They are chosen once, when it is loaded.
-type steps struct {
-	project []recorder // store the results of the first stage
+// chunkSteps has everything in which simulations, applies and live consumers treat a chunk differently. The steps are
+// chosen once for each slice.
+type chunkSteps struct {
+	afterProjection []chunkRecorder
 
-	firstChunk int
-	read       func(ctx context.Context, after, last int64, limit int) ([]projection.Event, int, bool, error)
-	prepare    []preparer
-	countState func(*replay.Counters, *projection.Event)
-	record     []recorder
-	resumed    []recorder // of effects that have waited
-	ends       bool       // its partitions have a last position
+	firstChunkSize int
+	readChunk      func(ctx context.Context, after, last int64, limit int) ([]projection.Event, int, bool, error)
+	beforeEffects  []chunkPreparer
+	countState     func(*replay.Counters, *projection.Event)
+	afterEffects   []chunkRecorder
+
+	// afterResume takes the place of afterEffects for effects that come from the queue.
+	afterResume []chunkRecorder
 }
 
 type (
-	// preparer runs before the effects of a chunk, and determines the state results that they depend on.
-	preparer func(ctx context.Context, c claim, chunk []projection.Event) error
-	// recorder runs in the transaction that moves the checkpoint.
-	recorder func(ctx context.Context, tx pgx.Tx, w worked) error
+	// chunkPreparer runs before a chunk's effects are sent. It may mark events, for example as overtaken by a newer
+	// state.
+	chunkPreparer func(ctx context.Context, lease partitionLease, chunk []projection.Event) error
+	// chunkRecorder stores one part of a chunk's result, in the transaction that moves the checkpoint.
+	chunkRecorder func(ctx context.Context, tx pgx.Tx, result chunkResult) error
 )
 
-// worked is a chunk whose results are known.
-type worked struct {
-	run     *run
-	claim   claim // before the chunk
+// chunkResult has the events that the checkpoint is about to pass, with what became of their effects.
+type chunkResult struct {
+	run     *sliceRun
+	lease   partitionLease // The lease still has the checkpoint and the counters from before the chunk.
 	chunk   []projection.Event
 	settled *send.Settled
 }
 
-func (e *Engine) liveSteps(r *run) steps {
-	s := steps{
-		firstChunk: min(leastChunk, e.opts.Chunk), countState: countFollowed,
-		record: []recorder{recordSkipped, recordPoison, recordEffects}, resumed: []recorder{recordEffects},
-	}
-	if replay.IsOrdered(r.Handler) {
-		s.prepare = append(s.prepare, e.holdBehindHistory(r))
-	}
-	// Each event of a fold is in the state that was written, also one that is overtaken.
-	if r.Table != nil && (r.Table.Folds() || r.Table.MarksDeletions()) {
-		s.prepare = append(s.prepare, e.findOvertaken(r))
-	}
-	return s
-}
-
-func (e *Engine) replaySteps(r *run) steps {
-	applies, folds := r.Mode == replay.Apply, r.Table != nil && r.Table.Folds()
-	s := steps{
-		project: []recorder{keepStates}, firstChunk: e.opts.Chunk, countState: countSimulated, ends: true,
-		record: []recorder{recordPoison, recordEffects, keepEffects}, resumed: []recorder{recordEffects, keepEffects},
-	}
-	if applies {
-		s.firstChunk, s.project, s.prepare = leastChunk, append(s.project, keepStateless), []preparer{e.attempt}
-		s.countState = func(*replay.Counters, *projection.Event) {} // states count when they are written
-	}
-	if !applies || r.Table == nil { // else the first stage has done it
-		s.record = append(s.record, keepStateless)
-	}
-	if !replay.Sends(r.Rules) { // no later stage handles effects
-		s.project = append(s.project, keepRuledOut)
-	}
-	if folds {
-		s.project = append(s.project, keepUnfoldable)
-		s.read = func(ctx context.Context, after, last int64, limit int) ([]projection.Event, int, bool, error) {
-			return e.writer.ReadFolded(ctx, &r.Target, after, last, limit)
-		}
-	} else {
-		s.project = append(s.project, recordPoison)
-		s.read = func(ctx context.Context, after, last int64, limit int) ([]projection.Event, int, bool, error) {
-			return r.Events.ReadChunk(ctx, e.pool, r.Scope, after, last, limit)
-		}
-	}
-	if applies || folds { // an earlier stage has handled the states
-		s.prepare = append(s.prepare, func(ctx context.Context, _ claim, chunk []projection.Event) error {
-			return write.SkipPoison(ctx, e.pool, r.Execution, chunk)
-		})
-	} else {
-		s.record = append(s.record, keepStates)
-	}
-	s.prepare = append(s.prepare, e.findOvertaken(r))
-	return s
-}
-
-func (e *Engine) findOvertaken(r *run) preparer {
-	return func(ctx context.Context, _ claim, chunk []projection.Event) error {
-		return e.writer.FindOvertaken(ctx, &r.Target, chunk)
-	}
-}
-
-func record(ctx context.Context, tx pgx.Tx, recorders []recorder, w worked) error {
-	for _, step := range recorders {
-		if err := step(ctx, tx, w); err != nil {
+func (r chunkResult) recordWith(ctx context.Context, tx pgx.Tx, recorders []chunkRecorder) error {
+	for _, record := range recorders {
+		if err := record(ctx, tx, r); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func keepStates(ctx context.Context, tx pgx.Tx, w worked) error {
-	return write.Keep(ctx, tx, &w.run.Target, w.claim.partition, w.chunk)
+func (e *Engine) liveSteps(run *sliceRun) chunkSteps {
+	steps := chunkSteps{
+		firstChunkSize: min(smallestChunk, e.opts.Chunk),
+		countState:     countLiveState,
+		afterEffects:   []chunkRecorder{recordSkipped, recordPoison, recordEffects},
+		afterResume:    []chunkRecorder{recordEffects},
+	}
+	if replay.IsOrdered(run.Handler) {
+		steps.beforeEffects = append(steps.beforeEffects, e.blockBehindMissedHistory(run))
+	}
+	// Usually the write of a state shows whether its event was overtaken. It does not show that for a fold, whose state
+	// includes every event, nor does it show that a row is marked as deleted.
+	if run.Table != nil && (run.Table.Folds() || run.Table.MarksDeletions()) {
+		steps.beforeEffects = append(steps.beforeEffects, e.markOvertaken(run))
+	}
+	return steps
 }
 
-func keepStateless(ctx context.Context, tx pgx.Tx, w worked) error {
-	return write.KeepStateless(ctx, tx, w.claim.execution, w.claim.partition, w.chunk)
+func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
+	isApply := run.Mode == replay.Apply
+	isFold := run.Table != nil && run.Table.Folds()
+	steps := chunkSteps{
+		afterProjection: []chunkRecorder{recordStates},
+		firstChunkSize:  e.opts.Chunk,
+		countState:      countSimulatedState,
+		afterEffects:    []chunkRecorder{recordPoison, recordEffects, recordEffectList},
+		afterResume:     []chunkRecorder{recordEffects, recordEffectList},
+	}
+	if isApply {
+		steps.afterProjection = append(steps.afterProjection, recordStateless)
+		steps.firstChunkSize = smallestChunk
+		steps.beforeEffects = []chunkPreparer{e.noteAttempt}
+		// An apply counts its states when it writes them.
+		steps.countState = func(*replay.Counters, *projection.Event) {}
+	}
+	if !isApply || run.Table == nil {
+		steps.afterEffects = append(steps.afterEffects, recordStateless)
+	}
+	if !replay.Sends(run.Rules) {
+		// An apply that sends nothing has no effects stage, so the projection stage lists its suppressed effects.
+		steps.afterProjection = append(steps.afterProjection, recordRuledOut)
+	}
+	if isFold {
+		steps.afterProjection = append(steps.afterProjection, recordUnfoldable)
+		steps.readChunk = func(ctx context.Context, after, last int64, n int) ([]projection.Event, int, bool, error) {
+			return e.writer.ReadFolded(ctx, &run.Target, after, last, n)
+		}
+	} else {
+		steps.afterProjection = append(steps.afterProjection, recordPoison)
+		steps.readChunk = func(ctx context.Context, after, last int64, n int) ([]projection.Event, int, bool, error) {
+			return run.Events.ReadChunk(ctx, e.pool, run.Scope, after, last, n)
+		}
+	}
+	if isApply || isFold {
+		steps.beforeEffects = append(steps.beforeEffects, e.skipFailedEvents)
+	} else {
+		steps.afterEffects = append(steps.afterEffects, recordStates)
+	}
+	steps.beforeEffects = append(steps.beforeEffects, e.markOvertaken(run))
+	return steps
 }
 
-func keepUnfoldable(ctx context.Context, tx pgx.Tx, w worked) error {
-	return write.KeepFolded(ctx, tx, w.claim.execution, write.Poisoned(w.chunk))
+// skipFailedEvents keeps an event from sending its effects if its state failed in an earlier stage.
+func (e *Engine) skipFailedEvents(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
+	return write.SkipPoison(ctx, e.pool, lease.execution, chunk)
 }
 
-func recordPoison(ctx context.Context, tx pgx.Tx, w worked) error {
-	return write.RecordPoison(ctx, tx, w.claim.execution, w.chunk)
+func (e *Engine) markOvertaken(run *sliceRun) chunkPreparer {
+	return func(ctx context.Context, _ partitionLease, chunk []projection.Event) error {
+		return e.writer.FindOvertaken(ctx, &run.Target, chunk)
+	}
 }
 
-func recordEffects(ctx context.Context, tx pgx.Tx, w worked) error {
-	return w.settled.Record(ctx, tx, w.claim.execution)
+func recordStates(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	return write.Keep(ctx, tx, &result.run.Target, result.lease.partition, result.chunk)
 }
 
-func keepEffects(ctx context.Context, tx pgx.Tx, w worked) error {
-	return w.settled.Keep(ctx, tx, &w.run.Run, w.claim.partition)
+func recordStateless(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	return write.KeepStateless(ctx, tx, result.lease.execution, result.lease.partition, result.chunk)
 }
 
-// keepRuledOut stores the effects of a chunk that the policy rules out. A partition that restarts deletes them first.
-func keepRuledOut(ctx context.Context, tx pgx.Tx, w worked) error {
-	if w.claim.Counters.Read == 0 {
-		if _, err := tx.Exec(ctx, store.ForgetEffectsSQL, w.claim.execution, w.claim.partition); err != nil {
+func recordUnfoldable(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	return write.KeepFolded(ctx, tx, result.lease.execution, write.Poisoned(result.chunk))
+}
+
+func recordPoison(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	return write.RecordPoison(ctx, tx, result.lease.execution, result.chunk)
+}
+
+func recordEffects(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	return result.settled.Record(ctx, tx, result.lease.execution)
+}
+
+func recordEffectList(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	return result.settled.Keep(ctx, tx, &result.run.Run, result.lease.partition)
+}
+
+// recordRuledOut lists the effects of a chunk that their rules exclude. The first chunk of a partition clears the list,
+// because the partition may be starting over.
+func recordRuledOut(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	lease := result.lease
+	if lease.Counters.Read == 0 {
+		if _, err := tx.Exec(ctx, store.ForgetEffectsSQL, lease.execution, lease.partition); err != nil {
 			return err
 		}
 	}
-	return send.KeepRuledOut(ctx, tx, &w.run.Run, w.claim.partition, w.chunk)
+	return send.KeepRuledOut(ctx, tx, &result.run.Run, lease.partition, result.chunk)
 }
 
-func countSimulated(c *replay.Counters, p *projection.Event) {
-	if p.Fate == projection.Unchanged {
-		c.Unchanged++
+func countSimulatedState(counters *replay.Counters, event *projection.Event) {
+	if event.Fate == projection.Unchanged {
+		counters.Unchanged++
 	} else {
-		c.Written++
+		counters.Written++
 	}
 }
 
-func countFollowed(c *replay.Counters, p *projection.Event) {
-	if p.Fate == projection.Newer {
-		c.Newer++
+func countLiveState(counters *replay.Counters, event *projection.Event) {
+	if event.Fate == projection.Newer {
+		counters.Newer++
 	} else {
-		countSimulated(c, p)
+		countSimulatedState(counters, event)
 	}
 }

@@ -17,94 +17,117 @@ import (
 	"reprise.dev/reprise/ledger/sleep"
 )
 
-// A partition ends when its remaining effects wait for a person. No job works it then: after a decision, in each sweep
-// and before its replay ends, a runner looks at its queue again.
+// A partition counts as done when its remaining effects wait for a person, and then has no job any more. A runner
+// examines the queues of such partitions after each decision, in each sweep, and before their replay ends.
 
-// unblockFor bounds that work in a sweep and at the end of a replay.
-const unblockFor = 2 * time.Minute
+// longestUnblocking limits the time that a sweep or the end of a replay spends on the queues of finished partitions.
+const longestUnblocking = 2 * time.Minute
+
+// allReplays can be given to [Engine.sendUnblocked] in place of a replay's id.
+const allReplays = ""
 
 const (
-	// A live consumer's role sweeps too, but leaves replays to the runners.
-	worksReplaysSQL = `select has_any_column_privilege('reprocessamento', 'update')`
-	// mayGoOn selects a replay r that nobody and nothing has stopped.
-	mayGoOn = ` (r.estado = 'executando' or r.estado = 'parcial' and reprocessamento_situacao(r) = 'aberto'
-		and not exists (select from reprocessamento_particao where execucao_id = r.id and not concluida))
-		and reprocessamento_liberado(r)`
-	mayGoOnSQL = `select` + mayGoOn + ` from reprocessamento r where id = $1`
-	blockedSQL = `
-		select r.id, array(select particao from reprocessamento_particao
-			where execucao_id = r.id and concluida and contadores ? 'Waiting' order by particao) as partitions
-		from efeito_espera_execucoes() x(id), lateral (
-			select id from reprocessamento r where r.id = x.id and $1 in ('', r.id) and` + mayGoOn + ` offset 0) r`
-	claimDoneSQL = `
-		update reprocessamento_particao set epoca = epoca + 1, dono = $3, ocupada_ate = clock_timestamp() + $4
-		where execucao_id = $1 and particao = $2 and concluida
+	// mayGoOnSQL is true for a row "replay" that may still send its waiting effects.
+	mayGoOnSQL = `
+		(replay.estado = 'executando'
+			-- A partial replay goes on if it has finished all partitions, and nobody has reverted or replaced it.
+			or (replay.estado = 'parcial' and reprocessamento_situacao(replay) = 'aberto'
+				and not exists (select from reprocessamento_particao where execucao_id = replay.id and not concluida)))
+		-- The replay has the approval that it needs.
+		and reprocessamento_liberado(replay)`
+
+	replayMayGoOnSQL = `select` + mayGoOnSQL + ` from reprocessamento replay where id = @execution`
+
+	blockedReplaysSQL = `
+		select replay.id, array(select particao from reprocessamento_particao
+			where execucao_id = replay.id and concluida and contadores ? 'Waiting' order by particao) as partitions
+		from efeito_espera_execucoes() waiting(id), lateral (
+			select id from reprocessamento replay
+			where replay.id = waiting.id and @execution in ('', replay.id) and` + mayGoOnSQL + ` offset 0) replay`
+
+	leaseFinishedPartitionSQL = `
+		update reprocessamento_particao set epoca = epoca + 1, dono = @host, ocupada_ate = clock_timestamp() + @duration
+		where execucao_id = @execution and particao = @partition and concluida
+			-- No other runner has a valid lease.
 			and (ocupada_ate is null or ocupada_ate < clock_timestamp())
-			and (` + mayGoOnSQL + `)
-		returning epoca as epoch, posicao_ate as last, ultima_posicao as position, contadores as counters`
+			-- Nobody has stopped the replay since it was listed.
+			and (` + replayMayGoOnSQL + `)
+		returning epoca as epoch, posicao_ate as last_position, ultima_posicao as checkpoint, contadores as counters`
 )
 
+// blockedReplay is a replay with those of its finished partitions that have waiting effects.
 type blockedReplay struct {
 	ID         string
 	Partitions []int
 }
 
-// unblocking is one look at the queues of partitions that are done.
-type unblocking struct {
+// unblockingRound goes once through the queues of all finished partitions.
+type unblockingRound struct {
 	*Engine
 	deadline time.Time
-	settled  int64
-	moved    bool // in this lap
-	more     bool // something may go on without a person
+	// dequeued counts the effects that no longer wait.
+	dequeued     int64
+	madeProgress bool
+	// worthRetrying says that some effects may go on soon without a person.
+	worthRetrying bool
 }
 
-// unblock sends what no longer has to wait, of one replay or with "" of all. more: it is worth calling again soon.
-func (e *Engine) unblock(ctx context.Context, only string, deadline time.Time) (settled int64, more bool, err error) {
-	u := &unblocking{Engine: e, deadline: deadline, moved: true}
-	for u.moved && err == nil {
-		var replays []blockedReplay
-		replays, err = db.Collect(ctx, roundtrip.Unprepared(e.pool), pgx.RowToStructByName[blockedReplay],
-			blockedSQL, only)
-		u.moved, u.more = false, false
-		for _, b := range replays {
-			err = errors.Join(err, u.workReplay(ctx, b))
+// sendUnblocked sends the effects of finished partitions that no longer have to wait. It repeats its round as long as
+// that makes progress, because an effect of one queue may unblock those of another.
+func (e *Engine) sendUnblocked(ctx context.Context, execution string, deadline time.Time) (
+	dequeued int64, worthRetrying bool, err error,
+) {
+	for {
+		replays, err := db.Collect(ctx, roundtrip.Unprepared(e.pool), pgx.RowToStructByName[blockedReplay],
+			blockedReplaysSQL, pgx.StrictNamedArgs{"execution": execution})
+		round := &unblockingRound{Engine: e, deadline: deadline}
+		for _, blocked := range replays {
+			err = errors.Join(err, round.workReplay(ctx, blocked))
+		}
+		dequeued += round.dequeued
+		if err != nil {
+			return dequeued, round.worthRetrying, fmt.Errorf("effects that waited for a person: %w", err)
+		}
+		if !round.madeProgress {
+			return dequeued, round.worthRetrying, nil
 		}
 	}
-	if err != nil {
-		err = fmt.Errorf("effects that waited for a person: %w", err)
-	}
-	return u.settled, u.more, err
 }
 
-func (u *unblocking) workReplay(ctx context.Context, b blockedReplay) error {
-	rep, err := u.store.Replay(ctx, b.ID)
-	if err != nil || len(b.Partitions) == 0 {
+func (u *unblockingRound) workReplay(ctx context.Context, blocked blockedReplay) error {
+	stored, err := u.store.Replay(ctx, blocked.ID)
+	if err != nil || len(blocked.Partitions) == 0 {
 		return err
 	}
-	if h, _ := u.handlers.Get(rep.Handler); h == nil || len(u.store.Mismatch(rep)) > 0 {
-		u.log.Warn("effects wait, and this host cannot send them", "replay", rep.ID, "why", message.LeftToOthers())
+	if handler, _ := u.opts.Handlers.Get(stored.Handler); handler == nil || len(u.store.Mismatch(stored)) > 0 {
+		u.log.Warn("effects wait, and this host cannot send them", "replay", stored.ID, "why", message.LeftToOthers())
 		return nil
 	}
-	r, err := u.runOf(ctx, rep)
+	run, err := u.newReplayRun(ctx, stored)
 	if err != nil {
 		return err
 	}
-	r.Deadline, r.Holder = u.deadline, rep.ID
-	r.resumed = append(r.resumed, u.amendEnded)
-	defer u.watchEnded(ctx, r)()
-	for _, partition := range b.Partitions {
-		if r.Halted() {
-			u.more = true
+	run.Deadline = u.deadline
+	run.Holder = stored.ID
+	run.steps.afterResume = append(run.steps.afterResume, u.updateEndedReplay)
+	unwatch := u.watchForStop(ctx, run)
+	defer unwatch()
+	for _, partition := range blocked.Partitions {
+		if run.Halted() {
+			u.worthRetrying = true
 			break
 		}
-		c, err := db.One[claim](ctx, u.pool, claimDoneSQL, rep.ID, partition, u.host, u.opts.Slice+u.grace)
+		lease, err := db.One[partitionLease](ctx, u.pool, leaseFinishedPartitionSQL, pgx.StrictNamedArgs{
+			"execution": stored.ID, "partition": partition, "host": u.host, "duration": u.leaseDuration(),
+		})
 		if err == nil {
-			c.execution, c.partition = rep.ID, partition
-			err = u.workQueue(ctx, r, &c)
-			u.release(ctx, c)
+			lease.execution = stored.ID
+			lease.partition = partition
+			err = u.workQueue(ctx, run, &lease)
+			u.releaseLease(ctx, lease)
 		}
 		if db.IsNoRows(err) || errors.Is(err, replay.ErrFenced) {
-			u.more = true
+			u.worthRetrying = true
 		} else if err != nil {
 			return err
 		}
@@ -112,62 +135,76 @@ func (u *unblocking) workReplay(ctx context.Context, b blockedReplay) error {
 	return nil
 }
 
-func (u *unblocking) workQueue(ctx context.Context, r *run, c *claim) error {
-	u.openQueue(ctx, r, c, unreadPartitionSQL)
-	r.Queue.Lap = true
-	for again := true; again && c.Counters.Waiting > 0; {
-		if r.Halted() {
-			u.more = true
+func (u *unblockingRound) workQueue(ctx context.Context, run *sliceRun, lease *partitionLease) error {
+	u.attachQueue(ctx, run, lease, replayHasUnreadSQL)
+	run.Queue.Lap = true
+	for lease.Counters.Waiting > 0 {
+		if run.Halted() {
+			u.worthRetrying = true
 			return nil
 		}
-		before := c.Counters.AllEffects().Waiting
-		settled, err := u.resume(ctx, r, c)
-		u.settled += max(0, before-c.Counters.AllEffects().Waiting)
-		if err != nil || settled.Blocked != nil { // a limit or a restore needs a person
+		waitingBefore := lease.Counters.AllEffects().Waiting
+		settled, err := u.resumeWaiting(ctx, run, lease)
+		u.dequeued += max(0, waitingBefore-lease.Counters.AllEffects().Waiting)
+		if err != nil || settled.Blocked != nil {
+			// A retry would not help, because a limit of effects, an emergency stop or a restore needs a person.
 			return err
 		}
-		u.moved, again = u.moved || settled.Moved, settled.Moved || !r.Queue.Lapped()
+		if settled.Moved {
+			u.madeProgress = true
+		} else if run.Queue.Lapped() {
+			break
+		}
 	}
-	block, err := u.sender.Outlook(ctx, &r.Run)
-	u.more = u.more || block != nil && !block.Stuck && (block.Closed == nil || endsSoon(block.Closed))
+	blocked, err := u.sender.Outlook(ctx, &run.Run)
+	if blocked != nil && !blocked.Stuck && (blocked.Closed == nil || opensSoon(blocked.Closed)) {
+		u.worthRetrying = true
+	}
 	return err
 }
 
-// endsSoon reports whether a provider is worth waiting for; else the sweeps come back to it.
-func endsSoon(c *replay.ClosedError) bool { return !c.Failing && time.Until(c.Until) < time.Minute }
+// opensSoon reports whether a closed provider is worth waiting for. If it is not, a later sweep sends its effects.
+func opensSoon(closed *replay.ClosedError) bool {
+	return !closed.Failing && time.Until(closed.Until) < time.Minute
+}
 
-// watchEnded stops a run once its replay is paused, cancelled or reverted.
-func (u *unblocking) watchEnded(ctx context.Context, r *run) (stop func()) {
+// watchForStop stops a run once its replay is paused, cancelled or reverted.
+func (u *unblockingRound) watchForStop(ctx context.Context, run *sliceRun) (unwatch func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		for sleep.For(ctx, u.opts.PollEvery) {
-			var may bool
-			if err := u.pool.QueryRow(ctx, mayGoOnSQL, r.Execution).Scan(&may); err == nil && !may {
-				r.Stopped.Store(true)
+			var mayGoOn bool
+			err := u.pool.QueryRow(ctx, replayMayGoOnSQL, pgx.StrictNamedArgs{"execution": run.Execution}).Scan(&mayGoOn)
+			if err == nil && !mayGoOn {
+				run.Stopped.Store(true)
 			}
 		}
 	})
-	return func() { cancel(); watching.Wait() }
+	return func() {
+		cancel()
+		watching.Wait()
+	}
 }
 
-// amendEnded brings the summary of an ended replay up to date, and makes it done if nothing is missing any more.
-func (u *unblocking) amendEnded(ctx context.Context, tx pgx.Tx, w worked) error {
-	var reasons []message.Message
-	if b := w.settled.Blocked; b != nil && b.Limited {
-		reasons = append(reasons, b.Why)
-	} else if !w.settled.Moved {
+// updateEndedReplay brings the summary of a partial replay up to date, and makes the replay done if nothing is missing
+// any more.
+func (u *unblockingRound) updateEndedReplay(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	var newReasons []message.Message
+	if blocked := result.settled.Blocked; blocked != nil && blocked.Limited {
+		newReasons = append(newReasons, blocked.Why)
+	} else if !result.settled.Moved {
 		return nil
 	}
-	if err := u.amendSummary(ctx, tx, w.run.Execution, reasons...); err != nil {
+	if err := amendSummary(ctx, tx, result.run.Execution, newReasons...); err != nil {
 		return err
 	}
-	r, err := query.ReadReplay(ctx, tx, w.run.Execution)
-	if err != nil || r.State != replay.Partial || r.Summary == nil {
+	stored, err := query.ReadReplay(ctx, tx, result.run.Execution)
+	if err != nil || stored.State != replay.Partial || stored.Summary == nil {
 		return err
 	}
-	if err := u.closeRepaired(ctx, tx, r, *r.Summary); err != nil || len(r.Summary.Missing) > 0 {
+	if err := u.closeRepairedFailures(ctx, tx, stored, *stored.Summary); err != nil || len(stored.Summary.Missing) > 0 {
 		return err
 	}
-	return u.store.End(ctx, tx, r, *r.Summary)
+	return u.store.End(ctx, tx, stored, *stored.Summary)
 }

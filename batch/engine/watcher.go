@@ -2,6 +2,8 @@ package engine
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,121 +15,122 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// watcher notifies running slices when their replay is paused, cancelled or re-queued.
-type watcher struct {
-	mu       sync.Mutex
-	followed map[string]*followed
-	failing  map[string]time.Time // start of a replay's delay by a failing provider
-	closed   map[string]time.Time // end of a replay's delay by a rule such as sending hours
+// replayWatcher has what the slices of one process share about their replays: the signal to stop, and how long each
+// replay has been delayed.
+type replayWatcher struct {
+	mu      sync.Mutex
+	watched map[string]*watchedReplay
+	// failingSince has the time at which a failing provider began to delay each replay.
+	failingSince map[string]time.Time
+	// closedUntil has the time until which a rule, such as sending hours, delays each replay.
+	closedUntil map[string]time.Time
 }
 
-type followed struct {
-	generation int
-	users      int
-	stopped    atomic.Bool
+type watchedReplay struct {
+	generation   int
+	activeSlices int
+	stopped      atomic.Bool
 }
 
-func newWatcher() *watcher {
-	return &watcher{followed: map[string]*followed{}, failing: map[string]time.Time{}, closed: map[string]time.Time{}}
+func newReplayWatcher() *replayWatcher {
+	return &replayWatcher{
+		watched: map[string]*watchedReplay{}, failingSince: map[string]time.Time{}, closedUntil: map[string]time.Time{},
+	}
 }
 
-// follow returns a flag that becomes true when this generation of the replay must stop.
-func (w *watcher) follow(id string, generation int) (stopped *atomic.Bool, forget func()) {
+// watch returns a flag that becomes true when this generation of the replay must stop.
+func (w *replayWatcher) watch(id string, generation int) (stopped *atomic.Bool, unwatch func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	f, ok := w.followed[id]
-	if !ok || f.generation != generation {
-		f = &followed{generation: generation}
-		w.followed[id] = f
+	watched, ok := w.watched[id]
+	if !ok || watched.generation != generation {
+		watched = &watchedReplay{generation: generation}
+		w.watched[id] = watched
 	}
-	f.users++
-	return &f.stopped, func() {
+	watched.activeSlices++
+	return &watched.stopped, func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if f.users--; f.users == 0 && w.followed[id] == f {
-			delete(w.followed, id)
+		watched.activeSlices--
+		if watched.activeSlices == 0 && w.watched[id] == watched {
+			delete(w.watched, id)
 		}
 	}
 }
 
-// halt ends the slices of a replay in this process.
-func (w *watcher) halt(id string) {
+func (w *replayWatcher) stopSlices(id string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if f, ok := w.followed[id]; ok {
-		f.stopped.Store(true)
+	if watched, ok := w.watched[id]; ok {
+		watched.stopped.Store(true)
 	}
 }
 
-// failingFor returns how long a failing provider has delayed a replay, as seen by this process.
-func (w *watcher) failingFor(id string) time.Duration {
+// noteFailure notes that a failure delays a replay, and returns for how long this process has seen that.
+func (w *replayWatcher) noteFailure(id string) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	since, ok := w.failing[id]
+	since, ok := w.failingSince[id]
 	if !ok {
-		w.failing[id] = time.Now()
+		w.failingSince[id] = time.Now()
 		return 0
 	}
 	return time.Since(since)
 }
 
-func (w *watcher) healthy(id string) {
+func (w *replayWatcher) noteClosedUntil(id string, until time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	delete(w.failing, id)
-	delete(w.closed, id)
+	w.closedUntil[id] = until
 }
 
-func (w *watcher) closedUntil(id string, until time.Time) {
+func (w *replayWatcher) clearDelays(id string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.closed[id] = until
+	delete(w.failingSince, id)
+	delete(w.closedUntil, id)
 }
 
-// closedByRule reports whether a rule such as sending hours blocks a replay for a while.
-func (w *watcher) closedByRule(id string) bool {
+func (w *replayWatcher) isClosedForLong(id string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return time.Until(w.closed[id]) > time.Minute
+	return time.Until(w.closedUntil[id]) > time.Minute
 }
 
-const followedSQL = `select id, estado as state, geracao as generation from reprocessamento where id = any($1)`
+const watchedReplaysSQL = `select id, estado as state, geracao as generation from reprocessamento where id = any($1)`
 
-// look compares the followed replays with the database.
-func (w *watcher) look(ctx context.Context, pool *pgxpool.Pool) error {
+func (w *replayWatcher) stopOutdatedSlices(ctx context.Context, pool *pgxpool.Pool) error {
 	w.mu.Lock()
-	ids := make([]string, 0, len(w.followed))
-	for id := range w.followed {
-		ids = append(ids, id)
-	}
+	ids := slices.Collect(maps.Keys(w.watched))
 	w.mu.Unlock()
 	if len(ids) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	type stored struct {
+	type replayRow struct {
 		ID         string
 		State      replay.State
 		Generation int
 	}
-	replays, err := db.Collect(ctx, pool, pgx.RowToStructByName[stored], followedSQL, ids)
+	rows, err := db.Collect(ctx, pool, pgx.RowToStructByName[replayRow], watchedReplaysSQL, ids)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, r := range replays {
-		if f, ok := w.followed[r.ID]; ok && (r.State != replay.Running || r.Generation != f.generation) {
-			f.stopped.Store(true)
+	for _, row := range rows {
+		watched, ok := w.watched[row.ID]
+		if ok && (row.State != replay.Running || row.Generation != watched.generation) {
+			watched.stopped.Store(true)
 		}
 	}
 	return err
 }
 
 // Refresh reads the replays that this process works, and stops the slices of those that were paused, cancelled or
-// re-queued.
-func (e *Engine) Refresh(ctx context.Context) error { return e.watch.look(ctx, e.pool) }
+// queued again.
+func (e *Engine) Refresh(ctx context.Context) error { return e.watcher.stopOutdatedSlices(ctx, e.pool) }
 
 // Halt ends the slices of a replay in this process.
-func (e *Engine) Halt(id string) { e.watch.halt(id) }
+func (e *Engine) Halt(id string) { e.watcher.stopSlices(id) }
 
-// ClosedByRule reports whether a rule such as sending hours blocks a replay for a while.
-func (e *Engine) ClosedByRule(id string) bool { return e.watch.closedByRule(id) }
+// ClosedByRule reports whether a rule, such as sending hours, blocks a replay for more than a minute from now.
+func (e *Engine) ClosedByRule(id string) bool { return e.watcher.isClosedForLong(id) }

@@ -23,11 +23,6 @@ var HasEvent = strings.NewReplacer(
 // Args returns the arguments of [HasEvent] for a whole scope, together with the statement's other arguments.
 func Args(scope replay.Scope, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	first, last := query.Bounds(scope)
-	return ArgsBetween(scope, first, last, others)
-}
-
-// ArgsBetween is like [Args] for the part of a scope between two positions, both included.
-func ArgsBetween(scope replay.Scope, first, last int64, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	numbered := query.ScopeArgs(scope, first, last)
 	args := pgx.StrictNamedArgs{
 		"scope_from": numbered[0], "scope_to": numbered[1],

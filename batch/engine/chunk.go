@@ -1,0 +1,117 @@
+package engine
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/failpoint"
+)
+
+// smallestChunk is large enough to keep a provider busy, and small enough that little is read in vain if the slice ends
+// early.
+const smallestChunk = 256
+
+// nextChunkSize aims at chunks that take about a second and fit into memory, judging by the chunk before.
+func (e *Engine) nextChunkSize(events, bytes int, took time.Duration) int {
+	size := events
+	switch {
+	case took < 500*time.Millisecond:
+		// A fixed factor would overshoot after a chunk that was only just too short, and fill the memory with effects.
+		size *= int(min(32, 1500*time.Millisecond/max(took, time.Millisecond)))
+	case took > 2*time.Second:
+		size /= 2
+	}
+	size = max(size, smallestChunk)
+	if events > 0 && bytes > 0 {
+		size = min(size, projection.ChunkBytes/(bytes/events+1))
+	}
+	return min(max(size, 1), e.opts.Chunk)
+}
+
+// workChunk sends the effects of a chunk, and moves the checkpoint over the events whose effects are finished or wait
+// in the queue. The results are stored in the same transaction as the checkpoint, so each event is counted exactly
+// once.
+func (e *Engine) workChunk(ctx context.Context, run *sliceRun, lease *partitionLease, chunk []projection.Event,
+	isLastChunk bool,
+) (*send.Blocked, error) {
+	for _, prepare := range run.steps.beforeEffects {
+		if err := prepare(ctx, *lease, chunk); err != nil {
+			return nil, err
+		}
+	}
+	run.lastRead = lease.LastPosition
+	if !isLastChunk {
+		run.lastRead = chunk[len(chunk)-1].Position
+	}
+	stopPublishing := e.publishProgress(ctx, run, *lease)
+	settled, err := e.sender.Settle(ctx, &run.Run, chunk)
+	stopPublishing()
+	if err != nil {
+		// The checkpoint stays where it was. The next slice reads the chunk again, and the ledger shows what was sent.
+		return nil, err
+	}
+	reachedEnd := isLastChunk && settled.Events == len(chunk)
+	passed := chunk[:settled.Events]
+	advanced := *lease
+	advanced.Counters = lease.Counters.Plus(countEvents(run, passed).Plus(settled.Counters()))
+	switch {
+	case reachedEnd:
+		advanced.Checkpoint = lease.LastPosition
+	case len(passed) > 0:
+		// A live consumer also processes late events, whose positions must not move its checkpoint back.
+		advanced.Checkpoint = max(lease.Checkpoint, passed[len(passed)-1].Position)
+	default:
+		return settled.Blocked, nil
+	}
+	partitionIsDone := reachedEnd && !run.Live && advanced.Counters.Waiting == 0
+
+	// The checkpoint is saved even if the slice is being stopped.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), e.grace)
+	defer cancel()
+	result := chunkResult{run: run, lease: *lease, chunk: passed, settled: &settled}
+	err = db.InTx(ctx, e.pool, func(tx pgx.Tx) error {
+		if err := result.recordWith(ctx, tx, run.steps.afterEffects); err != nil {
+			return err
+		}
+		if err := e.advanceStage(ctx, tx, effectsStage, advanced, partitionIsDone); err != nil {
+			return err
+		}
+		return store.MoveCheckpoint(ctx, tx, lease.execution)
+	})
+	if err != nil {
+		return nil, err
+	}
+	failpoint.Hit(failpoint.AfterCheckpoint)
+	*lease = advanced
+	return settled.Blocked, nil
+}
+
+// countEvents counts the chunk's events, and the effects that their rules suppress or supersede.
+func countEvents(run *sliceRun, chunk []projection.Event) replay.Counters {
+	counters := replay.Counters{Effects: send.CountRuledOut(run.Rules, chunk)}
+	for i := range chunk {
+		event := &chunk[i]
+		counters.Read++
+		switch event.Fate {
+		case projection.Passed:
+			counters.Passed++
+		case projection.Poison:
+			counters.Poison++
+		case projection.Stateless:
+			counters.Unchanged++
+		default:
+			run.steps.countState(&counters, event)
+		}
+		if event.Differs {
+			counters.OtherMode++
+		}
+	}
+	return counters
+}

@@ -1,0 +1,119 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/internal/kinds"
+	"reprise.dev/reprise/batch/internal/scopesql"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/write"
+)
+
+// recordSkipped stores what the live consumer's checkpoint passes without doing it, apart from poison events. These are
+// gaps, effects of a kind without a rule, and imported history that the consumer should have processed.
+func recordSkipped(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	if err := recordGaps(ctx, tx, result); err != nil {
+		return fmt.Errorf("gaps of the live consumer: %w", err)
+	}
+	var withoutRule []projection.Event
+	for _, event := range result.chunk {
+		for _, wanted := range event.Effects {
+			if _, hasRule := result.run.Rules[wanted.Kind]; !hasRule {
+				event.Fate = projection.Poison
+				event.Reason = message.NoPolicy([]string{wanted.Kind})
+				withoutRule = append(withoutRule, event)
+				break
+			}
+		}
+	}
+	if err := recordMissedHistory(ctx, tx, result); err != nil {
+		return err
+	}
+	return write.RecordPoison(ctx, tx, result.lease.execution, withoutRule)
+}
+
+const recordMissedHistorySQL = `
+	insert into reprocessamento_falha (execucao_id, posicao, evento_id, pedido_id, motivo, motivo_msg)
+	select @execution, event.posicao, event.id, event.pedido_id, @reason::text, @coded_reason::jsonb
+	from evento_arquivado event
+	where event.posicao = any(@positions::bigint[]) and event.tipo = any(@types::text[])
+		-- The event occurred after the consumer's first start, so it was the consumer's to process.
+		and event.ocorrido_em between (select desde from ao_vivo where execucao_id = @execution) and clock_timestamp()
+		-- An effect in the ledger would show that something else has processed the event.
+		and not exists (select from efeito_aplicado
+			where chave = any(array(select event.id || ':' || kind from unnest(@kinds::text[]) kind)))
+	on conflict (execucao_id, posicao) do nothing`
+
+// recordMissedHistory lists recent events among the consumer's failures if an import archived them as history before
+// their source delivered them. The consumer skips history, so nobody would otherwise notice that they were never
+// processed.
+func recordMissedHistory(ctx context.Context, tx pgx.Tx, result chunkResult) error {
+	var positions []int64
+	for _, event := range result.chunk {
+		if event.History {
+			positions = append(positions, event.Position)
+		}
+	}
+	if len(positions) == 0 {
+		return nil
+	}
+	text, coded := message.ImportedFirst().Columns()
+	_, err := tx.Exec(ctx, recordMissedHistorySQL, pgx.StrictNamedArgs{
+		"execution": result.lease.execution, "positions": positions, "types": result.run.Events.Types,
+		"kinds": kinds.Of(result.run.Handler, nil, result.run.Rules), "reason": text, "coded_reason": coded,
+	})
+	if err != nil {
+		return fmt.Errorf("history that the live consumer skips: %w", err)
+	}
+	return nil
+}
+
+// blockBehindMissedHistory calls [recordMissedHistory] before a chunk's effects are sent. An ordered handler needs
+// that, because those failures must block the later events of their keys in the same chunk.
+func (e *Engine) blockBehindMissedHistory(run *sliceRun) chunkPreparer {
+	return func(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
+		if !slices.ContainsFunc(chunk, func(event projection.Event) bool { return event.History }) {
+			return nil
+		}
+		return pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
+			return recordMissedHistory(ctx, tx, chunkResult{run: run, lease: lease, chunk: chunk})
+		})
+	}
+}
+
+var closeRepairedFailuresSQL = `
+	update reprocessamento_falha failure set encerrada_em = clock_timestamp(), encerrada_por = @apply
+	where failure.execucao_id = @live and failure.encerrada_em is null
+		-- The apply has read this position, and its approval has not left the key out.
+		and (select apply.faixa @> failure.posicao and (failure.pedido_id = any(apply.pedidos_excluidos)) is not true
+			from reprocessamento apply where apply.id = @apply)
+		-- The event is in the apply's scope, and its handler takes it.
+		and (select event.tipo = any(@types::text[]) and` + scopesql.HasEvent + `
+			from evento_arquivado event where event.posicao = failure.posicao)
+		-- The event has not failed again, and none of its effects still waits.
+		and not exists (select from reprocessamento_falha repeated
+			where repeated.execucao_id = @apply and repeated.posicao = failure.posicao)
+		and not exists (select from efeito_espera waiting
+			where waiting.execucao_id = @apply and waiting.posicao = failure.posicao)`
+
+// closeRepairedFailures closes the live consumer's failures for the events that an apply has now processed.
+func (e *Engine) closeRepairedFailures(ctx context.Context, tx pgx.Tx, r replay.Replay, summary replay.Summary) error {
+	if r.Mode != replay.Apply || len(replay.UnknownKinds(r.Rules, summary.Counters)) > 0 {
+		return nil
+	}
+	handler, err := e.handlerOf(r)
+	if err != nil {
+		return err
+	}
+	args := pgx.StrictNamedArgs{"live": replay.LiveCheckpoint(r.Handler), "apply": r.ID, "types": handler.Types()}
+	if _, err := tx.Exec(ctx, closeRepairedFailuresSQL, scopesql.Args(r.Scope, args)); err != nil {
+		return fmt.Errorf("close the failures that %s repaired: %w", r.ID, err)
+	}
+	return nil
+}

@@ -1,0 +1,101 @@
+package engine
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/send"
+	"reprise.dev/reprise/batch/trace"
+	"reprise.dev/reprise/batch/write"
+)
+
+// sliceRun is what one slice knows about its replay or live consumer.
+type sliceRun struct {
+	send.Run
+	steps      chunkSteps
+	generation int
+	traced     trace.Replay
+	// hasWaitReason says that the replay's row shows operators a reason for waiting, which progress has to clear.
+	hasWaitReason bool
+	// lastRead is the last position of the chunk that the slice is working on.
+	lastRead int64
+}
+
+// isCurrent reports whether a job of the given generation may still work on a replay.
+func isCurrent(r replay.Replay, generation int) bool {
+	return r.State == replay.Running && r.Generation == generation
+}
+
+// loadRun loads the replay of a job, and watches it for a pause or a cancellation until unwatch is called. It returns a
+// nil run if the job must not work on the replay.
+func (e *Engine) loadRun(ctx context.Context, execution string, generation int) (
+	run *sliceRun, unwatch func(), err error,
+) {
+	stored, err := e.store.Replay(ctx, execution)
+	if err != nil || !isCurrent(stored, generation) {
+		return nil, nil, err
+	}
+	if stored.Mode == replay.Apply {
+		maySend, err := e.store.MaySend(ctx, execution)
+		if err != nil {
+			return nil, nil, err
+		}
+		if !maySend {
+			e.log.Error("the apply is not approved by a second person: paused", "replay", execution)
+			_, err := e.store.Pause(ctx, execution)
+			return nil, nil, err
+		}
+	}
+	run, err = e.newReplayRun(ctx, stored)
+	if err != nil {
+		return nil, nil, err
+	}
+	run.Stopped, unwatch = e.watcher.watch(execution, generation)
+	return run, unwatch, nil
+}
+
+const isCheckSQL = `select` + query.IsCheck + ` from reprocessamento r where id = $1`
+
+func (e *Engine) newReplayRun(ctx context.Context, stored replay.Replay) (*sliceRun, error) {
+	handler, err := e.handlerOf(stored)
+	if err != nil {
+		return nil, err
+	}
+	table, err := e.store.Table(ctx, handler)
+	if err != nil {
+		return nil, err
+	}
+	events := projection.NewReader(handler, table)
+	events.Accepted, err = accepted.OfReplay(ctx, e.pool, stored.ID)
+	if err != nil {
+		return nil, err
+	}
+	events.LeftOut = map[string]bool{}
+	for _, key := range stored.LeftOut {
+		events.LeftOut[key] = true
+	}
+	run := &sliceRun{
+		Run: send.Run{
+			Target: write.Target{
+				Execution: stored.ID, Mode: stored.Mode, Scope: stored.Scope, Rules: stored.Rules,
+				Handler: handler, Table: table, Events: events,
+			},
+			Corrections: replay.Corrections(stored.Rules), Limits: stored.Limits,
+			Simulation: stored.Simulation, CreatedAt: stored.CreatedAt,
+			Deadline: time.Now().Add(e.opts.Slice), Stopped: new(atomic.Bool), Stopping: e.stopping,
+		},
+		generation:    stored.Generation,
+		traced:        trace.Replay{ID: stored.ID, Created: stored.CreatedAt},
+		hasWaitReason: !stored.Waiting.IsZero(),
+	}
+	run.steps = e.replaySteps(run)
+	if stored.Mode == replay.Simulate {
+		err = e.pool.QueryRow(ctx, isCheckSQL, stored.ID).Scan(&run.Checks)
+	}
+	return run, err
+}

@@ -1,0 +1,110 @@
+package engine
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/batch/write"
+)
+
+// WriteState works the state stage of an apply. It writes one shard after the other, until none remains for this job or
+// its time is up.
+func (e *Engine) WriteState(ctx context.Context, a store.StateArgs) (SliceEnd, error) {
+	run, unwatch, err := e.loadRun(ctx, a.Execution, a.Generation)
+	if err != nil || run == nil {
+		return sliceStopped, err
+	}
+	defer unwatch()
+	defer e.refreshSummary(ctx, a.Execution)
+	run.Borders, err = write.ReadBorders(ctx, e.pool, run.Execution)
+	if err != nil {
+		return SliceWait, err
+	}
+	if run.Simulation != "" {
+		// An approved apply uses statements that do not overwrite a row which somebody has edited since the simulation.
+		run.Table, err = run.Table.Approved()
+		if err != nil {
+			return SliceWait, err
+		}
+	}
+	reporter := writeDelayReporter{engine: e, run: run, lastDelayAt: time.Now()}
+	end, err := e.writer.WriteShards(ctx, &run.Target, write.Turn{
+		Generation: a.Generation, Pass: a.Pass, Writer: a.Writer, Over: run.Halted,
+		Tell: func(reason message.Message) error { return reporter.report(ctx, reason) },
+	})
+	switch {
+	case err != nil || end == write.Held:
+		return SliceWait, err
+	case end == write.TimeUp:
+		return SliceYield, nil
+	}
+	return sliceDone, e.finishStateStage(ctx, a)
+}
+
+const (
+	// shortestReasonDisplay keeps the displayed reason for waiting from flickering between the batches of a throttled
+	// apply.
+	shortestReasonDisplay = 500 * time.Millisecond
+	// longestPassDelay is how long locks or lagging replicas may delay an apply before a pass ends without finishing
+	// it.
+	longestPassDelay = time.Minute
+)
+
+// writeDelayReporter shows operators why the writes of an apply wait.
+type writeDelayReporter struct {
+	engine      *Engine
+	run         *sliceRun
+	shown       message.Message
+	lastDelayAt time.Time
+}
+
+// report stores the reason for waiting if it has changed. An empty reason means that a batch was written.
+func (w *writeDelayReporter) report(ctx context.Context, reason message.Message) error {
+	watcher := w.engine.watcher
+	id := w.run.Execution
+	if reason.IsZero() {
+		watcher.clearDelays(id)
+		if !w.run.hasWaitReason || time.Since(w.lastDelayAt) < shortestReasonDisplay {
+			return nil
+		}
+	} else {
+		w.lastDelayAt = time.Now()
+		mayLast := reason.Troubled() || reason.WaitsForPerson()
+		if mayLast && watcher.noteFailure(id) > min(longestPassDelay, w.engine.opts.GiveUpAfter) {
+			watcher.noteClosedUntil(id, time.Now().Add(2*longestPassDelay))
+		}
+		if reason.Equal(w.shown) {
+			return nil
+		}
+	}
+	w.shown = reason
+	w.run.hasWaitReason = !reason.IsZero()
+	return w.engine.store.WaitWhileRunning(ctx, id, reason)
+}
+
+const clearWaitReasonSQL = `update reprocessamento set espera = null, espera_msg = null where id = $1`
+
+// finishStateStage inserts the jobs of the next stage if all shards are written. If another job is still writing a
+// shard, that job does so when it ends.
+func (e *Engine) finishStateStage(ctx context.Context, a store.StateArgs) error {
+	return pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
+		locked, err := store.LockReplay(ctx, tx, a.Execution)
+		if err != nil || !isCurrent(locked, a.Generation) {
+			return err
+		}
+		var openShards int
+		if err := tx.QueryRow(ctx, store.OpenPartsSQL, a.Execution).Scan(&openShards); err != nil || openShards > 0 {
+			return err
+		}
+		if !locked.Waiting.IsZero() {
+			if _, err := tx.Exec(ctx, clearWaitReasonSQL, a.Execution); err != nil {
+				return err
+			}
+		}
+		return e.store.EnqueueNextStage(ctx, tx, locked)
+	})
+}
