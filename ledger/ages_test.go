@@ -94,6 +94,22 @@ func TestP6_Ages_QuarantineOfEveryAttempt(t *testing.T) {
 	}
 }
 
+// A request may be sent as late as the end of its call, so the quarantine counts from there.
+func TestP6_Ages_QuarantineFromTheEndOfTheCall(t *testing.T) {
+	t.Parallel()
+	l, pool := open(t, ledger.Options{})
+	e := effect("ev-1", ledger.Keep)
+	e.Policy.Quarantine = time.Hour
+	r := reserve(t, l, e)
+	execSQL(t, pool, `update efeito_aplicado set quarentena_ate = quarentena_ate - interval '30 minutes'`)
+	if _, _, err := l.Doubt(t.Context(), r, errTimeout); err != nil {
+		t.Fatal(err)
+	}
+	if left := uncertain(t, l, e.Key()).QuarantineLeft; left < 50*time.Minute {
+		t.Errorf("got %s of quarantine after a call of 30 minutes, want an hour", left)
+	}
+}
+
 // P3 holds by the row's age: a host that would wait longer does not, nor does it put the row in a longer quarantine.
 func TestP3_Ages_OfTheRow(t *testing.T) {
 	t.Parallel()

@@ -38,6 +38,15 @@ func restoredWithoutRights(t *testing.T, original *pgxpool.Pool) *pgxpool.Pool {
 	return open(t, target)
 }
 
+// Migrate restores lost rights at its end, which would hide a function whose migration lacks its revoke.
+func TestRights_MigrationsNeedNoRestoring(t *testing.T) {
+	t.Parallel()
+	report, err := schema.Migrate(t.Context(), open(t, pgtest.NewEmptyURL(t)))
+	if err != nil || report.RestoredRights != 0 {
+		t.Errorf("got %d restored rights in a new database, want none: %v", report.RestoredRights, err)
+	}
+}
+
 func TestRights_RestoredAfterADumpWithoutThem(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("REPRISE_PGTEST_MODE") == "pooler" {
