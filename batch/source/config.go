@@ -23,13 +23,13 @@ import (
 
 // Config is a table [sources.NAME] of the configuration.
 type Config struct {
-	// A table or view.
-	URL     secret.Ref    `toml:"url"` // "" is the archive's database
+	// These settings describe a table or a view.
+	URL     secret.Ref    `toml:"url"` // An empty URL stands for the archive's own database.
 	Table   string        `toml:"table"`
 	Cursor  string        `toml:"cursor"`
 	Overlap time.Duration `toml:"overlap"`
 
-	// A topic of Kafka.
+	// These settings describe a topic of Kafka.
 	Brokers           []string   `toml:"brokers"`
 	Topic             string     `toml:"topic"`
 	TLS               bool       `toml:"tls"`
@@ -43,7 +43,8 @@ type Config struct {
 	FeedLive bool `toml:"feed_live"`
 	Renumber bool `toml:"renumber"`
 
-	// As in [importer.Options]. They make ids and keys, so the first event pins them.
+	// These settings mean the same as in [importer.Options]. They determine ids and keys, so they are pinned when the
+	// source's first event is archived.
 	Format   string            `toml:"format"`
 	Mapping  string            `toml:"mapping"`
 	Rows     mapping.Rows      `toml:"rows"`
@@ -58,21 +59,21 @@ type Config struct {
 
 // Problems returns the invalid settings. It connects to nothing.
 func (c Config) Problems() (problems []error) {
-	topic := len(c.Brokers) > 0 || c.TLS || c.Topic+c.SASL+c.User != "" ||
+	isTopic := len(c.Brokers) > 0 || c.TLS || c.Topic+c.SASL+c.User != "" ||
 		c.CA+c.ClientCertificate+c.ClientKey+c.Password != ""
 	switch {
-	case topic && (c.URL != "" || c.Table+c.Cursor != "" || c.Overlap != 0):
+	case isTopic && (c.URL != "" || c.Table+c.Cursor != "" || c.Overlap != 0):
 		problems = append(problems, bilingual.New(
 			"it mixes keys of a table (url, table, cursor, overlap) with those of Kafka (brokers, topic, tls, user, …)",
 			"mistura chaves de uma tabela (url, table, cursor, overlap) com as do Kafka (brokers, topic, tls, user, …)"))
-	case topic:
-		problems = c.topic().Problems()
+	case isTopic:
+		problems = c.kafkaTopic().Problems()
 	case c.Table == "" || c.Cursor == "":
 		problems = append(problems, bilingual.New("name a table, and as its cursor the column that grows with each row; or brokers and a topic",
 			"indique uma tabela (table), e como cursor a coluna que cresce a cada linha; ou brokers e topic"))
 	}
 	mapsOtherwise := c.Format+c.Mapping+c.Category+c.Key+c.Tenant != "" || len(c.TypeMap) > 0
-	if c.ofRows() && (topic || mapsOtherwise) {
+	if c.isOrdinaryTable() && (isTopic || mapsOtherwise) {
 		problems = append(problems, bilingual.New(
 			"rows is for a table, and excludes format, mapping, category, key, tenant and type_map",
 			"rows é para uma tabela, e exclui format, mapping, category, key, tenant e type_map"))
@@ -80,60 +81,64 @@ func (c Config) Problems() (problems []error) {
 	if c.Overlap != 0 && c.Overlap < time.Second {
 		problems = append(problems, bilingual.Errorf("overlap = %s: 1s or more", "overlap = %s: 1s ou mais", c.Overlap))
 	}
-	o, wrong := c.options()
-	if _, err := importer.NewStream(nil, c.place(), o); wrong != nil || err != nil {
-		problems = append(problems, errors.Join(wrong, err))
+	options, invalid := c.importOptions()
+	if _, err := importer.NewStream(nil, c.origin(), options); invalid != nil || err != nil {
+		problems = append(problems, errors.Join(invalid, err))
 	}
 	return problems
 }
 
-// ofRows reports whether the table is an ordinary one, whose rows may be updated and deleted.
-func (c Config) ofRows() bool { return c.Rows != mapping.Rows{} }
+// isOrdinaryTable reports whether the table is an ordinary one, whose rows may be updated and deleted.
+func (c Config) isOrdinaryTable() bool { return c.Rows != mapping.Rows{} }
 
-// place names the log that a cursor counts in.
-func (c Config) place() string { return cmp.Or(c.Topic, c.Table+" ("+c.Cursor+")") }
+// origin names the topic, or the table with its column. A stored cursor is valid only for the same origin.
+func (c Config) origin() string { return cmp.Or(c.Topic, c.Table+" ("+c.Cursor+")") }
 
-func (c Config) topic() kafka.Topic {
+func (c Config) kafkaTopic() kafka.Topic {
 	return kafka.Topic{
 		Brokers: c.Brokers, Name: c.Topic, TLS: c.TLS, CA: c.CA, ClientCertificate: c.ClientCertificate,
 		ClientKey: c.ClientKey, SASL: c.SASL, User: c.User, Password: c.Password,
 	}
 }
 
-// log returns the table or topic. own is the archive's database.
-func (c Config) log(own *pgxpool.Pool) feed.Log {
+// messageLog returns the table or topic to read. A table without a URL is read through the archive's pool.
+func (c Config) messageLog(archivePool *pgxpool.Pool) feed.Log {
 	if c.Topic != "" {
-		return c.topic()
+		return c.kafkaTopic()
 	}
-	l := table.Log{Table: c.Table, Column: c.Cursor, Overlap: c.Overlap, Zone: c.Zone, Own: own, Ordinary: c.ofRows()}
+	log := table.Log{
+		Table: c.Table, Column: c.Cursor, Overlap: c.Overlap, Zone: c.Zone, Own: archivePool,
+		Ordinary: c.isOrdinaryTable(),
+	}
 	if c.URL != "" {
-		l.URL = c.URL.Read
+		log.URL = c.URL.Read
 	}
-	return l
+	return log
 }
 
-func (c Config) options() (o importer.Options, err error) {
+func (c Config) importOptions() (o importer.Options, err error) {
 	o = importer.Options{
 		Format: c.Format, Mapping: c.Mapping, Category: c.Category, Key: decode.KeyBy(c.Key), Tenant: c.Tenant,
 		Types: c.TypeMap, Dates: value.Dates(c.Dates), IDPrefix: c.IDPrefix, Renumber: c.Renumber, IgnoreExtras: true,
 		Rows: c.Rows,
 	}
 	if c.Zone != "" {
-		if o.Zone, err = schedule.Zone(c.Zone); err != nil {
+		o.Zone, err = schedule.Zone(c.Zone)
+		if err != nil {
 			return o, fmt.Errorf("zone: %w", err)
 		}
 	}
 	return o, nil
 }
 
-// pins returns the settings that are pinned, by their keys. digest is that of the mapping.
-func (c Config) pins(digest string) map[string]string {
+// settingsToPin returns the settings that determine ids and keys, by their names in the configuration.
+func (c Config) settingsToPin(mappingDigest string) map[string]string {
 	var types []byte
 	if len(c.TypeMap) > 0 {
-		types, _ = json.Marshal(c.TypeMap) // with sorted keys
+		types, _ = json.Marshal(c.TypeMap) // Marshal sorts the keys, so equal maps give the same text.
 	}
 	return map[string]string{
-		"format": c.Format, "mapping": digest, "category": c.Category, "key": c.Key, "tenant": c.Tenant,
+		"format": c.Format, "mapping": mappingDigest, "category": c.Category, "key": c.Key, "tenant": c.Tenant,
 		"type_map": string(types), "zone": c.Zone, "dates": c.Dates, "id_prefix": c.IDPrefix, "rows": c.Rows.String(),
 	}
 }

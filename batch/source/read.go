@@ -4,96 +4,121 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"reprise.dev/reprise/batch/importer"
+	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/internal/feed"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 const (
-	pollEvery = time.Second
-	silence   = 30 * time.Second // for which a reader may give no answer
+	pollEvery   = time.Second
+	readTimeout = 30 * time.Second
 )
 
-var errSilent = bilingual.Errorf("no answer within %s: is it reachable? Is a table locked, or its cursor without an index?",
-	"nenhuma resposta em %s: ela está acessível? Uma tabela está travada, ou o cursor dela está sem índice?", silence)
+var errReadTimeout = bilingual.Errorf(
+	"no answer within %s: is it reachable? Is a table locked, or its cursor without an index?",
+	"nenhuma resposta em %s: ela está acessível? Uma tabela está travada, ou o cursor dela está sem índice?", readTimeout)
 
-// batch is messages with their events.
-type batch struct {
+// messageBatch is a batch of messages together with the events that were decoded from them. Each event is a
+// [decode.Row], whose line number is the index of its message.
+type messageBatch struct {
 	feed.Batch
 	importer.Decoded
-	began, ended time.Time // the reader's round, and this read
-	early        bool      // it is a part of a batch, which is archived before the rest
-	passed       []int64   // for each message, the latest time up to it
-	kept         []Reject  // in a retry: its messages
+	// roundBegan is when the reader last set out to catch up, and readEnded is when it delivered this batch.
+	roundBegan, readEnded time.Time
+	// isEarlyPart marks a part that was split off a batch, and is archived before the rest.
+	isEarlyPart bool
+	// latestTimes has, for each message, the greatest time of any event up to and including it.
+	latestTimes []int64
+	// retried has the stored reject of each message in a retry. It is nil otherwise.
+	retried []Reject
 }
 
-type opener func(context.Context, json.RawMessage) (feed.Reader, error)
+func (b *messageBatch) messageOf(row *decode.Row) *feed.Message { return &b.Messages[row.Line.Number] }
 
-// read passes batches to take, and reads the next one meanwhile. With once it ends when the reader has caught up or has
-// to wait. All that was read before an error of the reader is taken.
-func (n *session) read(ctx context.Context, open opener, once bool, take func(batch) error) (err error) {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	batches, cursor := make(chan batch), n.Cursor
-	var unread error
+func (b *messageBatch) isRetry() bool { return b.retried != nil }
+
+// hasCountedVersions reports whether any event lacks a version, and so gets the next one of its key.
+func (b *messageBatch) hasCountedVersions() bool {
+	return slices.ContainsFunc(b.Rows, func(row decode.Row) bool { return row.Version == 0 })
+}
+
+type readerOpener func(ctx context.Context, cursor json.RawMessage) (feed.Reader, error)
+
+// forEachBatch passes batches of messages to a function, and reads the next batch meanwhile. With stopAtEnd it ends
+// when the reader has caught up or has to wait. If the reader fails, the batches before its error are still passed on.
+func (s *readSession) forEachBatch(ctx context.Context, open readerOpener, stopAtEnd bool,
+	handle func(messageBatch) error,
+) error {
+	ctx, stopReading := context.WithCancel(ctx)
+	defer stopReading()
+	batches := make(chan messageBatch)
+	cursor := s.Cursor
+	var readErr, handleErr error
 	go func() {
 		defer close(batches)
-		unread = n.produce(ctx, open, cursor, once, batches)
+		readErr = s.readBatches(ctx, open, cursor, stopAtEnd, batches)
 	}()
-	for b := range batches {
-		if err == nil {
-			err = take(b)
+	for batch := range batches {
+		if handleErr == nil {
+			handleErr = handle(batch)
 		}
-		if err != nil {
-			stop()
+		if handleErr != nil {
+			stopReading()
 		}
 	}
-	return cmp.Or(err, unread)
+	return cmp.Or(handleErr, readErr)
 }
 
-func (n *session) produce(ctx context.Context, open opener, cursor []byte, once bool, to chan<- batch) error {
+func (s *readSession) readBatches(ctx context.Context, open readerOpener, cursor []byte, stopAtEnd bool,
+	batches chan<- messageBatch,
+) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	watchdog := time.AfterFunc(silence, func() { cancel(errSilent) })
+	watchdog := time.AfterFunc(readTimeout, func() { cancel(errReadTimeout) })
 	defer watchdog.Stop()
 	reader, err := open(ctx, cursor)
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	defer reader.Close()
-	for began := time.Now(); ctx.Err() == nil; {
-		watchdog.Reset(silence)
-		read, err := reader.Read(ctx)
-		if watchdog.Stop(); err != nil {
+	roundBegan := time.Now()
+	for ctx.Err() == nil {
+		watchdog.Reset(readTimeout)
+		messages, err := reader.Read(ctx)
+		watchdog.Stop()
+		if err != nil {
 			return cmp.Or(context.Cause(ctx), err)
 		}
-		b, err := n.decode(ctx, read)
+		batch, err := s.decodeBatch(ctx, messages)
 		if err != nil {
 			return err
 		}
-		b.began, b.ended = began, time.Now()
-		to <- b
-		if b.CaughtUp || b.Waiting != nil {
-			if once {
+		batch.roundBegan = roundBegan
+		batch.readEnded = time.Now()
+		batches <- batch
+		if batch.CaughtUp || batch.Waiting != nil {
+			if stopAtEnd {
 				return nil
 			}
 			sleep.For(ctx, pollEvery)
 		}
-		if b.CaughtUp {
-			began = time.Now()
+		if batch.CaughtUp {
+			roundBegan = time.Now()
 		}
 	}
 	return context.Cause(ctx)
 }
 
-func (n *session) decode(ctx context.Context, read feed.Batch) (batch, error) {
-	documents := make([][]byte, len(read.Messages))
-	for i, m := range read.Messages {
-		documents[i] = m.Document
+func (s *readSession) decodeBatch(ctx context.Context, messages feed.Batch) (messageBatch, error) {
+	documents := make([][]byte, len(messages.Messages))
+	for i, msg := range messages.Messages {
+		documents[i] = msg.Document
 	}
-	decoded, err := n.stream.Decode(ctx, documents, read.Generation)
-	return batch{Batch: read, Decoded: decoded}, err
+	decoded, err := s.stream.Decode(ctx, documents, messages.Generation)
+	return messageBatch{Batch: messages, Decoded: decoded}, err
 }

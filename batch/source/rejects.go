@@ -17,113 +17,154 @@ import (
 // Reject is a message that could not be archived.
 type Reject struct {
 	Offset   string
-	Code     string // as in an import
+	Code     string // The codes are the same as for the rejected lines of an import.
 	Reason   message.Message
 	Document string
 
-	number, rank int64
+	// Rejects are sorted by their rank in the source, and then by the number that they got when they were stored.
+	rank, number int64
 	generation   string
-	key          string // "": illegible
-	holds        bool   // see [session.holds]
-	passed       int64  // see [decode.Place.Passed]
+	key          string // The key is empty if it could not be read.
+	blocksKey    bool
+	// latestTime is the greatest time of any event up to this message, or unknownPredecessors.
+	latestTime int64
 }
 
-const (
-	rejectsSQL = `
-		select numero, ordem, geracao, coalesce(pedido_id, ''), retem, passado, lugar, codigo,
-			motivo[1], motivo[2], documento
-		from fonte_mensagem
-		where fonte = $1 and documento is not null and (ordem, numero) > ($2::bigint, $3::bigint)
-		order by ordem, numero limit $4`
+var beforeAllRejects = Reject{rank: math.MinInt64}
 
-	// The reason may quote the message. What only waits for another message is no fault, and goes only by an
-	// offset that no fault has.
-	dismissSQL = `
-		update fonte_mensagem m set documento = null, motivo = null
-		where fonte = $1 and documento is not null and (lugar = any($2::text[])) is not false
-			and (codigo <> 'held' or $2 is not null and not exists (
-				select from fonte_mensagem o
-				where o.fonte = $1 and o.lugar = m.lugar and o.documento is not null and o.codigo <> 'held'))`
-)
-
-// first lies before all rejects.
-var first = Reject{rank: math.MinInt64}
+const readRejectsSQL = `
+	select numero, ordem, geracao, coalesce(pedido_id, ''), retem, passado, lugar, codigo,
+		motivo[1], motivo[2], documento
+	from fonte_mensagem
+	-- A reject without a document has been dismissed or erased.
+	where fonte = @source and documento is not null and (ordem, numero) > (@after_rank::bigint, @after_number::bigint)
+	order by ordem, numero limit @most`
 
 // Rejects returns the oldest messages that wait for a person.
 func (s *Source) Rejects(ctx context.Context, limit int) ([]Reject, error) {
-	return s.rejects(ctx, first, limit)
+	return s.readRejects(ctx, beforeAllRejects, limit)
 }
 
-func (s *Source) rejects(ctx context.Context, after Reject, limit int) ([]Reject, error) {
-	return db.Collect(ctx, s.pool, func(row pgx.CollectableRow) (r Reject, err error) {
-		var english, portuguese string
-		var document []byte
-		err = row.Scan(&r.number, &r.rank, &r.generation, &r.key, &r.holds, &r.passed, &r.Offset, &r.Code, &english,
-			&portuguese, &document)
-		r.Reason, r.Document = message.Of(bilingual.New(english, portuguese)), string(document)
-		return r, err
-	}, rejectsSQL, s.Name, after.rank, after.number, limit)
+func (s *Source) readRejects(ctx context.Context, after Reject, limit int) ([]Reject, error) {
+	return db.Collect(ctx, s.pool, scanReject, readRejectsSQL,
+		pgx.StrictNamedArgs{"source": s.Name, "after_rank": after.rank, "after_number": after.number, "most": limit})
 }
 
-const retriedAtOnce = 200
+func scanReject(row pgx.CollectableRow) (Reject, error) {
+	var r Reject
+	var english, portuguese string
+	var document []byte
+	err := row.Scan(&r.number, &r.rank, &r.generation, &r.key, &r.blocksKey, &r.latestTime, &r.Offset, &r.Code,
+		&english, &portuguese, &document)
+	r.Reason = message.Of(bilingual.New(english, portuguese))
+	r.Document = string(document)
+	return r, err
+}
 
-// Retry decodes the rejected messages again, and archives as history what it can. With asNewest, an event whose version
-// is counted follows the archived ones of its order even if it is older.
+const retryPageSize = 200
+
+// Retry decodes the rejects again, and archives as history those that it can. With asNewest, an event with a counted
+// version follows the archived events of its order, even if it is older than they are.
 func (s *Source) Retry(ctx context.Context, asNewest bool, watch func(Report)) (Report, error) {
-	n, err := s.visit(ctx)
+	session, err := s.newSessionWithoutLease(ctx)
 	if err != nil {
 		return Report{Source: s.Name}, err
 	}
-	n.reading = retrying
-	for after := first; ; {
-		page, err := s.rejects(ctx, after, retriedAtOnce)
+	session.mode = modeRetry
+	after := beforeAllRejects
+	for {
+		page, err := s.readRejects(ctx, after, retryPageSize)
 		if err != nil || len(page) == 0 {
-			return n.report, err
+			return session.report, err
 		}
-		read := feed.Batch{Generation: page[0].generation}
-		for _, r := range page {
-			if r.generation != read.Generation {
+		messages := feed.Batch{Generation: page[0].generation}
+		for _, reject := range page {
+			if reject.generation != messages.Generation {
 				break
 			}
-			read.Messages = append(read.Messages,
-				feed.Message{Document: []byte(r.Document), Offset: r.Offset, Rank: r.rank})
-			after = r
+			messages.Messages = append(messages.Messages,
+				feed.Message{Document: []byte(reject.Document), Offset: reject.Offset, Rank: reject.rank})
+			after = reject
 		}
-		b, err := n.decode(ctx, read)
+		batch, err := session.decodeBatch(ctx, messages)
 		if err != nil {
-			return n.report, err
+			return session.report, err
 		}
-		b.kept = page
-		n.place(&b)
-		for i := 0; asNewest && i < len(b.Rows); i++ {
-			if r := &b.Rows[i]; r.Place != nil {
-				r.Passed, r.Unplaced = math.MaxInt64, false
-			}
+		batch.retried = page
+		session.placeEvents(&batch)
+		if asNewest {
+			batch.placeAsNewest()
 		}
-		if err := n.store(ctx, b, false, nil); err != nil {
-			return n.report, err
+		if err := session.archiveBatch(ctx, batch, false, nil); err != nil {
+			return session.report, err
 		}
 		if watch != nil {
-			watch(n.report)
+			watch(session.report)
 		}
 	}
 }
 
-const heldSQL = `
+const (
+	deleteRejectSQL = `delete from fonte_mensagem where fonte = $1 and resumo = $2`
+
+	updateRejectSQL = `
+		update fonte_mensagem set codigo = @code, motivo = @reason,
+			-- A reject that has not blocked its key so far cannot begin to, because later events may have passed it.
+			retem = retem and @blocks,
+			pedido_id = coalesce(pedido_id, nullif(@key, '')), evento_id = coalesce(nullif(@id, ''), evento_id)
+		where fonte = @source and resumo = @digest and documento is not null`
+)
+
+// updateRetriedRejects removes the retried rejects that are archived now, and gives the others their new reasons.
+func (s *readSession) updateRetriedRejects(ctx context.Context, tx pgx.Tx, batch messageBatch, faults batchFaults,
+	report *Report,
+) error {
+	var statements pgx.Batch
+	for index := range int64(len(batch.Messages)) {
+		fault, isFaulty := faults[index]
+		if !isFaulty {
+			statements.Queue(deleteRejectSQL, s.Name, batch.messageDigest(index))
+			continue
+		}
+		report.countReject(fault.Code)
+		stored := batch.retried[index]
+		keyIsNewlyKnown := stored.key == "" && fault.key != ""
+		blocks := s.faultBlocksKey(fault) && (!keyIsNewlyKnown || stored.hasBlockedKeyOf(&fault.row))
+		statements.Queue(updateRejectSQL, pgx.StrictNamedArgs{
+			"source": s.Name, "digest": batch.messageDigest(index), "code": fault.Code,
+			"reason": inBothLanguages(s.reasonWithRemedy(fault)), "blocks": blocks, "key": fault.key, "id": fault.id,
+		})
+	}
+	return tx.SendBatch(ctx, &statements).Close()
+}
+
+const anyBlockedSQL = `
 	select exists (select from fonte_mensagem where fonte = $1 and documento is not null and codigo = 'held')`
 
-// Holds reports whether some messages only wait for an earlier one of their key.
+// Holds reports whether some rejects only wait for an earlier reject of their key.
 func (s *Source) Holds(ctx context.Context) (holds bool, err error) {
-	err = s.pool.QueryRow(ctx, heldSQL, s.Name).Scan(&holds)
+	err = s.pool.QueryRow(ctx, anyBlockedSQL, s.Name).Scan(&holds)
 	return holds, err
 }
 
-// Dismiss gives up the rejected messages at these offsets, or all of them for nil, and erases their contents. Those
-// that they held back stay, for [Source.Retry].
+// dismissSQL erases the reason together with the document, because the reason may quote the message.
+const dismissSQL = `
+	update fonte_mensagem reject set documento = null, motivo = null
+	where fonte = @source and documento is not null and (lugar = any(@offsets::text[])) is not false
+		-- A message that only waits is dismissed only if its offset is named, and no faulty message has that offset
+		-- too.
+		and (codigo <> 'held' or (@offsets is not null and not exists (
+			select from fonte_mensagem other
+			where other.fonte = @source and other.lugar = reject.lugar and other.documento is not null
+				and other.codigo <> 'held')))`
+
+// Dismiss gives up the rejects at the given offsets, or all faulty ones if offsets is nil, and erases their contents.
+// The messages that they blocked remain, for [Source.Retry].
 func (s *Source) Dismiss(ctx context.Context, offsets []string, note string) (dismissed int64, err error) {
-	err = s.decide(ctx, "dispensar", note, func(tx pgx.Tx) (string, error) {
-		tag, err := tx.Exec(ctx, dismissSQL, s.Name, offsets)
-		if dismissed = tag.RowsAffected(); err == nil && dismissed == 0 {
+	err = s.recordDecision(ctx, "dispensar", note, func(tx pgx.Tx) (string, error) {
+		tag, err := tx.Exec(ctx, dismissSQL, pgx.StrictNamedArgs{"source": s.Name, "offsets": offsets})
+		dismissed = tag.RowsAffected()
+		if err == nil && dismissed == 0 {
 			err = bilingual.New("there is no such rejected message", "não há essa mensagem rejeitada").Because(replay.ErrState)
 		}
 		return fmt.Sprint(dismissed, offsets), err

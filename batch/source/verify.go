@@ -14,13 +14,18 @@ import (
 
 // Verification compares the messages that a source still has, up to its cursor, with the archive.
 type Verification struct {
-	Source    string
-	Read      int64
-	Missing   int64    // neither archived nor among the rejects
-	Different int64    // archived with another content
-	Rejected  int64    // kept for a person, dismissed, or erased
-	Examples  []Reject // of the missing and different ones
-	Behind    int64    `json:"-"` // estimate of the messages that are left to read
+	Source string
+	Read   int64
+	// Missing counts the messages that are neither archived nor among the rejects.
+	Missing int64
+	// Different counts the messages that are archived with another content.
+	Different int64
+	// Rejected counts the messages that are rejects, or were dismissed or erased.
+	Rejected int64
+	// Examples has the first of the missing and different messages.
+	Examples []Reject
+	// Behind estimates the number of messages that remain to be read.
+	Behind int64 `json:"-"`
 }
 
 // Well reports whether each message is accounted for.
@@ -28,96 +33,109 @@ func (v Verification) Well() bool { return v.Missing+v.Different == 0 }
 
 const mostExamples = 20
 
-// An outbox marks its rows after they were rejected.
-const keptSQL = `
-	select u.i, true from unnest($2::bigint[], $3::bytea[], $4::bigint[], $5::text[]) u(i, resumo, ordem, evento)
-	where (select true from fonte_mensagem m where m.fonte = $1 and m.resumo = u.resumo)
-		or u.ordem <> 0 and (select true from fonte_mensagem m
-			where m.fonte = $1 and m.ordem = u.ordem and m.evento_id is not distinct from nullif(u.evento, '') limit 1)`
-
-// Verify reads the source again. It needs no lease and writes nothing. watch may be nil.
+// Verify reads the source again, and compares it with the archive. It needs no lease and writes nothing. The function
+// watch may be nil.
 func (s *Source) Verify(ctx context.Context, watch func(Verification)) (Verification, error) {
-	v := Verification{Source: s.Name}
-	err := s.reread(ctx, func(n *session, b batch) error {
-		v.Read, v.Behind = v.Read+int64(len(b.Messages)), b.Behind
+	result := Verification{Source: s.Name}
+	err := s.rereadBatches(ctx, func(session *readSession, batch messageBatch) error {
+		result.Read += int64(len(batch.Messages))
+		result.Behind = batch.Behind
 		if watch != nil {
-			watch(v)
+			watch(result)
 		}
-		return db.Snapshot(ctx, s.pool, func(tx pgx.Tx) error { return n.compare(ctx, tx, b, &v) })
+		return db.Snapshot(ctx, s.pool, func(tx pgx.Tx) error { return session.verifyBatch(ctx, tx, batch, &result) })
 	})
-	return v, err
+	return result, err
 }
 
-// Repair reads the source again up to its cursor, and archives what is missing as history. watch may be nil.
+// Repair reads the source again up to its cursor, and archives the missing events as history. The function watch may be
+// nil.
 func (s *Source) Repair(ctx context.Context, watch func(Report)) (Report, error) {
-	r := Report{Source: s.Name}
-	err := s.reread(ctx, func(n *session, b batch) error {
-		n.report.Behind = b.Behind
-		n.place(&b)
-		err := n.store(ctx, b, false, nil)
-		if r = n.report; watch != nil {
-			watch(r)
+	report := Report{Source: s.Name}
+	err := s.rereadBatches(ctx, func(session *readSession, batch messageBatch) error {
+		session.report.Behind = batch.Behind
+		session.placeEvents(&batch)
+		err := session.archiveBatch(ctx, batch, false, nil)
+		report = session.report
+		if watch != nil {
+			watch(report)
 		}
 		return err
 	})
-	return r, err
+	return report, err
 }
 
-func (s *Source) reread(ctx context.Context, take func(*session, batch) error) error {
-	n, err := s.visit(ctx)
+func (s *Source) rereadBatches(ctx context.Context, handle func(*readSession, messageBatch) error) error {
+	session, err := s.newSessionWithoutLease(ctx)
 	if err != nil {
 		return err
 	}
-	if n.Cursor == nil {
+	if session.Cursor == nil {
 		return errNeverPulled
 	}
-	n.reading = rereading
-	return n.read(ctx, s.config.log(s.pool).Reread, true, func(b batch) error {
-		if b.Waiting != nil { // a part proves nothing
-			return b.Waiting
+	session.mode = modeReread
+	return session.forEachBatch(ctx, s.config.messageLog(s.pool).Reread, true, func(batch messageBatch) error {
+		if batch.Waiting != nil {
+			// The reader cannot reach the cursor, and an incomplete reading must not pass for a complete one.
+			return batch.Waiting
 		}
-		return take(n, b)
+		return handle(session, batch)
 	})
 }
 
-func (n *session) compare(ctx context.Context, tx pgx.Tx, b batch, v *Verification) error {
-	out, err := n.appender.Compare(ctx, tx, b.Rows)
+// knownRejectsSQL returns the indexes of the given messages that are stored as rejects.
+const knownRejectsSQL = `
+	select asked.ordinal, true
+	from unnest(@indexes::bigint[], @digests::bytea[], @ranks::bigint[], @ids::text[]) asked(ordinal, digest, rank, id)
+	where (select true from fonte_mensagem reject where reject.fonte = @source and reject.resumo = asked.digest)
+		-- An outbox may mark a row as published after it was rejected, which changes the row's digest.
+		or (asked.rank <> 0 and (select true from fonte_mensagem reject
+			where reject.fonte = @source and reject.ordem = asked.rank
+				and reject.evento_id is not distinct from nullif(asked.id, '') limit 1))`
+
+func (s *readSession) verifyBatch(ctx context.Context, tx pgx.Tx, batch messageBatch, result *Verification) error {
+	outcomes, err := s.appender.Compare(ctx, tx, batch.Rows)
 	if err != nil {
 		return err
 	}
-	for i, o := range out {
-		if o.New {
-			out[i].Fault = value.Faultf(value.CodeMissing, "event %s is not archived", "o evento %s não está arquivado",
-				string(o.ID))
+	for i, outcome := range outcomes {
+		if outcome.New {
+			outcomes[i].Fault = value.Faultf(value.CodeMissing, "event %s is not archived",
+				"o evento %s não está arquivado", string(outcome.ID))
 		}
 	}
-	faults := b.faults(out)
+	faults := batch.collectFaults(outcomes)
 	indexes := slices.Sorted(maps.Keys(faults))
 	var digests [][]byte
 	var ranks []int64
 	var ids []string
-	for _, i := range indexes {
-		digests, ranks, ids = append(digests, b.digest(i)), append(ranks, b.Messages[i].Rank), append(ids, faults[i].id)
+	for _, index := range indexes {
+		digests = append(digests, batch.messageDigest(index))
+		ranks = append(ranks, batch.Messages[index].Rank)
+		ids = append(ids, faults[index].id)
 	}
-	gone, err := erased(ctx, tx, faults)
+	isErased, err := findErased(ctx, tx, faults)
 	if err != nil {
 		return err
 	}
-	kept, err := db.Pairs[int64, bool](ctx, tx, keptSQL, n.Name, indexes, digests, ranks, ids)
-	for _, i := range indexes {
-		f, m := faults[i], b.Messages[i]
+	isReject, err := db.Pairs[int64, bool](ctx, tx, knownRejectsSQL,
+		pgx.StrictNamedArgs{"source": s.Name, "indexes": indexes, "digests": digests, "ranks": ranks, "ids": ids})
+	for _, index := range indexes {
+		fault := faults[index]
 		switch {
-		case kept[i], gone[i]:
-			v.Rejected++
+		case isReject[index], isErased[index]:
+			result.Rejected++
 			continue
-		case f.Code == value.CodeOtherContent:
-			v.Different++
+		case fault.Code == value.CodeOtherContent:
+			result.Different++
 		default:
-			v.Missing++
+			result.Missing++
 		}
-		if len(v.Examples) < mostExamples {
-			v.Examples = append(v.Examples,
-				Reject{Offset: m.Offset, Code: f.Code, Reason: message.Of(f.Reason), Document: string(m.Document)})
+		if len(result.Examples) < mostExamples {
+			msg := batch.Messages[index]
+			result.Examples = append(result.Examples, Reject{
+				Offset: msg.Offset, Code: fault.Code, Reason: message.Of(fault.Reason), Document: string(msg.Document),
+			})
 		}
 	}
 	return err

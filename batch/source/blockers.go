@@ -1,0 +1,261 @@
+package source
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/importer/decode"
+	"reprise.dev/reprise/batch/importer/value"
+)
+
+// Where versions are counted, a reject blocks the later messages of its key. Otherwise one of them would take the
+// reject's version, and its effects would be sent before those of the reject.
+
+// blockingReject is a reject that later messages of its key have to wait for.
+type blockingReject struct {
+	offset string
+	// rank sorts the reject among other messages. It is a place in the source or in the batch, or a time.
+	rank int64
+}
+
+// blockerIndex finds the first reject that blocks a key.
+type blockerIndex struct {
+	byKey map[string]blockingReject
+	// byValue has the rejects whose key could not be read. Any of a message's values may be its key, so such a reject
+	// is listed under each of them, as "path=value".
+	byValue map[string]blockingReject
+	// ofOtherSources has the rejects of other sources by key. Their rank is a time.
+	ofOtherSources map[string]blockingReject
+}
+
+func newBlockerIndex() blockerIndex {
+	return blockerIndex{map[string]blockingReject{}, map[string]blockingReject{}, map[string]blockingReject{}}
+}
+
+func (x blockerIndex) isEmpty() bool { return len(x.byKey)+len(x.byValue)+len(x.ofOtherSources) == 0 }
+
+func (x blockerIndex) add(blocker blockingReject, key string, document []byte) {
+	keepFirst := func(index map[string]blockingReject, name string) {
+		if known, ok := index[name]; !ok || blocker.rank < known.rank {
+			index[name] = blocker
+		}
+	}
+	if key != "" {
+		keepFirst(x.byKey, key)
+		return
+	}
+	forEachValue(gjson.ParseBytes(document), "", func(path, text string) { keepFirst(x.byValue, path+"="+text) })
+}
+
+// firstOfKey returns the first reject with an event's key. A reject whose key could not be read counts if it has the
+// same value at the place where the event's message has its key.
+func (x blockerIndex) firstOfKey(row *decode.Row) (first blockingReject, found bool) {
+	first, found = x.byKey[string(row.Order)]
+	if len(x.byValue) == 0 {
+		return first, found
+	}
+	for _, name := range valuesLikeKey(row) {
+		if other, ok := x.byValue[name]; ok && (!found || other.rank < first.rank) {
+			first = other
+			found = true
+		}
+	}
+	return first, found
+}
+
+// valuesLikeKey returns the values of an event's message from which its key may have been made, each as "path=value".
+func valuesLikeKey(row *decode.Row) []string {
+	key := string(row.Order)
+	var names []string
+	forEachValue(gjson.ParseBytes(row.Line.Text), "", func(path, text string) {
+		if endsInID(key, text) || endsInID(text, key) {
+			names = append(names, path+"="+text)
+		}
+	})
+	return names
+}
+
+// endsInID reports whether a name is the given id, or that id after a category, such as "order-17" for "17".
+func endsInID(name, id string) bool {
+	category, found := strings.CutSuffix(name, id)
+	return found && (category == "" || strings.ContainsAny(category[len(category)-1:], "-_:/$#. "))
+}
+
+// forEachValue visits the strings and numbers of a JSON document, including those of a document that is embedded in a
+// string.
+func forEachValue(node gjson.Result, path string, visit func(path, text string)) {
+	const maxDepth = 4
+	if strings.HasPrefix(node.Str, "{") {
+		node = gjson.Parse(node.Str)
+	}
+	switch text := decode.Written(node); {
+	case node.IsObject() && strings.Count(path, "\x00") < maxDepth:
+		node.ForEach(func(name, child gjson.Result) bool {
+			forEachValue(child, path+"\x00"+name.Str, visit)
+			return true
+		})
+	case (node.Type == gjson.String || node.Type == gjson.Number) && text != "":
+		visit(path, text)
+	}
+}
+
+const (
+	anyBlockerSQL = `select exists (select from fonte_mensagem where documento is not null and retem)`
+
+	ownBlockersSQL = `
+		with blocking as not materialized (
+			select * from fonte_mensagem
+			-- A reject without a document has been dismissed or erased.
+			where fonte = @source and documento is not null and retem
+				-- A retry must not be blocked by the rejects that it retries, nor by later ones.
+				and (ordem, numero) < (@before_rank::bigint, @before_number::bigint))
+		select reject.* from unnest(@keys::text[]) asked(key) cross join lateral (
+			select lugar, ordem, pedido_id, null::bytea from blocking where pedido_id = asked.key
+			order by ordem, numero limit 1) reject
+		union all
+		-- A reject whose key could not be read may concern any of the keys.
+		(select lugar, ordem, '', documento from blocking where pedido_id is null order by ordem, numero limit 1000)`
+
+	otherSourcesBlockersSQL = `
+		select reject.* from unnest(@keys::text[]) asked(key) cross join lateral (
+			select fonte || ' ' || lugar, passado, pedido_id from fonte_mensagem
+			where pedido_id = asked.key and fonte <> @source and documento is not null and retem
+			order by passado limit 1) reject`
+)
+
+// readBlockers reads the stored rejects that may block the events of a batch.
+func (s *readSession) readBlockers(ctx context.Context, tx pgx.Tx, batch messageBatch) (blockerIndex, error) {
+	index := newBlockerIndex()
+	var anyExists bool
+	if err := tx.QueryRow(ctx, anyBlockerSQL).Scan(&anyExists); err != nil || !anyExists {
+		return index, err
+	}
+	var keys []string
+	for i := range batch.Rows {
+		keys = append(keys, string(batch.Rows[i].Order))
+	}
+	slices.Sort(keys)
+	keys = slices.Compact(keys)
+	before := Reject{rank: math.MaxInt64, number: math.MaxInt64}
+	if batch.isRetry() {
+		before = batch.retried[0]
+	}
+	rows, err := tx.Query(ctx, ownBlockersSQL,
+		pgx.StrictNamedArgs{"source": s.Name, "keys": keys, "before_rank": before.rank, "before_number": before.number})
+	if err != nil {
+		return index, err
+	}
+	var blocker blockingReject
+	var key string
+	var document []byte
+	_, err = pgx.ForEachRow(rows, []any{&blocker.offset, &blocker.rank, &key, &document}, func() error {
+		index.add(blocker, key, document)
+		return nil
+	})
+	if err != nil {
+		return index, err
+	}
+	rows, err = tx.Query(ctx, otherSourcesBlockersSQL, pgx.StrictNamedArgs{"source": s.Name, "keys": keys})
+	if err != nil {
+		return index, err
+	}
+	_, err = pgx.ForEachRow(rows, []any{&blocker.offset, &blocker.rank, &key}, func() error {
+		index.ofOtherSources[key] = blocker
+		return nil
+	})
+	return index, err
+}
+
+// hasBlockedKeyOf reports whether a reject has been blocking the key that its event turns out to have in a retry. If
+// so, no later event of that key can have overtaken it.
+func (r Reject) hasBlockedKeyOf(row *decode.Row) bool {
+	if !r.blocksKey {
+		return false
+	}
+	if r.key != "" {
+		return r.key == string(row.Order)
+	}
+	return len(valuesLikeKey(row)) > 0
+}
+
+// faultBlocksKey reports whether a fault makes the later messages of its key wait. Waiting is useful only if the faulty
+// message can still be archived in its right place.
+func (s *readSession) faultBlocksKey(fault messageFault) bool {
+	isTable := s.config.Topic == ""
+	switch fault.Code {
+	case value.CodeLate, value.CodeSameVersion, value.CodePositionTaken:
+		return false
+	case value.CodeBadJSON, value.CodeUTF8, value.CodeNUL, value.CodeUnsupported:
+		// A table row can be fixed and retried. A Kafka record cannot, so it must not block its key.
+		return isTable
+	case value.CodeOtherContent:
+		return isTable && !fault.wasEdited
+	}
+	return true
+}
+
+// rankInBatch sorts a message among the others of its batch.
+func (b *messageBatch) rankInBatch(index int64, row *decode.Row) int64 {
+	if b.Unordered {
+		return row.At.Micros
+	}
+	return index
+}
+
+// markBlocked marks the events that must wait for a stored reject, or for an earlier faulty message of their batch. The
+// archive rejects marked events. The result says whether any event was newly marked.
+func (s *readSession) markBlocked(batch messageBatch, stored blockerIndex, faults batchFaults) bool {
+	if len(faults) == 0 && stored.isEmpty() {
+		return false
+	}
+	inBatch := newBlockerIndex()
+	for index, fault := range faults {
+		if s.faultBlocksKey(fault) {
+			msg := batch.Messages[index]
+			inBatch.add(blockingReject{msg.Offset, batch.rankInBatch(index, &fault.row)}, fault.key, msg.Document)
+		}
+	}
+	markedAny := false
+	for i := range batch.Rows {
+		row := &batch.Rows[i]
+		if _, isFaulty := faults[row.Line.Number]; isFaulty || row.Version != 0 || row.Held != nil {
+			continue
+		}
+		if blocker, found := s.findBlocker(&batch, row, inBatch, stored); found {
+			markedAny = true
+			row.Held = value.Faultf(value.CodeHeld,
+				"order %s waits for the rejected message at %s, whose version this event could take: "+
+					"retry or dismiss that one",
+				"o pedido %s espera pela mensagem rejeitada em %s, cuja versão este evento poderia tomar: "+
+					"tente-a de novo ou dispense-a",
+				value.Excerpt(row.Order), blocker.offset)
+		}
+	}
+	return markedAny
+}
+
+// findBlocker looks for a reject that precedes an event: first in its batch, then in its source, then in other sources.
+func (s *readSession) findBlocker(batch *messageBatch, row *decode.Row, inBatch, stored blockerIndex) (
+	blockingReject, bool,
+) {
+	if blocker, found := inBatch.firstOfKey(row); found && blocker.rank <= batch.rankInBatch(row.Line.Number, row) {
+		return blocker, true
+	}
+	if blocker, found := stored.firstOfKey(row); found {
+		// A new message follows every stored reject. One that is read again may be the reject itself, or come before
+		// it.
+		msg := batch.messageOf(row)
+		isNew := s.mode != modeReread && !msg.Again
+		mayFollowBlocker := blocker.rank < msg.Rank || (blocker.rank == msg.Rank && !msg.Sole)
+		if isNew || mayFollowBlocker {
+			return blocker, true
+		}
+	}
+	blocker, found := stored.ofOtherSources[string(row.Order)]
+	return blocker, found && blocker.rank < batch.timeAcrossSources(row.Line.Number, row)
+}

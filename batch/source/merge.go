@@ -1,0 +1,124 @@
+package source
+
+import (
+	"context"
+
+	"reprise.dev/reprise/batch/importer"
+	"reprise.dev/reprise/batch/importer/decode"
+	"reprise.dev/reprise/batch/internal/feed"
+	"reprise.dev/reprise/batch/internal/merge"
+)
+
+// Together returns sources whose events are merged by time where they share keys, as the partitions of a topic are.
+// Call Pull, or Follow, on all of them concurrently, and only once.
+func Together(sources []*Source) []*Source {
+	if len(sources) < 2 {
+		return sources
+	}
+	linked := make([]*Source, len(sources))
+	for i, member := range merge.NewGroup(len(sources)) {
+		linked[i] = new(*sources[i])
+		linked[i].merger = member
+	}
+	return linked
+}
+
+// mergeItem is an event of a batch, or what could be read of a faulty message.
+type mergeItem struct {
+	row      decode.Row
+	isFaulty bool
+}
+
+// interleaveWithOthers archives a batch in parts. An event is archived as soon as no other source can still have an
+// earlier event of its key. Only the last part moves the cursor.
+func (s *readSession) interleaveWithOthers(ctx context.Context, batch messageBatch,
+	archivePart func(messageBatch) error,
+) error {
+	if s.merger == nil {
+		return archivePart(batch)
+	}
+	s.markBlocked(batch, blockerIndex{}, batch.collectFaults(nil))
+	pending, blocked := batch.mergeItems()
+	offer := merge.Offer{
+		Began: batch.roundBegan, Ended: batch.readEnded, CaughtUp: batch.CaughtUp, Waits: batch.Waiting != nil,
+	}
+	for _, item := range pending {
+		event := merge.Event{Key: string(item.row.Order), At: item.row.At.Micros, Counted: item.row.Version == 0}
+		if event.At == 0 {
+			event.At = batch.latestTimes[item.row.Line.Number]
+		}
+		offer.Events = append(offer.Events, event)
+	}
+	return s.merger.Take(ctx, offer, func(isReady []bool, isLastPart bool) error {
+		if isLastPart {
+			batch.setItems(append(pending, blocked...))
+			return archivePart(batch)
+		}
+		var now, later []mergeItem
+		for i, item := range pending {
+			if isReady[i] {
+				now = append(now, item)
+			} else {
+				later = append(later, item)
+			}
+		}
+		pending = later
+		return archivePart(batch.splitOff(now, s.Cursor))
+	})
+}
+
+// mergeItems returns the batch's events and faulty messages in their sequence. Events that a faulty message of the
+// batch blocks are returned apart, because they become rejects and need not be merged.
+func (b *messageBatch) mergeItems() (toMerge, blocked []mergeItem) {
+	faulty := b.Faulty
+	for _, row := range b.Rows {
+		for len(faulty) > 0 && !b.Unordered && faulty[0].Line.Number < row.Line.Number {
+			toMerge = append(toMerge, mergeItem{row: faulty[0], isFaulty: true})
+			faulty = faulty[1:]
+		}
+		if row.Place != nil && row.Held != nil {
+			blocked = append(blocked, mergeItem{row: row})
+		} else {
+			toMerge = append(toMerge, mergeItem{row: row})
+		}
+	}
+	for _, row := range faulty {
+		toMerge = append(toMerge, mergeItem{row: row, isFaulty: true})
+	}
+	return toMerge, blocked
+}
+
+func (b *messageBatch) setItems(items []mergeItem) {
+	b.Rows = nil
+	b.Faulty = nil
+	for _, item := range items {
+		if item.isFaulty {
+			b.Faulty = append(b.Faulty, item.row)
+		} else {
+			b.Rows = append(b.Rows, item.row)
+		}
+	}
+}
+
+// splitOff returns a part of the batch with the given items, and moves their reasons for rejection into it. The part
+// has the old cursor, so that a crash before the last part has the whole batch read again.
+func (b *messageBatch) splitOff(items []mergeItem, oldCursor []byte) messageBatch {
+	part := messageBatch{isEarlyPart: true, latestTimes: b.latestTimes, Batch: feed.Batch{
+		Messages: b.Messages, Generation: b.Generation, Unordered: b.Unordered, Cursor: oldCursor, Behind: b.Behind,
+	}}
+	part.setItems(items)
+	isInPart := map[int64]bool{}
+	for _, row := range part.Faulty {
+		isInPart[row.Line.Number] = true
+	}
+	var remaining []importer.Reject
+	for _, reject := range b.Rejects {
+		if isInPart[reject.Line] {
+			part.Rejects = append(part.Rejects, reject)
+		} else {
+			remaining = append(remaining, reject)
+		}
+	}
+	b.Rejects = remaining
+	return part
+}
