@@ -30,7 +30,7 @@ const (
 	// mayGoOnSQL is true for a row "replay" that may still send its waiting effects.
 	mayGoOnSQL = `
 		(replay.estado = 'executando'
-			-- A partial replay goes on if it has finished all partitions, and nobody has reverted or replaced it.
+			-- A partial replay goes on if it has finished all partitions, and was neither reverted nor made up for.
 			or (replay.estado = 'parcial' and reprocessamento_situacao(replay) = 'aberto'
 				and not exists (select from reprocessamento_particao where execucao_id = replay.id and not concluida)))
 		-- The replay has the approval that it needs.

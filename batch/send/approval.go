@@ -51,7 +51,8 @@ type approvedEffects struct {
 const simulatedEffectsSQL = `
 	select effect.posicao, list.tipo_efeito, coalesce(effect.parte, ''), effect.conteudo,
 		list.destino not in ('suppressed', 'superseded')
-	from reprocessamento_efeito list, unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo)
+	from reprocessamento_efeito list,
+		unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo)
 	where list.execucao_id = @simulation
 		-- The list overlaps the range. An index has both ends of each array.
 		and list.posicoes[1] <= @last and list.posicoes[cardinality(list.posicoes)] >= @first

@@ -149,6 +149,7 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 					limit 1) is null
 			-- The earlier event blocks no more, or it is stuck and the queue does not say so yet.
 			else (select blocker.is_stuck and @reason <> 'aguarda-decisao'
-				from (select *, null::jsonb as own_keys from evento_arquivado where posicao = blocked.atras_posicao) event,
+				from (select *, null::jsonb as own_keys from evento_arquivado
+					where posicao = blocked.atras_posicao) event,
 					lateral (` + blockerOfEventSQL + `) blocker) is not false end
 		order by 1) as positions`

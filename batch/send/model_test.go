@@ -9,9 +9,9 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// The model check runs the real plan and its dependencies in every interleaving of workers that share the three versions of a
-// key, with every answer of the provider, decisions and crashes. The tests of package engine hold the statements to the
-// rules of [model.holds].
+// The model check runs the real plan and its dependencies in every interleaving of workers that share the three
+// versions of a key, with every answer of the provider, decisions and crashes. The tests of package engine hold the
+// statements to the rules of [model.holds].
 
 const versions = 3
 

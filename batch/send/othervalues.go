@@ -11,7 +11,8 @@ const recordOtherValuesSQL = `
 	insert into reprocessamento_divergencia (execucao_id, chave, pedido_id, enviado, enviaria, correcao, em_duvida)
 	select @execution, effect.chave, effect.pedido_id, effect.enviado::jsonb, effect.enviaria::jsonb, effect.correcao,
 		effect.em_duvida
-	from unnest(@keys::text[], @orders::text[], @sent::text[], @right::text[], @corrections::text[], @in_doubt::boolean[])
+	from unnest(@keys::text[], @orders::text[], @sent::text[], @right::text[],
+		@corrections::text[], @in_doubt::boolean[])
 		effect(chave, pedido_id, enviado, enviaria, correcao, em_duvida)
 	on conflict (execucao_id, chave) do nothing`
 

@@ -2,9 +2,17 @@
 // accepted, and the rows that they overrode. A decision stores values, never a permission to differ. Package projection
 // lays these values over the handler's results, so that nothing else has to know of decisions.
 //
-// An example: a balance is 100, the rate doubles, and a person accepts that from now on. The acceptance stores 100 for
-// the key at its present version. A later fold computes 200 up to that version, takes the stored 100, and goes on.
-// For the messages of earlier events the ledger already has the values, so the acceptance only names their members.
+// # The states of a decision
+//
+// An acceptance is in force at once, and for good. Until [StoreValues] has copied its values, they are read from the
+// rows as they stand. An override may first wait for a second person. It is then in force until somebody lifts it.
+//
+// # An example
+//
+// A balance is 100, the rate doubles, and a person accepts that from now on. The acceptance stores 100 for the key at
+// its present version. A later fold computes 200 up to that version, takes the stored 100 instead, and goes on from
+// there. The ledger already has the values of the effects that were sent, so for those the acceptance only names the
+// members.
 package accepted
 
 import (
@@ -26,8 +34,10 @@ type Members map[string][]string
 
 // Changes selects the accepted changes that a run respects. The zero value selects all. Overrides always hold.
 type Changes struct {
-	began    *time.Time // later acceptances do not count, so that all slices of a replay agree
-	rewrites bool       // none counts
+	// began is when the replay started. Later acceptances do not count, so that all its slices use the same values.
+	began *time.Time
+	// rewrites says that the replay was told to ignore all acceptances.
+	rewrites bool
 }
 
 const ofReplaySQL = `select iniciado_em, reescreve from reprocessamento where id = $1`
@@ -43,12 +53,16 @@ func OfReplay(ctx context.Context, q db.Querier, id string) (c Changes, err erro
 
 // Acceptance is one decision that a change of code is meant from now on.
 type Acceptance struct {
-	Number  int64
-	Change  int64 // one change may be accepted in several steps
+	Number int64
+	// Change is the number of the accepted change. One change may be accepted in several steps.
+	Change  int64
 	Members Members
-	UpTo    int64 // the archive's last position at that time
-	Reached int64 // the last of these positions that the live consumer had processed, as far as is known
-	Stored  bool  // its values are stored; until then they are read from the rows as they stand
+	// UpTo is the archive's last position at the time of the decision.
+	UpTo int64
+	// Reached is the last position that the live consumer is known to have processed by then.
+	Reached int64
+	// Stored says that the accepted values have been copied. Until then they are read from the rows as they stand.
+	Stored bool
 
 	// InForceSince separates the effects whose values were accepted from those that were first reserved afterwards.
 	InForceSince time.Time
@@ -59,9 +73,12 @@ type Override struct {
 	Key      string
 	Decision int64
 	Version  int64
-	Values   json.RawMessage // an object of columns; null if the key is to have no row
-	Effects  Members         // by effect key, the members that stay as they were told
-	ByHand   bool            // a person named this key; otherwise it is part of an acceptance
+	// Values is a JSON object of columns. It is null if the key is to have no row.
+	Values json.RawMessage
+	// Effects names, by the key of each effect, the members that are right as they were sent.
+	Effects Members
+	// ByHand says that a person has overridden this key. Otherwise the values are part of an acceptance.
+	ByHand bool
 }
 
 // Decisions are the decisions that hold for some keys of a handler.
@@ -74,45 +91,51 @@ type Decisions struct {
 func (d Decisions) None() bool { return len(d.Acceptances) == 0 && len(d.Overrides) == 0 }
 
 const (
-	// inForce takes the handler as $1, and the selection of [Changes] as $2 and $3.
-	inForce = `
-		decision.manipulador = $1 and decision.vigente_em is not null and decision.suspensa_em is null
-		and (decision.mudanca is null or not $2::boolean and (decision.vigente_em < $3::timestamptz) is not false)`
+	// isInForceSQL selects the rows "decision" that a run has to respect.
+	isInForceSQL = `
+		decision.manipulador = @handler and decision.vigente_em is not null and decision.suspensa_em is null
+		-- An override always counts. An acceptance counts unless the replay rewrites accepted values, or began before
+		-- it.
+		and (decision.mudanca is null
+			or (not @rewrites::boolean and (decision.vigente_em < @began::timestamptz) is not false))`
 
-	// All overrides together are one row without members, because there may be thousands.
+	// decisionsSQL reads the acceptances. There may be thousands of overrides, so a single row without members stands
+	// for all of them.
 	decisionsSQL = `
 		select numero as number, mudanca as change, membros as members, ate as up_to,
 			least(ate, alcancado) as reached, guardada_em is not null as stored, vigente_em as in_force_since
-		from excecao decision where mudanca is not null and` + inForce + `
+		from excecao decision where mudanca is not null and` + isInForceSQL + `
 		union all
 		(select 0, 0, null, 0, 0, true, vigente_em from excecao decision
-		where mudanca is null and` + inForce + ` limit 1)`
+		where mudanca is null and` + isInForceSQL + ` limit 1)`
 
 	overridesSQL = `
 		select kept.chave as key, kept.excecao as decision, kept.versao as version, kept.valores as values,
 			kept.efeitos as effects, decision.mudanca is null as by_hand
-		from unnest($4::text[]) asked(chave)
+		from unnest(@keys::text[]) asked(chave)
 		cross join lateral (select * from excecao_valor where chave = asked.chave offset 0) kept
 		join excecao decision on decision.numero = kept.excecao
-		where kept.regravado_por is null and` + inForce
+		-- A value that a replay has rewritten on purpose no longer counts.
+		where kept.regravado_por is null and` + isInForceSQL
 )
 
-// Read reads the decisions about a handler. It calls keys only if some decision may have values for them. table is nil
-// for a handler without state.
+// Read reads the decisions about a handler. It calls the function keys only if some decision has values for rows. The
+// table is nil for a handler without a state.
 func (c Changes) Read(ctx context.Context, q db.Querier, handler string, table *state.Table, keys func() []string) (
 	Decisions, error,
 ) {
-	d, err := c.read(ctx, q, handler, table, keys)
+	d, err := c.readDecisions(ctx, q, handler, table, keys)
 	if err != nil {
 		return d, fmt.Errorf("decisions about %s: %w", handler, err)
 	}
 	return d, nil
 }
 
-func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *state.Table, keys func() []string) (
-	d Decisions, err error,
-) {
-	all, err := db.Collect(ctx, q, pgx.RowToStructByName[Acceptance], decisionsSQL, handler, c.rewrites, c.began)
+func (c Changes) readDecisions(ctx context.Context, q db.Querier, handler string, table *state.Table,
+	keys func() []string,
+) (d Decisions, err error) {
+	args := pgx.StrictNamedArgs{"handler": handler, "rewrites": c.rewrites, "began": c.began}
+	all, err := db.Collect(ctx, q, pgx.RowToStructByName[Acceptance], decisionsSQL, args)
 	if err != nil {
 		return d, err
 	}
@@ -123,8 +146,8 @@ func (c Changes) read(ctx context.Context, q db.Querier, handler string, table *
 		return d, nil
 	}
 	asked := slices.Compact(slices.Sorted(slices.Values(keys())))
-	overrides, err := db.Collect(ctx, q, pgx.RowToStructByName[Override], overridesSQL, handler, c.rewrites, c.began,
-		asked)
+	args["keys"] = asked
+	overrides, err := db.Collect(ctx, q, pgx.RowToStructByName[Override], overridesSQL, args)
 	if err != nil {
 		return d, err
 	}
@@ -162,8 +185,8 @@ func (d Decisions) SomeStepKeepsRow(change int64, key string, version int64) boo
 	})
 }
 
-// RowComesLater reports whether columns of a change were accepted, and always before the live consumer had reached an
-// event. The event's row then gets the values of the new code.
+// RowComesLater reports whether an event's row gets the values of the new code in spite of an acceptance. That is so if
+// every acceptance of the change's columns came before the live consumer had reached the event.
 func (d Decisions) RowComesLater(change int64, key string, version, position int64) (comesLater bool) {
 	for _, a := range d.Acceptances {
 		if a.Change != change || !a.keepsColumns() {

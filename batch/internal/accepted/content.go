@@ -14,21 +14,21 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Content is the expected content of an effect of which some members were accepted as they were told.
+// Content is the expected content of a sent effect of which some members were accepted.
 type Content struct {
 	JSON json.RawMessage
-	// Stays: the effect differs in accepted members only, so it is right as it was told.
+	// Stays says that the effect differs in accepted members only, so it is right as it was sent.
 	Stays bool
-	// Reworded are the accepted texts that a correction of other members gives in today's wording.
+	// Reworded names the accepted texts that take today's wording, because another member of the effect is corrected.
 	Reworded []string
-	// Held: the effect needs a correction, but today's text would quote other numbers than the accepted ones.
+	// Held says that the effect needs a correction, but today's text would quote other numbers than the accepted ones.
 	Held bool
 }
 
-// ExpectContent lays the accepted members of a told content over the one that the handler computes now.
+// ExpectContent lays the accepted members of the sent content over the content that the handler computes now.
 //
-// A correction keeps each accepted value. Only a sentence takes today's wording, because the told one may quote the
-// very amount that is being corrected.
+// A correction keeps each accepted value. Only a sentence takes today's wording, because the sent sentence may quote
+// the very amount that is being corrected.
 func ExpectContent(told, computed json.RawMessage, members []string) Content {
 	isAccepted := func(name string) bool {
 		return slices.Contains(members, name) || slices.Contains(members, change.Any)
@@ -37,7 +37,8 @@ func ExpectContent(told, computed json.RawMessage, members []string) Content {
 	var kept []string
 	var corrects, correctsNumber, keepsNumber, textMoves, acceptedTextMoves bool
 	for _, d := range OfContents(told, computed) {
-		accepted, sentence := isAccepted(d.Member), d.isSentence()
+		accepted := isAccepted(d.Member)
+		sentence := d.isSentence()
 		numbersMove := d.Recorded != "" && !slices.Equal(numerals(d.Recorded), numerals(d.Computed))
 		corrects = corrects || !accepted
 		switch {
@@ -48,7 +49,8 @@ func ExpectContent(told, computed json.RawMessage, members []string) Content {
 			textMoves = textMoves || numbersMove
 		case !accepted:
 			correctsNumber = correctsNumber || numbersMove
-		case d.Recorded == "": // the member is new, so no told value is changed
+		// The member is new, so there is no sent value to keep.
+		case d.Recorded == "":
 			c.Reworded = append(c.Reworded, d.Member)
 		default:
 			kept = append(kept, d.Member)
@@ -61,7 +63,7 @@ func ExpectContent(told, computed json.RawMessage, members []string) Content {
 	quotesOtherNumber := keepsNumber && (textMoves || acceptedTextMoves)
 	movesUnexplained := acceptedTextMoves && !correctsNumber
 	c.Held = quotesOtherNumber || movesUnexplained
-	c.JSON = inCanonicalForm([]byte(withTold("", gjson.ParseBytes(told), gjson.ParseBytes(computed), kept)))
+	c.JSON = inCanonicalForm([]byte(withSentValues("", gjson.ParseBytes(told), gjson.ParseBytes(computed), kept)))
 	return c
 }
 
@@ -79,11 +81,11 @@ func HasNumbers(content json.RawMessage, members []string) bool {
 	})
 }
 
-var numeral = regexp.MustCompile(`\\u[0-9a-fA-F]{4}|[0-9]+`)
+var numeralPattern = regexp.MustCompile(`\\u[0-9a-fA-F]{4}|[0-9]+`)
 
 // numerals returns the runs of digits in a JSON value, sorted, since a new wording may put them in another order.
 func numerals(value string) []string {
-	found := slices.DeleteFunc(numeral.FindAllString(value, -1), func(run string) bool { return run[0] == '\\' })
+	found := slices.DeleteFunc(numeralPattern.FindAllString(value, -1), func(run string) bool { return run[0] == '\\' })
 	slices.Sort(found)
 	return found
 }
@@ -98,20 +100,22 @@ func (d Difference) isSentence() bool {
 	return hasWords(d.Recorded) || hasWords(d.Computed)
 }
 
-// withTold returns a computed value with the told values of some members; "" if that leaves no value.
-func withTold(name string, told, computed gjson.Result, members []string) string {
+// withSentValues returns a computed JSON value in which some members have their sent values. It returns "" if the value
+// is such a member and was not sent.
+func withSentValues(name string, told, computed gjson.Result, members []string) string {
 	if name != "" && slices.Contains(members, name) {
 		return told.Raw
 	}
 	if !told.IsObject() || !computed.IsObject() {
 		return computed.Raw
 	}
-	left, right := told.Map(), computed.Map()
-	all := maps.Clone(left)
-	maps.Copy(all, right)
+	sentMembers := told.Map()
+	computedMembers := computed.Map()
+	all := maps.Clone(sentMembers)
+	maps.Copy(all, computedMembers)
 	var pairs []string
 	for _, member := range slices.Sorted(maps.Keys(all)) {
-		value := withTold(PathOf(name, member), left[member], right[member], members)
+		value := withSentValues(PathOf(name, member), sentMembers[member], computedMembers[member], members)
 		if value != "" {
 			pairs = append(pairs, string(gjson.AppendJSONString(nil, member))+":"+value)
 		}

@@ -14,11 +14,12 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Difference is a member with two values, as JSON; "" is none.
+// Difference is a member with its recorded and its computed value, as JSON. An empty string means that the member is
+// absent.
 type Difference struct{ Member, Recorded, Computed string }
 
-// OfContents returns the members in which an effect was sent otherwise than it is wanted. A nil truth means that it is
-// not wanted at all; told is nil if the ledger has only its hash.
+// OfContents returns the members in which the sent content of an effect differs from the right one. The argument truth
+// is nil if the effect is not wanted at all, and told is nil if the ledger has only its hash.
 func OfContents(told, truth json.RawMessage) []Difference {
 	switch {
 	case truth == nil:
@@ -26,12 +27,12 @@ func OfContents(told, truth json.RawMessage) []Difference {
 	case len(told) == 0 || canonical.IsPurged(told):
 		return []Difference{{change.Any, "…", string(truth)}}
 	}
-	return between("", gjson.ParseBytes(told), gjson.ParseBytes(truth), true)
+	return diffValues("", gjson.ParseBytes(told), gjson.ParseBytes(truth), true)
 }
 
 // OfStates returns the columns in which two images of a row differ.
 func OfStates(stored, computed json.RawMessage) []Difference {
-	return between("", gjson.ParseBytes(stored), gjson.ParseBytes(computed), false)
+	return diffValues("", gjson.ParseBytes(stored), gjson.ParseBytes(computed), false)
 }
 
 // OfRow returns the columns in which a stored row differs from the expected one.
@@ -45,7 +46,7 @@ func OfRow(t *state.Table, d replay.DiffRow) []Difference {
 	return []Difference{{t.Columns[0].Name, strconv.FormatInt(*d.Before, 10), strconv.FormatInt(d.After, 10)}}
 }
 
-// PathOf returns the name of a member inside another, or at the top if that is "".
+// PathOf joins the name of a member to that of the object which contains it. The outer name is empty at the top level.
 func PathOf(outer, member string) string {
 	if outer == "" && member != "" {
 		return member
@@ -53,17 +54,20 @@ func PathOf(outer, member string) string {
 	return outer + "." + member
 }
 
-// between compares two values, and objects member by member. nested: also the objects inside them.
-func between(name string, a, b gjson.Result, nested bool) (list []Difference) {
+// diffValues compares two JSON values. It compares the top object member by member, and with nested also the objects
+// inside it.
+func diffValues(name string, a, b gjson.Result, nested bool) (list []Difference) {
 	switch {
 	case a.IsObject() && b.IsObject() && (name == "" || nested):
-		left, right := a.Map(), b.Map()
-		all := maps.Clone(left)
-		maps.Copy(all, right)
+		membersOfA := a.Map()
+		membersOfB := b.Map()
+		all := maps.Clone(membersOfA)
+		maps.Copy(all, membersOfB)
 		for _, member := range slices.Sorted(maps.Keys(all)) {
-			list = append(list, between(PathOf(name, member), left[member], right[member], nested)...)
+			list = append(list, diffValues(PathOf(name, member), membersOfA[member], membersOfB[member], nested)...)
 		}
-	case a.Raw == b.Raw || a.Exists() && b.Exists() && canonical.Equal([]byte(a.Raw), []byte(b.Raw)):
+	case a.Raw == b.Raw, a.Exists() && b.Exists() && canonical.Equal([]byte(a.Raw), []byte(b.Raw)):
+		return nil
 	case name == "":
 		list = []Difference{{change.Any, a.Raw, b.Raw}}
 	default:

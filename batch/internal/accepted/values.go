@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -18,36 +19,38 @@ import (
 const keysAtOnce = 20_000
 
 const (
-	// standingSQL reads the rows that an acceptance keeps. Its arguments are [state.Table.States], and whether the
-	// table folds. $1: keys; $2: the last accepted position.
+	// standingSQL reads the rows whose values an acceptance keeps. It is a format for [standingRows]. Adding 0 to a
+	// position makes the planner use the index of keys.
 	standingSQL = `
 		select standing.* from (%s) standing
 		where case when %t
-			-- Every row of a fold holds its key's earlier events.
-			then exists (select from evento_arquivado e where e.pedido_id = standing.key
-				and e.posicao + 0 <= $2 offset 0)
-			else not exists (select from evento_arquivado e
-				where e.pedido_id = standing.key and e.versao = standing.version and e.posicao + 0 > $2 offset 0) end`
+			-- A row of a fold is kept if any of its events is covered by the acceptance.
+			then exists (select from evento_arquivado event where event.pedido_id = standing.key
+				and event.posicao + 0 <= @up_to offset 0)
+			-- Any other row is kept unless a later event has written it.
+			else not exists (select from evento_arquivado event
+				where event.pedido_id = standing.key and event.versao = standing.version and event.posicao + 0 > @up_to
+				offset 0) end`
 
-	// $3: the decision; $4: whether this is its last page.
-	storeSQL = `
-		select excecao_guarda($3, array_agg(key), array_agg(version::bigint), array_agg(image), $4) from (%s) page`
+	storeValuesSQL = `
+		select excecao_guarda(@decision, array_agg(key), array_agg(version::bigint), array_agg(image), @is_last_page)
+		from (%s) page`
 
 	unstoredSQL = `
 		select numero as number, membros as members, ate as up_to from excecao
 		where manipulador = $1 and guardada_em is null order by numero`
 
-	// $1: the last key of the page before; $2: the handler's types; $3: the last accepted position.
+	// keysSQL reads the next page of the keys that had an event of the handler at the time of the acceptance.
 	keysSQL = `
 		select distinct pedido_id from evento_arquivado
 		where pedido_id > $1 and tipo = any($2::text[]) and posicao + 0 <= $3 order by pedido_id limit $4`
 )
 
 func standingRows(table *state.Table) string {
-	return fmt.Sprintf(standingSQL, table.States, table.Folds())
+	return fmt.Sprintf(standingSQL, strings.Replace(table.States, "unnest($1::", "unnest(@keys::", 1), table.Folds())
 }
 
-func fitting(table *state.Table, keys []string) []string {
+func validKeys(table *state.Table, keys []string) []string {
 	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return table.CheckKey(key) != nil })
 }
 
@@ -55,8 +58,8 @@ func fitting(table *state.Table, keys []string) []string {
 func (a Acceptance) standingValues(ctx context.Context, q db.Querier, table *state.Table, keys []string) (
 	[]Override, error,
 ) {
-	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], standingRows(table), fitting(table, keys),
-		a.UpTo)
+	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], standingRows(table),
+		pgx.StrictNamedArgs{"keys": validKeys(table, keys), "up_to": a.UpTo})
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +87,8 @@ func Pick(image json.RawMessage, columns []string) (json.RawMessage, error) {
 }
 
 // StoreValues stores the accepted columns of a handler's rows as they stand, for each acceptance that has no values
-// yet. table is nil for a handler without state. watch, unless nil, is told how many keys have been passed.
+// yet. The table is nil for a handler without a state. The function watch, which may be nil, is told how many keys are
+// done.
 func StoreValues(ctx context.Context, tx pgx.Tx, handler string, types []string, table *state.Table,
 	watch func(keys int64),
 ) error {
@@ -115,9 +119,11 @@ func (a Acceptance) storeValues(ctx context.Context, tx pgx.Tx, types []string, 
 			return err
 		}
 		isLast := len(keys) < keysAtOnce
-		var wasOpen bool // false if another runner has stored the values meanwhile
-		err = tx.QueryRow(ctx, fmt.Sprintf(storeSQL, standingRows(table)), fitting(table, keys), a.UpTo, a.Number,
-			isLast).Scan(&wasOpen)
+		// The database returns false if another runner has stored the values meanwhile.
+		var wasOpen bool
+		err = tx.QueryRow(ctx, fmt.Sprintf(storeValuesSQL, standingRows(table)), pgx.StrictNamedArgs{
+			"keys": validKeys(table, keys), "up_to": a.UpTo, "decision": a.Number, "is_last_page": isLast,
+		}).Scan(&wasOpen)
 		if err != nil || isLast || !wasOpen {
 			return err
 		}

@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/state"
 )
 
 //go:embed compare.sql
@@ -22,60 +21,62 @@ var compareText string
 var compareSQL = template.Must(template.New("compare").
 	Funcs(template.FuncMap{"lagCovers": func() string { return lag.CoversSQL }}).Parse(compareText))
 
-// comparison is the row of compareSQL.
-type comparison struct {
+// checkComparison has the faults of a check as they are now.
+type checkComparison struct {
 	replay.Findings
-	Unlisted bool // some wrong values came after the simulation
-	Listed   bool // the simulation has its lists of effects
-	Replayed bool // an apply has processed the whole window since, and it had events
+	// hasUnlistedFaults says that some wrong values were written after the simulation, which therefore does not show
+	// them.
+	hasUnlistedFaults bool
+	// hasEffectLists says that the simulation's lists of effects are still stored.
+	hasEffectLists bool
+	// wasReplayed says that an apply has processed the check's whole window since, and found events in it.
+	wasReplayed bool
 }
 
-// compare returns what is missing or wrong now, of the results of an ended simulation. was is its verdict so far.
-func compare(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, table *state.Table, was replay.Verdict) (
-	comparison, error,
-) {
+// compareWithRecord returns which of the simulation's results are missing or wrong in ledger and state now.
+func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now checkComparison, err error) {
 	var sql strings.Builder
-	if err := compareSQL.Execute(&sql, table); err != nil {
-		return comparison{}, err
+	if err := compareSQL.Execute(&sql, c.table); err != nil {
+		return now, err
 	}
-	excuse, err := lag.Read(ctx, tx, r.Handler, was.Tolerance.Lag, r.ID)
+	excuse, err := lag.Read(ctx, tx, c.Handler, c.verdict.Tolerance.Lag, c.ID)
 	if err != nil {
-		return comparison{}, err
+		return now, err
 	}
-	var c comparison
-	err = tx.QueryRow(ctx, sql.String(), arguments(r, excuse)).Scan(&c.Findings, &c.Lag, &c.Amount, &c.Absolute,
-		&c.First, &c.Last, &c.Unlisted, &c.Listed, &c.Replayed)
+	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse)).Scan(&now.Findings, &now.Lag, &now.Amount,
+		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
-		return comparison{}, err
+		return now, err
 	}
 	switch {
-	case !finished(r):
-		c.Unfinished = !c.Replayed
-	case r.Summary.Events == 0 && !c.Replayed:
-		if c.Usual = was.Found.Usual; c.Usual == 0 {
-			c.Usual, err = usual(ctx, tx, r.ID)
+	case !c.isComplete():
+		now.Unfinished = !now.wasReplayed
+	case c.Summary.Events == 0 && !now.wasReplayed:
+		// A day without events is a finding if comparable days had some.
+		now.Usual = c.verdict.Found.Usual
+		if now.Usual == 0 {
+			now.Usual, err = readUsualEvents(ctx, tx, c.ID)
 		}
-	case !c.Listed && len(r.Summary.Effects) > 0:
-		// A purge has removed the lists, and that repairs nothing.
-		c.OtherValue, c.Unwanted = max(c.OtherValue, was.Left.OtherValue), max(c.Unwanted, was.Left.Unwanted)
-		if !c.Replayed {
-			c.Missing, c.Lag = was.Left.Missing+was.Left.Lag, 0
+	case !now.hasEffectLists && len(c.Summary.Effects) > 0:
+		// A purge has removed the simulation's lists of effects. That repairs nothing, so the last counts stand.
+		last := c.verdict.Left
+		now.OtherValue = max(now.OtherValue, last.OtherValue)
+		now.Unwanted = max(now.Unwanted, last.Unwanted)
+		if !now.wasReplayed {
+			now.Missing = last.Missing + last.Lag
+			now.Lag = 0
 		}
 	}
-	if err == nil && finished(r) && table != nil && !table.Folds() {
-		c.Unexplained, c.Ahead, err = unexplained(ctx, tx, r, types, table, was)
+	if err == nil && c.isComplete() && c.table != nil && !c.table.Folds() {
+		now.Unexplained, now.Ahead, err = c.countRowsAhead(ctx, tx)
 	}
-	return c, err
+	return now, err
 }
 
-// finished reports whether an ended simulation went through all of its events.
-func finished(r replay.Replay) bool {
-	return r.Summary != nil && (r.State == replay.Done || r.State == replay.Partial)
-}
-
-func arguments(r replay.Replay, excuse lag.Excuse) pgx.NamedArgs {
-	ifWritten, sends := []string{}, map[string]any{}
-	for kind, rule := range r.Rules {
+func (c *endedCheck) compareArgs(excuse lag.Excuse) pgx.NamedArgs {
+	ifWritten := []string{}
+	sends := map[string]any{}
+	for kind, rule := range c.Rules {
 		if rule.When == replay.WhenWritten {
 			ifWritten = append(ifWritten, kind)
 		}
@@ -84,53 +85,9 @@ func arguments(r replay.Replay, excuse lag.Excuse) pgx.NamedArgs {
 		}
 	}
 	args := pgx.NamedArgs{
-		"id": r.ID, "handler": r.Handler, "queued": r.CreatedAt,
-		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(r.Rules))),
-		"if_written":  ifWritten, "sends": db.JSON(sends),
+		"id": c.ID, "handler": c.Handler, "queued": c.CreatedAt, "if_written": ifWritten, "sends": db.JSON(sends),
+		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(c.Rules))),
 	}
 	maps.Copy(args, excuse.Args())
 	return args
-}
-
-// Empty days count unless they were a fault, or still are one: a long outage must not become usual. Days are rounded,
-// because of clock changes.
-const earlierDaysSQL = `
-	select distinct on (other.dia) coalesce(other.eventos, 0) as events,
-		round(extract(epoch from verdict.dia - other.dia) / 86400)::int as ago
-	from verificacao verdict
-	join verificacao other on other.agenda = verdict.agenda
-		and other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days'
-		and (other.eventos > 0 or other.estado in ('em-ordem', 'reconhecida') and not other.restante ? 'Unfinished')
-	where verdict.execucao_id = $1 and verdict.removida_em is null
-	order by other.dia desc, other.numero desc`
-
-// eventsOfDay is how many events a checked day had, of all types or of one.
-type eventsOfDay struct {
-	Events int64
-	Ago    int // days before the one that is judged
-}
-
-// usual returns how many events comparable days of the same schedule had; 0 if that is unknown.
-func usual(ctx context.Context, tx pgx.Tx, id string) (events int64, err error) {
-	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[eventsOfDay], earlierDaysSQL, id)
-	return usualOf(days), err
-}
-
-// usualOf returns the median of the same weekday, since a shop may close on Sundays. Without one it returns that of at
-// least three other days, and else 0.
-func usualOf(earlier []eventsOfDay) int64 {
-	var sameWeekday, all []int64
-	for _, day := range earlier {
-		all = append(all, day.Events)
-		if day.Ago%7 == 0 {
-			sameWeekday = append(sameWeekday, day.Events)
-		}
-	}
-	if len(sameWeekday) > 0 {
-		all = sameWeekday
-	} else if len(all) < 3 {
-		return 0
-	}
-	slices.Sort(all)
-	return all[len(all)/2]
 }

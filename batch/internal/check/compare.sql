@@ -1,125 +1,153 @@
--- Compares the results of a simulation with ledger and state as they are now, in one snapshot. It reads only what the
--- simulation found missing or different. The template's value is the handler's state table, or nil.
+-- This statement compares the results of a simulation with ledger and state as they are now, in one snapshot. It reads
+-- only what the simulation found missing or different. The template's value is the handler's state table, or nil.
 with simulation as materialized (
     select * from reprocessamento where id = @id
 ), applies as materialized (
-    -- thorough: it went through all of its events, and suppressed nothing that the simulation would send.
-    select a.*, a.estado in ('concluido', 'parcial') and a.revertido_em is null
-        and not exists (select from reprocessamento_particao p where p.execucao_id = a.id and not p.concluida)
-        and a.politica @> @sends::jsonb as thorough
-    from reprocessamento a
-    where a.modo = 'aplicar' and a.manipulador = @handler and a.terminado_em >= @queued
+    -- An apply is thorough if it went through all of its events, and suppressed nothing that the simulation would send.
+    select apply.*, apply.estado in ('concluido', 'parcial') and apply.revertido_em is null
+        and not exists (select from reprocessamento_particao part where part.execucao_id = apply.id and not part.concluida)
+        and apply.politica @> @sends::jsonb as thorough
+    from reprocessamento apply
+    -- The simulation has already seen the work of applies that ended before it was queued.
+    where apply.modo = 'aplicar' and apply.manipulador = @handler and apply.terminado_em >= @queued
 ), wanted as materialized (
-    select a.posicao, a.ocorrido_em, a.historico, k.chave, case when f.chave is not null then u.conteudo end as conteudo,
-        -- The sender records it when it drops the follower of a discarded effect.
-        f.estado = 'reservado' or f.chave is null and not exists (
-            select from efeito_ocorrencia o where o.chave = k.chave and o.detalhe = 'retirado-sem-anterior' offset 0) as missing,
-        f.estado <> 'reservado' and coalesce(f.desfecho, 'aplicado') in ('aplicado', 'confirmado')
-            and coalesce(nullif(nullif(f.conteudo, 'null'), expurgo_marca()) <> nullif(u.conteudo, '')::jsonb,
-                f.conteudo_hash <> sha256(convert_to(u.conteudo, 'UTF8'))) as differs
-    from reprocessamento_efeito e
-    cross join unnest(e.posicoes, e.partes, e.conteudos) u(posicao, parte, conteudo)
-    cross join lateral (select * from evento_arquivado where posicao = u.posicao limit 1) a
+    -- These are the effects that were unsent during the simulation, with their rows in the ledger now.
+    select event.posicao, event.ocorrido_em, event.historico, named.chave,
+        case when entry.chave is not null then effect.conteudo end as conteudo,
+        -- An effect that was dropped because its prerequisite was discarded is not missing.
+        entry.estado = 'reservado' or (entry.chave is null and not exists (
+            select from efeito_ocorrencia logged
+            where logged.chave = named.chave and logged.detalhe = 'retirado-sem-anterior' offset 0)) as missing,
+        -- The contents are compared if the ledger has one, and else their hashes.
+        entry.estado <> 'reservado' and coalesce(entry.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+            and coalesce(nullif(nullif(entry.conteudo, 'null'), expurgo_marca()) <> nullif(effect.conteudo, '')::jsonb,
+                entry.conteudo_hash <> sha256(convert_to(effect.conteudo, 'UTF8'))) as differs
+    from reprocessamento_efeito list
+    cross join unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo)
+    cross join lateral (select * from evento_arquivado where posicao = effect.posicao limit 1) event
     cross join lateral (
-        -- The same bytes as ledger.PartKey.
-        select a.id || ':' || e.tipo_efeito || case when u.parte <> '' then '~' || (
-            select string_agg(case when c collate "C" ~ '[A-Za-z0-9_.~-]' then c when c = ' ' then '+'
-                else regexp_replace(upper(encode(convert_to(c, 'UTF8'), 'hex')), '(..)', E'%\\1', 'g') end, '' order by n)
-            from unnest(string_to_array(u.parte, null)) with ordinality p(c, n)) else '' end as chave offset 0) k
-    left join lateral (select * from efeito_aplicado where chave = k.chave limit 1) f on true
-    -- A reservation may have been given back since. A correction counts as the effect that it corrects.
-    where e.execucao_id = @id and e.destino in ('applied', 'reserved') and e.tipo_efeito <> all(@corrections::text[])
-        and u.conteudo is distinct from expurgo_marca()::text -- erased
+        -- This builds the effect's key, byte for byte as ledger.PartKey does.
+        select event.id || ':' || list.tipo_efeito || case when effect.parte <> '' then '~' || (
+            select string_agg(case when letter collate "C" ~ '[A-Za-z0-9_.~-]' then letter when letter = ' ' then '+'
+                else regexp_replace(upper(encode(convert_to(letter, 'UTF8'), 'hex')), '(..)', E'%\\1', 'g') end,
+                '' order by ordinal)
+            from unnest(string_to_array(effect.parte, null)) with ordinality letters(letter, ordinal))
+            else '' end as chave offset 0) named
+    left join lateral (select * from efeito_aplicado where chave = named.chave limit 1) entry on true
+    -- An effect that was in flight counts too, because its reservation may have been given back since.
+    where list.execucao_id = @id and list.destino in ('applied', 'reserved')
+        -- A missing correction is counted below, as the effect that it corrects.
+        and list.tipo_efeito <> all(@corrections::text[])
+        -- An effect that a purge has erased cannot be compared.
+        and effect.conteudo is distinct from expurgo_marca()::text
     {{- if .}}
-        and (f.chave is not null or e.tipo_efeito <> all(@if_written::text[]) or a.versao >= coalesce(
-            (select c.{{.Version}} from {{.Name}} c where {{.MatchEvent "c" "a.pedido_id"}}),
-            {{.Tombstone "a.pedido_id"}}, a.versao))
-        and not {{.IsMarked "a.pedido_id"}}
+        -- The effect has not been superseded since, and its row is not marked as deleted.
+        and (entry.chave is not null or list.tipo_efeito <> all(@if_written::text[]) or event.versao >= coalesce(
+            (select stored.{{.Version}} from {{.Name}} stored where {{.MatchEvent "stored" "event.pedido_id"}}),
+            {{.Tombstone "event.pedido_id"}}, event.versao))
+        and not {{.IsMarked "event.pedido_id"}}
     {{- end}}
 ), faults as (
-    -- what: the name of a replay.Fault. undone: the live consumer would mend it by processing the event.
-    -- unlisted: the wrong value came after the simulation, which therefore does not show it.
-    select 'Missing' as what, posicao, ocorrido_em, historico, true as undone, null::numeric as amount, false as unlisted
+    -- The column fault has the name of a replay.Fault. A fault may be lag if the live consumer would mend it by
+    -- processing the event. It is unlisted if it arose after the simulation, which therefore does not show it.
+    select 'Missing' as fault, posicao, ocorrido_em, historico, true as may_be_lag, null::numeric as amount, false as unlisted
     from wanted where missing
 
     union all
-    select case when d.unwanted then 'Unwanted' else 'OtherValue' end, null, d.ocorrido_em, null, false, null,
-        not exists (select from reprocessamento_divergencia where execucao_id = @id and chave = d.chave offset 0)
+    select case when sent.unwanted then 'Unwanted' else 'OtherValue' end, null, sent.ocorrido_em, null, false, null,
+        not exists (select from reprocessamento_divergencia where execucao_id = @id and chave = sent.chave offset 0)
     from (
-        select chave, nullif(conteudo, '')::jsonb as truth, ocorrido_em, false as unwanted from wanted where differs
+        select chave, nullif(conteudo, '')::jsonb as expected, ocorrido_em, false as unwanted from wanted where differs
         union
         select chave, enviaria,
             (select ocorrido_em from evento_arquivado where id = substring(chave from '^(.*):') limit 1),
             enviaria is null
-        from reprocessamento_divergencia d
-        -- What may have been sent with another value counts until it is known that it was not.
-        where execucao_id = @id and not exists (
-            select from evento_arquivado
-            where id = substring(d.chave from '^(.*):') and (payload = expurgo_marca() and metadados_origem ? 'apagado'
-                {{- if .}} or {{.IsMarked "evento_arquivado.pedido_id"}}{{end}})
-            offset 0
-        ) and (not em_duvida or (
-            select pode_ter_saido and coalesce(desfecho, '') not in ('descartado', 'recusado')
-                and (conteudo = d.enviaria) is not true
-            from efeito_aplicado where chave = d.chave limit 1))) d
+        from reprocessamento_divergencia listed
+        where execucao_id = @id
+            -- The event has not been erased, and its row is not marked as deleted.
+            and not exists (
+                select from evento_arquivado
+                where id = substring(listed.chave from '^(.*):') and ((payload = expurgo_marca() and metadados_origem ? 'apagado')
+                    {{- if .}} or {{.IsMarked "evento_arquivado.pedido_id"}}{{end}})
+                offset 0)
+            -- An effect that may have been sent with another value counts until it is known that it was not.
+            and (not em_duvida or (
+                select pode_ter_saido and coalesce(desfecho, '') not in ('descartado', 'recusado')
+                    and (conteudo = listed.enviaria) is not true
+                from efeito_aplicado where chave = listed.chave limit 1))) sent
+    -- No apply has sent a correction with the expected content since.
     where not exists (
-        select from applies p
+        select from applies apply
         cross join lateral (
-            select * from reprocessamento_divergencia where execucao_id = p.id and chave = d.chave limit 1) c
-        cross join lateral (select * from efeito_aplicado where chave = c.correcao limit 1) f
-        where c.enviaria is not distinct from d.truth and f.desfecho in ('aplicado', 'confirmado'))
+            select * from reprocessamento_divergencia where execucao_id = apply.id and chave = sent.chave limit 1) corrected
+        cross join lateral (select * from efeito_aplicado where chave = corrected.correcao limit 1) entry
+        where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado'))
 
     union all
-    select 'Failures', null, a.ocorrido_em, null, false, null, false
-    from reprocessamento_falha f
-    left join lateral (select * from evento_arquivado where posicao = f.posicao limit 1) a on true
-    where f.execucao_id = @id and a.payload is distinct from expurgo_marca()
-        and f.motivo_msg->>'codigo' is distinct from 'depois-de-expurgo' and not exists (
-        select from applies p
-        where p.thorough and p.faixa @> a.posicao and tstzrange(p.janela_de, p.janela_ate) @> a.ocorrido_em
-            and (p.tipos = '{}' or a.tipo = any(p.tipos)) and (p.pedidos = '{}' or a.pedido_id = any(p.pedidos))
-            and (a.pedido_id = any(p.pedidos_excluidos)) is not true
-            and not exists (select from reprocessamento_falha where execucao_id = p.id and posicao = f.posicao))
+    select 'Failures', null, event.ocorrido_em, null, false, null, false
+    from reprocessamento_falha failure
+    left join lateral (select * from evento_arquivado where posicao = failure.posicao limit 1) event on true
+    where failure.execucao_id = @id
+        -- An event that cannot be computed because of a purge is no fault.
+        and event.payload is distinct from expurgo_marca()
+        and failure.motivo_msg->>'codigo' is distinct from 'depois-de-expurgo'
+        -- No thorough apply has processed the event since without failing on it.
+        and not exists (
+            select from applies apply
+            where apply.thorough and apply.faixa @> event.posicao
+                and tstzrange(apply.janela_de, apply.janela_ate) @> event.ocorrido_em
+                and (apply.tipos = '{}' or event.tipo = any(apply.tipos))
+                and (apply.pedidos = '{}' or event.pedido_id = any(apply.pedidos))
+                and (event.pedido_id = any(apply.pedidos_excluidos)) is not true
+                and not exists (select from reprocessamento_falha where execucao_id = apply.id and posicao = failure.posicao))
     {{- if .}}
 
     union all
-    select case when c.{{.Version}} is null then 'Absent' else 'Wrong' end, a.posicao, a.ocorrido_em, a.historico,
-        c.{{.Version}} is distinct from d.depois_versao, d.depois::numeric - coalesce({{.MeasureStored "c"}}, 0),
-        c.{{.Version}} = d.depois_versao and d.antes_versao is distinct from d.depois_versao
+    select case when stored.{{.Version}} is null then 'Absent' else 'Wrong' end,
+        event.posicao, event.ocorrido_em, event.historico, stored.{{.Version}} is distinct from diff.depois_versao,
+        diff.depois::numeric - coalesce({{.MeasureStored "stored"}}, 0),
+        -- The consumer has written the row since the simulation.
+        (stored.{{.Version}} = diff.depois_versao and diff.antes_versao is distinct from diff.depois_versao)
             -- The row has gone since. Only a new simulation can tell whether a later event has deleted it.
-            or c.{{.Version}} is null and d.antes_versao is not null
-    from reprocessamento_diff d
-    left join lateral (select * from {{.Name}} c where {{.MatchEvent "c" "d.pedido_id"}} offset 0) c on true
+            or (stored.{{.Version}} is null and diff.antes_versao is not null)
+    from reprocessamento_diff diff
+    left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
     left join lateral (
-        select * from evento_arquivado where pedido_id = d.pedido_id and versao = d.depois_versao limit 1) a on true
-    where d.execucao_id = @id
-        and (d.antes, d.antes_estado, d.antes_versao) is distinct from (d.depois, d.depois_estado, d.depois_versao)
-        and (c.{{.Version}} is null and d.depois_estado is distinct from 'null'
-                and ({{.Tombstone "d.pedido_id"}} > d.depois_versao) is not true
-            or c.{{.Version}} <= d.depois_versao and (d.depois_estado = 'null' or
-            {{- if .Integer}} {{.Stored "c"}} <> d.depois{{else}} {{.ImageStored "c"}} <> d.depois_estado{{end}}))
+        select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event on true
+    where diff.execucao_id = @id
+        -- The row differed during the simulation.
+        and (diff.antes, diff.antes_estado, diff.antes_versao) is distinct from (diff.depois, diff.depois_estado, diff.depois_versao)
+        -- The row is missing now, and no later event has deleted it.
+        and ((stored.{{.Version}} is null and diff.depois_estado is distinct from 'null'
+                and ({{.Tombstone "diff.pedido_id"}} > diff.depois_versao) is not true)
+            -- Or the row should be gone or have other values, and no later event has written it.
+            or (stored.{{.Version}} <= diff.depois_versao and (diff.depois_estado = 'null' or
+            {{- if .Integer}} {{.Stored "stored"}} <> diff.depois{{else}} {{.ImageStored "stored"}} <> diff.depois_estado{{end}})))
     {{- end}}
 ), judged as (
-    select posicao, ocorrido_em, amount, unlisted, case when undone and {{lagCovers}} then 'lag' else what end as what
+    select posicao, ocorrido_em, amount, unlisted, case when may_be_lag and {{lagCovers}} then 'lag' else fault end as fault
     from faults offset 0
 )
-select (select coalesce(jsonb_object_agg(what, found), '{}')
-        from (select what, count(*) as found from judged where what <> 'lag' group by what) counted) as faults,
-    count(distinct posicao) filter (where what = 'lag') as lag,
-    coalesce(round(sum(amount) filter (where what <> 'lag'))::text, '') as amount,
-    coalesce(round(sum(abs(amount)) filter (where what <> 'lag'))::text, '') as absolute,
-    min(ocorrido_em) filter (where what <> 'lag' and isfinite(ocorrido_em)) as first,
-    max(ocorrido_em) filter (where what <> 'lag' and isfinite(ocorrido_em)) as last,
+select (select coalesce(jsonb_object_agg(fault, found), '{}')
+        from (select fault, count(*) as found from judged where fault <> 'lag' group by fault) counted) as faults,
+    count(distinct posicao) filter (where fault = 'lag') as lag,
+    coalesce(round(sum(amount) filter (where fault <> 'lag'))::text, '') as amount,
+    coalesce(round(sum(abs(amount)) filter (where fault <> 'lag'))::text, '') as absolute,
+    min(ocorrido_em) filter (where fault <> 'lag' and isfinite(ocorrido_em)) as first,
+    max(ocorrido_em) filter (where fault <> 'lag' and isfinite(ocorrido_em)) as last,
     coalesce(bool_or(unlisted), false) as unlisted,
     exists (select from reprocessamento_efeito where execucao_id = @id) as listed,
     exists (
-        select from applies p, simulation s
-        where p.thorough and p.estado = 'concluido' and p.posicao_de is null and p.pedidos = '{}'
-            and p.pedidos_excluidos is null
-            and tstzrange(p.janela_de, p.janela_ate) @> tstzrange(s.janela_de, s.janela_ate)
-            and (p.tipos = '{}' or s.tipos <> '{}' and p.tipos @> s.tipos)
+        select from applies apply, simulation checked
+        -- The apply is done, and its scope includes all of the check's.
+        where apply.thorough and apply.estado = 'concluido' and apply.posicao_de is null and apply.pedidos = '{}'
+            and apply.pedidos_excluidos is null
+            and tstzrange(apply.janela_de, apply.janela_ate) @> tstzrange(checked.janela_de, checked.janela_ate)
+            and (apply.tipos = '{}' or (checked.tipos <> '{}' and apply.tipos @> checked.tipos))
+            -- An apply over an empty day does not show that the day's events have arrived.
             and exists (
-                select from evento_arquivado a
-                where a.ocorrido_em >= s.janela_de and a.ocorrido_em < s.janela_ate and p.faixa @> a.posicao
-                    and (s.tipos = '{}' or a.tipo = any(s.tipos)))) as replayed
+                select from evento_arquivado event
+                where event.ocorrido_em >= checked.janela_de and event.ocorrido_em < checked.janela_ate
+                    and apply.faixa @> event.posicao
+                    and (checked.tipos = '{}' or event.tipo = any(checked.tipos)))) as replayed
 from judged

@@ -4,30 +4,34 @@ import (
 	"context"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 )
 
 // DayVerdict is the newest verdict of a day.
 type DayVerdict struct {
-	State replay.VerdictState
-	Left  replay.Findings
+	State     replay.VerdictState
+	Remaining replay.Findings
 }
 
-// The handler of a verdict whose simulation was removed is unknown, so such a one counts for every handler.
 const ofDaySQL = `
-	select verdict.estado as state, verdict.restante as left
+	select verdict.estado as state, verdict.restante as remaining
 	from verificacao verdict
 	left join reprocessamento simulation on simulation.id = verdict.execucao_id and verdict.removida_em is null
-	where verdict.agenda = any($2) and verdict.dia = $3 and coalesce(simulation.manipulador, $1) = $1
+	where verdict.agenda = any(@schedules) and verdict.dia = @day
+		-- If a verdict's simulation was removed, its handler is unknown, and it counts for every handler.
+		and coalesce(simulation.manipulador, @handler) = @handler
 	order by verdict.numero desc limit 1`
 
 // OfDay reads the newest verdict that some schedules have of a handler's day. It fails with no rows if there is none.
 func OfDay(ctx context.Context, q db.Querier, handler string, schedules []string, day time.Time) (DayVerdict, error) {
-	return db.One[DayVerdict](ctx, q, ofDaySQL, handler, schedules, day)
+	return db.One[DayVerdict](ctx, q, ofDaySQL, pgx.StrictNamedArgs{"handler": handler, "schedules": schedules, "day": day})
 }
 
-// Accounts reports whether the verdict has so many faults, or has yet to be made. A replaced one has none.
+// Accounts reports whether the verdict has at least the given number of faults, or its check has not ended yet. A
+// replaced verdict accounts for none.
 func (v DayVerdict) Accounts(faults int64) bool {
-	return v.State == "pendente" || (v.State != replay.VerdictReplaced && v.Left.Count() >= faults)
+	return v.State == "pendente" || (v.State != replay.VerdictReplaced && v.Remaining.Count() >= faults)
 }

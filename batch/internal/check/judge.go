@@ -1,9 +1,3 @@
-// Package check judges the simulations of schedules. A verdict always comes from comparing a simulation's results with
-// the present ledger and state. So the same comparison finds a fault, ends the excuse of lag, and proves a repair.
-//
-// A verdict is clean or open. An open one becomes repaired when its faults are gone, acknowledged by a person, or
-// replaced: by a later check of its day, or by the finding of a deploy that holds all of its faults. A closed one opens
-// again if a later comparison finds more. The faults are those of [replay.Fault], and package lag says what is lag.
 package check
 
 import (
@@ -19,80 +13,116 @@ import (
 	"reprise.dev/reprise/batch/state"
 )
 
-const expectSQL = `
+const insertVerdictSQL = `
 	insert into verificacao (execucao_id, agenda, dia, tolerancia)
-	select id, agenda, coalesce(janela_de, criado_em), $2::jsonb from reprocessamento
-	where id = $1 and agenda is not null and modo = 'simular'
+	select id, agenda, coalesce(janela_de, criado_em), @tolerance::jsonb from reprocessamento
+	-- Only a simulation that a schedule has queued is a check.
+	where id = @check and agenda is not null and modo = 'simular'
 	on conflict (execucao_id) where removida_em is null do nothing`
 
-// Expect makes a check of a replay, if it is the simulation of a schedule and no check yet.
+// Expect gives a replay a pending verdict, if it is the simulation of a schedule and has none yet.
 func Expect(ctx context.Context, tx pgx.Tx, id string, t replay.Tolerance) error {
-	if _, err := tx.Exec(ctx, expectSQL, id, db.JSON(t)); err != nil {
+	if _, err := tx.Exec(ctx, insertVerdictSQL, pgx.StrictNamedArgs{"check": id, "tolerance": db.JSON(t)}); err != nil {
 		return fmt.Errorf("check %s: %w", id, err)
 	}
 	return nil
 }
 
 const (
-	// The simulation is neither resumed nor removed meanwhile. Everybody locks it before its verdict.
-	holdSQL = `select from reprocessamento where id = $1 for key share`
-	lockSQL = `
+	// lockSimulationSQL keeps the simulation from being resumed or removed. To avoid deadlocks, every transaction locks
+	// a simulation before its verdict.
+	lockSimulationSQL = `select from reprocessamento where id = $1 for key share`
+
+	lockVerdictSQL = `
 		select tolerancia from verificacao
 		where execucao_id = $1 and removida_em is null and estado <> 'substituida' for update`
 
-	// A simulation that does not show all wrong values can neither repair them nor say in which members they are, so
-	// its day is checked again.
-	recordSQL = `
+	storeVerdictSQL = `
 		update verificacao
-		set refazer = refazer or $2 = 'aberta' and $8 and sem_lista_em is null,
-			sem_lista_em = case when $2 = 'aberta' and $8 then coalesce(sem_lista_em, clock_timestamp()) end,
-			estado = $2::text, eventos = $3, medida = $4, achado = $5, restante = $6,
-			omitido = case when $7::text[] is null then omitido
-				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', $7::text[]) end,
+		-- A simulation that does not show all wrong values cannot repair them, so its day is checked again, once.
+		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null),
+			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
+			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
+			omitido = case when @suppressed::text[] is null then omitido
+				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', @suppressed::text[]) end,
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
-			aberta_em = case when $2 = 'aberta' and estado <> $2 then clock_timestamp() else aberta_em end,
-			relatar = $2 = 'aberta' and (relatar or estado <> $2 or restante ? 'Unfinished'),
-			fechada_em = case when estado = $2 then fechada_em when $2 = 'reparada' then clock_timestamp() end,
-			reconhecida_por = case when estado = $2 then reconhecida_por end, nota = case when estado = $2 then nota end
-		where execucao_id = $1 and removida_em is null`
+			aberta_em = case when @state = 'aberta' and estado <> @state then clock_timestamp() else aberta_em end,
+			-- A report is due when the verdict opens, and after each judgement of a simulation that had not finished.
+			relatar = @state = 'aberta' and (relatar or estado <> @state or restante ? 'Unfinished'),
+			fechada_em = case when estado = @state then fechada_em when @state = 'reparada' then clock_timestamp() end,
+			-- An acknowledgement ends with any change of state.
+			reconhecida_por = case when estado = @state then reconhecida_por end,
+			nota = case when estado = @state then nota end
+		where execucao_id = @check and removida_em is null`
 )
 
-// Judge records the verdict of a check that has ended, and does nothing for any other replay.
+// Judge compares a check that has ended with ledger and state, and stores its verdict. It does nothing for any other
+// replay.
 func Judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) error {
-	if err := judge(ctx, tx, reader, id); err != nil {
+	if err := judgeCheck(ctx, tx, reader, id); err != nil {
 		return fmt.Errorf("verdict of %s: %w", id, err)
 	}
 	return nil
 }
 
-func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) error {
-	if _, err := tx.Exec(ctx, holdSQL, id); err != nil {
+// endedCheck is a check whose simulation has ended, with its verdict so far.
+type endedCheck struct {
+	replay.Replay
+	verdict replay.Verdict
+	// The handler's types and table are read only for a complete simulation. An incomplete one has no diff, and may
+	// have failed because the table is missing.
+	types []string
+	table *state.Table
+}
+
+// isComplete reports whether the simulation went through all of its events.
+func (c *endedCheck) isComplete() bool {
+	return c.Summary != nil && (c.State == replay.Done || c.State == replay.Partial)
+}
+
+// lockEndedCheck returns nil if the replay is no check, has not ended, or has a replaced verdict.
+func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) (*endedCheck, error) {
+	if _, err := tx.Exec(ctx, lockSimulationSQL, id); err != nil {
+		return nil, err
+	}
+	var check endedCheck
+	err := tx.QueryRow(ctx, lockVerdictSQL, id).Scan(&check.verdict.Tolerance)
+	if db.IsNoRows(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	check.Replay, err = query.ReadReplay(ctx, tx, id)
+	if err != nil || check.FinishedAt == nil {
+		return nil, err
+	}
+	if check.Verdict != nil {
+		check.verdict = *check.Verdict
+	}
+	if !check.isComplete() {
+		return &check, nil
+	}
+	check.verdict.Events = check.Summary.Events
+	handler, err := reader.Handlers().Get(check.Handler)
+	if err != nil {
+		return nil, err
+	}
+	check.types = handler.Types()
+	check.table, err = reader.Table(ctx, handler)
+	if err != nil {
+		return nil, err
+	}
+	if check.table != nil {
+		check.verdict.Measure = check.table.Shape().Measure
+	}
+	return &check, nil
+}
+
+func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) error {
+	check, err := lockEndedCheck(ctx, tx, reader, id)
+	if err != nil || check == nil {
 		return err
-	}
-	var v replay.Verdict
-	if err := tx.QueryRow(ctx, lockSQL, id).Scan(&v.Tolerance); db.IsNoRows(err) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	r, err := query.ReadReplay(ctx, tx, id)
-	if err != nil || r.FinishedAt == nil {
-		return err
-	}
-	if r.Verdict != nil {
-		v = *r.Verdict
-	}
-	var table *state.Table
-	var types []string
-	if finished(r) { // else it has no diff, and may have failed for want of its table
-		v.Events = r.Summary.Events
-		types, table, err = tableOf(ctx, reader, r)
-		if err != nil {
-			return err
-		}
-	}
-	if table != nil {
-		v.Measure = table.Shape().Measure
 	}
 	if err := db.RaiseLimits(ctx, tx); err != nil {
 		return err
@@ -100,66 +130,67 @@ func judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 	if err := db.DisableSeqScan(ctx, tx); err != nil {
 		return err
 	}
-	now, err := compare(ctx, tx, r, types, table, v)
+	now, err := check.compareWithRecord(ctx, tx)
 	if err != nil {
 		return err
 	}
-	if finished(r) && r.Summary.Events > 0 {
-		now.Vanished, err = vanishedType(ctx, tx, r, types, reader.Handlers())
+	if check.isComplete() && check.Summary.Events > 0 {
+		now.Vanished, err = vanishedType(ctx, tx, check.Replay, check.types, reader.Handlers())
 		if err != nil {
 			return err
 		}
 	}
-	v = next(v, now.Findings)
-	_, err = tx.Exec(ctx, recordSQL, id, v.State, v.Events, db.JSON(v.Measure), db.JSON(v.Found), db.JSON(v.Left),
-		suppressed(r), now.Unlisted)
-	if err == nil && finished(r) {
-		_, err = tx.Exec(ctx, replacedSQL+` and newer.execucao_id = $2`, faultNames(), id)
+	verdict := nextVerdict(check.verdict, now.Findings)
+	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{
+		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
+		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
+		"suppressed": check.suppressedKinds(), "unlisted": now.hasUnlistedFaults,
+	})
+	args := pgx.StrictNamedArgs{"faults": faultNames(), "check": id}
+	if err == nil && check.isComplete() {
+		_, err = tx.Exec(ctx, replaceByLaterCheckSQL+` and newer.execucao_id = @check`, args)
 	}
-	if err == nil && v.Open() {
-		_, err = tx.Exec(ctx, coveredSQL+` and verdict.execucao_id = $2`, faultNames(), id)
+	if err == nil && verdict.Open() {
+		_, err = tx.Exec(ctx, replaceByDeploySQL+` and verdict.execucao_id = @check`, args)
 	}
 	return err
 }
 
-// suppressed returns the kinds of effect that a simulation met and did not look up; nil if there are none.
-func suppressed(r replay.Replay) (kinds []string) {
-	if r.Summary == nil {
+// suppressedKinds returns the kinds of effect that the simulation did not compare, because their rules suppress them.
+func (c *endedCheck) suppressedKinds() []string {
+	if c.Summary == nil {
 		return nil
 	}
-	for kind, c := range r.Summary.Effects {
-		if c.Suppressed > 0 {
-			kinds = append(kinds, kind)
+	var suppressed []string
+	for kind, counters := range c.Summary.Effects {
+		if counters.Suppressed > 0 {
+			suppressed = append(suppressed, kind)
 		}
 	}
-	slices.Sort(kinds)
-	return kinds
+	slices.Sort(suppressed)
+	return suppressed
 }
 
-func tableOf(ctx context.Context, reader *query.Reader, r replay.Replay) (types []string, t *state.Table, err error) {
-	h, err := reader.Handlers().Get(r.Handler)
-	if err != nil {
-		return nil, nil, err
-	}
-	t, err = reader.Table(ctx, h)
-	return h.Types(), t, err
-}
-
-// next returns a verdict after a comparison. It is the whole state machine, but for acknowledging and replacing.
-func next(v replay.Verdict, now replay.Findings) replay.Verdict {
-	allowed := v.Tolerance.Allows(now)
+// nextVerdict returns a verdict as it is after a new comparison. It has every transition except acknowledging and
+// replacing.
+func nextVerdict(verdict replay.Verdict, now replay.Findings) replay.Verdict {
+	isTolerated := verdict.Tolerance.Allows(now)
+	wasEverOpen := verdict.OpenedAt != nil
 	switch {
-	case v.State == replay.VerdictAcknowledged && (allowed || !now.Beyond(v.Left)):
-	case !allowed:
-		v.State = replay.VerdictOpen
-	case v.OpenedAt != nil:
-		v.State = replay.VerdictRepaired
+	case verdict.State == replay.VerdictAcknowledged && (isTolerated || !now.Beyond(verdict.Left)):
+		// The acknowledgement stands as long as nothing has got worse.
+	case !isTolerated:
+		verdict.State = replay.VerdictOpen
+	case wasEverOpen:
+		verdict.State = replay.VerdictRepaired
 	default:
-		v.State = replay.VerdictClean
+		verdict.State = replay.VerdictClean
 	}
-	if v.OpenedAt == nil || now.Beyond(v.Found) && now.Count() >= v.Found.Count() {
-		v.Found = now
+	// A finding keeps the worst comparison, so that it still shows what was wrong after a repair.
+	isWorstSoFar := now.Beyond(verdict.Found) && now.Count() >= verdict.Found.Count()
+	if !wasEverOpen || isWorstSoFar {
+		verdict.Found = now
 	}
-	v.Left = now
-	return v
+	verdict.Left = now
+	return verdict
 }

@@ -17,23 +17,26 @@ import (
 	"reprise.dev/reprise/batch/query"
 )
 
-// A comparison costs time for each event, so large checks wait longer: 30 seconds for each 10,000 events. A time in
-// the future was written while the clock was ahead. $1: the handlers of this process; $2: the least pause.
-const dueSQL = `
-	select v.execucao_id from (
+const dueVerdictsSQL = `
+	select verdict.execucao_id from (
+		-- The column vigiada is true for a verdict that is pending or open, or has lag.
 		select * from verificacao where vigiada
 		union
-		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida') v
-	cross join lateral (select * from reprocessamento where id = v.execucao_id limit 1) r
-	where r.terminado_em is not null and r.manipulador = any($1)
-		and (v.revista_em is null or clock_timestamp()
-			not between v.revista_em and v.revista_em + $2::interval + v.eventos / 10000 * interval '30 seconds')
-	order by v.revista_em nulls first limit 50`
+		-- These verdicts wait for the archive to explain the versions of some rows.
+		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida') verdict
+	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
+	where simulation.terminado_em is not null and simulation.manipulador = any(@handlers)
+		-- A comparison takes time for each event, so large checks pause longer. A last comparison in the future means
+		-- that the clock was ahead, and does not count.
+		and (verdict.revista_em is null or clock_timestamp() not between verdict.revista_em
+			and verdict.revista_em + @pause::interval + verdict.eventos / 10000 * interval '30 seconds')
+	order by verdict.revista_em nulls first limit 50`
 
-// Revisit judges open and lagging checks again, unless that was done within pause. One failure does not stop the rest.
+// Revisit judges open and lagging checks again, unless that was done within the given pause. One failure does not stop
+// the rest.
 func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, pause time.Duration) error {
-	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueSQL,
-		slices.Collect(maps.Keys(reader.Handlers())), pause)
+	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueVerdictsSQL,
+		pgx.StrictNamedArgs{"handlers": slices.Collect(maps.Keys(reader.Handlers())), "pause": pause})
 	if err != nil {
 		return fmt.Errorf("open verdicts: %w", err)
 	}
@@ -43,41 +46,35 @@ func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, paus
 	return err
 }
 
-// An empty or failed simulation has no range. A row may also be mended by the apply of a later event of its key. Only a
-// revert can undo a repair.
-const touchedSQL = `
-	select s.id from reprocessamento a
+const checksUnderApplySQL = `
+	select simulation.id from reprocessamento apply
 	cross join lateral (
 		select numero, execucao_id, restante from verificacao where vigiada
 		union
+		-- Only a revert can bring faults to a verdict that is clean or repaired.
 		select numero, execucao_id, restante from verificacao
-		where a.revertido_em is not null and estado in ('reparada', 'em-ordem') and removida_em is null) v
-	cross join lateral (select * from reprocessamento where id = v.execucao_id limit 1) s
-	where a.id = $1 and s.manipulador = a.manipulador and s.terminado_em is not null
-		and (s.faixa && a.faixa or coalesce(s.eventos, 0) = 0
-			or (v.restante->>'Wrong')::bigint + (v.restante->>'Absent')::bigint > 0)
-	order by v.numero desc`
+		where apply.revertido_em is not null and estado in ('reparada', 'em-ordem') and removida_em is null) verdict
+	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
+	where apply.id = @apply and simulation.manipulador = apply.manipulador and simulation.terminado_em is not null
+		-- The two share positions. An empty or failed simulation has none, so it is always judged again.
+		and (simulation.faixa && apply.faixa or coalesce(simulation.eventos, 0) = 0
+			-- A wrong or missing row may also be mended by the apply of a later event of its key.
+			or (verdict.restante->>'Wrong')::bigint + (verdict.restante->>'Absent')::bigint > 0)
+	order by verdict.numero desc`
 
-// A check whose repair has met an edited row no longer shows the table as it is, and approving it again would not help.
-// $1: the apply; $2: the code of that failure.
-const overtakenByEditSQL = `
-	update verificacao set refazer = true
-	where execucao_id = (select simulacao_id from reprocessamento where id = $1) and removida_em is null
-		and estado <> 'substituida'
-		and exists (select from reprocessamento_falha where execucao_id = $1 and motivo_msg->>'codigo' = $2::text)`
-
-// AfterApply judges the checks again whose events an apply has worked, or has reverted.
+// AfterApply judges those checks again that an apply, or its revert, may have affected.
 func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply string) error {
-	touched, err := db.Collect(ctx, tx, pgx.RowTo[string], touchedSQL, apply)
+	affected, err := db.Collect(ctx, tx, pgx.RowTo[string], checksUnderApplySQL, pgx.StrictNamedArgs{"apply": apply})
 	if err != nil {
 		return fmt.Errorf("verdicts under %s: %w", apply, err)
 	}
-	for _, id := range touched {
+	for _, id := range affected {
 		if err := Judge(ctx, tx, reader, id); err != nil {
 			return err
 		}
 	}
-	if _, err := tx.Exec(ctx, overtakenByEditSQL, apply, string(message.RowEdited().Code())); err != nil {
+	args := pgx.StrictNamedArgs{"apply": apply, "edited_code": string(message.RowEdited().Code())}
+	if _, err := tx.Exec(ctx, recheckAfterEditSQL, args); err != nil {
 		return fmt.Errorf("the verdict that %s was to repair: %w", apply, err)
 	}
 	return nil

@@ -13,26 +13,29 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// A producer that renames a type of event leaves no fault behind: the handler is not asked, so nothing is missing. Only
-// the numbers show it. So each verdict keeps how many events of each type its day had.
+// If a producer renames a type of event, the handler is never asked about those events, so no row or effect appears to
+// be missing. Only the numbers of events show it. Each verdict therefore stores how many events of each type its day
+// had.
 
-// leastUsual is how many events a type must usually have, so that a day without any is no chance.
+// leastUsual is how many events a type must usually have, before a day without any is reported and not put down to
+// chance.
 const leastUsual = 10
 
 const (
-	// $2, unless null, are the counts, which the simulation already has.
+	// countTypesSQL stores the day's events by type. It counts them only if the caller does not know them already.
 	countTypesSQL = `
-		update verificacao verdict set tipos = coalesce($2::jsonb, (
+		update verificacao verdict set tipos = coalesce(@known::jsonb, (
 			select coalesce(jsonb_object_agg(tipo, events), '{}') from (
 				select tipo, count(*) as events from evento_arquivado
 				where ocorrido_em >= simulation.janela_de and ocorrido_em < simulation.janela_ate
 				group by tipo order by events desc limit 200) counted))
 		from reprocessamento simulation
-		where simulation.id = $1 and verdict.execucao_id = $1 and verdict.removida_em is null and verdict.tipos is null
+		where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null
+			and verdict.tipos is null
+			-- A day that had not ended when it was checked is not comparable.
 			and simulation.janela_ate <= simulation.criado_em`
 
-	// The day itself comes first. A day on which a type has vanished is comparable only once a person has said so,
-	// because a long outage must not become usual.
+	// typesOfDaysSQL reads the counts of a check's own day, followed by those of comparable earlier days.
 	typesOfDaysSQL = `
 		select distinct on (other.dia) other.tipos as events,
 			round(extract(epoch from verdict.dia - other.dia) / 86400)::int as ago,
@@ -40,20 +43,25 @@ const (
 		from verificacao verdict
 		join verificacao other on other.agenda = verdict.agenda and other.tipos is not null and (
 			other.numero = verdict.numero
-			or other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days' and other.tipos <> '{}'
-				and (other.estado in ('em-ordem', 'reconhecida') or not other.restante ? 'Vanished'))
-		where verdict.execucao_id = $1 and verdict.removida_em is null and verdict.tipos is not null
+			or (other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days' and other.tipos <> '{}'
+				-- A day with a vanished type counts only once that is acknowledged, so that a long outage never becomes
+				-- usual.
+				and (other.estado in ('em-ordem', 'reconhecida') or not other.restante ? 'Vanished')))
+		where verdict.execucao_id = @check and verdict.removida_em is null and verdict.tipos is not null
 		order by other.dia desc, other.numero desc`
 )
 
 // typesOfDay are the events of a checked day, by type.
 type typesOfDay struct {
-	Events       map[string]int64
-	Ago          int    // days before the one that is judged
-	Acknowledged string // the type of which a person has said that it is gone on purpose
+	Events map[string]int64
+	// Ago is the number of days by which this day precedes the judged one.
+	Ago int
+	// Acknowledged is the type whose absence on this day a person has acknowledged, if any.
+	Acknowledged string
 }
 
-// vanishedType returns a type of the handler that a check's day lacks, if there is one. all are all handlers.
+// vanishedType returns a type of event that the handler takes, and that has vanished or been replaced on the check's
+// day. It returns nil if there is none.
 func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, all replay.Handlers) (
 	*replay.VanishedType, error,
 ) {
@@ -61,10 +69,10 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 	if hasOneType := len(types) == 1 && len(r.Scope.Types) == 0 && r.Summary.Passed == 0; hasOneType {
 		counted = db.JSON(map[string]int64{types[0]: r.Summary.Events})
 	}
-	if _, err := tx.Exec(ctx, countTypesSQL, r.ID, counted); err != nil {
+	if _, err := tx.Exec(ctx, countTypesSQL, pgx.StrictNamedArgs{"check": r.ID, "known": counted}); err != nil {
 		return nil, fmt.Errorf("count the types of event: %w", err)
 	}
-	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[typesOfDay], typesOfDaysSQL, r.ID)
+	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[typesOfDay], typesOfDaysSQL, pgx.StrictNamedArgs{"check": r.ID})
 	if err != nil || len(days) == 0 {
 		return nil, err
 	}
@@ -97,7 +105,8 @@ func findVanished(today map[string]int64, days []typesOfDay, types []string, isH
 		for _, other := range slices.Sorted(maps.Keys(today)) {
 			makesUpForIt := 2*today[other] >= lacks && (found.Events == 0 || today[other] <= 2*lacks)
 			if makesUpForIt && today[other] > found.SuccessorEvents && isNewType(earlier, other) {
-				found.Successor, found.SuccessorEvents = other, today[other]
+				found.Successor = other
+				found.SuccessorEvents = today[other]
 			}
 		}
 		if found.Successor != "" && !isHandled(found.Successor) {

@@ -16,66 +16,81 @@ import (
 )
 
 const (
-	// An acknowledged finding keeps what its reviewer saw.
-	concludeSQL = `
+	storeFindingSQL = `
 		update mudanca set estado = @state::text, duvidosa = @doubted, eventos = @events, omitido = @omitted::jsonb,
 			versoes = @versions::jsonb, concluida_em = clock_timestamp(),
-			restante = case when @state = 'reconhecida' then restante else @left::jsonb end,
-			achado = case when @state = 'aberta' and aberta_em is null then @left::jsonb - 'Examples' else achado end,
+			-- An acknowledged finding keeps the differences that its reviewer saw.
+			restante = case when @state = 'reconhecida' then restante else @remaining::jsonb end,
+			achado = case when @state = 'aberta' and aberta_em is null then @remaining::jsonb - 'Examples' else achado end,
 			aberta_em = case when @state = 'aberta' and estado <> 'aberta' then clock_timestamp() else aberta_em end
 		where numero = @change`
+
+	// forgetExamplesSQL removes examples that nobody needs any more, because they may hold personal data.
 	forgetExamplesSQL = `
 		update mudanca_dia set resultado = resultado #- '{Values,Examples}' #- '{Presence,Examples}'
-		where mudanca = $1 and (resultado #> '{Values,Examples}' is not null or resultado #> '{Presence,Examples}' is not null)
-			and not ($2 and dia = any($3::timestamptz[]))`
-	// The simulation serves while it covers the range and nothing has overtaken it. A canary's may still go on. $4: all
-	// that its applies sent is settled.
-	servesSQL = `
-		select exists (select from mudanca m join reprocessamento s on s.id = m.execucao_id
-			where m.numero = $1 and s.estado <> 'cancelado' and s.janela_de <= $2 and s.janela_ate > $3
-				and (m.aceita_em < s.iniciado_em) is not false
-				and (not $4 or not exists (select from reprocessamento where simulacao_id = s.id) or exists (
-					select from reprocessamento a where a.simulacao_id = s.id and (a.terminado_em is null
-						or a.terminado_em > $5
-						or a.estado <> 'cancelado' and a.estado <> 'concluido' and reprocessamento_situacao(a) = 'aberto'
-							and a.limites ? 'Effects'))))`
-	simulatedSQL = `update mudanca set execucao_id = $2 where numero = $1`
+		where mudanca = @change
+			and (resultado #> '{Values,Examples}' is not null or resultado #> '{Presence,Examples}' is not null)
+			-- An open finding keeps the examples of the days that the deploy may have changed.
+			and not (@is_open and dia = any(@changed_days::timestamptz[]))`
+
+	// hasUsableSimulationSQL reports whether approving the change's present simulation can still repair its finding.
+	hasUsableSimulationSQL = `
+		select exists (select from mudanca version
+			join reprocessamento simulation on simulation.id = version.execucao_id
+			where version.numero = @change and simulation.estado <> 'cancelado'
+				-- The simulation covers all differences.
+				and simulation.janela_de <= @first and simulation.janela_ate > @last
+				-- Nothing was accepted after it began.
+				and (version.aceita_em < simulation.iniciado_em) is not false
+				-- It is not used up: some of its effects are unsettled, or it has no apply yet, or an apply may still
+				-- help.
+				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)
+					or exists (
+					select from reprocessamento apply where apply.simulacao_id = simulation.id
+						-- The apply is running, or ended after the comparison, or is a canary that may go on.
+						and (apply.terminado_em is null or apply.terminado_em > @compared_at
+							or (apply.estado <> 'cancelado' and apply.estado <> 'concluido'
+								and reprocessamento_situacao(apply) = 'aberto' and apply.limites ? 'Effects')))))`
+
+	linkSimulationSQL = `update mudanca set execucao_id = $2 where numero = $1`
 )
 
-// conclude derives a change's finding from its days. It reports whether that may give the queue work.
-func (w *Watcher) conclude(ctx context.Context, h *watchedHandler) (moved bool, err error) {
-	var outdated string // a simulation
+// concludeChange derives a change's finding from its compared days, and stores it. It reports whether the runner may
+// have new work as a result.
+func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (hasNewWork bool, err error) {
+	var outdated string
 	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, turnSQL, h.Handler); err != nil {
+		if _, err := tx.Exec(ctx, lockHandlerSQL, watched.Handler); err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, currentSQL, h.Handler); err != nil {
+		if _, err := tx.Exec(ctx, lockCurrentVersionSQL, watched.Handler); err != nil {
 			return err
 		}
-		v, err := w.read(ctx, tx, h)
+		v, err := w.readCurrentVersion(ctx, tx, watched)
 		if err != nil {
 			return err
 		}
-		// A person has decided, or an apply has ended, since some day was compared.
-		isOutdated := func(d storedDay) bool { return v.needs(d, time.Time{}) == needsComparison }
-		moved = slices.ContainsFunc(v.days, isOutdated)
-		if moved {
+		// If a person has decided or an apply has ended since some day was compared, that day is compared again first.
+		isOutdated := func(day storedDay) bool { return v.needOfDay(day, time.Time{}) == needsComparison }
+		hasNewWork = slices.ContainsFunc(v.days, isOutdated)
+		if hasNewWork {
 			return nil
 		}
-		f := v.finding()
-		state := v.nextState(f.Differences)
-		moved, err = w.record(ctx, tx, v, f, state)
+		finding := v.sumUpDays()
+		state := v.nextState(finding.Differences)
+		hasNewWork, err = w.storeFinding(ctx, tx, v, finding, state)
 		if err != nil {
 			return err
 		}
 		referred, err := v.referToChecks(ctx, tx)
-		moved = moved || referred
-		if err != nil || state != change.Open || f.Differences.First == nil {
+		hasNewWork = hasNewWork || referred
+		if err != nil || state != change.Open || finding.Differences.First == nil {
 			return err
 		}
-		queued, err := w.simulate(ctx, tx, v, f)
+		queued, err := w.ensureSimulation(ctx, tx, v, finding)
 		if queued {
-			moved, outdated = true, v.Simulation
+			hasNewWork = true
+			outdated = v.Simulation
 		}
 		return err
 	})
@@ -83,34 +98,39 @@ func (w *Watcher) conclude(ctx context.Context, h *watchedHandler) (moved bool, 
 		return false, nil
 	}
 	if err == nil && outdated != "" {
-		err = w.drop(ctx, outdated)
+		err = w.removeSimulation(ctx, outdated)
 	}
-	return moved, err
+	return hasNewWork, err
 }
 
 func (v codeVersion) followsConclusion(at *time.Time) bool {
 	return at != nil && (v.ConcludedAt == nil || at.After(*v.ConcludedAt))
 }
 
-// isRecorded reports whether the stored finding has a state, and has taken in every decision and comparison.
+// isRecorded reports whether the stored finding already has the given state, and is newer than every decision and
+// comparison.
 func (v codeVersion) isRecorded(state change.State) bool {
-	wasComparedSince := func(d storedDay) bool { return v.followsConclusion(d.ComparedAt) }
+	wasComparedSince := func(day storedDay) bool { return v.followsConclusion(day.ComparedAt) }
 	return state == v.State && !v.followsConclusion(v.DecidedAt) && !slices.ContainsFunc(v.days, wasComparedSince)
 }
 
-// record stores the finding if a day has been compared since the last time. It reports whether its state is new.
-func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f finding, state change.State) (bool, error) {
+// storeFinding stores the finding unless it is up to date. If its state has changed or a person has decided, it also
+// updates the verdicts of the handler's checks, and returns true.
+func (w *Watcher) storeFinding(ctx context.Context, tx pgx.Tx, v codeVersion, finding deployFinding,
+	state change.State,
+) (bool, error) {
 	if v.isRecorded(state) {
 		return false, nil
 	}
-	if _, err := tx.Exec(ctx, concludeSQL, pgx.NamedArgs{
-		"change": v.Number, "state": state, "events": f.Events, "omitted": db.JSON(f.Omitted),
-		"versions": db.JSON(append([]change.Version{}, f.Versions...)), "left": db.JSON(f.Differences),
-		"doubted": v.isDoubted(f),
+	if _, err := tx.Exec(ctx, storeFindingSQL, pgx.StrictNamedArgs{
+		"change": v.Number, "state": state, "events": finding.Events, "omitted": db.JSON(finding.Omitted),
+		"versions": db.JSON(append([]change.Version{}, finding.Versions...)), "remaining": db.JSON(finding.Differences),
+		"doubted": v.isDoubted(finding),
 	}); err != nil {
 		return false, err
 	}
-	if _, err := tx.Exec(ctx, forgetExamplesSQL, v.Number, state == change.Open, f.begins); err != nil {
+	args := pgx.StrictNamedArgs{"change": v.Number, "is_open": state == change.Open, "changed_days": finding.begins}
+	if _, err := tx.Exec(ctx, forgetExamplesSQL, args); err != nil {
 		return false, err
 	}
 	if state == v.State && !v.followsConclusion(v.DecidedAt) {
@@ -118,13 +138,15 @@ func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f findin
 	}
 	if state == change.Open {
 		w.Log.Warn("a changed handler gives other results for the past", "handler", v.Change.Handler, "results",
-			f.Differences.Count())
+			finding.Differences.Count())
 	}
 	deployed := check.Deploy{
-		Handler: v.Change.Handler, SeenAt: v.SeenAt, AcceptedAt: v.AcceptedAt, Begins: f.begins, Ends: f.ends,
+		Handler: v.Change.Handler, SeenAt: v.SeenAt, AcceptedAt: v.AcceptedAt,
+		Begins: finding.begins, Ends: finding.ends,
 	}
-	// No digest speaks for the days before the span, so a deploy that changed other days may have changed those too.
-	if len(f.begins) > 0 {
+	// The days before the compared ones have no digests. A deploy that changed any compared day may have changed those
+	// too.
+	if len(finding.begins) > 0 {
 		deployed.Begins = append(deployed.Begins, time.Time{})
 		deployed.Ends = append(deployed.Ends, v.From)
 	}
@@ -134,18 +156,23 @@ func (w *Watcher) record(ctx context.Context, tx pgx.Tx, v codeVersion, f findin
 	return true, check.Outdate(ctx, tx, deployed)
 }
 
-// simulate queues the simulation whose approval repairs the range of an open finding, unless it has one that serves.
-func (w *Watcher) simulate(ctx context.Context, tx pgx.Tx, v codeVersion, f finding) (queued bool, err error) {
-	from, to := f.Differences.First.Truncate(time.Second), f.Differences.Last.Truncate(time.Second).Add(time.Second)
+// ensureSimulation queues the simulation whose approval repairs an open finding, unless the finding has a usable one.
+func (w *Watcher) ensureSimulation(ctx context.Context, tx pgx.Tx, v codeVersion,
+	finding deployFinding,
+) (queued bool, err error) {
+	from := finding.Differences.First.Truncate(time.Second)
+	to := finding.Differences.Last.Truncate(time.Second).Add(time.Second)
 	compared := v.Now
-	for _, d := range v.days {
-		if d.Result.Differed && d.ComparedAt.Before(compared) {
-			compared = *d.ComparedAt
+	for _, day := range v.days {
+		if day.Result.Differed && day.ComparedAt.Before(compared) {
+			compared = *day.ComparedAt
 		}
 	}
 	var serves bool
-	err = tx.QueryRow(ctx, servesSQL, v.Number, f.Differences.First, f.Differences.Last, f.unsettled == 0,
-		compared).Scan(&serves)
+	err = tx.QueryRow(ctx, hasUsableSimulationSQL, pgx.StrictNamedArgs{
+		"change": v.Number, "first": finding.Differences.First, "last": finding.Differences.Last,
+		"all_settled": finding.unsettled == 0, "compared_at": compared,
+	}).Scan(&serves)
 	if err != nil || serves {
 		return false, err
 	}
@@ -154,13 +181,13 @@ func (w *Watcher) simulate(ctx context.Context, tx pgx.Tx, v codeVersion, f find
 		Scope: replay.Scope{From: &from, To: &to, Zone: v.zone.String()},
 	})
 	if err == nil {
-		_, err = tx.Exec(ctx, simulatedSQL, v.Number, r.ID)
+		_, err = tx.Exec(ctx, linkSimulationSQL, v.Number, r.ID)
 	}
 	return err == nil, err
 }
 
-// drop removes a simulation that nobody will approve any more. One that was approved stays.
-func (w *Watcher) drop(ctx context.Context, id string) error {
+// removeSimulation removes a simulation that nobody will approve any more. One that was approved stays.
+func (w *Watcher) removeSimulation(ctx context.Context, id string) error {
 	r, err := w.Store.Replay(ctx, id)
 	if err == nil && r.FinishedAt == nil {
 		_, err = w.Store.Cancel(ctx, id)
@@ -175,31 +202,35 @@ func (w *Watcher) drop(ctx context.Context, id string) error {
 }
 
 const (
-	abandonedSQL = `
+	obsoleteSimulationsSQL = `
 		select execucao_id from mudanca
 		where manipulador = $1 and substituida_em is not null and estado = 'aberta' and execucao_id is not null`
-	droppedSQL = `update mudanca set execucao_id = null where manipulador = $1 and execucao_id = $2`
-	// The current version keeps the days of its finding.
-	pruneSQL = `
-		delete from mudanca_dia d using mudanca m
-		where m.manipulador = $1 and d.mudanca = m.numero and d.fim < clock_timestamp() - $2::interval
-			and (m.substituida_em is not null or d.dia >= m.janela_ate)`
+	unlinkSimulationSQL = `update mudanca set execucao_id = null where manipulador = $1 and execucao_id = $2`
+	pruneDigestsSQL     = `
+		delete from mudanca_dia day using mudanca version
+		where version.manipulador = @handler and day.mudanca = version.numero
+			and day.fim < clock_timestamp() - @age::interval
+			-- The current version keeps the days that make up its finding.
+			and (version.substituida_em is not null or day.dia >= version.janela_ate)`
 )
 
-// tidy removes the simulations of findings that a deploy has replaced, and the digests that no new version can use.
-func (w *Watcher) tidy(ctx context.Context, h *watchedHandler) error {
-	abandoned, err := db.Collect(ctx, roundtrip.Unprepared(w.Pool), pgx.RowTo[string], abandonedSQL, h.Handler)
+// removeObsolete removes the simulations of findings that a deploy has replaced, and the digests that no new version
+// can use.
+func (w *Watcher) removeObsolete(ctx context.Context, watched *watchedHandler) error {
+	abandoned, err := db.Collect(ctx, roundtrip.Unprepared(w.Pool), pgx.RowTo[string], obsoleteSimulationsSQL,
+		watched.Handler)
 	if err != nil {
 		return err
 	}
 	for _, id := range abandoned {
-		if err := w.drop(ctx, id); err != nil {
+		if err := w.removeSimulation(ctx, id); err != nil {
 			return err
 		}
-		if _, err := w.Pool.Exec(ctx, droppedSQL, h.Handler, id); err != nil {
+		if _, err := w.Pool.Exec(ctx, unlinkSimulationSQL, watched.Handler, id); err != nil {
 			return err
 		}
 	}
-	_, err = w.Pool.Exec(ctx, pruneSQL, pgx.QueryExecModeExec, h.Handler, time.Duration(h.Days+2)*24*time.Hour)
+	_, err = w.Pool.Exec(ctx, pruneDigestsSQL, pgx.QueryExecModeExec,
+		pgx.StrictNamedArgs{"handler": watched.Handler, "age": time.Duration(watched.Days+2) * 24 * time.Hour})
 	return err
 }

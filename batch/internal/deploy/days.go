@@ -18,7 +18,7 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// dueDay is a day with what it needs.
+// dueDay is a day of a version, with the work that is due for it.
 type dueDay struct {
 	storedDay
 	need dayNeed
@@ -28,15 +28,15 @@ type dueDay struct {
 var errDataChanged = errors.New("the handler's data has changed")
 
 const (
-	countSQL = `
+	recountDaySQL = `
 		update mudanca_dia set contado_em = now() where mudanca = $1 and dia = $2
 		returning lidos < (select count(*) from evento_arquivado where ocorrido_em >= dia and ocorrido_em < fim)`
-	// A version that was replaced meanwhile keeps no examples.
-	keepSQL = `
+	storeDaySQL = `
 		insert into mudanca_dia as day (mudanca, dia, fim, lidos, posicao, eventos, valores, forma, entradas, membros,
 			resultado, lido_em, contado_em, comparado_em)
 		select numero, @from, @to, @read, @last, @events, @values, @shape, @inputs, nullif(@members::jsonb, 'null'),
 			@result::jsonb, @at::timestamptz, @counted::timestamptz, case when @compared then @at::timestamptz end
+		-- Nothing is stored for a version that was replaced meanwhile, because a purge would not find its examples.
 		from mudanca where numero = @change and substituida_em is null
 		on conflict (mudanca, dia) do update
 		set (fim, lidos, posicao, eventos, valores, forma, entradas, membros, lido_em, contado_em) = (
@@ -44,25 +44,28 @@ const (
 				excluded.entradas, excluded.membros, excluded.lido_em, excluded.contado_em),
 			resultado = case when @compared then excluded.resultado else day.resultado end,
 			comparado_em = coalesce(excluded.comparado_em, day.comparado_em)
+		-- The newer of two concurrent results wins. A time in the future was written while the clock was ahead.
 		where day.lido_em <= excluded.lido_em or day.lido_em > clock_timestamp()`
 )
 
 // dueDays returns all days of a version with what they need, newest first.
-func (v codeVersion) dueDays(r Round) (days []dueDay) {
+func (v codeVersion) dueDays(round Round) (days []dueDay) {
 	today := schedule.DayOf(v.Now, v.zone)
 	oldest := today.Add(-v.Watch.Days).Start()
 	probesData := false
 	for d := today; !d.Start().Before(v.From); d = d.Add(-1) {
-		day := dueDay{storedDay: v.day(d.Window())}
-		day.need = v.needs(day.storedDay, r.Since)
+		day := dueDay{storedDay: v.dayAt(d.Window())}
+		day.need = v.needOfDay(day.storedDay, round.Since)
 		if day.From.Before(oldest) && day.need < needsComparison && v.State != change.Comparing {
 			day.need = needsNothing
 		}
-		wasCountedAhead := day.CountedAt.After(v.Now) // by a clock that has been set back since
-		if day.need == needsCount && !wasCountedAhead && !r.arrivals.MayHaveGrown(day.From, day.To, day.CountedAt) {
+		// A count that lies in the future was made by a clock that has been set back since, and cannot be relied on.
+		wasCountedAhead := day.CountedAt.After(v.Now)
+		if day.need == needsCount && !wasCountedAhead && !round.arrivals.MayHaveGrown(day.From, day.To, day.CountedAt) {
 			day.need = needsNothing
 		}
-		// With each new day, the last one with events is digested again. That shows data which changed under the code.
+		// Whenever a new day is digested, the last day with events before it is digested again. If that digest differs,
+		// then data that the handler reads has changed.
 		if probesData && day.Read > 0 {
 			day.need = max(day.need, needsDigest)
 			probesData = false
@@ -74,48 +77,50 @@ func (v codeVersion) dueDays(r Round) (days []dueDay) {
 	return days
 }
 
-// compareDays works the days that are due, newest first. done is false if the round ended before the last.
-func (w *Watcher) compareDays(ctx context.Context, r Round, v codeVersion, c *past.Comparer) (done bool, err error) {
-	days := v.dueDays(r)
+// compareDays works the days that are due, newest first. It returns false if it had to yield before the last one.
+func (w *Watcher) compareDays(ctx context.Context, round Round, v codeVersion,
+	comparer *past.Comparer,
+) (done bool, err error) {
+	days := v.dueDays(round)
 	for i := range days {
 		day := &days[i]
 		if day.need == needsNothing {
 			continue
 		}
-		if r.Yield != nil && !r.Yield(ctx) {
+		if round.Yield != nil && !round.Yield(ctx) {
 			return false, nil
 		}
-		if err := w.count(ctx, v, day); err != nil {
+		if err := w.recountDay(ctx, v, day); err != nil {
 			return false, err
 		}
-		if v.folds || day.need == needsNothing {
+		if v.isFold || day.need == needsNothing {
 			continue
 		}
-		together, err := w.emptyTogether(ctx, days[i:])
+		together, err := w.groupEmptyDays(ctx, days[i:])
 		if err != nil {
 			return false, err
 		}
-		if err := w.work(ctx, v, c, together); err != nil {
+		if err := w.digestAndCompare(ctx, v, comparer, together); err != nil {
 			return false, err
 		}
 		for j := range together {
 			together[j].need = needsNothing
 		}
 	}
-	if v.folds {
-		return true, w.work(ctx, v, c, v.foldedTogether(days))
+	if v.isFold {
+		return true, w.digestAndCompare(ctx, v, comparer, v.groupFoldDays(days))
 	}
 	return true, nil
 }
 
-// count finds out whether a day that needs a count has gained events, and so needs a new digest.
-func (w *Watcher) count(ctx context.Context, v codeVersion, day *dueDay) error {
+// recountDay finds out whether a day that needs a count has gained events, and so needs a new digest.
+func (w *Watcher) recountDay(ctx context.Context, v codeVersion, day *dueDay) error {
 	if day.need != needsCount {
 		return nil
 	}
 	var grown bool
 	err := db.LongTx(ctx, w.Pool, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, countSQL, v.Number, day.From).Scan(&grown)
+		return tx.QueryRow(ctx, recountDaySQL, v.Number, day.From).Scan(&grown)
 	})
 	if err != nil && !db.IsNoRows(err) {
 		return err
@@ -130,9 +135,9 @@ func (w *Watcher) count(ctx context.Context, v codeVersion, day *dueDay) error {
 const lastEventSQL = `
 	select max(ocorrido_em) from evento_arquivado where ocorrido_em >= $1 and ocorrido_em < $2`
 
-// emptyTogether returns the first of some days. If that has no events, it adds the days without events that directly
-// follow with the same need, because each would cost a dozen statements.
-func (w *Watcher) emptyTogether(ctx context.Context, days []dueDay) ([]dueDay, error) {
+// groupEmptyDays returns the days to work next, which is usually only the first one. Consecutive days without events
+// and with the same need are worked together, because each would otherwise cost a dozen statements.
+func (w *Watcher) groupEmptyDays(ctx context.Context, days []dueDay) ([]dueDay, error) {
 	if end := slices.IndexFunc(days, func(d dueDay) bool { return d.need != days[0].need }); end > 0 {
 		days = days[:end]
 	}
@@ -148,39 +153,47 @@ func (w *Watcher) emptyTogether(ctx context.Context, days []dueDay) ([]dueDay, e
 	return days[:max(empty, 1)], nil
 }
 
-// foldedTogether returns the days from the first to the last that is due. Each result of a fold needs its key's whole
-// past, so they are worked in one go. A key's row counts on its last day, so all days are compared if one is.
-func (v codeVersion) foldedTogether(days []dueDay) []dueDay {
+// groupFoldDays returns all days from the first to the last that is due. Each result of a fold needs its key's whole
+// history, so the days are worked in one go. If one day is compared then all are, because a wrong row counts on the day
+// of its key's last event.
+func (v codeVersion) groupFoldDays(days []dueDay) []dueDay {
 	comparesAny := slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison })
-	first, last := len(days), 0
+	first := len(days)
+	last := 0
 	for i := range days {
-		if comparesAny && v.compares(days[i].storedDay) {
+		if comparesAny && v.comparesDay(days[i].storedDay) {
 			days[i].need = needsComparison
 		}
 		if days[i].need != needsNothing {
-			first, last = min(first, i), i+1
+			first = min(first, i)
+			last = i + 1
 		}
 	}
 	return days[min(first, last):last]
 }
 
-// work passes consecutive days through the handler, and stores what each of them needs. They are given newest first.
-func (w *Watcher) work(ctx context.Context, v codeVersion, c *past.Comparer, days []dueDay) error {
+// digestAndCompare passes consecutive days through the handler, and stores what each of them needs. They are given
+// newest first.
+func (w *Watcher) digestAndCompare(ctx context.Context, v codeVersion, comparer *past.Comparer, days []dueDay) error {
 	if len(days) == 0 {
 		return nil
 	}
 	days = slices.Clone(days)
 	slices.Reverse(days)
-	from, to, firstPosition := days[0].From, days[len(days)-1].To, int64(-replay.MaxPosition)
+	from := days[0].From
+	to := days[len(days)-1].To
+	firstPosition := int64(-replay.MaxPosition)
 	q := past.Query{
 		Scope:       replay.Scope{From: &from, To: &to},
 		Within:      &replay.Scope{From: &v.From, To: &v.To, FirstPos: &firstPosition, LastPos: &v.Position},
 		DigestsOnly: !slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison }),
-		ByMember:    true, Lag: v.Lag, LostTypes: v.earlier.LostTypes(c.Handlers),
+		ByMember:    true, Lag: v.Lag, LostTypes: v.earlier.LostTypes(comparer.Handlers),
 	}
 	versions := []int64{v.Number}
-	for i := 0; !q.DigestsOnly && i < len(v.earlier); i++ {
-		versions = append(versions, v.earlier[i].Number)
+	if !q.DigestsOnly {
+		for _, older := range v.earlier {
+			versions = append(versions, older.Number)
+		}
 	}
 	known, err := past.DigestsOf(ctx, w.Pool, versions, from, to)
 	if err != nil {
@@ -188,27 +201,29 @@ func (w *Watcher) work(ctx context.Context, v codeVersion, c *past.Comparer, day
 	}
 	q.Probes = past.ProbesOf(known)
 	for _, day := range days {
-		digestedUpTo := past.DigestedUpTo(v.earlier.Recent(), ofDay(known, day))
+		digestedUpTo := past.DigestedUpTo(v.earlier.Recent(), digestsOfDay(known, day))
 		if day.Result.Evidence != nil {
 			digestedUpTo = day.Result.Evidence.UpTo
 		}
 		q.Days = append(q.Days, past.Day{From: day.From, To: day.To, DigestedUpTo: digestedUpTo})
 		q.Probes = append(q.Probes, wholeDay(day))
 	}
-	found, err := c.Run(ctx, q)
+	found, err := comparer.Run(ctx, q)
 	if err != nil {
 		return err
 	}
 	for _, day := range days {
-		if v.contradictsItself(&found, day, ofDay(known, day)) {
-			return cmp.Or(w.noticeData(ctx, v, day.ReadAt), errDataChanged)
+		if v.contradictsItself(&found, day, digestsOfDay(known, day)) {
+			return cmp.Or(w.noticeChangedData(ctx, v, day.ReadAt), errDataChanged)
 		}
 	}
-	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) (err error) {
-		for i := 0; err == nil && i < len(days); i++ {
-			err = v.keep(ctx, tx, &found, &found.Days[i], days[i], ofDay(known, days[i]))
+	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
+		for i, day := range days {
+			if err := v.storeDay(ctx, tx, &found, &found.Days[i], day, digestsOfDay(known, day)); err != nil {
+				return err
+			}
 		}
-		return err
+		return nil
 	})
 	if err == nil {
 		failpoint.Hit(failpoint.AfterComparedDay)
@@ -218,23 +233,23 @@ func (w *Watcher) work(ctx context.Context, v codeVersion, c *past.Comparer, day
 
 func wholeDay(d dueDay) past.Probe { return past.Probe{From: d.From, To: d.To, UpTo: math.MaxInt64} }
 
-func ofDay(known []past.Known, day dueDay) []past.Known {
-	return slices.DeleteFunc(slices.Clone(known), func(k past.Known) bool {
+func digestsOfDay(known []past.StoredDigest, day dueDay) []past.StoredDigest {
+	return slices.DeleteFunc(slices.Clone(known), func(k past.StoredDigest) bool {
 		return k.From.Before(day.From) || k.To.After(day.To)
 	})
 }
 
 // contradictsItself reports whether the code gives other results for the same inputs than it did before.
-func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []past.Known) bool {
-	return day.Read >= 0 && slices.ContainsFunc(known, func(k past.Known) bool {
+func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []past.StoredDigest) bool {
+	return day.Read >= 0 && slices.ContainsFunc(known, func(k past.StoredDigest) bool {
 		hasSameInputs := k.Inputs != nil && *k.Inputs == *found.Digest(k.Probe).Inputs
 		return k.Version == v.Number && hasSameInputs && found.Likeness(k).Contradicts()
 	})
 }
 
-// keep stores the digest of a day, and its comparison if it needed one.
-func (v codeVersion) keep(ctx context.Context, tx pgx.Tx, found *past.Result, counts *past.Counts, day dueDay,
-	known []past.Known,
+// storeDay stores the digest of a day, and its comparison if it needed one.
+func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result, counts *past.Counts, day dueDay,
+	known []past.StoredDigest,
 ) error {
 	if day.need == needsNothing {
 		return nil
@@ -244,19 +259,22 @@ func (v codeVersion) keep(ctx context.Context, tx pgx.Tx, found *past.Result, co
 		result = v.resultOf(found, counts, day.Result, known)
 	}
 	digest := found.Digest(wholeDay(day))
-	_, err := tx.Exec(ctx, keepSQL, pgx.NamedArgs{
+	_, err := tx.Exec(ctx, storeDaySQL, pgx.StrictNamedArgs{
 		"change": v.Number, "from": day.From, "to": day.To, "read": counts.Events, "last": counts.LastPosition,
 		"events": digest.Events, "values": digest.Values, "shape": digest.Shape, "inputs": digest.Inputs,
 		"members": db.JSON(digest.Members), "result": db.JSON(result), "at": found.At,
 		"compared": day.need == needsComparison,
-		"counted":  v.Now, // It precedes the snapshot, so no event that arrives meanwhile passes for counted.
+		// This time precedes the comparison's snapshot, so an event that arrived in between is counted again later.
+		"counted": v.Now,
 	})
 	return err
 }
 
-// resultOf returns the comparison of a day. The evidence is taken at the first one: later a decision may have changed
-// the inputs, and the digests of the earlier versions may be gone.
-func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult, known []past.Known) dayResult {
+// resultOf returns the result of comparing a day. The evidence is kept from the day's first comparison, because later a
+// decision may have changed the inputs, and the digests of earlier versions may be gone.
+func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult,
+	known []past.StoredDigest,
+) dayResult {
 	result := before
 	if result.Evidence == nil {
 		result.Evidence = new(found.Evidence(v.earlier.Recent(), known))
@@ -266,12 +284,15 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		for _, k := range known {
 			if k.Version != v.Number {
 				result.Against[k.Version] = found.Towards(k, v.earlier, known)
-				result.Waived = k.Waived // the newest version comes last
+				// The digests are sorted by version, so the count of the newest version prevails.
+				result.Waived = k.Waived
 			}
 		}
 	}
 	result.Causes = counts.Causes(*result.Evidence, v.AcceptedMembers)
-	result.Events, result.Omitted, result.Unsettled = counts.Compared, counts.Omitted, counts.Unsettled
+	result.Events = counts.Compared
+	result.Omitted = counts.Omitted
+	result.Unsettled = counts.Unsettled
 	result.Differed = before.Differed || result.Deploy.Count()+result.Gaps.Count() > 0
 	result.Waived = min(result.Waived, result.Earlier.Count())
 	result.Referred = min(before.Referred, result.Earlier.Count()+result.Gaps.Count())

@@ -9,55 +9,60 @@ import (
 	"reprise.dev/reprise/batch/schedule"
 )
 
-// finding is what the days of a version add up to.
-type finding struct {
+// deployFinding is the sum of the comparisons of all days of a version.
+type deployFinding struct {
 	change.Comparison
-	unsettled    int64
-	begins, ends []time.Time // of the days whose results the deploy may have changed
+	unsettled int64
+	// These are the windows of the days whose results the deploy may have changed.
+	begins, ends []time.Time
 }
 
-// comparedDays leaves out the days from before a change of the time zone.
+// comparedDays returns the days that have been compared. It skips days that were stored under another time zone,
+// because they overlap the present ones.
 func (v codeVersion) comparedDays() []storedDay {
-	return slices.DeleteFunc(slices.Clone(v.days), func(d storedDay) bool {
-		from, _ := schedule.DayOf(d.From, v.zone).Window()
-		return d.ComparedAt == nil || !from.Equal(d.From)
+	return slices.DeleteFunc(slices.Clone(v.days), func(day storedDay) bool {
+		from, _ := schedule.DayOf(day.From, v.zone).Window()
+		return day.ComparedAt == nil || !from.Equal(day.From)
 	})
 }
 
-func (v codeVersion) finding() (f finding) {
+func (v codeVersion) sumUpDays() (finding deployFinding) {
 	var against []map[int64]past.Likeness
 	gapsCount := v.mayHaveChangedPresence()
-	for _, d := range v.comparedDays() {
-		f.Events += d.Result.Events
-		f.Omitted.Add(d.Result.Omitted)
-		against = append(against, d.Result.Against)
-		if d.Result.Evidence == nil { // an earlier release has judged the day, and the finding has been closed since
+	for _, day := range v.comparedDays() {
+		finding.Events += day.Result.Events
+		finding.Omitted.Add(day.Result.Omitted)
+		against = append(against, day.Result.Against)
+		// A day without evidence was compared by an earlier release, for a finding that has been closed since.
+		if day.Result.Evidence == nil {
 			continue
 		}
-		ofDeploy, earlier := d.Result.divide(gapsCount)
-		f.Differences.Add(ofDeploy)
-		f.Omitted.Earlier += earlier.Count()
-		if d.Result.Differed {
-			f.unsettled += d.Result.Unsettled
+		ofDeploy, earlier := day.Result.splitByCause(gapsCount)
+		finding.Differences.Add(ofDeploy)
+		finding.Omitted.Earlier += earlier.Count()
+		if day.Result.Differed {
+			finding.unsettled += day.Result.Unsettled
 		}
-		if v.mayHaveChanged(d) || d.Result.Differed {
-			f.begins, f.ends = append(f.begins, d.From), append(f.ends, d.To)
+		if v.mayHaveChanged(day) || day.Result.Differed {
+			finding.begins = append(finding.begins, day.From)
+			finding.ends = append(finding.ends, day.To)
 		}
 	}
-	f.Differences.Members = v.judgedMembers(f.Differences.Members)
-	f.Versions = v.earlier.Stances(against)
+	finding.Differences.Members = v.judgedMembers(finding.Differences.Members)
+	finding.Versions = v.earlier.Stances(against)
 	if neverDiffered := v.Found.Count() == v.Found.Unproven; neverDiffered && v.AcceptedAt == nil {
-		f.Prove()
+		finding.Prove()
 	}
-	if isHarmless := f.Differences.Count() == 0 && v.OpenedAt == nil; isHarmless || f.Differences.Acceptable() > 0 {
-		v.addChangedColumns(&f.Differences)
+	isHarmless := finding.Differences.Count() == 0 && v.OpenedAt == nil
+	if isHarmless || finding.Differences.Acceptable() > 0 {
+		v.addChangedColumns(&finding.Differences)
 	}
-	return f
+	return finding
 }
 
-// divide returns the differences of a day that belong to the deploy's finding, and those that are left to its check.
-// gapsCount: missing results after the last digest may be the deploy's doing.
-func (r dayResult) divide(gapsCount bool) (ofDeploy, earlier change.Tally) {
+// splitByCause returns the differences of a day that belong to the deploy's finding, and those that belong to the day's
+// check. The argument gapsCount says whether missing results of undigested events count against the deploy.
+func (r dayResult) splitByCause(gapsCount bool) (ofDeploy, earlier change.Tally) {
 	ofDeploy.Add(r.Deploy)
 	earlier.Add(r.Earlier)
 	if gapsCount {
@@ -70,42 +75,45 @@ func (r dayResult) divide(gapsCount bool) (ofDeploy, earlier change.Tally) {
 
 // anyEvidence reports whether the evidence of some day meets a condition.
 func (v codeVersion) anyEvidence(holds func(past.Evidence) bool) bool {
-	return slices.ContainsFunc(v.days, func(d storedDay) bool {
-		return d.Result.Evidence != nil && holds(*d.Result.Evidence)
+	return slices.ContainsFunc(v.days, func(day storedDay) bool {
+		return day.Result.Evidence != nil && holds(*day.Result.Evidence)
 	})
 }
 
-// mayHaveChangedPresence reports whether results that are missing after the last digest may be the deploy's doing. They
-// are not if the digested events show that it gives the same states and effects as before. The checks find them then.
+// mayHaveChangedPresence reports whether the deploy may be the reason why undigested events lack a row or an effect. It
+// is not if the digested events show that the new code gives the same rows and kinds of effect as before. Such gaps are
+// then reported by the checks.
 func (v codeVersion) mayHaveChangedPresence() bool {
 	var gaps change.Tally
-	for _, d := range v.days {
-		gaps.Add(d.Result.Gaps)
+	for _, day := range v.days {
+		gaps.Add(day.Result.Gaps)
 	}
 	if gaps.Absent > 0 {
 		gaps.Members = append(gaps.Members, change.Member{})
 	}
 	return slices.ContainsFunc(gaps.Members, func(m change.Member) bool {
-		return !v.isCleared(past.IDOf(m.Kind, change.Whole), true)
+		return !v.isShownUnchanged(past.IDOf(m.Kind, change.Whole), true)
 	})
 }
 
-func (v codeVersion) isShown(id past.MemberID, ofPresence bool) bool {
+func (v codeVersion) isShownChanged(id past.MemberID, ofPresence bool) bool {
 	return v.anyEvidence(func(e past.Evidence) bool { return e.Shows(id, ofPresence) })
 }
 
-// isCleared reports whether the digests show that the deploy left a member alone, wherever they have it.
-func (v codeVersion) isCleared(id past.MemberID, ofPresence bool) bool {
-	return !v.isShown(id, ofPresence) && v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
+// isShownUnchanged reports whether some day's digests have a member, and none shows that the deploy changed it.
+func (v codeVersion) isShownUnchanged(id past.MemberID, ofPresence bool) bool {
+	return !v.isShownChanged(id, ofPresence) &&
+		v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
 }
 
-// lastChanged returns the members in which the version differs from the newest recent one that gives other results. It
-// is empty unless several versions are recent.
-func (v codeVersion) lastChanged() (members []past.MemberID) {
+// changedByLastDeploy serves a deploy that follows others whose findings are still open. It returns the members in
+// which the code differs from the newest of those versions that gives other results. It is empty if no earlier finding
+// is open.
+func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 	for _, version := range slices.Backward(v.earlier.Recent()) {
-		for _, d := range v.days {
-			if d.Result.Evidence != nil {
-				members = append(members, d.Result.Evidence.ChangedSince[version.Number]...)
+		for _, day := range v.days {
+			if day.Result.Evidence != nil {
+				members = append(members, day.Result.Evidence.ChangedSince[version.Number]...)
 			}
 		}
 		if len(members) > 0 {
@@ -115,10 +123,11 @@ func (v codeVersion) lastChanged() (members []past.MemberID) {
 	return nil
 }
 
-// judgedMembers keeps a kind of missing effects only if it is a new one, and marks the members that the last deploy is
-// not shown to have changed.
+// judgedMembers returns the members that a person may accept. A kind with missing effects is among them only if the
+// deploy has introduced that kind. Members that the last deploy is not shown to have changed are marked, so that they
+// are accepted only by name.
 func (v codeVersion) judgedMembers(members []change.Member) (judged []change.Member) {
-	lastChanged := v.lastChanged()
+	lastChanged := v.changedByLastDeploy()
 	for _, m := range members {
 		id := past.IDOf(m.Kind, m.Name)
 		if m.Name == change.New {
@@ -127,7 +136,7 @@ func (v codeVersion) judgedMembers(members []change.Member) (judged []change.Mem
 		isChanged := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, id) })
 		m.Inherited = isChanged && len(lastChanged) > 0 && !slices.Contains(lastChanged, id)
 		if m.Name != change.New {
-			m.Unproven = v.isCleared(id, m.Name == change.Whole)
+			m.Unproven = v.isShownUnchanged(id, m.Name == change.Whole)
 			judged = append(judged, m)
 			continue
 		}
@@ -162,12 +171,13 @@ func (v codeVersion) differsFromAllRecent(id past.MemberID) bool {
 	})
 }
 
-// nextState is the state machine of a change, but for the decisions of people.
-func (v codeVersion) nextState(left change.Tally) change.State {
+// nextState returns the state of a change, given the differences that remain. It has every transition except an
+// acknowledgement, which a person makes directly.
+func (v codeVersion) nextState(remaining change.Tally) change.State {
 	switch {
-	case v.State == change.Acknowledged && left.Count() <= v.Differences.Count():
+	case v.State == change.Acknowledged && remaining.Count() <= v.Differences.Count():
 		return change.Acknowledged
-	case left.Count() > 0:
+	case remaining.Count() > 0:
 		return change.Open
 	case v.AcceptedAt != nil:
 		return change.Accepted
@@ -177,18 +187,19 @@ func (v codeVersion) nextState(left change.Tally) change.State {
 	return change.Harmless
 }
 
-// isDoubted reports whether a repair with this code may spread a bug. Closing a finding does not end the doubt: only a
-// settled version that agrees does, or a person who repairs, accepts or trusts.
-func (v codeVersion) isDoubted(f finding) bool {
+// isDoubted reports whether a repair with this code may spread a bug. An acknowledgement does not end the doubt. It
+// ends only if a trusted version agrees with the code, or if a person repairs the past with it, accepts it or trusts
+// it.
+func (v codeVersion) isDoubted(finding deployFinding) bool {
 	switch {
-	case v.Trusted || f.Backed():
+	case v.Trusted || finding.Backed():
 		return false
-	case v.earlier.PassesOnDoubt(f.Comparison):
+	case v.earlier.PassesOnDoubt(finding.Comparison):
 		return true
 	case v.AcceptedAt != nil:
-		return f.Differences.Acceptable() > 0
-	case f.Differences.Count() > 0:
+		return finding.Differences.Acceptable() > 0
+	case finding.Differences.Count() > 0:
 		return true
 	}
-	return v.OpenedAt == nil && f.Overruled()
+	return v.OpenedAt == nil && finding.Overruled()
 }

@@ -11,43 +11,45 @@ import (
 	"reprise.dev/reprise/batch/schedule"
 )
 
-const referredSQL = `
+const markReferredSQL = `
 	update mudanca_dia set resultado = resultado || jsonb_build_object('Referred', $3::bigint)
 	where mudanca = $1 and dia = $2`
 
-// daysToRefer returns the ended days with more differences from before the deploy than were referred or acknowledged.
+// daysToRefer returns the past days with differences that the deploy did not cause, unless as many were already handed
+// to the day's check or acknowledged.
 func (v codeVersion) daysToRefer() (days []storedDay) {
 	gapsCount := v.mayHaveChangedPresence()
-	for _, d := range v.comparedDays() {
-		_, earlier := d.Result.divide(gapsCount)
-		if earlier.Count() <= max(d.Result.Referred, d.Result.Waived) || d.To.After(v.Now) || v.checkDay == nil {
+	for _, day := range v.comparedDays() {
+		_, earlier := day.Result.splitByCause(gapsCount)
+		if earlier.Count() <= max(day.Result.Referred, day.Result.Waived) || day.To.After(v.Now) || v.checkDay == nil {
 			continue
 		}
-		days = append(days, d)
+		days = append(days, day)
 	}
 	return days
 }
 
-// referToChecks queues the check of each day on which the comparison met differences that the deploy did not cause, and
-// that no finding has. They become that day's finding. It reports whether it has queued any.
+// referToChecks makes sure that differences which the deploy did not cause are reported too. It queues a check of each
+// day that has some, unless the day's verdict already has them. It reports whether it has queued any.
 func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
 	gapsCount := v.mayHaveChangedPresence()
-	for _, d := range v.daysToRefer() {
-		_, earlier := d.Result.divide(gapsCount)
-		known, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, d.From)
+	for _, day := range v.daysToRefer() {
+		_, earlier := day.Result.splitByCause(gapsCount)
+		known, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, day.From)
 		if err != nil && !db.IsNoRows(err) {
 			return false, err
 		}
-		// A day that was never checked may be history, for which nobody wants effects any more.
+		// Missing results alone do not start the first check of a day, because it may be imported history whose effects
+		// nobody wants.
 		wasChecked := err == nil
 		hasWrongValues := earlier.Wrong+earlier.OtherValue+earlier.Unwanted > 0
-		if (wasChecked || hasWrongValues) && !known.Accounts(earlier.Count()-d.Result.Waived) {
-			if err := v.checkDay(ctx, tx, v.Change.Handler, schedule.DayOf(d.From, v.zone)); err != nil {
+		if (wasChecked || hasWrongValues) && !known.Accounts(earlier.Count()-day.Result.Waived) {
+			if err := v.checkDay(ctx, tx, v.Change.Handler, schedule.DayOf(day.From, v.zone)); err != nil {
 				return false, fmt.Errorf("check the day of an earlier fault: %w", err)
 			}
 			queued = true
 		}
-		if _, err := tx.Exec(ctx, referredSQL, v.Number, d.From, earlier.Count()); err != nil {
+		if _, err := tx.Exec(ctx, markReferredSQL, v.Number, day.From, earlier.Count()); err != nil {
 			return false, err
 		}
 	}

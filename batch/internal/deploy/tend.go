@@ -19,93 +19,101 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// Round is one look at all that may be due.
+// Round has the options for one call of [Watcher.Tend].
 type Round struct {
-	Since time.Time                  // what was compared or counted after this is recent enough
-	Yield func(context.Context) bool // before each day: false ends the round. It may be nil.
+	// Since keeps work from being repeated: a day that was compared or counted after this time is recent enough.
+	Since time.Time
+	// Yield is called before each day, and ends the round by returning false. It may be nil.
+	Yield func(context.Context) bool
 
-	arrivals arrival.Arrivals // read once, for all handlers
+	// arrivals says which hours of the archive have gained events. It is read once for all handlers.
+	arrivals arrival.Arrivals
 }
 
-// Tend compares the days that are due, concludes, and renews the checks that are outdated. It reports whether it has
-// changed something that may give the queue work.
-func (w *Watcher) Tend(ctx context.Context, r Round) (moved bool, err error) {
+// Tend compares the days that are due, updates the findings of deploys, and queues outdated checks again. It reports
+// whether the runner may have new work as a result.
+func (w *Watcher) Tend(ctx context.Context, round Round) (hasNewWork bool, err error) {
 	if !w.Watches() {
 		return false, nil
 	}
-	r.arrivals, err = arrival.Look(ctx, w.Pool) // After an error the round goes on, and counts every day.
+	// If this fails, the round goes on and counts the events of every day.
+	round.arrivals, err = arrival.Look(ctx, w.Pool)
 	effects := past.NewLedger(w.Pool, w.Rules, w.Log)
 	defer effects.Close()
-	for _, h := range w.handlers {
-		did, failed := w.tend(ctx, r, h, effects)
-		moved = moved || did
+	for _, watched := range w.handlers {
+		did, failed := w.tendHandler(ctx, round, watched, effects)
+		hasNewWork = hasNewWork || did
 		if failed != nil {
-			err = errors.Join(err, fmt.Errorf("compare the code of %s: %w", h.Handler, failed))
+			err = errors.Join(err, fmt.Errorf("compare the code of %s: %w", watched.Handler, failed))
 		}
 	}
-	return moved, err
+	return hasNewWork, err
 }
 
-func (w *Watcher) tend(ctx context.Context, r Round, h *watchedHandler, effects *ledger.Ledger) (
-	moved bool, err error,
+func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watchedHandler, effects *ledger.Ledger) (
+	hasNewWork bool, err error,
 ) {
-	v, err := w.read(ctx, roundtrip.Unprepared(w.Pool), h)
-	if db.IsNoRows(err) { // other runners have newer code
+	v, err := w.readCurrentVersion(ctx, roundtrip.Unprepared(w.Pool), watched)
+	// There is no row if this process does not have the handler's current code.
+	if db.IsNoRows(err) {
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	moved, err = w.Store.Redeploy(ctx, h.Handler, w.Loaded)
-	if err != nil || moved {
-		return moved, err // the night's check goes first
+	hasNewWork, err = w.Store.Redeploy(ctx, watched.Handler, w.Loaded)
+	if err != nil || hasNewWork {
+		// A scheduled replay was queued again with the new code, and runs before the comparison.
+		return hasNewWork, err
 	}
-	if !v.isAtRest(r) {
-		comparer, err := w.comparerOf(ctx, h, effects)
+	if !v.isAtRest(round) {
+		comparer, err := w.comparerOf(ctx, watched, effects)
 		if err != nil {
 			return false, err
 		}
-		done, err := w.compareDays(ctx, r, v, comparer)
+		done, err := w.compareDays(ctx, round, v, comparer)
 		if errors.Is(err, errDataChanged) {
 			return true, nil
 		}
 		if err != nil || !done {
 			return false, err
 		}
-		moved, err = w.conclude(ctx, h)
+		hasNewWork, err = w.concludeChange(ctx, watched)
 		if err != nil {
 			return false, err
 		}
 	}
-	for _, name := range h.schedules {
-		outdated, err := check.Outdated(ctx, w.Pool, name, h.Handler, h.Days, r.Since, r.arrivals)
+	for _, name := range watched.schedules {
+		outdated, err := check.Outdated(ctx, w.Pool, name, watched.Handler, watched.Days, round.Since, round.arrivals)
 		if err != nil {
-			return moved, err
+			return hasNewWork, err
 		}
 		for _, id := range outdated {
 			queued, err := w.Store.RecheckUnder(ctx, id, w.tolerances[name])
 			if err != nil {
-				return moved, err
+				return hasNewWork, err
 			}
-			moved = moved || queued
+			hasNewWork = hasNewWork || queued
 		}
 	}
-	return moved, w.tidy(ctx, h)
+	return hasNewWork, w.removeObsolete(ctx, watched)
 }
 
 // isAtRest reports whether a round has nothing to store, compare or conclude for a version.
-func (v codeVersion) isAtRest(r Round) bool {
+func (v codeVersion) isAtRest(round Round) bool {
 	isDue := func(d dueDay) bool { return d.need != needsNothing }
-	if v.LacksValues || v.State == change.Open || slices.ContainsFunc(v.dueDays(r), isDue) {
+	if v.LacksValues || v.State == change.Open || slices.ContainsFunc(v.dueDays(round), isDue) {
 		return false
 	}
-	return v.isRecorded(v.nextState(v.finding().Differences)) && len(v.daysToRefer()) == 0
+	return v.isRecorded(v.nextState(v.sumUpDays().Differences)) && len(v.daysToRefer()) == 0
 }
 
 // comparerOf prepares the comparison of a handler. It first stores the values of acceptances that have none yet: those
 // of an earlier release, or of a host without the handler's table.
-func (w *Watcher) comparerOf(ctx context.Context, h *watchedHandler, effects *ledger.Ledger) (*past.Comparer, error) {
-	handler, err := w.Store.Handlers().Get(h.Handler)
+func (w *Watcher) comparerOf(ctx context.Context, watched *watchedHandler,
+	effects *ledger.Ledger,
+) (*past.Comparer, error) {
+	handler, err := w.Store.Handlers().Get(watched.Handler)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +122,7 @@ func (w *Watcher) comparerOf(ctx context.Context, h *watchedHandler, effects *le
 		return nil, err
 	}
 	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
-		return accepted.StoreValues(ctx, tx, h.Handler, handler.Types(), table, nil)
+		return accepted.StoreValues(ctx, tx, watched.Handler, handler.Types(), table, nil)
 	})
 	return &past.Comparer{
 		Pool: w.Pool, Ledger: effects, Handler: handler, Handlers: w.Store.Handlers(), Table: table, Rules: w.Rules,

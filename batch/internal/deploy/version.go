@@ -13,91 +13,108 @@ import (
 	"reprise.dev/reprise/batch/query"
 )
 
-// codeVersion is the current change of a handler, with its days.
+// codeVersion is the current version of a handler's code, with the stored results of its days.
 type codeVersion struct {
 	change.Change
 	*watchedHandler
 	versionFacts
-	folds   bool
-	columns []string // of the state, with its lists of child rows
+	isFold bool
+	// columns has the names of the state's columns and of its lists of child rows.
+	columns []string
 	earlier past.Lineage
-	days    []storedDay // newest first
+	// The days are sorted newest first.
+	days []storedDay
 }
 
-// versionFacts decide which of a version's days are due.
+// versionFacts has the times of everything that can make a day's comparison outdated.
 type versionFacts struct {
-	Position    int64 // the archive's last when it was first seen; later events are the nightly checks'
+	// Position is the archive's last position when the version was first seen. Later events are judged by the checks.
+	Position    int64
 	Now         time.Time
 	AcceptedAt  *time.Time
 	ConcludedAt *time.Time
-	ValuesMoved *time.Time // the last acceptance, override or lift of one
-	Repaired    *time.Time // the last sign of an apply of the handler that has ended, or of any decision
-	Reverted    *time.Time
-	LacksValues bool // an acceptance has yet to store its values
+	// ValuesMoved is when an acceptance or an override last came into force or was lifted.
+	ValuesMoved *time.Time
+	// Repaired is when a difference may last have been mended, by a finished apply of the handler or by any decision.
+	Repaired *time.Time
+	Reverted *time.Time
+	// LacksValues says that an acceptance has not stored the values of its rows yet.
+	LacksValues bool
 }
 
-// storedDay is a row of mudanca_dia.
+// storedDay is what the database has of one day for one version of the code.
 type storedDay struct {
-	From, To          time.Time
-	Read              int64 // its events; negative if a purge or a reset has changed them since
+	From, To time.Time
+	// Read is the number of the day's events. It is negative if a purge or a reset has changed them since.
+	Read              int64
 	Result            dayResult
 	ReadAt, CountedAt time.Time
 	ComparedAt        *time.Time
-	HasMembers        bool // false for a digest that an earlier release has left
-	Faulted           bool // a check has opened a finding about the day since it was read
+	// HasMembers is false for the digest of an earlier release, which did not digest each member.
+	HasMembers bool
+	// Faulted says that a check has opened a finding about the day since the day was digested.
+	Faulted bool
 }
 
 // dayResult is the comparison of a day. A day that is only digested has none.
 type dayResult struct {
 	past.Causes
-	Events    int64                   `json:",omitempty"`
-	Omitted   change.Omitted          `json:",omitzero"`
-	Unsettled int64                   `json:",omitempty"`
-	Differed  bool                    `json:",omitempty"` // by the deploy's doing, now or at an earlier comparison
-	Against   map[int64]past.Likeness `json:",omitempty"` // by earlier version
-	Evidence  *past.Evidence          `json:",omitempty"` // nil if an earlier release has compared the day
+	Events    int64          `json:",omitempty"`
+	Omitted   change.Omitted `json:",omitzero"`
+	Unsettled int64          `json:",omitempty"`
+	// Differed says that the deploy has caused a difference on this day, even if it has been repaired since.
+	Differed bool `json:",omitempty"`
+	// Against says how the day's results relate to those of each earlier version.
+	Against map[int64]past.Likeness `json:",omitempty"`
+	// Evidence is nil if an earlier release has compared the day.
+	Evidence *past.Evidence `json:",omitempty"`
 
-	// Of the earlier differences, so many were acknowledged with an earlier change, and so many were left to a check.
+	// These count differences that the deploy did not cause. Waived ones were acknowledged with an earlier change, and
+	// referred ones were handed to the day's check.
 	Waived, Referred int64 `json:",omitempty"`
 }
 
 const (
-	factsSQL = `
+	versionFactsSQL = `
 		select version.numero as number, version.posicao as position, clock_timestamp() as now,
 			version.aceita_em as accepted_at, version.concluida_em as concluded_at,
-			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = $1) as values_moved,
+			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler) as values_moved,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as repaired,
 			applies.reverted,
-			exists (select from excecao where manipulador = $1 and guardada_em is null) as lacks_values
+			exists (select from excecao where manipulador = @handler and guardada_em is null) as lacks_values
 		from mudanca version, lateral (
 			select max(greatest(terminado_em, atualizado_em)) as ended, max(revertido_em) as reverted
 			from reprocessamento
-			where version.aberta_em is not null and manipulador = $1 and modo = 'aplicar' and terminado_em is not null
+			-- Applies matter only to a change that has had a finding.
+			where version.aberta_em is not null and manipulador = @handler and modo = 'aplicar' and terminado_em is not null
 		) applies
-		where version.manipulador = $1 and version.substituida_em is null and version.codigo = $2 and version.erro is null`
+		where version.manipulador = @handler and version.substituida_em is null and version.codigo = @code
+			and version.erro is null`
 
-	// $2: the schedules that check the handler.
-	daysSQL = `
+	storedDaysSQL = `
 		select dia as from, fim as to, lidos as read, resultado as result, lido_em as read_at, contado_em as counted_at,
 			comparado_em as compared_at, entradas is not null as has_members,
 			exists (select from verificacao verdict
-				where verdict.agenda = any($2) and verdict.dia = day.dia and verdict.estado = 'aberta'
+				where verdict.agenda = any(@schedules) and verdict.dia = day.dia and verdict.estado = 'aberta'
 					and verdict.aberta_em between day.lido_em and clock_timestamp()) as faulted
-		from mudanca_dia day where mudanca = $1 order by dia desc`
+		from mudanca_dia day where mudanca = @change order by dia desc`
 )
 
-// read reads a handler's current change, if this process has its code.
-func (w *Watcher) read(ctx context.Context, q db.Querier, h *watchedHandler) (v codeVersion, err error) {
+// readCurrentVersion reads a handler's current change, if this process has its code.
+func (w *Watcher) readCurrentVersion(ctx context.Context, q db.Querier,
+	watched *watchedHandler,
+) (v codeVersion, err error) {
 	current, err := db.One[struct {
 		Number int64
 		versionFacts
-	}](ctx, q, factsSQL, h.Handler, h.Code)
+	}](ctx, q, versionFactsSQL, pgx.StrictNamedArgs{"handler": watched.Handler, "code": watched.Code})
 	if err != nil {
 		return v, err
 	}
-	v.watchedHandler, v.versionFacts = h, current.versionFacts
-	if handler, err := w.Store.Handlers().Get(h.Handler); err == nil && handler.State() != nil {
-		v.folds = handler.State().Fold
+	v.watchedHandler = watched
+	v.versionFacts = current.versionFacts
+	if handler, err := w.Store.Handlers().Get(watched.Handler); err == nil && handler.State() != nil {
+		v.isFold = handler.State().Fold
 		for _, column := range handler.State().Columns {
 			v.columns = append(v.columns, column.Name)
 		}
@@ -109,77 +126,85 @@ func (w *Watcher) read(ctx context.Context, q db.Querier, h *watchedHandler) (v 
 	if err != nil {
 		return v, err
 	}
-	v.earlier, err = past.ReadLineage(ctx, q, h.Handler, v.Number)
+	v.earlier, err = past.ReadLineage(ctx, q, watched.Handler, v.Number)
 	if err != nil {
 		return v, err
 	}
-	v.days, err = db.Collect(ctx, q, pgx.RowToStructByName[storedDay], daysSQL, v.Number, h.schedules)
+	v.days, err = db.Collect(ctx, q, pgx.RowToStructByName[storedDay], storedDaysSQL,
+		pgx.StrictNamedArgs{"change": v.Number, "schedules": watched.schedules})
 	return v, err
 }
 
-// day returns the stored day with a window, or one that has never been read.
-func (v codeVersion) day(from, to time.Time) storedDay {
-	at := slices.IndexFunc(v.days, func(d storedDay) bool { return d.From.Equal(from) })
+// dayAt returns the stored day that has the given window, or an empty day if none is stored.
+func (v codeVersion) dayAt(from, to time.Time) storedDay {
+	at := slices.IndexFunc(v.days, func(day storedDay) bool { return day.From.Equal(from) })
 	if at < 0 {
 		return storedDay{From: from, To: to}
 	}
 	return v.days[at]
 }
 
-// dayNeed is what a day needs.
+// dayNeed is the work that is due for a day. Each value includes those before it.
 type dayNeed int
 
 const (
 	needsNothing dayNeed = iota
-	needsCount           // to see whether it has gained events
-	needsDigest          // for later versions, and to see whether the code still gives what it gave
+	// The day's events are counted, to see whether it has gained any.
+	needsCount
+	// The day is digested, for later versions and to see whether the code still gives the same results.
+	needsDigest
 	needsComparison
 )
 
-// compares reports whether a day belongs to the span that the version is compared with.
-func (v codeVersion) compares(d storedDay) bool { return v.Since != nil && d.From.Before(v.To) }
+// comparesDay reports whether a day is compared with ledger and state, and not only digested. A handler's first version
+// comparesDay no day, and others compare the days up to their deploy.
+func (v codeVersion) comparesDay(day storedDay) bool { return v.Since != nil && day.From.Before(v.To) }
 
-// needs returns what a day needs. What was looked at after since is recent enough.
-func (v codeVersion) needs(d storedDay, since time.Time) dayNeed {
-	isNew, hasEnded := d.ReadAt.IsZero(), !d.To.After(v.Now)
+// needOfDay returns the work that is due for a day. A count or a comparison after the time since is recent enough.
+func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
+	isNew := day.ReadAt.IsZero()
+	hasEnded := !day.To.After(v.Now)
 	switch {
-	case isNew && v.compares(d):
+	case isNew && v.comparesDay(day):
 		return needsComparison
-	case isNew && (hasEnded || d.From.Before(v.To)):
+	case isNew && (hasEnded || day.From.Before(v.To)):
 		return needsDigest
 	case isNew:
 		return needsNothing
-	case d.ComparedAt != nil && v.comparisonIsOutdated(d, since):
+	case day.ComparedAt != nil && v.comparisonIsOutdated(day, since):
 		return needsComparison
-	case d.Read < 0, !d.HasMembers, d.Faulted, v.folds && v.happenedAfter(v.ValuesMoved, d.ReadAt):
+	case day.Read < 0, !day.HasMembers, day.Faulted, v.isFold && v.happenedAfter(v.ValuesMoved, day.ReadAt):
 		return needsDigest
-	case hasEnded && v.hasRested(d, d.CountedAt, since):
+	case hasEnded && v.hasRested(day, day.CountedAt, since):
 		return needsCount
 	}
 	return needsNothing
 }
 
 // comparisonIsOutdated reports whether something may have changed what was found on a day.
-func (v codeVersion) comparisonIsOutdated(d storedDay, since time.Time) bool {
-	isOpen, compared := v.State == change.Open, *d.ComparedAt
-	if d.Result.Differed && (v.happenedAfter(v.ValuesMoved, compared) || v.happenedAfter(v.Reverted, compared)) {
+func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
+	isOpen := v.State == change.Open
+	compared := *day.ComparedAt
+	if day.Result.Differed && (v.happenedAfter(v.ValuesMoved, compared) || v.happenedAfter(v.Reverted, compared)) {
 		return true
 	}
-	hasRested := v.hasRested(d, compared, since)
-	if hasRested && v.awaitsConsumer(d) {
+	hasRested := v.hasRested(day, compared, since)
+	if hasRested && v.awaitsConsumer(day) {
 		return true
 	}
-	differs := d.Result.Differed || d.Result.Earlier.Count() > 0
+	differs := day.Result.Differed || day.Result.Earlier.Count() > 0
 	if !isOpen || !differs {
 		return false
 	}
-	// A call may end a difference, data may be put back, and a person may mend what stands in the way of an acceptance.
-	mayEndUnseen := d.Result.Unsettled+d.Result.Earlier.Count()+d.Result.Gaps.Absent > 0 || v.DataChanged
-	// The next event of a key mends its row, and so ends a finding that has nothing but rows.
+	// Some differences can end without an apply or a decision: a pending call may succeed, changed data may be put
+	// back, or a person may edit a row. Such days are compared again regularly.
+	mayEndUnseen := day.Result.Unsettled+day.Result.Earlier.Count()+day.Result.Gaps.Absent > 0 || v.DataChanged
+	// The same is true of a finding that has only wrong or missing rows, because the next event of a key rewrites its
+	// row.
 	hasOnlyRows := v.Differences.Count() == v.Differences.Wrong+v.Differences.Absent
 	mayEndUnseen = mayEndUnseen || hasOnlyRows
 	return v.happenedAfter(v.Repaired, compared) || (hasRested && mayEndUnseen) ||
-		v.Now.Sub(compared) > 24*time.Hour || d.Read < 0 || d.Result.Evidence == nil
+		v.Now.Sub(compared) > 24*time.Hour || day.Read < 0 || day.Result.Evidence == nil
 }
 
 // happenedAfter ignores times in the future, which were written while the clock was ahead.
@@ -187,26 +212,27 @@ func (v codeVersion) happenedAfter(at *time.Time, other time.Time) bool {
 	return at != nil && at.After(other) && !at.After(v.Now)
 }
 
-// hasRested reports whether a day may be looked at again. Each look costs time for each event, so large days wait
-// longer between two: 30 seconds for each 10,000 events, as verdicts do.
-func (v codeVersion) hasRested(d storedDay, looked, since time.Time) bool {
-	pause := time.Duration(d.Read/10_000) * 30 * time.Second
+// hasRested reports whether enough time has passed to count or compare a day again. That work grows with the day's
+// events, so the pause is 30 seconds for each 10,000 of them.
+func (v codeVersion) hasRested(day storedDay, looked, since time.Time) bool {
+	pause := time.Duration(day.Read/10_000) * 30 * time.Second
 	return looked.Add(pause).Before(since) || looked.After(v.Now)
 }
 
-// awaitsConsumer reports whether a day whose results the deploy may have changed has events that were lag. After a day
-// the nightly checks have seen those.
-func (v codeVersion) awaitsConsumer(d storedDay) bool {
-	return v.mayHaveChanged(d) && d.Result.Omitted.Lag > 0 && v.Now.Sub(v.SeenAt) < 24*time.Hour
+// awaitsConsumer reports whether a day has to be compared again because some of its events were lag. That ends a day
+// after the deploy, when the scheduled checks have judged those events.
+func (v codeVersion) awaitsConsumer(day storedDay) bool {
+	return v.mayHaveChanged(day) && day.Result.Omitted.Lag > 0 && v.Now.Sub(v.SeenAt) < 24*time.Hour
 }
 
-// mayHaveChanged reports whether the version may give other results for a day than the recent ones did: it does on some
-// day, or no day shows that it gives the same.
-func (v codeVersion) mayHaveChanged(d storedDay) bool {
-	showsChange := func(d storedDay) bool {
-		e := d.Result.Evidence
+// mayHaveChanged reports whether the deploy may have changed the results of a compared day. That is assumed for all
+// days if any day shows a change, or if no day shows that the results are the same.
+func (v codeVersion) mayHaveChanged(day storedDay) bool {
+	showsChange := func(day storedDay) bool {
+		e := day.Result.Evidence
 		return e != nil && (e.Void || e.AnyValue || len(e.Changed) > 0)
 	}
-	showsNone := func(d storedDay) bool { return d.Result.Evidence != nil && d.Result.Evidence.Unchanged }
-	return d.ComparedAt != nil && (slices.ContainsFunc(v.days, showsChange) || !slices.ContainsFunc(v.days, showsNone))
+	showsNone := func(day storedDay) bool { return day.Result.Evidence != nil && day.Result.Evidence.Unchanged }
+	return day.ComparedAt != nil &&
+		(slices.ContainsFunc(v.days, showsChange) || !slices.ContainsFunc(v.days, showsNone))
 }

@@ -1,5 +1,10 @@
 // Package lag has the one rule for results that are not there yet: until when they are the live consumer's lag, and
-// from when they are missing. Checks, "reprise verify" and the comparison after a deploy all ask here.
+// from when they are missing. Checks, "reprise verify" and the comparison after a deploy all ask here. The package
+// stores nothing.
+//
+// For example, a check at 02:00 finds no mail for an event that lies after the consumer's checkpoint, and that
+// checkpoint has moved recently. The mail is lag, and the verdict is clean. If the mail is still not there at 14:00, it
+// is missing, and the verdict opens.
 package lag
 
 import (
@@ -15,23 +20,27 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// How long something is lag, unless a schedule says otherwise.
+// These say how long a missing result counts as lag, unless a schedule sets its own limit.
 const (
-	// A checkpoint shows that the consumer has yet to come. It may wait for the morning's sending hours, and the status
-	// watches its backlog meanwhile.
+	// A checkpoint shows that the consumer has not reached the event yet. It may be waiting for the morning's sending
+	// hours, and "reprise status" reports its backlog meanwhile.
 	defaultWithCheckpoint = 12 * time.Hour
 	// Without a checkpoint a slow consumer looks like a dead one, and nothing else would report it.
 	defaultWithoutCheckpoint = time.Hour
-	// DefaultOfArchive is how long the archive may lack the event of a row: a little longer than a daily import takes.
+	// DefaultOfArchive is how long a row may have a version whose event the archive lacks. It allows for a daily
+	// import.
 	DefaultOfArchive = 26 * time.Hour
 )
 
 // Excuse selects the events that the live consumer may still process.
 type Excuse struct {
-	Now          time.Time
-	After        int64     // the position after which they are
-	Since        time.Time // the time after which they occurred
-	SkipsHistory bool      // the consumer never processes events that were imported as history
+	Now time.Time
+	// After excludes the events up to this position.
+	After int64
+	// Since excludes the events that occurred up to this time.
+	Since time.Time
+	// SkipsHistory says that the consumer never processes events that were imported as history.
+	SkipsHistory bool
 }
 
 // Covers reports whether the missing results of an event are lag.
@@ -49,29 +58,31 @@ func (x Excuse) Args() pgx.NamedArgs {
 }
 
 const (
-	// Only Reprise's own consumer has a partition.
+	// consumerSQL reads the live checkpoint, and whether it belongs to "reprise live". Only that consumer has a
+	// partition.
 	consumerSQL = `
 		select clock_timestamp(), live.ultima_posicao, live.atualizado_em,
 			exists (select from reprocessamento_particao where execucao_id = $1)
 		from (select) always left join reprocessamento_checkpoint live on live.execucao_id = $1`
 
-	// The events that a check saw before $2 were in the archive then, however recent their own time is. $3 is a check
-	// that may have ended already.
+	// overdueSQL returns the last position that a check had seen before the deadline. Those events have been in the
+	// archive for too long to be lag, however recent their own times are.
 	overdueSQL = `
 		select max(upper(simulation.faixa) - 1)
 		from (select execucao_id, julgada_em from verificacao where vigiada
 			union all
-			select execucao_id, julgada_em from verificacao where execucao_id = $3 and removida_em is null) verdict
+			-- The check that asks counts too, even if its verdict is closed.
+			select execucao_id, julgada_em from verificacao where execucao_id = @check and removida_em is null) verdict
 		cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
-		where simulation.manipulador = $1 and verdict.julgada_em <= $2`
+		where simulation.manipulador = @handler and verdict.julgada_em <= @deadline`
 )
 
-// Read returns what a handler's live consumer is excused for now. limit is how long an event may wait, or 0 for the
-// default. check is the id of the check that asks, if one does.
+// Read returns the events that count as the lag of a handler's live consumer now. The limit is how long an event may
+// wait, or 0 for the default. The argument check is the id of the check that asks, if one does.
 //
-// Without a checkpoint, only recent events are lag. With one, all events after it are lag while it moves, and only
-// recent ones once it has stood for the limit. In both cases the excuse ends that long after a check first saw an
-// event.
+// Without a checkpoint, only recent events are lag. With a checkpoint, all events after it are lag while it moves, and
+// only recent ones once it has stood still for the limit. In both cases an event stops being lag when the limit has
+// passed since a check first saw it.
 func Read(ctx context.Context, q db.Querier, handler string, limit time.Duration, check string) (x Excuse, err error) {
 	var checkpoint, overdue *int64
 	var moved *time.Time
@@ -89,7 +100,8 @@ func Read(ctx context.Context, q db.Querier, handler string, limit time.Duration
 	if moved == nil || !moved.After(deadline) {
 		x.Since = deadline
 	}
-	if err := q.QueryRow(ctx, overdueSQL, handler, deadline, check).Scan(&overdue); err != nil {
+	args := pgx.StrictNamedArgs{"handler": handler, "deadline": deadline, "check": check}
+	if err := q.QueryRow(ctx, overdueSQL, args).Scan(&overdue); err != nil {
 		return x, fmt.Errorf("lag of the live consumer: %w", err)
 	}
 	if overdue != nil {

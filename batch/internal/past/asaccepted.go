@@ -8,12 +8,16 @@ import (
 	"reprise.dev/reprise/batch/change"
 )
 
-// One deploy rewords a text and breaks a total. A person accepts the text, and deploys a fix of the total. That code
-// contradicts each earlier version, and yet people stand behind all of its results: the text is that of the accepted
-// version, and everything else is that of the last settled one. It agrees with the version as it was accepted.
+// This file compares new code with a version of which a person has accepted only some members.
+//
+// For example, one deploy rewords a text and breaks a total. A person accepts the text, and deploys a fix of the total.
+// The fixed code contradicts each earlier version, and yet all of its results are vouched for: its text is that of the
+// accepted version, and everything else is as in the last trusted version. It therefore agrees with the accepted
+// version "as accepted", and is not in doubt.
 
-// acceptedInPart returns the last settled version before one that was accepted in part, and the accepted versions from
-// there up to that one, newest first. For any other version the list is empty.
+// acceptedInPart walks back from a version that was accepted in part to the last trusted version. It returns that one,
+// and the versions with an acceptance on the way, newest first. The list is empty if the given version has no
+// acceptance.
 func (l Lineage) acceptedInPart(number int64) (settled EarlierVersion, accepted []EarlierVersion) {
 	at := slices.IndexFunc(l, func(v EarlierVersion) bool { return v.Number == number })
 	if at < 0 || len(l[at].Accepted) == 0 {
@@ -35,17 +39,17 @@ func (l Lineage) NeedsMembers() bool {
 	return slices.ContainsFunc(l, func(v EarlierVersion) bool { return !v.Settled && len(v.Accepted) > 0 })
 }
 
-// Towards is [Result.Likeness], but takes a version that was accepted in part as it was accepted. known has the digests
-// of the other versions.
-func (r *Result) Towards(k Known, versions Lineage, known []Known) Likeness {
-	likeness := r.Likeness(k)
-	settled, accepted := versions.acceptedInPart(k.Version)
+// Towards is like [Result.Likeness], but of a version that was accepted in part it compares only the accepted members.
+// All other members are compared with the last trusted version, whose digests must be in known.
+func (r *Result) Towards(stored StoredDigest, versions Lineage, known []StoredDigest) Likeness {
+	likeness := r.Likeness(stored)
+	settled, accepted := versions.acceptedInPart(stored.Version)
 	if !likeness.Contradicts() || len(accepted) == 0 {
 		return likeness
 	}
 	decided := decidedMembers{compared: map[MemberID]bool{}, enclosing: map[MemberID]bool{}}
 	for _, version := range accepted {
-		digests, provable := r.membersBeside(version, k, known)
+		digests, provable := r.memberDigestsOfDay(version, stored, known)
 		if !provable {
 			return otherInPart
 		}
@@ -53,7 +57,7 @@ func (r *Result) Towards(k Known, versions Lineage, known []Known) Likeness {
 			return likeness
 		}
 	}
-	digests, provable := r.membersBeside(settled, k, known)
+	digests, provable := r.memberDigestsOfDay(settled, stored, known)
 	if !provable {
 		return otherInPart
 	}
@@ -74,10 +78,13 @@ func (d memberDigests) differing() []MemberID {
 	return slices.DeleteFunc(slices.Compact(ids), func(id MemberID) bool { return d.earlier[id] == d.now[id] })
 }
 
-// membersBeside returns the digests that a version has of the day of another digest, if they prove anything.
-func (r *Result) membersBeside(version EarlierVersion, day Known, known []Known) (_ memberDigests, provable bool) {
-	at := slices.IndexFunc(known, func(k Known) bool {
-		return k.Version == version.Number && k.From.Equal(day.From) && k.To.Equal(day.To)
+// memberDigestsOfDay returns the digests that an earlier version and the compared code have of one day's members. They
+// prove nothing if one is missing, or if the day's events have changed in between.
+func (r *Result) memberDigestsOfDay(version EarlierVersion, day StoredDigest,
+	known []StoredDigest,
+) (_ memberDigests, provable bool) {
+	at := slices.IndexFunc(known, func(stored StoredDigest) bool {
+		return stored.Version == version.Number && stored.From.Equal(day.From) && stored.To.Equal(day.To)
 	})
 	if at < 0 || r.Likeness(known[at]) == OtherEvents {
 		return memberDigests{}, false
@@ -86,11 +93,14 @@ func (r *Result) membersBeside(version EarlierVersion, day Known, known []Known)
 	return digests, digests.earlier != nil && digests.now != nil
 }
 
-// decidedMembers are the members in which the compared code may differ from the last settled version.
+// decidedMembers are the members in which the compared code may differ from the last trusted version.
 type decidedMembers struct {
-	compared     map[MemberID]bool // accepted, and found equal to the version that was accepted last
-	enclosing    map[MemberID]bool // their digests change with that of an accepted member
-	changesKinds bool              // a kind of effect is new or gone, and all of its members with it
+	// compared has the accepted members, once they were found equal to the newest version that had them accepted.
+	compared map[MemberID]bool
+	// enclosing has the objects that contain an accepted member, because their digests change with it.
+	enclosing map[MemberID]bool
+	// changesKinds says that a new or a dropped kind of effect was accepted, which covers all its members.
+	changesKinds bool
 }
 
 // add notes the accepted members of a version, and reports whether the compared code gives the same for them.
@@ -118,7 +128,7 @@ func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agr
 	return true
 }
 
-// explains reports whether the acceptances account for a member that differs from the last settled version.
+// explains reports whether the acceptances account for a member that differs from the last trusted version.
 func (d *decidedMembers) explains(id MemberID, settled memberDigests) bool {
 	_, wasGiven := settled.earlier[id]
 	_, isGiven := settled.now[id]

@@ -14,34 +14,40 @@ import (
 
 // Day is a window of events whose results are counted apart.
 type Day struct {
-	From, To     time.Time
-	DigestedUpTo int64 // see [Evidence]
+	From, To time.Time
+	// DigestedUpTo is the last position that the earlier versions of the code have digested. See [Evidence].
+	DigestedUpTo int64
 }
 
-// Counts are the answers of a comparison for a day, or for all of its scope. Results that agree leave no trace here.
+// Counts sums up a comparison for one day, or for its whole scope. It keeps details only of results that differ.
 type Counts struct {
 	Events       int64
 	LastPosition int64
-	Compared     int64 // the events for which the handler gave a result
-	Omitted      change.Omitted
-	Unsettled    int64 // of the effects that differ, those that wait for a call or for a reviewer
+	// Compared counts the events for which the handler gave a result.
+	Compared int64
+	Omitted  change.Omitted
+	// Unsettled counts the differing effects that still wait for a call or for a reviewer.
+	Unsettled int64
 
 	digestedUpTo int64
 	groups       map[groupKey]*differenceGroup
 }
 
-// difference is one result that the record has otherwise than it is expected, or lacks.
-type difference struct {
-	fault    replay.Fault
-	event    *projection.Event
-	kind     string // the stored kind of the effect; "" for the state
-	members  []change.Member
-	examples []change.Example // one for each member, or one for the result if it has no members
-	// No code can have caused it: the ledger has reserved the missing effect, or the row is ahead of the archive.
+// resultDifference is one row or effect that is missing, unwanted, or has other values than expected.
+type resultDifference struct {
+	fault replay.Fault
+	event *projection.Event
+	// kind is the stored kind of the effect. It is empty for a row of the state.
+	kind    string
+	members []change.Member
+	// There is one example for each member, or a single one if the difference has no members.
+	examples []change.Example
+	// isNotOfCode says that no deploy can be the cause, because the missing effect is reserved in the ledger, or the
+	// row has a version that the archive lacks.
 	isNotOfCode bool
 }
 
-// groupKey collects the differences that have the same cause, whichever that turns out to be. Only the end of a
+// groupKey identifies differences that must have the same cause. They are kept in groups because only the end of a
 // comparison shows which members a deploy has changed.
 type groupKey struct {
 	fault                 replay.Fault
@@ -50,19 +56,21 @@ type groupKey struct {
 }
 
 type differenceGroup struct {
-	tally    change.Tally
-	examples map[string]*change.Tally // by member, for a group with several
+	tally change.Tally
+	// examples has separate examples for each member, if the group has several members.
+	examples map[string]*change.Tally
 }
 
 // mostGroups bounds the memory for contents that use data as the names of their members.
 const mostGroups = 1000
 
-func (c *Counts) group(key groupKey) *differenceGroup {
+func (c *Counts) groupFor(key groupKey) *differenceGroup {
 	if c.groups == nil {
 		c.groups = map[groupKey]*differenceGroup{}
 	}
 	if c.groups[key] == nil && len(c.groups) >= mostGroups {
-		key = groupKey{fault: key.fault} // without evidence, so that these differences count
+		// The overflow group counts as not digested, so that no digest can excuse its differences.
+		key = groupKey{fault: key.fault}
 	}
 	if c.groups[key] == nil {
 		c.groups[key] = &differenceGroup{examples: map[string]*change.Tally{}}
@@ -77,19 +85,19 @@ func (g *differenceGroup) examplesOf(member string) *change.Tally {
 	return g.examples[member]
 }
 
-func (c *Counts) note(d difference) {
+func (c *Counts) addDifference(d resultDifference) {
 	names := make([]string, len(d.members))
 	for i, m := range d.members {
 		names[i] = m.Name
 	}
 	key := groupKey{d.fault, d.kind, strings.Join(names, "\x00"), d.event.Position <= c.digestedUpTo, d.isNotOfCode}
-	g := c.group(key)
-	*g.tally.Of(d.fault)++
-	g.tally.Note(d.examples[0])
+	group := c.groupFor(key)
+	*group.tally.Of(d.fault)++
+	group.tally.Note(d.examples[0])
 	for i, m := range d.members {
-		g.tally.Sum(m)
-		if len(d.members) > 1 && key.digested && c.groups[key] == g {
-			g.examplesOf(m.Name).Note(d.examples[i])
+		group.tally.Sum(m)
+		if len(d.members) > 1 && key.digested && c.groups[key] == group {
+			group.examplesOf(m.Name).Note(d.examples[i])
 		}
 	}
 }
@@ -103,10 +111,10 @@ func (c *Counts) add(more *Counts) {
 	c.Unsettled += more.Unsettled
 	c.Omitted.Add(more.Omitted)
 	for key, other := range more.groups {
-		g := c.group(key)
-		g.tally.Add(other.tally)
+		group := c.groupFor(key)
+		group.tally.Add(other.tally)
 		for member, examples := range other.examples {
-			g.examplesOf(member).Add(*examples)
+			group.examplesOf(member).Add(*examples)
 		}
 	}
 }
@@ -126,39 +134,43 @@ func (c *Counts) Differences() (all change.Tally) {
 	return all
 }
 
-// Causes are the differences of a day by who caused them. The names in JSON are those that a purge looks for.
+// Causes divides the differences of a day by their cause. The JSON names must stay, because a purge looks for examples
+// under them.
 type Causes struct {
-	// Deploy has the differences in members that the deploy changed, and those for which no digest speaks.
+	// Deploy has the differences in members that the deploy changed, and those about which the digests say nothing.
 	Deploy change.Tally `json:"Values,omitzero"`
-	// Gaps are the missing results of events that came after the last digest. The other days may show whose they are.
+	// Gaps has the missing results of events that the earlier code never digested. The evidence of other days decides
+	// whether they count against the deploy.
 	Gaps change.Tally `json:"Presence,omitzero"`
 	// Earlier has the differences that the earlier code had too, without examples.
 	Earlier change.Tally `json:",omitzero"`
 }
 
-// Causes divides the differences by the evidence. A result that differs in several members may be in two tallies.
-// accepted has the paths of the members that were accepted with the deploy. What still differs in these is a later
-// fault.
-func (c *Counts) Causes(e Evidence, accepted []string) (causes Causes) {
+// Causes divides the differences by the evidence of the digests. A result that differs in several members may count
+// under two causes. The argument accepted names the members that were accepted with the deploy. A difference that
+// remains in those is a later fault, and not the deploy's.
+func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
-		g := c.groups[key]
+		group := c.groups[key]
 		isGap := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
-		isOfNewKind := key.fault == replay.FaultMissing && !slices.Contains(e.Given, IDOf(key.kind, change.Whole))
+		isOfNewKind := key.fault == replay.FaultMissing &&
+			!slices.Contains(evidence.Given, IDOf(key.kind, change.Whole))
 		canBeAccepted := !isGap || isOfNewKind
 		switch {
-		case key.isNotOfCode, canBeAccepted && g.differsOnlyIn(accepted):
-			causes.Earlier.Add(g.tally)
+		case key.isNotOfCode, canBeAccepted && group.differsOnlyIn(accepted):
+			causes.Earlier.Add(group.tally)
 		case !key.digested && isGap:
-			causes.Gaps.Add(g.tally)
-		case !key.digested || e.Void:
-			causes.Deploy.Add(g.tally)
+			causes.Gaps.Add(group.tally)
+		case !key.digested || evidence.Void:
+			causes.Deploy.Add(group.tally)
 		default:
-			ofDeploy, earlier := g.divide(key, e)
+			ofDeploy, earlier := group.splitByCause(key, evidence)
 			causes.Deploy.Add(ofDeploy)
 			causes.Earlier.Add(earlier)
 		}
 	}
-	causes.Earlier.Examples, causes.Earlier.Hours = nil, nil
+	causes.Earlier.Examples = nil
+	causes.Earlier.Hours = nil
 	return causes
 }
 
@@ -167,21 +179,21 @@ func (g *differenceGroup) differsOnlyIn(paths []string) bool {
 	return len(g.tally.Members) > 0 && !slices.ContainsFunc(g.tally.Members, isOther)
 }
 
-// divide returns the group with only the members that the deploy changed, and with only the others.
-func (g *differenceGroup) divide(key groupKey, e Evidence) (ofDeploy, earlier change.Tally) {
+// splitByCause returns the group's tally twice: restricted to the members that the deploy changed, and to the others.
+func (g *differenceGroup) splitByCause(key groupKey, evidence Evidence) (ofDeploy, earlier change.Tally) {
 	if key.fault != replay.FaultWrong && key.fault != replay.FaultOtherValue {
 		member := change.Whole
 		if key.fault == replay.FaultFailure {
-			member = failedName
+			member = poisonMember
 		}
-		if e.Shows(IDOf(key.kind, member), true) {
+		if evidence.Shows(IDOf(key.kind, member), true) {
 			return g.tally, earlier
 		}
 		return ofDeploy, g.tally
 	}
 	var changed, others []change.Member
 	for _, m := range g.tally.Members {
-		if e.Shows(IDOf(m.Kind, m.Name), false) {
+		if evidence.Shows(IDOf(m.Kind, m.Name), false) {
 			changed = append(changed, m)
 		} else {
 			others = append(others, m)

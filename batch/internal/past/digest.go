@@ -18,15 +18,20 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Digest stands for a handler's own results for a set of events, in any order. Old code cannot be run again, but its
-// digests can be kept: two versions agree on a set if their digests of it are equal. Digests are stored, so the way in
-// which they are computed never changes. Their sums may wrap.
+// Digest is a hash of a handler's results for a set of events, before any accepted values are applied. Old code cannot
+// be run again, but its digests can be kept: two versions agree on a set of events if their digests are equal.
+//
+// A digest is a sum of hashes, which may wrap, so the sequence of the events does not matter. Digests are stored, so
+// the way in which they are computed must never change.
 type Digest struct {
 	Events int64
-	Values int64 // of everything
-	Shape  int64 // of which states and effects there are, without their values
+	// Values covers all states and effects with their values.
+	Values int64
+	// Shape covers only which states and effects there are.
+	Shape int64
 
-	// Inputs stands for what the results of a fold depend on beside these events. Digests of earlier releases lack it.
+	// Inputs covers what else the results of a fold depend on, such as earlier events. Digests of earlier releases lack
+	// it.
 	Inputs *int64
 	// Members has a digest for each member. It is nil if they were not asked for, or are too many.
 	Members map[MemberID]int64
@@ -36,13 +41,13 @@ type Digest struct {
 // personal data as names.
 type MemberID uint64
 
-// IDOf returns the id of a member. kind is "" for the state.
+// IDOf returns the id of a member. The kind is empty for a column of the state.
 func IDOf(kind, name string) MemberID {
 	return MemberID(3*xxhash.Sum64String(kind) + xxhash.Sum64String(name))
 }
 
-// failedName is the member that stands for the events which the handler cannot process.
-const failedName = "!"
+// poisonMember is the name of a pseudo-member whose digest covers the poison events.
+const poisonMember = "!"
 
 // mostMembers limits the size of a stored digest.
 const mostMembers = 256
@@ -62,7 +67,7 @@ func (d *Digest) add(more *digestSum) {
 	}
 }
 
-// Probe names a set of events: those of a window up to a position.
+// Probe asks for the digest of a set of events: those of a time window, up to a position.
 type Probe struct {
 	From, To time.Time
 	UpTo     int64
@@ -75,7 +80,7 @@ func (r *Result) Digest(p Probe) Digest {
 		sum.Members = map[MemberID]int64{}
 	}
 	for _, w := range r.digests.windows {
-		for i, cut := range w.cuts {
+		for i, cut := range w.positions {
 			if w.from.Equal(p.From) && w.to.Equal(p.To) && cut <= p.UpTo {
 				sum.add(&w.sums[i])
 			}
@@ -87,19 +92,21 @@ func (r *Result) Digest(p Probe) Digest {
 	return sum
 }
 
-// digester computes the digests of some probes.
-type digester struct {
-	windows  []digestWindow // sorted by their ends
+// digestBuilder computes all the digests that a query asks for, in one reading of the events.
+type digestBuilder struct {
+	// The windows are sorted by their ends.
+	windows  []digestWindow
 	byMember bool
 	table    *state.Table
 	rules    map[string]replay.Rule
 }
 
-// digestWindow has a sum for the events between each two probes of one window.
+// digestWindow serves all probes of one time window. It has their positions in ascending sequence, and a sum for the
+// events between each two of them.
 type digestWindow struct {
-	from, to time.Time
-	cuts     []int64
-	sums     []digestSum
+	from, to  time.Time
+	positions []int64
+	sums      []digestSum
 }
 
 type digestSum struct {
@@ -108,8 +115,8 @@ type digestSum struct {
 	tooMany                       bool
 }
 
-func (c *Comparer) newDigester(q Query) digester {
-	d := digester{byMember: q.ByMember, table: c.Table, rules: c.Rules}
+func (c *Comparer) newDigestBuilder(q Query) digestBuilder {
+	d := digestBuilder{byMember: q.ByMember, table: c.Table, rules: c.Rules}
 	sorted := slices.SortedFunc(slices.Values(q.Probes), func(a, b Probe) int {
 		return cmp.Or(a.To.Compare(b.To), a.From.Compare(b.From), cmp.Compare(a.UpTo, b.UpTo))
 	})
@@ -119,13 +126,13 @@ func (c *Comparer) newDigester(q Query) digester {
 			d.windows = append(d.windows, digestWindow{from: p.From, to: p.To})
 		}
 		w := &d.windows[len(d.windows)-1]
-		w.cuts = append(w.cuts, p.UpTo)
+		w.positions = append(w.positions, p.UpTo)
 		w.sums = append(w.sums, digestSum{})
 	}
 	return d
 }
 
-func (d digester) add(more digester) {
+func (d digestBuilder) add(more digestBuilder) {
 	for i, w := range more.windows {
 		for j, other := range w.sums {
 			sum := &d.windows[i].sums[j]
@@ -141,25 +148,26 @@ func (d digester) add(more digester) {
 	}
 }
 
-// take adds an event's results to the windows that hold it. Windows overlap only after a change of the time zone.
-func (d digester) take(e *projection.Event) {
+// addToWindows adds an event's results to the windows that hold it. Windows overlap only after a change of the time
+// zone.
+func (d digestBuilder) addToWindows(event *projection.Event) {
 	const longestDay = 26 * time.Hour
-	i := sort.Search(len(d.windows), func(i int) bool { return d.windows[i].to.After(e.At) })
-	for ; i < len(d.windows) && d.windows[i].to.Sub(e.At) <= longestDay; i++ {
+	i := sort.Search(len(d.windows), func(i int) bool { return d.windows[i].to.After(event.At) })
+	for ; i < len(d.windows) && d.windows[i].to.Sub(event.At) <= longestDay; i++ {
 		w := &d.windows[i]
-		at, _ := slices.BinarySearch(w.cuts, e.Position)
-		if at < len(w.cuts) && !e.At.Before(w.from) {
-			d.addEvent(&w.sums[at], e)
+		at, _ := slices.BinarySearch(w.positions, event.Position)
+		if at < len(w.positions) && !event.At.Before(w.from) {
+			d.addEvent(&w.sums[at], event)
 		}
 	}
 }
 
-func (d digester) addEvent(sum *digestSum, e *projection.Event) {
+func (d digestBuilder) addEvent(sum *digestSum, e *projection.Event) {
 	var room [256]byte
 	sum.events++
 	sum.inputs += int64(e.Inputs())
 	event := binary.BigEndian.AppendUint64(room[:0], uint64(e.Position))
-	// add adds one result, and returns the hash that tells it from the event's other results.
+	// add adds one state or effect, and returns a hash that identifies it without its values.
 	add := func(kind string, result, value []byte) uint64 {
 		shape := xxhash.Sum64(result)
 		whole := xxhash.Sum64(append(append(result, 0), value...))
@@ -176,7 +184,7 @@ func (d digester) addEvent(sum *digestSum, e *projection.Event) {
 	case e.Fate == projection.Poison:
 		shape := add("", append(event, 'p'), nil)
 		if d.byMember {
-			sum.addTo(IDOf("", failedName), int64(shape))
+			sum.addTo(IDOf("", poisonMember), int64(shape))
 		}
 		return
 	case deletes:
@@ -188,13 +196,13 @@ func (d digester) addEvent(sum *digestSum, e *projection.Event) {
 			sum.addColumns(d.table, result, integer, values)
 		}
 	}
-	for _, w := range e.Effects {
-		content, err := canonical.JSON(w.Content)
+	for _, effect := range e.Effects {
+		content, err := canonical.JSON(effect.Content)
 		if err != nil {
-			content = w.Content
+			content = effect.Content
 		}
-		kind := replay.StoredKind(d.rules, w.Kind)
-		result := add(kind, append(append(append(append(event, 'e'), kind...), '~'), w.Part...), content)
+		kind := replay.StoredKind(d.rules, effect.Kind)
+		result := add(kind, append(append(append(append(event, 'e'), kind...), '~'), effect.Part...), content)
 		if d.byMember {
 			sum.addMembers(kind, "", result, gjson.ParseBytes(content))
 		}
@@ -227,7 +235,8 @@ func (s *digestSum) addMembers(kind, outer string, result uint64, object gjson.R
 	})
 }
 
-// addValue hashes a value together with its result, so that values which change places change the sum.
+// addValue hashes a value together with the identity of its row or effect, so that the sum changes if two results swap
+// their values.
 func (s *digestSum) addValue(id MemberID, result, value uint64) {
 	var both [16]byte
 	binary.BigEndian.PutUint64(both[:8], result)

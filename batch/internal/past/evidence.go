@@ -6,30 +6,34 @@ import (
 	"slices"
 )
 
-// Evidence says in which members a new version of the code gives other results for a day than the recent versions. It
-// answers who caused a difference, and is stored, because the digests of those versions are removed in time.
+// Evidence says in which members new code gives other results for one day than the versions of [Lineage.Recent]. It
+// shows whether the deploy caused a difference. It is stored, because the digests of those versions are removed in
+// time.
 type Evidence struct {
-	// UpTo is the last position of which all recent versions have left a digest.
+	// UpTo is the last position that all recent versions have digested.
 	UpTo int64
-	// Void: the events have changed since one of these digests, which then proves nothing.
+	// Void says that the day's events have changed since one of those digests, which therefore proves nothing.
 	Void bool `json:",omitempty"`
 
 	Changed []MemberID `json:",omitempty"`
-	Given   []MemberID `json:",omitempty"` // the members that the recent versions gave at all
+	// Given has the members that occur in any result of the recent versions.
+	Given []MemberID `json:",omitempty"`
 	// ChangedSince has the changed members for each recent version, if there are several.
 	ChangedSince map[int64][]MemberID `json:",omitempty"`
-	// A digest without members shows only that some value changed, or also which results there are.
+	// These two are set if a digest has no members. It can then only show that some value has changed, or that some
+	// state or effect has appeared or vanished.
 	AnyValue    bool `json:",omitempty"`
 	AnyPresence bool `json:",omitempty"`
-	// Unchanged: the recent versions gave results, and just the same ones.
+	// Unchanged says that the recent versions gave results for the day, and exactly the same ones.
 	Unchanged bool `json:",omitempty"`
 }
 
-// DigestedUpTo returns the last position of a day of which all the versions have a digest. known are that day's.
-func DigestedUpTo(recent Lineage, known []Known) int64 {
+// DigestedUpTo returns the last position of a day that all the given versions have digested. The argument known has the
+// stored digests of that day.
+func DigestedUpTo(recent Lineage, known []StoredDigest) int64 {
 	upTo := int64(math.MaxInt64)
 	for _, version := range recent {
-		at := slices.IndexFunc(known, func(k Known) bool { return k.Version == version.Number })
+		at := slices.IndexFunc(known, func(stored StoredDigest) bool { return stored.Version == version.Number })
 		if at < 0 {
 			return math.MinInt64
 		}
@@ -42,43 +46,45 @@ func DigestedUpTo(recent Lineage, known []Known) int64 {
 }
 
 // Evidence compares the result with the digests that the recent versions have of one day.
-func (r *Result) Evidence(recent Lineage, known []Known) Evidence {
-	e := Evidence{UpTo: DigestedUpTo(recent, known), ChangedSince: map[int64][]MemberID{}}
-	changed, given := map[MemberID]bool{}, map[MemberID]bool{}
-	allEqual := e.UpTo != math.MinInt64
-	for _, k := range known {
-		if !slices.ContainsFunc(recent, func(v EarlierVersion) bool { return v.Number == k.Version }) {
+func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
+	evidence := Evidence{UpTo: DigestedUpTo(recent, known), ChangedSince: map[int64][]MemberID{}}
+	changed := map[MemberID]bool{}
+	given := map[MemberID]bool{}
+	allEqual := evidence.UpTo != math.MinInt64
+	for _, stored := range known {
+		if !slices.ContainsFunc(recent, func(v EarlierVersion) bool { return v.Number == stored.Version }) {
 			continue
 		}
-		likeness, now := r.Likeness(k), r.Digest(k.Probe)
+		likeness := r.Likeness(stored)
+		now := r.Digest(stored.Probe)
 		allEqual = allEqual && likeness == Equal
-		e.Void = e.Void || likeness == OtherEvents
-		for id := range k.Members {
+		evidence.Void = evidence.Void || likeness == OtherEvents
+		for id := range stored.Members {
 			given[id] = true
 		}
 		switch {
 		case !likeness.Contradicts():
-		case k.Members == nil || now.Members == nil:
-			e.AnyValue = true
-			e.AnyPresence = e.AnyPresence || likeness == OtherShape
+		case stored.Members == nil || now.Members == nil:
+			evidence.AnyValue = true
+			evidence.AnyPresence = evidence.AnyPresence || likeness == OtherShape
 		default:
-			differing := memberDigests{earlier: k.Members, now: now.Members}.differing()
+			differing := memberDigests{earlier: stored.Members, now: now.Members}.differing()
 			for _, id := range differing {
 				changed[id] = true
 			}
 			if len(recent) > 1 {
-				e.ChangedSince[k.Version] = differing
+				evidence.ChangedSince[stored.Version] = differing
 			}
 		}
 	}
-	e.Changed = slices.Sorted(maps.Keys(changed))
-	e.Given = slices.Sorted(maps.Keys(given))
-	e.Unchanged = allEqual
-	return e
+	evidence.Changed = slices.Sorted(maps.Keys(changed))
+	evidence.Given = slices.Sorted(maps.Keys(given))
+	evidence.Unchanged = allEqual
+	return evidence
 }
 
-// Shows reports whether the digests show that the new version changed a member. ofPresence: the member stands for
-// whether a result is there at all.
+// Shows reports whether the digests show that the new code changed a member. With ofPresence, the question is whether a
+// state or an effect exists at all, and not which values it has.
 func (e Evidence) Shows(id MemberID, ofPresence bool) bool {
 	if e.AnyPresence || (e.AnyValue && !ofPresence) {
 		return true

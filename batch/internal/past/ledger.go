@@ -1,21 +1,165 @@
 package past
 
 import (
+	"bytes"
+	"context"
+	"crypto/sha256"
 	"log/slog"
+	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/canonical"
 )
 
-// NewLedger returns a ledger for a comparison, which only looks. A ledger checks each policy against its own margin
-// and sweep age, so these are chosen to admit whatever the configuration has admitted.
+// NewLedger returns a ledger that a comparison only reads. A ledger refuses policies whose timeout does not fit its
+// margin and sweep age, so both are chosen to fit every configured rule.
 func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logger) *ledger.Ledger {
 	options := ledger.Options{Logger: log, Margin: time.Nanosecond, SweepAge: ledger.DefaultSweepAge}
 	for _, rule := range rules {
 		options.SweepAge = max(options.SweepAge, 2*rule.CallTimeout)
 	}
 	return ledger.New(pool, options)
+}
+
+const (
+	// sentHashesSQL reads the rows of one kind that have no part. Nearly all were sent with the right content, which
+	// their hash alone can show. Both hash and content are null for a row that was not sent.
+	sentHashesSQL = `
+		select event.ordinal, case when entry.sent then entry.conteudo_hash end,
+			case when entry.sent and entry.conteudo_hash is null then entry.conteudo::text end
+		from (select unnest(@ids::text[]) as id, generate_series(0, cardinality(@ids::text[]) - 1) as ordinal) event,
+		lateral (
+			select estado = 'concluido' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado') as sent,
+				conteudo_hash, conteudo
+			-- The offset forces one index look-up for each event.
+			from efeito_aplicado where chave = event.id || @suffix offset 0) entry`
+
+	entryColumnsSQL = `
+		select chave, evento_id, tipo_efeito, execucao_id, estado,
+			coalesce(desfecho, case when estado = 'concluido' then 'aplicado' else '' end), pode_ter_saido, conteudo::text,
+			conteudo_hash, atualizado_em`
+	entriesSQL = entryColumnsSQL + `
+		from unnest($1::text[]) asked(key), lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry`
+	entriesWithPartSQL = entryColumnsSQL + `
+		from efeito_aplicado where evento_id = any($1::text[]) and chave <> evento_id || ':' || tipo_efeito`
+)
+
+// ledgerRows has the ledger's rows for the events of a chunk.
+type ledgerRows struct {
+	// isRight says, by kind and index of the event, that the effect without a part was sent with the wanted content.
+	isRight map[string][]bool
+	// entries has all other rows by their keys.
+	entries     map[string]ledger.Entry
+	corrections map[string][]ledger.Entry
+}
+
+func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projection.Event, owned []string) (
+	ledgerRows, error,
+) {
+	recorded := ledgerRows{isRight: map[string][]bool{}, entries: map[string]ledger.Entry{}}
+	ids := make([]string, 0, len(chunk))
+	indexes := make([]int, 0, len(chunk))
+	names := slices.Clone(owned)
+	for i := range chunk {
+		if event := &chunk[i]; hasResult(event) {
+			ids = append(ids, event.ID)
+			indexes = append(indexes, i)
+			for _, effect := range event.Effects {
+				if !slices.Contains(names, effect.Kind) {
+					names = append(names, effect.Kind)
+				}
+			}
+		}
+	}
+	if len(ids) == 0 {
+		return recorded, nil
+	}
+	var otherKeys []string
+	for _, kind := range names {
+		right := make([]bool, len(chunk))
+		recorded.isRight[kind] = right
+		rows, err := tx.Query(ctx, sentHashesSQL, pgx.StrictNamedArgs{"ids": ids, "suffix": ":" + kind})
+		if err != nil {
+			return recorded, err
+		}
+		var n int32
+		var hash, content pgtype.DriverBytes
+		if _, err := pgx.ForEachRow(rows, []any{&n, &hash, &content}, func() error {
+			event := &chunk[indexes[n]]
+			right[indexes[n]] = wantsContent(event, kind, hash, content)
+			if !right[indexes[n]] {
+				otherKeys = append(otherKeys, ledger.Key(event.ID, kind))
+			}
+			return nil
+		}); err != nil {
+			return recorded, err
+		}
+	}
+	var entries []ledger.Entry
+	for sql, args := range map[string][]string{entriesSQL: otherKeys, entriesWithPartSQL: ids} {
+		if len(args) == 0 || (sql == entriesWithPartSQL && !p.ledgerHasParts) {
+			continue
+		}
+		more, err := db.Collect(ctx, tx, scanEntry, sql, args)
+		if err != nil {
+			return recorded, err
+		}
+		entries = append(entries, more...)
+	}
+	for _, entry := range entries {
+		recorded.entries[entry.Key] = entry
+	}
+	recorded.corrections = replay.Threads(replay.Corrections(p.Rules), entries)
+	return recorded, nil
+}
+
+// wantsContent is a quick test of whether an event wants an effect with the given hash or content. If it fails, the
+// effect's whole row is read and compared.
+func wantsContent(event *projection.Event, kind string, hash, content []byte) bool {
+	for _, effect := range event.Effects {
+		if effect.Kind == kind && effect.Part == "" {
+			if content != nil {
+				return string(content) != "null" && sameJSON(content, effect.Content)
+			}
+			sum := sha256.Sum256(effect.Content)
+			return bytes.Equal(sum[:], hash)
+		}
+	}
+	return false
+}
+
+// sameJSON compares the database's text of a content with a canonical one. It avoids parsing in the usual case, in
+// which they differ only by the spaces after colons and commas.
+func sameJSON(stored, wanted []byte) bool {
+	i := 0
+	quoted := false
+	for n := 0; n < len(stored); n++ {
+		c := stored[n]
+		if c == ' ' && !quoted {
+			continue
+		}
+		if c == '\\' || i == len(wanted) || wanted[i] != c {
+			return canonical.Equal(stored, wanted)
+		}
+		i++
+		if c == '"' {
+			quoted = !quoted
+		}
+	}
+	return i == len(wanted)
+}
+
+func scanEntry(row pgx.CollectableRow) (e ledger.Entry, err error) {
+	err = row.Scan(&e.Key, &e.EventID, &e.Kind, &e.Execution, &e.State, &e.Result, &e.MayHaveLeft,
+		(*[]byte)(&e.Content), &e.Hash, &e.Since)
+	e.Part = ledger.PartOf(e.Key)
+	return e, err
 }

@@ -1,13 +1,3 @@
-// Package past compares the expected results of a handler with what ledger and state record. It only reads, and serves
-// "reprise verify", the comparison after a deploy, and overrides.
-//
-// A comparison has six answers for a result. It agrees, and nothing is kept of it. It differs in some members, is
-// missing, or is unwanted: these are a [replay.Fault]. The consumer has not reached it, which package lag decides. Or
-// it cannot be compared, and [change.Omitted] says why.
-//
-// Who caused a difference is a second question. Each version of the code leaves a [Digest] of its results by day and
-// member. If a deploy changes the digest of "mail.text" and not that of "total", then a wrong text is its doing, and a
-// wrong total was there before: see [Evidence] and [Counts.Causes].
 package past
 
 import (
@@ -24,52 +14,63 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/lag"
-	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/internal/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/ledger"
 )
 
-// Comparer compares one handler.
+// Comparer compares the expected results of one handler with ledger and state.
 type Comparer struct {
-	Pool     *pgxpool.Pool
-	Ledger   *ledger.Ledger
-	Handler  replay.Handler
-	Handlers replay.Handlers // all, to tell whose effects are whose
-	Table    *state.Table    // nil: the handler has effects only
-	Rules    map[string]replay.Rule
+	Pool    *pgxpool.Pool
+	Ledger  *ledger.Ledger
+	Handler replay.Handler
+	// Handlers has all configured handlers, so that the effects of another one are not taken for unwanted effects.
+	Handlers replay.Handlers
+	// Table is nil if the handler has effects only.
+	Table *state.Table
+	Rules map[string]replay.Rule
 }
 
 // Query selects what is compared.
 type Query struct {
 	Scope replay.Scope
-	// Within, unless nil, has the events that Scope is a part of. Only these are compared, and a key's state only with
-	// the newest of them. All events of Scope are in the digests. A fold needs all of Within in its Scope.
+	// Within is set if Scope is one piece of a larger comparison, such as one day of a month. Events outside Within are
+	// digested but not compared, and a key's row is compared only with its newest event in Within. For a fold, Scope
+	// must include all of Within.
 	Within *replay.Scope
-	Days   []Day // whose results are counted apart, oldest first; they cover Scope
+	// Days divides Scope into windows whose results are counted apart, oldest first.
+	Days []Day
 
-	Probes      []Probe
-	ByMember    bool // the digests have members
-	DigestsOnly bool // ledger and state are not read
-	ListsKeys   bool // the result names all that differs, so the scope must be small
+	Probes []Probe
+	// ByMember asks for a digest of each member, in addition to that of all results.
+	ByMember bool
+	// DigestsOnly skips the comparison with ledger and state.
+	DigestsOnly bool
+	// ListsKeys makes the result name every key that differs, so the scope must be small.
+	ListsKeys bool
 
-	LostTypes []string           // their events count as those for which the handler gives nothing
-	Lag       time.Duration      // how long an unprocessed event is no difference; 0: the default
-	Watch     func(events int64) // may be nil
+	// LostTypes are types of event that the handler no longer takes. Their events count as having no results.
+	LostTypes []string
+	// Lag is how long an unprocessed event counts as lag. Zero selects the default.
+	Lag time.Duration
+	// Watch is told how many events have been read. It may be nil.
+	Watch func(events int64)
 }
 
-const (
+const hasPartsSQL = `select exists (select from efeito_aplicado where chave <> evento_id || ':' || tipo_efeito)`
+
+var (
 	extentSQL = `
-		select count(*) as events, coalesce(min(e.posicao), 0) as first, coalesce(max(e.posicao), -1) as last
-		from evento_arquivado e where` + query.InScope
-	// Without a window the ends are in the primary key.
+		select count(*) as events, coalesce(min(event.posicao), 0) as first, coalesce(max(event.posicao), -1) as last
+		from evento_arquivado event where` + scopesql.HasEvent
+	// endsSQL serves a scope without a window. It does not count the events, so the primary key answers it at once.
 	endsSQL = `
-		select -1 as events, coalesce(min(e.posicao), 0) as first, coalesce(max(e.posicao), -1) as last
-		from evento_arquivado e where` + query.InScope
-	hasPartsSQL = `select exists (select from efeito_aplicado where chave <> evento_id || ':' || tipo_efeito)`
+		select -1 as events, coalesce(min(event.posicao), 0) as first, coalesce(max(event.posicao), -1) as last
+		from evento_arquivado event where` + scopesql.HasEvent
 )
 
-type extent struct{ Events, First, Last int64 }
+type scopeExtent struct{ Events, First, Last int64 }
 
 // Run compares the events of a scope, in one snapshot.
 func (c *Comparer) Run(ctx context.Context, q Query) (r Result, err error) {
@@ -77,7 +78,7 @@ func (c *Comparer) Run(ctx context.Context, q Query) (r Result, err error) {
 		if err := db.RaiseLimits(ctx, tx); err != nil {
 			return err
 		}
-		r, err = c.run(ctx, tx, q)
+		r, err = c.compareScope(ctx, tx, q)
 		return err
 	})
 	if err != nil {
@@ -86,20 +87,19 @@ func (c *Comparer) Run(ctx context.Context, q Query) (r Result, err error) {
 	return r, nil
 }
 
-func (c *Comparer) run(ctx context.Context, tx pgx.Tx, q Query) (r Result, err error) {
+func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Result, err error) {
 	sql := extentSQL
 	if q.Scope.From == nil {
 		sql = endsSQL
 	}
-	first, last := query.Bounds(q.Scope)
-	all, err := db.One[extent](ctx, tx, sql, query.ScopeArgs(q.Scope, first, last)...)
+	all, err := db.One[scopeExtent](ctx, tx, sql, scopesql.Args(q.Scope, nil))
 	if err != nil {
 		return r, err
 	}
 	if err := db.DisableSeqScan(ctx, tx); err != nil {
 		return r, err
 	}
-	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), read: new(atomic.Int64)}
+	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), eventsRead: new(atomic.Int64)}
 	common.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), q.Lag, "")
 	if err != nil {
 		return r, err
@@ -107,21 +107,23 @@ func (c *Comparer) run(ctx context.Context, tx pgx.Tx, q Query) (r Result, err e
 	if err := tx.QueryRow(ctx, hasPartsSQL).Scan(&common.ledgerHasParts); err != nil {
 		return r, err
 	}
-	parts := common.cut(all, c.workers(all))
-	if err := c.inParallel(ctx, tx, parts); err != nil {
+	ranges := common.splitInto(all, c.chooseWorkers(all))
+	if err := c.compareInParallel(ctx, tx, ranges); err != nil {
 		return r, err
 	}
 	r = c.newResult(q)
-	r.At, r.FirstPosition, r.LastPosition = common.excuse.Now, all.First, all.Last
-	for _, p := range parts {
+	r.At = common.excuse.Now
+	r.FirstPosition = all.First
+	r.LastPosition = all.Last
+	for _, p := range ranges {
 		r.add(&p.found)
 	}
 	return r, nil
 }
 
-// workers returns how many connections compare side by side. One more than there are cores keeps them busy, because
-// each waits for the database in turn. Each may need a second connection.
-func (c *Comparer) workers(all extent) int {
+// chooseWorkers returns how many connections compare in parallel. One more than there are cores keeps the cores busy
+// while a worker waits for the database. Each worker may need a second connection, so the pool's size limits them too.
+func (c *Comparer) chooseWorkers(all scopeExtent) int {
 	events := all.Events
 	if events < 0 {
 		events = all.Last/2 - all.First/2
@@ -132,33 +134,35 @@ func (c *Comparer) workers(all extent) int {
 	return max(1, min(runtime.GOMAXPROCS(0)+1, 4, int(c.Pool.Config().MaxConns)/3))
 }
 
-// cut divides the positions among n parts.
-func (p rangeWork) cut(all extent, n int) []*rangeWork {
-	parts := make([]*rangeWork, n)
+// splitInto divides the scope's positions into n ranges of equal length.
+func (p rangeWork) splitInto(all scopeExtent, n int) []*rangeWork {
+	ranges := make([]*rangeWork, n)
 	step := all.Last/int64(n) - all.First/int64(n)
-	for i := range parts {
+	for i := range ranges {
 		one := p
-		one.after, one.last = all.First-1+int64(i)*step, all.First-1+int64(i+1)*step
+		one.after = all.First - 1 + int64(i)*step
+		one.last = all.First - 1 + int64(i+1)*step
 		one.found = p.newResult(p.Query)
-		parts[i] = &one
+		ranges[i] = &one
 	}
-	parts[n-1].last = all.Last
-	return parts
+	ranges[n-1].last = all.Last
+	return ranges
 }
 
-// inParallel compares the first part in tx, and the others in transactions with its snapshot.
-func (c *Comparer) inParallel(ctx context.Context, tx pgx.Tx, parts []*rangeWork) error {
-	if len(parts) == 1 {
-		return parts[0].compare(ctx, tx)
+// compareInParallel compares the first range in tx, and each other one in a transaction that shares its snapshot.
+func (c *Comparer) compareInParallel(ctx context.Context, tx pgx.Tx, ranges []*rangeWork) error {
+	if len(ranges) == 1 {
+		return ranges[0].compareRange(ctx, tx)
 	}
 	var snapshot string
 	if err := tx.QueryRow(ctx, `select pg_export_snapshot()`).Scan(&snapshot); err != nil {
 		return err
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return parts[0].compare(ctx, tx) })
-	for _, p := range parts[1:] {
-		p.Watch = nil // one caller at a time
+	group.Go(func() error { return ranges[0].compareRange(ctx, tx) })
+	for _, p := range ranges[1:] {
+		// Only the first range reports progress, so that Watch is never called concurrently.
+		p.Watch = nil
 		group.Go(func() error {
 			return db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) error {
 				if _, err := tx.Exec(ctx, "set transaction snapshot '"+snapshot+"'"); err != nil {
@@ -170,7 +174,7 @@ func (c *Comparer) inParallel(ctx context.Context, tx pgx.Tx, parts []*rangeWork
 				if err := db.DisableSeqScan(ctx, tx); err != nil {
 					return err
 				}
-				return p.compare(ctx, tx)
+				return p.compareRange(ctx, tx)
 			})
 		})
 	}

@@ -20,7 +20,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// readAtOnce is how many events of a part are in memory at a time.
+// readAtOnce is the number of events that one worker has in memory at a time.
 const readAtOnce = 10_000
 
 // rangeWork compares a range of positions.
@@ -29,31 +29,33 @@ type rangeWork struct {
 	Query
 	found Result
 
-	within         replay.Scope
-	excuse         lag.Excuse
-	ledgerHasParts bool // it has effects with a part, such as corrections
+	within replay.Scope
+	excuse lag.Excuse
+	// ledgerHasParts says that the ledger has any effect with a part, such as a correction. If not, one query is saved.
+	ledgerHasParts bool
 	after, last    int64
-	read           *atomic.Int64 // events of all ranges
+	// eventsRead is shared by all ranges of a comparison.
+	eventsRead *atomic.Int64
 
 	events *projection.Reader
 	rows   teamrows.Rows
 }
 
 // countsOf returns the counts of an event's day.
-func (p *rangeWork) countsOf(e *projection.Event) *Counts {
-	day := sort.Search(len(p.found.Days)-1, func(i int) bool { return p.Days[i].To.After(e.At) })
+func (p *rangeWork) countsOf(event *projection.Event) *Counts {
+	day := sort.Search(len(p.found.Days)-1, func(i int) bool { return p.Days[i].To.After(event.At) })
 	return &p.found.Days[day]
 }
 
-func (p *rangeWork) note(d difference) { p.countsOf(d.event).note(d) }
+func (p *rangeWork) addDifference(d resultDifference) { p.countsOf(d.event).addDifference(d) }
 
-func (p *rangeWork) lags(e *projection.Event) bool {
-	return p.excuse.Covers(e.Position, e.At, e.History)
+func (p *rangeWork) isLag(event *projection.Event) bool {
+	return p.excuse.Covers(event.Position, event.At, event.History)
 }
 
-func (p *rangeWork) folds() bool { return p.Table != nil && p.Table.Folds() }
+func (p *rangeWork) isFold() bool { return p.Table != nil && p.Table.Folds() }
 
-func (p *rangeWork) compare(ctx context.Context, tx pgx.Tx) error {
+func (p *rangeWork) compareRange(ctx context.Context, tx pgx.Tx) error {
 	p.events = projection.NewReader(p.Handler, p.Table)
 	p.rows = teamrows.Rows{Events: p.events}
 	for after := p.after; after < p.last; {
@@ -67,10 +69,10 @@ func (p *rangeWork) compare(ctx context.Context, tx pgx.Tx) error {
 			counts.Events++
 			counts.LastPosition = chunk[i].Position
 		}
-		if read := p.read.Add(int64(len(chunk))); p.Watch != nil {
+		if read := p.eventsRead.Add(int64(len(chunk))); p.Watch != nil {
 			p.Watch(read)
 		}
-		if p.folds() {
+		if p.isFold() {
 			err = p.compareFolds(ctx, tx, chunk)
 		} else {
 			err = p.compareEvents(ctx, tx, chunk)
@@ -82,19 +84,20 @@ func (p *rangeWork) compare(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// compareEvents digests and compares events whose results are known. The states of a fold are compared at their end.
+// compareEvents digests and compares events that the handler has computed. It skips the states of a fold, which are
+// compared only after the last event of each key.
 func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	for i := range chunk {
-		if e := &chunk[i]; len(p.Probes) > 0 && !e.Purged() {
-			p.found.digests.take(e)
+		if event := &chunk[i]; len(p.Probes) > 0 && !event.Purged() {
+			p.found.digests.addToWindows(event)
 		}
 	}
 	if p.DigestsOnly {
 		return nil
 	}
 	_, last := query.Bounds(p.within)
-	chunk = slices.DeleteFunc(chunk, func(e projection.Event) bool { return e.Position > last })
-	if err := p.takeLostTypes(ctx, tx, chunk); err != nil {
+	chunk = slices.DeleteFunc(chunk, func(event projection.Event) bool { return event.Position > last })
+	if err := p.markLostTypes(ctx, tx, chunk); err != nil {
 		return err
 	}
 	if err := projection.FindMarked(ctx, tx, p.Table, chunk); err != nil {
@@ -103,7 +106,7 @@ func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projec
 	for i := range chunk {
 		p.countEvent(&chunk[i])
 	}
-	if p.Table != nil && !p.folds() {
+	if p.Table != nil && !p.isFold() {
 		if err := p.compareStates(ctx, tx, chunk, nil); err != nil {
 			return fmt.Errorf("compare state: %w", err)
 		}
@@ -117,13 +120,17 @@ func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projec
 	return nil
 }
 
-const lostSQL = `
+const eventsOfTypesSQL = `
 	select posicao, true from evento_arquivado where posicao = any($1::bigint[]) and tipo = any($2::text[])`
 
-// takeLostTypes treats the events of a type that the handler has lost like those for which it gives nothing.
-func (p *rangeWork) takeLostTypes(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+// markLostTypes treats the events of a type that the handler no longer takes as events without results. Their sent
+// effects then show as unwanted.
+func (p *rangeWork) markLostTypes(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+	if len(p.LostTypes) == 0 {
+		return nil
+	}
 	var passed []int64
-	for i := 0; len(p.LostTypes) > 0 && i < len(chunk); i++ {
+	for i := range chunk {
 		if chunk[i].Fate == projection.Passed && !chunk[i].Purged() {
 			passed = append(passed, chunk[i].Position)
 		}
@@ -131,47 +138,49 @@ func (p *rangeWork) takeLostTypes(ctx context.Context, tx pgx.Tx, chunk []projec
 	if len(passed) == 0 {
 		return nil
 	}
-	lost, err := db.Pairs[int64, bool](ctx, tx, lostSQL, passed, p.LostTypes)
+	lost, err := db.Pairs[int64, bool](ctx, tx, eventsOfTypesSQL, passed, p.LostTypes)
 	for i := range chunk {
 		if lost[chunk[i].Position] {
 			chunk[i].Fate = projection.Stateless
 			p.countsOf(&chunk[i]).Omitted.Lost++
 		}
 	}
-	if err == nil && p.folds() {
+	if err == nil && p.isFold() {
 		return p.countStateless(ctx, tx, chunk)
 	}
 	return err
 }
 
-func (p *rangeWork) countEvent(e *projection.Event) {
-	counts := p.countsOf(e)
+func (p *rangeWork) countEvent(event *projection.Event) {
+	counts := p.countsOf(event)
 	switch {
-	case e.Purged():
+	case event.Purged():
 		counts.Omitted.Purged++
-	case e.Fate == projection.Passed:
-	case e.RowMarked && e.Fate != projection.Poison:
+	case event.Fate == projection.Passed:
+	case event.RowMarked && event.Fate != projection.Poison:
 		counts.Omitted.Marked++
-	case e.Fate != projection.Poison:
+	case event.Fate != projection.Poison:
 		counts.Compared++
-	case e.Unasked:
+	case event.Unasked:
 		p.found.Poison++
 		counts.Omitted.Unreadable++
 	default:
 		p.found.Poison++
-		example := change.Example{At: e.At, Key: e.ID, Failure: shorten(e.Reason.String(), longestFailure)}
-		counts.note(difference{fault: replay.FaultFailure, event: e, examples: []change.Example{example}})
+		example := change.Example{At: event.At, Key: event.ID, Failure: shorten(event.Reason.String(), longestFailure)}
+		counts.addDifference(resultDifference{
+			fault: replay.FaultFailure, event: event, examples: []change.Example{example},
+		})
 	}
 }
 
-// compareFolds folds the keys whose newest event in scope is in the chunk over all of their events, once, and compares
-// their results.
+// compareFolds folds and compares each key whose newest event in the scope is in this chunk. Each key's history is thus
+// folded only once.
 func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
-	threads, err := p.threads(ctx, tx, chunk)
+	threads, err := p.keysToFold(ctx, tx, chunk)
 	if err != nil {
 		return err
 	}
-	passed := slices.DeleteFunc(chunk, func(e projection.Event) bool { return e.Fate != projection.Passed })
+	passed := slices.DeleteFunc(chunk, func(event projection.Event) bool { return event.Fate != projection.Passed })
 	if err := p.compareEvents(ctx, tx, passed); err != nil {
 		return err
 	}
@@ -186,20 +195,22 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 	}
 	lagging := map[string]bool{}
 	for _, t := range threads {
-		if why, is := t.Incomplete(); is {
-			p.found.Incomplete = firstOf(p.found.Incomplete, Incomplete{t.Order, why})
+		if why, isIncomplete := t.Incomplete(); isIncomplete {
+			p.found.Incomplete = appendLimited(p.found.Incomplete, Incomplete{t.Order, why})
 			p.found.IncompleteN++
 		}
-		if newest := t.Newest(); p.lags(&newest) {
+		if newest := t.Newest(); p.isLag(&newest) {
 			lagging[t.Order] = true
 		}
 	}
-	// A key's row counts on the day of its last compared event, whatever came after that.
+	// A difference in a key's row counts on the day of the key's last compared event, even if the fold has included
+	// later events.
 	var ended []projection.Event
-	for _, e := range projection.Ended(threads) {
-		if place, compared := lastCompared[e.Order]; compared {
-			e.Position, e.At = place.position, place.at
-			ended = append(ended, e)
+	for _, event := range projection.Ended(threads) {
+		if place, compared := lastCompared[event.Order]; compared {
+			event.Position = place.position
+			event.At = place.at
+			ended = append(ended, event)
 		}
 	}
 	return p.compareStates(ctx, tx, ended, lagging)
@@ -213,25 +224,28 @@ type eventPlace struct {
 
 // notePlaces keeps the last compared event of each key. A fold passes the events of a key in order.
 func (p *rangeWork) notePlaces(lastCompared map[string]eventPlace, scoped []projection.Event) {
+	if p.DigestsOnly {
+		return
+	}
 	_, last := query.Bounds(p.within)
-	for i := 0; !p.DigestsOnly && i < len(scoped); i++ {
-		e := &scoped[i]
-		isWithin := e.Position <= last && (p.within.To == nil || e.At.Before(*p.within.To))
+	for i := range scoped {
+		event := &scoped[i]
+		isWithin := event.Position <= last && (p.within.To == nil || event.At.Before(*p.within.To))
 		if isWithin {
-			lastCompared[e.Order] = eventPlace{e.Position, e.At}
+			lastCompared[event.Order] = eventPlace{event.Position, event.At}
 		}
 	}
 }
 
-// threads returns a thread for each key whose newest event in scope is in the chunk.
-func (p *rangeWork) threads(ctx context.Context, tx pgx.Tx, chunk []projection.Event) ([]*projection.Thread, error) {
+// keysToFold returns the starting point of a fold for each key whose newest event in the scope is in the chunk.
+func (p *rangeWork) keysToFold(ctx context.Context, tx pgx.Tx, chunk []projection.Event) ([]*projection.Thread, error) {
 	here := map[string]int64{}
 	for i := range chunk {
-		if e := &chunk[i]; e.Fate != projection.Passed {
-			here[e.Order] = max(here[e.Order], e.Version)
+		if event := &chunk[i]; event.Fate != projection.Passed {
+			here[event.Order] = max(here[event.Order], event.Version)
 		}
 	}
-	newest, err := p.newest(ctx, tx, p.Scope, slices.Collect(maps.Keys(here)))
+	newest, err := p.readNewestVersions(ctx, tx, p.Scope, slices.Collect(maps.Keys(here)))
 	var threads []*projection.Thread
 	for _, key := range slices.Sorted(maps.Keys(newest)) {
 		if newest[key] == here[key] {
@@ -241,8 +255,10 @@ func (p *rangeWork) threads(ctx context.Context, tx pgx.Tx, chunk []projection.E
 	return threads, err
 }
 
-// newest returns the newest version of some keys in a scope.
-func (p *rangeWork) newest(ctx context.Context, tx pgx.Tx, s replay.Scope, keys []string) (map[string]int64, error) {
+// readNewestVersions returns the newest version of some keys in a scope.
+func (p *rangeWork) readNewestVersions(ctx context.Context, tx pgx.Tx, s replay.Scope,
+	keys []string,
+) (map[string]int64, error) {
 	first, last := query.Bounds(s)
 	newest, err := db.Pairs[string, int64](ctx, tx, projection.NewestSQL,
 		append(query.ScopeArgs(s, first, last), keys, p.events.Types)...)
@@ -252,8 +268,11 @@ func (p *rangeWork) newest(ctx context.Context, tx pgx.Tx, s replay.Scope, keys 
 	return newest, nil
 }
 
-// The reason of a failure may be longer than a value, because its remedy comes last.
-const longestValue, longestFailure = 60, 240
+// These limit the texts in an example. The reason of a failure gets more room, because its remedy comes at its end.
+const (
+	longestValue   = 60
+	longestFailure = 240
+)
 
 // excerpt shortens a value for an example.
 func excerpt(text string) string { return shorten(text, longestValue) }

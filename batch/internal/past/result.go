@@ -7,32 +7,39 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// listed is how many keys a list of a result has.
-const listed = 100
+// mostListed limits the lists of wrong and incomplete keys in a [Result].
+const mostListed = 100
 
 // Result is what a comparison found.
 type Result struct {
-	At                          time.Time // of its snapshot
-	FirstPosition, LastPosition int64     // of the events in scope
+	// At is the time of the comparison's snapshot.
+	At time.Time
+	// These are the outer positions of the events in the scope.
+	FirstPosition, LastPosition int64
 	Poison                      int64
-	States                      int64 // keys that were looked up
+	// States counts the keys whose rows were looked up.
+	States int64
 
 	// Days has the counts of each of the query's days. A query without days has one entry, for all of its scope.
 	Days []Counts
 
-	Effects     map[string]*Effects // by kind
-	Wrong       []replay.DiffRow    // keys whose state contradicts their newest event, unless that is lag
+	// Effects has the counts of each kind of effect.
+	Effects map[string]*Effects
+	// Wrong lists the first keys whose row contradicts their newest event and is not lag. WrongN counts all of them.
+	Wrong       []replay.DiffRow
 	WrongN      int64
 	Incomplete  []Incomplete
 	IncompleteN int64
 
-	// For a query with ListsKeys: all rows that differ, the keys that are lag, and the effects with other values.
+	// These lists are filled only for a query with ListsKeys. They have all rows that differ, all keys that lag, and
+	// all effects that were sent with another value.
 	Rows    []replay.DiffRow
 	Lagging []string
 	Told    []ToldOtherwise
 
-	digests    digester
-	lacksTypes bool // the code has lost a type of event
+	digests digestBuilder
+	// lacksTypes says that the compared code no longer takes a type of event that earlier code took.
+	lacksTypes bool
 }
 
 // ToldOtherwise is an effect that was sent with other values than the expected ones.
@@ -42,25 +49,27 @@ type ToldOtherwise struct {
 }
 
 func (c *Comparer) newResult(q Query) Result {
-	r := Result{Days: make([]Counts, max(len(q.Days), 1)), digests: c.newDigester(q), lacksTypes: len(q.LostTypes) > 0}
+	r := Result{
+		Days: make([]Counts, max(len(q.Days), 1)), digests: c.newDigestBuilder(q), lacksTypes: len(q.LostTypes) > 0,
+	}
 	for i, day := range q.Days {
 		r.Days[i].digestedUpTo = day.DigestedUpTo
 	}
 	return r
 }
 
-// Effects says where the wanted effects of a kind stand in the ledger.
+// Effects counts the wanted effects of one kind by their state in the ledger.
 type Effects struct {
 	Wanted, Done, Uncertain, InFlight, Missing, Differs, Unknown, Refused int64
 }
 
-// Incomplete is a key of a fold whose history the archive lacks.
+// Incomplete is a key of a fold for which the archive lacks some events.
 type Incomplete struct {
 	OrderID string
 	Reason  message.Message
 }
 
-func (r *Result) effects(kind string) *Effects {
+func (r *Result) effectCounts(kind string) *Effects {
 	e := r.Effects[kind]
 	if e == nil {
 		if r.Effects == nil {
@@ -79,21 +88,23 @@ func (r *Result) add(more *Result) {
 		r.Days[i].add(&more.Days[i])
 	}
 	for kind, m := range more.Effects {
-		e := r.effects(kind)
+		e := r.effectCounts(kind)
 		*e = Effects{
 			e.Wanted + m.Wanted, e.Done + m.Done, e.Uncertain + m.Uncertain, e.InFlight + m.InFlight,
 			e.Missing + m.Missing, e.Differs + m.Differs, e.Unknown + m.Unknown, e.Refused + m.Refused,
 		}
 	}
-	r.Wrong, r.WrongN = firstOf(r.Wrong, more.Wrong...), r.WrongN+more.WrongN
-	r.Incomplete, r.IncompleteN = firstOf(r.Incomplete, more.Incomplete...), r.IncompleteN+more.IncompleteN
+	r.Wrong = appendLimited(r.Wrong, more.Wrong...)
+	r.WrongN += more.WrongN
+	r.Incomplete = appendLimited(r.Incomplete, more.Incomplete...)
+	r.IncompleteN += more.IncompleteN
 	r.Rows = append(r.Rows, more.Rows...)
 	r.Lagging = append(r.Lagging, more.Lagging...)
 	r.Told = append(r.Told, more.Told...)
 	r.digests.add(more.digests)
 }
 
-// firstOf appends to a list up to its limit.
-func firstOf[T any](list []T, more ...T) []T {
-	return append(list, more[:min(len(more), listed-len(list))]...)
+// appendLimited appends to a list until it has [mostListed] elements.
+func appendLimited[T any](list []T, more ...T) []T {
+	return append(list, more[:min(len(more), mostListed-len(list))]...)
 }

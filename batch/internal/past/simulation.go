@@ -18,33 +18,41 @@ import (
 
 const (
 	lastSimulatedSQL = `select upper(faixa) - 1 from reprocessamento where id = $1`
-	// $2: positions, ascending.
-	listedSQL = `
-		select u.posicao as position, e.tipo_efeito as kind, coalesce(u.parte, '') as part, u.conteudo as content
-		from reprocessamento_efeito e, unnest(e.posicoes, e.partes, e.conteudos) u(posicao, parte, conteudo)
-		where e.execucao_id = $1 and e.posicoes[1] <= ($2::bigint[])[cardinality($2::bigint[])]
-			and e.posicoes[cardinality(e.posicoes)] >= ($2::bigint[])[1] and u.conteudo <> ''
-			and u.posicao in (select unnest($2::bigint[]))`
-	failedSQL    = `select posicao, true from reprocessamento_falha where execucao_id = $1 and posicao = any($2::bigint[])`
-	simulatedSQL = `
+	// listedEffectsSQL reads the effects that a simulation has listed at some positions, which must be ascending.
+	listedEffectsSQL = `
+		select effect.posicao as position, list.tipo_efeito as kind, coalesce(effect.parte, '') as part,
+			effect.conteudo as content
+		from reprocessamento_efeito list,
+			unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo)
+		where list.execucao_id = @simulation
+			-- The list overlaps the positions. An index has both ends of each array.
+			and list.posicoes[1] <= (@positions::bigint[])[cardinality(@positions::bigint[])]
+			and list.posicoes[cardinality(list.posicoes)] >= (@positions::bigint[])[1]
+			-- An entry without a content is not a result of the handler, but a retraction or an unwanted effect.
+			and effect.conteudo <> ''
+			and effect.posicao in (select unnest(@positions::bigint[]))`
+	failedEventsSQL = `select posicao, true from reprocessamento_falha where execucao_id = $1 and posicao = any($2::bigint[])`
+	diffRowsSQL     = `
 		select pedido_id as order_id, depois as after, depois_versao as after_version, depois_estado as after_state
 		from reprocessamento_diff where execucao_id = $1 and pedido_id = any($2::text[])`
 )
 
-// unlike ends the comparison with a simulation at the first event or key that differs.
-type unlike string
+// mismatchError ends the comparison with a simulation at the first event or key that differs.
+type mismatchError string
 
-func (u unlike) Error() string { return string(u) }
+func (u mismatchError) Error() string { return string(u) }
 
 // simulationRerun compares a handler with the stored results of a simulation.
 type simulationRerun struct {
 	*rangeWork
 	simulation replay.Replay
-	rows       int64 // of its diff that were met
+	// matchedRows counts the rows of the simulation's diff for which the handler has given a state again.
+	matchedRows int64
 }
 
-// Unlike returns an event or a key for which the handler's result is not that of a simulation, or the simulation's id
-// if it cannot name one. It returns "" only if all results are the same.
+// Unlike runs the handler over the events of a simulation, and returns the first event or key whose result differs from
+// the simulated one. If only the totals differ, it returns the simulation's id. It returns "" if all results are the
+// same.
 func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch func(int64)) (string, error) {
 	err := db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) (err error) {
 		if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
@@ -58,21 +66,23 @@ func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch f
 		if err != nil {
 			return err
 		}
-		return a.compare(ctx, tx)
+		return a.compareAll(ctx, tx)
 	})
-	if other := unlike(""); errors.As(err, &other) {
+	if other := mismatchError(""); errors.As(err, &other) {
 		return string(other), nil
 	}
 	return "", err
 }
 
-func (a *simulationRerun) compare(ctx context.Context, tx pgx.Tx) error {
-	var last *int64 // nil: it had no events
+func (a *simulationRerun) compareAll(ctx context.Context, tx pgx.Tx) error {
+	// The last position is nil if the simulation had no events.
+	var last *int64
 	if err := tx.QueryRow(ctx, lastSimulatedSQL, a.simulation.ID).Scan(&last); err != nil || last == nil {
 		return err
 	}
 	first, _ := query.Bounds(a.Scope)
-	a.Scope.FirstPos, a.Scope.LastPos = &first, last
+	a.Scope.FirstPos = &first
+	a.Scope.LastPos = last
 	var read int64
 	for after := first - 1; after < *last; {
 		chunk, _, _, err := a.events.Read(ctx, tx, a.Scope, after, *last, readAtOnce, func(int) bool { return false })
@@ -82,62 +92,65 @@ func (a *simulationRerun) compare(ctx context.Context, tx pgx.Tx) error {
 		if len(chunk) == 0 {
 			break
 		}
-		after, read = chunk[len(chunk)-1].Position, read+int64(len(chunk))
+		after = chunk[len(chunk)-1].Position
+		read += int64(len(chunk))
 		if a.Watch != nil {
 			a.Watch(read)
 		}
-		if err := a.chunk(ctx, tx, chunk); err != nil {
+		if err := a.compareChunk(ctx, tx, chunk); err != nil {
 			return err
 		}
 	}
-	if a.rows != a.simulation.Summary.Orders || read != a.simulation.Summary.Events {
-		return unlike(a.simulation.ID)
+	if a.matchedRows != a.simulation.Summary.Orders || read != a.simulation.Summary.Events {
+		return mismatchError(a.simulation.ID)
 	}
 	return nil
 }
 
-func (a *simulationRerun) chunk(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+func (a *simulationRerun) compareChunk(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	if a.Table == nil || !a.Table.Folds() {
-		if err := a.sameEffects(ctx, tx, chunk); err != nil || a.Table == nil {
+		if err := a.requireSameEffects(ctx, tx, chunk); err != nil || a.Table == nil {
 			return err
 		}
-		return a.sameStates(ctx, tx, chunk)
+		return a.requireSameStates(ctx, tx, chunk)
 	}
-	threads, err := a.threads(ctx, tx, chunk)
+	threads, err := a.keysToFold(ctx, tx, chunk)
 	if err != nil {
 		return err
 	}
 	f := a.events.NewFolder(a.Scope, readAtOnce,
-		func(ctx context.Context, scoped []projection.Event) error { return a.sameEffects(ctx, tx, scoped) })
+		func(ctx context.Context, scoped []projection.Event) error {
+			return a.requireSameEffects(ctx, tx, scoped)
+		})
 	if err := f.Fold(ctx, tx, threads); err != nil {
 		return err
 	}
 	ended := projection.Ended(threads)
-	then, err := a.simulated(ctx, tx, ended)
+	then, err := a.readDiffRows(ctx, tx, ended)
 	if err != nil {
 		return err
 	}
 	// A key may have gained events since: its state is compared at the version that was simulated.
 	for i, t := range threads {
 		threads[i] = projection.NewThread(t.Order)
-		if d, found := then[t.Order]; found {
-			threads[i].Until = *d.AfterVersion
+		if row, found := then[t.Order]; found {
+			threads[i].Until = *row.AfterVersion
 		}
 	}
 	if err := f.Retrace(nil).Fold(ctx, tx, threads); err != nil {
 		return err
 	}
-	return a.sameStates(ctx, tx, projection.Ended(threads))
+	return a.requireSameStates(ctx, tx, projection.Ended(threads))
 }
 
-func (a *simulationRerun) sameEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+func (a *simulationRerun) requireSameEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	if len(chunk) == 0 {
 		return nil
 	}
 	if err := a.events.ExpectEffects(ctx, tx, a.Ledger, a.Rules, chunk); err != nil {
 		return err
 	}
-	type effect struct {
+	type listedEffect struct {
 		Position            int64
 		Kind, Part, Content string
 	}
@@ -146,72 +159,78 @@ func (a *simulationRerun) sameEffects(ctx context.Context, tx pgx.Tx, chunk []pr
 		at[chunk[i].Position] = &chunk[i]
 	}
 	positions := slices.Sorted(maps.Keys(at))
-	failed, err := db.Pairs[int64, bool](ctx, tx, failedSQL, a.simulation.ID, positions)
+	failed, err := db.Pairs[int64, bool](ctx, tx, failedEventsSQL, a.simulation.ID, positions)
 	if err != nil {
 		return err
 	}
-	listed, err := db.Collect(ctx, tx, pgx.RowToStructByName[effect], listedSQL, a.simulation.ID, positions)
+	listed, err := db.Collect(ctx, tx, pgx.RowToStructByName[listedEffect], listedEffectsSQL,
+		pgx.StrictNamedArgs{"simulation": a.simulation.ID, "positions": positions})
 	if err != nil {
 		return err
 	}
-	met, corrects := map[int64]int{}, replay.Corrections(a.Rules)
+	met := map[int64]int{}
+	corrects := replay.Corrections(a.Rules)
 	for _, then := range listed {
 		if corrects[then.Kind] != "" {
 			continue
 		}
-		if !slices.ContainsFunc(at[then.Position].Effects, func(w replay.Wanted) bool {
-			return replay.StoredKind(a.Rules, w.Kind) == replay.StoredKind(a.Rules, then.Kind) && w.Part == then.Part &&
-				canonical.Equal(w.Content, []byte(then.Content))
+		if !slices.ContainsFunc(at[then.Position].Effects, func(effect replay.Wanted) bool {
+			return replay.StoredKind(a.Rules, effect.Kind) == replay.StoredKind(a.Rules, then.Kind) &&
+				effect.Part == then.Part &&
+				canonical.Equal(effect.Content, []byte(then.Content))
 		}) {
-			return unlike(at[then.Position].ID)
+			return mismatchError(at[then.Position].ID)
 		}
 		met[then.Position]++
 	}
-	for i := range chunk { // the effects that a simulation could not send are among its failures
-		if e := &chunk[i]; !failed[e.Position] && (e.Fate == projection.Poison || met[e.Position] != len(e.Effects)) {
-			return unlike(e.ID)
+	// Events among the simulation's failures are skipped, because an effect that it could not send is not in its list.
+	for i := range chunk {
+		event := &chunk[i]
+		if !failed[event.Position] && (event.Fate == projection.Poison || met[event.Position] != len(event.Effects)) {
+			return mismatchError(event.ID)
 		}
 	}
 	return nil
 }
 
-func (a *simulationRerun) simulated(ctx context.Context, tx pgx.Tx, events []projection.Event) (
+func (a *simulationRerun) readDiffRows(ctx context.Context, tx pgx.Tx, events []projection.Event) (
 	map[string]replay.DiffRow, error,
 ) {
 	keys := make([]string, len(events))
 	for i := range events {
 		keys[i] = events[i].Order
 	}
-	rows, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[replay.DiffRow], simulatedSQL, a.simulation.ID, keys)
+	rows, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[replay.DiffRow], diffRowsSQL, a.simulation.ID, keys)
 	then := make(map[string]replay.DiffRow, len(rows))
-	for _, d := range rows {
-		then[d.OrderID] = d
+	for _, row := range rows {
+		then[row.OrderID] = row
 	}
 	return then, err
 }
 
-// sameStates compares states with the simulation's diff. That has no row for a key whose stored state was newer.
-func (a *simulationRerun) sameStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
-	chunk = slices.DeleteFunc(chunk, func(e projection.Event) bool { return !e.Leads() })
-	then, err := a.simulated(ctx, tx, chunk)
+// requireSameStates compares states with the simulation's diff. The diff has no row for a key whose stored state was
+// newer, so such keys are compared with the table.
+func (a *simulationRerun) requireSameStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
+	chunk = slices.DeleteFunc(chunk, func(event projection.Event) bool { return !event.Leads() })
+	then, err := a.readDiffRows(ctx, tx, chunk)
 	if err != nil {
 		return err
 	}
 	var same []*projection.Event
 	unlisted := map[string]*projection.Event{}
 	for i := range chunk {
-		e := &chunk[i]
-		switch d, found := then[e.Order]; {
+		event := &chunk[i]
+		switch row, found := then[event.Order]; {
 		case !found:
-			if other := unlisted[e.Order]; other == nil || other.Version < e.Version {
-				unlisted[e.Order] = e
+			if other := unlisted[event.Order]; other == nil || other.Version < event.Version {
+				unlisted[event.Order] = event
 			}
-		case e.Version > *d.AfterVersion, e.Version == *d.AfterVersion && e.Delete != d.Deleted():
-			return unlike(e.Order)
-		case e.Version == *d.AfterVersion:
-			a.rows++
-			if !e.Delete {
-				same = append(same, e)
+		case event.Version > *row.AfterVersion, event.Version == *row.AfterVersion && event.Delete != row.Deleted():
+			return mismatchError(event.Order)
+		case event.Version == *row.AfterVersion:
+			a.matchedRows++
+			if !event.Delete {
+				same = append(same, event)
 			}
 		}
 	}
@@ -221,12 +240,13 @@ func (a *simulationRerun) sameStates(ctx context.Context, tx pgx.Tx, chunk []pro
 		return err
 	}
 	if len(other) > 0 {
-		return unlike(other[0])
+		return mismatchError(other[0])
 	}
 	_, given = projection.GivenBy(a.Table, unlisted)
 	wrong, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], a.Table.Wrong, given...)
-	if err == nil && len(wrong) > 0 { // an apply would write a row that the simulation did not show
-		return unlike(wrong[0].OrderID)
+	// If such a key differs from its row, an apply would write a row that the simulation did not show.
+	if err == nil && len(wrong) > 0 {
+		return mismatchError(wrong[0].OrderID)
 	}
 	return err
 }

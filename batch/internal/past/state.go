@@ -19,34 +19,36 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// compareStates compares the states of a chunk with the stored ones. An event with other values counts only if it is
-// the newest of its key with a state; the stored state may be newer than the scope. For a fold, lagging has the keys
-// whose newest event the consumer has not reached.
+// compareStates compares the expected states of a chunk with the rows of the team's table. Only the newest event of a
+// key that has a state counts. For a fold, the argument lagging has the keys whose newest event the live consumer has
+// not reached.
 func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event, lagging map[string]bool,
 ) error {
 	newest := make(map[string]*projection.Event, len(chunk))
 	for i := range chunk {
-		if e := &chunk[i]; e.Leads() && (newest[e.Order] == nil || newest[e.Order].Version < e.Version) {
-			newest[e.Order] = e
+		event := &chunk[i]
+		if event.Leads() && (newest[event.Order] == nil || newest[event.Order].Version < event.Version) {
+			newest[event.Order] = event
 		}
 	}
 	if len(newest) == 0 {
 		return nil
 	}
 	var events, deletions []*projection.Event
-	for i := range chunk { // In this order the keys are often sorted already.
-		e := &chunk[i]
-		if newest[e.Order] != e {
+	// The chunk is walked instead of the map, because its keys are often sorted already.
+	for i := range chunk {
+		event := &chunk[i]
+		if newest[event.Order] != event {
 			continue
 		}
-		p.countDecided(e)
-		if e.Delete {
-			deletions = append(deletions, e)
+		p.countDecided(event)
+		if event.Delete {
+			deletions = append(deletions, event)
 		} else {
-			events = append(events, e)
+			events = append(events, event)
 		}
 	}
-	// Neighbours in this order are mostly neighbours in the indexes.
+	// Sorted keys are mostly neighbours in the table's index too, which makes the look-ups cheaper.
 	slices.SortFunc(events, func(a, b *projection.Event) int { return strings.Compare(a.Order, b.Order) })
 	p.found.States += int64(len(newest))
 	_, given := projection.Given(p.Table, append(events, deletions...))
@@ -59,68 +61,72 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	}
 	slices.SortFunc(rows, func(a, b replay.DiffRow) int { return cmp.Compare(a.OrderID, b.OrderID) })
 	var ahead []replay.DiffRow
-	for _, d := range rows {
-		e := newest[d.OrderID]
-		if d.BeforeVersion != nil && *d.BeforeVersion > *d.AfterVersion {
-			ahead = append(ahead, d)
-		} else if p.folds() {
-			p.judgeState(e, d, lagging[e.Order])
+	for _, row := range rows {
+		event := newest[row.OrderID]
+		if row.BeforeVersion != nil && *row.BeforeVersion > *row.AfterVersion {
+			ahead = append(ahead, row)
+		} else if p.isFold() {
+			p.judgeState(event, row, lagging[event.Order])
 		} else {
-			p.judgeState(e, d, p.lags(e))
+			p.judgeState(event, row, p.isLag(event))
 		}
 	}
 	return p.judgeAhead(ctx, tx, newest, ahead)
 }
 
-// countDecided counts a state in which the record cannot judge the handler, because a person has decided its values.
-func (p *rangeWork) countDecided(e *projection.Event) {
-	switch isDecided, byHand := e.StateDecided(); {
+// countDecided counts a row with accepted or overridden values. Such a row cannot show whether the handler is right.
+func (p *rangeWork) countDecided(event *projection.Event) {
+	switch isDecided, byHand := event.StateDecided(); {
 	case byHand:
-		p.countsOf(e).Omitted.Overridden++
+		p.countsOf(event).Omitted.Overridden++
 	case isDecided:
-		p.countsOf(e).Omitted.Accepted++
+		p.countsOf(event).Omitted.Accepted++
 	}
 }
 
-// unexplainedSQL returns those of some keys and versions whose event will not come any more: the archive has a later
-// version, or a check saw the row longer ago than $3.
+// unexplainedSQL returns the keys whose row has a version for which no event is going to arrive.
 const unexplainedSQL = `
-	select ahead.key, true from unnest($1::text[], $2::bigint[]) ahead(key, version)
-	where exists (select from evento_arquivado e where e.pedido_id = ahead.key and e.versao > ahead.version offset 0)
+	select ahead.key, true from unnest(@keys::text[], @versions::bigint[]) ahead(key, version)
+	-- The archive already has a later version of the key.
+	where exists (select from evento_arquivado event
+			where event.pedido_id = ahead.key and event.versao > ahead.version offset 0)
+		-- A check saw the same version longer ago than the archive may lag.
 		or exists (select from verificacao verdict
 			where verdict.adiante is not null and (verdict.adiante->>ahead.key)::bigint = ahead.version
-				and verdict.julgada_em <= clock_timestamp() - $3::interval)`
+				and verdict.julgada_em <= clock_timestamp() - @archive_lag::interval)`
 
-// judgeAhead judges the rows with a version that no archived event has. The archive may get that event later than the
-// consumer did. The history of a fold is judged when it is folded.
+// judgeAhead judges the rows with a version that no archived event has. That is not a fault at once, because the
+// archive may get an event later than the consumer does. The missing events of a fold are reported by the fold itself.
 func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string]*projection.Event,
 	ahead []replay.DiffRow,
 ) (err error) {
 	var unexplained map[string]bool
-	if len(ahead) > 0 && !p.folds() {
-		keys, versions := make([]string, len(ahead)), make([]int64, len(ahead))
-		for i, d := range ahead {
-			keys[i], versions[i] = d.OrderID, *d.BeforeVersion
+	if len(ahead) > 0 && !p.isFold() {
+		keys := make([]string, len(ahead))
+		versions := make([]int64, len(ahead))
+		for i, row := range ahead {
+			keys[i] = row.OrderID
+			versions[i] = *row.BeforeVersion
 		}
-		unexplained, err = db.Pairs[string, bool](ctx, tx, unexplainedSQL, keys, versions,
-			cmp.Or(p.Lag, lag.DefaultOfArchive))
+		unexplained, err = db.Pairs[string, bool](ctx, tx, unexplainedSQL,
+			pgx.StrictNamedArgs{"keys": keys, "versions": versions, "archive_lag": cmp.Or(p.Lag, lag.DefaultOfArchive)})
 	}
-	for _, d := range ahead {
-		e := newest[d.OrderID]
-		if !unexplained[d.OrderID] {
-			p.countsOf(e).Omitted.Unexplained++
+	for _, row := range ahead {
+		event := newest[row.OrderID]
+		if !unexplained[row.OrderID] {
+			p.countsOf(event).Omitted.Unexplained++
 			continue
 		}
-		example := change.Example{At: e.At, Key: e.Order, Recorded: image(d.BeforeState, d.Before)}
-		p.note(difference{
-			fault: replay.FaultUnexplained, event: e, examples: []change.Example{example}, isNotOfCode: true,
+		example := change.Example{At: event.At, Key: event.Order, Recorded: describeRow(row.BeforeState, row.Before)}
+		p.addDifference(resultDifference{
+			fault: replay.FaultUnexplained, event: event, examples: []change.Example{example}, isNotOfCode: true,
 		})
 	}
 	return err
 }
 
-// countStateless counts the rows that were written for an event which now gives no state. Some consumers only raise
-// the version for such an event, so they are no difference.
+// countStateless counts the rows that have the version of an event for which the handler gives no state. They are not
+// faults, because some consumers raise the row's version for every event.
 func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	var keys []string
 	for i := range chunk {
@@ -133,68 +139,73 @@ func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []proje
 	}
 	versions, err := db.Pairs[string, int64](ctx, tx, p.Table.Versions, keys)
 	for i := range chunk {
-		e := &chunk[i]
-		if version, found := versions[e.Order]; found && e.Fate == projection.Stateless && version == e.Version {
-			p.countsOf(e).Omitted.Stateless++
+		event := &chunk[i]
+		version, found := versions[event.Order]
+		if found && event.Fate == projection.Stateless && version == event.Version {
+			p.countsOf(event).Omitted.Stateless++
 		}
 	}
 	return err
 }
 
 // judgeState judges a row that is not the expected one, and not newer than its event.
-func (p *rangeWork) judgeState(e *projection.Event, d replay.DiffRow, lags bool) {
-	hasVersion := d.BeforeVersion != nil && *d.BeforeVersion == *d.AfterVersion
+func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags bool) {
+	hasVersion := row.BeforeVersion != nil && *row.BeforeVersion == *row.AfterVersion
 	if !hasVersion && lags {
-		p.countsOf(e).Omitted.Lag++
+		p.countsOf(event).Omitted.Lag++
 		if p.ListsKeys {
-			p.found.Lagging = append(p.found.Lagging, e.Order)
+			p.found.Lagging = append(p.found.Lagging, event.Order)
 		}
 		return
 	}
-	p.found.Wrong = firstOf(p.found.Wrong, d)
+	p.found.Wrong = appendLimited(p.found.Wrong, row)
 	p.found.WrongN++
 	if p.ListsKeys {
-		p.found.Rows = append(p.found.Rows, d)
+		p.found.Rows = append(p.found.Rows, row)
 	}
-	if hasVersion && !d.Deleted() {
-		p.note(p.inMembers(replay.FaultWrong, e, e.Order, "", accepted.OfRow(p.Table, d), &d))
+	if hasVersion && !row.Deleted() {
+		p.addDifference(p.describeDifference(replay.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row))
 		return
 	}
-	example := change.Example{At: e.At, Key: e.Order, Recorded: image(d.BeforeState, d.Before)}
-	if !d.Deleted() {
-		example.Computed = image(d.AfterState, &d.After)
+	example := change.Example{At: event.At, Key: event.Order, Recorded: describeRow(row.BeforeState, row.Before)}
+	if !row.Deleted() {
+		example.Computed = describeRow(row.AfterState, &row.After)
 	}
-	p.note(difference{fault: replay.FaultAbsent, event: e, examples: []change.Example{example}})
+	p.addDifference(resultDifference{fault: replay.FaultAbsent, event: event, examples: []change.Example{example}})
 }
 
-func image(state []byte, measure *int64) string {
+func describeRow(state []byte, measure *int64) string {
 	if len(state) == 0 && measure != nil {
 		return fmt.Sprint(*measure)
 	}
 	return excerpt(string(state))
 }
 
-var decimal = regexp.MustCompile(`^-?[0-9]{1,40}(\.[0-9]{1,40})?$`)
+var decimalPattern = regexp.MustCompile(`^-?[0-9]{1,40}(\.[0-9]{1,40})?$`)
 
-// inMembers describes a result that differs in some members. row is nil for an effect.
-func (p *rangeWork) inMembers(fault replay.Fault, e *projection.Event, key, kind string,
+// describeDifference describes a row or an effect that differs in some members. The row is nil for an effect.
+func (p *rangeWork) describeDifference(fault replay.Fault, event *projection.Event, key, kind string,
 	differences []accepted.Difference, row *replay.DiffRow,
-) difference {
-	found := difference{fault: fault, event: e, kind: kind}
+) resultDifference {
+	found := resultDifference{fault: fault, event: event, kind: kind}
 	for _, d := range differences {
 		example := change.Example{
-			At: e.At, Key: key, Member: d.Member, Recorded: excerpt(d.Recorded), Computed: excerpt(d.Computed),
+			At: event.At, Key: key, Member: d.Member, Recorded: excerpt(d.Recorded), Computed: excerpt(d.Computed),
 		}
-		if c, is := p.firstOfList(row, d.Member); is {
-			example.Member, example.Recorded, example.Computed = c.Column, excerpt(c.Before), excerpt(c.After)
+		if c, is := p.firstDifferingChild(row, d.Member); is {
+			example.Member = c.Column
+			example.Recorded = excerpt(c.Before)
+			example.Computed = excerpt(c.After)
 		}
 		m := change.Member{Kind: kind, Name: d.Member, Count: 1}
-		if decimal.MatchString(d.Recorded) && decimal.MatchString(d.Computed) {
-			m.Recorded, m.Computed = d.Recorded, d.Computed
+		if decimalPattern.MatchString(d.Recorded) && decimalPattern.MatchString(d.Computed) {
+			m.Recorded = d.Recorded
+			m.Computed = d.Computed
 		}
 		if row != nil && row.Before != nil {
 			if measure := p.Table.Shape().Measure; measure.Column == d.Member {
-				m.Recorded, m.Computed = scaled(*row.Before, measure.Places), scaled(row.After, measure.Places)
+				m.Recorded = formatScaled(*row.Before, measure.Places)
+				m.Computed = formatScaled(row.After, measure.Places)
 				m.Unit = measure.Unit
 			}
 		}
@@ -202,13 +213,13 @@ func (p *rangeWork) inMembers(fault replay.Fault, e *projection.Event, key, kind
 		found.examples = append(found.examples, example)
 	}
 	if len(differences) == 0 {
-		found.examples = []change.Example{{At: e.At, Key: key}}
+		found.examples = []change.Example{{At: event.At, Key: key}}
 	}
 	return found
 }
 
-// firstOfList returns the first child row that differs, since an excerpt of the whole list may end before it.
-func (p *rangeWork) firstOfList(row *replay.DiffRow, member string) (first replay.Change, is bool) {
+// firstDifferingChild returns the first child row that differs, since an excerpt of the whole list may end before it.
+func (p *rangeWork) firstDifferingChild(row *replay.DiffRow, member string) (first replay.Change, is bool) {
 	if row == nil || len(p.Table.Children) == 0 {
 		return first, false
 	}
@@ -220,34 +231,34 @@ func (p *rangeWork) firstOfList(row *replay.DiffRow, member string) (first repla
 	return first, false
 }
 
-// scaled returns a number of the last decimal place as a decimal number.
-func scaled(units int64, places int) string {
+// formatScaled turns a count of the smallest unit into a decimal number, such as 1234 with two places into "12.34".
+func formatScaled(units int64, places int) string {
 	places = max(places, 0)
 	ten := new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(places)), nil)
 	return new(big.Rat).SetFrac(big.NewInt(units), ten).FloatString(places)
 }
 
-// withoutOvertaken drops the keys for which the compared span has a newer event with a state, and those whose rows the
-// consumer has deleted for any later event.
+// withoutOvertaken removes the differing rows that a later event explains: the comparison includes a newer state of the
+// key, or the consumer has deleted the row for a later event.
 func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow) (
 	[]replay.DiffRow, error,
 ) {
 	versions := make(map[string]int64, len(suspects))
-	for _, d := range suspects {
-		versions[d.OrderID] = *d.AfterVersion
+	for _, row := range suspects {
+		versions[row.OrderID] = *row.AfterVersion
 	}
 	newer, err := p.rows.NewestStates(ctx, tx, p.within, versions)
 	if err != nil {
 		return nil, err
 	}
 	missing := map[string]int64{}
-	for _, d := range suspects {
-		if d.BeforeVersion == nil && newer[d.OrderID] == nil {
-			missing[d.OrderID] = *d.AfterVersion
+	for _, row := range suspects {
+		if row.BeforeVersion == nil && newer[row.OrderID] == nil {
+			missing[row.OrderID] = *row.AfterVersion
 		}
 	}
 	deleted, err := p.rows.Deleted(ctx, tx, missing)
-	return slices.DeleteFunc(suspects, func(d replay.DiffRow) bool {
-		return newer[d.OrderID] != nil || deleted[d.OrderID]
+	return slices.DeleteFunc(suspects, func(row replay.DiffRow) bool {
+		return newer[row.OrderID] != nil || deleted[row.OrderID]
 	}), err
 }

@@ -20,8 +20,10 @@ const mostVersions = 200
 // EarlierVersion is a version of a handler's code that a runner has seen.
 type EarlierVersion struct {
 	change.Version
-	Closed bool     // it had no finding, or that was closed; it may be in doubt all the same
-	Types  []string // of the events that it took; nil if a release before noted it
+	// Closed says that the version had no finding, or that its finding was closed. It may still be in doubt.
+	Closed bool
+	// Types are the types of event that the version took. They are nil if an earlier release recorded it.
+	Types []string
 
 	Accepted accepted.Members
 }
@@ -30,23 +32,26 @@ type EarlierVersion struct {
 type Lineage []EarlierVersion
 
 const (
-	// A version is chosen from the moment at which its repair is approved, since another host may come before the end.
 	versionsSQL = `
 		select numero, vista_em, coalesce(versao, ''), estado, duvidosa, tipos, aceito,
-			aceito is not null or confiada or aberta_em is not null and exists (
-			select from reprocessamento repair
-			where repair.manipulador = version.manipulador and repair.simulacao_id is not null
-				and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
-				and repair.estado <> 'cancelado' and repair.revertido_em is null)
-		from mudanca version where manipulador = $1 and numero < $2 and erro is null
-		order by numero desc limit $3`
-	knownSQL = `
+			-- A person has chosen the version by accepting it, by trusting it, or by repairing its finding.
+			aceito is not null or confiada or (aberta_em is not null and exists (
+				select from reprocessamento repair
+				where repair.manipulador = version.manipulador and repair.simulacao_id is not null
+					and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
+					-- The repair counts from its approval on, because a host with other code may pass before it ends.
+					and repair.estado <> 'cancelado' and repair.revertido_em is null))
+		-- Code that did not start has no results.
+		from mudanca version where manipulador = @handler and numero < @before and erro is null
+		order by numero desc limit @most`
+	storedDigestsSQL = `
 		select mudanca, dia, fim, posicao, eventos, valores, forma, entradas, membros,
 			coalesce((resultado->>'Waived')::bigint, 0)
 		from mudanca_dia where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3 order by mudanca`
 )
 
-// ReadLineage reads the versions of a handler before a number. Their stances are not set.
+// ReadLineage reads the versions of a handler that precede the version with the given number. It does not determine
+// whether they agree with any code; [Lineage.Stances] does that.
 func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64) (Lineage, error) {
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
@@ -56,7 +61,7 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 		v.Settled = v.Closed && !doubted
 		v.Stance = change.Unknown
 		return v, err
-	}, versionsSQL, handler, before, mostVersions)
+	}, versionsSQL, pgx.StrictNamedArgs{"handler": handler, "before": before, "most": mostVersions})
 	if err != nil {
 		return nil, fmt.Errorf("versions of %s: %w", handler, err)
 	}
@@ -64,8 +69,8 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 	return list, nil
 }
 
-// Recent returns the versions that a new one is measured against: the last one without an open finding, and all after
-// it. What differs from the record under each of them too is not the new version's doing.
+// Recent returns the versions that new code is measured against: the last one without an open finding, and all after
+// it. A difference that each of them would have had too was not caused by the new code.
 func (l Lineage) Recent() Lineage {
 	for i, earlier := range slices.Backward(l) {
 		if earlier.Closed {
@@ -75,9 +80,9 @@ func (l Lineage) Recent() Lineage {
 	return l
 }
 
-// PassesOnDoubt reports whether the compared code inherits the doubt about the version before it, whose finding was
-// closed without trust. It does if it changes nothing, or if differences remain that the earlier code had too: no
-// decision about the new deploy is about those.
+// PassesOnDoubt reports whether new code inherits the doubt about an earlier version, whose finding a person has closed
+// without trusting the code. It does if it gives the same results as that version. It also does if differences remain
+// that the earlier code had too, because no decision about the new deploy covers those.
 func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 	if len(l) == 0 {
 		return false
@@ -89,8 +94,8 @@ func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 	return baseline.Closed && !baseline.Settled && (!contradictsBaseline || c.Omitted.Earlier > 0)
 }
 
-// UnsettledSince returns when the first version after the last closed one was seen. seen is that time of the version
-// that follows the lineage.
+// UnsettledSince returns when the first of the deploys was seen whose findings are still open. If the lineage has none,
+// it returns seen, which is that time for the newest deploy.
 func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 	for _, earlier := range l.Recent() {
 		if !earlier.Closed {
@@ -100,18 +105,18 @@ func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 	return seen
 }
 
-// LostTypes returns the types of event that no handler takes now, and that a version took since the last one that is
-// not in doubt. An acknowledgement closes the finding about a lost type, but does not make its events somebody else's.
+// LostTypes returns the types of event that no handler takes now, although the last trusted version or a later one did.
+// A type thus stays lost after its finding is acknowledged, until a person trusts the code.
 func (l Lineage) LostTypes(handlers replay.Handlers) []string {
 	for i, earlier := range slices.Backward(l) {
 		if earlier.Settled {
-			return l[i:].untaken(handlers)
+			return l[i:].unhandledTypes(handlers)
 		}
 	}
-	return l.untaken(handlers)
+	return l.unhandledTypes(handlers)
 }
 
-func (l Lineage) untaken(handlers replay.Handlers) (lost []string) {
+func (l Lineage) unhandledTypes(handlers replay.Handlers) (lost []string) {
 	for _, earlier := range l {
 		lost = append(lost, earlier.Types...)
 	}
@@ -121,8 +126,8 @@ func (l Lineage) untaken(handlers replay.Handlers) (lost []string) {
 	return lost
 }
 
-// Stances returns the versions that have a stance after some days, and the last one. The others are older than the
-// span.
+// Stances says for each earlier version whether the compared code agrees with it, given the likenesses of all days. It
+// skips versions that have no digest of any compared day, except the newest version.
 func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
 	for i, earlier := range l {
 		likenesses := make([]Likeness, len(days))
@@ -137,16 +142,17 @@ func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
 	return list
 }
 
-// Known is the digest of a day that a version of the code has left.
-type Known struct {
+// StoredDigest is the stored digest of one day by one version of the code.
+type StoredDigest struct {
 	Version int64
 	Probe
 	Digest
-	Waived int64 // differences of the day that a person has acknowledged as a part of some change
+	// Waived counts the day's differences that a person has acknowledged with the finding of some deploy.
+	Waived int64
 }
 
 // Digests reads the digests that the versions have of the days between two instants.
-func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) ([]Known, error) {
+func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) ([]StoredDigest, error) {
 	numbers := make([]int64, len(l))
 	for i, v := range l {
 		numbers[i] = v.Number
@@ -155,12 +161,12 @@ func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) 
 }
 
 // DigestsOf is [Lineage.Digests] for versions by number.
-func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to time.Time) ([]Known, error) {
-	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (k Known, err error) {
-		err = row.Scan(&k.Version, &k.From, &k.To, &k.UpTo, &k.Events, &k.Values, &k.Shape, &k.Inputs, &k.Members,
-			&k.Waived)
-		return k, err
-	}, knownSQL, versions, from, to)
+func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to time.Time) ([]StoredDigest, error) {
+	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (stored StoredDigest, err error) {
+		err = row.Scan(&stored.Version, &stored.From, &stored.To, &stored.UpTo, &stored.Events, &stored.Values,
+			&stored.Shape, &stored.Inputs, &stored.Members, &stored.Waived)
+		return stored, err
+	}, storedDigestsSQL, versions, from, to)
 	if err != nil {
 		return nil, fmt.Errorf("results of earlier versions: %w", err)
 	}
@@ -168,9 +174,9 @@ func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to tim
 }
 
 // ProbesOf returns the probes that [Result.Likeness] needs.
-func ProbesOf(known []Known) (probes []Probe) {
-	for _, k := range known {
-		probes = append(probes, k.Probe)
+func ProbesOf(known []StoredDigest) (probes []Probe) {
+	for _, stored := range known {
+		probes = append(probes, stored.Probe)
 	}
 	return probes
 }
@@ -178,42 +184,49 @@ func ProbesOf(known []Known) (probes []Probe) {
 // Likeness says how the results of two versions for a day relate. It is stored.
 type Likeness string
 
-// The likenesses. "" means that the earlier version has not seen the day.
+// These are the possible likenesses. The empty string means that the earlier version has no digest of the day.
 const (
-	Equal       Likeness = "equal"
-	equalSoFar  Likeness = "equal-so-far" // as earlier releases stored it for a day of which only a part was known
-	NoResults   Likeness = "no-results"   // neither gives any, which shows nothing
+	Equal Likeness = "equal"
+	// Earlier releases stored equalSoFar for a day of which only a part had been digested.
+	equalSoFar Likeness = "equal-so-far"
+	// NoResults means that neither version gives any result for the day, which proves no agreement.
+	NoResults   Likeness = "no-results"
 	OtherValues Likeness = "other-values"
-	OtherShape  Likeness = "other-shape"  // one has states or effects that the other lacks
-	OtherEvents Likeness = "other-events" // a purge, an import or a decision has changed the inputs since
+	// OtherShape means that one version has states or effects that the other lacks.
+	OtherShape Likeness = "other-shape"
+	// OtherEvents means that a purge, an import or a decision has changed the day's inputs, so the digests cannot be
+	// compared.
+	OtherEvents Likeness = "other-events"
 
-	// These two are for a version that was accepted in part; see [Result.Towards].
-	asAccepted  Likeness = "as-accepted"
-	otherInPart Likeness = "other-in-part" // it differs, and the day cannot show whether only outside that part
+	// asAccepted means that the code agrees with the accepted members of a version. See [Result.Towards].
+	asAccepted Likeness = "as-accepted"
+	// otherInPart means that the code differs from such a version, and the digests cannot show in which members.
+	otherInPart Likeness = "other-in-part"
 )
 
 // Likeness compares the result with the digest of an earlier version.
-func (r *Result) Likeness(k Known) Likeness {
-	now := r.Digest(k.Probe)
+func (r *Result) Likeness(stored StoredDigest) Likeness {
+	now := r.Digest(stored.Probe)
 	switch {
-	case now.Events != k.Events:
+	case now.Events != stored.Events:
 		return OtherEvents
-	case now.Values == k.Values && k.Shape == 0:
+	case now.Values == stored.Values && stored.Shape == 0:
 		return NoResults
-	case now.Values == k.Values:
+	case now.Values == stored.Values:
 		return Equal
-	case k.Inputs != nil && *k.Inputs != *now.Inputs && !r.lacksTypes: // else the code itself has dropped inputs
+	// Changed inputs excuse a difference, unless the code has changed them itself by losing a type of event.
+	case stored.Inputs != nil && *stored.Inputs != *now.Inputs && !r.lacksTypes:
 		return OtherEvents
-	case now.Shape != k.Shape:
+	case now.Shape != stored.Shape:
 		return OtherShape
 	}
 	return OtherValues
 }
 
-// Contradicts reports whether the two gave other results for the same inputs.
+// Contradicts reports whether the two versions gave different results for the same inputs.
 func (l Likeness) Contradicts() bool { return l == OtherValues || l == OtherShape }
 
-// stanceOf returns the stance towards a version, from the likenesses of all days.
+// stanceOf sums up the likenesses of all days into agreement or contradiction with one version.
 func stanceOf(days []Likeness) change.Stance {
 	switch {
 	case slices.ContainsFunc(days, Likeness.Contradicts):

@@ -1,5 +1,10 @@
 // Package earlier finds the faults that are older than a deploy, and that nobody has decided about. An acceptance
-// stores values as they stand, so it must not take a member that has such a fault.
+// stores values as they stand, so it must not take a member that has such a fault. The package only reads, and has no
+// states of its own.
+//
+// For example, Monday's check finds a wrong total, and Tuesday's deploy changes how totals are rounded. Accepting
+// "total" would make Monday's wrong value the expected one. [Faults] returns that member with Monday's check, and the
+// acceptance is refused until the row is mended, overridden or acknowledged.
 package earlier
 
 import (
@@ -22,9 +27,12 @@ import (
 // Fault is a member with a wrong value.
 type Fault struct {
 	Kind, Name string
-	Where      string // the check or the change that has it, or else the start of its day
-	OfFix      bool   // it is in the finding of a fix, which a further deploy has replaced
-	LacksRow   bool   // a row is missing or behind, so an acceptance has no right value to store for it
+	// Where names the check or the change that has found the fault, or else the start of the fault's day.
+	Where string
+	// OfFix says that the fault was found by the deploy of a fix, which a further deploy has replaced.
+	OfFix bool
+	// LacksRow says that a row is missing or outdated, so an acceptance has no right value to store for it.
+	LacksRow bool
 }
 
 // Touches reports whether accepting a member would keep the fault.
@@ -37,57 +45,66 @@ func (f Fault) Touches(m change.Member) bool {
 }
 
 const (
-	// The verdicts that settled code has made have no difference of the deploy. $2: when the first unsettled version
-	// came.
 	openVerdictsSQL = `
-		select simulation.id, simulation.politica as rules, verdict.restante as left,
-			(verdict.sem_lista_em < $2) is true as unlisted
+		select simulation.id, simulation.politica as rules, verdict.restante as remaining,
+			(verdict.sem_lista_em < @deployed_at) is true as unlisted
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
-		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = $1 and simulation.planejado_em < $2`
+		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
+			-- The check ran before the first deploy whose finding is open, so no such deploy has caused its faults.
+			and simulation.planejado_em < @deployed_at`
 
-	// A table with a single integer has no images. A key that was overridden since is decided about.
 	wrongColumnsSQL = `
 		select distinct coalesce(member.key, '*')
 		from reprocessamento_diff diff
 		left join jsonb_each(case when jsonb_typeof(diff.depois_estado) = 'object' then diff.depois_estado end) member on true
-		where diff.execucao_id = $1 and diff.antes_versao = diff.depois_versao
+		where diff.execucao_id = @check and diff.antes_versao = diff.depois_versao
+			-- A state that is a single integer is stored without the names of columns.
 			and case when member.key is null then diff.antes <> diff.depois
 				else diff.antes_estado->member.key <> member.value end
+			-- A key that a person has overridden since the check is no fault any more.
 			and not exists (
 				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-				where kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao and decision.manipulador = $2
+				where kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao
+					and decision.manipulador = @handler
 					and decision.mudanca is null and decision.suspensa_em is null
-					and decision.vigente_em > (select planejado_em from reprocessamento where id = $1))`
+					and decision.vigente_em > (select planejado_em from reprocessamento where id = @check))`
 
-	toldOtherwiseSQL = `
+	otherValuesSQL = `
 		select chave as key, enviado as told, enviaria as expected from reprocessamento_divergencia
 		where execucao_id = $1 limit 100000`
 
-	// Code with an open finding that is not in doubt agrees with settled code, so what it found are faults. $2: when
-	// the first unsettled version came; $3: the change.
-	ofFixSQL = `
+	findingOfFixSQL = `
 		select 'change-' || numero, restante from mudanca
-		where manipulador = $1 and vista_em >= $2 and numero < $3 and estado = 'aberta' and not duvidosa
+		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
+			-- Code that has a finding and is not in doubt is a fix, so the differences that it found are real faults.
+			and estado = 'aberta' and not duvidosa
 		order by numero desc limit 1`
 
-	// The comparison itself has met these, in members that the deploy did not change on that day.
-	metSQL = `
+	// earlierDifferencesSQL reads the differences that the deploy's own comparison has found in members which the
+	// deploy did not change.
+	earlierDifferencesSQL = `
 		select to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), day.resultado->'Earlier'
 		from mudanca_dia day
-		where day.mudanca = $1 and day.resultado->'Earlier' ? 'Members' and coalesce(day.resultado->>'Waived', '0') = '0'
+		where day.mudanca = @change and day.resultado->'Earlier' ? 'Members'
+			-- Nobody has acknowledged them, with an earlier change or with the day's newest verdict.
+			and coalesce(day.resultado->>'Waived', '0') = '0'
 			and (select verdict.estado from verificacao verdict
-				join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
+				join reprocessamento simulation
+					on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
 				where verdict.dia = day.dia order by verdict.numero desc limit 1) is distinct from 'reconhecida'`
 
-	// The open verdicts with a row that is missing or behind, unless that is the deploy's doing. A verdict counts a row
-	// that is behind as wrong, so the comparison of its day has to say that. $3: the deploy makes no row missing.
+	// lacksRowSQL finds the open verdicts with a row that is missing or outdated for another reason than the deploy.
 	lacksRowSQL = `
 		select verdict.execucao_id
 		from verificacao verdict
-		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = $2
-		left join mudanca_dia day on day.mudanca = $1 and day.dia = verdict.dia
-		where verdict.vigiada and verdict.estado = 'aberta' and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
-			or $3 and greatest((day.resultado#>>'{Presence,Absent}')::bigint, (verdict.restante->>'Absent')::bigint) > 0)
+		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
+		left join mudanca_dia day on day.mudanca = @change and day.dia = verdict.dia
+		where verdict.vigiada and verdict.estado = 'aberta'
+			-- A verdict counts an outdated row as wrong, so only the deploy's comparison of the day can point it out.
+			and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
+				-- If the deploy's finding has no missing rows, then every missing row has another cause.
+				or (@deploy_lacks_none
+					and greatest((day.resultado#>>'{Presence,Absent}')::bigint, (verdict.restante->>'Absent')::bigint) > 0))
 		order by verdict.numero`
 )
 
@@ -106,11 +123,11 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 		return nil, err
 	}
 	unsettledSince := lineage.UnsettledSince(c.SeenAt)
-	checked, err := ofVerdicts(ctx, q, c.Handler, unsettledSince)
+	checked, err := readVerdictFaults(ctx, q, c.Handler, unsettledSince)
 	if err != nil {
 		return nil, err
 	}
-	met, err := ofTallies(ctx, q, metSQL, c.Number, c.Handler)
+	met, err := readTalliedFaults(ctx, q, earlierDifferencesSQL, pgx.StrictNamedArgs{"change": c.Number, "handler": c.Handler})
 	if err != nil {
 		return nil, err
 	}
@@ -118,19 +135,22 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 		fault := Fault{Name: change.Any, LacksRow: true}
 		err := row.Scan(&fault.Where)
 		return fault, err
-	}, lacksRowSQL, c.Number, c.Handler, c.Differences.Absent == 0)
+	}, lacksRowSQL, pgx.StrictNamedArgs{
+		"change": c.Number, "handler": c.Handler, "deploy_lacks_none": c.Differences.Absent == 0,
+	})
 	if err != nil {
 		return nil, err
 	}
-	fixed, err := ofTallies(ctx, q, ofFixSQL, c.Handler, unsettledSince, c.Number)
+	fixed, err := readTalliedFaults(ctx, q, findingOfFixSQL,
+		pgx.StrictNamedArgs{"handler": c.Handler, "deployed_at": unsettledSince, "change": c.Number})
 	for i := range fixed {
 		fixed[i].OfFix = true
 	}
 	return slices.Concat(checked, met, lacking, fixed), err
 }
 
-// ofTallies returns the members of the tallies that a query selects, each after the name of its place.
-func ofTallies(ctx context.Context, q db.Querier, sql string, args ...any) (faults []Fault, err error) {
+// readTalliedFaults runs a query that selects a name and a tally, and returns a fault for each member of each tally.
+func readTalliedFaults(ctx context.Context, q db.Querier, sql string, args ...any) (faults []Fault, err error) {
 	type placedTally struct {
 		Where string
 		Tally change.Tally
@@ -145,30 +165,33 @@ func ofTallies(ctx context.Context, q db.Querier, sql string, args ...any) (faul
 }
 
 type openVerdict struct {
-	ID    string
-	Rules map[string]replay.Rule
-	Left  replay.Findings
-	// Unlisted: the consumer wrote some of the wrong values after the simulation, which therefore lacks their members.
-	// Values that were first seen after the deploy do not count, since a lagging consumer writes them with the new
-	// code.
+	ID        string
+	Rules     map[string]replay.Rule
+	Remaining replay.Findings
+	// Unlisted says that the consumer wrote some wrong values after the check's simulation, which therefore cannot say
+	// in which members they are. Values that were first seen after the deploy do not count, because a lagging consumer
+	// has written those with the new code.
 	Unlisted bool
 }
 
-// unknownMembers returns a fault in any member, if nothing says which ones are wrong.
+// unknownMembers returns faults that stand for every member, if the check cannot say which members are wrong.
 func (v openVerdict) unknownMembers() (faults []Fault) {
-	if v.Unlisted && v.Left.Wrong > 0 {
+	if v.Unlisted && v.Remaining.Wrong > 0 {
 		faults = append(faults, Fault{Name: change.Any, Where: v.ID})
 	}
 	for kind := range v.Rules {
-		if v.Unlisted && v.Left.OtherValue > 0 {
+		if v.Unlisted && v.Remaining.OtherValue > 0 {
 			faults = append(faults, Fault{Kind: replay.StoredKind(v.Rules, kind), Name: change.Any, Where: v.ID})
 		}
 	}
 	return faults
 }
 
-func ofVerdicts(ctx context.Context, q db.Querier, handler string, before time.Time) (faults []Fault, err error) {
-	verdicts, err := db.Collect(ctx, q, pgx.RowToStructByName[openVerdict], openVerdictsSQL, handler, before)
+func readVerdictFaults(ctx context.Context, q db.Querier, handler string,
+	before time.Time,
+) (faults []Fault, err error) {
+	verdicts, err := db.Collect(ctx, q, pgx.RowToStructByName[openVerdict], openVerdictsSQL,
+		pgx.StrictNamedArgs{"handler": handler, "deployed_at": before})
 	if err != nil {
 		return nil, err
 	}
@@ -187,25 +210,25 @@ func ofVerdicts(ctx context.Context, q db.Querier, handler string, before time.T
 }
 
 func (v openVerdict) wrongColumns(ctx context.Context, q db.Querier, handler string) ([]Fault, error) {
-	if v.Left.Wrong == 0 {
+	if v.Remaining.Wrong == 0 {
 		return nil, nil
 	}
 	return db.Collect(ctx, q, func(row pgx.CollectableRow) (Fault, error) {
 		fault := Fault{Where: v.ID}
 		err := row.Scan(&fault.Name)
 		return fault, err
-	}, wrongColumnsSQL, v.ID, handler)
+	}, wrongColumnsSQL, pgx.StrictNamedArgs{"check": v.ID, "handler": handler})
 }
 
 func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier) (faults []Fault, err error) {
-	if v.Left.OtherValue+v.Left.Unwanted == 0 {
+	if v.Remaining.OtherValue+v.Remaining.Unwanted == 0 {
 		return nil, nil
 	}
-	type divergence struct {
+	type otherValue struct {
 		Key            string
 		Told, Expected []byte
 	}
-	list, err := db.Collect(ctx, q, pgx.RowToStructByName[divergence], toldOtherwiseSQL, v.ID)
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[otherValue], otherValuesSQL, v.ID)
 	seen := map[Fault]bool{}
 	for _, d := range list {
 		kind, _, _ := strings.Cut(d.Key[strings.LastIndexByte(d.Key, ':')+1:], "~")

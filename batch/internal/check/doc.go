@@ -1,0 +1,28 @@
+// Package check judges the simulations of schedules. A verdict always comes from comparing a simulation's results with
+// ledger and state as they are now. So one and the same comparison finds a fault, notices that lag has lasted too long,
+// and proves a repair. The faults are those of [replay.Fault], and package lag says what is lag.
+//
+// Start reading at judge.go. The comparison itself is compare.sql.
+//
+// # The states of a verdict
+//
+//   - Pending: the check's simulation has not ended.
+//   - Clean: no comparison has found more than the schedule tolerates.
+//   - Open: the last comparison has found more. This is a finding.
+//   - Repaired: it was open, and the last comparison is within the tolerance again, whoever mended the faults.
+//   - Acknowledged: a person has closed the finding with a note. It opens again if a comparison finds more.
+//   - Replaced: a later check of the same day, or the finding of a deploy, has taken its place. This state is final.
+//
+// [nextVerdict] has the transitions that follow from a comparison, and replace.go has the conditions for replacing.
+// Time alone never closes a finding, and neither does a deploy or a purge of the simulation's lists.
+//
+// A check is judged again, with the same simulation, at the times that revisit.go names. Its day is checked again, with
+// a new simulation, for the reasons in recheck.go.
+//
+// # An example
+//
+// Monday's check finds three missing mails, and its verdict opens. An operator approves the check's simulation. The
+// apply sends two mails, and the provider puts off the third. When the apply ends, the check is judged again, and stays
+// open with one missing mail. A later pass sends that mail, the next comparison finds nothing, and the verdict becomes
+// repaired.
+package check

@@ -1,0 +1,164 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/arrival"
+	"reprise.dev/reprise/batch/internal/roundtrip"
+)
+
+// A day is checked again, with a new simulation, when the results of its last simulation are outdated. The statements
+// in this file ask for that by setting the column refazer, and [Outdated] hands those checks to the runner.
+
+// recheckAfterDeploySQL marks the newest verdict of each day whose open verdict a deploy or an acceptance has outdated.
+const recheckAfterDeploySQL = `
+	update verificacao set refazer = true where numero in (
+		select (select max(newest.numero) from verificacao newest
+			join reprocessamento newest_run on newest_run.id = newest.execucao_id and newest_run.manipulador = @handler
+			where (newest.agenda, newest.dia) = (verdict.agenda, verdict.dia) and newest.removida_em is null)
+		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
+		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
+			-- While the deploy's finding is open, the verdicts from before it are kept as evidence.
+			and (simulation.planejado_em < @undecided_since) is not true
+			-- The check was queued before the acceptance, or ran with earlier code on a day that the deploy may have
+			-- changed.
+			and (simulation.criado_em < @accepted or (simulation.planejado_em < @seen and exists (
+				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
+				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de))))`
+
+// recheckCoveredSQL marks the days whose verdict was replaced by the finding of a deploy, once that finding has closed.
+// The finding covered them by counts alone, and only a new check shows that no fault remains.
+const recheckCoveredSQL = `
+	update verificacao verdict set refazer = true
+	from reprocessamento simulation
+	where verdict.estado = 'substituida' and verdict.removida_em is null
+		and simulation.id = verdict.execucao_id and simulation.manipulador = @handler
+		-- The day has no later check, so it was a deploy that replaced the verdict.
+		and not exists (
+			select from verificacao newer
+			where (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero)
+		-- A person who acknowledged the deploy's finding has decided about these faults too.
+		and (select estado from mudanca where manipulador = @handler and vista_em <= simulation.planejado_em
+			order by numero desc limit 1) <> 'reconhecida'`
+
+const recheckAfterOverrideSQL = `
+	update verificacao verdict set refazer = true
+	from reprocessamento simulation, excecao decision
+	where decision.numero = @override and decision.vigente_em is not null
+		and simulation.id = verdict.execucao_id and simulation.manipulador = decision.manipulador
+		and verdict.removida_em is null and verdict.estado <> 'substituida'
+		-- A new override can only end faults, while lifting one can bring faults to any day.
+		and (verdict.estado = 'aberta' or decision.suspensa_em is not null)
+		-- The day has an event of an overridden key.
+		and exists (
+			select from excecao_valor kept
+			cross join lateral (select * from evento_arquivado where pedido_id = kept.chave offset 0) event
+			where kept.excecao = @override and kept.efeitos is not null
+				-- A lift concerns earlier events only if the override also kept the values of their effects.
+				and (decision.suspensa_em is null or event.versao >= kept.versao or kept.efeitos <> '{}')
+				and event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate)`
+
+// AfterOverride has those days checked again whose expected results have changed because an override came into force or
+// was lifted.
+func AfterOverride(ctx context.Context, tx pgx.Tx, override int64) error {
+	if _, err := tx.Exec(ctx, recheckAfterOverrideSQL, pgx.StrictNamedArgs{"override": override}); err != nil {
+		return fmt.Errorf("verdicts that an override outdates: %w", err)
+	}
+	return nil
+}
+
+// recheckAfterEditSQL marks a check whose repair has met a row that somebody edited. The check no longer shows the
+// table as it is, so approving it again would not help.
+const recheckAfterEditSQL = `
+	update verificacao set refazer = true
+	where execucao_id = (select simulacao_id from reprocessamento where id = @apply) and removida_em is null
+		and estado <> 'substituida'
+		and exists (select from reprocessamento_falha
+			where execucao_id = @apply and motivo_msg->>'codigo' = @edited_code::text)`
+
+// watchedChecksSQL returns the newest check of each day that is marked as outdated, or is due to have its events
+// counted.
+const watchedChecksSQL = `
+	select id, refazer as is_outdated, janela_de as from, janela_ate as to,
+		coalesce(contada_em, criado_em) as counted_at
+	from (
+		select distinct on (verdict.dia) simulation.id, simulation.estado as simulation_state,
+			simulation.janela_ate <= simulation.criado_em as is_whole_day,
+			simulation.janela_de, simulation.janela_ate, simulation.criado_em, verdict.*
+		from (
+			select *, bool_or(refazer or julgada_em > clock_timestamp() - @watched_for::interval)
+				over (partition by dia) as is_watched_day
+			from (select * from verificacao where agenda = @schedule
+				order by dia desc, numero desc limit 2000) newest) verdict,
+			lateral (select * from reprocessamento
+				where id = verdict.execucao_id and verdict.removida_em is null limit 1) simulation
+		where verdict.is_watched_day and simulation.manipulador = @handler
+		order by verdict.dia desc, verdict.numero desc) verdict
+	where estado <> 'pendente' and (refazer or (
+		-- A day that had not ended when its check was queued is not checked again for new events.
+		is_whole_day and simulation_state in ('concluido', 'parcial')
+		and julgada_em > clock_timestamp() - @watched_for::interval
+		-- Counting takes time for each event, so large days wait longer between two counts.
+		and coalesce(contada_em, julgada_em) + eventos / 10000 * interval '30 seconds' < @since))`
+
+// recheckIfGrownSQL marks a check whose day has more events now than its simulation read.
+const recheckIfGrownSQL = `
+	update verificacao verdict set contada_em = now(), refazer = refazer or verdict.eventos < (
+		select count(*) from evento_arquivado event
+		where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate
+			and (simulation.tipos = '{}' or event.tipo = any(simulation.tipos)))
+	from reprocessamento simulation
+	where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null
+	returning refazer`
+
+type watchedCheck struct {
+	ID         string
+	IsOutdated bool
+	From, To   *time.Time
+	CountedAt  time.Time
+}
+
+func (c watchedCheck) mayBeOutdated(arrivals arrival.Arrivals) bool {
+	return c.IsOutdated || c.From == nil || c.To == nil || arrivals.MayHaveGrown(*c.From, *c.To, c.CountedAt)
+}
+
+// Outdated returns the checks of a schedule and a handler whose days have to be checked again, because they were marked
+// for that or have gained events. It counts a day's events only if some may have arrived, and not if it has counted
+// them after the time since.
+func Outdated(ctx context.Context, on interface {
+	db.Querier
+	db.Beginner
+}, schedule, handler string, days int, since time.Time, arrivals arrival.Arrivals,
+) (ids []string, err error) {
+	watched, err := db.Collect(ctx, roundtrip.Unprepared(on), pgx.RowToStructByName[watchedCheck], watchedChecksSQL,
+		pgx.StrictNamedArgs{
+			"schedule": schedule, "handler": handler, "watched_for": time.Duration(days) * 24 * time.Hour, "since": since,
+		})
+	if err != nil {
+		return nil, fmt.Errorf("checks of %s: %w", schedule, err)
+	}
+	for _, check := range watched {
+		if !check.mayBeOutdated(arrivals) {
+			continue
+		}
+		var isOutdated bool
+		err := db.InTx(ctx, on, func(tx pgx.Tx) error {
+			if err := db.RaiseLimits(ctx, tx); err != nil {
+				return err
+			}
+			return tx.QueryRow(ctx, recheckIfGrownSQL, pgx.StrictNamedArgs{"check": check.ID}).Scan(&isOutdated)
+		})
+		if err != nil && !db.IsNoRows(err) {
+			return nil, fmt.Errorf("late events of %s: %w", check.ID, err)
+		}
+		if isOutdated {
+			ids = append(ids, check.ID)
+		}
+	}
+	return ids, nil
+}

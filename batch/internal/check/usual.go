@@ -1,0 +1,54 @@
+package check
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+)
+
+const earlierDaysSQL = `
+	select distinct on (other.dia) coalesce(other.eventos, 0) as events,
+		-- The distance is rounded, because a day with a clock change does not have 24 hours.
+		round(extract(epoch from verdict.dia - other.dia) / 86400)::int as ago
+	from verificacao verdict
+	join verificacao other on other.agenda = verdict.agenda
+		and other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days'
+		-- An empty day counts only if it was clean or acknowledged, so that a long outage never becomes usual.
+		and (other.eventos > 0 or (other.estado in ('em-ordem', 'reconhecida') and not other.restante ? 'Unfinished'))
+	where verdict.execucao_id = @check and verdict.removida_em is null
+	order by other.dia desc, other.numero desc`
+
+// eventsOfDay is how many events a checked day had, of all types or of one.
+type eventsOfDay struct {
+	Events int64
+	// Ago is the number of days by which this day precedes the judged one.
+	Ago int
+}
+
+// readUsualEvents returns how many events comparable days of the same schedule had, or 0 if that is unknown.
+func readUsualEvents(ctx context.Context, tx pgx.Tx, id string) (int64, error) {
+	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[eventsOfDay], earlierDaysSQL, pgx.StrictNamedArgs{"check": id})
+	return usualOf(days), err
+}
+
+// usualOf returns the median number of events on the same weekday, since a shop may close on Sundays. If no such day is
+// known, it returns the median of all days, or 0 if those are fewer than three.
+func usualOf(days []eventsOfDay) int64 {
+	var sameWeekday, all []int64
+	for _, day := range days {
+		all = append(all, day.Events)
+		if day.Ago%7 == 0 {
+			sameWeekday = append(sameWeekday, day.Events)
+		}
+	}
+	if len(sameWeekday) > 0 {
+		all = sameWeekday
+	} else if len(all) < 3 {
+		return 0
+	}
+	slices.Sort(all)
+	return all[len(all)/2]
+}

@@ -1,0 +1,29 @@
+// Package past compares the expected results of a handler with what ledger and state record. It serves "reprise
+// verify", the comparison after a deploy, and overrides. It only reads, and all in one snapshot.
+//
+// Start reading at [Comparer.Run], and then at range.go.
+//
+// # The answers for a result
+//
+// Each expected row or effect gets one of these answers:
+//
+//   - It agrees with the record. Nothing is kept of it.
+//   - It differs in some members, is missing, or is unwanted. Each of these is a [replay.Fault].
+//   - It is lag, because the live consumer has not reached its event. Package lag decides that.
+//   - It cannot be compared, and [change.Omitted] says why.
+//
+// # Who caused a difference
+//
+// Each version of the code stores a [Digest] of its results, by day and member. Comparing the digests of two versions
+// gives the [Evidence] of which members a deploy has changed, and [Counts.Causes] divides the differences by it.
+//
+// In this package, a trusted version is one that has no open finding and is not in doubt. Package change calls it
+// settled.
+//
+// # An example
+//
+// Monday has 100 orders. Support edits the total of one, and Tuesday's deploy rewords the mail. The comparison of
+// Monday finds 100 effects that differ in "mail.text", and one row that differs in "total". The new code's digest of
+// "mail.text" differs from the stored one, and its digest of "total" does not. So the 100 texts count against the
+// deploy, and the total is an earlier fault.
+package past
