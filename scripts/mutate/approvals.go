@@ -45,8 +45,8 @@ var approvals = []mutant{
 	{"approval: covers the policy", function("replay/reprocessamento_resumo"), "r.pedidos, r.politica, r.limites)", "r.pedidos, r.limites)"},
 	{"approval: covers what it means", function("replay/reprocessamento_resumo"), "else jsonb_build_array(r.significado) end", "else '[]' end"},
 	{
-		"approval: what a replay means does not change", meaning,
-		"    when (new.significado is distinct from old.significado)\n", "    when (false)\n",
+		"approval: what a replay means does not change", changeTables,
+		"when (new.significado is distinct from old.significado\n", "when (false\n",
 	},
 	{"approval: covers the limits", function("replay/reprocessamento_resumo"), "r.pedidos, r.politica, r.limites)", "r.pedidos, r.politica)"},
 	{"approval: covers the handler", function("replay/reprocessamento_resumo"), "jsonb_build_array(r.manipulador, extract", "jsonb_build_array(extract"},
@@ -205,9 +205,9 @@ var approvals = []mutant{
 	},
 
 	// Only roles that may send can change the effects of a replay.
-	{"prepare: a simulation stays what it was", prepared, "when (old.modo = 'simular'\n", "when (false\n"},
-	{"prepare: an apply may change", prepared, "when (old.modo = 'simular'\n", "when (true\n"},
-	{"prepare: its limits too", prepared, "new.politica,\n               new.limites)", "new.politica,\n               old.limites)"},
+	{"prepare: a simulation stays what it was", changeTables, "when (old.modo = 'simular' and", "when (false and"},
+	{"prepare: an apply may change", changeTables, "when (old.modo = 'simular' and", "when (true and"},
+	{"prepare: its limits too", changeTables, "new.pedidos, new.limites)", "new.pedidos, old.limites)"},
 	{"prepare: a limit is not lifted by a debt", prepared, "check (efeitos_tomados >= 0)", "check (true)"},
 	{"prepare: only for simulations", function("replay/reprocessamento_prepara"), "r.id = new.execucao_id and r.modo = 'simular'", "r.id = new.execucao_id"},
 	{"prepare: for that simulation", function("replay/reprocessamento_prepara"), "r.id = new.execucao_id and r.modo", "r.modo"},

@@ -2,7 +2,7 @@ package main
 
 const (
 	approvedRows     = "../batch/state/approved.go"
-	approvedWrites   = "../batch/engine/writing.go"
+	approvedWrites   = "../batch/engine/state.go"
 	approvedProof    = "../batch/engine/proof.go"
 	approvedColumns  = "../batch/state/catalogue.go"
 	approvedStops    = "../batch/send/stop.go"
@@ -64,7 +64,7 @@ var approving = []mutant{
 	{"deleted: a fold passes the deletion", approvedFolds, "e.Delete && !facts[e.Position].HasRow", "false"},
 	{"deleted: only beside a consumer", approvedDeleted, "return r.HasConsumer(ctx, q)", "return true, nil"},
 	{"left out: a key is passed", approvedReader, " || p.LeftOut[e.OrderID]", ""},
-	{"age: an old effect waits", approvedAges, "age > 0 && t.outcome == undecided", "age < 0"},
+	{"age: an old effect waits", approvedAges, "maxAge > 0 && task.outcome == outcomeUnsent", "maxAge < 0"},
 	{"age: an abandoned refusal is not retried", approvedAges, "policy.OnFailure = ledger.Keep", ""},
 	{"age: a released effect goes", approvedAges, "entry.reenvio or entry.reaberto or entry.pode_ter_saido", "false"},
 }

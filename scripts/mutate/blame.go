@@ -6,14 +6,16 @@ const (
 	blameMail    = "../batch/provider/smtp.go"
 	blameLists   = "../batch/provider/meaning.go"
 	blameSender  = "../batch/provider/smtprefusal.go"
-	blameQueue   = "../batch/send/putoff.go"
+	blameQueue   = "../batch/send/pauses.go"
 	blameParks   = "../batch/send/queue.go"
-	blameOutlook = "../batch/send/wake.go"
+	blameOutlook = "../batch/send/outlook.go"
+	blameCall    = "../batch/send/call.go"
+	blameDue     = "../batch/send/due.go"
 )
 
 var (
 	providerFiles = []string{blameBreaker, blameHolds, blameMail, blameLists, blameSender}
-	queueFiles    = []string{blameQueue, blameParks, blameOutlook}
+	queueFiles    = []string{blameQueue, blameCall, blameDue, blameParks, blameOutlook}
 )
 
 // One effect's failures close no provider, and a provider's failures use up no effects.
@@ -33,11 +35,14 @@ var blame = []mutant{
 	{"blame: until a mail is accepted", blameSender, " && !m.acceptedAny", ""},
 	{"blame: an accepted mail ends the doubt", blameSender, `m.acceptedAny, m.believedFor = true, ""`, "m.acceptedAny = true"},
 	{"blame: a sender for one recipient", blameMail, "!deferral.Of(ctx).Again", "deferral.Of(ctx).Again || true"},
-	{"blame: the queue remembers", blameQueue, ", again: t.putOff", ""},
-	{"blame: also while the provider is closed", blameQueue, "x.Looks = max(was.Looks, 1)", "x.Looks = 0"},
-	{"blame: pauses grow", blameQueue, "x.Looks = was.Looks + 1", "x.Looks = was.Looks"},
-	{"blame: a sweep tries once", blameQueue, " && !t.putOff", ""},
-	{"blame: others wait for their hours", blameOutlook, "cmp.Or(shut, putOff,", "cmp.Or(putOff, shut,"},
-	{"blame: a discard is noticed", blameOutlook, "x.chave) <> 'reservado'", "x.chave) = ''"},
-	{"blame: a tried effect leaves its chunk", blameParks, " && w.blocked.Closed != nil:", " && false:"},
+	{"blame: the queue remembers", blameCall, " wasPutOff: ready.wasPutOff,", ""},
+	{
+		"blame: also while the provider is closed", blameQueue,
+		"effect.Retries = max(former.Retries, 1)", "effect.Retries = 0",
+	},
+	{"blame: pauses grow", blameQueue, "\t\t\teffect.Retries = former.Retries + 1", "effect.Retries = former.Retries"},
+	{"blame: a sweep tries once", blameCall, " && !ready.wasPutOff", ""},
+	{"blame: others wait for their hours", blameOutlook, "cmp.Or(closed, putOff,", "cmp.Or(putOff, closed,"},
+	{"blame: a discard is noticed", blameDue, "put_off.chave) <> 'reservado'", "put_off.chave) = ''"},
+	{"blame: a tried effect leaves its chunk", blameParks, " && w.blocked.Closed != nil {", " && false {"},
 }

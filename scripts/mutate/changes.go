@@ -26,7 +26,10 @@ var changes = []mutant{
 	{"change: an acceptance stays", changeDecides, "(acrescidos is null or not new.aceito @> old.aceito)", "false"},
 	{"change: the role decides", changeDecides, "    new.decidida_por := session_user;\n", ""},
 	{"change: accepted up to the archive's end", changeDecides, "new.aceito_ate := (select", "perform (select"},
-	{"change: accepted unless told", changeAccepts, "not $2::boolean and", "$2::boolean is not null and"},
+	{
+		"change: accepted unless told", changeAccepts,
+		"not @rewrites::boolean and", "@rewrites::boolean is not null and",
+	},
 	{"change: accepted columns stay", changeAccepts, "table == nil || !hasValues", "table == nil || hasValues"},
 	{
 		"change: only its own doing", changeConcludes,
@@ -36,7 +39,7 @@ var changes = []mutant{
 		"change: no results are no evidence", changeEvidence,
 		"likeness == Equal", "(likeness == Equal || likeness == NoResults)",
 	},
-	{"change: unproven is no agreement", changeConcludes, "\t\tf.Prove()\n", ""},
+	{"change: unproven is no agreement", changeConcludes, "\t\tfinding.Prove()\n", ""},
 	{"change: no results are no agreement", changeLikeness, "\t\treturn NoResults\n", "\t\treturn Equal\n"},
 	{"change: doubt needs accepting", changeApproves, "if p.Doubted && ", "if false && p.Doubted && "},
 	{"change: no acceptance beside a repair", changeKeeps, "if len(repairing) > 0 {", "if len(repairing) > 9 {"},

@@ -1,11 +1,14 @@
 package main
 
 const (
-	gateLeft     = "../batch/send/left.go"
-	gateWithdraw = "../batch/send/withdraw.go"
+	gateLeft     = "../batch/send/abandoned.go"
+	gateWithdraw = "../batch/send/withdrawal.go"
 	gateChain    = "../batch/send/chain.go"
-	gateRead     = "../batch/send/read.go"
-	gateCorrect  = "../batch/send/correct.go"
+	gateRead     = "../batch/send/ledgerstatus.go"
+	gateCorrect  = "../batch/send/corrections.go"
+	gateRules    = "../batch/send/gate.go"
+	gateChunk    = "../batch/send/chunk.go"
+	gateSweep    = "../batch/send/sweepwork.go"
 	gateDoubts   = "../batch/store/doubts.go"
 	gating       = "../schema/migrations/00072_portao.sql"
 )
@@ -19,7 +22,8 @@ var (
 
 // gateFiles are tested in batch/engine first.
 var gateFiles = []string{
-	gating, gateLeft, gateChain, gateWithdraw, gateRead, gateCorrect, gateDoubts, portal, covers, withdraws, standing,
+	gating, gateLeft, gateRules, gateChunk, gateSweep,
+	gateChain, gateWithdraw, gateRead, gateCorrect, gateDoubts, portal, covers, withdraws, standing,
 	function("stop/efeito_detido"), function("withdraw/reprocessamento_retira"), function("withdraw/efeito_seguido"),
 	function("restore/reprocessamento_duvidoso"), function("purge/expurgo_poupa"),
 }
@@ -36,7 +40,7 @@ var gate = []mutant{
 	{"gate: open only without any stop", portal, "if not (paradas or duvida", "if not (duvida"},
 	{"gate: a pause holds the sweep", function("stop/efeito_detido"), "situacao = 'pausado' or ", ""},
 	{"gate: no resend from before the end", function("stop/efeito_detido"), " and v.criado_em > fim", ""},
-	{"gate: the sweep withdraws for an ended apply", gateLeft, `case l.Stopped != "":`, "case false:"},
+	{"gate: the sweep withdraws for an ended apply", gateLeft, `case reservation.ApplyState != "":`, "case false:"},
 	{"gate: the end of an apply withdraws", function("withdraw/reprocessamento_retira"), "(new) <> 'retirado' then", "(new) is not null then"},
 	{"gate: a revert ends an apply", standing, " or r.revertido_em >= r.terminado_em then", " then"},
 	{"gate: a repair has the whole scope", standing, "(n.posicao_de is null\n", "(true\n"},
@@ -47,21 +51,30 @@ var gate = []mutant{
 	{"gate: a refusal is remembered", withdraws, "when f.reaberto then", "when false then"},
 	{"gate: a cancellation closes no refusal", withdraws, " and m <> 'retirado-cancelado'", ""},
 	{"gate: a consumer may retry", withdraws, "when f.reenvio or v.vencida or", "when true or"},
-	{"gate: what may have left holds its key", gateWithdraw, "t.outcome, open = uncertain, true", "open = false"},
-	{"gate: a refusal is owed again", gateRead, "s.oweAgain(ctx, w); err != nil", "error(nil); err != nil"},
+	{
+		"gate: what may have left holds its key", gateWithdraw,
+		"task.outcome = outcomeUncertain\n\t\t\tstillBlocks = true", "stillBlocks = false",
+	},
+	{"gate: a refusal is owed again", gateRead, "s.reopenWithdrawnRefusals(ctx, work); err", "error(nil); err"},
 	{"gate: a dropped follower is on record", function("withdraw/efeito_seguido"), "where not exists", "where exists"},
-	{"gate: an outdated correction holds nothing", gateCorrect, "if unsent && (", "if unsent && false && ("},
-	{"gate: no retraction with a content", gateRead, "if t.misfit {", "if false {"},
-	{"gate: a withdrawn refusal leads nothing", gateChain, "e.Result == ledger.Refused && e", "false && e"},
-	{"gate: an uncertain correction may need another", gateCorrect, "t.corrects.Behind || t.misfit ||", ""},
-	{"gate: a restored correction may need another", gateCorrect, " && t.corrects.Truth != nil)", " && false)"},
-	{"gate: no follower waits for what nobody sends", gateChain, ", f.nobodySends():", ":"},
-	{"gate: every part leads", gateChain, "if o != undecided &&", "if false && o != undecided &&"},
-	{"gate: a fold is asked anew after a deploy", orderFind, "if r.redeployed {", "if false {"},
-	{"gate: an apply sends what was released", gateRead, "w.tasks[i].repeatReleased()", "_ = i"},
-	{"gate: a dropped follower needs no approval", gateRead, "planChains(w.Rules, w.chunk, w.tasks)", ""},
-	{"gate: a lost list holds everything", holdApproved, "if r.binding == query.ListGone {", "if false {"},
-	{"gate: an apply's correction holds", orderFind, "judge.Corrections = replay.Corrections(r.Rules)", "judge.Corrections = nil"},
+	{"gate: an outdated correction holds nothing", gateCorrect, "if isUnsent && ", "if isUnsent && false && "},
+	{"gate: no retraction with a content", gateCorrect, "if task.correction.hasWrongKind {", "if false {"},
+	{"gate: a withdrawn refusal leads nothing", gateChain, "entry.Result == ledger.Refused && ", "false && "},
+	{
+		"gate: an uncertain correction may need another", gateCorrect,
+		"t.correction.Behind || t.correction.hasWrongKind ||", "",
+	},
+	{"gate: a restored correction may need another", gateCorrect, " && t.correction.Truth != nil", " && false"},
+	{"gate: no follower waits for what nobody sends", gateChain, "prerequisite.hasNoSender():", "false:"},
+	{"gate: every part leads", gateChain, "if outcome != outcomeUnsent &&", "if false && outcome != outcomeUnsent &&"},
+	{"gate: a fold is asked anew after a deploy", gateChunk, "if run.wasRedeployed {", "if false {"},
+	{"gate: an apply sends what was released", gateRead, "work.tasks[i].adoptResend()", "_ = i"},
+	{"gate: a dropped follower needs no approval", gateRules, "planChains(work.Rules, work.chunk, work.tasks)", ""},
+	{"gate: a lost list holds everything", holdApproved, "if run.binding == query.ListGone {", "if false {"},
+	{
+		"gate: an apply's correction holds", orderFind,
+		"inspection.Corrections = replay.Corrections(run.Rules)", "inspection.Corrections = nil",
+	},
 	{"gate: in doubt by position", covers, " and (d.posicoes @> p_posicao) is not false", ""},
 	{"gate: in doubt after a late cancellation", function("restore/reprocessamento_duvidoso"), "when 'retirado' then", "when 'retirado' then false and"},
 	{"gate: in doubt, what an apply owes", gateDoubts, "if !replay.Sends(apply.Rules) {", "if true {"},

@@ -3,8 +3,9 @@ package main
 const (
 	tableCleanUp = "../batch/internal/feed/table/cleanup.go"
 	tableRead    = "../batch/internal/feed/table/read.go"
-	sourceHold   = "../batch/source/hold.go"
-	sourcePlace  = "../batch/source/place.go"
+	sourceHold   = "../batch/source/blockers.go"
+	sourcePlace  = "../batch/source/sequence.go"
+	sourceStore  = "../batch/source/archive.go"
 	sourceMerge  = "../batch/internal/merge/merge.go"
 )
 
@@ -14,7 +15,7 @@ var (
 	eraseCovers  = function("purge/expurgo_abrange")
 	eraseNeeds   = function("purge/expurgo_retidos")
 
-	sourceFiles = []string{tableCleanUp, tableRead, sourceHold, sourcePlace, sourceMerge}
+	sourceFiles = []string{tableCleanUp, tableRead, sourceHold, sourceStore, sourcePlace, sourceMerge}
 	eraseFiles  = []string{eraseTargets, eraseTraces, eraseCovers, eraseNeeds}
 )
 
@@ -26,12 +27,21 @@ var intake = []mutant{
 	{"source: numbers beyond the rows", tableRead, "r.round.goal = max(r.round.goal, r.round.issued)", ""},
 	{"source: a rollback is cleared once", tableRead, "r.Cleared = new(o.goal)", ""},
 	{"source: gaps are recorded", tableRead, "r.Gaps.add(r.After, r.value)", ""},
-	{"source: a stored reject holds", sourceHold, "one, found = stored.of(r)", "found = false"},
-	{"source: an illegible key holds", sourceHold, "if len(all.byValue) == 0 {", "if len(all.byValue) >= 0 {"},
-	{"source: the archive's reject holds", sourceHold, "if err == nil && n.hold(", "if false && n.hold("},
-	{"source: another source's reject holds", sourceHold, "!found && has && ", "false && has && "},
-	{"source: a row that turned up has no place", sourcePlace, "= m.Late || n.reading", "= n.reading"},
-	{"source: a row that is read again has none", sourcePlace, "n.reading == rereading || ", ""},
+	{
+		"source: a stored reject holds", sourceHold,
+		"stored.firstOfKey(row); found", "stored.firstOfKey(row); found && false",
+	},
+	{"source: an illegible key holds", sourceHold, "if len(x.byValue) == 0 {", "if len(x.byValue) >= 0 {"},
+	{
+		"source: the archive's reject holds", sourceStore,
+		"markedMore := s.markBlocked(", "markedMore := false && s.markBlocked(",
+	},
+	{
+		"source: another source's reject holds", sourceHold,
+		"return blocker, found && ", "return blocker, false && found && ",
+	},
+	{"source: a row that turned up has no place", sourcePlace, "= msg.Late || s.mode", "= s.mode"},
+	{"source: a row that is read again has none", sourcePlace, "s.mode == modeReread || ", ""},
 	{"source: the second hour", sourcePlace, "if second != 0 && ", "if false && "},
 	{"source: the earlier event of a key first", sourceMerge, " && (!has || e.At <= at)", " && (has || at == 0)"},
 	{"source: what others have not read", sourceMerge, "e.At <= horizon && ", ""},

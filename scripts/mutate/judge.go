@@ -7,7 +7,8 @@ const (
 	judgeLag        = "../batch/internal/lag/lag.go"
 	judgeAsAccepted = "../batch/internal/past/asaccepted.go"
 	judgeVerdicts   = "../batch/internal/check/judge.go"
-	judgeOutdates   = "../batch/internal/check/outdated.go"
+	judgeOutdates   = "../batch/internal/check/replace.go"
+	judgeRechecks   = "../batch/internal/check/recheck.go"
 	judgeRevisits   = "../batch/internal/check/revisit.go"
 	judgeTypes      = "../batch/internal/check/types.go"
 	judgeEarlier    = "../batch/internal/deploy/earlier/earlier.go"
@@ -16,7 +17,7 @@ const (
 	judgeExpects    = "../batch/projection/expected.go"
 	judgeCovers     = "../batch/projection/expectedeffects.go"
 	judgeContents   = "../batch/internal/accepted/content.go"
-	judgeSweeps     = "../batch/send/leftdoubted.go"
+	judgeSweeps     = "../batch/send/doubtedcode.go"
 	judgeResets     = "../batch/store/delete.go"
 )
 
@@ -29,22 +30,28 @@ var (
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
-	judgeRecords,
+	judgeRecords, judgeRechecks,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
 var judging = []mutant{
 	{"judge: lag is no fault of a row", judgeStates, "if !hasVersion && lags {", "if !hasVersion && lags && false {"},
-	{"judge: lag is no missing effect", judgeEffects, "case p.lags(w.event):", "case p.lags(w.event) && false:"},
+	{
+		"judge: lag is no missing effect", judgeEffects,
+		"case p.isLag(effect.event):", "case p.isLag(effect.event) && false:",
+	},
 	{"judge: a stuck consumer is no lag", judgeLag, "moved == nil || !moved.After(deadline)", "moved == nil"},
 	{
 		"judge: an effect that no event wants", judgeEffects,
 		"&& kinds.WasWanted(entry) {", "&& kinds.WasWanted(entry) && false {",
 	},
-	{"judge: wrong after lag is checked again", judgeVerdicts, "$8 and sem_lista_em is null,", "$8 and false,"},
+	{
+		"judge: wrong after lag is checked again", judgeVerdicts,
+		"@unlisted and sem_lista_em is null)", "@unlisted and false)",
+	},
 	{
 		"judge: a later day mends a row", judgeRevisits,
-		"(v.restante->>'Absent')::bigint > 0)", "(v.restante->>'Absent')::bigint < 0)",
+		"(verdict.restante->>'Absent')::bigint > 0)", "(verdict.restante->>'Absent')::bigint < 0)",
 	},
 	{
 		"judge: a verdict outlasts an unsettled deploy", judgeOutdates,
@@ -56,10 +63,10 @@ var judging = []mutant{
 	{"judge: a lost type is no other input", changeLikeness, " && !r.lacksTypes", ""},
 	{"judge: a later step covers a fold's message", judgeCovers, "if !inRow && r.Table", "if false && r.Table"},
 	{"judge: a later message is compared", judgeCovers, "!entry.FirstAttempt.After(a.InForceSince)", "true"},
-	{"judge: a changed column is accepted", changeConcludes, "v.addChangedColumns(&f.Differences)", ""},
-	{"judge: an older day is checked again", judgeRecords, "if len(f.begins) > 0 {", "if false {"},
+	{"judge: a changed column is accepted", changeConcludes, "v.addChangedColumns(&finding.Differences)", ""},
+	{"judge: an older day is checked again", judgeRecords, "if len(finding.begins) > 0 {", "if false {"},
 	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.Gaps)", "_ = r.Gaps"},
-	{"judge: a lift has its days checked", judgeOutdates, " or decision.suspensa_em is not null)", ")"},
+	{"judge: a lift has its days checked", judgeRechecks, " or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= leastUsual", "found.Usual < 0"},
 	{"judge: a reset keeps the digests before it", judgeResets, "then eventos else 0 end", "then 0 else 0 end"},
@@ -79,7 +86,7 @@ var judging = []mutant{
 	{"judge: a lifted override holds nothing", changeAccepts, " and decision.suspensa_em is null", ""},
 	{"judge: a waiting override holds nothing", changeAccepts, " and decision.vigente_em is not null", ""},
 
-	{"judge: a later fault is a check's", judgeCauses, "g.differsOnlyIn(accepted):", "false:"},
+	{"judge: a later fault is a check's", judgeCauses, "group.differsOnlyIn(accepted):", "false:"},
 	{"judge: an unreached event is a later one", judgeCovers, "a.UpTo || rowComesLater", "a.UpTo; _ = rowComesLater"},
 	{
 		"judge: lag keeps no void verdict", judgeOutdates,
@@ -92,7 +99,7 @@ var judging = []mutant{
 	{"judge: accept waits for a missing row", judgeEarlier, "lacking, fixed)", "lacking[:0], fixed)"},
 	{
 		"judge: late values are the deploy's", judgeEarlier,
-		"verdict.sem_lista_em < $2", "verdict.sem_lista_em < 'infinity'",
+		"verdict.sem_lista_em < @deployed_at", "verdict.sem_lista_em < 'infinity'",
 	},
 	{
 		"judge: a fix has the accepted members", judgeAsAccepted,
@@ -107,5 +114,5 @@ var judging = []mutant{
 	{"judge: doubt is inherited", changeLikeness, "(!contradictsBaseline ||", "(!contradictsBaseline && false ||"},
 	{"judge: doubt stays with its differences", changeLikeness, "c.Omitted.Earlier > 0", "c.Omitted.Earlier < 0"},
 	{"judge: doubt holds the sweep", judgeSweeps, "err != nil || trusted", "err != nil || trusted || true"},
-	{"judge: the sweep sends what is unchanged", judgeSweeps, "!unchanged[l.Key]", "len(unchanged) >= 0"},
+	{"judge: the sweep sends what is unchanged", judgeSweeps, "!unchanged[reservation.Key]", "len(unchanged) >= 0"},
 }

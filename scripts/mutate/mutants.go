@@ -13,7 +13,6 @@ const (
 	hardening = "../schema/migrations/00007_hardening.sql"
 	decision  = "../schema/migrations/00010_decisao.sql"
 	approval  = "../schema/migrations/00011_aprovacao.sql"
-	meaning   = "../schema/migrations/00016_significado.sql"
 	undoing   = "../schema/migrations/00031_desfazer.sql"
 	purging   = "../schema/migrations/00025_expurgo.sql"
 	bulk      = "../schema/migrations/00069_copia_em_lote.sql"

@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -25,6 +26,36 @@ func TestMutants_EachChangesOnePlace(t *testing.T) {
 			t.Errorf("%s: is in the list twice", m.name)
 		}
 		names[m.name] = true
+	}
+}
+
+// TestMutants_ChangeCurrentTriggers: a mutant of a trigger that a later migration replaces would change nothing.
+func TestMutants_ChangeCurrentTriggers(t *testing.T) {
+	trigger := regexp.MustCompile(`create (?:or replace )?trigger (\w+)[^;]*?\son (?:\S+\.)?(\w+)[^;]*;\n`)
+	migrations, err := filepath.Glob("../../schema/migrations/*.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	mutantsOf := map[string][]string{}
+	for _, migration := range migrations {
+		source, err := os.ReadFile(migration)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, found := range trigger.FindAllStringSubmatch(string(source), -1) {
+			name := found[1] + " on " + found[2]
+			if outdated := mutantsOf[name]; len(outdated) > 0 {
+				t.Errorf("%q: %s replaces their trigger %s", outdated, migration, name)
+			}
+			for _, m := range mutants {
+				if filepath.Base(m.file) == filepath.Base(migration) && strings.Contains(found[0], m.old) {
+					mutantsOf[name] = append(mutantsOf[name], m.name)
+				}
+			}
+		}
+	}
+	if len(mutantsOf) == 0 {
+		t.Error("found no mutant of any trigger")
 	}
 }
 

@@ -25,7 +25,7 @@ import (
 type trial struct {
 	dir     string
 	all     bool                     // do not stop at the first test that fails
-	built   map[string]bool          // test programs that serve every mutant of a migration
+	built   map[string]bool          // test programs that serve many mutants
 	catches map[string][]string      // by file: the tests that caught its mutants, the latest first
 	took    map[string]time.Duration // by test
 }
@@ -56,7 +56,7 @@ func knownToCatch(m mutant) []string {
 // try returns the tests that fail.
 func (t *trial) try(m mutant) (caught []string, err error) {
 	packages := []string{home(m.file)}
-	if m.inDatabase() && packages[0] != "./scripts/clients" && packages[0] != commands {
+	if m.inDatabase() && packages[0] != "./scripts/clients" {
 		packages = append(packages, cmp.Or(map[string]string{"./schema": "./ledger"}[packages[0]], "./schema"))
 	}
 	var tests []test
@@ -122,19 +122,26 @@ func (t *trial) build(m mutant, pkg string) ([]test, error) {
 		}
 		m, program, overlay["schema/mutated.go"] = fromFolder, filepath.Join(t.dir, filepath.Base(pkg)+".test"), source
 	}
+	// The tests of the commands build the program that they run, so their own program need not have the mutant.
+	isUnmutated := pkg == commands && m != fromFolder
+	if isUnmutated {
+		program = filepath.Join(t.dir, "unmutated.test")
+	}
 	source, list := program+".go", program+".json"
+	overlay[filepath.Join("ledger", m.file)] = source
+	replace, err := overlayOf(overlay)
+	if err := errors.Join(err, m.write(source), os.WriteFile(list, replace, 0o600)); err != nil {
+		return nil, err
+	}
 	if !t.built[program] {
-		overlay[filepath.Join("ledger", m.file)] = source
-		replace, err := overlayOf(overlay)
-		if err := errors.Join(err, m.write(source), os.WriteFile(list, replace, 0o600)); err != nil {
-			return nil, err
+		args := []string{"test", "-c", "-vet=off", "-gcflags=-N -l -dwarf=false", "-ldflags=-s -w", "-o", program}
+		if !isUnmutated {
+			args = append(args, "-overlay", list)
 		}
-		out, err := exec.Command("go", "test", "-c", "-vet=off", "-gcflags=-N -l -dwarf=false", "-ldflags=-s -w",
-			"-overlay", list, "-o", program, pkg).CombinedOutput()
-		if err != nil {
+		if out, err := exec.Command("go", append(args, pkg)...).CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("the mutant does not compile: %w: %s", err, out)
 		}
-		t.built[program] = m == fromFolder
+		t.built[program] = m == fromFolder || isUnmutated
 	}
 	names, err := exec.Command(program, "-test.list", listed).Output()
 	var tests []test
