@@ -68,8 +68,10 @@ func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []
 }
 
 // startOfGapSearch returns the position at which the search for gaps begins. A scope of a few orders may span years of
-// the archive, so its old positions are skipped. That is safe only after the open transactions have ended, because one
-// of them could fill any gap. If they take more than a second, nothing is skipped.
+// the archive, and searching all of that is slow.
+//
+// The search only serves to wait for open transactions. So this function gives those a second to end, and if they do,
+// the search is limited to the newest positions.
 func (e *Engine) startOfGapSearch(ctx context.Context, scope replay.Scope, first, last int64) (int64, error) {
 	start, err := gapsearch.Start(ctx, e.pool, scope, first, last)
 	if err != nil || start == nil {

@@ -22,7 +22,8 @@ type partitionLease struct {
 
 	Epoch        int64
 	LastPosition int64
-	// The checkpoint and the counters belong to the stage that the slice works.
+	// A partition has one checkpoint for computing states and another for sending effects, each with its counters.
+	// These fields hold the pair that the slice works on.
 	Checkpoint int64
 	Counters   replay.Counters
 }

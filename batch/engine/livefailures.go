@@ -74,8 +74,9 @@ func recordMissedHistory(ctx context.Context, tx pgx.Tx, result chunkResult) err
 	return nil
 }
 
-// blockBehindMissedHistory calls [recordMissedHistory] before a chunk's effects are sent. An ordered handler needs
-// that, because those failures must block the later events of their keys in the same chunk.
+// blockBehindMissedHistory protects the sequence of an ordered handler. If an import has made the live consumer skip a
+// recent event, that is recorded as a failure before the chunk's effects are sent. The failure then blocks the later
+// events of the same key.
 func (e *Engine) blockBehindMissedHistory(run *sliceRun) chunkPreparer {
 	return func(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
 		if !slices.ContainsFunc(chunk, func(event projection.Event) bool { return event.History }) {

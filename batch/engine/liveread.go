@@ -61,8 +61,9 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 	return chunk[:countPassable(chunk, after)], bytes, nil
 }
 
-// readPastHistory reads the next events up to a position. If a gap comes first and only imported history follows, it
-// searches further, until it finds a chunk with a new event.
+// readPastHistory reads the next events up to a position. The checkpoint may pass a gap only if a new event follows it,
+// and imported history does not count. After a gap, this function therefore reads on until it finds a chunk with a new
+// event.
 func (f *Follower) readPastHistory(ctx context.Context, run *sliceRun, after, last int64, limit int) (
 	[]projection.Event, int, error,
 ) {
@@ -118,7 +119,8 @@ func (f *Follower) ignoreHistory(chunk []projection.Event) {
 }
 
 // countPassable returns how many of a chunk's events the checkpoint may pass. It stops at a gap that only imported
-// history follows, because an import does not show that the source has got past the gap.
+// history follows. For example, an import may have added positions 200 to 300 while the source is still delivering
+// position 150.
 func countPassable(chunk []projection.Event, after int64) int {
 	upToLastNew := len(chunk)
 	for upToLastNew > 0 && chunk[upToLastNew-1].History {

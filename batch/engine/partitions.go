@@ -43,8 +43,7 @@ func (l *partitionLayout) coverAllPositions(scope replay.Scope) {
 	}
 }
 
-// positionRange returns the first and the last position of all partitions. A scope without an end stops at the last
-// event that planning saw, so adding 1 to the last position cannot overflow.
+// positionRange returns the first and the last position of all partitions, or an empty range if there are none.
 func (l *partitionLayout) positionRange() (first, last int64) {
 	if len(l.partitions) == 0 {
 		return 0, -1

@@ -25,8 +25,8 @@ const puritySampleSize = 64
 var errImpure = errors.New("the handler is not pure")
 
 // checkPurity computes a sample of events twice, and refuses the apply if their effects differ. A clock or a random
-// number in an effect would make each replay send it again, or correct it. An apply that is bound to a simulation needs
-// no such test. A fold gets each sampled event as if it were the first of its key.
+// number in an effect would make each replay send it again, or correct it. An approved apply needs no such test,
+// because each of its effects is compared with the simulation.
 func checkPurity(ctx context.Context, tx pgx.Tx, r replay.Replay, handler replay.Handler,
 	partitions []replay.Partition,
 ) error {

@@ -36,7 +36,7 @@ func (e *Engine) attachQueue(ctx context.Context, run *sliceRun, lease *partitio
 			err := e.pool.QueryRow(ctx, hasUnreadSQL, pgx.StrictNamedArgs{
 				"execution": lease.execution, "partition": lease.partition, "last_read": run.lastRead,
 			}).Scan(&hasUnread)
-			// The error can be ignored: the run stays with its chunk, and its next statement reports a lasting failure.
+			// After an error the sender just keeps waiting for its slow provider, which is safe.
 			return err == nil && hasUnread
 		},
 		Landed: func() {
@@ -136,7 +136,8 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 		case blocked == nil || blocked.Stuck:
 			return e.finishPartition(ctx, *lease)
 		case blocked.Closed != nil:
-			// One closed provider must end neither the replay nor a pass while unread events may have work for others.
+			// Unread events may have effects for other providers. While there are any, this wait is marked as
+			// secondary, so that it does not count towards giving up the replay or ending the pass.
 			blocked.Follows = run.Queue.Unread(ctx)
 			return e.endBlockedSlice(ctx, run, blocked, nil)
 		case !madeProgress || idlePolls >= extraPolls || blocked.Rest > extraPolls*extraPollPause:

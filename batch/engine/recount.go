@@ -111,7 +111,7 @@ func (e *Engine) reopenForLateEvents(ctx context.Context, r replay.Replay, parti
 	for i, part := range partitions {
 		events := archived[i].Events
 		read := part.Counters.Read
-		// Events that arrived between the two stages have been counted, but their states are not written yet.
+		// An event that arrived after the states were computed, but before the effects were sent, has no state yet.
 		stagesDisagree := readsTwice && part.Projection.Read != read
 		startsOver := events != read || stagesDisagree
 		if before := archived[-1]; i == 0 && before.Events > 0 {

@@ -12,8 +12,8 @@ import (
 	"reprise.dev/reprise/batch/write"
 )
 
-// chunkSteps has everything in which simulations, applies and live consumers treat a chunk differently. The steps are
-// chosen once for each slice.
+// chunkSteps has the steps that differ between simulations, applies and live consumers. They are chosen once for each
+// slice.
 type chunkSteps struct {
 	afterProjection []chunkRecorder
 
@@ -62,8 +62,8 @@ func (e *Engine) liveSteps(run *sliceRun) chunkSteps {
 	if replay.IsOrdered(run.Handler) {
 		steps.beforeEffects = append(steps.beforeEffects, e.blockBehindMissedHistory(run))
 	}
-	// Usually the write of a state shows whether its event was overtaken. It does not show that for a fold, whose state
-	// includes every event, nor does it show that a row is marked as deleted.
+	// An effect may be superseded because its row has a newer version or is marked as deleted. Writing the state
+	// usually reveals that, but folds and tables with soft deletes need a separate query.
 	if run.Table != nil && (run.Table.Folds() || run.Table.MarksDeletions()) {
 		steps.beforeEffects = append(steps.beforeEffects, e.markOvertaken(run))
 	}

@@ -15,15 +15,14 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// abandonedReservation is a reservation without an owner: its process died or gave it back, or a reviewer released it.
-// A sweep passes it through the gate like a waiting effect, in the name of the run that reserved it, but under this
-// host's rules.
+// abandonedReservation is a reservation without an owner: its process died or gave it back, or a reviewer allowed a
+// resend. A sweep sends the effect in the name of the run that reserved it, but with this host's rules.
 type abandonedReservation struct {
 	ledger.Retakable
 	reservationFacts
-	// handlerDecides says that the effect's kind belongs to a handler of this host. Only then does the handler's result
+	// isOwnKind says that the effect's kind belongs to a handler of this host. Only then does the handler's result
 	// show whether the effect is still wanted.
-	handlerDecides bool
+	isOwnKind bool
 }
 
 // reservationFacts is what the database knows about an abandoned reservation beyond its row in the ledger.
@@ -46,7 +45,7 @@ const reservationFactsSQL = `
 		left join lateral (select posicao, tipo from evento_arquivado where id = asked.event_id offset 0) event on true
 	order by asked.ordinal`
 
-// reservationGroup identifies the abandoned reservations that can pass the gate together.
+// reservationGroup identifies the abandoned reservations of one run and handler, which a sweep sends together.
 type reservationGroup struct {
 	execution string
 	handler   string // The name is empty if no handler of this host takes the events.
@@ -121,9 +120,9 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 			permission.mayAct, permission.err = s.Reader.MayActFor(ctx, row.Execution, row.Resend)
 			permissions[permissionKey{row.Execution, row.Resend}] = permission
 		}
-		// Any host may retry an effect that may have been sent, because the ledger holds it to the same provider and
-		// content. An effect that is computed now, or released by a person, needs a host with the replay's
-		// configuration.
+		// Any host may retry an effect with its stored content, because the ledger allows that retry only to the same
+		// provider. The ledger gives no such protection to a content that is computed anew, nor to a reviewer's resend.
+		// Those need a host with the replay's configuration.
 		needsConfiguration := row.Content == nil || row.Resend
 		rule, hasRule := s.Rules[row.Kind]
 		switch {
@@ -143,7 +142,7 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 			report.NoEvent++
 		default:
 			group := reservationGroup{execution: row.Execution, lacksConfiguration: !permission.mayAct}
-			group.handler, reservation.handlerDecides = s.findHandler(reservation)
+			group.handler, reservation.isOwnKind = s.findHandler(reservation)
 			groups[group] = append(groups[group], reservation)
 		}
 	}
@@ -171,9 +170,10 @@ func (s *Sender) findHandler(reservation abandonedReservation) (name string, own
 	return name, false
 }
 
-// sendAbandoned passes reservations through the gate, and returns those for which it had no time. It starts calls only
-// during a small part of its time limit. Reaching that limit therefore means that the database does not answer, and not
-// that a provider is slow.
+// sendAbandoned sends a group of reservations, and returns those that it had no time to start.
+//
+// A timeout keeps an unresponsive database from hanging the sweep. New calls start only early in that time, so that a
+// slow provider cannot cause the timeout.
 func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
 	report *SweepReport,
 ) ([]abandonedReservation, error) {
@@ -205,8 +205,8 @@ func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, rese
 	return nil, nil
 }
 
-// reportSweepWork counts the results of the work, and returns the reservations that only lacked the time for a call. If
-// that is true of all, it counts them as unfinished instead, so that the sweep ends.
+// reportSweepWork counts what became of the reservations, and returns the untried ones for another round. If this round
+// has tried none at all, they are counted as unfinished instead, because the sweep would otherwise never end.
 func (s *Sender) reportSweepWork(work *chunkWork, reservations []abandonedReservation,
 	report *SweepReport,
 ) []abandonedReservation {
@@ -245,8 +245,8 @@ func (s *Sender) reportReservation(work *chunkWork, key string, task *effectTask
 	case task.outcome.isConcluded() && task.outcome != outcomeElsewhere:
 		report.Retried++
 	case task.plan.blocker != nil:
-		report.countUnfinished(message.Behind(key, task.plan.blocker.key, task.plan.blocker.position, false))
-	case task.stage == stageTurnedAway:
+		report.countUnfinished(message.Behind(key, task.plan.blocker.effectKey, task.plan.blocker.position, false))
+	case task.stage == stageProviderClosed:
 		closure, _ := s.closureOfKind(work.Run, task.effect.Kind)
 		report.countUnfinished(closure.Why)
 	case work.blocked != nil:

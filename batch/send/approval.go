@@ -115,11 +115,11 @@ func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projectio
 	if len(reasons) == 0 {
 		return nil
 	}
-	if err := s.addEventsWithoutEffects(ctx, run, &approved); err != nil || run.binding == query.NeverListed {
+	if err := s.addEventsWithoutEffects(ctx, run, &approved); err != nil || run.approvalBinding == query.NeverListed {
 		return err
 	}
 	for task, reason := range reasons {
-		if run.binding == query.ListGone {
+		if run.approvalBinding == query.ListGone {
 			// Without the simulation's list, its events cannot be told from those that arrived later, so all are held.
 			reason = message.HeldUnlisted(task.effect.Key(), run.Simulation)
 		} else if !approved.wasSimulated[chunk[task.eventIndex].Position] {
@@ -136,12 +136,12 @@ func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projectio
 
 // eventsWithoutEffectsSQL finds the events between two positions that a simulation read without listing an effect.
 var eventsWithoutEffectsSQL = `
-	-- Earlier releases did not list such events. They have read all events of a partition that has not grown since.
+	-- Simulations by earlier releases of Reprise did not list their events without effects. For those, an event counts
+	-- as simulated if its partition has gained no events since.
 	with fully_read as materialized (
 		select posicao_de, posicao_ate from reprocessamento_particao part
 		where execucao_id = @simulation
-			-- The case keeps the costly count from running for other partitions, and for simulations that have the
-			-- list.
+			-- Counting is costly, so it is done only for partitions in the range, and only for such old simulations.
 			and case when posicao_de <= @last and posicao_ate >= @first and not exists (
 				select from reprocessamento_evento where execucao_id = @simulation and destino = 'no-effects')
 			then (contadores ->> 'Read')::bigint >= (select count(*) from evento_arquivado event
@@ -164,17 +164,17 @@ var eventsWithoutEffectsSQL = `
 // addEventsWithoutEffects marks those events as simulated for which the simulation had no effect to list.
 func (s *Sender) addEventsWithoutEffects(ctx context.Context, run *Run, approved *approvedEffects) error {
 	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
-		if run.binding == 0 {
+		if run.approvalBinding == 0 {
 			simulation, err := query.ReadReplay(ctx, tx, run.Simulation)
 			if err != nil {
 				return err
 			}
-			run.binding, err = query.BindingOf(ctx, tx, simulation)
+			run.approvalBinding, err = query.BindingOf(ctx, tx, simulation)
 			if err != nil {
 				return err
 			}
 		}
-		if run.binding != query.Listed {
+		if run.approvalBinding != query.Listed {
 			return nil
 		}
 		args := scopesql.Args(run.Scope, pgx.StrictNamedArgs{

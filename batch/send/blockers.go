@@ -21,10 +21,10 @@ const earlierEventsPage = 4096
 
 // versionSpan is a half-open range of versions of one key.
 type versionSpan struct {
-	key      string
+	eventKey string
 	from, to int64
-	// ownKeys is set if the span's first version is in the chunk. It is a JSON array with the keys of that event's
-	// effects, which the plan of the chunk takes care of.
+	// ownKeys is set if the range begins at an event of the current chunk. It has the keys of that event's effects, as
+	// a JSON array. The search for blockers skips them, because they are put in sequence in memory.
 	ownKeys string
 	// sequenceIndex identifies the [sequencedEvent] that comes right after the span.
 	sequenceIndex int
@@ -32,7 +32,7 @@ type versionSpan struct {
 
 func spanColumns(spans []versionSpan) (keys []string, from, to []int64, ownKeys []string) {
 	for _, span := range spans {
-		keys = append(keys, span.key)
+		keys = append(keys, span.eventKey)
 		from = append(from, span.from)
 		to = append(to, span.to)
 		ownKeys = append(ownKeys, span.ownKeys)
@@ -80,8 +80,9 @@ func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
 // tasksByKey has the unsent tasks of each key of an ordered handler, sorted by version.
 type tasksByKey map[string][]*effectTask
 
-// takeUnplanned advances the unsent tasks to stagePlanned. If the handler is ordered and any of them is new to the
-// plan, it returns all of them, because the blockers then have to be read again.
+// takeUnplanned advances the unsent tasks to stagePlanned, and returns the tasks whose blockers must be read from the
+// database. The result is empty unless the handler is ordered and a task is new, such as a correction that was just
+// added.
 func (w *chunkWork) takeUnplanned() tasksByKey {
 	hasNewTask := false
 	for i := range w.tasks {
@@ -111,7 +112,8 @@ func (w *chunkWork) takeUnplanned() tasksByKey {
 func (w *chunkWork) buildSequence(unsent tasksByKey) []versionSpan {
 	w.sequence = nil
 	for i := range w.chunk {
-		// An event without a result stays inside a span, because only the database knows whether it blocks its key.
+		// A poison or skipped event is not listed. The search for blockers then asks the database about it, like about
+		// any event outside the chunk.
 		if event := &w.chunk[i]; unsent[event.Order] != nil && hasResult(event) {
 			w.sequence = append(w.sequence, sequencedEvent{eventIndex: i})
 		}
@@ -124,8 +126,8 @@ func (w *chunkWork) buildSequence(unsent tasksByKey) []versionSpan {
 	spans := make([]versionSpan, len(w.sequence))
 	for i := range w.sequence {
 		event := &w.chunk[w.sequence[i].eventIndex]
-		spans[i] = versionSpan{key: event.Order, from: math.MinInt64, to: event.Version, sequenceIndex: i}
-		w.sequence[i].isFirstOfKey = i == 0 || spans[i-1].key != event.Order
+		spans[i] = versionSpan{eventKey: event.Order, from: math.MinInt64, to: event.Version, sequenceIndex: i}
+		w.sequence[i].isFirstOfKey = i == 0 || spans[i-1].eventKey != event.Order
 		if !w.sequence[i].isFirstOfKey {
 			spans[i].from = spans[i-1].to
 			spans[i].ownKeys = ownKeysJSON(tasksOfEvent(w.tasks, w.sequence[i-1].eventIndex))
@@ -138,8 +140,8 @@ func ownKeysJSON(tasks []effectTask) string {
 	keys := []string{}
 	for i := range tasks {
 		task := &tasks[i]
-		// The plan ignores a correction that its rule excludes. If an earlier attempt at it is uncertain, it must block
-		// its key all the same, so the database has to report it.
+		// A suppressed correction may have an uncertain earlier attempt, which must block later effects. Its key is
+		// omitted here, so that the search for blockers does not skip its row in the ledger.
 		isExcludedButUncertain := task.outcome.unblocksKey() && task.status.Standing == ledger.AlreadyUncertain
 		if task.role == roleOwned && !isExcludedButUncertain {
 			keys = append(keys, task.effect.Key())
@@ -171,8 +173,8 @@ func (s *Sender) findOutsideBlockers(ctx context.Context, work *chunkWork, unsen
 	return nil
 }
 
-// searchSpans examines the last candidates for a blocker in each span. It returns the rest of the spans in which it has
-// found none yet.
+// searchSpans looks for a blocker among the newest few candidates of each range of versions. Where it finds none, it
+// returns the older part of the range, which still has to be searched.
 func (s *Sender) searchSpans(ctx context.Context, work *chunkWork, spans []versionSpan, perSpan int) (
 	[]versionSpan, error,
 ) {
@@ -201,10 +203,10 @@ func (s *Sender) searchSpans(ctx context.Context, work *chunkWork, spans []versi
 	return remaining, nil
 }
 
-func nearestBlocker(newestFirst []earlierEvent, owedKeys map[int64]string) *blocker {
+func nearestBlocker(newestFirst []earlierEvent, owedKeys map[int64]string) *blockingEffect {
 	for _, event := range newestFirst {
 		if key, isOwed := owedKeys[event.Position]; isOwed || !event.NeedsHandler {
-			return &blocker{position: event.Position, key: cmp.Or(event.Key, key), isStuck: event.IsStuck}
+			return &blockingEffect{position: event.Position, effectKey: cmp.Or(event.Key, key), isStuck: event.IsStuck}
 		}
 	}
 	return nil
@@ -250,7 +252,8 @@ func (s *Sender) inspectEvents(ctx context.Context, run *Run, events []earlierEv
 	if err := s.findOwedEffects(ctx, work, s.readLedgerOnly); err != nil {
 		return nil, err
 	}
-	// The plan drops the followers of discarded effects, which nobody owes.
+	// The follower of a discarded effect will never be sent, and must not count as missing. Planning removes such
+	// followers.
 	planChunk(run.Rules, chunk, work.tasks, nil)
 
 	matchingKeys := map[int64]string{}

@@ -70,7 +70,8 @@ const blockerOfEventSQL = `
 			'' as key, run.id <> @own and not run.makes_progress as is_stuck, run.id <> @own as needs_handler,
 			run.id <> @live as may_be_corrected
 		from active_run run
-		-- The caller takes care of the events in its chunk, except for corrections that only an apply would send.
+		-- An event in the asking run's own chunk is skipped, because that run is sending its effects. The exception is
+		-- a live consumer, which sends no corrections and so must wait for those of an apply.
 		where (event.own_keys is null or (@skips_corrections::boolean and run.id <> @live))
 			and case when run.id = @live
 			-- The live consumer skips imported history, and comes back to the gaps before its checkpoint.
@@ -142,7 +143,7 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 			-- The blocker has been settled.
 			when (select` + entryUnblocksSQL + ` from efeito_aplicado entry where entry.chave = blocked.atras_chave)
 				then true
-			-- A follower is resumed with its prerequisite. It is woken here only if that has been withdrawn.
+			-- A follower whose prerequisite is neither in the ledger nor in the queue has nothing to wait for any more.
 			when blocked.is_chain then (select true from efeito_aplicado where chave = blocked.atras_chave) is null
 				and (select true from efeito_espera
 					where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave

@@ -53,7 +53,8 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 		correctionBody = task.correction.Body()
 	}
 	if statement, ok := s.Providers[task.rule.Provider].(statementProvider); ok && statement.Commits() {
-		// A statement must never become uncertain, so its refusal for age also takes only one transaction.
+		// The refusal is stored in the same transaction as the reservation. A crash between the two would make the
+		// effect uncertain, which must never happen to a statement.
 		if _, isTooOld := call.provider.(ageRefuser); isTooOld {
 			return s.Ledger.Transactor(refuseTooOld).Do(ctx, task.effect, nil)
 		}

@@ -54,7 +54,7 @@ func TestCall_AnswerNotRecorded(t *testing.T) {
 				}
 			}}
 			err := s.makeCall(t.Context(), &Run{}, call, func() bool { released++; return false })
-			if (err != nil) != c.fails || one.outcome != outcomePending || one.isFinal() ||
+			if (err != nil) != c.fails || one.outcome != outcomePending || one.isSentForGood() ||
 				calls != 1 || released != 1 {
 				t.Errorf("outcome %v after %d calls, %d places freed: %v", one.outcome, calls, released, err)
 			}

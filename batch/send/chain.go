@@ -63,14 +63,15 @@ func planFollower(rules map[string]replay.Rule, event *projection.Event, sibling
 		task.bar(message.NewError(message.NoPrerequisite(task.effect.Key(), task.rule.After)))
 	}
 	if task.outcome != outcomeUnsent {
-		// The task has ended. A wait that nothing satisfies keeps its other prerequisites from making it ready.
+		// This follower must never be sent. One extra count keeps it from becoming ready when its remaining
+		// prerequisites are sent.
 		task.plan.blocker = nil
 		node.waitsFor++
 	}
 }
 
-// hasNoSender reports whether the effect is wanted, but no run has begun it and this work only observes it. That
-// happens when a deploy adds an effect to an event that was processed before.
+// hasNoSender reports whether an effect is wanted although no run is going to send it. That happens when a deploy adds
+// an effect to an event that was processed before.
 func (t *effectTask) hasNoSender() bool {
 	return t.role == roleObserved && t.outcome == outcomeElsewhere && !t.wasBegun()
 }
@@ -92,8 +93,9 @@ func prerequisitesOf(rules map[string]replay.Rule, siblings []effectTask, follow
 	return ofKind
 }
 
-// addPrerequisites serves followers whose prerequisite has no task, as when this run suppresses its kind. It adds an
-// observed task for each prerequisite that the ledger has, and for each other one that its rule excludes.
+// addPrerequisites adds a read-only task for each prerequisite that this run does not send itself, so that the follower
+// knows whether it may be sent. For example, a replay that suppresses transfers may still send the mail for a transfer
+// that the ledger has as sent.
 func (s *Sender) addPrerequisites(ctx context.Context, work *chunkWork) error {
 	var asked entryQuery
 	isAsked := map[string]bool{}
@@ -124,7 +126,8 @@ func (s *Sender) addPrerequisites(ctx context.Context, work *chunkWork) error {
 	var added []effectTask
 	isInLedger := map[string]bool{}
 	for _, entry := range entries {
-		// No reviewer will decide about a refusal that was withdrawn, so a follower must not wait for it.
+		// This prerequisite was refused and later withdrawn. No reviewer will resend it, so its follower must not wait
+		// for it.
 		if entry.Result == ledger.Refused && entry.Reason == string(message.Withdrawn) {
 			continue
 		}

@@ -120,8 +120,8 @@ func positionsOf(chunk []projection.Event) []int64 {
 func (s *Sender) recomputeEvents(ctx context.Context, run *Run, positions []int64) ([]projection.Event, error) {
 	target := run.Target
 	if run.wasRedeployed {
-		// The apply has stored the results of its fold, but those come from the code before the deploy. Without the
-		// apply's id, the present handler is asked instead.
+		// Given an apply's id, Recompute returns the results of a fold as that apply stored them. After a deploy the
+		// present code must say whether an effect is still wanted, so the id is cleared.
 		target.Execution = ""
 	}
 	return write.New(s.Pool, s.Chunk, s.Log).Recompute(ctx, &target, positions, run.Live)

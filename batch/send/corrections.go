@@ -26,8 +26,8 @@ type sentEffect struct {
 type wantedCorrection struct {
 	replay.Correction
 	original *sentEffect
-	// hasWrongKind is set if the task would be a retraction with a content, or a correction without one. That happens
-	// when a restore has lost the content of an unfinished attempt, and the handler's result has changed since.
+	// hasWrongKind says that an unfinished attempt has fixed this key as a retraction while a correction is needed now,
+	// or the other way round. Normally the attempt would be repeated as it was, but a restore has lost its content.
 	hasWrongKind bool
 }
 
@@ -63,7 +63,8 @@ func (w *chunkWork) collectCorrectable() {
 		}
 		task.correctionsChecked = true
 
-		// An effect of another run may have been corrected since, even if its first content is the right one again.
+		// An equal first content does not prove that an effect is right. Another run may have sent 10 and corrected it
+		// to 12, while the right value is now 10 again.
 		mayBeWrong := task.status.Execution != w.Execution || task.status.Differs
 		switch {
 		case task.isOutdatedCorrection():
@@ -92,13 +93,13 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 		next := sent.nextCorrection
 		expectation := work.chunk[sent.eventIndex].Expectation(replay.StoredKind(work.Rules, sent.Kind), sent.Part)
 
-		// A correction that may have reached the provider is finished and counted, whatever a person has accepted
-		// since.
+		// An acceptance comes too late for a correction that may have reached the provider. This run still has to
+		// finish and report such a correction.
 		isUnderWay := next.Behind || sent.hasCorrectionInFlight() || sent.wasCorrectedBy(work.Execution)
 		switch {
 		case expectation.Stays && !isUnderWay:
-			// The effect is accepted as it was sent. Its unsent corrections are not withdrawn here, because a person
-			// may have told another apply to correct it in spite of the acceptance.
+			// A person has accepted the sent content, so this run sends no correction. It withdraws none either,
+			// because a reserved correction may belong to an apply with --rewrite-accepted.
 			sent.nextCorrection = replay.Correction{Of: next.Of, Told: next.Told}
 		case sent.rightContent == nil && sent.rule.Retraction == "":
 			if next.Differs {
@@ -149,7 +150,8 @@ func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.E
 		}
 	}
 
-	// The ledger is not read for a dropped task, so a row that the correction already has is dealt with here.
+	// The correction must not be sent, but an earlier attempt may have a row in the ledger. A reservation is withdrawn,
+	// and an uncertain row is noted so that it goes on blocking its key.
 	if task.isDropped() {
 		key := task.effect.Key()
 		if sent.hasCorrection(key, ledger.Reserved) {
@@ -162,8 +164,8 @@ func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.E
 	return task
 }
 
-// dropExcludedCorrections drops the unsent corrections that their own rule excludes, or that have the wrong kind. This
-// also applies to a correction that would only finish an earlier attempt.
+// dropExcludedCorrections ends the unsent corrections that are suppressed or superseded. It also ends a retraction
+// where a correction is needed now, and the other way round.
 func (w *chunkWork) dropExcludedCorrections() {
 	for i := range w.tasks {
 		task := &w.tasks[i]
@@ -215,8 +217,8 @@ func (s *Sender) readEarlierCorrections(ctx context.Context, run *Run, effects [
 	return s.readOriginalContents(ctx, run, effects)
 }
 
-// readOriginalContents covers effects whose first content is right again, but which have an unfinished correction. The
-// request of that correction quotes the first content, and the ledger's status includes a content only if it differs.
+// readOriginalContents reads the first content of an effect where a correction has to quote it and it is not loaded
+// yet. So far a first content was loaded only if it differs from the handler's result.
 func (s *Sender) readOriginalContents(ctx context.Context, run *Run, effects []sentEffect) error {
 	var asked entryQuery
 	byKey := map[string]*sentEffect{}
@@ -262,9 +264,9 @@ func compareWithLastSent(tasks []effectTask, effects []sentEffect) {
 	}
 }
 
-// clearAcceptedDifferences keeps accepted effects from counting as sent with another value. Most of them do not differ
-// anyway, because their sent content has become the expected one. That is not possible where the ledger has only a
-// hash.
+// clearAcceptedDifferences keeps effects whose sent values a person has accepted from being reported as sent with
+// another value. This matters where the ledger has only a hash, and so cannot supply the accepted content for the
+// comparison.
 func (w *chunkWork) clearAcceptedDifferences() {
 	for i := range w.tasks {
 		task := &w.tasks[i]

@@ -217,14 +217,14 @@ func (d *callDispatcher) takeCallResult(task *effectTask, call *effectCall, err 
 		d.work.Stopped.Store(true)
 	case err != nil:
 		d.endDispatch(nil, err)
-	case task.plan.node != nil && task.isFinal():
+	case task.plan.node != nil && task.isSentForGood():
 		d.assignLanes(task.plan.node.markSent())
 	}
 }
 
-// isFinal reports whether the effect was sent and no correction can follow it. Only then may the effects behind it
-// start without a new plan.
-func (t *effectTask) isFinal() bool {
+// isSentForGood reports whether the effect was sent and cannot need a correction. Only then may the effects that wait
+// for it start at once, because a correction would have to be sent before them.
+func (t *effectTask) isSentForGood() bool {
 	needsCorrection := t.status.Differs || t.isResending() || t.isOutdatedCorrection()
 	mayBeCorrectedByOthers := t.outcome != outcomeApplied && t.isCorrectable()
 	return t.wasSent() && !needsCorrection && !mayBeCorrectedByOthers

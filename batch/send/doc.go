@@ -2,14 +2,14 @@
 // consumers, one chunk of events at a time, and for sweeps, which finish abandoned reservations. Partitions and
 // checkpoints belong to package engine.
 //
-// Start reading at gate.go. It has every rule that a call must pass, in the order in which the rules apply.
+// Start reading at gate.go. It has the guards that every call must pass, in the sequence in which they apply.
 //
 // # The stages of an effect
 //
 //  1. Wanted: the handler has returned the effect, and the rule of its kind allows it. It is now an [effectTask].
 //  2. Read: the ledger has said whether the effect was sent before. If it was sent with another value, its correction
 //     becomes a further task. An unsent effect is admitted only if the approval covers it.
-//  3. Planned: the effect is ready, or it has a [blocker], which is an earlier effect that must be sent first.
+//  3. Planned: the effect is ready, or it has a blocker, which is an earlier effect that must be sent first.
 //  4. Called: an [effectCall] reserves the effect in the ledger, calls the provider, and stores the answer. A
 //     simulation predicts the result instead.
 //  5. Recorded: the engine stores the chunk's [Settled] result in the transaction that moves its checkpoint.
@@ -29,6 +29,10 @@
 //	AwaitsDelivery  The provider has put it off, so it is tried again after a pause.
 //	AwaitsRetry     Its reservation was given back, or the ledger's backoff has not passed.
 //	AwaitsAnswer    A call for it is in flight, in this process or another.
+//
+// If the whole run cannot go on, its untried effects stay out of the queue, and the checkpoint stays before their
+// events. That happens under a stop of all kinds, when all providers are closed, at a canary's limit, and when time is
+// up.
 //
 // [Sender.Resume] takes due effects from the queue. It asks the handler again and passes them through the same gate, so
 // an effect that is no longer wanted is withdrawn instead of sent. A sweep does the same for abandoned reservations.

@@ -49,8 +49,8 @@ const dueEffectsSQL = `
 			select posicao, chave` + fromSectionSQL + ` and section.name = 'nao-enviado' order by vez limit @page) put_off
 		where (select estado from efeito_aplicado where chave = put_off.chave) <> 'reservado') waiting
 	union all
-	-- Each section of blocked effects adds its name if it has any rows, so that an empty one costs no further
-	-- statement.
+	-- These extra rows tell the caller whether any effects wait behind blockers. If none do, it skips the costly search
+	-- for unblocked ones.
 	select 0, section.name from unnest(@blocked::text[]) section(name),
 		lateral (select` + fromSectionSQL + ` order by vez limit 1) waiting`
 
@@ -165,7 +165,8 @@ func (r *Run) longestScanPause() time.Duration {
 	return 5 * time.Second
 }
 
-// Lapped reports whether [Sender.Resume] has examined every blocked effect of a queue that has Lap set.
+// Lapped reports whether successive calls of [Sender.Resume] have gone through all effects that wait behind a blocker.
+// It requires [Queue.Lap].
 func (q *Queue) Lapped() bool {
 	for _, scan := range q.lapScans.Range {
 		if scan.(blockerScan).afterPosition != math.MaxInt64 {

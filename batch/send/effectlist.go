@@ -61,7 +61,7 @@ func (s *Settled) Keep(ctx context.Context, tx pgx.Tx, r *Run, partition int) er
 	return lists.store(ctx, tx, r, partition)
 }
 
-// KeepRuledOut takes the place of [Settled.Keep] in a replay whose rules suppress all effects.
+// KeepRuledOut stores the list of a chunk's suppressed effects, for a replay that sends nothing.
 func KeepRuledOut(ctx context.Context, tx pgx.Tx, r *Run, partition int, chunk []projection.Event) error {
 	lists := effectLists{}
 	lists.addRuledOut(r, chunk)

@@ -92,7 +92,7 @@ func (s *Sender) forecastSequence(ctx context.Context, work *chunkWork, unsent t
 		histories[key] = history
 		if history.firstMissing == noVersion {
 			lastVersion := work.versionOf(tasks[len(tasks)-1])
-			unexamined = append(unexamined, versionSpan{key: key, from: history.knownBelow, to: lastVersion})
+			unexamined = append(unexamined, versionSpan{eventKey: key, from: history.knownBelow, to: lastVersion})
 		}
 	}
 	firstStuck, err := s.readOtherVersions(ctx, work, unsent, func(key string) int64 {
@@ -155,7 +155,7 @@ func (s *Sender) findFirstMissing(ctx context.Context, work *chunkWork, spans []
 			span := page[index]
 			first := slices.IndexFunc(events, func(event earlierEvent) bool { return missingKeys[event.Position] != "" })
 			if first >= 0 {
-				histories[span.key].firstMissing = events[first].Version
+				histories[span.eventKey].firstMissing = events[first].Version
 			} else if len(events) == perSpan {
 				span.from = events[perSpan-1].Version + 1
 				spans = append(spans, span)

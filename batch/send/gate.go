@@ -12,20 +12,24 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// This file is the only way to a provider. Effects of a new chunk, of a queue, of a sweep and of a reviewer's resend
-// all pass the numbered rules below, from top to bottom. The other files hold the details of each rule.
+// This file is the gate: the only way to send an effect. Effects of a new chunk, of a queue, of a sweep and of a
+// reviewer's resend all go through the numbered guards below, from top to bottom. The other files hold the details.
+//
+// A sweep first selects the reservations that this host may send at all; see abandoned.go and doubtedcode.go. An effect
+// that was reserved before is not counted again by guard 15. It also skips guards 6 and 7 if a sweep repeats its stored
+// content, or a reviewer has allowed it.
 
 // newChunkWork lists the effects that a chunk wants, and the sent effects that it does not want any more.
 func (s *Sender) newChunkWork(ctx context.Context, run *Run, chunk []projection.Event) (*chunkWork, error) {
-	// Rule 1: Values that a person has accepted or overridden take precedence over the handler's.
+	// Guard 1: Values that a person has accepted or overridden take precedence over the handler's.
 	if err := run.Events.ExpectEffects(ctx, s.Pool, s.Ledger, run.Rules, chunk); err != nil {
 		return nil, err
 	}
 
-	// Rule 2: An effect that the rule of its kind suppresses or supersedes gets no task.
+	// Guard 2: An effect that the rule of its kind suppresses or supersedes gets no task.
 	tasks := wantedTasks(run.Execution, run.Rules, chunk)
 
-	// Rule 3: A handler may not return a correction itself, nor an effect that would contradict accepted numbers.
+	// Guard 3: A handler may not return a correction itself, nor an effect that would contradict accepted numbers.
 	barDirectCorrections(run, tasks)
 	barContradictions(run, chunk, tasks)
 
@@ -33,8 +37,8 @@ func (s *Sender) newChunkWork(ctx context.Context, run *Run, chunk []projection.
 	return &chunkWork{Run: run, chunk: chunk, tasks: mergeTasks(tasks, maybeSent), toCorrect: unwanted}, err
 }
 
-// passGate reads, plans and calls until no effect is ready any more. It always ends with a plan, because the plan says
-// what the remaining effects wait for.
+// passGate repeats three steps until nothing more can be sent: it reads the ledger, works out which effects are ready,
+// and calls their providers. It stops after the second step, so that each remaining effect knows what it waits for.
 func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 	if err := s.addPrerequisites(ctx, work); err != nil {
 		return err
@@ -64,7 +68,7 @@ func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 
 // readTasks compares the wanted effects with the ledger and with the approval.
 func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
-	// Rule 4: An effect that the ledger has as done or uncertain is not sent again. If it was sent with another value,
+	// Guard 4: An effect that the ledger has as done or uncertain is not sent again. If it was sent with another value,
 	// it gets a correction, which must pass the rule of its own kind.
 	readLedger := s.readLedgerForSimulation
 	if work.Mode == replay.Apply {
@@ -74,8 +78,8 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 		return err
 	}
 
-	// Rule 5: An effect is dropped or barred if the effect before it in its chain will never be sent. This comes before
-	// the approval, because a dropped effect needs none.
+	// Guard 5: An effect is dropped or barred if the effect before it in its chain will never be sent. This comes
+	// before the approval, because a dropped effect needs none.
 	planChains(work.Rules, work.chunk, work.tasks)
 
 	candidates := work.takeUnadmitted()
@@ -83,12 +87,12 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 		return nil
 	}
 
-	// Rule 6: An effect that seems to have been sent under a former key is held, unless a person has approved it.
+	// Guard 6: An effect that seems to have been sent under a former key is held, unless a person has approved it.
 	if err := s.findOrphans(ctx, work.Run, work.chunk, candidates); err != nil {
 		return fmt.Errorf("look for effects under former keys: %w", err)
 	}
 
-	// Rule 7: For the events of its simulation, an approved apply sends only what that simulation showed.
+	// Guard 7: For the events of its simulation, an approved apply sends only what that simulation showed.
 	if work.Simulation == "" {
 		return nil
 	}
@@ -100,12 +104,12 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 
 // planTasks returns the tasks that can be called now, and gives a blocker to each one that must wait for another.
 func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask, error) {
-	// Rule 8: An effect that was begun and must not be sent any more is withdrawn, so that it blocks no other effect.
+	// Guard 8: An effect that was begun and must not be sent any more is withdrawn, so that it blocks no other effect.
 	if _, err := s.withdrawDropped(ctx, work); err != nil {
 		return nil, err
 	}
 
-	// Rule 9: An effect of an ordered handler waits for the earlier versions of its key, whichever run owes them. A
+	// Guard 9: An effect of an ordered handler waits for the earlier versions of its key, whichever run owes them. A
 	// simulation only reports which effects would wait.
 	readSequence := s.forecastSequence
 	if work.Mode == replay.Apply {
@@ -117,8 +121,10 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 		}
 	}
 
-	// Rule 10: Within the chunk, an effect waits for those before it in its chain and in its key. A plan can drop
-	// further effects. If one of those may have been sent, it blocks its key after all, and the plan is made again.
+	// Guard 10: An effect waits for its prerequisites, and for earlier versions of its key in the same chunk.
+	//
+	// This step may also find followers that must be withdrawn. If one turns out to be uncertain or in flight, later
+	// effects must wait for it, so the step is repeated.
 	for {
 		ready := planChunk(work.Rules, work.chunk, work.tasks, work.sequence)
 		stillBlocks, err := s.withdrawDropped(ctx, work)
@@ -131,14 +137,14 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 // assignLanes puts ready tasks into the lanes of their providers. The caller holds the dispatcher's lock.
 func (d *callDispatcher) assignLanes(ready []*effectTask) {
 	for _, task := range ready {
-		// Rule 11: No effect of a kind under an emergency stop is called. Under a stop of all kinds, [Sender.dispatch]
+		// Guard 11: No effect of a kind under an emergency stop is called. Under a stop of all kinds, [Sender.dispatch]
 		// does not get this far.
 		if _, isStopped := d.stoppedKinds[task.effect.Kind]; isStopped {
-			task.stage = stageTurnedAway
+			task.stage = stageProviderClosed
 			continue
 		}
 
-		// Rule 12: An effect that is too old goes to a stand-in for its provider, which refuses it without a request.
+		// Guard 12: An effect that is too old goes to a stand-in for its provider, which refuses it without a request.
 		name := task.rule.Provider
 		provider, isConfigured := d.Providers[name]
 		if len(d.tooOldKeys) > 0 && d.tooOldKeys[task.effect.Key()] {
@@ -157,7 +163,7 @@ func (d *callDispatcher) assignLanes(ready []*effectTask) {
 func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	work := d.work
 
-	// Rule 13: The provider's concurrency, rate, sending hours and circuit breaker must allow a call.
+	// Guard 13: The provider's concurrency, rate, sending hours and circuit breaker must allow a call.
 	release, err := provider.Acquire(d.acquireCtx, work.Holder)
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -169,13 +175,13 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 		d.closures.Delete(lane.name)
 	}
 
-	// Rule 14: No call starts after the run was stopped or its time is up.
+	// Guard 14: No call starts after the run was stopped or its time is up.
 	if work.hasEnded() || work.isTimeUp() {
 		release()
 		return
 	}
 
-	// Rule 15: A canary sends no more effects than its limit.
+	// Guard 15: A canary sends no more effects than its limit.
 	next := heap.Pop(lane).(readyTask)
 	call := newEffectCall(work, next, provider)
 	if allowed, err := d.takePermit(d.callCtx, work.Run, call); !allowed {
@@ -189,15 +195,15 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 // makeCall reserves one effect, calls its provider and stores the answer. It returns errors of the database only. An
 // error of the provider becomes the call's outcome.
 //
-// The release function frees the call's place at the provider, and reports whether another effect waits for that place.
-// The ledger calls it only when no further effect can be reserved without this answer being stored. A crash therefore
-// makes at most as many effects uncertain as the provider has places.
+// The function release lets the provider's next call start, and reports whether one is waiting. The ledger stores this
+// call's answer no later than it reserves that next effect. With 16 concurrent calls, a crash therefore makes at most
+// 16 effects uncertain.
 func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, release func() bool) error {
 	release = sync.OnceValue(release)
 	defer release()
 	task := &call.task
 
-	// Rule 16: The request must be possible. Its recipient must exist, and the provider's client must be able to build
+	// Guard 16: The request must be possible. Its recipient must exist, and the provider's client must be able to build
 	// it.
 	if err := s.loadRequestContext(ctx, task, replay.Apply); err != nil || task.outcome == outcomeBarred {
 		return errors.Join(err, s.returnPermit(ctx, run, call))
@@ -210,8 +216,8 @@ func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, relea
 		return s.returnPermit(ctx, run, call)
 	}
 
-	// Rule 17: The ledger must grant the reservation. This rule is the one that prevents a duplicate, because all that
-	// was read above may be outdated by now. The database also refuses here after an emergency stop, a pause or a
+	// Guard 17: The ledger must grant the reservation. This guard is the one that prevents a duplicate, because all
+	// that was read above may be outdated by now. The database also refuses here after an emergency stop, a pause or a
 	// restore.
 	result, err := s.reserveAndCall(ctx, call, release)
 	if err != nil {

@@ -52,12 +52,13 @@ func (l *providerLane) Pop() any {
 func (d *callDispatcher) addToLane(name string, provider Provider, task *effectTask) {
 	lane := d.lanes[name]
 	if lane == nil {
-		// Lanes are prepared only for the providers of the kinds that the handler has declared.
+		// The lane does not exist yet if the effect is too old, or if the handler has returned a kind that it did not
+		// declare.
 		lane = &providerLane{name: name}
 		d.lanes[name] = lane
 	}
 	if lane.closed != nil {
-		task.stage = stageTurnedAway
+		task.stage = stageProviderClosed
 		return
 	}
 	task.stage = stagePlanned
@@ -98,7 +99,7 @@ func (d *callDispatcher) closeLane(lane *providerLane, err error) {
 	lane.closed = &Blocked{Why: message.Provider(lane.name, closed.Why), Closed: closed}
 	d.closures.Store(lane.name, providerClosure{*lane.closed, time.Now()})
 	for _, ready := range lane.ready {
-		ready.task.stage = stageTurnedAway
+		ready.task.stage = stageProviderClosed
 	}
 	lane.ready = nil
 }

@@ -61,7 +61,8 @@ func (s *Sender) readLedgerOnly(ctx context.Context, work *chunkWork) error {
 	return s.readStatuses(ctx, takeUnread(work.tasks))
 }
 
-// readLedgerForApply is the [ledgerReader] of a run that sends. It also brings outdated rows of the ledger up to date.
+// readLedgerForApply is the [ledgerReader] of a run that sends. It also writes: it makes expired reservations
+// uncertain, and returns refused effects to review if they are wanted again.
 func (s *Sender) readLedgerForApply(ctx context.Context, work *chunkWork) error {
 	resent := finishResends(work.tasks)
 	if err := s.readStatuses(ctx, append(takeUnread(work.tasks), resent...)); err != nil {
@@ -80,14 +81,15 @@ func (s *Sender) readLedgerForApply(ctx context.Context, work *chunkWork) error 
 // handler gives now. The task first sends the content that the reviewer saw. The handler's content can only follow as a
 // correction.
 type reviewerResend struct {
-	// handlerContent is set aside here during the resend, and is nil afterwards.
+	// handlerContent keeps what the handler computed, while the task carries the content that the reviewer saw. It is
+	// nil once the resend was made.
 	handlerContent json.RawMessage
 }
 
 func (t *effectTask) isResending() bool { return t.resend != nil && t.resend.handlerContent != nil }
 
-// adoptResend makes the task send the content that a reviewer has released, if there is one. A task does that only
-// once. The reviewer's decision takes the place of an approval.
+// adoptResend handles an effect whose resend a reviewer has allowed, but for which the handler now gives another
+// content. The task switches to the content that the reviewer saw, which needs no further approval.
 func (t *effectTask) adoptResend() {
 	isReleasedWithOtherContent := t.outcome == outcomePending && t.status.Standing == ledger.InFlight &&
 		t.status.Reason == ledger.ReasonContent && t.status.Differs
@@ -100,8 +102,9 @@ func (t *effectTask) adoptResend() {
 	t.advanceTo(stageAdmitted)
 }
 
-// finishResends gives the handler's content back to the tasks that have made their resend, and returns those tasks.
-// Reading their rows again shows that they now need a correction.
+// finishResends undoes [effectTask.adoptResend] after the call: each such task switches from the content that the
+// reviewer saw back to the handler's. The caller compares the returned tasks with the ledger again, which leads to
+// their corrections.
 func finishResends(tasks []effectTask) []*effectTask {
 	var resent []*effectTask
 	for i := range tasks {

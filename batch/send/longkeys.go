@@ -18,7 +18,8 @@ const shortHistory = 64
 //
 // If more is unsettled than those keys have events, this way is the slower one. The statement then returns nothing.
 const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
-		-- Versions need not be consecutive, so the number of events is estimated from the distance of the last ones.
+		-- A key's versions may skip numbers. Its count of events is therefore extrapolated from how dense its newest
+		-- versions are.
 		select span.ordinal, span.key, span.beyond,
 			(span.beyond::numeric - oldest.versao) * @short::int / (span.beyond::numeric - recent.versao) as events
 		from unnest(@keys::text[], @to::bigint[]) with ordinality span(key, beyond, ordinal),
@@ -26,7 +27,8 @@ const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
 				order by versao desc offset @short::int limit 1) recent,
 			lateral (select versao from evento_arquivado where pedido_id = span.key order by versao limit 1) oldest
 	), budget as materialized (
-		-- Events that lie side by side are much cheaper to read than to look up.
+		-- The budget allows one index look-up for each event of the long keys. Scanning consecutive positions is
+		-- cheaper, so it allows 16 times as many of those.
 		select look_ups, 16 * look_ups as events
 		from (select least(coalesce(sum(events), 0), 200000)::bigint as look_ups from long_key) estimate
 	), stretch(first, last) as materialized (
@@ -61,7 +63,7 @@ const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
 	select long_key.ordinal::int - 1 as span,
 		min(unsettled.versao) filter (where unsettled.versao < long_key.beyond) as first,
 		max(unsettled.versao) filter (where unsettled.versao < long_key.beyond) as last
-	-- A full join is never planned as a nested loop.
+	-- A nested loop over these two lists would take quadratic time. PostgreSQL never uses one for a full join.
 	from long_key full join unsettled on unsettled.pedido_id = long_key.key
 	-- A list that has reached its limit may be incomplete, and proves nothing.
 	where (select count(*) from stretch) < (select look_ups from budget)
@@ -75,10 +77,10 @@ func (s *Sender) skipSettledHistory(ctx context.Context, work *chunkWork, spans 
 	var keys []string
 	var ends []int64
 	for i := range spans {
-		// Most keys begin with version 1, and so have no history to skip.
+		// An event with version 1 has no predecessors, so it needs no query.
 		if span := &spans[i]; span.from == math.MinInt64 && span.to > 1 {
 			histories = append(histories, span)
-			keys = append(keys, span.key)
+			keys = append(keys, span.eventKey)
 			ends = append(ends, span.to)
 		}
 	}

@@ -71,11 +71,11 @@ func (w worker) mayCall() (calls []int) {
 			continue
 		}
 		outcomes := [...]effectOutcome{
-			free: outcomeUnsent, flying: outcomePending, inDoubt: outcomeUncertain, cleared: outcomeRegistered,
+			free: outcomeUnsent, flying: outcomePending, inDoubt: outcomeUncertain, cleared: outcomeSettledBefore,
 		}
 		tasks = append(tasks, effectTask{eventIndex: v, rule: &replay.Rule{}, outcome: outcomes[w.seen[v]]})
 		if links = append(links, sequencedEvent{eventIndex: v, isFirstOfKey: len(links) == 0}); w.barrier[v] {
-			links[len(links)-1].outsideBlocker = &blocker{}
+			links[len(links)-1].outsideBlocker = &blockingEffect{}
 		}
 	}
 	for ready := planChunk(nil, chunk, tasks, links); len(ready) > 0; ready = ready[1:] {

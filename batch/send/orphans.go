@@ -22,7 +22,8 @@ import (
 const sampledEvents = 64
 
 const (
-	// liveCountersSQL lists the kinds that live consumers have counted, and whether the given checkpoint did so.
+	// liveCountersSQL lists the kinds of effect that live consumers have sent, and whether it was this handler's
+	// consumer.
 	liveCountersSQL = `
 		select name as kind, consumer.execucao_id = @checkpoint as own
 		from reprocessamento_checkpoint consumer, lateral (
@@ -33,8 +34,8 @@ const (
 			-- A kind that was only ever suppressed has no rows in the ledger.
 			and not counts @> '{"Applied":0,"Registered":0,"Uncertain":0}'`
 
-	// earlierKindsSQL lists the kinds that live consumers and recent replays have counted, and whether this handler did
-	// so.
+	// earlierKindsSQL lists the kinds of effect in the counters of live consumers and recent replays, and whether any
+	// of those runs was of this handler.
 	earlierKindsSQL = `
 		select kind, bool_or(own) from (` + liveCountersSQL + `
 			union all
@@ -96,8 +97,8 @@ func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.E
 		return err
 	}
 	for _, entry := range entries {
-		// A restore or a seed puts every configured kind in doubt, whether or not the event ever wanted it. Such a row
-		// is no sign of a rename.
+		// A restore or a seed adds an uncertain row without a content for every configured kind. Such a row does not
+		// show that the event ever had that effect, so it is no orphan.
 		_, hasRule := run.Rules[entry.Kind]
 		if hasRule && entry.ContentUnknown() && entry.Result != ledger.Applied {
 			continue
@@ -132,9 +133,8 @@ func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {
 	}
 }
 
-// seemsToRepeat reports whether a new effect seems to take the place of an orphan. That is so if this handler used to
-// send the orphan's kind, if a part was added or dropped, or if the contents are the same. The kinds of other programs
-// that share the ledger do not count.
+// seemsToRepeat reports whether a new effect is probably an orphan under a new key. There are three signs: this handler
+// has stopped sending the orphan's kind, the two keys differ only in having a part, or the contents are equal.
 func (r *Run) seemsToRepeat(task *effectTask, orphan ledger.Entry) bool {
 	wasOwnKind, wasCounted := r.earlierKinds[orphan.Kind]
 	_, hasRule := r.Rules[orphan.Kind]

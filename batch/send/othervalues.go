@@ -34,8 +34,8 @@ func (r *otherValueRows) add(key, order string, sent, right []byte, inDoubt bool
 	r.inDoubt = append(r.inDoubt, inDoubt)
 }
 
-// addCorrection notes a correction in the row of the effect that it corrects. It adds that row if the effect has no
-// task that differs, as with a retraction.
+// addCorrection stores a correction's key beside the effect that it corrects. It first lists that effect if necessary.
+// A retracted effect, for example, is not listed yet, because the handler no longer returns it.
 func (r *otherValueRows) addCorrection(task *effectTask, order string) {
 	correction := task.correction
 	if _, isListed := r.indexByKey[correction.Of]; !isListed {

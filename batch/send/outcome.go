@@ -10,22 +10,22 @@ const (
 	outcomeUnsent  effectOutcome = iota // The effect still needs a call.
 	outcomePending                      // A call is in flight, or was made without a final answer.
 
-	outcomeElsewhere  // The effect is unfinished, and it is another run's job to finish it.
-	outcomeBarred     // The effect is held, or the ledger cannot store it, or no request can be built for it.
-	outcomeWaiting    // The effect is in the queue of its partition.
-	outcomeApplied    // This run has sent the effect. In a simulation, the apply would send it.
-	outcomeRegistered // Another run has sent the effect, or a reviewer has discarded it.
-	outcomeRefused    // The provider has refused the effect, or it was too old.
-	outcomeUncertain  // The effect may have been sent, and needs a look-up or a person.
-	outcomeSuppressed // The effect's kind is switched off, or the effect is no longer wanted.
-	outcomeSuperseded // The key's state is newer than the effect's event, or its row is marked as deleted.
+	outcomeElsewhere     // The effect is unfinished, but this run is not the one to send it.
+	outcomeBarred        // The effect is held, or the ledger cannot store it, or no request can be built for it.
+	outcomeWaiting       // The effect is in the queue of its partition.
+	outcomeApplied       // This run has sent the effect. In a simulation, the apply would send it.
+	outcomeSettledBefore // Another run has sent the effect, or a reviewer has discarded it.
+	outcomeRefused       // The provider has refused the effect, or it was too old.
+	outcomeUncertain     // The effect may have been sent, and needs a look-up or a person.
+	outcomeSuppressed    // The effect's kind is switched off, or the effect is no longer wanted.
+	outcomeSuperseded    // The key's state is newer than the effect's event, or its row is marked as deleted.
 )
 
 func (o effectOutcome) isConcluded() bool { return o > outcomePending }
 
 // unblocksKey reports whether the later effects of an ordered key may follow an effect with this outcome.
 func (o effectOutcome) unblocksKey() bool {
-	return o == outcomeApplied || o == outcomeRegistered || o == outcomeSuppressed || o == outcomeSuperseded
+	return o == outcomeApplied || o == outcomeSettledBefore || o == outcomeSuppressed || o == outcomeSuperseded
 }
 
 // String returns the name under which a replay's list of effects stores the outcome.
@@ -33,7 +33,7 @@ func (o effectOutcome) String() string {
 	switch o {
 	case outcomeApplied:
 		return "applied"
-	case outcomeRegistered:
+	case outcomeSettledBefore:
 		return "registered"
 	case outcomeRefused:
 		return "refused"
@@ -52,7 +52,7 @@ func countOutcome(counters *replay.EffectCounters, outcome effectOutcome) {
 	switch outcome {
 	case outcomeApplied:
 		counters.Applied++
-	case outcomeRegistered:
+	case outcomeSettledBefore:
 		counters.Registered++
 	case outcomeRefused:
 		counters.Refused++

@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// sectionHead is the first waiting effect in one section of a queue.
+// sectionHead is the first of a queue's effects that wait for one and the same reason.
 type sectionHead struct {
 	waitingEffect
 	SectionSize int64 // The count stops at mostCounted.
@@ -55,9 +55,11 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 	return blocked, err
 }
 
-// chooseWaitReason prefers a wait that ends by itself soon. After that, a closed provider comes before an effect that
-// is put off again and again, so that a replay does not give up over one effect while others wait for their sending
-// hours.
+// chooseWaitReason picks the one reason that a waiting replay reports. Short waits come first, then a closed provider,
+// then an effect that is put off repeatedly, and blockers last.
+//
+// The choice matters, because a replay that reports a put-off effect gives up after a while. It must not do that while
+// other effects only wait for their sending hours.
 func (s *Sender) chooseWaitReason(ctx context.Context, run *Run, heads []sectionHead) (*Blocked, error) {
 	var closed, putOff, behindOthers *Blocked
 	for _, head := range heads {

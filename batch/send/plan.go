@@ -13,15 +13,16 @@ type taskPlan struct {
 	// node is nil if the task depends on no other task, and no other task depends on it.
 	node *dependencyNode
 	// blocker is nil if the task waits for no other effect.
-	blocker *blocker
+	blocker *blockingEffect
 }
 
-// blocker is an earlier effect that keeps later ones from being sent.
-type blocker struct {
+// blockingEffect is an earlier effect that keeps later ones from being sent.
+type blockingEffect struct {
 	position int64
-	// key is empty if only the blocking event is known, because no run has read it yet or it is a poison event.
-	key string
-	// isStuck says that the blocker will not go away unless a person acts.
+	// effectKey is empty if only the blocking event is known, because no run has read it yet or it is a poison event.
+	effectKey string
+	// isStuck says that waiting for the blocker is pointless for now. It needs a person, or the run that should send it
+	// has made no progress for a minute.
 	isStuck bool
 }
 
@@ -29,9 +30,9 @@ type blocker struct {
 type sequencedEvent struct {
 	eventIndex   int
 	isFirstOfKey bool
-	// outsideBlocker is the nearest blocker between this event and the previous one of the list that is not one of the
-	// chunk's own tasks.
-	outsideBlocker *blocker
+	// outsideBlocker is an unfinished earlier effect of the event's key that this chunk does not send, such as one in
+	// another partition. It is nil if there is none since the key's previous event in the chunk.
+	outsideBlocker *blockingEffect
 }
 
 // dependencyNode is a node in the graph of which task must be sent before which. A node without a task stands for all
@@ -74,16 +75,16 @@ func (t *effectTask) ensureNode() *dependencyNode {
 func (t *effectTask) hasStuckBlocker() bool { return t.plan.blocker != nil && t.plan.blocker.isStuck }
 
 func (t *effectTask) isReady() bool {
-	return t.outcome == outcomeUnsent && t.plan.blocker == nil && t.stage != stageTurnedAway
+	return t.outcome == outcomeUnsent && t.plan.blocker == nil && t.stage != stageProviderClosed
 }
 
 // blockerForFollowers returns the blocker that the effects behind this task should name. That is the first one found,
 // unless a later one is stuck and the first is not. A task that is itself blocked passes its own blocker on, so that a
 // whole line of effects names the same cause and is woken together.
-func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *blocker) *blocker {
+func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *blockingEffect) *blockingEffect {
 	own := t.plan.blocker
 	if own == nil {
-		own = &blocker{position: event.Position, key: t.effect.Key(), isStuck: t.outcome.isConcluded()}
+		own = &blockingEffect{position: event.Position, effectKey: t.effect.Key(), isStuck: t.outcome.isConcluded()}
 	}
 	if foundSoFar == nil || (own.isStuck && !foundSoFar.isStuck) {
 		return own
@@ -110,7 +111,7 @@ func planChunk(rules map[string]replay.Rule, chunk []projection.Event, tasks []e
 // planSequence makes each task of an ordered handler wait for the unfinished effects of its key's earlier versions.
 func planSequence(chunk []projection.Event, tasks []effectTask, sequence []sequencedEvent) {
 	var earlierVersions *dependencyNode
-	var keyBlocker *blocker
+	var keyBlocker *blockingEffect
 	for _, event := range sequence {
 		if event.isFirstOfKey {
 			keyBlocker = nil
@@ -121,7 +122,8 @@ func planSequence(chunk []projection.Event, tasks []effectTask, sequence []seque
 				nearest.isStuck = true
 			}
 			keyBlocker = &nearest
-			// No call of this chunk can remove an outside blocker, so its node is never marked as sent.
+			// This blocker is not sent by this chunk. The later tasks therefore depend on a placeholder, which never
+			// makes them ready.
 			earlierVersions = &dependencyNode{}
 		}
 

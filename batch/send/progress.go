@@ -19,7 +19,8 @@ type chunkProgress struct {
 	hasChanged     bool
 }
 
-// reset starts counting anew, with the tasks that need no call.
+// reset starts the counts anew. Effects that need no call, such as those that were sent before, count as finished at
+// once.
 func (p *chunkProgress) reset(tasks []effectTask) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

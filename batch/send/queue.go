@@ -19,14 +19,15 @@ type Queue struct {
 	Partition  int
 	// Counted are the partition's counters as they were last recorded.
 	Counted *replay.Counters
-	// Turn is the time for which one call of [Sender.Resume] starts new calls.
+	// Turn limits how long [Sender.Resume] keeps starting requests before it returns, so that new events get their turn
+	// too.
 	Turn time.Duration
 	// Unread reports whether the run has events to read beyond its current chunk.
 	Unread func(context.Context) bool
 	// Landed is called when the calls that were still in flight at the end of their chunk have ended.
 	Landed func()
-	// Lap makes successive calls of [Sender.Resume] examine every blocked effect exactly once, without pauses.
-	// [Queue.Lapped] tells when they have.
+	// Lap makes successive calls of [Sender.Resume] go through all blocked effects, without pauses and without starting
+	// over. [Queue.Lapped] tells when they are through.
 	Lap bool
 
 	lapScans sync.Map
@@ -74,8 +75,8 @@ func (w *chunkWork) belongsInQueue(task *effectTask, runGoesOn bool) bool {
 	if w.isResumed() || w.hasYielded() || task.plan.blocker != nil {
 		return true
 	}
-	// An effect that was tried before its provider closed may be the cause. If the checkpoint stayed before it, it
-	// would be the first call again each time that the provider opens.
+	// This effect failed just before its provider closed, and may have caused that. Outside the queue it would be tried
+	// first whenever the provider reopens, and could close the provider again each time.
 	wasTried := task.outcome == outcomePending && task.wasBegun()
 	if wasTried && w.blocked != nil && w.blocked.Closed != nil {
 		return true
@@ -84,8 +85,8 @@ func (w *chunkWork) belongsInQueue(task *effectTask, runGoesOn bool) bool {
 	return runGoesOn && !onlyLackedTime
 }
 
-// moveToQueue removes the observed tasks, and returns the queue's rows for the tasks that have to wait. A run without a
-// queue is blocked instead.
+// moveToQueue returns the queue's new rows for the effects that have to wait. A run without a queue is blocked instead.
+// Tasks that were only read for the sake of others are removed first, so that they are not counted.
 func (w *chunkWork) moveToQueue() []waitingEffect {
 	w.tasks = slices.DeleteFunc(w.tasks, func(task effectTask) bool { return task.role == roleObserved })
 	runGoesOn := w.blocked == nil && !w.isStopped()
@@ -102,7 +103,7 @@ func (w *chunkWork) moveToQueue() []waitingEffect {
 		}
 		if cause := task.plan.blocker; cause != nil {
 			effect.BlockerPosition = cause.position
-			effect.BlockerKey = cause.key
+			effect.BlockerKey = cause.effectKey
 			effect.BlockingKinds = allKinds
 			if cause.position == effect.Position {
 				effect.BlockingKinds = kindsInChain(w.Rules, task.rule.After)

@@ -18,7 +18,8 @@ type queueChanges struct {
 	removed, written []waitingEffect
 	// isProgress says that more has changed than the times of the next retries.
 	isProgress bool
-	// counters subtracts the former rows from the partition's counters, because their effects are counted again.
+	// counters takes the resumed effects out of the partition's count of waiting ones. Each is then counted with its
+	// new outcome.
 	counters replay.Counters
 }
 
@@ -81,7 +82,8 @@ const (
 		select @checkpoint, @partition, posicao, chave, tipo_efeito, motivo, voltas,
 			case when segue is not null then atras_posicao end,
 			atras_chave, segue, coalesce(clock_timestamp() + pausa * interval '1 second', '-infinity'),
-			-- If a live consumer lags, the recipient's wait began before the consumer read the event.
+			-- This is when the effect began to wait. For a live consumer it includes the time for which the event was
+			-- lag.
 			least(now(), (
 				select greatest(em_dia_em, (select ocorrido_em from evento_arquivado where posicao = effect.posicao))
 				from ao_vivo where execucao_id = @checkpoint))

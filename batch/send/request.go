@@ -34,12 +34,12 @@ const (
 	originalPrefix = "original_"
 	// prerequisitePrefix begins the names of the values that describe the previous effect of a chain.
 	prerequisitePrefix = "after_"
-	// missingPrefix explains a missing value. For example, "without_after_receipt" has the key of the effect that has
-	// no receipt.
+	// missingPrefix begins the name under which a request's data says why a value is absent. For example, if the
+	// prerequisite has no receipt, "without_after_receipt" holds the prerequisite's key.
 	missingPrefix = "without_"
 )
 
-// contextNeeds says which parts of a context a request uses.
+// contextNeeds says which data a request needs besides the effect's content.
 type contextNeeds struct {
 	original, prerequisite bool
 	recipientQuery         string
@@ -74,16 +74,17 @@ func (s *Sender) loadRequestContexts(ctx context.Context, tasks []effectTask) er
 	return group.Wait()
 }
 
-// referredEffects are the earlier effects that a context describes under one prefix.
+// referredEffects are earlier effects that a request refers to, such as the transfer whose id a mail quotes.
 type referredEffects struct {
 	prefix string
 	keys   []string
-	// byPart says that each value is an object with an entry for each effect's part.
+	// byPart says that the request gets the effects' answers, keys and receipts as objects, with one entry for each
+	// part.
 	byPart bool
 }
 
-// loadRequestContext sets the context of an effect's request, and bars the effect if its recipient has no row. A
-// missing receipt is not an error here, because the request may not need it in this case.
+// loadRequestContext reads the data that an effect's request needs besides its content, and bars the effect if its
+// recipient has no row. A missing receipt becomes an error only later, if building the request actually uses it.
 func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode replay.Mode) (err error) {
 	needs := s.contextNeedsOf(task)
 	if needs.isEmpty() {
@@ -113,7 +114,8 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 
 	values := map[string]any{}
 	s.describeEffects(values, task, original, exchanges)
-	// A simulation describes the prerequisites only if the apply cannot learn anything more about them.
+	// A simulation includes a prerequisite's answer only if that is final. An answer that the apply has yet to get must
+	// not be reported as missing.
 	areFinal := len(prerequisites.keys) == 1 && !prerequisites.byPart && exchanges[prerequisites.keys[0]].Sent
 	if mode == replay.Apply || areFinal {
 		s.describeEffects(values, task, prerequisites, exchanges)
@@ -144,7 +146,7 @@ func (s *Sender) readPrerequisiteKeys(ctx context.Context, task *effectTask) (re
 	return ofKind, err
 }
 
-// describeEffects adds the key, the answer and the receipt of earlier effects to a context, as far as the task's
+// describeEffects adds the key, the answer and the receipt of earlier effects to the data of a request, as far as the
 // request uses them.
 func (s *Sender) describeEffects(values map[string]any, task *effectTask, effects referredEffects,
 	exchanges map[string]ledger.Exchange,
@@ -203,8 +205,8 @@ func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string
 // barIfNoRequest bars an effect for which no request can be built. It sends nothing.
 func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
 	if task.outcome == outcomeBarred {
-		// An effect that is held for lack of an approval has no context yet. If the context cannot be read, or its
-		// recipient is missing, the effect simply stays barred.
+		// A held effect is examined too, so that a person learns if approving it would not help. Its recipient and the
+		// other data of its request have to be read first.
 		heldError := task.barError
 		if s.loadRequestContext(ctx, task, replay.Simulate) != nil || !errors.Is(task.barError, heldError) {
 			return

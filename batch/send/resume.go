@@ -11,13 +11,13 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// These limit the number of events that are resumed at a time from each section of a queue.
+// These limit how many events of a queue are resumed at a time, for each reason of waiting.
 const (
 	smallestPage = 256
 	largestPage  = 2048
 )
 
-// resumedEffects describes the effects that pass the gate again after they have waited.
+// resumedEffects describes the effects that are tried again after they have waited.
 type resumedEffects struct {
 	waited []waitingEffect
 	// callingTime is the time for which the work starts new calls.
@@ -76,7 +76,8 @@ func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.D
 	w.resumed = &resumedEffects{
 		waited: waited, callingTime: callingTime, putOffKeys: map[string]bool{}, changedEvents: map[int]bool{},
 	}
-	// An effect is concerned if it or one of its corrections has waited. It needs a task only if it has waited itself.
+	// The first map has the effects to check for corrections: those that waited, and those whose correction waited. The
+	// second has only the effects that waited themselves, and so may be sent now.
 	isConcerned := map[string]bool{}
 	needsTask := map[string]bool{}
 	for _, effect := range waited {
@@ -106,8 +107,8 @@ func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.D
 	w.addVanishedEffects(needsTask)
 }
 
-// addVanishedEffects adds a task for each effect that has waited and has got none from its event, so that no effect
-// drops out of the queue unnoticed.
+// addVanishedEffects covers the waiting effects that are missing from their events' present results, as after a deploy.
+// Each gets a task that records its end, so that no effect disappears from the queue unnoticed.
 func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 	indexByPosition := make(map[int64]int, len(w.chunk))
 	for i := range w.chunk {
@@ -130,8 +131,8 @@ func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 	w.tasks = mergeTasks(w.tasks, added)
 }
 
-// newVanishedTask returns the task for a waiting effect that has got none from its event. The effect is dropped if it
-// is known to be unwanted or excluded by its rule, and barred if that cannot be known.
+// newVanishedTask ends a waiting effect that is missing from its event's present result. The effect is withdrawn if it
+// is certainly unwanted, suppressed or superseded. Otherwise it is barred, so that a person sees it.
 func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effectTask {
 	event := &w.chunk[eventIndex]
 	rule, hasRule := replay.RuleOf(w.Rules, effect.Kind)
@@ -139,7 +140,7 @@ func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effect
 		EventID: event.ID, Kind: effect.Kind, Part: ledger.PartOf(effect.Key), Execution: w.Execution,
 	}}
 	wantedIndex := w.indexOfWanted(event, effect.Key)
-	mayBeAnotherPrograms := w.swept != nil && !w.swept.byKey[effect.Key].handlerDecides
+	mayBeAnotherPrograms := w.swept != nil && !w.swept.byKey[effect.Key].isOwnKind
 	switch {
 	case event.Fate == projection.Poison:
 		task.bar(message.NewError(event.Reason))
@@ -157,8 +158,8 @@ func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effect
 	return task
 }
 
-// concludeObserved keeps observed tasks from being sent. There is one exception: if a changed handler returns a new
-// effect in place of one that waited, this work takes the new effect over.
+// concludeObserved keeps those effects of a resumed event from being sent that were not in the queue. There is one
+// exception: if a changed handler returns a new effect in place of one that waited, the new effect is sent.
 func (w *chunkWork) concludeObserved() {
 	for i := range w.tasks {
 		task := &w.tasks[i]

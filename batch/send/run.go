@@ -41,16 +41,18 @@ type Run struct {
 	// wasRedeployed is set if this host has other code or another configuration than the apply was queued with.
 	wasRedeployed bool
 	progress      chunkProgress
-	// binding says whether the approved simulation still has its list of effects. It is read on first use.
-	binding query.Binding
-	// earlierKinds has the kinds that earlier runs have counted, with true for this handler's. It is read on first use.
+	// approvalBinding says whether the approved simulation still has its list of effects. It is read on first use.
+	approvalBinding query.Binding
+	// earlierKinds has the kinds of effect that earlier runs have met. The value is true if a run of this handler has
+	// met the kind. The map is read on first use.
 	earlierKinds map[string]bool
 }
 
 // Blocked says why a slice cannot continue. A slice that can continue has a nil pointer.
 type Blocked struct {
 	Why message.Message
-	// Closed is set if a provider takes no calls.
+	// Closed is set if calls are not possible for now: the provider is closed, it keeps putting an effect off, or
+	// sending is stopped.
 	Closed *replay.ClosedError
 	// Limited says that the replay has reached its limit of effects, and ends.
 	Limited bool

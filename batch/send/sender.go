@@ -57,7 +57,7 @@ type Sender struct {
 
 	// closures has the latest [providerClosure] of each provider by its name, and of each [stoppedKind].
 	closures sync.Map
-	// blockerScans has the [blockerScan] of each queue by its [blockerScanKey].
+	// blockerScans remembers how far each queue has been searched for effects whose blockers are gone.
 	blockerScans    sync.Map
 	backgroundCalls sync.WaitGroup
 }

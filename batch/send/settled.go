@@ -16,7 +16,8 @@ import (
 type Settled struct {
 	// Events is the number of events, from the chunk's first on, that the checkpoint may pass.
 	Events int
-	// Blocked says why the next event cannot be finished. It is nil if the chunk is complete, or only time ran out.
+	// Blocked says why the run cannot go on to further events. It is nil if the run can, or if it was only stopped or
+	// ran out of time.
 	Blocked *Blocked
 	// Moved says that effects were removed from the queue, or wait for another reason now.
 	Moved bool
@@ -30,8 +31,8 @@ type Settled struct {
 	isResumed     bool
 }
 
-// Record lists the effects that wait, those that cannot be sent and those that were sent with another value, under the
-// id of a checkpoint. Call it in the transaction that moves the checkpoint.
+// Record stores the effects that wait, those that are barred and those that were sent with another value. The argument
+// checkpoint is the id of the run. Call it in the transaction that moves the checkpoint.
 func (s *Settled) Record(ctx context.Context, tx pgx.Tx, checkpoint string) error {
 	if err := s.queueChanges.store(ctx, tx, checkpoint); err != nil {
 		return err
@@ -60,8 +61,8 @@ func (s *Settled) recordBarred(ctx context.Context, tx pgx.Tx, checkpoint string
 	return write.RecordPoison(ctx, tx, checkpoint, failed)
 }
 
-// Counters returns what has to be added to the partition's counters. [CountRuledOut] counts the effects that their
-// rules exclude.
+// Counters returns what has to be added to the partition's counters. It does not include the effects that were
+// suppressed or superseded from the start; the caller adds those with [CountRuledOut].
 func (s *Settled) Counters() replay.Counters {
 	counters := countEffects(s.tasks)
 	if s.isResumed {

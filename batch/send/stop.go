@@ -17,7 +17,8 @@ import (
 // The database refuses every reservation under an emergency stop. The sender still reads the stops before it calls, so
 // that stopped effects go into the queue with the right reason, and effects of other kinds go on.
 
-// emergencyStopsSQL maps each name of a stopped kind to the name of its stop. An empty name stands for all kinds.
+// emergencyStopsSQL maps each stopped kind, under its present and its former names, to the name that the person typed.
+// A stop of all kinds appears as the empty string.
 const emergencyStopsSQL = `select name, tipo_efeito from efeito_parada, unnest(nomes || tipo_efeito) name`
 
 // stoppedKind is the map key under which the sender remembers an emergency stop. It has its own type, so that it cannot

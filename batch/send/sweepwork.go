@@ -15,7 +15,7 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// sweepHolder is the name under which sweeps and resends ask a provider for a place.
+// sweepHolder is the name under which sweeps and resends get their share of a provider's concurrent calls.
 const sweepHolder = "sweep"
 
 // sweptReservations are the abandoned reservations that a sweep passes through the gate together.
@@ -69,7 +69,7 @@ func (s *Sender) newSweepRun(ctx context.Context, group reservationGroup) (*Run,
 	return run, nil
 }
 
-// newSweepWork prepares abandoned reservations for the gate, as if they had waited in a queue.
+// newSweepWork prepares abandoned reservations to be sent in the same way as effects from a queue.
 func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
 	callingTime time.Duration,
 ) (*chunkWork, error) {
@@ -94,8 +94,8 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 		if event == nil {
 			return nil, message.Refuse(message.EventNotFound(reservation.EventID), replay.ErrNotFound)
 		}
-		reservation.handlerDecides = reservation.handlerDecides && !isPoison[reservation.EventID]
-		if !reservation.handlerDecides {
+		reservation.isOwnKind = reservation.isOwnKind && !isPoison[reservation.EventID]
+		if !reservation.isOwnKind {
 			run.assumeWanted(event, reservation)
 		}
 		effect := waitingEffect{Position: event.Position, Key: reservation.Key, Kind: reservation.Kind}
@@ -118,7 +118,7 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 }
 
 // assumeWanted adds a reserved effect to its event with the stored content, because no handler can say whether it is
-// wanted. The effect then passes the other rules like any other.
+// wanted. The effect then passes the gate like any other.
 func (r *Run) assumeWanted(event *projection.Event, reservation abandonedReservation) {
 	isCorrection := r.Corrections[reservation.Kind] != ""
 	if reservation.Content == nil || isCorrection || r.indexOfWanted(event, reservation.Key) >= 0 {

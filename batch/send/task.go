@@ -10,22 +10,22 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// effectStage says how far a task has come through the gate. The gate goes round several times for one chunk, and the
-// stage keeps it from repeating the work of an earlier round.
+// effectStage says how far an effect has come on its way to a call. A chunk is read and planned again after each round
+// of calls, and the stage keeps that work from being repeated for the same effect.
 type effectStage byte
 
 const (
 	// stageWanted means that the ledger has not been read for the effect.
 	stageWanted effectStage = iota
-	// stageRead means that the task's status shows the effect's row in the ledger.
+	// stageRead means that the ledger has been asked about the effect.
 	stageRead
 	// stageAdmitted means that the effect was compared with the approval and with orphans, or needs no such comparison.
 	stageAdmitted
 	// stagePlanned means that the effect has a place in the plan. When its turn comes, an [effectCall] takes over.
 	stagePlanned
-	// stageTurnedAway means that the effect's turn came, but its provider was closed or its kind was stopped. Later
+	// stageProviderClosed means that the effect's turn came, but its provider was closed or its kind was stopped. Later
 	// plans of the same chunk do not make it ready again.
-	stageTurnedAway
+	stageProviderClosed
 )
 
 // taskRole says why a task is part of the work on a chunk.
@@ -38,7 +38,8 @@ const (
 	roleObserved
 )
 
-// effectTask is one effect on its way through the gate. Each stage fills one group of its fields.
+// effectTask is one effect on its way from the handler to a provider. Its fields are grouped by the stage that fills
+// them.
 type effectTask struct {
 	stage   effectStage
 	role    taskRole
@@ -51,12 +52,13 @@ type effectTask struct {
 	correction *wantedCorrection // The correction is nil for an effect that the handler returned.
 
 	// These fields hold what was read from the ledger.
-	status             ledger.Status
-	orphans            *eventOrphans   // The orphans are nil if the effect's event has none.
-	resend             *reviewerResend // The resend is nil unless a reviewer has released another content for this key.
+	status  ledger.Status
+	orphans *eventOrphans // The orphans are nil if the effect's event has none.
+	// resend is set if a reviewer has allowed a resend whose content differs from the handler's present one.
+	resend             *reviewerResend
 	correctionsChecked bool
 
-	// An apply acts on the plan, and a simulation reports the forecast.
+	// These fields say which other effects this one waits for, and which warnings about that a simulation shows.
 	plan     taskPlan
 	forecast sequenceForecast
 
@@ -100,7 +102,7 @@ func (t *effectTask) setStatus(status ledger.Status) {
 		case status.Result == ledger.Refused:
 			t.outcome = outcomeRefused
 		case status.Execution != t.effect.Execution || status.Result == ledger.Discarded:
-			t.outcome = outcomeRegistered
+			t.outcome = outcomeSettledBefore
 		default:
 			t.outcome = outcomeApplied
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // retractableKinds returns the kinds in which the run looks for unwanted effects. A replay looks only where it could
-// send a retraction. A check looks in all kinds, so that it can report what it finds.
+// send a retraction. A check looks in all kinds that its handler sends, so that it can report what it finds.
 func (s *Sender) retractableKinds(run *Run) []string {
 	if len(run.Corrections) == 0 && !run.Checks {
 		return nil

@@ -67,7 +67,7 @@ func (s *Sender) withdrawEffects(ctx context.Context, execution string, effects 
 // requestWithdrawals notes the dropped effects that were begun or have waited. An effect whose prerequisite was
 // discarded is noted in any case, because that record tells a later check that the effect is not missing.
 func (w *chunkWork) requestWithdrawals() (discardedPrerequisites []string) {
-	hasWaited := map[string]bool{}
+	hasWaited := make(map[string]bool, len(w.waitedBefore()))
 	for _, effect := range w.waitedBefore() {
 		hasWaited[effect.Key] = true
 	}

@@ -120,8 +120,8 @@ func (b *messageBatch) usesNumberAsPosition(row *decode.Row) bool {
 	return row.Position != 0 && row.Position == b.messageOf(row).Number
 }
 
-// mostRolledBack is the greatest count of consecutive unused numbers that is put down to rolled back transactions. A
-// longer stretch stays a gap in the archive.
+// mostRolledBack is how many consecutive values of a table's serial column may be missing and still count as rolled
+// back transactions. A longer stretch stays a gap in the archive.
 const mostRolledBack = 1024
 
 // vacantPositions returns the positions at which the source is known to have no event, so that nobody waits for one
@@ -149,7 +149,7 @@ const recordPositionsSQL = `
 		-- A new range that continues a stored one only moves that one's end.
 		update fonte_trecho stored set ate = fresh.ate from added fresh
 		where stored.fonte = @source and stored.ate = fresh.de - 1
-			-- Only the first new range is tried, against the last stored range before it.
+			-- Only the lowest new range can continue a stored one, namely the last stored range before it.
 			and stored.de = (select max(de) from fonte_trecho where fonte = @source and de < (@firsts::bigint[])[1])
 			and fresh.de = (@firsts::bigint[])[1]
 		returning fresh.de)

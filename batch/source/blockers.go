@@ -29,7 +29,8 @@ type blockerIndex struct {
 	// byValue has the rejects whose key could not be read. Any of a message's values may be its key, so such a reject
 	// is listed under each of them, as "path=value".
 	byValue map[string]blockingReject
-	// ofOtherSources has the rejects of other sources by key. Their rank is a time.
+	// ofOtherSources has the rejects of other sources by key. They are compared by time, because offsets of different
+	// sources are unrelated.
 	ofOtherSources map[string]blockingReject
 }
 
@@ -171,8 +172,8 @@ func (s *readSession) readBlockers(ctx context.Context, tx pgx.Tx, batch message
 	return index, err
 }
 
-// hasBlockedKeyOf reports whether a reject has been blocking the key that its event turns out to have in a retry. If
-// so, no later event of that key can have overtaken it.
+// hasBlockedKeyOf reports whether the later events of an event's key have been waiting for this reject. They have not
+// if a wrong mapping had stored the reject under another key, and then they may have overtaken it.
 func (r Reject) hasBlockedKeyOf(row *decode.Row) bool {
 	if !r.blocksKey {
 		return false
@@ -191,7 +192,7 @@ func (s *readSession) faultBlocksKey(fault messageFault) bool {
 	case value.CodeLate, value.CodeSameVersion, value.CodePositionTaken:
 		return false
 	case value.CodeBadJSON, value.CodeUTF8, value.CodeNUL, value.CodeUnsupported:
-		// A table row can be fixed and retried. A Kafka record cannot, so it must not block its key.
+		// A table row can be fixed and pulled again. A Kafka record cannot, so it must not block its key.
 		return isTable
 	case value.CodeOtherContent:
 		return isTable && !fault.wasEdited

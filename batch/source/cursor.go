@@ -13,7 +13,8 @@ func CheckCursor(ctx context.Context, tx pgx.Tx, relation, column string) error 
 	return table.Log{Table: relation, Column: column}.Check(ctx, tx)
 }
 
-// CheckCursorOfRows is [CheckCursor] for a source with [Config.Rows], whose cursor may also be a date.
+// CheckCursorOfRows returns why a source could not follow an ordinary table, such as one of bills, by a column. Unlike
+// [CheckCursor], it also allows a date.
 func CheckCursorOfRows(ctx context.Context, tx pgx.Tx, relation, column string) error {
 	return table.Log{Table: relation, Column: column, Ordinary: true}.Check(ctx, tx)
 }

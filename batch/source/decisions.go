@@ -29,8 +29,8 @@ const (
 
 var errNeverPulled = bilingual.New("it has never been pulled", "ela nunca foi lida").Because(replay.ErrState)
 
-// recordDecision carries out a person's decision about a source, and records it in the same transaction. The function
-// returns a description of what the decision was about.
+// recordDecision carries out a person's decision about a source, and records it in the same transaction. The record
+// includes the description that carryOut returns.
 func (s *Source) recordDecision(ctx context.Context, decision, note string,
 	carryOut func(pgx.Tx) (about string, err error),
 ) error {
@@ -49,8 +49,8 @@ func (s *Source) recordDecision(ctx context.Context, decision, note string,
 	})
 }
 
-// Accept lets a stopped source go on, and returns what was accepted: a possible loss of messages, or else this host's
-// settings.
+// Accept lets a stopped source go on, and returns what was accepted. A source stops if messages may have been lost, or
+// if settings have changed that determine the ids and keys of its events.
 func (s *Source) Accept(ctx context.Context, note string) (accepted message.Message, err error) {
 	err = s.recordDecision(ctx, "aceitar", note, func(tx pgx.Tx) (string, error) {
 		row, err := db.One[sourceRow](ctx, tx, sourceRowSQL+" for update", s.Name)

@@ -56,7 +56,8 @@ func (b *messageBatch) collectFaults(outcomes []archive.Outcome) batchFaults {
 		fault.Fault = &value.Fault{Code: reject.Code, Reason: reject.Why}
 		faults[reject.Line] = fault
 	}
-	// If a faulty event has no reason here, its message was stored as a reject with an earlier part of the batch.
+	// When sources are merged, a batch is archived in several parts. A fault whose reason went with an earlier part is
+	// stored already, and is removed here.
 	maps.DeleteFunc(faults, func(_ int64, fault messageFault) bool { return fault.Fault == nil })
 	return faults
 }
@@ -101,12 +102,13 @@ const insertRejectsSQL = `
 	from unnest(@digests::bytea[], @offsets::text[], @codes::text[], @english::text[], @portuguese::text[],
 		@documents::bytea[], @keys::text[], @ids::text[], @blocks::bool[], @ranks::bigint[], @times::bigint[])
 		fresh(resumo, lugar, codigo, english, portuguese, documento, pedido, evento, retem, ordem, passado)
-	-- A rejected row that has been updated since has a new digest, and becomes a second reject when it is read again.
+	-- When a table is read again, a rejected row may have been updated, and so looks like a new message.
 	where not (@rereads and exists (
 		select from fonte_mensagem stored
 		where stored.fonte = @source and stored.ordem = fresh.ordem and fresh.ordem <> 0 and stored.lugar = fresh.lugar
 			and stored.codigo = fresh.codigo and stored.evento_id is not distinct from nullif(fresh.evento, '')
-			-- That is not wanted if the first reject was dismissed, or only waits for another one.
+			-- The updated row is not stored again if its earlier reject was dismissed, or only waits behind another
+			-- reject.
 			and (stored.documento is null or stored.codigo = 'held')))
 	on conflict do nothing
 	returning codigo, documento is not null`

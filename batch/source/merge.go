@@ -100,8 +100,8 @@ func (b *messageBatch) setItems(items []mergeItem) {
 	}
 }
 
-// splitOff returns a part of the batch with the given items, and moves their reasons for rejection into it. The part
-// has the old cursor, so that a crash before the last part has the whole batch read again.
+// splitOff moves some events and faulty messages into a batch of their own, which is archived first. That batch does
+// not advance the cursor, so nothing is lost if the process dies before the rest is archived.
 func (b *messageBatch) splitOff(items []mergeItem, oldCursor []byte) messageBatch {
 	part := messageBatch{isEarlyPart: true, latestTimes: b.latestTimes, Batch: feed.Batch{
 		Messages: b.Messages, Generation: b.Generation, Unordered: b.Unordered, Cursor: oldCursor, Behind: b.Behind,

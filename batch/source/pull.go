@@ -138,8 +138,9 @@ func (s *readSession) pullBatch(ctx context.Context, batch messageBatch, once bo
 
 const anyActiveReplaySQL = `select exists (select from reprocessamento where estado in ('enfileirado', 'executando'))`
 
-// mayBeAwaited reports whether a replay may be waiting to see that the source has caught up. It returns false for a
-// database role that cannot read replays. The replay then waits until the lease is next renewed.
+// mayBeAwaited reports whether a replay may be waiting for the source to record that it has caught up. A database role
+// that cannot read replays gets false. That delays a replay by ten seconds at most, because an idle source writes its
+// record that often anyway.
 func (s *readSession) mayBeAwaited(ctx context.Context) bool {
 	var hasActiveReplay bool
 	err := s.pool.QueryRow(ctx, anyActiveReplaySQL).Scan(&hasActiveReplay)

@@ -26,7 +26,8 @@ type Reject struct {
 	generation   string
 	key          string // The key is empty if it could not be read.
 	blocksKey    bool
-	// latestTime is the greatest time of any event up to this message, or unknownPredecessors.
+	// latestTime is the greatest time of any event up to this message. It is -1 if the source does not tell which
+	// messages came before.
 	latestTime int64
 }
 
@@ -151,8 +152,8 @@ func (s *Source) Holds(ctx context.Context) (holds bool, err error) {
 const dismissSQL = `
 	update fonte_mensagem reject set documento = null, motivo = null
 	where fonte = @source and documento is not null and (lugar = any(@offsets::text[])) is not false
-		-- A message that only waits is dismissed only if its offset is named, and no faulty message has that offset
-		-- too.
+		-- A sound message that waits behind another reject is dismissed only if the person names its offset. Under a
+		-- time cursor a faulty message may share that offset, and then only the faulty one is dismissed.
 		and (codigo <> 'held' or (@offsets is not null and not exists (
 			select from fonte_mensagem other
 			where other.fonte = @source and other.lugar = reject.lugar and other.documento is not null

@@ -9,12 +9,13 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 )
 
-// unknownPredecessors takes the place of a message's latest time if the source does not tell which messages precede it.
-// Only the message's own time can sort it then.
+// Each message is stored with the greatest time of the events before it. unknownPredecessors is stored instead if the
+// source does not tell which events those are.
 const unknownPredecessors = -1
 
-// placeEvents notes in each event of a batch what is known to precede it. The archive needs that to decide whether the
-// event may take the next version of its key, or comes too late for it.
+// placeEvents notes in each event the greatest time of the events that precede it in the source. The archive uses that
+// to tell an event that is merely a little older than its predecessor from one that comes too late to take its key's
+// next version.
 func (s *readSession) placeEvents(batch *messageBatch) {
 	batch.latestTimes = slices.Repeat([]int64{s.latestTime}, len(batch.Messages))
 	now := time.Now().UnixMicro()
@@ -84,9 +85,9 @@ func (b *messageBatch) placeAsNewest() {
 // which its transaction began, so times are not strictly ascending.
 const toleratedSkew = int64(time.Minute / time.Microsecond)
 
-// resolveRepeatedHour decides about a local time that occurs twice because the clocks were set back. It keeps the first
-// occurrence, unless that lies shortly before the previous event. It never chooses the second one while the present
-// lies between the two.
+// resolveRepeatedHour decides about a local time that occurs twice because the clocks were set back. It normally takes
+// the first occurrence. But a row at 02:10 that follows a row at 02:55 is from the second, unless the present time
+// shows that the second has not come yet.
 func resolveRepeatedHour(row *decode.Row, previousTime, now int64) {
 	first := row.At.Micros
 	second := row.OtherAt
@@ -113,8 +114,9 @@ func (b *messageBatch) timeAcrossSources(index int64, row *decode.Row) int64 {
 
 func compareTimes(a, b decode.Row) int { return cmp.Compare(a.At.Micros, b.At.Micros) }
 
-// sortByTime sorts the batch of a table whose numbers do not tell the sequence of its rows. All messages get the same
-// rank, so that the batch's rejects are not sorted by their numbers in a retry either.
+// sortByTime sorts a batch by the times of its rows. That is needed if writers take their serial numbers in blocks, so
+// that the numbers do not tell the sequence. The messages also get equal ranks, so that a retry does not sort their
+// rejects by number.
 func (b *messageBatch) sortByTime() {
 	var highestRank int64
 	for _, msg := range b.Messages {
@@ -132,8 +134,8 @@ func (b *messageBatch) sortByTime() {
 	})
 }
 
-// sortRetriedByTime sorts those consecutive rejects of a retry that only their times can sort. They were stored sorted,
-// but the retry may be able to read times that could not be read then.
+// sortRetriedByTime sorts retried rejects by time, if they come from a table whose serial numbers do not tell the
+// sequence. They were sorted when they were stored, but a corrected mapping may read times that were unreadable then.
 func (b *messageBatch) sortRetriedByTime() {
 	hasKnownPlace := func(row decode.Row) bool { return b.retried[row.Line.Number].latestTime != unknownPredecessors }
 	rows := b.Rows

@@ -30,7 +30,8 @@ type readSession struct {
 	stream   *importer.Stream
 	appender archive.Appender
 	settings map[string]string
-	// settingsChange says how this host's settings differ from the pinned ones. It is nil if they are the same.
+	// settingsChange says how this host's settings differ from those with which the source's events were archived. It
+	// is nil if they are the same, or if there are no events yet.
 	settingsChange error
 
 	// These are the greatest time of any event so far, and the time of the last event, in Unix microseconds.

@@ -70,8 +70,8 @@ func (b *messageBatch) countTies() int {
 	return ties
 }
 
-// warnOfTies keeps the total of tied events in the report. It logs only once, because a table with ties keeps having
-// them.
+// warnOfTies warns of events that have the same key and the same cursor value, because their sequence is not certain.
+// The report has their total. The log gets only one line, because such a table keeps producing them.
 func (s *readSession) warnOfTies(ties int) {
 	if ties == 0 {
 		return

@@ -65,10 +65,10 @@ var judging = []mutant{
 	{"judge: a later message is compared", judgeCovers, "!entry.FirstAttempt.After(a.InForceSince)", "true"},
 	{"judge: a changed column is accepted", changeConcludes, "v.addChangedColumns(&finding.Differences)", ""},
 	{"judge: an older day is checked again", judgeRecords, "if len(finding.begins) > 0 {", "if false {"},
-	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.Gaps)", "_ = r.Gaps"},
+	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.UndigestedMissing)", "_ = r.UndigestedMissing"},
 	{"judge: a lift has its days checked", judgeRechecks, " or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
-	{"judge: a usual type is gone", judgeTypes, "found.Usual >= leastUsual", "found.Usual < 0"},
+	{"judge: a usual type is gone", judgeTypes, "found.Usual >= minUsualEvents", "found.Usual < 0"},
 	{"judge: a reset keeps the digests before it", judgeResets, "then eventos else 0 end", "then 0 else 0 end"},
 
 	{

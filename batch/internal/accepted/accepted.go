@@ -61,7 +61,8 @@ type Acceptance struct {
 	UpTo int64
 	// Reached is the last position that the live consumer is known to have processed by then.
 	Reached int64
-	// Stored says that the accepted values have been copied. Until then they are read from the rows as they stand.
+	// Stored says that the accepted values have been copied from the team's table into Reprise's. Until then they are
+	// read from the team's table.
 	Stored bool
 
 	// InForceSince separates the effects whose values were accepted from those that were first reserved afterwards.
@@ -178,15 +179,16 @@ func (d Decisions) KeepsRow(a Acceptance, key string, version int64) bool {
 	})
 }
 
-// SomeStepKeepsRow is [Decisions.KeepsRow] for all acceptances of a change.
+// SomeStepKeepsRow reports whether any acceptance of a change has stored a key's row at the given version or a later
+// one.
 func (d Decisions) SomeStepKeepsRow(change int64, key string, version int64) bool {
 	return slices.ContainsFunc(d.Acceptances, func(a Acceptance) bool {
 		return a.Change == change && d.KeepsRow(a, key, version)
 	})
 }
 
-// RowComesLater reports whether an event's row gets the values of the new code in spite of an acceptance. That is so if
-// every acceptance of the change's columns came before the live consumer had reached the event.
+// RowComesLater reports whether the live consumer had not yet processed an event when the change's columns were
+// accepted. The acceptance then had no old value to keep for it, so the event's row gets the values of the new code.
 func (d Decisions) RowComesLater(change int64, key string, version, position int64) (comesLater bool) {
 	for _, a := range d.Acceptances {
 		if a.Change != change || !a.keepsColumns() {

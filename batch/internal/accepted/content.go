@@ -19,16 +19,17 @@ type Content struct {
 	JSON json.RawMessage
 	// Stays says that the effect differs in accepted members only, so it is right as it was sent.
 	Stays bool
-	// Reworded names the accepted texts that take today's wording, because another member of the effect is corrected.
+	// Reworded names the accepted texts that a correction takes from the present code all the same. A correction of the
+	// amount from 10 to 12 cannot repeat the old text "You earned 10".
 	Reworded []string
 	// Held says that the effect needs a correction, but today's text would quote other numbers than the accepted ones.
 	Held bool
 }
 
-// ExpectContent lays the accepted members of the sent content over the content that the handler computes now.
+// ExpectContent returns the content that the handler computes now, but with the accepted members as they were sent.
 //
-// A correction keeps each accepted value. Only a sentence takes today's wording, because the sent sentence may quote
-// the very amount that is being corrected.
+// There is one exception. If another member needs a correction, an accepted text of several words is taken from the
+// present code, because the old text may quote the wrong amount.
 func ExpectContent(told, computed json.RawMessage, members []string) Content {
 	isAccepted := func(name string) bool {
 		return slices.Contains(members, name) || slices.Contains(members, change.Any)

@@ -19,15 +19,16 @@ import (
 const keysAtOnce = 20_000
 
 const (
-	// standingSQL reads the rows whose values an acceptance keeps. It is a format for [standingRows]. Adding 0 to a
-	// position makes the planner use the index of keys.
+	// standingSQL reads the present rows of the team's table whose values an acceptance keeps. It is a format string,
+	// which [standingRows] fills in. "posicao + 0" keeps the planner from choosing the index of positions over that of
+	// keys.
 	standingSQL = `
 		select standing.* from (%s) standing
 		where case when %t
 			-- A row of a fold is kept if any of its events is covered by the acceptance.
 			then exists (select from evento_arquivado event where event.pedido_id = standing.key
 				and event.posicao + 0 <= @up_to offset 0)
-			-- Any other row is kept unless a later event has written it.
+			-- Without a fold, a row is kept unless an event from after the acceptance has written it.
 			else not exists (select from evento_arquivado event
 				where event.pedido_id = standing.key and event.versao = standing.version and event.posicao + 0 > @up_to
 				offset 0) end`
@@ -47,7 +48,9 @@ const (
 )
 
 func standingRows(table *state.Table) string {
-	return fmt.Sprintf(standingSQL, strings.Replace(table.States, "unnest($1::", "unnest(@keys::", 1), table.Folds())
+	// One statement cannot have both numbered and named parameters.
+	states := strings.Replace(table.States, "$1::", "@keys::", 1)
+	return fmt.Sprintf(standingSQL, states, table.Folds())
 }
 
 func validKeys(table *state.Table, keys []string) []string {

@@ -12,11 +12,11 @@ import (
 )
 
 // A simulation skips each row that has a newer version than the simulated events. That is right only if a later event
-// explains the version. The archive may get that event later than the consumer does, so a verdict notes such versions,
-// and reports them only if the event does not arrive.
+// has that version. The archive may get that event later than the consumer does, so a verdict notes such rows, and
+// reports them only if the event does not arrive.
 //
-// The statements in this file are formats. Their arguments are the team's table, the condition that finds its row
-// "stored" for the key of "event", and its column for the version.
+// The statements in this file are format strings. They take the name of the team's table, the condition that joins it
+// to an event, and the name of its version column.
 
 var noteRowsAheadSQL = `
 	update verificacao set adiante = (
@@ -46,7 +46,8 @@ const countRowsAheadSQL = `
 				where later.pedido_id = event.pedido_id and later.versao > event.versao::bigint offset 0) as may_arrive
 		from verdict, jsonb_each_text(verdict.adiante) event(pedido_id, versao),
 			lateral (select * from %[1]s stored where %[2]s offset 0) stored
-		-- A row is explained once the archive has the version that was noted, or the one that the row has now.
+		-- A row is in order once the archive has an event with its version, either as the check first saw it or as it
+		-- is now.
 		where not exists (select from evento_arquivado later
 			where later.pedido_id = event.pedido_id and later.versao in (event.versao::bigint, stored.%[3]s) offset 0)
 	), noted as (
@@ -70,7 +71,8 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 	}
 	archiveLag := cmp.Or(c.verdict.Tolerance.Lag, lag.DefaultOfArchive)
 	if c.Summary.Orders == 0 {
-		// No row at all was compared, so a clean verdict would mean nothing. Only a configured tolerance applies then.
+		// The check could not compare a single row. Waiting the default time for their events would show a clean
+		// verdict without any evidence, so it waits only if the schedule says so.
 		archiveLag = c.verdict.Tolerance.Lag
 	}
 	err = tx.QueryRow(ctx, fmt.Sprintf(countRowsAheadSQL, names...),

@@ -25,13 +25,14 @@ const ofDaySQL = `
 		and coalesce(simulation.manipulador, @handler) = @handler
 	order by verdict.numero desc limit 1`
 
-// OfDay reads the newest verdict that some schedules have of a handler's day. It fails with no rows if there is none.
+// OfDay reads the newest verdict for a handler and a day, among the given schedules. It returns pgx.ErrNoRows if there
+// is none.
 func OfDay(ctx context.Context, q db.Querier, handler string, schedules []string, day time.Time) (DayVerdict, error) {
 	return db.One[DayVerdict](ctx, q, ofDaySQL, pgx.StrictNamedArgs{"handler": handler, "schedules": schedules, "day": day})
 }
 
-// Accounts reports whether the verdict has at least the given number of faults, or its check has not ended yet. A
-// replaced verdict accounts for none.
+// Accounts reports whether the day needs no new check to report the given number of faults. That is so if its verdict
+// already has that many, or if its check is still running and will find them.
 func (v DayVerdict) Accounts(faults int64) bool {
 	return v.State == "pendente" || (v.State != replay.VerdictReplaced && v.Remaining.Count() >= faults)
 }

@@ -47,7 +47,8 @@ const (
 				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', @suppressed::text[]) end,
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
 			aberta_em = case when @state = 'aberta' and estado <> @state then clock_timestamp() else aberta_em end,
-			-- A report is due when the verdict opens, and after each judgement of a simulation that had not finished.
+			-- People get a report when the verdict opens. They get another if it stays open after it was based on an
+			-- unfinished simulation.
 			relatar = @state = 'aberta' and (relatar or estado <> @state or restante ? 'Unfinished'),
 			fechada_em = case when estado = @state then fechada_em when @state = 'reparada' then clock_timestamp() end,
 			-- An acknowledgement ends with any change of state.

@@ -15,7 +15,7 @@ import (
 // A day is checked again, with a new simulation, when the results of its last simulation are outdated. The statements
 // in this file ask for that by setting the column refazer, and [Outdated] hands those checks to the runner.
 
-// recheckAfterDeploySQL marks the newest verdict of each day whose open verdict a deploy or an acceptance has outdated.
+// recheckAfterDeploySQL has a day checked again if a deploy or an acceptance has outdated its open verdict.
 const recheckAfterDeploySQL = `
 	update verificacao set refazer = true where numero in (
 		select (select max(newest.numero) from verificacao newest
@@ -31,8 +31,9 @@ const recheckAfterDeploySQL = `
 				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
 				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de))))`
 
-// recheckCoveredSQL marks the days whose verdict was replaced by the finding of a deploy, once that finding has closed.
-// The finding covered them by counts alone, and only a new check shows that no fault remains.
+// recheckCoveredSQL runs when the finding of a deploy has closed, and has the days checked again whose verdicts it
+// replaced. They were replaced because the numbers of faults matched, which does not prove that they were the same
+// faults.
 const recheckCoveredSQL = `
 	update verificacao verdict set refazer = true
 	from reprocessamento simulation
@@ -59,7 +60,8 @@ const recheckAfterOverrideSQL = `
 			select from excecao_valor kept
 			cross join lateral (select * from evento_arquivado where pedido_id = kept.chave offset 0) event
 			where kept.excecao = @override and kept.efeitos is not null
-				-- A lift concerns earlier events only if the override also kept the values of their effects.
+				-- Lifting an override affects the events from its version on. It affects older ones only if it also
+				-- kept the values of their effects.
 				and (decision.suspensa_em is null or event.versao >= kept.versao or kept.efeitos <> '{}')
 				and event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate)`
 
@@ -128,8 +130,7 @@ func (c watchedCheck) mayBeOutdated(arrivals arrival.Arrivals) bool {
 }
 
 // Outdated returns the checks of a schedule and a handler whose days have to be checked again, because they were marked
-// for that or have gained events. It counts a day's events only if some may have arrived, and not if it has counted
-// them after the time since.
+// for that or have gained events. A day whose events were counted after the given time is not counted again.
 func Outdated(ctx context.Context, on interface {
 	db.Querier
 	db.Beginner

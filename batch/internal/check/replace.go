@@ -10,7 +10,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// isUndecidedSQL follows the state of a change. It is true while the change is being compared or has an open finding.
+// isUndecidedSQL is appended to the state column of a change. The condition is true while the change is being compared
+// or has an open finding.
 const isUndecidedSQL = ` in ('comparando', 'aberta')`
 
 // replaceByLaterCheckSQL replaces the open verdicts of a day that has been checked again in full, so that one fault is
@@ -29,7 +30,8 @@ const replaceByLaterCheckSQL = `
 				newer_run.tipos, newer_run.pedidos)
 		-- The newer check went through all its events, and has been judged.
 		and newer.julgada_em is not null and newer_run.estado in ('concluido', 'parcial')
-		-- A check with lag has not seen everything. It replaces only a verdict that an acceptance has made obsolete.
+		-- A check with lag may have missed faults, so it replaces no verdict. The exception is a verdict from between a
+		-- deploy and its acceptance, which reports values that are now accepted.
 		and ((newer.restante->>'Lag')::bigint = 0 or exists (
 			select from mudanca version
 			where version.manipulador = older_run.manipulador and version.aceito is not null
@@ -42,12 +44,12 @@ const replaceByLaterCheckSQL = `
 				order by numero desc limit 1) finder
 			where present.manipulador = older_run.manipulador and present.substituida_em is null
 				and finder.estado not` + isUndecidedSQL + `
-				-- Wrong values stay while the deploy is undecided, because its code cannot tell them from its own
-				-- changes.
+				-- A verdict with wrong values stays open until the deploy's finding closes. A check with the new code
+				-- would mix those values up with the ones that the deploy has changed.
 				and ((present.estado` + isUndecidedSQL + `
 						and (older.restante->>'Wrong')::bigint + (older.restante->>'OtherValue')::bigint > 0)
-					-- Any fault stays if undecided or doubted code no longer sees it, because that code may be skipping
-					-- the event.
+					-- A verdict also stays open if newer code that is not trusted yet finds fewer faults, because that
+					-- code may be skipping events.
 					or ((present.estado` + isUndecidedSQL + ` or present.duvidosa) and present.numero > finder.numero
 						and exists (select from unnest(@faults::text[]) fault
 							where (older.restante->>fault)::bigint > coalesce((newer.restante->>fault)::bigint, 0)))))`

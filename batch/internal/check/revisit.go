@@ -22,7 +22,7 @@ const dueVerdictsSQL = `
 		-- The column vigiada is true for a verdict that is pending or open, or has lag.
 		select * from verificacao where vigiada
 		union
-		-- These verdicts wait for the archive to explain the versions of some rows.
+		-- These verdicts have seen rows that are newer than any archived event, and wait for those events to arrive.
 		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida') verdict
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 	where simulation.terminado_em is not null and simulation.manipulador = any(@handlers)

@@ -17,9 +17,9 @@ import (
 // be missing. Only the numbers of events show it. Each verdict therefore stores how many events of each type its day
 // had.
 
-// leastUsual is how many events a type must usually have, before a day without any is reported and not put down to
+// minUsualEvents is how many events a type must usually have, before a day without any is reported and not put down to
 // chance.
-const leastUsual = 10
+const minUsualEvents = 10
 
 const (
 	// countTypesSQL stores the day's events by type. It counts them only if the caller does not know them already.
@@ -112,7 +112,7 @@ func findVanished(today map[string]int64, days []typesOfDay, types []string, isH
 		if found.Successor != "" && !isHandled(found.Successor) {
 			return &found
 		}
-		if found.Successor == "" && found.Events == 0 && found.Usual >= leastUsual {
+		if found.Successor == "" && found.Events == 0 && found.Usual >= minUsualEvents {
 			return &found
 		}
 	}

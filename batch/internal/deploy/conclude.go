@@ -42,8 +42,8 @@ const (
 				and simulation.janela_de <= @first and simulation.janela_ate > @last
 				-- Nothing was accepted after it began.
 				and (version.aceita_em < simulation.iniciado_em) is not false
-				-- It is not used up: some of its effects are unsettled, or it has no apply yet, or an apply may still
-				-- help.
+				-- A new simulation is needed once this one was applied, all its effects are settled, and differences
+				-- still remain.
 				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)
 					or exists (
 					select from reprocessamento apply where apply.simulacao_id = simulation.id

@@ -24,7 +24,8 @@ type dueDay struct {
 	need dayNeed
 }
 
-// errDataChanged ends the work on a version whose code has contradicted its own digests. A new version follows.
+// errDataChanged says that unchanged code has given other results for a day than before, so data that it reads must
+// have changed. The comparison starts over under a new version.
 var errDataChanged = errors.New("the handler's data has changed")
 
 const (
@@ -36,7 +37,8 @@ const (
 			resultado, lido_em, contado_em, comparado_em)
 		select numero, @from, @to, @read, @last, @events, @values, @shape, @inputs, nullif(@members::jsonb, 'null'),
 			@result::jsonb, @at::timestamptz, @counted::timestamptz, case when @compared then @at::timestamptz end
-		-- Nothing is stored for a version that was replaced meanwhile, because a purge would not find its examples.
+		-- Nothing is stored for a version that was replaced meanwhile. The result may quote personal data, and a purge
+		-- searches only current versions.
 		from mudanca where numero = @change and substituida_em is null
 		on conflict (mudanca, dia) do update
 		set (fim, lidos, posicao, eventos, valores, forma, entradas, membros, lido_em, contado_em) = (
@@ -270,8 +272,9 @@ func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result
 	return err
 }
 
-// resultOf returns the result of comparing a day. The evidence is kept from the day's first comparison, because later a
-// decision may have changed the inputs, and the digests of earlier versions may be gone.
+// resultOf returns the result of comparing a day. Which members the deploy changed is determined only at the day's
+// first comparison. Later the earlier digests may be gone, or an acceptance may have changed the values that a fold
+// starts from.
 func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult,
 	known []past.StoredDigest,
 ) dayResult {
@@ -284,7 +287,8 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		for _, k := range known {
 			if k.Version != v.Number {
 				result.Against[k.Version] = found.Towards(k, v.earlier, known)
-				// The digests are sorted by version, so the count of the newest version prevails.
+				// Each version hands its count of acknowledged differences on to the next. The loop ends with the
+				// newest, which has the total.
 				result.Waived = k.Waived
 			}
 		}
@@ -293,8 +297,8 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 	result.Events = counts.Compared
 	result.Omitted = counts.Omitted
 	result.Unsettled = counts.Unsettled
-	result.Differed = before.Differed || result.Deploy.Count()+result.Gaps.Count() > 0
+	result.Differed = before.Differed || result.Deploy.Count()+result.UndigestedMissing.Count() > 0
 	result.Waived = min(result.Waived, result.Earlier.Count())
-	result.Referred = min(before.Referred, result.Earlier.Count()+result.Gaps.Count())
+	result.Referred = min(before.Referred, result.Earlier.Count()+result.UndigestedMissing.Count())
 	return result
 }

@@ -28,16 +28,17 @@ func (v codeVersion) comparedDays() []storedDay {
 
 func (v codeVersion) sumUpDays() (finding deployFinding) {
 	var against []map[int64]past.Likeness
-	gapsCount := v.mayHaveChangedPresence()
+	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.comparedDays() {
 		finding.Events += day.Result.Events
 		finding.Omitted.Add(day.Result.Omitted)
 		against = append(against, day.Result.Against)
-		// A day without evidence was compared by an earlier release, for a finding that has been closed since.
+		// An earlier release of Reprise compared this day, in another format. Open findings have such days compared
+		// again, so this result is obsolete.
 		if day.Result.Evidence == nil {
 			continue
 		}
-		ofDeploy, earlier := day.Result.splitByCause(gapsCount)
+		ofDeploy, earlier := day.Result.splitByCause(blamesMissing)
 		finding.Differences.Add(ofDeploy)
 		finding.Omitted.Earlier += earlier.Count()
 		if day.Result.Differed {
@@ -48,7 +49,7 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 			finding.ends = append(finding.ends, day.To)
 		}
 	}
-	finding.Differences.Members = v.judgedMembers(finding.Differences.Members)
+	finding.Differences.Members = v.acceptableMembers(finding.Differences.Members)
 	finding.Versions = v.earlier.Stances(against)
 	if neverDiffered := v.Found.Count() == v.Found.Unproven; neverDiffered && v.AcceptedAt == nil {
 		finding.Prove()
@@ -61,37 +62,37 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 }
 
 // splitByCause returns the differences of a day that belong to the deploy's finding, and those that belong to the day's
-// check. The argument gapsCount says whether missing results of undigested events count against the deploy.
-func (r dayResult) splitByCause(gapsCount bool) (ofDeploy, earlier change.Tally) {
+// check. The argument blamesMissing says whether missing results of undigested events count against the deploy.
+func (r dayResult) splitByCause(blamesMissing bool) (ofDeploy, earlier change.Tally) {
 	ofDeploy.Add(r.Deploy)
 	earlier.Add(r.Earlier)
-	if gapsCount {
-		ofDeploy.Add(r.Gaps)
+	if blamesMissing {
+		ofDeploy.Add(r.UndigestedMissing)
 	} else {
-		earlier.Add(r.Gaps)
+		earlier.Add(r.UndigestedMissing)
 	}
 	return ofDeploy, earlier
 }
 
-// anyEvidence reports whether the evidence of some day meets a condition.
+// anyEvidence reports whether, on any day, the comparison of the old and the new digests meets a condition.
 func (v codeVersion) anyEvidence(holds func(past.Evidence) bool) bool {
 	return slices.ContainsFunc(v.days, func(day storedDay) bool {
 		return day.Result.Evidence != nil && holds(*day.Result.Evidence)
 	})
 }
 
-// mayHaveChangedPresence reports whether the deploy may be the reason why undigested events lack a row or an effect. It
-// is not if the digested events show that the new code gives the same rows and kinds of effect as before. Such gaps are
-// then reported by the checks.
+// mayHaveChangedPresence decides about missing rows and effects of events that the earlier code never digested. It
+// returns false if the digests of other events show that the deploy has added no rows and no kinds of effect. The
+// missing results are then left for the checks to report.
 func (v codeVersion) mayHaveChangedPresence() bool {
-	var gaps change.Tally
+	var missing change.Tally
 	for _, day := range v.days {
-		gaps.Add(day.Result.Gaps)
+		missing.Add(day.Result.UndigestedMissing)
 	}
-	if gaps.Absent > 0 {
-		gaps.Members = append(gaps.Members, change.Member{})
+	if missing.Absent > 0 {
+		missing.Members = append(missing.Members, change.Member{})
 	}
-	return slices.ContainsFunc(gaps.Members, func(m change.Member) bool {
+	return slices.ContainsFunc(missing.Members, func(m change.Member) bool {
 		return !v.isShownUnchanged(past.IDOf(m.Kind, change.Whole), true)
 	})
 }
@@ -106,9 +107,8 @@ func (v codeVersion) isShownUnchanged(id past.MemberID, ofPresence bool) bool {
 		v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
 }
 
-// changedByLastDeploy serves a deploy that follows others whose findings are still open. It returns the members in
-// which the code differs from the newest of those versions that gives other results. It is empty if no earlier finding
-// is open.
+// changedByLastDeploy returns the members that the latest deploy changed, as opposed to earlier deploys whose findings
+// are still open. Deploys that changed no result are skipped. It returns nothing if no earlier finding is open.
 func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 	for _, version := range slices.Backward(v.earlier.Recent()) {
 		for _, day := range v.days {
@@ -123,10 +123,12 @@ func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 	return nil
 }
 
-// judgedMembers returns the members that a person may accept. A kind with missing effects is among them only if the
-// deploy has introduced that kind. Members that the last deploy is not shown to have changed are marked, so that they
-// are accepted only by name.
-func (v codeVersion) judgedMembers(members []change.Member) (judged []change.Member) {
+// acceptableMembers returns the members that a person may accept. Missing effects can be accepted only if the deploy
+// has introduced their kind.
+//
+// A member that the latest deploy did not provably change may hide a fault. It is marked, so that "change accept" takes
+// it only if the person names it.
+func (v codeVersion) acceptableMembers(members []change.Member) (judged []change.Member) {
 	lastChanged := v.changedByLastDeploy()
 	for _, m := range members {
 		id := past.IDOf(m.Kind, m.Name)
@@ -148,9 +150,9 @@ func (v codeVersion) judgedMembers(members []change.Member) (judged []change.Mem
 	return judged
 }
 
-// addChangedColumns lists the columns that the deploy has changed although no compared row differs in them, for example
-// because the consumer has rewritten those rows since. Rows from before the compared days still have the earlier
-// values, and only an acceptance of the column keeps these.
+// addChangedColumns offers a changed column for acceptance even if no compared row differs in it. The consumer may have
+// rewritten all recent rows with the new code. Older rows still have the old values, and without an acceptance a later
+// replay would overwrite them.
 func (v codeVersion) addChangedColumns(differences *change.Tally) {
 	for _, column := range v.columns {
 		if v.differsFromAllRecent(past.IDOf("", column)) && !slices.Contains(v.AcceptedMembers, column) {
@@ -159,8 +161,8 @@ func (v codeVersion) addChangedColumns(differences *change.Tally) {
 	}
 }
 
-// differsFromAllRecent reports whether the digests show that each recent version gave other values for a member. They
-// do not if the deploy only takes back what one of these versions changed.
+// differsFromAllRecent reports whether the new code gives other values for a member than every version that it is
+// compared with. That is false for a rollback, which gives the same values as the version that it returns to.
 func (v codeVersion) differsFromAllRecent(id past.MemberID) bool {
 	recent := v.earlier.Recent()
 	if len(recent) <= 1 {

@@ -32,7 +32,7 @@ type Watcher struct {
 	Loaded time.Time
 
 	handlers []*watchedHandler
-	// tolerances has the tolerance of each schedule by its name.
+	// tolerances says, by the name of each schedule, which faults its checks allow without opening a finding.
 	tolerances map[string]*replay.Tolerance
 }
 
@@ -106,8 +106,8 @@ const (
 			@since::timestamptz is not null, @data, @types::text[], @machines::text[], nullif(@stated, '')`
 )
 
-// hostsAtWork is how long after its last pass a version is assumed to be still running on its hosts.
-const hostsAtWork = 26 * time.Hour
+// versionInUseFor is how long after its last pass a version is assumed to be still running on its hosts.
+const versionInUseFor = 26 * time.Hour
 
 type currentVersion struct {
 	Number         int64
@@ -170,12 +170,12 @@ func (w *Watcher) noticeVersion(ctx context.Context, tx pgx.Tx, watched *watched
 	return w.insertVersion(ctx, tx, watched, now, next)
 }
 
-// hasMissedDeploy tells a host that missed a deploy from a rollback. Such a host never had the current version, which
-// other hosts still run, and its own code has not changed.
+// hasMissedDeploy reports whether this host's older code is a missed deploy and not a rollback. That is so if the
+// host's code has not changed, while other hosts run a newer version that it never had.
 func (w *Watcher) hasMissedDeploy(ctx context.Context, tx pgx.Tx, watched *watchedHandler, current currentVersion,
 	now time.Time,
 ) (bool, error) {
-	if slices.Contains(current.Machines, w.Machine) || now.Sub(current.LastAt) > hostsAtWork {
+	if slices.Contains(current.Machines, w.Machine) || now.Sub(current.LastAt) > versionInUseFor {
 		return false, nil
 	}
 	codes, err := db.Collect(ctx, tx, pgx.RowTo[string], lastCodeOfHostSQL, watched.Handler, w.Machine)

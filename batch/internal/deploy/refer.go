@@ -15,12 +15,12 @@ const markReferredSQL = `
 	update mudanca_dia set resultado = resultado || jsonb_build_object('Referred', $3::bigint)
 	where mudanca = $1 and dia = $2`
 
-// daysToRefer returns the past days with differences that the deploy did not cause, unless as many were already handed
-// to the day's check or acknowledged.
+// daysToRefer returns the past days that have new differences which the deploy did not cause. Differences are not new
+// if they were handed to the day's check before, or were acknowledged.
 func (v codeVersion) daysToRefer() (days []storedDay) {
-	gapsCount := v.mayHaveChangedPresence()
+	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.comparedDays() {
-		_, earlier := day.Result.splitByCause(gapsCount)
+		_, earlier := day.Result.splitByCause(blamesMissing)
 		if earlier.Count() <= max(day.Result.Referred, day.Result.Waived) || day.To.After(v.Now) || v.checkDay == nil {
 			continue
 		}
@@ -32,9 +32,9 @@ func (v codeVersion) daysToRefer() (days []storedDay) {
 // referToChecks makes sure that differences which the deploy did not cause are reported too. It queues a check of each
 // day that has some, unless the day's verdict already has them. It reports whether it has queued any.
 func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
-	gapsCount := v.mayHaveChangedPresence()
+	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.daysToRefer() {
-		_, earlier := day.Result.splitByCause(gapsCount)
+		_, earlier := day.Result.splitByCause(blamesMissing)
 		known, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, day.From)
 		if err != nil && !db.IsNoRows(err) {
 			return false, err

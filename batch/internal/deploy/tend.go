@@ -108,8 +108,9 @@ func (v codeVersion) isAtRest(round Round) bool {
 	return v.isRecorded(v.nextState(v.sumUpDays().Differences)) && len(v.daysToRefer()) == 0
 }
 
-// comparerOf prepares the comparison of a handler. It first stores the values of acceptances that have none yet: those
-// of an earlier release, or of a host without the handler's table.
+// comparerOf prepares the comparison of a handler. It first copies the values of any acceptance that has not stored
+// them yet. That is the case if the acceptance was made with an earlier release of Reprise, or on a host that lacks the
+// handler's configuration.
 func (w *Watcher) comparerOf(ctx context.Context, watched *watchedHandler,
 	effects *ledger.Ledger,
 ) (*past.Comparer, error) {

@@ -33,11 +33,12 @@ type versionFacts struct {
 	Now         time.Time
 	AcceptedAt  *time.Time
 	ConcludedAt *time.Time
-	// ValuesMoved is when an acceptance or an override last came into force or was lifted.
-	ValuesMoved *time.Time
-	// Repaired is when a difference may last have been mended, by a finished apply of the handler or by any decision.
-	Repaired *time.Time
-	Reverted *time.Time
+	// ValuesDecidedAt is when an acceptance or an override last came into force or was lifted.
+	ValuesDecidedAt *time.Time
+	// MaybeMendedAt is when a difference may last have been mended, by a finished apply of the handler or by any
+	// decision.
+	MaybeMendedAt *time.Time
+	Reverted      *time.Time
 	// LacksValues says that an acceptance has not stored the values of its rows yet.
 	LacksValues bool
 }
@@ -52,8 +53,8 @@ type storedDay struct {
 	ComparedAt        *time.Time
 	// HasMembers is false for the digest of an earlier release, which did not digest each member.
 	HasMembers bool
-	// Faulted says that a check has opened a finding about the day since the day was digested.
-	Faulted bool
+	// HasNewFinding says that a check has opened a finding about the day since the day was digested.
+	HasNewFinding bool
 }
 
 // dayResult is the comparison of a day. A day that is only digested has none.
@@ -66,7 +67,7 @@ type dayResult struct {
 	Differed bool `json:",omitempty"`
 	// Against says how the day's results relate to those of each earlier version.
 	Against map[int64]past.Likeness `json:",omitempty"`
-	// Evidence is nil if an earlier release has compared the day.
+	// Evidence says which members the deploy has changed on this day. Earlier releases of Reprise did not store it.
 	Evidence *past.Evidence `json:",omitempty"`
 
 	// These count differences that the deploy did not cause. Waived ones were acknowledged with an earlier change, and
@@ -78,8 +79,8 @@ const (
 	versionFactsSQL = `
 		select version.numero as number, version.posicao as position, clock_timestamp() as now,
 			version.aceita_em as accepted_at, version.concluida_em as concluded_at,
-			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler) as values_moved,
-			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as repaired,
+			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler) as values_decided_at,
+			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as maybe_mended_at,
 			applies.reverted,
 			exists (select from excecao where manipulador = @handler and guardada_em is null) as lacks_values
 		from mudanca version, lateral (
@@ -96,7 +97,7 @@ const (
 			comparado_em as compared_at, entradas is not null as has_members,
 			exists (select from verificacao verdict
 				where verdict.agenda = any(@schedules) and verdict.dia = day.dia and verdict.estado = 'aberta'
-					and verdict.aberta_em between day.lido_em and clock_timestamp()) as faulted
+					and verdict.aberta_em between day.lido_em and clock_timestamp()) as has_new_finding
 		from mudanca_dia day where mudanca = @change order by dia desc`
 )
 
@@ -157,7 +158,7 @@ const (
 )
 
 // comparesDay reports whether a day is compared with ledger and state, and not only digested. A handler's first version
-// comparesDay no day, and others compare the days up to their deploy.
+// compares no day, and others compare the days up to their deploy.
 func (v codeVersion) comparesDay(day storedDay) bool { return v.Since != nil && day.From.Before(v.To) }
 
 // needOfDay returns the work that is due for a day. A count or a comparison after the time since is recent enough.
@@ -173,7 +174,7 @@ func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
 		return needsNothing
 	case day.ComparedAt != nil && v.comparisonIsOutdated(day, since):
 		return needsComparison
-	case day.Read < 0, !day.HasMembers, day.Faulted, v.isFold && v.happenedAfter(v.ValuesMoved, day.ReadAt):
+	case day.Read < 0, !day.HasMembers, day.HasNewFinding, v.isFold && v.happenedAfter(v.ValuesDecidedAt, day.ReadAt):
 		return needsDigest
 	case hasEnded && v.hasRested(day, day.CountedAt, since):
 		return needsCount
@@ -185,7 +186,7 @@ func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
 func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	isOpen := v.State == change.Open
 	compared := *day.ComparedAt
-	if day.Result.Differed && (v.happenedAfter(v.ValuesMoved, compared) || v.happenedAfter(v.Reverted, compared)) {
+	if day.Result.Differed && (v.happenedAfter(v.ValuesDecidedAt, compared) || v.happenedAfter(v.Reverted, compared)) {
 		return true
 	}
 	hasRested := v.hasRested(day, compared, since)
@@ -198,12 +199,12 @@ func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	}
 	// Some differences can end without an apply or a decision: a pending call may succeed, changed data may be put
 	// back, or a person may edit a row. Such days are compared again regularly.
-	mayEndUnseen := day.Result.Unsettled+day.Result.Earlier.Count()+day.Result.Gaps.Absent > 0 || v.DataChanged
+	mayEndUnseen := day.Result.Unsettled+day.Result.Earlier.Count()+day.Result.UndigestedMissing.Absent > 0 || v.DataChanged
 	// The same is true of a finding that has only wrong or missing rows, because the next event of a key rewrites its
 	// row.
 	hasOnlyRows := v.Differences.Count() == v.Differences.Wrong+v.Differences.Absent
 	mayEndUnseen = mayEndUnseen || hasOnlyRows
-	return v.happenedAfter(v.Repaired, compared) || (hasRested && mayEndUnseen) ||
+	return v.happenedAfter(v.MaybeMendedAt, compared) || (hasRested && mayEndUnseen) ||
 		v.Now.Sub(compared) > 24*time.Hour || day.Read < 0 || day.Result.Evidence == nil
 }
 
@@ -219,8 +220,8 @@ func (v codeVersion) hasRested(day storedDay, looked, since time.Time) bool {
 	return looked.Add(pause).Before(since) || looked.After(v.Now)
 }
 
-// awaitsConsumer reports whether a day has to be compared again because some of its events were lag. That ends a day
-// after the deploy, when the scheduled checks have judged those events.
+// awaitsConsumer reports whether a day has to be compared again because some of its events were lag. It returns false
+// from 24 hours after the deploy on, because a scheduled check has judged those events by then.
 func (v codeVersion) awaitsConsumer(day storedDay) bool {
 	return v.mayHaveChanged(day) && day.Result.Omitted.Lag > 0 && v.Now.Sub(v.SeenAt) < 24*time.Hour
 }

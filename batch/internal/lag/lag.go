@@ -65,13 +65,13 @@ const (
 			exists (select from reprocessamento_particao where execucao_id = $1)
 		from (select) always left join reprocessamento_checkpoint live on live.execucao_id = $1`
 
-	// overdueSQL returns the last position that a check had seen before the deadline. Those events have been in the
-	// archive for too long to be lag, however recent their own times are.
+	// overdueSQL returns the last position that a check had already seen longer ago than lag is tolerated. The events
+	// up to there are no longer lag, however recent their own times are.
 	overdueSQL = `
 		select max(upper(simulation.faixa) - 1)
 		from (select execucao_id, julgada_em from verificacao where vigiada
 			union all
-			-- The check that asks counts too, even if its verdict is closed.
+			-- The positions of the check that is being judged are included, even if its verdict is closed.
 			select execucao_id, julgada_em from verificacao where execucao_id = @check and removida_em is null) verdict
 		cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 		where simulation.manipulador = @handler and verdict.julgada_em <= @deadline`

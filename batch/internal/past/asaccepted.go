@@ -15,9 +15,9 @@ import (
 // accepted version, and everything else is as in the last trusted version. It therefore agrees with the accepted
 // version "as accepted", and is not in doubt.
 
-// acceptedInPart walks back from a version that was accepted in part to the last trusted version. It returns that one,
-// and the versions with an acceptance on the way, newest first. The list is empty if the given version has no
-// acceptance.
+// acceptedInPart goes back from the given version of the code to the last trusted one, and returns that. It also
+// returns the versions in between of which a person has accepted members, newest first. The list is empty if nothing of
+// the given version was accepted.
 func (l Lineage) acceptedInPart(number int64) (settled EarlierVersion, accepted []EarlierVersion) {
 	at := slices.IndexFunc(l, func(v EarlierVersion) bool { return v.Number == number })
 	if at < 0 || len(l[at].Accepted) == 0 {
@@ -34,13 +34,15 @@ func (l Lineage) acceptedInPart(number int64) (settled EarlierVersion, accepted 
 	return settled, nil
 }
 
-// NeedsMembers reports whether [Result.Towards] needs digests by member for these versions.
+// NeedsMembers reports whether a comparison with these versions needs a digest of each member. It does if a person has
+// accepted some members of a version that is not trusted as a whole.
 func (l Lineage) NeedsMembers() bool {
 	return slices.ContainsFunc(l, func(v EarlierVersion) bool { return !v.Settled && len(v.Accepted) > 0 })
 }
 
-// Towards is like [Result.Likeness], but of a version that was accepted in part it compares only the accepted members.
-// All other members are compared with the last trusted version, whose digests must be in known.
+// Towards says how the result relates to an earlier version's digest of a day, and takes acceptances into account. If
+// only "mail.text" of that version was accepted, the text must equal that version's, and all other members must equal
+// the last trusted version's.
 func (r *Result) Towards(stored StoredDigest, versions Lineage, known []StoredDigest) Likeness {
 	likeness := r.Likeness(stored)
 	settled, accepted := versions.acceptedInPart(stored.Version)
@@ -95,7 +97,8 @@ func (r *Result) memberDigestsOfDay(version EarlierVersion, day StoredDigest,
 
 // decidedMembers are the members in which the compared code may differ from the last trusted version.
 type decidedMembers struct {
-	// compared has the accepted members, once they were found equal to the newest version that had them accepted.
+	// compared has the accepted members that were found equal. A member that was accepted several times is compared
+	// only with its newest acceptance.
 	compared map[MemberID]bool
 	// enclosing has the objects that contain an accepted member, because their digests change with it.
 	enclosing map[MemberID]bool
@@ -128,7 +131,8 @@ func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agr
 	return true
 }
 
-// explains reports whether the acceptances account for a member that differs from the last trusted version.
+// explains reports whether a member may differ from the last trusted version, because it was accepted, contains an
+// accepted member, or belongs to an accepted kind.
 func (d *decidedMembers) explains(id MemberID, settled memberDigests) bool {
 	_, wasGiven := settled.earlier[id]
 	_, isGiven := settled.now[id]

@@ -47,8 +47,9 @@ type resultDifference struct {
 	isNotOfCode bool
 }
 
-// groupKey identifies differences that must have the same cause. They are kept in groups because only the end of a
-// comparison shows which members a deploy has changed.
+// groupKey identifies differences of the same sort in the same members. Whether the deploy caused a difference is known
+// only when the digests are complete. Grouping lets that be decided at the end, without keeping each difference in
+// memory.
 type groupKey struct {
 	fault                 replay.Fault
 	kind, members         string
@@ -69,7 +70,8 @@ func (c *Counts) groupFor(key groupKey) *differenceGroup {
 		c.groups = map[groupKey]*differenceGroup{}
 	}
 	if c.groups[key] == nil && len(c.groups) >= mostGroups {
-		// The overflow group counts as not digested, so that no digest can excuse its differences.
+		// Beyond the limit, differences share one group without members. Nothing can then show that they are older than
+		// the deploy.
 		key = groupKey{fault: key.fault}
 	}
 	if c.groups[key] == nil {
@@ -134,33 +136,35 @@ func (c *Counts) Differences() (all change.Tally) {
 	return all
 }
 
-// Causes divides the differences of a day by their cause. The JSON names must stay, because a purge looks for examples
-// under them.
+// Causes divides the differences of a day by whether the deploy caused them. The JSON names must not change, because a
+// purge uses them to find stored personal data.
 type Causes struct {
 	// Deploy has the differences in members that the deploy changed, and those about which the digests say nothing.
 	Deploy change.Tally `json:"Values,omitzero"`
-	// Gaps has the missing results of events that the earlier code never digested. The evidence of other days decides
-	// whether they count against the deploy.
-	Gaps change.Tally `json:"Presence,omitzero"`
+	// UndigestedMissing has the missing rows and effects of events that the earlier code never digested. They count
+	// against the deploy unless other days show that it gives the same rows and effects as before.
+	UndigestedMissing change.Tally `json:"Presence,omitzero"`
 	// Earlier has the differences that the earlier code had too, without examples.
 	Earlier change.Tally `json:",omitzero"`
 }
 
-// Causes divides the differences by the evidence of the digests. A result that differs in several members may count
-// under two causes. The argument accepted names the members that were accepted with the deploy. A difference that
-// remains in those is a later fault, and not the deploy's.
+// Causes divides the differences into those in members that the deploy changed, and the others. A row that differs in
+// both sorts of member counts twice.
+//
+// Once a member is accepted, its old values are the expected ones. A difference that remains in such a member is
+// therefore not the deploy's.
 func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]
-		isGap := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
+		isMissing := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
 		isOfNewKind := key.fault == replay.FaultMissing &&
 			!slices.Contains(evidence.Given, IDOf(key.kind, change.Whole))
-		canBeAccepted := !isGap || isOfNewKind
+		canBeAccepted := !isMissing || isOfNewKind
 		switch {
 		case key.isNotOfCode, canBeAccepted && group.differsOnlyIn(accepted):
 			causes.Earlier.Add(group.tally)
-		case !key.digested && isGap:
-			causes.Gaps.Add(group.tally)
+		case !key.digested && isMissing:
+			causes.UndigestedMissing.Add(group.tally)
 		case !key.digested || evidence.Void:
 			causes.Deploy.Add(group.tally)
 		default:

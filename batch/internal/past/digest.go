@@ -73,7 +73,7 @@ type Probe struct {
 	UpTo     int64
 }
 
-// Digest returns the digest of one of the query's probes.
+// Digest returns the digest of a time window up to a position. The query must have asked for it in [Query.Probes].
 func (r *Result) Digest(p Probe) Digest {
 	sum := Digest{Inputs: new(int64)}
 	if r.digests.byMember {
@@ -101,8 +101,8 @@ type digestBuilder struct {
 	rules    map[string]replay.Rule
 }
 
-// digestWindow serves all probes of one time window. It has their positions in ascending sequence, and a sum for the
-// events between each two of them.
+// digestWindow computes several digests of one time window, each up to another position. It keeps a partial digest for
+// the events between each two of those positions, so that no event is hashed twice.
 type digestWindow struct {
 	from, to  time.Time
 	positions []int64

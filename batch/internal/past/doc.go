@@ -1,5 +1,5 @@
 // Package past compares the expected results of a handler with what ledger and state record. It serves "reprise
-// verify", the comparison after a deploy, and overrides. It only reads, and all in one snapshot.
+// verify", the comparison after a deploy, and overrides. It only reads.
 //
 // Start reading at [Comparer.Run], and then at range.go.
 //

@@ -275,7 +275,7 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 			At: effect.event.At, Key: ledger.PartKey(effect.event.ID, effect.Kind, effect.Part),
 			Computed: excerpt(string(effect.Content)),
 		}
-		// Every missing effect is noted as possibly being of a new kind. Whether it is shows only when all days are
+		// The effect may be missing because the deploy has introduced its kind. That is decided after all days are
 		// compared.
 		counts.addDifference(resultDifference{
 			fault: replay.FaultMissing, event: effect.event, kind: kind, isNotOfCode: effect.reserved,

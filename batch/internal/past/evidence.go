@@ -12,13 +12,14 @@ import (
 type Evidence struct {
 	// UpTo is the last position that all recent versions have digested.
 	UpTo int64
-	// Void says that the day's events have changed since one of those digests, which therefore proves nothing.
+	// Void says that the day's events have changed since the earlier code digested them, so the digests prove nothing.
 	Void bool `json:",omitempty"`
 
 	Changed []MemberID `json:",omitempty"`
-	// Given has the members that occur in any result of the recent versions.
+	// Given has the members that occur in the earlier code's results for the day.
 	Given []MemberID `json:",omitempty"`
-	// ChangedSince has the changed members for each recent version, if there are several.
+	// ChangedSince has the changed members separately for each earlier version of the code. It is filled only if the
+	// new code is compared with more than one.
 	ChangedSince map[int64][]MemberID `json:",omitempty"`
 	// These two are set if a digest has no members. It can then only show that some value has changed, or that some
 	// state or effect has appeared or vanished.
@@ -92,7 +93,8 @@ func (e Evidence) Shows(id MemberID, ofPresence bool) bool {
 	return slices.Contains(e.Changed, id)
 }
 
-// Clears reports whether the digests show that the recent versions gave a member, and the new one gives the same.
+// Clears reports whether the digests prove that the deploy did not change a member: the earlier code produced it, and
+// the new code produces the same. With ofPresence, only the existence of a row or an effect is compared.
 func (e Evidence) Clears(id MemberID, ofPresence bool) bool {
 	wasGiven := slices.Contains(e.Given, id) || (e.Unchanged && len(e.Given) == 0)
 	return wasGiven && !e.Void && !e.Shows(id, ofPresence)

@@ -19,8 +19,8 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// NewLedger returns a ledger that a comparison only reads. A ledger refuses policies whose timeout does not fit its
-// margin and sweep age, so both are chosen to fit every configured rule.
+// NewLedger returns a ledger that a comparison only reads. Even for reading, a ledger refuses a rule whose call timeout
+// comes close to the sweep age, so the sweep age is set well above every timeout.
 func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logger) *ledger.Ledger {
 	options := ledger.Options{Logger: log, Margin: time.Nanosecond, SweepAge: ledger.DefaultSweepAge}
 	for _, rule := range rules {

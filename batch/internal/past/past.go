@@ -35,9 +35,11 @@ type Comparer struct {
 // Query selects what is compared.
 type Query struct {
 	Scope replay.Scope
-	// Within is set if Scope is one piece of a larger comparison, such as one day of a month. Events outside Within are
-	// digested but not compared, and a key's row is compared only with its newest event in Within. For a fold, Scope
-	// must include all of Within.
+	// Within is set when a long comparison is made in pieces. For example, Scope is today, and Within is the last 30
+	// days up to the deploy. All of today's events are digested, but only those before the deploy are compared. A key's
+	// row is compared only with its newest event in Within.
+	//
+	// A fold cannot be compared in pieces, so its Scope must cover all of Within.
 	Within *replay.Scope
 	// Days divides Scope into windows whose results are counted apart, oldest first.
 	Days []Day

@@ -222,7 +222,8 @@ type eventPlace struct {
 	at       time.Time
 }
 
-// notePlaces keeps the last compared event of each key. A fold passes the events of a key in order.
+// notePlaces remembers the position and time of each key's last compared event. The events of a key arrive sorted by
+// version, so each overwrites the one before.
 func (p *rangeWork) notePlaces(lastCompared map[string]eventPlace, scoped []projection.Event) {
 	if p.DigestsOnly {
 		return

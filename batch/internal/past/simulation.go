@@ -244,7 +244,8 @@ func (a *simulationRerun) requireSameStates(ctx context.Context, tx pgx.Tx, chun
 	}
 	_, given = projection.GivenBy(a.Table, unlisted)
 	wrong, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], a.Table.Wrong, given...)
-	// If such a key differs from its row, an apply would write a row that the simulation did not show.
+	// This key is not in the simulation's diff, and yet its row differs. An apply would write a row that nobody has
+	// approved.
 	if err == nil && len(wrong) > 0 {
 		return mismatchError(wrong[0].OrderID)
 	}

@@ -90,7 +90,7 @@ const unexplainedSQL = `
 	-- The archive already has a later version of the key.
 	where exists (select from evento_arquivado event
 			where event.pedido_id = ahead.key and event.versao > ahead.version offset 0)
-		-- A check saw the same version longer ago than the archive may lag.
+		-- A check has already seen the row at this version, and the time for its event to arrive has run out.
 		or exists (select from verificacao verdict
 			where verdict.adiante is not null and (verdict.adiante->>ahead.key)::bigint = ahead.version
 				and verdict.julgada_em <= clock_timestamp() - @archive_lag::interval)`

@@ -39,7 +39,7 @@ const (
 				select from reprocessamento repair
 				where repair.manipulador = version.manipulador and repair.simulacao_id is not null
 					and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
-					-- The repair counts from its approval on, because a host with other code may pass before it ends.
+					-- An unfinished repair counts too, so that a host with the old code cannot undo it while it runs.
 					and repair.estado <> 'cancelado' and repair.revertido_em is null))
 		-- Code that did not start has no results.
 		from mudanca version where manipulador = @handler and numero < @before and erro is null
@@ -69,8 +69,8 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 	return list, nil
 }
 
-// Recent returns the versions that new code is measured against: the last one without an open finding, and all after
-// it. A difference that each of them would have had too was not caused by the new code.
+// Recent returns the versions that new code is compared with, to see what its deploy has changed. They are the last
+// version without an open finding, and all versions after it.
 func (l Lineage) Recent() Lineage {
 	for i, earlier := range slices.Backward(l) {
 		if earlier.Closed {
@@ -80,9 +80,11 @@ func (l Lineage) Recent() Lineage {
 	return l
 }
 
-// PassesOnDoubt reports whether new code inherits the doubt about an earlier version, whose finding a person has closed
-// without trusting the code. It does if it gives the same results as that version. It also does if differences remain
-// that the earlier code had too, because no decision about the new deploy covers those.
+// PassesOnDoubt reports whether new code inherits the doubt about an earlier version whose finding was only
+// acknowledged. It does if it changes no result, or if the earlier version's differences remain.
+//
+// For example, Monday's deploy breaks the total, and Tuesday's only rewords a mail. Tuesday's code still has the broken
+// total, so it stays in doubt.
 func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 	if len(l) == 0 {
 		return false
@@ -94,8 +96,8 @@ func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 	return baseline.Closed && !baseline.Settled && (!contradictsBaseline || c.Omitted.Earlier > 0)
 }
 
-// UnsettledSince returns when the first of the deploys was seen whose findings are still open. If the lineage has none,
-// it returns seen, which is that time for the newest deploy.
+// UnsettledSince returns the time of the oldest deploy whose finding is still open. If no earlier finding is open, it
+// returns its argument, which is the time of the current deploy.
 func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 	for _, earlier := range l.Recent() {
 		if !earlier.Closed {
@@ -106,7 +108,7 @@ func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 }
 
 // LostTypes returns the types of event that no handler takes now, although the last trusted version or a later one did.
-// A type thus stays lost after its finding is acknowledged, until a person trusts the code.
+// A misspelt name in the configuration is the usual cause.
 func (l Lineage) LostTypes(handlers replay.Handlers) []string {
 	for i, earlier := range slices.Backward(l) {
 		if earlier.Settled {
@@ -126,8 +128,8 @@ func (l Lineage) unhandledTypes(handlers replay.Handlers) (lost []string) {
 	return lost
 }
 
-// Stances says for each earlier version whether the compared code agrees with it, given the likenesses of all days. It
-// skips versions that have no digest of any compared day, except the newest version.
+// Stances says for each earlier version whether the new code agrees with it on all days. A version without a digest of
+// these days is omitted, unless it is the direct predecessor, which a finding always names.
 func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
 	for i, earlier := range l {
 		likenesses := make([]Likeness, len(days))
@@ -160,7 +162,7 @@ func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) 
 	return DigestsOf(ctx, q, numbers, from, to)
 }
 
-// DigestsOf is [Lineage.Digests] for versions by number.
+// DigestsOf reads the digests that the given versions of the code have stored for the days between two times.
 func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to time.Time) ([]StoredDigest, error) {
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (stored StoredDigest, err error) {
 		err = row.Scan(&stored.Version, &stored.From, &stored.To, &stored.UpTo, &stored.Events, &stored.Values,
@@ -173,7 +175,7 @@ func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to tim
 	return list, nil
 }
 
-// ProbesOf returns the probes that [Result.Likeness] needs.
+// ProbesOf returns the windows and positions of stored digests, so that new code can digest exactly the same events.
 func ProbesOf(known []StoredDigest) (probes []Probe) {
 	for _, stored := range known {
 		probes = append(probes, stored.Probe)
@@ -198,7 +200,8 @@ const (
 	// compared.
 	OtherEvents Likeness = "other-events"
 
-	// asAccepted means that the code agrees with the accepted members of a version. See [Result.Towards].
+	// asAccepted means that the new code equals the earlier version in the members that a person has accepted, and
+	// equals the last trusted version in all others.
 	asAccepted Likeness = "as-accepted"
 	// otherInPart means that the code differs from such a version, and the digests cannot show in which members.
 	otherInPart Likeness = "other-in-part"
@@ -214,7 +217,8 @@ func (r *Result) Likeness(stored StoredDigest) Likeness {
 		return NoResults
 	case now.Values == stored.Values:
 		return Equal
-	// Changed inputs excuse a difference, unless the code has changed them itself by losing a type of event.
+	// A fold's results also depend on earlier events. If those have changed, the code is not to blame, unless it has
+	// stopped taking some of them.
 	case stored.Inputs != nil && *stored.Inputs != *now.Inputs && !r.lacksTypes:
 		return OtherEvents
 	case now.Shape != stored.Shape:

@@ -29,13 +29,15 @@ type Fault struct {
 	Kind, Name string
 	// Where names the check or the change that has found the fault, or else the start of the fault's day.
 	Where string
-	// OfFix says that the fault was found by the deploy of a fix, which a further deploy has replaced.
+	// OfFix says that the fault came to light when a bug fix was deployed, and that more code was deployed before the
+	// past was repaired. The remedy is to go back to the fix and repair first.
 	OfFix bool
 	// LacksRow says that a row is missing or outdated, so an acceptance has no right value to store for it.
 	LacksRow bool
 }
 
-// Touches reports whether accepting a member would keep the fault.
+// Touches reports whether the fault is in the given member, so that accepting the member would make a wrong value the
+// expected one.
 func (f Fault) Touches(m change.Member) bool {
 	if f.Kind != m.Kind || f.Name == change.New || m.Name == change.New {
 		return false
@@ -76,7 +78,8 @@ const (
 	findingOfFixSQL = `
 		select 'change-' || numero, restante from mudanca
 		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
-			-- Code that has a finding and is not in doubt is a fix, so the differences that it found are real faults.
+			-- This code agrees with a trusted version and still differs from the record. So the record is what is
+			-- wrong.
 			and estado = 'aberta' and not duvidosa
 		order by numero desc limit 1`
 
@@ -86,7 +89,8 @@ const (
 		select to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), day.resultado->'Earlier'
 		from mudanca_dia day
 		where day.mudanca = @change and day.resultado->'Earlier' ? 'Members'
-			-- Nobody has acknowledged them, with an earlier change or with the day's newest verdict.
+			-- A day is skipped if a person has acknowledged its differences, in the finding of an earlier deploy or of
+			-- the day's check.
 			and coalesce(day.resultado->>'Waived', '0') = '0'
 			and (select verdict.estado from verificacao verdict
 				join reprocessamento simulation
@@ -100,7 +104,8 @@ const (
 		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
 		left join mudanca_dia day on day.mudanca = @change and day.dia = verdict.dia
 		where verdict.vigiada and verdict.estado = 'aberta'
-			-- A verdict counts an outdated row as wrong, so only the deploy's comparison of the day can point it out.
+			-- The deploy's comparison has found a row that was already missing, or behind its events, under the earlier
+			-- code.
 			and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
 				-- If the deploy's finding has no missing rows, then every missing row has another cause.
 				or (@deploy_lacks_none
@@ -168,9 +173,8 @@ type openVerdict struct {
 	ID        string
 	Rules     map[string]replay.Rule
 	Remaining replay.Findings
-	// Unlisted says that the consumer wrote some wrong values after the check's simulation, which therefore cannot say
-	// in which members they are. Values that were first seen after the deploy do not count, because a lagging consumer
-	// has written those with the new code.
+	// Unlisted says that wrong values were found before the deploy, but were written after the check's simulation. The
+	// simulation therefore cannot tell which members are wrong.
 	Unlisted bool
 }
 
