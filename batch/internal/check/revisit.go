@@ -51,9 +51,10 @@ const checksUnderApplySQL = `
 	cross join lateral (
 		select numero, execucao_id, restante from verificacao where vigiada
 		union
-		-- Only a revert can bring faults to a verdict that is clean or repaired.
+		-- Only a revert can bring faults to a verdict that is clean, repaired or acknowledged.
 		select numero, execucao_id, restante from verificacao
-		where apply.revertido_em is not null and estado in ('reparada', 'em-ordem') and removida_em is null) verdict
+		where apply.revertido_em is not null and estado in ('reparada', 'em-ordem', 'reconhecida')
+			and removida_em is null) verdict
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 	where apply.id = @apply and simulation.manipulador = apply.manipulador and simulation.terminado_em is not null
 		-- The two share positions. An empty or failed simulation has none, so it is always judged again.

@@ -191,6 +191,29 @@ func TestP16_Acknowledge(t *testing.T) {
 	}
 }
 
+// A person has acknowledged what a repair did not mend, and not what its revert brings back.
+func TestP16_Acknowledge_ThenRevert(t *testing.T) {
+	s := newShop(t)
+	s.sell(14, 1, 4)
+	id := s.night(14)
+	before := s.Replay(replay.Apply, 3)
+	seen := s.want(id, open, found{Missing: 1, Absent: 1}).Left
+	s.must(s.Store().Acknowledge(t.Context(), id, "a test order", &seen))
+
+	// This revert brings back only the row that was acknowledged.
+	after := s.Replay(replay.Apply, 4)
+	_, _, err := s.Store().Revert(t.Context(), after.ID)
+	s.must(err)
+	if needs := s.needs(); len(needs) != 0 {
+		t.Fatalf("got the findings %+v, want none", needs)
+	}
+
+	_, _, err = s.Store().Revert(t.Context(), before.ID)
+	s.must(err)
+	s.revisit()
+	s.want(id, open, found{Absent: 4})
+}
+
 func TestP16_Verdict_Failures(t *testing.T) {
 	s := newShop(t)
 	s.sell(13, 1, 1)
