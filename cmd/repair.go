@@ -37,7 +37,6 @@ type repairing struct {
 	began     time.Time // by the database's clock
 	name      string    // of the repair; its simulations are named after it
 	events    int64     // in the scope
-	doubted   bool      // the finding's code may be a new bug
 	isResumed bool      // an earlier run has begun the apply
 	role      repair.Role
 	report    repairReport

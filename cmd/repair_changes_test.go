@@ -166,6 +166,10 @@ func TestRepair_RejectedMessages(t *testing.T) {
 	s.exec(`insert into public.bills values (9, '+1555009', null)`)
 	s.repairs(exitPartial, "rejected-messages", "--sent", log, "--yes")
 	s.wantBillsRepaired()
+	s.repairs(exitPartial, "rejected-messages", "--sent", log, "--yes")
+	name := decode[[]struct{ Source string }](t, s.run("source", "pull", "--json").out)[0].Source
+	s.want(exitDone, "source", "dismiss", name, "--all", "--note", "a test bill")
+	s.repairs(exitDone, "", "--sent", log, "--yes")
 }
 
 func TestRepair_ProofFails(t *testing.T) {

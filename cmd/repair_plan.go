@@ -255,6 +255,7 @@ func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) erro
 				"--sent ARQUIVO, ou diga --nothing-sent.",
 		}, k.Kind, k.Effects)
 	}
+	isDoubted := slices.ContainsFunc(plan.Drift, message.CodeInDoubt(simulation.Handler).Equal)
 	isAsked := r.attended() && !r.yes
 	switch {
 	case len(unseen) > 0:
@@ -264,7 +265,7 @@ func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) erro
 			"The simulation is incomplete, so nothing was sent. Mend the cause, or repair the rest on a terminal.",
 			"A simulação está incompleta, por isso nada foi enviado. Corrija a causa, ou repare o resto num terminal.",
 		})
-	case r.doubted && r.yes:
+	case isDoubted && r.yes:
 		return r.stop("doubted-code", 0, "reprise change show "+simulation.Handler, text.Text{
 			"The handler's new code may be a new bug, so nothing was sent. Check it, and repair without --yes.",
 			"O código novo do manipulador pode ser um novo erro, por isso nada foi enviado. Confira, e repare sem --yes.",

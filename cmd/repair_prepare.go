@@ -95,7 +95,12 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 		if errs[i] != nil && !errors.Is(errs[i], replay.ErrHeld) {
 			return errs[i]
 		}
-		if n := pulled.Rejected + pulled.RejectedBefore; n > 0 {
+		// The rejects of earlier pulls count too. Their times may be unreadable, so any of them may be in the scope.
+		n, err := repair.CountRejects(ctx, r.pool, pulled.Source)
+		if err != nil {
+			return err
+		}
+		if n > 0 {
 			r.need("rejected-messages", n, "reprise source rejects "+status.ShellWord(pulled.Source), text.Text{
 				"%s {message|messages} of a source could not be archived, and {is|are} not repaired.",
 				"%s {mensagem|mensagens} de uma fonte não {pôde ser arquivada|puderam ser arquivadas}, e {fica|ficam} sem reparo.",
@@ -145,17 +150,30 @@ func (r *repairing) findScope(ctx context.Context) error {
 	}
 	r.out.fact(text.LabelScope, text.Text{"%s: %s {event|events}, handler %s", "%s: %s {evento|eventos}, manipulador %s"},
 		r.out.scope(p.Request.Scope), p.Events, h.Name())
+	// A mistyped scope must not end with "nothing to do".
+	unknown, err := repair.UnknownOrders(ctx, r.pool, r.request.Scope.Orders)
+	if err != nil {
+		return err
+	}
+	if len(unknown) > 0 {
+		return r.refuseScope(ctx, usageError{bilingual.Errorf("no archived event has the key %q: check --order",
+			"nenhum evento arquivado tem a chave %q: confira --order", unknown[0])})
+	}
 	for _, warning := range p.Warnings {
-		// A mistyped scope must not end with "nothing to do".
 		if warning.Equal(message.NoEvents()) || warning.Equal(message.NoneTaken(h.Name(), h.Types())) {
-			before := len(r.report.Needs)
-			if err := r.nameUnread(ctx, r.request.Scope); err != nil || len(r.report.Needs) > before {
-				return cmp.Or[error](err, silent(exitPartial))
-			}
-			return message.Refuse(warning, replay.ErrUsage)
+			return r.refuseScope(ctx, message.Refuse(warning, replay.ErrUsage))
 		}
 	}
 	return nil
+}
+
+// refuseScope ends a repair whose scope lacks events. If a source may still have them, it names that instead.
+func (r *repairing) refuseScope(ctx context.Context, refusal error) error {
+	before := len(r.report.Needs)
+	if err := r.nameUnread(ctx, r.request.Scope); err != nil || len(r.report.Needs) > before {
+		return cmp.Or[error](err, silent(exitPartial))
+	}
+	return refusal
 }
 
 // takeFinding takes handler and scope from a change or a check. The repair is named after the finding, whose range may
@@ -190,7 +208,6 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 		return err
 	}
 	r.request = replay.Request{Handler: found.Simulation.Handler, Scope: found.Simulation.Scope}
-	r.doubted = found.Doubted
 	return nil
 }
 

@@ -341,12 +341,15 @@ func TestP14_Repair_ChangedConfiguration(t *testing.T) {
 
 func TestRepair_Usage(t *testing.T) {
 	s := newOwing(t, "")
+	var known string
+	s.must(s.pool.QueryRow(t.Context(), `select min(pedido_id) from evento_arquivado`).Scan(&known))
 	for said, args := range map[string][]string{
 		"say what to repair": {"repair"},
 		"its own scope":      repairArgs("change-1"),
 		"-1":                 repairArgs("--canary", "-1"),
 		"window":             {"repair", "--from", "2026-10-14"},
 		"no archived event":  {"repair", "--positions", "100:200", "--yes"},
+		`has the key "typo"`: {"repair", "--order", known, "--order", "typo", "--yes"},
 		"neither a change":   {"repair", "nothing"},
 	} {
 		s.prints(said, exitUsage, args...)
@@ -361,6 +364,7 @@ func TestP21_Repair_Finding(t *testing.T) {
 	m.trade(3, 5)
 	m.pass(status.Change)
 	m.prints("may be a new bug", exitPartial, "repair", m.change().Name(), "--yes")
+	m.prints("may be a new bug", exitPartial, "repair", "--from", m.date(5), "--to", m.date(4), "--yes")
 	m.wantCorrected()
 
 	m.deploy(feeRule + feeResult)

@@ -67,6 +67,22 @@ func UnreadSources(ctx context.Context, q db.Querier, names []string, since time
 	return db.Collect(ctx, q, pgx.RowTo[string], unreadSQL, names, since)
 }
 
+const rejectsSQL = `select count(*) from fonte_mensagem where fonte = $1 and documento is not null`
+
+// CountRejects counts the messages of a source that wait to be retried or dismissed.
+func CountRejects(ctx context.Context, q db.Querier, source string) (count int64, err error) {
+	err = q.QueryRow(ctx, rejectsSQL, source).Scan(&count)
+	return count, err
+}
+
+const unknownOrdersSQL = `
+	select key from unnest($1::text[]) key where not exists (select from evento_arquivado where pedido_id = key offset 0)`
+
+// UnknownOrders returns those of some keys that no archived event has.
+func UnknownOrders(ctx context.Context, q db.Querier, keys []string) ([]string, error) {
+	return db.Collect(ctx, q, pgx.RowTo[string], unknownOrdersSQL, keys)
+}
+
 // Role is what the connected role may do. The database enforces it; a repair reads it so that it does not ask a
 // question whose answer would be refused.
 type Role struct {
