@@ -390,7 +390,8 @@ func TestP21_Change_Database(t *testing.T) {
 		`update reprocessamento set reescreve = true`)
 	m.deploy(feeText + feeResult)
 	m.pass(status.Change) // the refused row took number 2
-	refused(`update mudanca set aceito = '{}', nota = e' \t' where numero = 3`)
+	refused(`update mudanca set aceito = '{}', nota = e' \t' where numero = 3`,
+		`update mudanca set estado = 'reconhecida', nota = e' \t' where numero = 3`)
 	refused(`update mudanca set aceito = '{}' where numero = 3`, `update mudanca set estado = 'aceita' where numero = 3`)
 	m.answers("replay delete change-3", exitRefused, "open finding")
 	m.exec(`update mudanca set aceito = '{"": ["text"]}', aceito_ate = 99, nota = 'n', decidida_por = 'other' where numero = 3`)

@@ -116,7 +116,8 @@ func TestP7_Children_BesideAConsumer(t *testing.T) {
 		s.writer = write.New(limited, 1000, slog.New(slog.DiscardHandler))
 		s.exec(`create function demora() returns boolean language plpgsql as
 				'begin while not pg_try_advisory_xact_lock(7) loop perform pg_sleep(0.01); end loop; return true; end';
-			alter table conta enable row level security; create policy demora on conta using (demora())`)
+			alter table conta enable row level security; create policy tudo on conta using (true);
+			create policy demora on conta as restrictive for update using (demora())`)
 		tx := s.hold(`select pg_advisory_xact_lock(7);
 			update conta set versao = 2; insert into linha (conta, sku, q) values ('A', 'b', 2)`)
 		third := s.event("A", 3, lines("c3"))

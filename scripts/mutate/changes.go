@@ -15,7 +15,7 @@ var changeDecides = function("replay/mudanca_decide")
 
 // changeFiles are tested through the commands.
 var changeFiles = []string{
-	changeTables, changeAccepts, changeConcludes, changeEvidence, changeLikeness, changeApproves, changeStore,
+	changeTables, changeAccepts, changeConcludes, changeLikeness, changeApproves, changeStore,
 	changeKeeps, changeDecides,
 }
 

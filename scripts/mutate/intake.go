@@ -26,7 +26,7 @@ var intake = []mutant{
 	{"source: only few are rollbacks", tableCleanUp, "missing <= fewMissing && ", ""},
 	{"source: numbers beyond the rows", tableRead, "r.round.goal = max(r.round.goal, r.round.issued)", ""},
 	{"source: a rollback is cleared once", tableRead, "r.Cleared = new(o.goal)", ""},
-	{"source: gaps are recorded", tableRead, "r.UndigestedMissing.add(r.After, r.value)", ""},
+	{"source: gaps are recorded", tableRead, "r.Gaps.add(r.After, r.value)", ""},
 	{
 		"source: a stored reject holds", sourceHold,
 		"stored.firstOfKey(row); found", "stored.firstOfKey(row); found && false",

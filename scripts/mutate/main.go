@@ -122,7 +122,8 @@ func home(file string) string {
 	if slices.Contains(slices.Concat(changeFiles, judgeFiles, approvedFiles, eraseFiles, tableFiles), file) {
 		return commands
 	}
-	if file == judgeTypes || file == judgeContents || file == statedVersions || slices.Contains(teamSQLFiles, file) {
+	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions}, file) ||
+		slices.Contains(teamSQLFiles, file) {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if file == seedAmends {
@@ -172,7 +173,6 @@ var likely = map[string]string{
 	changeTables:     "TestP21_Change_Database",
 	changeAccepts:    "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps|TestP22_Override",
 	changeConcludes:  "TestP22_Accept_ColumnOf|TestP21_Change_No|TestP21_Change_Unproven|TestP21_Change_BugFix|TestP16_Check_OutlastsANew",
-	changeEvidence:   "TestP21_Change_NoResults|TestP21_Change_NotIts",
 	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves",
 	changeLikeness:   "TestP21_Change_NoResults|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost",
 	changeApproves:   "TestP21_Change_InDoubt",

@@ -59,6 +59,9 @@ func (t *trial) try(m mutant) (caught []string, err error) {
 	if m.inDatabase() && packages[0] != "./scripts/clients" {
 		packages = append(packages, cmp.Or(map[string]string{"./schema": "./ledger"}[packages[0]], "./schema"))
 	}
+	if m.file == gateDoubts { // The commands test some of its conditions, and the engine tests the others.
+		packages = append(packages, "./batch/engine")
+	}
 	var tests []test
 	for _, pkg := range packages {
 		more, err := t.build(m, pkg)

@@ -200,8 +200,8 @@ func TestP16_Acknowledge_ThenRevert(t *testing.T) {
 	seen := s.want(id, open, found{Missing: 1, Absent: 1}).Left
 	s.must(s.Store().Acknowledge(t.Context(), id, "a test order", &seen))
 
-	// This revert brings back only the row that was acknowledged.
-	after := s.Replay(replay.Apply, 4)
+	// This apply changes nothing, so its revert brings no fault back.
+	after := s.Replay(replay.Apply, 3)
 	_, _, err := s.Store().Revert(t.Context(), after.ID)
 	s.must(err)
 	if needs := s.needs(); len(needs) != 0 {
@@ -211,7 +211,7 @@ func TestP16_Acknowledge_ThenRevert(t *testing.T) {
 	_, _, err = s.Store().Revert(t.Context(), before.ID)
 	s.must(err)
 	s.revisit()
-	s.want(id, open, found{Absent: 4})
+	s.want(id, open, found{Missing: 1, Absent: 4})
 }
 
 func TestP16_Verdict_Failures(t *testing.T) {
