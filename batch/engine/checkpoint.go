@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// partitionStage has the statements of a stage that is worked partition by partition. Each such stage has its own
-// checkpoint.
+// partitionStage has the SQL for one of the two stages that a replay runs on each partition: computing states, or
+// sending effects. A partition has a separate checkpoint for each stage.
 type partitionStage struct {
 	checkpointSQL, unfinishedPartitionsSQL string
 }
@@ -41,8 +41,8 @@ const (
 		dono = case when not @done then dono end`
 )
 
-// advanceStage moves a partition's checkpoint, in the transaction of the work that the checkpoint covers. When the last
-// partition finishes the stage, it inserts the jobs of the next stage.
+// advanceStage moves a partition's checkpoint. Call it in the transaction that stores the results of the events which
+// the checkpoint passes. When the last partition finishes the stage, advanceStage inserts the jobs of the next stage.
 func (e *Engine) advanceStage(ctx context.Context, tx pgx.Tx, stage partitionStage, lease partitionLease,
 	partitionIsDone bool,
 ) error {
@@ -86,8 +86,9 @@ const noteAttemptSQL = `
 	update reprocessamento_particao set tentada_ate = greatest(tentada_ate, $3)
 	where execucao_id = $1 and particao = $2`
 
-// noteAttempt stores up to which position effects are about to be sent. If the replay stops before the checkpoint gets
-// there, [store.SummarizeStopped] looks that far for effects that were sent.
+// noteAttempt stores the last position of a chunk before the chunk's effects are sent. If the replay stops in the
+// middle of the chunk, effects may have been sent beyond the checkpoint. [store.SummarizeStopped] searches for them up
+// to the stored position.
 func (e *Engine) noteAttempt(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
 	if len(chunk) == 0 {
 		return nil

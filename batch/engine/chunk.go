@@ -18,12 +18,14 @@ import (
 // early.
 const smallestChunk = 256
 
-// nextChunkSize aims at chunks that take about a second and fit into memory, judging by the chunk before.
+// nextChunkSize returns the number of events for the next chunk, based on the size and duration of the previous one. A
+// chunk should take about a second and fit into memory.
 func (e *Engine) nextChunkSize(events, bytes int, took time.Duration) int {
 	size := events
 	switch {
 	case took < 500*time.Millisecond:
-		// A fixed factor would overshoot after a chunk that was only just too short, and fill the memory with effects.
+		// The faster the previous chunk was, the more the size grows. With a large fixed factor, a chunk that took
+		// almost 500 ms would be followed by a huge one, whose effects would fill the memory.
 		size *= int(min(32, 1500*time.Millisecond/max(took, time.Millisecond)))
 	case took > 2*time.Second:
 		size /= 2

@@ -149,7 +149,8 @@ func (e *Engine) Wait() { e.sender.Wait() }
 // LookUp makes the due look-ups of uncertain effects.
 func (e *Engine) LookUp(ctx context.Context) error { return e.sender.LookUp(ctx) }
 
-// Stop makes all work end after the calls in flight, and does not wait for it. A stopped engine cannot be restarted.
+// Stop tells all work to end once the calls in flight have finished. It returns at once. A stopped engine cannot be
+// restarted.
 func (e *Engine) Stop() { e.stopOnce.Do(func() { close(e.stopping) }) }
 
 // Host identifies this process in the database by its machine, its process id and its start time.
@@ -158,11 +159,12 @@ func (e *Engine) Host() string { return e.host }
 // Version returns the program's version.
 func (e *Engine) Version() string { return e.opts.Version }
 
-// Clock returns the database's time. A runner updates it.
+// Clock returns the clock that tells the database's time. A runner keeps that clock up to date.
 func (e *Engine) Clock() *clock.Clock { return e.opts.Clock }
 
 // Options returns the options with their defaults.
 func (e *Engine) Options() Options { return e.opts }
 
-// Grace is how long a slice may exceed its time. It covers the longest call that can be in flight, and a margin.
+// Grace returns how long a slice may run past its deadline. That is the longest time that a call can take, plus a
+// margin.
 func (e *Engine) Grace() time.Duration { return e.grace }

@@ -122,12 +122,15 @@ func (e *Engine) endAsPartial(ctx context.Context, run *sliceRun, reason message
 	})
 }
 
-// endedEarlySQL reports whether the replay has ended while slices may still have been working. It does not compare
-// timestamps, because a checkpoint that the summary lacks may have been written before the end and committed after it.
+// endedEarlySQL reports whether the replay ended while slices may still have been working, in which case its summary
+// may be out of date.
+//
+// Comparing the times of the checkpoints with the time of the end would be unreliable. A checkpoint that was written
+// before the end but committed after it has an earlier time, and yet is missing from the summary.
 const endedEarlySQL = `
 	select resumo is not null and (estado = 'cancelado' or (estado = 'parcial' and exists (
 		select from reprocessamento_particao part where part.execucao_id = replay.id and not part.concluida)))
-	-- The lock waits for a summary that is being written.
+	-- If another transaction is writing the summary, "for share" makes this query wait for it.
 	from reprocessamento replay where id = @execution for share`
 
 // refreshSummary updates the summary of a replay that was cancelled or reached its limit while calls were in flight.
@@ -144,8 +147,8 @@ func (e *Engine) refreshSummary(ctx context.Context, id string) {
 	}
 }
 
-// amendSummary computes the summary of a partial or cancelled replay again. A partial replay's list of what is missing
-// begins with the reasons why it ended, the new ones first.
+// amendSummary computes the summary of a partial or cancelled replay again. For a partial replay, it puts the reasons
+// for the early end at the top of the summary's Missing list: first newReasons, then those that were stored before.
 func amendSummary(ctx context.Context, tx pgx.Tx, id string, newReasons ...message.Message) error {
 	locked, err := store.LockReplay(ctx, tx, id)
 	isIncomplete := locked.State == replay.Partial || locked.State == replay.Cancelled

@@ -19,7 +19,7 @@ import (
 // gapReport describes the positions in a replay's range that have no event.
 type gapReport struct {
 	missingPositions int64
-	// warning is set if a transaction that could fill one of them was still open when the wait ended.
+	// warning is set if a transaction that could fill a gap was still open after [Options.GapWait].
 	warning message.Message
 }
 
@@ -67,11 +67,12 @@ func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []
 	}
 }
 
-// startOfGapSearch returns the position at which the search for gaps begins. A scope of a few orders may span years of
-// the archive, and searching all of that is slow.
+// startOfGapSearch returns the position at which the search for gaps begins. It tries to shorten the search, because a
+// scope of a few orders may span years of the archive.
 //
-// The search only serves to wait for open transactions. So this function gives those a second to end, and if they do,
-// the search is limited to the newest positions.
+// A gap is worth waiting for only while an open transaction could fill it. So for such a scope, the function waits up
+// to a second for the open transactions to end. If they do, only the newest positions are searched. Otherwise the whole
+// range is.
 func (e *Engine) startOfGapSearch(ctx context.Context, scope replay.Scope, first, last int64) (int64, error) {
 	start, err := gapsearch.Start(ctx, e.pool, scope, first, last)
 	if err != nil || start == nil {
@@ -88,7 +89,8 @@ func (e *Engine) startOfGapSearch(ctx context.Context, scope replay.Scope, first
 	return first, nil
 }
 
-// countConsecutive returns the number of events at the start of a chunk that follow a position without a gap.
+// countConsecutive counts the chunk's events up to the first gap, starting at position after+1. For example, if after
+// is 10 and the chunk has the positions 11, 12 and 14, it returns 2.
 func countConsecutive(chunk []projection.Event, after int64) int {
 	for i := range chunk {
 		if chunk[i].Position != after+1 {
@@ -102,8 +104,8 @@ func countConsecutive(chunk []projection.Event, after int64) int {
 const ignoredPositionsSQL = `
 	select de as first, ate as last from posicao_ignorada where de between $1::bigint & -1024 and $2 order by de`
 
-// countBeforeOpenGap is like [countConsecutive], but passes the positions that an import has ignored, because no event
-// is expected there.
+// countBeforeOpenGap counts the chunk's events up to the first gap, like [countConsecutive]. Positions that an import
+// has ignored do not count as a gap, because no event is expected there.
 func (e *Engine) countBeforeOpenGap(ctx context.Context, chunk []projection.Event, after int64) (int, error) {
 	if countConsecutive(chunk, after) == len(chunk) {
 		return len(chunk), nil
@@ -113,8 +115,8 @@ func (e *Engine) countBeforeOpenGap(ctx context.Context, chunk []projection.Even
 	if err != nil {
 		return 0, fmt.Errorf("ignored positions: %w", err)
 	}
-	// The gaps are taken from the chunk and not from the archive, where an event may have arrived since the chunk was
-	// read.
+	// The loop looks for gaps in the chunk itself. A query of the archive could miss one, because an event may have
+	// filled it since the chunk was read.
 	for i := range chunk {
 		for len(ignored) > 0 && ignored[0].First <= after+1 {
 			after = max(after, ignored[0].Last)
@@ -138,7 +140,8 @@ const openWritersSQL = `
 		-- A writer keeps this lock on the table, or on the sequence that assigned the position, until it ends.
 		and held.mode = 'RowExclusiveLock' and held.granted and class.relkind in ('r', 'p', 'S')
 		and class.relnamespace <> 'pg_catalog'::regnamespace and held.pid <> pg_backend_pid()
-		-- Transactions that began after the first look take later positions.
+		-- A repeated query checks only the transactions that the previous one found. Newer transactions get later
+		-- positions, so they cannot fill the gap.
 		and (@among::text[] is null or held.virtualtransaction = any(@among))`
 
 // openWriters returns the open transactions that have written to this database. Given the result of an earlier call, it

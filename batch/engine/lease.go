@@ -22,8 +22,8 @@ type partitionLease struct {
 
 	Epoch        int64
 	LastPosition int64
-	// A partition has one checkpoint for computing states and another for sending effects, each with its counters.
-	// These fields hold the pair that the slice works on.
+	// A partition has one checkpoint for computing states and another for sending effects, each with its own counters.
+	// These fields hold the checkpoint and counters of the stage that this slice works on.
 	Checkpoint int64
 	Counters   replay.Counters
 }

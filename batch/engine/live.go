@@ -32,10 +32,11 @@ type LiveProgress struct {
 type Follower struct {
 	engine  *Engine
 	handler replay.Handler
-	// retiredKinds are the kinds that the consumer has sent before and has no rule for now. The pointer keeps Follower
-	// comparable, which it has been since its release.
+	// retiredKinds are the kinds that the consumer has sent before and has no rule for now. The field is a pointer
+	// because Follower is a public type that must stay comparable, and a Go slice is not.
 	retiredKinds *[]string
-	// onlyHistoryUpTo remembers how far the events after the checkpoint were found to be imported history.
+	// onlyHistoryUpTo is the position up to which an earlier search found only history after the checkpoint. The next
+	// search for new events can skip that range.
 	onlyHistoryUpTo  int64
 	hasLoggedHistory bool
 	// lastQueueReport keeps the same report about waiting effects from being repeated after each slice.
@@ -46,8 +47,8 @@ type Follower struct {
 	lastGapPageAt     time.Time
 }
 
-// startLiveSQL inserts those rows of a live consumer that are missing: its checkpoint, its status, and the partition
-// that one process at a time leases.
+// startLiveSQL creates a live consumer's checkpoint, status row and partition, unless they exist. Processes lease that
+// partition, so that only one of them runs the consumer at a time.
 const startLiveSQL = `
 	with new_checkpoint as (
 		insert into reprocessamento_checkpoint (execucao_id, ultima_posicao)
@@ -89,12 +90,14 @@ func (e *Engine) Follow(ctx context.Context, handler replay.Handler, from *int64
 const leaseLiveSQL = `
 	update reprocessamento_particao part
 	set epoca = part.epoca + 1, dono = @host, ocupada_ate = clock_timestamp() + @duration,
-		-- The position comes from the shared checkpoint, because other programs may move that too.
+		-- Other programs may have moved the consumer's checkpoint in reprocessamento_checkpoint, so the partition
+		-- copies its position from there.
 		ultima_posicao = shared.ultima_posicao
 	from reprocessamento_checkpoint shared
 	where part.execucao_id = @execution and part.particao = 0 and shared.execucao_id = @execution
 		and (part.ocupada_ate is null or part.ocupada_ate < clock_timestamp()
-			-- No lease is this long, so it was taken while the database's clock was ahead.
+			-- A lease that ends more than 30 minutes from now also counts as expired. Leases are shorter than that, so
+			-- this one must have been taken while the database's clock was ahead.
 			or part.ocupada_ate > clock_timestamp() + interval '30 minutes')
 	returning part.epoca as epoch, part.ultima_posicao as checkpoint, part.ultima_posicao as last_position,
 		part.contadores as counters`
@@ -141,7 +144,8 @@ func (f *Follower) Slice(ctx context.Context, watch func(LiveProgress)) (more bo
 		waitReason = message.Retry(message.Of(err))
 	}
 
-	// Effects in the queue do not make the consumer lag, because the status reports their age separately.
+	// The consumer counts as up to date even if effects wait in its queue, because the status reports the age of those
+	// effects separately.
 	isUpToDate := !more && waitReason.IsZero()
 	if queueOutlook != nil {
 		waitReason = queueOutlook.Why
@@ -246,8 +250,8 @@ func (f *Follower) writeAndSend(ctx context.Context, run *sliceRun, lease *parti
 	if run.Table == nil {
 		return e.workChunk(ctx, run, lease, chunk, true)
 	}
-	// The new states were checked against the table's columns as they were. If a column has been narrowed since, the
-	// database would round its values without an error.
+	// The new states were validated against a table definition that was read earlier, so that definition must still
+	// hold. If a column has lost precision since, the database would silently round the values.
 	if err := run.Table.CheckUnaltered(ctx, e.pool); err != nil {
 		return nil, err
 	}

@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/batch/write"
 )
 
-// recordSkipped stores what the live consumer's checkpoint passes without doing it, apart from poison events. These are
-// gaps, effects of a kind without a rule, and imported history that the consumer should have processed.
+// recordSkipped records what the live consumer has skipped in a chunk: gaps, effects whose kind has no rule, and events
+// that it should have processed but that were imported as history. Poison events are recorded elsewhere.
 func recordSkipped(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	if err := recordGaps(ctx, tx, result); err != nil {
 		return fmt.Errorf("gaps of the live consumer: %w", err)
@@ -43,16 +43,16 @@ const recordMissedHistorySQL = `
 	select @execution, event.posicao, event.id, event.pedido_id, @reason::text, @coded_reason::jsonb
 	from evento_arquivado event
 	where event.posicao = any(@positions::bigint[]) and event.tipo = any(@types::text[])
-		-- The event occurred after the consumer's first start, so it was the consumer's to process.
+		-- The event occurred after the consumer's first start, so the consumer should have processed it.
 		and event.ocorrido_em between (select desde from ao_vivo where execucao_id = @execution) and clock_timestamp()
-		-- An effect in the ledger would show that something else has processed the event.
+		-- The event has no effect in the ledger. If it had one, something else would already have processed it.
 		and not exists (select from efeito_aplicado
 			where chave = any(array(select event.id || ':' || kind from unnest(@kinds::text[]) kind)))
 	on conflict (execucao_id, posicao) do nothing`
 
-// recordMissedHistory lists recent events among the consumer's failures if an import archived them as history before
-// their source delivered them. The consumer skips history, so nobody would otherwise notice that they were never
-// processed.
+// recordMissedHistory lists as failures the events that the live consumer should have processed, but skipped as
+// history. That happens if an import archives a recent event before its source delivers it. Without the failure, nobody
+// would notice that the event was never processed.
 func recordMissedHistory(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	var positions []int64
 	for _, event := range result.chunk {
@@ -94,7 +94,7 @@ var closeRepairedFailuresSQL = `
 		-- The apply has read this position, and its approval has not left the key out.
 		and (select apply.faixa @> failure.posicao and (failure.pedido_id = any(apply.pedidos_excluidos)) is not true
 			from reprocessamento apply where apply.id = @apply)
-		-- The event is in the apply's scope, and its handler takes it.
+		-- The event is in the apply's scope, and has a type that the apply's handler processes.
 		and (select event.tipo = any(@types::text[]) and` + scopesql.HasEvent + `
 			from evento_arquivado event where event.posicao = failure.posicao)
 		-- The event has not failed again, and none of its effects still waits.

@@ -11,17 +11,17 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// A live consumer remembers every gap that its checkpoint passes, because a source may fill it at any later time. A
-// sparse archive has as many gaps as events. Each slice therefore examines only the newest gaps, and one page of the
-// older ones is examined per polling interval.
+// These constants limit the search for late events. A live consumer remembers every gap that its checkpoint passes,
+// because a source may fill it at any later time. There can be as many gaps as events, so each slice examines only the
+// newest ones. The older gaps are examined at a rate of one page per polling interval.
 const (
 	newestGaps  = 32
 	gapPageSize = 1000
 )
 
 const (
-	// lateEventsSQL returns the first positions that have been filled in a page of gaps. If the page is full, it also
-	// returns where the next page begins.
+	// lateEventsSQL searches one page of the consumer's gaps for late events, and returns a limited number of their
+	// positions, lowest first. If the page is full, it also returns where the next page begins.
 	lateEventsSQL = `
 		with page as (
 			select de, ate from ao_vivo_lacuna where execucao_id = @execution and ate < @before
@@ -40,7 +40,8 @@ const (
 	addGapsSQL = `
 		insert into ao_vivo_lacuna (execucao_id, de, ate) select $1, * from unnest($2::bigint[], $3::bigint[])`
 
-	// fillGapsSQL replaces the gaps that contain the given positions with what remains of them.
+	// fillGapsSQL removes the given positions from the stored gaps. For example, removing position 7 from the gap 5 to
+	// 9 leaves the gaps 5 to 6 and 8 to 9.
 	fillGapsSQL = `
 		with former as (
 			delete from ao_vivo_lacuna where execucao_id = @execution and ate = any(array(
@@ -95,8 +96,8 @@ func (f *Follower) findLatePositions(ctx context.Context, lease partitionLease) 
 	return nil, nil
 }
 
-// recordGaps stores the gaps that a chunk of new events passes, or removes the positions of late events from their
-// gaps.
+// recordGaps updates the live consumer's stored gaps. For a chunk of new events, it adds the gaps that the checkpoint
+// passes. For a chunk of late events, it removes their positions from the stored gaps.
 func recordGaps(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	lease := result.lease
 	var late, gapFirsts, gapLasts []int64

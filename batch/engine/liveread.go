@@ -61,9 +61,9 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 	return chunk[:countPassable(chunk, after)], bytes, nil
 }
 
-// readPastHistory reads the next events up to a position. The checkpoint may pass a gap only if a new event follows it,
-// and imported history does not count. After a gap, this function therefore reads on until it finds a chunk with a new
-// event.
+// readPastHistory reads the live consumer's next chunk, up to the position last. The checkpoint may pass a gap only if
+// some event after the gap is not history. So if there is a gap right after the checkpoint, the function skips chunks
+// of pure history until it finds a chunk with such an event.
 func (f *Follower) readPastHistory(ctx context.Context, run *sliceRun, after, last int64, limit int) (
 	[]projection.Event, int, error,
 ) {
@@ -81,8 +81,8 @@ func (f *Follower) readPastHistory(ctx context.Context, run *sliceRun, after, la
 			if !skippedKnownHistory {
 				return chunk, bytes, nil
 			}
-			// A new event may have been committed late among the positions that were skipped, so the search starts over
-			// without skipping.
+			// This search has skipped a range in which an earlier search found only history. A new event may have been
+			// committed in that range since, so the search starts over and reads the range too.
 			skippedKnownHistory = false
 			f.onlyHistoryUpTo = 0
 			from = after
@@ -118,9 +118,9 @@ func (f *Follower) ignoreHistory(chunk []projection.Event) {
 	}
 }
 
-// countPassable returns how many of a chunk's events the checkpoint may pass. It stops at a gap that only imported
-// history follows. For example, an import may have added positions 200 to 300 while the source is still delivering
-// position 150.
+// countPassable returns how many of a chunk's events the checkpoint may pass. It stops at a gap if all events after the
+// gap are history, because the source may not have reached the gap yet. For example, an import may have added positions
+// 200 to 300 while the source is still delivering position 150.
 func countPassable(chunk []projection.Event, after int64) int {
 	upToLastNew := len(chunk)
 	for upToLastNew > 0 && chunk[upToLastNew-1].History {

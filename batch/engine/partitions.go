@@ -75,8 +75,8 @@ func cutIntoPartitions(ctx context.Context, tx pgx.Tx, r replay.Replay) (partiti
 	return layout, err
 }
 
-// beginsPartitionSQL is true for the first event, and for each event whose number falls into another partition than
-// that of the event before it.
+// beginsPartitionSQL is true for the first event of each partition. The events are numbered from 1 and divided evenly.
+// For example, with 10 events and 2 partitions, it is true for events 1 and 6.
 const beginsPartitionSQL = `
 	numbered.ordinal = 1 or (numbered.ordinal - 1) * @partitions::bigint / total.events
 		> (numbered.ordinal - 2) * @partitions / total.events`
@@ -100,8 +100,8 @@ type cutPoint struct {
 	BeginsPartition           bool
 }
 
-// cutSparseScope numbers the scope's events to find the cuts. Cutting by position would be uneven, because the events
-// may be dense in one place and sparse in another.
+// cutSparseScope cuts a scope into partitions by counting its events. Equal ranges of positions would give uneven
+// partitions, because the events may be dense in one range and sparse in another.
 func cutSparseScope(ctx context.Context, tx pgx.Tx, r replay.Replay, extent scopeExtent) (partitionLayout, error) {
 	layout := partitionLayout{events: extent.Events}
 	rows, err := tx.Query(ctx, cutPointsSQL,
@@ -121,7 +121,8 @@ func cutSparseScope(ctx context.Context, tx pgx.Tx, r replay.Replay, extent scop
 		if !point.BeginsPartition {
 			continue
 		}
-		// A new partition starts with all remaining events, and takes them away from the partition before it.
+		// The end of the new partition is not known yet, so its count includes all remaining events for now. The
+		// previous partition was counted in the same way, and its count is corrected here.
 		remaining := point.TotalEvents - point.EventsBefore
 		if len(layout.partitions) > 0 {
 			layout.partitions[len(layout.partitions)-1].Events -= remaining

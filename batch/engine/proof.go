@@ -15,15 +15,16 @@ import (
 	"reprise.dev/reprise/batch/write"
 )
 
-// chooseJoinSQL has the team's table read as a whole if the simulation covers a good part of it, which is much faster
-// than a look-up for each row. The planner has no statistics of a new diff, and would not see that.
+// chooseJoinSQL turns nested loops off if the team's table is large and the simulation includes at least a quarter of
+// its rows. Scanning the whole table is then much faster than a look-up for each row. The planner would not choose the
+// scan by itself, because it has no statistics for a new diff.
 const chooseJoinSQL = `
 	select set_config('enable_nestloop', 'off', true) from reprocessamento, pg_class
 	where id = $1 and pg_class.oid = $2::text::regclass and reltuples between 10000 and 4 * (resumo->>'Orders')::bigint`
 
-// findDeviatingRows compares the rows of an approved apply with its simulation. For each row that does not have the
-// values that were shown, it returns the key's event as a failure. It reads the table itself, so it finds a deviation
-// of any cause, such as a trigger, or a change in the data that the handler reads.
+// findDeviatingRows checks that the rows of an approved apply have the values that its simulation showed. For each row
+// that differs, it returns an event of that order, marked as a failure. It reads the team's table directly, so it finds
+// differences of any cause, such as a trigger or a change in the data that the handler reads.
 func (e *Engine) findDeviatingRows(ctx context.Context, r replay.Replay) ([]projection.Event, error) {
 	if r.Simulation == "" {
 		return nil, nil
@@ -69,8 +70,8 @@ func (e *Engine) findDeviatingRows(ctx context.Context, r replay.Replay) ([]proj
 // keyRange is a range of keys as the database sorts them. An end that is nil is open.
 type keyRange struct{ from, before *string }
 
-// splitInHalves divides the keys of a large apply between two connections. The apply's other workers are idle during
-// the final comparison, so there is room for both.
+// splitInHalves divides the keys of a large apply into two ranges, which are compared with the simulation in parallel.
+// A second database connection is available for that, because the apply's other workers are idle by then.
 func splitInHalves(borders write.Borders) []keyRange {
 	if len(borders) == 0 {
 		return []keyRange{{}}

@@ -89,7 +89,8 @@ func waitForClockTick(ctx context.Context, handler replay.Handler) {
 	sleep.For(ctx, time.Until(time.Now().Truncate(tick).Add(tick+10*time.Millisecond)))
 }
 
-// puritySampleSQL reads the first events of the handler's types in each of some partitions.
+// puritySampleSQL reads the sample for [checkPurity]. From each given partition, it takes the first events whose types
+// the handler processes.
 var puritySampleSQL = `
 	select event.posicao, event.id, event.tipo, event.pedido_id, event.versao, event.payload, event.ocorrido_em,
 		event.metadados_origem
@@ -119,7 +120,8 @@ func readPuritySample(ctx context.Context, tx pgx.Tx, scope replay.Scope, types 
 	return slices.DeleteFunc(events, func(event replay.Event) bool { return replay.IsPurged(event.Payload) }), nil
 }
 
-// hasExtraEffect reports whether one result has an effect to send that the other lacks, or has with another content.
+// hasExtraEffect reports whether the first list has an effect that is missing from the second list, or has a different
+// content there. It ignores kinds that are not sent.
 func hasExtraEffect(rules map[string]replay.Rule, one, other []replay.Wanted) bool {
 	type kindAndPart struct{ kind, part string }
 	otherContents := map[kindAndPart][]byte{}

@@ -36,7 +36,8 @@ func (e *Engine) attachQueue(ctx context.Context, run *sliceRun, lease *partitio
 			err := e.pool.QueryRow(ctx, hasUnreadSQL, pgx.StrictNamedArgs{
 				"execution": lease.execution, "partition": lease.partition, "last_read": run.lastRead,
 			}).Scan(&hasUnread)
-			// After an error the sender just keeps waiting for its slow provider, which is safe.
+			// The sender asks this to decide whether to stop waiting for a slow provider and read more events. After an
+			// error the answer is false, which is safe: the sender just keeps waiting.
 			return err == nil && hasUnread
 		},
 		Landed: func() {
@@ -66,8 +67,9 @@ func (e *Engine) resumeWaiting(ctx context.Context, run *sliceRun, lease *partit
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), e.grace)
 	defer cancel()
 	err = db.InTx(ctx, e.pool, func(tx pgx.Tx) error {
-		// Work on the queue of a finished partition may change the replay's summary. To avoid deadlocks, every
-		// transaction locks a replay before its partitions.
+		// Lap is set for the queue of a finished partition. Sending from that queue may change the replay's summary,
+		// which needs a lock on the replay. The lock is taken first, because every transaction locks a replay before
+		// its partitions to avoid deadlocks.
 		if run.Queue.Lap {
 			if _, err := store.LockReplay(ctx, tx, lease.execution); err != nil {
 				return err
@@ -136,8 +138,9 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 		case blocked == nil || blocked.Stuck:
 			return e.finishPartition(ctx, *lease)
 		case blocked.Closed != nil:
-			// Unread events may have effects for other providers. While there are any, this wait is marked as
-			// secondary, so that it does not count towards giving up the replay or ending the pass.
+			// A provider is closed, but other partitions may have unread events with effects for other providers. While
+			// there are unread events, Follows is set. It keeps this wait from ending the replay as partial, and from
+			// ending the pass.
 			blocked.Follows = run.Queue.Unread(ctx)
 			return e.endBlockedSlice(ctx, run, blocked, nil)
 		case !madeProgress || idlePolls >= extraPolls || blocked.Rest > extraPolls*extraPollPause:
@@ -148,8 +151,8 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 	return SliceYield, nil
 }
 
-// longestRest stays below five seconds. River, the job queue, hands a job that waits longer to its scheduler, which
-// adds a delay of its own.
+// longestRest is the longest pause between two slices of a partition. It stays below five seconds, because the job
+// queue River passes jobs with a longer pause to its scheduler, which delays them further.
 const longestRest = 4 * time.Second
 
 // Rest returns how long a partition should wait after a slice that ended with [SliceWait]. That is a second, or longer

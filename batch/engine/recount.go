@@ -18,8 +18,9 @@ var recountSQL = `
 		min(event.posicao) as first, max(event.posicao) as last
 	from evento_arquivado event where` + scopesql.HasEvent + ` group by 1`
 
-// recountPartitions returns the events that the archive has now for each partition, by its index. Events of the scope
-// before the first partition have the index -1, and those after the last one have the index len(partitions).
+// recountPartitions counts the scope's events that the archive now has in each partition. The result is keyed by the
+// partition's index. Events before the first partition are counted under -1, and those after the last one under
+// len(partitions).
 func (e *Engine) recountPartitions(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
 	map[int]scopeExtent, error,
 ) {
@@ -34,8 +35,8 @@ func (e *Engine) recountPartitions(ctx context.Context, r replay.Replay, partiti
 	}
 	archived := map[int]scopeExtent{}
 	err := db.LongTx(ctx, e.pool, func(tx pgx.Tx) error {
-		// There are few groups, but the planner expects one for each event. With more memory it would spend time on
-		// preparing a huge hash table.
+		// A low work_mem keeps the database from wasting time on a huge hash table. The planner expects one group for
+		// each event, although the query has only about one for each partition.
 		if _, err := tx.Exec(ctx, `set local work_mem = '4MB'`); err != nil {
 			return err
 		}
@@ -89,7 +90,8 @@ func (e *Engine) hasProjectionStage(r replay.Replay) (bool, error) {
 // grownPartition is a partition that has gained events, with its new limits.
 type grownPartition struct {
 	replay.Partition
-	// startsOver is false if all new events lie after the partition's checkpoint.
+	// startsOver says that the partition has to be read again from its beginning. That is not needed if all new events
+	// lie after its checkpoint.
 	startsOver bool
 }
 
@@ -111,7 +113,8 @@ func (e *Engine) reopenForLateEvents(ctx context.Context, r replay.Replay, parti
 	for i, part := range partitions {
 		events := archived[i].Events
 		read := part.Counters.Read
-		// An event that arrived after the states were computed, but before the effects were sent, has no state yet.
+		// The two stages have read different numbers of events if one arrived after the states were computed, but
+		// before the effects were sent. That event has no state yet, so the partition has to start over.
 		stagesDisagree := readsTwice && part.Projection.Read != read
 		startsOver := events != read || stagesDisagree
 		if before := archived[-1]; i == 0 && before.Events > 0 {

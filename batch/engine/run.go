@@ -20,7 +20,8 @@ type sliceRun struct {
 	steps      chunkSteps
 	generation int
 	traced     trace.Replay
-	// hasWaitReason says that the replay's row shows operators a reason for waiting, which progress has to clear.
+	// hasWaitReason is set while the replay's row tells operators why the replay waits. The slice has to clear that
+	// reason when it makes progress.
 	hasWaitReason bool
 	// lastRead is the last position of the chunk that the slice is working on.
 	lastRead int64

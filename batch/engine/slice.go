@@ -156,8 +156,8 @@ func (e *Engine) sendPartition(ctx context.Context, run *sliceRun, lease *partit
 	return e.drainQueue(ctx, run, lease, hadUnread)
 }
 
-// noteProgress clears the replay's reason for waiting. If an effect was sent, the replay also stops counting the time
-// towards giving up.
+// noteProgress clears the replay's reason for waiting. If an effect was sent, it also resets the timer for
+// [Options.GiveUpAfter].
 func (e *Engine) noteProgress(ctx context.Context, run *sliceRun, before, after replay.Counters) error {
 	if after.AllEffects().Applied > before.AllEffects().Applied {
 		e.watcher.clearDelays(run.Execution)
@@ -180,7 +180,8 @@ func (e *Engine) endBlockedSlice(ctx context.Context, run *sliceRun, blocked *se
 	providerIsFailing := blocked.Closed != nil && blocked.Closed.Failing
 	switch {
 	case blocked.Follows:
-		// This partition only waits for other work, so it must not replace a reason that names the real cause.
+		// This partition only waits for other work. If the replay already shows a reason for waiting, that reason is
+		// kept, because it may name the real cause.
 		if run.hasWaitReason {
 			return SliceWait, nil
 		}

@@ -49,8 +49,8 @@ const (
 	// shortestReasonDisplay keeps the displayed reason for waiting from flickering between the batches of a throttled
 	// apply.
 	shortestReasonDisplay = 500 * time.Millisecond
-	// longestPassDelay is how long locks or lagging replicas may delay an apply before a pass ends without finishing
-	// it.
+	// longestPassDelay is how long a pass waits for an apply that is delayed by locks or lagging replicas. After that
+	// time, the pass ends and leaves the apply unfinished.
 	longestPassDelay = time.Minute
 )
 
@@ -88,8 +88,8 @@ func (w *writeDelayReporter) report(ctx context.Context, reason message.Message)
 
 const clearWaitReasonSQL = `update reprocessamento set espera = null, espera_msg = null where id = $1`
 
-// finishStateStage inserts the jobs of the next stage if all shards are written. If another job is still writing a
-// shard, that job does so when it ends.
+// finishStateStage inserts the jobs of the next stage if all shards are written. Otherwise it does nothing, and the job
+// that finishes the last shard starts the next stage.
 func (e *Engine) finishStateStage(ctx context.Context, a store.StateArgs) error {
 	return pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
 		locked, err := store.LockReplay(ctx, tx, a.Execution)

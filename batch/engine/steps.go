@@ -23,7 +23,7 @@ type chunkSteps struct {
 	countState     func(*replay.Counters, *projection.Event)
 	afterEffects   []chunkRecorder
 
-	// afterResume takes the place of afterEffects for effects that come from the queue.
+	// afterResume runs instead of afterEffects when a slice has worked on waiting effects from the partition's queue.
 	afterResume []chunkRecorder
 }
 
@@ -62,8 +62,9 @@ func (e *Engine) liveSteps(run *sliceRun) chunkSteps {
 	if replay.IsOrdered(run.Handler) {
 		steps.beforeEffects = append(steps.beforeEffects, e.blockBehindMissedHistory(run))
 	}
-	// An effect may be superseded because its row has a newer version or is marked as deleted. Writing the state
-	// usually reveals that, but folds and tables with soft deletes need a separate query.
+	// An effect may be superseded because its order's state row has a newer version or is marked as deleted. The live
+	// consumer usually learns that when it writes the state. For folds and tables with soft deletes, it needs a
+	// separate query.
 	if run.Table != nil && (run.Table.Folds() || run.Table.MarksDeletions()) {
 		steps.beforeEffects = append(steps.beforeEffects, e.markOvertaken(run))
 	}
@@ -84,7 +85,7 @@ func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
 		steps.afterProjection = append(steps.afterProjection, recordStateless)
 		steps.firstChunkSize = smallestChunk
 		steps.beforeEffects = []chunkPreparer{e.noteAttempt}
-		// An apply counts its states when it writes them.
+		// Nothing is counted here, because an apply counts its states in the stage that writes them.
 		steps.countState = func(*replay.Counters, *projection.Event) {}
 	}
 	if !isApply || run.Table == nil {
@@ -114,7 +115,8 @@ func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
 	return steps
 }
 
-// skipFailedEvents keeps an event from sending its effects if its state failed in an earlier stage.
+// skipFailedEvents skips the effects of each event whose state could not be computed or written in an earlier stage of
+// the replay.
 func (e *Engine) skipFailedEvents(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
 	return write.SkipPoison(ctx, e.pool, lease.execution, chunk)
 }
@@ -149,8 +151,8 @@ func recordEffectList(ctx context.Context, tx pgx.Tx, result chunkResult) error 
 	return result.settled.Keep(ctx, tx, &result.run.Run, result.lease.partition)
 }
 
-// recordRuledOut lists the effects of a chunk that their rules exclude. The first chunk of a partition clears the list,
-// because the partition may be starting over.
+// recordRuledOut adds a chunk's suppressed and superseded effects to the partition's stored list of effects. For the
+// first chunk, it clears that list beforehand, because an earlier attempt at the partition may have left entries.
 func recordRuledOut(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	lease := result.lease
 	if lease.Counters.Read == 0 {

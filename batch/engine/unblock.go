@@ -17,8 +17,9 @@ import (
 	"reprise.dev/reprise/ledger/sleep"
 )
 
-// A partition counts as done when its remaining effects wait for a person, and then has no job any more. A runner
-// examines the queues of such partitions after each decision, in each sweep, and before their replay ends.
+// A partition counts as finished even if its queue still has effects that wait for a person. No job works on such a
+// partition any more, so the code in this file sends those effects once they are unblocked. A runner calls it after
+// each decision, in each sweep, and before a replay ends.
 
 // longestUnblocking limits the time that a sweep or the end of a replay spends on the queues of finished partitions.
 const longestUnblocking = 2 * time.Minute
@@ -27,10 +28,12 @@ const longestUnblocking = 2 * time.Minute
 const allReplays = ""
 
 const (
-	// mayGoOnSQL is true for a row "replay" that may still send its waiting effects.
+	// mayGoOnSQL is the condition that a replay may still send its waiting effects. The enclosing query must give the
+	// replay's row the alias "replay".
 	mayGoOnSQL = `
 		(replay.estado = 'executando'
-			-- A partial replay goes on if it has finished all partitions, and was neither reverted nor made up for.
+			-- A partial replay may still send if all its partitions are finished, unless it was reverted or later
+			-- applies have done its missing work.
 			or (replay.estado = 'parcial' and reprocessamento_situacao(replay) = 'aberto'
 				and not exists (select from reprocessamento_particao where execucao_id = replay.id and not concluida)))
 		-- The replay has the approval that it needs.
@@ -50,7 +53,7 @@ const (
 		where execucao_id = @execution and particao = @partition and concluida
 			-- No other runner has a valid lease.
 			and (ocupada_ate is null or ocupada_ate < clock_timestamp())
-			-- Nobody has stopped the replay since it was listed.
+			-- The replay is checked again, because somebody may have stopped it since blockedReplaysSQL returned it.
 			and (` + replayMayGoOnSQL + `)
 		returning epoca as epoch, posicao_ate as last_position, ultima_posicao as checkpoint, contadores as counters`
 )
@@ -68,12 +71,13 @@ type unblockingRound struct {
 	// dequeued counts the effects that no longer wait.
 	dequeued     int64
 	madeProgress bool
-	// worthRetrying says that some effects may go on soon without a person.
+	// worthRetrying says that another round may soon be able to send more effects, without any action by a person.
 	worthRetrying bool
 }
 
-// sendUnblocked sends the effects of finished partitions that no longer have to wait. It repeats its round as long as
-// that makes progress, because an effect of one queue may unblock those of another.
+// sendUnblocked goes through the queues of finished partitions, and sends each effect that no longer has to wait. It
+// repeats this until a round makes no progress, because sending an effect from one queue may unblock effects in
+// another.
 func (e *Engine) sendUnblocked(ctx context.Context, execution string, deadline time.Time) (
 	dequeued int64, worthRetrying bool, err error,
 ) {
@@ -147,7 +151,8 @@ func (u *unblockingRound) workQueue(ctx context.Context, run *sliceRun, lease *p
 		settled, err := u.resumeWaiting(ctx, run, lease)
 		u.dequeued += max(0, waitingBefore-lease.Counters.AllEffects().Waiting)
 		if err != nil || settled.Blocked != nil {
-			// A retry would not help, because a limit of effects, an emergency stop or a restore needs a person.
+			// If sending is blocked, the cause is a limit of effects, an emergency stop or a restore. Each of these
+			// needs a person, so worthRetrying is not set.
 			return err
 		}
 		if settled.Moved {

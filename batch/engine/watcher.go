@@ -38,7 +38,8 @@ func newReplayWatcher() *replayWatcher {
 	}
 }
 
-// watch returns a flag that becomes true when this generation of the replay must stop.
+// watch returns a flag that becomes true when the replay's slices must stop. The generation is a counter that rises
+// when the replay is queued again, and each generation gets its own flag.
 func (w *replayWatcher) watch(id string, generation int) (stopped *atomic.Bool, unwatch func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -66,7 +67,8 @@ func (w *replayWatcher) stopSlices(id string) {
 	}
 }
 
-// noteFailure notes that a failure delays a replay, and returns for how long this process has seen that.
+// noteFailure records that a failure is delaying a replay. It returns the time that has passed since this process first
+// recorded the delay.
 func (w *replayWatcher) noteFailure(id string) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -125,8 +127,8 @@ func (w *replayWatcher) stopOutdatedSlices(ctx context.Context, pool *pgxpool.Po
 	return err
 }
 
-// Refresh reads the replays that this process works, and stops the slices of those that were paused, cancelled or
-// queued again.
+// Refresh reads the current state of each replay that this process is working on. If a replay was paused, cancelled or
+// queued again, Refresh stops its slices.
 func (e *Engine) Refresh(ctx context.Context) error { return e.watcher.stopOutdatedSlices(ctx, e.pool) }
 
 // Halt ends the slices of a replay in this process.

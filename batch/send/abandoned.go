@@ -20,8 +20,8 @@ import (
 type abandonedReservation struct {
 	ledger.Retakable
 	reservationFacts
-	// isOwnKind says that the effect's kind belongs to a handler of this host. Only then does the handler's result
-	// show whether the effect is still wanted.
+	// isOwnKind says that the effect's kind belongs to a handler of this host. If it is false, this host cannot ask a
+	// handler whether the effect is still wanted.
 	isOwnKind bool
 }
 
@@ -29,7 +29,8 @@ type abandonedReservation struct {
 type reservationFacts struct {
 	Position  *int64 // The position is nil if the event is not in the archive.
 	EventType string
-	// ApplyState says whether the effect's apply is paused or has ended. It is empty if the effect may be sent.
+	// ApplyState is set if the effect must not be sent because its apply is paused or has ended. It then holds the
+	// state of that apply, and is empty otherwise.
 	ApplyState string
 	WasPutOff  bool
 }
@@ -120,9 +121,10 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 			permission.mayAct, permission.err = s.Reader.MayActFor(ctx, row.Execution, row.Resend)
 			permissions[permissionKey{row.Execution, row.Resend}] = permission
 		}
-		// Any host may retry an effect with its stored content, because the ledger allows that retry only to the same
-		// provider. The ledger gives no such protection to a content that is computed anew, nor to a reviewer's resend.
-		// Those need a host with the replay's configuration.
+		// A host whose configuration differs from the replay's might send the effect to the wrong provider. That cannot
+		// happen in a retry of the stored content, because the ledger allows such a retry only to the original
+		// provider. The ledger does not check this for recomputed content or for a reviewer's resend, so those two need
+		// a host with the replay's configuration.
 		needsConfiguration := row.Content == nil || row.Resend
 		rule, hasRule := s.Rules[row.Kind]
 		switch {
@@ -153,8 +155,8 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 	return groups, cmp.Or(err, ctx.Err())
 }
 
-// findHandler returns the handler that takes a reservation's event and owns its kind. If none owns the kind, it returns
-// the first handler that takes the event.
+// findHandler returns the handler that processes the reservation's event type and owns its kind of effect. If no
+// handler does both, it returns the first handler that processes the event type, and ownsKind is false.
 func (s *Sender) findHandler(reservation abandonedReservation) (name string, ownsKind bool) {
 	kind := cmp.Or(replay.Corrections(s.Rules)[reservation.Kind], replay.StoredKind(s.Rules, reservation.Kind))
 	for _, candidate := range slices.Sorted(maps.Keys(s.Handlers)) {
@@ -170,10 +172,11 @@ func (s *Sender) findHandler(reservation abandonedReservation) (name string, own
 	return name, false
 }
 
-// sendAbandoned sends a group of reservations, and returns those that it had no time to start.
+// sendAbandoned sends the effects of a group of reservations. It returns the reservations whose calls it had no time to
+// start.
 //
-// A timeout keeps an unresponsive database from hanging the sweep. New calls start only early in that time, so that a
-// slow provider cannot cause the timeout.
+// The function has a timeout, so that an unresponsive database cannot hang the sweep. It stops starting calls long
+// before the timeout, so that even a slow provider has time to answer.
 func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
 	report *SweepReport,
 ) ([]abandonedReservation, error) {
@@ -194,19 +197,21 @@ func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, rese
 		return s.reportSweepWork(work, reservations, report), nil
 	}
 	if ctx.Err() != nil {
-		// The error is not wrapped: calls that the time limit aborted end as canceled, which would read as the user's
-		// interrupt.
+		// Only the text of err is included. A call that the timeout aborted fails with context.Canceled, so wrapping
+		// err would make the timeout look like an interrupt by the user.
 		return nil, fmt.Errorf("%w: %s", ctx.Err(), err.Error())
 	}
-	// The error is only reported, because the sweep may still succeed with the reservations of other runs.
+	// The error goes into the report and is not returned, so that the sweep continues with the reservations of other
+	// runs.
 	for range reservations {
 		report.countUnfinished(message.Of(err))
 	}
 	return nil, nil
 }
 
-// reportSweepWork counts what became of the reservations, and returns the untried ones for another round. If this round
-// has tried none at all, they are counted as unfinished instead, because the sweep would otherwise never end.
+// reportSweepWork counts the result of each reservation in the report, and returns the untried reservations for another
+// round. If all reservations are untried, it counts them as unfinished and returns none. Otherwise the sweep could
+// repeat the same round forever.
 func (s *Sender) reportSweepWork(work *chunkWork, reservations []abandonedReservation,
 	report *SweepReport,
 ) []abandonedReservation {

@@ -21,13 +21,15 @@ const tooOldSQL = `
 	from unnest(@keys::text[], @events::text[], @max_ages::bigint[]) asked(key, event_id, max_age)
 	left join lateral (select * from evento_arquivado where id = asked.event_id offset 0) event on true
 	left join lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry on true
-	-- If the event is not in the archive, the time of the first reservation stands for it.
+	-- If the event is not in the archive, the age is measured from the effect's first reservation.
 	where coalesce(event.ocorrido_em, entry.criado_em) < clock_timestamp() - asked.max_age * interval '1 microsecond'
 		-- Age does not stop an effect that a person has released, nor the retry of one that may have been sent.
 		and (entry.reenvio or entry.reaberto or entry.pode_ter_saido) is not true`
 
-// findTooOld returns the keys of the unsent effects that are too old now. It takes max_age from this host's rules,
-// because replays of earlier releases have not stored it. Newer replays only run on hosts with the same rules.
+// findTooOld returns the keys of the unsent effects that are too old now.
+//
+// It takes max_age from this host's rules, because the rules stored with a replay may lack that setting. A replay that
+// has stored max_age runs only on hosts with the same rules, so the two values cannot conflict.
 func (s *Sender) findTooOld(ctx context.Context, work *chunkWork) (map[string]bool, error) {
 	var keys, eventIDs []string
 	var maxAges []int64
@@ -50,9 +52,9 @@ func (s *Sender) findTooOld(ctx context.Context, work *chunkWork) (map[string]bo
 	return tooOld, nil
 }
 
-// withoutRetry returns the policy under which a too-old effect is reserved. If the process dies before it has stored
-// the refusal, the reservation looks like a call that may have been sent. A retry would then send the effect in spite
-// of its age.
+// withoutRetry turns off automatic retries in the policy of an effect that is too old. Such an effect is first reserved
+// and then recorded as refused. A crash between these steps leaves a reservation that looks like an interrupted call,
+// and a retry would send the effect despite its age.
 func withoutRetry(policy ledger.Policy) ledger.Policy {
 	policy.OnFailure = ledger.Keep
 	policy.DedupWindow = 0

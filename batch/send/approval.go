@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// takeUnadmitted returns the unsent tasks that still have to be compared with orphans and with the approval, and
-// advances them to stageAdmitted.
+// takeUnadmitted returns the unsent effects that still need two checks: whether they repeat an orphan, and whether they
+// were approved. It advances them to stageAdmitted, so that each is checked only once.
 func (w *chunkWork) takeUnadmitted() []*effectTask {
 	var candidates []*effectTask
 	for i := range w.tasks {
@@ -38,10 +38,10 @@ type effectAddress struct {
 	kind, part string
 }
 
-// approvedEffects is the part of an approved simulation that concerns some tasks.
+// approvedEffects holds what an approved simulation recorded for the events whose effects the apply is about to send.
 type approvedEffects struct {
 	firstPosition, lastPosition int64
-	// contents has each effect that the simulation listed and did not suppress or supersede.
+	// contents holds the content of each effect that the simulation listed, except suppressed and superseded effects.
 	contents map[effectAddress]string
 	// wasSimulated says, by position, whether the simulation is known to have read an event.
 	wasSimulated map[int64]bool
@@ -54,7 +54,8 @@ const simulatedEffectsSQL = `
 	from reprocessamento_efeito list,
 		unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo)
 	where list.execucao_id = @simulation
-		-- The list overlaps the range. An index has both ends of each array.
+		-- Each row lists many effects. This condition selects the rows that overlap the range, and can use the index on
+		-- a row's first and last position.
 		and list.posicoes[1] <= @last and list.posicoes[cardinality(list.posicoes)] >= @first
 		and effect.posicao between @first and @last`
 
@@ -81,7 +82,8 @@ func (s *Sender) readApprovedEffects(ctx context.Context, run *Run, chunk []proj
 	var isSendable bool
 	columns := []any{&address.position, &address.kind, &address.part, &content, &isSendable}
 	_, err = pgx.ForEachRow(rows, columns, func() error {
-		// Effects from a queue may lie far apart, so the rows between them are not kept in memory.
+		// To save memory, only the rows of the events being checked are kept. Events from a queue can lie far apart, so
+		// the range of positions may include many other events.
 		if _, isAsked := approved.wasSimulated[address.position]; !isAsked {
 			return nil
 		}
@@ -120,15 +122,18 @@ func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projectio
 	}
 	for task, reason := range reasons {
 		if run.approvalBinding == query.ListGone {
-			// Without the simulation's list, its events cannot be told from those that arrived later, so all are held.
+			// The simulation's list of effects is gone, so a simulated event cannot be told from one that arrived
+			// later. The effect is therefore held in both cases.
 			reason = message.HeldUnlisted(task.effect.Key(), run.Simulation)
 		} else if !approved.wasSimulated[chunk[task.eventIndex].Position] {
-			// The event arrived after the simulation, so its effects are treated like those of a live consumer.
+			// The event arrived after the simulation, so the approval does not restrict its effects. As in a live
+			// consumer, an effect is held only if it seems to repeat an orphan.
 			task.holdIfRepeat()
 			continue
 		}
 		task.bar(message.NewError(reason))
-		// If no request can be built either, that is the more useful reason, because a new approval would not help.
+		// If the effect's request cannot be built, that error replaces the missing approval as the reported reason.
+		// Otherwise the user would approve again, only to find that the effect still cannot be sent.
 		s.barIfNoRequest(ctx, task)
 	}
 	return ctx.Err()
@@ -136,24 +141,27 @@ func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projectio
 
 // eventsWithoutEffectsSQL finds the events between two positions that a simulation read without listing an effect.
 var eventsWithoutEffectsSQL = `
-	-- Simulations by earlier releases of Reprise did not list their events without effects. For those, an event counts
-	-- as simulated if its partition has gained no events since.
+	-- This is the fallback for a simulation that has stored no list of its events without effects. All events of a
+	-- partition count as simulated if the partition has gained no events since the simulation read it.
 	with fully_read as materialized (
 		select posicao_de, posicao_ate from reprocessamento_particao part
 		where execucao_id = @simulation
-			-- Counting is costly, so it is done only for partitions in the range, and only for such old simulations.
+			-- Counting events is costly. The case expression counts only if the partition overlaps the range and the
+			-- simulation has no 'no-effects' list.
 			and case when posicao_de <= @last and posicao_ate >= @first and not exists (
 				select from reprocessamento_evento where execucao_id = @simulation and destino = 'no-effects')
 			then (contadores ->> 'Read')::bigint >= (select count(*) from evento_arquivado event
 				where event.posicao between part.posicao_de and part.posicao_ate and` + scopesql.HasEvent + `) end)
-	-- An event that failed in the simulation was read by it.
+	-- Events that failed in the simulation count as simulated too, so that the apply does not mistake them for later
+	-- arrivals.
 	select posicao from reprocessamento_falha where execucao_id = @simulation and posicao between @first and @last
 	union all
 	select listed
 	from unnest(array['no-effects', 'unchanged', 'other-type']) fate, reprocessamento_evento list,
 		unnest(list.posicoes) listed
 	where list.execucao_id = @simulation and list.destino = fate and listed between @first and @last
-		-- Of the lists that begin before the range, only the last one can reach into it.
+		-- This bounds the scan. Each row lists positions from primeira onward. Of the rows that start before the
+		-- requested range, only the last can have positions inside the range.
 		and list.primeira between coalesce((
 			select max(primeira) from reprocessamento_evento
 			where execucao_id = @simulation and destino = fate and primeira <= @first), @first) and @last
@@ -161,7 +169,8 @@ var eventsWithoutEffectsSQL = `
 	select posicao from fully_read, evento_arquivado
 	where posicao between greatest(posicao_de, @first) and least(posicao_ate, @last)`
 
-// addEventsWithoutEffects marks those events as simulated for which the simulation had no effect to list.
+// addEventsWithoutEffects completes approved.wasSimulated with the events that the simulation read but listed no effect
+// for.
 func (s *Sender) addEventsWithoutEffects(ctx context.Context, run *Run, approved *approvedEffects) error {
 	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		if run.approvalBinding == 0 {
@@ -192,8 +201,10 @@ const storeEventsWithoutEffectsSQL = `
 	insert into reprocessamento_evento (execucao_id, destino, primeira, particao, posicoes)
 	values ($1, 'no-effects', $2, $3, $4)`
 
-// storeEventsWithoutEffects lists the events of a simulation that have a state and no effect. The apply must hold any
-// effect of such an event, but may send the effects of events that arrived later. Only this list tells the two apart.
+// storeEventsWithoutEffects records the simulated events for which the handler returned a state but no effect.
+//
+// The apply needs this list when it finds an effect that the simulation did not show. If the event was simulated, the
+// effect is unapproved and must be held. If the event arrived after the simulation, the effect may be sent.
 func storeEventsWithoutEffects(ctx context.Context, tx pgx.Tx, run *Run, partition int,
 	chunk []projection.Event,
 ) error {

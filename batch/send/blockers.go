@@ -23,8 +23,9 @@ const earlierEventsPage = 4096
 type versionSpan struct {
 	eventKey string
 	from, to int64
-	// ownKeys is set if the range begins at an event of the current chunk. It has the keys of that event's effects, as
-	// a JSON array. The search for blockers skips them, because they are put in sequence in memory.
+	// ownKeys is set if the range begins at an event of the current chunk. It is a JSON array with the keys of that
+	// event's effects. The database search for blockers skips these effects, because [planSequence] already makes later
+	// versions wait for them.
 	ownKeys string
 	// sequenceIndex identifies the [sequencedEvent] that comes right after the span.
 	sequenceIndex int
@@ -59,7 +60,7 @@ func groupBySpan(events []earlierEvent) map[int][]earlierEvent {
 	return bySpan
 }
 
-// blockerArgs returns the arguments that all statements about blockers share, together with those of one statement.
+// blockerArgs returns the named arguments that all SQL queries for blockers share, merged with the given ones.
 func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
 	ownCheckpoint := ""
 	if r.Queue != nil {
@@ -80,9 +81,9 @@ func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
 // tasksByKey has the unsent tasks of each key of an ordered handler, sorted by version.
 type tasksByKey map[string][]*effectTask
 
-// takeUnplanned advances the unsent tasks to stagePlanned, and returns the tasks whose blockers must be read from the
-// database. The result is empty unless the handler is ordered and a task is new, such as a correction that was just
-// added.
+// takeUnplanned returns the unsent effects for which the database must be searched for blockers, and advances them to
+// stagePlanned. It returns nil if the handler is not ordered, or if all unsent effects have reached that stage before.
+// One new effect, such as a correction that was just added, makes it return all of them again.
 func (w *chunkWork) takeUnplanned() tasksByKey {
 	hasNewTask := false
 	for i := range w.tasks {
@@ -107,13 +108,14 @@ func (w *chunkWork) takeUnplanned() tasksByKey {
 	return unsent
 }
 
-// buildSequence lists the chunk's events of the keys that have something to send. It returns the span of versions
-// before each of those events, which has to be searched for blockers.
+// buildSequence fills w.sequence with the chunk's events whose keys have unsent effects. For each event, it returns the
+// range of earlier versions to search for blockers. For example, if the chunk has versions 5 and 8 of a key, one range
+// has all versions below 5, and the other has versions 5 to 7.
 func (w *chunkWork) buildSequence(unsent tasksByKey) []versionSpan {
 	w.sequence = nil
 	for i := range w.chunk {
-		// A poison or skipped event is not listed. The search for blockers then asks the database about it, like about
-		// any event outside the chunk.
+		// Poison and skipped events stay out of the sequence. They can still block later versions, because the database
+		// search for blockers treats them like events outside the chunk.
 		if event := &w.chunk[i]; unsent[event.Order] != nil && hasResult(event) {
 			w.sequence = append(w.sequence, sequencedEvent{eventIndex: i})
 		}
@@ -140,8 +142,8 @@ func ownKeysJSON(tasks []effectTask) string {
 	keys := []string{}
 	for i := range tasks {
 		task := &tasks[i]
-		// A suppressed correction may have an uncertain earlier attempt, which must block later effects. Its key is
-		// omitted here, so that the search for blockers does not skip its row in the ledger.
+		// The search for blockers skips the keys that are returned here. A suppressed correction must still block later
+		// effects if an earlier attempt to send it is uncertain, so its key is omitted.
 		isExcludedButUncertain := task.outcome.unblocksKey() && task.status.Standing == ledger.AlreadyUncertain
 		if task.role == roleOwned && !isExcludedButUncertain {
 			keys = append(keys, task.effect.Key())
@@ -151,14 +153,16 @@ func ownKeysJSON(tasks []effectTask) string {
 	return string(encoded)
 }
 
-// findOutsideBlockers finds, for each event with something to send, the nearest blocker that is not a task of the
-// chunk. It needs no lock, because a settled effect stays settled unless a person takes a decision back.
+// findOutsideBlockers finds, for each event with unsent effects, the newest blocker that this chunk does not send
+// itself. The search needs no lock: an effect that it sees as settled stays settled, unless a person takes a decision
+// back.
 func (s *Sender) findOutsideBlockers(ctx context.Context, work *chunkWork, unsent tasksByKey) error {
 	spans, err := s.skipSettledHistory(ctx, work, work.buildSequence(unsent))
 	if err != nil {
 		return err
 	}
-	// The nearest candidate usually decides, so the search starts with one for each span and then takes larger steps.
+	// The newest event that might be a blocker usually is one. The first round therefore reads only one candidate from
+	// each range of versions, and later rounds read more.
 	perSpan := 1
 	for len(spans) > 0 {
 		spans, err = s.searchSpans(ctx, work, spans, perSpan)
@@ -173,8 +177,8 @@ func (s *Sender) findOutsideBlockers(ctx context.Context, work *chunkWork, unsen
 	return nil
 }
 
-// searchSpans looks for a blocker among the newest few candidates of each range of versions. Where it finds none, it
-// returns the older part of the range, which still has to be searched.
+// searchSpans looks for a blocker in each range of versions, but examines only the newest perSpan events that might
+// block. If none of them blocks, it returns the older rest of that range for the next round.
 func (s *Sender) searchSpans(ctx context.Context, work *chunkWork, spans []versionSpan, perSpan int) (
 	[]versionSpan, error,
 ) {
@@ -223,8 +227,8 @@ func (s *Sender) warnOfLateEvents(ctx context.Context, work *chunkWork, unsent t
 	return err
 }
 
-// inspectEvents computes the tasks of earlier events without sending anything. For each event with a matching task, it
-// returns that effect's key under the event's position. A poison event is returned with an empty key.
+// inspectEvents runs the handler on earlier events to find effects that satisfy matches. It sends nothing. The result
+// maps an event's position to the key of one such effect, or to an empty string for a poison event.
 func (s *Sender) inspectEvents(ctx context.Context, run *Run, events []earlierEvent, matches func(*effectTask) bool) (
 	map[int64]string, error,
 ) {
@@ -252,8 +256,8 @@ func (s *Sender) inspectEvents(ctx context.Context, run *Run, events []earlierEv
 	if err := s.findOwedEffects(ctx, work, s.readLedgerOnly); err != nil {
 		return nil, err
 	}
-	// The follower of a discarded effect will never be sent, and must not count as missing. Planning removes such
-	// followers.
+	// planChunk is called here to drop the followers of discarded effects. They will never be sent, so they must not
+	// count as missing.
 	planChunk(run.Rules, chunk, work.tasks, nil)
 
 	matchingKeys := map[int64]string{}

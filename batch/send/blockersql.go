@@ -12,9 +12,9 @@ package send
 // [Run.blockerArgs] supplies the shared arguments: @own is the checkpoint of the run that asks, and @live is that of
 // the handler's live consumer. "offset 0" keeps a subquery as an index look-up, even if the table has no statistics.
 
-// An event may block for several reasons, and the one with the lowest rank is reported. Reasons that are certain come
-// before those that only the handler can confirm. An apply comes before the live consumer, because it also sends
-// corrections.
+// An event may block for several reasons, and the reason with the lowest rank is reported. Reasons that the database
+// alone can prove come before those that require running the handler. rankUnreadByApply comes before rankUnreadByLive,
+// because an apply may have corrections to send as well as effects.
 const (
 	rankUnreadHere     = ` 1 `
 	rankWaitsHere      = ` 2 `
@@ -31,14 +31,16 @@ const entriesOfEventSQL = `
 		(select` + entryColumnsSQL + `where chave = event.id || ':' || kind.name offset 0)
 		union all
 		(select` + entryColumnsSQL + `
-			-- Effects with a part have an index of their own, which has this condition.
+			-- This branch finds the effects that have a part. The condition on chave lets PostgreSQL use the partial
+			-- index for those effects.
 			where evento_id = event.id and tipo_efeito = kind.name and chave <> evento_id || ':' || tipo_efeito
 			offset 0)) entry`
 
 const entryColumnsSQL = `
 	chave, estado, desfecho, motivo, pode_ter_saido, atualizado_em, reservada_ate, livre from efeito_aplicado `
 
-// entryUnblocksSQL is true for a row of the ledger that was sent, discarded, or refused and then withdrawn.
+// entryUnblocksSQL is true if the ledger row "entry" no longer blocks later effects. That is so if its effect was sent,
+// was discarded, or was withdrawn after a refusal.
 const entryUnblocksSQL = `
 	(entry.estado = 'concluido'
 		and (entry.desfecho is distinct from 'recusado' or entry.motivo is not distinct from 'retirado'))`
@@ -54,14 +56,15 @@ const withActiveRunsSQL = `
 		from reprocessamento_checkpoint reached left join ao_vivo consumer using (execucao_id)
 		where execucao_id = @live::text)`
 
-// blockerOfEventSQL returns the reason why the row "event" blocks later versions, or no row if it does not. The column
-// event.own_keys is null unless the event is in the caller's chunk. A new reason must also be added to
-// [unsettledVersionsSQL]. The result has these columns:
+// blockerOfEventSQL returns the reason why the row "event" blocks later versions, or no row if it does not. The input
+// column event.own_keys is null unless the event is in the caller's chunk. Whoever adds a reason here must also add it
+// to [unsettledVersionsSQL].
 //
-//   - is_stuck says that a person has to act. An event also counts as stuck if another run owes it and has made no
-//     progress for a minute, so that no replay waits for ever.
-//   - needs_handler says that only the handler can tell whether the event lacks an effect.
-//   - may_be_corrected says that a missing correction counts as well.
+// The result column is_stuck says that a person has to act. It is also true if another run must process the event but
+// has made no progress for a minute, so that no replay waits forever.
+//
+// The column needs_handler says that the event blocks only if it has an unsettled effect, which the caller must run the
+// handler to find out. The column may_be_corrected says that an unsettled correction makes the event block too.
 const blockerOfEventSQL = `
 	select * from (
 		-- A run has yet to read the event.
@@ -70,17 +73,20 @@ const blockerOfEventSQL = `
 			'' as key, run.id <> @own and not run.makes_progress as is_stuck, run.id <> @own as needs_handler,
 			run.id <> @live as may_be_corrected
 		from active_run run
-		-- An event in the asking run's own chunk is skipped, because that run is sending its effects. The exception is
-		-- a live consumer, which sends no corrections and so must wait for those of an apply.
+		-- An event in the caller's own chunk does not count as unread, because the caller is sending its effects now.
+		-- But a live consumer sends no corrections. If it is the caller, the event still counts while an apply has yet
+		-- to read it, because that apply may send a correction.
 		where (event.own_keys is null or (@skips_corrections::boolean and run.id <> @live))
 			and case when run.id = @live
-			-- The live consumer skips imported history, and comes back to the gaps before its checkpoint.
+			-- The live consumer will still read the events after its checkpoint, and those in gaps before it. It never
+			-- reads imported history.
 			then event.historico is not true and (run.unread @> event.posicao or event.posicao >= (
 				select de from ao_vivo_lacuna where execucao_id = @live and ate >= event.posicao order by ate limit 1))
-			-- An apply reads the rest of its scope.
+			-- An apply will still read the event if it is in the apply's scope and at an unread position.
 			else (run.unread @> event.posicao and run.period @> event.ocorrido_em
 					and (event.tipo = any(run.types) and event.pedido_id = any(run.keys)) is not false)
-				-- An apply also reads the events in its queue again, and may then correct what was sent meanwhile.
+				-- An event in another apply's queue also counts as unread. That apply will read the event again, and
+				-- may then correct an effect that was sent in the meantime.
 				or (run.id <> @own and (select true from efeito_espera
 					where execucao_id = run.id and posicao = event.posicao limit 1)) end
 		union all
@@ -90,7 +96,7 @@ const blockerOfEventSQL = `
 			false, false
 		from active_run run, lateral (
 			select * from efeito_espera where execucao_id = run.id and posicao = event.posicao offset 0) waiting
-		-- The queue of another run does not count once somebody has settled the effect.
+		-- An effect in another run's queue stops blocking as soon as the ledger shows it as settled.
 		where run.id = @own
 			or (select` + entryUnblocksSQL + ` from efeito_aplicado entry where entry.chave = waiting.chave) is not true
 		union all
@@ -103,13 +109,15 @@ const blockerOfEventSQL = `
 		-- The event has failed for the caller or for the live consumer, and that failure is still open.
 		select` + rankFailed + `, '', true, true, execucao_id <> @live from reprocessamento_falha
 		where execucao_id in (@live, @own) and posicao = event.posicao and encerrada_em is null
-			-- An apply that has the event in its chunk makes up for the failure of the live consumer.
+			-- The live consumer's failure is ignored if the caller is an apply with this event in its chunk, because
+			-- that apply is now processing the event itself.
 			and (event.own_keys is null or execucao_id = @own)) blocker
-	-- The plan of the chunk takes care of the caller's own tasks.
+	-- Effects that the caller's own chunk sends are omitted, because planSequence already makes later versions wait for
+	-- them.
 	where (event.own_keys ? blocker.key) is not true
 	order by rank, is_stuck desc, may_be_corrected desc limit 1`
 
-// blockingEventsSQL finds, in each span of versions, the last events that may block later ones.
+// blockingEventsSQL finds, in each range of versions, the newest events that may block later versions of the key.
 const blockingEventsSQL = withActiveRunsSQL + `
 	select span.ordinal::int - 1 as span, candidate.*
 	from unnest(@keys::text[], @from::bigint[], @to::bigint[], @own_keys::text[])
@@ -132,7 +140,8 @@ const blockingEventsSQL = withActiveRunsSQL + `
 const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 		select posicao, atras_posicao, atras_chave from efeito_espera
 		where particao = @partition and fila = @reason::text and execucao_id = @own::text
-			-- These effects have no due time. Saying so lets the index deliver them sorted by position.
+			-- A blocked effect has no due time, so vez is always '-infinity'. The redundant condition lets the index
+			-- return the rows sorted by position.
 			and vez = '-infinity' and posicao > @after
 		order by posicao limit @page::int)
 	select (select max(posicao) from page having count(*) = @page) as last, array(
@@ -148,7 +157,8 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 				and (select true from efeito_espera
 					where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave
 					limit 1) is null
-			-- The earlier event blocks no more, or it is stuck and the queue does not say so yet.
+			-- The blocker is an earlier event. The waiting effect is returned if that event no longer blocks. It is
+			-- also returned if that event has become stuck, so that its reason in the queue can be updated.
 			else (select blocker.is_stuck and @reason <> 'aguarda-decisao'
 				from (select *, null::jsonb as own_keys from evento_arquivado
 					where posicao = blocked.atras_posicao) event,

@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/schema"
 )
 
-// effectCall is one attempt to send an effect, under one reservation. It works on a copy of its task, because it may go
-// on after its chunk has been recorded.
+// effectCall is one attempt to send an effect, under one reservation. It has its own copy of the [effectTask], because
+// the call may still be running after the chunk's results have been stored.
 type effectCall struct {
 	task     effectTask
 	provider Provider
@@ -26,8 +26,9 @@ type effectCall struct {
 	usesPermit bool
 }
 
-// triesWithoutQueue is how often a sweep or a resend tries an effect that the provider puts off for the first time. All
-// other runs try once, and leave further tries to their queue.
+// triesWithoutQueue is the number of tries that a sweep or a resend makes while the provider keeps putting an effect
+// off. An effect that was already put off before gets only one try. A run with a queue also tries only once, because it
+// can retry from the queue later.
 const triesWithoutQueue = 3
 
 func newEffectCall(work *chunkWork, ready readyTask, provider Provider) *effectCall {
@@ -53,8 +54,8 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 		correctionBody = task.correction.Body()
 	}
 	if statement, ok := s.Providers[task.rule.Provider].(statementProvider); ok && statement.Commits() {
-		// The refusal is stored in the same transaction as the reservation. A crash between the two would make the
-		// effect uncertain, which must never happen to a statement.
+		// An effect that is too old is reserved and refused in one transaction. With two transactions, a crash between
+		// them would make the effect uncertain, which must never happen when the provider is a statement.
 		if _, isTooOld := call.provider.(ageRefuser); isTooOld {
 			return s.Ledger.Transactor(refuseTooOld).Do(ctx, task.effect, nil)
 		}
@@ -80,7 +81,8 @@ func (c *effectCall) tryOnce(ctx context.Context, attempt ledger.Attempt) (json.
 	return answer, err
 }
 
-// giveBackError asks the ledger to give a reservation back at once, and keeps all that the provider's error says.
+// giveBackError wraps two errors: signal tells the ledger to give the reservation back at once, and cause is the
+// provider's original error.
 type giveBackError struct{ signal, cause error }
 
 func (e giveBackError) Error() string   { return e.cause.Error() }

@@ -63,8 +63,8 @@ func planFollower(rules map[string]replay.Rule, event *projection.Event, sibling
 		task.bar(message.NewError(message.NoPrerequisite(task.effect.Key(), task.rule.After)))
 	}
 	if task.outcome != outcomeUnsent {
-		// This follower must never be sent. One extra count keeps it from becoming ready when its remaining
-		// prerequisites are sent.
+		// This follower was dropped or barred, so it must not be sent. The extra increment keeps waitsFor above zero
+		// even after all its remaining prerequisites are sent, so it never becomes ready.
 		task.plan.blocker = nil
 		node.waitsFor++
 	}
@@ -76,8 +76,9 @@ func (t *effectTask) hasNoSender() bool {
 	return t.role == roleObserved && t.outcome == outcomeElsewhere && !t.wasBegun()
 }
 
-// prerequisitesOf returns the tasks that a follower comes after. If one effect of the prerequisite kind has the
-// follower's own part, only that one counts. Otherwise all effects of that kind do.
+// prerequisitesOf returns the effects that must be sent before a follower. Normally these are all of the event's
+// effects of the prerequisite kind. If one of them has the same part as the follower, such as the same recipient, only
+// that one is returned.
 func prerequisitesOf(rules map[string]replay.Rule, siblings []effectTask, follower *effectTask) []*effectTask {
 	var ofKind []*effectTask
 	for i := range siblings {

@@ -16,8 +16,8 @@ const (
 	dispatchOpen dispatchState = iota
 	// dispatchEnded means that no further call starts. The work waits for the calls that are in flight.
 	dispatchEnded
-	// dispatchYielded means that the work has stopped waiting for a slow provider, so that other providers can be
-	// served. The calls in flight go on in the background, and their effects go into the queue.
+	// dispatchYielded means that the chunk has stopped waiting for a slow provider, so that the run can go on to send
+	// effects to other providers. The calls in flight continue in the background, and their effects go into the queue.
 	dispatchYielded
 )
 
@@ -61,8 +61,8 @@ func (w *chunkWork) eventOf(task *effectTask) *projection.Event { return &w.chun
 func (w *chunkWork) versionOf(task *effectTask) int64 { return w.eventOf(task).Version }
 
 // Settle sends the effects that the chunk's events want, and the corrections of effects that were sent before. In a
-// simulation it determines the outcomes without sending. It returns when no effect can be sent any more without
-// waiting, when the run's deadline has passed, or when the run is stopped.
+// simulation it determines the outcomes without sending. It returns when all remaining effects have to wait, when the
+// run's deadline has passed, or when the run is stopped.
 func (s *Sender) Settle(ctx context.Context, r *Run, chunk []projection.Event) (Settled, error) {
 	work, err := s.newChunkWork(ctx, r, chunk)
 	if err != nil {
@@ -93,7 +93,8 @@ func (s *Sender) Settle(ctx context.Context, r *Run, chunk []projection.Event) (
 	return settled, err
 }
 
-// concludedPrefix returns the number of events before the first one with an open effect, and the tasks of those events.
+// concludedPrefix returns how many events at the start of the chunk the checkpoint may pass, together with their tasks.
+// It stops at the first event that has an effect with outcomeUnsent or outcomePending.
 func concludedPrefix(chunk []projection.Event, tasks []effectTask) (int, []effectTask) {
 	for i := range tasks {
 		if tasks[i].outcome.isConcluded() {
@@ -120,8 +121,8 @@ func positionsOf(chunk []projection.Event) []int64 {
 func (s *Sender) recomputeEvents(ctx context.Context, run *Run, positions []int64) ([]projection.Event, error) {
 	target := run.Target
 	if run.wasRedeployed {
-		// Given an apply's id, Recompute returns the results of a fold as that apply stored them. After a deploy the
-		// present code must say whether an effect is still wanted, so the id is cleared.
+		// After a deploy, the current code must decide whether an effect is still wanted. The apply's id is cleared,
+		// because for a fold Recompute would otherwise return the results that the apply stored before the deploy.
 		target.Execution = ""
 	}
 	return write.New(s.Pool, s.Chunk, s.Log).Recompute(ctx, &target, positions, run.Live)

@@ -26,8 +26,9 @@ type sentEffect struct {
 type wantedCorrection struct {
 	replay.Correction
 	original *sentEffect
-	// hasWrongKind says that an unfinished attempt has fixed this key as a retraction while a correction is needed now,
-	// or the other way round. Normally the attempt would be repeated as it was, but a restore has lost its content.
+	// hasWrongKind says that the ledger has an unfinished retraction although a correction is needed now, or the other
+	// way round. It is set only if a restore has lost the content of that unfinished attempt. An attempt whose content
+	// is known is repeated unchanged instead.
 	hasWrongKind bool
 }
 
@@ -50,8 +51,8 @@ func (t *effectTask) mayNeedAnotherCorrection() bool {
 	return t.correction.Behind || t.correction.hasWrongKind || contentIsLost
 }
 
-// collectCorrectable lists the effects that may need a correction. It takes only effects that are done, because the
-// provider may never have received any other.
+// collectCorrectable adds the effects that may need a correction to w.toCorrect. It skips effects that the ledger does
+// not show as done, because the provider may never have received them.
 func (w *chunkWork) collectCorrectable() {
 	if len(w.Corrections) == 0 {
 		return
@@ -63,8 +64,8 @@ func (w *chunkWork) collectCorrectable() {
 		}
 		task.correctionsChecked = true
 
-		// An equal first content does not prove that an effect is right. Another run may have sent 10 and corrected it
-		// to 12, while the right value is now 10 again.
+		// An effect that another run sent may be wrong even if its original content equals the handler's result. For
+		// example, that run sent 10 and later corrected it to 12, and the handler now returns 10 again.
 		mayBeWrong := task.status.Execution != w.Execution || task.status.Differs
 		switch {
 		case task.isOutdatedCorrection():
@@ -93,13 +94,13 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 		next := sent.nextCorrection
 		expectation := work.chunk[sent.eventIndex].Expectation(replay.StoredKind(work.Rules, sent.Kind), sent.Part)
 
-		// An acceptance comes too late for a correction that may have reached the provider. This run still has to
-		// finish and report such a correction.
+		// If a correction may already have reached the provider, this run must finish and report it, even if a person
+		// has since accepted the uncorrected content.
 		isUnderWay := next.Behind || sent.hasCorrectionInFlight() || sent.wasCorrectedBy(work.Execution)
 		switch {
 		case expectation.Stays && !isUnderWay:
-			// A person has accepted the sent content, so this run sends no correction. It withdraws none either,
-			// because a reserved correction may belong to an apply with --rewrite-accepted.
+			// A person has accepted the sent content, so this run sends no correction. A correction that is already
+			// reserved is not withdrawn, because it may belong to an apply that was started with --rewrite-accepted.
 			sent.nextCorrection = replay.Correction{Of: next.Of, Told: next.Told}
 		case sent.rightContent == nil && sent.rule.Retraction == "":
 			if next.Differs {
@@ -115,8 +116,8 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 	return tasks, nil
 }
 
-// withdrawReplacedCorrections withdraws the unsent and the refused corrections of an effect, except the one it needs
-// now.
+// withdrawReplacedCorrections requests the withdrawal of an effect's unsent or refused corrections. It keeps only the
+// correction that the effect needs now.
 func (w *chunkWork) withdrawReplacedCorrections(sent *sentEffect) {
 	for _, entry := range sent.Later {
 		isUnsent := (entry.State == ledger.Reserved && !entry.MayHaveLeft) || entry.Result == ledger.Refused
@@ -150,8 +151,8 @@ func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.E
 		}
 	}
 
-	// The correction must not be sent, but an earlier attempt may have a row in the ledger. A reservation is withdrawn,
-	// and an uncertain row is noted so that it goes on blocking its key.
+	// A dropped correction may still have a ledger row from an earlier attempt. If that row is reserved, it is
+	// withdrawn. If it is uncertain, the task's status records this, so that later effects of the order keep waiting.
 	if task.isDropped() {
 		key := task.effect.Key()
 		if sent.hasCorrection(key, ledger.Reserved) {
@@ -164,8 +165,8 @@ func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.E
 	return task
 }
 
-// dropExcludedCorrections ends the unsent corrections that are suppressed or superseded. It also ends a retraction
-// where a correction is needed now, and the other way round.
+// dropExcludedCorrections drops the unsent corrections that are suppressed or superseded. It also drops an unsent
+// retraction if the effect now needs a correction, and an unsent correction if the effect now needs a retraction.
 func (w *chunkWork) dropExcludedCorrections() {
 	for i := range w.tasks {
 		task := &w.tasks[i]
@@ -217,8 +218,9 @@ func (s *Sender) readEarlierCorrections(ctx context.Context, run *Run, effects [
 	return s.readOriginalContents(ctx, run, effects)
 }
 
-// readOriginalContents reads the first content of an effect where a correction has to quote it and it is not loaded
-// yet. So far a first content was loaded only if it differs from the handler's result.
+// readOriginalContents loads the content that an effect was originally sent with, if its next correction must quote
+// that content. This is needed only if the original content equals the handler's result, because the earlier read of
+// the ledger returns only contents that differ.
 func (s *Sender) readOriginalContents(ctx context.Context, run *Run, effects []sentEffect) error {
 	var asked entryQuery
 	byKey := map[string]*sentEffect{}
@@ -264,9 +266,9 @@ func compareWithLastSent(tasks []effectTask, effects []sentEffect) {
 	}
 }
 
-// clearAcceptedDifferences keeps effects whose sent values a person has accepted from being reported as sent with
-// another value. This matters where the ledger has only a hash, and so cannot supply the accepted content for the
-// comparison.
+// clearAcceptedDifferences makes sure that an effect is not reported as sent with another value once a person has
+// accepted what was sent. Normally the accepted content is read from the ledger and replaces the handler's, so no
+// difference arises. That is not possible if the ledger has only a hash of the content.
 func (w *chunkWork) clearAcceptedDifferences() {
 	for i := range w.tasks {
 		task := &w.tasks[i]

@@ -13,7 +13,7 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// A provider counts as slow if it ends fewer than fastCalls calls of a chunk within one paceInterval.
+// A provider counts as slow if fewer than fastCalls of the chunk's calls to it finish within one paceInterval.
 const (
 	paceInterval = 250 * time.Millisecond
 	fastCalls    = 32
@@ -24,7 +24,8 @@ const (
 type callDispatcher struct {
 	*Sender
 	work *chunkWork
-	// Cancelling acquireCtx ends the waits for a place at a provider. Cancelling callCtx aborts the calls in flight.
+	// Cancelling acquireCtx stops the waiting for a provider's limits to allow a call. Cancelling callCtx aborts the
+	// calls in flight.
 	acquireCtx, callCtx context.Context
 	goroutines          *goroutinePool
 	laneFeeders         sync.WaitGroup
@@ -118,8 +119,9 @@ func (s *Sender) awaitInBackground(callsEnded <-chan struct{}, abortCalls, notif
 	})
 }
 
-// yieldIfSlow ends the dispatch early if only slow providers are busy, while an idle provider may have work in a later
-// chunk or in the queue. The calls in flight go on, and the ledger still gets their answers.
+// yieldIfSlow keeps a slow provider from delaying the others. It ends the chunk's dispatch early if all busy providers
+// are slow, and an idle provider may have effects in a later chunk or in the queue. The calls in flight continue, and
+// the ledger still stores their answers.
 func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 	work := d.work
 	var anyIsFast, anyIsIdle, anyHasFinished bool
@@ -210,10 +212,11 @@ func (d *callDispatcher) takeCallResult(task *effectTask, call *effectCall, err 
 	case errors.Is(err, ledger.ErrInterrupted):
 		d.endDispatch(blockedUntilPersonActs(message.Interrupted()), nil)
 	case errors.Is(err, ledger.ErrStopped):
-		// An emergency stop has just begun. The next dispatch reads which kinds it covers.
+		// An emergency stop has just begun. The next dispatch reads from the database which kinds are stopped.
 		d.endDispatch(nil, nil)
 	case isApplyEnded(err):
-		// The database knows of a pause or a cancellation before this process is notified.
+		// The database refused the reservation because the apply was paused or cancelled. The run stops now, although
+		// this process may not have been notified yet.
 		d.work.Stopped.Store(true)
 	case err != nil:
 		d.endDispatch(nil, err)
@@ -222,8 +225,8 @@ func (d *callDispatcher) takeCallResult(task *effectTask, call *effectCall, err 
 	}
 }
 
-// isSentForGood reports whether the effect was sent and cannot need a correction. Only then may the effects that wait
-// for it start at once, because a correction would have to be sent before them.
+// isSentForGood reports whether the effect was sent and certainly needs no correction. If so, the effects that wait for
+// it may start at once. Otherwise they keep waiting, because any correction must be sent before them.
 func (t *effectTask) isSentForGood() bool {
 	needsCorrection := t.status.Differs || t.isResending() || t.isOutdatedCorrection()
 	mayBeCorrectedByOthers := t.outcome != outcomeApplied && t.isCorrectable()

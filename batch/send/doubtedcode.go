@@ -9,12 +9,14 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// If the live consumer reserved an effect and certainly did not send it, a sweep computes its content again, so that a
-// fix reaches it. But nobody reviews a sweep, so it must not spread a new bug either. The reservations of an apply need
-// no such guard, because its approval binds them.
+// A sweep recomputes an effect that the live consumer reserved but certainly did not send, so that the effect benefits
+// from any fix to the handler. Nobody reviews what a sweep sends, so this file keeps code in doubt from changing or
+// withdrawing such an effect. An apply's reservations need no such guard, because the approval already restricts what
+// may be sent.
 
-// skipIfCodeInDoubt removes the reservations that code in doubt would withdraw or send with another content. After an
-// error it returns all reservations.
+// skipIfCodeInDoubt returns the reservations that the sweep may process. If the handler's code is in doubt, it omits
+// those that this code would withdraw or send with changed content. On an error it returns the whole list, so that the
+// caller can report them all as unfinished.
 func (s *Sender) skipIfCodeInDoubt(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
 	report *SweepReport,
 ) ([]abandonedReservation, error) {

@@ -41,7 +41,8 @@ const dueEffectsSQL = `
 	select waiting.posicao as position, '' as reason from unnest(@timed::text[]) section(name), lateral (
 		(select posicao` + fromSectionSQL + ` and vez <= now() order by vez, posicao limit @page)
 		union all
-		-- No pause is this long, so the retry was planned while the database's clock was ahead.
+		-- An effect that is due in more than 10 minutes is treated as due now. No retry pause is that long, so the
+		-- database's clock must have been ahead when the retry was scheduled.
 		(select posicao` + fromSectionSQL + ` and vez > now() + interval '10 minutes' order by vez limit @page)
 		union all
 		-- An effect that was put off need not wait out its pause once a reviewer or a sweep has dealt with it.
@@ -57,7 +58,8 @@ const dueEffectsSQL = `
 // findDueEvents returns the positions of the events that have a waiting effect whose turn may have come.
 func (s *Sender) findDueEvents(ctx context.Context, run *Run) ([]int64, error) {
 	queue := run.Queue
-	// A provider that was closed less than a second ago is not asked again yet.
+	// The queue's section for a kind is skipped if its provider was found closed less than a second ago and is not yet
+	// due to reopen.
 	sections := queue.timedSections(func(kind string) bool {
 		closure, isClosed := s.closureOfKind(run, kind)
 		return isClosed && time.Since(closure.seenAt) < time.Second && time.Now().Before(closure.Closed.Until)
@@ -89,8 +91,8 @@ func (s *Sender) findDueEvents(ctx context.Context, run *Run) ([]int64, error) {
 	return slices.Compact(positions), nil
 }
 
-// blockerScan is the cursor of a scan that goes round the blocked effects of a queue, one page at a time. They have to
-// be polled, because any program may settle a blocker without telling this one.
+// blockerScan is the cursor of a repeated scan over a queue's blocked effects, which reads one page at a time. Polling
+// is necessary because another program may settle a blocker without notifying this process.
 type blockerScan struct {
 	afterPosition int64
 	// fruitlessPages counts the consecutive full pages in which no effect was unblocked.
@@ -156,8 +158,8 @@ func (s *Sender) scanForUnblocked(ctx context.Context, run *Run, section string,
 	return unblocked, nil
 }
 
-// longestScanPause limits the pause of a scan that finds nothing. A replay pauses longer, because each of its
-// partitions has a scan.
+// longestScanPause returns the longest pause between two pages of a scan that finds no unblocked effects. A replay
+// pauses longer than a live consumer, because each of its partitions polls the database separately.
 func (r *Run) longestScanPause() time.Duration {
 	if r.Live {
 		return 500 * time.Millisecond

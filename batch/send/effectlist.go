@@ -21,9 +21,10 @@ type kindAndOutcome struct {
 
 type effectList struct {
 	positions []int64
-	parts     []string // The parts are nil as long as no effect has one.
-	contents  []string
-	instants  []int64 // These are the times of the events, in Unix microseconds.
+	// This slice stays nil until an effect with a part is added.
+	parts    []string
+	contents []string
+	instants []int64 // These are the times of the events, in Unix microseconds.
 }
 
 func (l effectLists) add(kind string, outcome effectOutcome, event *projection.Event, part string, content []byte) {
@@ -86,8 +87,8 @@ func (l effectLists) store(ctx context.Context, tx pgx.Tx, run *Run, partition i
 	}
 	rows := make([][]any, 0, len(l))
 	for group, list := range l {
-		// The times only speed up the timeline in a simulation's summary. If any is unknown, none is stored, and the
-		// timeline reads them from the archive.
+		// The event times are optional: they only speed up the timeline in a simulation's summary. They are stored only
+		// for a simulation, and only if all are known. Without them, the timeline reads the times from the archive.
 		if run.Mode != replay.Simulate || len(list.instants) != len(list.positions) {
 			list.instants = nil
 		}

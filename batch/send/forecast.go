@@ -13,8 +13,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// sequenceForecast has the warnings of a simulation about an effect that its apply would send. Any of them can occur
-// together.
+// sequenceForecast holds a simulation's warnings that the apply would delay an effect or send it out of sequence.
+// Several warnings can be set at once.
 type sequenceForecast struct {
 	blocked        bool // The effect would wait behind an uncertain or refused one.
 	earlierMissing bool // An earlier effect of the key lies outside the scope, and was never sent.
@@ -36,7 +36,8 @@ func (f sequenceForecast) addTo(counters *replay.EffectCounters) {
 // noVersion is greater than every real version.
 const noVersion = math.MaxInt64
 
-// keyHistory is what a simulation has found out about the versions of a key below some version.
+// keyHistory records where a simulation has found stuck or missing effects among the events of one key. All versions
+// less than knownBelow have been examined.
 type keyHistory struct {
 	knownBelow int64
 	// firstStuck is the first version with an uncertain or refused effect, or noVersion.
@@ -45,15 +46,15 @@ type keyHistory struct {
 	firstMissing int64
 }
 
-// keyHistoryCache keeps a simulation from reading the long history of a key again for each chunk. The history has to be
-// read once, because only the handler can tell that an effect was never sent.
+// keyHistoryCache lets a simulation examine the earlier events of a key once, instead of once for each chunk. Examining
+// them is costly, because an effect that was never sent can be found only by running the handler.
 type keyHistoryCache struct {
 	mu    sync.Mutex
 	known map[simulatedKey]keyHistory
 }
 
-// simulatedKey is a key in one simulation. It includes the time, because the id of a removed simulation can be used
-// again.
+// simulatedKey identifies an event key within one simulation. It includes the simulation's creation time, because the
+// id of a removed simulation can be reused.
 type simulatedKey struct {
 	execution, key string
 	createdAt      int64
@@ -82,8 +83,9 @@ func (c *keyHistoryCache) store(run *Run, key string, history keyHistory) {
 	c.known[simulatedKey{run.Execution, key, run.CreatedAt.UnixMicro()}] = history
 }
 
-// forecastSequence notes, for a simulation, which effects would wait or be sent out of sequence. It reads only ledger
-// and archive, so the result does not depend on chunks or on other runs.
+// forecastSequence marks, in a simulation, the effects that the apply would delay or send out of sequence. It reads
+// only the ledger and the archive. Its result therefore does not depend on chunk boundaries, or on the checkpoints and
+// queues of other runs.
 func (s *Sender) forecastSequence(ctx context.Context, work *chunkWork, unsent tasksByKey) error {
 	histories := make(map[string]*keyHistory, len(unsent))
 	var unexamined []versionSpan
@@ -119,14 +121,15 @@ func (s *Sender) forecastSequence(ctx context.Context, work *chunkWork, unsent t
 	return nil
 }
 
-// eventsOutsideScopeSQL reads the first events of each span that the handler takes and the scope does not include.
+// eventsOutsideScopeSQL reads, from each range of versions, the oldest events that lie outside the replay's scope. It
+// considers only the handler's event types.
 var eventsOutsideScopeSQL = `
 	select span.ordinal::int - 1 as span, event.posicao as position, event.versao as version
 	from unnest(@keys::text[], @from::bigint[], @to::bigint[]) with ordinality span(key, first, beyond, ordinal),
 	lateral (
 		select posicao, versao from evento_arquivado event
 		where pedido_id = span.key and versao >= span.first and versao < span.beyond and tipo = any(@types::text[])
-			-- The apply itself sends what is missing inside its scope.
+			-- Events inside the scope need no warning, because the apply will send their missing effects.
 			and not (` + scopesql.HasEvent + `)
 		order by versao limit @most) event
 	order by span.ordinal, event.versao`
@@ -167,9 +170,10 @@ func (s *Sender) findFirstMissing(ctx context.Context, work *chunkWork, spans []
 
 const otherVersionsSQL = `
 	select span.key as key,
-		-- An uncertain or refused effect needs a person.
+		-- first_stuck is the lowest version with an effect that needs a person, because it is uncertain or refused.
 		min(event.versao) filter (where entry.estado <> 'reservado' and not` + entryUnblocksSQL + `) as first_stuck,
-		-- A refused or discarded effect has not reached its recipient.
+		-- last_sent is the highest version with an effect that may have reached its recipient. Refused and discarded
+		-- effects do not count.
 		max(event.versao) filter (
 			where entry.pode_ter_saido and coalesce(entry.desfecho, '') not in ('recusado', 'descartado')) as last_sent
 	from unnest(@keys::text[], @from::bigint[]) span(key, first), lateral (
@@ -178,8 +182,9 @@ const otherVersionsSQL = `
 		offset 0) event,` + entriesOfEventSQL + `
 	group by 1`
 
-// readOtherVersions reads the ledger's effects of each key, from a given version on. It marks the tasks that a later
-// version has overtaken, and returns the first version of each key that has an uncertain or refused effect.
+// readOtherVersions reads from the ledger the effects of each key, starting at fromVersion. It sets forecast.laterSent
+// on an unsent effect if an effect of a later version may already have been sent. It returns, for each key, the lowest
+// version with an uncertain or refused effect.
 func (s *Sender) readOtherVersions(ctx context.Context, work *chunkWork, unsent tasksByKey,
 	fromVersion func(key string) int64,
 ) (map[string]int64, error) {

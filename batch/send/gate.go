@@ -12,12 +12,14 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// This file is the gate: the only way to send an effect. Effects of a new chunk, of a queue, of a sweep and of a
-// reviewer's resend all go through the numbered guards below, from top to bottom. The other files hold the details.
+// This file is the gate: the only way to send an effect. Effects pass the numbered guards below from top to bottom,
+// whether they come from a new chunk, a queue, a sweep or a reviewer's resend. The other files hold the details.
 //
-// A sweep first selects the reservations that this host may send at all; see abandoned.go and doubtedcode.go. An effect
-// that was reserved before is not counted again by guard 15. It also skips guards 6 and 7 if a sweep repeats its stored
-// content, or a reviewer has allowed it.
+// Before the gate, a sweep selects the reservations that this host may send; see abandoned.go and doubtedcode.go.
+//
+// There are two exceptions for an effect that was reserved before. It does not count a second time towards a canary's
+// limit (guard 15). It also skips the checks for repeats and for approval (guards 6 and 7) if a sweep retries it with
+// its stored content, or if a reviewer has released it for a resend.
 
 // newChunkWork lists the effects that a chunk wants, and the sent effects that it does not want any more.
 func (s *Sender) newChunkWork(ctx context.Context, run *Run, chunk []projection.Event) (*chunkWork, error) {
@@ -38,7 +40,8 @@ func (s *Sender) newChunkWork(ctx context.Context, run *Run, chunk []projection.
 }
 
 // passGate repeats three steps until nothing more can be sent: it reads the ledger, works out which effects are ready,
-// and calls their providers. It stops after the second step, so that each remaining effect knows what it waits for.
+// and calls their providers. The last round runs only the first two steps, so that the blocker of each remaining effect
+// is up to date.
 func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 	if err := s.addPrerequisites(ctx, work); err != nil {
 		return err
@@ -68,8 +71,8 @@ func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 
 // readTasks compares the wanted effects with the ledger and with the approval.
 func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
-	// Guard 4: An effect that the ledger has as done or uncertain is not sent again. If it was sent with another value,
-	// it gets a correction, which must pass the rule of its own kind.
+	// Guard 4: An effect that the ledger shows as done or uncertain is not sent again. If it was sent with another
+	// value, it gets a correction. The correction has a kind of its own, whose rule may suppress or supersede it.
 	readLedger := s.readLedgerForSimulation
 	if work.Mode == replay.Apply {
 		readLedger = s.readLedgerForApply
@@ -109,8 +112,8 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 		return nil, err
 	}
 
-	// Guard 9: An effect of an ordered handler waits for the earlier versions of its key, whichever run owes them. A
-	// simulation only reports which effects would wait.
+	// Guard 9: An effect of an ordered handler waits for the effects of its key's earlier versions, even if another run
+	// has to send them. A simulation only reports which effects would wait.
 	readSequence := s.forecastSequence
 	if work.Mode == replay.Apply {
 		readSequence = s.findOutsideBlockers
@@ -123,8 +126,8 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 
 	// Guard 10: An effect waits for its prerequisites, and for earlier versions of its key in the same chunk.
 	//
-	// This step may also find followers that must be withdrawn. If one turns out to be uncertain or in flight, later
-	// effects must wait for it, so the step is repeated.
+	// planChunk may also drop followers, which are then withdrawn. The withdrawal may reveal that such a follower is
+	// uncertain or in flight. Later effects must then wait for it, so the chunk is planned again.
 	for {
 		ready := planChunk(work.Rules, work.chunk, work.tasks, work.sequence)
 		stillBlocks, err := s.withdrawDropped(ctx, work)
@@ -192,19 +195,18 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	d.callInBackground(lane, next.task, call, release)
 }
 
-// makeCall reserves one effect, calls its provider and stores the answer. It returns errors of the database only. An
-// error of the provider becomes the call's outcome.
+// makeCall reserves one effect, calls its provider and stores the answer. It returns only database errors. A provider's
+// error becomes the call's outcome.
 //
-// The function release lets the provider's next call start, and reports whether one is waiting. The ledger stores this
-// call's answer no later than it reserves that next effect. With 16 concurrent calls, a crash therefore makes at most
-// 16 effects uncertain.
+// The callback release lets the next call to this provider start, and reports whether one is waiting. The ledger stores
+// this call's answer before or together with the next call's reservation. A crash therefore leaves no more effects
+// uncertain than the provider allows concurrent calls.
 func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, release func() bool) error {
 	release = sync.OnceValue(release)
 	defer release()
 	task := &call.task
 
-	// Guard 16: The request must be possible. Its recipient must exist, and the provider's client must be able to build
-	// it.
+	// Guard 16: The effect's recipient must exist, and the provider's client must be able to build the request.
 	if err := s.loadRequestContext(ctx, task, replay.Apply); err != nil || task.outcome == outcomeBarred {
 		return errors.Join(err, s.returnPermit(ctx, run, call))
 	}

@@ -2,8 +2,8 @@ package send
 
 import "sync"
 
-// goroutinePool works like a [sync.WaitGroup], but uses its goroutines again. Growing a new stack for each call is a
-// noticeable part of the cost of an effect.
+// goroutinePool works like a [sync.WaitGroup], but reuses its goroutines. A new goroutine for each call would have to
+// grow its stack, which adds noticeably to the cost of sending an effect.
 type goroutinePool struct {
 	busy sync.WaitGroup
 	jobs chan func()

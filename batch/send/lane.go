@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// readyTask is a task that waits only for a place at its provider.
+// readyTask is an effect that can be sent as soon as its provider's limits allow another call.
 type readyTask struct {
 	task      *effectTask
 	wasPutOff bool
@@ -32,8 +32,9 @@ func (l *providerLane) Len() int      { return len(l.ready) }
 func (l *providerLane) Swap(i, j int) { l.ready[i], l.ready[j] = l.ready[j], l.ready[i] }
 func (l *providerLane) Push(task any) { l.ready = append(l.ready, task.(readyTask)) }
 
-// Less sorts tasks by position, so that the checkpoint can follow the calls. Effects that the provider has put off come
-// last: a provider that has failed should be probed with an effect that is not itself the likely cause.
+// Less sorts effects by position, so that the checkpoint can advance as the calls finish. Effects that the provider has
+// put off come last. They may have caused the provider's failure, so other effects are a better test of whether it has
+// recovered.
 func (l *providerLane) Less(i, j int) bool {
 	if l.ready[i].wasPutOff != l.ready[j].wasPutOff {
 		return l.ready[j].wasPutOff
@@ -52,8 +53,8 @@ func (l *providerLane) Pop() any {
 func (d *callDispatcher) addToLane(name string, provider Provider, task *effectTask) {
 	lane := d.lanes[name]
 	if lane == nil {
-		// The lane does not exist yet if the effect is too old, or if the handler has returned a kind that it did not
-		// declare.
+		// Lanes are created in advance only for the providers of the handler's declared kinds. The lane for too-old
+		// effects, or for the provider of an undeclared kind, is created here.
 		lane = &providerLane{name: name}
 		d.lanes[name] = lane
 	}
@@ -86,8 +87,8 @@ func (d *callDispatcher) keepFeeding(lane *providerLane) bool {
 	return lane.hasFeeder
 }
 
-// closeLane handles an error of [Provider.Acquire]. If the provider is closed, only its own tasks are turned away. Any
-// other error ends the dispatch. The caller holds the lock.
+// closeLane handles an error from [Provider.Acquire]. If the provider is closed, its effects stay unsent, and calls to
+// other providers continue. Any other error ends the whole dispatch. The caller holds the lock.
 func (d *callDispatcher) closeLane(lane *providerLane, err error) {
 	closed, isClosed := errors.AsType[*replay.ClosedError](err)
 	if !isClosed {

@@ -11,11 +11,12 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// ledgerReader sets the status of the tasks that have not been read yet.
+// ledgerReader reads the status from the ledger for each of the chunk's effects that has not been looked up yet.
 type ledgerReader func(context.Context, *chunkWork) error
 
-// findOwedEffects finds out which effects and corrections of the chunk still have to be sent. It goes round until no
-// new correction turns up, because each correction has its own row in the ledger.
+// findOwedEffects finds out which effects and corrections of the chunk still have to be sent. Reading the ledger may
+// show that a correction is needed, whose own ledger row must then be read too. The loop therefore repeats until no new
+// correction turns up.
 func (s *Sender) findOwedEffects(ctx context.Context, work *chunkWork, readLedger ledgerReader) error {
 	for {
 		work.restrictToSwept()
@@ -61,8 +62,9 @@ func (s *Sender) readLedgerOnly(ctx context.Context, work *chunkWork) error {
 	return s.readStatuses(ctx, takeUnread(work.tasks))
 }
 
-// readLedgerForApply is the [ledgerReader] of a run that sends. It also writes: it makes expired reservations
-// uncertain, and returns refused effects to review if they are wanted again.
+// readLedgerForApply is the [ledgerReader] of a run that sends effects. It also changes the ledger in two cases. An
+// expired reservation that must not be retried becomes uncertain. A refused effect that was withdrawn, but is wanted
+// again, goes back to the reviewer.
 func (s *Sender) readLedgerForApply(ctx context.Context, work *chunkWork) error {
 	resent := finishResends(work.tasks)
 	if err := s.readStatuses(ctx, append(takeUnread(work.tasks), resent...)); err != nil {
@@ -77,9 +79,9 @@ func (s *Sender) readLedgerForApply(ctx context.Context, work *chunkWork) error 
 	return s.sweepExpired(ctx, work.Run, work.tasks)
 }
 
-// reviewerResend belongs to a task whose key a reviewer has released for a resend, with another content than the
-// handler gives now. The task first sends the content that the reviewer saw. The handler's content can only follow as a
-// correction.
+// reviewerResend tracks an effect that a reviewer has released for a resend, but for which the handler now returns
+// different content. The resend uses the content that the reviewer saw. The handler's new content can only be sent
+// afterwards, as a correction.
 type reviewerResend struct {
 	// handlerContent keeps what the handler computed, while the task carries the content that the reviewer saw. It is
 	// nil once the resend was made.
@@ -102,9 +104,9 @@ func (t *effectTask) adoptResend() {
 	t.advanceTo(stageAdmitted)
 }
 
-// finishResends undoes [effectTask.adoptResend] after the call: each such task switches from the content that the
-// reviewer saw back to the handler's. The caller compares the returned tasks with the ledger again, which leads to
-// their corrections.
+// finishResends restores the handler's content in each task that has made its resend with the content that the reviewer
+// saw; see [effectTask.adoptResend]. It returns those tasks. The caller compares them with the ledger again to find out
+// whether they need corrections.
 func finishResends(tasks []effectTask) []*effectTask {
 	var resent []*effectTask
 	for i := range tasks {
@@ -119,8 +121,8 @@ func finishResends(tasks []effectTask) []*effectTask {
 	return resent
 }
 
-// readStatuses reads the ledger's rows of some tasks in one round trip. It bars the effects that the ledger cannot
-// store.
+// readStatuses reads the status of the given effects from the ledger in one round trip. It bars any effect that the
+// ledger rejects as invalid.
 func (s *Sender) readStatuses(ctx context.Context, tasks []*effectTask) error {
 	if len(tasks) == 0 {
 		return nil

@@ -15,8 +15,8 @@ const (
 // takePermit counts a call towards the replay's limit of effects, and reports whether the limit allows it. The count is
 // in the database, so that several hosts together stop exactly at the limit.
 //
-// An effect that this replay has reserved before is not counted again. It stays counted when its reservation is given
-// back, because a sweep may send it without asking the limit.
+// An effect that this replay has reserved before is already in the count, and is not added again. Giving a reservation
+// back does not lower the count, because a sweep may still send the effect, and sweeps do not check the limit.
 func (s *Sender) takePermit(ctx context.Context, run *Run, call *effectCall) (bool, error) {
 	call.usesPermit = run.Limits.Effects > 0 && call.task.status.Execution != run.Execution
 	if !call.usesPermit {
@@ -29,7 +29,8 @@ func (s *Sender) takePermit(ctx context.Context, run *Run, call *effectCall) (bo
 	return tag.RowsAffected() == 1, nil
 }
 
-// returnPermit takes a call out of the replay's count, because it has ended without reserving its effect.
+// returnPermit undoes [Sender.takePermit] for a call that ended without reserving its effect, so that the call does not
+// count towards the replay's limit.
 func (s *Sender) returnPermit(ctx context.Context, run *Run, call *effectCall) error {
 	if !call.usesPermit {
 		return nil

@@ -9,17 +9,19 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// shortHistory is the number of earlier events up to which a key's history is simply read event by event.
+// shortHistory is the largest number of earlier events of a key that the search for blockers always examines one by
+// one. For a key with more events, [unsettledVersionsSQL] first tries to narrow the search.
 const shortHistory = 64
 
-// unsettledVersionsSQL finds, for each key with a long history, the first and the last version that may block a later
-// one. It starts from all that is unsettled in the database, which is usually little, instead of from the key's events.
-// It must find every event for which [blockerOfEventSQL] has a row, and may find more.
+// unsettledVersionsSQL finds, for each key with many events, the first and the last version that may block a later one.
+// To avoid reading all events of those keys, it lists the unsettled events of all keys, which are usually few. That
+// list must include every event that [blockerOfEventSQL] would report, and may include others.
 //
-// If more is unsettled than those keys have events, this way is the slower one. The statement then returns nothing.
+// If so many events are unsettled that this shortcut would be slower, the statement returns no rows. The caller then
+// examines the keys' events one by one.
 const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
-		-- A key's versions may skip numbers. Its count of events is therefore extrapolated from how dense its newest
-		-- versions are.
+		-- This estimates how many events each key has. Versions may skip numbers, so the estimate assumes that all of
+		-- the key's versions are spaced like its newest ones.
 		select span.ordinal, span.key, span.beyond,
 			(span.beyond::numeric - oldest.versao) * @short::int / (span.beyond::numeric - recent.versao) as events
 		from unnest(@keys::text[], @to::bigint[]) with ordinality span(key, beyond, ordinal),
@@ -27,8 +29,9 @@ const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
 				order by versao desc offset @short::int limit 1) recent,
 			lateral (select versao from evento_arquivado where pedido_id = span.key order by versao limit 1) oldest
 	), budget as materialized (
-		-- The budget allows one index look-up for each event of the long keys. Scanning consecutive positions is
-		-- cheaper, so it allows 16 times as many of those.
+		-- The budget keeps this query from costing more than examining the keys' events one by one. For each of those
+		-- events, the query may make one index look-up and scan 16 archive rows. Scanning gets the higher limit because
+		-- consecutive rows are cheaper to read.
 		select look_ups, 16 * look_ups as events
 		from (select least(coalesce(sum(events), 0), 200000)::bigint as look_ups from long_key) estimate
 	), stretch(first, last) as materialized (
@@ -63,15 +66,17 @@ const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
 	select long_key.ordinal::int - 1 as span,
 		min(unsettled.versao) filter (where unsettled.versao < long_key.beyond) as first,
 		max(unsettled.versao) filter (where unsettled.versao < long_key.beyond) as last
-	-- A nested loop over these two lists would take quadratic time. PostgreSQL never uses one for a full join.
+	-- The full join keeps PostgreSQL from choosing a nested loop, which would take quadratic time here.
 	from long_key full join unsettled on unsettled.pedido_id = long_key.key
-	-- A list that has reached its limit may be incomplete, and proves nothing.
+	-- If stretch or unsettled has reached its limit in the budget, a blocker may be missing from it. The query then
+	-- returns no rows.
 	where (select count(*) from stretch) < (select look_ups from budget)
 		and (select count(*) from unsettled) < (select events from budget)
 	group by long_key.ordinal having count(long_key.ordinal) > 0`
 
-// skipSettledHistory keeps an old key from costing more than a young one. It narrows each span that covers the whole
-// long history of a key to the versions that may block later ones, and removes the span if there are none.
+// skipSettledHistory keeps the search for blockers fast for keys with many events. If a range includes all earlier
+// versions of such a key, the function narrows it to the versions that may still block. It removes the range if all of
+// its versions are settled.
 func (s *Sender) skipSettledHistory(ctx context.Context, work *chunkWork, spans []versionSpan) ([]versionSpan, error) {
 	var histories []*versionSpan
 	var keys []string

@@ -14,16 +14,18 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// An orphan is an effect in the ledger that no handler returns any more. If the same event now wants a new effect, then
-// a kind was probably renamed or a part has changed, and sending the new effect would repeat the old one.
+// sampledEvents is the number of events in a chunk whose ledger keys are read to discover kinds that may have orphans.
 //
-// The ledger can be searched by event only together with a kind. The kinds to search for therefore come from the
-// counters of earlier runs, and from the keys of a sample of each chunk's events.
+// An orphan is an effect in the ledger that no handler returns any more. If its event now wants a new effect, a kind
+// was probably renamed or a part has changed. Sending the new effect would then repeat the old one.
+//
+// An efficient search for an event's orphans needs to know their kinds. The candidate kinds come from this sample, and
+// from the counters of earlier runs.
 const sampledEvents = 64
 
 const (
-	// liveCountersSQL lists the kinds of effect that live consumers have sent, and whether it was this handler's
-	// consumer.
+	// liveCountersSQL lists the kinds of effect that each live consumer has sent. The column own is true for the
+	// consumer of the caller's handler.
 	liveCountersSQL = `
 		select name as kind, consumer.execucao_id = @checkpoint as own
 		from reprocessamento_checkpoint consumer, lateral (
@@ -34,8 +36,8 @@ const (
 			-- A kind that was only ever suppressed has no rows in the ledger.
 			and not counts @> '{"Applied":0,"Registered":0,"Uncertain":0}'`
 
-	// earlierKindsSQL lists the kinds of effect in the counters of live consumers and recent replays, and whether any
-	// of those runs was of this handler.
+	// earlierKindsSQL lists the kinds of effect in the counters of live consumers and recent replays. The second column
+	// is true if a run of the caller's handler has counted the kind.
 	earlierKindsSQL = `
 		select kind, bool_or(own) from (` + liveCountersSQL + `
 			union all
@@ -50,8 +52,8 @@ const (
 	keysOfEventsSQL = `
 		select entry.chave from unnest(@events::text[]) event(id), lateral (
 			select chave, evento_id from efeito_aplicado where chave > event.id || ':' and chave < event.id || ':zzzz'
-			-- A collation that ignores punctuation puts keys of other events into the range. The limit bounds that
-			-- cost.
+			-- Under a collation that ignores punctuation, this range also includes keys of other events. The limit
+			-- keeps the query from reading too many of them.
 			order by chave limit 64) entry
 		where entry.evento_id = event.id`
 
@@ -76,8 +78,8 @@ func (t *effectTask) holdIfRepeat() {
 	}
 }
 
-// findOrphans attaches to each unsent task the orphans of its event. In a run that sends without an approval, it also
-// holds the likely repeats, because no person has seen them.
+// findOrphans attaches to each unsent effect the orphans of its event. If the run sends without an approval, the
+// function also holds each effect that seems to repeat an orphan, because no person has reviewed that effect.
 func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) error {
 	suspectKinds, err := s.findSuspectKinds(ctx, run, chunk, tasks)
 	if err != nil || len(suspectKinds) == 0 {
@@ -117,7 +119,8 @@ func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.E
 }
 
 func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {
-	// Every correction has a number as its part, so an orphan without a part was not a correction.
+	// A correction can only repeat an earlier correction, and every correction has a part. An orphan without a part is
+	// therefore irrelevant to it.
 	if task.correction != nil && orphan.Part == "" {
 		return
 	}
@@ -133,8 +136,9 @@ func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {
 	}
 }
 
-// seemsToRepeat reports whether a new effect is probably an orphan under a new key. There are three signs: this handler
-// has stopped sending the orphan's kind, the two keys differ only in having a part, or the contents are equal.
+// seemsToRepeat reports whether sending a new effect would probably repeat an orphan under a different key. There are
+// three signs of that. The first is that this handler used to send the orphan's kind, which has no rule now. The second
+// is that both effects have the same kind, but only one has a part. The third is that their contents are equal.
 func (r *Run) seemsToRepeat(task *effectTask, orphan ledger.Entry) bool {
 	wasOwnKind, wasCounted := r.earlierKinds[orphan.Kind]
 	_, hasRule := r.Rules[orphan.Kind]
@@ -149,8 +153,8 @@ func (r *Run) seemsToRepeat(task *effectTask, orphan ledger.Entry) bool {
 	return !orphan.ContentUnknown() && orphan.HasContent(task.effect.Content)
 }
 
-// isOrphan reports whether nothing explains a key that the ledger has for an event. A key is explained if the event
-// wants it, if it is a correction, if it will be retracted, or if its kind belongs to another handler.
+// isOrphan reports whether the effect with the given ledger key is an orphan. It is one unless the event still wants
+// it, it is a correction, it will be retracted, or its kind belongs to another handler.
 func (s *Sender) isOrphan(run *Run, event *projection.Event, key string) bool {
 	_, kind, _ := ledger.SplitKey(key)
 	kind = replay.StoredKind(run.Rules, kind)

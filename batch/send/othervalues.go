@@ -34,8 +34,8 @@ func (r *otherValueRows) add(key, order string, sent, right []byte, inDoubt bool
 	r.inDoubt = append(r.inDoubt, inDoubt)
 }
 
-// addCorrection stores a correction's key beside the effect that it corrects. It first lists that effect if necessary.
-// A retracted effect, for example, is not listed yet, because the handler no longer returns it.
+// addCorrection stores a correction's key in the row of the effect that it corrects, and adds that row if it is
+// missing. For example, a retracted effect has no row yet, because the handler no longer returns it.
 func (r *otherValueRows) addCorrection(task *effectTask, order string) {
 	correction := task.correction
 	if _, isListed := r.indexByKey[correction.Of]; !isListed {
@@ -50,8 +50,8 @@ func (r *otherValueRows) addCorrection(task *effectTask, order string) {
 	}
 }
 
-// recordOtherValues lists the effects that were sent, or may have been, with another value, together with their
-// corrections.
+// recordOtherValues stores the list of effects that were certainly or possibly sent with another value, together with
+// the keys of their corrections.
 func (s *Settled) recordOtherValues(ctx context.Context, tx pgx.Tx, execution string) error {
 	rows := otherValueRows{indexByKey: map[string]int{}}
 	for _, sent := range s.unretractable {

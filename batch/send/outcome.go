@@ -2,8 +2,9 @@ package send
 
 import "reprise.dev/reprise/batch/replay"
 
-// effectOutcome says what has become of an effect in the work on one chunk. The first two values are open, and all
-// others are conclusions. The checkpoint may pass an event only when each of its effects has reached a conclusion.
+// effectOutcome says what has become of an effect while its chunk is processed. An effect with outcomeUnsent or
+// outcomePending is called open, and any other is called concluded. The checkpoint may pass an event only when all its
+// effects are concluded.
 type effectOutcome byte
 
 const (
@@ -18,7 +19,8 @@ const (
 	outcomeRefused       // The provider has refused the effect, or it was too old.
 	outcomeUncertain     // The effect may have been sent, and needs a look-up or a person.
 	outcomeSuppressed    // The effect's kind is switched off, or the effect is no longer wanted.
-	outcomeSuperseded    // The key's state is newer than the effect's event, or its row is marked as deleted.
+	// The order's state is newer than the effect's event, or the state's row is marked as deleted.
+	outcomeSuperseded
 )
 
 func (o effectOutcome) isConcluded() bool { return o > outcomePending }

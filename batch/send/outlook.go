@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// sectionHead is the first of a queue's effects that wait for one and the same reason.
+// sectionHead is the first effect in a section of a queue. A section holds effects that wait for the same reason.
 type sectionHead struct {
 	waitingEffect
 	SectionSize int64 // The count stops at mostCounted.
@@ -55,11 +55,11 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 	return blocked, err
 }
 
-// chooseWaitReason picks the one reason that a waiting replay reports. Short waits come first, then a closed provider,
-// then an effect that is put off repeatedly, and blockers last.
+// chooseWaitReason picks the one reason that a waiting replay reports. It prefers a short wait, such as for a call in
+// flight. Next comes a closed provider, then an effect that is put off repeatedly, and last a blocker.
 //
-// The choice matters, because a replay that reports a put-off effect gives up after a while. It must not do that while
-// other effects only wait for their sending hours.
+// A replay that reports a put-off effect gives up after a while. A closed provider takes precedence, so that the replay
+// does not give up while other effects merely wait for their sending hours.
 func (s *Sender) chooseWaitReason(ctx context.Context, run *Run, heads []sectionHead) (*Blocked, error) {
 	var closed, putOff, behindOthers *Blocked
 	for _, head := range heads {
@@ -91,7 +91,8 @@ func (s *Sender) chooseWaitReason(ctx context.Context, run *Run, heads []section
 	return cmp.Or(closed, putOff, behindOthers), nil
 }
 
-// describeWait returns the text for a number of effects that wait for the same reason as this one.
+// describeWait returns a message that explains why e waits. The argument is the number of effects that wait for the
+// same reason.
 func (e waitingEffect) describeWait(effects int64) message.Message {
 	switch e.Reason {
 	case message.AwaitsEarlier, message.AwaitsPerson:
@@ -104,8 +105,9 @@ func (e waitingEffect) describeWait(effects int64) message.Message {
 	return message.Backoff(effects)
 }
 
-// providerTrouble reports a provider that is failing for all effects, although it has not declined a call yet. Blaming
-// a single effect could lead a reviewer to discard it for a fault of its provider.
+// providerTrouble reports whether a provider's circuit breaker has opened, even if the breaker has not turned a call
+// away yet. The run then names the provider as the cause of its wait. If it named a single effect, a reviewer might
+// discard that effect although the provider is at fault.
 func (s *Sender) providerTrouble(name string) (closure providerClosure, isFailing bool) {
 	if provider, ok := s.Providers[name].(interface{ Trouble() *replay.ClosedError }); ok {
 		closure.Closed = provider.Trouble()
@@ -121,8 +123,8 @@ const lastPutOffAnswerSQL = `
 	select coalesce((select detalhe from efeito_ocorrencia where chave = $1 and tipo = 'nao-enviado'
 		order by id desc limit 1), '')`
 
-// describePutOff describes an effect that its provider puts off again and again, with the provider's last answer. The
-// result counts as a failing provider, so a replay that has nothing else to do gives up after a while.
+// describePutOff describes an effect that its provider keeps putting off, and quotes the provider's last answer. The
+// result has Closed.Failing set, so that a replay with nothing else to do gives up after a while.
 func (s *Sender) describePutOff(ctx context.Context, provider, key string) (*Blocked, error) {
 	var answer string
 	if err := s.Pool.QueryRow(ctx, lastPutOffAnswerSQL, key).Scan(&answer); err != nil {

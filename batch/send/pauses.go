@@ -6,8 +6,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 )
 
-// longestPollPause has the reasons for which a waiting effect is polled with growing pauses. The first two can be
-// polled often, because that only reads the ledger.
+// longestPollPause limits the growing pause between two polls of a waiting effect, by the reason for waiting.
+// AwaitsAnswer and AwaitsRetry have short pauses, because polling for them only reads the ledger.
 var longestPollPause = map[message.Word]time.Duration{
 	message.AwaitsAnswer: time.Second, message.AwaitsRetry: time.Second, message.AwaitsData: 30 * time.Second,
 }
@@ -20,8 +20,9 @@ const (
 	longestReplayPause = 30 * time.Second
 )
 
-// wasPutOff reports whether the provider put off the effect's last try. If the provider has closed since, the effect
-// waits for another reason, but its count of retries still shows that.
+// wasPutOff reports whether the provider put off the effect's last try. Such an effect normally has the reason
+// AwaitsDelivery. If the provider has closed since, the reason is AwaitsProvider, and a nonzero Retries shows that the
+// effect was put off.
 func (e waitingEffect) wasPutOff() bool {
 	return e.Reason == message.AwaitsDelivery || (e.Reason == message.AwaitsProvider && e.Retries > 0)
 }

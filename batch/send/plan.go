@@ -5,10 +5,11 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// taskPlan is a task's place in the latest plan of its chunk.
+// taskPlan says when an effect may be sent relative to the other effects of its chunk. [planChunk] computes it anew
+// each time.
 type taskPlan struct {
-	// rank is the task's index in the chunk's list. Calls start in this sequence, so that the checkpoint can follow
-	// them.
+	// rank is the task's index in the chunk's list, which is sorted by event. Calls with a lower rank start first, so
+	// that the checkpoint can advance as they finish.
 	rank int
 	// node is nil if the task depends on no other task, and no other task depends on it.
 	node *dependencyNode
@@ -30,13 +31,15 @@ type blockingEffect struct {
 type sequencedEvent struct {
 	eventIndex   int
 	isFirstOfKey bool
-	// outsideBlocker is an unfinished earlier effect of the event's key that this chunk does not send, such as one in
-	// another partition. It is nil if there is none since the key's previous event in the chunk.
+	// outsideBlocker is an unfinished earlier effect of the same key that this chunk does not send, such as one in
+	// another partition. It is nil if none was found. If the chunk has a previous event of the key, the search goes
+	// back only to that event.
 	outsideBlocker *blockingEffect
 }
 
-// dependencyNode is a node in the graph of which task must be sent before which. A node without a task stands for all
-// versions of a key up to some event.
+// dependencyNode is a node in the graph that says which effects must be sent before which others. An event of an
+// ordered handler also gets a node whose task is nil. That node waits for all effects of the event and of the key's
+// earlier versions, so the next version needs to depend on only one node.
 type dependencyNode struct {
 	task       *effectTask
 	waitsFor   int
@@ -78,9 +81,11 @@ func (t *effectTask) isReady() bool {
 	return t.outcome == outcomeUnsent && t.plan.blocker == nil && t.stage != stageProviderClosed
 }
 
-// blockerForFollowers returns the blocker that the effects behind this task should name. That is the first one found,
-// unless a later one is stuck and the first is not. A task that is itself blocked passes its own blocker on, so that a
-// whole line of effects names the same cause and is woken together.
+// blockerForFollowers chooses the blocker to record for the effects that wait for t. The candidate is t itself or, if t
+// is blocked too, the blocker of t. A whole line of waiting effects thus records the same blocker and is resumed
+// together.
+//
+// The candidate replaces foundSoFar only if foundSoFar is nil, or if the candidate is stuck and foundSoFar is not.
 func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *blockingEffect) *blockingEffect {
 	own := t.plan.blocker
 	if own == nil {
@@ -122,12 +127,13 @@ func planSequence(chunk []projection.Event, tasks []effectTask, sequence []seque
 				nearest.isStuck = true
 			}
 			keyBlocker = &nearest
-			// This blocker is not sent by this chunk. The later tasks therefore depend on a placeholder, which never
-			// makes them ready.
+			// This chunk does not send the blocker, so the key's remaining effects must keep waiting. They depend on an
+			// empty node that is never marked as sent.
 			earlierVersions = &dependencyNode{}
 		}
 
-		// The tasks of one event do not block each other, so they all get the blocker from before the event.
+		// Only earlier versions block an effect here, not other effects of its own event. keyBlocker is therefore
+		// copied before the loop below updates it with this event's effects.
 		eventBlocker := keyBlocker
 		upToThisVersion := &dependencyNode{}
 		if eventBlocker != nil {

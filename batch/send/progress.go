@@ -12,7 +12,8 @@ import (
 type chunkProgress struct {
 	mu     sync.Mutex
 	byKind map[string]replay.EffectCounters
-	// openByEvent has the number of unfinished effects of each event, up to the last event that wants any.
+	// openByEvent counts the unfinished effects of each event, by the event's index in the chunk. The slice ends at the
+	// last event that has effects.
 	openByEvent []int32
 	// finishedEvents is the number of events before the first one with an unfinished effect.
 	finishedEvents int

@@ -24,10 +24,11 @@ type Queue struct {
 	Turn time.Duration
 	// Unread reports whether the run has events to read beyond its current chunk.
 	Unread func(context.Context) bool
-	// Landed is called when the calls that were still in flight at the end of their chunk have ended.
+	// Landed is called once all the provider calls that a chunk left running in the background have finished.
 	Landed func()
-	// Lap makes successive calls of [Sender.Resume] go through all blocked effects, without pauses and without starting
-	// over. [Queue.Lapped] tells when they are through.
+	// Lap makes successive calls of [Sender.Resume] scan the blocked effects just once, as fast as possible. By
+	// default, the scan pauses after pages in which nothing is unblocked, and starts over when it reaches the end.
+	// [Queue.Lapped] reports when the single scan is complete.
 	Lap bool
 
 	lapScans sync.Map
@@ -50,7 +51,8 @@ type waitingEffect struct {
 	PauseSeconds  float64  `json:"pausa,omitempty"`
 }
 
-// waitReason says why an effect that is still open after the last plan has to wait.
+// waitReason returns the reason to store in the queue for an effect that is still unsent or pending at the end of its
+// chunk.
 func (t *effectTask) waitReason() message.Word {
 	switch {
 	case t.hasStuckBlocker():
@@ -69,14 +71,14 @@ func (t *effectTask) waitReason() message.Word {
 	return message.AwaitsAnswer
 }
 
-// belongsInQueue reports whether an open task goes into the queue. Otherwise the checkpoint stays before its event, and
-// the next chunk starts there.
+// belongsInQueue reports whether an unsent or pending effect goes into the queue. If the effect is not queued, the
+// checkpoint stops before its event, and the next chunk starts with that event.
 func (w *chunkWork) belongsInQueue(task *effectTask, runGoesOn bool) bool {
 	if w.isResumed() || w.hasYielded() || task.plan.blocker != nil {
 		return true
 	}
-	// This effect failed just before its provider closed, and may have caused that. Outside the queue it would be tried
-	// first whenever the provider reopens, and could close the provider again each time.
+	// An effect that failed just before its provider closed is queued, because it may have caused the closure.
+	// Otherwise it would be tried first whenever the provider reopens, and could close the provider again each time.
 	wasTried := task.outcome == outcomePending && task.wasBegun()
 	if wasTried && w.blocked != nil && w.blocked.Closed != nil {
 		return true
@@ -85,8 +87,11 @@ func (w *chunkWork) belongsInQueue(task *effectTask, runGoesOn bool) bool {
 	return runGoesOn && !onlyLackedTime
 }
 
-// moveToQueue returns the queue's new rows for the effects that have to wait. A run without a queue is blocked instead.
-// Tasks that were only read for the sake of others are removed first, so that they are not counted.
+// moveToQueue returns new queue rows for the effects that have to wait. If the run has no queue, such an effect blocks
+// the run instead.
+//
+// The function first removes the read-only tasks, such as prerequisites that another run sends, so that they do not
+// appear in this run's counters.
 func (w *chunkWork) moveToQueue() []waitingEffect {
 	w.tasks = slices.DeleteFunc(w.tasks, func(task effectTask) bool { return task.role == roleObserved })
 	runGoesOn := w.blocked == nil && !w.isStopped()
@@ -119,12 +124,13 @@ func (w *chunkWork) moveToQueue() []waitingEffect {
 	return waiting
 }
 
-// retriesForData is the number of retries after which an effect stops waiting for data. They take about an hour.
+// retriesForData is the number of retries after which an effect stops waiting for a recipient's row or a receipt. That
+// many retries take about an hour.
 const retriesForData = 127
 
-// waitForMissingData lets an effect of the live consumer wait for a recipient's row or a receipt, which may arrive a
-// little after the event. They may also never arrive, so in the end the effect stays barred, and a person can dismiss
-// it.
+// waitForMissingData turns a barred effect of the live consumer into a waiting one if it lacks a recipient's row or a
+// receipt. Such data may arrive shortly after the event. If the data is still missing after retriesForData retries, the
+// effect stays barred, and a person can dismiss it.
 func (w *chunkWork) waitForMissingData(task *effectTask) {
 	if !w.Live || w.swept != nil || task.outcome != outcomeBarred || !task.barMessage().LacksData() {
 		return

@@ -16,14 +16,16 @@ import (
 type queueChanges struct {
 	partition        int
 	removed, written []waitingEffect
-	// isProgress says that more has changed than the times of the next retries.
+	// isProgress says that an effect has entered or left the queue, or has a new reason or blocker. Merely rescheduling
+	// a retry is not progress.
 	isProgress bool
-	// counters takes the resumed effects out of the partition's count of waiting ones. Each is then counted with its
-	// new outcome.
+	// counters is a delta for the partition's counters. It subtracts every resumed effect from the waiting effects,
+	// because the chunk's result counts that effect again under its new outcome.
 	counters replay.Counters
 }
 
-// diffQueue compares the queue's rows of some events before and after the work. Both lists are sorted by position.
+// diffQueue computes the changes to the queue from the rows that a chunk's events have before and after the chunk is
+// processed. Both lists must be sorted by position.
 func (r *Run) diffQueue(before, after []waitingEffect) queueChanges {
 	byKind := map[string]replay.EffectCounters{}
 	changes := queueChanges{
@@ -82,8 +84,8 @@ const (
 		select @checkpoint, @partition, posicao, chave, tipo_efeito, motivo, voltas,
 			case when segue is not null then atras_posicao end,
 			atras_chave, segue, coalesce(clock_timestamp() + pausa * interval '1 second', '-infinity'),
-			-- This is when the effect began to wait. For a live consumer it includes the time for which the event was
-			-- lag.
+			-- This is when the effect began to wait. For a replay, that is now. For a live consumer, the wait includes
+			-- its lag: it starts when the event occurred or when the consumer was last caught up, whichever is later.
 			least(now(), (
 				select greatest(em_dia_em, (select ocorrido_em from evento_arquivado where posicao = effect.posicao))
 				from ao_vivo where execucao_id = @checkpoint))

@@ -34,8 +34,8 @@ const (
 	originalPrefix = "original_"
 	// prerequisitePrefix begins the names of the values that describe the previous effect of a chain.
 	prerequisitePrefix = "after_"
-	// missingPrefix begins the name under which a request's data says why a value is absent. For example, if the
-	// prerequisite has no receipt, "without_after_receipt" holds the prerequisite's key.
+	// missingPrefix begins the names of the markers for missing values. A marker holds the key of the effect that lacks
+	// the value. For example, if the prerequisite has no receipt, "without_after_receipt" holds the prerequisite's key.
 	missingPrefix = "without_"
 )
 
@@ -59,8 +59,8 @@ func (s *Sender) contextNeedsOf(task *effectTask) contextNeeds {
 	return needs
 }
 
-// loadRequestContexts reads the contexts of all unsent tasks for a simulation. An apply reads each context just before
-// its call instead, so that it is current.
+// loadRequestContexts reads, for each unsent effect of a simulation, the data that its request needs besides the
+// content. An apply instead reads that data just before each call, so that the data is current.
 func (s *Sender) loadRequestContexts(ctx context.Context, tasks []effectTask) error {
 	const connectionsPerWorker = 2
 	var group errgroup.Group
@@ -78,8 +78,8 @@ func (s *Sender) loadRequestContexts(ctx context.Context, tasks []effectTask) er
 type referredEffects struct {
 	prefix string
 	keys   []string
-	// byPart says that the request gets the effects' answers, keys and receipts as objects, with one entry for each
-	// part.
+	// byPart is set if the effects have parts. The request then gets a JSON object that maps each part to its receipt,
+	// instead of a single receipt. The same holds for keys and answers.
 	byPart bool
 }
 
@@ -114,8 +114,9 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 
 	values := map[string]any{}
 	s.describeEffects(values, task, original, exchanges)
-	// A simulation includes a prerequisite's answer only if that is final. An answer that the apply has yet to get must
-	// not be reported as missing.
+	// A simulation adds the prerequisite's key, answer and receipt only if there is a single prerequisite that has
+	// already been sent. Otherwise the apply may still get those values, and the simulation would wrongly report them
+	// as missing.
 	areFinal := len(prerequisites.keys) == 1 && !prerequisites.byPart && exchanges[prerequisites.keys[0]].Sent
 	if mode == replay.Apply || areFinal {
 		s.describeEffects(values, task, prerequisites, exchanges)
@@ -205,8 +206,8 @@ func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string
 // barIfNoRequest bars an effect for which no request can be built. It sends nothing.
 func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
 	if task.outcome == outcomeBarred {
-		// A held effect is examined too, so that a person learns if approving it would not help. Its recipient and the
-		// other data of its request have to be read first.
+		// The effect is already held, but its request is checked anyway: a person should learn when an approval would
+		// not be enough to send it. The check needs the request's data, such as the recipient, so that is read first.
 		heldError := task.barError
 		if s.loadRequestContext(ctx, task, replay.Simulate) != nil || !errors.Is(task.barError, heldError) {
 			return

@@ -11,7 +11,8 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// These limit how many events of a queue are resumed at a time, for each reason of waiting.
+// A queue is read in pages, with one page for each reason why effects wait. The size of a page stays within these
+// bounds, unless the chunk size is smaller.
 const (
 	smallestPage = 256
 	largestPage  = 2048
@@ -20,7 +21,7 @@ const (
 // resumedEffects describes the effects that are tried again after they have waited.
 type resumedEffects struct {
 	waited []waitingEffect
-	// callingTime is the time for which the work starts new calls.
+	// callingTime is how long the sender may keep starting calls for these effects.
 	callingTime time.Duration
 	putOffKeys  map[string]bool
 	// changedEvents has the indexes of the events for which the handler no longer returns an effect that waited.
@@ -38,7 +39,8 @@ func (w *chunkWork) wasPutOff(task *effectTask) bool {
 	return w.isResumed() && w.resumed.putOffKeys[task.effect.Key()]
 }
 
-// Resume takes effects from the run's queue whose turn may have come, and treats them like those of a new chunk.
+// Resume retries the waiting effects in the run's queue that may be ready now. It runs the handler on their events
+// again, and passes the effects through the gate like those of a new chunk.
 func (s *Sender) Resume(ctx context.Context, r *Run) (Settled, error) {
 	queue := r.Queue
 	queue.pageSize = min(max(queue.pageSize, smallestPage), largestPage, s.Chunk)
@@ -70,14 +72,15 @@ func (s *Sender) Resume(ctx context.Context, r *Run) (Settled, error) {
 	}, nil
 }
 
-// restrictToWaiting restricts the work to the effects that have waited, and to their corrections. The other effects of
-// the same events were counted when the checkpoint passed them, so they are only observed.
+// restrictToWaiting makes sure that only the effects from the queue, and their corrections, are sent and counted. The
+// other effects of the same events were already counted when the checkpoint passed those events, so they get
+// [roleObserved].
 func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.Duration) {
 	w.resumed = &resumedEffects{
 		waited: waited, callingTime: callingTime, putOffKeys: map[string]bool{}, changedEvents: map[int]bool{},
 	}
-	// The first map has the effects to check for corrections: those that waited, and those whose correction waited. The
-	// second has only the effects that waited themselves, and so may be sent now.
+	// isConcerned has the effects to check for corrections: those that waited, and those whose correction waited.
+	// needsTask has only the effects that waited themselves, which may be sent now.
 	isConcerned := map[string]bool{}
 	needsTask := map[string]bool{}
 	for _, effect := range waited {
@@ -107,8 +110,9 @@ func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.D
 	w.addVanishedEffects(needsTask)
 }
 
-// addVanishedEffects covers the waiting effects that are missing from their events' present results, as after a deploy.
-// Each gets a task that records its end, so that no effect disappears from the queue unnoticed.
+// addVanishedEffects adds a task for each waiting effect that did not get one when its event was computed again, for
+// example because a deploy changed the handler. The task records what became of the effect, so that no effect leaves
+// the queue unnoticed.
 func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 	indexByPosition := make(map[int64]int, len(w.chunk))
 	for i := range w.chunk {
@@ -131,8 +135,9 @@ func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 	w.tasks = mergeTasks(w.tasks, added)
 }
 
-// newVanishedTask ends a waiting effect that is missing from its event's present result. The effect is withdrawn if it
-// is certainly unwanted, suppressed or superseded. Otherwise it is barred, so that a person sees it.
+// newVanishedTask returns the task for a waiting effect that did not get one when its event was computed again. The
+// effect is withdrawn if it is certainly unwanted, suppressed or superseded. If that cannot be decided, as for a poison
+// event, the effect is barred so that a person sees it.
 func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effectTask {
 	event := &w.chunk[eventIndex]
 	rule, hasRule := replay.RuleOf(w.Rules, effect.Kind)
@@ -158,8 +163,9 @@ func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effect
 	return task
 }
 
-// concludeObserved keeps those effects of a resumed event from being sent that were not in the queue. There is one
-// exception: if a changed handler returns a new effect in place of one that waited, the new effect is sent.
+// concludeObserved makes sure that retrying an event's waiting effects does not send the event's other effects too.
+// There is one exception: if a changed handler returns a new effect in place of one that waited, the new effect is
+// sent.
 func (w *chunkWork) concludeObserved() {
 	for i := range w.tasks {
 		task := &w.tasks[i]

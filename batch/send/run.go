@@ -19,10 +19,12 @@ type Run struct {
 	write.Target
 	// Corrections maps each kind of correction or retraction to the kind that it corrects.
 	Corrections map[string]string
-	// Holder names the partition towards providers, which share their places fairly between holders.
+	// Holder is the name under which the partition asks to call a provider. Each provider divides its concurrent calls
+	// fairly among these names.
 	Holder string
 	Live   bool
-	// Simulation is the id of the approved simulation that binds this apply. It is empty if there is none.
+	// Simulation is the id of the approved simulation with which this apply's effects are compared before they are
+	// sent. It is empty if there is none.
 	Simulation string
 	// Checks makes a simulation also list the sent effects that no event wants.
 	Checks bool
@@ -41,10 +43,11 @@ type Run struct {
 	// wasRedeployed is set if this host has other code or another configuration than the apply was queued with.
 	wasRedeployed bool
 	progress      chunkProgress
-	// approvalBinding says whether the approved simulation still has its list of effects. It is read on first use.
+	// approvalBinding says whether the database still has the list of effects from the approved simulation. The field
+	// is loaded on first use.
 	approvalBinding query.Binding
-	// earlierKinds has the kinds of effect that earlier runs have met. The value is true if a run of this handler has
-	// met the kind. The map is read on first use.
+	// earlierKinds has the kinds of effect that appear in the counters of earlier runs, which helps to find orphans. A
+	// kind maps to true if a run of this handler counted it. The map is loaded on first use.
 	earlierKinds map[string]bool
 }
 
@@ -56,7 +59,8 @@ type Blocked struct {
 	Closed *replay.ClosedError
 	// Limited says that the replay has reached its limit of effects, and ends.
 	Limited bool
-	// Follows says that all remaining effects wait behind other effects, whose runs report their own reasons.
+	// Follows says that the partition only waits for other work, such as the blockers of its remaining effects. The run
+	// that does that work reports the real cause of the delay.
 	Follows bool
 	// Stuck says that no remaining effect can be sent before a person has acted.
 	Stuck bool
@@ -102,8 +106,9 @@ func (r *Run) providerNames() []string {
 	return names
 }
 
-// originalKey maps the key of a correction to the key of the effect that it corrects, and any other key to itself. The
-// result always has the stored name of its kind, so that keys under a former name compare equal.
+// originalKey returns, for the key of a correction, the key of the corrected effect. For any other key it returns that
+// effect's own key. If the kind was renamed, the result uses the kind's first name, so that keys from before and after
+// the rename compare equal.
 func (r *Run) originalKey(key string) string {
 	eventID, kind, _ := ledger.SplitKey(key)
 	if corrected := r.Corrections[kind]; corrected != "" {

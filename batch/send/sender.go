@@ -19,8 +19,8 @@ import (
 
 // Provider is the part of an external provider's client that a [Sender] uses.
 type Provider interface {
-	// Acquire waits until concurrency, rate, sending hours and circuit breaker allow a call. The call then occupies one
-	// of the provider's places until release is called. If no call is allowed now, the error is a
+	// Acquire waits until the concurrency limit, rate limit, sending hours and circuit breaker allow a call. The call
+	// then counts towards the concurrency limit until release is called. If the provider is closed, Acquire returns a
 	// [*replay.ClosedError].
 	Acquire(ctx context.Context, holder string) (release func(), err error)
 	// Check returns an error with a message if no request can be made for an effect. It does not contact the provider.
@@ -46,23 +46,25 @@ type Sender struct {
 	Grace    time.Duration
 	Stopping <-chan struct{}
 	Log      *slog.Logger
-	// MayTrust reports whether this process's code of a handler is free of doubt, so that a sweep may compute effects
-	// with it. If the function is nil, all code is trusted.
+	// MayTrust reports whether the version of a handler that this process runs is trusted. A sweep asks before it
+	// computes a live consumer's effects with that version. If the function is nil, all code is trusted.
 	MayTrust func(ctx context.Context, handler string) (bool, error)
 
-	// readsContentsEagerly is set if many effects of the last simulated chunk were sent with another value. The next
-	// chunk then reads the sent contents in its first statement.
+	// readsContentsEagerly makes a simulation fetch the contents of sent effects together with their hashes, which
+	// saves reading those rows twice. It is set if many effects of the previous chunk were sent with another value.
 	readsContentsEagerly atomic.Bool
 	keyHistories         keyHistoryCache
 
-	// closures has the latest [providerClosure] of each provider by its name, and of each [stoppedKind].
+	// closures remembers why calls are not possible. It maps the name of a closed provider, or a [stoppedKind], to the
+	// latest [providerClosure].
 	closures sync.Map
 	// blockerScans remembers how far each queue has been searched for effects whose blockers are gone.
 	blockerScans    sync.Map
 	backgroundCalls sync.WaitGroup
 }
 
-// Wait waits for the calls to slow providers that are still in flight after their chunks.
+// Wait blocks until all background calls have ended. A call to a slow provider may continue in the background after the
+// work on its chunk has ended.
 func (s *Sender) Wait() { s.backgroundCalls.Wait() }
 
 // entryQuery collects the pairs of an event and a kind whose rows are read from the ledger in one statement.

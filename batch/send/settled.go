@@ -21,7 +21,8 @@ type Settled struct {
 	Blocked *Blocked
 	// Moved says that effects were removed from the queue, or wait for another reason now.
 	Moved bool
-	// Cut says that the sender stopped waiting for a slow provider, in order to serve the others.
+	// Cut says that the sender stopped waiting for a slow provider, so that effects for other providers are not
+	// delayed.
 	Cut bool
 
 	chunk         []projection.Event
@@ -31,8 +32,8 @@ type Settled struct {
 	isResumed     bool
 }
 
-// Record stores the effects that wait, those that are barred and those that were sent with another value. The argument
-// checkpoint is the id of the run. Call it in the transaction that moves the checkpoint.
+// Record stores the waiting effects, the barred effects, and those that were sent with another value. Call it in the
+// transaction that moves the run's checkpoint, and pass the id under which that checkpoint is stored.
 func (s *Settled) Record(ctx context.Context, tx pgx.Tx, checkpoint string) error {
 	if err := s.queueChanges.store(ctx, tx, checkpoint); err != nil {
 		return err
@@ -61,8 +62,8 @@ func (s *Settled) recordBarred(ctx context.Context, tx pgx.Tx, checkpoint string
 	return write.RecordPoison(ctx, tx, checkpoint, failed)
 }
 
-// Counters returns what has to be added to the partition's counters. It does not include the effects that were
-// suppressed or superseded from the start; the caller adds those with [CountRuledOut].
+// Counters returns what has to be added to the partition's counters. It omits the effects that were already suppressed
+// or superseded when their events were first read. The caller counts those with [CountRuledOut].
 func (s *Settled) Counters() replay.Counters {
 	counters := countEffects(s.tasks)
 	if s.isResumed {
@@ -85,7 +86,7 @@ func countEffects(tasks []effectTask) replay.Counters {
 		task := &tasks[i]
 		counters := total.Effects[task.effect.Kind]
 		countOutcome(&counters, task.outcome)
-		// The details of a waiting effect are counted when it is removed from the queue.
+		// A waiting effect is added to the detailed counters only later, when it leaves the queue.
 		if task.outcome != outcomeWaiting {
 			task.countDetails(&counters)
 		}
@@ -94,7 +95,8 @@ func countEffects(tasks []effectTask) replay.Counters {
 	return total
 }
 
-// countDetails adds the effect to the counters that qualify its outcome.
+// countDetails adds the effect to the counters that give more detail than its outcome, such as whether it was too old,
+// held, or sent with another value.
 func (t *effectTask) countDetails(counters *replay.EffectCounters) {
 	isOriginal := t.correction == nil
 	switch {

@@ -11,8 +11,9 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// readLedgerForSimulation is the [ledgerReader] of a simulation. It also reads what an apply would learn only at each
-// call: whether the effect is in doubt, and the context of its request.
+// readLedgerForSimulation is the [ledgerReader] of a simulation. Besides each effect's status, it reads whether the
+// effect is in doubt, and the extra data that its request needs. An apply learns those two things only when it is about
+// to send the effect.
 func (s *Sender) readLedgerForSimulation(ctx context.Context, work *chunkWork) error {
 	if err := s.readBriefStatuses(ctx, takeUnread(work.tasks)); err != nil {
 		return err
@@ -32,7 +33,8 @@ const briefEntriesSQL = `
 		select estado, execucao_id, desfecho, conteudo_hash,
 			-- A row without a hash can only be compared by its content.
 			case when @with_contents or conteudo_hash is null then conteudo::text end
-		-- The offset forces one index look-up for each key. A join could scan the whole ledger.
+		-- "offset 0" forces one index look-up for each key. Without it, the planner could choose a join that scans the
+		-- whole ledger.
 		from efeito_aplicado where chave = asked.chave offset 0) entry`
 
 // readBriefStatuses is a cheaper form of [Sender.readStatuses]. Nearly all effects of a simulation are absent or done,
@@ -96,7 +98,8 @@ func (s *Sender) forEachBriefEntry(ctx context.Context, keys []string, visit fun
 	})
 }
 
-// assignIfChanged saves an allocation when a column has the same text as in the row before, which is the usual case.
+// assignIfChanged copies text to target only if they differ. That usually saves an allocation, because a column mostly
+// has the same text as in the previous row.
 func assignIfChanged[T ~string](target *T, text []byte) {
 	if string(*target) != string(text) {
 		*target = T(text)
@@ -114,7 +117,8 @@ const effectsInDoubtSQL = `
 	where efeito_duvida_cobre(doubt, event.ocorrido_em, event.posicao, event.pedido_id)
 		-- An empty type or kind stands for all.
 		and doubted.event_type in (event.tipo, '') and doubted.kind in (asked.kind, '')
-		-- A seed puts no correction in doubt, because there were no corrections before there was a ledger.
+		-- Only a restore can put a correction in doubt. A seed describes the time before the ledger existed, when no
+		-- corrections were sent.
 		and (doubt.motivo = 'restaurado' or not asked.is_correction)`
 
 // markInDoubt marks the effects that an apply would find uncertain. An effect that is in doubt may have no row in the
@@ -160,15 +164,15 @@ func (s *Sender) markInDoubt(ctx context.Context, tasks []effectTask) error {
 	return nil
 }
 
-// predictCalls takes the place of the calls in a simulation. An effect that would have to wait counts as one to send,
-// because the approval has to cover it too.
+// predictCalls sets the outcomes of a simulation's effects without calling a provider. An effect that would have to
+// wait counts as applied, because the apply may send it later and so needs an approval for it.
 func (s *Sender) predictCalls(ctx context.Context, work *chunkWork) error {
 	for i := range work.tasks {
 		if task := &work.tasks[i]; task.outcome == outcomeUnsent {
 			s.barIfNoRequest(ctx, task)
 		}
 	}
-	// A new plan bars the effects that follow those which were barred just now.
+	// The loop above may have barred prerequisites. Planning the chunk again bars their followers too.
 	planChunk(work.Rules, work.chunk, work.tasks, nil)
 	for i := range work.tasks {
 		task := &work.tasks[i]

@@ -14,30 +14,34 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// The database refuses every reservation under an emergency stop. The sender still reads the stops before it calls, so
-// that stopped effects go into the queue with the right reason, and effects of other kinds go on.
+// The database enforces an emergency stop by refusing to reserve the stopped effects. The sender nevertheless reads the
+// stops before it makes calls. It can then queue the stopped effects with the right reason, and keep sending the other
+// kinds.
 
-// emergencyStopsSQL maps each stopped kind, under its present and its former names, to the name that the person typed.
-// A stop of all kinds appears as the empty string.
+// emergencyStopsSQL returns a row for each present or former name of a stopped kind. The second column is the name that
+// the person used in the emergency stop. A stop of all kinds has the empty string as its name.
 const emergencyStopsSQL = `select name, tipo_efeito from efeito_parada, unnest(nomes || tipo_efeito) name`
 
 // stoppedKind is the map key under which the sender remembers an emergency stop. It has its own type, so that it cannot
 // collide with the name of a provider.
 type stoppedKind string
 
-// blockedUntilPersonActs describes an obstacle that does not end by itself. It looks like a provider that is closed for
-// an hour, so that a daemon checks it now and then, and a pass ends instead of waiting.
+// blockedUntilPersonActs returns the [Blocked] for an obstacle that only a person can remove, such as an emergency
+// stop. It reports the obstacle as a provider that is closed for an hour. A long-lived runner then checks again from
+// time to time, and a pass ends instead of waiting.
 func blockedUntilPersonActs(reason message.Message) *Blocked {
 	return &Blocked{Why: reason, Closed: &replay.ClosedError{Why: reason, Until: time.Now().Add(time.Hour)}}
 }
 
-// readEmergencyStops returns the kinds that are stopped. If all kinds are stopped, it also blocks the work.
+// readEmergencyStops returns the kinds that are stopped. If all kinds are stopped, it also marks the chunk as blocked,
+// so that no further call starts.
 func (s *Sender) readEmergencyStops(ctx context.Context, work *chunkWork) (map[string]string, error) {
 	stops, err := db.Pairs[string, string](ctx, s.Pool, emergencyStopsSQL)
 	if err != nil {
 		return nil, fmt.Errorf("emergency stops: %w", err)
 	}
-	// The host on which a person stopped a kind may not have known that the kind was renamed.
+	// A stop applies to every name of a renamed kind. The host that stored the stop may not have known all those names,
+	// so they are added here.
 	for stopped, name := range maps.Clone(stops) {
 		for _, other := range replay.KindNames(work.Rules, stopped) {
 			stops[other] = name

@@ -41,8 +41,9 @@ type SweepReport struct {
 	OldestSeconds int64
 }
 
-// Sweep settles abandoned reservations. Those that must not be repeated become uncertain. The others are finished from
-// their archived event, without a new replay, or withdrawn. Then it makes the due look-ups of uncertain effects.
+// Sweep settles abandoned reservations. An effect that is unsafe to retry becomes uncertain. Any other effect is
+// retried without a new replay, or withdrawn if it must not be sent any more. Afterwards Sweep makes the look-ups that
+// are due for uncertain effects.
 func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
 	const pageSize = 256
 	report := SweepReport{Uncertain: map[string]int64{}}
@@ -97,8 +98,8 @@ func (r *SweepReport) countUnfinished(reason message.Message) {
 	}
 }
 
-// countWithdrawal counts a withdrawn effect by the state that its row has afterwards. The state is empty if the row is
-// gone.
+// countWithdrawal counts the result of an attempt to withdraw an effect. stateAfter is the effect's state in the ledger
+// after the attempt, or empty if the effect has no row any more.
 func (r *SweepReport) countWithdrawal(stateAfter ledger.State, reason message.Word) {
 	switch stateAfter {
 	case ledger.Uncertain:
@@ -128,12 +129,13 @@ func (s *Sender) listRemaining(ctx context.Context, report *SweepReport) (err er
 	return err
 }
 
-// Resend makes the one send that a reviewer has allowed. It returns true if that is not possible now, and has to be
-// tried again later.
+// Resend makes one more attempt at an effect that a reviewer has released. It returns true if the effect cannot be sent
+// now, and the caller has to try again later.
 func (s *Sender) Resend(ctx context.Context, key string) (wait bool, err error) {
 	row, isReleased, err := s.Ledger.Released(ctx, key)
 	if err != nil || !isReleased || !row.Resend {
-		// Without an error, this means that the effect was sent meanwhile, or that a reviewer has decided otherwise.
+		// If err is nil, there is nothing to resend: the effect was sent meanwhile, or a reviewer has changed the
+		// decision.
 		return false, err
 	}
 	report := SweepReport{Uncertain: map[string]int64{}}

@@ -21,12 +21,13 @@ const sweepHolder = "sweep"
 // sweptReservations are the abandoned reservations that a sweep passes through the gate together.
 type sweptReservations struct {
 	byKey map[string]abandonedReservation
-	// lacksConfiguration says that their replay has another configuration than this host. The host then cannot tell
-	// whether an effect is still wanted, and withdraws none.
+	// lacksConfiguration is set if the replay that made the reservations was queued with a configuration that differs
+	// from this host's. This host then cannot tell whether an effect is still wanted, so it withdraws none.
 	lacksConfiguration bool
 }
 
-// absentHandler stands in for the handler of events that no handler takes, such as those of a team's own consumer.
+// absentHandler is the placeholder that a sweep uses if this host has no handler for an event. For example, the event
+// may belong to a live consumer that the team wrote itself.
 type absentHandler struct{ replay.Handler }
 
 func (absentHandler) Name() string    { return "" }
@@ -117,8 +118,8 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 	return work, nil
 }
 
-// assumeWanted adds a reserved effect to its event with the stored content, because no handler can say whether it is
-// wanted. The effect then passes the gate like any other.
+// assumeWanted treats a reserved effect as wanted when no handler can say whether it is. It adds the effect, with the
+// content from the ledger, to the event's wanted effects. The effect then passes the gate like any other.
 func (r *Run) assumeWanted(event *projection.Event, reservation abandonedReservation) {
 	isCorrection := r.Corrections[reservation.Kind] != ""
 	if reservation.Content == nil || isCorrection || r.indexOfWanted(event, reservation.Key) >= 0 {
@@ -131,8 +132,8 @@ func (r *Run) assumeWanted(event *projection.Event, reservation abandonedReserva
 		replay.Wanted{Kind: reservation.Kind, Part: reservation.Part, Content: reservation.Content})
 }
 
-// eventsOfReservations computes the events of abandoned reservations. If no handler takes them, it returns placeholders
-// that have only an id.
+// eventsOfReservations reads the events of abandoned reservations, and runs the handler on them. If this host has no
+// handler for them, it returns a placeholder with the id of each event.
 func (s *Sender) eventsOfReservations(ctx context.Context, run *Run, reservations []abandonedReservation) (
 	[]projection.Event, error,
 ) {
@@ -160,8 +161,9 @@ func indexOfEvent(chunk []projection.Event, id string) int {
 	return slices.IndexFunc(chunk, func(event projection.Event) bool { return event.ID == id })
 }
 
-// restrictToSwept makes sure that a sweep sends only the reservations that it has found, and no new effect or
-// correction. A reservation that may have been sent, or that a reviewer saw, keeps its stored content.
+// restrictToSwept makes sure that a sweep sends only the effects whose abandoned reservations it found, and no new
+// effect or correction. If an effect may already have been sent, or a reviewer has seen it, the content from the ledger
+// replaces the handler's present content.
 func (w *chunkWork) restrictToSwept() {
 	if w.swept == nil {
 		return
@@ -180,8 +182,9 @@ func (w *chunkWork) restrictToSwept() {
 	}
 }
 
-// wasAdmittedBeforeSweep reports whether a swept effect needs no comparison with the approval. A stored content passed
-// that comparison when it was first reserved, and a reviewer's resend is an approval of its own.
+// wasAdmittedBeforeSweep reports whether a sweep may send an effect without comparing it with the approved simulation.
+// It may if it sends the content from the ledger, which passed that comparison when the effect was first reserved. It
+// also may for a resend, which a reviewer has approved.
 func (w *chunkWork) wasAdmittedBeforeSweep(task *effectTask) bool {
 	if w.swept == nil {
 		return false

@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// effectStage says how far an effect has come on its way to a call. A chunk is read and planned again after each round
-// of calls, and the stage keeps that work from being repeated for the same effect.
+// effectStage says which of the steps before a call an effect has passed. The sender goes through a chunk again after
+// each round of calls, and uses the stage to skip the steps that are already done.
 type effectStage byte
 
 const (
@@ -19,22 +19,25 @@ const (
 	stageWanted effectStage = iota
 	// stageRead means that the ledger has been asked about the effect.
 	stageRead
-	// stageAdmitted means that the effect was compared with the approval and with orphans, or needs no such comparison.
+	// stageAdmitted means that two checks are done or not needed: whether the effect is approved, and whether it
+	// repeats an orphan.
 	stageAdmitted
-	// stagePlanned means that the effect has a place in the plan. When its turn comes, an [effectCall] takes over.
+	// stagePlanned means that the sender has determined which other effects must be sent before this one. When the
+	// effect's turn comes, an [effectCall] sends it.
 	stagePlanned
-	// stageProviderClosed means that the effect's turn came, but its provider was closed or its kind was stopped. Later
-	// plans of the same chunk do not make it ready again.
+	// stageProviderClosed means that the effect's turn came, but its provider was closed or its kind was stopped. The
+	// effect is not tried again during the work on this chunk.
 	stageProviderClosed
 )
 
-// taskRole says why a task is part of the work on a chunk.
+// taskRole says whether the sender is responsible for an effect of the current chunk, or only reads its status.
 type taskRole byte
 
 const (
-	// roleOwned is the role of an effect that this work sends and counts.
+	// roleOwned marks an effect that is sent and counted with the current chunk.
 	roleOwned taskRole = iota
-	// roleObserved is the role of an effect that is only read, because an owned effect may follow or correct it.
+	// roleObserved marks an effect that is not sent with the current chunk. Its status is still read, because an effect
+	// with [roleOwned] may be its follower or its correction.
 	roleObserved
 )
 
@@ -58,11 +61,13 @@ type effectTask struct {
 	resend             *reviewerResend
 	correctionsChecked bool
 
-	// These fields say which other effects this one waits for, and which warnings about that a simulation shows.
+	// These fields say which other effects this one waits for, and which warnings a simulation shows about the sequence
+	// of sending.
 	plan     taskPlan
 	forecast sequenceForecast
 
-	// These fields say why a barred effect cannot be sent, and why a dropped effect must not be.
+	// These fields say why the effect is not sent. A barred effect is wanted but cannot be sent. A dropped effect must
+	// not be sent, for example because it is superseded.
 	barError               error
 	dropReason             message.Word
 	discardedPrerequisites []string
@@ -84,7 +89,8 @@ func (t *effectTask) barMessage() message.Message {
 	return message.EffectRefused(t.effect.Kind, reason)
 }
 
-// drop ends a task whose effect must not be sent. If the effect was begun or has waited, the next plan withdraws it.
+// drop marks an effect that must not be sent. If the effect has already been reserved or has waited in the queue,
+// [Sender.withdrawDropped] later withdraws it.
 func (t *effectTask) drop(outcome effectOutcome, reason message.Word) {
 	t.outcome = outcome
 	t.dropReason = reason

@@ -11,8 +11,9 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// retractableKinds returns the kinds in which the run looks for unwanted effects. A replay looks only where it could
-// send a retraction. A check looks in all kinds that its handler sends, so that it can report what it finds.
+// retractableKinds returns the kinds for which the run searches the ledger for effects that are no longer wanted. An
+// ordinary replay searches only the kinds that it could retract. A check reports such effects, so it searches all kinds
+// that its handler sends.
 func (s *Sender) retractableKinds(run *Run) []string {
 	if len(run.Corrections) == 0 && !run.Checks {
 		return nil
@@ -31,8 +32,9 @@ func hasResult(event *projection.Event) bool {
 	return event.Fate != projection.Passed && event.Fate != projection.Poison
 }
 
-// findUnwanted finds the effects in the ledger that their events do not want any more. Those that were sent can be
-// retracted. Those that only may have been sent are returned as tasks, so that the run reports them.
+// findUnwanted finds the effects in the ledger that the handler no longer returns for their events. The result sent has
+// those that were certainly sent, and so can be retracted. The result maybeSent has those whose outcome is unknown, so
+// that the run can report them.
 func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.Event) (
 	sent []sentEffect, maybeSent []effectTask, err error,
 ) {
@@ -67,7 +69,8 @@ func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.
 		eventIndex := indexByID[entry.EventID]
 		switch {
 		case entry.WasSent():
-			// An effect that was sent under several names of its kind gets only one retraction.
+			// If a kind was renamed, the ledger may have the same effect under several names. Marking the key makes
+			// sure that the effect gets only one retraction.
 			isExplained[key] = true
 			sent = append(sent, sentEffect{eventIndex: eventIndex, rule: rule, Thread: replay.Thread{
 				EventID: entry.EventID, Kind: entry.Kind, Part: entry.Part, First: entry.Content,

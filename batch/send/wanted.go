@@ -77,8 +77,9 @@ func barDirectCorrections(run *Run, tasks []effectTask) {
 	}
 }
 
-// barContradictions bars unsent effects whose row keeps accepted numbers that the present code cannot produce. Such an
-// effect would tell its recipient other numbers than the row has.
+// barContradictions bars unsent effects that would contradict their order's state. After a change is accepted, a state
+// may keep earlier numbers that the present code cannot produce. An effect from the present code would then tell its
+// recipient different numbers.
 func barContradictions(run *Run, chunk []projection.Event, tasks []effectTask) {
 	for i := range tasks {
 		task := &tasks[i]

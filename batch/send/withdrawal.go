@@ -14,7 +14,7 @@ import (
 // withdrawalReasons maps the keys of effects that must not be sent any more to the reason.
 type withdrawalReasons map[string]message.Word
 
-// withdrawalLog has the withdrawals of the work on one chunk.
+// withdrawalLog tracks which effects of a chunk have yet to be withdrawn, and which have been withdrawn.
 type withdrawalLog struct {
 	requested withdrawalReasons
 	made      withdrawalReasons
@@ -22,7 +22,7 @@ type withdrawalLog struct {
 	stateAfter map[string]ledger.State
 }
 
-// request notes an effect for the next withdrawal, unless this work has withdrawn it already.
+// request adds an effect to those that have to be withdrawn, unless the log shows it as already withdrawn.
 func (l *withdrawalLog) request(key string, reason message.Word) {
 	if l.requested == nil {
 		l.requested = withdrawalReasons{}
@@ -36,8 +36,10 @@ func (l *withdrawalLog) request(key string, reason message.Word) {
 
 const withdrawSQL = `select efeito_retira($1, $2, $3), efeito_seguido($1, $4)`
 
-// withdrawEffects has the database withdraw effects, and returns those of their rows that remain in the ledger. The
-// database also notes the discarded prerequisites, so that a reviewer cannot undo a discard that has had consequences.
+// withdrawEffects withdraws effects in the database, and returns the ledger rows that they still have afterwards.
+//
+// A follower may be withdrawn because a reviewer discarded its prerequisite. The database marks such prerequisites, so
+// that the discard can no longer be undone.
 func (s *Sender) withdrawEffects(ctx context.Context, execution string, effects withdrawalReasons,
 	discardedPrerequisites []string,
 ) (map[string]ledger.Entry, error) {
@@ -64,8 +66,9 @@ func (s *Sender) withdrawEffects(ctx context.Context, execution string, effects 
 	return remaining, err
 }
 
-// requestWithdrawals notes the dropped effects that were begun or have waited. An effect whose prerequisite was
-// discarded is noted in any case, because that record tells a later check that the effect is not missing.
+// requestWithdrawals selects the effects to withdraw: those that must not be sent, and that were reserved or have
+// waited in the queue. The follower of a discarded prerequisite is selected even if it was never reserved or queued.
+// Without a recorded withdrawal, a later check would report that follower as missing.
 func (w *chunkWork) requestWithdrawals() (discardedPrerequisites []string) {
 	hasWaited := make(map[string]bool, len(w.waitedBefore()))
 	for _, effect := range w.waitedBefore() {
@@ -84,15 +87,16 @@ func (w *chunkWork) requestWithdrawals() (discardedPrerequisites []string) {
 		}
 		delete(hasWaited, key)
 	}
-	// An effect that has waited and has no task now is a correction that is not needed any more.
+	// The keys that remain in hasWaited matched no task above. They belong to waiting corrections that are not needed
+	// any more.
 	for key := range hasWaited {
 		w.withdrawals.request(key, message.WithdrawnUnwanted)
 	}
 	return discardedPrerequisites
 }
 
-// withdrawDropped withdraws the effects that the work has dropped. It reports whether any of them still blocks its key,
-// because the effect turned out to be uncertain or in flight.
+// withdrawDropped withdraws the chunk's effects that must not be sent. It returns true if one of them turns out to be
+// uncertain or in flight, and so is still a blocker for the later effects of its order.
 func (s *Sender) withdrawDropped(ctx context.Context, work *chunkWork) (stillBlocks bool, err error) {
 	lacksConfiguration := work.swept != nil && work.swept.lacksConfiguration
 	if work.Mode != replay.Apply || lacksConfiguration {
@@ -131,8 +135,8 @@ func (s *Sender) withdrawDropped(ctx context.Context, work *chunkWork) (stillBlo
 const reopenRefusalsSQL = `
 	update efeito_aplicado set motivo = null where chave = any($1::text[]) and desfecho = 'recusado'`
 
-// reopenWithdrawnRefusals takes back the withdrawal of refused effects that are wanted again, so that they return to
-// the reviewer.
+// reopenWithdrawnRefusals finds the effects that were refused, then withdrawn, and are now wanted again. It undoes
+// their withdrawal, so that a reviewer sees them again.
 func (s *Sender) reopenWithdrawnRefusals(ctx context.Context, work *chunkWork) error {
 	var keys []string
 	for i := range work.tasks {

@@ -15,9 +15,11 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// archiveBatch stores the events and the rejects of a batch in one transaction, which also runs beforeCommit unless
-// that is nil. With feedsLive, the events after the backfill are archived for the live consumer. All others are
-// archived as history.
+// archiveBatch stores the events and the rejects of a batch in one transaction. It calls beforeCommit, if not nil, in
+// that transaction.
+//
+// Events are archived for the live consumer if feedsLive is set and their messages arrived after the source's first
+// pull began. All other events are archived as history.
 func (s *readSession) archiveBatch(ctx context.Context, batch messageBatch, feedsLive bool,
 	beforeCommit func(pgx.Tx, Report) error,
 ) error {
@@ -54,8 +56,10 @@ func (s *readSession) archiveBatch(ctx context.Context, batch messageBatch, feed
 
 var errOvertaken = errors.New("an event has taken the version of a rejected one")
 
-// appendUnblocked appends the events that no reject blocks. The archive may reject further events, which shows only
-// when they are appended. If such a reject blocks an event of the same batch, the attempt is rolled back and repeated.
+// appendUnblocked appends a batch's events to the archive, except those that must wait behind a reject of their key.
+//
+// The append itself may reject an event, and give its version to a later event of the same key. In that case the append
+// is rolled back, and repeated with the later event marked as blocked.
 func (s *readSession) appendUnblocked(ctx context.Context, tx pgx.Tx, batch messageBatch, feedsLive bool) (
 	[]archive.Outcome, error,
 ) {
@@ -120,8 +124,8 @@ func (b *messageBatch) usesNumberAsPosition(row *decode.Row) bool {
 	return row.Position != 0 && row.Position == b.messageOf(row).Number
 }
 
-// mostRolledBack is how many consecutive values of a table's serial column may be missing and still count as rolled
-// back transactions. A longer stretch stays a gap in the archive.
+// mostRolledBack is the longest run of missing serial numbers in a source table that is attributed to rolled-back
+// transactions. The positions of such a run are recorded as having no event. A longer run stays a gap in the archive.
 const mostRolledBack = 1024
 
 // vacantPositions returns the positions at which the source is known to have no event, so that nobody waits for one
@@ -146,10 +150,10 @@ func (b *messageBatch) vacantPositions() []int64 {
 
 const recordPositionsSQL = `
 	with added as (select * from unnest(@firsts::bigint[], @lasts::bigint[]) fresh(de, ate)), joined as (
-		-- A new range that continues a stored one only moves that one's end.
+		-- If a new range begins right after a stored range, the stored range is extended and no row is inserted.
 		update fonte_trecho stored set ate = fresh.ate from added fresh
 		where stored.fonte = @source and stored.ate = fresh.de - 1
-			-- Only the lowest new range can continue a stored one, namely the last stored range before it.
+			-- Only one pair is considered for joining: the lowest new range, and the last stored range before it.
 			and stored.de = (select max(de) from fonte_trecho where fonte = @source and de < (@firsts::bigint[])[1])
 			and fresh.de = (@firsts::bigint[])[1]
 		returning fresh.de)

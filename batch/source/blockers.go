@@ -13,21 +13,23 @@ import (
 	"reprise.dev/reprise/batch/importer/value"
 )
 
-// Where versions are counted, a reject blocks the later messages of its key. Otherwise one of them would take the
-// reject's version, and its effects would be sent before those of the reject.
+// An event without a version gets the next version of its key when it is archived. It therefore has to wait if an
+// earlier message of its key was rejected. Otherwise it would take the rejected event's version, and the effects of the
+// two events would be sent in the wrong sequence.
 
 // blockingReject is a reject that later messages of its key have to wait for.
 type blockingReject struct {
 	offset string
-	// rank sorts the reject among other messages. It is a place in the source or in the batch, or a time.
+	// rank tells whether the reject comes before a given message. Depending on where the reject was found, it is the
+	// reject's place in the source, its index in the batch, or a time.
 	rank int64
 }
 
 // blockerIndex finds the first reject that blocks a key.
 type blockerIndex struct {
 	byKey map[string]blockingReject
-	// byValue has the rejects whose key could not be read. Any of a message's values may be its key, so such a reject
-	// is listed under each of them, as "path=value".
+	// byValue has the rejects whose key could not be read. Any field of such a message might hold the key, so the
+	// reject is indexed once for each field, as "path=value".
 	byValue map[string]blockingReject
 	// ofOtherSources has the rejects of other sources by key. They are compared by time, because offsets of different
 	// sources are unrelated.
@@ -53,8 +55,9 @@ func (x blockerIndex) add(blocker blockingReject, key string, document []byte) {
 	forEachValue(gjson.ParseBytes(document), "", func(path, text string) { keepFirst(x.byValue, path+"="+text) })
 }
 
-// firstOfKey returns the first reject with an event's key. A reject whose key could not be read counts if it has the
-// same value at the place where the event's message has its key.
+// firstOfKey returns the earliest reject that has the same key as the given event. Rejects whose key could not be read
+// are matched by field. For example, if the event's key 17 appears in its field "order", then such a reject matches if
+// its own field "order" is 17 too.
 func (x blockerIndex) firstOfKey(row *decode.Row) (first blockingReject, found bool) {
 	first, found = x.byKey[string(row.Order)]
 	if len(x.byValue) == 0 {
@@ -81,7 +84,8 @@ func valuesLikeKey(row *decode.Row) []string {
 	return names
 }
 
-// endsInID reports whether a name is the given id, or that id after a category, such as "order-17" for "17".
+// endsInID reports whether name is id, either alone or after a prefix that ends in a separator. For the id "17", the
+// names "17" and "order-17" match, but "117" does not.
 func endsInID(name, id string) bool {
 	category, found := strings.CutSuffix(name, id)
 	return found && (category == "" || strings.ContainsAny(category[len(category)-1:], "-_:/$#. "))
@@ -113,7 +117,7 @@ const (
 			select * from fonte_mensagem
 			-- A reject without a document has been dismissed or erased.
 			where fonte = @source and documento is not null and retem
-				-- A retry must not be blocked by the rejects that it retries, nor by later ones.
+				-- When rejects are retried, only the stored rejects that come before the retried batch may block it.
 				and (ordem, numero) < (@before_rank::bigint, @before_number::bigint))
 		select reject.* from unnest(@keys::text[]) asked(key) cross join lateral (
 			select lugar, ordem, pedido_id, null::bytea from blocking where pedido_id = asked.key
@@ -172,8 +176,9 @@ func (s *readSession) readBlockers(ctx context.Context, tx pgx.Tx, batch message
 	return index, err
 }
 
-// hasBlockedKeyOf reports whether the later events of an event's key have been waiting for this reject. They have not
-// if a wrong mapping had stored the reject under another key, and then they may have overtaken it.
+// hasBlockedKeyOf reports whether this reject has been blocking the key of row, which is the event that a retry has
+// decoded from it. A wrong mapping may have stored the reject under a different key. In that case, later events of the
+// real key did not wait, and may be archived already.
 func (r Reject) hasBlockedKeyOf(row *decode.Row) bool {
 	if !r.blocksKey {
 		return false
@@ -200,7 +205,8 @@ func (s *readSession) faultBlocksKey(fault messageFault) bool {
 	return true
 }
 
-// rankInBatch sorts a message among the others of its batch.
+// rankInBatch returns the value by which a message is sorted within its batch. That is the message's index, or its
+// event's time if the batch is unordered.
 func (b *messageBatch) rankInBatch(index int64, row *decode.Row) int64 {
 	if b.Unordered {
 		return row.At.Micros
@@ -248,8 +254,8 @@ func (s *readSession) findBlocker(batch *messageBatch, row *decode.Row, inBatch,
 		return blocker, true
 	}
 	if blocker, found := stored.firstOfKey(row); found {
-		// A new message follows every stored reject. One that is read again may be the reject itself, or come before
-		// it.
+		// A message that is read for the first time comes after every stored reject, so it is blocked. A message that
+		// is read again may be the rejected message itself or an earlier one, so the ranks have to be compared.
 		msg := batch.messageOf(row)
 		isNew := s.mode != modeReread && !msg.Again
 		mayFollowBlocker := blocker.rank < msg.Rank || (blocker.rank == msg.Rank && !msg.Sole)

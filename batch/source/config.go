@@ -43,8 +43,9 @@ type Config struct {
 	FeedLive bool `toml:"feed_live"`
 	Renumber bool `toml:"renumber"`
 
-	// These settings mean the same as in [importer.Options]. They determine ids and keys, so they are pinned when the
-	// source's first event is archived.
+	// These settings mean the same as in [importer.Options]. They determine the ids and keys of events, so they are
+	// stored ("pinned") with the source's first event. Changing them later stops the source until a person accepts the
+	// change.
 	Format   string            `toml:"format"`
 	Mapping  string            `toml:"mapping"`
 	Rows     mapping.Rows      `toml:"rows"`
@@ -88,10 +89,12 @@ func (c Config) Problems() (problems []error) {
 	return problems
 }
 
-// isOrdinaryTable reports whether the table is an ordinary one, whose rows may be updated and deleted.
+// isOrdinaryTable reports whether the source is a table of business data, such as bills, rather than a log of events.
+// The rows of such a table may be updated and deleted.
 func (c Config) isOrdinaryTable() bool { return c.Rows != mapping.Rows{} }
 
-// origin names the topic, or the table with its column. A stored cursor is valid only for the same origin.
+// origin returns the name of the topic, or the names of the table and its cursor column. A stored cursor is valid only
+// as long as the origin stays the same.
 func (c Config) origin() string { return cmp.Or(c.Topic, c.Table+" ("+c.Cursor+")") }
 
 func (c Config) kafkaTopic() kafka.Topic {

@@ -8,13 +8,13 @@ import (
 	"reprise.dev/reprise/batch/internal/feed/table"
 )
 
-// CheckCursor returns why a source could not follow a table or view by a column.
+// CheckCursor returns an error if a source cannot use the given column as its cursor for reading a table or view.
 func CheckCursor(ctx context.Context, tx pgx.Tx, relation, column string) error {
 	return table.Log{Table: relation, Column: column}.Check(ctx, tx)
 }
 
-// CheckCursorOfRows returns why a source could not follow an ordinary table, such as one of bills, by a column. Unlike
-// [CheckCursor], it also allows a date.
+// CheckCursorOfRows is like [CheckCursor], but for a table of business data, such as bills, rather than a log of
+// events. It also allows a date column as the cursor.
 func CheckCursorOfRows(ctx context.Context, tx pgx.Tx, relation, column string) error {
 	return table.Log{Table: relation, Column: column, Ordinary: true}.Check(ctx, tx)
 }

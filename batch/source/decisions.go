@@ -22,7 +22,7 @@ const (
 
 	acceptSQL = `
 		update fonte set` + setCursorSQL + `, lugar = @origin, ajustes = @settings, perda = null, retomada = null,
-			-- The new epoch stops a process that still pulls with the former settings.
+			-- Raising the epoch revokes the lease of any process that is still pulling with the old settings.
 			erro = null, epoca = epoca + 1, dono = null, ocupada_ate = null
 		where nome = @source`
 )

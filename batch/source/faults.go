@@ -25,15 +25,15 @@ type messageFault struct {
 	// The key and the id are empty if they could not be read. The key is also empty if the message has events of
 	// several keys.
 	key, id string
-	// wasEdited says that the event is archived already, and differs only in its payload.
+	// wasEdited says that the archive already has this message's event, and that only the payloads of the two differ.
 	wasEdited bool
 }
 
 // batchFaults has the faults of a batch by the indexes of their messages.
 type batchFaults map[int64]messageFault
 
-// collectFaults returns the faults that decoding has found, together with those in the archive's outcomes. The outcomes
-// are nil before the batch is appended.
+// collectFaults returns the faults that were found while decoding the batch and while appending it to the archive. The
+// argument outcomes is the result of the append, or nil if the batch has not been appended yet.
 func (b *messageBatch) collectFaults(outcomes []archive.Outcome) batchFaults {
 	faults := batchFaults{}
 	addEvent := func(row *decode.Row, reason *value.Fault, wasEdited bool) {
@@ -56,8 +56,8 @@ func (b *messageBatch) collectFaults(outcomes []archive.Outcome) batchFaults {
 		fault.Fault = &value.Fault{Code: reject.Code, Reason: reject.Why}
 		faults[reject.Line] = fault
 	}
-	// When sources are merged, a batch is archived in several parts. A fault whose reason went with an earlier part is
-	// stored already, and is removed here.
+	// When sources are merged, a batch is archived in several parts. An entry has no Fault here if an earlier part has
+	// already stored its message as a reject, so the entry is dropped.
 	maps.DeleteFunc(faults, func(_ int64, fault messageFault) bool { return fault.Fault == nil })
 	return faults
 }
@@ -96,13 +96,15 @@ const insertRejectsSQL = `
 	insert into fonte_mensagem
 		(fonte, geracao, resumo, lugar, codigo, motivo, documento, pedido_id, evento_id, retem, ordem, passado)
 	select @source, @generation, resumo, lugar, codigo,
-		-- The reason may quote the message, so it is not stored for an erased one.
+		-- The document is null if a purge has erased the event. The reason is then left out too, because it may quote
+		-- the message.
 		case when documento is not null then array[english, portuguese] end, documento,
 		nullif(pedido, ''), nullif(evento, ''), retem, ordem, passado
 	from unnest(@digests::bytea[], @offsets::text[], @codes::text[], @english::text[], @portuguese::text[],
 		@documents::bytea[], @keys::text[], @ids::text[], @blocks::bool[], @ranks::bigint[], @times::bigint[])
 		fresh(resumo, lugar, codigo, english, portuguese, documento, pedido, evento, retem, ordem, passado)
-	-- When a table is read again, a rejected row may have been updated, and so looks like a new message.
+	-- This condition avoids duplicate rejects when a table is read again. A row that was updated since its rejection
+	-- has a new hash, so "on conflict" would not recognize it.
 	where not (@rereads and exists (
 		select from fonte_mensagem stored
 		where stored.fonte = @source and stored.ordem = fresh.ordem and fresh.ordem <> 0 and stored.lugar = fresh.lugar
@@ -181,7 +183,8 @@ func (b *messageBatch) sortForRetry(faults batchFaults) []int64 {
 	})
 }
 
-// reasonWithRemedy adds to the archive's reason the commands that mend the fault in a table source.
+// reasonWithRemedy returns the reason why a message was rejected. For two faults of table sources, it appends advice on
+// which commands to run.
 func (s *readSession) reasonWithRemedy(fault messageFault) error {
 	switch {
 	case s.config.Topic != "":

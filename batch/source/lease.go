@@ -26,7 +26,8 @@ const (
 		on conflict (nome) do update set epoca = source.epoca + 1, dono = @host, ocupada_ate = excluded.ocupada_ate
 		-- Nobody has the lease, or its holder is known to have died.
 		where source.dono is null or source.dono = @dead_holder
-			-- The lease has expired, or it ends so late that it was taken while the database's clock was ahead.
+			-- The lease has expired, or it ends implausibly far in the future. The latter means that the database's
+			-- clock was ahead when the lease was taken.
 			or source.ocupada_ate not between clock_timestamp() and clock_timestamp() + interval '30 minutes'
 		returning ` + sourceColumnsSQL
 
@@ -74,7 +75,8 @@ func (s *Source) takeLease(ctx context.Context) (sourceRow, error) {
 	return row, err
 }
 
-// releaseLease ends the lease, and stores the pull's error for the status. It returns that error with its remedy.
+// releaseLease ends the lease, and stores the pull's error so that the source's status can show it. It returns that
+// error, with advice added if messages may be lost or the caller lacks permission.
 func (s *readSession) releaseLease(ctx context.Context, pullErr error) error {
 	var failure []string
 	var loss *feed.LossError
@@ -84,7 +86,8 @@ func (s *readSession) releaseLease(ctx context.Context, pullErr error) error {
 		s.Loss = inBothLanguages(loss.Reason)
 		s.CursorAfterLoss = loss.Resume
 	case errors.As(pullErr, &refusal) && refusal.Code == fourEyesCode:
-		// The caller's database role is at fault and not the source, so the error is not stored.
+		// Sending effects needs two people here, so the caller's database role may not feed the live consumer. Nothing
+		// is wrong with the source itself, so the error is not stored in its status.
 		pullErr = errFourEyes
 	case ctx.Err() == nil:
 		failure = inBothLanguages(pullErr)

@@ -9,8 +9,10 @@ import (
 	"reprise.dev/reprise/batch/internal/merge"
 )
 
-// Together returns sources whose events are merged by time where they share keys, as the partitions of a topic are.
-// Call Pull, or Follow, on all of them concurrently, and only once.
+// Together returns linked copies of the given sources. If several of them have events of the same key, those events are
+// archived in the sequence of their times.
+//
+// The caller must run all the copies concurrently, with one call of Pull or Follow on each.
 func Together(sources []*Source) []*Source {
 	if len(sources) < 2 {
 		return sources
@@ -29,8 +31,9 @@ type mergeItem struct {
 	isFaulty bool
 }
 
-// interleaveWithOthers archives a batch in parts. An event is archived as soon as no other source can still have an
-// earlier event of its key. Only the last part moves the cursor.
+// interleaveWithOthers archives a batch in parts, so that its events are merged by time with those of other sources. An
+// event is archived as soon as no other source can still deliver an earlier event of the same key. Only the last part
+// moves the cursor.
 func (s *readSession) interleaveWithOthers(ctx context.Context, batch messageBatch,
 	archivePart func(messageBatch) error,
 ) error {
@@ -67,8 +70,9 @@ func (s *readSession) interleaveWithOthers(ctx context.Context, batch messageBat
 	})
 }
 
-// mergeItems returns the batch's events and faulty messages in their sequence. Events that a faulty message of the
-// batch blocks are returned apart, because they become rejects and need not be merged.
+// mergeItems lists the batch's events and faulty messages in sequence, for merging with other sources. An event that
+// must wait behind a faulty message of this batch is returned in blocked instead. It will become a reject, so it need
+// not be merged.
 func (b *messageBatch) mergeItems() (toMerge, blocked []mergeItem) {
 	faulty := b.Faulty
 	for _, row := range b.Rows {
@@ -100,8 +104,8 @@ func (b *messageBatch) setItems(items []mergeItem) {
 	}
 }
 
-// splitOff moves some events and faulty messages into a batch of their own, which is archived first. That batch does
-// not advance the cursor, so nothing is lost if the process dies before the rest is archived.
+// splitOff moves the given items into a separate batch, which is archived before the rest. The new batch keeps the old
+// cursor, so nothing is lost if the process dies before the rest is archived.
 func (b *messageBatch) splitOff(items []mergeItem, oldCursor []byte) messageBatch {
 	part := messageBatch{isEarlyPart: true, latestTimes: b.latestTimes, Batch: feed.Batch{
 		Messages: b.Messages, Generation: b.Generation, Unordered: b.Unordered, Cursor: oldCursor, Behind: b.Behind,

@@ -16,10 +16,11 @@ import (
 
 const longestPauseAfterError = 30 * time.Second
 
-// Pull archives the messages that the source has now. It stops early at an open transaction that it would have to wait
-// for. The function watch, which may be nil, sees the report after each batch of messages.
+// Pull archives the messages that the source has now. If an open transaction in the source's database keeps it from
+// reading on, it returns early instead of waiting. It calls watch, if not nil, with the report after each batch.
 //
-// The error is a [replay.ErrHeld] while another process pulls the source. Other errors are also stored for the status.
+// Pull returns [replay.ErrHeld] if another process is pulling the source. Other errors are returned and also stored, so
+// that the source's status can show them.
 func (s *Source) Pull(ctx context.Context, watch func(Report)) (Report, error) {
 	return s.pullWithLease(ctx, true, watch)
 }
@@ -82,8 +83,9 @@ func (s *readSession) pullBatches(ctx context.Context, once bool, watch func(Rep
 	s.latestTime = s.LatestEventTime
 	s.previousTime = s.LatestEventTime
 
-	// Sources that are pulled together read on until all have reached their ends, because one may get an event that has
-	// to precede an event of another. The merger then cancels this context.
+	// When sources are pulled together, a source that has caught up keeps reading. It may still receive an event that
+	// must be archived before an event of another source. In a single pull, the merger cancels readCtx once all the
+	// sources have caught up.
 	readCtx, stop := s.merger.Join(ctx, once, s.Backfilled)
 	defer stop()
 	stopAtEnd := once && s.merger == nil
@@ -102,8 +104,9 @@ func (s *readSession) pullBatch(ctx context.Context, batch messageBatch, once bo
 	waitReason := message.Of(batch.Waiting)
 	nothingChanged := len(batch.Messages) == 0 && bytes.Equal(batch.Cursor, s.Cursor) &&
 		waitReason.Equal(s.report.Waiting)
-	// A following source writes nothing while it is idle. A single pull always writes, because it has no later chance
-	// to record that it has caught up.
+	// While the source is idle, Follow writes the source's row only to renew the lease, or if a replay may be waiting
+	// for the source. A single pull always writes the row, because it has no later chance to record that it has caught
+	// up.
 	skipsWrite := !once && nothingChanged && time.Since(s.cursorWrittenAt) < renewLeaseEvery && !s.mayBeAwaited(ctx)
 	s.report.Behind = batch.Behind
 	s.report.Waiting = waitReason
@@ -138,9 +141,10 @@ func (s *readSession) pullBatch(ctx context.Context, batch messageBatch, once bo
 
 const anyActiveReplaySQL = `select exists (select from reprocessamento where estado in ('enfileirado', 'executando'))`
 
-// mayBeAwaited reports whether a replay may be waiting for the source to record that it has caught up. A database role
-// that cannot read replays gets false. That delays a replay by ten seconds at most, because an idle source writes its
-// record that often anyway.
+// mayBeAwaited reports whether a replay may be waiting for the source to record that it has caught up.
+//
+// It returns false if the query fails, for example because the database role may not read replays. That delays a
+// waiting replay by ten seconds at most, because an idle source updates its row that often anyway.
 func (s *readSession) mayBeAwaited(ctx context.Context) bool {
 	var hasActiveReplay bool
 	err := s.pool.QueryRow(ctx, anyActiveReplaySQL).Scan(&hasActiveReplay)

@@ -28,11 +28,13 @@ var errReadTimeout = bilingual.Errorf(
 type messageBatch struct {
 	feed.Batch
 	importer.Decoded
-	// roundBegan is when the reader last set out to catch up, and readEnded is when it delivered this batch.
+	// roundBegan is when the reader was opened, or when it resumed reading after it last caught up. readEnded is when
+	// this batch had been read and decoded.
 	roundBegan, readEnded time.Time
 	// isEarlyPart marks a part that was split off a batch, and is archived before the rest.
 	isEarlyPart bool
-	// latestTimes has, for each message, the greatest time of any event up to and including it.
+	// latestTimes has one entry for each message: the latest event time seen in the source up to and including that
+	// message.
 	latestTimes []int64
 	// retried has the stored reject of each message in a retry. It is nil otherwise.
 	retried []Reject

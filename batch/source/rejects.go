@@ -26,8 +26,8 @@ type Reject struct {
 	generation   string
 	key          string // The key is empty if it could not be read.
 	blocksKey    bool
-	// latestTime is the greatest time of any event up to this message. It is -1 if the source does not tell which
-	// messages came before.
+	// latestTime is the latest event time seen in the source up to and including this message. It is
+	// unknownPredecessors if the source is a table whose serial numbers do not reflect the sequence of its rows.
 	latestTime int64
 }
 
@@ -64,8 +64,10 @@ func scanReject(row pgx.CollectableRow) (Reject, error) {
 
 const retryPageSize = 200
 
-// Retry decodes the rejects again, and archives as history those that it can. With asNewest, an event with a counted
-// version follows the archived events of its order, even if it is older than they are.
+// Retry decodes the stored rejects again, and archives those that are now valid as history.
+//
+// An event without a version may be rejected again because its order already has a newer event in the archive. With
+// asNewest, it is archived anyway, as the order's next version.
 func (s *Source) Retry(ctx context.Context, asNewest bool, watch func(Report)) (Report, error) {
 	session, err := s.newSessionWithoutLease(ctx)
 	if err != nil {
@@ -110,7 +112,8 @@ const (
 
 	updateRejectSQL = `
 		update fonte_mensagem set codigo = @code, motivo = @reason,
-			-- A reject that has not blocked its key so far cannot begin to, because later events may have passed it.
+			-- A retry never turns a non-blocking reject into a blocking one, because later events of its key may be
+			-- archived already.
 			retem = retem and @blocks,
 			pedido_id = coalesce(pedido_id, nullif(@key, '')), evento_id = coalesce(nullif(@id, ''), evento_id)
 		where fonte = @source and resumo = @digest and documento is not null`
@@ -142,7 +145,8 @@ func (s *readSession) updateRetriedRejects(ctx context.Context, tx pgx.Tx, batch
 const anyBlockedSQL = `
 	select exists (select from fonte_mensagem where fonte = $1 and documento is not null and codigo = 'held')`
 
-// Holds reports whether some rejects only wait for an earlier reject of their key.
+// Holds reports whether any message of the source was rejected only because it must wait behind an earlier reject of
+// its key.
 func (s *Source) Holds(ctx context.Context) (holds bool, err error) {
 	err = s.pool.QueryRow(ctx, anyBlockedSQL, s.Name).Scan(&holds)
 	return holds, err
@@ -152,15 +156,17 @@ func (s *Source) Holds(ctx context.Context) (holds bool, err error) {
 const dismissSQL = `
 	update fonte_mensagem reject set documento = null, motivo = null
 	where fonte = @source and documento is not null and (lugar = any(@offsets::text[])) is not false
-		-- A sound message that waits behind another reject is dismissed only if the person names its offset. Under a
-		-- time cursor a faulty message may share that offset, and then only the faulty one is dismissed.
+		-- The code 'held' marks a valid message that waits behind another reject. Such a message is dismissed only if
+		-- the person names its offset, and no faulty message has the same offset. Messages can share an offset if the
+		-- cursor column is a timestamp.
 		and (codigo <> 'held' or (@offsets is not null and not exists (
 			select from fonte_mensagem other
 			where other.fonte = @source and other.lugar = reject.lugar and other.documento is not null
 				and other.codigo <> 'held')))`
 
-// Dismiss gives up the rejects at the given offsets, or all faulty ones if offsets is nil, and erases their contents.
-// The messages that they blocked remain, for [Source.Retry].
+// Dismiss gives up the rejects at the given offsets, and erases their contents. If offsets is nil, it dismisses all
+// rejects except those that only wait behind another one. The waiting messages stay stored, so that [Source.Retry] can
+// archive them.
 func (s *Source) Dismiss(ctx context.Context, offsets []string, note string) (dismissed int64, err error) {
 	err = s.recordDecision(ctx, "dispensar", note, func(tx pgx.Tx) (string, error) {
 		tag, err := tx.Exec(ctx, dismissSQL, pgx.StrictNamedArgs{"source": s.Name, "offsets": offsets})

@@ -27,8 +27,8 @@ type Report struct {
 	// RejectedBefore counts the messages that were read again, and are rejects already or were dismissed.
 	RejectedBefore int64 `json:",omitempty"`
 
-	// Muted counts the new events of a source with feed_live that were archived as history, so that the live consumer
-	// skips them. FirstMuted and LastMuted are their outer positions.
+	// Muted counts the new events that the live consumer will skip although the source has feed_live set, because they
+	// were archived as history. FirstMuted and LastMuted are their lowest and highest positions.
 	Muted, FirstMuted, LastMuted int64
 
 	// Behind estimates the number of messages that remain to be read.
@@ -49,7 +49,8 @@ func (r *Report) countReject(code string) {
 	}
 }
 
-// reportWithBatch returns the session's report with a batch added. The session keeps it only if the batch commits.
+// reportWithBatch returns a copy of the session's report with the counts of a batch added. The caller stores the copy
+// in the session only after the batch has committed.
 func (s *readSession) reportWithBatch(batch messageBatch, outcomes []archive.Outcome, feedsLive bool) Report {
 	report := s.report
 	if !batch.isEarlyPart {

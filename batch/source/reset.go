@@ -19,8 +19,9 @@ type Resetting struct {
 	Note string
 	// Force removes the events even if the source no longer has all their messages.
 	Force bool
-	// Results removes what was computed from the events. It gets their types, and their positions as an int8multirange.
-	// It is also called in transactions that are rolled back.
+	// Results is called to delete whatever was computed from the events that are being removed. It receives their
+	// types, and their positions as an int8multirange. Reset may also call it in a dry run, whose transaction is rolled
+	// back.
 	Results func(ctx context.Context, tx pgx.Tx, positions string, types []string) error
 	// Watch sees the progress of counting the source's messages. It may be nil.
 	Watch func(read, left int64)
@@ -85,7 +86,8 @@ func (s *Source) rehearseReset(ctx context.Context, how Resetting) error {
 const ownPositionsSQL = `
 	select case
 		when source.importados <= recorded.events then recorded.positions
-		-- Earlier releases recorded no positions. Their events are known only if the whole archive is from this source.
+		-- The recorded ranges lack some of the source's events. The positions are still known if every event in the
+		-- archive came from this source.
 		when source.importados = (select count(*) from evento_arquivado)
 			then (select int8multirange(int8range(min(posicao), max(posicao), '[]')) from evento_arquivado)
 		end::text, coalesce(source.dono, ''),
@@ -126,8 +128,8 @@ func (s *Source) lockOwnEvents(ctx context.Context, tx pgx.Tx) (archive.Removal,
 	return archive.Removable(ctx, tx, *positions)
 }
 
-// countRereadable counts the messages that the source still has up to its cursor. A clean-up may have deleted the
-// others.
+// countRereadable counts the messages up to the cursor that could be pulled again after a reset. They may be fewer than
+// were archived, because old messages may have been deleted from the table or topic.
 func (s *Source) countRereadable(ctx context.Context, how Resetting) (int64, error) {
 	row, err := db.One[sourceRow](ctx, s.pool, sourceRowSQL, s.Name)
 	switch {
@@ -140,8 +142,8 @@ func (s *Source) countRereadable(ctx context.Context, how Resetting) (int64, err
 			"os eventos dela vieram de %s, e nada mostra que %s também os tem; --force os remove mesmo assim",
 			row.Origin, s.config.origin()).Because(replay.ErrState)
 	}
-	// Reading a source may take hours. The rehearsal reports a refusal before that, and the archive is not locked
-	// during the read.
+	// Counting the messages may take hours, so a dry run first checks whether the reset would be refused anyway. The
+	// dry run has its own transaction, so the archive does not stay locked during the count.
 	if err := s.rehearseReset(ctx, how); err != nil {
 		return 0, err
 	}

@@ -9,20 +9,22 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 )
 
-// Each message is stored with the greatest time of the events before it. unknownPredecessors is stored instead if the
-// source does not tell which events those are.
+// unknownPredecessors is a placeholder for the latest event time up to a message, which is stored with each reject. It
+// is used for a table whose serial numbers do not show which rows came first.
 const unknownPredecessors = -1
 
-// placeEvents notes in each event the greatest time of the events that precede it in the source. The archive uses that
-// to tell an event that is merely a little older than its predecessor from one that comes too late to take its key's
-// next version.
+// placeEvents records in each event the latest time among the events that precede it in the source.
+//
+// The archive needs that time when an event without a version is older than the newest archived event of its key. If
+// the archived event is no later than the recorded time, it counts as a predecessor, and the new event gets the next
+// version. Otherwise the new event is rejected as late.
 func (s *readSession) placeEvents(batch *messageBatch) {
 	batch.latestTimes = slices.Repeat([]int64{s.latestTime}, len(batch.Messages))
 	now := time.Now().UnixMicro()
 	for i := range batch.Rows {
 		row := &batch.Rows[i]
 		s.placeEvent(batch, row, now)
-		// A latest time of 0 would mean that the source has had no event.
+		// The minimum is 1, because 0 is reserved for a source that has had no event yet.
 		s.latestTime = max(s.latestTime, row.At.Micros, 1)
 		s.previousTime = row.At.Micros
 		batch.latestTimes[row.Line.Number] = s.latestTime
@@ -52,16 +54,17 @@ func (s *readSession) placeEvent(batch *messageBatch, row *decode.Row, now int64
 	}
 	resolveRepeatedHour(row, previousTime, now)
 
-	// A row that turns up in a gap is new if it is younger than the source's first pull. Otherwise somebody has put an
-	// old row back, which stays history.
+	// A late row has appeared at a serial number that the cursor had already passed. It counts as a new event if it
+	// dates from after the source's first pull. Otherwise it is taken for an old row that somebody has restored, and
+	// stays history.
 	if msg.Late && row.At.Micros >= s.FirstPulledAt.UnixMicro() {
 		msg.Backfill = false
 	}
 	if row.Place == nil {
 		return
 	}
-	// The event gets the archive's next position. Its offset in the source could lie before the live consumer's
-	// checkpoint.
+	// Clearing the position makes the archive assign its next one. A position taken from the source's offset could lie
+	// before the live consumer's checkpoint, where the consumer has already read.
 	row.Position = 0
 	row.Own = false
 	if !batch.Unordered {
@@ -71,7 +74,7 @@ func (s *readSession) placeEvent(batch *messageBatch, row *decode.Row, now int64
 	row.Unplaced = msg.Late || s.mode == modeReread || mayBeOvertaken
 }
 
-// placeAsNewest declares that every archived event precedes the events of this batch.
+// placeAsNewest marks the batch's events as coming after all archived events, so that none of them is rejected as late.
 func (b *messageBatch) placeAsNewest() {
 	for i := range b.Rows {
 		if row := &b.Rows[i]; row.Place != nil {
@@ -85,9 +88,9 @@ func (b *messageBatch) placeAsNewest() {
 // which its transaction began, so times are not strictly ascending.
 const toleratedSkew = int64(time.Minute / time.Microsecond)
 
-// resolveRepeatedHour decides about a local time that occurs twice because the clocks were set back. It normally takes
-// the first occurrence. But a row at 02:10 that follows a row at 02:55 is from the second, unless the present time
-// shows that the second has not come yet.
+// resolveRepeatedHour chooses the instant for a local time that occurs twice because the clocks were set back. It
+// normally keeps the first occurrence. If that would make time run backwards, as when a row at 02:10 follows a row at
+// 02:55, it takes the second occurrence, unless that is still in the future.
 func resolveRepeatedHour(row *decode.Row, previousTime, now int64) {
 	first := row.At.Micros
 	second := row.OtherAt
@@ -99,8 +102,9 @@ func resolveRepeatedHour(row *decode.Row, previousTime, now int64) {
 	}
 }
 
-// timeAcrossSources returns the time that sorts a message among those of other sources. It never decreases within one
-// source, so that two rejects can never wait for each other.
+// timeAcrossSources returns the time by which a message is compared with the rejects of other sources. This is the
+// latest event time in its source up to that message, so it never decreases from one message to the next. Otherwise
+// rejects of two sources could end up waiting for each other.
 func (b *messageBatch) timeAcrossSources(index int64, row *decode.Row) int64 {
 	latestTime := b.latestTimes[index]
 	if b.isRetry() {
@@ -114,9 +118,11 @@ func (b *messageBatch) timeAcrossSources(index int64, row *decode.Row) int64 {
 
 func compareTimes(a, b decode.Row) int { return cmp.Compare(a.At.Micros, b.At.Micros) }
 
-// sortByTime sorts a batch by the times of its rows. That is needed if writers take their serial numbers in blocks, so
-// that the numbers do not tell the sequence. The messages also get equal ranks, so that a retry does not sort their
-// rejects by number.
+// sortByTime sorts a batch's events by time. This is needed if the table's writers reserve serial numbers in blocks, so
+// that a later row can have a lower number.
+//
+// It also gives all messages the same rank. A retry reads rejects by rank, and would otherwise put them back in the
+// sequence of their serial numbers.
 func (b *messageBatch) sortByTime() {
 	var highestRank int64
 	for _, msg := range b.Messages {
@@ -134,8 +140,9 @@ func (b *messageBatch) sortByTime() {
 	})
 }
 
-// sortRetriedByTime sorts retried rejects by time, if they come from a table whose serial numbers do not tell the
-// sequence. They were sorted when they were stored, but a corrected mapping may read times that were unreadable then.
+// sortRetriedByTime sorts retried rejects by time, if they come from a table in which a later row can have a lower
+// serial number. The rejects were already sorted by time when they were stored. They are sorted again because a
+// corrected mapping may now decode times that were unreadable then.
 func (b *messageBatch) sortRetriedByTime() {
 	hasKnownPlace := func(row decode.Row) bool { return b.retried[row.Line.Number].latestTime != unknownPredecessors }
 	rows := b.Rows

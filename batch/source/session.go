@@ -34,7 +34,8 @@ type readSession struct {
 	// is nil if they are the same, or if there are no events yet.
 	settingsChange error
 
-	// These are the greatest time of any event so far, and the time of the last event, in Unix microseconds.
+	// latestTime is the maximum of all event times so far. previousTime is the time of the event that was read last.
+	// Both are in Unix microseconds.
 	latestTime, previousTime int64
 
 	tiedEvents      int
@@ -46,7 +47,7 @@ func (s *Source) newSession(row sourceRow) (session *readSession, err error) {
 	config := s.config
 	hasEvents := row.LatestEventTime != 0
 	if config.Format == "" || config.Format == formats.FormatAuto {
-		// The format is detected only once. After that it is pinned like a setting.
+		// Once the source has events, the format that was detected for them is reused instead of being detected again.
 		config.Format = ""
 		if hasEvents && row.Origin == config.origin() {
 			config.Format = row.PinnedSettings["format"]
@@ -66,7 +67,8 @@ func (s *Source) newSession(row sourceRow) (session *readSession, err error) {
 	if len(changes) > 0 && hasEvents {
 		session.settingsChange = bilingual.List(changes)
 	} else if len(changes) > 0 {
-		// The former settings found no event, perhaps because they ignored every message. The source starts over.
+		// The settings have changed before the source produced any event. The old settings may have ignored every
+		// message, so the source is read again from its start.
 		session.Cursor = nil
 		session.Backfilled = false
 	}

@@ -16,7 +16,8 @@ import (
 	"reprise.dev/reprise/batch/process"
 )
 
-// ErrStopped means that a source may have lost messages, or has other settings than are pinned. See [Source.Accept].
+// ErrStopped means that a source waits for a person, because messages may have been lost or its settings differ from
+// those with which its events were archived. See [Source.Accept].
 var ErrStopped = errors.New("the source waits for a person")
 
 // Source is a table or topic.
@@ -35,7 +36,7 @@ func New(pool *pgxpool.Pool, name string, c Config, log *slog.Logger) *Source {
 	return &Source{Name: name, config: c, pool: pool, log: log.With("source", name), host: process.New()}
 }
 
-// Try connects to the table or topic, and returns why it cannot be read. It pulls nothing.
+// Try connects to the table or topic, and returns an error if it cannot be read. It pulls no messages.
 func (s *Source) Try(ctx context.Context) error { return s.config.messageLog(s.pool).Try(ctx) }
 
 // sourceRow is what the database stores about a source.
@@ -62,8 +63,8 @@ const (
 		carregada as backfilled, mais_recente as latest_event_time, perda as loss, criada_em as first_pulled_at`
 	sourceRowSQL = `select ` + sourceColumnsSQL + ` from fonte where nome = $1`
 
-	// setCursorSQL stores a cursor. The list of a table's gaps is long, so it has its own column, which is written only
-	// when it changes.
+	// setCursorSQL has the assignments that store a cursor. The cursor of a table includes a list of gaps, which can be
+	// long. That list is kept in a separate column, so that it is rewritten only when it changes.
 	setCursorSQL = `
 		marca = ` + newCursorSQL + ` - 'gaps',
 		lacunas = case when lacunas = ` + newCursorSQL + ` ->> 'gaps' then lacunas else ` + newCursorSQL + ` ->> 'gaps' end`
@@ -79,16 +80,16 @@ func (s *Source) readRow(ctx context.Context) (sourceRow, error) {
 	return row, err
 }
 
-// ImportOptions returns the options with which the import of an exported file gives the same ids and keys as the
-// source.
+// ImportOptions returns the options for importing a file that was exported from this source. With them, the imported
+// events get the same ids and keys as pulled events would.
 func (s *Source) ImportOptions(ctx context.Context) (importer.Options, error) {
 	session, err := s.newSessionWithoutLease(ctx)
 	if err != nil {
 		return importer.Options{}, err
 	}
 	if session.options.Format == "ndjson" {
-		// This format only says that the rows have the archive's own columns. An export of them may be CSV, so the
-		// import has to detect its format.
+		// For a source, "ndjson" only means that its rows have the same columns as the archive. A file exported from it
+		// may well be CSV, so the import has to detect the file's format.
 		session.options.Format = ""
 	}
 	return session.options, nil

@@ -28,7 +28,7 @@ type Verification struct {
 	Behind int64 `json:"-"`
 }
 
-// Well reports whether each message is accounted for.
+// Well reports whether the verification found no missing and no different messages.
 func (v Verification) Well() bool { return v.Missing+v.Different == 0 }
 
 const mostExamples = 20
@@ -76,7 +76,8 @@ func (s *Source) rereadBatches(ctx context.Context, handle func(*readSession, me
 	session.mode = modeReread
 	return session.forEachBatch(ctx, s.config.messageLog(s.pool).Reread, true, func(batch messageBatch) error {
 		if batch.Waiting != nil {
-			// The reader cannot reach the cursor, and an incomplete reading must not pass for a complete one.
+			// The reader is blocked before the cursor, for example by an open transaction. This is returned as an
+			// error, so that the caller does not mistake a partial read for a complete one.
 			return batch.Waiting
 		}
 		return handle(session, batch)
@@ -88,7 +89,8 @@ const knownRejectsSQL = `
 	select asked.ordinal, true
 	from unnest(@indexes::bigint[], @digests::bytea[], @ranks::bigint[], @ids::text[]) asked(ordinal, digest, rank, id)
 	where (select true from fonte_mensagem reject where reject.fonte = @source and reject.resumo = asked.digest)
-		-- An outbox may mark a row as published after it was rejected, which changes the row's digest.
+		-- A reject is also matched by its rank and event id, because the row's hash may have changed since the
+		-- rejection. For example, an outbox may have marked the row as published.
 		or (asked.rank <> 0 and (select true from fonte_mensagem reject
 			where reject.fonte = @source and reject.ordem = asked.rank
 				and reject.evento_id is not distinct from nullif(asked.id, '') limit 1))`

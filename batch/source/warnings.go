@@ -20,8 +20,8 @@ func (s *readSession) warnOfBatch(batch messageBatch) {
 	s.warnOfTies(batch.countTies())
 }
 
-// findBackwardTime returns a warning if a row has a higher number but an older time than the previous row of its key,
-// by more than a transaction usually lasts.
+// findBackwardTime returns a warning if serial numbers and times disagree about the sequence of two rows of the same
+// key. It tolerates a difference of up to the usual duration of a transaction.
 func (b *messageBatch) findBackwardTime() error {
 	const usualTransaction = int64(10 * time.Second / time.Microsecond)
 	if b.Unordered || slices.IsSortedFunc(b.Rows, compareTimes) {
@@ -43,8 +43,8 @@ func (b *messageBatch) findBackwardTime() error {
 	return nil
 }
 
-// countTies counts the new events of a table that have no version, and the same value in the cursor's column as an
-// earlier event of their key.
+// countTies counts the newly read events whose sequence within their key is uncertain. Such an event has no version,
+// and shares both its key and its value in the cursor column with an earlier event of the batch.
 func (b *messageBatch) countTies() int {
 	if b.Unordered {
 		return 0
@@ -70,8 +70,9 @@ func (b *messageBatch) countTies() int {
 	return ties
 }
 
-// warnOfTies warns of events that have the same key and the same cursor value, because their sequence is not certain.
-// The report has their total. The log gets only one line, because such a table keeps producing them.
+// warnOfTies warns about events that share a key and a cursor value, because their sequence is uncertain. It updates
+// the total in the report each time. It logs only the first time, because a table that has such ties keeps producing
+// them.
 func (s *readSession) warnOfTies(ties int) {
 	if ties == 0 {
 		return

@@ -29,10 +29,11 @@ import (
 	"reprise.dev/reprise/batch/state"
 )
 
-// Members names members by kind of effect. The columns of the state are under "".
+// Members maps each kind of effect to a list of member names. The key "" holds the names of state columns.
 type Members map[string][]string
 
-// Changes selects the accepted changes that a run respects. The zero value selects all. Overrides always hold.
+// Changes is a filter that says which acceptances apply to a run. With the zero value, all of them apply. Overrides are
+// not filtered, and always apply.
 type Changes struct {
 	// began is when the replay started. Later acceptances do not count, so that all its slices use the same values.
 	began *time.Time
@@ -42,7 +43,7 @@ type Changes struct {
 
 const ofReplaySQL = `select iniciado_em, reescreve from reprocessamento where id = $1`
 
-// OfReplay selects the accepted changes that a replay respects.
+// OfReplay returns the filter that says which acceptances apply to the given replay.
 func OfReplay(ctx context.Context, q db.Querier, id string) (c Changes, err error) {
 	err = q.QueryRow(ctx, ofReplaySQL, id).Scan(&c.began, &c.rewrites)
 	if err != nil {
@@ -65,43 +66,47 @@ type Acceptance struct {
 	// read from the team's table.
 	Stored bool
 
-	// InForceSince separates the effects whose values were accepted from those that were first reserved afterwards.
+	// InForceSince is when the acceptance came into force. An effect that was first reserved after this time has the
+	// new code's values, so the acceptance does not normally apply to it.
 	InForceSince time.Time
 }
 
-// Override has the decided values of a key at one of its versions.
+// Override holds the values that a person has declared right for one key at one version. They come either from an
+// override or from an acceptance.
 type Override struct {
 	Key      string
 	Decision int64
 	Version  int64
 	// Values is a JSON object of columns. It is null if the key is to have no row.
 	Values json.RawMessage
-	// Effects names, by the key of each effect, the members that are right as they were sent.
+	// Effects maps an effect's key to the members whose sent values count as right.
 	Effects Members
 	// ByHand says that a person has overridden this key. Otherwise the values are part of an acceptance.
 	ByHand bool
 }
 
-// Decisions are the decisions that hold for some keys of a handler.
+// Decisions holds a handler's acceptances, and the accepted or overridden values of the keys that were passed to
+// [Changes.Read].
 type Decisions struct {
 	Acceptances []Acceptance
 	Overrides   map[string][]Override // by key, in the order in which they are applied
 }
 
-// None reports whether the handler's results hold as they are.
+// None reports whether there are no acceptances and no overrides, so that the handler's results can be used unchanged.
 func (d Decisions) None() bool { return len(d.Acceptances) == 0 && len(d.Overrides) == 0 }
 
 const (
-	// isInForceSQL selects the rows "decision" that a run has to respect.
+	// isInForceSQL is the condition that an acceptance or an override applies to a run. It expects the table excecao
+	// under the alias "decision".
 	isInForceSQL = `
 		decision.manipulador = @handler and decision.vigente_em is not null and decision.suspensa_em is null
-		-- An override always counts. An acceptance counts unless the replay rewrites accepted values, or began before
-		-- it.
+		-- An override always applies. An acceptance does not apply if the replay was told to rewrite accepted values,
+		-- or if the replay began before the acceptance was made.
 		and (decision.mudanca is null
 			or (not @rewrites::boolean and (decision.vigente_em < @began::timestamptz) is not false))`
 
-	// decisionsSQL reads the acceptances. There may be thousands of overrides, so a single row without members stands
-	// for all of them.
+	// decisionsSQL reads the acceptances that are in force. It adds one marker row with null members if any override is
+	// in force. The overrides themselves are not read here, because there may be thousands.
 	decisionsSQL = `
 		select numero as number, mudanca as change, membros as members, ate as up_to,
 			least(ate, alcancado) as reached, guardada_em is not null as stored, vigente_em as in_force_since
@@ -120,8 +125,9 @@ const (
 		where kept.regravado_por is null and` + isInForceSQL
 )
 
-// Read reads the decisions about a handler. It calls the function keys only if some decision has values for rows. The
-// table is nil for a handler without a state.
+// Read reads a handler's acceptances, and the accepted or overridden values of the keys that the callback returns. The
+// callback is called only if there is an override, or an acceptance of state columns. The table is nil for a handler
+// without a state.
 func (c Changes) Read(ctx context.Context, q db.Querier, handler string, table *state.Table, keys func() []string) (
 	Decisions, error,
 ) {
@@ -172,7 +178,7 @@ func (c Changes) readDecisions(ctx context.Context, q db.Querier, handler string
 	return d, nil
 }
 
-// KeepsRow reports whether an acceptance has stored a key's row at a version or a later one.
+// KeepsRow reports whether the acceptance has stored the key's row at the given version or a later one.
 func (d Decisions) KeepsRow(a Acceptance, key string, version int64) bool {
 	return slices.ContainsFunc(d.Overrides[key], func(o Override) bool {
 		return o.Decision == a.Number && o.Version >= version

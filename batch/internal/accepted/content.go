@@ -14,15 +14,17 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Content is the expected content of a sent effect of which some members were accepted.
+// Content is what a sent effect should contain, given that a person has accepted some of its members as they were sent.
 type Content struct {
 	JSON json.RawMessage
 	// Stays says that the effect differs in accepted members only, so it is right as it was sent.
 	Stays bool
-	// Reworded names the accepted texts that a correction takes from the present code all the same. A correction of the
-	// amount from 10 to 12 cannot repeat the old text "You earned 10".
+	// Reworded names the members that a correction takes from the current code, although their sent values were
+	// accepted. These are texts and newly added members. For example, a correction of the amount from 10 to 12 cannot
+	// repeat the old text "You earned 10".
 	Reworded []string
-	// Held says that the effect needs a correction, but today's text would quote other numbers than the accepted ones.
+	// Held says that the effect needs a correction which must not be sent. The correction's text would come from the
+	// current code, and would quote numbers that contradict the accepted ones.
 	Held bool
 }
 
@@ -68,7 +70,8 @@ func ExpectContent(told, computed json.RawMessage, members []string) Content {
 	return c
 }
 
-// HasNumbers reports whether any of some members of a content holds a number, also inside a text.
+// HasNumbers reports whether any of the named members of an effect's content contains a number. Digits inside a text
+// count too.
 func HasNumbers(content json.RawMessage, members []string) bool {
 	return slices.ContainsFunc(members, func(name string) bool {
 		if name == change.Any {
@@ -84,15 +87,16 @@ func HasNumbers(content json.RawMessage, members []string) bool {
 
 var numeralPattern = regexp.MustCompile(`\\u[0-9a-fA-F]{4}|[0-9]+`)
 
-// numerals returns the runs of digits in a JSON value, sorted, since a new wording may put them in another order.
+// numerals returns the sequences of digits in a JSON value. They are sorted, so that a reworded text with the same
+// numbers in another order gives the same result.
 func numerals(value string) []string {
 	found := slices.DeleteFunc(numeralPattern.FindAllString(value, -1), func(run string) bool { return run[0] == '\\' })
 	slices.Sort(found)
 	return found
 }
 
-// isSentence reports whether a member is a text of several words. A single word, such as a currency or an address, is
-// a value like a number.
+// isSentence reports whether the member's recorded or computed value is a text of several words. A single word, such as
+// a currency code or an email address, is treated as plain data, just as a number is.
 func (d Difference) isSentence() bool {
 	hasWords := func(value string) bool {
 		parsed := gjson.Parse(value)
@@ -101,8 +105,9 @@ func (d Difference) isSentence() bool {
 	return hasWords(d.Recorded) || hasWords(d.Computed)
 }
 
-// withSentValues returns a computed JSON value in which some members have their sent values. It returns "" if the value
-// is such a member and was not sent.
+// withSentValues returns the computed JSON value, with each of the listed members replaced by its value in told, the
+// content that was sent. It calls itself for nested values, with name as their path. It returns "" for a listed member
+// that told lacks, so that the member is omitted.
 func withSentValues(name string, told, computed gjson.Result, members []string) string {
 	if name != "" && slices.Contains(members, name) {
 		return told.Raw

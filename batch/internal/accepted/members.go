@@ -18,8 +18,9 @@ import (
 // absent.
 type Difference struct{ Member, Recorded, Computed string }
 
-// OfContents returns the members in which the sent content of an effect differs from the right one. The argument truth
-// is nil if the effect is not wanted at all, and told is nil if the ledger has only its hash.
+// OfContents returns the members that differ between told, the content that an effect was sent with, and truth, the
+// content that it should have. If the effect is not wanted at all, truth is nil. If the ledger has only a hash of the
+// sent content, told is nil.
 func OfContents(told, truth json.RawMessage) []Difference {
 	switch {
 	case truth == nil:
@@ -30,7 +31,7 @@ func OfContents(told, truth json.RawMessage) []Difference {
 	return diffValues("", gjson.ParseBytes(told), gjson.ParseBytes(truth), true)
 }
 
-// OfStates returns the columns in which two images of a row differ.
+// OfStates returns the columns that differ between a stored row and a computed one. Both are given as JSON objects.
 func OfStates(stored, computed json.RawMessage) []Difference {
 	return diffValues("", gjson.ParseBytes(stored), gjson.ParseBytes(computed), false)
 }
@@ -54,8 +55,8 @@ func PathOf(outer, member string) string {
 	return outer + "." + member
 }
 
-// diffValues compares two JSON values. It compares the top object member by member, and with nested also the objects
-// inside it.
+// diffValues returns the differences between two JSON values. The top-level objects are compared member by member.
+// Inner objects are compared in the same way if nested is true, and as whole values otherwise.
 func diffValues(name string, a, b gjson.Result, nested bool) (list []Difference) {
 	switch {
 	case a.IsObject() && b.IsObject() && (name == "" || nested):

@@ -19,13 +19,13 @@ import (
 const keysAtOnce = 20_000
 
 const (
-	// standingSQL reads the present rows of the team's table whose values an acceptance keeps. It is a format string,
-	// which [standingRows] fills in. "posicao + 0" keeps the planner from choosing the index of positions over that of
-	// keys.
+	// standingSQL reads from the team's table the current values that an acceptance has to keep. It is a format string,
+	// which [standingRows] fills in. Writing "posicao + 0" stops the planner from using the index on positions, so that
+	// it uses the index on keys.
 	standingSQL = `
 		select standing.* from (%s) standing
 		where case when %t
-			-- A row of a fold is kept if any of its events is covered by the acceptance.
+			-- For a fold, a row's values are kept if its key had an archived event at the time of the acceptance.
 			then exists (select from evento_arquivado event where event.pedido_id = standing.key
 				and event.posicao + 0 <= @up_to offset 0)
 			-- Without a fold, a row is kept unless an event from after the acceptance has written it.
@@ -48,7 +48,8 @@ const (
 )
 
 func standingRows(table *state.Table) string {
-	// One statement cannot have both numbered and named parameters.
+	// The numbered parameter in table.States is replaced by a named one, because standingSQL uses named parameters and
+	// a statement cannot mix the two.
 	states := strings.Replace(table.States, "$1::", "@keys::", 1)
 	return fmt.Sprintf(standingSQL, states, table.Folds())
 }
@@ -57,7 +58,8 @@ func validKeys(table *state.Table, keys []string) []string {
 	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return table.CheckKey(key) != nil })
 }
 
-// standingValues returns the values that the acceptance would store for some keys now.
+// standingValues reads the current values of the accepted columns from the team's table, for the given keys. They are
+// used until the acceptance has stored its own copy.
 func (a Acceptance) standingValues(ctx context.Context, q db.Querier, table *state.Table, keys []string) (
 	[]Override, error,
 ) {
@@ -77,7 +79,8 @@ func (a Acceptance) standingValues(ctx context.Context, q db.Querier, table *sta
 	return overrides, nil
 }
 
-// Pick returns some columns of a row's image, as an object.
+// Pick takes a row as a JSON object, and returns an object with only the given columns. The wildcard [change.Any]
+// selects all columns.
 func Pick(image json.RawMessage, columns []string) (json.RawMessage, error) {
 	var all map[string]json.RawMessage
 	if err := json.Unmarshal(image, &all); err != nil {
@@ -89,9 +92,9 @@ func Pick(image json.RawMessage, columns []string) (json.RawMessage, error) {
 	return json.Marshal(all)
 }
 
-// StoreValues stores the accepted columns of a handler's rows as they stand, for each acceptance that has no values
-// yet. The table is nil for a handler without a state. The function watch, which may be nil, is told how many keys are
-// done.
+// StoreValues copies the current values of the accepted columns from the team's table, for each of a handler's
+// acceptances that has not stored them yet. The table is nil for a handler without a state. The callback watch, which
+// may be nil, receives the number of keys processed so far.
 func StoreValues(ctx context.Context, tx pgx.Tx, handler string, types []string, table *state.Table,
 	watch func(keys int64),
 ) error {

@@ -11,9 +11,10 @@ import (
 	"reprise.dev/reprise/batch/internal/scopesql"
 )
 
-// A simulation skips each row that has a newer version than the simulated events. That is right only if a later event
-// has that version. The archive may get that event later than the consumer does, so a verdict notes such rows, and
-// reports them only if the event does not arrive.
+// This file finds rows of the team's table that are ahead of the archive. A simulation skips a row whose version is
+// higher than those of the simulated events, on the assumption that a later event wrote it. If the archive lacks that
+// event, it may just have reached the live consumer first. So the verdict records the row, and reports it only if the
+// event does not arrive in time.
 //
 // The statements in this file are format strings. They take the name of the team's table, the condition that joins it
 // to an event, and the name of its version column.
@@ -25,7 +26,8 @@ var noteRowsAheadSQL = `
 			from (
 				select pedido_id, versao from evento_arquivado event
 				where event.tipo = any(@types::text[]) and` + scopesql.HasEvent + `
-					-- An event that failed is a fault already.
+					-- Events that failed in the simulation are skipped, because the check already reports them as
+					-- faults.
 					and not exists (
 						select from reprocessamento_falha where execucao_id = @check and posicao = event.posicao)
 				offset 0) event,
@@ -46,8 +48,8 @@ const countRowsAheadSQL = `
 				where later.pedido_id = event.pedido_id and later.versao > event.versao::bigint offset 0) as may_arrive
 		from verdict, jsonb_each_text(verdict.adiante) event(pedido_id, versao),
 			lateral (select * from %[1]s stored where %[2]s offset 0) stored
-		-- A row is in order once the archive has an event with its version, either as the check first saw it or as it
-		-- is now.
+		-- A row stops counting as ahead once its event is archived. That event may have the version that the check
+		-- recorded for the row, or the version that the row has now.
 		where not exists (select from evento_arquivado later
 			where later.pedido_id = event.pedido_id and later.versao in (event.versao::bigint, stored.%[3]s) offset 0)
 	), noted as (
@@ -55,12 +57,14 @@ const countRowsAheadSQL = `
 		where numero = (select numero from verdict) and adiante is not null)
 	select count(*) filter (where not may_arrive), count(*) filter (where may_arrive) from ahead`
 
-// countRowsAhead counts the rows of a check's keys whose version no archived event has. It counts apart those that are
-// a fault, and those whose event may still arrive.
+// countRowsAhead counts the rows that are ahead of the archive: their version matches no archived event. It looks only
+// at the check's keys. A row is awaited while its event may still arrive. After that it is unexplained, which is a
+// fault.
 func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained, awaited int64, err error) {
 	names := []any{c.table.Name, c.table.MatchEvent("stored", "event.pedido_id"), c.table.Version}
 	isFirstJudgement := c.verdict.JudgedAt.IsZero() || c.verdict.Left.Unfinished
-	// If the diff has a row for each event, the simulation has skipped none.
+	// A simulation omits a row from its diff if the row is newer than the simulated events. So the search for such rows
+	// is needed only if the diff has fewer rows than the simulation computed states.
 	mayHaveSkipped := c.Summary.Orders < c.Summary.Written
 	if isFirstJudgement && mayHaveSkipped {
 		_, err := tx.Exec(ctx, fmt.Sprintf(noteRowsAheadSQL, names...),
@@ -71,8 +75,8 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 	}
 	archiveLag := cmp.Or(c.verdict.Tolerance.Lag, lag.DefaultOfArchive)
 	if c.Summary.Orders == 0 {
-		// The check could not compare a single row. Waiting the default time for their events would show a clean
-		// verdict without any evidence, so it waits only if the schedule says so.
+		// The check could not compare a single row. With the default grace period for events to reach the archive, its
+		// verdict would be clean without any evidence. So a grace period applies only if the schedule sets one.
 		archiveLag = c.verdict.Tolerance.Lag
 	}
 	err = tx.QueryRow(ctx, fmt.Sprintf(countRowsAheadSQL, names...),

@@ -29,7 +29,8 @@ type checkComparison struct {
 	hasUnlistedFaults bool
 	// hasEffectLists says that the simulation's lists of effects are still stored.
 	hasEffectLists bool
-	// wasReplayed says that an apply has processed the check's whole window since, and found events in it.
+	// wasReplayed says that an apply has processed the check's whole time window after the check was queued, and that
+	// the window had events then.
 	wasReplayed bool
 }
 
@@ -58,7 +59,8 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 			now.Usual, err = readUsualEvents(ctx, tx, c.ID)
 		}
 	case !now.hasEffectLists && len(c.Summary.Effects) > 0:
-		// A purge has removed the simulation's lists of effects. That repairs nothing, so the last counts stand.
+		// A purge has removed the simulation's lists of effects, so those effects cannot be compared again. The fault
+		// counts of the previous comparison are kept, because the purge would otherwise look like a repair.
 		last := c.verdict.Left
 		now.OtherValue = max(now.OtherValue, last.OtherValue)
 		now.Unwanted = max(now.Unwanted, last.Unwanted)

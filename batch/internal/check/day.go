@@ -31,8 +31,9 @@ func OfDay(ctx context.Context, q db.Querier, handler string, schedules []string
 	return db.One[DayVerdict](ctx, q, ofDaySQL, pgx.StrictNamedArgs{"handler": handler, "schedules": schedules, "day": day})
 }
 
-// Accounts reports whether the day needs no new check to report the given number of faults. That is so if its verdict
-// already has that many, or if its check is still running and will find them.
+// Accounts reports whether the verdict already accounts for the given number of faults, so that its day needs no new
+// check. It does if it lists at least that many and has not been replaced. A pending verdict does too, because its
+// check will find them.
 func (v DayVerdict) Accounts(faults int64) bool {
 	return v.State == "pendente" || (v.State != replay.VerdictReplaced && v.Remaining.Count() >= faults)
 }

@@ -39,7 +39,8 @@ const (
 
 	storeVerdictSQL = `
 		update verificacao
-		-- A simulation that does not show all wrong values cannot repair them, so its day is checked again, once.
+		-- Wrong values that were written after the simulation are not listed in it, so approving it would not repair
+		-- them. The first time that such values are found, the day is marked for a new check.
 		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null),
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
@@ -47,8 +48,8 @@ const (
 				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', @suppressed::text[]) end,
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
 			aberta_em = case when @state = 'aberta' and estado <> @state then clock_timestamp() else aberta_em end,
-			-- People get a report when the verdict opens. They get another if it stays open after it was based on an
-			-- unfinished simulation.
+			-- A report is due when the verdict opens. If the verdict was open because its simulation was unfinished,
+			-- another report is due when it is judged again and stays open.
 			relatar = @state = 'aberta' and (relatar or estado <> @state or restante ? 'Unfinished'),
 			fechada_em = case when estado = @state then fechada_em when @state = 'reparada' then clock_timestamp() end,
 			-- An acknowledgement ends with any change of state.
@@ -81,7 +82,8 @@ func (c *endedCheck) isComplete() bool {
 	return c.Summary != nil && (c.State == replay.Done || c.State == replay.Partial)
 }
 
-// lockEndedCheck returns nil if the replay is no check, has not ended, or has a replaced verdict.
+// lockEndedCheck locks a check's simulation and verdict, and reads them. It returns nil if the replay is not a check,
+// if it has not ended, or if its verdict has been replaced.
 func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) (*endedCheck, error) {
 	if _, err := tx.Exec(ctx, lockSimulationSQL, id); err != nil {
 		return nil, err
@@ -172,8 +174,8 @@ func (c *endedCheck) suppressedKinds() []string {
 	return suppressed
 }
 
-// nextVerdict returns a verdict as it is after a new comparison. It has every transition except acknowledging and
-// replacing.
+// nextVerdict returns the verdict updated with the faults of a new comparison. It decides every change of state, except
+// the changes to acknowledged and to replaced.
 func nextVerdict(verdict replay.Verdict, now replay.Findings) replay.Verdict {
 	isTolerated := verdict.Tolerance.Allows(now)
 	wasEverOpen := verdict.OpenedAt != nil
@@ -187,7 +189,8 @@ func nextVerdict(verdict replay.Verdict, now replay.Findings) replay.Verdict {
 	default:
 		verdict.State = replay.VerdictClean
 	}
-	// A finding keeps the worst comparison, so that it still shows what was wrong after a repair.
+	// Once the verdict has opened, Found keeps the worst result so far. People can then still see what was wrong, even
+	// after it has been repaired.
 	isWorstSoFar := now.Beyond(verdict.Found) && now.Count() >= verdict.Found.Count()
 	if !wasEverOpen || isWorstSoFar {
 		verdict.Found = now

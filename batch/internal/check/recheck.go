@@ -15,7 +15,8 @@ import (
 // A day is checked again, with a new simulation, when the results of its last simulation are outdated. The statements
 // in this file ask for that by setting the column refazer, and [Outdated] hands those checks to the runner.
 
-// recheckAfterDeploySQL has a day checked again if a deploy or an acceptance has outdated its open verdict.
+// recheckAfterDeploySQL marks a day for a new check if a deploy or an acceptance has made the day's open verdict
+// outdated.
 const recheckAfterDeploySQL = `
 	update verificacao set refazer = true where numero in (
 		select (select max(newest.numero) from verificacao newest
@@ -23,7 +24,8 @@ const recheckAfterDeploySQL = `
 			where (newest.agenda, newest.dia) = (verdict.agenda, verdict.dia) and newest.removida_em is null)
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
-			-- While the deploy's finding is open, the verdicts from before it are kept as evidence.
+			-- While the deploy's finding is open, checks from before the deploy are not repeated. Their verdicts show
+			-- which faults are older than the deploy.
 			and (simulation.planejado_em < @undecided_since) is not true
 			-- The check was queued before the acceptance, or ran with earlier code on a day that the deploy may have
 			-- changed.
@@ -31,9 +33,9 @@ const recheckAfterDeploySQL = `
 				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
 				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de))))`
 
-// recheckCoveredSQL runs when the finding of a deploy has closed, and has the days checked again whose verdicts it
-// replaced. They were replaced because the numbers of faults matched, which does not prove that they were the same
-// faults.
+// recheckCoveredSQL marks a day for a new check if a deploy's finding replaced the day's verdict. It runs once that
+// finding has closed. The replacement was based only on the numbers of faults, so the day may still have faults that
+// were never part of the finding.
 const recheckCoveredSQL = `
 	update verificacao verdict set refazer = true
 	from reprocessamento simulation
@@ -43,7 +45,8 @@ const recheckCoveredSQL = `
 		and not exists (
 			select from verificacao newer
 			where (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero)
-		-- A person who acknowledged the deploy's finding has decided about these faults too.
+		-- The day is skipped if a person has acknowledged the deploy's finding, because that decision applies to the
+		-- replaced verdict's faults too.
 		and (select estado from mudanca where manipulador = @handler and vista_em <= simulation.planejado_em
 			order by numero desc limit 1) <> 'reconhecida'`
 
@@ -53,20 +56,21 @@ const recheckAfterOverrideSQL = `
 	where decision.numero = @override and decision.vigente_em is not null
 		and simulation.id = verdict.execucao_id and simulation.manipulador = decision.manipulador
 		and verdict.removida_em is null and verdict.estado <> 'substituida'
-		-- A new override can only end faults, while lifting one can bring faults to any day.
+		-- A new override can only remove faults, so it affects only open verdicts. Lifting an override can add faults,
+		-- so it affects closed verdicts too.
 		and (verdict.estado = 'aberta' or decision.suspensa_em is not null)
 		-- The day has an event of an overridden key.
 		and exists (
 			select from excecao_valor kept
 			cross join lateral (select * from evento_arquivado where pedido_id = kept.chave offset 0) event
 			where kept.excecao = @override and kept.efeitos is not null
-				-- Lifting an override affects the events from its version on. It affects older ones only if it also
-				-- kept the values of their effects.
+				-- Lifting an override affects the key's events at the overridden version and later. It affects earlier
+				-- events only if the override also declared effects to be right as they were sent.
 				and (decision.suspensa_em is null or event.versao >= kept.versao or kept.efeitos <> '{}')
 				and event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate)`
 
-// AfterOverride has those days checked again whose expected results have changed because an override came into force or
-// was lifted.
+// AfterOverride is called when an override comes into force or is lifted. Either changes the expected results, so it
+// marks the affected days for a new check.
 func AfterOverride(ctx context.Context, tx pgx.Tx, override int64) error {
 	if _, err := tx.Exec(ctx, recheckAfterOverrideSQL, pgx.StrictNamedArgs{"override": override}); err != nil {
 		return fmt.Errorf("verdicts that an override outdates: %w", err)
@@ -74,8 +78,8 @@ func AfterOverride(ctx context.Context, tx pgx.Tx, override int64) error {
 	return nil
 }
 
-// recheckAfterEditSQL marks a check whose repair has met a row that somebody edited. The check no longer shows the
-// table as it is, so approving it again would not help.
+// recheckAfterEditSQL marks a check as outdated if its apply failed on a row that somebody had edited. The check's
+// simulation no longer matches the table, so approving it again would not help.
 const recheckAfterEditSQL = `
 	update verificacao set refazer = true
 	where execucao_id = (select simulacao_id from reprocessamento where id = @apply) and removida_em is null
@@ -83,8 +87,8 @@ const recheckAfterEditSQL = `
 		and exists (select from reprocessamento_falha
 			where execucao_id = @apply and motivo_msg->>'codigo' = @edited_code::text)`
 
-// watchedChecksSQL returns the newest check of each day that is marked as outdated, or is due to have its events
-// counted.
+// watchedChecksSQL returns the checks that may have to be repeated. It takes the newest check of each day, and returns
+// it if it is marked as outdated, or if it is time to count whether the day has gained events.
 const watchedChecksSQL = `
 	select id, refazer as is_outdated, janela_de as from, janela_ate as to,
 		coalesce(contada_em, criado_em) as counted_at
@@ -129,8 +133,9 @@ func (c watchedCheck) mayBeOutdated(arrivals arrival.Arrivals) bool {
 	return c.IsOutdated || c.From == nil || c.To == nil || arrivals.MayHaveGrown(*c.From, *c.To, c.CountedAt)
 }
 
-// Outdated returns the checks of a schedule and a handler whose days have to be checked again, because they were marked
-// for that or have gained events. A day whose events were counted after the given time is not counted again.
+// Outdated returns the ids of the checks that have to be repeated, for one schedule and handler. A check is repeated if
+// it was marked as outdated, or if its day has gained events. A day whose events were counted after the given time is
+// not counted again.
 func Outdated(ctx context.Context, on interface {
 	db.Querier
 	db.Beginner

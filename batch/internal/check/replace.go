@@ -14,8 +14,9 @@ import (
 // or has an open finding.
 const isUndecidedSQL = ` in ('comparando', 'aberta')`
 
-// replaceByLaterCheckSQL replaces the open verdicts of a day that has been checked again in full, so that one fault is
-// one finding. The caller adds a condition that selects the check or the handler.
+// replaceByLaterCheckSQL marks an open verdict as replaced once a later check has gone through the same day in full.
+// Otherwise the same fault would appear in two findings. The caller appends a condition that selects the check or the
+// handler.
 const replaceByLaterCheckSQL = `
 	update verificacao older set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
 	from verificacao newer, reprocessamento older_run, reprocessamento newer_run
@@ -30,14 +31,16 @@ const replaceByLaterCheckSQL = `
 				newer_run.tipos, newer_run.pedidos)
 		-- The newer check went through all its events, and has been judged.
 		and newer.julgada_em is not null and newer_run.estado in ('concluido', 'parcial')
-		-- A check with lag may have missed faults, so it replaces no verdict. The exception is a verdict from between a
-		-- deploy and its acceptance, which reports values that are now accepted.
+		-- The newer check must have no lag, because lag may hide faults. Lag is allowed if the older check ran between
+		-- a deploy and its acceptance, and the newer one ran after the acceptance. The older verdict then reports
+		-- values that are no longer faults.
 		and ((newer.restante->>'Lag')::bigint = 0 or exists (
 			select from mudanca version
 			where version.manipulador = older_run.manipulador and version.aceito is not null
 				and older_run.planejado_em between version.vista_em and version.aceita_em
 				and newer_run.planejado_em > version.aceita_em))
-		-- A later deploy must not close what the code before it has found.
+		-- If code was deployed after the older check, a check with that code could hide the older one's faults. So the
+		-- older verdict stays open in the two cases below.
 		and not exists (
 			select from mudanca present, lateral (
 				select * from mudanca where manipulador = older_run.manipulador and vista_em <= older_run.planejado_em
@@ -54,8 +57,9 @@ const replaceByLaterCheckSQL = `
 						and exists (select from unnest(@faults::text[]) fault
 							where (older.restante->>fault)::bigint > coalesce((newer.restante->>fault)::bigint, 0)))))`
 
-// replaceByDeploySQL replaces the open verdicts whose faults are all part of a deploy's open finding, so that one
-// deploy is one finding. The caller adds a condition that selects the check or the handler.
+// replaceByDeploySQL marks an open verdict as replaced if all its faults are part of a deploy's open finding. Otherwise
+// one deploy would also leave a separate finding for each checked day. The caller appends a condition that selects the
+// check or the handler.
 const replaceByDeploySQL = `
 	update verificacao verdict set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false
 	from reprocessamento simulation, mudanca version, mudanca_dia day
@@ -66,9 +70,11 @@ const replaceByDeploySQL = `
 		-- The deploy's comparison has covered the same day, and found no fault from before the deploy.
 		and (day.mudanca, day.dia, day.fim) = (version.numero, simulation.janela_de, simulation.janela_ate)
 		and day.resultado ? 'Evidence' and not day.resultado ? 'Earlier'
-		-- The verdict has nothing that only a check can report, and no lag that could still become a fault.
+		-- The verdict reports no empty day, unfinished simulation or vanished event type, since a deploy's finding
+		-- cannot include those. It also has no lag, which could still become a fault.
 		and not verdict.restante ?| '{Usual,Unfinished,Vanished}' and (verdict.restante->>'Lag')::bigint = 0
-		-- No apply has worked since that comparison, because counts from before a repair prove nothing.
+		-- No apply has run since the deploy's comparison of the day. Otherwise the deploy's counts, which are used
+		-- below, could include faults that have been repaired since.
 		and not exists (
 			select from reprocessamento repair
 			where repair.manipulador = version.manipulador and repair.modo = 'aplicar'
@@ -87,21 +93,23 @@ func faultNames() []string {
 	return names
 }
 
-// Deploy is a change of a handler's code, as its checks see it.
+// Deploy has the facts about a change of a handler's code that [Outdate] needs to update the handler's verdicts.
 type Deploy struct {
 	Handler    string
 	SeenAt     time.Time
 	AcceptedAt *time.Time
 	// Begins and Ends are the windows of the days whose results the deploy may have changed.
 	Begins, Ends []time.Time
-	// UnsettledSince is set while the deploy's finding is open. Verdicts from before that time stay as they are,
-	// because they are the only evidence of which faults are older than the deploy.
+	// UnsettledSince is the time of the oldest deploy whose finding is still open, or nil if this deploy's finding is
+	// not open. Checks from before that time are not repeated, because their verdicts are the only evidence of which
+	// faults are older than the deploy.
 	UnsettledSince *time.Time
 }
 
-// Outdate updates a handler's verdicts after the finding of its deploy has changed. It replaces the open verdicts that
-// the finding covers, and has the days of outdated ones checked again. Once the finding has closed, the days that it
-// covered are checked again too.
+// Outdate updates a handler's verdicts after the finding of its deploy has changed. An open verdict is marked as
+// replaced if the finding includes all its faults. A day is marked for a new check if the deploy or its acceptance has
+// made the day's verdict outdated. Once the finding has closed, the days whose verdicts it replaced are marked for a
+// new check too.
 func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 	args := pgx.StrictNamedArgs{"faults": faultNames(), "handler": d.Handler}
 	_, err := tx.Exec(ctx, replaceByDeploySQL+` and simulation.manipulador = @handler`, args)

@@ -22,18 +22,20 @@ const dueVerdictsSQL = `
 		-- The column vigiada is true for a verdict that is pending or open, or has lag.
 		select * from verificacao where vigiada
 		union
-		-- These verdicts have seen rows that are newer than any archived event, and wait for those events to arrive.
+		-- These checks found rows whose version matches no archived event, and are waiting for the missing events to be
+		-- archived.
 		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida') verdict
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 	where simulation.terminado_em is not null and simulation.manipulador = any(@handlers)
-		-- A comparison takes time for each event, so large checks pause longer. A last comparison in the future means
-		-- that the clock was ahead, and does not count.
+		-- A check is judged again only after a pause. The pause grows with the number of events, because large checks
+		-- take longer to compare. It is skipped if the last comparison is dated in the future, since the clock was
+		-- wrong then.
 		and (verdict.revista_em is null or clock_timestamp() not between verdict.revista_em
 			and verdict.revista_em + @pause::interval + verdict.eventos / 10000 * interval '30 seconds')
 	order by verdict.revista_em nulls first limit 50`
 
-// Revisit judges open and lagging checks again, unless that was done within the given pause. One failure does not stop
-// the rest.
+// Revisit judges again the checks that are open or have lag. It skips those that were judged within the given pause. If
+// judging one check fails, it still judges the others.
 func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, pause time.Duration) error {
 	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueVerdictsSQL,
 		pgx.StrictNamedArgs{"handlers": slices.Collect(maps.Keys(reader.Handlers())), "pause": pause})
@@ -51,15 +53,18 @@ const checksUnderApplySQL = `
 	cross join lateral (
 		select numero, execucao_id, restante from verificacao where vigiada
 		union
-		-- Only a revert can bring faults to a verdict that is clean, repaired or acknowledged.
+		-- Clean, repaired and acknowledged verdicts are judged again only if the apply was reverted, because only a
+		-- revert can add faults to them.
 		select numero, execucao_id, restante from verificacao
 		where apply.revertido_em is not null and estado in ('reparada', 'em-ordem', 'reconhecida')
 			and removida_em is null) verdict
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 	where apply.id = @apply and simulation.manipulador = apply.manipulador and simulation.terminado_em is not null
-		-- The two share positions. An empty or failed simulation has none, so it is always judged again.
+		-- The positions of the simulation and the apply overlap. An empty or failed simulation has no positions, so its
+		-- check is always judged again.
 		and (simulation.faixa && apply.faixa or coalesce(simulation.eventos, 0) = 0
-			-- A wrong or missing row may also be mended by the apply of a later event of its key.
+			-- A check with wrong or missing rows is judged again even without an overlap, because the apply may have
+			-- fixed such a row through a later event of the same key.
 			or (verdict.restante->>'Wrong')::bigint + (verdict.restante->>'Absent')::bigint > 0)
 	order by verdict.numero desc`
 

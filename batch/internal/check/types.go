@@ -13,16 +13,17 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// If a producer renames a type of event, the handler is never asked about those events, so no row or effect appears to
-// be missing. Only the numbers of events show it. Each verdict therefore stores how many events of each type its day
-// had.
+// This file detects event types that stop arriving. If a producer renames a type, the handler is never called for the
+// renamed events, so no row or effect appears to be missing. The only sign is that the old type has fewer events than
+// usual. Each verdict therefore stores how many events of each type its day had.
 
-// minUsualEvents is how many events a type must usually have, before a day without any is reported and not put down to
-// chance.
+// minUsualEvents is how many events a type must usually have per day for its absence to be reported. A rarer type may
+// be absent for a day by chance.
 const minUsualEvents = 10
 
 const (
-	// countTypesSQL stores the day's events by type. It counts them only if the caller does not know them already.
+	// countTypesSQL stores in a verdict how many events of each type its day had. It counts them in the archive, unless
+	// the caller passes the counts.
 	countTypesSQL = `
 		update verificacao verdict set tipos = coalesce(@known::jsonb, (
 			select coalesce(jsonb_object_agg(tipo, events), '{}') from (
@@ -32,7 +33,8 @@ const (
 		from reprocessamento simulation
 		where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null
 			and verdict.tipos is null
-			-- A day that had not ended when it was checked is not comparable.
+			-- No counts are stored if the day had not ended when its check was queued, because part of a day cannot be
+			-- compared with whole days.
 			and simulation.janela_ate <= simulation.criado_em`
 
 	// typesOfDaysSQL reads the counts of a check's own day, followed by those of comparable earlier days.
@@ -44,14 +46,14 @@ const (
 		join verificacao other on other.agenda = verdict.agenda and other.tipos is not null and (
 			other.numero = verdict.numero
 			or (other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days' and other.tipos <> '{}'
-				-- A day with a vanished type counts only once that is acknowledged, so that a long outage never becomes
-				-- usual.
+				-- An earlier day on which a type had vanished is used only if its verdict is clean or acknowledged.
+				-- Otherwise a long outage would make the type's absence look normal.
 				and (other.estado in ('em-ordem', 'reconhecida') or not other.restante ? 'Vanished')))
 		where verdict.execucao_id = @check and verdict.removida_em is null and verdict.tipos is not null
 		order by other.dia desc, other.numero desc`
 )
 
-// typesOfDay are the events of a checked day, by type.
+// typesOfDay holds the number of events of each type on one checked day.
 type typesOfDay struct {
 	Events map[string]int64
 	// Ago is the number of days by which this day precedes the judged one.
@@ -60,8 +62,8 @@ type typesOfDay struct {
 	Acknowledged string
 }
 
-// vanishedType returns a type of event that the handler takes, and that has vanished or been replaced on the check's
-// day. It returns nil if there is none.
+// vanishedType returns one of the handler's event types that usually occurs, but is absent on the check's day or seems
+// to have been renamed to a type that no handler takes. It returns nil if there is none.
 func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, all replay.Handlers) (
 	*replay.VanishedType, error,
 ) {
@@ -88,7 +90,8 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 	return findVanished(days[0].Events, days[1:], types, isHandled), nil
 }
 
-// findVanished compares a day with earlier ones, which are given newest first.
+// findVanished returns the first of the given event types that has vanished today, or seems to have been renamed to a
+// type that no handler takes. It compares today's counts with those of earlier days, which must be sorted newest first.
 func findVanished(today map[string]int64, days []typesOfDay, types []string, isHandled func(string) bool,
 ) *replay.VanishedType {
 	for _, name := range types {
@@ -119,7 +122,7 @@ func findVanished(today map[string]int64, days []typesOfDay, types []string, isH
 	return nil
 }
 
-// isNewType reports whether most of the earlier days lack a type.
+// isNewType reports whether the earlier days usually had no events of the named type.
 func isNewType(earlier []typesOfDay, name string) bool { return usualEvents(earlier, name) == 0 }
 
 // usualEvents returns how many events of one type the earlier days usually had.

@@ -16,7 +16,8 @@ const earlierDaysSQL = `
 	from verificacao verdict
 	join verificacao other on other.agenda = verdict.agenda
 		and other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days'
-		-- An empty day counts only if it was clean or acknowledged, so that a long outage never becomes usual.
+		-- A day without events is used only if its verdict is clean or acknowledged. Otherwise a long outage would make
+		-- empty days look normal.
 		and (other.eventos > 0 or (other.estado in ('em-ordem', 'reconhecida') and not other.restante ? 'Unfinished'))
 	where verdict.execucao_id = @check and verdict.removida_em is null
 	order by other.dia desc, other.numero desc`
@@ -34,8 +35,9 @@ func readUsualEvents(ctx context.Context, tx pgx.Tx, id string) (int64, error) {
 	return usualOf(days), err
 }
 
-// usualOf returns the median number of events on the same weekday, since a shop may close on Sundays. If no such day is
-// known, it returns the median of all days, or 0 if those are fewer than three.
+// usualOf returns how many events to expect on the judged day. That is the median of the earlier days that fall on the
+// same weekday, since a shop may, for example, close on Sundays. Without such days it is the median of all given days,
+// or 0 if there are fewer than three.
 func usualOf(days []eventsOfDay) int64 {
 	var sameWeekday, all []int64
 	for _, day := range days {

@@ -25,7 +25,8 @@ const (
 			aberta_em = case when @state = 'aberta' and estado <> 'aberta' then clock_timestamp() else aberta_em end
 		where numero = @change`
 
-	// forgetExamplesSQL removes examples that nobody needs any more, because they may hold personal data.
+	// forgetExamplesSQL removes the examples of differing values from a change's days once they are no longer needed.
+	// The examples may hold personal data.
 	forgetExamplesSQL = `
 		update mudanca_dia set resultado = resultado #- '{Values,Examples}' #- '{Presence,Examples}'
 		where mudanca = @change
@@ -38,16 +39,17 @@ const (
 		select exists (select from mudanca version
 			join reprocessamento simulation on simulation.id = version.execucao_id
 			where version.numero = @change and simulation.estado <> 'cancelado'
-				-- The simulation covers all differences.
+				-- The simulation's time window includes all events whose results differ.
 				and simulation.janela_de <= @first and simulation.janela_ate > @last
-				-- Nothing was accepted after it began.
+				-- Nobody has accepted members of the change since the simulation began.
 				and (version.aceita_em < simulation.iniciado_em) is not false
-				-- A new simulation is needed once this one was applied, all its effects are settled, and differences
-				-- still remain.
+				-- The simulation is not used up. It is used up once it has been applied and all effects are settled,
+				-- because any differences that remain then need a new simulation.
 				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)
 					or exists (
 					select from reprocessamento apply where apply.simulacao_id = simulation.id
-						-- The apply is running, or ended after the comparison, or is a canary that may go on.
+						-- The simulation stays usable while the final result of its apply is unknown: the apply is
+						-- running, or ended after the differences were counted, or is a canary that can be continued.
 						and (apply.terminado_em is null or apply.terminado_em > @compared_at
 							or (apply.estado <> 'cancelado' and apply.estado <> 'concluido'
 								and reprocessamento_situacao(apply) = 'aberto' and apply.limites ? 'Effects')))))`
@@ -70,7 +72,8 @@ func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (
 		if err != nil {
 			return err
 		}
-		// If a person has decided or an apply has ended since some day was compared, that day is compared again first.
+		// The finding must not be based on outdated comparisons. If a day has to be compared again, for example after a
+		// decision or an apply, the finding is left for a later call.
 		isOutdated := func(day storedDay) bool { return v.needOfDay(day, time.Time{}) == needsComparison }
 		hasNewWork = slices.ContainsFunc(v.days, isOutdated)
 		if hasNewWork {
@@ -114,8 +117,9 @@ func (v codeVersion) isRecorded(state change.State) bool {
 	return state == v.State && !v.followsConclusion(v.DecidedAt) && !slices.ContainsFunc(v.days, wasComparedSince)
 }
 
-// storeFinding stores the finding unless it is up to date. If its state has changed or a person has decided, it also
-// updates the verdicts of the handler's checks, and returns true.
+// storeFinding stores the finding, unless the stored one is up to date. If the finding's state has changed, or a person
+// has decided about it since it was last stored, storeFinding also updates the verdicts of the handler's checks. It
+// returns true in that case.
 func (w *Watcher) storeFinding(ctx context.Context, tx pgx.Tx, v codeVersion, finding deployFinding,
 	state change.State,
 ) (bool, error) {
@@ -144,8 +148,8 @@ func (w *Watcher) storeFinding(ctx context.Context, tx pgx.Tx, v codeVersion, fi
 		Handler: v.Change.Handler, SeenAt: v.SeenAt, AcceptedAt: v.AcceptedAt,
 		Begins: finding.begins, Ends: finding.ends,
 	}
-	// The days before the compared ones have no digests. A deploy that changed any compared day may have changed those
-	// too.
+	// Days before v.From were not compared, so no digest shows whether the deploy changed their results. If it may have
+	// changed any compared day, all those older days are treated as changed too.
 	if len(finding.begins) > 0 {
 		deployed.Begins = append(deployed.Begins, time.Time{})
 		deployed.Ends = append(deployed.Ends, v.From)
@@ -214,8 +218,8 @@ const (
 			and (version.substituida_em is not null or day.dia >= version.janela_ate)`
 )
 
-// removeObsolete removes the simulations of findings that a deploy has replaced, and the digests that no new version
-// can use.
+// removeObsolete removes the simulations that were queued to repair the findings of code that has since been replaced.
+// It also removes the digests of days that are too old for any future deploy to compare.
 func (w *Watcher) removeObsolete(ctx context.Context, watched *watchedHandler) error {
 	abandoned, err := db.Collect(ctx, roundtrip.Unprepared(w.Pool), pgx.RowTo[string], obsoleteSimulationsSQL,
 		watched.Handler)

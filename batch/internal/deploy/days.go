@@ -18,7 +18,7 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// dueDay is a day of a version, with the work that is due for it.
+// dueDay is one calendar day of events, with the work that the current version of the code has to do for it.
 type dueDay struct {
 	storedDay
 	need dayNeed
@@ -37,8 +37,8 @@ const (
 			resultado, lido_em, contado_em, comparado_em)
 		select numero, @from, @to, @read, @last, @events, @values, @shape, @inputs, nullif(@members::jsonb, 'null'),
 			@result::jsonb, @at::timestamptz, @counted::timestamptz, case when @compared then @at::timestamptz end
-		-- Nothing is stored for a version that was replaced meanwhile. The result may quote personal data, and a purge
-		-- searches only current versions.
+		-- Nothing is stored if the version has been replaced meanwhile. The result may quote personal data, which a
+		-- purge would miss because it searches only current versions.
 		from mudanca where numero = @change and substituida_em is null
 		on conflict (mudanca, dia) do update
 		set (fim, lidos, posicao, eventos, valores, forma, entradas, membros, lido_em, contado_em) = (
@@ -46,11 +46,13 @@ const (
 				excluded.entradas, excluded.membros, excluded.lido_em, excluded.contado_em),
 			resultado = case when @compared then excluded.resultado else day.resultado end,
 			comparado_em = coalesce(excluded.comparado_em, day.comparado_em)
-		-- The newer of two concurrent results wins. A time in the future was written while the clock was ahead.
+		-- Of two concurrent results, the newer one wins. A stored result that is dated in the future is always
+		-- overwritten, because the clock was wrong when it was written.
 		where day.lido_em <= excluded.lido_em or day.lido_em > clock_timestamp()`
 )
 
-// dueDays returns all days of a version with what they need, newest first.
+// dueDays returns each day from today back to v.From, with the work that is due for it. Days that need no work are
+// included.
 func (v codeVersion) dueDays(round Round) (days []dueDay) {
 	today := schedule.DayOf(v.Now, v.zone)
 	oldest := today.Add(-v.Watch.Days).Start()
@@ -61,13 +63,15 @@ func (v codeVersion) dueDays(round Round) (days []dueDay) {
 		if day.From.Before(oldest) && day.need < needsComparison && v.State != change.Comparing {
 			day.need = needsNothing
 		}
-		// A count that lies in the future was made by a clock that has been set back since, and cannot be relied on.
+		// A day's events are counted again only if more may have arrived since the last count. If that count is dated
+		// in the future, the clock has been set back and the date is unreliable, so the day is counted anyway.
 		wasCountedAhead := day.CountedAt.After(v.Now)
 		if day.need == needsCount && !wasCountedAhead && !round.arrivals.MayHaveGrown(day.From, day.To, day.CountedAt) {
 			day.need = needsNothing
 		}
-		// Whenever a new day is digested, the last day with events before it is digested again. If that digest differs,
-		// then data that the handler reads has changed.
+		// This detects changes in data that the handler reads. Whenever a day gets its first digest, the nearest
+		// earlier day with events is digested again. If the same code now gives another digest for the same events, the
+		// data has changed.
 		if probesData && day.Read > 0 {
 			day.need = max(day.need, needsDigest)
 			probesData = false
@@ -79,7 +83,8 @@ func (v codeVersion) dueDays(round Round) (days []dueDay) {
 	return days
 }
 
-// compareDays works the days that are due, newest first. It returns false if it had to yield before the last one.
+// compareDays counts, digests or compares each day as needed, newest first. It returns false if round.Yield stopped it
+// before all days were done.
 func (w *Watcher) compareDays(ctx context.Context, round Round, v codeVersion,
 	comparer *past.Comparer,
 ) (done bool, err error) {
@@ -137,8 +142,8 @@ func (w *Watcher) recountDay(ctx context.Context, v codeVersion, day *dueDay) er
 const lastEventSQL = `
 	select max(ocorrido_em) from evento_arquivado where ocorrido_em >= $1 and ocorrido_em < $2`
 
-// groupEmptyDays returns the days to work next, which is usually only the first one. Consecutive days without events
-// and with the same need are worked together, because each would otherwise cost a dozen statements.
+// groupEmptyDays returns the days to process next, which is usually just days[0]. Consecutive days that have no events
+// and need the same work are returned together, because each would otherwise cost a dozen SQL statements.
 func (w *Watcher) groupEmptyDays(ctx context.Context, days []dueDay) ([]dueDay, error) {
 	if end := slices.IndexFunc(days, func(d dueDay) bool { return d.need != days[0].need }); end > 0 {
 		days = days[:end]
@@ -155,9 +160,11 @@ func (w *Watcher) groupEmptyDays(ctx context.Context, days []dueDay) ([]dueDay, 
 	return days[:max(empty, 1)], nil
 }
 
-// groupFoldDays returns all days from the first to the last that is due. Each result of a fold needs its key's whole
-// history, so the days are worked in one go. If one day is compared then all are, because a wrong row counts on the day
-// of its key's last event.
+// groupFoldDays returns the shortest range of days that includes every day with work due. A fold processes them
+// together, because each result needs all earlier events of its key.
+//
+// If one day needs a comparison, all days up to the deploy are marked for one. A row results from the events of many
+// days, but a wrong row is reported only on the day of its key's last event.
 func (v codeVersion) groupFoldDays(days []dueDay) []dueDay {
 	comparesAny := slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison })
 	first := len(days)
@@ -174,8 +181,8 @@ func (v codeVersion) groupFoldDays(days []dueDay) []dueDay {
 	return days[min(first, last):last]
 }
 
-// digestAndCompare passes consecutive days through the handler, and stores what each of them needs. They are given
-// newest first.
+// digestAndCompare runs the handler over the events of consecutive days, which must be sorted newest first. It stores
+// the digest of each day that has work due, and the comparison of each day that needs one.
 func (w *Watcher) digestAndCompare(ctx context.Context, v codeVersion, comparer *past.Comparer, days []dueDay) error {
 	if len(days) == 0 {
 		return nil
@@ -266,15 +273,18 @@ func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result
 		"events": digest.Events, "values": digest.Values, "shape": digest.Shape, "inputs": digest.Inputs,
 		"members": db.JSON(digest.Members), "result": db.JSON(result), "at": found.At,
 		"compared": day.need == needsComparison,
-		// This time precedes the comparison's snapshot, so an event that arrived in between is counted again later.
+		// The count is dated from before the comparison took its snapshot. An event that arrived in between then causes
+		// another count later, and cannot be missed.
 		"counted": v.Now,
 	})
 	return err
 }
 
-// resultOf returns the result of comparing a day. Which members the deploy changed is determined only at the day's
-// first comparison. Later the earlier digests may be gone, or an acceptance may have changed the values that a fold
-// starts from.
+// resultOf returns the result of comparing a day.
+//
+// The day's first comparison determines which members the deploy changed, and later comparisons reuse that answer. They
+// could not compute it reliably: the old code's digests may have been removed, or an acceptance may have changed the
+// values that a fold starts from.
 func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult,
 	known []past.StoredDigest,
 ) dayResult {
@@ -287,8 +297,8 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		for _, k := range known {
 			if k.Version != v.Number {
 				result.Against[k.Version] = found.Towards(k, v.earlier, known)
-				// Each version hands its count of acknowledged differences on to the next. The loop ends with the
-				// newest, which has the total.
+				// Assigning is enough, because each version's count of acknowledged differences includes those of its
+				// predecessors, and the newest version comes last in the loop.
 				result.Waived = k.Waived
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/schedule"
 )
 
-// deployFinding is the sum of the comparisons of all days of a version.
+// deployFinding adds up the daily comparisons of one version of the code.
 type deployFinding struct {
 	change.Comparison
 	unsettled int64
@@ -33,8 +33,8 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 		finding.Events += day.Result.Events
 		finding.Omitted.Add(day.Result.Omitted)
 		against = append(against, day.Result.Against)
-		// An earlier release of Reprise compared this day, in another format. Open findings have such days compared
-		// again, so this result is obsolete.
+		// A result without Evidence is in an obsolete format, so its differences are not counted. If the finding is
+		// open, such a day is compared again.
 		if day.Result.Evidence == nil {
 			continue
 		}
@@ -61,8 +61,9 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 	return finding
 }
 
-// splitByCause returns the differences of a day that belong to the deploy's finding, and those that belong to the day's
-// check. The argument blamesMissing says whether missing results of undigested events count against the deploy.
+// splitByCause divides a day's differences into those that the deploy caused, and older ones that the day's check has
+// to report. If a result is missing for an event that the earlier code never digested, the cause is unknown. Such
+// results are attributed to the deploy if blamesMissing is true.
 func (r dayResult) splitByCause(blamesMissing bool) (ofDeploy, earlier change.Tally) {
 	ofDeploy.Add(r.Deploy)
 	earlier.Add(r.Earlier)
@@ -81,9 +82,11 @@ func (v codeVersion) anyEvidence(holds func(past.Evidence) bool) bool {
 	})
 }
 
-// mayHaveChangedPresence decides about missing rows and effects of events that the earlier code never digested. It
-// returns false if the digests of other events show that the deploy has added no rows and no kinds of effect. The
-// missing results are then left for the checks to report.
+// mayHaveChangedPresence reports whether the deploy is blamed for rows and effects that are missing for events which
+// the earlier code never digested. They may be missing simply because only the new code produces them.
+//
+// It returns false if the digests of other events show that the old and the new code produce the same rows and kinds of
+// effect. The checks then report the missing results instead.
 func (v codeVersion) mayHaveChangedPresence() bool {
 	var missing change.Tally
 	for _, day := range v.days {
@@ -101,14 +104,16 @@ func (v codeVersion) isShownChanged(id past.MemberID, ofPresence bool) bool {
 	return v.anyEvidence(func(e past.Evidence) bool { return e.Shows(id, ofPresence) })
 }
 
-// isShownUnchanged reports whether some day's digests have a member, and none shows that the deploy changed it.
+// isShownUnchanged reports whether the digests prove that the deploy left a member unchanged. The old and the new code
+// must agree on the member on at least one day, and differ in it on none.
 func (v codeVersion) isShownUnchanged(id past.MemberID, ofPresence bool) bool {
 	return !v.isShownChanged(id, ofPresence) &&
 		v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
 }
 
-// changedByLastDeploy returns the members that the latest deploy changed, as opposed to earlier deploys whose findings
-// are still open. Deploys that changed no result are skipped. It returns nothing if no earlier finding is open.
+// changedByLastDeploy returns the members that the latest deploy changed, so that they can be told from those changed
+// by earlier deploys whose findings are still open. If the latest deploy changed no result, the deploy before it is
+// used, and so on. The list is empty if no earlier finding is open.
 func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 	for _, version := range slices.Backward(v.earlier.Recent()) {
 		for _, day := range v.days {
@@ -126,8 +131,9 @@ func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 // acceptableMembers returns the members that a person may accept. Missing effects can be accepted only if the deploy
 // has introduced their kind.
 //
-// A member that the latest deploy did not provably change may hide a fault. It is marked, so that "change accept" takes
-// it only if the person names it.
+// A member may differ although the digests do not attribute that to the latest deploy, and accepting it could then hide
+// a fault. Such a member is marked as Inherited or Unproven, so that "change accept" accepts it only if the person
+// names it.
 func (v codeVersion) acceptableMembers(members []change.Member) (judged []change.Member) {
 	lastChanged := v.changedByLastDeploy()
 	for _, m := range members {
@@ -150,9 +156,9 @@ func (v codeVersion) acceptableMembers(members []change.Member) (judged []change
 	return judged
 }
 
-// addChangedColumns offers a changed column for acceptance even if no compared row differs in it. The consumer may have
-// rewritten all recent rows with the new code. Older rows still have the old values, and without an acceptance a later
-// replay would overwrite them.
+// addChangedColumns lets a person accept a column that the deploy changed, even if all compared rows already have the
+// new values. That happens when the live consumer has rewritten all recent rows with the new code. Older rows still
+// have the old values, and without an acceptance a later replay would overwrite them.
 func (v codeVersion) addChangedColumns(differences *change.Tally) {
 	for _, column := range v.columns {
 		if v.differsFromAllRecent(past.IDOf("", column)) && !slices.Contains(v.AcceptedMembers, column) {
@@ -173,8 +179,8 @@ func (v codeVersion) differsFromAllRecent(id past.MemberID) bool {
 	})
 }
 
-// nextState returns the state of a change, given the differences that remain. It has every transition except an
-// acknowledgement, which a person makes directly.
+// nextState returns the next state of a change, given the differences that remain. It decides every transition except
+// the one to Acknowledged, which a person makes directly.
 func (v codeVersion) nextState(remaining change.Tally) change.State {
 	switch {
 	case v.State == change.Acknowledged && remaining.Count() <= v.Differences.Count():
@@ -189,9 +195,9 @@ func (v codeVersion) nextState(remaining change.Tally) change.State {
 	return change.Harmless
 }
 
-// isDoubted reports whether a repair with this code may spread a bug. An acknowledgement does not end the doubt. It
-// ends only if a trusted version agrees with the code, or if a person repairs the past with it, accepts it or trusts
-// it.
+// isDoubted reports whether this code is in doubt, which means that a repair with it might spread a bug. The doubt ends
+// if a trusted version gives the same results, or if a person accepts the code, trusts it or repairs the past with it.
+// Acknowledging the finding is not enough.
 func (v codeVersion) isDoubted(finding deployFinding) bool {
 	switch {
 	case v.Trusted || finding.Backed():

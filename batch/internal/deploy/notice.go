@@ -20,7 +20,8 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Watcher notices and compares new code of the handlers that have a scheduled check.
+// Watcher detects when a handler's code changes, and compares the new code's results with the ledger and the state. It
+// watches only handlers that have a scheduled check.
 type Watcher struct {
 	Pool  *pgxpool.Pool
 	Store *store.Store
@@ -47,7 +48,7 @@ type watchedHandler struct {
 	missedDeploy atomic.Bool
 }
 
-// Watch adds the handlers that schedules check.
+// Watch registers every handler that one of the given schedules checks.
 func (w *Watcher) Watch(schedules []store.Schedule) {
 	of := map[string]*watchedHandler{}
 	w.tolerances = map[string]*replay.Tolerance{}
@@ -78,8 +79,8 @@ const (
 		select numero as number, codigo as code, erro is not null as broken, vista_em as seen_at, ultima_em as last_at,
 			maquinas as machines
 		from mudanca where manipulador = $1 and substituida_em is null for no key update`
-	// confirmVersionSQL notes that a host still runs the current version. It also adds the types, which earlier
-	// releases did not store.
+	// confirmVersionSQL records that a host still runs the current version. It also stores the handler's event types if
+	// the version's row lacks them.
 	confirmVersionSQL = `
 		update mudanca set ultima_em = clock_timestamp(), tipos = coalesce(tipos, @types::text[]),
 			maquinas = case when @machine = any(maquinas) then maquinas
@@ -87,9 +88,9 @@ const (
 		where numero = @change`
 	lastCodeOfHostSQL = `
 		select codigo from mudanca where manipulador = $1 and $2 = any(maquinas) order by numero desc limit 1`
-	// retireVersionSQL marks a version as replaced. It removes the examples, because they hold personal data and a
-	// purge searches only current versions. Each day keeps the number of its acknowledged differences, so that no later
-	// version reports them again.
+	// retireVersionSQL marks a version of the code as replaced. It removes the examples of differing values, because
+	// they hold personal data and a purge does not search replaced versions. Of each day's result it keeps only the
+	// number of acknowledged differences, so that no later version reports them again.
 	retireVersionSQL = `
 		with days as (
 			update mudanca_dia day set resultado = jsonb_build_object('Waived', coalesce((resultado->>'Waived')::bigint, 0) + (
@@ -106,7 +107,8 @@ const (
 			@since::timestamptz is not null, @data, @types::text[], @machines::text[], nullif(@stated, '')`
 )
 
-// versionInUseFor is how long after its last pass a version is assumed to be still running on its hosts.
+// versionInUseFor is how long a version of the code is assumed to be still deployed after a runner last reported using
+// it.
 const versionInUseFor = 26 * time.Hour
 
 type currentVersion struct {
@@ -170,8 +172,9 @@ func (w *Watcher) noticeVersion(ctx context.Context, tx pgx.Tx, watched *watched
 	return w.insertVersion(ctx, tx, watched, now, next)
 }
 
-// hasMissedDeploy reports whether this host's older code is a missed deploy and not a rollback. That is so if the
-// host's code has not changed, while other hosts run a newer version that it never had.
+// hasMissedDeploy reports whether this host runs older code because a deploy did not reach it, and not because of a
+// rollback. A deploy was missed if the host's code is unchanged, while other hosts run a newer version that this host
+// never had.
 func (w *Watcher) hasMissedDeploy(ctx context.Context, tx pgx.Tx, watched *watchedHandler, current currentVersion,
 	now time.Time,
 ) (bool, error) {
@@ -231,7 +234,8 @@ func (w *Watcher) insertVersion(ctx context.Context, tx pgx.Tx, watched *watched
 ) error {
 	today := schedule.DayOf(now, watched.zone)
 	stated := ""
-	// After a broken deploy a daemon still runs the previous code, so the version that it states would be wrong.
+	// The handler is asked for its version label, such as a git commit, only if the new code has started. Otherwise a
+	// daemon would still be running the previous code, and would answer with that code's label.
 	if v.failure == "" {
 		stated = w.statedVersionOf(watched)
 	}

@@ -15,8 +15,9 @@ const markReferredSQL = `
 	update mudanca_dia set resultado = resultado || jsonb_build_object('Referred', $3::bigint)
 	where mudanca = $1 and dia = $2`
 
-// daysToRefer returns the past days that have new differences which the deploy did not cause. Differences are not new
-// if they were handed to the day's check before, or were acknowledged.
+// daysToRefer returns the past days that may need a check, because they have differences that the deploy did not cause.
+// It omits a day if [codeVersion.referToChecks] has already dealt with those differences, or if a person has
+// acknowledged them.
 func (v codeVersion) daysToRefer() (days []storedDay) {
 	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.comparedDays() {
@@ -29,8 +30,8 @@ func (v codeVersion) daysToRefer() (days []storedDay) {
 	return days
 }
 
-// referToChecks makes sure that differences which the deploy did not cause are reported too. It queues a check of each
-// day that has some, unless the day's verdict already has them. It reports whether it has queued any.
+// referToChecks makes sure that differences which the deploy did not cause are reported too. It queues a check for each
+// day with such differences, unless the day's verdict already includes them. It returns true if it has queued a check.
 func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
 	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.daysToRefer() {
@@ -39,8 +40,8 @@ func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool,
 		if err != nil && !db.IsNoRows(err) {
 			return false, err
 		}
-		// Missing results alone do not start the first check of a day, because it may be imported history whose effects
-		// nobody wants.
+		// A day that was never checked gets a check only if it has wrong values or unwanted effects. Missing results
+		// are not enough, because the day's events may be imported history whose effects nobody wants.
 		wasChecked := err == nil
 		hasWrongValues := earlier.Wrong+earlier.OtherValue+earlier.Unwanted > 0
 		if (wasChecked || hasWrongValues) && !known.Accounts(earlier.Count()-day.Result.Waived) {

@@ -21,7 +21,8 @@ import (
 
 // Round has the options for one call of [Watcher.Tend].
 type Round struct {
-	// Since keeps work from being repeated: a day that was compared or counted after this time is recent enough.
+	// Since prevents repeated work. A day that was compared or counted after this time is not due for another routine
+	// comparison or count.
 	Since time.Time
 	// Yield is called before each day, and ends the round by returning false. It may be nil.
 	Yield func(context.Context) bool
@@ -36,7 +37,8 @@ func (w *Watcher) Tend(ctx context.Context, round Round) (hasNewWork bool, err e
 	if !w.Watches() {
 		return false, nil
 	}
-	// If this fails, the round goes on and counts the events of every day.
+	// The arrivals only help to skip days without new events. If they cannot be read, the round goes on and counts the
+	// events of every day.
 	round.arrivals, err = arrival.Look(ctx, w.Pool)
 	effects := past.NewLedger(w.Pool, w.Rules, w.Log)
 	defer effects.Close()
@@ -63,7 +65,8 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 	}
 	hasNewWork, err = w.Store.Redeploy(ctx, watched.Handler, w.Loaded)
 	if err != nil || hasNewWork {
-		// A scheduled replay was queued again with the new code, and runs before the comparison.
+		// Scheduled replays that were queued with the old code have just been switched to the new code, or cancelled.
+		// The runner deals with them first, and the comparison waits for a later round.
 		return hasNewWork, err
 	}
 	if !v.isAtRest(round) {
@@ -99,7 +102,8 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 	return hasNewWork, w.removeObsolete(ctx, watched)
 }
 
-// isAtRest reports whether a round has nothing to store, compare or conclude for a version.
+// isAtRest reports whether a round can skip the comparison of this version. It can if no day needs work, all accepted
+// values are stored, and the finding is up to date and not open.
 func (v codeVersion) isAtRest(round Round) bool {
 	isDue := func(d dueDay) bool { return d.need != needsNothing }
 	if v.LacksValues || v.State == change.Open || slices.ContainsFunc(v.dueDays(round), isDue) {
@@ -108,9 +112,9 @@ func (v codeVersion) isAtRest(round Round) bool {
 	return v.isRecorded(v.nextState(v.sumUpDays().Differences)) && len(v.daysToRefer()) == 0
 }
 
-// comparerOf prepares the comparison of a handler. It first copies the values of any acceptance that has not stored
-// them yet. That is the case if the acceptance was made with an earlier release of Reprise, or on a host that lacks the
-// handler's configuration.
+// comparerOf prepares the comparison of a handler. It first copies accepted values from the team's table, for each
+// acceptance that has not stored them yet. For example, an acceptance cannot store them if it is made on a host that
+// lacks the handler's configuration.
 func (w *Watcher) comparerOf(ctx context.Context, watched *watchedHandler,
 	effects *ledger.Ledger,
 ) (*past.Comparer, error) {

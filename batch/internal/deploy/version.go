@@ -35,8 +35,8 @@ type versionFacts struct {
 	ConcludedAt *time.Time
 	// ValuesDecidedAt is when an acceptance or an override last came into force or was lifted.
 	ValuesDecidedAt *time.Time
-	// MaybeMendedAt is when a difference may last have been mended, by a finished apply of the handler or by any
-	// decision.
+	// MaybeMendedAt is the last time at which something happened that could have removed a difference: an apply of the
+	// handler ended, or a person made a decision of any sort.
 	MaybeMendedAt *time.Time
 	Reverted      *time.Time
 	// LacksValues says that an acceptance has not stored the values of its rows yet.
@@ -46,18 +46,20 @@ type versionFacts struct {
 // storedDay is what the database has of one day for one version of the code.
 type storedDay struct {
 	From, To time.Time
-	// Read is the number of the day's events. It is negative if a purge or a reset has changed them since.
+	// Read is the number of events that were read for the day's digest. It is negative if the digest is outdated,
+	// because events have since been purged or removed from the archive.
 	Read              int64
 	Result            dayResult
 	ReadAt, CountedAt time.Time
 	ComparedAt        *time.Time
-	// HasMembers is false for the digest of an earlier release, which did not digest each member.
+	// HasMembers is false if the stored digest is in a format that has no separate hash for each member.
 	HasMembers bool
 	// HasNewFinding says that a check has opened a finding about the day since the day was digested.
 	HasNewFinding bool
 }
 
-// dayResult is the comparison of a day. A day that is only digested has none.
+// dayResult is the result of comparing one day with the ledger and the state. It is empty for a day that was digested
+// but not compared.
 type dayResult struct {
 	past.Causes
 	Events    int64          `json:",omitempty"`
@@ -67,11 +69,13 @@ type dayResult struct {
 	Differed bool `json:",omitempty"`
 	// Against says how the day's results relate to those of each earlier version.
 	Against map[int64]past.Likeness `json:",omitempty"`
-	// Evidence says which members the deploy has changed on this day. Earlier releases of Reprise did not store it.
+	// Evidence says which members the deploy has changed on this day. It is nil if the day was not compared, or if its
+	// result is stored in an obsolete format.
 	Evidence *past.Evidence `json:",omitempty"`
 
-	// These count differences that the deploy did not cause. Waived ones were acknowledged with an earlier change, and
-	// referred ones were handed to the day's check.
+	// Waived and Referred count differences that the deploy did not cause. Waived counts those that a person
+	// acknowledged in the finding of an earlier deploy. Referred counts those that were left for the day's check to
+	// report.
 	Waived, Referred int64 `json:",omitempty"`
 }
 
@@ -79,7 +83,8 @@ const (
 	versionFactsSQL = `
 		select version.numero as number, version.posicao as position, clock_timestamp() as now,
 			version.aceita_em as accepted_at, version.concluida_em as concluded_at,
-			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler) as values_decided_at,
+			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler)
+				as values_decided_at,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as maybe_mended_at,
 			applies.reverted,
 			exists (select from excecao where manipulador = @handler and guardada_em is null) as lacks_values
@@ -101,7 +106,8 @@ const (
 		from mudanca_dia day where mudanca = @change order by dia desc`
 )
 
-// readCurrentVersion reads a handler's current change, if this process has its code.
+// readCurrentVersion reads the current version of a handler's code. It returns pgx.ErrNoRows if this process runs other
+// code, or if the version failed to start.
 func (w *Watcher) readCurrentVersion(ctx context.Context, q db.Querier,
 	watched *watchedHandler,
 ) (v codeVersion, err error) {
@@ -152,16 +158,19 @@ const (
 	needsNothing dayNeed = iota
 	// The day's events are counted, to see whether it has gained any.
 	needsCount
-	// The day is digested, for later versions and to see whether the code still gives the same results.
+	// needsDigest means that the day's digest is computed. Later versions of the code are compared with that digest. It
+	// also shows whether the current code still gives the same results as before.
 	needsDigest
 	needsComparison
 )
 
-// comparesDay reports whether a day is compared with ledger and state, and not only digested. A handler's first version
-// compares no day, and others compare the days up to their deploy.
+// comparesDay reports whether a day's results are compared with the ledger and the state, in addition to being
+// digested. That applies to the days up to and including the day of the deploy. For a handler's first version, all days
+// are only digested.
 func (v codeVersion) comparesDay(day storedDay) bool { return v.Since != nil && day.From.Before(v.To) }
 
-// needOfDay returns the work that is due for a day. A count or a comparison after the time since is recent enough.
+// needOfDay returns the work that is due for a day. A routine count or comparison is not repeated if the last one was
+// made after the given time.
 func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
 	isNew := day.ReadAt.IsZero()
 	hasEnded := !day.To.After(v.Now)
@@ -199,16 +208,18 @@ func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	}
 	// Some differences can end without an apply or a decision: a pending call may succeed, changed data may be put
 	// back, or a person may edit a row. Such days are compared again regularly.
-	mayEndUnseen := day.Result.Unsettled+day.Result.Earlier.Count()+day.Result.UndigestedMissing.Absent > 0 || v.DataChanged
-	// The same is true of a finding that has only wrong or missing rows, because the next event of a key rewrites its
-	// row.
+	mayEndUnseen := day.Result.Unsettled+day.Result.Earlier.Count()+day.Result.UndigestedMissing.Absent > 0 ||
+		v.DataChanged
+	// A finding that consists only of wrong or missing rows can also go away by itself, because the next event of each
+	// key rewrites its row.
 	hasOnlyRows := v.Differences.Count() == v.Differences.Wrong+v.Differences.Absent
 	mayEndUnseen = mayEndUnseen || hasOnlyRows
 	return v.happenedAfter(v.MaybeMendedAt, compared) || (hasRested && mayEndUnseen) ||
 		v.Now.Sub(compared) > 24*time.Hour || day.Read < 0 || day.Result.Evidence == nil
 }
 
-// happenedAfter ignores times in the future, which were written while the clock was ahead.
+// happenedAfter reports whether the first time is set and is later than the second. It returns false if the first time
+// is in the future, because the clock was wrong when that time was stored.
 func (v codeVersion) happenedAfter(at *time.Time, other time.Time) bool {
 	return at != nil && at.After(other) && !at.After(v.Now)
 }
@@ -220,14 +231,15 @@ func (v codeVersion) hasRested(day storedDay, looked, since time.Time) bool {
 	return looked.Add(pause).Before(since) || looked.After(v.Now)
 }
 
-// awaitsConsumer reports whether a day has to be compared again because some of its events were lag. It returns false
-// from 24 hours after the deploy on, because a scheduled check has judged those events by then.
+// awaitsConsumer reports whether a day has to be compared again because the live consumer had not yet processed some of
+// its events. That applies only in the first 24 hours after the deploy. By the end of them, a scheduled check has
+// judged those events.
 func (v codeVersion) awaitsConsumer(day storedDay) bool {
 	return v.mayHaveChanged(day) && day.Result.Omitted.Lag > 0 && v.Now.Sub(v.SeenAt) < 24*time.Hour
 }
 
-// mayHaveChanged reports whether the deploy may have changed the results of a compared day. That is assumed for all
-// days if any day shows a change, or if no day shows that the results are the same.
+// mayHaveChanged reports whether the deploy may have changed the results of a compared day. The answer is the same for
+// all compared days. It is false only if the digests prove at least one day unchanged, and suggest a change on none.
 func (v codeVersion) mayHaveChanged(day storedDay) bool {
 	showsChange := func(day storedDay) bool {
 		e := day.Result.Evidence

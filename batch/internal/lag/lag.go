@@ -22,22 +22,25 @@ import (
 
 // These say how long a missing result counts as lag, unless a schedule sets its own limit.
 const (
-	// A checkpoint shows that the consumer has not reached the event yet. It may be waiting for the morning's sending
-	// hours, and "reprise status" reports its backlog meanwhile.
+	// defaultWithCheckpoint applies if the live consumer has a checkpoint, which shows that it has not reached the
+	// event yet. The limit is long, because the consumer may be waiting overnight for a provider's sending hours.
+	// Meanwhile "reprise status" reports the backlog.
 	defaultWithCheckpoint = 12 * time.Hour
-	// Without a checkpoint a slow consumer looks like a dead one, and nothing else would report it.
+	// defaultWithoutCheckpoint applies if the live consumer has no checkpoint. The limit is short, because a slow
+	// consumer then cannot be told from a dead one, and only the missing results would reveal an outage.
 	defaultWithoutCheckpoint = time.Hour
-	// DefaultOfArchive is how long a row may have a version whose event the archive lacks. It allows for a daily
-	// import.
+	// DefaultOfArchive is how long to wait for an event to reach the archive when a row already has that event's
+	// version. It is long enough for an archive that is filled by a daily import.
 	DefaultOfArchive = 26 * time.Hour
 )
 
-// Excuse selects the events that the live consumer may still process.
+// Excuse describes which events count as lag. The live consumer may still process them, so their missing results are
+// not faults yet.
 type Excuse struct {
 	Now time.Time
-	// After excludes the events up to this position.
+	// After is a position. Only events after it can count as lag.
 	After int64
-	// Since excludes the events that occurred up to this time.
+	// Since is a cut-off time. Only events that occurred after it can count as lag.
 	Since time.Time
 	// SkipsHistory says that the consumer never processes events that were imported as history.
 	SkipsHistory bool
@@ -58,15 +61,15 @@ func (x Excuse) Args() pgx.NamedArgs {
 }
 
 const (
-	// consumerSQL reads the live checkpoint, and whether it belongs to "reprise live". Only that consumer has a
-	// partition.
+	// consumerSQL reads the live consumer's checkpoint, and whether that consumer is "reprise live". It recognizes
+	// "reprise live" by its row in the table of partitions, which other live consumers do not have.
 	consumerSQL = `
 		select clock_timestamp(), live.ultima_posicao, live.atualizado_em,
 			exists (select from reprocessamento_particao where execucao_id = $1)
 		from (select) always left join reprocessamento_checkpoint live on live.execucao_id = $1`
 
-	// overdueSQL returns the last position that a check had already seen longer ago than lag is tolerated. The events
-	// up to there are no longer lag, however recent their own times are.
+	// overdueSQL returns the highest position of the checks that were first judged by the given deadline. The events up
+	// to that position have been in the archive for too long to count as lag, even if their own timestamps are recent.
 	overdueSQL = `
 		select max(upper(simulation.faixa) - 1)
 		from (select execucao_id, julgada_em from verificacao where vigiada
@@ -77,12 +80,13 @@ const (
 		where simulation.manipulador = @handler and verdict.julgada_em <= @deadline`
 )
 
-// Read returns the events that count as the lag of a handler's live consumer now. The limit is how long an event may
-// wait, or 0 for the default. The argument check is the id of the check that asks, if one does.
+// Read determines which events now count as the lag of a handler's live consumer. The limit is how long an event may
+// wait, or 0 for the default. The argument check is the id of the check that is being judged, or "" if there is none.
 //
-// Without a checkpoint, only recent events are lag. With a checkpoint, all events after it are lag while it moves, and
-// only recent ones once it has stood still for the limit. In both cases an event stops being lag when the limit has
-// passed since a check first saw it.
+// If the consumer has no checkpoint, only events younger than the limit are lag. If its checkpoint has moved within the
+// limit, all events after the checkpoint are lag. If the checkpoint has stood still for longer, an event must be both
+// after it and younger than the limit. In every case, an event stops being lag once the limit has passed since a check
+// first saw it.
 func Read(ctx context.Context, q db.Querier, handler string, limit time.Duration, check string) (x Excuse, err error) {
 	var checkpoint, overdue *int64
 	var moved *time.Time

@@ -8,16 +8,16 @@ import (
 	"reprise.dev/reprise/batch/change"
 )
 
-// This file compares new code with a version of which a person has accepted only some members.
+// This file compares new code with an earlier version whose changes a person has accepted only in part.
 //
-// For example, one deploy rewords a text and breaks a total. A person accepts the text, and deploys a fix of the total.
-// The fixed code contradicts each earlier version, and yet all of its results are vouched for: its text is that of the
-// accepted version, and everything else is as in the last trusted version. It therefore agrees with the accepted
-// version "as accepted", and is not in doubt.
+// For example, version 1 is trusted. Version 2 rewords a text and breaks a total, and a person accepts only the text.
+// Version 3 fixes the total, so its results differ from those of both earlier versions. But its text is the accepted
+// one, and everything else is as in version 1. Version 3 therefore agrees with version 2 "as accepted", and is not in
+// doubt.
 
-// acceptedInPart goes back from the given version of the code to the last trusted one, and returns that. It also
-// returns the versions in between of which a person has accepted members, newest first. The list is empty if nothing of
-// the given version was accepted.
+// acceptedInPart walks back from the given version of the code to the last trusted version, which it returns as
+// settled. The list accepted has the untrusted versions on the way that have accepted members, starting with the given
+// one. Both results are empty if the given version has no accepted members, or if no trusted version is found.
 func (l Lineage) acceptedInPart(number int64) (settled EarlierVersion, accepted []EarlierVersion) {
 	at := slices.IndexFunc(l, func(v EarlierVersion) bool { return v.Number == number })
 	if at < 0 || len(l[at].Accepted) == 0 {
@@ -40,9 +40,11 @@ func (l Lineage) NeedsMembers() bool {
 	return slices.ContainsFunc(l, func(v EarlierVersion) bool { return !v.Settled && len(v.Accepted) > 0 })
 }
 
-// Towards says how the result relates to an earlier version's digest of a day, and takes acceptances into account. If
-// only "mail.text" of that version was accepted, the text must equal that version's, and all other members must equal
-// the last trusted version's.
+// Towards compares the new code's results for a day with the stored digest of an earlier version.
+//
+// If the two differ, they may still agree "as accepted". For example, suppose that a person has accepted only
+// "mail.text" of the earlier version. The new code must then match that version in "mail.text", and the last trusted
+// version in all other members.
 func (r *Result) Towards(stored StoredDigest, versions Lineage, known []StoredDigest) Likeness {
 	likeness := r.Likeness(stored)
 	settled, accepted := versions.acceptedInPart(stored.Version)
@@ -71,7 +73,8 @@ func (r *Result) Towards(stored StoredDigest, versions Lineage, known []StoredDi
 	return asAccepted
 }
 
-// memberDigests are the digests of the same events by an earlier version and by the compared code.
+// memberDigests holds two sets of per-member digests for the same events: one from an earlier version of the code, and
+// one from the new code.
 type memberDigests struct{ earlier, now map[MemberID]int64 }
 
 func (d memberDigests) differing() []MemberID {
@@ -80,8 +83,9 @@ func (d memberDigests) differing() []MemberID {
 	return slices.DeleteFunc(slices.Compact(ids), func(id MemberID) bool { return d.earlier[id] == d.now[id] })
 }
 
-// memberDigestsOfDay returns the digests that an earlier version and the compared code have of one day's members. They
-// prove nothing if one is missing, or if the day's events have changed in between.
+// memberDigestsOfDay returns one day's per-member digests, both from an earlier version and from the new code. The
+// result provable is false if they cannot be compared: one side has no such digests, or the day's events have changed
+// since the earlier digests were stored.
 func (r *Result) memberDigestsOfDay(version EarlierVersion, day StoredDigest,
 	known []StoredDigest,
 ) (_ memberDigests, provable bool) {
@@ -97,16 +101,19 @@ func (r *Result) memberDigestsOfDay(version EarlierVersion, day StoredDigest,
 
 // decidedMembers are the members in which the compared code may differ from the last trusted version.
 type decidedMembers struct {
-	// compared has the accepted members that were found equal. A member that was accepted several times is compared
-	// only with its newest acceptance.
+	// compared has the accepted members for which the new code gives the accepted values. If a member was accepted in
+	// several versions of the code, only the newest of those versions counts.
 	compared map[MemberID]bool
-	// enclosing has the objects that contain an accepted member, because their digests change with it.
+	// enclosing has the JSON objects that contain an accepted member. They may differ too, because changing a member
+	// also changes the digest of the object around it.
 	enclosing map[MemberID]bool
-	// changesKinds says that a new or a dropped kind of effect was accepted, which covers all its members.
+	// changesKinds says that a person has accepted the addition or removal of a whole kind of effect. Members may then
+	// appear or disappear without having been accepted one by one.
 	changesKinds bool
 }
 
-// add notes the accepted members of a version, and reports whether the compared code gives the same for them.
+// add records the accepted members of an earlier version. It reports whether the new code has the same digests for
+// those members as that version.
 func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agrees bool) {
 	for kind, names := range version.Accepted {
 		d.enclosing[IDOf(kind, change.Any)] = true

@@ -12,10 +12,11 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// Day is a window of events whose results are counted apart.
+// Day is a time window for which a comparison keeps separate counts.
 type Day struct {
 	From, To time.Time
-	// DigestedUpTo is the last position that the earlier versions of the code have digested. See [Evidence].
+	// DigestedUpTo is the position up to which this day's events are included in the digests of all recent versions of
+	// the code. See [Evidence].
 	DigestedUpTo int64
 }
 
@@ -37,19 +38,20 @@ type Counts struct {
 type resultDifference struct {
 	fault replay.Fault
 	event *projection.Event
-	// kind is the stored kind of the effect. It is empty for a row of the state.
+	// kind is the effect's kind, by the name under which the ledger stores it. It is empty if the difference is in a
+	// state row.
 	kind    string
 	members []change.Member
 	// There is one example for each member, or a single one if the difference has no members.
 	examples []change.Example
-	// isNotOfCode says that no deploy can be the cause, because the missing effect is reserved in the ledger, or the
-	// row has a version that the archive lacks.
+	// isNotOfCode marks a difference that a change of the code cannot have caused. There are two cases: an effect is
+	// unsent but already reserved in the ledger, or a state row has a version that no archived event has.
 	isNotOfCode bool
 }
 
-// groupKey identifies differences of the same sort in the same members. Whether the deploy caused a difference is known
-// only when the digests are complete. Grouping lets that be decided at the end, without keeping each difference in
-// memory.
+// groupKey identifies a group of differences that have the same fault in the same members. Whether the deploy caused a
+// difference can be decided only at the end, when the digests are complete. It is decided for each group, so the
+// individual differences need not be kept in memory.
 type groupKey struct {
 	fault                 replay.Fault
 	kind, members         string
@@ -62,7 +64,8 @@ type differenceGroup struct {
 	examples map[string]*change.Tally
 }
 
-// mostGroups bounds the memory for contents that use data as the names of their members.
+// mostGroups limits the number of groups of differences, to bound memory. There could otherwise be a group for each
+// event, if effects use data such as ids as the names of their JSON members.
 const mostGroups = 1000
 
 func (c *Counts) groupFor(key groupKey) *differenceGroup {
@@ -70,8 +73,8 @@ func (c *Counts) groupFor(key groupKey) *differenceGroup {
 		c.groups = map[groupKey]*differenceGroup{}
 	}
 	if c.groups[key] == nil && len(c.groups) >= mostGroups {
-		// Beyond the limit, differences share one group without members. Nothing can then show that they are older than
-		// the deploy.
+		// Once the limit is reached, further differences go into one overflow group for each fault. That group is
+		// treated as if the earlier code had stored no digests for its events.
 		key = groupKey{fault: key.fault}
 	}
 	if c.groups[key] == nil {
@@ -139,20 +142,22 @@ func (c *Counts) Differences() (all change.Tally) {
 // Causes divides the differences of a day by whether the deploy caused them. The JSON names must not change, because a
 // purge uses them to find stored personal data.
 type Causes struct {
-	// Deploy has the differences in members that the deploy changed, and those about which the digests say nothing.
+	// Deploy has the differences that are blamed on the deploy. Either the digests show that the deploy changed the
+	// member, or there are no usable digests that could rule this out.
 	Deploy change.Tally `json:"Values,omitzero"`
-	// UndigestedMissing has the missing rows and effects of events that the earlier code never digested. They count
-	// against the deploy unless other days show that it gives the same rows and effects as before.
+	// UndigestedMissing has the missing rows and effects of events for which the earlier code stored no digest. They
+	// are blamed on the deploy, unless the digests of other events show that the deploy has not changed which rows and
+	// effects the handler returns.
 	UndigestedMissing change.Tally `json:"Presence,omitzero"`
-	// Earlier has the differences that the earlier code had too, without examples.
+	// Earlier has the differences that the deploy did not cause. No examples are kept for them.
 	Earlier change.Tally `json:",omitzero"`
 }
 
-// Causes divides the differences into those in members that the deploy changed, and the others. A row that differs in
-// both sorts of member counts twice.
+// Causes divides the differences into those that the deploy caused and the rest. A row counts on both sides if it
+// differs in one member that the deploy changed, and in another that it did not.
 //
-// Once a member is accepted, its old values are the expected ones. A difference that remains in such a member is
-// therefore not the deploy's.
+// A difference only in accepted members is not blamed on the deploy. For those members the comparison already expects
+// the values from before the deploy, so a mismatch must have another cause.
 func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]
@@ -183,7 +188,8 @@ func (g *differenceGroup) differsOnlyIn(paths []string) bool {
 	return len(g.tally.Members) > 0 && !slices.ContainsFunc(g.tally.Members, isOther)
 }
 
-// splitByCause returns the group's tally twice: restricted to the members that the deploy changed, and to the others.
+// splitByCause splits the group's tally in two. The result ofDeploy has the members that the deploy changed, and
+// earlier has the other members.
 func (g *differenceGroup) splitByCause(key groupKey, evidence Evidence) (ofDeploy, earlier change.Tally) {
 	if key.fault != replay.FaultWrong && key.fault != replay.FaultOtherValue {
 		member := change.Whole

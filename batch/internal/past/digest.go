@@ -18,27 +18,29 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Digest is a hash of a handler's results for a set of events, before any accepted values are applied. Old code cannot
-// be run again, but its digests can be kept: two versions agree on a set of events if their digests are equal.
+// Digest is a hash of a handler's own results for a set of events, before any of them are replaced by the old values
+// that an acceptance keeps. It lets new code be compared with old code that can no longer be run: the two agree on
+// those events if their digests are equal.
 //
-// A digest is a sum of hashes, which may wrap, so the sequence of the events does not matter. Digests are stored, so
-// the way in which they are computed must never change.
+// A digest is a sum of hashes, so the sequence of the events does not matter. The sum may wrap around. Digests are
+// stored, so the way in which they are computed must never change.
 type Digest struct {
 	Events int64
-	// Values covers all states and effects with their values.
+	// Values is a hash of all states and effects, including their values.
 	Values int64
-	// Shape covers only which states and effects there are.
+	// Shape is a hash of which states and effects exist, ignoring their values.
 	Shape int64
 
-	// Inputs covers what else the results of a fold depend on, such as earlier events. Digests of earlier releases lack
-	// it.
+	// Inputs is a hash of the other data that a fold's results depend on: each key's earlier events, snapshot and
+	// overrides. It is nil if the digest was stored without this hash.
 	Inputs *int64
-	// Members has a digest for each member. It is nil if they were not asked for, or are too many.
+	// Members has a digest for each member. It is nil if [Query.ByMember] was not set, or if the number of members
+	// exceeds [mostMembers].
 	Members map[MemberID]int64
 }
 
-// MemberID is the hash of a kind of effect and the name of a member. Names are not stored, because a content may use
-// personal data as names.
+// MemberID identifies a member by a hash of its name and of its effect's kind. The name itself is not stored, because
+// the JSON keys of an effect's content may be personal data.
 type MemberID uint64
 
 // IDOf returns the id of a member. The kind is empty for a column of the state.
@@ -46,7 +48,7 @@ func IDOf(kind, name string) MemberID {
 	return MemberID(3*xxhash.Sum64String(kind) + xxhash.Sum64String(name))
 }
 
-// poisonMember is the name of a pseudo-member whose digest covers the poison events.
+// poisonMember is the name of a pseudo-member. Its digest is a hash of which events are poison events.
 const poisonMember = "!"
 
 // mostMembers limits the size of a stored digest.
@@ -101,8 +103,9 @@ type digestBuilder struct {
 	rules    map[string]replay.Rule
 }
 
-// digestWindow computes several digests of one time window, each up to another position. It keeps a partial digest for
-// the events between each two of those positions, so that no event is hashed twice.
+// digestWindow computes several digests of one time window, each ending at a different position. To hash each event
+// only once, it keeps partial sums that are added up later. For the positions 100 and 250, one sum has the events up to
+// 100, and the other those from 101 to 250.
 type digestWindow struct {
 	from, to  time.Time
 	positions []int64
@@ -148,8 +151,8 @@ func (d digestBuilder) add(more digestBuilder) {
 	}
 }
 
-// addToWindows adds an event's results to the windows that hold it. Windows overlap only after a change of the time
-// zone.
+// addToWindows adds an event's results to the digest of each window that contains the event's time. The windows are
+// days, so there is more than one such window only if the time zone was changed.
 func (d digestBuilder) addToWindows(event *projection.Event) {
 	const longestDay = 26 * time.Hour
 	i := sort.Search(len(d.windows), func(i int) bool { return d.windows[i].to.After(event.At) })
@@ -167,7 +170,8 @@ func (d digestBuilder) addEvent(sum *digestSum, e *projection.Event) {
 	sum.events++
 	sum.inputs += int64(e.Inputs())
 	event := binary.BigEndian.AppendUint64(room[:0], uint64(e.Position))
-	// add adds one state or effect, and returns a hash that identifies it without its values.
+	// add hashes one state or effect into the sum. It returns a hash of that result's identity, which does not depend
+	// on its values.
 	add := func(kind string, result, value []byte) uint64 {
 		shape := xxhash.Sum64(result)
 		whole := xxhash.Sum64(append(append(result, 0), value...))
@@ -222,7 +226,8 @@ func (s *digestSum) addColumns(table *state.Table, result uint64, integer int64,
 	})
 }
 
-// addMembers adds the members of an object under the names that [accepted.OfContents] gives them.
+// addMembers adds each member of a JSON object, including nested ones, to that member's digest. Members are named by
+// dotted paths, as in the differences that [accepted.OfContents] returns.
 func (s *digestSum) addMembers(kind, outer string, result uint64, object gjson.Result) {
 	if !object.IsObject() {
 		return

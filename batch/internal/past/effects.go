@@ -19,7 +19,8 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// compareEffects compares the wanted effects of a chunk with the ledger, and finds those that nothing wants.
+// compareEffects compares the wanted effects of a chunk with the ledger. It also finds orphans: effects in the ledger
+// that the handler no longer returns.
 func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	if err := p.events.ExpectEffects(ctx, tx, p.Ledger, p.Rules, chunk); err != nil {
 		return err
@@ -84,8 +85,7 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 	return p.judgeUnsent(ctx, tx, unsent)
 }
 
-// followsAny reports whether an effect comes after one of the given keys in its chain, directly or through other
-// effects.
+// followsAny reports whether an effect has a direct or indirect prerequisite whose effect key is in keys.
 func (p *rangeWork) followsAny(event *projection.Event, effect replay.Wanted, keys map[string]bool) bool {
 	rule, _ := replay.RuleOf(p.Rules, effect.Kind)
 	leaders := slices.DeleteFunc(slices.Clone(event.Effects), func(l replay.Wanted) bool {
@@ -99,7 +99,8 @@ func (p *rangeWork) followsAny(event *projection.Event, effect replay.Wanted, ke
 	})
 }
 
-// hasResult reports whether the handler has said what an event wants.
+// hasResult reports whether the handler has computed a result for the event. Skipped events and poison events have
+// none.
 func hasResult(event *projection.Event) bool {
 	return event.Fate != projection.Passed && event.Fate != projection.Poison
 }
@@ -110,7 +111,7 @@ type wantedEffect struct {
 	reserved bool
 }
 
-// judgeFinished compares a wanted effect with a row that is done or uncertain.
+// judgeFinished compares a wanted effect with its ledger entry, whose state is done or uncertain.
 func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recorded ledgerRows) {
 	count := p.found.effectCounts(effect.Kind)
 	switch {
@@ -176,8 +177,8 @@ const (
 	correctionDiscarded
 )
 
-// compareLastSent returns the members in which an effect's last sent content differs from the right one. That content
-// is the effect's own, or that of its last correction.
+// compareLastSent compares the content that was last sent for an effect with the expected content, truth, and returns
+// the members that differ. If corrections were sent, the latest correction is compared instead of the original effect.
 func (p *rangeWork) compareLastSent(t replay.Thread, truth json.RawMessage,
 	recorded ledgerRows,
 ) ([]accepted.Difference, correctionState) {
@@ -187,7 +188,7 @@ func (p *rangeWork) compareLastSent(t replay.Thread, truth json.RawMessage,
 		return nil, correctionUntried
 	}
 	differences := accepted.OfContents(next.Told, truth)
-	// Two contents can have different hashes and equal values, such as 1.0 and 1.
+	// The list can be empty although the hashes differ. For example, 1.0 and 1 hash differently but are equal values.
 	if len(differences) == 0 {
 		return nil, correctionUntried
 	}
@@ -255,8 +256,8 @@ func (p *rangeWork) judgeUnsent(ctx context.Context, tx pgx.Tx, unsent []wantedE
 	return p.countReserved(ctx, reserved)
 }
 
-// judgeMissing counts an unsent effect as a fault, unless it is suppressed, superseded or lag. The effect is overtaken
-// if its key's row has a newer version.
+// judgeMissing counts an unsent effect as a fault, unless the effect is suppressed or superseded, or its event counts
+// as lag. The argument overtaken says that the order's state row has a newer version than the event.
 func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 	if !effect.reserved {
 		p.found.effectCounts(effect.Kind).Missing++
@@ -266,7 +267,7 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 	case rule.Mode != replay.ModeApply:
 		counts.Omitted.Suppressed++
 	case rule.When == replay.WhenWritten && overtaken && !effect.reserved:
-		// A superseded effect is not missing.
+		// The effect is superseded, so it is no fault that it was not sent.
 	case p.isLag(effect.event):
 		counts.Omitted.Lag++
 	default:
@@ -275,8 +276,8 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 			At: effect.event.At, Key: ledger.PartKey(effect.event.ID, effect.Kind, effect.Part),
 			Computed: excerpt(string(effect.Content)),
 		}
-		// The effect may be missing because the deploy has introduced its kind. That is decided after all days are
-		// compared.
+		// The effect may be missing because its kind is new in this deploy, so it is counted under the pseudo-member
+		// change.New. Whether the kind really is new is decided after all days have been compared.
 		counts.addDifference(resultDifference{
 			fault: replay.FaultMissing, event: effect.event, kind: kind, isNotOfCode: effect.reserved,
 			members: []change.Member{{Kind: kind, Name: change.New, Count: 1}}, examples: []change.Example{example},
@@ -295,7 +296,8 @@ func (p *rangeWork) countReserved(ctx context.Context, reserved []ledger.Effect)
 	}
 	for i, s := range statuses {
 		switch count := p.found.effectCounts(reserved[i].Kind); s.Standing {
-		// An effect that is done or uncertain by now was in flight when the comparison's snapshot was taken.
+		// These statuses are newer than the comparison's snapshot, in which the effects were still reserved. An effect
+		// that has since become done or uncertain therefore counts as in flight too.
 		case ledger.InFlight, ledger.NeedsReview, ledger.AlreadyDone, ledger.AlreadyUncertain:
 			count.InFlight++
 		default:

@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// Evidence says in which members new code gives other results for one day than the versions of [Lineage.Recent]. It
-// shows whether the deploy caused a difference. It is stored, because the digests of those versions are removed in
-// time.
+// Evidence records which members a deploy has changed in one day's results. It comes from comparing the new code's
+// digests with those of the versions in [Lineage.Recent], and is used to decide whether the deploy caused a difference.
+// It is stored, because the digests of those versions are eventually deleted.
 type Evidence struct {
 	// UpTo is the last position that all recent versions have digested.
 	UpTo int64
@@ -21,11 +21,13 @@ type Evidence struct {
 	// ChangedSince has the changed members separately for each earlier version of the code. It is filled only if the
 	// new code is compared with more than one.
 	ChangedSince map[int64][]MemberID `json:",omitempty"`
-	// These two are set if a digest has no members. It can then only show that some value has changed, or that some
-	// state or effect has appeared or vanished.
+	// AnyValue and AnyPresence are used when two digests differ, and one of them has no per-member hashes to show
+	// where. AnyValue says that at least one result has changed. AnyPresence says that a state or an effect has
+	// appeared or disappeared.
 	AnyValue    bool `json:",omitempty"`
 	AnyPresence bool `json:",omitempty"`
-	// Unchanged says that the recent versions gave results for the day, and exactly the same ones.
+	// Unchanged says that the day has results, and that the new code gives exactly the same results as every recent
+	// version.
 	Unchanged bool `json:",omitempty"`
 }
 
@@ -84,8 +86,9 @@ func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
 	return evidence
 }
 
-// Shows reports whether the digests show that the new code changed a member. With ofPresence, the question is whether a
-// state or an effect exists at all, and not which values it has.
+// Shows reports whether the digests indicate that the new code changed a member. If they show a change but not in which
+// member, every member counts as changed. With ofPresence, such a change counts only if a state or an effect has
+// appeared or disappeared.
 func (e Evidence) Shows(id MemberID, ofPresence bool) bool {
 	if e.AnyPresence || (e.AnyValue && !ofPresence) {
 		return true

@@ -30,8 +30,9 @@ func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logge
 }
 
 const (
-	// sentHashesSQL reads the rows of one kind that have no part. Nearly all were sent with the right content, which
-	// their hash alone can show. Both hash and content are null for a row that was not sent.
+	// sentHashesSQL reads from the ledger the content hashes of the given events' effects of one kind, except effects
+	// with a part. Nearly all effects were sent with the right content, and the hash is enough to confirm that. The
+	// content itself is returned only if no hash is stored. Both are null for an effect that was not sent.
 	sentHashesSQL = `
 		select event.ordinal, case when entry.sent then entry.conteudo_hash end,
 			case when entry.sent and entry.conteudo_hash is null then entry.conteudo::text end
@@ -39,7 +40,8 @@ const (
 		lateral (
 			select estado = 'concluido' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado') as sent,
 				conteudo_hash, conteudo
-			-- The offset forces one index look-up for each event.
+			-- "offset 0" keeps the planner from flattening this subquery, which forces one index look-up for each
+			-- event.
 			from efeito_aplicado where chave = event.id || @suffix offset 0) entry`
 
 	entryColumnsSQL = `
@@ -54,9 +56,10 @@ const (
 
 // ledgerRows has the ledger's rows for the events of a chunk.
 type ledgerRows struct {
-	// isRight says, by kind and index of the event, that the effect without a part was sent with the wanted content.
+	// isRight[kind][i] is true if the chunk's event i had its effect of that kind sent with the wanted content. Effects
+	// with a part are not recorded here.
 	isRight map[string][]bool
-	// entries has all other rows by their keys.
+	// entries has the ledger rows that are not marked in isRight, by effect key.
 	entries     map[string]ledger.Entry
 	corrections map[string][]ledger.Entry
 }
@@ -121,8 +124,8 @@ func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projectio
 	return recorded, nil
 }
 
-// wantsContent is a quick test of whether an event wants an effect with the given hash or content. If it fails, the
-// effect's whole row is read and compared.
+// wantsContent is a quick test of whether an event wants an effect with the given hash or content. A false result is
+// not final: the caller then reads the effect's whole ledger row for a full comparison.
 func wantsContent(event *projection.Event, kind string, hash, content []byte) bool {
 	for _, effect := range event.Effects {
 		if effect.Kind == kind && effect.Part == "" {
@@ -136,8 +139,8 @@ func wantsContent(event *projection.Event, kind string, hash, content []byte) bo
 	return false
 }
 
-// sameJSON compares the database's text of a content with a canonical one. It avoids parsing in the usual case, in
-// which they differ only by the spaces after colons and commas.
+// sameJSON reports whether JSON as printed by PostgreSQL equals the wanted JSON, which is in canonical form. It avoids
+// parsing in the usual case, in which the two texts differ only by the spaces after colons and commas.
 func sameJSON(stored, wanted []byte) bool {
 	i := 0
 	quoted := false

@@ -35,11 +35,14 @@ type Comparer struct {
 // Query selects what is compared.
 type Query struct {
 	Scope replay.Scope
-	// Within is set when a long comparison is made in pieces. For example, Scope is today, and Within is the last 30
-	// days up to the deploy. All of today's events are digested, but only those before the deploy are compared. A key's
-	// row is compared only with its newest event in Within.
+	// Within is the scope of the whole comparison, if that is split into several queries. Scope is then this query's
+	// piece.
 	//
-	// A fold cannot be compared in pieces, so its Scope must cover all of Within.
+	// For example, Within is the 30 days up to today's deploy, and Scope is today. All of today's events go into the
+	// digests, but only those before the deploy are compared with ledger and state. A key's state row is compared only
+	// with the result of the key's newest event in Within.
+	//
+	// A fold cannot be compared in pieces, so its Scope must include all of Within.
 	Within *replay.Scope
 	// Days divides Scope into windows whose results are counted apart, oldest first.
 	Days []Day
@@ -66,7 +69,8 @@ var (
 	extentSQL = `
 		select count(*) as events, coalesce(min(event.posicao), 0) as first, coalesce(max(event.posicao), -1) as last
 		from evento_arquivado event where` + scopesql.HasEvent
-	// endsSQL serves a scope without a window. It does not count the events, so the primary key answers it at once.
+	// endsSQL is used instead of extentSQL for a scope without a time window. It returns the first and last positions
+	// without counting the events, so it needs only quick look-ups in the primary key.
 	endsSQL = `
 		select -1 as events, coalesce(min(event.posicao), 0) as first, coalesce(max(event.posicao), -1) as last
 		from evento_arquivado event where` + scopesql.HasEvent
@@ -123,8 +127,9 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	return r, nil
 }
 
-// chooseWorkers returns how many connections compare in parallel. One more than there are cores keeps the cores busy
-// while a worker waits for the database. Each worker may need a second connection, so the pool's size limits them too.
+// chooseWorkers returns how many workers compare in parallel, at most four. It aims at one worker more than there are
+// CPU cores, so that the cores stay busy while a worker waits for the database. The pool's size also limits the number,
+// because each worker may need two connections.
 func (c *Comparer) chooseWorkers(all scopeExtent) int {
 	events := all.Events
 	if events < 0 {

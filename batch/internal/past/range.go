@@ -31,7 +31,8 @@ type rangeWork struct {
 
 	within replay.Scope
 	excuse lag.Excuse
-	// ledgerHasParts says that the ledger has any effect with a part, such as a correction. If not, one query is saved.
+	// ledgerHasParts says that at least one effect in the ledger has a part, as a correction does. If it is false, the
+	// query for such effects is skipped.
 	ledgerHasParts bool
 	after, last    int64
 	// eventsRead is shared by all ranges of a comparison.
@@ -84,8 +85,8 @@ func (p *rangeWork) compareRange(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// compareEvents digests and compares events that the handler has computed. It skips the states of a fold, which are
-// compared only after the last event of each key.
+// compareEvents adds the handler's results for a chunk to the digests, and compares them with ledger and state. For a
+// fold, it leaves the states to compareFolds, which compares them after each key's last event.
 func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	for i := range chunk {
 		if event := &chunk[i]; len(p.Probes) > 0 && !event.Purged() {
@@ -173,8 +174,8 @@ func (p *rangeWork) countEvent(event *projection.Event) {
 	}
 }
 
-// compareFolds folds and compares each key whose newest event in the scope is in this chunk. Each key's history is thus
-// folded only once.
+// compareFolds computes the folds of a chunk's keys, and compares the results with ledger and state. A key may have
+// events in several chunks. To fold it only once, it is handled in the chunk that has its newest event in the scope.
 func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	threads, err := p.keysToFold(ctx, tx, chunk)
 	if err != nil {
@@ -203,8 +204,8 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 			lagging[t.Order] = true
 		}
 	}
-	// A difference in a key's row counts on the day of the key's last compared event, even if the fold has included
-	// later events.
+	// A fold may include events that are later than the compared scope. Each final state therefore gets the position
+	// and time of its key's last event within that scope, so that a difference is counted on that event's day.
 	var ended []projection.Event
 	for _, event := range projection.Ended(threads) {
 		if place, compared := lastCompared[event.Order]; compared {
@@ -256,7 +257,7 @@ func (p *rangeWork) keysToFold(ctx context.Context, tx pgx.Tx, chunk []projectio
 	return threads, err
 }
 
-// readNewestVersions returns the newest version of some keys in a scope.
+// readNewestVersions returns, for each of the given keys, the version of its newest event in the scope.
 func (p *rangeWork) readNewestVersions(ctx context.Context, tx pgx.Tx, s replay.Scope,
 	keys []string,
 ) (map[string]int64, error) {
@@ -269,7 +270,8 @@ func (p *rangeWork) readNewestVersions(ctx context.Context, tx pgx.Tx, s replay.
 	return newest, nil
 }
 
-// These limit the texts in an example. The reason of a failure gets more room, because its remedy comes at its end.
+// These constants limit the length of the texts in an example of a difference. A failure message may be longer than a
+// value, so that the advice at its end is not cut off.
 const (
 	longestValue   = 60
 	longestFailure = 240

@@ -14,7 +14,7 @@ const mostListed = 100
 type Result struct {
 	// At is the time of the comparison's snapshot.
 	At time.Time
-	// These are the outer positions of the events in the scope.
+	// FirstPosition and LastPosition are the lowest and highest positions of the events in the scope.
 	FirstPosition, LastPosition int64
 	Poison                      int64
 	// States counts the keys whose rows were looked up.
@@ -25,7 +25,8 @@ type Result struct {
 
 	// Effects has the counts of each kind of effect.
 	Effects map[string]*Effects
-	// Wrong lists the first keys whose row contradicts their newest event and is not lag. WrongN counts all of them.
+	// Wrong lists the state rows that differ from the result of their key's newest event, unless lag explains the
+	// difference. It has at most [mostListed] entries, and WrongN is the full count.
 	Wrong       []replay.DiffRow
 	WrongN      int64
 	Incomplete  []Incomplete

@@ -18,14 +18,16 @@ import (
 
 const (
 	lastSimulatedSQL = `select upper(faixa) - 1 from reprocessamento where id = $1`
-	// listedEffectsSQL reads the effects that a simulation has listed at some positions, which must be ascending.
+	// listedEffectsSQL reads the effects that a simulation has stored for the events at the given positions. The
+	// positions must be ascending.
 	listedEffectsSQL = `
 		select effect.posicao as position, list.tipo_efeito as kind, coalesce(effect.parte, '') as part,
 			effect.conteudo as content
 		from reprocessamento_efeito list,
 			unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo)
 		where list.execucao_id = @simulation
-			-- The list overlaps the positions. An index has both ends of each array.
+			-- Each row stores a list of effects as arrays. These two conditions select the rows whose range of
+			-- positions overlaps the requested range. They can use an index on the first and last elements of posicoes.
 			and list.posicoes[1] <= (@positions::bigint[])[cardinality(@positions::bigint[])]
 			and list.posicoes[cardinality(list.posicoes)] >= (@positions::bigint[])[1]
 			-- An entry without a content is not a result of the handler, but a retraction or an unwanted effect.
@@ -46,7 +48,8 @@ func (u mismatchError) Error() string { return string(u) }
 type simulationRerun struct {
 	*rangeWork
 	simulation replay.Replay
-	// matchedRows counts the rows of the simulation's diff for which the handler has given a state again.
+	// matchedRows counts the rows of the simulation's diff for which the rerun has produced a state with the same key
+	// and version.
 	matchedRows int64
 }
 
@@ -130,7 +133,8 @@ func (a *simulationRerun) compareChunk(ctx context.Context, tx pgx.Tx, chunk []p
 	if err != nil {
 		return err
 	}
-	// A key may have gained events since: its state is compared at the version that was simulated.
+	// A key may have gained events since the simulation. So each key is folded again, only up to the version that was
+	// simulated, and that state is compared.
 	for i, t := range threads {
 		threads[i] = projection.NewThread(t.Order)
 		if row, found := then[t.Order]; found {
@@ -183,7 +187,8 @@ func (a *simulationRerun) requireSameEffects(ctx context.Context, tx pgx.Tx, chu
 		}
 		met[then.Position]++
 	}
-	// Events among the simulation's failures are skipped, because an effect that it could not send is not in its list.
+	// The handler must not fail on an event now, or want more effects than the simulation listed. Events among the
+	// simulation's failures are exempt, because its lists omit the effects that could not be sent.
 	for i := range chunk {
 		event := &chunk[i]
 		if !failed[event.Position] && (event.Fate == projection.Poison || met[event.Position] != len(event.Effects)) {
@@ -208,8 +213,9 @@ func (a *simulationRerun) readDiffRows(ctx context.Context, tx pgx.Tx, events []
 	return then, err
 }
 
-// requireSameStates compares states with the simulation's diff. The diff has no row for a key whose stored state was
-// newer, so such keys are compared with the table.
+// requireSameStates returns a mismatchError if a state that the handler computes now differs from the one in the
+// simulation's diff. The diff omits a key if its row in the state table was newer than the simulated events. Such a key
+// is compared with the state table instead.
 func (a *simulationRerun) requireSameStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	chunk = slices.DeleteFunc(chunk, func(event projection.Event) bool { return !event.Leads() })
 	then, err := a.readDiffRows(ctx, tx, chunk)
@@ -244,8 +250,8 @@ func (a *simulationRerun) requireSameStates(ctx context.Context, tx pgx.Tx, chun
 	}
 	_, given = projection.GivenBy(a.Table, unlisted)
 	wrong, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], a.Table.Wrong, given...)
-	// This key is not in the simulation's diff, and yet its row differs. An apply would write a row that nobody has
-	// approved.
+	// These keys are not in the simulation's diff. If the handler now wants to change the row of one of them, an apply
+	// would write a value that nobody has approved.
 	if err == nil && len(wrong) > 0 {
 		return mismatchError(wrong[0].OrderID)
 	}

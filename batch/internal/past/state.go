@@ -19,9 +19,9 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// compareStates compares the expected states of a chunk with the rows of the team's table. Only the newest event of a
-// key that has a state counts. For a fold, the argument lagging has the keys whose newest event the live consumer has
-// not reached.
+// compareStates compares the expected states of a chunk with the rows of the team's table. For each key, it uses the
+// newest event for which the handler returns a state. The argument lagging is used only for a fold, and holds the keys
+// whose newest event the live consumer has not reached.
 func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event, lagging map[string]bool,
 ) error {
 	newest := make(map[string]*projection.Event, len(chunk))
@@ -35,7 +35,8 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 		return nil
 	}
 	var events, deletions []*projection.Event
-	// The chunk is walked instead of the map, because its keys are often sorted already.
+	// Looping over the chunk instead of the map makes the sort below cheaper, because a chunk is often sorted by key
+	// already.
 	for i := range chunk {
 		event := &chunk[i]
 		if newest[event.Order] != event {
@@ -84,7 +85,8 @@ func (p *rangeWork) countDecided(event *projection.Event) {
 	}
 }
 
-// unexplainedSQL returns the keys whose row has a version for which no event is going to arrive.
+// unexplainedSQL is given the keys and versions of rows whose event is missing from the archive. It returns the keys
+// for which that event is no longer expected to arrive.
 const unexplainedSQL = `
 	select ahead.key, true from unnest(@keys::text[], @versions::bigint[]) ahead(key, version)
 	-- The archive already has a later version of the key.
@@ -95,8 +97,9 @@ const unexplainedSQL = `
 			where verdict.adiante is not null and (verdict.adiante->>ahead.key)::bigint = ahead.version
 				and verdict.julgada_em <= clock_timestamp() - @archive_lag::interval)`
 
-// judgeAhead judges the rows with a version that no archived event has. That is not a fault at once, because the
-// archive may get an event later than the consumer does. The missing events of a fold are reported by the fold itself.
+// judgeAhead judges the rows whose version matches no archived event. An event may reach the live consumer before it
+// reaches the archive, so such a row becomes a fault only when its event is no longer expected. For a fold the rows are
+// only counted, because folding already reports missing events.
 func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string]*projection.Event,
 	ahead []replay.DiffRow,
 ) (err error) {
@@ -125,8 +128,8 @@ func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string
 	return err
 }
 
-// countStateless counts the rows that have the version of an event for which the handler gives no state. They are not
-// faults, because some consumers raise the row's version for every event.
+// countStateless counts the rows whose version comes from a stateless event, which is one for which the handler returns
+// no state. Such rows are not faults, because some consumers raise the row's version for every event.
 func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	var keys []string
 	for i := range chunk {
@@ -148,7 +151,8 @@ func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []proje
 	return err
 }
 
-// judgeState judges a row that is not the expected one, and not newer than its event.
+// judgeState classifies a row that differs from the expected state as lag, as wrong or as absent. The row's version
+// must not be higher than the event's.
 func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags bool) {
 	hasVersion := row.BeforeVersion != nil && *row.BeforeVersion == *row.AfterVersion
 	if !hasVersion && lags {
@@ -218,7 +222,8 @@ func (p *rangeWork) describeDifference(fault replay.Fault, event *projection.Eve
 	return found
 }
 
-// firstDifferingChild returns the first child row that differs, since an excerpt of the whole list may end before it.
+// firstDifferingChild returns the first difference in a list of child rows, to be shown as an example. The whole list
+// would be a poor example, because it is shortened for display and the difference might be cut off.
 func (p *rangeWork) firstDifferingChild(row *replay.DiffRow, member string) (first replay.Change, is bool) {
 	if row == nil || len(p.Table.Children) == 0 {
 		return first, false
@@ -238,8 +243,8 @@ func formatScaled(units int64, places int) string {
 	return new(big.Rat).SetFrac(big.NewInt(units), ten).FloatString(places)
 }
 
-// withoutOvertaken removes the differing rows that a later event explains: the comparison includes a newer state of the
-// key, or the consumer has deleted the row for a later event.
+// withoutOvertaken removes the rows that were compared with an outdated event. That is the case if a later event in the
+// comparison's scope sets the key's state, or if the row is missing because a later event deleted it.
 func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow) (
 	[]replay.DiffRow, error,
 ) {

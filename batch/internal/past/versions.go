@@ -14,7 +14,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// mostVersions is how many of the newest versions a new one is compared with.
+// mostVersions limits how many earlier versions new code is compared with. The newest ones are used.
 const mostVersions = 200
 
 // EarlierVersion is a version of a handler's code that a runner has seen.
@@ -22,26 +22,28 @@ type EarlierVersion struct {
 	change.Version
 	// Closed says that the version had no finding, or that its finding was closed. It may still be in doubt.
 	Closed bool
-	// Types are the types of event that the version took. They are nil if an earlier release recorded it.
+	// Types are the event types that this version handled. The list is nil if the version was stored without them.
 	Types []string
 
 	Accepted accepted.Members
 }
 
-// Lineage is the versions of a handler before some version, oldest first.
+// Lineage lists the versions of a handler's code that precede the one being compared, oldest first.
 type Lineage []EarlierVersion
 
 const (
 	versionsSQL = `
 		select numero, vista_em, coalesce(versao, ''), estado, duvidosa, tipos, aceito,
-			-- A person has chosen the version by accepting it, by trusting it, or by repairing its finding.
+			-- This column says whether a person has chosen this version over earlier ones, by accepting it, trusting it
+			-- or repairing its finding.
 			aceito is not null or confiada or (aberta_em is not null and exists (
 				select from reprocessamento repair
 				where repair.manipulador = version.manipulador and repair.simulacao_id is not null
 					and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
-					-- An unfinished repair counts too, so that a host with the old code cannot undo it while it runs.
+					-- An unfinished repair counts too. Otherwise a host that still has the old code could undo the
+					-- repair while it runs.
 					and repair.estado <> 'cancelado' and repair.revertido_em is null))
-		-- Code that did not start has no results.
+		-- Versions whose code failed to start are skipped, because they have no results to compare with.
 		from mudanca version where manipulador = @handler and numero < @before and erro is null
 		order by numero desc limit @most`
 	storedDigestsSQL = `
@@ -50,8 +52,8 @@ const (
 		from mudanca_dia where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3 order by mudanca`
 )
 
-// ReadLineage reads the versions of a handler that precede the version with the given number. It does not determine
-// whether they agree with any code; [Lineage.Stances] does that.
+// ReadLineage reads the versions of a handler's code whose numbers are lower than before. Their field Stance, which
+// says whether they agree with the new code, is left unknown. [Lineage.Stances] computes it.
 func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64) (Lineage, error) {
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
@@ -80,8 +82,9 @@ func (l Lineage) Recent() Lineage {
 	return l
 }
 
-// PassesOnDoubt reports whether new code inherits the doubt about an earlier version whose finding was only
-// acknowledged. It does if it changes no result, or if the earlier version's differences remain.
+// PassesOnDoubt reports whether new code is in doubt because an earlier version is. A version stays in doubt if its
+// finding was only acknowledged. New code inherits that doubt if it changes none of that version's results, or if
+// differences from before its own deploy remain.
 //
 // For example, Monday's deploy breaks the total, and Tuesday's only rewords a mail. Tuesday's code still has the broken
 // total, so it stays in doubt.
@@ -128,8 +131,9 @@ func (l Lineage) unhandledTypes(handlers replay.Handlers) (lost []string) {
 	return lost
 }
 
-// Stances says for each earlier version whether the new code agrees with it on all days. A version without a digest of
-// these days is omitted, unless it is the direct predecessor, which a finding always names.
+// Stances returns the earlier versions, each marked with whether the new code agrees with it on the given days. A
+// version is omitted if its digests show neither agreement nor contradiction. The direct predecessor is always
+// included, because a finding always names it.
 func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
 	for i, earlier := range l {
 		likenesses := make([]Likeness, len(days))
@@ -149,11 +153,11 @@ type StoredDigest struct {
 	Version int64
 	Probe
 	Digest
-	// Waived counts the day's differences that a person has acknowledged with the finding of some deploy.
+	// Waived counts the day's differences that belonged to a deploy's finding when a person acknowledged that finding.
 	Waived int64
 }
 
-// Digests reads the digests that the versions have of the days between two instants.
+// Digests reads the stored digests of all versions in the lineage, for the days in the given time range.
 func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) ([]StoredDigest, error) {
 	numbers := make([]int64, len(l))
 	for i, v := range l {
@@ -183,15 +187,18 @@ func ProbesOf(known []StoredDigest) (probes []Probe) {
 	return probes
 }
 
-// Likeness says how the results of two versions for a day relate. It is stored.
+// Likeness is the outcome of comparing the digests that two versions of the code give for one day. Its values are
+// stored in the database.
 type Likeness string
 
 // These are the possible likenesses. The empty string means that the earlier version has no digest of the day.
 const (
 	Equal Likeness = "equal"
-	// Earlier releases stored equalSoFar for a day of which only a part had been digested.
+	// equalSoFar means that only part of the day was digested, and that the results for that part were equal. This
+	// value may be read from the database, but no comparison produces it.
 	equalSoFar Likeness = "equal-so-far"
-	// NoResults means that neither version gives any result for the day, which proves no agreement.
+	// NoResults means that neither version gives any result for the day. Such a day does not count as evidence that
+	// they agree.
 	NoResults   Likeness = "no-results"
 	OtherValues Likeness = "other-values"
 	// OtherShape means that one version has states or effects that the other lacks.
@@ -200,10 +207,11 @@ const (
 	// compared.
 	OtherEvents Likeness = "other-events"
 
-	// asAccepted means that the new code equals the earlier version in the members that a person has accepted, and
-	// equals the last trusted version in all others.
+	// asAccepted applies to an earlier version of which a person has accepted only some members. It means that the new
+	// code matches that version in the accepted members, and matches the last trusted version in all others.
 	asAccepted Likeness = "as-accepted"
-	// otherInPart means that the code differs from such a version, and the digests cannot show in which members.
+	// otherInPart means that the new code differs from a partly accepted version, and that the digests cannot show
+	// which members differ.
 	otherInPart Likeness = "other-in-part"
 )
 
@@ -217,8 +225,9 @@ func (r *Result) Likeness(stored StoredDigest) Likeness {
 		return NoResults
 	case now.Values == stored.Values:
 		return Equal
-	// A fold's results also depend on earlier events. If those have changed, the code is not to blame, unless it has
-	// stopped taking some of them.
+	// A fold's results also depend on inputs from before the day, such as earlier events. If those inputs have changed,
+	// different results say nothing about the code. The exception is new code that has dropped an event type, because
+	// that code may have changed the inputs itself.
 	case stored.Inputs != nil && *stored.Inputs != *now.Inputs && !r.lacksTypes:
 		return OtherEvents
 	case now.Shape != stored.Shape:
@@ -230,7 +239,8 @@ func (r *Result) Likeness(stored StoredDigest) Likeness {
 // Contradicts reports whether the two versions gave different results for the same inputs.
 func (l Likeness) Contradicts() bool { return l == OtherValues || l == OtherShape }
 
-// stanceOf sums up the likenesses of all days into agreement or contradiction with one version.
+// stanceOf decides whether the new code agrees with an earlier version overall, given the outcome of their comparison
+// on each day.
 func stanceOf(days []Likeness) change.Stance {
 	switch {
 	case slices.ContainsFunc(days, Likeness.Contradicts):

@@ -27,10 +27,12 @@ import (
 // Fault is a member with a wrong value.
 type Fault struct {
 	Kind, Name string
-	// Where names the check or the change that has found the fault, or else the start of the fault's day.
+	// Where names the check or the earlier change that found the fault. If the current deploy's comparison found it,
+	// Where is the start time of the affected day.
 	Where string
-	// OfFix says that the fault came to light when a bug fix was deployed, and that more code was deployed before the
-	// past was repaired. The remedy is to go back to the fix and repair first.
+	// OfFix says that the deploy of a bug fix revealed the fault, and that another deploy followed before the fault was
+	// repaired. The remedy is to go back to the version with the fix, and to repair the fault before deploying further
+	// code.
 	OfFix bool
 	// LacksRow says that a row is missing or outdated, so an acceptance has no right value to store for it.
 	LacksRow bool
@@ -52,7 +54,8 @@ const (
 			(verdict.sem_lista_em < @deployed_at) is true as unlisted
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
-			-- The check ran before the first deploy whose finding is open, so no such deploy has caused its faults.
+			-- The check ran before all deploys whose findings are still open, so none of them can have caused the
+			-- check's faults.
 			and simulation.planejado_em < @deployed_at`
 
 	wrongColumnsSQL = `
@@ -78,8 +81,8 @@ const (
 	findingOfFixSQL = `
 		select 'change-' || numero, restante from mudanca
 		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
-			-- This code agrees with a trusted version and still differs from the record. So the record is what is
-			-- wrong.
+			-- These conditions identify a bug fix. The code is not in doubt, because it agrees with a trusted version.
+			-- Its open finding therefore means that the ledger or the state is wrong.
 			and estado = 'aberta' and not duvidosa
 		order by numero desc limit 1`
 
@@ -104,10 +107,10 @@ const (
 		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
 		left join mudanca_dia day on day.mudanca = @change and day.dia = verdict.dia
 		where verdict.vigiada and verdict.estado = 'aberta'
-			-- The deploy's comparison has found a row that was already missing, or behind its events, under the earlier
-			-- code.
+			-- Either the deploy's comparison has found a row that was already missing or outdated before the deploy.
 			and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
-				-- If the deploy's finding has no missing rows, then every missing row has another cause.
+				-- Or the day has missing rows, and the deploy cannot have caused them, because its own finding includes
+				-- no missing row.
 				or (@deploy_lacks_none
 					and greatest((day.resultado#>>'{Presence,Absent}')::bigint, (verdict.restante->>'Absent')::bigint) > 0))
 		order by verdict.numero`
@@ -154,7 +157,8 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 	return slices.Concat(checked, met, lacking, fixed), err
 }
 
-// readTalliedFaults runs a query that selects a name and a tally, and returns a fault for each member of each tally.
+// readTalliedFaults runs a query and returns a fault for each differing member that it lists. Each row of the query
+// must have a value for [Fault.Where], followed by a [change.Tally] with the members.
 func readTalliedFaults(ctx context.Context, q db.Querier, sql string, args ...any) (faults []Fault, err error) {
 	type placedTally struct {
 		Where string
@@ -173,12 +177,14 @@ type openVerdict struct {
 	ID        string
 	Rules     map[string]replay.Rule
 	Remaining replay.Findings
-	// Unlisted says that wrong values were found before the deploy, but were written after the check's simulation. The
-	// simulation therefore cannot tell which members are wrong.
+	// Unlisted says that the check found wrong values before the deploy, but cannot tell which members they are in. The
+	// values were written after the check's simulation ran, so the simulation does not list them.
 	Unlisted bool
 }
 
-// unknownMembers returns faults that stand for every member, if the check cannot say which members are wrong.
+// unknownMembers handles a check that found wrong values but cannot say in which members. It returns faults with the
+// wildcard name [change.Any], so that every member counts as wrong. There is one such fault for the state if rows are
+// wrong, and one for each kind if effects are wrong.
 func (v openVerdict) unknownMembers() (faults []Fault) {
 	if v.Unlisted && v.Remaining.Wrong > 0 {
 		faults = append(faults, Fault{Name: change.Any, Where: v.ID})
