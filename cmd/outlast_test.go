@@ -231,3 +231,22 @@ func TestP16_Check_OfABugBeforeTheSpan(t *testing.T) {
 	m.deploy(feeRule + feeResult)
 	m.pass()
 }
+
+// TestP16_Check_GetsWhatADeployFinds: an event arrives after its day was checked, and the consumer skips it. A harmless
+// deploy then meets it. The deploy counts it as an earlier fault, and the check of that day reports it.
+func TestP16_Check_GetsWhatADeployFinds(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(4, 2)
+	m.trade(3, 2)
+	m.check(3)
+	m.pass()
+	m.sell(3, 1)
+	m.deploy(feeRule + feeResult + ` | .`)
+	found := m.pass(status.Check)
+	if left := m.verdict(found[0].Subject).Left; left.Missing != 1 || left.Absent != 1 {
+		t.Errorf("want the late event's message and row: %+v", left)
+	}
+	if got := m.wantChange(change.Harmless, 0).Omitted.Earlier; got != 2 {
+		t.Errorf("the deploy names %d faults that it did not cause, want 2", got)
+	}
+}
