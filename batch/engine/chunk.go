@@ -95,7 +95,8 @@ func (e *Engine) workChunk(ctx context.Context, run *sliceRun, lease *partitionL
 	return settled.Blocked, nil
 }
 
-// countEvents counts the chunk's events, and the effects that their rules suppress or supersede.
+// countEvents counts the chunk's events. It also counts the effects that are suppressed or superseded under the rule of
+// their kind.
 func countEvents(run *sliceRun, chunk []projection.Event) replay.Counters {
 	counters := replay.Counters{Effects: send.CountRuledOut(run.Rules, chunk)}
 	for i := range chunk {

@@ -7,14 +7,16 @@
 // # The stages of a replay
 //
 //  1. [Engine.Plan] counts the scope and cuts it into partitions. The replay changes from queued to running.
-//  2. In the projection stage, [Engine.Slice] computes the new states of each partition and stores them aside.
+//  2. In the projection stage, [Engine.Slice] computes the new states of each partition and stores them, without
+//     writing the team's table yet.
 //  3. In the state stage, [Engine.WriteState] writes them into the team's table, shard by shard.
 //  4. In the effects stage, [Engine.Slice] reads each partition again and sends its effects.
 //  5. [Engine.Finish] counts the archive again. If events have arrived behind a checkpoint, the stages start over for
 //     them. Otherwise it writes the summary, and the replay is done, or partial if anything is missing.
 //
 // The transaction that ends a stage inserts the jobs of the next one. A handler without a state skips stages 2 and 3.
-// So does a simulation, which computes states and effects in one reading, unless its handler is a fold.
+// A simulation normally skips them too, and computes states and effects in one reading. The simulation of a fold is the
+// exception: it computes the states before it turns to the effects.
 //
 // A live consumer is a [Follower]. It has one partition without an end, and writes the states of each chunk just before
 // it sends the chunk's effects.

@@ -55,7 +55,8 @@ type Options struct {
 	Handlers replay.Handlers
 	// Experiment returns the handler of a simulation that tests another configuration.
 	Experiment func(configured replay.Handler, experiment json.RawMessage) (replay.Handler, error)
-	// Rules are this host's rules by kind, which the live consumer and the sweep use. A replay has stored its own.
+	// Rules has the rule of each kind, as configured on this host. The live consumer and the sweep use these rules. A
+	// replay uses the rules that are stored with it instead.
 	Rules map[string]replay.Rule
 	// Version is the version of the program.
 	Version string
@@ -114,8 +115,8 @@ func (e *Engine) handlerOf(r replay.Replay) (replay.Handler, error) {
 // mayWorkReplaysSQL is false for the database role of a live consumer, which sweeps but has no rights to replays.
 const mayWorkReplaysSQL = `select has_any_column_privilege('reprocessamento', 'update')`
 
-// Sweep settles abandoned reservations, as [send.Sender.Sweep] describes. Then it sends the effects of finished
-// partitions whose blockers have been settled.
+// Sweep first settles abandoned reservations, as [send.Sender.Sweep] describes. Then it turns to the effects that still
+// wait in the queues of finished partitions, and sends each effect whose blockers have been settled.
 func (e *Engine) Sweep(ctx context.Context) (send.SweepReport, error) {
 	report, err := e.sender.Sweep(ctx)
 	var mayWorkReplays bool

@@ -125,8 +125,9 @@ func (e *Engine) endAsPartial(ctx context.Context, run *sliceRun, reason message
 // endedEarlySQL reports whether the replay ended while slices may still have been working, in which case its summary
 // may be out of date.
 //
-// Comparing the times of the checkpoints with the time of the end would be unreliable. A checkpoint that was written
-// before the end but committed after it has an earlier time, and yet is missing from the summary.
+// The query does not look for checkpoints that are newer than the replay's end, because that would miss some. A slice
+// may write its checkpoint just before the end, and commit just after it. The checkpoint then looks older than the end,
+// although the summary does not include its counts.
 const endedEarlySQL = `
 	select resumo is not null and (estado = 'cancelado' or (estado = 'parcial' and exists (
 		select from reprocessamento_particao part where part.execucao_id = replay.id and not part.concluida)))

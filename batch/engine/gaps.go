@@ -23,9 +23,10 @@ type gapReport struct {
 	warning message.Message
 }
 
-// waitForGaps waits until the transactions that are open now have ended, if any position of the replay has no event.
-// Only those transactions can still fill a gap, because a position is assigned inside a transaction. The wait is
-// limited to [Options.GapWait].
+// waitForGaps looks for gaps among the replay's positions. If it finds any, it waits until the transactions that are
+// open now have ended, but no longer than [Options.GapWait]. An event gets its position inside the transaction that
+// inserts it, and later transactions get later positions. So only a transaction that is already open can still fill a
+// gap.
 func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []replay.Partition) (gapReport, error) {
 	var report gapReport
 	last := partitions[len(partitions)-1].Last
@@ -137,7 +138,8 @@ const openWritersSQL = `
 	from pg_locks held join pg_class class on class.oid = held.relation
 	-- Transactions in other databases of the server cannot fill a gap here.
 	where held.database = (select oid from pg_database where datname = current_database())
-		-- A writer keeps this lock on the table, or on the sequence that assigned the position, until it ends.
+		-- Until a writing transaction ends, it has this lock on the table, or on the sequence that assigned the
+		-- position.
 		and held.mode = 'RowExclusiveLock' and held.granted and class.relkind in ('r', 'p', 'S')
 		and class.relnamespace <> 'pg_catalog'::regnamespace and held.pid <> pg_backend_pid()
 		-- A repeated query checks only the transactions that the previous one found. Newer transactions get later

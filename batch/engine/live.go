@@ -32,11 +32,11 @@ type LiveProgress struct {
 type Follower struct {
 	engine  *Engine
 	handler replay.Handler
-	// retiredKinds are the kinds that the consumer has sent before and has no rule for now. The field is a pointer
-	// because Follower is a public type that must stay comparable, and a Go slice is not.
+	// retiredKinds are the kinds of effect that the consumer used to send, and that no longer have a rule. The field is
+	// a pointer because Follower is a public type that must stay comparable, and a Go slice is not comparable.
 	retiredKinds *[]string
-	// onlyHistoryUpTo is the position up to which an earlier search found only history after the checkpoint. The next
-	// search for new events can skip that range.
+	// onlyHistoryUpTo remembers how far an earlier search for new events got. Between the checkpoint and this position,
+	// that search found nothing but history, so the next search can skip the range.
 	onlyHistoryUpTo  int64
 	hasLoggedHistory bool
 	// lastQueueReport keeps the same report about waiting effects from being repeated after each slice.
@@ -60,9 +60,11 @@ const startLiveSQL = `
 	insert into reprocessamento_particao (execucao_id, particao, ultima_posicao) values (@execution, 0, 0)
 	on conflict (execucao_id, particao) do nothing`
 
-// Follow returns a live consumer. If the handler has no checkpoint yet, the consumer starts after the position from, or
-// at the end of the archive if from is nil. It refuses to start at the end if the handler seems to have been renamed,
-// and the consumer under its former name has not processed all events.
+// Follow returns a live consumer. If the handler has no checkpoint yet, the consumer starts after the position given in
+// from, or at the end of the archive if from is nil.
+//
+// The handler may seem to have been renamed while the consumer with the former name still has events to process. In
+// that case Follow refuses to start at the end, because those events would be skipped.
 func (e *Engine) Follow(ctx context.Context, handler replay.Handler, from *int64) (*Follower, error) {
 	renameWarning, wouldSkipEvents, err := e.store.FormerConsumer(ctx, handler)
 	switch {
@@ -241,8 +243,9 @@ func (f *Follower) workSlice(ctx context.Context, run *sliceRun, lease *partitio
 	return true, waitReason, nil
 }
 
-// writeAndSend writes the states of a chunk batch by batch, and then sends their effects. It stops before an event
-// whose row another transaction has locked, because a live consumer processes its events in sequence.
+// writeAndSend writes the states of a chunk batch by batch, and then sends the effects of the written events. If
+// another transaction has locked the state row of an event's order, writeAndSend stops before that event. It cannot
+// skip the event, because a live consumer processes its events in sequence.
 func (f *Follower) writeAndSend(ctx context.Context, run *sliceRun, lease *partitionLease, chunk []projection.Event) (
 	*send.Blocked, error,
 ) {

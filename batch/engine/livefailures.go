@@ -74,9 +74,9 @@ func recordMissedHistory(ctx context.Context, tx pgx.Tx, result chunkResult) err
 	return nil
 }
 
-// blockBehindMissedHistory protects the sequence of an ordered handler. If an import has made the live consumer skip a
-// recent event, that is recorded as a failure before the chunk's effects are sent. The failure then blocks the later
-// events of the same key.
+// blockBehindMissedHistory returns a step that protects the sequence of an ordered handler. An import may archive a
+// recent event as history, and the live consumer then skips that event. The step records the skipped event as a failure
+// before the chunk's effects are sent, so that the failure blocks the later events of the same key.
 func (e *Engine) blockBehindMissedHistory(run *sliceRun) chunkPreparer {
 	return func(ctx context.Context, lease partitionLease, chunk []projection.Event) error {
 		if !slices.ContainsFunc(chunk, func(event projection.Event) bool { return event.History }) {

@@ -61,9 +61,12 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 	return chunk[:countPassable(chunk, after)], bytes, nil
 }
 
-// readPastHistory reads the live consumer's next chunk, up to the position last. The checkpoint may pass a gap only if
-// some event after the gap is not history. So if there is a gap right after the checkpoint, the function skips chunks
-// of pure history until it finds a chunk with such an event.
+// readPastHistory reads the live consumer's next chunk, up to the position given in last.
+//
+// An import may archive history far ahead of the source, which leaves a gap that the source has yet to fill. So the
+// checkpoint may pass a gap only if a new event, one that is not history, lies after the gap. If there is a gap right
+// after the checkpoint, the function therefore skips the chunks that contain only history, and returns the first chunk
+// with a new event.
 func (f *Follower) readPastHistory(ctx context.Context, run *sliceRun, after, last int64, limit int) (
 	[]projection.Event, int, error,
 ) {

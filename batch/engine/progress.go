@@ -14,7 +14,8 @@ const publishProgressSQL = `
 	update reprocessamento_particao set contadores = @counters,
 		atualizado_em = case when contadores = @counters then atualizado_em else clock_timestamp() end
 	where` + holdsLeaseSQL + `
-		-- A statement that arrives after the checkpoint has moved must not put the older counters back.
+		-- This update may reach the database after the checkpoint has moved and newer counters were stored. It must not
+		-- overwrite those counters.
 		and ultima_posicao = @checkpoint`
 
 // publishProgress stores the counts of the current chunk once a second, for the dashboard, until stop is called. The

@@ -24,9 +24,10 @@ const puritySampleSize = 64
 
 var errImpure = errors.New("the handler is not pure")
 
-// checkPurity computes a sample of events twice, and refuses the apply if their effects differ. A clock or a random
-// number in an effect would make each replay send it again, or correct it. An approved apply needs no such test,
-// because each of its effects is compared with the simulation.
+// checkPurity computes a sample of events twice, and refuses the apply if the two computations give different effects.
+// If a handler puts the current time or a random number into an effect, every replay sees a different effect, and would
+// send it again or send a correction. An approved apply needs no such test as long as each of its effects is compared
+// with the simulation.
 func checkPurity(ctx context.Context, tx pgx.Tx, r replay.Replay, handler replay.Handler,
 	partitions []replay.Partition,
 ) error {

@@ -138,9 +138,9 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 		case blocked == nil || blocked.Stuck:
 			return e.finishPartition(ctx, *lease)
 		case blocked.Closed != nil:
-			// A provider is closed, but other partitions may have unread events with effects for other providers. While
-			// there are unread events, Follows is set. It keeps this wait from ending the replay as partial, and from
-			// ending the pass.
+			// A provider is closed. Waiting for it could end the replay as partial, or end the runner's pass. That
+			// would be too early while other partitions have unread events, because their effects may go to other
+			// providers. In that case Follows is set, which makes the partition simply wait.
 			blocked.Follows = run.Queue.Unread(ctx)
 			return e.endBlockedSlice(ctx, run, blocked, nil)
 		case !madeProgress || idlePolls >= extraPolls || blocked.Rest > extraPolls*extraPollPause:

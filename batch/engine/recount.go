@@ -95,9 +95,9 @@ type grownPartition struct {
 	startsOver bool
 }
 
-// reopenForLateEvents reopens the partitions that have gained events, and reports whether there were any. Starting a
-// partition over is safe, because its states are current and the ledger knows its effects, so only the late events
-// change anything.
+// reopenForLateEvents reopens the partitions that have gained events, and reports whether there were any. A reopened
+// partition may have to be read again from its beginning. That is safe: the events that were processed before already
+// have current states, and the ledger shows which of their effects were sent. So only the late events change anything.
 func (e *Engine) reopenForLateEvents(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
 	bool, error,
 ) {
@@ -113,8 +113,9 @@ func (e *Engine) reopenForLateEvents(ctx context.Context, r replay.Replay, parti
 	for i, part := range partitions {
 		events := archived[i].Events
 		read := part.Counters.Read
-		// The two stages have read different numbers of events if one arrived after the states were computed, but
-		// before the effects were sent. That event has no state yet, so the partition has to start over.
+		// An event may arrive after the states were computed, but before the effects are sent. The effects stage then
+		// reads more events than the projection stage did. No state was computed for that event, so the partition has
+		// to start over.
 		stagesDisagree := readsTwice && part.Projection.Read != read
 		startsOver := events != read || stagesDisagree
 		if before := archived[-1]; i == 0 && before.Events > 0 {

@@ -169,8 +169,9 @@ func (e *Engine) noteProgress(ctx context.Context, run *sliceRun, before, after 
 	return e.store.WaitFor(ctx, run.Execution, message.Message{})
 }
 
-// endBlockedSlice ends a slice that has failed or cannot go on. Usually the replay waits, and shows the reason. It ends
-// as partial if it has reached its limit of effects, or if its provider has been failing for too long.
+// endBlockedSlice ends a slice that has failed or cannot go on. Usually the replay then waits, and shows operators why.
+// The replay ends as partial instead if it has reached its limit of effects, or if a provider has been failing for too
+// long.
 func (e *Engine) endBlockedSlice(ctx context.Context, run *sliceRun, blocked *send.Blocked, err error) (
 	SliceEnd, error,
 ) {

@@ -63,8 +63,8 @@ func (e *Engine) liveSteps(run *sliceRun) chunkSteps {
 		steps.beforeEffects = append(steps.beforeEffects, e.blockBehindMissedHistory(run))
 	}
 	// An effect may be superseded because its order's state row has a newer version or is marked as deleted. The live
-	// consumer usually learns that when it writes the state. For folds and tables with soft deletes, it needs a
-	// separate query.
+	// consumer usually finds such rows while it writes the state. If the state is a fold, or its table has soft
+	// deletes, a separate query has to find them.
 	if run.Table != nil && (run.Table.Folds() || run.Table.MarksDeletions()) {
 		steps.beforeEffects = append(steps.beforeEffects, e.markOvertaken(run))
 	}
@@ -92,7 +92,8 @@ func (e *Engine) replaySteps(run *sliceRun) chunkSteps {
 		steps.afterEffects = append(steps.afterEffects, recordStateless)
 	}
 	if !replay.Sends(run.Rules) {
-		// An apply that sends nothing has no effects stage, so the projection stage lists its suppressed effects.
+		// Suppressed effects are normally recorded in the stage that sends effects. An apply that sends nothing does
+		// not have that stage, so it records them in the projection stage.
 		steps.afterProjection = append(steps.afterProjection, recordRuledOut)
 	}
 	if isFold {

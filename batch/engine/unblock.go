@@ -18,8 +18,8 @@ import (
 )
 
 // A partition counts as finished even if its queue still has effects that wait for a person. No job works on such a
-// partition any more, so the code in this file sends those effects once they are unblocked. A runner calls it after
-// each decision, in each sweep, and before a replay ends.
+// partition any more, so the code in this file sends those effects once they are unblocked. A runner calls this code
+// after each decision, in each sweep, and before a replay ends.
 
 // longestUnblocking limits the time that a sweep or the end of a replay spends on the queues of finished partitions.
 const longestUnblocking = 2 * time.Minute
@@ -168,7 +168,8 @@ func (u *unblockingRound) workQueue(ctx context.Context, run *sliceRun, lease *p
 	return err
 }
 
-// opensSoon reports whether a closed provider is worth waiting for. If it is not, a later sweep sends its effects.
+// opensSoon reports whether a closed provider is worth waiting for, because it is not failing and opens within a
+// minute. Otherwise a later sweep sends the effects that wait for this provider.
 func opensSoon(closed *replay.ClosedError) bool {
 	return !closed.Failing && time.Until(closed.Until) < time.Minute
 }

@@ -121,10 +121,11 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 			permission.mayAct, permission.err = s.Reader.MayActFor(ctx, row.Execution, row.Resend)
 			permissions[permissionKey{row.Execution, row.Resend}] = permission
 		}
-		// A host whose configuration differs from the replay's might send the effect to the wrong provider. That cannot
-		// happen in a retry of the stored content, because the ledger allows such a retry only to the original
-		// provider. The ledger does not check this for recomputed content or for a reviewer's resend, so those two need
-		// a host with the replay's configuration.
+		// This host's configuration may differ from the replay's, and may name another provider for the effect. A retry
+		// with the stored content is safe on any host, because the ledger allows it only to the original provider. The
+		// ledger does not check the provider if the content is computed again, or if a reviewer has released the effect
+		// for a resend. In those two cases the sweep leaves the effect to a host with the replay's configuration,
+		// unless MayActFor lets this host send it.
 		needsConfiguration := row.Content == nil || row.Resend
 		rule, hasRule := s.Rules[row.Kind]
 		switch {
@@ -209,9 +210,10 @@ func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, rese
 	return nil, nil
 }
 
-// reportSweepWork counts the result of each reservation in the report, and returns the untried reservations for another
-// round. If all reservations are untried, it counts them as unfinished and returns none. Otherwise the sweep could
-// repeat the same round forever.
+// reportSweepWork counts the result of each reservation in the report. It returns the reservations whose calls this
+// round had no time to start, so that the caller can try them in another round. If that applies to every reservation,
+// the round has made no progress and could repeat forever. The function then counts them all as unfinished and returns
+// none.
 func (s *Sender) reportSweepWork(work *chunkWork, reservations []abandonedReservation,
 	report *SweepReport,
 ) []abandonedReservation {

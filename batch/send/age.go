@@ -28,8 +28,9 @@ const tooOldSQL = `
 
 // findTooOld returns the keys of the unsent effects that are too old now.
 //
-// It takes max_age from this host's rules, because the rules stored with a replay may lack that setting. A replay that
-// has stored max_age runs only on hosts with the same rules, so the two values cannot conflict.
+// The rules stored with a replay may lack max_age, so the function always takes that setting from this host's rules. If
+// the stored rules do have max_age, the host's value is the same, because such a replay runs only on hosts whose rules
+// equal the stored ones.
 func (s *Sender) findTooOld(ctx context.Context, work *chunkWork) (map[string]bool, error) {
 	var keys, eventIDs []string
 	var maxAges []int64

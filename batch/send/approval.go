@@ -97,8 +97,9 @@ func (s *Sender) readApprovedEffects(ctx context.Context, run *Run, chunk []proj
 	return approved, err
 }
 
-// holdUnapproved holds each effect of a simulated event that the simulation did not show, or showed with another
-// content.
+// holdUnapproved compares the effects that an apply is about to send with its approved simulation. If the simulation
+// read an event, each effect of that event must appear in the simulation's list with the same content. The function
+// holds the effects that do not.
 func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) error {
 	approved, err := s.readApprovedEffects(ctx, run, chunk, tasks)
 	if err != nil {

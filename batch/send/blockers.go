@@ -81,9 +81,10 @@ func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
 // tasksByKey has the unsent tasks of each key of an ordered handler, sorted by version.
 type tasksByKey map[string][]*effectTask
 
-// takeUnplanned returns the unsent effects for which the database must be searched for blockers, and advances them to
-// stagePlanned. It returns nil if the handler is not ordered, or if all unsent effects have reached that stage before.
-// One new effect, such as a correction that was just added, makes it return all of them again.
+// takeUnplanned advances the chunk's unsent effects to stagePlanned. If at least one of them had not reached that stage
+// before, such as a correction that was just added, the function returns all unsent effects, so that the caller can
+// search the database for their blockers. It returns nil if all had reached that stage, or if the handler is not
+// ordered.
 func (w *chunkWork) takeUnplanned() tasksByKey {
 	hasNewTask := false
 	for i := range w.tasks {
@@ -142,8 +143,9 @@ func ownKeysJSON(tasks []effectTask) string {
 	keys := []string{}
 	for i := range tasks {
 		task := &tasks[i]
-		// The search for blockers skips the keys that are returned here. A suppressed correction must still block later
-		// effects if an earlier attempt to send it is uncertain, so its key is omitted.
+		// A correction may be suppressed now although an earlier attempt to send it is uncertain. Such a correction
+		// must still block later effects. Its key is omitted from the result, because the search for blockers skips
+		// every key that is returned here.
 		isExcludedButUncertain := task.outcome.unblocksKey() && task.status.Standing == ledger.AlreadyUncertain
 		if task.role == roleOwned && !isExcludedButUncertain {
 			keys = append(keys, task.effect.Key())

@@ -56,15 +56,17 @@ const withActiveRunsSQL = `
 		from reprocessamento_checkpoint reached left join ao_vivo consumer using (execucao_id)
 		where execucao_id = @live::text)`
 
-// blockerOfEventSQL returns the reason why the row "event" blocks later versions, or no row if it does not. The input
-// column event.own_keys is null unless the event is in the caller's chunk. Whoever adds a reason here must also add it
-// to [unsettledVersionsSQL].
+// blockerOfEventSQL returns the reason why the row "event" blocks later versions, or no row if it does not. If the
+// event is in the caller's chunk, the input column event.own_keys lists the keys of the effects that the chunk itself
+// sends for it. Otherwise that column is null. Whoever adds a reason here must also add it to [unsettledVersionsSQL].
 //
 // The result column is_stuck says that a person has to act. It is also true if another run must process the event but
-// has made no progress for a minute, so that no replay waits forever.
+// has made no progress for a minute. Without that limit, a replay could wait for the other run forever.
 //
-// The column needs_handler says that the event blocks only if it has an unsettled effect, which the caller must run the
-// handler to find out. The column may_be_corrected says that an unsettled correction makes the event block too.
+// The database alone cannot always tell whether the event blocks, for example when another run has yet to read it. The
+// column needs_handler is then true: the caller must run the handler, and the event blocks only if it wants an effect
+// that is not settled. If may_be_corrected is true as well, the event also blocks if it needs a correction that is not
+// settled.
 const blockerOfEventSQL = `
 	select * from (
 		-- A run has yet to read the event.
@@ -73,9 +75,10 @@ const blockerOfEventSQL = `
 			'' as key, run.id <> @own and not run.makes_progress as is_stuck, run.id <> @own as needs_handler,
 			run.id <> @live as may_be_corrected
 		from active_run run
-		-- An event in the caller's own chunk does not count as unread, because the caller is sending its effects now.
-		-- But a live consumer sends no corrections. If it is the caller, the event still counts while an apply has yet
-		-- to read it, because that apply may send a correction.
+		-- An event in the caller's own chunk normally does not count as unread, because the caller is sending its
+		-- effects now. There is an exception if the caller is a live consumer, which sends no corrections. An apply
+		-- that has yet to read the event may still send a correction for it, so the event counts as unread by that
+		-- apply.
 		where (event.own_keys is null or (@skips_corrections::boolean and run.id <> @live))
 			and case when run.id = @live
 			-- The live consumer will still read the events after its checkpoint, and those in gaps before it. It never
@@ -100,7 +103,9 @@ const blockerOfEventSQL = `
 		where run.id = @own
 			or (select` + entryUnblocksSQL + ` from efeito_aplicado entry where entry.chave = waiting.chave) is not true
 		union all
-		-- An effect of the event is reserved, uncertain or refused. A reservation is stuck once nobody works on it.
+		-- An effect of the event is reserved, uncertain or refused. An uncertain or refused effect is always stuck. A
+		-- reserved effect is stuck once nobody works on it: its row has not changed for a minute, and the reservation
+		-- has expired or was given back.
 		select` + rankOpenInLedger + `, entry.chave, entry.estado <> 'reservado' or now() > greatest(
 				entry.atualizado_em + interval '1 minute', case when not entry.livre then entry.reservada_ate end),
 			false, false
@@ -135,8 +140,9 @@ const blockingEventsSQL = withActiveRunsSQL + `
 		order by event.versao desc limit @most) candidate
 	order by span.ordinal, candidate.version desc`
 
-// unblockedEventsSQL examines one page of a queue's effects that wait behind others. It returns the positions of those
-// whose blocker has gone or has become stuck. If the page is full, it also returns the page's last position.
+// unblockedEventsSQL reads one page of the queued effects that wait for a blocker. If an effect's blocker no longer
+// blocks or has become stuck, the statement returns the position of that effect's event. If the page is full, it also
+// returns the page's last position, so that the caller knows where to continue.
 const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 		select posicao, atras_posicao, atras_chave from efeito_espera
 		where particao = @partition and fila = @reason::text and execucao_id = @own::text
@@ -157,8 +163,9 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 				and (select true from efeito_espera
 					where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave
 					limit 1) is null
-			-- The blocker is an earlier event. The waiting effect is returned if that event no longer blocks. It is
-			-- also returned if that event has become stuck, so that its reason in the queue can be updated.
+			-- The blocker is an earlier event. The waiting effect is returned if that event no longer blocks. The
+			-- effect is also returned if that event has become stuck, so that the effect's row in the queue can be
+			-- changed to say that it waits for a person.
 			else (select blocker.is_stuck and @reason <> 'aguarda-decisao'
 				from (select *, null::jsonb as own_keys from evento_arquivado
 					where posicao = blocked.atras_posicao) event,

@@ -26,9 +26,9 @@ type effectCall struct {
 	usesPermit bool
 }
 
-// triesWithoutQueue is the number of tries that a sweep or a resend makes while the provider keeps putting an effect
-// off. An effect that was already put off before gets only one try. A run with a queue also tries only once, because it
-// can retry from the queue later.
+// triesWithoutQueue is the largest number of tries that a sweep or a resend makes in one [effectCall] while the
+// provider keeps putting the effect off. If the provider has already put the effect off in the previous attempt, the
+// call makes only one try. A run with a queue also tries only once, because it can retry from the queue later.
 const triesWithoutQueue = 3
 
 func newEffectCall(work *chunkWork, ready readyTask, provider Provider) *effectCall {

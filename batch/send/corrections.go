@@ -27,8 +27,8 @@ type wantedCorrection struct {
 	replay.Correction
 	original *sentEffect
 	// hasWrongKind says that the ledger has an unfinished retraction although a correction is needed now, or the other
-	// way round. It is set only if a restore has lost the content of that unfinished attempt. An attempt whose content
-	// is known is repeated unchanged instead.
+	// way round. Normally the ledger has the content of the unfinished attempt. That attempt is then repeated
+	// unchanged, and hasWrongKind stays false. The field is true only if a restore has lost that content.
 	hasWrongKind bool
 }
 
@@ -99,8 +99,9 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 		isUnderWay := next.Behind || sent.hasCorrectionInFlight() || sent.wasCorrectedBy(work.Execution)
 		switch {
 		case expectation.Stays && !isUnderWay:
-			// A person has accepted the sent content, so this run sends no correction. A correction that is already
-			// reserved is not withdrawn, because it may belong to an apply that was started with --rewrite-accepted.
+			// A person has accepted the sent content, so this run sends no correction. However, an apply that was
+			// started with --rewrite-accepted corrects even accepted content. A correction that is already reserved may
+			// belong to such an apply, so this run does not withdraw it.
 			sent.nextCorrection = replay.Correction{Of: next.Of, Told: next.Told}
 		case sent.rightContent == nil && sent.rule.Retraction == "":
 			if next.Differs {
@@ -218,9 +219,11 @@ func (s *Sender) readEarlierCorrections(ctx context.Context, run *Run, effects [
 	return s.readOriginalContents(ctx, run, effects)
 }
 
-// readOriginalContents loads the content that an effect was originally sent with, if its next correction must quote
-// that content. This is needed only if the original content equals the handler's result, because the earlier read of
-// the ledger returns only contents that differ.
+// readOriginalContents loads the contents with which effects were first sent, where a correction needs them.
+//
+// A correction may have to quote the original content of its effect. The earlier read of the ledger returned that
+// content only if it differs from the handler's result. This function reads it for the remaining effects, whose
+// original content equals the handler's result, and derives their next corrections again.
 func (s *Sender) readOriginalContents(ctx context.Context, run *Run, effects []sentEffect) error {
 	var asked entryQuery
 	byKey := map[string]*sentEffect{}
@@ -267,8 +270,9 @@ func compareWithLastSent(tasks []effectTask, effects []sentEffect) {
 }
 
 // clearAcceptedDifferences makes sure that an effect is not reported as sent with another value once a person has
-// accepted what was sent. Normally the accepted content is read from the ledger and replaces the handler's, so no
-// difference arises. That is not possible if the ledger has only a hash of the content.
+// accepted what was sent. Normally the accepted content is read from the ledger and replaces the handler's content, so
+// no difference arises. If the ledger has only a hash of the sent content, the handler's content cannot be replaced and
+// still differs. This function clears status.Differs in that case.
 func (w *chunkWork) clearAcceptedDifferences() {
 	for i := range w.tasks {
 		task := &w.tasks[i]

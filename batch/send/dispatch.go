@@ -119,9 +119,10 @@ func (s *Sender) awaitInBackground(callsEnded <-chan struct{}, abortCalls, notif
 	})
 }
 
-// yieldIfSlow keeps a slow provider from delaying the others. It ends the chunk's dispatch early if all busy providers
-// are slow, and an idle provider may have effects in a later chunk or in the queue. The calls in flight continue, and
-// the ledger still stores their answers.
+// yieldIfSlow keeps a slow provider from delaying the others. A chunk may be waiting only for slow providers while
+// another provider is idle. If a later chunk or the queue may have effects for the idle provider, the function ends
+// this chunk's dispatch early and returns true. The calls in flight continue, and the ledger still stores their
+// answers.
 func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 	work := d.work
 	var anyIsFast, anyIsIdle, anyHasFinished bool

@@ -14,8 +14,8 @@
 //     simulation predicts the result instead.
 //  5. Recorded: the engine stores the chunk's [Settled] result in the transaction that moves its checkpoint.
 //
-// A task's [effectStage] says how far it has come, and its [effectOutcome] says what has become of it. A task that has
-// reached a conclusion skips the remaining stages, except the last.
+// A task's [effectStage] says how far it has come, and its [effectOutcome] says what has become of it. Once a task
+// needs no further call, for example because its effect was sent before, it goes straight to the last stage.
 //
 // # Why an effect waits
 //
@@ -30,9 +30,9 @@
 //	AwaitsRetry     Its reservation was given back, or the ledger's backoff has not passed.
 //	AwaitsAnswer    A call for it is in flight, in this process or another.
 //
-// If the whole run cannot go on, its untried effects stay out of the queue, and the checkpoint stays before their
-// events. That happens under a stop of all kinds, when all providers are closed, at a canary's limit, and when time is
-// up.
+// If the whole run cannot go on, its untried effects normally stay out of the queue, and the checkpoint stays before
+// their events. That happens under a stop of all kinds, when all providers are closed, at a canary's limit, and when
+// the run's deadline has passed. [chunkWork.belongsInQueue] has the exceptions.
 //
 // [Sender.Resume] takes due effects from the queue. It asks the handler again and passes them through the same gate, so
 // an effect that is no longer wanted is withdrawn instead of sent. A sweep does the same for abandoned reservations.

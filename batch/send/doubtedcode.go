@@ -9,10 +9,11 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// A sweep recomputes an effect that the live consumer reserved but certainly did not send, so that the effect benefits
-// from any fix to the handler. Nobody reviews what a sweep sends, so this file keeps code in doubt from changing or
-// withdrawing such an effect. An apply's reservations need no such guard, because the approval already restricts what
-// may be sent.
+// If the live consumer reserved an effect but certainly did not send it, a sweep runs the handler again, so that the
+// effect benefits from any fix to the handler. However, the handler's present code may be in doubt, and nobody reviews
+// what a sweep sends. The sweep therefore skips the reservation if code that is in doubt would change or withdraw the
+// effect. An apply's reservations are not tested here. If the apply has an approved simulation, that simulation
+// restricts what may be sent.
 
 // skipIfCodeInDoubt returns the reservations that the sweep may process. If the handler's code is in doubt, it omits
 // those that this code would withdraw or send with changed content. On an error it returns the whole list, so that the

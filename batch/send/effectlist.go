@@ -46,8 +46,8 @@ func (l effectLists) add(kind string, outcome effectOutcome, event *projection.E
 	}
 }
 
-// Keep stores the outcome of each effect, for listing and comparing replays. Barred and waiting effects are stored by
-// [Settled.Record] instead. Call it in the transaction that moves the partition's checkpoint.
+// Keep stores the outcome of each effect, for listing and comparing replays. Call Keep in the transaction that moves
+// the partition's checkpoint. It omits barred and waiting effects, which [Settled.Record] stores.
 func (s *Settled) Keep(ctx context.Context, tx pgx.Tx, r *Run, partition int) error {
 	lists := effectLists{}
 	for i := range s.tasks {

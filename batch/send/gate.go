@@ -21,7 +21,8 @@ import (
 // limit (guard 15). It also skips the checks for repeats and for approval (guards 6 and 7) if a sweep retries it with
 // its stored content, or if a reviewer has released it for a resend.
 
-// newChunkWork lists the effects that a chunk wants, and the sent effects that it does not want any more.
+// newChunkWork lists the effects that the chunk's events want. It also lists the effects that were sent for those
+// events before, but are not wanted any more.
 func (s *Sender) newChunkWork(ctx context.Context, run *Run, chunk []projection.Event) (*chunkWork, error) {
 	// Guard 1: Values that a person has accepted or overridden take precedence over the handler's.
 	if err := run.Events.ExpectEffects(ctx, s.Pool, s.Ledger, run.Rules, chunk); err != nil {
@@ -107,7 +108,8 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 
 // planTasks returns the tasks that can be called now, and gives a blocker to each one that must wait for another.
 func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask, error) {
-	// Guard 8: An effect that was begun and must not be sent any more is withdrawn, so that it blocks no other effect.
+	// Guard 8: An effect that must not be sent any more may still have a reservation or a row in the queue. Such an
+	// effect is withdrawn, so that it blocks no other effect.
 	if _, err := s.withdrawDropped(ctx, work); err != nil {
 		return nil, err
 	}
@@ -198,9 +200,11 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 // makeCall reserves one effect, calls its provider and stores the answer. It returns only database errors. A provider's
 // error becomes the call's outcome.
 //
-// The callback release lets the next call to this provider start, and reports whether one is waiting. The ledger stores
-// this call's answer before or together with the next call's reservation. A crash therefore leaves no more effects
-// uncertain than the provider allows concurrent calls.
+// The callback release lets the next call to this provider start, and reports whether such a call is waiting.
+//
+// A crash can make an effect uncertain if the effect is reserved and its answer is not stored yet. The ledger stores
+// this call's answer before or together with the next call's reservation. If the provider allows 8 concurrent calls,
+// for example, a crash therefore leaves at most 8 of its effects uncertain.
 func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, release func() bool) error {
 	release = sync.OnceValue(release)
 	defer release()

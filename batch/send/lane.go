@@ -33,8 +33,8 @@ func (l *providerLane) Swap(i, j int) { l.ready[i], l.ready[j] = l.ready[j], l.r
 func (l *providerLane) Push(task any) { l.ready = append(l.ready, task.(readyTask)) }
 
 // Less sorts effects by position, so that the checkpoint can advance as the calls finish. Effects that the provider has
-// put off come last. They may have caused the provider's failure, so other effects are a better test of whether it has
-// recovered.
+// put off come last. If the provider has been failing, those very effects may be the cause, so other effects are a
+// better test of whether the provider has recovered.
 func (l *providerLane) Less(i, j int) bool {
 	if l.ready[i].wasPutOff != l.ready[j].wasPutOff {
 		return l.ready[j].wasPutOff

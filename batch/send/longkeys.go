@@ -14,8 +14,9 @@ import (
 const shortHistory = 64
 
 // unsettledVersionsSQL finds, for each key with many events, the first and the last version that may block a later one.
-// To avoid reading all events of those keys, it lists the unsettled events of all keys, which are usually few. That
-// list must include every event that [blockerOfEventSQL] would report, and may include others.
+// Reading the whole history of such a key would be slow. The statement instead lists all unsettled events, whatever
+// their key, because there are usually few of them. It then looks for the requested keys in that list. The list must
+// include every event that [blockerOfEventSQL] would report, and may include others.
 //
 // If so many events are unsettled that this shortcut would be slower, the statement returns no rows. The caller then
 // examines the keys' events one by one.
@@ -29,9 +30,9 @@ const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
 				order by versao desc offset @short::int limit 1) recent,
 			lateral (select versao from evento_arquivado where pedido_id = span.key order by versao limit 1) oldest
 	), budget as materialized (
-		-- The budget keeps this query from costing more than examining the keys' events one by one. For each of those
-		-- events, the query may make one index look-up and scan 16 archive rows. Scanning gets the higher limit because
-		-- consecutive rows are cheaper to read.
+		-- The budget keeps this query from costing more than examining the keys' events one by one. For example, if the
+		-- keys have an estimated 1000 events, the query may make 1000 index look-ups and scan 16000 archive rows.
+		-- Scanning gets the higher limit because consecutive rows are cheaper to read.
 		select look_ups, 16 * look_ups as events
 		from (select least(coalesce(sum(events), 0), 200000)::bigint as look_ups from long_key) estimate
 	), stretch(first, last) as materialized (

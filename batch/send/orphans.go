@@ -14,13 +14,13 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// sampledEvents is the number of events in a chunk whose ledger keys are read to discover kinds that may have orphans.
+// sampledEvents is the number of events that the search for orphans takes from a chunk as a sample.
 //
-// An orphan is an effect in the ledger that no handler returns any more. If its event now wants a new effect, a kind
-// was probably renamed or a part has changed. Sending the new effect would then repeat the old one.
+// An orphan is an effect in the ledger that no handler returns any more. If the orphan's event now wants a new effect,
+// a kind was probably renamed or a part has changed. Sending the new effect would then repeat the old one.
 //
-// An efficient search for an event's orphans needs to know their kinds. The candidate kinds come from this sample, and
-// from the counters of earlier runs.
+// The ledger can be searched efficiently for an event's orphans only if their kinds are known. To find candidate kinds,
+// the search reads the ledger keys of the sampled events, and the counters of earlier runs.
 const sampledEvents = 64
 
 const (
@@ -153,8 +153,9 @@ func (r *Run) seemsToRepeat(task *effectTask, orphan ledger.Entry) bool {
 	return !orphan.ContentUnknown() && orphan.HasContent(task.effect.Content)
 }
 
-// isOrphan reports whether the effect with the given ledger key is an orphan. It is one unless the event still wants
-// it, it is a correction, it will be retracted, or its kind belongs to another handler.
+// isOrphan reports whether the effect with the given ledger key is an orphan. An effect is not an orphan in four cases:
+// the event still wants the effect, the effect is a correction, the effect will be retracted, or the effect's kind
+// belongs to another handler.
 func (s *Sender) isOrphan(run *Run, event *projection.Event, key string) bool {
 	_, kind, _ := ledger.SplitKey(key)
 	kind = replay.StoredKind(run.Rules, kind)

@@ -55,11 +55,13 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 	return blocked, err
 }
 
-// chooseWaitReason picks the one reason that a waiting replay reports. It prefers a short wait, such as for a call in
-// flight. Next comes a closed provider, then an effect that is put off repeatedly, and last a blocker.
+// chooseWaitReason picks the one reason that a replay reports when its effects wait for different reasons. It prefers a
+// short wait, such as for a call in flight. Next comes a closed provider, then an effect that is put off repeatedly,
+// and last a blocker.
 //
-// A replay that reports a put-off effect gives up after a while. A closed provider takes precedence, so that the replay
-// does not give up while other effects merely wait for their sending hours.
+// The choice also affects whether the replay keeps waiting: if the reported reason is an effect that is put off
+// repeatedly, the replay gives up after a while. It must not give up while other effects merely wait for their
+// provider's sending hours, so a closed provider takes precedence.
 func (s *Sender) chooseWaitReason(ctx context.Context, run *Run, heads []sectionHead) (*Blocked, error) {
 	var closed, putOff, behindOthers *Blocked
 	for _, head := range heads {
@@ -106,8 +108,9 @@ func (e waitingEffect) describeWait(effects int64) message.Message {
 }
 
 // providerTrouble reports whether a provider's circuit breaker has opened, even if the breaker has not turned a call
-// away yet. The run then names the provider as the cause of its wait. If it named a single effect, a reviewer might
-// discard that effect although the provider is at fault.
+// away yet. While the breaker is open, the run reports that it waits for the provider, rather than for one effect that
+// was put off. A report that named one effect might lead a reviewer to discard that effect, although the provider is at
+// fault.
 func (s *Sender) providerTrouble(name string) (closure providerClosure, isFailing bool) {
 	if provider, ok := s.Providers[name].(interface{ Trouble() *replay.ClosedError }); ok {
 		closure.Closed = provider.Trouble()

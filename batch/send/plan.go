@@ -31,9 +31,10 @@ type blockingEffect struct {
 type sequencedEvent struct {
 	eventIndex   int
 	isFirstOfKey bool
-	// outsideBlocker is an unfinished earlier effect of the same key that this chunk does not send, such as one in
-	// another partition. It is nil if none was found. If the chunk has a previous event of the key, the search goes
-	// back only to that event.
+	// outsideBlocker is an unfinished effect of an earlier version of the same key. Only effects that this chunk does
+	// not send count, such as those of another partition. The field is nil if none was found. If the chunk has several
+	// events of the key, the search for each goes back only to the previous one. For example, if the chunk has versions
+	// 5 and 8, the search for version 8 covers versions 5 to 7.
 	outsideBlocker *blockingEffect
 }
 
@@ -82,10 +83,12 @@ func (t *effectTask) isReady() bool {
 }
 
 // blockerForFollowers chooses the blocker to record for the effects that wait for t. The candidate is t itself or, if t
-// is blocked too, the blocker of t. A whole line of waiting effects thus records the same blocker and is resumed
-// together.
+// is blocked too, the blocker of t. For example, if C waits for B and B waits for A, both B and C record A as their
+// blocker, so they are resumed together.
 //
-// The candidate replaces foundSoFar only if foundSoFar is nil, or if the candidate is stuck and foundSoFar is not.
+// An effect may wait for several others, and foundSoFar is the blocker that the caller has chosen for it up to now. The
+// function returns the candidate if foundSoFar is nil, or if the candidate is stuck and foundSoFar is not. Otherwise it
+// returns foundSoFar.
 func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *blockingEffect) *blockingEffect {
 	own := t.plan.blocker
 	if own == nil {

@@ -77,8 +77,9 @@ func (w *chunkWork) belongsInQueue(task *effectTask, runGoesOn bool) bool {
 	if w.isResumed() || w.hasYielded() || task.plan.blocker != nil {
 		return true
 	}
-	// An effect that failed just before its provider closed is queued, because it may have caused the closure.
-	// Otherwise it would be tried first whenever the provider reopens, and could close the provider again each time.
+	// An effect that failed just before its provider closed may have caused the closure. If the effect stayed out of
+	// the queue, the next chunk would start with its event. The effect would then be tried first whenever the provider
+	// reopens, and could close the provider again each time. It is therefore queued.
 	wasTried := task.outcome == outcomePending && task.wasBegun()
 	if wasTried && w.blocked != nil && w.blocked.Closed != nil {
 		return true

@@ -16,11 +16,12 @@ import (
 type queueChanges struct {
 	partition        int
 	removed, written []waitingEffect
-	// isProgress says that an effect has entered or left the queue, or has a new reason or blocker. Merely rescheduling
-	// a retry is not progress.
+	// isProgress says that an effect has entered or left the queue, or now waits for another reason or behind another
+	// blocker. Merely rescheduling a retry is not progress.
 	isProgress bool
-	// counters is a delta for the partition's counters. It subtracts every resumed effect from the waiting effects,
-	// because the chunk's result counts that effect again under its new outcome.
+	// counters is a delta for the partition's counters. An effect that is resumed from the queue has already been
+	// counted as waiting, and the chunk's result counts it again under its new outcome. The delta subtracts the earlier
+	// count, so that the effect is not counted twice.
 	counters replay.Counters
 }
 
@@ -84,8 +85,9 @@ const (
 		select @checkpoint, @partition, posicao, chave, tipo_efeito, motivo, voltas,
 			case when segue is not null then atras_posicao end,
 			atras_chave, segue, coalesce(clock_timestamp() + pausa * interval '1 second', '-infinity'),
-			-- This is when the effect began to wait. For a replay, that is now. For a live consumer, the wait includes
-			-- its lag: it starts when the event occurred or when the consumer was last caught up, whichever is later.
+			-- This is when the effect began to wait. For a replay, that is now. For a live consumer, the time that the
+			-- event spent unread counts too. The wait then starts when the event occurred or when the consumer was last
+			-- caught up, whichever is later.
 			least(now(), (
 				select greatest(em_dia_em, (select ocorrido_em from evento_arquivado where posicao = effect.posicao))
 				from ao_vivo where execucao_id = @checkpoint))

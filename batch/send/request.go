@@ -78,8 +78,8 @@ func (s *Sender) loadRequestContexts(ctx context.Context, tasks []effectTask) er
 type referredEffects struct {
 	prefix string
 	keys   []string
-	// byPart is set if the effects have parts. The request then gets a JSON object that maps each part to its receipt,
-	// instead of a single receipt. The same holds for keys and answers.
+	// byPart is set if the earlier effects have parts. Instead of a single receipt, the request then gets a JSON object
+	// that maps each part to its receipt. The effects' keys and the provider's answers are passed as such objects too.
 	byPart bool
 }
 
@@ -114,9 +114,9 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 
 	values := map[string]any{}
 	s.describeEffects(values, task, original, exchanges)
-	// A simulation adds the prerequisite's key, answer and receipt only if there is a single prerequisite that has
-	// already been sent. Otherwise the apply may still get those values, and the simulation would wrongly report them
-	// as missing.
+	// During a simulation, a prerequisite may lack an answer and a receipt only because the apply has yet to send it.
+	// The simulation must not report such values as missing. So it adds the prerequisite's key, answer and receipt only
+	// when they are final: the follower has a single prerequisite, and that one has already been sent.
 	areFinal := len(prerequisites.keys) == 1 && !prerequisites.byPart && exchanges[prerequisites.keys[0]].Sent
 	if mode == replay.Apply || areFinal {
 		s.describeEffects(values, task, prerequisites, exchanges)
@@ -206,8 +206,9 @@ func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string
 // barIfNoRequest bars an effect for which no request can be built. It sends nothing.
 func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
 	if task.outcome == outcomeBarred {
-		// The effect is already held, but its request is checked anyway: a person should learn when an approval would
-		// not be enough to send it. The check needs the request's data, such as the recipient, so that is read first.
+		// The effect is already held, for example because it lacks an approval. If its request cannot be built either,
+		// a person should learn that an approval would not help. So the request is checked anyway, after the data that
+		// it needs, such as the recipient, has been read.
 		heldError := task.barError
 		if s.loadRequestContext(ctx, task, replay.Simulate) != nil || !errors.Is(task.barError, heldError) {
 			return

@@ -79,8 +79,9 @@ func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.D
 	w.resumed = &resumedEffects{
 		waited: waited, callingTime: callingTime, putOffKeys: map[string]bool{}, changedEvents: map[int]bool{},
 	}
-	// isConcerned has the effects to check for corrections: those that waited, and those whose correction waited.
-	// needsTask has only the effects that waited themselves, which may be sent now.
+	// The queue may contain an original effect or a correction of one. In both cases the original's key goes into
+	// isConcerned, so that the original is checked for corrections. The key goes into needsTask only if the original
+	// itself waited, because only then may the original be sent now.
 	isConcerned := map[string]bool{}
 	needsTask := map[string]bool{}
 	for _, effect := range waited {

@@ -28,7 +28,8 @@ type Run struct {
 	Simulation string
 	// Checks makes a simulation also list the sent effects that no event wants.
 	Checks bool
-	// Retired has the kinds that a live consumer has sent before and has no rule for now. See [Sender.Retired].
+	// Retired has the kinds of effect that a live consumer used to send, and that no longer have a rule. See
+	// [Sender.Retired].
 	Retired []string
 	Limits  replay.Limits
 	// CreatedAt is the time at which the replay was queued. It is zero for a live consumer.
@@ -46,8 +47,9 @@ type Run struct {
 	// approvalBinding says whether the database still has the list of effects from the approved simulation. The field
 	// is loaded on first use.
 	approvalBinding query.Binding
-	// earlierKinds has the kinds of effect that appear in the counters of earlier runs, which helps to find orphans. A
-	// kind maps to true if a run of this handler counted it. The map is loaded on first use.
+	// earlierKinds has the kinds of effect that appear in the counters of earlier runs. The ledger may have orphans
+	// under those kinds. A kind maps to true if a run of this handler counted it, and to false if only runs of other
+	// handlers did. The map is loaded on first use.
 	earlierKinds map[string]bool
 }
 
@@ -59,8 +61,9 @@ type Blocked struct {
 	Closed *replay.ClosedError
 	// Limited says that the replay has reached its limit of effects, and ends.
 	Limited bool
-	// Follows says that the partition only waits for other work, such as the blockers of its remaining effects. The run
-	// that does that work reports the real cause of the delay.
+	// Follows says that the cause of the delay lies in other work, which this partition only waits for. For example,
+	// its remaining effects may wait for blockers that another run has yet to send. That other run then reports the
+	// real cause.
 	Follows bool
 	// Stuck says that no remaining effect can be sent before a person has acted.
 	Stuck bool

@@ -37,7 +37,8 @@ type Sender struct {
 	Reader   *query.Reader
 	Ledger   *ledger.Ledger
 	Handlers replay.Handlers
-	// Rules are this host's rules by kind, which the live consumer and the sweep use. A replay has stored its own.
+	// Rules has the rule of each kind, as configured on this host. The live consumer and the sweep use these rules. A
+	// replay uses the rules that are stored with it instead.
 	Rules     map[string]replay.Rule
 	Providers map[string]Provider
 	// Chunk is the greatest number of events that are read at a time.
@@ -67,7 +68,7 @@ type Sender struct {
 // work on its chunk has ended.
 func (s *Sender) Wait() { s.backgroundCalls.Wait() }
 
-// entryQuery collects the pairs of an event and a kind whose rows are read from the ledger in one statement.
+// entryQuery collects pairs of an event id and a kind, so that one statement can read the ledger's rows for all pairs.
 type entryQuery struct{ eventIDs, kinds []string }
 
 func (q *entryQuery) add(eventID string, kinds ...string) {

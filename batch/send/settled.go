@@ -16,8 +16,8 @@ import (
 type Settled struct {
 	// Events is the number of events, from the chunk's first on, that the checkpoint may pass.
 	Events int
-	// Blocked says why the run cannot go on to further events. It is nil if the run can, or if it was only stopped or
-	// ran out of time.
+	// Blocked says why the run cannot go on to further events. It is nil if nothing blocks the run. A run that was
+	// merely stopped, or ran out of time, does not count as blocked.
 	Blocked *Blocked
 	// Moved says that effects were removed from the queue, or wait for another reason now.
 	Moved bool

@@ -164,8 +164,9 @@ func (s *Sender) markInDoubt(ctx context.Context, tasks []effectTask) error {
 	return nil
 }
 
-// predictCalls sets the outcomes of a simulation's effects without calling a provider. An effect that would have to
-// wait counts as applied, because the apply may send it later and so needs an approval for it.
+// predictCalls sets the outcomes of a simulation's effects without calling a provider. Some effects would have to wait,
+// for example behind a blocker. They count as applied too, because the apply may send them later, and the approval of
+// the simulation has to cover them.
 func (s *Sender) predictCalls(ctx context.Context, work *chunkWork) error {
 	for i := range work.tasks {
 		if task := &work.tasks[i]; task.outcome == outcomeUnsent {

@@ -90,8 +90,9 @@ func (s *Sender) Sweep(ctx context.Context) (SweepReport, error) {
 
 func (r *SweepReport) countUnfinished(reason message.Message) {
 	r.LeftOver++
-	// The report has room for one reason. "Waits behind another effect" must not replace the reason why that other
-	// effect waits.
+	// The report can show only one reason for waiting. Suppose that effect A waits for a closed provider, and effect B
+	// waits behind A. The closed provider is the real cause, so a reason such as B's never replaces one that the report
+	// already has.
 	hidesCause := reason.IsBehind() && !r.Waiting.IsZero()
 	if !reason.IsZero() && !hidesCause {
 		r.Waiting = reason

@@ -183,8 +183,9 @@ func (w *chunkWork) restrictToSwept() {
 }
 
 // wasAdmittedBeforeSweep reports whether a sweep may send an effect without comparing it with the approved simulation.
-// It may if it sends the content from the ledger, which passed that comparison when the effect was first reserved. It
-// also may for a resend, which a reviewer has approved.
+// The comparison is not needed in two cases. In the first, the sweep sends the content that is stored in the ledger,
+// and that content passed the comparison when the effect was first reserved. In the second, a reviewer has approved a
+// resend of the effect.
 func (w *chunkWork) wasAdmittedBeforeSweep(task *effectTask) bool {
 	if w.swept == nil {
 		return false

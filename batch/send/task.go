@@ -19,8 +19,8 @@ const (
 	stageWanted effectStage = iota
 	// stageRead means that the ledger has been asked about the effect.
 	stageRead
-	// stageAdmitted means that two checks are done or not needed: whether the effect is approved, and whether it
-	// repeats an orphan.
+	// stageAdmitted means that two checks are done or not needed. The first is whether the effect is approved. The
+	// second is whether the ledger already has the same effect as an orphan, under a different key.
 	stageAdmitted
 	// stagePlanned means that the sender has determined which other effects must be sent before this one. When the
 	// effect's turn comes, an [effectCall] sends it.

@@ -11,9 +11,10 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// retractableKinds returns the kinds for which the run searches the ledger for effects that are no longer wanted. An
-// ordinary replay searches only the kinds that it could retract. A check reports such effects, so it searches all kinds
-// that its handler sends.
+// retractableKinds returns the kinds under which the run searches the ledger for unwanted effects, which are effects
+// that the handler no longer returns. An ordinary replay looks for them only to retract them, so it searches only the
+// kinds that have a retraction. A check also reports unwanted effects that cannot be retracted, so it searches all
+// kinds that its handler sends.
 func (s *Sender) retractableKinds(run *Run) []string {
 	if len(run.Corrections) == 0 && !run.Checks {
 		return nil
@@ -32,9 +33,9 @@ func hasResult(event *projection.Event) bool {
 	return event.Fate != projection.Passed && event.Fate != projection.Poison
 }
 
-// findUnwanted finds the effects in the ledger that the handler no longer returns for their events. The result sent has
-// those that were certainly sent, and so can be retracted. The result maybeSent has those whose outcome is unknown, so
-// that the run can report them.
+// findUnwanted finds the effects in the ledger that the handler no longer returns for their events. It returns two
+// lists. The effects in the first were certainly sent, so they can be retracted. The effects in the second may or may
+// not have been sent, and are returned so that the run can report them.
 func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.Event) (
 	sent []sentEffect, maybeSent []effectTask, err error,
 ) {

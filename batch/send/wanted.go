@@ -90,7 +90,7 @@ func barContradictions(run *Run, chunk []projection.Event, tasks []effectTask) {
 	}
 }
 
-// CountRuledOut counts, by kind, the effects of a chunk that their rules suppress or supersede.
+// CountRuledOut counts, by kind, the effects of a chunk that are suppressed or superseded under the rule of their kind.
 func CountRuledOut(rules map[string]replay.Rule, chunk []projection.Event) map[string]replay.EffectCounters {
 	byKind := map[string]replay.EffectCounters{}
 	for i := range chunk {

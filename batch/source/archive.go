@@ -58,8 +58,9 @@ var errOvertaken = errors.New("an event has taken the version of a rejected one"
 
 // appendUnblocked appends a batch's events to the archive, except those that must wait behind a reject of their key.
 //
-// The append itself may reject an event, and give its version to a later event of the same key. In that case the append
-// is rolled back, and repeated with the later event marked as blocked.
+// Some faults are found only during the append. Suppose that events A and B have the same key and no versions, and the
+// archive rejects A. B then gets the version that A should have had. In that case the append is rolled back, and
+// repeated with B marked as blocked.
 func (s *readSession) appendUnblocked(ctx context.Context, tx pgx.Tx, batch messageBatch, feedsLive bool) (
 	[]archive.Outcome, error,
 ) {
@@ -124,8 +125,9 @@ func (b *messageBatch) usesNumberAsPosition(row *decode.Row) bool {
 	return row.Position != 0 && row.Position == b.messageOf(row).Number
 }
 
-// mostRolledBack is the longest run of missing serial numbers in a source table that is attributed to rolled-back
-// transactions. The positions of such a run are recorded as having no event. A longer run stays a gap in the archive.
+// mostRolledBack limits how many consecutive serial numbers of a source table are assumed to have been used up by
+// rolled-back transactions. If at most this many consecutive numbers have no row, their positions are recorded as
+// having no event. If more are missing, their positions stay a gap in the archive.
 const mostRolledBack = 1024
 
 // vacantPositions returns the positions at which the source is known to have no event, so that nobody waits for one

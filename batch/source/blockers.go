@@ -20,8 +20,10 @@ import (
 // blockingReject is a reject that later messages of its key have to wait for.
 type blockingReject struct {
 	offset string
-	// rank tells whether the reject comes before a given message. Depending on where the reject was found, it is the
-	// reject's place in the source, its index in the batch, or a time.
+	// rank is used to decide whether the reject comes before a given message. For a stored reject of the same source,
+	// it is the reject's place in that source. For a faulty message of the current batch, it is the index or time that
+	// [messageBatch.rankInBatch] returns. For a reject of another source, it is the time that
+	// [messageBatch.timeAcrossSources] returned.
 	rank int64
 }
 
@@ -72,7 +74,8 @@ func (x blockerIndex) firstOfKey(row *decode.Row) (first blockingReject, found b
 	return first, found
 }
 
-// valuesLikeKey returns the values of an event's message from which its key may have been made, each as "path=value".
+// valuesLikeKey returns the JSON fields of a message that resemble its event's key, each as "path=value". The mapping
+// may have made the key from any of them.
 func valuesLikeKey(row *decode.Row) []string {
 	key := string(row.Order)
 	var names []string
@@ -117,7 +120,8 @@ const (
 			select * from fonte_mensagem
 			-- A reject without a document has been dismissed or erased.
 			where fonte = @source and documento is not null and retem
-				-- When rejects are retried, only the stored rejects that come before the retried batch may block it.
+				-- In a retry, the batch itself consists of stored rejects. Only rejects that come before its first
+				-- message may block the batch.
 				and (ordem, numero) < (@before_rank::bigint, @before_number::bigint))
 		select reject.* from unnest(@keys::text[]) asked(key) cross join lateral (
 			select lugar, ordem, pedido_id, null::bytea from blocking where pedido_id = asked.key
@@ -176,9 +180,11 @@ func (s *readSession) readBlockers(ctx context.Context, tx pgx.Tx, batch message
 	return index, err
 }
 
-// hasBlockedKeyOf reports whether this reject has been blocking the key of row, which is the event that a retry has
-// decoded from it. A wrong mapping may have stored the reject under a different key. In that case, later events of the
-// real key did not wait, and may be archived already.
+// hasBlockedKeyOf reports whether this reject has been blocking the right key. The argument row is the event that a
+// retry has now decoded from the reject.
+//
+// For example, a wrong mapping may have stored the reject under key 5, while the corrected mapping reads key 17. The
+// result is then false: later events of key 17 did not wait, and may be archived already.
 func (r Reject) hasBlockedKeyOf(row *decode.Row) bool {
 	if !r.blocksKey {
 		return false

@@ -5,16 +5,17 @@
 //
 // Start reading at pull.go, and then at archive.go.
 //
-// One process at a time holds a source's lease. It writes events and cursor in one transaction, which names the epoch
-// of that lease. Each committed message is therefore archived once, under the id that an import would give it.
+// One process at a time holds a source's lease. It writes events and cursor in one transaction, which fails if the
+// process has lost the lease. Each committed message is therefore archived once, under the id that an import would give
+// it.
 //
 // # The states of a source
 //
 //   - Never pulled: the source has no row in the database.
 //   - Backfilling: it reads the messages that existed at its first pull, and archives them as history.
 //   - Following: it has caught up once. With feed_live, the live consumer processes its new events.
-//   - Stopped: messages may have been lost, or this host has other settings than are pinned. [Source.Accept] lets it go
-//     on.
+//   - Stopped: messages may have been lost, or this host has settings that differ from those stored with the source.
+//     [Source.Accept] lets it go on.
 //
 // [Source.Forget] and [Source.Reset] return a source to the first state. Reset also removes its events.
 //

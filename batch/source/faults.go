@@ -56,8 +56,9 @@ func (b *messageBatch) collectFaults(outcomes []archive.Outcome) batchFaults {
 		fault.Fault = &value.Fault{Code: reject.Code, Reason: reject.Why}
 		faults[reject.Line] = fault
 	}
-	// When sources are merged, a batch is archived in several parts. An entry has no Fault here if an earlier part has
-	// already stored its message as a reject, so the entry is dropped.
+	// When sources are merged, a batch is archived in several parts, and the events of one faulty message may fall into
+	// different parts. The first of those parts takes the message's entry from b.Rejects and stores the reject. In the
+	// later parts the message has no Fault, and is dropped here.
 	maps.DeleteFunc(faults, func(_ int64, fault messageFault) bool { return fault.Fault == nil })
 	return faults
 }
@@ -103,14 +104,15 @@ const insertRejectsSQL = `
 	from unnest(@digests::bytea[], @offsets::text[], @codes::text[], @english::text[], @portuguese::text[],
 		@documents::bytea[], @keys::text[], @ids::text[], @blocks::bool[], @ranks::bigint[], @times::bigint[])
 		fresh(resumo, lugar, codigo, english, portuguese, documento, pedido, evento, retem, ordem, passado)
-	-- This condition avoids duplicate rejects when a table is read again. A row that was updated since its rejection
-	-- has a new hash, so "on conflict" would not recognize it.
+	-- When a table is read again, a row that was rejected before may be rejected a second time. Normally "on conflict"
+	-- recognizes the duplicate by its hash. If the row was updated in between, its hash has changed, so this condition
+	-- finds the earlier reject by its place, code and event id.
 	where not (@rereads and exists (
 		select from fonte_mensagem stored
 		where stored.fonte = @source and stored.ordem = fresh.ordem and fresh.ordem <> 0 and stored.lugar = fresh.lugar
 			and stored.codigo = fresh.codigo and stored.evento_id is not distinct from nullif(fresh.evento, '')
-			-- The updated row is not stored again if its earlier reject was dismissed, or only waits behind another
-			-- reject.
+			-- The updated row is skipped in two cases: its earlier reject was dismissed or erased, or that reject only
+			-- waits behind another one.
 			and (stored.documento is null or stored.codigo = 'held')))
 	on conflict do nothing
 	returning codigo, documento is not null`
@@ -183,8 +185,9 @@ func (b *messageBatch) sortForRetry(faults batchFaults) []int64 {
 	})
 }
 
-// reasonWithRemedy returns the reason why a message was rejected. For two faults of table sources, it appends advice on
-// which commands to run.
+// reasonWithRemedy returns the reason why a message was rejected. If the source is a table, it appends advice on which
+// commands to run in two cases: the event's id belongs to a different archived event, or a retried event is rejected as
+// late and its place among the events of its key is unknown.
 func (s *readSession) reasonWithRemedy(fault messageFault) error {
 	switch {
 	case s.config.Topic != "":

@@ -86,8 +86,9 @@ func (s *readSession) releaseLease(ctx context.Context, pullErr error) error {
 		s.Loss = inBothLanguages(loss.Reason)
 		s.CursorAfterLoss = loss.Resume
 	case errors.As(pullErr, &refusal) && refusal.Code == fourEyesCode:
-		// Sending effects needs two people here, so the caller's database role may not feed the live consumer. Nothing
-		// is wrong with the source itself, so the error is not stored in its status.
+		// This database requires two people for sending effects. Events that are fed to the live consumer cause effects
+		// to be sent, so the database has refused to take them from the caller's role. Nothing is wrong with the source
+		// itself, so the error is not stored in the source's status.
 		pullErr = errFourEyes
 	case ctx.Err() == nil:
 		failure = inBothLanguages(pullErr)

@@ -84,8 +84,8 @@ func (s *readSession) pullBatches(ctx context.Context, once bool, watch func(Rep
 	s.previousTime = s.LatestEventTime
 
 	// When sources are pulled together, a source that has caught up keeps reading. It may still receive an event that
-	// must be archived before an event of another source. In a single pull, the merger cancels readCtx once all the
-	// sources have caught up.
+	// must be archived before an event of another source. If once is set, the merger ends the reading by cancelling
+	// readCtx when all the sources have caught up.
 	readCtx, stop := s.merger.Join(ctx, once, s.Backfilled)
 	defer stop()
 	stopAtEnd := once && s.merger == nil
@@ -104,9 +104,10 @@ func (s *readSession) pullBatch(ctx context.Context, batch messageBatch, once bo
 	waitReason := message.Of(batch.Waiting)
 	nothingChanged := len(batch.Messages) == 0 && bytes.Equal(batch.Cursor, s.Cursor) &&
 		waitReason.Equal(s.report.Waiting)
-	// While the source is idle, Follow writes the source's row only to renew the lease, or if a replay may be waiting
-	// for the source. A single pull always writes the row, because it has no later chance to record that it has caught
-	// up.
+	// The source's row in the table fonte has the lease, and records when the source last caught up. While the source
+	// is idle, Follow updates that row only if the lease is due for renewal, or if a replay may be waiting for the
+	// source to catch up. Pull always updates the row, because it runs only once and has no later chance to record that
+	// the source has caught up.
 	skipsWrite := !once && nothingChanged && time.Since(s.cursorWrittenAt) < renewLeaseEvery && !s.mayBeAwaited(ctx)
 	s.report.Behind = batch.Behind
 	s.report.Waiting = waitReason

@@ -9,15 +9,17 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 )
 
-// unknownPredecessors is a placeholder for the latest event time up to a message, which is stored with each reject. It
-// is used for a table whose serial numbers do not show which rows came first.
+// unknownPredecessors is a special value of a reject's latestTime. That field normally has the latest event time in the
+// source up to the rejected message. If a table's serial numbers do not show which rows came first, that time is
+// unknown, and this value is stored instead.
 const unknownPredecessors = -1
 
 // placeEvents records in each event the latest time among the events that precede it in the source.
 //
-// The archive needs that time when an event without a version is older than the newest archived event of its key. If
-// the archived event is no later than the recorded time, it counts as a predecessor, and the new event gets the next
-// version. Otherwise the new event is rejected as late.
+// The archive needs that time when an event without a version is older than the newest archived event of its key.
+// Suppose that the new event is from 10:00, and the archived one from 10:05. If the source had already reached 10:05
+// before the new event, the archived event counts as a predecessor, and the new event gets the next version. If the
+// source had only reached 10:02, the new event is rejected as late.
 func (s *readSession) placeEvents(batch *messageBatch) {
 	batch.latestTimes = slices.Repeat([]int64{s.latestTime}, len(batch.Messages))
 	now := time.Now().UnixMicro()
@@ -54,17 +56,18 @@ func (s *readSession) placeEvent(batch *messageBatch, row *decode.Row, now int64
 	}
 	resolveRepeatedHour(row, previousTime, now)
 
-	// A late row has appeared at a serial number that the cursor had already passed. It counts as a new event if it
-	// dates from after the source's first pull. Otherwise it is taken for an old row that somebody has restored, and
-	// stays history.
+	// msg.Late means that the row has appeared at a serial number that the cursor had already passed. If the row's
+	// event time is not before the source's first pull, the row counts as a new event. An older row that the reader has
+	// marked as backfill is assumed to have been restored by somebody, and stays history.
 	if msg.Late && row.At.Micros >= s.FirstPulledAt.UnixMicro() {
 		msg.Backfill = false
 	}
 	if row.Place == nil {
 		return
 	}
-	// Clearing the position makes the archive assign its next one. A position taken from the source's offset could lie
-	// before the live consumer's checkpoint, where the consumer has already read.
+	// A position that is derived from the message's offset could lie before the live consumer's checkpoint, in the part
+	// of the archive that the consumer has already read. The position is therefore cleared, which makes the archive
+	// give the event the next position at its end.
 	row.Position = 0
 	row.Own = false
 	if !batch.Unordered {
@@ -102,9 +105,11 @@ func resolveRepeatedHour(row *decode.Row, previousTime, now int64) {
 	}
 }
 
-// timeAcrossSources returns the time by which a message is compared with the rejects of other sources. This is the
-// latest event time in its source up to that message, so it never decreases from one message to the next. Otherwise
-// rejects of two sources could end up waiting for each other.
+// timeAcrossSources returns the time that decides whether a message comes before or after a reject of another source.
+//
+// The events' own times can run backwards within a source. If those times were compared, rejects of two sources could
+// end up waiting for each other. The result is therefore the latest event time in the source up to and including the
+// message.
 func (b *messageBatch) timeAcrossSources(index int64, row *decode.Row) int64 {
 	latestTime := b.latestTimes[index]
 	if b.isRetry() {

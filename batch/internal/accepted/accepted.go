@@ -35,7 +35,8 @@ type Members map[string][]string
 // Changes is a filter that says which acceptances apply to a run. With the zero value, all of them apply. Overrides are
 // not filtered, and always apply.
 type Changes struct {
-	// began is when the replay started. Later acceptances do not count, so that all its slices use the same values.
+	// began is when the replay started. Acceptances that were made later are ignored, so that all slices of the replay
+	// use the same values.
 	began *time.Time
 	// rewrites says that the replay was told to ignore all acceptances.
 	rewrites bool
@@ -66,8 +67,10 @@ type Acceptance struct {
 	// read from the team's table.
 	Stored bool
 
-	// InForceSince is when the acceptance came into force. An effect that was first reserved after this time has the
-	// new code's values, so the acceptance does not normally apply to it.
+	// InForceSince is when the acceptance came into force. An effect that was first reserved after this time already
+	// has the new code's values, so the acceptance does not apply to that effect. There is one exception. If the
+	// acceptance has stored the key's row at the version of the effect's event or a later one, the acceptance applies
+	// to the effect too, because the effect must agree with that row.
 	InForceSince time.Time
 }
 
@@ -193,8 +196,9 @@ func (d Decisions) SomeStepKeepsRow(change int64, key string, version int64) boo
 	})
 }
 
-// RowComesLater reports whether the live consumer had not yet processed an event when the change's columns were
-// accepted. The acceptance then had no old value to keep for it, so the event's row gets the values of the new code.
+// RowComesLater reports whether a person accepted state columns of the given change before the live consumer had
+// processed the event with the given key, version and position. In that case the row for the event had not been written
+// yet, and the acceptance had no old values to store for that version. So the row gets the values of the new code.
 func (d Decisions) RowComesLater(change int64, key string, version, position int64) (comesLater bool) {
 	for _, a := range d.Acceptances {
 		if a.Change != change || !a.keepsColumns() {

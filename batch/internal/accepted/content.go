@@ -23,8 +23,10 @@ type Content struct {
 	// accepted. These are texts and newly added members. For example, a correction of the amount from 10 to 12 cannot
 	// repeat the old text "You earned 10".
 	Reworded []string
-	// Held says that the effect needs a correction which must not be sent. The correction's text would come from the
-	// current code, and would quote numbers that contradict the accepted ones.
+	// Held says that the effect needs a correction, but that the correction must not be sent because its text would
+	// contradict accepted numbers. For example, a mail was sent with the amount 10, a person has accepted that amount,
+	// and the current code computes 20. A correction of another member would carry the accepted amount 10, but would
+	// take the text "You earned 20" from the current code.
 	Held bool
 }
 

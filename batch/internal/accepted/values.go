@@ -25,10 +25,12 @@ const (
 	standingSQL = `
 		select standing.* from (%s) standing
 		where case when %t
-			-- For a fold, a row's values are kept if its key had an archived event at the time of the acceptance.
+			-- For a fold, the acceptance stores a row's values if the row's key already had an archived event when the
+			-- acceptance was made.
 			then exists (select from evento_arquivado event where event.pedido_id = standing.key
 				and event.posicao + 0 <= @up_to offset 0)
-			-- Without a fold, a row is kept unless an event from after the acceptance has written it.
+			-- For a state that is not a fold, the acceptance stores a row's values unless the event that wrote the row
+			-- was archived after the acceptance was made.
 			else not exists (select from evento_arquivado event
 				where event.pedido_id = standing.key and event.versao = standing.version and event.posicao + 0 > @up_to
 				offset 0) end`

@@ -75,8 +75,10 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 	}
 	archiveLag := cmp.Or(c.verdict.Tolerance.Lag, lag.DefaultOfArchive)
 	if c.Summary.Orders == 0 {
-		// The check could not compare a single row. With the default grace period for events to reach the archive, its
-		// verdict would be clean without any evidence. So a grace period applies only if the schedule sets one.
+		// The check could not compare a single row, which happens if all its rows are ahead of the archive. Such rows
+		// are not faults during the grace period in which their events may still be archived. With the default grace
+		// period, the verdict would therefore be clean although nothing was compared. So a grace period applies only if
+		// the schedule sets one.
 		archiveLag = c.verdict.Tolerance.Lag
 	}
 	err = tx.QueryRow(ctx, fmt.Sprintf(countRowsAheadSQL, names...),

@@ -31,9 +31,9 @@ func OfDay(ctx context.Context, q db.Querier, handler string, schedules []string
 	return db.One[DayVerdict](ctx, q, ofDaySQL, pgx.StrictNamedArgs{"handler": handler, "schedules": schedules, "day": day})
 }
 
-// Accounts reports whether the verdict already accounts for the given number of faults, so that its day needs no new
-// check. It does if it lists at least that many and has not been replaced. A pending verdict does too, because its
-// check will find them.
+// Accounts reports whether the verdict already accounts for the given number of faults, so that the day needs no new
+// check. That is true if the verdict lists at least that many faults and has not been replaced. It is also true if the
+// verdict is pending, because the unfinished check will find the faults.
 func (v DayVerdict) Accounts(faults int64) bool {
 	return v.State == "pendente" || (v.State != replay.VerdictReplaced && v.Remaining.Count() >= faults)
 }

@@ -8,14 +8,14 @@
 //
 //   - Pending: the check's simulation has not ended.
 //   - Clean: no comparison has found more than the schedule tolerates.
-//   - Open: the last comparison has found more. This is a finding.
+//   - Open: the last comparison has found more faults than the schedule tolerates. This is a finding.
 //   - Repaired: it was open, and the last comparison is within the tolerance again, whoever mended the faults.
 //   - Acknowledged: a person has closed the finding with a note. It opens again if lag or a revert adds faults.
 //   - Replaced: a later check of the same day, or the finding of a deploy, has taken its place. This state is final.
 //
 // [nextVerdict] has the transitions that follow from a comparison, and replace.go has the conditions for replacing.
-// Time alone never closes a finding, and neither does a purge. A deploy closes one only by taking all its faults into
-// its own finding.
+// Time alone never closes a finding, and neither does a purge. A deploy closes a check's finding only if the deploy's
+// own finding includes all of that check's faults.
 //
 // A check is judged again, with the same simulation, at the times that revisit.go names. Its day is checked again, with
 // a new simulation, for the reasons in recheck.go.

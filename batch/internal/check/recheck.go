@@ -33,15 +33,17 @@ const recheckAfterDeploySQL = `
 				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
 				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de))))`
 
-// recheckCoveredSQL marks a day for a new check if a deploy's finding replaced the day's verdict. It runs once that
-// finding has closed. The replacement was based only on the numbers of faults, so the day may still have faults that
-// were never part of the finding.
+// recheckCoveredSQL runs after a deploy's finding has closed, and marks for a new check each day whose verdict was
+// replaced by that finding. When [replaceByDeploySQL] replaced the verdict, it compared only how many faults the
+// verdict and the finding had, and not which ones. So the day may still have faults that were never part of the
+// finding.
 const recheckCoveredSQL = `
 	update verificacao verdict set refazer = true
 	from reprocessamento simulation
 	where verdict.estado = 'substituida' and verdict.removida_em is null
 		and simulation.id = verdict.execucao_id and simulation.manipulador = @handler
-		-- The day has no later check, so it was a deploy that replaced the verdict.
+		-- Only a later check of the same day or a deploy's finding can replace a verdict. If the day has no later
+		-- check, a deploy's finding must have replaced this verdict.
 		and not exists (
 			select from verificacao newer
 			where (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero)

@@ -31,9 +31,10 @@ const replaceByLaterCheckSQL = `
 				newer_run.tipos, newer_run.pedidos)
 		-- The newer check went through all its events, and has been judged.
 		and newer.julgada_em is not null and newer_run.estado in ('concluido', 'parcial')
-		-- The newer check must have no lag, because lag may hide faults. Lag is allowed if the older check ran between
-		-- a deploy and its acceptance, and the newer one ran after the acceptance. The older verdict then reports
-		-- values that are no longer faults.
+		-- Results that count as lag may still turn out to be faults, so a newer check with lag does not normally
+		-- replace the older verdict. There is one exception: the older check ran between a deploy and its acceptance,
+		-- and the newer check ran after the acceptance. The older verdict is then replaced despite the lag, because it
+		-- reports values that have been accepted since and are no longer faults.
 		and ((newer.restante->>'Lag')::bigint = 0 or exists (
 			select from mudanca version
 			where version.manipulador = older_run.manipulador and version.aceito is not null

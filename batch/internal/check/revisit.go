@@ -28,14 +28,15 @@ const dueVerdictsSQL = `
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 	where simulation.terminado_em is not null and simulation.manipulador = any(@handlers)
 		-- A check is judged again only after a pause. The pause grows with the number of events, because large checks
-		-- take longer to compare. It is skipped if the last comparison is dated in the future, since the clock was
-		-- wrong then.
+		-- take longer to compare. If the last comparison is dated in the future, the clock was wrong at that time, and
+		-- the check is judged again without a pause.
 		and (verdict.revista_em is null or clock_timestamp() not between verdict.revista_em
 			and verdict.revista_em + @pause::interval + verdict.eventos / 10000 * interval '30 seconds')
 	order by verdict.revista_em nulls first limit 50`
 
-// Revisit judges again the checks that are open or have lag. It skips those that were judged within the given pause. If
-// judging one check fails, it still judges the others.
+// Revisit judges the checks whose verdicts may still change: those that are pending or open, have lag, or have rows
+// that are ahead of the archive. It skips those that were judged within the given pause. If judging one check fails, it
+// still judges the others.
 func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, pause time.Duration) error {
 	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueVerdictsSQL,
 		pgx.StrictNamedArgs{"handlers": slices.Collect(maps.Keys(reader.Handlers())), "pause": pause})

@@ -43,8 +43,9 @@ const (
 				and simulation.janela_de <= @first and simulation.janela_ate > @last
 				-- Nobody has accepted members of the change since the simulation began.
 				and (version.aceita_em < simulation.iniciado_em) is not false
-				-- The simulation is not used up. It is used up once it has been applied and all effects are settled,
-				-- because any differences that remain then need a new simulation.
+				-- Once the simulation has been applied and all effects are settled, any differences that remain need a
+				-- new simulation. So the present one is usable only if some effects are unsettled, if it has no apply
+				-- yet, or in the cases below.
 				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)
 					or exists (
 					select from reprocessamento apply where apply.simulacao_id = simulation.id

@@ -69,9 +69,9 @@ func (v codeVersion) dueDays(round Round) (days []dueDay) {
 		if day.need == needsCount && !wasCountedAhead && !round.arrivals.MayHaveGrown(day.From, day.To, day.CountedAt) {
 			day.need = needsNothing
 		}
-		// This detects changes in data that the handler reads. Whenever a day gets its first digest, the nearest
-		// earlier day with events is digested again. If the same code now gives another digest for the same events, the
-		// data has changed.
+		// A handler may read data besides its events, and that data can change without a deploy. To detect such a
+		// change, whenever a day gets its first digest, the nearest earlier day with events is digested again. If the
+		// same code now gives another digest for the same events, the data has changed.
 		if probesData && day.Read > 0 {
 			day.need = max(day.need, needsDigest)
 			probesData = false
@@ -160,11 +160,12 @@ func (w *Watcher) groupEmptyDays(ctx context.Context, days []dueDay) ([]dueDay, 
 	return days[:max(empty, 1)], nil
 }
 
-// groupFoldDays returns the shortest range of days that includes every day with work due. A fold processes them
-// together, because each result needs all earlier events of its key.
+// groupFoldDays returns the shortest range of days that includes every day with work due. For a fold these days are
+// processed together, because each result needs all earlier events of its key.
 //
-// If one day needs a comparison, all days up to the deploy are marked for one. A row results from the events of many
-// days, but a wrong row is reported only on the day of its key's last event.
+// A fold's row results from the events of many days, but a wrong row is reported only on the day of its key's last
+// event. For example, an error that stems from Monday's event is reported on Wednesday if the key's last event is on
+// Wednesday. So if one day needs a comparison, groupFoldDays marks all days up to the deploy for a comparison.
 func (v codeVersion) groupFoldDays(days []dueDay) []dueDay {
 	comparesAny := slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison })
 	first := len(days)
@@ -273,8 +274,9 @@ func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result
 		"events": digest.Events, "values": digest.Values, "shape": digest.Shape, "inputs": digest.Inputs,
 		"members": db.JSON(digest.Members), "result": db.JSON(result), "at": found.At,
 		"compared": day.need == needsComparison,
-		// The count is dated from before the comparison took its snapshot. An event that arrived in between then causes
-		// another count later, and cannot be missed.
+		// A day's events are counted again only if more may have arrived after the time that is stored here. v.Now was
+		// read before the comparison took its snapshot. So any event that came too late for the snapshot arrived after
+		// v.Now, and will cause another count.
 		"counted": v.Now,
 	})
 	return err
@@ -282,9 +284,9 @@ func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result
 
 // resultOf returns the result of comparing a day.
 //
-// The day's first comparison determines which members the deploy changed, and later comparisons reuse that answer. They
-// could not compute it reliably: the old code's digests may have been removed, or an acceptance may have changed the
-// values that a fold starts from.
+// The day's first comparison determines which members the deploy changed, and later comparisons reuse that answer.
+// Computing the answer again would be unreliable. By then the old code's digests may have been removed, or an
+// acceptance may have changed the values that a fold starts from.
 func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult,
 	known []past.StoredDigest,
 ) dayResult {
@@ -297,8 +299,9 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		for _, k := range known {
 			if k.Version != v.Number {
 				result.Against[k.Version] = found.Towards(k, v.earlier, known)
-				// Assigning is enough, because each version's count of acknowledged differences includes those of its
-				// predecessors, and the newest version comes last in the loop.
+				// Waived counts acknowledged differences, and each version's count already includes those of its
+				// predecessors. So the counts are not added up. The loop ends with the newest of the earlier versions,
+				// whose count is the total.
 				result.Waived = k.Waived
 			}
 		}

@@ -15,17 +15,18 @@
 //   - Accepted: a person has accepted members, and with those values none of its differences remains.
 //   - Acknowledged: a person has closed the finding with a note. It opens again if the differences grow in number.
 //
-// So neither an apply nor an acceptance closes a finding by itself. Each only makes the days due again, which
-// [codeVersion.comparisonIsOutdated] decides, and the new comparison closes the finding. A revert reopens it in the
-// same way. A further deploy replaces the change, and its own comparison finds whatever still differs.
+// An apply or an acceptance does not close a finding directly. It makes the days due for another comparison (see
+// [codeVersion.comparisonIsOutdated]), and that comparison closes the finding if no differences remain. A revert
+// reopens a finding in the same way. A further deploy replaces the change, and its own comparison finds whatever still
+// differs.
 //
 // Whether the code is in doubt is a separate question, which [codeVersion.isDoubted] answers. Unchanged code that
 // contradicts its own digests becomes a new version too, because data that it reads has changed.
 //
 // # An example
 //
-// Support edits a total on Monday, and Tuesday's deploy rewords a mail. Monday's digests differ in the text alone, so
-// the change opens with the texts, and Monday is checked again for the total. A person accepts "mail.text". The next
-// pass compares the days with the accepted values, and the change becomes accepted. Monday's verdict stays open for the
-// total.
+// Support edits a total on Monday, and Tuesday's deploy rewords a mail. The old and the new code's digests of Monday
+// differ only in the mail's text, so the deploy's finding has only the texts. The deploy did not cause the wrong total,
+// so a new check of Monday is queued to report it. A person accepts "mail.text". The next pass compares the days with
+// the accepted values, and the change becomes accepted. Monday's verdict stays open for the total.
 package deploy

@@ -62,8 +62,11 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 }
 
 // splitByCause divides a day's differences into those that the deploy caused, and older ones that the day's check has
-// to report. If a result is missing for an event that the earlier code never digested, the cause is unknown. Such
-// results are attributed to the deploy if blamesMissing is true.
+// to report.
+//
+// A row or an effect may be missing for an event that no digest of the earlier code covers. It is then unknown whether
+// the earlier code wanted that result too. Such a difference counts as caused by the deploy if blamesMissing is true,
+// and as an older one otherwise.
 func (r dayResult) splitByCause(blamesMissing bool) (ofDeploy, earlier change.Tally) {
 	ofDeploy.Add(r.Deploy)
 	earlier.Add(r.Earlier)
@@ -82,11 +85,12 @@ func (v codeVersion) anyEvidence(holds func(past.Evidence) bool) bool {
 	})
 }
 
-// mayHaveChangedPresence reports whether the deploy is blamed for rows and effects that are missing for events which
-// the earlier code never digested. They may be missing simply because only the new code produces them.
+// mayHaveChangedPresence reports whether the deploy is blamed for missing rows and effects whose cause is unknown.
 //
-// It returns false if the digests of other events show that the old and the new code produce the same rows and kinds of
-// effect. The checks then report the missing results instead.
+// The cause is unknown if no digest of the earlier code covers the event. For example, a mail may be missing because it
+// was lost, or because only the new code wants it. The deploy is blamed unless the digests of other events show that
+// the old and the new code produce the same rows and kinds of effect. In that case the checks report the missing
+// results instead.
 func (v codeVersion) mayHaveChangedPresence() bool {
 	var missing change.Tally
 	for _, day := range v.days {
@@ -111,9 +115,12 @@ func (v codeVersion) isShownUnchanged(id past.MemberID, ofPresence bool) bool {
 		v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
 }
 
-// changedByLastDeploy returns the members that the latest deploy changed, so that they can be told from those changed
-// by earlier deploys whose findings are still open. If the latest deploy changed no result, the deploy before it is
-// used, and so on. The list is empty if no earlier finding is open.
+// changedByLastDeploy returns the members that the latest deploy changed. If code is deployed while the finding of an
+// earlier deploy is still open, the new finding has the differences of both deploys. The caller uses this list to tell
+// which deploy changed a member.
+//
+// If the latest deploy changed no result, the list has the members that the deploy before it changed, and so on. The
+// list is empty if no earlier finding is open.
 func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 	for _, version := range slices.Backward(v.earlier.Recent()) {
 		for _, day := range v.days {
@@ -131,9 +138,10 @@ func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 // acceptableMembers returns the members that a person may accept. Missing effects can be accepted only if the deploy
 // has introduced their kind.
 //
-// A member may differ although the digests do not attribute that to the latest deploy, and accepting it could then hide
-// a fault. Such a member is marked as Inherited or Unproven, so that "change accept" accepts it only if the person
-// names it.
+// A member's recorded and computed values may differ although the latest deploy did not change that member. It is
+// marked as Inherited if the digests show that an earlier deploy changed it, and as Unproven if they show that the old
+// and the new code agree on it. Accepting such a member could hide a fault, so "change accept" accepts it only if the
+// person names it.
 func (v codeVersion) acceptableMembers(members []change.Member) (judged []change.Member) {
 	lastChanged := v.changedByLastDeploy()
 	for _, m := range members {

@@ -234,8 +234,9 @@ func (w *Watcher) insertVersion(ctx context.Context, tx pgx.Tx, watched *watched
 ) error {
 	today := schedule.DayOf(now, watched.zone)
 	stated := ""
-	// The handler is asked for its version label, such as a git commit, only if the new code has started. Otherwise a
-	// daemon would still be running the previous code, and would answer with that code's label.
+	// If the new code has failed to start, a daemon is still running the previous code. Asking the handler for its
+	// version label, such as a git commit, would then give the label of the previous code. So the handler is asked only
+	// if the new code has started.
 	if v.failure == "" {
 		stated = w.statedVersionOf(watched)
 	}

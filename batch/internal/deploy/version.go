@@ -231,15 +231,17 @@ func (v codeVersion) hasRested(day storedDay, looked, since time.Time) bool {
 	return looked.Add(pause).Before(since) || looked.After(v.Now)
 }
 
-// awaitsConsumer reports whether a day has to be compared again because the live consumer had not yet processed some of
-// its events. That applies only in the first 24 hours after the deploy. By the end of them, a scheduled check has
-// judged those events.
+// awaitsConsumer reports whether a day has to be compared again because, at the last comparison, the live consumer had
+// not yet processed some of the day's events. It returns false once the deploy is 24 hours old, because by then a
+// scheduled check has judged those events.
 func (v codeVersion) awaitsConsumer(day storedDay) bool {
 	return v.mayHaveChanged(day) && day.Result.Omitted.Lag > 0 && v.Now.Sub(v.SeenAt) < 24*time.Hour
 }
 
-// mayHaveChanged reports whether the deploy may have changed the results of a compared day. The answer is the same for
-// all compared days. It is false only if the digests prove at least one day unchanged, and suggest a change on none.
+// mayHaveChanged reports whether the deploy may have changed the results of a day. It returns false for a day that has
+// not been compared. For any other day it judges by the digests of all days together, so all compared days get the same
+// answer. That answer is false only if the digests prove that at least one day is unchanged, and no day's digests
+// suggest a change.
 func (v codeVersion) mayHaveChanged(day storedDay) bool {
 	showsChange := func(day storedDay) bool {
 		e := day.Result.Evidence

@@ -68,8 +68,9 @@ const (
 			exists (select from reprocessamento_particao where execucao_id = $1)
 		from (select) always left join reprocessamento_checkpoint live on live.execucao_id = $1`
 
-	// overdueSQL returns the highest position of the checks that were first judged by the given deadline. The events up
-	// to that position have been in the archive for too long to count as lag, even if their own timestamps are recent.
+	// overdueSQL finds the checks that were first judged at or before the given deadline, and returns the highest
+	// position that their simulations covered. The events up to that position were already in the archive at the
+	// deadline. So they have waited too long to count as lag, even if their own timestamps are recent.
 	overdueSQL = `
 		select max(upper(simulation.faixa) - 1)
 		from (select execucao_id, julgada_em from verificacao where vigiada

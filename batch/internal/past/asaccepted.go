@@ -15,9 +15,10 @@ import (
 // one, and everything else is as in version 1. Version 3 therefore agrees with version 2 "as accepted", and is not in
 // doubt.
 
-// acceptedInPart walks back from the given version of the code to the last trusted version, which it returns as
-// settled. The list accepted has the untrusted versions on the way that have accepted members, starting with the given
-// one. Both results are empty if the given version has no accepted members, or if no trusted version is found.
+// acceptedInPart walks back from the given version of the code to the last trusted version. The first result is that
+// trusted version. The second lists each untrusted version on the way for which a person has accepted some members,
+// starting with the given version. Both results are empty if the given version has no accepted members, or if no
+// trusted version is found.
 func (l Lineage) acceptedInPart(number int64) (settled EarlierVersion, accepted []EarlierVersion) {
 	at := slices.IndexFunc(l, func(v EarlierVersion) bool { return v.Number == number })
 	if at < 0 || len(l[at].Accepted) == 0 {
@@ -138,8 +139,9 @@ func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agr
 	return true
 }
 
-// explains reports whether a member may differ from the last trusted version, because it was accepted, contains an
-// accepted member, or belongs to an accepted kind.
+// explains reports whether a member may differ from the last trusted version. It may if it was accepted, or contains an
+// accepted member. Once a whole kind was accepted, any member may also appear or disappear, because a member's id does
+// not tell which kind it belongs to.
 func (d *decidedMembers) explains(id MemberID, settled memberDigests) bool {
 	_, wasGiven := settled.earlier[id]
 	_, isGiven := settled.now[id]

@@ -145,19 +145,20 @@ type Causes struct {
 	// Deploy has the differences that are blamed on the deploy. Either the digests show that the deploy changed the
 	// member, or there are no usable digests that could rule this out.
 	Deploy change.Tally `json:"Values,omitzero"`
-	// UndigestedMissing has the missing rows and effects of events for which the earlier code stored no digest. They
-	// are blamed on the deploy, unless the digests of other events show that the deploy has not changed which rows and
-	// effects the handler returns.
+	// UndigestedMissing has the rows and effects that are missing, and whose events are not covered by a digest of the
+	// earlier code. The digests of other events then decide the cause. If those digests show that the new code returns
+	// the same set of rows and effects as before, the deploy is not blamed. Otherwise it is.
 	UndigestedMissing change.Tally `json:"Presence,omitzero"`
 	// Earlier has the differences that the deploy did not cause. No examples are kept for them.
 	Earlier change.Tally `json:",omitzero"`
 }
 
 // Causes divides the differences into those that the deploy caused and the rest. A row counts on both sides if it
-// differs in one member that the deploy changed, and in another that it did not.
+// differs in two members, and the deploy changed only one of them.
 //
-// A difference only in accepted members is not blamed on the deploy. For those members the comparison already expects
-// the values from before the deploy, so a mismatch must have another cause.
+// Once a person has accepted the change of a member, the comparison expects earlier results to have that member's value
+// from before the deploy. A mismatch with that value cannot come from the new code. A result that differs only in
+// accepted members is therefore not blamed on the deploy.
 func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]

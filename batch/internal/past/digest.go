@@ -18,9 +18,11 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Digest is a hash of a handler's own results for a set of events, before any of them are replaced by the old values
-// that an acceptance keeps. It lets new code be compared with old code that can no longer be run: the two agree on
-// those events if their digests are equal.
+// Digest is a hash of a handler's results for a set of events. It lets new code be compared with old code that can no
+// longer be run: the two agree on those events if their digests are equal.
+//
+// After a change is accepted, a comparison replaces some of the handler's values with the old ones. The digest is
+// computed before that replacement, from what the handler itself returned.
 //
 // A digest is a sum of hashes, so the sequence of the events does not matter. The sum may wrap around. Digests are
 // stored, so the way in which they are computed must never change.
@@ -152,7 +154,8 @@ func (d digestBuilder) add(more digestBuilder) {
 }
 
 // addToWindows adds an event's results to the digest of each window that contains the event's time. The windows are
-// days, so there is more than one such window only if the time zone was changed.
+// days, so normally only one contains it. After a change of the time zone, the days of digests that were stored earlier
+// overlap the new days, and an event can be in several windows.
 func (d digestBuilder) addToWindows(event *projection.Event) {
 	const longestDay = 26 * time.Hour
 	i := sort.Search(len(d.windows), func(i int) bool { return d.windows[i].to.After(event.At) })

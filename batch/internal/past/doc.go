@@ -7,7 +7,7 @@
 //
 // Each expected row or effect gets one of these answers:
 //
-//   - It agrees with the record. Nothing is kept of it.
+//   - It agrees with the record. No details of it are stored.
 //   - It differs in some members, is missing, or is unwanted. Each of these is a [replay.Fault].
 //   - It is lag, because the live consumer has not reached its event. Package lag decides that.
 //   - It cannot be compared, and [change.Omitted] says why.
@@ -15,7 +15,8 @@
 // # Who caused a difference
 //
 // Each version of the code stores a [Digest] of its results, by day and member. Comparing the digests of two versions
-// gives the [Evidence] of which members a deploy has changed, and [Counts.Causes] divides the differences by it.
+// gives the [Evidence] of which members a deploy has changed, and [Counts.Causes] uses that evidence to separate the
+// differences that the deploy caused from the rest.
 //
 // In this package, a trusted version is one that has no open finding and is not in doubt. Package change calls it
 // settled.

@@ -48,7 +48,8 @@ func DigestedUpTo(recent Lineage, known []StoredDigest) int64 {
 	return upTo
 }
 
-// Evidence compares the result with the digests that the recent versions have of one day.
+// Evidence finds out which members the deploy has changed in one day's results. It compares the new code's digests in r
+// with those that the recent versions of the code have stored. The argument known has the stored digests of that day.
 func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
 	evidence := Evidence{UpTo: DigestedUpTo(recent, known), ChangedSince: map[int64][]MemberID{}}
 	changed := map[MemberID]bool{}
@@ -86,9 +87,11 @@ func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
 	return evidence
 }
 
-// Shows reports whether the digests indicate that the new code changed a member. If they show a change but not in which
-// member, every member counts as changed. With ofPresence, such a change counts only if a state or an effect has
-// appeared or disappeared.
+// Shows reports whether the digests indicate that the new code changed the given member.
+//
+// A digest without per-member hashes can show that something has changed, but not which member. Every member then
+// counts as changed. If ofPresence is set, that fallback applies only if a state or an effect has appeared or
+// disappeared, and not if only values have changed.
 func (e Evidence) Shows(id MemberID, ofPresence bool) bool {
 	if e.AnyPresence || (e.AnyValue && !ofPresence) {
 		return true

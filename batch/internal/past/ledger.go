@@ -30,9 +30,10 @@ func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logge
 }
 
 const (
-	// sentHashesSQL reads from the ledger the content hashes of the given events' effects of one kind, except effects
-	// with a part. Nearly all effects were sent with the right content, and the hash is enough to confirm that. The
-	// content itself is returned only if no hash is stored. Both are null for an effect that was not sent.
+	// sentHashesSQL looks up each given event's effect of one kind in the ledger, and returns the hash of the content
+	// that was sent. It does not read effects that have a part. Nearly all effects were sent with the right content,
+	// and the hash is enough to confirm that. The content itself is returned only if no hash is stored. For an effect
+	// that was not sent, both the hash and the content are null.
 	sentHashesSQL = `
 		select event.ordinal, case when entry.sent then entry.conteudo_hash end,
 			case when entry.sent and entry.conteudo_hash is null then entry.conteudo::text end
@@ -40,8 +41,8 @@ const (
 		lateral (
 			select estado = 'concluido' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado') as sent,
 				conteudo_hash, conteudo
-			-- "offset 0" keeps the planner from flattening this subquery, which forces one index look-up for each
-			-- event.
+			-- "offset 0" keeps the planner from flattening this subquery. The planner then has to use one index look-up
+			-- for each event.
 			from efeito_aplicado where chave = event.id || @suffix offset 0) entry`
 
 	entryColumnsSQL = `

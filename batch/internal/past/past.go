@@ -52,7 +52,8 @@ type Query struct {
 	ByMember bool
 	// DigestsOnly skips the comparison with ledger and state.
 	DigestsOnly bool
-	// ListsKeys makes the result name every key that differs, so the scope must be small.
+	// ListsKeys makes the result list every key that differs. These lists have no size limit, so the scope must be
+	// small.
 	ListsKeys bool
 
 	// LostTypes are types of event that the handler no longer takes. Their events count as having no results.

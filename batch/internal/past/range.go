@@ -204,8 +204,9 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 			lagging[t.Order] = true
 		}
 	}
-	// A fold may include events that are later than the compared scope. Each final state therefore gets the position
-	// and time of its key's last event within that scope, so that a difference is counted on that event's day.
+	// A difference is counted on the day of its event. But a fold may include events that are later than the compared
+	// scope, so its last event may be on none of the compared days. Each final state therefore gets the position and
+	// time of its key's last event within the scope.
 	var ended []projection.Event
 	for _, event := range projection.Ended(threads) {
 		if place, compared := lastCompared[event.Order]; compared {
@@ -270,8 +271,8 @@ func (p *rangeWork) readNewestVersions(ctx context.Context, tx pgx.Tx, s replay.
 	return newest, nil
 }
 
-// These constants limit the length of the texts in an example of a difference. A failure message may be longer than a
-// value, so that the advice at its end is not cut off.
+// These constants limit the length of the texts in an example of a difference. Failure messages have a higher limit
+// than values, so that the advice at the end of a message is not cut off.
 const (
 	longestValue   = 60
 	longestFailure = 240

@@ -187,8 +187,9 @@ func (a *simulationRerun) requireSameEffects(ctx context.Context, tx pgx.Tx, chu
 		}
 		met[then.Position]++
 	}
-	// The handler must not fail on an event now, or want more effects than the simulation listed. Events among the
-	// simulation's failures are exempt, because its lists omit the effects that could not be sent.
+	// An event is a mismatch if the handler now fails on it, or wants more effects for it than the simulation listed.
+	// Events among the simulation's failures are not tested. The simulation did not list effects that could not be
+	// sent, so the numbers for such an event may differ even if the handler's result is the same.
 	for i := range chunk {
 		event := &chunk[i]
 		if !failed[event.Position] && (event.Fate == projection.Poison || met[event.Position] != len(event.Effects)) {

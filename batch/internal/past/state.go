@@ -151,8 +151,8 @@ func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []proje
 	return err
 }
 
-// judgeState classifies a row that differs from the expected state as lag, as wrong or as absent. The row's version
-// must not be higher than the event's.
+// judgeState classifies a row that differs from the expected state as lag, as wrong or as absent. The caller must not
+// pass a row whose version is higher than the event's. Such rows go to [rangeWork.judgeAhead].
 func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags bool) {
 	hasVersion := row.BeforeVersion != nil && *row.BeforeVersion == *row.AfterVersion
 	if !hasVersion && lags {

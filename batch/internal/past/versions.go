@@ -40,8 +40,8 @@ const (
 				select from reprocessamento repair
 				where repair.manipulador = version.manipulador and repair.simulacao_id is not null
 					and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
-					-- An unfinished repair counts too. Otherwise a host that still has the old code could undo the
-					-- repair while it runs.
+					-- A repair counts even before it has finished. Otherwise this version would not count as chosen
+					-- while its repair runs, and a host that still has the old code could undo the repair.
 					and repair.estado <> 'cancelado' and repair.revertido_em is null))
 		-- Versions whose code failed to start are skipped, because they have no results to compare with.
 		from mudanca version where manipulador = @handler and numero < @before and erro is null
@@ -82,12 +82,13 @@ func (l Lineage) Recent() Lineage {
 	return l
 }
 
-// PassesOnDoubt reports whether new code is in doubt because an earlier version is. A version stays in doubt if its
-// finding was only acknowledged. New code inherits that doubt if it changes none of that version's results, or if
-// differences from before its own deploy remain.
+// PassesOnDoubt reports whether new code inherits the doubt of an earlier version. It looks at the last version without
+// an open finding. That version may still be in doubt, because acknowledging a finding closes it without ending the
+// doubt. The new code is then in doubt too if it changes none of that version's results, or if the comparison c still
+// finds differences that are older than the new code.
 //
-// For example, Monday's deploy breaks the total, and Tuesday's only rewords a mail. Tuesday's code still has the broken
-// total, so it stays in doubt.
+// For example, Monday's deploy breaks the total, and a person acknowledges the finding. Tuesday's deploy only rewords a
+// mail. Tuesday's code still has the broken total, so it is in doubt too.
 func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 	if len(l) == 0 {
 		return false
@@ -226,8 +227,9 @@ func (r *Result) Likeness(stored StoredDigest) Likeness {
 	case now.Values == stored.Values:
 		return Equal
 	// A fold's results also depend on inputs from before the day, such as earlier events. If those inputs have changed,
-	// different results say nothing about the code. The exception is new code that has dropped an event type, because
-	// that code may have changed the inputs itself.
+	// different results normally say nothing about the code. But if the new code no longer handles some event type, the
+	// inputs may differ just because the events of that type are now skipped. The different results are then attributed
+	// to the code.
 	case stored.Inputs != nil && *stored.Inputs != *now.Inputs && !r.lacksTypes:
 		return OtherEvents
 	case now.Shape != stored.Shape:

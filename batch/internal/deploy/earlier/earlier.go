@@ -30,9 +30,10 @@ type Fault struct {
 	// Where names the check or the earlier change that found the fault. If the current deploy's comparison found it,
 	// Where is the start time of the affected day.
 	Where string
-	// OfFix says that the deploy of a bug fix revealed the fault, and that another deploy followed before the fault was
-	// repaired. The remedy is to go back to the version with the fix, and to repair the fault before deploying further
-	// code.
+	// OfFix says that the fault is in the open finding of an earlier deploy that fixed a bug. For example, Monday's
+	// deploy fixes the total, and its finding lists the totals that the bug had made wrong. On Tuesday other code is
+	// deployed before anybody has repaired those totals. The remedy is to go back to Monday's code, repair the totals,
+	// and only then deploy further code.
 	OfFix bool
 	// LacksRow says that a row is missing or outdated, so an acceptance has no right value to store for it.
 	LacksRow bool
@@ -81,8 +82,9 @@ const (
 	findingOfFixSQL = `
 		select 'change-' || numero, restante from mudanca
 		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
-			-- These conditions identify a bug fix. The code is not in doubt, because it agrees with a trusted version.
-			-- Its open finding therefore means that the ledger or the state is wrong.
+			-- A version with an open finding is normally in doubt, unless it gives the same results as a trusted
+			-- version. In that case the code is taken to be right, and the ledger or the state to be wrong. So a
+			-- version that has an open finding and is not in doubt counts as a bug fix.
 			and estado = 'aberta' and not duvidosa
 		order by numero desc limit 1`
 
@@ -109,8 +111,8 @@ const (
 		where verdict.vigiada and verdict.estado = 'aberta'
 			-- Either the deploy's comparison has found a row that was already missing or outdated before the deploy.
 			and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
-				-- Or the day has missing rows, and the deploy cannot have caused them, because its own finding includes
-				-- no missing row.
+				-- Or the day has missing rows, while the deploy's finding includes no missing row. The deploy then
+				-- cannot be the reason why those rows are missing.
 				or (@deploy_lacks_none
 					and greatest((day.resultado#>>'{Presence,Absent}')::bigint, (verdict.restante->>'Absent')::bigint) > 0))
 		order by verdict.numero`
