@@ -1,12 +1,14 @@
 package engine_test
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"testing"
 	"time"
 
 	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -96,4 +98,62 @@ func TestFold_Live_LatePosition(t *testing.T) {
 		t.Error(got)
 	}
 	b.WantDelivered(1, 1, 2, 3)
+}
+
+// watchedHandler tells a test whenever the engine has read events.
+type watchedHandler struct {
+	replay.Handler
+	afterRead func()
+}
+
+func (h watchedHandler) Project(ctx context.Context, events []replay.Event) ([]replay.Result, error) {
+	h.afterRead()
+	return h.Handler.Project(ctx, events)
+}
+
+// TestP8_Live_GapOpensDuringAWait: the end of one gap's writer does not let the consumer pass a newer gap.
+func TestP8_Live_GapOpensDuringAWait(t *testing.T) {
+	t.Parallel()
+	b := batchtest.New(t)
+	b.Engine.GapWait = time.Hour
+	beginInsert := func(position int) (commit func() bool) {
+		tx, err := b.Pool.Begin(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = tx.Rollback(context.Background()) })
+		_, err = tx.Exec(t.Context(), `insert into evento_arquivado
+			select $1::int, 'ev-' || $1::int, tipo, 'P-' || $1::int, 1, payload, ocorrido_em
+			from evento_arquivado where posicao = 2`, position)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return func() bool { return tx.Commit(t.Context()) == nil }
+	}
+	b.Archive(2)
+	commitFirst := beginInsert(1)
+	var commitThird func() bool
+	reads := 0
+	b.Handlers["comissao"] = watchedHandler{b.Handlers["comissao"], func() {
+		reads++
+		switch reads {
+		case 2:
+			commitThird = beginInsert(3)
+			b.Archive(4)
+		case 3:
+			commitFirst()
+		}
+	}}
+	live := follow(b, new(int64))
+	var reached int64
+	_, err := live.Slice(t.Context(), func(p engine.LiveProgress) {
+		if commitThird() {
+			reached = p.Position
+		}
+	})
+	if err != nil || reached != 2 {
+		t.Errorf("while position 3 was being written, it reached position %d, want 2; %v", reached, err)
+	}
+	live.catchUp()
+	b.WantDelivered(1, 1, 2, 3, 4)
 }

@@ -18,11 +18,15 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 	const gapPollPause = 200 * time.Millisecond
 	e := f.engine
 	var writers []string
+	last := int64(replay.MaxPosition)
 	for round := 0; ; round++ {
-		chunk, bytes, err = f.readPastHistory(ctx, run, after, replay.MaxPosition, limit)
+		chunk, bytes, err = f.readPastHistory(ctx, run, after, last, limit)
 		if err != nil || len(chunk) == 0 {
 			return nil, 0, err
 		}
+		// Later rounds must not read further. They wait only for the writers that the first round has found, and a gap
+		// beyond this chunk may belong to a newer transaction.
+		last = chunk[len(chunk)-1].Position
 		beforeGap, err := e.countBeforeOpenGap(ctx, chunk, after)
 		if err != nil {
 			return nil, 0, err
@@ -37,7 +41,7 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 		if len(writers) == 0 {
 			// All transactions that were open when the gap was first seen have ended. A second read shows their events,
 			// and the positions that are still missing can be passed.
-			chunk, bytes, err = f.readPastHistory(ctx, run, after, chunk[len(chunk)-1].Position, limit)
+			chunk, bytes, err = f.readPastHistory(ctx, run, after, last, limit)
 			if err != nil {
 				return nil, 0, err
 			}

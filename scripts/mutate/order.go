@@ -7,10 +7,11 @@ const (
 	orderPlan     = "../batch/send/plan.go"
 	orderDispatch = "../batch/send/dispatch.go"
 	orderResume   = "../batch/send/resume.go"
+	orderLive     = "../batch/engine/liveread.go"
 )
 
 // orderFiles are tested in batch/engine.
-var orderFiles = []string{orderSQL, orderFind, orderLong, orderPlan, orderDispatch, orderResume}
+var orderFiles = []string{orderSQL, orderFind, orderLong, orderPlan, orderDispatch, orderResume, orderLive}
 
 // No effect overtakes one that it depends on, and none waits for another.
 var order = []mutant{
@@ -19,6 +20,7 @@ var order = []mutant{
 		"and case when run.id = @live", "and false and case when run.id = @live",
 	},
 	{"in order: also for a correction in the own chunk", orderSQL, "(@skips_corrections::boolean and", "(false and"},
+	{"in order: a wait covers no newer gap", orderLive, "last = chunk[len(chunk)-1].Position", ""},
 	{"in order: also one in a live gap", orderSQL, " or event.posicao >= (", " or false and event.posicao >= ("},
 	{
 		"in order: a waiting effect holds", orderSQL,
