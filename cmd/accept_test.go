@@ -576,3 +576,27 @@ func TestP22_Accept_KeepsNoFaultAfterAnOverride(t *testing.T) {
 	m.pass(status.Change, status.Check)
 	m.answers("change accept --note doubled", exitRefused, "fee had a wrong value before the deploy")
 }
+
+// TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne: an acknowledgement excuses its own differences, not their day.
+func TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne(t *testing.T) {
+	const (
+		oneOtherText = ` | (if .key == "P-1" then "other" else "fee" end) as $text`
+		oneOtherFee  = `(.payload.cents / (if .key == "P-3" then 5 else 10 end)) as $fee`
+	)
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.trade(2, 1)
+	m.pass()
+	m.deploy(`(.payload.cents / 10) as $fee` + oneOtherText + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "known")
+	m.exec(`update fees set fee = 1 where id = 'P-2'`)
+	m.deploy(oneOtherFee + oneOtherText + feeResult)
+	m.pass(status.Change, status.Check)
+	m.answers("change accept --note meant", exitRefused, "fee had a wrong value before the deploy")
+
+	m.replay("mend", "2:2", "--apply")
+	m.run("run", "--once")
+	m.want(exitDone, "change", "accept", "--note", "meant")
+	m.wantFee("P-2", 500)
+}

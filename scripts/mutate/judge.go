@@ -96,6 +96,7 @@ var judging = []mutant{
 	{"judge: accept takes the last deploy alone", changeKeeps, "&& !m.NeedsNaming())", ")"},
 	{"judge: accept keeps no fault of a verdict", judgeEarlier, "Concat(checked,", "Concat(checked[:0],"},
 	{"judge: accept keeps no fault of a fix", judgeEarlier, "lacking, fixed)", "lacking, fixed[:0])"},
+	{"judge: a waiver excuses no whole day", judgeEarlier, "select sum(counted.value::bigint)", "select min(1)"},
 	{"judge: accept waits for a missing row", judgeEarlier, "lacking, fixed)", "lacking[:0], fixed)"},
 	{
 		"judge: late values are the deploy's", judgeEarlier,

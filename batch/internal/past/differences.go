@@ -75,7 +75,7 @@ func (c *Counts) groupFor(key groupKey) *differenceGroup {
 	if c.groups[key] == nil && len(c.groups) >= mostGroups {
 		// Once the limit is reached, further differences go into one overflow group for each fault. That group is
 		// treated as if the earlier code had stored no digests for its events.
-		key = groupKey{fault: key.fault}
+		key = groupKey{fault: key.fault, isNotOfCode: key.isNotOfCode}
 	}
 	if c.groups[key] == nil {
 		c.groups[key] = &differenceGroup{examples: map[string]*change.Tally{}}

@@ -94,9 +94,11 @@ const (
 		select to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), day.resultado->'Earlier'
 		from mudanca_dia day
 		where day.mudanca = @change and day.resultado->'Earlier' ? 'Members'
-			-- A day is skipped if a person has acknowledged its differences, in the finding of an earlier deploy or of
-			-- the day's check.
-			and coalesce(day.resultado->>'Waived', '0') = '0'
+			-- The day has more such differences than a person has acknowledged in the findings of earlier deploys.
+			and coalesce((day.resultado->>'Waived')::bigint, 0) < (
+				select sum(counted.value::bigint) from jsonb_each(day.resultado->'Earlier') counted
+				where jsonb_typeof(counted.value) = 'number')
+			-- Nobody has acknowledged the day's latest check either.
 			and (select verdict.estado from verificacao verdict
 				join reprocessamento simulation
 					on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
