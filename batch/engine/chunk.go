@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// smallestChunk is large enough to keep a provider busy, and small enough that little is read in vain if the slice ends
-// early.
+// smallestChunk is the usual minimum number of events in a chunk. That many events keep a provider busy, but waste
+// little reading if the slice ends early.
 const smallestChunk = 256
 
 // nextChunkSize returns the number of events for the next chunk, based on the size and duration of the previous one. A
@@ -24,8 +24,8 @@ func (e *Engine) nextChunkSize(events, bytes int, took time.Duration) int {
 	size := events
 	switch {
 	case took < 500*time.Millisecond:
-		// The faster the previous chunk was, the more the size grows. With a large fixed factor, a chunk that took
-		// almost 500 ms would be followed by a huge one, whose effects would fill the memory.
+		// The faster the previous chunk was, the larger the growth factor. A large fixed factor would be too much after
+		// a chunk that took almost 500 ms: the next chunk would be huge, and its effects would fill the memory.
 		size *= int(min(32, 1500*time.Millisecond/max(took, time.Millisecond)))
 	case took > 2*time.Second:
 		size /= 2

@@ -20,7 +20,7 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// Engine plans replays, works slices, sweeps and follows the archive live.
+// Engine plans replays and executes their slices. It also runs sweeps and live consumers.
 type Engine struct {
 	pool     *pgxpool.Pool
 	store    *store.Store
@@ -129,8 +129,8 @@ func (e *Engine) Sweep(ctx context.Context) (send.SweepReport, error) {
 	return report, err
 }
 
-// WatchClock keeps calls in flight from counting as abandoned after the database's clock was set forward. See
-// [ledger.Ledger.WatchClock].
+// WatchClock extends reservations if the database's clock has been set forward. Otherwise calls in flight would count
+// as abandoned. See [ledger.Ledger.WatchClock].
 func (e *Engine) WatchClock(ctx context.Context) error { return e.sender.WatchClock(ctx) }
 
 // Resend acts on a reviewer's decision about an effect. It sends the effect if the reviewer allowed that, and then

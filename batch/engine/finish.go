@@ -89,7 +89,8 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 	})
 }
 
-// completeDiff computes the diff of a simulation. An apply has written its diff together with its states.
+// completeDiff computes the diff of a simulation. It does nothing for an apply, because an apply writes its diff while
+// it writes the states.
 func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
 	if r.Mode == replay.Apply {
 		return nil
@@ -148,8 +149,9 @@ func (e *Engine) refreshSummary(ctx context.Context, id string) {
 	}
 }
 
-// amendSummary computes the summary of a partial or cancelled replay again. For a partial replay, it puts the reasons
-// for the early end at the top of the summary's Missing list: first newReasons, then those that were stored before.
+// amendSummary recomputes the summary of a partial or cancelled replay. For a partial replay, the summary's Missing
+// list starts with the reasons why the replay ended early. newReasons come first, followed by the reasons stored
+// earlier.
 func amendSummary(ctx context.Context, tx pgx.Tx, id string, newReasons ...message.Message) error {
 	locked, err := store.LockReplay(ctx, tx, id)
 	isIncomplete := locked.State == replay.Partial || locked.State == replay.Cancelled

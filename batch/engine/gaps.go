@@ -68,12 +68,12 @@ func (e *Engine) waitForGaps(ctx context.Context, r replay.Replay, partitions []
 	}
 }
 
-// startOfGapSearch returns the position at which the search for gaps begins. It tries to shorten the search, because a
-// scope of a few orders may span years of the archive.
+// startOfGapSearch returns the position at which the search for gaps begins.
 //
-// A gap is worth waiting for only while an open transaction could fill it. So for such a scope, the function waits up
-// to a second for the open transactions to end. If they do, only the newest positions are searched. Otherwise the whole
-// range is.
+// A scope of a few orders may span years of the archive, so the function tries to shorten the search in that case. A
+// gap is worth waiting for only while an open transaction could fill it. The function therefore waits up to a second
+// for the open transactions to end. If they end in time, the search covers only the newest positions. Otherwise it
+// covers the whole range.
 func (e *Engine) startOfGapSearch(ctx context.Context, scope replay.Scope, first, last int64) (int64, error) {
 	start, err := gapsearch.Start(ctx, e.pool, scope, first, last)
 	if err != nil || start == nil {
@@ -131,8 +131,8 @@ func (e *Engine) countBeforeOpenGap(ctx context.Context, chunk []projection.Even
 	return len(chunk), nil
 }
 
-// openWritersSQL lists the open transactions that may be inserting an event. Prepared transactions cannot be among
-// them, because the archive's trigger uses NOTIFY, which they do not allow.
+// openWritersSQL lists the open transactions that may be inserting an event. A prepared transaction cannot have
+// inserted one: the archive's trigger uses NOTIFY, and PostgreSQL refuses to prepare a transaction after a NOTIFY.
 const openWritersSQL = `
 	select coalesce(array_agg(distinct held.virtualtransaction), '{}')
 	from pg_locks held join pg_class class on class.oid = held.relation

@@ -55,8 +55,8 @@ const leasePartitionSQL = `
 			as checkpoint,
 		case when @projects then part.projecao else part.contadores end as counters`
 
-// leasePartition leases a partition for one slice. It returns false if another slice has the lease, or if the partition
-// has finished the job's stage.
+// leasePartition leases a partition for one slice. It returns false if another slice has the lease. A job works on one
+// stage, either computing states or sending effects. The result is also false if the partition has finished that stage.
 func (e *Engine) leasePartition(ctx context.Context, a store.SliceArgs) (partitionLease, bool, error) {
 	lease, err := db.One[partitionLease](ctx, e.pool, leasePartitionSQL, pgx.StrictNamedArgs{
 		"execution": a.Execution, "partition": a.Partition, "projects": a.Stage == replay.Projecting,

@@ -60,11 +60,11 @@ const startLiveSQL = `
 	insert into reprocessamento_particao (execucao_id, particao, ultima_posicao) values (@execution, 0, 0)
 	on conflict (execucao_id, particao) do nothing`
 
-// Follow returns a live consumer. If the handler has no checkpoint yet, the consumer starts after the position given in
-// from, or at the end of the archive if from is nil.
+// Follow returns a live consumer. A handler without a checkpoint starts after position *from. If from is nil, such a
+// handler starts at the end of the archive.
 //
-// The handler may seem to have been renamed while the consumer with the former name still has events to process. In
-// that case Follow refuses to start at the end, because those events would be skipped.
+// When a handler is renamed, the consumer with the old name may leave events unprocessed. Starting at the end would
+// skip those events. If Follow suspects this case and from is nil, it returns an error.
 func (e *Engine) Follow(ctx context.Context, handler replay.Handler, from *int64) (*Follower, error) {
 	renameWarning, wouldSkipEvents, err := e.store.FormerConsumer(ctx, handler)
 	switch {

@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/batch/write"
 )
 
-// recordSkipped records what the live consumer has skipped in a chunk: gaps, effects whose kind has no rule, and events
-// that it should have processed but that were imported as history. Poison events are recorded elsewhere.
+// recordSkipped records what the live consumer has skipped in a chunk: gaps, effects whose kind has no rule, and missed
+// events. A missed event was meant for the consumer, but was imported as history. Poison events are recorded elsewhere.
 func recordSkipped(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	if err := recordGaps(ctx, tx, result); err != nil {
 		return fmt.Errorf("gaps of the live consumer: %w", err)
@@ -45,7 +45,7 @@ const recordMissedHistorySQL = `
 	where event.posicao = any(@positions::bigint[]) and event.tipo = any(@types::text[])
 		-- The event occurred after the consumer's first start, so the consumer should have processed it.
 		and event.ocorrido_em between (select desde from ao_vivo where execucao_id = @execution) and clock_timestamp()
-		-- The event has no effect in the ledger. If it had one, something else would already have processed it.
+		-- Skip an event that has an effect in the ledger, because something else has already processed that event.
 		and not exists (select from efeito_aplicado
 			where chave = any(array(select event.id || ':' || kind from unnest(@kinds::text[]) kind)))
 	on conflict (execucao_id, posicao) do nothing`

@@ -24,8 +24,8 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 		if err != nil || len(chunk) == 0 {
 			return nil, 0, err
 		}
-		// Later rounds must not read further. They wait only for the writers that the first round has found, and a gap
-		// beyond this chunk may belong to a newer transaction.
+		// Later rounds of this loop must stop at the end of this chunk. The loop waits only for the transactions that
+		// were open in its first round. A gap beyond this chunk may belong to a newer transaction.
 		last = chunk[len(chunk)-1].Position
 		beforeGap, err := e.countBeforeOpenGap(ctx, chunk, after)
 		if err != nil {
@@ -39,8 +39,9 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 			return nil, 0, err
 		}
 		if len(writers) == 0 {
-			// All transactions that were open when the gap was first seen have ended. A second read shows their events,
-			// and the positions that are still missing can be passed.
+			// The consumer has waited for the transactions that were open when it first saw the gap. They have all
+			// ended, so a second read shows their events. The consumer may then move past any positions that are still
+			// missing.
 			chunk, bytes, err = f.readPastHistory(ctx, run, after, last, limit)
 			if err != nil {
 				return nil, 0, err
@@ -67,10 +68,11 @@ func (f *Follower) readNewEvents(ctx context.Context, run *sliceRun, after int64
 
 // readPastHistory reads the live consumer's next chunk, up to the position given in last.
 //
-// An import may archive history far ahead of the source, which leaves a gap that the source has yet to fill. So the
-// checkpoint may pass a gap only if a new event, one that is not history, lies after the gap. If there is a gap right
-// after the checkpoint, the function therefore skips the chunks that contain only history, and returns the first chunk
-// with a new event.
+// An import may archive history far ahead of the source. That leaves a gap which the source has yet to fill. The
+// checkpoint may therefore pass a gap only if a new event lies after the gap. An event is new if it is not history.
+//
+// If a gap begins right after the checkpoint, readPastHistory skips the chunks that contain only history. It returns
+// the first chunk with a new event.
 func (f *Follower) readPastHistory(ctx context.Context, run *sliceRun, after, last int64, limit int) (
 	[]projection.Event, int, error,
 ) {
@@ -88,8 +90,8 @@ func (f *Follower) readPastHistory(ctx context.Context, run *sliceRun, after, la
 			if !skippedKnownHistory {
 				return chunk, bytes, nil
 			}
-			// This search has skipped a range in which an earlier search found only history. A new event may have been
-			// committed in that range since, so the search starts over and reads the range too.
+			// The loop skipped a range of positions, because an earlier call found only history there. A new event may
+			// have been committed in that range since then. Start over, and read the range this time.
 			skippedKnownHistory = false
 			f.onlyHistoryUpTo = 0
 			from = after
@@ -125,9 +127,11 @@ func (f *Follower) ignoreHistory(chunk []projection.Event) {
 	}
 }
 
-// countPassable returns how many of a chunk's events the checkpoint may pass. It stops at a gap if all events after the
-// gap are history, because the source may not have reached the gap yet. For example, an import may have added positions
-// 200 to 300 while the source is still delivering position 150.
+// countPassable returns how many of a chunk's events the checkpoint may pass.
+//
+// An import can get ahead of the source. For example, it may add positions 200 to 300 as history while the source is
+// still at position 150. The source may yet fill the gap between them. So the count stops at a gap if only history
+// follows it.
 func countPassable(chunk []projection.Event, after int64) int {
 	upToLastNew := len(chunk)
 	for upToLastNew > 0 && chunk[upToLastNew-1].History {

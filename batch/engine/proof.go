@@ -22,9 +22,10 @@ const chooseJoinSQL = `
 	select set_config('enable_nestloop', 'off', true) from reprocessamento, pg_class
 	where id = $1 and pg_class.oid = $2::text::regclass and reltuples between 10000 and 4 * (resumo->>'Orders')::bigint`
 
-// findDeviatingRows checks that the rows of an approved apply have the values that its simulation showed. For each row
-// that differs, it returns an event of that order, marked as a failure. It reads the team's table directly, so it finds
-// differences of any cause, such as a trigger or a change in the data that the handler reads.
+// findDeviatingRows checks that an approved apply has written the values that its simulation showed. For each row that
+// differs, it returns one event of the row's order, marked as a failure. It reads the team's table directly, so it
+// finds a difference whatever the cause. For example, a trigger may have altered the row, or the handler may have read
+// changed data.
 func (e *Engine) findDeviatingRows(ctx context.Context, r replay.Replay) ([]projection.Event, error) {
 	if r.Simulation == "" {
 		return nil, nil

@@ -24,10 +24,12 @@ const puritySampleSize = 64
 
 var errImpure = errors.New("the handler is not pure")
 
-// checkPurity computes a sample of events twice, and refuses the apply if the two computations give different effects.
-// If a handler puts the current time or a random number into an effect, every replay sees a different effect, and would
-// send it again or send a correction. An approved apply needs no such test as long as each of its effects is compared
-// with the simulation.
+// checkPurity refuses an apply if its handler is not pure. It computes a sample of events twice, and compares the
+// effects.
+//
+// An impure handler may put the current time or a random number into an effect. Every replay would then see a different
+// effect, and would send it again or send a correction. An approved apply skips this test if each of its effects will
+// be compared with the simulation anyway.
 func checkPurity(ctx context.Context, tx pgx.Tx, r replay.Replay, handler replay.Handler,
 	partitions []replay.Partition,
 ) error {
@@ -121,8 +123,8 @@ func readPuritySample(ctx context.Context, tx pgx.Tx, scope replay.Scope, types 
 	return slices.DeleteFunc(events, func(event replay.Event) bool { return replay.IsPurged(event.Payload) }), nil
 }
 
-// hasExtraEffect reports whether the first list has an effect that is missing from the second list, or has a different
-// content there. It ignores kinds that are not sent.
+// hasExtraEffect reports whether any effect in the first list lacks a match in the second. A match has the same kind,
+// part and content. Kinds that are not sent are ignored.
 func hasExtraEffect(rules map[string]replay.Rule, one, other []replay.Wanted) bool {
 	type kindAndPart struct{ kind, part string }
 	otherContents := map[kindAndPart][]byte{}

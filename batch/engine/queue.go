@@ -96,8 +96,8 @@ func (e *Engine) resumeWaiting(ctx context.Context, run *sliceRun, lease *partit
 	return settled, err
 }
 
-// A slice that has made progress polls its queue a few more times before it ends, because the next slice starts only
-// after a second.
+// These constants let a slice poll its queue a few more times after it has made progress. If the slice ended at once,
+// the remaining effects would wait a second for the next slice.
 const (
 	extraPolls     = 4
 	extraPollPause = 60 * time.Millisecond
@@ -138,9 +138,9 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 		case blocked == nil || blocked.Stuck:
 			return e.finishPartition(ctx, *lease)
 		case blocked.Closed != nil:
-			// A provider is closed. Waiting for it could end the replay as partial, or end the runner's pass. That
-			// would be too early while other partitions have unread events, because their effects may go to other
-			// providers. In that case Follows is set, which makes the partition simply wait.
+			// A closed provider can cause the replay to end as partial, or the runner's pass to end. Neither should
+			// happen while other partitions have unread events, because those events may have effects for other
+			// providers. Follows is set in that case, so that this partition only waits.
 			blocked.Follows = run.Queue.Unread(ctx)
 			return e.endBlockedSlice(ctx, run, blocked, nil)
 		case !madeProgress || idlePolls >= extraPolls || blocked.Rest > extraPolls*extraPollPause:
@@ -151,8 +151,8 @@ func (e *Engine) drainQueue(ctx context.Context, run *sliceRun, lease *partition
 	return SliceYield, nil
 }
 
-// longestRest is the longest pause between two slices of a partition. It stays below five seconds, because the job
-// queue River passes jobs with a longer pause to its scheduler, which delays them further.
+// longestRest is the longest pause between two slices of a partition. It stays below five seconds because of River, the
+// job queue. River passes jobs with a longer pause to its scheduler, and the scheduler adds a further delay.
 const longestRest = 4 * time.Second
 
 // Rest returns how long a partition should wait after a slice that ended with [SliceWait]. That is a second, or longer

@@ -12,7 +12,8 @@ import (
 	"reprise.dev/reprise/batch/store"
 )
 
-// recountSQL counts the scope's events between the given borders. Bucket 0 lies before the first border.
+// recountSQL counts the scope's events in buckets of positions. Each position in @borders starts a new bucket. Bucket 0
+// has the events before the first border.
 var recountSQL = `
 	select width_bucket(event.posicao, @borders::bigint[]) as bucket, count(*) as events,
 		min(event.posicao) as first, max(event.posicao) as last
@@ -35,8 +36,8 @@ func (e *Engine) recountPartitions(ctx context.Context, r replay.Replay, partiti
 	}
 	archived := map[int]scopeExtent{}
 	err := db.LongTx(ctx, e.pool, func(tx pgx.Tx) error {
-		// A low work_mem keeps the database from wasting time on a huge hash table. The planner expects one group for
-		// each event, although the query has only about one for each partition.
+		// The planner expects one group for each event, but the query has only about one group for each partition. The
+		// database would therefore waste time on a huge hash table. A low work_mem prevents that.
 		if _, err := tx.Exec(ctx, `set local work_mem = '4MB'`); err != nil {
 			return err
 		}
@@ -53,8 +54,9 @@ func (e *Engine) recountPartitions(ctx context.Context, r replay.Replay, partiti
 	return archived, nil
 }
 
-// hasReadEveryPosition reports whether the partitions have read an event at each of their positions, in each stage, and
-// the scope has no other events. If so, the costly search for gaps and late events is not needed.
+// hasReadEveryPosition reports whether the replay can skip the costly search for gaps and late events. It can if the
+// partitions have read an event at every position, and the scope has no other events. If the replay reads its events
+// twice, both reads must have been complete.
 func (e *Engine) hasReadEveryPosition(ctx context.Context, r replay.Replay, partitions []replay.Partition) (
 	bool, error,
 ) {

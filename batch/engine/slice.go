@@ -24,10 +24,11 @@ import (
 type SliceEnd int
 
 const (
-	sliceDone    SliceEnd = iota // The partition has finished its stage.
-	SliceYield                   // The partition has more work that can be done at once.
-	SliceWait                    // The partition has more work, but has to wait first.
-	sliceStopped                 // The replay has stopped, or the job is outdated.
+	sliceDone SliceEnd = iota // The partition has finished its stage.
+	// The partition has more work, and need not wait.
+	SliceYield
+	SliceWait    // The partition has more work, but has to wait first.
+	sliceStopped // The replay has stopped, or the job is outdated.
 )
 
 // Slice works one partition of a replay for some seconds.
@@ -115,8 +116,8 @@ func (e *Engine) projectPartition(ctx context.Context, run *sliceRun, lease *par
 	return SliceYield, nil
 }
 
-// sendPartition works the effects stage. It alternates between the waiting effects and the next chunk until it has read
-// the whole partition, and then drains the queue.
+// sendPartition sends a partition's effects for one slice. While the partition has unread events, it alternates between
+// resuming the waiting effects and processing the next chunk. After the last chunk it drains the queue.
 func (e *Engine) sendPartition(ctx context.Context, run *sliceRun, lease *partitionLease) (SliceEnd, error) {
 	e.attachQueue(ctx, run, lease, replayHasUnreadSQL)
 	run.Deadline = time.Now().Add(e.opts.Slice)

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/write"
 )
 
-// WriteState works the state stage of an apply. It writes one shard after the other, until none remains for this job or
-// its time is up.
+// WriteState writes the state rows of an apply, one shard at a time. It stops when the job runs out of shards or out of
+// time.
 func (e *Engine) WriteState(ctx context.Context, a store.StateArgs) (SliceEnd, error) {
 	run, unwatch, err := e.loadRun(ctx, a.Execution, a.Generation)
 	if err != nil || run == nil {
@@ -25,7 +25,8 @@ func (e *Engine) WriteState(ctx context.Context, a store.StateArgs) (SliceEnd, e
 		return SliceWait, err
 	}
 	if run.Simulation != "" {
-		// An approved apply uses statements that do not overwrite a row which somebody has edited since the simulation.
+		// Somebody may have edited a row since the simulation. An approved apply therefore uses SQL that leaves such
+		// rows unchanged.
 		run.Table, err = run.Table.Approved()
 		if err != nil {
 			return SliceWait, err

@@ -28,8 +28,8 @@ type chunkSteps struct {
 }
 
 type (
-	// chunkPreparer runs before a chunk's effects are sent. It may mark events, for example as overtaken by a newer
-	// state.
+	// chunkPreparer runs before a chunk's effects are sent. It may mark events, for example to note that an order's
+	// state is newer than the event.
 	chunkPreparer func(ctx context.Context, lease partitionLease, chunk []projection.Event) error
 	// chunkRecorder stores one part of a chunk's result, in the transaction that moves the checkpoint.
 	chunkRecorder func(ctx context.Context, tx pgx.Tx, result chunkResult) error

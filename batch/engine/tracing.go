@@ -13,7 +13,7 @@ import (
 const replayOriginSQL = `
 	select replay.criado_em as created, coalesce(replay.agenda, '') as schedule, coalesce((
 		select max(slot.previsto_para) from agenda_disparo slot
-		-- The replay belongs to the latest slot of its schedule that was already due when the replay was queued.
+		-- The replay belongs to the schedule's last slot at or before the time when the replay was queued.
 		where slot.tarefa = replay.agenda and slot.previsto_para <= replay.criado_em), replay.criado_em) as slot
 	from reprocessamento replay where replay.id = @execution`
 

@@ -32,8 +32,8 @@ const (
 	// replay's row the alias "replay".
 	mayGoOnSQL = `
 		(replay.estado = 'executando'
-			-- A partial replay may still send if all its partitions are finished, unless it was reverted or later
-			-- applies have done its missing work.
+			-- A partial replay may still send once all its partitions are finished. It loses that right when it is
+			-- reverted, or when later applies have done its missing work.
 			or (replay.estado = 'parcial' and reprocessamento_situacao(replay) = 'aberto'
 				and not exists (select from reprocessamento_particao where execucao_id = replay.id and not concluida)))
 		-- The replay has the approval that it needs.
@@ -58,7 +58,7 @@ const (
 		returning epoca as epoch, posicao_ate as last_position, ultima_posicao as checkpoint, contadores as counters`
 )
 
-// blockedReplay is a replay with those of its finished partitions that have waiting effects.
+// blockedReplay names a replay and lists the finished partitions in which effects still wait.
 type blockedReplay struct {
 	ID         string
 	Partitions []int
@@ -193,8 +193,8 @@ func (u *unblockingRound) watchForStop(ctx context.Context, run *sliceRun) (unwa
 	}
 }
 
-// updateEndedReplay brings the summary of a partial replay up to date, and makes the replay done if nothing is missing
-// any more.
+// updateEndedReplay updates the summary of a partial replay. If the summary lists no more missing work, the replay is
+// marked as done.
 func (u *unblockingRound) updateEndedReplay(ctx context.Context, tx pgx.Tx, result chunkResult) error {
 	var newReasons []message.Message
 	if blocked := result.settled.Blocked; blocked != nil && blocked.Limited {

@@ -20,7 +20,7 @@ import (
 type replayWatcher struct {
 	mu      sync.Mutex
 	watched map[string]*watchedReplay
-	// failingSince has the time at which a failing provider began to delay each replay.
+	// failingSince records, for each replay, when a failing provider began to delay it.
 	failingSince map[string]time.Time
 	// closedUntil has the time until which a rule, such as sending hours, delays each replay.
 	closedUntil map[string]time.Time

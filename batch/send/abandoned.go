@@ -29,8 +29,8 @@ type abandonedReservation struct {
 type reservationFacts struct {
 	Position  *int64 // The position is nil if the event is not in the archive.
 	EventType string
-	// ApplyState is set if the effect must not be sent because its apply is paused or has ended. It then holds the
-	// state of that apply, and is empty otherwise.
+	// ApplyState is normally empty. If a paused or ended apply keeps the effect from being sent, ApplyState holds that
+	// apply's state.
 	ApplyState string
 	WasPutOff  bool
 }
@@ -121,11 +121,11 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 			permission.mayAct, permission.err = s.Reader.MayActFor(ctx, row.Execution, row.Resend)
 			permissions[permissionKey{row.Execution, row.Resend}] = permission
 		}
-		// This host's configuration may differ from the replay's, and may name another provider for the effect. A retry
-		// with the stored content is safe on any host, because the ledger allows it only to the original provider. The
-		// ledger does not check the provider if the content is computed again, or if a reviewer has released the effect
-		// for a resend. In those two cases the sweep leaves the effect to a host with the replay's configuration,
-		// unless MayActFor lets this host send it.
+		// This host's configuration may name a different provider for the effect than the replay's configuration does.
+		// A retry with the stored content is safe on any host, because the ledger checks that the provider is the same
+		// as before. The ledger skips that check if the content is computed again, or if a reviewer has released the
+		// effect for a resend. In those two cases this host needs permission from MayActFor. Without permission, the
+		// sweep leaves the effect to a host with the replay's configuration.
 		needsConfiguration := row.Content == nil || row.Resend
 		rule, hasRule := s.Rules[row.Kind]
 		switch {
@@ -210,10 +210,11 @@ func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, rese
 	return nil, nil
 }
 
-// reportSweepWork counts the result of each reservation in the report. It returns the reservations whose calls this
-// round had no time to start, so that the caller can try them in another round. If that applies to every reservation,
-// the round has made no progress and could repeat forever. The function then counts them all as unfinished and returns
-// none.
+// reportSweepWork adds the result of each reservation to the report. If the round ran out of time before trying some
+// reservations, the function returns them for another round.
+//
+// A round that leaves every reservation untried has made no progress, and could repeat forever. In that case the
+// function counts all reservations as unfinished and returns none.
 func (s *Sender) reportSweepWork(work *chunkWork, reservations []abandonedReservation,
 	report *SweepReport,
 ) []abandonedReservation {

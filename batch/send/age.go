@@ -23,14 +23,14 @@ const tooOldSQL = `
 	left join lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry on true
 	-- If the event is not in the archive, the age is measured from the effect's first reservation.
 	where coalesce(event.ocorrido_em, entry.criado_em) < clock_timestamp() - asked.max_age * interval '1 microsecond'
-		-- Age does not stop an effect that a person has released, nor the retry of one that may have been sent.
+		-- An effect is exempt from the age limit if a person has released it. A retry is also exempt if the effect may
+		-- already have been sent.
 		and (entry.reenvio or entry.reaberto or entry.pode_ter_saido) is not true`
 
 // findTooOld returns the keys of the unsent effects that are too old now.
 //
-// The rules stored with a replay may lack max_age, so the function always takes that setting from this host's rules. If
-// the stored rules do have max_age, the host's value is the same, because such a replay runs only on hosts whose rules
-// equal the stored ones.
+// It always takes max_age from this host's rules, because a replay's stored rules may lack that setting. The two cannot
+// conflict. If a replay has stored max_age, it runs only on hosts with the same rules.
 func (s *Sender) findTooOld(ctx context.Context, work *chunkWork) (map[string]bool, error) {
 	var keys, eventIDs []string
 	var maxAges []int64
@@ -68,8 +68,8 @@ const tooOldLane = ""
 // refusalsAtOnce is the number of refusals that are stored concurrently, so that they can share a commit.
 const refusalsAtOnce = 32
 
-// ageRefuser stands in for the provider of effects that are too old, so that refusing them neither uses the real
-// provider's rate nor waits for its sending hours. The channel limits the concurrency.
+// ageRefuser is a stand-in provider that refuses effects for being too old. With the real provider, each refusal would
+// count towards the rate limit and wait for the sending hours. The channel limits the number of concurrent refusals.
 type ageRefuser chan struct{}
 
 func (places ageRefuser) Acquire(ctx context.Context, _ string) (release func(), err error) {

@@ -142,13 +142,14 @@ func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projectio
 
 // eventsWithoutEffectsSQL finds the events between two positions that a simulation read without listing an effect.
 var eventsWithoutEffectsSQL = `
-	-- This is the fallback for a simulation that has stored no list of its events without effects. All events of a
-	-- partition count as simulated if the partition has gained no events since the simulation read it.
+	-- A simulation normally stores a list of the events that had no effects. If that list is missing, fully_read is the
+	-- fallback. It finds the partitions that have gained no events since the simulation. All events in those partitions
+	-- count as simulated.
 	with fully_read as materialized (
 		select posicao_de, posicao_ate from reprocessamento_particao part
 		where execucao_id = @simulation
-			-- Counting events is costly. The case expression counts only if the partition overlaps the range and the
-			-- simulation has no 'no-effects' list.
+			-- The count(*) below is costly, so the case expression runs it only when needed. It is needed if the
+			-- partition overlaps the requested positions and the simulation has not listed its events without effects.
 			and case when posicao_de <= @last and posicao_ate >= @first and not exists (
 				select from reprocessamento_evento where execucao_id = @simulation and destino = 'no-effects')
 			then (contadores ->> 'Read')::bigint >= (select count(*) from evento_arquivado event
@@ -170,8 +171,8 @@ var eventsWithoutEffectsSQL = `
 	select posicao from fully_read, evento_arquivado
 	where posicao between greatest(posicao_de, @first) and least(posicao_ate, @last)`
 
-// addEventsWithoutEffects completes approved.wasSimulated with the events that the simulation read but listed no effect
-// for.
+// addEventsWithoutEffects completes approved.wasSimulated. The simulation may have read an event without listing any
+// effect for it. This function marks those events as simulated too.
 func (s *Sender) addEventsWithoutEffects(ctx context.Context, run *Run, approved *approvedEffects) error {
 	return db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
 		if run.approvalBinding == 0 {

@@ -23,9 +23,9 @@ const earlierEventsPage = 4096
 type versionSpan struct {
 	eventKey string
 	from, to int64
-	// ownKeys is set if the range begins at an event of the current chunk. It is a JSON array with the keys of that
-	// event's effects. The database search for blockers skips these effects, because [planSequence] already makes later
-	// versions wait for them.
+	// ownKeys lists the effects that the database search for blockers skips, as a JSON array of their keys. It is set
+	// if the span's first event is in the current chunk, and lists that event's effects. [planSequence] already makes
+	// later versions wait for those effects.
 	ownKeys string
 	// sequenceIndex identifies the [sequencedEvent] that comes right after the span.
 	sequenceIndex int
@@ -81,10 +81,9 @@ func (r *Run) blockerArgs(others pgx.NamedArgs) pgx.NamedArgs {
 // tasksByKey has the unsent tasks of each key of an ordered handler, sorted by version.
 type tasksByKey map[string][]*effectTask
 
-// takeUnplanned advances the chunk's unsent effects to stagePlanned. If at least one of them had not reached that stage
-// before, such as a correction that was just added, the function returns all unsent effects, so that the caller can
-// search the database for their blockers. It returns nil if all had reached that stage, or if the handler is not
-// ordered.
+// takeUnplanned advances the chunk's unsent effects to stagePlanned, and returns them so that the caller can search the
+// database for their blockers. It returns nil if the handler is not ordered, or if every effect was already planned. If
+// even one effect is new, such as a correction that was just added, it returns all unsent effects.
 func (w *chunkWork) takeUnplanned() tasksByKey {
 	hasNewTask := false
 	for i := range w.tasks {
@@ -115,8 +114,8 @@ func (w *chunkWork) takeUnplanned() tasksByKey {
 func (w *chunkWork) buildSequence(unsent tasksByKey) []versionSpan {
 	w.sequence = nil
 	for i := range w.chunk {
-		// Poison and skipped events stay out of the sequence. They can still block later versions, because the database
-		// search for blockers treats them like events outside the chunk.
+		// Poison events and skipped events are not added to w.sequence, but they can still block later versions. The
+		// search for blockers finds them in the database, just as it finds events outside the chunk.
 		if event := &w.chunk[i]; unsent[event.Order] != nil && hasResult(event) {
 			w.sequence = append(w.sequence, sequencedEvent{eventIndex: i})
 		}
@@ -143,9 +142,8 @@ func ownKeysJSON(tasks []effectTask) string {
 	keys := []string{}
 	for i := range tasks {
 		task := &tasks[i]
-		// A correction may be suppressed now although an earlier attempt to send it is uncertain. Such a correction
-		// must still block later effects. Its key is omitted from the result, because the search for blockers skips
-		// every key that is returned here.
+		// The search for blockers skips every key that this function returns. A suppressed correction must still block
+		// later effects if an earlier attempt to send it is uncertain. So the key of such a correction is not returned.
 		isExcludedButUncertain := task.outcome.unblocksKey() && task.status.Standing == ledger.AlreadyUncertain
 		if task.role == roleOwned && !isExcludedButUncertain {
 			keys = append(keys, task.effect.Key())
@@ -155,8 +153,8 @@ func ownKeysJSON(tasks []effectTask) string {
 	return string(encoded)
 }
 
-// findOutsideBlockers finds, for each event with unsent effects, the newest blocker that this chunk does not send
-// itself. The search needs no lock: an effect that it sees as settled stays settled, unless a person takes a decision
+// findOutsideBlockers finds the newest blocker of each event that has unsent effects. It ignores the effects that this
+// chunk is sending. The search needs no lock, because a settled effect stays settled unless a person takes a decision
 // back.
 func (s *Sender) findOutsideBlockers(ctx context.Context, work *chunkWork, unsent tasksByKey) error {
 	spans, err := s.skipSettledHistory(ctx, work, work.buildSequence(unsent))
@@ -179,8 +177,8 @@ func (s *Sender) findOutsideBlockers(ctx context.Context, work *chunkWork, unsen
 	return nil
 }
 
-// searchSpans looks for a blocker in each range of versions, but examines only the newest perSpan events that might
-// block. If none of them blocks, it returns the older rest of that range for the next round.
+// searchSpans looks for a blocker in each range of versions. It examines at most perSpan candidate events in a range,
+// newest first. If it finds no blocker among them, it returns the unexamined part of that range for the next round.
 func (s *Sender) searchSpans(ctx context.Context, work *chunkWork, spans []versionSpan, perSpan int) (
 	[]versionSpan, error,
 ) {
@@ -218,7 +216,8 @@ func nearestBlocker(newestFirst []earlierEvent, owedKeys map[int64]string) *bloc
 	return nil
 }
 
-// warnOfLateEvents logs the effects of events that reached the archive after later versions of their keys were sent.
+// warnOfLateEvents logs a warning for each effect that is out of sequence. That happens when an event reaches the
+// archive late, and effects were already sent for a later version of its key.
 func (s *Sender) warnOfLateEvents(ctx context.Context, work *chunkWork, unsent tasksByKey) error {
 	_, err := s.readOtherVersions(ctx, work, unsent, func(key string) int64 { return work.versionOf(unsent[key][0]) })
 	for i := range work.tasks {
@@ -229,8 +228,9 @@ func (s *Sender) warnOfLateEvents(ctx context.Context, work *chunkWork, unsent t
 	return err
 }
 
-// inspectEvents runs the handler on earlier events to find effects that satisfy matches. It sends nothing. The result
-// maps an event's position to the key of one such effect, or to an empty string for a poison event.
+// inspectEvents runs the handler on earlier events, and tests their effects with the matches function. It sends
+// nothing. The result maps an event's position to the key of one matching effect. A poison event maps to an empty
+// string.
 func (s *Sender) inspectEvents(ctx context.Context, run *Run, events []earlierEvent, matches func(*effectTask) bool) (
 	map[int64]string, error,
 ) {
@@ -258,8 +258,8 @@ func (s *Sender) inspectEvents(ctx context.Context, run *Run, events []earlierEv
 	if err := s.findOwedEffects(ctx, work, s.readLedgerOnly); err != nil {
 		return nil, err
 	}
-	// planChunk is called here to drop the followers of discarded effects. They will never be sent, so they must not
-	// count as missing.
+	// The followers of a discarded effect will never be sent, so they must not count as missing. planChunk drops those
+	// followers.
 	planChunk(run.Rules, chunk, work.tasks, nil)
 
 	matchingKeys := map[int64]string{}

@@ -1,20 +1,20 @@
 package send
 
-// An event of an ordered handler blocks the later versions of its key, from the moment that some run has to process it
-// until its effects are settled. At each moment in between, the event is unread, in a queue, in the ledger or among the
-// failures. It moves from one of these places to the next in one transaction, so a single statement always sees it,
-// without a lock.
+// The SQL in this file finds blockers for ordered handlers. An event starts to block its key's later versions as soon
+// as some run has to process it. It stops blocking when its effects are settled. In between, the event is always
+// unread, in a queue, in the ledger or among the failures. Each move between these places is one transaction. A single
+// SQL statement therefore always sees the event, and needs no lock.
 //
-// For example, the live consumer is about to send version 3 of a key. Version 2 is in the scope of an apply that has
-// not read it yet. Version 2 is a blocker if the handler finds that it lacks an effect or a correction. If not, version
-// 1 is examined next, and is a blocker if its effect is uncertain.
+// For example, the live consumer is about to send version 3 of a key. An apply has version 2 in its scope, but has not
+// read it yet. The handler is run on version 2. If an effect or a correction is missing, version 2 is the blocker.
+// Otherwise version 1 is examined next. Version 1 is the blocker if its effect is uncertain.
 //
-// [Run.blockerArgs] supplies the shared arguments: @own is the checkpoint of the run that asks, and @live is that of
-// the handler's live consumer. "offset 0" keeps a subquery as an index look-up, even if the table has no statistics.
+// [Run.blockerArgs] supplies the shared arguments. @own names the calling run's checkpoint, and @live names the live
+// consumer's checkpoint. "offset 0" keeps a subquery as an index look-up, even if the table has no statistics.
 
-// An event may block for several reasons, and the reason with the lowest rank is reported. Reasons that the database
-// alone can prove come before those that require running the handler. rankUnreadByApply comes before rankUnreadByLive,
-// because an apply may have corrections to send as well as effects.
+// These ranks decide which reason is reported when an event blocks for several reasons. The lowest rank wins. A reason
+// has a low rank if the database alone can prove it, and a high rank if the handler must run first. rankUnreadByApply
+// wins over rankUnreadByLive, because an apply may have corrections to send as well as effects.
 const (
 	rankUnreadHere     = ` 1 `
 	rankWaitsHere      = ` 2 `
@@ -56,17 +56,18 @@ const withActiveRunsSQL = `
 		from reprocessamento_checkpoint reached left join ao_vivo consumer using (execucao_id)
 		where execucao_id = @live::text)`
 
-// blockerOfEventSQL returns the reason why the row "event" blocks later versions, or no row if it does not. If the
-// event is in the caller's chunk, the input column event.own_keys lists the keys of the effects that the chunk itself
-// sends for it. Otherwise that column is null. Whoever adds a reason here must also add it to [unsettledVersionsSQL].
+// blockerOfEventSQL finds out whether the row "event" blocks later versions. It returns the reason, or no row if the
+// event blocks nothing. If you add a reason here, add it to [unsettledVersionsSQL] too.
+//
+// The input column event.own_keys is null for an event outside the caller's chunk. For an event in the chunk, it lists
+// the keys of the effects that the chunk sends.
 //
 // The result column is_stuck says that a person has to act. It is also true if another run must process the event but
 // has made no progress for a minute. Without that limit, a replay could wait for the other run forever.
 //
-// The database alone cannot always tell whether the event blocks, for example when another run has yet to read it. The
-// column needs_handler is then true: the caller must run the handler, and the event blocks only if it wants an effect
-// that is not settled. If may_be_corrected is true as well, the event also blocks if it needs a correction that is not
-// settled.
+// The result column needs_handler says that the database alone cannot decide, for example because another run has yet
+// to read the event. The caller must then run the handler. The event blocks if one of its wanted effects is unsettled.
+// If may_be_corrected is true, the corrections that the event needs count too.
 const blockerOfEventSQL = `
 	select * from (
 		-- A run has yet to read the event.
@@ -75,10 +76,9 @@ const blockerOfEventSQL = `
 			'' as key, run.id <> @own and not run.makes_progress as is_stuck, run.id <> @own as needs_handler,
 			run.id <> @live as may_be_corrected
 		from active_run run
-		-- An event in the caller's own chunk normally does not count as unread, because the caller is sending its
-		-- effects now. There is an exception if the caller is a live consumer, which sends no corrections. An apply
-		-- that has yet to read the event may still send a correction for it, so the event counts as unread by that
-		-- apply.
+		-- The caller is sending the effects of its own chunk now, so those events normally count as read by every run.
+		-- But a live consumer sends no corrections, and an apply may still send one when it reaches the event. So if
+		-- the caller is a live consumer, it must still check whether each apply has read the event.
 		where (event.own_keys is null or (@skips_corrections::boolean and run.id <> @live))
 			and case when run.id = @live
 			-- The live consumer will still read the events after its checkpoint, and those in gaps before it. It never
@@ -111,14 +111,14 @@ const blockerOfEventSQL = `
 			false, false
 		from` + entriesOfEventSQL + ` where not` + entryUnblocksSQL + `
 		union all
-		-- The event has failed for the caller or for the live consumer, and that failure is still open.
+		-- The event has an open failure, either in this run or in the live consumer.
 		select` + rankFailed + `, '', true, true, execucao_id <> @live from reprocessamento_falha
 		where execucao_id in (@live, @own) and posicao = event.posicao and encerrada_em is null
-			-- The live consumer's failure is ignored if the caller is an apply with this event in its chunk, because
-			-- that apply is now processing the event itself.
+			-- The run that asks for blockers may be an apply with this event in its chunk. That apply is now processing
+			-- the event itself, so it ignores the live consumer's failure.
 			and (event.own_keys is null or execucao_id = @own)) blocker
-	-- Effects that the caller's own chunk sends are omitted, because planSequence already makes later versions wait for
-	-- them.
+	-- Ignore the effects that the caller's own chunk is sending. planSequence already makes later versions wait for
+	-- those effects.
 	where (event.own_keys ? blocker.key) is not true
 	order by rank, is_stuck desc, may_be_corrected desc limit 1`
 
@@ -140,9 +140,9 @@ const blockingEventsSQL = withActiveRunsSQL + `
 		order by event.versao desc limit @most) candidate
 	order by span.ordinal, candidate.version desc`
 
-// unblockedEventsSQL reads one page of the queued effects that wait for a blocker. If an effect's blocker no longer
-// blocks or has become stuck, the statement returns the position of that effect's event. If the page is full, it also
-// returns the page's last position, so that the caller knows where to continue.
+// unblockedEventsSQL returns the positions of the events to resume. It examines one page of the blocked effects in the
+// queue. An effect's event is resumed if the blocker no longer blocks or has become stuck. For a full page, the
+// statement also returns the page's last position, so that the caller knows where to continue.
 const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 		select posicao, atras_posicao, atras_chave from efeito_espera
 		where particao = @partition and fila = @reason::text and execucao_id = @own::text
@@ -158,14 +158,15 @@ const unblockedEventsSQL = withActiveRunsSQL + `, page as materialized (
 			-- The blocker has been settled.
 			when (select` + entryUnblocksSQL + ` from efeito_aplicado entry where entry.chave = blocked.atras_chave)
 				then true
-			-- A follower whose prerequisite is neither in the ledger nor in the queue has nothing to wait for any more.
+			-- The blocker is a prerequisite. The follower stops waiting if the prerequisite is missing from both the
+			-- ledger and the queue.
 			when blocked.is_chain then (select true from efeito_aplicado where chave = blocked.atras_chave) is null
 				and (select true from efeito_espera
 					where execucao_id = @own and posicao = blocked.atras_posicao and chave = blocked.atras_chave
 					limit 1) is null
-			-- The blocker is an earlier event. The waiting effect is returned if that event no longer blocks. The
-			-- effect is also returned if that event has become stuck, so that the effect's row in the queue can be
-			-- changed to say that it waits for a person.
+			-- The effect waits for an earlier event. Return the effect's position if the earlier event no longer
+			-- blocks, or has become stuck. In the second case, the caller has to note in the queue that the effect now
+			-- waits for a person.
 			else (select blocker.is_stuck and @reason <> 'aguarda-decisao'
 				from (select *, null::jsonb as own_keys from evento_arquivado
 					where posicao = blocked.atras_posicao) event,

@@ -26,9 +26,11 @@ type effectCall struct {
 	usesPermit bool
 }
 
-// triesWithoutQueue is the largest number of tries that a sweep or a resend makes in one [effectCall] while the
-// provider keeps putting the effect off. If the provider has already put the effect off in the previous attempt, the
-// call makes only one try. A run with a queue also tries only once, because it can retry from the queue later.
+// triesWithoutQueue limits the tries in one [effectCall] when the provider keeps putting the effect off. The limit
+// applies to sweeps and resends, which have no queue.
+//
+// A run with a queue tries only once, because it can retry from the queue later. A sweep or a resend also tries only
+// once if its previous attempt was already put off.
 const triesWithoutQueue = 3
 
 func newEffectCall(work *chunkWork, ready readyTask, provider Provider) *effectCall {
@@ -70,7 +72,8 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 	}, release)
 }
 
-// tryOnce makes one request. If the provider puts off the last try, the ledger is told to give the reservation back.
+// tryOnce makes one request. If the provider puts the effect off and no tries remain, the returned error tells the
+// ledger to give the reservation back.
 func (c *effectCall) tryOnce(ctx context.Context, attempt ledger.Attempt) (json.RawMessage, error) {
 	c.remainingTries--
 	try := deferral.Try{Again: c.wasPutOff, Last: c.remainingTries <= 0}

@@ -11,8 +11,9 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// A kind with the setting "after" forms a chain: its effect, the follower, is sent only when the effect of the named
-// kind, its prerequisite, has been sent for the same event.
+// The setting "after" links the effects of one event into a chain. If kind B is set to come after kind A, then A's
+// effect is the prerequisite and B's effect is the follower. The follower is sent only after the prerequisite has been
+// sent.
 
 // planChains discards the previous plan, and makes each follower wait for its prerequisites.
 func planChains(rules map[string]replay.Rule, chunk []projection.Event, tasks []effectTask) {
@@ -163,7 +164,8 @@ func newObservedTask(eventIndex int, effect ledger.Effect, outcome effectOutcome
 	}
 }
 
-// kindsInChain returns a kind and all kinds that it comes after, including their former names.
+// kindsInChain returns the given kind and all kinds before it in its chain. The result includes the former names of
+// these kinds.
 func kindsInChain(rules map[string]replay.Rule, kind string) []string {
 	var names []string
 	for kind != "" && !slices.Contains(names, kind) {

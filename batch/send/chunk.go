@@ -93,8 +93,9 @@ func (s *Sender) Settle(ctx context.Context, r *Run, chunk []projection.Event) (
 	return settled, err
 }
 
-// concludedPrefix returns how many events at the start of the chunk the checkpoint may pass, together with their tasks.
-// It stops at the first event that has an effect with outcomeUnsent or outcomePending.
+// concludedPrefix counts the events that the checkpoint may pass, from the start of the chunk. It stops at the first
+// event that has an effect with outcomeUnsent or outcomePending. It returns the count and the tasks of the counted
+// events.
 func concludedPrefix(chunk []projection.Event, tasks []effectTask) (int, []effectTask) {
 	for i := range tasks {
 		if tasks[i].outcome.isConcluded() {

@@ -26,9 +26,9 @@ type sentEffect struct {
 type wantedCorrection struct {
 	replay.Correction
 	original *sentEffect
-	// hasWrongKind says that the ledger has an unfinished retraction although a correction is needed now, or the other
-	// way round. Normally the ledger has the content of the unfinished attempt. That attempt is then repeated
-	// unchanged, and hasWrongKind stays false. The field is true only if a restore has lost that content.
+	// hasWrongKind says that an unfinished attempt in the ledger has lost its content in a restore, and is also of the
+	// wrong kind. Either the attempt is a retraction and a correction is needed now, or the other way round. An attempt
+	// that still has its content is repeated unchanged, so hasWrongKind stays false.
 	hasWrongKind bool
 }
 
@@ -38,8 +38,8 @@ const reasonRestored = "restaurado"
 // isCorrectable reports whether the effect's kind has a correction or a retraction.
 func (t *effectTask) isCorrectable() bool { return t.rule.Correction != "" || t.rule.Retraction != "" }
 
-// isOutdatedCorrection reports whether the task finishes an earlier attempt at a correction whose content is no longer
-// right. Another correction has to follow it.
+// isOutdatedCorrection reports whether the task is a correction with outdated content. Such a task only finishes an
+// earlier attempt, so another correction has to follow.
 func (t *effectTask) isOutdatedCorrection() bool { return t.correction != nil && t.correction.Behind }
 
 // mayNeedAnotherCorrection reports whether the task is an uncertain correction that may have had a wrong content.
@@ -99,9 +99,9 @@ func (s *Sender) findCorrections(ctx context.Context, work *chunkWork) ([]effect
 		isUnderWay := next.Behind || sent.hasCorrectionInFlight() || sent.wasCorrectedBy(work.Execution)
 		switch {
 		case expectation.Stays && !isUnderWay:
-			// A person has accepted the sent content, so this run sends no correction. However, an apply that was
-			// started with --rewrite-accepted corrects even accepted content. A correction that is already reserved may
-			// belong to such an apply, so this run does not withdraw it.
+			// A person has accepted the sent content, so this run sends no correction. If a correction is already
+			// reserved, this run leaves it alone. That correction may belong to an apply with --rewrite-accepted, which
+			// corrects even accepted content.
 			sent.nextCorrection = replay.Correction{Of: next.Of, Told: next.Told}
 		case sent.rightContent == nil && sent.rule.Retraction == "":
 			if next.Differs {
@@ -152,8 +152,9 @@ func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.E
 		}
 	}
 
-	// A dropped correction may still have a ledger row from an earlier attempt. If that row is reserved, it is
-	// withdrawn. If it is uncertain, the task's status records this, so that later effects of the order keep waiting.
+	// The correction may have been dropped, which means that it will not be sent. An earlier attempt may still have
+	// left a row in the ledger. A reserved row is withdrawn. An uncertain row is noted in the task's status, so that
+	// later effects of the order keep waiting.
 	if task.isDropped() {
 		key := task.effect.Key()
 		if sent.hasCorrection(key, ledger.Reserved) {
@@ -166,8 +167,8 @@ func (w *chunkWork) newCorrectionTask(sent *sentEffect, expectation projection.E
 	return task
 }
 
-// dropExcludedCorrections drops the unsent corrections that are suppressed or superseded. It also drops an unsent
-// retraction if the effect now needs a correction, and an unsent correction if the effect now needs a retraction.
+// dropExcludedCorrections drops the unsent corrections that are suppressed or superseded. It also drops those of the
+// wrong kind. A retraction has the wrong kind if the original effect now needs a correction, and vice versa.
 func (w *chunkWork) dropExcludedCorrections() {
 	for i := range w.tasks {
 		task := &w.tasks[i]
@@ -219,11 +220,11 @@ func (s *Sender) readEarlierCorrections(ctx context.Context, run *Run, effects [
 	return s.readOriginalContents(ctx, run, effects)
 }
 
-// readOriginalContents loads the contents with which effects were first sent, where a correction needs them.
+// readOriginalContents loads the original content of effects that need a correction, because the correction may quote
+// that content.
 //
-// A correction may have to quote the original content of its effect. The earlier read of the ledger returned that
-// content only if it differs from the handler's result. This function reads it for the remaining effects, whose
-// original content equals the handler's result, and derives their next corrections again.
+// The earlier read of the ledger omitted any content that equals the handler's result. This function reads the omitted
+// contents. Then it derives the next correction of those effects again.
 func (s *Sender) readOriginalContents(ctx context.Context, run *Run, effects []sentEffect) error {
 	var asked entryQuery
 	byKey := map[string]*sentEffect{}
@@ -269,10 +270,12 @@ func compareWithLastSent(tasks []effectTask, effects []sentEffect) {
 	}
 }
 
-// clearAcceptedDifferences makes sure that an effect is not reported as sent with another value once a person has
-// accepted what was sent. Normally the accepted content is read from the ledger and replaces the handler's content, so
-// no difference arises. If the ledger has only a hash of the sent content, the handler's content cannot be replaced and
-// still differs. This function clears status.Differs in that case.
+// clearAcceptedDifferences clears status.Differs if a person has accepted what was sent. The effect is then not
+// reported as sent with another value.
+//
+// This step is needed when the ledger has only a hash of the sent content. Normally the accepted content from the
+// ledger replaces the handler's content, so no difference arises. A hash cannot replace the content, so the difference
+// would remain.
 func (w *chunkWork) clearAcceptedDifferences() {
 	for i := range w.tasks {
 		task := &w.tasks[i]

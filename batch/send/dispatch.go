@@ -24,8 +24,8 @@ const (
 type callDispatcher struct {
 	*Sender
 	work *chunkWork
-	// Cancelling acquireCtx stops the waiting for a provider's limits to allow a call. Cancelling callCtx aborts the
-	// calls in flight.
+	// Calls wait under acquireCtx until their provider's limits let them start. They then run under callCtx, so
+	// cancelling callCtx aborts the calls in flight.
 	acquireCtx, callCtx context.Context
 	goroutines          *goroutinePool
 	laneFeeders         sync.WaitGroup
@@ -119,9 +119,9 @@ func (s *Sender) awaitInBackground(callsEnded <-chan struct{}, abortCalls, notif
 	})
 }
 
-// yieldIfSlow keeps a slow provider from delaying the others. A chunk may be waiting only for slow providers while
-// another provider is idle. If a later chunk or the queue may have effects for the idle provider, the function ends
-// this chunk's dispatch early and returns true. The calls in flight continue, and the ledger still stores their
+// yieldIfSlow keeps a slow provider from delaying the others. It ends the chunk's dispatch early, and returns true, if
+// two conditions hold. First, the chunk is waiting only for slow providers. Second, another provider is idle, and a
+// later chunk or the queue may have effects for it. The calls in flight continue, and the ledger still stores their
 // answers.
 func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 	work := d.work

@@ -9,11 +9,14 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// If the live consumer reserved an effect but certainly did not send it, a sweep runs the handler again, so that the
-// effect benefits from any fix to the handler. However, the handler's present code may be in doubt, and nobody reviews
-// what a sweep sends. The sweep therefore skips the reservation if code that is in doubt would change or withdraw the
-// effect. An apply's reservations are not tested here. If the apply has an approved simulation, that simulation
-// restricts what may be sent.
+// This file keeps a sweep from changing effects while the handler's code is in doubt.
+//
+// The live consumer may leave behind a reserved effect that was certainly not sent. A sweep then runs the handler
+// again, so that the effect benefits from any bug fix. But nobody reviews what a sweep sends. So if the code is in
+// doubt and would change or withdraw the effect, the sweep skips the reservation.
+//
+// An apply's reservations are not tested here. If the apply has an approved simulation, that simulation restricts what
+// may be sent.
 
 // skipIfCodeInDoubt returns the reservations that the sweep may process. If the handler's code is in doubt, it omits
 // those that this code would withdraw or send with changed content. On an error it returns the whole list, so that the
@@ -45,7 +48,8 @@ func (s *Sender) skipIfCodeInDoubt(ctx context.Context, group reservationGroup, 
 	return allowed, nil
 }
 
-// findUnchanged returns the keys of the reservations for which the present code gives the content that was reserved.
+// findUnchanged computes the content of each reserved effect again with the current code. It returns the keys of the
+// effects whose content is still the same as in the ledger.
 func (s *Sender) findUnchanged(ctx context.Context, group reservationGroup, reservations []abandonedReservation) (
 	map[string]bool, error,
 ) {

@@ -45,7 +45,8 @@ const dueEffectsSQL = `
 		-- database's clock must have been ahead when the retry was scheduled.
 		(select posicao` + fromSectionSQL + ` and vez > now() + interval '10 minutes' order by vez limit @page)
 		union all
-		-- An effect that was put off need not wait out its pause once a reviewer or a sweep has dealt with it.
+		-- An effect that was put off normally waits for its next retry. If a reviewer or a sweep has dealt with the
+		-- effect meanwhile, it is due now.
 		select posicao from (
 			select posicao, chave` + fromSectionSQL + ` and section.name = 'nao-enviado' order by vez limit @page) put_off
 		where (select estado from efeito_aplicado where chave = put_off.chave) <> 'reservado') waiting
@@ -58,8 +59,8 @@ const dueEffectsSQL = `
 // findDueEvents returns the positions of the events that have a waiting effect whose turn may have come.
 func (s *Sender) findDueEvents(ctx context.Context, run *Run) ([]int64, error) {
 	queue := run.Queue
-	// The queue's section for a kind is skipped if its provider was found closed less than a second ago and is not yet
-	// due to reopen.
+	// Skip the waiting effects of a kind while its provider is known to be closed. That knowledge is valid for one
+	// second at most, and ends when the provider is due to reopen.
 	sections := queue.timedSections(func(kind string) bool {
 		closure, isClosed := s.closureOfKind(run, kind)
 		return isClosed && time.Since(closure.seenAt) < time.Second && time.Now().Before(closure.Closed.Until)
@@ -91,8 +92,8 @@ func (s *Sender) findDueEvents(ctx context.Context, run *Run) ([]int64, error) {
 	return slices.Compact(positions), nil
 }
 
-// blockerScan is the cursor of a repeated scan over a queue's blocked effects, which reads one page at a time. Polling
-// is necessary because another program may settle a blocker without notifying this process.
+// blockerScan is the cursor for polling a queue's blocked effects, one page at a time. Polling is necessary because
+// another program may settle a blocker without notifying this process.
 type blockerScan struct {
 	afterPosition int64
 	// fruitlessPages counts the consecutive full pages in which no effect was unblocked.
@@ -167,8 +168,8 @@ func (r *Run) longestScanPause() time.Duration {
 	return 5 * time.Second
 }
 
-// Lapped reports whether successive calls of [Sender.Resume] have gone through all effects that wait behind a blocker.
-// It requires [Queue.Lap].
+// Lapped reports whether the scan of the queue's blocked effects is complete. The scan may take several calls of
+// [Sender.Resume]. The result is meaningful only if [Queue.Lap] is set.
 func (q *Queue) Lapped() bool {
 	for _, scan := range q.lapScans.Range {
 		if scan.(blockerScan).afterPosition != math.MaxInt64 {

@@ -42,7 +42,8 @@ type keyHistory struct {
 	knownBelow int64
 	// firstStuck is the first version with an uncertain or refused effect, or noVersion.
 	firstStuck int64
-	// firstMissing is the first version outside the scope with an effect that was never sent, or noVersion.
+	// firstMissing is the first version with an effect that was never sent. Only events outside the scope count. The
+	// value is noVersion if there is no such effect.
 	firstMissing int64
 }
 
@@ -134,7 +135,8 @@ var eventsOutsideScopeSQL = `
 		order by versao limit @most) event
 	order by span.ordinal, event.versao`
 
-// findFirstMissing finds, in each span, the first event outside the scope that has an effect which was never sent.
+// findFirstMissing looks for effects that were never sent. It examines only events outside the scope. For each span, it
+// records the first version with such an effect in histories.
 func (s *Sender) findFirstMissing(ctx context.Context, work *chunkWork, spans []versionSpan,
 	histories map[string]*keyHistory,
 ) error {
@@ -182,9 +184,11 @@ const otherVersionsSQL = `
 		offset 0) event,` + entriesOfEventSQL + `
 	group by 1`
 
-// readOtherVersions reads from the ledger the effects of each key, starting at fromVersion. It sets forecast.laterSent
-// on an unsent effect if an effect of a later version may already have been sent. It returns, for each key, the lowest
-// version with an uncertain or refused effect.
+// readOtherVersions looks in the ledger for the effects of each order in unsent, starting at fromVersion. For each
+// order, it returns the lowest version with an uncertain or refused effect.
+//
+// It also sets forecast.laterSent on an unsent effect if a later version's effect may already have been sent.
+// Corrections never get that mark.
 func (s *Sender) readOtherVersions(ctx context.Context, work *chunkWork, unsent tasksByKey,
 	fromVersion func(key string) int64,
 ) (map[string]int64, error) {

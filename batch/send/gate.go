@@ -29,7 +29,7 @@ func (s *Sender) newChunkWork(ctx context.Context, run *Run, chunk []projection.
 		return nil, err
 	}
 
-	// Guard 2: An effect that the rule of its kind suppresses or supersedes gets no task.
+	// Guard 2: A kind's rule may suppress an effect, or treat it as superseded. Such an effect gets no task.
 	tasks := wantedTasks(run.Execution, run.Rules, chunk)
 
 	// Guard 3: A handler may not return a correction itself, nor an effect that would contradict accepted numbers.
@@ -128,8 +128,9 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 
 	// Guard 10: An effect waits for its prerequisites, and for earlier versions of its key in the same chunk.
 	//
-	// planChunk may also drop followers, which are then withdrawn. The withdrawal may reveal that such a follower is
-	// uncertain or in flight. Later effects must then wait for it, so the chunk is planned again.
+	// planChunk may decide that a follower is not to be sent. withdrawDropped then tries to withdraw the follower, but
+	// may find that it is already uncertain or in flight. Later effects must wait for such a follower, so the loop
+	// plans the chunk again.
 	for {
 		ready := planChunk(work.Rules, work.chunk, work.tasks, work.sequence)
 		stillBlocks, err := s.withdrawDropped(ctx, work)
@@ -142,8 +143,8 @@ func (s *Sender) planTasks(ctx context.Context, work *chunkWork) ([]*effectTask,
 // assignLanes puts ready tasks into the lanes of their providers. The caller holds the dispatcher's lock.
 func (d *callDispatcher) assignLanes(ready []*effectTask) {
 	for _, task := range ready {
-		// Guard 11: No effect of a kind under an emergency stop is called. Under a stop of all kinds, [Sender.dispatch]
-		// does not get this far.
+		// Guard 11: An effect is not sent while its kind is under an emergency stop. If all kinds are stopped,
+		// [Sender.dispatch] returns before this point.
 		if _, isStopped := d.stoppedKinds[task.effect.Kind]; isStopped {
 			task.stage = stageProviderClosed
 			continue
@@ -200,11 +201,11 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 // makeCall reserves one effect, calls its provider and stores the answer. It returns only database errors. A provider's
 // error becomes the call's outcome.
 //
-// The callback release lets the next call to this provider start, and reports whether such a call is waiting.
+// The release callback lets the next call to this provider start, and reports whether such a call is waiting.
 //
-// A crash can make an effect uncertain if the effect is reserved and its answer is not stored yet. The ledger stores
-// this call's answer before or together with the next call's reservation. If the provider allows 8 concurrent calls,
-// for example, a crash therefore leaves at most 8 of its effects uncertain.
+// A crash between reserving an effect and storing its answer can make the effect uncertain. To limit the damage, the
+// ledger stores this call's answer no later than the next call's reservation. For example, if a provider allows 8
+// concurrent calls, a crash leaves at most 8 of its effects uncertain.
 func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, release func() bool) error {
 	release = sync.OnceValue(release)
 	defer release()

@@ -53,8 +53,8 @@ func (l *providerLane) Pop() any {
 func (d *callDispatcher) addToLane(name string, provider Provider, task *effectTask) {
 	lane := d.lanes[name]
 	if lane == nil {
-		// Lanes are created in advance only for the providers of the handler's declared kinds. The lane for too-old
-		// effects, or for the provider of an undeclared kind, is created here.
+		// The providers of the handler's declared kinds get their lanes in advance. Other lanes are created here, on
+		// first use. That happens when an effect is too old, or when its kind is undeclared.
 		lane = &providerLane{name: name}
 		d.lanes[name] = lane
 	}

@@ -11,7 +11,8 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// ledgerReader reads the status from the ledger for each of the chunk's effects that has not been looked up yet.
+// ledgerReader looks up the statuses of a chunk's effects in the ledger. It skips effects whose status has already been
+// read.
 type ledgerReader func(context.Context, *chunkWork) error
 
 // findOwedEffects finds out which effects and corrections of the chunk still have to be sent. Reading the ledger may
@@ -41,7 +42,8 @@ func (s *Sender) findOwedEffects(ctx context.Context, work *chunkWork, readLedge
 	return nil
 }
 
-// takeUnread returns the open tasks whose rows have not been read, and advances them to stageRead.
+// takeUnread returns the tasks that still need their ledger rows read, and advances them to stageRead. It skips tasks
+// that are already concluded.
 func takeUnread(tasks []effectTask) []*effectTask {
 	var unread []*effectTask
 	for i := range tasks {
@@ -104,9 +106,9 @@ func (t *effectTask) adoptResend() {
 	t.advanceTo(stageAdmitted)
 }
 
-// finishResends restores the handler's content in each task that has made its resend with the content that the reviewer
-// saw; see [effectTask.adoptResend]. It returns those tasks. The caller compares them with the ledger again to find out
-// whether they need corrections.
+// finishResends puts the handler's content back into the tasks that have been resent, and returns those tasks. For the
+// resend, [effectTask.adoptResend] had swapped in the content that the reviewer saw. The caller compares the returned
+// tasks with the ledger again, because they may now need corrections.
 func finishResends(tasks []effectTask) []*effectTask {
 	var resent []*effectTask
 	for i := range tasks {

@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// shortHistory is the largest number of earlier events of a key that the search for blockers always examines one by
-// one. For a key with more events, [unsettledVersionsSQL] first tries to narrow the search.
+// shortHistory decides how a key is searched for blockers. If the key has at most this many earlier events, they are
+// examined one by one. If it has more, [unsettledVersionsSQL] first tries to narrow the search.
 const shortHistory = 64
 
 // unsettledVersionsSQL finds, for each key with many events, the first and the last version that may block a later one.
@@ -36,7 +36,8 @@ const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
 		select look_ups, 16 * look_ups as events
 		from (select least(coalesce(sum(events), 0), 200000)::bigint as look_ups from long_key) estimate
 	), stretch(first, last) as materialized (
-		-- These are the positions that are unread, in a live consumer's gap, in a queue, failed, or open in the ledger.
+		-- These ranges of positions may hold a blocker. They cover unread events, the live consumer's gaps and failed
+		-- events. They also cover each event with a waiting, reserved, uncertain or refused effect.
 		select coalesce(lower(unread), -9223372036854775807), coalesce(upper(unread) - 1, 9223372036854775807)
 		from (select unnest(unread) as unread from active_run) ranges
 		union all
@@ -69,15 +70,15 @@ const unsettledVersionsSQL = withActiveRunsSQL + `, long_key as materialized (
 		max(unsettled.versao) filter (where unsettled.versao < long_key.beyond) as last
 	-- The full join keeps PostgreSQL from choosing a nested loop, which would take quadratic time here.
 	from long_key full join unsettled on unsettled.pedido_id = long_key.key
-	-- If stretch or unsettled has reached its limit in the budget, a blocker may be missing from it. The query then
-	-- returns no rows.
+	-- The budget limits the rows of the CTEs "stretch" and "unsettled". A CTE that has reached its limit may have
+	-- missed a blocker, so the query then returns no rows.
 	where (select count(*) from stretch) < (select look_ups from budget)
 		and (select count(*) from unsettled) < (select events from budget)
 	group by long_key.ordinal having count(long_key.ordinal) > 0`
 
-// skipSettledHistory keeps the search for blockers fast for keys with many events. If a range includes all earlier
-// versions of such a key, the function narrows it to the versions that may still block. It removes the range if all of
-// its versions are settled.
+// skipSettledHistory speeds up the search for blockers when a key has many events. It considers only spans that reach
+// back to the key's first version. It narrows each of those spans to the versions that may still block. If all versions
+// in the span are settled, it removes the span.
 func (s *Sender) skipSettledHistory(ctx context.Context, work *chunkWork, spans []versionSpan) ([]versionSpan, error) {
 	var histories []*versionSpan
 	var keys []string

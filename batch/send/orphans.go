@@ -14,13 +14,13 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// sampledEvents is the number of events that the search for orphans takes from a chunk as a sample.
+// sampledEvents is how many events of a chunk are sampled in the search for orphans.
 //
-// An orphan is an effect in the ledger that no handler returns any more. If the orphan's event now wants a new effect,
-// a kind was probably renamed or a part has changed. Sending the new effect would then repeat the old one.
+// An orphan is an effect in the ledger that no handler returns any more. If an event has an orphan and also wants a new
+// effect, a kind was probably renamed or a part has changed. The new effect would then repeat the orphan.
 //
-// The ledger can be searched efficiently for an event's orphans only if their kinds are known. To find candidate kinds,
-// the search reads the ledger keys of the sampled events, and the counters of earlier runs.
+// The search is efficient only if it knows which kinds to look for. It collects those kinds from the sampled events'
+// rows in the ledger, and from the counters of earlier runs.
 const sampledEvents = 64
 
 const (
@@ -36,8 +36,8 @@ const (
 			-- A kind that was only ever suppressed has no rows in the ledger.
 			and not counts @> '{"Applied":0,"Registered":0,"Uncertain":0}'`
 
-	// earlierKindsSQL lists the kinds of effect in the counters of live consumers and recent replays. The second column
-	// is true if a run of the caller's handler has counted the kind.
+	// earlierKindsSQL lists the kinds of effect that appear in the counters of live consumers and recent replays. The
+	// second column is true if the kind appears in a run of the caller's handler.
 	earlierKindsSQL = `
 		select kind, bool_or(own) from (` + liveCountersSQL + `
 			union all
@@ -78,8 +78,9 @@ func (t *effectTask) holdIfRepeat() {
 	}
 }
 
-// findOrphans attaches to each unsent effect the orphans of its event. If the run sends without an approval, the
-// function also holds each effect that seems to repeat an orphan, because no person has reviewed that effect.
+// findOrphans looks up the orphans of each event, and attaches them to the event's unsent effects. If the run sends
+// without an approval, no person has reviewed those effects. The function then holds any effect that seems to repeat an
+// orphan.
 func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) error {
 	suspectKinds, err := s.findSuspectKinds(ctx, run, chunk, tasks)
 	if err != nil || len(suspectKinds) == 0 {
@@ -99,8 +100,8 @@ func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.E
 		return err
 	}
 	for _, entry := range entries {
-		// A restore or a seed adds an uncertain row without a content for every configured kind. Such a row does not
-		// show that the event ever had that effect, so it is no orphan.
+		// A restore or a seed adds a placeholder row for every configured kind. The row is uncertain and has no
+		// content. The event may never have had that effect, so the row is skipped.
 		_, hasRule := run.Rules[entry.Kind]
 		if hasRule && entry.ContentUnknown() && entry.Result != ledger.Applied {
 			continue
@@ -119,8 +120,8 @@ func (s *Sender) findOrphans(ctx context.Context, run *Run, chunk []projection.E
 }
 
 func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {
-	// A correction can only repeat an earlier correction, and every correction has a part. An orphan without a part is
-	// therefore irrelevant to it.
+	// Every correction has a part, so an orphan without a part is an ordinary effect. A correction can only duplicate
+	// another correction, so this orphan can be ignored.
 	if task.correction != nil && orphan.Part == "" {
 		return
 	}
@@ -136,9 +137,10 @@ func (r *Run) attachOrphan(task *effectTask, orphan ledger.Entry) {
 	}
 }
 
-// seemsToRepeat reports whether sending a new effect would probably repeat an orphan under a different key. There are
-// three signs of that. The first is that this handler used to send the orphan's kind, which has no rule now. The second
-// is that both effects have the same kind, but only one has a part. The third is that their contents are equal.
+// seemsToRepeat reports whether a new effect is probably a duplicate of an orphan, under a different key.
+//
+// There are three signs of a duplicate. First, this handler used to send the orphan's kind, but that kind no longer has
+// a rule. Second, both effects have the same kind, but only one has a part. Third, both effects have the same content.
 func (r *Run) seemsToRepeat(task *effectTask, orphan ledger.Entry) bool {
 	wasOwnKind, wasCounted := r.earlierKinds[orphan.Kind]
 	_, hasRule := r.Rules[orphan.Kind]
@@ -178,7 +180,7 @@ func (s *Sender) isOrphan(run *Run, event *projection.Event, key string) bool {
 	return true
 }
 
-// findSuspectKinds returns the kinds under which the events of the given tasks may have orphans.
+// findSuspectKinds returns the kinds of effect to search when looking for orphans of the tasks' events.
 func (s *Sender) findSuspectKinds(ctx context.Context, run *Run, chunk []projection.Event, tasks []*effectTask) (
 	[]string, error,
 ) {
@@ -216,9 +218,9 @@ func (s *Sender) findSuspectKinds(ctx context.Context, run *Run, chunk []project
 	return suspects, err
 }
 
-// Retired returns the kinds that a handler's live consumer seems to have sent before, and that have no rule now. It
-// takes them from the consumer's counters, and from the ledger's rows for the events around its checkpoint. Kinds that
-// only other consumers have counted are not included.
+// Retired returns the kinds that have no rule now, although the handler's live consumer seems to have sent them before.
+// It looks in two places: the consumer's counters, and the ledger rows for events near the consumer's checkpoint. A
+// kind is omitted if other consumers have counters for it and this consumer has none.
 func (s *Sender) Retired(ctx context.Context, handler string) ([]string, error) {
 	checkpoint := replay.LiveCheckpoint(handler)
 	earlierKinds, err := s.readEarlierLiveKinds(ctx, checkpoint)

@@ -34,8 +34,8 @@ func (r *otherValueRows) add(key, order string, sent, right []byte, inDoubt bool
 	r.inDoubt = append(r.inDoubt, inDoubt)
 }
 
-// addCorrection stores a correction's key in the row of the effect that it corrects, and adds that row if it is
-// missing. For example, a retracted effect has no row yet, because the handler no longer returns it.
+// addCorrection notes a correction's key in the original effect's row in r. If r lacks that row, addCorrection adds it
+// first. For example, r has no row yet for a retracted effect, because the handler no longer returns that effect.
 func (r *otherValueRows) addCorrection(task *effectTask, order string) {
 	correction := task.correction
 	if _, isListed := r.indexByKey[correction.Of]; !isListed {

@@ -59,9 +59,9 @@ func (s *Sender) Outlook(ctx context.Context, r *Run) (*Blocked, error) {
 // short wait, such as for a call in flight. Next comes a closed provider, then an effect that is put off repeatedly,
 // and last a blocker.
 //
-// The choice also affects whether the replay keeps waiting: if the reported reason is an effect that is put off
-// repeatedly, the replay gives up after a while. It must not give up while other effects merely wait for their
-// provider's sending hours, so a closed provider takes precedence.
+// The ranking matters because a replay gives up after a while if it reports a put-off effect. The replay must keep
+// waiting if other effects only wait for their provider's sending hours. That is why a closed provider ranks above a
+// put-off effect.
 func (s *Sender) chooseWaitReason(ctx context.Context, run *Run, heads []sectionHead) (*Blocked, error) {
 	var closed, putOff, behindOthers *Blocked
 	for _, head := range heads {
@@ -107,10 +107,10 @@ func (e waitingEffect) describeWait(effects int64) message.Message {
 	return message.Backoff(effects)
 }
 
-// providerTrouble reports whether a provider's circuit breaker has opened, even if the breaker has not turned a call
-// away yet. While the breaker is open, the run reports that it waits for the provider, rather than for one effect that
-// was put off. A report that named one effect might lead a reviewer to discard that effect, although the provider is at
-// fault.
+// providerTrouble reports whether a provider's circuit breaker is open. The breaker need not have rejected a call yet.
+//
+// While the breaker is open, the run names the provider as its reason for waiting. If the run named an effect that was
+// put off, a reviewer might discard that effect, although the provider is at fault.
 func (s *Sender) providerTrouble(name string) (closure providerClosure, isFailing bool) {
 	if provider, ok := s.Providers[name].(interface{ Trouble() *replay.ClosedError }); ok {
 		closure.Closed = provider.Trouble()

@@ -6,14 +6,15 @@ import (
 	"reprise.dev/reprise/batch/message"
 )
 
-// longestPollPause limits the growing pause between two polls of a waiting effect, by the reason for waiting.
-// AwaitsAnswer and AwaitsRetry have short pauses, because polling for them only reads the ledger.
+// longestPollPause maps each reason for waiting to the longest pause between two polls of an effect. The pause grows
+// until it reaches this limit. AwaitsAnswer and AwaitsRetry have low limits, because their polls only read the ledger.
 var longestPollPause = map[message.Word]time.Duration{
 	message.AwaitsAnswer: time.Second, message.AwaitsRetry: time.Second, message.AwaitsData: 30 * time.Second,
 }
 
-// These are the pauses of an effect that its provider puts off. Each pause is four times the one before. A replay has a
-// lower maximum than a live consumer, because it gives up after some minutes.
+// When a provider puts an effect off, the sender pauses before each retry. Each pause is four times as long as the
+// previous one, up to a maximum. The maximum is lower for a replay than for a live consumer, because a replay gives up
+// after some minutes.
 const (
 	firstPutOffPause   = time.Second
 	longestLivePause   = 5 * time.Minute
@@ -31,7 +32,8 @@ func (e waitingEffect) hasSameCause(other waitingEffect) bool {
 	return e.Reason == other.Reason && e.BlockerPosition == other.BlockerPosition && e.BlockerKey == other.BlockerKey
 }
 
-// scheduleRetry sets the count of retries and the next pause of a waiting effect, given its former row in the queue.
+// scheduleRetry sets a waiting effect's retry count, and the pause before its next try. The argument former is the
+// effect's previous row in the queue.
 func (r *Run) scheduleRetry(effect *waitingEffect, former waitingEffect) {
 	if effect.hasSameCause(former) {
 		effect.Retries = former.Retries + 1

@@ -31,10 +31,12 @@ type blockingEffect struct {
 type sequencedEvent struct {
 	eventIndex   int
 	isFirstOfKey bool
-	// outsideBlocker is an unfinished effect of an earlier version of the same key. Only effects that this chunk does
-	// not send count, such as those of another partition. The field is nil if none was found. If the chunk has several
-	// events of the key, the search for each goes back only to the previous one. For example, if the chunk has versions
-	// 5 and 8, the search for version 8 covers versions 5 to 7.
+	// outsideBlocker is an unfinished effect that this event must wait for, or nil if none was found. The effect
+	// belongs to an earlier version of the same key. This chunk does not send it: for example, it may be in another
+	// partition.
+	//
+	// The search for a blocker goes back only to the key's previous event in the chunk, if there is one. For example,
+	// if the chunk has versions 5 and 8, then versions 5 to 7 are searched for a blocker of version 8.
 	outsideBlocker *blockingEffect
 }
 
@@ -82,13 +84,13 @@ func (t *effectTask) isReady() bool {
 	return t.outcome == outcomeUnsent && t.plan.blocker == nil && t.stage != stageProviderClosed
 }
 
-// blockerForFollowers chooses the blocker to record for the effects that wait for t. The candidate is t itself or, if t
-// is blocked too, the blocker of t. For example, if C waits for B and B waits for A, both B and C record A as their
-// blocker, so they are resumed together.
+// blockerForFollowers chooses the blocker to record for an effect that waits for t. Normally that blocker is t. If t is
+// blocked too, t's own blocker is used. For example, if C waits for B and B waits for A, both B and C record A, so they
+// are resumed together.
 //
-// An effect may wait for several others, and foundSoFar is the blocker that the caller has chosen for it up to now. The
-// function returns the candidate if foundSoFar is nil, or if the candidate is stuck and foundSoFar is not. Otherwise it
-// returns foundSoFar.
+// An effect may wait for several others, so the caller may already have chosen a blocker. The caller passes that
+// blocker as foundSoFar, or nil if there is none. The new blocker replaces an earlier choice only if the new one is
+// stuck and the earlier one is not.
 func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *blockingEffect) *blockingEffect {
 	own := t.plan.blocker
 	if own == nil {
@@ -100,8 +102,9 @@ func (t *effectTask) blockerForFollowers(event *projection.Event, foundSoFar *bl
 	return foundSoFar
 }
 
-// planChunk returns the tasks that can be sent now. Each task that must follow another one gets a blocker, and a node
-// that makes it ready when its turn comes. The function does no I/O.
+// planChunk works out which tasks must wait for others, and returns the tasks that can be sent now. A waiting task gets
+// a blocker and a node in the dependency graph. The graph makes the task ready once the earlier effects are sent.
+// planChunk does no I/O.
 func planChunk(rules map[string]replay.Rule, chunk []projection.Event, tasks []effectTask,
 	sequence []sequencedEvent,
 ) []*effectTask {
@@ -130,8 +133,8 @@ func planSequence(chunk []projection.Event, tasks []effectTask, sequence []seque
 				nearest.isStuck = true
 			}
 			keyBlocker = &nearest
-			// This chunk does not send the blocker, so the key's remaining effects must keep waiting. They depend on an
-			// empty node that is never marked as sent.
+			// This chunk does not send the blocker, so the key's remaining effects must keep waiting. An empty node
+			// stands in for the blocker. The node is never marked as sent, so its dependents never become ready.
 			earlierVersions = &dependencyNode{}
 		}
 

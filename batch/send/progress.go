@@ -12,16 +12,16 @@ import (
 type chunkProgress struct {
 	mu     sync.Mutex
 	byKind map[string]replay.EffectCounters
-	// openByEvent counts the unfinished effects of each event, by the event's index in the chunk. The slice ends at the
-	// last event that has effects.
+	// openByEvent[i] counts the unfinished effects of the chunk's event i. The list ends at the last event that has
+	// effects.
 	openByEvent []int32
 	// finishedEvents is the number of events before the first one with an unfinished effect.
 	finishedEvents int
 	hasChanged     bool
 }
 
-// reset starts the counts anew. Effects that need no call, such as those that were sent before, count as finished at
-// once.
+// reset restarts the counts for the given tasks. Some effects need no call, for example because they were sent before.
+// These count as finished from the start.
 func (p *chunkProgress) reset(tasks []effectTask) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

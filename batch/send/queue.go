@@ -26,9 +26,9 @@ type Queue struct {
 	Unread func(context.Context) bool
 	// Landed is called once all the provider calls that a chunk left running in the background have finished.
 	Landed func()
-	// Lap makes successive calls of [Sender.Resume] scan the blocked effects just once, as fast as possible. By
-	// default, the scan pauses after pages in which nothing is unblocked, and starts over when it reaches the end.
-	// [Queue.Lapped] reports when the single scan is complete.
+	// Lap requests a single scan of the blocked effects, without pauses. The scan may take several calls of
+	// [Sender.Resume], and [Queue.Lapped] reports when it is complete. Without Lap, the scan starts over when it
+	// reaches the end. It also pauses after a page in which all effects are still blocked.
 	Lap bool
 
 	lapScans sync.Map

@@ -25,8 +25,8 @@ type queueChanges struct {
 	counters replay.Counters
 }
 
-// diffQueue computes the changes to the queue from the rows that a chunk's events have before and after the chunk is
-// processed. Both lists must be sorted by position.
+// diffQueue computes how processing a chunk changes the queue. The arguments list the chunk's waiting effects before
+// and after processing. Both lists must be sorted by position.
 func (r *Run) diffQueue(before, after []waitingEffect) queueChanges {
 	byKind := map[string]replay.EffectCounters{}
 	changes := queueChanges{

@@ -30,7 +30,8 @@ type referringProvider interface {
 }
 
 const (
-	// originalPrefix begins the names of the values that describe the effect which a correction corrects.
+	// originalPrefix is the name prefix for values from the original effect. The request for a correction can use these
+	// values.
 	originalPrefix = "original_"
 	// prerequisitePrefix begins the names of the values that describe the previous effect of a chain.
 	prerequisitePrefix = "after_"
@@ -83,8 +84,9 @@ type referredEffects struct {
 	byPart bool
 }
 
-// loadRequestContext reads the data that an effect's request needs besides its content, and bars the effect if its
-// recipient has no row. A missing receipt becomes an error only later, if building the request actually uses it.
+// loadRequestContext reads the extra data for an effect's request, such as the recipient and earlier receipts. If the
+// query for the recipient finds no row, the effect is barred. A missing receipt causes an error only later, and only if
+// the request uses that receipt.
 func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode replay.Mode) (err error) {
 	needs := s.contextNeedsOf(task)
 	if needs.isEmpty() {
@@ -114,9 +116,9 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 
 	values := map[string]any{}
 	s.describeEffects(values, task, original, exchanges)
-	// During a simulation, a prerequisite may lack an answer and a receipt only because the apply has yet to send it.
-	// The simulation must not report such values as missing. So it adds the prerequisite's key, answer and receipt only
-	// when they are final: the follower has a single prerequisite, and that one has already been sent.
+	// A prerequisite has no answer or receipt until it is sent. A simulation must not report these values as missing,
+	// because the apply may still send the prerequisite. So a simulation adds the key, answer and receipt only if they
+	// are final. They are final if there is a single prerequisite and it has already been sent.
 	areFinal := len(prerequisites.keys) == 1 && !prerequisites.byPart && exchanges[prerequisites.keys[0]].Sent
 	if mode == replay.Apply || areFinal {
 		s.describeEffects(values, task, prerequisites, exchanges)
@@ -206,9 +208,9 @@ func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string
 // barIfNoRequest bars an effect for which no request can be built. It sends nothing.
 func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
 	if task.outcome == outcomeBarred {
-		// The effect is already held, for example because it lacks an approval. If its request cannot be built either,
-		// a person should learn that an approval would not help. So the request is checked anyway, after the data that
-		// it needs, such as the recipient, has been read.
+		// The effect is already held, for example because it lacks an approval. The request is checked anyway: if it
+		// cannot be built, a person should learn that an approval would not help. The request needs data such as the
+		// recipient, so that data is loaded first.
 		heldError := task.barError
 		if s.loadRequestContext(ctx, task, replay.Simulate) != nil || !errors.Is(task.barError, heldError) {
 			return
@@ -221,7 +223,8 @@ func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
 	}
 }
 
-// lacksFutureAnswer reports whether a request could not be built only because its prerequisite has not been sent yet.
+// lacksFutureAnswer reports whether err only means that the request needs an answer from the task's prerequisite, which
+// is still unsent.
 func (s *Sender) lacksFutureAnswer(task *effectTask, err error) bool {
 	absent, ok := errors.AsType[*jq.AbsentError](err)
 	return ok && s.contextNeedsOf(task).prerequisite && strings.HasPrefix(absent.Name, prerequisitePrefix) &&

@@ -24,7 +24,8 @@ type resumedEffects struct {
 	// callingTime is how long the sender may keep starting calls for these effects.
 	callingTime time.Duration
 	putOffKeys  map[string]bool
-	// changedEvents has the indexes of the events for which the handler no longer returns an effect that waited.
+	// changedEvents marks events by their index in the chunk. An event is marked if one of its effects waited in the
+	// queue, and the handler no longer returns that effect.
 	changedEvents map[int]bool
 }
 
@@ -79,9 +80,9 @@ func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.D
 	w.resumed = &resumedEffects{
 		waited: waited, callingTime: callingTime, putOffKeys: map[string]bool{}, changedEvents: map[int]bool{},
 	}
-	// The queue may contain an original effect or a correction of one. In both cases the original's key goes into
-	// isConcerned, so that the original is checked for corrections. The key goes into needsTask only if the original
-	// itself waited, because only then may the original be sent now.
+	// A waiting effect is either an original or a correction. Both maps below use the original's key. isConcerned marks
+	// the originals to check for corrections, whether the original or its correction waited. needsTask marks only the
+	// originals that waited themselves. No other original may be sent now.
 	isConcerned := map[string]bool{}
 	needsTask := map[string]bool{}
 	for _, effect := range waited {
@@ -111,9 +112,9 @@ func (w *chunkWork) restrictToWaiting(waited []waitingEffect, callingTime time.D
 	w.addVanishedEffects(needsTask)
 }
 
-// addVanishedEffects adds a task for each waiting effect that did not get one when its event was computed again, for
-// example because a deploy changed the handler. The task records what became of the effect, so that no effect leaves
-// the queue unnoticed.
+// addVanishedEffects makes sure that no effect leaves the queue unnoticed. When a waiting effect is resumed, its event
+// is computed again. The effect may have vanished from the result, for example because a deploy changed the handler.
+// Each vanished effect gets a task that records its outcome.
 func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 	indexByPosition := make(map[int64]int, len(w.chunk))
 	for i := range w.chunk {
@@ -136,9 +137,9 @@ func (w *chunkWork) addVanishedEffects(needsTask map[string]bool) {
 	w.tasks = mergeTasks(w.tasks, added)
 }
 
-// newVanishedTask returns the task for a waiting effect that did not get one when its event was computed again. The
-// effect is withdrawn if it is certainly unwanted, suppressed or superseded. If that cannot be decided, as for a poison
-// event, the effect is barred so that a person sees it.
+// newVanishedTask returns a task for a vanished effect, as described at [chunkWork.addVanishedEffects]. The effect is
+// withdrawn if it is certainly unwanted, suppressed or superseded. In an unclear case, such as a poison event, the
+// effect is barred so that a person sees it.
 func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effectTask {
 	event := &w.chunk[eventIndex]
 	rule, hasRule := replay.RuleOf(w.Rules, effect.Kind)
@@ -164,9 +165,10 @@ func (w *chunkWork) newVanishedTask(eventIndex int, effect waitingEffect) effect
 	return task
 }
 
-// concludeObserved makes sure that retrying an event's waiting effects does not send the event's other effects too.
-// There is one exception: if a changed handler returns a new effect in place of one that waited, the new effect is
-// sent.
+// concludeObserved keeps the tasks with [roleObserved] from being sent. A retry of an event's waiting effects must not
+// send the event's other effects too.
+//
+// There is one exception. A changed handler may return a new effect in place of a waiting one. That new effect is sent.
 func (w *chunkWork) concludeObserved() {
 	for i := range w.tasks {
 		task := &w.tasks[i]

@@ -19,12 +19,12 @@ type Run struct {
 	write.Target
 	// Corrections maps each kind of correction or retraction to the kind that it corrects.
 	Corrections map[string]string
-	// Holder is the name under which the partition asks to call a provider. Each provider divides its concurrent calls
-	// fairly among these names.
+	// Holder identifies the caller, such as a partition, in [Provider.Acquire]. Each provider divides its concurrent
+	// calls fairly among the holders.
 	Holder string
 	Live   bool
-	// Simulation is the id of the approved simulation with which this apply's effects are compared before they are
-	// sent. It is empty if there is none.
+	// Simulation is the id of the approved simulation, or empty if there is none. The apply compares its effects with
+	// that simulation before it sends them.
 	Simulation string
 	// Checks makes a simulation also list the sent effects that no event wants.
 	Checks bool
@@ -38,7 +38,8 @@ type Run struct {
 	// Stopped is set when the replay is paused or cancelled, or another process takes its partition over.
 	Stopped  *atomic.Bool
 	Stopping <-chan struct{}
-	// Queue takes the effects that have to wait. Without a queue, the checkpoint stays before the first of them.
+	// Queue takes the effects that have to wait. If Queue is nil, the checkpoint stops before the first effect that has
+	// to wait.
 	Queue *Queue
 
 	// wasRedeployed is set if this host has other code or another configuration than the apply was queued with.
@@ -53,7 +54,7 @@ type Run struct {
 	earlierKinds map[string]bool
 }
 
-// Blocked says why a slice cannot continue. A slice that can continue has a nil pointer.
+// Blocked says why a slice cannot continue. A nil *Blocked means that the slice can continue.
 type Blocked struct {
 	Why message.Message
 	// Closed is set if calls are not possible for now: the provider is closed, it keeps putting an effect off, or
@@ -61,9 +62,8 @@ type Blocked struct {
 	Closed *replay.ClosedError
 	// Limited says that the replay has reached its limit of effects, and ends.
 	Limited bool
-	// Follows says that the cause of the delay lies in other work, which this partition only waits for. For example,
-	// its remaining effects may wait for blockers that another run has yet to send. That other run then reports the
-	// real cause.
+	// Follows says that this partition is only waiting for another run or partition. For example, its remaining effects
+	// may wait for blockers that another run has yet to send. That other run then reports the real cause of the delay.
 	Follows bool
 	// Stuck says that no remaining effect can be sent before a person has acted.
 	Stuck bool
@@ -83,7 +83,8 @@ func (r *Run) isStopped() bool {
 	}
 }
 
-// allKindNames returns the kinds of effect of the run's handler, including former names, corrections and retractions.
+// allKindNames returns the handler's effect kinds. The list includes their corrections and retractions, and the former
+// names of renamed kinds.
 func (r *Run) allKindNames() []string {
 	var names []string
 	for _, kind := range kinds.Of(r.Handler, nil, r.Rules) {
@@ -94,7 +95,7 @@ func (r *Run) allKindNames() []string {
 	return slices.Compact(names)
 }
 
-// providerNames returns the providers that the run may call. The provider of a correction counts only if this run sends
+// providerNames returns the providers that the run may call. It includes a correction's provider only if this run sends
 // that correction.
 func (r *Run) providerNames() []string {
 	var names []string
@@ -109,9 +110,11 @@ func (r *Run) providerNames() []string {
 	return names
 }
 
-// originalKey returns, for the key of a correction, the key of the corrected effect. For any other key it returns that
-// effect's own key. If the kind was renamed, the result uses the kind's first name, so that keys from before and after
-// the rename compare equal.
+// originalKey maps a correction's key to the key of the corrected effect. Any other key keeps referring to the same
+// effect.
+//
+// If a kind was renamed, the result always uses the kind's original name. Keys from before and after the rename
+// therefore compare equal.
 func (r *Run) originalKey(key string) string {
 	eventID, kind, _ := ledger.SplitKey(key)
 	if corrected := r.Corrections[kind]; corrected != "" {
@@ -120,8 +123,8 @@ func (r *Run) originalKey(key string) string {
 	return ledger.PartKey(eventID, replay.StoredKind(r.Rules, kind), ledger.PartOf(key))
 }
 
-// indexOfWanted returns the index of the event's effect that has the given key, or that the key corrects. It returns -1
-// if the event wants no such effect.
+// indexOfWanted looks up an effect's key in event.Effects, and returns the index. If the key belongs to a correction,
+// it looks up the original effect instead. It returns -1 if the event wants no such effect.
 func (r *Run) indexOfWanted(event *projection.Event, key string) int {
 	return slices.IndexFunc(event.Effects, func(wanted replay.Wanted) bool {
 		return r.originalKey(ledger.PartKey(event.ID, wanted.Kind, wanted.Part)) == r.originalKey(key)

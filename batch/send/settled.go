@@ -14,7 +14,7 @@ import (
 
 // Settled is the result for the effects of a chunk, ready to be recorded with the checkpoint.
 type Settled struct {
-	// Events is the number of events, from the chunk's first on, that the checkpoint may pass.
+	// Events is how many events the checkpoint may pass, counted from the start of the chunk.
 	Events int
 	// Blocked says why the run cannot go on to further events. It is nil if nothing blocks the run. A run that was
 	// merely stopped, or ran out of time, does not count as blocked.
@@ -44,7 +44,8 @@ func (s *Settled) Record(ctx context.Context, tx pgx.Tx, checkpoint string) erro
 	return s.recordOtherValues(ctx, tx, checkpoint)
 }
 
-// recordBarred lists each event with a barred effect among the failures, with the reason of its first such effect.
+// recordBarred records a failure for each event that has a barred effect. If an event has several barred effects, the
+// first one supplies the reason.
 func (s *Settled) recordBarred(ctx context.Context, tx pgx.Tx, checkpoint string) error {
 	var failed []projection.Event
 	for i := range s.tasks {

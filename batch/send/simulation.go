@@ -11,9 +11,9 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// readLedgerForSimulation is the [ledgerReader] of a simulation. Besides each effect's status, it reads whether the
-// effect is in doubt, and the extra data that its request needs. An apply learns those two things only when it is about
-// to send the effect.
+// readLedgerForSimulation is the [ledgerReader] of a simulation. It reads each effect's status. It also marks the
+// effects that are in doubt, and loads the extra data for their requests. An apply learns about doubts and loads that
+// data only just before it sends an effect.
 func (s *Sender) readLedgerForSimulation(ctx context.Context, work *chunkWork) error {
 	if err := s.readBriefStatuses(ctx, takeUnread(work.tasks)); err != nil {
 		return err
@@ -121,8 +121,8 @@ const effectsInDoubtSQL = `
 		-- corrections were sent.
 		and (doubt.motivo = 'restaurado' or not asked.is_correction)`
 
-// markInDoubt marks the effects that an apply would find uncertain. An effect that is in doubt may have no row in the
-// ledger until a run tries to reserve it, so reading the ledger does not show it.
+// markInDoubt marks the effects that are in doubt, because an apply would find them uncertain. Reading the ledger is
+// not enough: such an effect may get its row only when a run tries to reserve it.
 func (s *Sender) markInDoubt(ctx context.Context, tasks []effectTask) error {
 	var hasDoubts bool
 	err := s.Pool.QueryRow(ctx, `select exists (select from efeito_duvida)`).Scan(&hasDoubts)

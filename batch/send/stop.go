@@ -18,8 +18,9 @@ import (
 // stops before it makes calls. It can then queue the stopped effects with the right reason, and keep sending the other
 // kinds.
 
-// emergencyStopsSQL returns a row for each present or former name of a stopped kind. The second column is the name that
-// the person used in the emergency stop. A stop of all kinds has the empty string as its name.
+// emergencyStopsSQL lists the stopped kinds. A kind may have been renamed, so the query returns one row for each
+// present or former name. The second column is the name used in the emergency stop itself. An empty name means that all
+// kinds are stopped.
 const emergencyStopsSQL = `select name, tipo_efeito from efeito_parada, unnest(nomes || tipo_efeito) name`
 
 // stoppedKind is the map key under which the sender remembers an emergency stop. It has its own type, so that it cannot

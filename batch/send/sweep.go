@@ -25,7 +25,7 @@ type SweepReport struct {
 	Withdrawn int64 `json:",omitempty"`
 	// LeftOver counts the abandoned reservations that are still unfinished.
 	LeftOver int64
-	// LookedUp counts the look-ups of uncertain effects that their provider answered.
+	// LookedUp counts how often a provider answered a look-up of an uncertain effect.
 	LookedUp int64
 	// Unknown counts, by kind, the reservations that were skipped because this host has no policy for them.
 	Unknown map[string]int64
@@ -112,8 +112,8 @@ func (r *SweepReport) countWithdrawal(stateAfter ledger.State, reason message.Wo
 	}
 }
 
-// WatchClock keeps calls in flight from counting as abandoned after the database's clock was set forward. See
-// [ledger.Ledger.WatchClock].
+// WatchClock checks whether the database's clock was set forward. If so, it extends the reservations, so that calls in
+// flight do not count as abandoned. See [ledger.Ledger.WatchClock].
 func (s *Sender) WatchClock(ctx context.Context) error {
 	return s.Ledger.WatchClock(ctx, policiesByKind(s.Rules))
 }

@@ -118,8 +118,8 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 	return work, nil
 }
 
-// assumeWanted treats a reserved effect as wanted when no handler can say whether it is. It adds the effect, with the
-// content from the ledger, to the event's wanted effects. The effect then passes the gate like any other.
+// assumeWanted adds a reserved effect to its event's wanted effects, with the content from the ledger. It is used when
+// no handler can tell whether the effect is still wanted. The effect then passes the gate like any other.
 func (r *Run) assumeWanted(event *projection.Event, reservation abandonedReservation) {
 	isCorrection := r.Corrections[reservation.Kind] != ""
 	if reservation.Content == nil || isCorrection || r.indexOfWanted(event, reservation.Key) >= 0 {
@@ -161,9 +161,11 @@ func indexOfEvent(chunk []projection.Event, id string) int {
 	return slices.IndexFunc(chunk, func(event projection.Event) bool { return event.ID == id })
 }
 
-// restrictToSwept makes sure that a sweep sends only the effects whose abandoned reservations it found, and no new
-// effect or correction. If an effect may already have been sent, or a reviewer has seen it, the content from the ledger
-// replaces the handler's present content.
+// restrictToSwept limits a sweep to the abandoned reservations that it found. The sweep must not send any new effect or
+// correction.
+//
+// The function also makes an effect use the content from the ledger instead of the handler's current content, in two
+// cases: the effect may already have been sent, or a reviewer has seen the stored content.
 func (w *chunkWork) restrictToSwept() {
 	if w.swept == nil {
 		return

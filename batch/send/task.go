@@ -34,10 +34,10 @@ const (
 type taskRole byte
 
 const (
-	// roleOwned marks an effect that is sent and counted with the current chunk.
+	// roleOwned marks an effect that the current chunk sends and counts.
 	roleOwned taskRole = iota
-	// roleObserved marks an effect that is not sent with the current chunk. Its status is still read, because an effect
-	// with [roleOwned] may be its follower or its correction.
+	// roleObserved marks an effect that the current chunk does not send. The effect's status is still read, because the
+	// chunk may send a follower or a correction of this effect.
 	roleObserved
 )
 
@@ -57,7 +57,7 @@ type effectTask struct {
 	// These fields hold what was read from the ledger.
 	status  ledger.Status
 	orphans *eventOrphans // The orphans are nil if the effect's event has none.
-	// resend is set if a reviewer has allowed a resend whose content differs from the handler's present one.
+	// resend is set if a reviewer has released the effect for a resend, but the handler now returns different content.
 	resend             *reviewerResend
 	correctionsChecked bool
 

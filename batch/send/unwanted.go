@@ -11,10 +11,10 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// retractableKinds returns the kinds under which the run searches the ledger for unwanted effects, which are effects
-// that the handler no longer returns. An ordinary replay looks for them only to retract them, so it searches only the
-// kinds that have a retraction. A check also reports unwanted effects that cannot be retracted, so it searches all
-// kinds that its handler sends.
+// retractableKinds returns the kinds to search when the run looks for unwanted effects in the ledger. An effect is
+// unwanted if the handler no longer returns it. An ordinary replay can only retract such effects, so it searches just
+// the kinds that have a retraction. A check reports every unwanted effect, so it searches all kinds that its handler
+// sends.
 func (s *Sender) retractableKinds(run *Run) []string {
 	if len(run.Corrections) == 0 && !run.Checks {
 		return nil
@@ -83,8 +83,8 @@ func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.
 	return sent, maybeSent, nil
 }
 
-// newMaybeSentTask returns the task for an unwanted effect that is uncertain or reserved. A reserved one is dropped, so
-// that nobody retries it.
+// newMaybeSentTask returns the task for an unwanted effect that may have been sent. The ledger shows such an effect as
+// uncertain or reserved. If the effect is reserved, the task is marked as dropped, so that nobody retries the call.
 func newMaybeSentTask(run *Run, eventIndex int, rule replay.Rule, entry ledger.Entry) effectTask {
 	task := effectTask{
 		eventIndex: eventIndex, rule: &rule, outcome: outcomeUncertain,

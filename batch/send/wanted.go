@@ -7,8 +7,8 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// outcomeByRule returns the outcome of an effect that the rule of its kind excludes. It returns outcomeUnsent if the
-// rule allows the effect.
+// outcomeByRule applies a kind's rule to an effect, and returns whether the effect is suppressed or superseded. If the
+// effect may be sent, the result is outcomeUnsent.
 func outcomeByRule(rule *replay.Rule, event *projection.Event) effectOutcome {
 	stateIsNewer := event.Fate == projection.Newer || event.Overtaken
 	switch {
@@ -64,8 +64,8 @@ func wantedTasks(execution string, rules map[string]replay.Rule, chunk []project
 	return tasks
 }
 
-// barDirectCorrections bars the effects that a handler returns under a kind which is configured as a correction or
-// retraction. Their keys could collide with those of real corrections.
+// barDirectCorrections keeps a handler from returning corrections itself. It bars an effect if the effect's kind is
+// configured as a correction or retraction. The key of such an effect could collide with the key of a real correction.
 func barDirectCorrections(run *Run, tasks []effectTask) {
 	if len(run.Corrections) == 0 {
 		return

@@ -11,14 +11,15 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// withdrawalReasons maps the keys of effects that must not be sent any more to the reason.
+// withdrawalReasons says why effects must no longer be sent. It maps each effect's key to the reason.
 type withdrawalReasons map[string]message.Word
 
 // withdrawalLog tracks which effects of a chunk have yet to be withdrawn, and which have been withdrawn.
 type withdrawalLog struct {
 	requested withdrawalReasons
 	made      withdrawalReasons
-	// stateAfter has the state of each withdrawn effect's row in the ledger. It is empty if there is no row any more.
+	// stateAfter maps each withdrawn effect's key to its state in the ledger. The state is "" if the effect no longer
+	// has a ledger row.
 	stateAfter map[string]ledger.State
 }
 
@@ -36,10 +37,10 @@ func (l *withdrawalLog) request(key string, reason message.Word) {
 
 const withdrawSQL = `select efeito_retira($1, $2, $3), efeito_seguido($1, $4)`
 
-// withdrawEffects withdraws effects in the database, and returns the ledger rows that they still have afterwards.
+// withdrawEffects withdraws effects in the database. It returns the ledger rows that remain for those effects.
 //
-// A follower may be withdrawn because a reviewer discarded its prerequisite. The database marks such prerequisites, so
-// that the discard can no longer be undone.
+// A follower may be withdrawn because a reviewer discarded its prerequisite. The reviewer's decision must then be
+// final, so the database marks each effect in discardedPrerequisites to prevent an undo.
 func (s *Sender) withdrawEffects(ctx context.Context, execution string, effects withdrawalReasons,
 	discardedPrerequisites []string,
 ) (map[string]ledger.Entry, error) {
@@ -66,9 +67,9 @@ func (s *Sender) withdrawEffects(ctx context.Context, execution string, effects 
 	return remaining, err
 }
 
-// requestWithdrawals selects the effects to withdraw: those that must not be sent, and that were reserved or have
-// waited in the queue. The follower of a discarded prerequisite is selected even if it was never reserved or queued.
-// Without a recorded withdrawal, a later check would report that follower as missing.
+// requestWithdrawals selects the effects to withdraw. An effect that must not be sent normally needs a withdrawal only
+// if it was reserved or queued. The follower of a discarded prerequisite always needs one. Otherwise a later check
+// would report the follower as missing.
 func (w *chunkWork) requestWithdrawals() (discardedPrerequisites []string) {
 	hasWaited := make(map[string]bool, len(w.waitedBefore()))
 	for _, effect := range w.waitedBefore() {

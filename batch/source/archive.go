@@ -125,9 +125,11 @@ func (b *messageBatch) usesNumberAsPosition(row *decode.Row) bool {
 	return row.Position != 0 && row.Position == b.messageOf(row).Number
 }
 
-// mostRolledBack limits how many consecutive serial numbers of a source table are assumed to have been used up by
-// rolled-back transactions. If at most this many consecutive numbers have no row, their positions are recorded as
-// having no event. If more are missing, their positions stay a gap in the archive.
+// mostRolledBack is the longest series of missing serial numbers that is attributed to rollbacks. A rolled-back
+// transaction uses up numbers in a source table, but leaves no rows.
+//
+// The positions of a series up to this length are recorded as vacant, so that nobody waits for events there. A longer
+// series stays a gap in the archive.
 const mostRolledBack = 1024
 
 // vacantPositions returns the positions at which the source is known to have no event, so that nobody waits for one
@@ -155,7 +157,7 @@ const recordPositionsSQL = `
 		-- If a new range begins right after a stored range, the stored range is extended and no row is inserted.
 		update fonte_trecho stored set ate = fresh.ate from added fresh
 		where stored.fonte = @source and stored.ate = fresh.de - 1
-			-- Only one pair is considered for joining: the lowest new range, and the last stored range before it.
+			-- Only the lowest new range can extend a stored range. The candidate is the last stored range before it.
 			and stored.de = (select max(de) from fonte_trecho where fonte = @source and de < (@firsts::bigint[])[1])
 			and fresh.de = (@firsts::bigint[])[1]
 		returning fresh.de)

@@ -20,10 +20,10 @@ import (
 // blockingReject is a reject that later messages of its key have to wait for.
 type blockingReject struct {
 	offset string
-	// rank is used to decide whether the reject comes before a given message. For a stored reject of the same source,
-	// it is the reject's place in that source. For a faulty message of the current batch, it is the index or time that
-	// [messageBatch.rankInBatch] returns. For a reject of another source, it is the time that
-	// [messageBatch.timeAcrossSources] returned.
+	// rank tells whether the reject comes before a given message. Its unit depends on where the reject comes from. A
+	// stored reject of this source uses its place in the source. A faulty message in the current batch uses the index
+	// or time from [messageBatch.rankInBatch]. A reject of another source uses the time from
+	// [messageBatch.timeAcrossSources].
 	rank int64
 }
 
@@ -33,8 +33,8 @@ type blockerIndex struct {
 	// byValue has the rejects whose key could not be read. Any field of such a message might hold the key, so the
 	// reject is indexed once for each field, as "path=value".
 	byValue map[string]blockingReject
-	// ofOtherSources has the rejects of other sources by key. They are compared by time, because offsets of different
-	// sources are unrelated.
+	// ofOtherSources has the rejects from other sources, by key. Such a reject blocks the key's messages that have a
+	// later time. Offsets cannot be used here, because the offsets of different sources are unrelated.
 	ofOtherSources map[string]blockingReject
 }
 
@@ -57,9 +57,11 @@ func (x blockerIndex) add(blocker blockingReject, key string, document []byte) {
 	forEachValue(gjson.ParseBytes(document), "", func(path, text string) { keepFirst(x.byValue, path+"="+text) })
 }
 
-// firstOfKey returns the earliest reject that has the same key as the given event. Rejects whose key could not be read
-// are matched by field. For example, if the event's key 17 appears in its field "order", then such a reject matches if
-// its own field "order" is 17 too.
+// firstOfKey returns the earliest reject that has the same key as the given event.
+//
+// If a reject's key could not be read, the function compares the JSON fields of the two messages instead. For example,
+// the event's key is 17, and its message contains "order": 17. The reject matches if its message also contains "order":
+// 17.
 func (x blockerIndex) firstOfKey(row *decode.Row) (first blockingReject, found bool) {
 	first, found = x.byKey[string(row.Order)]
 	if len(x.byValue) == 0 {
@@ -74,8 +76,8 @@ func (x blockerIndex) firstOfKey(row *decode.Row) (first blockingReject, found b
 	return first, found
 }
 
-// valuesLikeKey returns the JSON fields of a message that resemble its event's key, each as "path=value". The mapping
-// may have made the key from any of them.
+// valuesLikeKey guesses which JSON fields of a message the event's key came from. It returns every field whose value
+// resembles the key, as "path=value".
 func valuesLikeKey(row *decode.Row) []string {
 	key := string(row.Order)
 	var names []string
@@ -260,8 +262,9 @@ func (s *readSession) findBlocker(batch *messageBatch, row *decode.Row, inBatch,
 		return blocker, true
 	}
 	if blocker, found := stored.firstOfKey(row); found {
-		// A message that is read for the first time comes after every stored reject, so it is blocked. A message that
-		// is read again may be the rejected message itself or an earlier one, so the ranks have to be compared.
+		// A new message comes after every stored reject, so it is blocked. A message that is read again may be the
+		// reject itself, or may come before the reject. In that case their places in the source table (their ranks)
+		// decide.
 		msg := batch.messageOf(row)
 		isNew := s.mode != modeReread && !msg.Again
 		mayFollowBlocker := blocker.rank < msg.Rank || (blocker.rank == msg.Rank && !msg.Sole)

@@ -18,7 +18,7 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// messageFault says why a message cannot be archived, and has what could be read of its event.
+// messageFault says why a message cannot be archived. It also holds the readable parts of the message's event.
 type messageFault struct {
 	*value.Fault
 	row decode.Row
@@ -56,9 +56,9 @@ func (b *messageBatch) collectFaults(outcomes []archive.Outcome) batchFaults {
 		fault.Fault = &value.Fault{Code: reject.Code, Reason: reject.Why}
 		faults[reject.Line] = fault
 	}
-	// When sources are merged, a batch is archived in several parts, and the events of one faulty message may fall into
-	// different parts. The first of those parts takes the message's entry from b.Rejects and stores the reject. In the
-	// later parts the message has no Fault, and is dropped here.
+	// When sources are pulled together, a batch is archived in several pieces. The events of one faulty message may be
+	// spread over these pieces. Only the first such piece has the message in b.Rejects, and stores the reject. In later
+	// pieces the message's Fault is nil, so the message is dropped here.
 	maps.DeleteFunc(faults, func(_ int64, fault messageFault) bool { return fault.Fault == nil })
 	return faults
 }
@@ -104,9 +104,9 @@ const insertRejectsSQL = `
 	from unnest(@digests::bytea[], @offsets::text[], @codes::text[], @english::text[], @portuguese::text[],
 		@documents::bytea[], @keys::text[], @ids::text[], @blocks::bool[], @ranks::bigint[], @times::bigint[])
 		fresh(resumo, lugar, codigo, english, portuguese, documento, pedido, evento, retem, ordem, passado)
-	-- When a table is read again, a row that was rejected before may be rejected a second time. Normally "on conflict"
-	-- recognizes the duplicate by its hash. If the row was updated in between, its hash has changed, so this condition
-	-- finds the earlier reject by its place, code and event id.
+	-- This condition avoids duplicate rejects when a table is read again. Normally "on conflict" recognizes a duplicate
+	-- by its hash. But an update of the row changes the hash. So the condition finds the earlier reject by its place in
+	-- the table, its error code and its event id.
 	where not (@rereads and exists (
 		select from fonte_mensagem stored
 		where stored.fonte = @source and stored.ordem = fresh.ordem and fresh.ordem <> 0 and stored.lugar = fresh.lugar
@@ -185,9 +185,9 @@ func (b *messageBatch) sortForRetry(faults batchFaults) []int64 {
 	})
 }
 
-// reasonWithRemedy returns the reason why a message was rejected. If the source is a table, it appends advice on which
-// commands to run in two cases: the event's id belongs to a different archived event, or a retried event is rejected as
-// late and its place among the events of its key is unknown.
+// reasonWithRemedy returns the reason why a message was rejected. If the source is a table, two reasons also get advice
+// on which commands to run. The first is that a different archived event already has the event's id. The second is that
+// a retry rejects the event as late, and cannot tell where it belongs among the events of its key.
 func (s *readSession) reasonWithRemedy(fault messageFault) error {
 	switch {
 	case s.config.Topic != "":

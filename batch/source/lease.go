@@ -86,9 +86,9 @@ func (s *readSession) releaseLease(ctx context.Context, pullErr error) error {
 		s.Loss = inBothLanguages(loss.Reason)
 		s.CursorAfterLoss = loss.Resume
 	case errors.As(pullErr, &refusal) && refusal.Code == fourEyesCode:
-		// This database requires two people for sending effects. Events that are fed to the live consumer cause effects
-		// to be sent, so the database has refused to take them from the caller's role. Nothing is wrong with the source
-		// itself, so the error is not stored in the source's status.
+		// This database requires two people to send effects. Feeding events to the live consumer would send effects, so
+		// the database has refused the events from the caller's role. The source itself is fine, so the error is not
+		// stored in the source's status.
 		pullErr = errFourEyes
 	case ctx.Err() == nil:
 		failure = inBothLanguages(pullErr)

@@ -9,8 +9,8 @@ import (
 	"reprise.dev/reprise/batch/internal/merge"
 )
 
-// Together returns linked copies of the given sources. If several of them have events of the same key, those events are
-// archived in the sequence of their times.
+// Together returns copies of the given sources that coordinate their writes to the archive. If several sources have
+// events of the same key, the copies archive those events oldest first.
 //
 // The caller must run all the copies concurrently, with one call of Pull or Follow on each.
 func Together(sources []*Source) []*Source {
@@ -104,8 +104,8 @@ func (b *messageBatch) setItems(items []mergeItem) {
 	}
 }
 
-// splitOff moves the given items into a separate batch, which is archived before the rest. The new batch keeps the old
-// cursor, so nothing is lost if the process dies before the rest is archived.
+// splitOff moves the given items into a new batch, which is archived before the remaining items. The new batch keeps
+// the old cursor. If the process dies between the two batches, the next pull therefore reads the remaining items again.
 func (b *messageBatch) splitOff(items []mergeItem, oldCursor []byte) messageBatch {
 	part := messageBatch{isEarlyPart: true, latestTimes: b.latestTimes, Batch: feed.Batch{
 		Messages: b.Messages, Generation: b.Generation, Unordered: b.Unordered, Cursor: oldCursor, Behind: b.Behind,

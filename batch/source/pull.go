@@ -16,8 +16,9 @@ import (
 
 const longestPauseAfterError = 30 * time.Second
 
-// Pull archives the messages that the source has now. If an open transaction in the source's database keeps it from
-// reading on, it returns early instead of waiting. It calls watch, if not nil, with the report after each batch.
+// Pull archives the messages that the source has now. An open transaction in the source's database can block further
+// reading. Pull then returns early instead of waiting. The optional callback watch receives the report after each
+// batch.
 //
 // Pull returns [replay.ErrHeld] if another process is pulling the source. Other errors are returned and also stored, so
 // that the source's status can show them.
@@ -83,9 +84,9 @@ func (s *readSession) pullBatches(ctx context.Context, once bool, watch func(Rep
 	s.latestTime = s.LatestEventTime
 	s.previousTime = s.LatestEventTime
 
-	// When sources are pulled together, a source that has caught up keeps reading. It may still receive an event that
-	// must be archived before an event of another source. If once is set, the merger ends the reading by cancelling
-	// readCtx when all the sources have caught up.
+	// When sources are pulled together, each source keeps reading after it has caught up. The source may still receive
+	// an event that must be archived before another source's event. In a one-time pull, the merger cancels readCtx as
+	// soon as all sources have caught up.
 	readCtx, stop := s.merger.Join(ctx, once, s.Backfilled)
 	defer stop()
 	stopAtEnd := once && s.merger == nil
@@ -104,10 +105,10 @@ func (s *readSession) pullBatch(ctx context.Context, batch messageBatch, once bo
 	waitReason := message.Of(batch.Waiting)
 	nothingChanged := len(batch.Messages) == 0 && bytes.Equal(batch.Cursor, s.Cursor) &&
 		waitReason.Equal(s.report.Waiting)
-	// The source's row in the table fonte has the lease, and records when the source last caught up. While the source
-	// is idle, Follow updates that row only if the lease is due for renewal, or if a replay may be waiting for the
-	// source to catch up. Pull always updates the row, because it runs only once and has no later chance to record that
-	// the source has caught up.
+	// An idle source can usually skip the update of its row in the table fonte. That row holds the lease, and records
+	// when the source last caught up. So Follow still updates the row if the lease is due for renewal, or if a replay
+	// may be waiting for the source to catch up. Pull always updates the row, because it runs only once and gets no
+	// later chance.
 	skipsWrite := !once && nothingChanged && time.Since(s.cursorWrittenAt) < renewLeaseEvery && !s.mayBeAwaited(ctx)
 	s.report.Behind = batch.Behind
 	s.report.Waiting = waitReason

@@ -28,15 +28,15 @@ var errReadTimeout = bilingual.Errorf(
 type messageBatch struct {
 	feed.Batch
 	importer.Decoded
-	// roundBegan is when the reader was opened, or when it resumed reading after it last caught up. readEnded is when
-	// this batch had been read and decoded.
+	// roundBegan is when the current round of reading began. A round begins when the reader is opened, and each time
+	// the reader resumes after catching up. readEnded is when reading and decoding finished for this batch.
 	roundBegan, readEnded time.Time
 	// isEarlyPart marks a part that was split off a batch, and is archived before the rest.
 	isEarlyPart bool
 	// latestTimes has one entry for each message: the latest event time seen in the source up to and including that
 	// message.
 	latestTimes []int64
-	// retried has the stored reject of each message in a retry. It is nil otherwise.
+	// retried is set only if the batch is a retry of rejects. It has the stored reject for each message.
 	retried []Reject
 }
 

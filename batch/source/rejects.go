@@ -21,8 +21,8 @@ type Reject struct {
 	Reason   message.Message
 	Document string
 
-	// rank is the message's place in the sequence of a source table, or 0 for a topic. number is the number that the
-	// reject got when it was stored. Rejects are sorted by rank, and then by number.
+	// Rejects are sorted by rank, and then by number. The rank is the message's place in its source table, or 0 for a
+	// topic. The number is assigned when the reject is stored.
 	rank, number int64
 	generation   string
 	key          string // The key is empty if it could not be read.
@@ -157,9 +157,9 @@ func (s *Source) Holds(ctx context.Context) (holds bool, err error) {
 const dismissSQL = `
 	update fonte_mensagem reject set documento = null, motivo = null
 	where fonte = @source and documento is not null and (lugar = any(@offsets::text[])) is not false
-		-- A valid message that waits behind a faulty one is stored as a reject too, with the code 'held'. It is
-		-- dismissed only if the person names its offset. If the cursor column is a timestamp, a faulty message may have
-		-- the same offset. In that case only the faulty message is dismissed.
+		-- A valid message that waits behind a faulty one is stored as a reject too, with the code 'held'. A held
+		-- message is dismissed only if the person names its offset. Messages can share an offset if the cursor column
+		-- is a timestamp. If a held message and a faulty one share the named offset, only the faulty one is dismissed.
 		and (codigo <> 'held' or (@offsets is not null and not exists (
 			select from fonte_mensagem other
 			where other.fonte = @source and other.lugar = reject.lugar and other.documento is not null

@@ -22,9 +22,10 @@ type Report struct {
 	Ignored int64
 	// Rejected counts the messages that were stored as rejects.
 	Rejected int64
-	// Held counts those of the new rejects that only wait for an earlier reject of their key.
+	// Held counts the messages that were rejected only because they must wait for an earlier reject with the same key.
 	Held int64 `json:",omitempty"`
-	// RejectedBefore counts the messages that were read again, and are rejects already or were dismissed.
+	// RejectedBefore counts the reread messages that an earlier read had already rejected. It includes dismissed
+	// rejects.
 	RejectedBefore int64 `json:",omitempty"`
 
 	// Muted counts the new events that the live consumer will skip although the source has feed_live set, because they

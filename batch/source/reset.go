@@ -82,7 +82,8 @@ func (s *Source) rehearseReset(ctx context.Context, how Resetting) error {
 	return err
 }
 
-// ownPositionsSQL returns the positions of a source's events, or null if they are unknown, and the state of its lease.
+// ownPositionsSQL returns the positions of a source's events, the holder of the source's lease, and whether the lease
+// is still valid. The positions are null if they are unknown.
 const ownPositionsSQL = `
 	select case
 		when source.importados <= recorded.events then recorded.positions

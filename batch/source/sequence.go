@@ -9,17 +9,18 @@ import (
 	"reprise.dev/reprise/batch/importer/decode"
 )
 
-// unknownPredecessors is a special value of a reject's latestTime. That field normally has the latest event time in the
-// source up to the rejected message. If a table's serial numbers do not show which rows came first, that time is
-// unknown, and this value is stored instead.
+// unknownPredecessors is stored in a reject's latestTime when it is unknown which rows came before the reject. That
+// happens if a table's serial numbers do not reflect the sequence of its rows. Normally latestTime is the latest event
+// time among the source's messages up to the reject.
 const unknownPredecessors = -1
 
-// placeEvents records in each event the latest time among the events that precede it in the source.
+// placeEvents notes in each event what time the source had reached before that event. This is the latest time among the
+// preceding events.
 //
-// The archive needs that time when an event without a version is older than the newest archived event of its key.
-// Suppose that the new event is from 10:00, and the archived one from 10:05. If the source had already reached 10:05
-// before the new event, the archived event counts as a predecessor, and the new event gets the next version. If the
-// source had only reached 10:02, the new event is rejected as late.
+// The archive uses that time to decide whether an event without a version has come too late. Suppose that a new event
+// is from 10:00, and its key already has an archived event from 10:05. If the source had reached 10:05, the archived
+// event counts as a predecessor, and the new event gets the next version. If the source had only reached 10:02, the new
+// event is rejected as late.
 func (s *readSession) placeEvents(batch *messageBatch) {
 	batch.latestTimes = slices.Repeat([]int64{s.latestTime}, len(batch.Messages))
 	now := time.Now().UnixMicro()
@@ -56,18 +57,17 @@ func (s *readSession) placeEvent(batch *messageBatch, row *decode.Row, now int64
 	}
 	resolveRepeatedHour(row, previousTime, now)
 
-	// msg.Late means that the row has appeared at a serial number that the cursor had already passed. If the row's
-	// event time is not before the source's first pull, the row counts as a new event. An older row that the reader has
-	// marked as backfill is assumed to have been restored by somebody, and stays history.
+	// A late row appears at a serial number that the cursor has already passed. The reader may have marked the row as
+	// Backfill, which makes it history. If the event occurred at or after the source's first pull, the row is new, so
+	// clear the mark. An older row keeps the mark, because somebody has presumably restored it.
 	if msg.Late && row.At.Micros >= s.FirstPulledAt.UnixMicro() {
 		msg.Backfill = false
 	}
 	if row.Place == nil {
 		return
 	}
-	// A position that is derived from the message's offset could lie before the live consumer's checkpoint, in the part
-	// of the archive that the consumer has already read. The position is therefore cleared, which makes the archive
-	// give the event the next position at its end.
+	// Clear the position, so that the archive appends the event at its end. A position derived from the message's
+	// offset could lie before the live consumer's checkpoint. The consumer has already read that part of the archive.
 	row.Position = 0
 	row.Own = false
 	if !batch.Unordered {
@@ -91,9 +91,9 @@ func (b *messageBatch) placeAsNewest() {
 // which its transaction began, so times are not strictly ascending.
 const toleratedSkew = int64(time.Minute / time.Microsecond)
 
-// resolveRepeatedHour chooses the instant for a local time that occurs twice because the clocks were set back. It
-// normally keeps the first occurrence. If that would make time run backwards, as when a row at 02:10 follows a row at
-// 02:55, it takes the second occurrence, unless that is still in the future.
+// resolveRepeatedHour decides which instant a row's local time stands for. When the clocks are set back, the same local
+// time occurs twice. The first occurrence is the default. But it can make time run backwards, as when a row at 02:10
+// follows a row at 02:55. The row then gets the second occurrence, unless that instant is still in the future.
 func resolveRepeatedHour(row *decode.Row, previousTime, now int64) {
 	first := row.At.Micros
 	second := row.OtherAt
@@ -123,11 +123,11 @@ func (b *messageBatch) timeAcrossSources(index int64, row *decode.Row) int64 {
 
 func compareTimes(a, b decode.Row) int { return cmp.Compare(a.At.Micros, b.At.Micros) }
 
-// sortByTime sorts a batch's events by time. This is needed if the table's writers reserve serial numbers in blocks, so
-// that a later row can have a lower number.
+// sortByTime sorts a batch's events by time, if any of them lacks a version. A table's writers may reserve serial
+// numbers in blocks. A later row can then have a lower number, so the numbers do not give the right sequence.
 //
-// It also gives all messages the same rank. A retry reads rejects by rank, and would otherwise put them back in the
-// sequence of their serial numbers.
+// The function always gives all messages the same Rank. A retry sorts rejects by that field, so the original ranks
+// would bring back the sequence of the serial numbers.
 func (b *messageBatch) sortByTime() {
 	var highestRank int64
 	for _, msg := range b.Messages {
@@ -145,9 +145,9 @@ func (b *messageBatch) sortByTime() {
 	})
 }
 
-// sortRetriedByTime sorts retried rejects by time, if they come from a table in which a later row can have a lower
-// serial number. The rejects were already sorted by time when they were stored. They are sorted again because a
-// corrected mapping may now decode times that were unreadable then.
+// sortRetriedByTime sorts retried rejects by event time. It applies only to source tables in which a later row can have
+// a lower serial number. The rejects were sorted when they were stored, but some times may have been unreadable then.
+// If the source's mapping has been fixed since, those times may be readable now.
 func (b *messageBatch) sortRetriedByTime() {
 	hasKnownPlace := func(row decode.Row) bool { return b.retried[row.Line.Number].latestTime != unknownPredecessors }
 	rows := b.Rows

@@ -30,8 +30,8 @@ type readSession struct {
 	stream   *importer.Stream
 	appender archive.Appender
 	settings map[string]string
-	// settingsChange says how this host's settings differ from those with which the source's events were archived. It
-	// is nil if they are the same, or if there are no events yet.
+	// settingsChange says how this host's settings differ from the settings used to archive the source's events. It is
+	// nil if the settings are the same, or if the source has no events yet.
 	settingsChange error
 
 	// latestTime is the maximum of all event times so far. previousTime is the time of the event that was read last.

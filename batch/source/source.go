@@ -16,8 +16,8 @@ import (
 	"reprise.dev/reprise/batch/process"
 )
 
-// ErrStopped means that a source waits for a person, because messages may have been lost or its settings differ from
-// those with which its events were archived. See [Source.Accept].
+// ErrStopped means that a source waits for a person. Either messages may have been lost, or the source's settings have
+// changed since its events were archived. See [Source.Accept].
 var ErrStopped = errors.New("the source waits for a person")
 
 // Source is a table or topic.
@@ -50,7 +50,7 @@ type sourceRow struct {
 	// LatestEventTime is in Unix microseconds. It is 0 until the source has had an event.
 	LatestEventTime int64
 	FirstPulledAt   time.Time
-	// Loss says, in English and in Portuguese, why messages may have been lost. It stops the source.
+	// Loss says why messages may have been lost, in English and in Portuguese. The source is stopped while Loss is set.
 	Loss []string
 	// CursorAfterLoss is where the source goes on once a person has accepted the loss.
 	CursorAfterLoss []byte

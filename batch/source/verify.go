@@ -22,7 +22,7 @@ type Verification struct {
 	Different int64
 	// Rejected counts the messages that are rejects, or were dismissed or erased.
 	Rejected int64
-	// Examples has the first of the missing and different messages.
+	// Examples lists the first messages that were found missing or different, up to mostExamples.
 	Examples []Reject
 	// Behind estimates the number of messages that remain to be read.
 	Behind int64 `json:"-"`
@@ -89,8 +89,9 @@ const knownRejectsSQL = `
 	select asked.ordinal, true
 	from unnest(@indexes::bigint[], @digests::bytea[], @ranks::bigint[], @ids::text[]) asked(ordinal, digest, rank, id)
 	where (select true from fonte_mensagem reject where reject.fonte = @source and reject.resumo = asked.digest)
-		-- A reject is also matched by its rank and event id, because the row's hash may have changed since the
-		-- rejection. For example, an outbox may have marked the row as published.
+		-- A row's hash may have changed since the row was rejected. For example, an outbox may have marked the row as
+		-- published. So a reject is also matched by its event id and rank. The rank is the row's place in the sequence
+		-- of the source table.
 		or (asked.rank <> 0 and (select true from fonte_mensagem reject
 			where reject.fonte = @source and reject.ordem = asked.rank
 				and reject.evento_id is not distinct from nullif(asked.id, '') limit 1))`

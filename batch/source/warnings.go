@@ -10,7 +10,8 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// warnOfBatch puts the first warning about a batch into the report, and logs it unless it is the same as before.
+// warnOfBatch reports and logs the first warning about a batch. It skips that warning if the report already shows the
+// same one.
 func (s *readSession) warnOfBatch(batch messageBatch) {
 	warning := message.Of(cmp.Or(batch.Batch.Warning, batch.findBackwardTime(), batch.Decoded.Warning))
 	if !warning.IsZero() && !warning.Equal(s.report.Warning) {
@@ -20,8 +21,8 @@ func (s *readSession) warnOfBatch(batch messageBatch) {
 	s.warnOfTies(batch.countTies())
 }
 
-// findBackwardTime returns a warning if serial numbers and times disagree about the sequence of two rows of the same
-// key. It tolerates a difference of up to the usual duration of a transaction.
+// findBackwardTime returns a warning if a row has a higher serial number than the previous row of its key, but an
+// earlier time. It tolerates a step back in time that is within the usual duration of a transaction.
 func (b *messageBatch) findBackwardTime() error {
 	const usualTransaction = int64(10 * time.Second / time.Microsecond)
 	if b.Unordered || slices.IsSortedFunc(b.Rows, compareTimes) {

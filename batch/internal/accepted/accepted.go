@@ -1,18 +1,20 @@
-// Package accepted reads and stores what people decided about a handler's results: the changes of code that they
-// accepted, and the rows that they overrode. A decision stores values, never a permission to differ. Package projection
-// lays these values over the handler's results, so that nothing else has to know of decisions.
+// Package accepted reads and stores what people decided about a handler's results. A person can accept a change of
+// code, or override rows. A decision stores the exact values that count as right. It never allows arbitrary
+// differences. Package projection replaces the handler's values with the stored ones, so no other code has to know
+// about decisions.
 //
 // # The states of a decision
 //
-// An acceptance is in force at once, and for good. Until [StoreValues] has copied its values, they are read from the
-// rows as they stand. An override may first wait for a second person. It is then in force until somebody lifts it.
+// An acceptance takes effect immediately and is permanent. [StoreValues] copies the accepted values from the state's
+// rows. Until that copy is made, the values are read directly from those rows. An override may have to wait for a
+// second person. It is then in force until somebody lifts it.
 //
 // # An example
 //
-// A balance is 100, the rate doubles, and a person accepts that from now on. The acceptance stores 100 for the key at
-// its present version. A later fold computes 200 up to that version, takes the stored 100 instead, and goes on from
-// there. The ledger already has the values of the effects that were sent, so for those the acceptance only names the
-// members.
+// A balance is 100. New code doubles the rate, and a person accepts that change from now on. The acceptance stores 100
+// for the key at its current version. A later fold computes 200 at that version, replaces it with the stored 100, and
+// continues from there. For sent effects, the acceptance stores only the names of the members, because the ledger
+// already has their values.
 package accepted
 
 import (
@@ -67,15 +69,16 @@ type Acceptance struct {
 	// read from the team's table.
 	Stored bool
 
-	// InForceSince is when the acceptance came into force. An effect that was first reserved after this time already
-	// has the new code's values, so the acceptance does not apply to that effect. There is one exception. If the
-	// acceptance has stored the key's row at the version of the effect's event or a later one, the acceptance applies
-	// to the effect too, because the effect must agree with that row.
+	// InForceSince is when the acceptance came into force. Effects first reserved after this time already have the new
+	// code's values, so the acceptance normally does not apply to them.
+	//
+	// However, an effect must agree with its key's row. The acceptance may have stored that row at the event's version
+	// or a later one. In that case the acceptance applies to the effect too.
 	InForceSince time.Time
 }
 
-// Override holds the values that a person has declared right for one key at one version. They come either from an
-// override or from an acceptance.
+// Override holds the values that a person has declared right for one key at one version. The type is used for both
+// overrides and acceptances.
 type Override struct {
 	Key      string
 	Decision int64
@@ -124,13 +127,14 @@ const (
 		from unnest(@keys::text[]) asked(chave)
 		cross join lateral (select * from excecao_valor where chave = asked.chave offset 0) kept
 		join excecao decision on decision.numero = kept.excecao
-		-- A value that a replay has rewritten on purpose no longer counts.
+		-- A person can approve an apply that rewrites accepted results. Skip the accepted values that such an apply has
+		-- replaced.
 		where kept.regravado_por is null and` + isInForceSQL
 )
 
-// Read reads a handler's acceptances, and the accepted or overridden values of the keys that the callback returns. The
-// callback is called only if there is an override, or an acceptance of state columns. The table is nil for a handler
-// without a state.
+// Read reads a handler's acceptances. If the handler has an override or accepted state columns, Read also reads the
+// overridden or accepted values. Only then does Read call keys, to learn which keys to look up. Pass a nil table for a
+// handler without a state.
 func (c Changes) Read(ctx context.Context, q db.Querier, handler string, table *state.Table, keys func() []string) (
 	Decisions, error,
 ) {
@@ -181,24 +185,26 @@ func (c Changes) readDecisions(ctx context.Context, q db.Querier, handler string
 	return d, nil
 }
 
-// KeepsRow reports whether the acceptance has stored the key's row at the given version or a later one.
+// KeepsRow reports whether the acceptance has stored values for the key's state row. Only values for the given version
+// or a later one count.
 func (d Decisions) KeepsRow(a Acceptance, key string, version int64) bool {
 	return slices.ContainsFunc(d.Overrides[key], func(o Override) bool {
 		return o.Decision == a.Number && o.Version >= version
 	})
 }
 
-// SomeStepKeepsRow reports whether any acceptance of a change has stored a key's row at the given version or a later
-// one.
+// SomeStepKeepsRow reports whether a key's row was stored when the change was accepted. A change can be accepted in
+// several steps, and any step counts. The stored row must have the given version or a later one.
 func (d Decisions) SomeStepKeepsRow(change int64, key string, version int64) bool {
 	return slices.ContainsFunc(d.Acceptances, func(a Acceptance) bool {
 		return a.Change == change && d.KeepsRow(a, key, version)
 	})
 }
 
-// RowComesLater reports whether a person accepted state columns of the given change before the live consumer had
-// processed the event with the given key, version and position. In that case the row for the event had not been written
-// yet, and the acceptance had no old values to store for that version. So the row gets the values of the new code.
+// RowComesLater reports whether an event's row was still unwritten when a person accepted state columns of the change.
+// That is the case if the live consumer had not processed the event yet. The acceptance then had no old values to store
+// for that version, so the row gets the values of the new code. The arguments key, version and position describe the
+// event.
 func (d Decisions) RowComesLater(change int64, key string, version, position int64) (comesLater bool) {
 	for _, a := range d.Acceptances {
 		if a.Change != change || !a.keepsColumns() {

@@ -14,26 +14,30 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// Content is what a sent effect should contain, given that a person has accepted some of its members as they were sent.
+// Content is the expected content of a sent effect after a person has accepted some of the sent values.
 type Content struct {
 	JSON json.RawMessage
-	// Stays says that the effect differs in accepted members only, so it is right as it was sent.
+	// Stays says that the effect is right as it was sent. The sent content differs from the handler's result only in
+	// accepted members.
 	Stays bool
-	// Reworded names the members that a correction takes from the current code, although their sent values were
-	// accepted. These are texts and newly added members. For example, a correction of the amount from 10 to 12 cannot
-	// repeat the old text "You earned 10".
+	// Reworded names the accepted members that a correction must take from the current code. Accepted members normally
+	// keep their sent values, but texts and newly added members cannot. For example, a correction of the amount from 10
+	// to 12 cannot repeat the old text "You earned 10".
 	Reworded []string
-	// Held says that the effect needs a correction, but that the correction must not be sent because its text would
-	// contradict accepted numbers. For example, a mail was sent with the amount 10, a person has accepted that amount,
-	// and the current code computes 20. A correction of another member would carry the accepted amount 10, but would
-	// take the text "You earned 20" from the current code.
+	// Held says that the effect needs a correction, but the correction's text would contradict accepted numbers. Such a
+	// correction must not be sent.
+	//
+	// For example, a mail was sent with the amount 10, and a person has accepted that amount. The current code computes
+	// 20. Now another member needs a correction. That correction would combine the accepted amount 10 with the new text
+	// "You earned 20".
 	Held bool
 }
 
-// ExpectContent returns the content that the handler computes now, but with the accepted members as they were sent.
+// ExpectContent returns the content that an effect should have. Accepted members keep the values that were sent. All
+// other members get the values that the handler computes now.
 //
-// There is one exception. If another member needs a correction, an accepted text of several words is taken from the
-// present code, because the old text may quote the wrong amount.
+// Texts with more than one word are an exception when the effect needs a correction. The old text may quote the wrong
+// amount. So the correction uses the handler's new text, even if the old one was accepted.
 func ExpectContent(told, computed json.RawMessage, members []string) Content {
 	isAccepted := func(name string) bool {
 		return slices.Contains(members, name) || slices.Contains(members, change.Any)
@@ -107,9 +111,11 @@ func (d Difference) isSentence() bool {
 	return hasWords(d.Recorded) || hasWords(d.Computed)
 }
 
-// withSentValues returns the computed JSON value, with each of the listed members replaced by its value in told, the
-// content that was sent. It calls itself for nested values, with name as their path. It returns "" for a listed member
-// that told lacks, so that the member is omitted.
+// withSentValues returns the computed JSON value, with the listed members reset to the values that were sent. The
+// argument told is the sent content.
+//
+// The function calls itself for nested values, and the argument name is the current value's path. If the sent content
+// lacks a listed member, the call for that member returns "", and the member is omitted.
 func withSentValues(name string, told, computed gjson.Result, members []string) string {
 	if name != "" && slices.Contains(members, name) {
 		return told.Raw

@@ -18,9 +18,9 @@ import (
 // absent.
 type Difference struct{ Member, Recorded, Computed string }
 
-// OfContents returns the members that differ between told, the content that an effect was sent with, and truth, the
-// content that it should have. If the effect is not wanted at all, truth is nil. If the ledger has only a hash of the
-// sent content, told is nil.
+// OfContents compares two contents of an effect, and returns the members that differ. The argument told is the content
+// that was sent, or nil if the ledger has only its hash. The argument truth is the right content, or nil if the effect
+// is unwanted.
 func OfContents(told, truth json.RawMessage) []Difference {
 	switch {
 	case truth == nil:

@@ -19,9 +19,9 @@ import (
 const keysAtOnce = 20_000
 
 const (
-	// standingSQL reads from the team's table the current values that an acceptance has to keep. It is a format string,
-	// which [standingRows] fills in. Writing "posicao + 0" stops the planner from using the index on positions, so that
-	// it uses the index on keys.
+	// standingSQL reads the values that an acceptance has to keep. It takes them from the current rows in the team's
+	// table. The statement is a format string for [standingRows]. The expression "posicao + 0" makes the planner use
+	// the index on keys instead of the index on positions.
 	standingSQL = `
 		select standing.* from (%s) standing
 		where case when %t
@@ -29,8 +29,8 @@ const (
 			-- acceptance was made.
 			then exists (select from evento_arquivado event where event.pedido_id = standing.key
 				and event.posicao + 0 <= @up_to offset 0)
-			-- For a state that is not a fold, the acceptance stores a row's values unless the event that wrote the row
-			-- was archived after the acceptance was made.
+			-- For any other state, the acceptance looks at the event that wrote the row. If that event was archived
+			-- after the acceptance, the row is skipped. Otherwise the row's values are stored.
 			else not exists (select from evento_arquivado event
 				where event.pedido_id = standing.key and event.versao = standing.version and event.posicao + 0 > @up_to
 				offset 0) end`
@@ -43,7 +43,8 @@ const (
 		select numero as number, membros as members, ate as up_to from excecao
 		where manipulador = $1 and guardada_em is null order by numero`
 
-	// keysSQL reads the next page of the keys that had an event of the handler at the time of the acceptance.
+	// keysSQL reads the next page of keys for an acceptance. A key is included if it already had an event for the
+	// handler when the change was accepted.
 	keysSQL = `
 		select distinct pedido_id from evento_arquivado
 		where pedido_id > $1 and tipo = any($2::text[]) and posicao + 0 <= $3 order by pedido_id limit $4`
@@ -94,9 +95,9 @@ func Pick(image json.RawMessage, columns []string) (json.RawMessage, error) {
 	return json.Marshal(all)
 }
 
-// StoreValues copies the current values of the accepted columns from the team's table, for each of a handler's
-// acceptances that has not stored them yet. The table is nil for a handler without a state. The callback watch, which
-// may be nil, receives the number of keys processed so far.
+// StoreValues stores the values that a handler's acceptances keep. For each acceptance, it copies the accepted columns
+// from the team's table as they are now. It skips an acceptance whose values are already stored. Pass a nil table for a
+// handler without a state. The optional callback watch receives the number of keys processed so far.
 func StoreValues(ctx context.Context, tx pgx.Tx, handler string, types []string, table *state.Table,
 	watch func(keys int64),
 ) error {
@@ -127,7 +128,7 @@ func (a Acceptance) storeValues(ctx context.Context, tx pgx.Tx, types []string, 
 			return err
 		}
 		isLast := len(keys) < keysAtOnce
-		// The database returns false if another runner has stored the values meanwhile.
+		// wasOpen is false if another runner has stored the values in the meantime.
 		var wasOpen bool
 		err = tx.QueryRow(ctx, fmt.Sprintf(storeValuesSQL, standingRows(table)), pgx.StrictNamedArgs{
 			"keys": validKeys(table, keys), "up_to": a.UpTo, "decision": a.Number, "is_last_page": isLast,

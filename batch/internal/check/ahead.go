@@ -11,13 +11,14 @@ import (
 	"reprise.dev/reprise/batch/internal/scopesql"
 )
 
-// This file finds rows of the team's table that are ahead of the archive. A simulation skips a row whose version is
-// higher than those of the simulated events, on the assumption that a later event wrote it. If the archive lacks that
-// event, it may just have reached the live consumer first. So the verdict records the row, and reports it only if the
-// event does not arrive in time.
+// This file finds rows of the team's table that are ahead of the archive.
 //
-// The statements in this file are format strings. They take the name of the team's table, the condition that joins it
-// to an event, and the name of its version column.
+// A simulation skips a row that is newer than the simulated events. It assumes that a later event wrote the row. The
+// archive may still lack that event, simply because the event reached the live consumer first. So the verdict records
+// the row, and reports it only if the event does not arrive in time.
+//
+// The statements in this file are format strings with three arguments: the table's name, the condition that joins the
+// table to an event, and the version column's name.
 
 var noteRowsAheadSQL = `
 	update verificacao set adiante = (
@@ -42,14 +43,15 @@ var noteRowsAheadSQL = `
 const countRowsAheadSQL = `
 	with verdict as (select * from verificacao where execucao_id = @check and removida_em is null), ahead as (
 		select event.pedido_id, event.versao::bigint,
-			-- The event may still arrive if the time is not up, and the archive has no later version of the key.
+			-- The event may still arrive if the check was first judged less than archive_lag ago, and the archive has
+			-- no later version of the key.
 			coalesce(clock_timestamp() - verdict.julgada_em, '0') < @archive_lag::interval and not exists (
 				select from evento_arquivado later
 				where later.pedido_id = event.pedido_id and later.versao > event.versao::bigint offset 0) as may_arrive
 		from verdict, jsonb_each_text(verdict.adiante) event(pedido_id, versao),
 			lateral (select * from %[1]s stored where %[2]s offset 0) stored
-		-- A row stops counting as ahead once its event is archived. That event may have the version that the check
-		-- recorded for the row, or the version that the row has now.
+		-- A row stops counting as ahead once its event is archived. The row may have changed since the check recorded
+		-- its version, so look for an event with either the recorded version or the current one.
 		where not exists (select from evento_arquivado later
 			where later.pedido_id = event.pedido_id and later.versao in (event.versao::bigint, stored.%[3]s) offset 0)
 	), noted as (
@@ -57,14 +59,14 @@ const countRowsAheadSQL = `
 		where numero = (select numero from verdict) and adiante is not null)
 	select count(*) filter (where not may_arrive), count(*) filter (where may_arrive) from ahead`
 
-// countRowsAhead counts the rows that are ahead of the archive: their version matches no archived event. It looks only
-// at the check's keys. A row is awaited while its event may still arrive. After that it is unexplained, which is a
-// fault.
+// countRowsAhead counts the state rows whose version matches no archived event. It looks only at the check's keys.
+// While the missing event may still arrive, the row counts as awaited. After that time, the row counts as unexplained
+// and is a fault.
 func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained, awaited int64, err error) {
 	names := []any{c.table.Name, c.table.MatchEvent("stored", "event.pedido_id"), c.table.Version}
 	isFirstJudgement := c.verdict.JudgedAt.IsZero() || c.verdict.Left.Unfinished
-	// A simulation omits a row from its diff if the row is newer than the simulated events. So the search for such rows
-	// is needed only if the diff has fewer rows than the simulation computed states.
+	// A simulation omits a row from its diff if the row is newer than the simulated events. If the diff has a row for
+	// every computed state, nothing was omitted, and the search can be skipped.
 	mayHaveSkipped := c.Summary.Orders < c.Summary.Written
 	if isFirstJudgement && mayHaveSkipped {
 		_, err := tx.Exec(ctx, fmt.Sprintf(noteRowsAheadSQL, names...),
@@ -75,10 +77,9 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 	}
 	archiveLag := cmp.Or(c.verdict.Tolerance.Lag, lag.DefaultOfArchive)
 	if c.Summary.Orders == 0 {
-		// The check could not compare a single row, which happens if all its rows are ahead of the archive. Such rows
-		// are not faults during the grace period in which their events may still be archived. With the default grace
-		// period, the verdict would therefore be clean although nothing was compared. So a grace period applies only if
-		// the schedule sets one.
+		// The check compared no rows. This happens if all its rows are ahead of the archive. Such rows normally get a
+		// grace period, so that their events can still arrive. Here the default grace period would make the verdict
+		// clean although nothing was compared. So the rows get a grace period only if the schedule sets one.
 		archiveLag = c.verdict.Tolerance.Lag
 	}
 	err = tx.QueryRow(ctx, fmt.Sprintf(countRowsAheadSQL, names...),

@@ -24,13 +24,13 @@ var compareSQL = template.Must(template.New("compare").
 // checkComparison has the faults of a check as they are now.
 type checkComparison struct {
 	replay.Findings
-	// hasUnlistedFaults says that some wrong values were written after the simulation, which therefore does not show
-	// them.
+	// hasUnlistedFaults says that some wrong values were written after the simulation ran. The simulation does not list
+	// those faults.
 	hasUnlistedFaults bool
 	// hasEffectLists says that the simulation's lists of effects are still stored.
 	hasEffectLists bool
-	// wasReplayed says that an apply has processed the check's whole time window after the check was queued, and that
-	// the window had events then.
+	// wasReplayed says that an apply has processed the check's whole time window since the check was queued. An apply
+	// that found no events in the window does not count.
 	wasReplayed bool
 }
 

@@ -21,7 +21,7 @@ const ofDaySQL = `
 	from verificacao verdict
 	left join reprocessamento simulation on simulation.id = verdict.execucao_id and verdict.removida_em is null
 	where verdict.agenda = any(@schedules) and verdict.dia = @day
-		-- If a verdict's simulation was removed, its handler is unknown, and it counts for every handler.
+		-- If the simulation was removed, the verdict's handler is unknown. Such a verdict matches every handler.
 		and coalesce(simulation.manipulador, @handler) = @handler
 	order by verdict.numero desc limit 1`
 

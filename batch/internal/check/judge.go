@@ -58,8 +58,8 @@ const (
 		where execucao_id = @check and removida_em is null`
 )
 
-// Judge compares a check that has ended with ledger and state, and stores its verdict. It does nothing for any other
-// replay.
+// Judge compares a check's simulation with the ledger and the state, and stores the verdict. It acts only if the given
+// replay is a check and has ended.
 func Judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) error {
 	if err := judgeCheck(ctx, tx, reader, id); err != nil {
 		return fmt.Errorf("verdict of %s: %w", id, err)

@@ -33,17 +33,18 @@ const recheckAfterDeploySQL = `
 				select from unnest(@begins::timestamptz[], @ends::timestamptz[]) day(begins, ends)
 				where day.begins < simulation.janela_ate and day.ends > simulation.janela_de))))`
 
-// recheckCoveredSQL runs after a deploy's finding has closed, and marks for a new check each day whose verdict was
-// replaced by that finding. When [replaceByDeploySQL] replaced the verdict, it compared only how many faults the
-// verdict and the finding had, and not which ones. So the day may still have faults that were never part of the
-// finding.
+// recheckCoveredSQL marks days for a new check after a deploy's finding has closed. A day is marked if that finding
+// replaced the day's verdict.
+//
+// Such a day may still have faults that were never part of the finding. That is because [replaceByDeploySQL] compares
+// only the numbers of faults, and not the faults themselves.
 const recheckCoveredSQL = `
 	update verificacao verdict set refazer = true
 	from reprocessamento simulation
 	where verdict.estado = 'substituida' and verdict.removida_em is null
 		and simulation.id = verdict.execucao_id and simulation.manipulador = @handler
-		-- Only a later check of the same day or a deploy's finding can replace a verdict. If the day has no later
-		-- check, a deploy's finding must have replaced this verdict.
+		-- This selects the verdicts that were replaced by a deploy's finding. The only other thing that replaces a
+		-- verdict is a later check of the same day, so it is enough to rule that out.
 		and not exists (
 			select from verificacao newer
 			where (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero)
@@ -66,13 +67,13 @@ const recheckAfterOverrideSQL = `
 			select from excecao_valor kept
 			cross join lateral (select * from evento_arquivado where pedido_id = kept.chave offset 0) event
 			where kept.excecao = @override and kept.efeitos is not null
-				-- Lifting an override affects the key's events at the overridden version and later. It affects earlier
-				-- events only if the override also declared effects to be right as they were sent.
+				-- Lifting an override affects the key's events from the overridden version onward. If the override also
+				-- covered sent effects, lifting it affects the earlier events too.
 				and (decision.suspensa_em is null or event.versao >= kept.versao or kept.efeitos <> '{}')
 				and event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate)`
 
-// AfterOverride is called when an override comes into force or is lifted. Either changes the expected results, so it
-// marks the affected days for a new check.
+// AfterOverride marks the days that an override affects for a new check. Call it when the override comes into force or
+// is lifted, because the expected results change in both cases.
 func AfterOverride(ctx context.Context, tx pgx.Tx, override int64) error {
 	if _, err := tx.Exec(ctx, recheckAfterOverrideSQL, pgx.StrictNamedArgs{"override": override}); err != nil {
 		return fmt.Errorf("verdicts that an override outdates: %w", err)
@@ -89,8 +90,8 @@ const recheckAfterEditSQL = `
 		and exists (select from reprocessamento_falha
 			where execucao_id = @apply and motivo_msg->>'codigo' = @edited_code::text)`
 
-// watchedChecksSQL returns the checks that may have to be repeated. It takes the newest check of each day, and returns
-// it if it is marked as outdated, or if it is time to count whether the day has gained events.
+// watchedChecksSQL returns the checks that may have to be repeated. Only the newest check of each day is considered.
+// That check is returned if it is marked as outdated, or if the day's events are due to be counted again.
 const watchedChecksSQL = `
 	select id, refazer as is_outdated, janela_de as from, janela_ate as to,
 		coalesce(contada_em, criado_em) as counted_at
@@ -108,7 +109,7 @@ const watchedChecksSQL = `
 		where verdict.is_watched_day and simulation.manipulador = @handler
 		order by verdict.dia desc, verdict.numero desc) verdict
 	where estado <> 'pendente' and (refazer or (
-		-- A day that had not ended when its check was queued is not checked again for new events.
+		-- A day is watched for new events only if its check was queued after the day had ended.
 		is_whole_day and simulation_state in ('concluido', 'parcial')
 		and julgada_em > clock_timestamp() - @watched_for::interval
 		-- Counting takes time for each event, so large days wait longer between two counts.
@@ -136,8 +137,9 @@ func (c watchedCheck) mayBeOutdated(arrivals arrival.Arrivals) bool {
 }
 
 // Outdated returns the ids of the checks that have to be repeated, for one schedule and handler. A check is repeated if
-// it was marked as outdated, or if its day has gained events. A day whose events were counted after the given time is
-// not counted again.
+// it was marked as outdated, or if its day has gained events.
+//
+// The argument since is a cut-off time. If a day's events were counted after that time, they are not counted again.
 func Outdated(ctx context.Context, on interface {
 	db.Querier
 	db.Beginner

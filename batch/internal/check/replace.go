@@ -31,29 +31,28 @@ const replaceByLaterCheckSQL = `
 				newer_run.tipos, newer_run.pedidos)
 		-- The newer check went through all its events, and has been judged.
 		and newer.julgada_em is not null and newer_run.estado in ('concluido', 'parcial')
-		-- Results that count as lag may still turn out to be faults, so a newer check with lag does not normally
-		-- replace the older verdict. There is one exception: the older check ran between a deploy and its acceptance,
-		-- and the newer check ran after the acceptance. The older verdict is then replaced despite the lag, because it
-		-- reports values that have been accepted since and are no longer faults.
+		-- The newer check must normally be free of lag, because lag may still turn into faults. Lag is allowed in one
+		-- case: the older check ran between a deploy and its acceptance, and the newer check ran after the acceptance.
+		-- The older verdict is then outdated, because it reports accepted values as faults.
 		and ((newer.restante->>'Lag')::bigint = 0 or exists (
 			select from mudanca version
 			where version.manipulador = older_run.manipulador and version.aceito is not null
 				and older_run.planejado_em between version.vista_em and version.aceita_em
 				and newer_run.planejado_em > version.aceita_em))
-		-- If code was deployed after the older check, a check with that code could hide the older one's faults. So the
-		-- older verdict stays open in the two cases below.
+		-- New code may have been deployed since the older check. A check with the new code could hide the faults that
+		-- the older check found. The older verdict therefore stays open in the two cases below.
 		and not exists (
 			select from mudanca present, lateral (
 				select * from mudanca where manipulador = older_run.manipulador and vista_em <= older_run.planejado_em
 				order by numero desc limit 1) finder
 			where present.manipulador = older_run.manipulador and present.substituida_em is null
 				and finder.estado not` + isUndecidedSQL + `
-				-- A verdict with wrong values stays open until the deploy's finding closes. A check with the new code
-				-- would mix those values up with the ones that the deploy has changed.
+				-- If the older verdict reports wrong values, it stays open until the latest deploy's finding closes. A
+				-- check with the new code could not tell those wrong values from the values that the deploy changed.
 				and ((present.estado` + isUndecidedSQL + `
 						and (older.restante->>'Wrong')::bigint + (older.restante->>'OtherValue')::bigint > 0)
-					-- A verdict also stays open if newer code that is not trusted yet finds fewer faults, because that
-					-- code may be skipping events.
+					-- Newer code may find fewer faults just because it skips events. So if newer code finds fewer
+					-- faults, the verdict also stays open until that code is trusted.
 					or ((present.estado` + isUndecidedSQL + ` or present.duvidosa) and present.numero > finder.numero
 						and exists (select from unnest(@faults::text[]) fault
 							where (older.restante->>fault)::bigint > coalesce((newer.restante->>fault)::bigint, 0)))))`
@@ -71,11 +70,12 @@ const replaceByDeploySQL = `
 		-- The deploy's comparison has covered the same day, and found no fault from before the deploy.
 		and (day.mudanca, day.dia, day.fim) = (version.numero, simulation.janela_de, simulation.janela_ate)
 		and day.resultado ? 'Evidence' and not day.resultado ? 'Earlier'
-		-- The verdict reports no empty day, unfinished simulation or vanished event type, since a deploy's finding
-		-- cannot include those. It also has no lag, which could still become a fault.
+		-- A verdict stays open if it reports an empty day, an unfinished simulation or a vanished event type. A
+		-- deploy's finding cannot include those problems. A verdict with lag stays open too, because lag could still
+		-- become a fault.
 		and not verdict.restante ?| '{Usual,Unfinished,Vanished}' and (verdict.restante->>'Lag')::bigint = 0
-		-- No apply has run since the deploy's comparison of the day. Otherwise the deploy's counts, which are used
-		-- below, could include faults that have been repaired since.
+		-- The deploy's fault counts for the day are used below, so they must be up to date. They are used only if no
+		-- apply has run since the day was compared, because an apply may have repaired some faults.
 		and not exists (
 			select from reprocessamento repair
 			where repair.manipulador = version.manipulador and repair.modo = 'aplicar'
@@ -101,16 +101,18 @@ type Deploy struct {
 	AcceptedAt *time.Time
 	// Begins and Ends are the windows of the days whose results the deploy may have changed.
 	Begins, Ends []time.Time
-	// UnsettledSince is the time of the oldest deploy whose finding is still open, or nil if this deploy's finding is
-	// not open. Checks from before that time are not repeated, because their verdicts are the only evidence of which
-	// faults are older than the deploy.
+	// UnsettledSince is set only while this deploy's finding is open. It is the time of the oldest deploy with an open
+	// finding, which may be this deploy. Checks from before that time are not repeated, because only their verdicts
+	// show which faults already existed then.
 	UnsettledSince *time.Time
 }
 
-// Outdate updates a handler's verdicts after the finding of its deploy has changed. An open verdict is marked as
-// replaced if the finding includes all its faults. A day is marked for a new check if the deploy or its acceptance has
-// made the day's verdict outdated. Once the finding has closed, the days whose verdicts it replaced are marked for a
-// new check too.
+// Outdate updates a handler's verdicts after a deploy's finding has changed.
+//
+// If the finding includes all faults of an open verdict, Outdate marks that verdict as replaced. Once the finding has
+// closed, Outdate marks the day of that verdict for a new check.
+//
+// The deploy or its acceptance may also have made a day's verdict outdated. Such a day is marked for a new check too.
 func Outdate(ctx context.Context, tx pgx.Tx, d Deploy) error {
 	args := pgx.StrictNamedArgs{"faults": faultNames(), "handler": d.Handler}
 	_, err := tx.Exec(ctx, replaceByDeploySQL+` and simulation.manipulador = @handler`, args)

@@ -69,7 +69,7 @@ const checksUnderApplySQL = `
 			or (verdict.restante->>'Wrong')::bigint + (verdict.restante->>'Absent')::bigint > 0)
 	order by verdict.numero desc`
 
-// AfterApply judges those checks again that an apply, or its revert, may have affected.
+// AfterApply finds the checks that an apply or its revert may have affected, and judges them again.
 func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply string) error {
 	affected, err := db.Collect(ctx, tx, pgx.RowTo[string], checksUnderApplySQL, pgx.StrictNamedArgs{"apply": apply})
 	if err != nil {

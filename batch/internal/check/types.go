@@ -46,8 +46,9 @@ const (
 		join verificacao other on other.agenda = verdict.agenda and other.tipos is not null and (
 			other.numero = verdict.numero
 			or (other.dia < verdict.dia and other.dia > verdict.dia - interval '36 days' and other.tipos <> '{}'
-				-- An earlier day on which a type had vanished is used only if its verdict is clean or acknowledged.
-				-- Otherwise a long outage would make the type's absence look normal.
+				-- The earlier days show which event types are usual. If a type had vanished on such a day, the day
+				-- counts only if its verdict is clean or acknowledged. Otherwise a long outage would make the type's
+				-- absence look normal.
 				and (other.estado in ('em-ordem', 'reconhecida') or not other.restante ? 'Vanished')))
 		where verdict.execucao_id = @check and verdict.removida_em is null and verdict.tipos is not null
 		order by other.dia desc, other.numero desc`
@@ -62,8 +63,9 @@ type typesOfDay struct {
 	Acknowledged string
 }
 
-// vanishedType returns one of the handler's event types that usually occurs, but is absent on the check's day or seems
-// to have been renamed to a type that no handler takes. It returns nil if there is none.
+// vanishedType returns an event type of the handler that has vanished, or nil if there is none. It considers only types
+// that usually occur. A type has vanished if it is absent on the check's day, or if it seems to have been renamed to an
+// unhandled type.
 func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []string, all replay.Handlers) (
 	*replay.VanishedType, error,
 ) {
@@ -90,8 +92,10 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 	return findVanished(days[0].Events, days[1:], types, isHandled), nil
 }
 
-// findVanished returns the first of the given event types that has vanished today, or seems to have been renamed to a
-// type that no handler takes. It compares today's counts with those of earlier days, which must be sorted newest first.
+// findVanished returns the first of the given event types that has stopped arriving today. A type also counts if it
+// seems to have been renamed, and no handler takes the new name.
+//
+// Today's counts are compared with those of the earlier days. The days must be sorted newest first.
 func findVanished(today map[string]int64, days []typesOfDay, types []string, isHandled func(string) bool,
 ) *replay.VanishedType {
 	for _, name := range types {

@@ -35,9 +35,9 @@ func readUsualEvents(ctx context.Context, tx pgx.Tx, id string) (int64, error) {
 	return usualOf(days), err
 }
 
-// usualOf returns how many events to expect on the judged day. That is the median of the earlier days that fall on the
-// same weekday, since a shop may, for example, close on Sundays. Without such days it is the median of all given days,
-// or 0 if there are fewer than three.
+// usualOf returns how many events to expect on the judged day. It takes the median of the earlier days with the same
+// weekday, because a shop may close on Sundays, for example. If no day has that weekday, it falls back to the median of
+// all given days. The fallback needs at least three days, and gives 0 otherwise.
 func usualOf(days []eventsOfDay) int64 {
 	var sameWeekday, all []int64
 	for _, day := range days {

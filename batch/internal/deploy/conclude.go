@@ -43,14 +43,14 @@ const (
 				and simulation.janela_de <= @first and simulation.janela_ate > @last
 				-- Nobody has accepted members of the change since the simulation began.
 				and (version.aceita_em < simulation.iniciado_em) is not false
-				-- Once the simulation has been applied and all effects are settled, any differences that remain need a
-				-- new simulation. So the present one is usable only if some effects are unsettled, if it has no apply
-				-- yet, or in the cases below.
+				-- A simulation is used up once it has been applied and all effects are settled. Any remaining
+				-- differences then need a new simulation. The last subquery below has the exceptions.
 				and (not @all_settled or not exists (select from reprocessamento where simulacao_id = simulation.id)
 					or exists (
 					select from reprocessamento apply where apply.simulacao_id = simulation.id
-						-- The simulation stays usable while the final result of its apply is unknown: the apply is
-						-- running, or ended after the differences were counted, or is a canary that can be continued.
+						-- The simulation stays usable until the final result of its apply is known. The result is still
+						-- unknown in three cases: the apply is running, it ended after the differences were counted, or
+						-- it is a canary that can be continued.
 						and (apply.terminado_em is null or apply.terminado_em > @compared_at
 							or (apply.estado <> 'cancelado' and apply.estado <> 'concluido'
 								and reprocessamento_situacao(apply) = 'aberto' and apply.limites ? 'Effects')))))`
@@ -149,8 +149,8 @@ func (w *Watcher) storeFinding(ctx context.Context, tx pgx.Tx, v codeVersion, fi
 		Handler: v.Change.Handler, SeenAt: v.SeenAt, AcceptedAt: v.AcceptedAt,
 		Begins: finding.begins, Ends: finding.ends,
 	}
-	// Days before v.From were not compared, so no digest shows whether the deploy changed their results. If it may have
-	// changed any compared day, all those older days are treated as changed too.
+	// Days before v.From were not compared, so no digest shows whether the deploy changed their results. If the deploy
+	// may have changed any compared day, all days before v.From count as changed too.
 	if len(finding.begins) > 0 {
 		deployed.Begins = append(deployed.Begins, time.Time{})
 		deployed.Ends = append(deployed.Ends, v.From)
@@ -161,7 +161,8 @@ func (w *Watcher) storeFinding(ctx context.Context, tx pgx.Tx, v codeVersion, fi
 	return true, check.Outdate(ctx, tx, deployed)
 }
 
-// ensureSimulation queues the simulation whose approval repairs an open finding, unless the finding has a usable one.
+// ensureSimulation queues a simulation for an open finding, unless a usable simulation already exists. A person can
+// then approve the simulation to repair the finding.
 func (w *Watcher) ensureSimulation(ctx context.Context, tx pgx.Tx, v codeVersion,
 	finding deployFinding,
 ) (queued bool, err error) {
@@ -219,8 +220,9 @@ const (
 			and (version.substituida_em is not null or day.dia >= version.janela_ate)`
 )
 
-// removeObsolete removes the simulations that were queued to repair the findings of code that has since been replaced.
-// It also removes the digests of days that are too old for any future deploy to compare.
+// removeObsolete removes obsolete simulations and digests. A simulation for repairing a deploy's finding is obsolete
+// once newer code has replaced that deploy. A digest is obsolete once its day is too old for any future deploy to
+// compare.
 func (w *Watcher) removeObsolete(ctx context.Context, watched *watchedHandler) error {
 	abandoned, err := db.Collect(ctx, roundtrip.Unprepared(w.Pool), pgx.RowTo[string], obsoleteSimulationsSQL,
 		watched.Handler)

@@ -24,8 +24,8 @@ type dueDay struct {
 	need dayNeed
 }
 
-// errDataChanged says that unchanged code has given other results for a day than before, so data that it reads must
-// have changed. The comparison starts over under a new version.
+// errDataChanged says that a day's results have changed although the handler's code is the same. The handler must
+// therefore have read different data. The comparison starts over under a new version of the code.
 var errDataChanged = errors.New("the handler's data has changed")
 
 const (
@@ -37,8 +37,8 @@ const (
 			resultado, lido_em, contado_em, comparado_em)
 		select numero, @from, @to, @read, @last, @events, @values, @shape, @inputs, nullif(@members::jsonb, 'null'),
 			@result::jsonb, @at::timestamptz, @counted::timestamptz, case when @compared then @at::timestamptz end
-		-- Nothing is stored if the version has been replaced meanwhile. The result may quote personal data, which a
-		-- purge would miss because it searches only current versions.
+		-- Nothing is stored if a newer version of the code has replaced this one meanwhile. The result may contain
+		-- personal data. A purge searches only current versions, so it would miss that data.
 		from mudanca where numero = @change and substituida_em is null
 		on conflict (mudanca, dia) do update
 		set (fim, lidos, posicao, eventos, valores, forma, entradas, membros, lido_em, contado_em) = (
@@ -69,9 +69,9 @@ func (v codeVersion) dueDays(round Round) (days []dueDay) {
 		if day.need == needsCount && !wasCountedAhead && !round.arrivals.MayHaveGrown(day.From, day.To, day.CountedAt) {
 			day.need = needsNothing
 		}
-		// A handler may read data besides its events, and that data can change without a deploy. To detect such a
-		// change, whenever a day gets its first digest, the nearest earlier day with events is digested again. If the
-		// same code now gives another digest for the same events, the data has changed.
+		// A handler may read data besides its events, and that data can change without a deploy. So each time a day
+		// gets its first digest, an earlier day is digested again as a test. The test uses the nearest earlier day that
+		// has events. If the same code and the same events now give a different digest, the data has changed.
 		if probesData && day.Read > 0 {
 			day.need = max(day.need, needsDigest)
 			probesData = false
@@ -83,8 +83,8 @@ func (v codeVersion) dueDays(round Round) (days []dueDay) {
 	return days
 }
 
-// compareDays counts, digests or compares each day as needed, newest first. It returns false if round.Yield stopped it
-// before all days were done.
+// compareDays does the work that is due for each day, newest day first. A day may need a count of its events, a digest
+// or a comparison. The function returns false if round.Yield stopped it early.
 func (w *Watcher) compareDays(ctx context.Context, round Round, v codeVersion,
 	comparer *past.Comparer,
 ) (done bool, err error) {
@@ -160,12 +160,13 @@ func (w *Watcher) groupEmptyDays(ctx context.Context, days []dueDay) ([]dueDay, 
 	return days[:max(empty, 1)], nil
 }
 
-// groupFoldDays returns the shortest range of days that includes every day with work due. For a fold these days are
-// processed together, because each result needs all earlier events of its key.
+// groupFoldDays selects the days to process together for a fold, because each result needs all earlier events of its
+// key. It returns the shortest range that covers every day with work due.
 //
-// A fold's row results from the events of many days, but a wrong row is reported only on the day of its key's last
-// event. For example, an error that stems from Monday's event is reported on Wednesday if the key's last event is on
-// Wednesday. So if one day needs a comparison, groupFoldDays marks all days up to the deploy for a comparison.
+// A fold's row results from the events of many days. A wrong row is reported on only one day, that of the key's last
+// event. For example, Monday's event causes an error, and the key's last event is on Wednesday. The error is then
+// reported on Wednesday. So if one day needs a comparison, groupFoldDays marks all days up to the deploy for a
+// comparison.
 func (v codeVersion) groupFoldDays(days []dueDay) []dueDay {
 	comparesAny := slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison })
 	first := len(days)
@@ -249,7 +250,7 @@ func digestsOfDay(known []past.StoredDigest, day dueDay) []past.StoredDigest {
 	})
 }
 
-// contradictsItself reports whether the code gives other results for the same inputs than it did before.
+// contradictsItself reports whether the results have changed although the code and its inputs are the same as before.
 func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []past.StoredDigest) bool {
 	return day.Read >= 0 && slices.ContainsFunc(known, func(k past.StoredDigest) bool {
 		hasSameInputs := k.Inputs != nil && *k.Inputs == *found.Digest(k.Probe).Inputs
@@ -257,7 +258,7 @@ func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []p
 	})
 }
 
-// storeDay stores the digest of a day, and its comparison if it needed one.
+// storeDay stores a day's digest. If the day needed a comparison, storeDay also stores the comparison's result.
 func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result, counts *past.Counts, day dueDay,
 	known []past.StoredDigest,
 ) error {
@@ -274,9 +275,9 @@ func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result
 		"events": digest.Events, "values": digest.Values, "shape": digest.Shape, "inputs": digest.Inputs,
 		"members": db.JSON(digest.Members), "result": db.JSON(result), "at": found.At,
 		"compared": day.need == needsComparison,
-		// A day's events are counted again only if more may have arrived after the time that is stored here. v.Now was
-		// read before the comparison took its snapshot. So any event that came too late for the snapshot arrived after
-		// v.Now, and will cause another count.
+		// The day's events are counted again only if more may have arrived after this time. v.Now is a safe choice,
+		// because it was read before the comparison took its snapshot. If the snapshot missed an event, that event
+		// arrived after v.Now and will cause another count.
 		"counted": v.Now,
 	})
 	return err
@@ -299,9 +300,9 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		for _, k := range known {
 			if k.Version != v.Number {
 				result.Against[k.Version] = found.Towards(k, v.earlier, known)
-				// Waived counts acknowledged differences, and each version's count already includes those of its
-				// predecessors. So the counts are not added up. The loop ends with the newest of the earlier versions,
-				// whose count is the total.
+				// Waived is a running total of acknowledged differences: each version's count includes the counts of
+				// the versions before it. So the loop keeps only the last count, which belongs to the newest earlier
+				// version.
 				result.Waived = k.Waived
 			}
 		}

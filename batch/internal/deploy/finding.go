@@ -13,7 +13,7 @@ import (
 type deployFinding struct {
 	change.Comparison
 	unsettled int64
-	// These are the windows of the days whose results the deploy may have changed.
+	// begins and ends hold the start and end times of the days that the deploy may have affected.
 	begins, ends []time.Time
 }
 
@@ -61,12 +61,12 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 	return finding
 }
 
-// splitByCause divides a day's differences into those that the deploy caused, and older ones that the day's check has
-// to report.
+// splitByCause divides a day's differences into two groups: those that the deploy caused, and older ones. The day's
+// check has to report the older ones.
 //
-// A row or an effect may be missing for an event that no digest of the earlier code covers. It is then unknown whether
-// the earlier code wanted that result too. Such a difference counts as caused by the deploy if blamesMissing is true,
-// and as an older one otherwise.
+// The earlier code may have digested only some of the events. If any other event lacks a row or an effect, it is
+// unknown whether the earlier code wanted that result too. If blamesMissing is true, such a difference is blamed on the
+// deploy. Otherwise it counts as an older one.
 func (r dayResult) splitByCause(blamesMissing bool) (ofDeploy, earlier change.Tally) {
 	ofDeploy.Add(r.Deploy)
 	earlier.Add(r.Earlier)
@@ -85,12 +85,12 @@ func (v codeVersion) anyEvidence(holds func(past.Evidence) bool) bool {
 	})
 }
 
-// mayHaveChangedPresence reports whether the deploy is blamed for missing rows and effects whose cause is unknown.
+// mayHaveChangedPresence reports whether missing rows and effects with an unknown cause belong in the deploy's finding.
 //
-// The cause is unknown if no digest of the earlier code covers the event. For example, a mail may be missing because it
-// was lost, or because only the new code wants it. The deploy is blamed unless the digests of other events show that
-// the old and the new code produce the same rows and kinds of effect. In that case the checks report the missing
-// results instead.
+// A mail may be missing because it was lost, or because only the new code wants it. If the old code has no digest for
+// the mail's event, the cause is unknown. The digests of other events then decide. If they show that the old and the
+// new code produce the same rows and kinds of effect, the missing results are left for the checks to report. Otherwise
+// the deploy is blamed.
 func (v codeVersion) mayHaveChangedPresence() bool {
 	var missing change.Tally
 	for _, day := range v.days {
@@ -108,19 +108,17 @@ func (v codeVersion) isShownChanged(id past.MemberID, ofPresence bool) bool {
 	return v.anyEvidence(func(e past.Evidence) bool { return e.Shows(id, ofPresence) })
 }
 
-// isShownUnchanged reports whether the digests prove that the deploy left a member unchanged. The old and the new code
-// must agree on the member on at least one day, and differ in it on none.
+// isShownUnchanged reports whether the digests prove that the deploy left a member unchanged. At least one day must
+// show the member as unchanged, and no day may show it as changed.
 func (v codeVersion) isShownUnchanged(id past.MemberID, ofPresence bool) bool {
 	return !v.isShownChanged(id, ofPresence) &&
 		v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
 }
 
-// changedByLastDeploy returns the members that the latest deploy changed. If code is deployed while the finding of an
-// earlier deploy is still open, the new finding has the differences of both deploys. The caller uses this list to tell
-// which deploy changed a member.
+// changedByLastDeploy returns the members that the latest deploy changed. It skips deploys that changed no result.
 //
-// If the latest deploy changed no result, the list has the members that the deploy before it changed, and so on. The
-// list is empty if no earlier finding is open.
+// Code may be deployed while an earlier deploy still has an open finding. The new finding then has the differences of
+// both deploys, and the caller uses this list to tell them apart. The list is empty if no earlier finding is open.
 func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 	for _, version := range slices.Backward(v.earlier.Recent()) {
 		for _, day := range v.days {
@@ -138,10 +136,10 @@ func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 // acceptableMembers returns the members that a person may accept. Missing effects can be accepted only if the deploy
 // has introduced their kind.
 //
-// A member's recorded and computed values may differ although the latest deploy did not change that member. It is
-// marked as Inherited if the digests show that an earlier deploy changed it, and as Unproven if they show that the old
-// and the new code agree on it. Accepting such a member could hide a fault, so "change accept" accepts it only if the
-// person names it.
+// A member's recorded and computed values may differ although the latest deploy did not change the member. The digests
+// reveal two such cases. If an earlier deploy changed the member, the member is marked as Inherited. If the old and the
+// new code give the same values, the member is marked as Unproven. Accepting a marked member could hide a fault, so the
+// person must name it explicitly in "change accept".
 func (v codeVersion) acceptableMembers(members []change.Member) (judged []change.Member) {
 	lastChanged := v.changedByLastDeploy()
 	for _, m := range members {
@@ -164,9 +162,11 @@ func (v codeVersion) acceptableMembers(members []change.Member) (judged []change
 	return judged
 }
 
-// addChangedColumns lets a person accept a column that the deploy changed, even if all compared rows already have the
-// new values. That happens when the live consumer has rewritten all recent rows with the new code. Older rows still
-// have the old values, and without an acceptance a later replay would overwrite them.
+// addChangedColumns adds the columns that the deploy changed to differences, so that a person can accept them.
+//
+// The live consumer may have rewritten all recent rows with the new code. The compared rows then show no difference in
+// such a column. But older rows still have the old values. Without an acceptance, a later replay would overwrite those
+// values.
 func (v codeVersion) addChangedColumns(differences *change.Tally) {
 	for _, column := range v.columns {
 		if v.differsFromAllRecent(past.IDOf("", column)) && !slices.Contains(v.AcceptedMembers, column) {
@@ -175,8 +175,9 @@ func (v codeVersion) addChangedColumns(differences *change.Tally) {
 	}
 }
 
-// differsFromAllRecent reports whether the new code gives other values for a member than every version that it is
-// compared with. That is false for a rollback, which gives the same values as the version that it returns to.
+// differsFromAllRecent compares a member's values under the new code with its values under each recent version. It
+// reports whether every comparison shows a difference. After a rollback it returns false, because the new code matches
+// the restored version.
 func (v codeVersion) differsFromAllRecent(id past.MemberID) bool {
 	recent := v.earlier.Recent()
 	if len(recent) <= 1 {

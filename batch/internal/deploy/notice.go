@@ -88,9 +88,13 @@ const (
 		where numero = @change`
 	lastCodeOfHostSQL = `
 		select codigo from mudanca where manipulador = $1 and $2 = any(maquinas) order by numero desc limit 1`
-	// retireVersionSQL marks a version of the code as replaced. It removes the examples of differing values, because
-	// they hold personal data and a purge does not search replaced versions. Of each day's result it keeps only the
-	// number of acknowledged differences, so that no later version reports them again.
+	// retireVersionSQL marks a version of the code as replaced.
+	//
+	// It removes the examples of differing values. The examples hold personal data, and a purge does not search
+	// replaced versions.
+	//
+	// It also reduces each day's result to the number of acknowledged differences. That number keeps later versions
+	// from reporting those differences again.
 	retireVersionSQL = `
 		with days as (
 			update mudanca_dia day set resultado = jsonb_build_object('Waived', coalesce((resultado->>'Waived')::bigint, 0) + (
@@ -119,8 +123,8 @@ type currentVersion struct {
 	Machines       []string
 }
 
-// Notice records a new version for each handler whose code in this process differs from the recorded one. The argument
-// broken has the error of each handler that does not start.
+// Notice compares each handler's code in this process with the recorded version, and records a new version if they
+// differ. For each handler that fails to start, the caller passes the error in the broken map.
 func (w *Watcher) Notice(ctx context.Context, broken map[string]error) (err error) {
 	for _, watched := range w.handlers {
 		failed := db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
@@ -172,9 +176,9 @@ func (w *Watcher) noticeVersion(ctx context.Context, tx pgx.Tx, watched *watched
 	return w.insertVersion(ctx, tx, watched, now, next)
 }
 
-// hasMissedDeploy reports whether this host runs older code because a deploy did not reach it, and not because of a
-// rollback. A deploy was missed if the host's code is unchanged, while other hosts run a newer version that this host
-// never had.
+// hasMissedDeploy reports whether a deploy has failed to reach this host. Older code alone does not prove that, because
+// there may have been a rollback. So two things must be true: this host's code is unchanged, and other hosts run a
+// newer version that this host never had.
 func (w *Watcher) hasMissedDeploy(ctx context.Context, tx pgx.Tx, watched *watchedHandler, current currentVersion,
 	now time.Time,
 ) (bool, error) {
@@ -197,8 +201,8 @@ func (w *Watcher) MissedDeploy(handler string) bool {
 	})
 }
 
-// noticeChangedData records a new version with the same code, because data that the handler reads has changed after the
-// given time.
+// noticeChangedData records that data read by the handler has changed since the given time. The change is stored as a
+// new version of the code, although the code itself is the same.
 func (w *Watcher) noticeChangedData(ctx context.Context, v codeVersion, since time.Time) error {
 	return db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, lockHandlerSQL, v.Change.Handler); err != nil {

@@ -30,8 +30,9 @@ func (v codeVersion) daysToRefer() (days []storedDay) {
 	return days
 }
 
-// referToChecks makes sure that differences which the deploy did not cause are reported too. It queues a check for each
-// day with such differences, unless the day's verdict already includes them. It returns true if it has queued a check.
+// referToChecks queues checks to report the differences that the deploy did not cause. Each affected day gets its own
+// check. A day is skipped if its verdict already includes those differences. referToChecks reports whether it queued
+// any check.
 func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
 	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.daysToRefer() {

@@ -37,8 +37,8 @@ func (w *Watcher) Tend(ctx context.Context, round Round) (hasNewWork bool, err e
 	if !w.Watches() {
 		return false, nil
 	}
-	// The arrivals only help to skip days without new events. If they cannot be read, the round goes on and counts the
-	// events of every day.
+	// round.arrivals shows which days may have new events, so that the round can skip the other days. This is only an
+	// optimization. If Look fails, the round goes on and counts the events of every day.
 	round.arrivals, err = arrival.Look(ctx, w.Pool)
 	effects := past.NewLedger(w.Pool, w.Rules, w.Log)
 	defer effects.Close()
@@ -112,9 +112,10 @@ func (v codeVersion) isAtRest(round Round) bool {
 	return v.isRecorded(v.nextState(v.sumUpDays().Differences)) && len(v.daysToRefer()) == 0
 }
 
-// comparerOf prepares the comparison of a handler. It first copies accepted values from the team's table, for each
-// acceptance that has not stored them yet. For example, an acceptance cannot store them if it is made on a host that
-// lacks the handler's configuration.
+// comparerOf prepares the comparison of a handler.
+//
+// An acceptance may not have stored its values yet. For example, it may have been made on a host without the handler's
+// configuration. comparerOf first copies those values from the team's table.
 func (w *Watcher) comparerOf(ctx context.Context, watched *watchedHandler,
 	effects *ledger.Ledger,
 ) (*past.Comparer, error) {

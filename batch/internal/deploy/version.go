@@ -43,7 +43,7 @@ type versionFacts struct {
 	LacksValues bool
 }
 
-// storedDay is what the database has of one day for one version of the code.
+// storedDay is the stored record of one day. Each version of the code has its own record.
 type storedDay struct {
 	From, To time.Time
 	// Read is the number of events that were read for the day's digest. It is negative if the digest is outdated,
@@ -67,7 +67,8 @@ type dayResult struct {
 	Unsettled int64          `json:",omitempty"`
 	// Differed says that the deploy has caused a difference on this day, even if it has been repaired since.
 	Differed bool `json:",omitempty"`
-	// Against says how the day's results relate to those of each earlier version.
+	// Against says whether the day's results match those of each earlier version of the code. The map key is the
+	// earlier version's number.
 	Against map[int64]past.Likeness `json:",omitempty"`
 	// Evidence says which members the deploy has changed on this day. It is nil if the day was not compared, or if its
 	// result is stored in an obsolete format.
@@ -164,13 +165,12 @@ const (
 	needsComparison
 )
 
-// comparesDay reports whether a day's results are compared with the ledger and the state, in addition to being
-// digested. That applies to the days up to and including the day of the deploy. For a handler's first version, all days
-// are only digested.
+// comparesDay reports whether a day's results are compared with the ledger and the state. The day of the deploy and
+// earlier days are compared. Later days only get a digest. For a handler's first version, every day only gets a digest.
 func (v codeVersion) comparesDay(day storedDay) bool { return v.Since != nil && day.From.Before(v.To) }
 
-// needOfDay returns the work that is due for a day. A routine count or comparison is not repeated if the last one was
-// made after the given time.
+// needOfDay returns the work that is due for a day. Some work is repeated periodically: counting the day's events, and
+// comparing its results. Such a repeat is skipped if the work was last done after the time in the argument since.
 func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
 	isNew := day.ReadAt.IsZero()
 	hasEnded := !day.To.After(v.Now)
@@ -191,7 +191,8 @@ func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
 	return needsNothing
 }
 
-// comparisonIsOutdated reports whether something may have changed what was found on a day.
+// comparisonIsOutdated reports whether a day must be compared again, because the result may have changed since the last
+// comparison.
 func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	isOpen := v.State == change.Open
 	compared := *day.ComparedAt
@@ -206,8 +207,8 @@ func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	if !isOpen || !differs {
 		return false
 	}
-	// Some differences can end without an apply or a decision: a pending call may succeed, changed data may be put
-	// back, or a person may edit a row. Such days are compared again regularly.
+	// Some differences can go away without an apply or a decision: a pending call may succeed, changed data may be put
+	// back, or a person may edit a row. A day with such differences is compared again regularly.
 	mayEndUnseen := day.Result.Unsettled+day.Result.Earlier.Count()+day.Result.UndigestedMissing.Absent > 0 ||
 		v.DataChanged
 	// A finding that consists only of wrong or missing rows can also go away by itself, because the next event of each
@@ -238,10 +239,12 @@ func (v codeVersion) awaitsConsumer(day storedDay) bool {
 	return v.mayHaveChanged(day) && day.Result.Omitted.Lag > 0 && v.Now.Sub(v.SeenAt) < 24*time.Hour
 }
 
-// mayHaveChanged reports whether the deploy may have changed the results of a day. It returns false for a day that has
-// not been compared. For any other day it judges by the digests of all days together, so all compared days get the same
-// answer. That answer is false only if the digests prove that at least one day is unchanged, and no day's digests
-// suggest a change.
+// mayHaveChanged reports whether the deploy may have changed the results of a day. It returns false until the day has
+// been compared.
+//
+// All compared days get the same answer, because their digests are considered together. If any day's digests suggest a
+// change, the answer is true. Otherwise, one day that is proven unchanged makes the answer false. With no evidence
+// either way, the answer is true.
 func (v codeVersion) mayHaveChanged(day storedDay) bool {
 	showsChange := func(day storedDay) bool {
 		e := day.Result.Evidence

@@ -1,10 +1,9 @@
-// Package lag has the one rule for results that are not there yet: until when they are the live consumer's lag, and
-// from when they are missing. Checks, "reprise verify" and the comparison after a deploy all ask here. The package
-// stores nothing.
+// Package lag decides whether an absent result counts as the live consumer's lag or as missing. Checks, "reprise
+// verify" and the comparison after a deploy all use this package, so they decide alike. The package stores nothing.
 //
-// For example, a check at 02:00 finds no mail for an event that lies after the consumer's checkpoint, and that
-// checkpoint has moved recently. The mail is lag, and the verdict is clean. If the mail is still not there at 14:00, it
-// is missing, and the verdict opens.
+// For example, a check at 02:00 finds no mail for an event. The event lies after the consumer's checkpoint, and the
+// checkpoint has moved recently. So the mail counts as lag, and the verdict is clean. If the mail is still absent at
+// 14:00, it counts as missing, and the verdict opens.
 package lag
 
 import (
@@ -29,8 +28,8 @@ const (
 	// defaultWithoutCheckpoint applies if the live consumer has no checkpoint. The limit is short, because a slow
 	// consumer then cannot be told from a dead one, and only the missing results would reveal an outage.
 	defaultWithoutCheckpoint = time.Hour
-	// DefaultOfArchive is how long to wait for an event to reach the archive when a row already has that event's
-	// version. It is long enough for an archive that is filled by a daily import.
+	// DefaultOfArchive applies when a row is ahead of the archive. It is how long to wait for the row's event to be
+	// archived. The wait is long enough for a daily import.
 	DefaultOfArchive = 26 * time.Hour
 )
 
@@ -68,26 +67,29 @@ const (
 			exists (select from reprocessamento_particao where execucao_id = $1)
 		from (select) always left join reprocessamento_checkpoint live on live.execucao_id = $1`
 
-	// overdueSQL finds the checks that were first judged at or before the given deadline, and returns the highest
-	// position that their simulations covered. The events up to that position were already in the archive at the
-	// deadline. So they have waited too long to count as lag, even if their own timestamps are recent.
+	// overdueSQL returns the position up to which events have waited too long to count as lag.
+	//
+	// An event may have waited long even if its timestamp is recent, so the query relies on checks. If a check was
+	// first judged by the deadline, its events were already archived by then. The result is the highest position that
+	// such a check has covered.
 	overdueSQL = `
 		select max(upper(simulation.faixa) - 1)
 		from (select execucao_id, julgada_em from verificacao where vigiada
 			union all
-			-- The positions of the check that is being judged are included, even if its verdict is closed.
+			-- Also include the check that is being judged, even if its verdict is closed.
 			select execucao_id, julgada_em from verificacao where execucao_id = @check and removida_em is null) verdict
 		cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 		where simulation.manipulador = @handler and verdict.julgada_em <= @deadline`
 )
 
-// Read determines which events now count as the lag of a handler's live consumer. The limit is how long an event may
-// wait, or 0 for the default. The argument check is the id of the check that is being judged, or "" if there is none.
+// Read determines which events now count as lag for a handler's live consumer. The limit is how long an event may wait,
+// or 0 for the default. When judging a check, pass its id as check. Otherwise pass "".
 //
-// If the consumer has no checkpoint, only events younger than the limit are lag. If its checkpoint has moved within the
-// limit, all events after the checkpoint are lag. If the checkpoint has stood still for longer, an event must be both
-// after it and younger than the limit. In every case, an event stops being lag once the limit has passed since a check
-// first saw it.
+// Normally all events after the consumer's checkpoint are lag. If the checkpoint has stood still for longer than the
+// limit, those events must also be younger than the limit. If the consumer has no checkpoint, the event's age alone
+// decides.
+//
+// Lag also expires. Once a check has seen an event, the event can stay lag for no longer than the limit.
 func Read(ctx context.Context, q db.Querier, handler string, limit time.Duration, check string) (x Excuse, err error) {
 	var checkpoint, overdue *int64
 	var moved *time.Time

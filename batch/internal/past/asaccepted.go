@@ -15,10 +15,12 @@ import (
 // one, and everything else is as in version 1. Version 3 therefore agrees with version 2 "as accepted", and is not in
 // doubt.
 
-// acceptedInPart walks back from the given version of the code to the last trusted version. The first result is that
-// trusted version. The second lists each untrusted version on the way for which a person has accepted some members,
-// starting with the given version. Both results are empty if the given version has no accepted members, or if no
-// trusted version is found.
+// acceptedInPart finds the partly accepted versions of the code. These versions are not trusted, but a person has
+// accepted some of their members.
+//
+// The function walks back from the given version until it reaches a trusted one. It returns the trusted version, and
+// the partly accepted versions on the way, newest first. Both results are empty if the given version has no accepted
+// members, or if no trusted version is found.
 func (l Lineage) acceptedInPart(number int64) (settled EarlierVersion, accepted []EarlierVersion) {
 	at := slices.IndexFunc(l, func(v EarlierVersion) bool { return v.Number == number })
 	if at < 0 || len(l[at].Accepted) == 0 {
@@ -35,17 +37,17 @@ func (l Lineage) acceptedInPart(number int64) (settled EarlierVersion, accepted 
 	return settled, nil
 }
 
-// NeedsMembers reports whether a comparison with these versions needs a digest of each member. It does if a person has
-// accepted some members of a version that is not trusted as a whole.
+// NeedsMembers reports whether a comparison with these versions needs a separate digest for each member. Those digests
+// are needed if a version is not trusted, but a person has accepted some of its members.
 func (l Lineage) NeedsMembers() bool {
 	return slices.ContainsFunc(l, func(v EarlierVersion) bool { return !v.Settled && len(v.Accepted) > 0 })
 }
 
 // Towards compares the new code's results for a day with the stored digest of an earlier version.
 //
-// If the two differ, they may still agree "as accepted". For example, suppose that a person has accepted only
-// "mail.text" of the earlier version. The new code must then match that version in "mail.text", and the last trusted
-// version in all other members.
+// A person may have accepted only some of that version's changes. Results that differ from the digest can then still
+// agree "as accepted". Suppose that only the change to "mail.text" was accepted. The new code must then give the same
+// "mail.text" as the earlier version. All other members must match the last trusted version.
 func (r *Result) Towards(stored StoredDigest, versions Lineage, known []StoredDigest) Likeness {
 	likeness := r.Likeness(stored)
 	settled, accepted := versions.acceptedInPart(stored.Version)
@@ -84,9 +86,9 @@ func (d memberDigests) differing() []MemberID {
 	return slices.DeleteFunc(slices.Compact(ids), func(id MemberID) bool { return d.earlier[id] == d.now[id] })
 }
 
-// memberDigestsOfDay returns one day's per-member digests, both from an earlier version and from the new code. The
-// result provable is false if they cannot be compared: one side has no such digests, or the day's events have changed
-// since the earlier digests were stored.
+// memberDigestsOfDay returns two sets of per-member digests for one day: one from an earlier version, and one from the
+// new code. It returns false if the sets cannot be compared. That happens if a set is missing, or if the day's events
+// have changed since the earlier set was stored.
 func (r *Result) memberDigestsOfDay(version EarlierVersion, day StoredDigest,
 	known []StoredDigest,
 ) (_ memberDigests, provable bool) {
@@ -100,9 +102,10 @@ func (r *Result) memberDigestsOfDay(version EarlierVersion, day StoredDigest,
 	return digests, digests.earlier != nil && digests.now != nil
 }
 
-// decidedMembers are the members in which the compared code may differ from the last trusted version.
+// decidedMembers tracks which members a person has accepted. In these members, the new code may differ from the last
+// trusted version.
 type decidedMembers struct {
-	// compared has the accepted members for which the new code gives the accepted values. If a member was accepted in
+	// compared has the members in which the new code matches what a person has accepted. If a member was accepted in
 	// several versions of the code, only the newest of those versions counts.
 	compared map[MemberID]bool
 	// enclosing has the JSON objects that contain an accepted member. They may differ too, because changing a member
@@ -113,8 +116,8 @@ type decidedMembers struct {
 	changesKinds bool
 }
 
-// add records the accepted members of an earlier version. It reports whether the new code has the same digests for
-// those members as that version.
+// add records which members a person has accepted in an earlier version. It reports whether that version and the new
+// code have equal digests for those members.
 func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agrees bool) {
 	for kind, names := range version.Accepted {
 		d.enclosing[IDOf(kind, change.Any)] = true
@@ -139,9 +142,11 @@ func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agr
 	return true
 }
 
-// explains reports whether a member may differ from the last trusted version. It may if it was accepted, or contains an
-// accepted member. Once a whole kind was accepted, any member may also appear or disappear, because a member's id does
-// not tell which kind it belongs to.
+// explains reports whether an acceptance allows a member to differ from the last trusted version. The member must be
+// accepted itself, or contain an accepted member.
+//
+// If a whole kind was accepted, members of any kind are also allowed to appear or disappear. The reason is that a
+// member's id does not reveal its kind.
 func (d *decidedMembers) explains(id MemberID, settled memberDigests) bool {
 	_, wasGiven := settled.earlier[id]
 	_, isGiven := settled.now[id]

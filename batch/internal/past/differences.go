@@ -15,8 +15,8 @@ import (
 // Day is a time window for which a comparison keeps separate counts.
 type Day struct {
 	From, To time.Time
-	// DigestedUpTo is the position up to which this day's events are included in the digests of all recent versions of
-	// the code. See [Evidence].
+	// DigestedUpTo is the last position that all recent versions of the code have digested for this day. See
+	// [Evidence].
 	DigestedUpTo int64
 }
 
@@ -44,14 +44,15 @@ type resultDifference struct {
 	members []change.Member
 	// There is one example for each member, or a single one if the difference has no members.
 	examples []change.Example
-	// isNotOfCode marks a difference that a change of the code cannot have caused. There are two cases: an effect is
-	// unsent but already reserved in the ledger, or a state row has a version that no archived event has.
+	// isNotOfCode says that a code change cannot have caused the difference. That is true of an unsent effect that is
+	// already reserved in the ledger. It is also true of a state row whose version matches no archived event.
 	isNotOfCode bool
 }
 
-// groupKey identifies a group of differences that have the same fault in the same members. Whether the deploy caused a
-// difference can be decided only at the end, when the digests are complete. It is decided for each group, so the
-// individual differences need not be kept in memory.
+// groupKey identifies a group of differences with the same fault in the same members.
+//
+// Grouping saves memory. A comparison can tell which differences the deploy caused only at the end, when the digests
+// are complete. It decides once for each group, so it need not keep the individual differences.
 type groupKey struct {
 	fault                 replay.Fault
 	kind, members         string
@@ -73,8 +74,9 @@ func (c *Counts) groupFor(key groupKey) *differenceGroup {
 		c.groups = map[groupKey]*differenceGroup{}
 	}
 	if c.groups[key] == nil && len(c.groups) >= mostGroups {
-		// Once the limit is reached, further differences go into one overflow group for each fault. That group is
-		// treated as if the earlier code had stored no digests for its events.
+		// The limit is reached, so further differences share one overflow group per type of fault. The overflow key
+		// leaves the field digested false. [Counts.Causes] therefore treats the group as if the earlier code had stored
+		// no digests for these events.
 		key = groupKey{fault: key.fault, isNotOfCode: key.isNotOfCode}
 	}
 	if c.groups[key] == nil {
@@ -142,23 +144,22 @@ func (c *Counts) Differences() (all change.Tally) {
 // Causes divides the differences of a day by whether the deploy caused them. The JSON names must not change, because a
 // purge uses them to find stored personal data.
 type Causes struct {
-	// Deploy has the differences that are blamed on the deploy. Either the digests show that the deploy changed the
-	// member, or there are no usable digests that could rule this out.
+	// Deploy has the differences that are blamed on the deploy. The deploy is blamed if the digests show that it
+	// changed the member. It is also blamed if there are no usable digests.
 	Deploy change.Tally `json:"Values,omitzero"`
-	// UndigestedMissing has the rows and effects that are missing, and whose events are not covered by a digest of the
-	// earlier code. The digests of other events then decide the cause. If those digests show that the new code returns
-	// the same set of rows and effects as before, the deploy is not blamed. Otherwise it is.
+	// UndigestedMissing has missing rows and effects for which the earlier code left no digest. Their cause is inferred
+	// from the digests of other events. The deploy is cleared if those digests show the same set of rows and effects as
+	// before. Otherwise the deploy is blamed.
 	UndigestedMissing change.Tally `json:"Presence,omitzero"`
 	// Earlier has the differences that the deploy did not cause. No examples are kept for them.
 	Earlier change.Tally `json:",omitzero"`
 }
 
-// Causes divides the differences into those that the deploy caused and the rest. A row counts on both sides if it
-// differs in two members, and the deploy changed only one of them.
+// Causes divides the differences into those that the deploy caused and the rest. One row can be in both groups. For
+// example, the row may differ in two members, while the deploy changed only one.
 //
-// Once a person has accepted the change of a member, the comparison expects earlier results to have that member's value
-// from before the deploy. A mismatch with that value cannot come from the new code. A result that differs only in
-// accepted members is therefore not blamed on the deploy.
+// The deploy is not blamed for a result that differs only in accepted members. In earlier results, an accepted member
+// is expected to keep its value from before the deploy. The new code cannot cause a mismatch with that value.
 func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]

@@ -96,7 +96,7 @@ func (r *Result) Digest(p Probe) Digest {
 	return sum
 }
 
-// digestBuilder computes all the digests that a query asks for, in one reading of the events.
+// digestBuilder computes all the digests that a [Query] asks for. It needs to see each event only once.
 type digestBuilder struct {
 	// The windows are sorted by their ends.
 	windows  []digestWindow
@@ -105,9 +105,11 @@ type digestBuilder struct {
 	rules    map[string]replay.Rule
 }
 
-// digestWindow computes several digests of one time window, each ending at a different position. To hash each event
-// only once, it keeps partial sums that are added up later. For the positions 100 and 250, one sum has the events up to
-// 100, and the other those from 101 to 250.
+// digestWindow computes several digests of one time window. Each digest ends at a different position. The digests share
+// partial sums, so that each event is hashed only once.
+//
+// For example, take the positions 100 and 250. One sum covers the events up to 100, and another covers 101 to 250. The
+// digest for 250 adds both sums.
 type digestWindow struct {
 	from, to  time.Time
 	positions []int64
@@ -173,8 +175,8 @@ func (d digestBuilder) addEvent(sum *digestSum, e *projection.Event) {
 	sum.events++
 	sum.inputs += int64(e.Inputs())
 	event := binary.BigEndian.AppendUint64(room[:0], uint64(e.Position))
-	// add hashes one state or effect into the sum. It returns a hash of that result's identity, which does not depend
-	// on its values.
+	// add hashes one state or effect into the sum. It returns the shape, a hash that identifies the state or effect
+	// regardless of its values.
 	add := func(kind string, result, value []byte) uint64 {
 		shape := xxhash.Sum64(result)
 		whole := xxhash.Sum64(append(append(result, 0), value...))

@@ -177,8 +177,8 @@ const (
 	correctionDiscarded
 )
 
-// compareLastSent compares the content that was last sent for an effect with the expected content, truth, and returns
-// the members that differ. If corrections were sent, the latest correction is compared instead of the original effect.
+// compareLastSent returns the members in which a sent effect differs from its expected content. The argument truth is
+// the expected content. If corrections were sent, the latest correction is compared instead of the original effect.
 func (p *rangeWork) compareLastSent(t replay.Thread, truth json.RawMessage,
 	recorded ledgerRows,
 ) ([]accepted.Difference, correctionState) {
@@ -267,7 +267,7 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 	case rule.Mode != replay.ModeApply:
 		counts.Omitted.Suppressed++
 	case rule.When == replay.WhenWritten && overtaken && !effect.reserved:
-		// The effect is superseded, so it is no fault that it was not sent.
+		// The effect is superseded, so it was right to leave it unsent.
 	case p.isLag(effect.event):
 		counts.Omitted.Lag++
 	default:
@@ -276,8 +276,9 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 			At: effect.event.At, Key: ledger.PartKey(effect.event.ID, effect.Kind, effect.Part),
 			Computed: excerpt(string(effect.Content)),
 		}
-		// The effect may be missing because its kind is new in this deploy, so it is counted under the pseudo-member
-		// change.New. Whether the kind really is new is decided after all days have been compared.
+		// The effect may be missing because this deploy has added its kind. That question is decided only after all
+		// days have been compared. For now the difference is counted under change.New, a placeholder for a member's
+		// name.
 		counts.addDifference(resultDifference{
 			fault: replay.FaultMissing, event: effect.event, kind: kind, isNotOfCode: effect.reserved,
 			members: []change.Member{{Kind: kind, Name: change.New, Count: 1}}, examples: []change.Example{example},
@@ -296,8 +297,8 @@ func (p *rangeWork) countReserved(ctx context.Context, reserved []ledger.Effect)
 	}
 	for i, s := range statuses {
 		switch count := p.found.effectCounts(reserved[i].Kind); s.Standing {
-		// These statuses are newer than the comparison's snapshot, in which the effects were still reserved. An effect
-		// that has since become done or uncertain therefore counts as in flight too.
+		// These effects were still reserved in the comparison's snapshot, but their statuses were read later. An effect
+		// may have become done or uncertain in between. Such an effect still counts as in flight.
 		case ledger.InFlight, ledger.NeedsReview, ledger.AlreadyDone, ledger.AlreadyUncertain:
 			count.InFlight++
 		default:

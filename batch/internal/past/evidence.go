@@ -12,14 +12,15 @@ import (
 type Evidence struct {
 	// UpTo is the last position that all recent versions have digested.
 	UpTo int64
-	// Void says that the day's events have changed since the earlier code digested them, so the digests prove nothing.
+	// Void says that the digests prove nothing, because the day's events changed after the earlier code's digest was
+	// computed.
 	Void bool `json:",omitempty"`
 
 	Changed []MemberID `json:",omitempty"`
 	// Given has the members that occur in the earlier code's results for the day.
 	Given []MemberID `json:",omitempty"`
-	// ChangedSince has the changed members separately for each earlier version of the code. It is filled only if the
-	// new code is compared with more than one.
+	// ChangedSince maps each earlier version of the code to the members that have changed since that version. The map
+	// is filled only if the new code is compared with several versions.
 	ChangedSince map[int64][]MemberID `json:",omitempty"`
 	// AnyValue and AnyPresence are used when two digests differ, and one of them has no per-member hashes to show
 	// where. AnyValue says that at least one result has changed. AnyPresence says that a state or an effect has
@@ -87,11 +88,12 @@ func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
 	return evidence
 }
 
-// Shows reports whether the digests indicate that the new code changed the given member.
+// Shows reports whether the new code changed the given member, according to the digests. Set ofPresence to ask whether
+// a state or an effect has appeared or disappeared.
 //
-// A digest without per-member hashes can show that something has changed, but not which member. Every member then
-// counts as changed. If ofPresence is set, that fallback applies only if a state or an effect has appeared or
-// disappeared, and not if only values have changed.
+// Some digests have no per-member hashes. They show that something changed, but not which member. If a state or an
+// effect has appeared or disappeared, Shows then returns true for every member. If only values have changed, it does so
+// only when ofPresence is false.
 func (e Evidence) Shows(id MemberID, ofPresence bool) bool {
 	if e.AnyPresence || (e.AnyValue && !ofPresence) {
 		return true
@@ -99,8 +101,9 @@ func (e Evidence) Shows(id MemberID, ofPresence bool) bool {
 	return slices.Contains(e.Changed, id)
 }
 
-// Clears reports whether the digests prove that the deploy did not change a member: the earlier code produced it, and
-// the new code produces the same. With ofPresence, only the existence of a row or an effect is compared.
+// Clears reports whether the digests prove that the deploy left a member unchanged. The earlier code must have produced
+// the member, and the new code must give the same values for it. If ofPresence is true, Clears compares only whether
+// the row or effect exists.
 func (e Evidence) Clears(id MemberID, ofPresence bool) bool {
 	wasGiven := slices.Contains(e.Given, id) || (e.Unchanged && len(e.Given) == 0)
 	return wasGiven && !e.Void && !e.Shows(id, ofPresence)

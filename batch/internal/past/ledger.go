@@ -19,8 +19,8 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// NewLedger returns a ledger that a comparison only reads. Even for reading, a ledger refuses a rule whose call timeout
-// comes close to the sweep age, so the sweep age is set well above every timeout.
+// NewLedger returns a ledger for a comparison to read from. A ledger requires each rule's call timeout to be well below
+// the sweep age, even if nothing is sent. NewLedger therefore sets the sweep age to at least twice the longest timeout.
 func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logger) *ledger.Ledger {
 	options := ledger.Options{Logger: log, Margin: time.Nanosecond, SweepAge: ledger.DefaultSweepAge}
 	for _, rule := range rules {
@@ -30,10 +30,10 @@ func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logge
 }
 
 const (
-	// sentHashesSQL looks up each given event's effect of one kind in the ledger, and returns the hash of the content
-	// that was sent. It does not read effects that have a part. Nearly all effects were sent with the right content,
-	// and the hash is enough to confirm that. The content itself is returned only if no hash is stored. For an effect
-	// that was not sent, both the hash and the content are null.
+	// sentHashesSQL reads content hashes from the ledger, for one kind of effect and a list of events. It skips effects
+	// that have a part. Nearly all effects were sent with the right content, and the hash is enough to confirm that.
+	// The content itself is returned only if no hash is stored. If an effect was not sent, its hash and content are
+	// both null.
 	sentHashesSQL = `
 		select event.ordinal, case when entry.sent then entry.conteudo_hash end,
 			case when entry.sent and entry.conteudo_hash is null then entry.conteudo::text end
@@ -57,8 +57,8 @@ const (
 
 // ledgerRows has the ledger's rows for the events of a chunk.
 type ledgerRows struct {
-	// isRight[kind][i] is true if the chunk's event i had its effect of that kind sent with the wanted content. Effects
-	// with a part are not recorded here.
+	// isRight marks the effects that were sent with the wanted content. It is indexed by kind, and then by the event's
+	// index in the chunk. Effects with a part are not recorded here.
 	isRight map[string][]bool
 	// entries has the ledger rows that are not marked in isRight, by effect key.
 	entries     map[string]ledger.Entry

@@ -25,7 +25,8 @@ type Comparer struct {
 	Pool    *pgxpool.Pool
 	Ledger  *ledger.Ledger
 	Handler replay.Handler
-	// Handlers has all configured handlers, so that the effects of another one are not taken for unwanted effects.
+	// Handlers has all configured handlers. Without them, the comparison could mistake another handler's effects for
+	// unwanted ones.
 	Handlers replay.Handlers
 	// Table is nil if the handler has effects only.
 	Table *state.Table
@@ -35,14 +36,14 @@ type Comparer struct {
 // Query selects what is compared.
 type Query struct {
 	Scope replay.Scope
-	// Within is the scope of the whole comparison, if that is split into several queries. Scope is then this query's
-	// piece.
+	// Within is set when a comparison is split into several queries. Within then covers the whole comparison, and Scope
+	// covers only this query.
 	//
-	// For example, Within is the 30 days up to today's deploy, and Scope is today. All of today's events go into the
-	// digests, but only those before the deploy are compared with ledger and state. A key's state row is compared only
-	// with the result of the key's newest event in Within.
+	// For example, Within is the 30 days up to a deploy at noon today, and Scope is all of today. The digests include
+	// all of today's events. Only the events before noon are compared with ledger and state. To compare a state row,
+	// the query uses only the key's newest event in those 30 days.
 	//
-	// A fold cannot be compared in pieces, so its Scope must include all of Within.
+	// The comparison of a fold cannot be split, so for a fold Scope must include all of Within.
 	Within *replay.Scope
 	// Days divides Scope into windows whose results are counted apart, oldest first.
 	Days []Day
@@ -58,7 +59,8 @@ type Query struct {
 
 	// LostTypes are types of event that the handler no longer takes. Their events count as having no results.
 	LostTypes []string
-	// Lag is how long an unprocessed event counts as lag. Zero selects the default.
+	// Lag is how long an event may wait for the live consumer before its results count as missing. Zero selects the
+	// default.
 	Lag time.Duration
 	// Watch is told how many events have been read. It may be nil.
 	Watch func(events int64)

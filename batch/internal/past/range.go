@@ -124,8 +124,8 @@ func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projec
 const eventsOfTypesSQL = `
 	select posicao, true from evento_arquivado where posicao = any($1::bigint[]) and tipo = any($2::text[])`
 
-// markLostTypes treats the events of a type that the handler no longer takes as events without results. Their sent
-// effects then show as unwanted.
+// markLostTypes deals with event types that the handler no longer processes. It marks each event of such a type as
+// having no results. Any effects that were sent for the event then show as unwanted.
 func (p *rangeWork) markLostTypes(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	if len(p.LostTypes) == 0 {
 		return nil
@@ -204,9 +204,9 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 			lagging[t.Order] = true
 		}
 	}
-	// A difference is counted on the day of its event. But a fold may include events that are later than the compared
-	// scope, so its last event may be on none of the compared days. Each final state therefore gets the position and
-	// time of its key's last event within the scope.
+	// A difference is counted on the day of its event, so each final state needs an event on a compared day. A fold's
+	// last event may be later than all of those days. Use the position and time of the key's last compared event
+	// instead.
 	var ended []projection.Event
 	for _, event := range projection.Ended(threads) {
 		if place, compared := lastCompared[event.Order]; compared {
@@ -240,7 +240,8 @@ func (p *rangeWork) notePlaces(lastCompared map[string]eventPlace, scoped []proj
 	}
 }
 
-// keysToFold returns the starting point of a fold for each key whose newest event in the scope is in the chunk.
+// keysToFold selects the keys to fold with this chunk, and returns a starting point for each fold. A key is selected if
+// the chunk contains the key's newest event. Events outside the scope are ignored.
 func (p *rangeWork) keysToFold(ctx context.Context, tx pgx.Tx, chunk []projection.Event) ([]*projection.Thread, error) {
 	here := map[string]int64{}
 	for i := range chunk {

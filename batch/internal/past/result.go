@@ -32,8 +32,8 @@ type Result struct {
 	Incomplete  []Incomplete
 	IncompleteN int64
 
-	// These lists are filled only for a query with ListsKeys. They have all rows that differ, all keys that lag, and
-	// all effects that were sent with another value.
+	// These lists are filled only if [Query.ListsKeys] is set. Rows has every row that differs. Lagging has every key
+	// for which the live consumer is behind. Told has every effect that was sent with another value.
 	Rows    []replay.DiffRow
 	Lagging []string
 	Told    []ToldOtherwise
@@ -64,7 +64,7 @@ type Effects struct {
 	Wanted, Done, Uncertain, InFlight, Missing, Differs, Unknown, Refused int64
 }
 
-// Incomplete is a key of a fold for which the archive lacks some events.
+// Incomplete names a key whose fold is incomplete, because some of the key's events are missing from the archive.
 type Incomplete struct {
 	OrderID string
 	Reason  message.Message

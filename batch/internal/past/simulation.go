@@ -39,7 +39,8 @@ const (
 		from reprocessamento_diff where execucao_id = $1 and pedido_id = any($2::text[])`
 )
 
-// mismatchError ends the comparison with a simulation at the first event or key that differs.
+// mismatchError stops a [simulationRerun] at the first result that differs from the simulation. It names the event or
+// key that differs. If only the totals differ, it holds the simulation's id.
 type mismatchError string
 
 func (u mismatchError) Error() string { return string(u) }
@@ -187,9 +188,10 @@ func (a *simulationRerun) requireSameEffects(ctx context.Context, tx pgx.Tx, chu
 		}
 		met[then.Position]++
 	}
-	// An event is a mismatch if the handler now fails on it, or wants more effects for it than the simulation listed.
-	// Events among the simulation's failures are not tested. The simulation did not list effects that could not be
-	// sent, so the numbers for such an event may differ even if the handler's result is the same.
+	// An event is a mismatch if the handler now fails on it, or wants more effects than the simulation listed.
+	//
+	// Events that failed in the simulation are skipped. The simulation's list omits their barred effects, so the counts
+	// may differ even if the handler's result is the same.
 	for i := range chunk {
 		event := &chunk[i]
 		if !failed[event.Position] && (event.Fate == projection.Poison || met[event.Position] != len(event.Effects)) {

@@ -19,9 +19,9 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// compareStates compares the expected states of a chunk with the rows of the team's table. For each key, it uses the
-// newest event for which the handler returns a state. The argument lagging is used only for a fold, and holds the keys
-// whose newest event the live consumer has not reached.
+// compareStates compares the expected states of a chunk with the rows of the team's table. A key's expected state comes
+// from its newest event that produces a state. The argument lagging matters only for a fold. A key is in lagging if the
+// live consumer has yet to reach the key's newest event.
 func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projection.Event, lagging map[string]bool,
 ) error {
 	newest := make(map[string]*projection.Event, len(chunk))
@@ -75,7 +75,8 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	return p.judgeAhead(ctx, tx, newest, ahead)
 }
 
-// countDecided counts a row with accepted or overridden values. Such a row cannot show whether the handler is right.
+// countDecided counts a row with accepted or overridden values. A person has declared those values right, so the row
+// says nothing about whether the handler is right.
 func (p *rangeWork) countDecided(event *projection.Event) {
 	switch isDecided, byHand := event.StateDecided(); {
 	case byHand:
@@ -85,8 +86,8 @@ func (p *rangeWork) countDecided(event *projection.Event) {
 	}
 }
 
-// unexplainedSQL is given the keys and versions of rows whose event is missing from the archive. It returns the keys
-// for which that event is no longer expected to arrive.
+// unexplainedSQL finds the state rows whose events are no longer expected to reach the archive. Its arguments are the
+// keys and versions of rows that match no archived event. It returns the keys of the rows found.
 const unexplainedSQL = `
 	select ahead.key, true from unnest(@keys::text[], @versions::bigint[]) ahead(key, version)
 	-- The archive already has a later version of the key.
@@ -97,9 +98,9 @@ const unexplainedSQL = `
 			where verdict.adiante is not null and (verdict.adiante->>ahead.key)::bigint = ahead.version
 				and verdict.julgada_em <= clock_timestamp() - @archive_lag::interval)`
 
-// judgeAhead judges the rows whose version matches no archived event. An event may reach the live consumer before it
-// reaches the archive, so such a row becomes a fault only when its event is no longer expected. For a fold the rows are
-// only counted, because folding already reports missing events.
+// judgeAhead judges the rows whose version matches no archived event. The event may simply have reached the live
+// consumer before it reached the archive. So the row becomes a fault only when the event is no longer expected. The
+// rows of a fold are counted but never become faults here, because folding already reports missing events.
 func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string]*projection.Event,
 	ahead []replay.DiffRow,
 ) (err error) {

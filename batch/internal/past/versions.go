@@ -20,7 +20,8 @@ const mostVersions = 200
 // EarlierVersion is a version of a handler's code that a runner has seen.
 type EarlierVersion struct {
 	change.Version
-	// Closed says that the version had no finding, or that its finding was closed. It may still be in doubt.
+	// Closed says that the version had no finding, or that its finding was closed. A closed version may still be in
+	// doubt.
 	Closed bool
 	// Types are the event types that this version handled. The list is nil if the version was stored without them.
 	Types []string
@@ -40,8 +41,8 @@ const (
 				select from reprocessamento repair
 				where repair.manipulador = version.manipulador and repair.simulacao_id is not null
 					and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
-					-- A repair counts even before it has finished. Otherwise this version would not count as chosen
-					-- while its repair runs, and a host that still has the old code could undo the repair.
+					-- An unfinished repair already shows that a person has chosen this version. If only finished
+					-- repairs counted, a host with the old code could undo a repair that is still running.
 					and repair.estado <> 'cancelado' and repair.revertido_em is null))
 		-- Versions whose code failed to start are skipped, because they have no results to compare with.
 		from mudanca version where manipulador = @handler and numero < @before and erro is null
@@ -82,13 +83,14 @@ func (l Lineage) Recent() Lineage {
 	return l
 }
 
-// PassesOnDoubt reports whether new code inherits the doubt of an earlier version. It looks at the last version without
-// an open finding. That version may still be in doubt, because acknowledging a finding closes it without ending the
-// doubt. The new code is then in doubt too if it changes none of that version's results, or if the comparison c still
-// finds differences that are older than the new code.
+// PassesOnDoubt reports whether new code is in doubt because an earlier version is in doubt.
 //
-// For example, Monday's deploy breaks the total, and a person acknowledges the finding. Tuesday's deploy only rewords a
-// mail. Tuesday's code still has the broken total, so it is in doubt too.
+// For example, Monday's deploy breaks the total, and a person acknowledges the finding. That closes the finding, but
+// Monday's code stays in doubt. Tuesday's deploy only rewords a mail. Tuesday's code still has the broken total, so it
+// is in doubt too.
+//
+// The baseline is the last version without an open finding. If the baseline is in doubt, the new code inherits the
+// doubt in two cases: it changes none of the baseline's results, or c still shows differences from before the new code.
 func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 	if len(l) == 0 {
 		return false
@@ -111,8 +113,8 @@ func (l Lineage) UnsettledSince(seen time.Time) time.Time {
 	return seen
 }
 
-// LostTypes returns the types of event that no handler takes now, although the last trusted version or a later one did.
-// A misspelt name in the configuration is the usual cause.
+// LostTypes returns the event types that used to have a handler and now have none. It looks back as far as the last
+// trusted version. The usual cause of a lost type is a misspelt name in the configuration.
 func (l Lineage) LostTypes(handlers replay.Handlers) []string {
 	for i, earlier := range slices.Backward(l) {
 		if earlier.Settled {
@@ -154,7 +156,7 @@ type StoredDigest struct {
 	Version int64
 	Probe
 	Digest
-	// Waived counts the day's differences that belonged to a deploy's finding when a person acknowledged that finding.
+	// Waived counts the day's differences that a person has acknowledged as part of a deploy's finding.
 	Waived int64
 }
 
@@ -192,7 +194,7 @@ func ProbesOf(known []StoredDigest) (probes []Probe) {
 // stored in the database.
 type Likeness string
 
-// These are the possible likenesses. The empty string means that the earlier version has no digest of the day.
+// These are the values of [Likeness]. An empty Likeness means that the earlier version has no digest for the day.
 const (
 	Equal Likeness = "equal"
 	// equalSoFar means that only part of the day was digested, and that the results for that part were equal. This
@@ -208,8 +210,9 @@ const (
 	// compared.
 	OtherEvents Likeness = "other-events"
 
-	// asAccepted applies to an earlier version of which a person has accepted only some members. It means that the new
-	// code matches that version in the accepted members, and matches the last trusted version in all others.
+	// asAccepted means that the new code gives exactly the results that a person has accepted. It applies when the
+	// person accepted only some members of an earlier version. In those members, the new code matches that earlier
+	// version. In all other members, it matches the last trusted version.
 	asAccepted Likeness = "as-accepted"
 	// otherInPart means that the new code differs from a partly accepted version, and that the digests cannot show
 	// which members differ.
@@ -227,9 +230,10 @@ func (r *Result) Likeness(stored StoredDigest) Likeness {
 	case now.Values == stored.Values:
 		return Equal
 	// A fold's results also depend on inputs from before the day, such as earlier events. If those inputs have changed,
-	// different results normally say nothing about the code. But if the new code no longer handles some event type, the
-	// inputs may differ just because the events of that type are now skipped. The different results are then attributed
-	// to the code.
+	// the code is not blamed for different results.
+	//
+	// The exception is new code that no longer handles some event type. Such code skips events, so it may have changed
+	// the inputs itself.
 	case stored.Inputs != nil && *stored.Inputs != *now.Inputs && !r.lacksTypes:
 		return OtherEvents
 	case now.Shape != stored.Shape:

@@ -1,10 +1,10 @@
-// Package earlier finds the faults that are older than a deploy, and that nobody has decided about. An acceptance
-// stores values as they stand, so it must not take a member that has such a fault. The package only reads, and has no
-// states of its own.
+// Package earlier finds faults that existed before a deploy and still need a person's decision. An acceptance declares
+// a member's current values right, so a member with such a fault must not be accepted. The package only reads, and
+// stores nothing of its own.
 //
 // For example, Monday's check finds a wrong total, and Tuesday's deploy changes how totals are rounded. Accepting
-// "total" would make Monday's wrong value the expected one. [Faults] returns that member with Monday's check, and the
-// acceptance is refused until the row is mended, overridden or acknowledged.
+// "total" would make Monday's wrong value the expected one. [Faults] therefore returns "total" together with Monday's
+// check. The acceptance is refused until the row is repaired, overridden or acknowledged.
 package earlier
 
 import (
@@ -24,23 +24,25 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// Fault is a member with a wrong value.
+// Fault describes a member that already had a wrong value before the deploy.
 type Fault struct {
 	Kind, Name string
 	// Where names the check or the earlier change that found the fault. If the current deploy's comparison found it,
 	// Where is the start time of the affected day.
 	Where string
-	// OfFix says that the fault is in the open finding of an earlier deploy that fixed a bug. For example, Monday's
-	// deploy fixes the total, and its finding lists the totals that the bug had made wrong. On Tuesday other code is
-	// deployed before anybody has repaired those totals. The remedy is to go back to Monday's code, repair the totals,
-	// and only then deploy further code.
+	// OfFix says that the fault was found when an earlier deploy fixed a bug. That deploy's finding is still open.
+	//
+	// For example, Monday's deploy fixes how totals are computed, and its finding lists the wrong totals. On Tuesday
+	// other code is deployed before anybody has repaired them. The remedy is to go back to Monday's code, repair the
+	// totals, and only then deploy Tuesday's code.
 	OfFix bool
-	// LacksRow says that a row is missing or outdated, so an acceptance has no right value to store for it.
+	// LacksRow says that a state row is missing or outdated. An acceptance stores rows as they stand, so it cannot get
+	// the right values for this row.
 	LacksRow bool
 }
 
-// Touches reports whether the fault is in the given member, so that accepting the member would make a wrong value the
-// expected one.
+// Touches reports whether the fault is in the given member. If so, accepting that member would make a wrong value count
+// as right.
 func (f Fault) Touches(m change.Member) bool {
 	if f.Kind != m.Kind || f.Name == change.New || m.Name == change.New {
 		return false
@@ -55,8 +57,8 @@ const (
 			(verdict.sem_lista_em < @deployed_at) is true as unlisted
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
-			-- The check ran before all deploys whose findings are still open, so none of them can have caused the
-			-- check's faults.
+			-- The check ran before the oldest deploy with an open finding. So the check's faults cannot come from that
+			-- deploy or a later one.
 			and simulation.planejado_em < @deployed_at`
 
 	wrongColumnsSQL = `
@@ -64,10 +66,11 @@ const (
 		from reprocessamento_diff diff
 		left join jsonb_each(case when jsonb_typeof(diff.depois_estado) = 'object' then diff.depois_estado end) member on true
 		where diff.execucao_id = @check and diff.antes_versao = diff.depois_versao
-			-- A state that is a single integer is stored without the names of columns.
+			-- If the state is a single integer, it has no column names and member.key is null. Compare the integers
+			-- directly in that case.
 			and case when member.key is null then diff.antes <> diff.depois
 				else diff.antes_estado->member.key <> member.value end
-			-- A key that a person has overridden since the check is no fault any more.
+			-- If a person has overridden the row since the check, its difference no longer counts as a fault.
 			and not exists (
 				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
 				where kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao
@@ -82,19 +85,20 @@ const (
 	findingOfFixSQL = `
 		select 'change-' || numero, restante from mudanca
 		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
-			-- A version with an open finding is normally in doubt, unless it gives the same results as a trusted
-			-- version. In that case the code is taken to be right, and the ledger or the state to be wrong. So a
-			-- version that has an open finding and is not in doubt counts as a bug fix.
+			-- This condition recognizes a bug fix. An open finding normally puts a version in doubt. But if the version
+			-- gives the same results as a trusted one, its code is taken to be right. The finding then means that the
+			-- ledger or the state is wrong.
 			and estado = 'aberta' and not duvidosa
 		order by numero desc limit 1`
 
-	// earlierDifferencesSQL reads the differences that the deploy's own comparison has found in members which the
-	// deploy did not change.
+	// earlierDifferencesSQL reads the differences that are older than the deploy. The deploy's comparison found them,
+	// but the deploy did not change the affected members.
 	earlierDifferencesSQL = `
 		select to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), day.resultado->'Earlier'
 		from mudanca_dia day
 		where day.mudanca = @change and day.resultado->'Earlier' ? 'Members'
-			-- The day has more such differences than a person has acknowledged in the findings of earlier deploys.
+			-- Waived counts the differences acknowledged in the findings of earlier deploys. The day must have more
+			-- differences in unchanged members than that.
 			and coalesce((day.resultado->>'Waived')::bigint, 0) < (
 				select sum(counted.value::bigint) from jsonb_each(day.resultado->'Earlier') counted
 				where jsonb_typeof(counted.value) = 'number')
@@ -104,23 +108,25 @@ const (
 					on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
 				where verdict.dia = day.dia order by verdict.numero desc limit 1) is distinct from 'reconhecida'`
 
-	// lacksRowSQL finds the open verdicts with a row that is missing or outdated for another reason than the deploy.
+	// lacksRowSQL finds the open verdicts that have a missing or outdated row. It ignores faults that the deploy
+	// caused.
 	lacksRowSQL = `
 		select verdict.execucao_id
 		from verificacao verdict
 		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
 		left join mudanca_dia day on day.mudanca = @change and day.dia = verdict.dia
 		where verdict.vigiada and verdict.estado = 'aberta'
-			-- Either the deploy's comparison has found a row that was already missing or outdated before the deploy.
+			-- There are two cases. In the first, the deploy's comparison shows that a row was already missing or
+			-- outdated before the deploy.
 			and ((day.resultado#>>'{Earlier,Absent}')::bigint > 0
-				-- Or the day has missing rows, while the deploy's finding includes no missing row. The deploy then
-				-- cannot be the reason why those rows are missing.
+				-- Or the day has missing rows that the deploy cannot have caused, because the deploy's finding counts
+				-- zero missing rows.
 				or (@deploy_lacks_none
 					and greatest((day.resultado#>>'{Presence,Absent}')::bigint, (verdict.restante->>'Absent')::bigint) > 0))
 		order by verdict.numero`
 )
 
-// Faults returns the members in which results were wrong before a change.
+// Faults returns the members that already had wrong values before the given change.
 func Faults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, error) {
 	faults, err := readFaults(ctx, q, c)
 	if err != nil {
@@ -161,8 +167,8 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 	return slices.Concat(checked, met, lacking, fixed), err
 }
 
-// readTalliedFaults runs a query and returns a fault for each differing member that it lists. Each row of the query
-// must have a value for [Fault.Where], followed by a [change.Tally] with the members.
+// readTalliedFaults reads faults with the given SQL. The SQL must select two columns: a value for [Fault.Where], and a
+// [change.Tally]. Each member in a tally becomes one fault.
 func readTalliedFaults(ctx context.Context, q db.Querier, sql string, args ...any) (faults []Fault, err error) {
 	type placedTally struct {
 		Where string
