@@ -73,6 +73,8 @@ type month struct {
 	comparedDifferences map[difference]finder
 	// acknowledgedDifferences need not be reported again before the next check of their day.
 	acknowledgedDifferences []difference
+	// differencesAtPass are those that existed at the last pass, whether it had to compare them or not.
+	differencesAtPass []difference
 
 	lastStatus    status
 	madeByBug     map[string]bool // by finding: the code was wrong when the status first had it

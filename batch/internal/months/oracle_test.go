@@ -66,7 +66,8 @@ func (m *month) readStatus() {
 // noteComparisons notes the differences that the pass has met, and forgets those that are gone.
 func (m *month) noteComparisons(changeIsInvolved bool) {
 	compared := map[difference]finder{}
-	for _, d := range m.differences() {
+	m.differencesAtPass = m.differences()
+	for _, d := range m.differencesAtPass {
 		earlierFinder, wasCompared := m.comparedDifferences[d]
 		// A check passes over a type that the code has lost. Only the finding of that deploy has its messages.
 		dayWasChecked := m.queuedDays[d.event.daysAgo] && m.deployed.handles(d.event)

@@ -147,6 +147,12 @@ func (m *month) acknowledge(n need) {
 			})
 			return d.event.daysAgo == daysAgo || (d.member.isColumn() && keyIsInDay)
 		}
+		// A verdict also takes in the messages that a lagging consumer has sent since the check.
+		for _, d := range m.differencesAtPass {
+			if d.event.daysAgo == daysAgo && !d.member.isColumn() {
+				m.acknowledgedDifferences = append(m.acknowledgedDifferences, d)
+			}
+		}
 	}
 	for _, d := range m.openDifferences() {
 		if mayBeInFinding(d) {
