@@ -81,7 +81,8 @@ const beginsPartitionSQL = `
 	numbered.ordinal = 1 or (numbered.ordinal - 1) * @partitions::bigint / total.events
 		> (numbered.ordinal - 2) * @partitions / total.events`
 
-// cutPointsSQL returns the events that begin a partition, and those whose keys are sampled.
+// cutPointsSQL returns the events that begin a partition. It also returns a regular sample of all events, whose keys
+// are used to choose the borders of the shards.
 var cutPointsSQL = `
 	select numbered.posicao as position, numbered.ordinal - 1 as events_before, total.last as last_position,
 		total.events as total_events, numbered.pedido_id as key,` + beginsPartitionSQL + ` as begins_partition

@@ -19,7 +19,7 @@ import (
 	"reprise.dev/reprise/ledger/sleep"
 )
 
-// puritySampleSize is the number of events that an apply without a simulation computes twice.
+// puritySampleSize is the number of events that [checkPurity] computes twice.
 const puritySampleSize = 64
 
 var errImpure = errors.New("the handler is not pure")

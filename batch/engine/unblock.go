@@ -168,8 +168,8 @@ func (u *unblockingRound) workQueue(ctx context.Context, run *sliceRun, lease *p
 	return err
 }
 
-// opensSoon reports whether a closed provider is worth waiting for, because it is not failing and opens within a
-// minute. Otherwise a later sweep sends the effects that wait for this provider.
+// opensSoon reports whether a closed provider is healthy and opens within a minute. Such a provider is worth waiting
+// for. The effects of any other closed provider are left to a later sweep.
 func opensSoon(closed *replay.ClosedError) bool {
 	return !closed.Failing && time.Until(closed.Until) < time.Minute
 }

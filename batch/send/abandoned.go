@@ -198,8 +198,8 @@ func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, rese
 		return s.reportSweepWork(work, reservations, report), nil
 	}
 	if ctx.Err() != nil {
-		// Only the text of err is included. A call that the timeout aborted fails with context.Canceled, so wrapping
-		// err would make the timeout look like an interrupt by the user.
+		// When this function's timeout expires, the calls in flight are cancelled, so err may be context.Canceled. That
+		// would look like an interrupt by the user. The result therefore wraps ctx.Err(), and has only the text of err.
 		return nil, fmt.Errorf("%w: %s", ctx.Err(), err.Error())
 	}
 	// The error goes into the report and is not returned, so that the sweep continues with the reservations of other

@@ -13,9 +13,9 @@ import (
 	"reprise.dev/reprise/batch/message"
 )
 
-// The column efeito_espera.fila divides a queue into sections, so that a long backlog in one section does not hide due
-// effects in another. Each reason for waiting is a section, and the effects that wait for their provider have a section
-// for each kind.
+// The column efeito_espera.fila divides a queue into sections, which are read separately. A long backlog in one section
+// therefore does not delay the others. Effects that wait for their provider have one section for each kind. All other
+// effects have one section for each reason for waiting.
 
 // blockedSections are the sections of a queue whose effects wait behind other effects.
 var blockedSections = []string{string(message.AwaitsEarlier), string(message.AwaitsPerson)}

@@ -36,7 +36,8 @@ type sequencedEvent struct {
 	// partition.
 	//
 	// The search for a blocker goes back only to the key's previous event in the chunk, if there is one. For example,
-	// if the chunk has versions 5 and 8, then versions 5 to 7 are searched for a blocker of version 8.
+	// if the chunk has versions 5 and 8, then versions 5 to 7 are searched for a blocker of version 8. Version 5 is
+	// included because it may have effects that this chunk does not send, such as another run's correction.
 	outsideBlocker *blockingEffect
 }
 

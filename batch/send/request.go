@@ -149,8 +149,8 @@ func (s *Sender) readPrerequisiteKeys(ctx context.Context, task *effectTask) (re
 	return ofKind, err
 }
 
-// describeEffects adds the key, the answer and the receipt of earlier effects to the data of a request, as far as the
-// request uses them.
+// describeEffects fills values with what a request may quote from earlier effects: each effect's key, its provider's
+// whole answer, and the receipt within that answer. It adds only what the request uses.
 func (s *Sender) describeEffects(values map[string]any, task *effectTask, effects referredEffects,
 	exchanges map[string]ledger.Exchange,
 ) {
@@ -195,7 +195,8 @@ func (s *Sender) readRecipient(ctx context.Context, task *effectTask, sql string
 	}
 	contents := []json.RawMessage{task.effect.Content}
 	if task.correction != nil {
-		// A retraction has no content of its own, so the query's parameters may come from the content that was sent.
+		// The SQL that finds the recipient may also take its parameters from the original effect's content. A retraction
+		// depends on that, because it has no content of its own.
 		contents = append(contents, task.correction.Told)
 	}
 	row, whyNoRow, err := parsed.Row(ctx, s.Pool, task.effect.EventID, contents...)
