@@ -580,23 +580,37 @@ func TestP22_Accept_KeepsNoFaultAfterAnOverride(t *testing.T) {
 // TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne: an acknowledgement excuses its own differences, not their day.
 func TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne(t *testing.T) {
 	const (
-		oneOtherText = ` | (if .key == "P-1" then "other" else "fee" end) as $text`
-		oneOtherFee  = `(.payload.cents / (if .key == "P-3" then 5 else 10 end)) as $fee`
+		otherText = ` | (if .key == "P-1" then "other" else $text end) as $text`
+		otherFee  = ` | (if .key == "P-1" then 501 else $fee end) as $fee`
+		laterFee  = ` | (if .key == "P-3" then 1000 else $fee end) as $fee`
+		spoil     = `update fees set fee = 1 where id = 'P-2';`
 	)
-	m := newTeam(t, "")
-	m.trade(3, 2)
-	m.trade(2, 1)
-	m.pass()
-	m.deploy(`(.payload.cents / 10) as $fee` + oneOtherText + feeResult)
-	m.pass(status.Change)
-	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "known")
-	m.exec(`update fees set fee = 1 where id = 'P-2'`)
-	m.deploy(oneOtherFee + oneOtherText + feeResult)
-	m.pass(status.Change, status.Check)
-	m.answers("change accept --note meant", exitRefused, "fee had a wrong value before the deploy")
-
-	m.replay("mend", "2:2", "--apply")
-	m.run("run", "--once")
-	m.want(exitDone, "change", "accept", "--note", "meant")
-	m.wantFee("P-2", 500)
+	for name, c := range map[string]struct{ acknowledged, edit string }{
+		"no fault":                      {otherFee, ""},
+		"one more difference":           {otherText, spoil},
+		"one in place of a mended text": {otherText, spoil + `update fees set text = 'other' where id = 'P-1'`},
+		"one in place of a mended fee":  {otherFee, spoil + `update fees set fee = 501 where id = 'P-1'`},
+		"the acknowledged row itself":   {otherFee, `update fees set fee = 1 where id = 'P-1'`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(3, 2)
+			m.trade(2, 1)
+			m.pass()
+			m.deploy(feeRule + c.acknowledged + feeResult)
+			m.pass(status.Change)
+			m.want(exitDone, "change", "acknowledge", "--trust", "--note", "known")
+			m.deploy(feeRule + c.acknowledged + laterFee + feeResult)
+			if c.edit != "" {
+				m.exec(c.edit)
+				m.pass(status.Change, status.Check)
+				m.answers("change accept --note meant", exitRefused,
+					"fee had a wrong value before the deploy (nightly-"+m.date(3))
+				m.replay("mend", "1:2", "--apply")
+			}
+			m.pass(status.Change)
+			m.want(exitDone, "change", "accept", "--note", "meant")
+			m.wantFee("P-2", 500)
+		})
+	}
 }

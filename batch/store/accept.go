@@ -182,9 +182,9 @@ func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen
 		}
 		return bilingual.Errorf(
 			"%s: %s had a wrong value before the deploy (%s), and accepting would keep it; mend the row, override it, or "+
-				"acknowledge that finding, or accept other members with --member: %w",
+				"acknowledge that finding, and try again after the next pass; or accept other members with --member: %w",
 			"%s: %s tinha um valor errado antes da implantação (%s), e aceitar o manteria; conserte a linha, fixe-a ou "+
-				"reconheça esse achado, ou aceite outros membros com --member: %w",
+				"reconheça esse achado, e tente de novo após a próxima passada; ou aceite outros membros com --member: %w",
 			c.Name(), m.Path(), faults[at].Where, replay.ErrState)
 	}
 	return nil

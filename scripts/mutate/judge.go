@@ -3,6 +3,7 @@ package main
 const (
 	judgeStates     = "../batch/internal/past/state.go"
 	judgeEffects    = "../batch/internal/past/effects.go"
+	judgeWaivers    = "../batch/internal/past/waiver.go"
 	judgeCauses     = "../batch/internal/past/differences.go"
 	judgeLag        = "../batch/internal/lag/lag.go"
 	judgeAsAccepted = "../batch/internal/past/asaccepted.go"
@@ -30,7 +31,7 @@ var (
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
-	judgeRecords, judgeRechecks,
+	judgeRecords, judgeRechecks, judgeWaivers,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -97,6 +98,8 @@ var judging = []mutant{
 	{"judge: accept keeps no fault of a verdict", judgeEarlier, "Concat(checked,", "Concat(checked[:0],"},
 	{"judge: accept keeps no fault of a fix", judgeEarlier, "lacking, fixed)", "lacking, fixed[:0])"},
 	{"judge: a waiver excuses no whole day", judgeEarlier, "select sum(counted.value::bigint)", "select min(1)"},
+	{"judge: a waiver excuses no other member", judgeWaivers, "known -= count", "_ = count"},
+	{"judge: a waiver excuses no other value", judgeWaivers, " && found.Recorded == before.Recorded", ""},
 	{"judge: accept waits for a missing row", judgeEarlier, "lacking, fixed)", "lacking[:0], fixed)"},
 	{
 		"judge: late values are the deploy's", judgeEarlier,

@@ -191,6 +191,7 @@ var likely = map[string]string{
 	judgeTypes:       "TestP16_VanishedType",
 	judgeRevisits:    "TestP16_Check_",
 	judgeEarlier:     "TestP22_Accept_Keeps|TestP22_Accept_Fault|TestP22_Accept_Lag",
+	judgeWaivers:     "TestP22_Accept_KeepsNoFaultBeside",
 	judgeRecords:     "TestP16_Check_OfABug",
 	judgeBacking:     "TestP21_Change_Overruled",
 	judgeExpects:     "TestP22_Override",

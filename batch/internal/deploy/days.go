@@ -160,13 +160,11 @@ func (w *Watcher) groupEmptyDays(ctx context.Context, days []dueDay) ([]dueDay, 
 	return days[:max(empty, 1)], nil
 }
 
-// groupFoldDays selects the days to process together for a fold, because each result needs all earlier events of its
-// key. It returns the shortest range that covers every day with work due.
+// groupFoldDays returns the shortest range of days that covers every day with work due. For a fold these days are
+// processed together, so that the earlier events of each key are not folded again for each day.
 //
-// A fold's row results from the events of many days. A wrong row is reported on only one day, that of the key's last
-// event. For example, Monday's event causes an error, and the key's last event is on Wednesday. The error is then
-// reported on Wednesday. So if one day needs a comparison, groupFoldDays marks all days up to the deploy for a
-// comparison.
+// A fold's wrong row is reported on the day of its key's last event, whichever day's event made the row wrong. So if
+// one day needs a comparison, groupFoldDays marks all days up to the deploy for a comparison.
 func (v codeVersion) groupFoldDays(days []dueDay) []dueDay {
 	comparesAny := slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison })
 	first := len(days)
@@ -300,10 +298,9 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 		for _, k := range known {
 			if k.Version != v.Number {
 				result.Against[k.Version] = found.Towards(k, v.earlier, known)
-				// Waived is a running total of acknowledged differences: each version's count includes the counts of
-				// the versions before it. So the loop keeps only the last count, which belongs to the newest earlier
-				// version.
-				result.Waived = k.Waived
+				// Each version's waiver includes those of the versions before it. So the loop keeps only the last one,
+				// which belongs to the newest earlier version.
+				result.Waiver = k.Waiver
 			}
 		}
 	}
@@ -312,7 +309,7 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 	result.Omitted = counts.Omitted
 	result.Unsettled = counts.Unsettled
 	result.Differed = before.Differed || result.Deploy.Count()+result.UndigestedMissing.Count() > 0
-	result.Waived = min(result.Waived, result.Earlier.Count())
+	result.Waiver = result.Within(result.Earlier)
 	result.Referred = min(before.Referred, result.Earlier.Count()+result.UndigestedMissing.Count())
 	return result
 }

@@ -93,14 +93,16 @@ const (
 	// It removes the examples of differing values. The examples hold personal data, and a purge does not search
 	// replaced versions.
 	//
-	// It also reduces each day's result to the number of acknowledged differences. That number keeps later versions
-	// from reporting those differences again.
+	// It also reduces each day's result to a [past.Waiver], which keeps later versions from reporting acknowledged
+	// differences again.
 	retireVersionSQL = `
 		with days as (
 			update mudanca_dia day set resultado = jsonb_build_object('Waived', coalesce((resultado->>'Waived')::bigint, 0) + (
 				select coalesce(sum(counted.value::bigint), 0)
 				from mudanca version, unnest('{Values,Presence}'::text[]) tally, jsonb_each(day.resultado->tally) counted
-				where version.numero = @change and version.estado = 'reconhecida' and jsonb_typeof(counted.value) = 'number'))
+				where version.numero = @change and version.estado = 'reconhecida' and jsonb_typeof(counted.value) = 'number'),
+				'WaivedMembers', coalesce(resultado->'WaivedMembers', '[]') || coalesce((
+					select day.resultado#>'{Values,Members}' from mudanca where numero = @change and estado = 'reconhecida'), '[]'))
 			where mudanca = @change)
 		update mudanca set substituida_em = clock_timestamp(), restante = restante - 'Examples' where numero = @change`
 	insertVersionSQL = `

@@ -74,10 +74,9 @@ type dayResult struct {
 	// result is stored in an obsolete format.
 	Evidence *past.Evidence `json:",omitempty"`
 
-	// Waived and Referred count differences that the deploy did not cause. Waived counts those that a person
-	// acknowledged in the finding of an earlier deploy. Referred counts those that were left for the day's check to
-	// report.
-	Waived, Referred int64 `json:",omitempty"`
+	past.Waiver
+	// Referred counts the differences that the deploy did not cause, and that were left for the day's check to report.
+	Referred int64 `json:",omitempty"`
 }
 
 const (

@@ -27,8 +27,8 @@ import (
 // Fault describes a member that already had a wrong value before the deploy.
 type Fault struct {
 	Kind, Name string
-	// Where names the check or the earlier change that found the fault. If the current deploy's comparison found it,
-	// Where is the start time of the affected day.
+	// Where names the check or the earlier change that found the fault. If only the current deploy's comparison has
+	// found it, Where is the start time of the affected day.
 	Where string
 	// OfFix says that the fault was found when an earlier deploy fixed a bug. That deploy's finding is still open.
 	//
@@ -94,8 +94,13 @@ const (
 	// earlierDifferencesSQL reads the differences that are older than the deploy. The deploy's comparison found them,
 	// but the deploy did not change the affected members.
 	earlierDifferencesSQL = `
-		select to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), day.resultado->'Earlier'
-		from mudanca_dia day
+		select case when latest.estado = 'aberta' then latest.execucao_id
+				else to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') end,
+			day.resultado->'Earlier'
+		from mudanca_dia day left join lateral (
+			select verdict.execucao_id, verdict.estado from verificacao verdict
+			join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
+			where verdict.dia = day.dia order by verdict.numero desc limit 1) latest on true
 		where day.mudanca = @change and day.resultado->'Earlier' ? 'Members'
 			-- Waived counts the differences acknowledged in the findings of earlier deploys. The day must have more
 			-- differences in unchanged members than that.
@@ -103,10 +108,7 @@ const (
 				select sum(counted.value::bigint) from jsonb_each(day.resultado->'Earlier') counted
 				where jsonb_typeof(counted.value) = 'number')
 			-- Nobody has acknowledged the day's latest check either.
-			and (select verdict.estado from verificacao verdict
-				join reprocessamento simulation
-					on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
-				where verdict.dia = day.dia order by verdict.numero desc limit 1) is distinct from 'reconhecida'`
+			and latest.estado is distinct from 'reconhecida'`
 
 	// lacksRowSQL finds the open verdicts that have a missing or outdated row. It ignores faults that the deploy
 	// caused.
