@@ -48,8 +48,9 @@ const (
 				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', @suppressed::text[]) end,
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
 			aberta_em = case when @state = 'aberta' and estado <> @state then clock_timestamp() else aberta_em end,
-			-- The column relatar says that people have yet to be notified. They are notified when the verdict opens. If it
-			-- opened because the simulation was unfinished, they are notified again of the next result that keeps it open.
+			-- The column relatar says that people have yet to be notified. They are notified when the verdict opens.
+			-- If it opened because the simulation was unfinished, they are notified again of the next result that
+			-- keeps it open.
 			relatar = @state = 'aberta' and (relatar or estado <> @state or restante ? 'Unfinished'),
 			fechada_em = case when estado = @state then fechada_em when @state = 'reparada' then clock_timestamp() end,
 			-- An acknowledgement ends with any change of state.
