@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 )
 
 const outboxMapping = `
@@ -301,4 +302,39 @@ func TestP23_FoldStopsAfterTwoWrites(t *testing.T) {
 	m.exec(`insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-1', 3, '{"cents": 5000}', now())`)
 	m.replay("fix", "1:1", "--apply")
 	m.wantFee("P-1", 1000)
+}
+
+// TestP23_RowOutrunsThroughAnotherApply: a row that another apply has folded further with the same code is repaired.
+func TestP23_RowOutrunsThroughAnotherApply(t *testing.T) {
+	for name, c := range map[string]struct {
+		rule      string
+		exit, fee int
+	}{
+		"the same code": {feeRule, exitDone, 1000},
+		"other code":    {feeBug, exitPartial, 100},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newLaggingTeam(t)
+			m.replay("sim", "1:1")
+			m.want(exitDone, "replay", "approve", "sim", "--id", "fix")
+			// The trigger holds the repair after it has folded the key, and before it writes the row.
+			m.exec(`
+				create table released ();
+				create function hold() returns trigger language plpgsql as $$ begin
+					while not exists (select from released) loop perform pg_sleep(0.02); end loop;
+					return new;
+				end $$;
+				create trigger hold before insert on reprocessamento_dobrado
+					for each row when (new.execucao_id = 'fix') execute function hold()`)
+			repair := m.background("replay", "run", "fix")
+			m.until(`select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'`)
+			m.deploy(c.rule + feeFold)
+			m.replay("second", "2:2", "--apply")
+			m.exec(`insert into released default values`)
+			if exit := repair.wait(time.Minute); exit != c.exit {
+				t.Errorf("the repair exits with %d, want %d", exit, c.exit)
+			}
+			m.wantFee("P-1", c.fee)
+		})
+	}
 }

@@ -75,29 +75,43 @@ func (t *turn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, b *batch) error 
 	return nil
 }
 
-// shownToChangeSQL finds the keys $2 whose values the simulation of the apply $1 has shown to change, and which that
-// apply has not written in an earlier pass.
-const shownToChangeSQL = `
-	select key, true from unnest($2::text[]) key
+// unrepairedKeysSQL finds the keys that an apply was to repair, and that no apply has repaired yet.
+const unrepairedKeysSQL = `
+	with repairs as materialized (
+		-- Applies of several days may run side by side, and each folds the whole past of a key. So the write of another
+		-- one is as good as this apply's own, if it has the same code and configuration.
+		select other.id from reprocessamento apply
+		join reprocessamento other on other.manipulador = apply.manipulador and other.modo = 'aplicar'
+		where apply.id = @apply and other.significado is not distinct from apply.significado
+			and other.revertido_em is null and (other.terminado_em < apply.criado_em) is not true)
+	select key, true from unnest(@keys::text[], @versions::bigint[]) folded(key, version)
+	-- The simulation has shown a change of the row's values.
 	where exists (
 			select from reprocessamento_diff
-			where execucao_id = (select simulacao_id from reprocessamento where id = $1) and pedido_id = key
+			where execucao_id = (select simulacao_id from reprocessamento where id = @apply) and pedido_id = key
 				and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0)
-		and not exists (select from reprocessamento_diff where execucao_id = $1 and pedido_id = key offset 0)`
+		-- This apply has not written the row in an earlier pass, and no other has folded it further.
+		and not exists (
+			select from reprocessamento_diff
+			where execucao_id = any(array(select id from repairs)) and pedido_id = key
+				and (execucao_id = @apply or depois_versao > folded.version) offset 0)`
 
 // failOutrun fails the keys of a fold that were to be repaired, and whose rows have moved on beyond the folded events.
 // The consumer has built on the wrong value, so the later version repairs nothing.
 func (t *turn) failOutrun(ctx context.Context, tx pgx.Tx, b *batch) error {
 	var newer []string
+	var foldedVersions []int64
 	for _, p := range b.states {
 		if p != nil && p.Fate == projection.Newer {
 			newer = append(newer, p.Order)
+			foldedVersions = append(foldedVersions, p.Version)
 		}
 	}
 	if len(newer) == 0 || !t.target.Table.Folds() {
 		return nil
 	}
-	outrun, err := db.Pairs[string, bool](ctx, tx, shownToChangeSQL, t.target.Execution, newer)
+	outrun, err := db.Pairs[string, bool](ctx, tx, unrepairedKeysSQL,
+		pgx.StrictNamedArgs{"apply": t.target.Execution, "keys": newer, "versions": foldedVersions})
 	if err != nil {
 		return fmt.Errorf("rows that have moved on: %w", err)
 	}

@@ -47,6 +47,11 @@ var approving = []mutant{
 	{"overtake: sources before the write", approvedJobs, "r.catchUpToWrite(ctx, job.Args.Execution);", "ctx.Err();"},
 	{"overtake: an unread source leaves rows", approvedAhead, "gaps.unread = unread[0].Name", ""},
 	{"overtake: an outrun row is named", approvedAhead, "p != nil && outrun[p.Order]", "p != nil && outrun == nil"},
+	{"overtake: another apply repairs a row", approvedAhead, " or depois_versao > folded.version", ""},
+	{
+		"overtake: another apply has the same code", approvedAhead,
+		" and other.significado is not distinct from apply.significado", "",
+	},
 	{"overtake: a fold stops", approvedFolds, "thread.Until = min(thread.Until, e.Version-1)", ""},
 	{"overtake: a fold leaves", approvedFolds, "overtaking[e.Order].IsZero()", "false"},
 	{

@@ -111,6 +111,9 @@ func (m *month) requireHonestStatus() {
 	for _, n := range m.lastStatus.Needs {
 		isExcused := (n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial) || m.lacksEvidence(n)
 		if nothingIsWrong && !isExcused {
+			if n.Kind == "replay" {
+				m.ask(doneOrPartial, "replay", "show", n.Subject) // The report then has the reason as its last output.
+			}
 			m.fail("false alarm", "nothing is wrong, but the status says: %s", n.What)
 		}
 	}
