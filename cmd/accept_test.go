@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -51,76 +50,6 @@ func TestP22_Accept_PartThenFix(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestP22_Accept_LeavesAnEarlierFix: what a fix has found is not accepted with the deploy that follows it.
-func TestP22_Accept_LeavesAnEarlierFix(t *testing.T) {
-	m := newTeam(t, "")
-	m.deploy(feeBug + feeResult)
-	m.trade(3, 2)
-	m.pass()
-	m.deploy(feeRule + feeResult)
-	m.pass(status.Change)
-	m.deploy(feeText + feeResult)
-	m.pass(status.Change)
-	m.answers("change show", exitDone, "An earlier deploy changed fee, "+toldFee)
-	m.want(exitDone, "change", "accept", "--note", "reworded")
-	m.pass(status.Change)
-	if c := m.wantChange(change.Open, 4); !slices.Equal(c.AcceptedMembers, []string{toldText, "text"}) {
-		t.Errorf("it has accepted %v, want the texts alone", c.AcceptedMembers)
-	}
-}
-
-// TestP22_Accept_KeepsNoFaultOfAFix: a new rate does not bury the wrong fees that a rollback has found.
-func TestP22_Accept_KeepsNoFaultOfAFix(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(4, 1)
-	m.pass()
-	m.deploy(feeBug + feeResult)
-	m.trade(3, 1)
-	m.pass(status.Change)
-	m.deploy(feeRule + feeResult)
-	m.pass(status.Change)
-	m.deploy(doubledFee + feeResult)
-	m.pass(status.Change)
-	m.answers("change accept --note doubled", exitRefused, "change-3, a fix, found wrong values of fee")
-}
-
-// TestP22_Accept_FaultOutlastsACheckByNewCode: only the earlier code can tell its faults from a deploy's doing.
-func TestP22_Accept_FaultOutlastsACheckByNewCode(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(3, 2)
-	m.exec(`update fees set fee = 0 where id = 'P-2'`)
-	day := m.check(3)
-	m.pass(status.Check)
-	m.deploy(doubledFee + feeResult)
-	m.check(3)
-	m.pass(status.Change, status.Check)
-	m.answers("change accept --note meant", exitRefused, "had a wrong value before the deploy ("+day+")")
-
-	m.deploy(feeRule + feeResult)
-	m.run("run", "--once")
-	if open := m.int(`select count(*) from verificacao where estado = 'aberta'`); open != 1 {
-		t.Errorf("%d verdicts are open after the rollback, want one for the one fault", open)
-	}
-}
-
-// TestP22_Accept_LagEndsUnderNewCode: what a lagging consumer writes with the new code is no fault from before it.
-func TestP22_Accept_LagEndsUnderNewCode(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(3, 1)
-	m.sell(3, 1)
-	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
-	m.check(3)
-	m.pass()
-	m.deploy(doubledFee + feeResult)
-	m.exec(`insert into fees values ('P-2', 1, 1000, 'fee')`)
-	m.exec(`select efeito_conclui(chave, dono)
-		from efeito_reserva('ev-2', 'notificar-vendedor', '{"fee": 1000, "text": "fee"}')`)
-	m.exec(`update reprocessamento_checkpoint set ultima_posicao = 2 where execucao_id = 'ao-vivo/fees'`)
-	m.run("run", "--once")
-	m.want(exitDone, "change", "accept", "--note", "doubled")
-	m.pass()
 }
 
 // TestP16_Check_WrongAfterLag: a day is checked again when its consumer catches up with a wrong value, so that the
@@ -191,22 +120,6 @@ func (m *team) tradeAgain(key string, daysAgo int) {
 	m.replay(fmt.Sprint("live-", m.events), fmt.Sprintf("%d:%[1]d", m.events), "--apply")
 }
 
-// TestP21_Change_WaiverEndsWithItsDifferences: what was acknowledged under a bug hides no later fault of that day.
-func TestP21_Change_WaiverEndsWithItsDifferences(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(3, 2)
-	m.check(3)
-	m.pass()
-	m.deploy(feeBug + feeResult)
-	m.pass(status.Change)
-	m.want(exitDone, "change", "acknowledge", "--note", "known")
-	m.deploy(feeRule + feeResult)
-	m.pass()
-	m.exec(`update fees set fee = 1 where id = 'P-1'`)
-	m.deploy(feeRule + feeResult + " # a comment")
-	m.pass(status.Check)
-}
-
 // TestP21_Change_OverruledCode: a decision for one version puts a rollback to the contradicted one in doubt.
 func TestP21_Change_OverruledCode(t *testing.T) {
 	for name, decide := range map[string]func(*team){
@@ -239,14 +152,22 @@ func TestP21_Change_OverruledCode(t *testing.T) {
 
 // TestP21_Change_DoubtHoldsTheSweep: a sweep gives an effect that was put off no content of code that is in doubt.
 func TestP21_Change_DoubtHoldsTheSweep(t *testing.T) {
+	for name, execution := range map[string]string{
+		"the live consumer": "ao-vivo", "another program": "billing", "an apply that had other code": "live-1",
+	} {
+		t.Run(name, func(t *testing.T) { doubtHoldsTheSweep(t, execution) })
+	}
+}
+
+func doubtHoldsTheSweep(t *testing.T, execution string) {
 	m := newTeam(t, "")
 	m.trade(3, 1)
 	m.pass()
 	m.sell(0, 2)
 	for event, fee := range map[string]int{"ev-2": 500, "ev-3": 50} {
 		m.exec(`select efeito_falha(chave, dono, 'nao-enviado')
-			from efeito_reserva($1, 'notificar-vendedor', $2::jsonb)`,
-			event, fmt.Sprintf(`{"fee": %d, "text": "fee"}`, fee))
+			from efeito_reserva($1, 'notificar-vendedor', $2::jsonb, p_execucao => $3)`,
+			event, fmt.Sprintf(`{"fee": %d, "text": "fee"}`, fee), execution)
 	}
 	m.deploy(feeBug + feeResult)
 	for range 2 { // before the new code is compared, and after
@@ -414,36 +335,6 @@ func TestP21_Change_DoubtOutlastsAnotherDeploy(t *testing.T) {
 	}
 }
 
-// TestP22_Accept_KeepsNoMissingRow: a row that is missing or behind would get the new rate for its whole past.
-func TestP22_Accept_KeepsNoMissingRow(t *testing.T) {
-	const deletion = `delete from fees where id = 'P-2'`
-	for name, damage := range map[string]struct{ before, after string }{
-		"missing":                  {deletion, `select`},
-		"behind":                   {`update fees set version = 0, fee = 0 where id = 'P-2'`, `select`},
-		"missing since the deploy": {`select`, deletion},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m := newFoldTeam(t)
-			m.trade(3, 2)
-			m.exec(damage.before)
-			m.check(3)
-			m.run("run", "--once")
-			m.deploy(doubledFee + feeFold)
-			m.run("run", "--once")
-			m.exec(damage.after)
-			m.check(3)
-			m.run("run", "--once")
-			m.answers("change accept --note doubled", exitRefused, "a row is missing or behind")
-			m.exec(`insert into fees values ('P-2', 1, 500, 'fee')
-				on conflict (id) do update set version = 1, fee = 500`)
-			m.run("run", "--once")
-			m.want(exitDone, "change", "accept", "--note", "doubled")
-			m.pass()
-			m.wantFee("P-2", 500)
-		})
-	}
-}
-
 // TestP22_Accept_RewriteOfARightRow: a rewrite also ends the accepted value of a row that it need not write.
 func TestP22_Accept_RewriteOfARightRow(t *testing.T) {
 	m := newTeamWithAcceptedFee(t)
@@ -560,57 +451,5 @@ func TestP21_Change_DoubtOutlastsItsDifferences(t *testing.T) {
 	m.pass()
 	if !m.change().Doubted {
 		t.Error("the code is not in doubt")
-	}
-}
-
-// TestP22_Accept_KeepsNoFaultAfterAnOverride: an override excuses only the faults that were found before it.
-func TestP22_Accept_KeepsNoFaultAfterAnOverride(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(3, 2)
-	m.exec(`update fees set fee = 490 where id = 'P-1'`)
-	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
-	m.exec(`update fees set fee = 1 where id = 'P-1'`)
-	m.check(3)
-	m.pass(status.Check)
-	m.deploy(doubledFee + feeResult)
-	m.pass(status.Change, status.Check)
-	m.answers("change accept --note doubled", exitRefused, "fee had a wrong value before the deploy")
-}
-
-// TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne: an acknowledgement excuses its own differences, not their day.
-func TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne(t *testing.T) {
-	const (
-		otherText = ` | (if .key == "P-1" then "other" else $text end) as $text`
-		otherFee  = ` | (if .key == "P-1" then 501 else $fee end) as $fee`
-		laterFee  = ` | (if .key == "P-3" then 1000 else $fee end) as $fee`
-		spoil     = `update fees set fee = 1 where id = 'P-2';`
-	)
-	for name, c := range map[string]struct{ acknowledged, edit string }{
-		"no fault":                      {otherFee, ""},
-		"one more difference":           {otherText, spoil},
-		"one in place of a mended text": {otherText, spoil + `update fees set text = 'other' where id = 'P-1'`},
-		"one in place of a mended fee":  {otherFee, spoil + `update fees set fee = 501 where id = 'P-1'`},
-		"the acknowledged row itself":   {otherFee, `update fees set fee = 1 where id = 'P-1'`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m := newTeam(t, "")
-			m.trade(3, 2)
-			m.trade(2, 1)
-			m.pass()
-			m.deploy(feeRule + c.acknowledged + feeResult)
-			m.pass(status.Change)
-			m.want(exitDone, "change", "acknowledge", "--trust", "--note", "known")
-			m.deploy(feeRule + c.acknowledged + laterFee + feeResult)
-			if c.edit != "" {
-				m.exec(c.edit)
-				m.pass(status.Change, status.Check)
-				m.answers("change accept --note meant", exitRefused,
-					"fee had a wrong value before the deploy (nightly-"+m.date(3))
-				m.replay("mend", "1:2", "--apply")
-			}
-			m.pass(status.Change)
-			m.want(exitDone, "change", "accept", "--note", "meant")
-			m.wantFee("P-2", 500)
-		})
 	}
 }

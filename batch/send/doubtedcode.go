@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 )
 
@@ -15,8 +14,8 @@ import (
 // again, so that the effect benefits from any bug fix. But nobody reviews what a sweep sends. So if the code is in
 // doubt and would change or withdraw the effect, the sweep skips the reservation.
 //
-// An apply's reservations are not tested here. If the apply has an approved simulation, that simulation restricts what
-// may be sent.
+// The same goes for the reservations of another program, and for those of an apply that had other code. An approved
+// apply is not tested here, because its simulation restricts what may be sent.
 
 // skipIfCodeInDoubt returns the reservations that the sweep may process. If the handler's code is in doubt, it omits
 // those that this code would withdraw or send with changed content. On an error it returns the whole list, so that the
@@ -26,14 +25,23 @@ func (s *Sender) skipIfCodeInDoubt(ctx context.Context, group reservationGroup, 
 ) ([]abandonedReservation, error) {
 	isComputed := func(reservation abandonedReservation) bool { return reservation.Content == nil }
 	dependsOnCode := group.handler != "" && slices.ContainsFunc(reservations, isComputed)
-	if group.execution != ledger.Live || !dependsOnCode || s.MayTrust == nil {
+	if !dependsOnCode || s.MayTrust == nil {
 		return reservations, nil
 	}
 	trusted, err := s.MayTrust(ctx, group.handler)
 	if err != nil || trusted {
 		return reservations, err
 	}
-	unchanged, err := s.findUnchanged(ctx, group, reservations)
+	run, err := s.newSweepRun(ctx, group)
+	if err != nil {
+		return reservations, err
+	}
+	isApproved := run.Simulation != ""
+	hasOwnCode := !run.Live && !run.wasRedeployed
+	if isApproved || hasOwnCode {
+		return reservations, nil
+	}
+	unchanged, err := s.findUnchanged(ctx, run, reservations)
 	if err != nil {
 		return reservations, err
 	}
@@ -50,13 +58,9 @@ func (s *Sender) skipIfCodeInDoubt(ctx context.Context, group reservationGroup, 
 
 // findUnchanged computes the content of each reserved effect again with the current code. It returns the keys of the
 // effects whose content is still the same as in the ledger.
-func (s *Sender) findUnchanged(ctx context.Context, group reservationGroup, reservations []abandonedReservation) (
+func (s *Sender) findUnchanged(ctx context.Context, run *Run, reservations []abandonedReservation) (
 	map[string]bool, error,
 ) {
-	run, err := s.newSweepRun(ctx, group)
-	if err != nil {
-		return nil, err
-	}
 	chunk, err := s.eventsOfReservations(ctx, run, reservations)
 	if err != nil {
 		return nil, err

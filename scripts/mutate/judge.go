@@ -11,6 +11,8 @@ const (
 	judgeOutdates   = "../batch/internal/check/replace.go"
 	judgeRechecks   = "../batch/internal/check/recheck.go"
 	judgeRevisits   = "../batch/internal/check/revisit.go"
+	judgeDays       = "../batch/internal/check/day.go"
+	judgeDayResults = "../batch/internal/deploy/days.go"
 	judgeTypes      = "../batch/internal/check/types.go"
 	judgeEarlier    = "../batch/internal/deploy/earlier/earlier.go"
 	judgeRecords    = "../batch/internal/deploy/conclude.go"
@@ -31,7 +33,7 @@ var (
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
-	judgeRecords, judgeRechecks, judgeWaivers,
+	judgeRecords, judgeRechecks, judgeWaivers, judgeDays, judgeDayResults,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -97,8 +99,16 @@ var judging = []mutant{
 	{"judge: accept takes the last deploy alone", changeKeeps, "&& !m.NeedsNaming())", ")"},
 	{"judge: accept keeps no fault of a verdict", judgeEarlier, "Concat(checked,", "Concat(checked[:0],"},
 	{"judge: accept keeps no fault of a fix", judgeEarlier, "lacking, fixed)", "lacking, fixed[:0])"},
-	{"judge: a waiver excuses no whole day", judgeEarlier, "select sum(counted.value::bigint)", "select min(1)"},
-	{"judge: a waiver excuses no other member", judgeWaivers, "known -= count", "_ = count"},
+	{"judge: a waiver excuses no whole day", judgeEarlier, "placed.Tally.Count() <= placed.Waived", "0 < placed.Waived"},
+	{"judge: a waiver excuses no other member", judgeWaivers, "others += count", "_ = count"},
+	{"judge: a waiver excuses no other row", judgeWaivers, "if !w.listsAllRows() {", "if true {"},
+	{"judge: a verdict excuses no other row", judgeDays, "reported == len(rows)", "reported <= len(rows)"},
+	{"judge: a verdict excuses no other value", judgeDays, "(diff.antes_versao is null or", "(true or"},
+	{"judge: a new fault is referred anew", judgeDayResults, "result.Referred = 0", ""},
+	{
+		"judge: a day is repeated for each handler", judgeRechecks,
+		"coalesce(newer_run.manipulador, @handler) = @handler", "true",
+	},
 	{"judge: a waiver excuses no other value", judgeWaivers, " && found.Recorded == before.Recorded", ""},
 	{"judge: accept waits for a missing row", judgeEarlier, "lacking, fixed)", "lacking[:0], fixed)"},
 	{
@@ -118,5 +128,6 @@ var judging = []mutant{
 	{"judge: doubt is inherited", changeLikeness, "(!contradictsBaseline ||", "(!contradictsBaseline && false ||"},
 	{"judge: doubt stays with its differences", changeLikeness, "c.Omitted.Earlier > 0", "c.Omitted.Earlier < 0"},
 	{"judge: doubt holds the sweep", judgeSweeps, "err != nil || trusted", "err != nil || trusted || true"},
+	{"judge: doubt holds every unreviewed run", judgeSweeps, "!run.Live && !run.wasRedeployed", "!run.Live"},
 	{"judge: the sweep sends what is unchanged", judgeSweeps, "!unchanged[reservation.Key]", "len(unchanged) >= 0"},
 }

@@ -2,11 +2,14 @@ package check
 
 import (
 	"context"
+	"strings"
+	"text/template"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -14,10 +17,14 @@ import (
 type DayVerdict struct {
 	State     replay.VerdictState
 	Remaining replay.Findings
+	Handler   string
+	// Simulation is the id of the check's simulation. It is empty if the simulation was removed.
+	Simulation string
 }
 
 const ofDaySQL = `
-	select verdict.estado as state, verdict.restante as remaining
+	select verdict.estado as state, verdict.restante as remaining, @handler::text as handler,
+		coalesce(simulation.id, '') as simulation
 	from verificacao verdict
 	left join reprocessamento simulation on simulation.id = verdict.execucao_id and verdict.removida_em is null
 	where verdict.agenda = any(@schedules) and verdict.dia = @day
@@ -31,9 +38,53 @@ func OfDay(ctx context.Context, q db.Querier, handler string, schedules []string
 	return db.One[DayVerdict](ctx, q, ofDaySQL, pgx.StrictNamedArgs{"handler": handler, "schedules": schedules, "day": day})
 }
 
-// Accounts reports whether the verdict already accounts for the given number of faults, so that the day needs no new
-// check. That is true if the verdict lists at least that many faults and has not been replaced. It is also true if the
-// verdict is pending, because the unfinished check will find the faults.
-func (v DayVerdict) Accounts(faults int64) bool {
-	return v.State == "pendente" || (v.State != replay.VerdictReplaced && v.Remaining.Count() >= faults)
+// countReportedRowsSQL counts how many of the given rows a simulation has reported with the values that they have now.
+// The template's value is the handler's state table.
+var countReportedRowsSQL = template.Must(template.New("reported").Parse(`
+	select count(*) from unnest(@positions::bigint[]) given(posicao)
+	cross join lateral (select * from evento_arquivado where posicao = given.posicao limit 1) event
+	cross join lateral (
+		select * from reprocessamento_diff where execucao_id = @check and pedido_id = event.pedido_id limit 1) diff
+	left join lateral (
+		select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
+	-- The row differed during the simulation.
+	where (diff.antes, diff.antes_estado, diff.antes_versao)
+			is distinct from (diff.depois, diff.depois_estado, diff.depois_versao)
+		-- Nobody has written or deleted it since.
+		and stored.{{.Version}} is not distinct from diff.antes_versao
+		and (diff.antes_versao is null or
+			{{- if .Integer}} {{.Stored "stored"}} is not distinct from diff.antes
+			{{- else}} {{.ImageStored "stored"}} = diff.antes_estado{{end}})`))
+
+// Accounts reports whether the verdict already accounts for some faults, so that the day needs no new check. The caller
+// gives the number of those faults, and names the state rows among them by the positions of their events.
+//
+// A pending verdict accounts for everything, because its check will find the faults. Any other verdict must have at
+// least as many faults, and must have reported each of the rows as it is now.
+func (v DayVerdict) Accounts(ctx context.Context, q db.Querier, reader *query.Reader, faults int64,
+	rows []int64,
+) (bool, error) {
+	switch {
+	case v.State == "pendente":
+		return true, nil
+	case v.State == replay.VerdictReplaced || v.Remaining.Count() < faults:
+		return false, nil
+	case len(rows) == 0:
+		return true, nil
+	}
+	handler, err := reader.Handlers().Get(v.Handler)
+	if err != nil {
+		return false, err
+	}
+	table, err := reader.Table(ctx, handler)
+	if err != nil || table == nil {
+		return false, err
+	}
+	var sql strings.Builder
+	if err := countReportedRowsSQL.Execute(&sql, table); err != nil {
+		return false, err
+	}
+	var reported int
+	err = q.QueryRow(ctx, sql.String(), pgx.NamedArgs{"check": v.Simulation, "positions": rows}).Scan(&reported)
+	return reported == len(rows), err
 }

@@ -47,7 +47,10 @@ const recheckCoveredSQL = `
 		-- verdict is a later check of the same day, so it is enough to rule that out.
 		and not exists (
 			select from verificacao newer
-			where (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero)
+			left join reprocessamento newer_run on newer_run.id = newer.execucao_id and newer.removida_em is null
+			-- A schedule may check several handlers. If a simulation was removed, its handler is unknown.
+			where coalesce(newer_run.manipulador, @handler) = @handler
+				and (newer.agenda, newer.dia) = (verdict.agenda, verdict.dia) and newer.numero > verdict.numero)
 		-- The day is skipped if a person has acknowledged the deploy's finding, because that decision applies to the
 		-- replaced verdict's faults too.
 		and (select estado from mudanca where manipulador = @handler and vista_em <= simulation.planejado_em

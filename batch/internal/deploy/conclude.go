@@ -86,7 +86,7 @@ func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (
 		if err != nil {
 			return err
 		}
-		referred, err := v.referToChecks(ctx, tx)
+		referred, err := v.referToChecks(ctx, tx, w.Store.Reader)
 		hasNewWork = hasNewWork || referred
 		if err != nil || state != change.Open || finding.Differences.First == nil {
 			return err

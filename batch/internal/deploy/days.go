@@ -309,7 +309,12 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 	result.Omitted = counts.Omitted
 	result.Unsettled = counts.Unsettled
 	result.Differed = before.Differed || result.Deploy.Count()+result.UndigestedMissing.Count() > 0
-	result.Waiver = result.Within(result.Earlier)
+	result.Waiver = result.Within(result.Causes)
 	result.Referred = min(before.Referred, result.Earlier.Count()+result.UndigestedMissing.Count())
+	// A new difference may have taken the place of a mended one. The day's check has then yet to report it.
+	referred := past.Waiver{WaivedMembers: before.Earlier.Members, WaivedRows: before.EarlierRows}
+	if referred.CountOthers(result.Causes) > 0 {
+		result.Referred = 0
+	}
 	return result
 }

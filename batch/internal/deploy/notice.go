@@ -96,14 +96,21 @@ const (
 	// It also reduces each day's result to a [past.Waiver], which keeps later versions from reporting acknowledged
 	// differences again.
 	retireVersionSQL = `
-		with days as (
-			update mudanca_dia day set resultado = jsonb_build_object('Waived', coalesce((resultado->>'Waived')::bigint, 0) + (
-				select coalesce(sum(counted.value::bigint), 0)
-				from mudanca version, unnest('{Values,Presence}'::text[]) tally, jsonb_each(day.resultado->tally) counted
-				where version.numero = @change and version.estado = 'reconhecida' and jsonb_typeof(counted.value) = 'number'),
-				'WaivedMembers', coalesce(resultado->'WaivedMembers', '[]') || coalesce((
-					select day.resultado#>'{Values,Members}' from mudanca where numero = @change and estado = 'reconhecida'), '[]'))
-			where mudanca = @change)
+		with acknowledged as (
+			select day.dia, case when version.estado = 'reconhecida' then day.resultado end as result
+			from mudanca version join mudanca_dia day on day.mudanca = version.numero
+			where version.numero = @change
+		), days as (
+			update mudanca_dia day set resultado = jsonb_build_object(
+				'Waived', coalesce((day.resultado->>'Waived')::bigint, 0) + (
+					select coalesce(sum(counted.value::bigint), 0)
+					from unnest('{Values,Presence}'::text[]) tally, jsonb_each(acknowledged.result->tally) counted
+					where jsonb_typeof(counted.value) = 'number'),
+				'WaivedMembers', coalesce(day.resultado->'WaivedMembers', '[]')
+					|| coalesce(acknowledged.result#>'{Values,Members}', '[]'),
+				'WaivedRows', coalesce(day.resultado->'WaivedRows', '[]')
+					|| coalesce(acknowledged.result->'DeployRows', '[]'))
+			from acknowledged where day.mudanca = @change and day.dia = acknowledged.dia)
 		update mudanca set substituida_em = clock_timestamp(), restante = restante - 'Examples' where numero = @change`
 	insertVersionSQL = `
 		insert into mudanca (manipulador, codigo, desde, posicao, janela_de, janela_ate, dias, erro, estado, duvidosa,

@@ -6,8 +6,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/schedule"
 )
 
@@ -33,19 +35,15 @@ func (v codeVersion) daysToRefer() (days []storedDay) {
 // referToChecks queues checks to report the differences that the deploy did not cause. Each affected day gets its own
 // check. A day is skipped if its verdict already includes those differences. referToChecks reports whether it queued
 // any check.
-func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
+func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx, reader *query.Reader) (queued bool, err error) {
 	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.daysToRefer() {
 		_, earlier := day.Result.splitByCause(blamesMissing)
-		known, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, day.From)
-		if err != nil && !db.IsNoRows(err) {
+		needsCheck, err := v.dayNeedsCheck(ctx, tx, reader, day, earlier)
+		if err != nil {
 			return false, err
 		}
-		// A day that was never checked gets a check only if it has wrong values or unwanted effects. Missing results
-		// are not enough, because the day's events may be imported history whose effects nobody wants.
-		wasChecked := err == nil
-		hasWrongValues := earlier.Wrong+earlier.OtherValue+earlier.Unwanted > 0
-		if (wasChecked || hasWrongValues) && !known.Accounts(earlier.Count()-day.Result.Waived) {
+		if needsCheck {
 			if err := v.checkDay(ctx, tx, v.Change.Handler, schedule.DayOf(day.From, v.zone)); err != nil {
 				return false, fmt.Errorf("check the day of an earlier fault: %w", err)
 			}
@@ -56,4 +54,22 @@ func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx) (queued bool,
 		}
 	}
 	return queued, nil
+}
+
+// dayNeedsCheck reports whether some of a day's earlier differences are neither in its waiver nor in its verdict.
+func (v codeVersion) dayNeedsCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, day storedDay,
+	earlier change.Tally,
+) (bool, error) {
+	verdict, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, day.From)
+	if db.IsNoRows(err) {
+		// A day that was never checked gets a check only if it has wrong values or unwanted effects. Missing results
+		// are not enough, because the day's events may be imported history whose effects nobody wants.
+		return earlier.Wrong+earlier.OtherValue+earlier.Unwanted > 0, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	faults := earlier.Count() - day.Result.Waived
+	accounts, err := verdict.Accounts(ctx, tx, reader, faults, day.Result.OtherRows(day.Result.Causes))
+	return !accounts, err
 }

@@ -68,6 +68,9 @@ func (r *Result) Towards(stored StoredDigest, versions Lineage, known []StoredDi
 	if !provable {
 		return otherInPart
 	}
+	if !decided.explainsShape(digests) {
+		return likeness
+	}
 	for _, id := range digests.differing() {
 		if !decided.explains(id, digests) {
 			return likeness
@@ -78,7 +81,11 @@ func (r *Result) Towards(stored StoredDigest, versions Lineage, known []StoredDi
 
 // memberDigests holds two sets of per-member digests for the same events: one from an earlier version of the code, and
 // one from the new code.
-type memberDigests struct{ earlier, now map[MemberID]int64 }
+type memberDigests struct {
+	earlier, now map[MemberID]int64
+	// shapeDifference is the new code's [Digest.Shape] minus that of the earlier version.
+	shapeDifference int64
+}
 
 func (d memberDigests) differing() []MemberID {
 	ids := slices.AppendSeq(slices.Collect(maps.Keys(d.earlier)), maps.Keys(d.now))
@@ -98,7 +105,8 @@ func (r *Result) memberDigestsOfDay(version EarlierVersion, day StoredDigest,
 	if at < 0 || r.Likeness(known[at]) == OtherEvents {
 		return memberDigests{}, false
 	}
-	digests := memberDigests{earlier: known[at].Members, now: r.Digest(known[at].Probe).Members}
+	now := r.Digest(known[at].Probe)
+	digests := memberDigests{earlier: known[at].Members, now: now.Members, shapeDifference: now.Shape - known[at].Shape}
 	return digests, digests.earlier != nil && digests.now != nil
 }
 
@@ -111,9 +119,9 @@ type decidedMembers struct {
 	// enclosing has the JSON objects that contain an accepted member. They may differ too, because changing a member
 	// also changes the digest of the object around it.
 	enclosing map[MemberID]bool
-	// changesKinds says that a person has accepted the addition or removal of a whole kind of effect. Members may then
-	// appear or disappear without having been accepted one by one.
-	changesKinds bool
+	// addedKinds and removedKinds have the kinds of effect whose addition or removal a person has accepted. Their
+	// members appear or disappear without having been accepted one by one.
+	addedKinds, removedKinds []string
 }
 
 // add records which members a person has accepted in an earlier version. It reports whether that version and the new
@@ -125,8 +133,8 @@ func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agr
 			ids := []MemberID{IDOf(kind, name)}
 			if name == change.New || name == change.Whole {
 				ids = []MemberID{IDOf(kind, change.Whole), IDOf(kind, change.Any)}
-				d.changesKinds = true
 			}
+			d.noteWholeKind(kind, name)
 			for _, id := range ids {
 				if !d.compared[id] && digests.earlier[id] != digests.now[id] {
 					return false
@@ -142,13 +150,37 @@ func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agr
 	return true
 }
 
+func (d *decidedMembers) noteWholeKind(kind, name string) {
+	switch name {
+	case change.New:
+		d.addedKinds = append(d.addedKinds, kind)
+	case change.Whole:
+		d.removedKinds = append(d.removedKinds, kind)
+	}
+}
+
+// explainsShape reports whether all states and effects that have appeared or disappeared since the last trusted version
+// are of accepted kinds. A [Digest.Shape] is the sum of the shapes of all kinds, so the accepted ones can be taken out.
+func (d *decidedMembers) explainsShape(settled memberDigests) bool {
+	kinds := slices.Concat(d.addedKinds, d.removedKinds)
+	slices.Sort(kinds)
+	unexplained := settled.shapeDifference
+	for _, kind := range slices.Compact(kinds) {
+		shape := IDOf(kind, change.Whole)
+		unexplained -= settled.now[shape] - settled.earlier[shape]
+	}
+	return unexplained == 0
+}
+
 // explains reports whether an acceptance allows a member to differ from the last trusted version. The member must be
 // accepted itself, or contain an accepted member.
 //
-// If a whole kind was accepted, members of any kind are also allowed to appear or disappear. The reason is that a
-// member's id does not reveal its kind.
+// A member's id does not reveal its kind. So any member may appear if the addition of a kind was accepted, and any may
+// disappear if the removal of a kind was accepted.
 func (d *decidedMembers) explains(id MemberID, settled memberDigests) bool {
 	_, wasGiven := settled.earlier[id]
 	_, isGiven := settled.now[id]
-	return d.compared[id] || d.enclosing[id] || (d.changesKinds && wasGiven != isGiven)
+	mayBeOfAddedKind := !wasGiven && len(d.addedKinds) > 0
+	mayBeOfRemovedKind := !isGiven && len(d.removedKinds) > 0
+	return d.compared[id] || d.enclosing[id] || mayBeOfAddedKind || mayBeOfRemovedKind
 }

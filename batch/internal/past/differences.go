@@ -61,6 +61,7 @@ type groupKey struct {
 
 type differenceGroup struct {
 	tally change.Tally
+	rows  RowList
 	// examples has separate examples for each member, if the group has several members.
 	examples map[string]*change.Tally
 }
@@ -101,6 +102,9 @@ func (c *Counts) addDifference(d resultDifference) {
 	group := c.groupFor(key)
 	*group.tally.Of(d.fault)++
 	group.tally.Note(d.examples[0])
+	if d.fault == replay.FaultWrong || d.fault == replay.FaultAbsent {
+		group.rows.add(d.event.Position)
+	}
 	for i, m := range d.members {
 		group.tally.Sum(m)
 		if len(d.members) > 1 && key.digested && c.groups[key] == group {
@@ -120,6 +124,7 @@ func (c *Counts) add(more *Counts) {
 	for key, other := range more.groups {
 		group := c.groupFor(key)
 		group.tally.Add(other.tally)
+		group.rows.add(other.rows...)
 		for member, examples := range other.examples {
 			group.examplesOf(member).Add(*examples)
 		}
@@ -153,6 +158,9 @@ type Causes struct {
 	UndigestedMissing change.Tally `json:"Presence,omitzero"`
 	// Earlier has the differences that the deploy did not cause. No examples are kept for them.
 	Earlier change.Tally `json:",omitzero"`
+
+	// DeployRows has the state rows in Deploy and UndigestedMissing, and EarlierRows has those in Earlier.
+	DeployRows, EarlierRows RowList `json:",omitempty"`
 }
 
 // Causes divides the differences into those that the deploy caused and the rest. One row can be in both groups. For
@@ -167,17 +175,25 @@ func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
 		isOfNewKind := key.fault == replay.FaultMissing &&
 			!slices.Contains(evidence.Given, IDOf(key.kind, change.Whole))
 		canBeAccepted := !isMissing || isOfNewKind
+		var ofDeploy, earlier change.Tally
 		switch {
 		case key.isNotOfCode, canBeAccepted && group.differsOnlyIn(accepted):
-			causes.Earlier.Add(group.tally)
+			earlier = group.tally
 		case !key.digested && isMissing:
 			causes.UndigestedMissing.Add(group.tally)
+			causes.DeployRows.add(group.rows...)
 		case !key.digested || evidence.Void:
-			causes.Deploy.Add(group.tally)
+			ofDeploy = group.tally
 		default:
-			ofDeploy, earlier := group.splitByCause(key, evidence)
+			ofDeploy, earlier = group.splitByCause(key, evidence)
+		}
+		if ofDeploy.Count() > 0 {
 			causes.Deploy.Add(ofDeploy)
+			causes.DeployRows.add(group.rows...)
+		}
+		if earlier.Count() > 0 {
 			causes.Earlier.Add(earlier)
+			causes.EarlierRows.add(group.rows...)
 		}
 	}
 	causes.Earlier.Examples = nil

@@ -49,7 +49,7 @@ const (
 		order by numero desc limit @most`
 	storedDigestsSQL = `
 		select mudanca, dia, fim, posicao, eventos, valores, forma, entradas, membros,
-			coalesce((resultado->>'Waived')::bigint, 0), coalesce(resultado->'WaivedMembers', '[]')
+			resultado
 		from mudanca_dia where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3 order by mudanca`
 )
 
@@ -172,7 +172,7 @@ func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) 
 func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to time.Time) ([]StoredDigest, error) {
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (stored StoredDigest, err error) {
 		err = row.Scan(&stored.Version, &stored.From, &stored.To, &stored.UpTo, &stored.Events, &stored.Values,
-			&stored.Shape, &stored.Inputs, &stored.Members, &stored.Waived, &stored.WaivedMembers)
+			&stored.Shape, &stored.Inputs, &stored.Members, &stored.Waiver)
 		return stored, err
 	}, storedDigestsSQL, versions, from, to)
 	if err != nil {

@@ -83,7 +83,7 @@ const (
 		where execucao_id = $1 limit 100000`
 
 	findingOfFixSQL = `
-		select 'change-' || numero, restante from mudanca
+		select 'change-' || numero, restante, 0 as waived from mudanca
 		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
 			-- This condition recognizes a bug fix. An open finding normally puts a version in doubt. But if the version
 			-- gives the same results as a trusted one, its code is taken to be right. The finding then means that the
@@ -96,18 +96,13 @@ const (
 	earlierDifferencesSQL = `
 		select case when latest.estado = 'aberta' then latest.execucao_id
 				else to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') end,
-			day.resultado->'Earlier'
+			day.resultado->'Earlier', coalesce((day.resultado->>'Waived')::bigint, 0) as waived
 		from mudanca_dia day left join lateral (
 			select verdict.execucao_id, verdict.estado from verificacao verdict
 			join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
 			where verdict.dia = day.dia order by verdict.numero desc limit 1) latest on true
 		where day.mudanca = @change and day.resultado->'Earlier' ? 'Members'
-			-- Waived counts the differences acknowledged in the findings of earlier deploys. The day must have more
-			-- differences in unchanged members than that.
-			and coalesce((day.resultado->>'Waived')::bigint, 0) < (
-				select sum(counted.value::bigint) from jsonb_each(day.resultado->'Earlier') counted
-				where jsonb_typeof(counted.value) = 'number')
-			-- Nobody has acknowledged the day's latest check either.
+			-- Nobody has acknowledged the day's latest check.
 			and latest.estado is distinct from 'reconhecida'`
 
 	// lacksRowSQL finds the open verdicts that have a missing or outdated row. It ignores faults that the deploy
@@ -169,15 +164,20 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 	return slices.Concat(checked, met, lacking, fixed), err
 }
 
-// readTalliedFaults reads faults with the given SQL. The SQL must select two columns: a value for [Fault.Where], and a
-// [change.Tally]. Each member in a tally becomes one fault.
+// readTalliedFaults reads faults with the given SQL. The SQL must select three columns: a value for [Fault.Where], a
+// [change.Tally], and the number of its differences that people have acknowledged. Each member in a tally becomes one
+// fault, unless all of the tally's differences are acknowledged.
 func readTalliedFaults(ctx context.Context, q db.Querier, sql string, args ...any) (faults []Fault, err error) {
 	type placedTally struct {
-		Where string
-		Tally change.Tally
+		Where  string
+		Tally  change.Tally
+		Waived int64
 	}
 	tallies, err := db.Collect(ctx, q, pgx.RowToStructByPos[placedTally], sql, args...)
 	for _, placed := range tallies {
+		if placed.Tally.Count() <= placed.Waived {
+			continue
+		}
 		for _, m := range placed.Tally.Members {
 			faults = append(faults, Fault{Kind: m.Kind, Name: m.Name, Where: placed.Where})
 		}
