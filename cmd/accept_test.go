@@ -113,10 +113,7 @@ func newFoldTeam(t *testing.T) *team {
 // tradeAgain processes a further event of a key.
 func (m *team) tradeAgain(key string, daysAgo int) {
 	m.t.Helper()
-	m.events++
-	m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-		select $1::int, 'ev-' || $1::int, 'paid', $2::text, max(versao) + 1, '{"cents": 100}', $3
-		from evento_arquivado where pedido_id = $2`, m.events, key, m.today.AddDate(0, 0, -daysAgo))
+	m.archiveNext(key, daysAgo)
 	m.replay(fmt.Sprint("live-", m.events), fmt.Sprintf("%d:%[1]d", m.events), "--apply")
 }
 

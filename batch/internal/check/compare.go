@@ -27,6 +27,10 @@ type checkComparison struct {
 	// hasUnlistedFaults says that some wrong values were written after the simulation ran. The simulation does not list
 	// those faults.
 	hasUnlistedFaults bool
+	// hasCarriedRows says that later events of a fold have built on wrong rows. Those rows still count as wrong.
+	hasCarriedRows bool
+	// hasUnknownRows says that faulty rows of a fold have moved beyond the simulated events, and may well be right now.
+	hasUnknownRows bool
 	// hasEffectLists says that the simulation's lists of effects are still stored.
 	hasEffectLists bool
 	// wasReplayed says that an apply has processed the check's whole time window since the check was queued. An apply
@@ -45,7 +49,8 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 		return now, err
 	}
 	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse)).Scan(&now.Findings, &now.Lag, &now.Amount,
-		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasEffectLists, &now.wasReplayed)
+		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
+		&now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
 		return now, err
 	}
@@ -89,6 +94,10 @@ func (c *endedCheck) compareArgs(excuse lag.Excuse) pgx.NamedArgs {
 	args := pgx.NamedArgs{
 		"id": c.ID, "handler": c.Handler, "queued": c.CreatedAt, "if_written": ifWritten, "sends": db.JSON(sends),
 		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(c.Rules))),
+	}
+	args["counted_rows"] = nil
+	if !c.isFirstJudgement() {
+		args["counted_rows"] = c.verdict.Left.Wrong + c.verdict.Left.Absent
 	}
 	maps.Copy(args, excuse.Args())
 	return args

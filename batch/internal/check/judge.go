@@ -41,7 +41,10 @@ const (
 		update verificacao
 		-- Wrong values that were written after the simulation are not listed in it, so approving it would not repair
 		-- them. The first time that such values are found, the day is marked for a new check.
-		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null),
+		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null)
+				-- Only a new simulation can tell whether the row of a fold is right at its later version. A wrong row
+				-- probably stays wrong, and may get events all the time, so it causes one new check a day at most.
+				or (estado = 'aberta' and (@unknown or (@carried and julgada_em < now() - interval '1 day'))),
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
 			omitido = case when @suppressed::text[] is null then omitido
@@ -81,6 +84,11 @@ type endedCheck struct {
 // isComplete reports whether the simulation went through all of its events.
 func (c *endedCheck) isComplete() bool {
 	return c.Summary != nil && (c.State == replay.Done || c.State == replay.Partial)
+}
+
+// isFirstJudgement reports whether the results of the complete simulation have never been compared.
+func (c *endedCheck) isFirstJudgement() bool {
+	return c.verdict.JudgedAt.IsZero() || c.verdict.Left.Unfinished
 }
 
 // lockEndedCheck locks a check's simulation and verdict, and reads them. It returns nil if the replay is not a check,
@@ -149,6 +157,7 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
 		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
 		"suppressed": check.suppressedKinds(), "unlisted": now.hasUnlistedFaults,
+		"carried": now.hasCarriedRows, "unknown": now.hasUnknownRows && !check.isFirstJudgement(),
 	})
 	args := pgx.StrictNamedArgs{"faults": faultNames(), "check": id}
 	if err == nil && check.isComplete() {

@@ -82,13 +82,24 @@ func (m *month) noteComparisons(changeIsInvolved bool) {
 			compared[d] = ownVerdict
 		case wasCompared:
 			compared[d] = earlierFinder
-		case dayWasChecked || metByDeploy:
+		case dayWasChecked || metByDeploy || m.wasCarriedForward(d):
 			compared[d] = anyFinding
 		}
 	}
 	m.comparedDifferences = compared
 	m.newDeploy = false
 	clear(m.queuedDays)
+}
+
+// wasCarriedForward reports whether a later event of a fold has built on a wrong value that a verdict has.
+func (m *month) wasCarriedForward(d difference) bool {
+	for earlier, foundBy := range m.comparedDifferences {
+		isSameColumn := earlier.member == d.member && d.member.isColumn() && earlier.event.key == d.event.key
+		if m.intended.fold && foundBy == ownVerdict && isSameColumn && earlier.event.version < d.event.version {
+			return true
+		}
+	}
+	return false
 }
 
 // openDifferences returns the differences that must be in some finding.

@@ -74,6 +74,7 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 				p.countsOf(event).Omitted.Suppressed++
 			} else {
 				unsent = append(unsent, wantedEffect{event, effect, found})
+				p.listReservedOtherwise(event, effect, entry)
 			}
 		}
 	}
@@ -157,13 +158,26 @@ func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recor
 	})
 	key := ledger.PartKey(effect.event.ID, effect.Kind, effect.Part)
 	p.addDifference(p.describeDifference(replay.FaultOtherValue, effect.event, key, kind, differences, nil))
-	if p.ListsKeys {
-		told := ToldOtherwise{Key: effect.event.Order, Effect: key}
-		for _, d := range differences {
-			told.Members = append(told.Members, d.Member)
-		}
-		p.found.Told = append(p.found.Told, told)
+	p.listToldOtherwise(effect.event, key, differences)
+}
+
+// listReservedOtherwise lists an unsent effect whose reservation has another content than the expected one. An override
+// keeps that content, because a retry would otherwise tell values that the overridden row never had.
+func (p *rangeWork) listReservedOtherwise(event *projection.Event, effect replay.Wanted, entry ledger.Entry) {
+	if p.ListsKeys && len(entry.Content) > 0 && !entry.ContentUnknown() {
+		p.listToldOtherwise(event, entry.Key, accepted.OfContents(entry.Content, effect.Content))
 	}
+}
+
+func (p *rangeWork) listToldOtherwise(event *projection.Event, effectKey string, differences []accepted.Difference) {
+	if !p.ListsKeys || len(differences) == 0 {
+		return
+	}
+	told := ToldOtherwise{Key: event.Order, Effect: effectKey}
+	for _, d := range differences {
+		told.Members = append(told.Members, d.Member)
+	}
+	p.found.Told = append(p.found.Told, told)
 }
 
 // correctionState says what has become of the correction that an effect needs.

@@ -1,0 +1,130 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+)
+
+// These tests are about the consumer of a fold, which adds each event to the row as it finds it.
+
+const silentFold = feeFold + ` | del(.effects)`
+
+// newSilentFoldTeam has P-1 and P-2 with a fee of 500. Its handler has no effects, so only rows can differ.
+func newSilentFoldTeam(t *testing.T) *team {
+	t.Helper()
+	m := newFoldTeam(t)
+	m.deploy(feeRule + silentFold)
+	m.trade(3, 2)
+	m.pass()
+	return m
+}
+
+// archiveNext archives an event of a key that is worth a fee of 10.
+func (m *team) archiveNext(key string, daysAgo int) {
+	m.t.Helper()
+	m.events++
+	m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+		select $1::int, 'ev-' || $1::int, 'paid', $2::text, max(versao) + 1, '{"cents": 100}', $3
+		from evento_arquivado where pedido_id = $2`, m.events, key, m.today.AddDate(0, 0, -daysAgo))
+}
+
+// buildOnRow archives an event of today, and adds its fee to the key's row as a consumer would.
+func (m *team) buildOnRow(key string) {
+	m.t.Helper()
+	m.archiveNext(key, 0)
+	m.exec(`update fees set fee = fee + 10, version = (select max(versao) from evento_arquivado where pedido_id = $1)
+		where id = $1`, key)
+}
+
+func TestP16_Check_CarriedRowStaysWrong(t *testing.T) {
+	for name, end := range map[string]func(m *team, day string){
+		"an approval": func(m *team, day string) { m.want(exitDone, "replay", "approve", day) },
+		"an apply":    func(m *team, _ string) { m.replay("mend", "3:3", "--apply") },
+		"an edit, and an approval": func(m *team, day string) {
+			m.exec(`update fees set fee = 510 where id = 'P-1'`)
+			m.want(exitDone, "replay", "approve", day)
+		},
+		"an edit, and a day's wait": func(m *team, _ string) {
+			m.exec(`update fees set fee = 510 where id = 'P-1'`)
+			m.exec(`update verificacao set julgada_em = julgada_em - interval '25 hours'`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newSilentFoldTeam(t)
+			m.exec(`update fees set fee = 99`)
+			day := m.check(3)
+			m.pass(status.Check)
+			m.exec(`update fees set fee = 500 where id = 'P-2'`)
+			m.pass(status.Check)
+			m.buildOnRow("P-1")
+			m.buildOnRow("P-2")
+			m.pass(status.Check)
+			if v := m.verdict(day); v.State != replay.VerdictOpen || v.Left.Wrong != 1 || v.Left.Amount != "401" {
+				t.Fatalf("want an open verdict with one row that lacks 401: %+v", v)
+			}
+			end(m, day)
+			m.pass()
+			m.wantFee("P-1", 510)
+		})
+	}
+}
+
+func TestP16_Check_CarriedRowIsNotAccepted(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.exec(`update fees set fee = 99 where id = 'P-1'`)
+	m.check(3)
+	m.pass(status.Check)
+	m.buildOnRow("P-1")
+	m.deploy(doubledFee + silentFold)
+	m.pass(status.Change, status.Check)
+	m.answers("change accept --note doubled", exitRefused, "fee had a wrong value before the deploy")
+}
+
+// TestP16_Check_CarriedGap: a row that was behind is wrong at a later version only if its consumer skipped the event.
+func TestP16_Check_CarriedGap(t *testing.T) {
+	for name, want := range map[string][]status.Kind{"skipped": {status.Check}, "caught up": nil} {
+		t.Run(name, func(t *testing.T) {
+			m := newSilentFoldTeam(t)
+			m.archiveNext("P-1", 3)
+			m.check(3)
+			m.pass(status.Check)
+			if want == nil {
+				m.exec(`update fees set fee = 510, version = 2 where id = 'P-1'`)
+			}
+			m.buildOnRow("P-1")
+			m.pass(want...)
+		})
+	}
+}
+
+// TestP21_Change_CarriedRowStaysWrong: later events do not close the finding of a fix either.
+func TestP21_Change_CarriedRowStaysWrong(t *testing.T) {
+	m := newFoldTeam(t)
+	m.deploy(feeBug + silentFold)
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(feeRule + silentFold)
+	m.pass(status.Change)
+	m.buildOnRow("P-1")
+	m.pass(status.Change)
+}
+
+// TestP22_Override_KeepsAnEffectThatWasPutOff: a retry tells the number of the row that a person has declared right.
+func TestP22_Override_KeepsAnEffectThatWasPutOff(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(3, 1)
+	m.pass()
+	m.exec(`update fees set fee = 100`)
+	m.buildOnRow("P-1")
+	m.exec(`select efeito_falha(chave, dono, 'nao-enviado')
+		from efeito_reserva('ev-2', 'notificar-vendedor', '{"fee": 110, "text": "fee"}')`)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
+	m.pass()
+	if told := m.provider.Bodies(effectKey(2)); len(told) != 1 || !strings.Contains(string(told[0]), "110") {
+		t.Errorf("the customer was told %q, want 110", told)
+	}
+	m.want(exitDone, "verify", "--fail-on-difference")
+}
