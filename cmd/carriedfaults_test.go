@@ -83,6 +83,47 @@ func TestP16_Check_CarriedRowIsNotAccepted(t *testing.T) {
 	m.answers("change accept --note doubled", exitRefused, "fee had a wrong value before the deploy")
 }
 
+func TestP16_Check_CarriedRowReturnsWithARevert(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.exec(`update fees set fee = 99 where id = 'P-1'`)
+	day := m.check(3)
+	m.pass(status.Check)
+	m.buildOnRow("P-1")
+	m.want(exitDone, "replay", "approve", day, "--id", "fix")
+	m.pass()
+	m.want(exitDone, "replay", "revert", "fix", "--confirm", "fix")
+	m.wantFee("P-1", 109)
+	m.pass(status.Check)
+}
+
+// TestP16_Check_CarriedAheadOfTheArchive: a check that cannot compare a row does not replace the verdict that has it.
+func TestP16_Check_CarriedAheadOfTheArchive(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.exec(`update fees set fee = 99 where id = 'P-1'`)
+	day := m.check(3)
+	m.pass(status.Check)
+	m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'`)
+	m.check(3)
+	m.pass(status.Check)
+	m.archiveNext("P-1", 0)
+	m.want(exitDone, "replay", "approve", day)
+	m.pass()
+	m.wantFee("P-1", 510)
+}
+
+func TestP16_Check_CarriedGapIsNotAccepted(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.archiveNext("P-1", 3)
+	day := m.check(3)
+	m.pass(status.Check)
+	m.buildOnRow("P-1")
+	m.deploy(doubledFee + silentFold)
+	m.pass(status.Change, status.Check)
+	m.answers("change accept --note doubled", exitRefused, day)
+	m.want(exitDone, "replay", "acknowledge", day, "--note", "the consumer has caught up")
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+}
+
 // TestP16_Check_CarriedGap: a row that was behind is wrong at a later version only if its consumer skipped the event.
 func TestP16_Check_CarriedGap(t *testing.T) {
 	for name, want := range map[string][]status.Kind{"skipped": {status.Check}, "caught up": nil} {

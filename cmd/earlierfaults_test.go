@@ -178,6 +178,24 @@ func TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne(t *testing.T) {
 	}
 }
 
+// TestP22_Accept_FaultBesideAnAcceptedText: a mail with a wrong fee does not make its accepted wording a fault.
+func TestP22_Accept_FaultBesideAnAcceptedText(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(3, 1)
+	m.exec(`insert into fees values ('P-1', 1, 500, 'fee')`)
+	m.exec(`select efeito_conclui(chave, dono)
+		from efeito_reserva('ev-1', 'notificar-vendedor', '{"fee": 1, "text": "fee"}')`)
+	m.check(3)
+	for _, text := range []string{`"your fee"`, `"our fee"`} {
+		m.trade(2, 1)
+		m.pass(status.Check)
+		m.deploy(feeRule + ` | ` + text + ` as $text` + feeResult)
+		m.pass(status.Change, status.Check)
+		m.want(exitDone, "change", "accept", "--note", "reworded")
+	}
+	m.pass(status.Check)
+}
+
 // TestP21_Change_AcknowledgedRows: an acknowledgement hides the rows that its finding had, and no others.
 func TestP21_Change_AcknowledgedRows(t *testing.T) {
 	const (

@@ -103,10 +103,10 @@ var changes = catalogue{
 		"nenhuma versão anterior concorda com ele, como costuma acontecer com um bug novo",
 	),
 	inDoubt: says(
-		"the code of {h} changed, and no earlier version is known to agree with it: a repair may spread a new bug "+
-			"(reprise change show {h})",
-		"o código de {h} mudou, e não se sabe de versão anterior que concorde com ele: um reparo pode espalhar um bug "+
-			"novo (reprise change show {h})",
+		"the code of {h} or its data changed, and no earlier version is known to agree with it: "+
+			"a repair may spread a new bug (reprise change show {h})",
+		"o código de {h} ou seus dados mudaram, e não se sabe de versão anterior que concorde com ele: "+
+			"um reparo pode espalhar um bug novo (reprise change show {h})",
 	),
 	doubtRefused: says(
 		"{que}; if the new code is right, approve with --accept change",

@@ -14,6 +14,7 @@ const (
 	judgeDays       = "../batch/internal/check/day.go"
 	judgeDayResults = "../batch/internal/deploy/days.go"
 	judgeCompares   = "../batch/internal/check/compare.sql"
+	judgeCarries    = "../batch/internal/check/carried.sql"
 	judgeTypes      = "../batch/internal/check/types.go"
 	judgeEarlier    = "../batch/internal/deploy/earlier/earlier.go"
 	judgeRecords    = "../batch/internal/deploy/conclude.go"
@@ -34,7 +35,7 @@ var (
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
-	judgeRecords, judgeRechecks, judgeWaivers, judgeDays, judgeDayResults, judgeCompares,
+	judgeRecords, judgeRechecks, judgeWaivers, judgeDays, judgeDayResults, judgeCompares, judgeCarries,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -105,11 +106,15 @@ var judging = []mutant{
 	{"judge: a waiver excuses no other row", judgeWaivers, "if !w.listsAllRows() {", "if true {"},
 	{"judge: a verdict excuses no other row", judgeDays, "reported == len(rows)", "reported <= len(rows)"},
 	{"judge: a verdict excuses no other value", judgeDays, "(diff.antes_versao is null or", "(true or"},
-	{"judge: a fold carries a fault", judgeCompares, "'Wrong' from moved_on where", "'' from moved_on where false and"},
-	{"judge: a fold carries no mended fault", judgeCompares, "@counted_rows - count(*)", "100 - count(*)"},
-	{"judge: a fold carries a gap", judgeCompares, "where not had_wrong_values or", "where"},
+	{"judge: a fold carries a fault", judgeCompares, "where fault is not null", "where false"},
+	{"judge: a fold carries no mended fault", judgeCarries, "@counted_rows - (", "100 - ("},
+	{"judge: a fold carries a restored fault", judgeCarries, "where was_restored)", "where false)"},
+	{"judge: a fold carries a gap", judgeCompares, "where fault is null or", "where"},
+	{"judge: a fold carries a gap past a deploy", judgeCarries, "then 'Absent'", "then null"},
+	{"judge: a fold carries a fault past a check", judgeOutdates, "'Wrong')::bigint = 0 or", "'Wrong')::bigint >= 0 or"},
 	{"judge: a fold carries nothing for ever", judgeVerdicts, "interval '1 day'", "interval '1 year'"},
 	{"judge: an override keeps what was put off", judgeEffects, "p.listReservedOtherwise(event, effect, entry)", ""},
+	{"judge: an accepted text is no earlier fault", judgeEarlier, "&& !isReworded", "&& (!isReworded || true)"},
 	{"judge: a new fault is referred anew", judgeDayResults, "result.Referred = 0", ""},
 	{
 		"judge: a day is repeated for each handler", judgeRechecks,

@@ -18,8 +18,12 @@ import (
 //go:embed compare.sql
 var compareText string
 
+//go:embed carried.sql
+var carriedText string
+
 var compareSQL = template.Must(template.New("compare").
-	Funcs(template.FuncMap{"lagCovers": func() string { return lag.CoversSQL }}).Parse(compareText))
+	Funcs(template.FuncMap{"lagCovers": func() string { return lag.CoversSQL }}).
+	Parse(compareText + `{{define "carried"}}` + carriedText + `{{end}}`))
 
 // checkComparison has the faults of a check as they are now.
 type checkComparison struct {

@@ -127,37 +127,16 @@ with simulation as materialized (
 ), seen as materialized (
     select posicao, ocorrido_em, amount, unlisted, case when may_be_lag and {{lagCovers}} then 'lag' else fault end as fault
     from faults
-), moved_on as materialized (
+), carried as materialized (
     {{- if and . .Folds}}
-    -- A fold builds on its row, so a later event carries a wrong value forward. These rows differed during the
-    -- simulation, and have a later version now. A row that was merely behind may have caught up, or skipped an event.
-    select event.posicao, event.ocorrido_em, diff.depois::numeric - coalesce(diff.antes, 0) as amount,
-        diff.antes_versao is not distinct from diff.depois_versao as had_wrong_values
-    from reprocessamento_diff diff
-    cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
-    cross join lateral (
-        select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event
-    where diff.execucao_id = @id and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
-        and stored.{{.Version}} > diff.depois_versao and not {{.IsMarked "diff.pedido_id"}}
-        -- No apply has folded the key again since. Such an apply has written the row, or has found it right.
-        and not exists (
-            select from applies apply
-            where apply.revertido_em is null and (exists (
-                    select from reprocessamento_diff where execucao_id = apply.id and pedido_id = diff.pedido_id offset 0)
-                or (apply.simulacao_id = @id and apply.estado = 'concluido' and apply.pedidos = '{}'
-                    and (diff.pedido_id = any(apply.pedidos_excluidos)) is not true)))
-    -- A row that an earlier comparison found mended must not count again when it moves on. So these rows only make up
-    -- for those that the last comparison counted and this one misses. The first comparison has no limit.
-    order by had_wrong_values desc, event.posicao
-    limit (select case when @counted_rows::bigint is not null then greatest(0, @counted_rows - count(*)) end
-        from seen where fault in ('Wrong', 'Absent'))
+    {{template "carried" .}}
     {{- else}}
-    select posicao, ocorrido_em, amount, false as had_wrong_values from seen where false
+    select posicao, ocorrido_em, amount, fault from seen where false
     {{- end}}
 ), judged as (
     select * from seen
     union all
-    select posicao, ocorrido_em, amount, false, 'Wrong' from moved_on where had_wrong_values
+    select posicao, ocorrido_em, amount, false, fault from carried where fault is not null
 )
 select (select coalesce(jsonb_object_agg(fault, found), '{}')
         from (select fault, count(*) as found from judged where fault <> 'lag' group by fault) counted) as faults,
@@ -167,11 +146,11 @@ select (select coalesce(jsonb_object_agg(fault, found), '{}')
     min(ocorrido_em) filter (where fault <> 'lag' and isfinite(ocorrido_em)) as first,
     max(ocorrido_em) filter (where fault <> 'lag' and isfinite(ocorrido_em)) as last,
     coalesce(bool_or(unlisted), false) as unlisted,
-    exists (select from moved_on where had_wrong_values) as carried_forward,
+    exists (select from carried where fault = 'Wrong') as carried_forward,
     -- After another apply, the rows that still count may be those that somebody had mended before they moved on.
     exists (
-        select from moved_on
-        where not had_wrong_values or exists (select from applies where simulacao_id is distinct from @id)) as unknown,
+        select from carried
+        where fault is null or exists (select from applies where simulacao_id is distinct from @id)) as unknown,
     exists (select from reprocessamento_efeito where execucao_id = @id) as listed,
     exists (
         select from applies apply, simulation checked

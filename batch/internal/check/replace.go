@@ -39,6 +39,14 @@ const replaceByLaterCheckSQL = `
 			where version.manipulador = older_run.manipulador and version.aceito is not null
 				and older_run.planejado_em between version.vista_em and version.aceita_em
 				and newer_run.planejado_em > version.aceita_em))
+		-- The newer check has compared the rows that the older one counts as wrong. It leaves out a row that is ahead
+		-- of the archive, and the row of a fold is still wrong then.
+		and ((older.restante->>'Wrong')::bigint = 0 or (older.restante->>'Wrong')::bigint <= (
+			select count(*) from reprocessamento_diff wrong
+			where wrong.execucao_id = older.execucao_id
+				and (wrong.antes, wrong.antes_estado) is distinct from (wrong.depois, wrong.depois_estado)
+				and exists (select from reprocessamento_diff
+					where execucao_id = newer.execucao_id and pedido_id = wrong.pedido_id offset 0)))
 		-- New code may have been deployed since the older check. A check with the new code could hide the faults that
 		-- the older check found. The older verdict therefore stays open in the two cases below.
 		and not exists (

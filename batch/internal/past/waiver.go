@@ -72,8 +72,8 @@ func (w Waiver) CountOthers(found Causes) (others int64) {
 	return others
 }
 
-// OtherRows returns the rows in [Causes.EarlierRows] that the waiver lacks. It returns none if the waiver does not list all
-// of its rows.
+// OtherRows returns the rows in [Causes.EarlierRows] that the waiver lacks. It returns none if the waiver does not
+// list all of its rows.
 func (w Waiver) OtherRows(found Causes) RowList {
 	if !w.listsAllRows() {
 		return nil

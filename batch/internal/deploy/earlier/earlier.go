@@ -78,9 +78,16 @@ const (
 					and decision.mudanca is null and decision.suspensa_em is null
 					and decision.vigente_em > (select planejado_em from reprocessamento where id = @check))`
 
+	// otherValuesSQL reads the effects that a check found with other values. Each comes with the members that were
+	// accepted after it was told.
 	otherValuesSQL = `
-		select chave as key, enviado as told, enviaria as expected from reprocessamento_divergencia
-		where execucao_id = $1 limit 100000`
+		select chave as key, enviado as told, enviaria as expected, (
+			select jsonb_agg(decision.membros) from excecao decision
+			where decision.manipulador = @handler and decision.mudanca is not null and decision.suspensa_em is null
+				and decision.vigente_em >= (
+					select primeira_tentativa_em from efeito_aplicado where chave = listed.chave limit 1)) as accepted
+		from reprocessamento_divergencia listed
+		where execucao_id = @check limit 100000`
 
 	findingOfFixSQL = `
 		select 'change-' || numero, restante, 0 as waived from mudanca
@@ -222,7 +229,7 @@ func readVerdictFaults(ctx context.Context, q db.Querier, handler string,
 		if err != nil {
 			return nil, err
 		}
-		members, err := v.wrongMembers(ctx, q)
+		members, err := v.wrongMembers(ctx, q, handler)
 		if err != nil {
 			return nil, err
 		}
@@ -242,21 +249,27 @@ func (v openVerdict) wrongColumns(ctx context.Context, q db.Querier, handler str
 	}, wrongColumnsSQL, pgx.StrictNamedArgs{"check": v.ID, "handler": handler})
 }
 
-func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier) (faults []Fault, err error) {
+func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier, handler string) (faults []Fault, err error) {
 	if v.Remaining.OtherValue+v.Remaining.Unwanted == 0 {
 		return nil, nil
 	}
 	type otherValue struct {
 		Key            string
 		Told, Expected []byte
+		Accepted       []accepted.Members
 	}
-	list, err := db.Collect(ctx, q, pgx.RowToStructByName[otherValue], otherValuesSQL, v.ID)
+	list, err := db.Collect(ctx, q, pgx.RowToStructByName[otherValue], otherValuesSQL,
+		pgx.StrictNamedArgs{"check": v.ID, "handler": handler})
 	seen := map[Fault]bool{}
 	for _, d := range list {
 		kind, _, _ := strings.Cut(d.Key[strings.LastIndexByte(d.Key, ':')+1:], "~")
 		for _, difference := range accepted.OfContents(d.Told, json.RawMessage(d.Expected)) {
 			fault := Fault{Kind: replay.StoredKind(v.Rules, kind), Name: difference.Member, Where: v.ID}
-			if !seen[fault] {
+			// An accepted text differs only because the expected correction has today's wording.
+			isReworded := slices.ContainsFunc(d.Accepted, func(members accepted.Members) bool {
+				return slices.Contains(members[fault.Kind], fault.Name)
+			})
+			if !seen[fault] && !isReworded {
 				seen[fault] = true
 				faults = append(faults, fault)
 			}

@@ -1,0 +1,47 @@
+-- A fold builds on its row, so a later event carries a fault forward. This part of compare.sql returns the rows that
+-- were faulty and have a later version now. Their fault is null if a new check can tell whether they are right.
+with moved_on as materialized (
+    select event.posicao, event.ocorrido_em, diff.depois::numeric - coalesce(diff.antes, 0) as amount,
+        diff.antes_versao is not distinct from diff.depois_versao as had_wrong_values,
+        -- A revert has put back the wrong values that an apply had repaired.
+        exists (
+            select from applies apply
+            cross join lateral (
+                select * from reprocessamento_diff
+                where execucao_id = apply.id and pedido_id = diff.pedido_id offset 0) repaired
+            where apply.revertido_em is not null and stored.{{.Version}} = repaired.antes_versao
+                and (diff.antes_versao = diff.depois_versao or repaired.antes_versao = repaired.depois_versao)
+                and {{if .Integer}}{{.Stored "stored"}} = repaired.antes
+                    {{- else}}{{.ImageStored "stored"}} = repaired.antes_estado{{end}}) as was_restored
+    from reprocessamento_diff diff
+    cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
+    cross join lateral (
+        select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event
+    where diff.execucao_id = @id and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
+        and stored.{{.Version}} > diff.depois_versao and not {{.IsMarked "diff.pedido_id"}}
+        -- No apply has folded the key again since. Such an apply has written the row, or has found it right.
+        and not exists (
+            select from applies apply
+            where apply.revertido_em is null and (exists (
+                    select from reprocessamento_diff where execucao_id = apply.id and pedido_id = diff.pedido_id offset 0)
+                or (apply.simulacao_id = @id and apply.estado = 'concluido' and apply.pedidos = '{}'
+                    and (diff.pedido_id = any(apply.pedidos_excluidos)) is not true)))
+)
+select posicao, ocorrido_em, amount,
+    case when had_wrong_values or was_restored then 'Wrong'
+        -- A row that was behind may have caught up, or its consumer may have skipped an event. While a later deploy is
+        -- undecided, a new check could not tell that from the deploy's doing. So the row goes on counting.
+        when exists (
+            select from mudanca version, simulation
+            where version.manipulador = @handler and version.substituida_em is null
+                and version.estado in ('comparando', 'aberta') and version.vista_em > simulation.planejado_em)
+        then 'Absent' end as fault
+from moved_on
+-- The first comparison has no counted rows. A row that was behind and has moved on that quickly was lag.
+where had_wrong_values or @counted_rows::bigint is not null
+order by was_restored desc, had_wrong_values desc, posicao
+-- A row that an earlier comparison found mended must not count again when it moves on. So the rows only make up for
+-- those that the last comparison counted and this one misses, unless a revert has restored them.
+limit case when @counted_rows is not null then greatest(
+    @counted_rows - (select count(*) from seen where fault in ('Wrong', 'Absent')),
+    (select count(*) from moved_on where was_restored)) end
