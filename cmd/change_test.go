@@ -229,8 +229,8 @@ mode = "apply"`)
 	for _, id := range []string{covered, kept, m.change().Simulation} {
 		m.answers("replay approve "+id, exitRefused, "--accept change")
 	}
-	m.answers("replay run mend-"+m.date(1), exitRefused, "it waits, because the code of fees changed")
-	m.answers("replay show mend-"+m.date(1), exitDone, "it waits, because the code of fees changed")
+	m.answers("replay run mend-"+m.date(1), exitRefused, "it waits, because the code of fees or its data changed")
+	m.answers("replay show mend-"+m.date(1), exitDone, "it waits, because the code of fees or its data changed")
 	m.wantCorrected()
 
 	m.deploy(feeRule + feeResult + " # fixed")

@@ -112,7 +112,10 @@ func (m mutant) migrate(folder string) error {
 		"\ngrant execute on function ESQUEMA.%s to public;\n%s", strings.TrimSuffix(filepath.Base(m.file), ".sql"), text), 0o600))
 }
 
-func (m mutant) inDatabase() bool { return strings.HasSuffix(m.file, ".sql") }
+// inDatabase reports whether the mutant is part of the schema. Other SQL files are embedded in the program.
+func (m mutant) inDatabase() bool {
+	return strings.HasSuffix(m.file, ".sql") && strings.HasPrefix(m.file, "../schema/")
+}
 
 // commands is the package that tests the program from outside. Only its [likely] tests are tried.
 const commands = "./cmd"
