@@ -52,6 +52,23 @@ func TestP22_Accept_PartThenFix(t *testing.T) {
 	}
 }
 
+// TestP16_Check_WrongAfterLagOfAnEqualRow: the new check also replaces a verdict whose row had lacked only its version.
+func TestP16_Check_WrongAfterLagOfAnEqualRow(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(feeRule + feeResult + ` | del(.effects)`)
+	m.trade(4, 1)
+	m.archiveNext("P-1", 3)
+	m.exec(`update fees set fee = 10; insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
+	m.check(3)
+	m.pass()
+	m.exec(`update fees set fee = 11, version = 2`)
+	m.exec(`update reprocessamento_checkpoint set ultima_posicao = 2 where execucao_id = 'ao-vivo/fees'`)
+	m.pass(status.Check)
+	if replaced := m.int(`select count(*) from verificacao where estado = 'substituida'`); replaced != 1 {
+		t.Errorf("%d verdicts are replaced, want the first of the two", replaced)
+	}
+}
+
 // TestP16_Check_WrongAfterLag: a day is checked again when its consumer catches up with a wrong value, so that the
 // finding can be repaired.
 func TestP16_Check_WrongAfterLag(t *testing.T) {

@@ -44,7 +44,8 @@ const replaceByLaterCheckSQL = `
 		and ((older.restante->>'Wrong')::bigint = 0 or (older.restante->>'Wrong')::bigint <= (
 			select count(*) from reprocessamento_diff wrong
 			where wrong.execucao_id = older.execucao_id
-				and (wrong.antes, wrong.antes_estado) is distinct from (wrong.depois, wrong.depois_estado)
+				and (wrong.antes, wrong.antes_estado, wrong.antes_versao)
+					is distinct from (wrong.depois, wrong.depois_estado, wrong.depois_versao)
 				and exists (select from reprocessamento_diff
 					where execucao_id = newer.execucao_id and pedido_id = wrong.pedido_id offset 0)))
 		-- New code may have been deployed since the older check. A check with the new code could hide the faults that
