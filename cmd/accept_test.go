@@ -55,7 +55,6 @@ func TestP22_Accept_PartThenFix(t *testing.T) {
 // TestP16_Check_WrongAfterLagOfAnEqualRow: the new check also replaces a verdict whose row had lacked only its version.
 func TestP16_Check_WrongAfterLagOfAnEqualRow(t *testing.T) {
 	m := newTeam(t, "")
-	m.deploy(feeRule + feeResult + ` | del(.effects)`)
 	m.trade(4, 1)
 	m.archiveNext("P-1", 3)
 	m.exec(`update fees set fee = 10; insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)

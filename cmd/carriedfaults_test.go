@@ -99,16 +99,42 @@ func TestP16_Check_CarriedRowReturnsWithARevert(t *testing.T) {
 // TestP16_Check_CarriedAheadOfTheArchive: a check that cannot compare a row does not replace the verdict that has it.
 func TestP16_Check_CarriedAheadOfTheArchive(t *testing.T) {
 	m := newSilentFoldTeam(t)
-	m.exec(`update fees set fee = 99 where id = 'P-1'`)
-	day := m.check(3)
-	m.pass(status.Check)
-	m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'`)
+	m.exec(`update fees set fee = 99`)
 	m.check(3)
 	m.pass(status.Check)
+	m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'; update fees set fee = 500 where id = 'P-2'`)
+	m.pass(status.Check)
+	m.check(3)
+	m.pass(status.Check)
+
 	m.archiveNext("P-1", 0)
-	m.want(exitDone, "replay", "approve", day)
+	m.exec(`update fees set fee = 510 where id = 'P-1'`)
+	m.exec(`update verificacao set julgada_em = julgada_em - interval '25 hours'`)
 	m.pass()
-	m.wantFee("P-1", 510)
+}
+
+// TestP16_Check_CarriedRowWasMended: a row that was mended before its next event does not count in place of another.
+func TestP16_Check_CarriedRowWasMended(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.exec(`update fees set fee = 99`)
+	m.check(3)
+	m.pass(status.Check)
+	m.exec(`update fees set fee = 500 where id = 'P-2'`)
+	m.pass(status.Check)
+	m.buildOnRow("P-2")
+	m.exec(`update fees set fee = 500 where id = 'P-1'`)
+	m.pass()
+}
+
+// TestP16_Check_CarriedRowOfAnEarlierRelease: an open verdict without a list of its rows keeps them too.
+func TestP16_Check_CarriedRowOfAnEarlierRelease(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.exec(`update fees set fee = 99 where id = 'P-1'`)
+	m.check(3)
+	m.pass(status.Check)
+	m.exec(`update verificacao set linhas_contadas = null`)
+	m.buildOnRow("P-1")
+	m.pass(status.Check)
 }
 
 func TestP16_Check_CarriedGapIsNotAccepted(t *testing.T) {

@@ -187,7 +187,7 @@ var likely = map[string]string{
 	judgeAsAccepted:  "TestP22_Accept_PartThenFix",
 	judgeVerdicts:    "TestP16_Check_",
 	judgeOutdates:    "TestP16_Check_|TestP22_Accept_Fault|TestP22_Accept_While|TestP22_Override",
-	judgeRechecks:    "TestP22_Override|TestP16_Check_Repeated",
+	judgeRechecks:    "TestP22_Override|TestP16_Check_",
 	judgeCovers:      "TestP22_Accept_Consumer|TestP22_Accept_ColumnAfter",
 	judgeCauses:      "TestP22_Accept_Later",
 	judgeRewrites:    "TestP22_Accept_Rewrite",

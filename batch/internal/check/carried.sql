@@ -1,7 +1,18 @@
 -- A fold builds on its row, so a later event carries a fault forward. This part of compare.sql returns the rows that
 -- were faulty and have a later version now. Their fault is null if a new check can tell whether they are right.
-with moved_on as materialized (
-    select event.posicao, event.ocorrido_em, diff.depois::numeric - coalesce(diff.antes, 0) as amount,
+with counted as materialized (
+    select event.pedido_id from unnest(@counted_rows::bigint[]) listed(posicao)
+    cross join lateral (select * from evento_arquivado where posicao = listed.posicao limit 1) event
+), suspected as materialized (
+    select * from (
+        -- A row that an earlier comparison found mended must not count again when it moves on.
+        select *, pedido_id in (select pedido_id from counted)
+            or (@counts_all_rows::boolean and antes_versao = depois_versao) as was_counted
+        from reprocessamento_diff
+        where execucao_id = @id and (antes, antes_estado) is distinct from (depois, depois_estado)) diff
+    where was_counted or exists (select from applies where revertido_em is not null)
+), moved_on as materialized (
+    select event.posicao, event.ocorrido_em, diff.depois::numeric - coalesce(diff.antes, 0) as amount, diff.was_counted,
         diff.antes_versao is not distinct from diff.depois_versao as had_wrong_values,
         -- A revert has put back the wrong values that an apply had repaired.
         exists (
@@ -13,12 +24,11 @@ with moved_on as materialized (
                 and (diff.antes_versao = diff.depois_versao or repaired.antes_versao = repaired.depois_versao)
                 and {{if .Integer}}{{.Stored "stored"}} = repaired.antes
                     {{- else}}{{.ImageStored "stored"}} = repaired.antes_estado{{end}}) as was_restored
-    from reprocessamento_diff diff
+    from suspected diff
     cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
     cross join lateral (
         select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event
-    where diff.execucao_id = @id and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
-        and stored.{{.Version}} > diff.depois_versao and not {{.IsMarked "diff.pedido_id"}}
+    where stored.{{.Version}} > diff.depois_versao and not {{.IsMarked "diff.pedido_id"}}
         -- No apply has folded the key again since. Such an apply has written the row, or has found it right.
         and not exists (
             select from applies apply
@@ -37,11 +47,4 @@ select posicao, ocorrido_em, amount,
                 and version.estado in ('comparando', 'aberta') and version.vista_em > simulation.planejado_em)
         then 'Absent' end as fault
 from moved_on
--- The first comparison has no counted rows. A row that was behind and has moved on that quickly was lag.
-where had_wrong_values or @counted_rows::bigint is not null
-order by was_restored desc, had_wrong_values desc, posicao
--- A row that an earlier comparison found mended must not count again when it moves on. So the rows only make up for
--- those that the last comparison counted and this one misses, unless a revert has restored them.
-limit case when @counted_rows is not null then greatest(
-    @counted_rows - (select count(*) from seen where fault in ('Wrong', 'Absent')),
-    (select count(*) from moved_on where was_restored)) end
+where was_counted or was_restored

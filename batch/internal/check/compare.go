@@ -35,6 +35,8 @@ type checkComparison struct {
 	hasCarriedRows bool
 	// hasUnknownRows says that faulty rows of a fold have moved beyond the simulated events, and may well be right now.
 	hasUnknownRows bool
+	// countedRows has the faulty rows of a fold, by the positions of their events.
+	countedRows []int64
 	// hasEffectLists says that the simulation's lists of effects are still stored.
 	hasEffectLists bool
 	// wasReplayed says that an apply has processed the check's whole time window since the check was queued. An apply
@@ -54,7 +56,7 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 	}
 	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse)).Scan(&now.Findings, &now.Lag, &now.Amount,
 		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
-		&now.hasEffectLists, &now.wasReplayed)
+		&now.countedRows, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
 		return now, err
 	}
@@ -99,10 +101,9 @@ func (c *endedCheck) compareArgs(excuse lag.Excuse) pgx.NamedArgs {
 		"id": c.ID, "handler": c.Handler, "queued": c.CreatedAt, "if_written": ifWritten, "sends": db.JSON(sends),
 		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(c.Rules))),
 	}
-	args["counted_rows"] = nil
-	if !c.isFirstJudgement() {
-		args["counted_rows"] = c.verdict.Left.Wrong + c.verdict.Left.Absent
-	}
+	// An earlier release did not list the rows that it counted, so each wrong row of its open verdict may be one.
+	args["counts_all_rows"] = c.isFirstJudgement() || (c.countedRows == nil && c.verdict.Open())
+	args["counted_rows"] = c.countedRows
 	maps.Copy(args, excuse.Args())
 	return args
 }

@@ -147,10 +147,11 @@ select (select coalesce(jsonb_object_agg(fault, found), '{}')
     max(ocorrido_em) filter (where fault <> 'lag' and isfinite(ocorrido_em)) as last,
     coalesce(bool_or(unlisted), false) as unlisted,
     exists (select from carried where fault = 'Wrong') as carried_forward,
-    -- After another apply, the rows that still count may be those that somebody had mended before they moved on.
-    exists (
-        select from carried
-        where fault is null or exists (select from applies where simulacao_id is distinct from @id)) as unknown,
+    exists (select from carried where fault is null) as unknown,
+    -- An unlisted fault needs no such memory, because its day is checked again at once.
+    {{if and . .Folds}}array(
+        select posicao from judged where fault in ('Wrong', 'Absent') and unlisted is not true and posicao is not null
+        order by posicao limit 10000){{else}}null::bigint[]{{end}} as counted_rows,
     exists (select from reprocessamento_efeito where execucao_id = @id) as listed,
     exists (
         select from applies apply, simulation checked

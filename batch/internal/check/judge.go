@@ -34,7 +34,7 @@ const (
 	lockSimulationSQL = `select from reprocessamento where id = $1 for key share`
 
 	lockVerdictSQL = `
-		select tolerancia from verificacao
+		select tolerancia, linhas_contadas from verificacao
 		where execucao_id = $1 and removida_em is null and estado <> 'substituida' for update`
 
 	storeVerdictSQL = `
@@ -42,9 +42,9 @@ const (
 		-- Wrong values that were written after the simulation are not listed in it, so approving it would not repair
 		-- them. The first time that such values are found, the day is marked for a new check.
 		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null)
-				-- Only a new simulation can tell whether the row of a fold is right at its later version. A wrong row
-				-- probably stays wrong, and may get events all the time, so it causes one new check a day at most.
-				or (estado = 'aberta' and (@unknown or (@carried and julgada_em < now() - interval '1 day'))),
+				-- Only a new simulation can tell whether the row of a fold has caught up, or has skipped an event.
+				or (estado = 'aberta' and @unknown),
+			linhas_contadas = @counted_rows,
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
 			omitido = case when @suppressed::text[] is null then omitido
@@ -75,6 +75,8 @@ func Judge(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) erro
 type endedCheck struct {
 	replay.Replay
 	verdict replay.Verdict
+	// countedRows has the rows of a fold that the last comparison counted as faults.
+	countedRows []int64
 	// The handler's types and table are read only for a complete simulation. An incomplete one has no diff, and may
 	// have failed because the table is missing.
 	types []string
@@ -98,7 +100,7 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 		return nil, err
 	}
 	var check endedCheck
-	err := tx.QueryRow(ctx, lockVerdictSQL, id).Scan(&check.verdict.Tolerance)
+	err := tx.QueryRow(ctx, lockVerdictSQL, id).Scan(&check.verdict.Tolerance, &check.countedRows)
 	if db.IsNoRows(err) {
 		return nil, nil
 	}
@@ -157,7 +159,7 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
 		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
 		"suppressed": check.suppressedKinds(), "unlisted": now.hasUnlistedFaults,
-		"carried": now.hasCarriedRows, "unknown": now.hasUnknownRows && !check.isFirstJudgement(),
+		"counted_rows": now.countedRows, "unknown": now.hasUnknownRows,
 	})
 	args := pgx.StrictNamedArgs{"faults": faultNames(), "check": id}
 	if err == nil && check.isComplete() {
@@ -165,6 +167,9 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 	}
 	if err == nil && verdict.Open() {
 		_, err = tx.Exec(ctx, replaceByDeploySQL+` and verdict.execucao_id = @check`, args)
+	}
+	if err == nil && now.hasCarriedRows {
+		_, err = tx.Exec(ctx, recheckCarriedSQL, pgx.StrictNamedArgs{"check": id, "handler": check.Handler})
 	}
 	return err
 }

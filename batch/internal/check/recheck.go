@@ -56,6 +56,21 @@ const recheckCoveredSQL = `
 		and (select estado from mudanca where manipulador = @handler and vista_em <= simulation.planejado_em
 			order by numero desc limit 1) <> 'reconhecida'`
 
+// recheckCarriedSQL marks a day for a new check if its open verdict has wrong rows of a fold that later events have
+// built on. Only a new simulation can tell whether somebody has mended them since. They probably stay wrong, and may
+// get events all the time, so they cause at most one new check in 24 hours.
+const recheckCarriedSQL = `
+	update verificacao set refazer = true where numero = (
+		select numero from verificacao
+		where julgada_em < now() - interval '1 day' and numero = (
+			select max(newest.numero) from verificacao verdict
+			join verificacao newest on (newest.agenda, newest.dia) = (verdict.agenda, verdict.dia)
+			join reprocessamento newest_run on newest_run.id = newest.execucao_id and newest_run.manipulador = @handler
+			where verdict.execucao_id = @check and verdict.estado = 'aberta'
+				and verdict.removida_em is null and newest.removida_em is null)
+		-- Whoever judges the newest verdict may be waiting for this one. The next comparison tries again.
+		for no key update skip locked)`
+
 const recheckAfterOverrideSQL = `
 	update verificacao verdict set refazer = true
 	from reprocessamento simulation, excecao decision

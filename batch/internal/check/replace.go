@@ -39,15 +39,19 @@ const replaceByLaterCheckSQL = `
 			where version.manipulador = older_run.manipulador and version.aceito is not null
 				and older_run.planejado_em between version.vista_em and version.aceita_em
 				and newer_run.planejado_em > version.aceita_em))
-		-- The newer check has compared the rows that the older one counts as wrong. It leaves out a row that is ahead
-		-- of the archive, and the row of a fold is still wrong then.
-		and ((older.restante->>'Wrong')::bigint = 0 or (older.restante->>'Wrong')::bigint <= (
-			select count(*) from reprocessamento_diff wrong
-			where wrong.execucao_id = older.execucao_id
-				and (wrong.antes, wrong.antes_estado, wrong.antes_versao)
-					is distinct from (wrong.depois, wrong.depois_estado, wrong.depois_versao)
-				and exists (select from reprocessamento_diff
-					where execucao_id = newer.execucao_id and pedido_id = wrong.pedido_id offset 0)))
+		-- A check leaves out a row that is ahead of the archive, but the faulty row of a fold is still faulty then. So
+		-- a newer check that finds no wrong row must have compared each row that the older one counts.
+		and not exists (
+			select from unnest(older.linhas_contadas) counted(posicao)
+			cross join lateral (select * from evento_arquivado where posicao = counted.posicao limit 1) event
+			where (newer.restante->>'Wrong')::bigint = 0
+				-- Neither an acceptance nor the end of doubted code has made the older check's results obsolete.
+				and not exists (
+					select from mudanca version
+					where version.manipulador = older_run.manipulador and (version.aceita_em > older_run.planejado_em
+						or (version.substituida_em > older_run.planejado_em and version.duvidosa)))
+				and not exists (select from reprocessamento_diff
+					where execucao_id = newer.execucao_id and pedido_id = event.pedido_id offset 0))
 		-- New code may have been deployed since the older check. A check with the new code could hide the faults that
 		-- the older check found. The older verdict therefore stays open in the two cases below.
 		and not exists (
