@@ -102,9 +102,10 @@ func TestP16_Check_CarriedAheadOfTheArchive(t *testing.T) {
 	m.exec(`update fees set fee = 99`)
 	m.check(3)
 	m.pass(status.Check)
-	m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'; update fees set fee = 500 where id = 'P-2'`)
-	m.pass(status.Check)
+	m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'`)
 	m.check(3)
+	m.pass(status.Check, status.Check)
+	m.exec(`update fees set fee = 500 where id = 'P-2'`)
 	m.pass(status.Check)
 
 	m.archiveNext("P-1", 0)
@@ -138,16 +139,28 @@ func TestP16_Check_CarriedRowOfAnEarlierRelease(t *testing.T) {
 }
 
 func TestP16_Check_CarriedGapIsNotAccepted(t *testing.T) {
-	m := newSilentFoldTeam(t)
-	m.archiveNext("P-1", 3)
-	day := m.check(3)
-	m.pass(status.Check)
-	m.buildOnRow("P-1")
-	m.deploy(doubledFee + silentFold)
-	m.pass(status.Change, status.Check)
-	m.answers("change accept --note doubled", exitRefused, day)
-	m.want(exitDone, "replay", "acknowledge", day, "--note", "the consumer has caught up")
-	m.want(exitDone, "change", "accept", "--note", "doubled")
+	for name, consume := range map[string]func(*team){
+		"the event is skipped":      func(m *team) { m.buildOnRow("P-1") },
+		"the event gets wrong fees": func(m *team) { m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'`) },
+		"the row is ahead of the archive": func(m *team) {
+			m.exec(`update fees set fee = 510, version = 3 where id = 'P-1'`)
+			m.pass(status.Check)
+			m.archiveNext("P-1", 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newSilentFoldTeam(t)
+			m.archiveNext("P-1", 3)
+			day := m.check(3)
+			m.pass(status.Check)
+			consume(m)
+			m.deploy(doubledFee + silentFold)
+			m.pass(status.Change, status.Check)
+			m.answers("change accept --note doubled", exitRefused, day)
+			m.want(exitDone, "replay", "acknowledge", day, "--note", "the consumer has caught up")
+			m.want(exitDone, "change", "accept", "--note", "doubled")
+		})
+	}
 }
 
 // TestP16_Check_CarriedGap: a row that was behind is wrong at a later version only if its consumer skipped the event.

@@ -13,6 +13,7 @@ with counted as materialized (
     where was_counted or exists (select from applies where revertido_em is not null)
 ), moved_on as materialized (
     select event.posicao, event.ocorrido_em, diff.depois::numeric - coalesce(diff.antes, 0) as amount, diff.was_counted,
+        diff.pedido_id, stored.{{.Version}} as stored_version,
         diff.antes_versao is not distinct from diff.depois_versao as had_wrong_values,
         -- A revert has put back the wrong values that an apply had repaired.
         exists (
@@ -39,12 +40,10 @@ with counted as materialized (
 )
 select posicao, ocorrido_em, amount,
     case when had_wrong_values or was_restored then 'Wrong'
-        -- A row that was behind may have caught up, or its consumer may have skipped an event. While a later deploy is
-        -- undecided, a new check could not tell that from the deploy's doing. So the row goes on counting.
-        when exists (
-            select from mudanca version, simulation
-            where version.manipulador = @handler and version.substituida_em is null
-                and version.estado in ('comparando', 'aberta') and version.vista_em > simulation.planejado_em)
+        -- A row that was behind may have caught up, or its consumer may have skipped an event. It goes on counting
+        -- while a new check could not tell which: a deploy is undecided, or the archive lacks the row's last event.
+        when exists (select from undecided_deploy) or not exists (
+            select from evento_arquivado where pedido_id = moved_on.pedido_id and versao = moved_on.stored_version offset 0)
         then 'Absent' end as fault
 from moved_on
 where was_counted or was_restored

@@ -10,6 +10,10 @@ with simulation as materialized (
     from reprocessamento apply
     -- The simulation has already seen the work of applies that ended before it was queued.
     where apply.modo = 'aplicar' and apply.manipulador = @handler and apply.terminado_em >= @queued
+), undecided_deploy as materialized (
+    select from mudanca version, simulation
+    where version.manipulador = @handler and version.substituida_em is null
+        and version.estado in ('comparando', 'aberta') and version.vista_em > simulation.planejado_em
 ), wanted as materialized (
     -- These are the effects that were unsent during the simulation, with their rows in the ledger now.
     select event.posicao, event.ocorrido_em, event.historico, named.chave,
@@ -103,17 +107,24 @@ with simulation as materialized (
     {{- if .}}
 
     union all
-    select case when stored.{{.Version}} is null then 'Absent' else 'Wrong' end,
+    select case when stored.{{.Version}} is null or behind.still_counts then 'Absent' else 'Wrong' end,
         event.posicao, event.ocorrido_em, event.historico, stored.{{.Version}} is distinct from diff.depois_versao,
         diff.depois::numeric - coalesce({{.MeasureStored "stored"}}, 0),
         -- The consumer has written the row since the simulation.
-        (stored.{{.Version}} = diff.depois_versao and diff.antes_versao is distinct from diff.depois_versao)
+        (stored.{{.Version}} = diff.depois_versao and diff.antes_versao is distinct from diff.depois_versao
+                and not behind.still_counts)
             -- The row has gone since. Only a new simulation can tell whether a later event has deleted it.
             or (stored.{{.Version}} is null and diff.antes_versao is not null)
     from reprocessamento_diff diff
     left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
     left join lateral (
         select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event on true
+    -- The row of a fold was counted as behind before a deploy, and has caught up with other values. They may be the new
+    -- code's, or may have a fault in them, so the row counts as before until the deploy is decided.
+    cross join lateral (
+        select (stored.{{.Version}} = diff.depois_versao and diff.antes_versao is distinct from diff.depois_versao
+            and exists (select from undecided_deploy) and event.posicao = any(@counted_rows::bigint[])) is true
+            as still_counts) behind
     where diff.execucao_id = @id
         -- The row differed during the simulation.
         and (diff.antes, diff.antes_estado, diff.antes_versao) is distinct from (diff.depois, diff.depois_estado, diff.depois_versao)

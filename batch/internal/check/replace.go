@@ -40,13 +40,12 @@ const replaceByLaterCheckSQL = `
 				and older_run.planejado_em between version.vista_em and version.aceita_em
 				and newer_run.planejado_em > version.aceita_em))
 		-- A check leaves out a row that is ahead of the archive, but the faulty row of a fold is still faulty then. So
-		-- a newer check that finds no wrong row must have compared each row that the older one counts.
+		-- the newer check must have compared each row that the older one counts.
 		and not exists (
 			select from unnest(older.linhas_contadas) counted(posicao)
 			cross join lateral (select * from evento_arquivado where posicao = counted.posicao limit 1) event
-			where (newer.restante->>'Wrong')::bigint = 0
-				-- Neither an acceptance nor the end of doubted code has made the older check's results obsolete.
-				and not exists (
+			-- Neither an acceptance nor the end of doubted code has made the older check's results obsolete.
+			where not exists (
 					select from mudanca version
 					where version.manipulador = older_run.manipulador and (version.aceita_em > older_run.planejado_em
 						or (version.substituida_em > older_run.planejado_em and version.duvidosa)))
