@@ -51,7 +51,8 @@ var countReportedRowsSQL = template.Must(template.New("reported").Parse(`
 	where (diff.antes, diff.antes_estado, diff.antes_versao)
 			is distinct from (diff.depois, diff.depois_estado, diff.depois_versao)
 		-- Nobody has written or deleted it since, or later events of a fold have carried its fault forward.
-		and ({{if .Folds}}(diff.antes_versao = diff.depois_versao and stored.{{.Version}} > diff.depois_versao) or{{end}}
+		and ({{if .Folds}}
+			(diff.antes_versao = diff.depois_versao and stored.{{.Version}} > diff.depois_versao) or{{end}}
 			(stored.{{.Version}} is not distinct from diff.antes_versao and (diff.antes_versao is null or
 			{{- if .Integer}} {{.Stored "stored"}} is not distinct from diff.antes
 			{{- else}} {{.ImageStored "stored"}} = diff.antes_estado{{end}})))`))
