@@ -43,9 +43,11 @@ func TestP22_AsAccepted_WholeKinds(t *testing.T) {
 		"removed, and so is another":  {change.Whole, mended, false},
 		"removed, and a member added": {change.Whole, `mail={"text":"new","total":1,"tip":1}` + payout, false},
 	} {
-		first, second := trusted+payout, broken+payout+sms
+		first := trusted + payout
+		second := broken + payout + sms
 		if c.accepted == change.Whole {
-			first, second = trusted+payout+sms, broken+payout
+			first = trusted + payout + sms
+			second = broken + payout
 		}
 		versions := Lineage{{Version: change.Version{Number: 1}}, {Version: change.Version{Number: 2}}}
 		versions[0].Settled = true
