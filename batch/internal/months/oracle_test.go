@@ -145,7 +145,10 @@ func isApply(id string) bool {
 func (m *month) requireVerifyAgrees() {
 	differences := m.differences()
 	fails := m.runExpecting(doneOrPartial, "verify", "--fail-on-difference").exitCode == exitPartial
-	if fails && len(differences) == 0 && m.codeIsRight() {
+	// Where the deploy's comparison lacks evidence, verify lacks it too, and says so.
+	lacksEvidence := slices.ContainsFunc(m.lastStatus.Needs, m.lacksEvidence) &&
+		strings.Contains(m.lastOutput, "may differ, and cannot be compared")
+	if fails && len(differences) == 0 && m.codeIsRight() && !lacksEvidence {
 		m.fail("false alarm of verify", "nothing differs")
 	}
 	messageDiffers := slices.ContainsFunc(differences, func(d difference) bool { return !d.member.isColumn() })
