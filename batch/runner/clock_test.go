@@ -28,6 +28,7 @@ func TestClock_Differs(t *testing.T) {
 			asked := r.ShiftClock(by)
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
+			began := time.Now()
 			done, err := r.Replay(ctx, b.Queue(replay.Apply, 60), nil)
 			if err != nil {
 				t.Fatal(err)
@@ -37,7 +38,11 @@ func TestClock_Differs(t *testing.T) {
 			if asked.Load() < 30 {
 				t.Errorf("the clock was read %d times: the job engine has another one", asked.Load())
 			}
-			if !strings.Contains(log.String(), "host_ahead_by="+by.String()) {
+			// A reading of the database's clock is off by up to half its round trip, which lies within the replay.
+			largestError := time.Since(began) / 2
+			_, logged, _ := strings.Cut(log.String(), "host_ahead_by=")
+			logged, _, _ = strings.Cut(logged, "\n")
+			if ahead, err := time.ParseDuration(logged); err != nil || (ahead-by).Abs() > largestError {
 				t.Errorf("the log does not name the difference:\n%s", log.String())
 			}
 		})
