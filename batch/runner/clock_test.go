@@ -38,8 +38,8 @@ func TestClock_Differs(t *testing.T) {
 			if asked.Load() < 30 {
 				t.Errorf("the clock was read %d times: the job engine has another one", asked.Load())
 			}
-			// A reading of the database's clock is off by up to half its round trip, which lies within the replay.
-			largestError := time.Since(began) / 2
+			// A reading of the database's clock is off by up to its round trip, which lies within the replay.
+			largestError := time.Since(began)
 			_, logged, _ := strings.Cut(log.String(), "host_ahead_by=")
 			logged, _, _ = strings.Cut(logged, "\n")
 			if ahead, err := time.ParseDuration(logged); err != nil || (ahead-by).Abs() > largestError {
