@@ -166,6 +166,9 @@ func (a *app) update(msg tea.Msg) tea.Cmd {
 		return a.tick()
 	case feed.Result:
 		return a.read(msg)
+	case keysArrived:
+		a.dialog.arrived = time.Time(msg)
+		return nil
 	case crashMsg:
 		a.crash = msg.err
 		return nil

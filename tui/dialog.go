@@ -24,9 +24,13 @@ type dialogKeys struct {
 	turn     int       // number of cancelled ones
 	stands   time.Time // when the last dialog opened
 	seen     time.Duration
-	lost     int64            // dropped keys since the request
-	arrived  func() time.Time // when the last keys arrived from the terminal; nil: when they are handled
+	lost     int64     // dropped keys since the request
+	arrived  time.Time // when the keys being handled arrived from the terminal; zero: when they are handled
 }
+
+// keysArrived is the time at which the following keys came from the terminal. It waits in the same queue as they do, so
+// that a busy dashboard cannot give a key the time of a later one.
+type keysArrived time.Time
 
 // openDialog opens a dialog.
 func (a *app) openDialog(m modal.Modal) {
@@ -83,8 +87,8 @@ func (a *app) dropped(n int64) {
 // unseen reports whether the top dialog was not visible yet when the last keys arrived.
 func (a *app) unseen() bool {
 	arrived := a.env.Local()
-	if a.dialog.arrived != nil { // a busy machine handles keys long after their arrival
-		arrived = a.dialog.arrived()
+	if !a.dialog.arrived.IsZero() { // a busy machine handles keys long after their arrival
+		arrived = a.dialog.arrived
 	}
 	return arrived.Sub(a.dialog.stands) < a.dialog.seen
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -46,6 +47,48 @@ func TestDialog_KeysOfOneBurst(t *testing.T) {
 			made[0].Key != "ev-1042:notificar-vendedor" {
 			t.Fatalf("%s: %+v", asks, made)
 		}
+	}
+}
+
+// TestDialog_BurstOfSeveralReads: a burst that is longer than one read decides nothing, however late its end is read.
+func TestDialog_BurstOfSeveralReads(t *testing.T) {
+	t.Parallel()
+	var made []ledger.Decision
+	r := newRig(t, rigOptions{seen: seen, data: func(s *tuitest.Store) Data { return watchedDecisions{s, &made} }})
+	r.open(screen.Review, "")
+	terminal, keyboard, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer terminal.Close()
+	defer keyboard.Close()
+	input := &watched{File: terminal, announce: func(keysArrived) { r.send(keysArrived(r.now)) }}
+	typeAndReadSlowly := func(keys string) {
+		if _, err := keyboard.WriteString(keys); err != nil {
+			t.Fatal(err)
+		}
+		buffer := make([]byte, 4)
+		for unread := len(keys); unread > 0; r.advance(time.Second) {
+			n, err := input.Read(buffer)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, key := range buffer[:n] {
+				r.press(strings.ReplaceAll(string(key), "\r", "enter"))
+			}
+			unread -= n
+		}
+	}
+
+	typeAndReadSlowly("cchecked\r\r")
+	if len(made) != 0 {
+		t.Fatalf("the burst decided %v", made)
+	}
+	r.sees("1 key was dropped")
+
+	typeAndReadSlowly("\r")
+	if len(made) != 1 || made[0].Note != "checked" {
+		t.Fatalf("the key after the burst decided %v", made)
 	}
 }
 
@@ -137,24 +180,21 @@ func TestDialog_BurstsOnATerminal(t *testing.T) {
 	time.Sleep(10 * seen)
 	c.types("\r")
 	c.waitFor("confirmed.")
-	c.types("d1 2 3 in one paste\r\rdrc\r\r")
+	c.forget()
+	c.typesAlone("d1 2 3 in one paste\r\rdrc\r\r")
 	c.waitFor("dropped")
-	c.types("\x1b")
-	time.Sleep(10 * seen)
+	c.typesAlone("\x1b")
 	rng := rand.New(rand.NewPCG(18, 4))
-	for range rounds(20) { // the pauses are a typist's: the dashboard tells bursts from keys by their times
+	for range rounds(20) {
 		burst := ""
 		for range 30 {
 			burst += []string{"c", "r", "d", "A", " ", "j", "k", "y", "n", "\r", "\t", "1", "4", "w", "K"}[rng.IntN(15)]
 		}
-		c.types(burst)
-		time.Sleep(10 * seen)
-		c.types("\x1b")
-		time.Sleep(2 * seen)
-		c.types("\x1b")
-		time.Sleep(2 * seen)
-		c.types("4")
-		time.Sleep(2 * seen)
+		c.typesAlone(burst)
+		time.Sleep(10 * seen) // A decision that the burst had started would now get through the slow data.
+		c.typesAlone("\x1b")
+		c.typesAlone("\x1b")
+		c.typesAlone("4")
 	}
 	c.types("\x03")
 	c.ends()

@@ -20,6 +20,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 	"github.com/creack/pty"
+	"golang.org/x/sys/unix"
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
@@ -196,6 +197,23 @@ func (c *console) types(s string) {
 	c.t.Helper()
 	if _, err := io.WriteString(c.master, s); err != nil {
 		c.t.Fatal(err)
+	}
+}
+
+// typesAlone waits until the dashboard has read the keys. Otherwise a busy one would read esc together with the next key,
+// and take the two for that key with alt.
+func (c *console) typesAlone(s string) {
+	c.t.Helper()
+	c.types(s)
+	input := []unix.PollFd{{Fd: int32(c.tty.Fd()), Events: unix.POLLIN}}
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
+		unread, err := unix.Poll(input, 0)
+		if err == nil && unread == 0 {
+			return
+		}
+		if time.Now().After(deadline) {
+			c.t.Fatalf("%q was never read: %v", s, err)
+		}
 	}
 }
 

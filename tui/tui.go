@@ -13,7 +13,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -87,10 +86,10 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer hangUp()
 
 	a := newApp(ctx, o, theme.New(o.Out, theme.Mode(o.Theme)))
+	var p *tea.Program
 	in := o.In
 	if f, ok := in.(*os.File); ok {
-		keys := &watched{File: f, gone: hangUp}
-		in, a.dialog.arrived = keys, keys.arrived
+		in = &watched{File: f, gone: hangUp, announce: func(arrival keysArrived) { p.Send(arrival) }}
 	}
 	options := []tea.ProgramOption{
 		tea.WithContext(ctx),
@@ -104,7 +103,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if o.Mouse && !a.env.Theme.ASCII {
 		options = append(options, tea.WithMouseCellMotion())
 	}
-	p := tea.NewProgram(a, options...)
+	p = tea.NewProgram(a, options...)
 	a.quit = p.Quit
 	_, err = p.Run()
 	switch {
@@ -130,25 +129,25 @@ func isTerminal(v any) bool {
 }
 
 // watched is the terminal's input. It detects a closed terminal, which reads as empty for ever, so that bubbletea would
-// wait for ever. It also records the arrival of keys.
+// wait for ever. It also announces the arrival of keys.
 type watched struct {
 	*os.File
-	gone func()
-	last atomic.Int64 // time of the last input, in nanoseconds
+	gone        func()
+	announce    func(keysArrived)
+	burstGoesOn bool // the last read filled the buffer, so the next one returns keys that were already waiting
 }
 
 func (w *watched) Read(p []byte) (int, error) {
 	n, err := w.File.Read(p)
-	if n > 0 {
-		w.last.Store(time.Now().UnixNano())
+	if n > 0 && !w.burstGoesOn {
+		w.announce(keysArrived(time.Now()))
 	}
+	w.burstGoesOn = n == len(p)
 	if err != nil && n == 0 {
 		w.gone()
 	}
 	return n, err
 }
-
-func (w *watched) arrived() time.Time { return time.Unix(0, w.last.Load()) }
 
 // language returns the configured language, or that of the environment.
 func language(s string) text.Language {
