@@ -54,6 +54,7 @@ var judging = []mutant{
 		"judge: wrong after lag is checked again", judgeVerdicts,
 		"@unlisted and sem_lista_em is null)", "@unlisted and false)",
 	},
+	{"judge: a check and an apply end in turn", judgeRevisits, "order by numero desc for update", "order by numero desc"},
 	{
 		"judge: a later day mends a row", judgeRevisits,
 		"(verdict.restante->>'Absent')::bigint > 0)", "(verdict.restante->>'Absent')::bigint < 0)",

@@ -62,6 +62,9 @@ func (t *trial) try(m mutant) (caught []string, err error) {
 	if m.file == gateDoubts { // The commands test some of its conditions, and the engine tests the others.
 		packages = append(packages, "./batch/engine")
 	}
+	if m.file == judgeRevisits { // Only a test inside the program can make two transactions overlap.
+		packages = append(packages, "./batch/internal/check")
+	}
 	var tests []test
 	for _, pkg := range packages {
 		more, err := t.build(m, pkg)

@@ -49,6 +49,16 @@ func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, paus
 	return err
 }
 
+// lockUnendedChecksSQL settles which of an apply and a check ends first. If both ended at once, neither would see the
+// other, and the verdict would report what the apply has corrected.
+const lockUnendedChecksSQL = `
+	select from verificacao verdict
+	where vigiada and exists (
+		select from reprocessamento simulation, reprocessamento apply
+		where simulation.id = verdict.execucao_id and simulation.terminado_em is null
+			and apply.id = $1 and apply.manipulador = simulation.manipulador offset 0)
+	order by numero desc for update`
+
 const checksUnderApplySQL = `
 	select simulation.id from reprocessamento apply
 	cross join lateral (
@@ -71,6 +81,9 @@ const checksUnderApplySQL = `
 
 // AfterApply finds the checks that an apply or its revert may have affected, and judges them again.
 func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply string) error {
+	if _, err := tx.Exec(ctx, lockUnendedChecksSQL, apply); err != nil {
+		return fmt.Errorf("checks beside %s: %w", apply, err)
+	}
 	affected, err := db.Collect(ctx, tx, pgx.RowTo[string], checksUnderApplySQL, pgx.StrictNamedArgs{"apply": apply})
 	if err != nil {
 		return fmt.Errorf("verdicts under %s: %w", apply, err)
