@@ -48,6 +48,15 @@ func TestP22_Override(t *testing.T) {
 	m.want(exitDone, "verify", "--chain")
 }
 
+func TestP22_Override_DeletedRowOfAFold(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.exec(`delete from fees where id = 'P-1'`)
+	m.check(3)
+	m.pass(status.Check)
+	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "account closed")
+	m.pass()
+}
+
 // TestP22_Override_SecondPerson: under the rule for applies, an override holds nothing until another role approves it.
 func TestP22_Override_SecondPerson(t *testing.T) {
 	m := newTeam(t, "")
@@ -164,6 +173,30 @@ func TestP21_Change_DoubtOutlastsItsFinding(t *testing.T) {
 	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "it is right")
 	m.run("run", "--once")
 	m.wantFee("P-1", 50)
+}
+
+// TestP21_Change_UnprovenAfterAnEdit: accepted values hide a bug, and mending the only row that differs does not clear it.
+func TestP21_Change_UnprovenAfterAnEdit(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "doubled")
+	m.pass()
+	m.exec(`update fees set fee = 77 where id = 'P-1'`)
+	m.deploy(feeBug + feeResult)
+	m.pass(status.Change)
+	m.wantChange(change.Open, 1)
+
+	m.exec(`update fees set fee = 500`)
+	m.pass(status.Change)
+	m.answers("replay queue --positions 1:2 --handler fees --apply --dry-run", exitDone, "may spread a new bug")
+	m.answers("replay queue --id z --positions 1:2 --handler fees --apply --json", exitDone, "may spread a new bug")
+	m.want(exitDone, "replay", "cancel", "z")
+	m.pass(status.Change)
+	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "it is right")
+	m.pass()
 }
 
 // TestP21_Change_HostMissedTheDeploy: a host that kept its old code closes no finding, and begins no scheduled replay.

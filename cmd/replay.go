@@ -119,6 +119,7 @@ func newReplayQueue(a *app) *cobra.Command {
 				return err
 			}
 			if a.json {
+				sheet{Printer: a.printer(), w: cmd.ErrOrStderr()}.previewWarnings(p)
 				return printJSON(cmd.OutOrStdout(), r)
 			}
 			if err := a.printPreview(cmd, p); err != nil {
@@ -284,10 +285,14 @@ func (a *app) printPreview(cmd *cobra.Command, p replay.Preview) error {
 		out.fact(text.Text{"waits", "espera"},
 			text.Text{"%s works some of these positions now", "%s processa algumas destas posições agora"}, o)
 	}
-	for _, warning := range p.Warnings {
-		out.fact(text.Text{"warning", "atenção"}, asIs, warning)
-	}
+	out.previewWarnings(p)
 	return nil
+}
+
+func (s sheet) previewWarnings(p replay.Preview) {
+	for _, warning := range p.Warnings {
+		s.fact(text.Text{"warning", "atenção"}, asIs, warning)
+	}
 }
 
 // queued explains how a queued replay gets worked.

@@ -103,6 +103,9 @@ func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) e
 		return err
 	}
 	rows := teamrows.Rows{Events: simulation.Events}
+	if err := rows.NoteWrongBehind(ctx, tx, r); err != nil {
+		return err
+	}
 	return rows.DropDeleted(ctx, tx, r.ID)
 }
 

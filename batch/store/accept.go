@@ -182,9 +182,11 @@ func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen
 		}
 		return bilingual.Errorf(
 			"%s: %s had a wrong value before the deploy (%s), and accepting would keep it; mend the row, override it, or "+
-				"acknowledge that finding, and try again after the next pass; or accept other members with --member: %w",
+				"acknowledge that finding, and try again after the next pass; or accept other members with --member; "+
+				"if a fold's row has had another event since, mend it and acknowledge the finding too: %w",
 			"%s: %s tinha um valor errado antes da implantação (%s), e aceitar o manteria; conserte a linha, fixe-a ou "+
-				"reconheça esse achado, e tente de novo após a próxima passada; ou aceite outros membros com --member: %w",
+				"reconheça esse achado, e tente de novo após a próxima passada; ou aceite outros membros com --member; "+
+				"se a linha de um fold teve outro evento desde então, conserte-a e também reconheça o achado: %w",
 			c.Name(), m.Path(), faults[at].Where, replay.ErrState)
 	}
 	return nil

@@ -95,6 +95,13 @@ func (s *Store) Preview(ctx context.Context, q replay.Request) (replay.Preview, 
 			return replay.Preview{}, err
 		}
 		p.Warnings = append(p.Warnings, again...)
+		standing, err := s.codeStanding(ctx, s.pool, h.Name())
+		if err != nil {
+			return replay.Preview{}, fmt.Errorf("preview: %w", err)
+		}
+		if standing.Doubted {
+			p.Warnings = append(p.Warnings, message.CodeInDoubt(h.Name()))
+		}
 	}
 	return p, nil
 }

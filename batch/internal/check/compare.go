@@ -37,6 +37,8 @@ type checkComparison struct {
 	hasUnknownRows bool
 	// countedRows has the faulty rows of a fold, by the positions of their events.
 	countedRows []int64
+	// absentRows has the rows of a fold that the table lacks, likewise.
+	absentRows []int64
 	// hasEffectLists says that the simulation's lists of effects are still stored.
 	hasEffectLists bool
 	// wasReplayed says that an apply has processed the check's whole time window since the check was queued. An apply
@@ -56,7 +58,7 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 	}
 	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse)).Scan(&now.Findings, &now.Lag, &now.Amount,
 		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
-		&now.countedRows, &now.hasEffectLists, &now.wasReplayed)
+		&now.countedRows, &now.absentRows, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
 		return now, err
 	}

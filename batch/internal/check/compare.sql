@@ -144,8 +144,28 @@ with simulation as materialized (
     {{- else}}
     select posicao, ocorrido_em, amount, fault from seen where false
     {{- end}}
+), wrong_behind as materialized (
+    {{- if .}}
+    -- These rows count as lag for the events that they lack, and are wrong at the version that they have.
+    select event.posicao, event.ocorrido_em, (diff.antes_esperado->'Measure')::numeric - coalesce(diff.antes, 0) as amount
+    from reprocessamento_diff diff
+    cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
+    cross join lateral (
+        select * from evento_arquivado
+        where pedido_id = diff.pedido_id and versao = diff.depois_versao and {{lagCovers}} limit 1) event
+    where exists (select from seen where fault = 'lag') and diff.execucao_id = @id and diff.antes_esperado is not null
+        and case when stored.{{.Version}} = diff.antes_versao then
+            {{- if .Integer}} {{.Stored "stored"}} <> (diff.antes_esperado->'Measure')::bigint
+            {{- else}} {{.ImageStored "stored"}} <> diff.antes_esperado->'State'{{end}}
+            -- A fold has carried the fault a part of the way.
+            else stored.{{.Version}} < diff.depois_versao and event.posicao = any(@counted_rows::bigint[]) end
+    {{- else}}
+    select posicao, ocorrido_em, amount from seen where false
+    {{- end}}
 ), judged as (
     select * from seen
+    union all
+    select posicao, ocorrido_em, amount, false, 'Wrong' from wrong_behind
     union all
     select posicao, ocorrido_em, amount, false, fault from carried where fault is not null
 )
@@ -163,6 +183,11 @@ select (select coalesce(jsonb_object_agg(fault, found), '{}')
     {{if and . .Folds}}array(
         select posicao from judged where fault in ('Wrong', 'Absent') and unlisted is not true and posicao is not null
         order by posicao limit 10000){{else}}null::bigint[]{{end}} as counted_rows,
+    {{if and . .Folds}}array(
+        select posicao from seen where fault = 'Absent' and posicao is not null and not exists (
+            select from evento_arquivado event, {{.Name}} stored
+            where event.posicao = seen.posicao and {{.MatchEvent "stored" "event.pedido_id"}} offset 0)
+        order by posicao limit 10000){{else}}null::bigint[]{{end}} as absent_rows,
     exists (select from reprocessamento_efeito where execucao_id = @id) as listed,
     exists (
         select from applies apply, simulation checked

@@ -44,7 +44,7 @@ const (
 		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null)
 				-- Only a new simulation can tell whether the row of a fold has caught up, or has skipped an event.
 				or (estado = 'aberta' and @unknown),
-			linhas_contadas = @counted_rows,
+			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows,
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
 			omitido = case when @suppressed::text[] is null then omitido
@@ -159,7 +159,7 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
 		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
 		"suppressed": check.suppressedKinds(), "unlisted": now.hasUnlistedFaults,
-		"counted_rows": now.countedRows, "unknown": now.hasUnknownRows,
+		"counted_rows": now.countedRows, "absent_rows": now.absentRows, "unknown": now.hasUnknownRows,
 	})
 	args := pgx.StrictNamedArgs{"faults": faultNames(), "check": id}
 	if err == nil && check.isComplete() {

@@ -23,7 +23,9 @@ const recheckAfterDeploySQL = `
 			join reprocessamento newest_run on newest_run.id = newest.execucao_id and newest_run.manipulador = @handler
 			where (newest.agenda, newest.dia) = (verdict.agenda, verdict.dia) and newest.removida_em is null)
 		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
-		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
+		where verdict.vigiada and simulation.manipulador = @handler
+			-- A check that is under way has computed some of its results before the acceptance.
+			and (verdict.estado = 'aberta' or (verdict.estado = 'pendente' and simulation.planejado_em < @accepted))
 			-- While the deploy's finding is open, checks from before the deploy are not repeated. Their verdicts show
 			-- which faults are older than the deploy.
 			and (simulation.planejado_em < @undecided_since) is not true
@@ -77,9 +79,10 @@ const recheckAfterOverrideSQL = `
 	where decision.numero = @override and decision.vigente_em is not null
 		and simulation.id = verdict.execucao_id and simulation.manipulador = decision.manipulador
 		and verdict.removida_em is null and verdict.estado <> 'substituida'
-		-- A new override can only remove faults, so it affects only open verdicts. Lifting an override can add faults,
-		-- so it affects closed verdicts too.
-		and (verdict.estado = 'aberta' or decision.suspensa_em is not null)
+		-- A new override can only remove faults, so it affects only open verdicts and checks that are under way.
+		-- Lifting an override can add faults, so it affects closed verdicts too.
+		and (verdict.estado = 'aberta' or (verdict.estado = 'pendente' and simulation.planejado_em is not null)
+			or decision.suspensa_em is not null)
 		-- The day has an event of an overridden key.
 		and exists (
 			select from excecao_valor kept

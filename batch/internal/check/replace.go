@@ -49,6 +49,8 @@ const replaceByLaterCheckSQL = `
 					select from mudanca version
 					where version.manipulador = older_run.manipulador and (version.aceita_em > older_run.planejado_em
 						or (version.substituida_em > older_run.planejado_em and version.duvidosa)))
+				-- A check also leaves out a key that rightly has no row, after an override or an event that deletes it.
+				and (counted.posicao = any(older.linhas_ausentes)) is not true
 				and not exists (select from reprocessamento_diff
 					where execucao_id = newer.execucao_id and pedido_id = event.pedido_id offset 0))
 		-- New code may have been deployed since the older check. A check with the new code could hide the faults that

@@ -51,7 +51,10 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 	}
 	finding.Differences.Members = v.acceptableMembers(finding.Differences.Members)
 	finding.Versions = v.earlier.Stances(against)
-	if neverDiffered := v.Found.Count() == v.Found.Unproven; neverDiffered && v.AcceptedAt == nil {
+	neverDiffered := v.Found.Count() == v.Found.Unproven
+	// Differences also go away when somebody edits a row, or its key has another event. That says nothing about the code.
+	isUnvouched := !v.WasApplied && !v.Trusted && v.State != change.Repaired
+	if (neverDiffered || isUnvouched) && v.AcceptedAt == nil {
 		finding.Prove()
 	}
 	isHarmless := finding.Differences.Count() == 0 && v.OpenedAt == nil
@@ -218,5 +221,5 @@ func (v codeVersion) isDoubted(finding deployFinding) bool {
 	case finding.Differences.Count() > 0:
 		return true
 	}
-	return v.OpenedAt == nil && finding.Overruled()
+	return !v.WasApplied && finding.Overruled()
 }

@@ -39,6 +39,8 @@ type versionFacts struct {
 	// handler ended, or a person made a decision of any sort.
 	MaybeMendedAt *time.Time
 	Reverted      *time.Time
+	// WasApplied says that the version has had a finding, and that an apply has run with it and was not reverted.
+	WasApplied bool
 	// LacksValues says that an acceptance has not stored the values of its rows yet.
 	LacksValues bool
 }
@@ -87,6 +89,10 @@ const (
 				as values_decided_at,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as maybe_mended_at,
 			applies.reverted,
+			version.aberta_em is not null and exists (
+				select from reprocessamento
+				where manipulador = @handler and modo = 'aplicar' and revertido_em is null
+					and planejado_em > version.vista_em) as was_applied,
 			exists (select from excecao where manipulador = @handler and guardada_em is null) as lacks_values
 		from mudanca version, lateral (
 			select max(greatest(terminado_em, atualizado_em)) as ended, max(revertido_em) as reverted

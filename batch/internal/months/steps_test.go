@@ -100,6 +100,9 @@ func (m *month) consumerLags() {
 	day := m.archiveDay()
 	m.say("  the consumer lags")
 	m.night(day)
+	if m.oneIn(3) {
+		m.spoilRow(m.events[len(m.events)-1].key)
+	}
 	if m.oneIn(2) {
 		m.requireVerifyAgrees()
 	}
@@ -163,7 +166,10 @@ func (m *month) lateEvent() {
 
 func (m *month) mistakeByHand() {
 	m.catchUp()
-	key := drawFrom(m, m.keys)
+	m.spoilRow(drawFrom(m, m.keys))
+}
+
+func (m *month) spoilRow(key string) {
 	_, hasRow := m.rows[key]
 	if !hasRow || slices.Contains(m.undeclaredGoodwill, key) {
 		return

@@ -54,6 +54,10 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	p.found.States += int64(len(newest))
 	_, given := projection.Given(p.Table, append(events, deletions...))
 	rows, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], p.Table.Compare, given...)
+	lags := func(key string) bool { return lagging[key] || (!p.isFold() && p.isLag(newest[key])) }
+	if err == nil {
+		err = p.judgeAtOwnVersion(ctx, tx, chunk, newest, laggingVersions(rows, lags))
+	}
 	if err == nil && !p.Table.Folds() {
 		rows, err = p.withoutOvertaken(ctx, tx, rows)
 	}
@@ -66,13 +70,40 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 		event := newest[row.OrderID]
 		if row.BeforeVersion != nil && *row.BeforeVersion > *row.AfterVersion {
 			ahead = append(ahead, row)
-		} else if p.isFold() {
-			p.judgeState(event, row, lagging[event.Order])
 		} else {
-			p.judgeState(event, row, p.isLag(event))
+			p.judgeState(event, row, lags(event.Order))
 		}
 	}
 	return p.judgeAhead(ctx, tx, newest, ahead)
+}
+
+// laggingVersions returns the keys and versions of the rows that are behind because the live consumer lags.
+func laggingVersions(rows []replay.DiffRow, lags func(key string) bool) map[string]int64 {
+	versions := map[string]int64{}
+	for _, row := range rows {
+		if row.BeforeVersion != nil && *row.BeforeVersion < *row.AfterVersion && lags(row.OrderID) {
+			versions[row.OrderID] = *row.BeforeVersion
+		}
+	}
+	return versions
+}
+
+// judgeAtOwnVersion counts the lagging rows that are wrong already. Without a fold, it leaves a row to the chunk that has
+// the row's own event.
+func (p *rangeWork) judgeAtOwnVersion(ctx context.Context, tx pgx.Tx, chunk []projection.Event,
+	newest map[string]*projection.Event, versions map[string]int64,
+) error {
+	chunkScope := p.Scope
+	chunkScope.FirstPos = &chunk[0].Position
+	chunkScope.LastPos = &chunk[len(chunk)-1].Position
+	wrong, err := p.rows.WrongAtOwnVersion(ctx, tx, chunkScope, versions)
+	for _, row := range wrong {
+		if p.isFold() {
+			row.Event = newest[row.OrderID] // The row's own event may be older than the compared days.
+		}
+		p.judgeState(row.Event, row.DiffRow, false)
+	}
+	return err
 }
 
 // countDecided counts a row with accepted or overridden values. A person has declared those values right, so the row
@@ -245,7 +276,8 @@ func formatScaled(units int64, places int) string {
 }
 
 // withoutOvertaken removes the rows that were compared with an outdated event. That is the case if a later event in the
-// comparison's scope sets the key's state, or if the row is missing because a later event deleted it.
+// comparison's scope sets the key's state, or if the row is missing because a later event deleted it. A row that still
+// has the compared version stays while the later event is lag.
 func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow) (
 	[]replay.DiffRow, error,
 ) {
@@ -265,6 +297,8 @@ func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []
 	}
 	deleted, err := p.rows.Deleted(ctx, tx, missing)
 	return slices.DeleteFunc(suspects, func(row replay.DiffRow) bool {
-		return newer[row.OrderID] != nil || deleted[row.OrderID]
+		later := newer[row.OrderID]
+		hasVersion := row.BeforeVersion != nil && *row.BeforeVersion == *row.AfterVersion
+		return deleted[row.OrderID] || (later != nil && !(hasVersion && p.isLag(later)))
 	}), err
 }

@@ -64,11 +64,14 @@ const (
 	wrongColumnsSQL = `
 		select distinct coalesce(member.key, '*')
 		from reprocessamento_diff diff
-		left join jsonb_each(case when jsonb_typeof(diff.depois_estado) = 'object' then diff.depois_estado end) member on true
-		where diff.execucao_id = @check and diff.antes_versao = diff.depois_versao
+		-- A row that was behind its events was compared at its own version.
+		cross join lateral (select coalesce(diff.antes_esperado->'State', diff.depois_estado) as state,
+			coalesce((diff.antes_esperado->'Measure')::bigint, diff.depois) as measure) expected
+		left join jsonb_each(case when jsonb_typeof(expected.state) = 'object' then expected.state end) member on true
+		where diff.execucao_id = @check and (diff.antes_versao = diff.depois_versao or diff.antes_esperado is not null)
 			-- If the state is a single integer, it has no column names and member.key is null. Compare the integers
 			-- directly in that case.
-			and case when member.key is null then diff.antes <> diff.depois
+			and case when member.key is null then diff.antes <> expected.measure
 				else diff.antes_estado->member.key <> member.value end
 			-- If a person has overridden the row since the check, its difference no longer counts as a fault.
 			and not exists (
