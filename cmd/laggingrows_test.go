@@ -11,6 +11,7 @@ import (
 
 // lagBehind gives P-1 and P-2 a further event that the consumer has not reached, and spoils the row of P-1.
 func (m *team) lagBehind(daysAgo int) {
+	m.exec(`delete from reprocessamento_diff where execucao_id like 'live-%'`) // A consumer leaves no diff.
 	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', $1, now())`, m.events)
 	m.archiveNext("P-1", daysAgo)
 	m.archiveNext("P-2", daysAgo)
@@ -76,6 +77,27 @@ func TestP16_OneAnswer_WrongRowThatLagsFar(t *testing.T) {
 	m.wantVerified(1)
 }
 
+// Support has credited the waiting event by hand, so the consumer will count it twice.
+func TestP16_OneAnswer_RowThatLagsHasItsEvent(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.lagBehind(0)
+	m.exec(`update fees set fee = 510, version = case id when 'P-1' then 1 else 2 end`)
+	m.check(3)
+	m.pass(status.Check)
+	m.wantVerified(1)
+}
+
+// Only an apply has ever written a version, so the row rightly holds the later event.
+func TestP16_OneAnswer_RowThatLagsWithoutVersions(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2, now())`)
+	m.archiveNext("P-1", 0)
+	m.exec(`update fees set fee = 510 where id = 'P-1'`)
+	m.check(3)
+	m.pass()
+	m.wantVerified(0)
+}
+
 func TestP22_Accept_FaultOfARowThatLags(t *testing.T) {
 	m := newSilentFoldTeam(t)
 	m.lagBehind(0)
@@ -93,9 +115,9 @@ func TestP22_Accept_FaultOfARowThatLags(t *testing.T) {
 func TestP22_Override_RowThatLags(t *testing.T) {
 	m := newSilentFoldTeam(t)
 	m.lagBehind(0)
-	m.check(3)
+	day := m.check(3)
 	m.pass(status.Check)
-	m.answers("override add P-1 --handler fees --note goodwill", exitDone, `P-1 at version 1: {"fee": 99}`)
+	m.answers("replay acknowledge "+day+" --keep-rows --note goodwill", exitDone, `P-1 at version 1: {"fee": 99}`)
 	m.wantVerified(0)
 	m.replay("live", "3:4", "--apply")
 	m.wantFee("P-1", 109)

@@ -141,7 +141,7 @@ type Stance string
 const (
 	Agrees      Stance = "agrees"
 	Contradicts Stance = "contradicts"
-	Unknown     Stance = "unknown" // they have no event in common
+	Unknown     Stance = "unknown" // they have no event in common that could tell them apart
 	// AgreesAsAccepted: only some members of that version were accepted. The compared code gives the same in those, and
 	// in all others what the last settled version gave.
 	AgreesAsAccepted Stance = "agrees-as-accepted"

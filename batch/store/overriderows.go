@@ -132,9 +132,13 @@ func (f keyFacts) override(columns []string) (row change.OverriddenRow, err erro
 	case f.stored != nil && f.stored.Version > 0 && len(columns) > 0:
 		row.Version = f.stored.Version
 	case f.lags || f.diff != nil:
-		return row, bilingual.Errorf(
+		err := bilingual.Errorf(
 			"%s: its row is not at its newest event; wait for the consumer, or name the columns with --member",
 			"%s: sua linha não está no evento mais novo; espere o consumidor, ou indique as colunas com --member", f.key)
+		if onlyLags := f.diff == nil; onlyLags {
+			return row, agreementError{err}
+		}
+		return row, err
 	case f.stored == nil:
 		return row, agreementError{bilingual.Errorf("%s: it has no row, and no event gives it one",
 			"%s: não tem linha, e nenhum evento lhe dá uma", f.key)}

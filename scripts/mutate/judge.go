@@ -5,6 +5,7 @@ const (
 	judgeEffects    = "../batch/internal/past/effects.go"
 	judgeWaivers    = "../batch/internal/past/waiver.go"
 	judgeCauses     = "../batch/internal/past/differences.go"
+	judgeBehind     = "../batch/internal/teamrows/behind.go"
 	judgeLag        = "../batch/internal/lag/lag.go"
 	judgeAsAccepted = "../batch/internal/past/asaccepted.go"
 	judgeVerdicts   = "../batch/internal/check/judge.go"
@@ -35,7 +36,7 @@ var (
 var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
-	judgeRecords, judgeRechecks, judgeWaivers, judgeDays, judgeDayResults, judgeCompares, judgeCarries,
+	judgeRecords, judgeRechecks, judgeWaivers, judgeDays, judgeDayResults, judgeCompares, judgeCarries, judgeBehind,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -72,8 +73,8 @@ var judging = []mutant{
 	{"judge: a changed column is accepted", changeConcludes, "v.addChangedColumns(&finding.Differences)", ""},
 	{"judge: an older day is checked again", judgeRecords, "if len(finding.begins) > 0 {", "if false {"},
 	{"judge: a gap is left to its check", changeConcludes, "earlier.Add(r.UndigestedMissing)", "_ = r.UndigestedMissing"},
-	{"judge: own version, in one chunk", judgeStates, "p.judgeState(row.Event, row.DiffRow, false)", ""},
-	{"judge: own version, across chunks", judgeStates, "hasVersion && p.isLag(later)", "hasVersion && false"},
+	{"judge: own version, in one chunk", judgeStates, "tx, newest, lags)", "tx, nil, lags)"},
+	{"judge: own version, across chunks", judgeStates, "p.isLag(later)", "false"},
 	{"judge: own version, in a check", judgeCompares, "'Wrong' from wrong_behind", "'Wrong' from wrong_behind where false"},
 	{"judge: own version, carried part way", judgeCompares, "else stored.{{.Version}} <", "else false and stored.{{.Version}} <"},
 	{"judge: own version, before an acceptance", judgeEarlier, " or diff.antes_esperado is not null)", ")"},
@@ -81,6 +82,9 @@ var judging = []mutant{
 	{"judge: a decision to accept during a check", judgeRechecks, "simulation.planejado_em < @accepted", "false"},
 	{"judge: a decision to override during a check", judgeRechecks, "simulation.planejado_em is not null", "false"},
 	{"judge: a decision is more than an edit", changeConcludes, "isUnvouched := ", "isUnvouched := false && "},
+	{"judge: own version, only if written", judgeBehind, "err != nil || !writesVersions", "err != nil && !writesVersions"},
+	{"judge: backing needs evidence", changeLikeness, "return later.Settled &&", "return false &&"},
+	{"judge: backing of a rollback", changeLikeness, "isRollback := ", "isRollback := false && "},
 	{"judge: a lift has its days checked", judgeRechecks, "or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= minUsualEvents", "found.Usual < 0"},

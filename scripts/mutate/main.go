@@ -178,11 +178,12 @@ var likely = map[string]string{
 	changeConcludes: "TestP22_Accept_ColumnOf|TestP21_Change_No|TestP21_Change_Unproven|TestP21_Change_BugFix|" +
 		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat",
 	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves",
-	changeLikeness:   "TestP21_Change_NoResults|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost",
+	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost",
 	changeApproves:   "TestP21_Change_InDoubt",
 	changeStore:      "TestP21_Change_AcceptOrRepair",
 	judgeStates:      "TestP16_OneAnswer",
 	judgeEffects:     "TestP16_OneAnswer|TestP21_Change_LostType|TestP22_Override_Keeps",
+	judgeBehind:      "TestP16_OneAnswer_RowThatLags",
 	judgeLag:         "TestP16_OneAnswer",
 	judgeAsAccepted:  "TestP22_Accept_PartThenFix",
 	judgeVerdicts:    "TestP16_Check_",

@@ -51,6 +51,10 @@ with simulation as materialized (
             {{.Tombstone "event.pedido_id"}}, event.versao))
         and not {{.IsMarked "event.pedido_id"}}
     {{- end}}
+), differing as materialized (
+    -- These rows differed during the simulation.
+    select * from reprocessamento_diff
+    where execucao_id = @id and (antes, antes_estado, antes_versao) is distinct from (depois, depois_estado, depois_versao)
 ), faults as (
     -- The column fault has the name of a replay.Fault. A fault may be lag if the live consumer would mend it by
     -- processing the event. It is unlisted if it arose after the simulation, which therefore does not show it.
@@ -115,7 +119,7 @@ with simulation as materialized (
                 and not behind.still_counts)
             -- The row has gone since. Only a new simulation can tell whether a later event has deleted it.
             or (stored.{{.Version}} is null and diff.antes_versao is not null)
-    from reprocessamento_diff diff
+    from differing diff
     left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
     left join lateral (
         select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event on true
@@ -125,11 +129,8 @@ with simulation as materialized (
         select (stored.{{.Version}} = diff.depois_versao and diff.antes_versao is distinct from diff.depois_versao
             and exists (select from undecided_deploy) and event.posicao = any(@counted_rows::bigint[])) is true
             as still_counts) behind
-    where diff.execucao_id = @id
-        -- The row differed during the simulation.
-        and (diff.antes, diff.antes_estado, diff.antes_versao) is distinct from (diff.depois, diff.depois_estado, diff.depois_versao)
-        -- The row is missing now, and no later event has deleted it.
-        and ((stored.{{.Version}} is null and diff.depois_estado is distinct from 'null'
+    -- The row is missing now, and no later event has deleted it.
+    where ((stored.{{.Version}} is null and diff.depois_estado is distinct from 'null'
                 and ({{.Tombstone "diff.pedido_id"}} > diff.depois_versao) is not true)
             -- Or the row should be gone or have other values, and no later event has written it.
             or (stored.{{.Version}} <= diff.depois_versao and (diff.depois_estado = 'null' or
@@ -148,12 +149,12 @@ with simulation as materialized (
     {{- if .}}
     -- These rows count as lag for the events that they lack, and are wrong at the version that they have.
     select event.posicao, event.ocorrido_em, (diff.antes_esperado->'Measure')::numeric - coalesce(diff.antes, 0) as amount
-    from reprocessamento_diff diff
+    from differing diff
     cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
     cross join lateral (
         select * from evento_arquivado
         where pedido_id = diff.pedido_id and versao = diff.depois_versao and {{lagCovers}} limit 1) event
-    where exists (select from seen where fault = 'lag') and diff.execucao_id = @id and diff.antes_esperado is not null
+    where diff.antes_esperado is not null
         and case when stored.{{.Version}} = diff.antes_versao then
             {{- if .Integer}} {{.Stored "stored"}} <> (diff.antes_esperado->'Measure')::bigint
             {{- else}} {{.ImageStored "stored"}} <> diff.antes_esperado->'State'{{end}}

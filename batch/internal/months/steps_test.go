@@ -208,6 +208,12 @@ func (m *month) rename() {
 func (m *month) erase() {
 	m.catchUp()
 	key := drawFrom(m, m.events).key
+	var applyWaits bool
+	const applyWaitsSQL = `select exists (select from reprocessamento where modo = 'aplicar' and terminado_em is null)`
+	must(m.t, m.database.QueryRow(m.t.Context(), applyWaitsSQL).Scan(&applyWaits))
+	if applyWaits {
+		return // An erasure would keep the events that the apply needs, and say so.
+	}
 	m.runExpecting(doneOrPartial, "purge", "--key", key, "--apply")
 	isErased := func(other string) bool { return other == key }
 	m.erasedKeys = append(m.erasedKeys, key)

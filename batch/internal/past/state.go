@@ -54,12 +54,16 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	p.found.States += int64(len(newest))
 	_, given := projection.Given(p.Table, append(events, deletions...))
 	rows, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], p.Table.Compare, given...)
-	lags := func(key string) bool { return lagging[key] || (!p.isFold() && p.isLag(newest[key])) }
+	lags := func(event *projection.Event) bool { return lagging[event.Order] || (!p.isFold() && p.isLag(event)) }
+	var behind map[string]int64
 	if err == nil {
-		err = p.judgeAtOwnVersion(ctx, tx, chunk, newest, laggingVersions(rows, lags))
+		behind, err = p.laggingVersions(ctx, tx, newest, lags)
 	}
 	if err == nil && !p.Table.Folds() {
-		rows, err = p.withoutOvertaken(ctx, tx, rows)
+		rows, err = p.withoutOvertaken(ctx, tx, rows, behind)
+	}
+	if err == nil {
+		err = p.judgeAtOwnVersion(ctx, tx, chunk, newest, behind)
 	}
 	if err != nil {
 		return err
@@ -71,39 +75,10 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 		if row.BeforeVersion != nil && *row.BeforeVersion > *row.AfterVersion {
 			ahead = append(ahead, row)
 		} else {
-			p.judgeState(event, row, lags(event.Order))
+			p.judgeState(event, row, lags(event))
 		}
 	}
 	return p.judgeAhead(ctx, tx, newest, ahead)
-}
-
-// laggingVersions returns the keys and versions of the rows that are behind because the live consumer lags.
-func laggingVersions(rows []replay.DiffRow, lags func(key string) bool) map[string]int64 {
-	versions := map[string]int64{}
-	for _, row := range rows {
-		if row.BeforeVersion != nil && *row.BeforeVersion < *row.AfterVersion && lags(row.OrderID) {
-			versions[row.OrderID] = *row.BeforeVersion
-		}
-	}
-	return versions
-}
-
-// judgeAtOwnVersion counts the lagging rows that are wrong already. Without a fold, it leaves a row to the chunk that has
-// the row's own event.
-func (p *rangeWork) judgeAtOwnVersion(ctx context.Context, tx pgx.Tx, chunk []projection.Event,
-	newest map[string]*projection.Event, versions map[string]int64,
-) error {
-	chunkScope := p.Scope
-	chunkScope.FirstPos = &chunk[0].Position
-	chunkScope.LastPos = &chunk[len(chunk)-1].Position
-	wrong, err := p.rows.WrongAtOwnVersion(ctx, tx, chunkScope, versions)
-	for _, row := range wrong {
-		if p.isFold() {
-			row.Event = newest[row.OrderID] // The row's own event may be older than the compared days.
-		}
-		p.judgeState(row.Event, row.DiffRow, false)
-	}
-	return err
 }
 
 // countDecided counts a row with accepted or overridden values. A person has declared those values right, so the row
@@ -276,11 +251,11 @@ func formatScaled(units int64, places int) string {
 }
 
 // withoutOvertaken removes the rows that were compared with an outdated event. That is the case if a later event in the
-// comparison's scope sets the key's state, or if the row is missing because a later event deleted it. A row that still
-// has the compared version stays while the later event is lag.
-func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow) (
-	[]replay.DiffRow, error,
-) {
+// comparison's scope sets the key's state, or if the row is missing because a later event deleted it. If the later event is
+// lag, the row's key and version are added to behind.
+func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow,
+	behind map[string]int64,
+) ([]replay.DiffRow, error) {
 	versions := make(map[string]int64, len(suspects))
 	for _, row := range suspects {
 		versions[row.OrderID] = *row.AfterVersion
@@ -294,11 +269,12 @@ func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []
 		if row.BeforeVersion == nil && newer[row.OrderID] == nil {
 			missing[row.OrderID] = *row.AfterVersion
 		}
+		if later := newer[row.OrderID]; row.BeforeVersion != nil && later != nil && p.isLag(later) {
+			behind[row.OrderID] = *row.BeforeVersion
+		}
 	}
 	deleted, err := p.rows.Deleted(ctx, tx, missing)
 	return slices.DeleteFunc(suspects, func(row replay.DiffRow) bool {
-		later := newer[row.OrderID]
-		hasVersion := row.BeforeVersion != nil && *row.BeforeVersion == *row.AfterVersion
-		return deleted[row.OrderID] || (later != nil && !(hasVersion && p.isLag(later)))
+		return newer[row.OrderID] != nil || deleted[row.OrderID]
 	}), err
 }

@@ -27,6 +27,11 @@ type EarlierVersion struct {
 	Types []string
 
 	Accepted accepted.Members
+
+	// hasComparedCode says that the code being compared is this version's again, as after a rollback.
+	hasComparedCode bool
+	// contradicted has the numbers of the still earlier versions that this one was found to contradict.
+	contradicted []int64
 }
 
 // Lineage lists the versions of a handler's code that precede the one being compared, oldest first.
@@ -35,6 +40,8 @@ type Lineage []EarlierVersion
 const (
 	versionsSQL = `
 		select numero, vista_em, coalesce(versao, ''), estado, duvidosa, tipos, aceito,
+			(codigo = (select codigo from mudanca where numero = @before)) is true,
+			jsonb_path_query_array(versoes, '$[*] ? (@.Stance == "contradicts").Number'),
 			-- This column says whether a person has chosen this version over earlier ones, by accepting it, trusting it
 			-- or repairing its finding.
 			aceito is not null or confiada or (aberta_em is not null and exists (
@@ -59,7 +66,8 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
 		var doubted bool
-		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &doubted, &v.Types, &v.Accepted, &v.Chosen)
+		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &doubted, &v.Types, &v.Accepted,
+			&v.hasComparedCode, &v.contradicted, &v.Chosen)
 		v.Closed = state.Settled()
 		v.Settled = v.Closed && !doubted
 		v.Stance = change.Unknown
@@ -138,17 +146,36 @@ func (l Lineage) unhandledTypes(handlers replay.Handlers) (lost []string) {
 // version is omitted if its digests show neither agreement nor contradiction. The direct predecessor is always
 // included, because a finding always names it.
 func (l Lineage) Stances(days []map[int64]Likeness) (list []change.Version) {
-	for i, earlier := range l {
+	var contradicting Lineage
+	for i, earlier := range slices.Backward(l) {
 		likenesses := make([]Likeness, len(days))
 		for n, day := range days {
 			likenesses[n] = day[earlier.Number]
 		}
 		earlier.Stance = stanceOf(likenesses)
+		if earlier.Stance == change.Contradicts {
+			contradicting = append(contradicting, earlier)
+		}
+		if earlier.Stance == change.Agrees && slices.ContainsFunc(contradicting, earlier.cannotSpeakAgainst) {
+			earlier.Stance = change.Unknown
+		}
 		if earlier.Stance != change.Unknown || i == len(l)-1 {
 			list = append(list, earlier.Version)
 		}
 	}
+	slices.Reverse(list)
 	return list
+}
+
+// cannotSpeakAgainst reports whether this version's agreement with new code says nothing, although a later, trusted
+// version contradicts that code.
+//
+// For example, Monday's version never saw a refund. Tuesday's deploy is harmless, and Friday's breaks refunds. Monday's
+// version agrees with Friday's, but it agrees with Tuesday's too, so it cannot say which of them is right.
+func (v EarlierVersion) cannotSpeakAgainst(later EarlierVersion) bool {
+	isRollback := v.hasComparedCode && !later.hasComparedCode
+	// A chosen version overrules this one anyway.
+	return later.Settled && !later.Chosen && !isRollback && !slices.Contains(later.contradicted, v.Number)
 }
 
 // StoredDigest is the stored digest of one day by one version of the code.

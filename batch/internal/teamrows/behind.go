@@ -53,7 +53,14 @@ func (r *Rows) WrongAtOwnVersion(ctx context.Context, q db.Querier, scope replay
 			wrong = append(wrong, WrongRow{row, expected[row.OrderID]})
 		}
 	}
-	return wrong, err
+	if err != nil || len(wrong) == 0 {
+		return nil, err
+	}
+	// Beside a consumer that writes no versions, a row may rightly hold later events than its version says.
+	if writesVersions, err := r.HasConsumer(ctx, q); err != nil || !writesVersions {
+		return nil, err
+	}
+	return wrong, nil
 }
 
 // statesAt returns the expected results of keys at the given versions.
