@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
@@ -207,4 +208,22 @@ func TestP22_Override_KeepsAnEffectThatWasPutOff(t *testing.T) {
 		t.Errorf("the customer was told %q, want 110", told)
 	}
 	m.want(exitDone, "verify", "--fail-on-difference")
+}
+
+// The consumer skips an event after a deploy that has added a type. No repair of the deploy's days would reach that event.
+func TestP16_OneAnswer_EventSkippedAfterADeploy(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(3, 1)
+	m.exec(`delete from reprocessamento_diff`) // A consumer leaves no diff.
+	m.events++
+	m.exec(`insert into evento_arquivado select 2, 'ev-2', 'tipped', 'P-2', 1, payload, ocorrido_em from evento_arquivado`)
+	m.pass()
+	m.configure(`["paid"]`, `["paid", "tipped"]`)
+	m.pass(status.Change)
+	m.archiveNext("P-1", 2)
+	m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
+	m.run("run", "--once")
+	m.wantChange(change.Repaired, 0)
+	m.check(2)
+	m.pass(status.Check)
 }

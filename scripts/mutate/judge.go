@@ -85,6 +85,7 @@ var judging = []mutant{
 	{"judge: own version, only if written", judgeBehind, "err != nil || !writesVersions", "err != nil && !writesVersions"},
 	{"judge: backing needs evidence", changeLikeness, "return later.Settled &&", "return false &&"},
 	{"judge: backing of a rollback", changeLikeness, "isRollback := ", "isRollback := false && "},
+	{"judge: own version, before later events", judgeStates, "lacksOnlyLaterEvents := ", "lacksOnlyLaterEvents := false && "},
 	{"judge: a lift has its days checked", judgeRechecks, "or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= minUsualEvents", "found.Usual < 0"},

@@ -45,7 +45,8 @@ type resultDifference struct {
 	// There is one example for each member, or a single one if the difference has no members.
 	examples []change.Example
 	// isNotOfCode says that a code change cannot have caused the difference. That is true of an unsent effect that is
-	// already reserved in the ledger. It is also true of a state row whose version matches no archived event.
+	// already reserved in the ledger. It is also true of a state row whose version matches no archived event, and of
+	// a fold's row that lacks only events after the compared ones.
 	isNotOfCode bool
 }
 

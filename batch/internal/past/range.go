@@ -40,6 +40,8 @@ type rangeWork struct {
 
 	events *projection.Reader
 	rows   teamrows.Rows
+	// lastCompared has the last compared event of each key that is being folded.
+	lastCompared map[string]eventPlace
 }
 
 // countsOf returns the counts of an event's day.
@@ -185,10 +187,10 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 	if err := p.compareEvents(ctx, tx, passed); err != nil {
 		return err
 	}
-	lastCompared := make(map[string]eventPlace, len(threads))
+	p.lastCompared = make(map[string]eventPlace, len(threads))
 	folder := p.events.NewFolder(p.Scope, readAtOnce,
 		func(ctx context.Context, scoped []projection.Event) error {
-			p.notePlaces(lastCompared, scoped)
+			p.notePlaces(scoped)
 			return p.compareEvents(ctx, tx, scoped)
 		})
 	if err := folder.Fold(ctx, tx, threads); err != nil || p.DigestsOnly {
@@ -209,7 +211,7 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 	// instead.
 	var ended []projection.Event
 	for _, event := range projection.Ended(threads) {
-		if place, compared := lastCompared[event.Order]; compared {
+		if place, compared := p.lastCompared[event.Order]; compared {
 			event.Position = place.position
 			event.At = place.at
 			ended = append(ended, event)
@@ -218,15 +220,16 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 	return p.compareStates(ctx, tx, ended, lagging)
 }
 
-// eventPlace is where an event is in the archive and in time.
+// eventPlace is where an event is in the archive, among the events of its key, and in time.
 type eventPlace struct {
 	position int64
+	version  int64
 	at       time.Time
 }
 
 // notePlaces remembers the position and time of each key's last compared event. The events of a key arrive sorted by
 // version, so each overwrites the one before.
-func (p *rangeWork) notePlaces(lastCompared map[string]eventPlace, scoped []projection.Event) {
+func (p *rangeWork) notePlaces(scoped []projection.Event) {
 	if p.DigestsOnly {
 		return
 	}
@@ -235,7 +238,7 @@ func (p *rangeWork) notePlaces(lastCompared map[string]eventPlace, scoped []proj
 		event := &scoped[i]
 		isWithin := event.Position <= last && (p.within.To == nil || event.At.Before(*p.within.To))
 		if isWithin {
-			lastCompared[event.Order] = eventPlace{event.Position, event.At}
+			p.lastCompared[event.Order] = eventPlace{event.Position, event.Version, event.At}
 		}
 	}
 }

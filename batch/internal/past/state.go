@@ -182,7 +182,13 @@ func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags
 	if !row.Deleted() {
 		example.Computed = describeRow(row.AfterState, &row.After)
 	}
-	p.addDifference(resultDifference{fault: replay.FaultAbsent, event: event, examples: []change.Example{example}})
+	// A fold's row may lack only events that came after the compared ones. Their check must report it, because a repair
+	// of the compared events stops before them.
+	lacksOnlyLaterEvents := p.isFold() && !hasVersion && row.BeforeVersion != nil &&
+		*row.BeforeVersion >= p.lastCompared[event.Order].version
+	p.addDifference(resultDifference{
+		fault: replay.FaultAbsent, event: event, examples: []change.Example{example}, isNotOfCode: lacksOnlyLaterEvents,
+	})
 }
 
 func describeRow(state []byte, measure *int64) string {
