@@ -24,7 +24,7 @@ func TestP21_Change_DoubtOutlastsItsFinding(t *testing.T) {
 	m.wantFee("P-1", 50)
 }
 
-// TestP21_Change_UnprovenAfterAnEdit: accepted values hide a bug, and mending the only row that differs does not clear it.
+// TestP21_Change_UnprovenAfterAnEdit: accepted values hide a bug, which outlasts the mending of the only wrong row.
 func TestP21_Change_UnprovenAfterAnEdit(t *testing.T) {
 	m := newTeam(t, "")
 	m.trade(3, 2)
@@ -48,7 +48,7 @@ func TestP21_Change_UnprovenAfterAnEdit(t *testing.T) {
 	m.pass()
 }
 
-// TestP21_Change_NoBackingWithoutEvidence: a version that never saw the events which a bug changes does not vouch for it.
+// TestP21_Change_NoBackingWithoutEvidence: a version that never saw a bug's events does not vouch for it.
 func TestP21_Change_NoBackingWithoutEvidence(t *testing.T) {
 	m := newTeam(t, scheduledApply)
 	m.trade(3, 1)

@@ -200,8 +200,8 @@ func (c *console) types(s string) {
 	}
 }
 
-// typesAlone waits until the dashboard has read the keys. Otherwise a busy one would read esc together with the next key,
-// and take the two for that key with alt.
+// typesAlone waits until the dashboard has read the keys. Otherwise a busy one would read esc together with the next
+// key, and take the two for that key with alt.
 func (c *console) typesAlone(s string) {
 	c.t.Helper()
 	c.types(s)

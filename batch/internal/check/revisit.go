@@ -56,7 +56,7 @@ const lockUnendedChecksSQL = `
 	where vigiada and exists (
 		select from reprocessamento simulation, reprocessamento apply
 		where simulation.id = verdict.execucao_id and simulation.terminado_em is null
-			and apply.id = $1 and apply.manipulador = simulation.manipulador offset 0)
+			and apply.id = @apply and apply.manipulador = simulation.manipulador offset 0)
 	order by numero desc for update`
 
 const checksUnderApplySQL = `
@@ -81,7 +81,7 @@ const checksUnderApplySQL = `
 
 // AfterApply finds the checks that an apply or its revert may have affected, and judges them again.
 func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply string) error {
-	if _, err := tx.Exec(ctx, lockUnendedChecksSQL, apply); err != nil {
+	if _, err := tx.Exec(ctx, lockUnendedChecksSQL, pgx.StrictNamedArgs{"apply": apply}); err != nil {
 		return fmt.Errorf("checks beside %s: %w", apply, err)
 	}
 	affected, err := db.Collect(ctx, tx, pgx.RowTo[string], checksUnderApplySQL, pgx.StrictNamedArgs{"apply": apply})

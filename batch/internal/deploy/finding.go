@@ -52,7 +52,7 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 	finding.Differences.Members = v.acceptableMembers(finding.Differences.Members)
 	finding.Versions = v.earlier.Stances(against)
 	neverDiffered := v.Found.Count() == v.Found.Unproven
-	// Differences also go away when somebody edits a row, or its key has another event. That says nothing about the code.
+	// Differences also go away when somebody edits a row, or its key has another event. That does not clear the code.
 	isUnvouched := !v.WasApplied && !v.Trusted && v.State != change.Repaired
 	if (neverDiffered || isUnvouched) && v.AcceptedAt == nil {
 		finding.Prove()

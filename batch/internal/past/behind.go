@@ -33,8 +33,8 @@ func (p *rangeWork) laggingVersions(ctx context.Context, tx pgx.Tx, newest map[s
 	return behind, err
 }
 
-// judgeAtOwnVersion counts the lagging rows that are wrong already. Without a fold, it leaves a row to the chunk that has
-// the row's own event.
+// judgeAtOwnVersion counts the lagging rows that are wrong already. Without a fold, it leaves a row to the chunk that
+// has the row's own event.
 func (p *rangeWork) judgeAtOwnVersion(ctx context.Context, tx pgx.Tx, chunk []projection.Event,
 	newest map[string]*projection.Event, versions map[string]int64,
 ) error {

@@ -14,8 +14,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// Lag excuses a row for the events that it lacks, but not for the values that it has. So a row that is behind its events
-// is also compared at its own version.
+// Lag excuses a row for the events that it lacks, but not for the values that it has. So a row that is behind its
+// events is also compared at its own version.
 
 // foldedAtOnce is the number of events that are in memory while keys are folded.
 const foldedAtOnce = 4096
@@ -28,7 +28,7 @@ type WrongRow struct {
 }
 
 // WrongAtOwnVersion compares some rows, given by their keys and versions, and returns the wrong ones. A fold's row has
-// all earlier events in it, so it is compared whatever the scope. Any other row is compared if its event is in the scope.
+// all earlier events in it, so it is compared whatever the scope. Any other row is compared if its event is in scope.
 func (r *Rows) WrongAtOwnVersion(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64,
 ) (wrong []WrongRow, err error) {
 	if len(versions) == 0 {
