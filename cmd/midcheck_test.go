@@ -16,9 +16,12 @@ func (m *team) pausedCheck(daysAgo int) string {
 			return new;
 		end $$;
 		create trigger pause_check before update on reprocessamento for each row
-			when (new.agenda is not null and new.estado = 'concluido') execute function pause_check()`)
+			when (new.agenda is not null and new.estado = 'concluido') execute function pause_check();
+		create function keep_results() returns trigger language plpgsql as $$ begin return null; end $$;
+		create trigger keep_results before delete on reprocessamento_projetado for each row
+			execute function keep_results()`)
 	m.run("run", "--once")
-	m.exec(`drop function pause_check cascade`)
+	m.exec(`drop function pause_check, keep_results cascade`)
 	if m.int(`select count(*) from reprocessamento where id = $1 and estado = 'pausado'`, id) != 1 {
 		m.t.Fatalf("%s is not paused", id)
 	}
@@ -27,7 +30,7 @@ func (m *team) pausedCheck(daysAgo int) string {
 
 // TestP22_Override_DuringCheck: a check that began before an override does not leave the kept row as a finding.
 func TestP22_Override_DuringCheck(t *testing.T) {
-	m := newFoldTeam(t)
+	m := newTeam(t, "")
 	m.trade(3, 2)
 	m.pass()
 	m.exec(`update fees set fee = 490 where id = 'P-1'`)
@@ -39,10 +42,10 @@ func TestP22_Override_DuringCheck(t *testing.T) {
 
 // TestP22_Accept_DuringCheck: a check that began before an acceptance does not leave the accepted values as a finding.
 func TestP22_Accept_DuringCheck(t *testing.T) {
-	m := newFoldTeam(t)
+	m := newTeam(t, "")
 	m.trade(3, 2)
 	m.pass()
-	m.deploy(`(.payload.cents / 5) as $fee | "a fee" as $text` + feeFold)
+	m.deploy(`(.payload.cents / 5) as $fee | "a fee" as $text` + feeResult)
 	m.pass(status.Change)
 	id := m.pausedCheck(3)
 	m.want(exitDone, "change", "accept", "--note", "meant")
