@@ -309,15 +309,21 @@ func TestNotSent_NeverArrived(t *testing.T) {
 	defer server.Close()
 	p := open(t, Config{URL: server.URL, BreakerAfter: 1 << 30})
 	notSent := map[string]bool{}
+	// The limit grows after a call that was not sent, and shrinks after any other. So it stays near the moment of the
+	// first write, however fast the machine is.
+	var limit time.Duration
 	for i := range 2000 {
 		a := attempt
 		a.Key = fmt.Sprint("ev-", i, ":k")
-		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i%400)*time.Microsecond/2)
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
 		_, err := p.Call(ctx, "k", a)
 		cancel()
 		var n *ledger.NotSentError
 		if errors.As(err, &n) {
 			notSent[a.Key] = true
+			limit = min(limit+limit/4+time.Microsecond, time.Second)
+		} else {
+			limit -= limit / 4
 		}
 	}
 	// Connections are accepted in order. Once a later one is answered and all are read to their end, nothing is in
