@@ -26,10 +26,15 @@ func newSilentFoldTeam(t *testing.T) *team {
 // archiveNext archives an event of a key that is worth a fee of 10.
 func (m *team) archiveNext(key string, daysAgo int) {
 	m.t.Helper()
+	m.archiveNextWith(key, daysAgo, `{"cents": 100}`)
+}
+
+func (m *team) archiveNextWith(key string, daysAgo int, payload string) {
+	m.t.Helper()
 	m.events++
 	m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
-		select $1::int, 'ev-' || $1::int, 'paid', $2::text, max(versao) + 1, '{"cents": 100}', $3
-		from evento_arquivado where pedido_id = $2`, m.events, key, m.today.AddDate(0, 0, -daysAgo))
+		select $1::int, 'ev-' || $1::int, 'paid', $2::text, max(versao) + 1, $4::jsonb, $3
+		from evento_arquivado where pedido_id = $2`, m.events, key, m.today.AddDate(0, 0, -daysAgo), payload)
 }
 
 // buildOnRow archives an event of today, and adds its fee to the key's row as a consumer would.

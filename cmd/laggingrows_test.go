@@ -123,3 +123,169 @@ func TestP22_Override_RowThatLags(t *testing.T) {
 	m.wantFee("P-1", 109)
 	m.pass()
 }
+
+func TestP22_Override_ClosesVerdictThatLags(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.lagBehind(3)
+	m.check(3)
+	m.pass(status.Check)
+	m.want(exitDone, "override", "add", "P-1", "--note", "goodwill")
+	m.pass()
+}
+
+// wantFaultyRows requires that the check of the day and verify both count so many rows, and nothing else.
+func (m *team) wantFaultyRows(rows int64) (day string) {
+	m.t.Helper()
+	day = m.check(3)
+	m.run("run", "--once")
+	if left := m.verdict(day).Left; left.Wrong+left.Absent != rows || left.Count() != rows {
+		m.t.Errorf("the check finds %+v, want %d rows", left, rows)
+	}
+	found := decode[verify.Report](m.t, m.run("verify", "--json").out).Comparison.Differences
+	if found.Wrong+found.Absent != rows || found.Count() != rows {
+		m.t.Errorf("verify finds %+v, want %d rows", found, rows)
+	}
+	return day
+}
+
+// skipAndLag has the consumer pass an event of P-1 without processing it, and lag at the next one.
+func (m *team) skipAndLag(payload string) {
+	m.archiveNextWith("P-1", 3, payload)
+	m.lagBehind(3)
+	m.exec(`update fees set fee = 500`)
+}
+
+// rowsOnly gives a handler's program no effects, and lets a payload ask for a deletion or for no state.
+func rowsOnly(program string) string {
+	return `if .payload.gone then {delete: true} elif .payload.idle then {skip: "idle"} else ` + program + ` | del(.effects) end`
+}
+
+func TestP16_OneAnswer_LagExcusesOnlyWaitingEvents(t *testing.T) {
+	deleteRow := `delete from fees where id = 'P-1'`
+	for name, c := range map[string]struct {
+		happen     func(m *team)
+		faultyRows int64
+	}{
+		"a skipped event":          {func(m *team) { m.skipAndLag(`{"cents": 70}`) }, 1},
+		"a skipped deletion":       {func(m *team) { m.skipAndLag(`{"gone": true}`) }, 1},
+		"an event without a state": {func(m *team) { m.skipAndLag(`{"idle": true}`) }, 0},
+		"a skipped event before one without a state": {func(m *team) {
+			m.archiveNext("P-1", 3)
+			m.skipAndLag(`{"idle": true}`)
+		}, 1},
+		"a missing row": {func(m *team) {
+			m.lagBehind(3)
+			m.exec(deleteRow)
+		}, 1},
+		"a deletion ahead of the checkpoint": {func(m *team) {
+			m.lagBehind(3)
+			m.archiveNextWith("P-1", 3, `{"gone": true}`)
+			m.exec(deleteRow)
+			m.archiveNext("P-1", 3)
+		}, 0},
+	} {
+		for shape, result := range map[string]string{"fold": feeFold, "plain": feeResult} {
+			t.Run(name+"/"+shape, func(t *testing.T) {
+				m := newTeam(t, "")
+				if result == feeFold {
+					m.configure(`measure = "fee"`, `measure = "fee", fold = true`)
+				}
+				m.deploy(rowsOnly(feeRule + result))
+				m.trade(3, 2)
+				c.happen(m)
+				if day := m.wantFaultyRows(c.faultyRows); c.faultyRows > 0 {
+					m.want(exitDone, "replay", "approve", day)
+					m.pass()
+					m.wantVerified(0)
+				}
+			})
+		}
+	}
+}
+
+// The skipped events and the waiting one are too far apart to be read together.
+func TestP16_OneAnswer_SkippedEventsCountOnce(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(rowsOnly(feeRule + feeResult))
+	m.trade(3, 2)
+	for range 2 {
+		m.archiveNext("P-1", 3)
+		m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+			select g, 'ev-' || g, 'viewed', 'V-' || g, 1, '{}', now()
+			from generate_series($1::int + 1, $1::int + 10000) g`, m.events)
+		m.events += 10_000
+	}
+	m.lagBehind(3)
+	m.wantFaultyRows(1)
+}
+
+func TestP16_OneAnswer_IntegerRowThatLags(t *testing.T) {
+	m := newTeam(t, "")
+	m.configure(`{ fee = "", text = "" }`, `{ fee = "" }`)
+	m.exec(`alter table fees drop column text`)
+	m.deploy(`{state: {fee: (.payload.cents / 10)}}`)
+	m.trade(3, 2)
+	m.lagBehind(3)
+	m.wantFaultyRows(1)
+	m.exec(`update fees set fee = 500`)
+	m.pass()
+}
+
+func TestP16_OneAnswer_RowAtItsSnapshotLags(t *testing.T) {
+	m := newFoldTeam(t)
+	m.deploy(feeRule + silentFold)
+	m.trade(4, 2)
+	m.exec(`create table opening (like fees including all)`)
+	m.exec(`insert into opening select * from fees`)
+	m.configure(`fold = true`, `fold = true, snapshot = { table = "opening" }`)
+	m.lagBehind(3)
+	m.wantFaultyRows(1)
+	m.want(exitDone, "override", "add", "P-1", "--note", "goodwill")
+	m.pass()
+	m.wantVerified(0)
+}
+
+func TestP22_Accept_RowLacksMoreThanItsLag(t *testing.T) {
+	for name, c := range map[string]struct{ isMissing, wasChecked bool }{
+		"a skipped event": {false, false}, "a skipped event that a check has found": {false, true},
+		"a missing row": {true, false}, "a missing row that a check has found": {true, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newSilentFoldTeam(t)
+			m.wantFaultyRows(0)
+			m.skipAndLag(`{"cents": 70}`)
+			m.exec(`delete from fees where id = 'P-1' and $1`, c.isMissing)
+			if c.wasChecked {
+				m.pass(status.Check) // The day has grown, so it is checked again.
+			}
+			m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + silentFold)
+			m.run("run", "--once")
+			m.answers("change accept --note meant", exitRefused, "nightly-")
+
+			// The consumer builds on the fault, with the new code.
+			m.exec(`insert into fees values ('P-1', 3, 20, 'fee') on conflict (id) do update set version = 3, fee = 520`)
+			m.exec(`update fees set version = 2, fee = 520 where id = 'P-2'`)
+			for range 2 {
+				m.run("run", "--once")
+				m.answers("change accept --note meant", exitRefused, "nightly-")
+				m.buildOnRow("P-1")
+				m.check(3)
+			}
+		})
+	}
+}
+
+// A check with the new code counts the lagging rows as wrong. That is the deploy's doing, and no reason to refuse.
+func TestP22_Accept_RowsThatOnlyLagged(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.lagBehind(3)
+	m.exec(`update fees set fee = 500`)
+	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + silentFold)
+	m.run("run", "--once")
+	m.check(3)
+	m.run("run", "--once")
+	m.exec(`update fees set version = 2, fee = 520`)
+	m.run("run", "--once")
+	m.want(exitDone, "change", "accept", "--note", "meant")
+	m.pass()
+}

@@ -3,6 +3,7 @@ package projection
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -167,6 +168,28 @@ func (f *Folder) Retrace(see func(Event)) *Folder {
 	other := *f
 	other.keep, other.scoped, other.see = func(context.Context, []Event) error { return nil }, nil, see
 	return &other
+}
+
+// StatesAt returns the state of each key at a version, as far as it is known. A state may be just the key's snapshot.
+func (f *Folder) StatesAt(ctx context.Context, q db.Querier, versions map[string]int64) (map[string]*Event, error) {
+	var threads []*Thread
+	for _, key := range slices.Sorted(maps.Keys(versions)) {
+		thread := NewThread(key)
+		thread.Until = versions[key]
+		threads = append(threads, thread)
+	}
+	if err := f.Retrace(nil).Fold(ctx, q, threads); err != nil {
+		return nil, err
+	}
+	states := map[string]*Event{}
+	for _, thread := range threads {
+		thread.override(f.events.Table, thread.Until) // No event has applied an override of the snapshot's version.
+		if thread.known() && thread.version <= thread.Until {
+			state := thread.state(thread.at)
+			states[thread.Order] = &state
+		}
+	}
+	return states, nil
 }
 
 func (f *Folder) fold(ctx context.Context, q db.Querier, group []*Thread) error {

@@ -13,6 +13,7 @@ const (
 	approvedFolds    = "../batch/write/unreached.go"
 	approvedFollowed = "../batch/internal/teamrows/followed.go"
 	approvedDeleted  = "../batch/internal/teamrows/deleted.go"
+	approvedDiff     = "../batch/internal/teamrows/diff.go"
 	approvedCreated  = "../batch/write/deleted.go"
 	approvedReader   = "../batch/projection/reader.go"
 	approvedAges     = "../batch/send/age.go"
@@ -22,7 +23,7 @@ const (
 var approvedFiles = []string{
 	approvedRows, approvedWrites, approvedProof, approvedColumns, approvedStops, approvedRecovery, approvedDoubts,
 	approvedJobs, approvedAhead, approvedFolds, approvedFollowed, approvedReader, approvedAges,
-	approvedDeleted, approvedCreated,
+	approvedDeleted, approvedDiff, approvedCreated,
 }
 
 // A repair does what was approved, and an emergency command does not rely on its own host's configuration.
@@ -64,7 +65,7 @@ var approving = []mutant{
 	{"overtake: a kind that is left out is owed", approvedFolds, "rule := simulated.Rules[", "rule := r.Rules["},
 	{"overtake: an event that nobody was shown", approvedFolds, "or $10::text <> '' and", "or $10::text <> '' and false and"},
 	{"deleted: a created row is doubted", approvedCreated, "if hasLaterEvent {", "if false {"},
-	{"deleted: it is in no diff", approvedDeleted, "err == nil && len(deleted) > 0", "false"},
+	{"deleted: it is in no diff", approvedDiff, "err == nil && len(deleted) > 0", "false"},
 	{"deleted: only by a deletion", approvedDeleted, "e.Leads() && e.Delete", "e.Leads()"},
 	{"deleted: a fold passes the deletion", approvedFolds, "e.Delete && !facts[e.Position].HasRow", "false"},
 	{"deleted: only beside a consumer", approvedDeleted, "return r.HasConsumer(ctx, q)", "return true, nil"},

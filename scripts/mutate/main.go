@@ -217,6 +217,7 @@ var likely = map[string]string{
 	approvedAhead:    "TestP23_Unread|TestP23_RowOutruns",
 	approvedFolds:    "TestP23_Fold",
 	approvedFollowed: "TestP23_Fold",
+	approvedDiff:     "TestP23_Deleted",
 	approvedDeleted:  "TestP23_Deleted",
 	approvedCreated:  "TestP23_Deleted",
 	approvedReader:   "TestApproval_LeavesAKey",

@@ -11,9 +11,9 @@ with simulation as materialized (
     -- The simulation has already seen the work of applies that ended before it was queued.
     where apply.modo = 'aplicar' and apply.manipulador = @handler and apply.terminado_em >= @queued
 ), undecided_deploy as materialized (
-    select from mudanca version, simulation
+    select version.vista_em > simulation.planejado_em as follows_check from mudanca version, simulation
     where version.manipulador = @handler and version.substituida_em is null
-        and version.estado in ('comparando', 'aberta') and version.vista_em > simulation.planejado_em
+        and version.estado in ('comparando', 'aberta')
 ), wanted as materialized (
     -- These are the effects that were unsent during the simulation, with their rows in the ledger now.
     select event.posicao, event.ocorrido_em, event.historico, named.chave,
@@ -123,11 +123,14 @@ with simulation as materialized (
     left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
     left join lateral (
         select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event on true
-    -- The row of a fold was counted as behind before a deploy, and has caught up with other values. They may be the new
-    -- code's, or may have a fault in them, so the row counts as before until the deploy is decided.
+    -- The row of a fold was counted as behind, and has caught up with other values. They may be those of newly deployed
+    -- code, or may have a fault in them, so the row counts as before until the deploy is decided.
     cross join lateral (
         select (stored.{{.Version}} = diff.depois_versao and diff.antes_versao is distinct from diff.depois_versao
-            and exists (select from undecided_deploy) and event.posicao = any(@counted_rows::bigint[])) is true
+            and event.posicao = any(@counted_rows::bigint[])
+            -- A check with the new code shows such a fault only if the row lacked a due event before its waiting one.
+            and exists (select from undecided_deploy where follows_check
+                or diff.antes_esperado->'Version' <> coalesce(to_jsonb(diff.antes_versao), 'null'))) is true
             as still_counts) behind
     -- The row is missing now, and no later event has deleted it.
     where ((stored.{{.Version}} is null and diff.depois_estado is distinct from 'null'
@@ -147,26 +150,29 @@ with simulation as materialized (
     {{- end}}
 ), wrong_behind as materialized (
     {{- if .}}
-    -- These rows count as lag for the events that they lack, and are wrong at the version that they have.
-    select event.posicao, event.ocorrido_em, (diff.antes_esperado->'Measure')::numeric - coalesce(diff.antes, 0) as amount
+    -- These rows count as lag for the events that wait, and were wrong or missing at their due versions already.
+    select event.posicao, event.ocorrido_em, due."Measure"::numeric - coalesce(diff.antes, 0) as amount,
+        case when diff.antes_versao is null then 'Absent' else 'Wrong' end as fault
     from differing diff
-    cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
+    cross join jsonb_to_record(diff.antes_esperado) due("Version" bigint, "Measure" bigint, "State" jsonb, "Deleted" boolean)
+    left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
     cross join lateral (
         select * from evento_arquivado
         where pedido_id = diff.pedido_id and versao = diff.depois_versao and {{lagCovers}} limit 1) event
     where diff.antes_esperado is not null
-        and case when stored.{{.Version}} = diff.antes_versao then
-            {{- if .Integer}} {{.Stored "stored"}} <> (diff.antes_esperado->'Measure')::bigint
-            {{- else}} {{.ImageStored "stored"}} <> diff.antes_esperado->'State'{{end}}
+        and case when stored.{{.Version}} is null then not due."Deleted" and diff.depois_estado is distinct from 'null'
+                and ({{.Tombstone "diff.pedido_id"}} > due."Version") is not true
+            when stored.{{.Version}} <= due."Version" then due."Deleted" or
+            {{- if .Integer}} {{.Stored "stored"}} <> due."Measure"{{else}} {{.ImageStored "stored"}} <> due."State"{{end}}
             -- A fold has carried the fault a part of the way.
             else stored.{{.Version}} < diff.depois_versao and event.posicao = any(@counted_rows::bigint[]) end
     {{- else}}
-    select posicao, ocorrido_em, amount from seen where false
+    select posicao, ocorrido_em, amount, fault from seen where false
     {{- end}}
 ), judged as (
     select * from seen
     union all
-    select posicao, ocorrido_em, amount, false, 'Wrong' from wrong_behind
+    select posicao, ocorrido_em, amount, false, fault from wrong_behind
     union all
     select posicao, ocorrido_em, amount, false, fault from carried where fault is not null
 )
@@ -185,9 +191,9 @@ select (select coalesce(jsonb_object_agg(fault, found), '{}')
         select posicao from judged where fault in ('Wrong', 'Absent') and unlisted is not true and posicao is not null
         order by posicao limit 10000){{else}}null::bigint[]{{end}} as counted_rows,
     {{if and . .Folds}}array(
-        select posicao from seen where fault = 'Absent' and posicao is not null and not exists (
+        select posicao from judged where fault = 'Absent' and posicao is not null and not exists (
             select from evento_arquivado event, {{.Name}} stored
-            where event.posicao = seen.posicao and {{.MatchEvent "stored" "event.pedido_id"}} offset 0)
+            where event.posicao = judged.posicao and {{.MatchEvent "stored" "event.pedido_id"}} offset 0)
         order by posicao limit 10000){{else}}null::bigint[]{{end}} as absent_rows,
     exists (select from reprocessamento_efeito where execucao_id = @id) as listed,
     exists (

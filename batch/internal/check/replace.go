@@ -31,10 +31,16 @@ const replaceByLaterCheckSQL = `
 				newer_run.tipos, newer_run.pedidos)
 		-- The newer check went through all its events, and has been judged.
 		and newer.julgada_em is not null and newer_run.estado in ('concluido', 'parcial')
-		-- The newer check must normally be free of lag, because lag may still turn into faults. Lag is allowed in one
-		-- case: the older check ran between a deploy and its acceptance, and the newer check ran after the acceptance.
-		-- The older verdict is then outdated, because it reports accepted values as faults.
+		-- The newer check must normally be free of lag, because lag may still turn into faults. Lag is allowed if
+		-- the older verdict reports values that a person has declared right between the two checks. That is so if one
+		-- of its rows was overridden, or if it ran with code that was then accepted.
 		and ((newer.restante->>'Lag')::bigint = 0 or exists (
+			select from excecao decision join excecao_valor kept on kept.excecao = decision.numero
+			where decision.manipulador = older_run.manipulador and decision.mudanca is null
+				and decision.vigente_em between older_run.planejado_em and newer_run.planejado_em
+				and exists (select from reprocessamento_diff
+					where execucao_id = older.execucao_id and pedido_id = kept.chave offset 0)
+		) or exists (
 			select from mudanca version
 			where version.manipulador = older_run.manipulador and version.aceito is not null
 				and older_run.planejado_em between version.vista_em and version.aceita_em
@@ -53,6 +59,13 @@ const replaceByLaterCheckSQL = `
 				and (counted.posicao = any(older.linhas_ausentes)) is not true
 				and not exists (select from reprocessamento_diff
 					where execucao_id = newer.execucao_id and pedido_id = event.pedido_id offset 0))
+		-- A fold may have built on a row that lacked an event. While the code of both checks is undecided, the newer
+		-- check cannot tell that row from those that the deploy has changed.
+		and not (older.linhas_contadas is not null
+			and (older.restante->>'Absent')::bigint > (newer.restante->>'Absent')::bigint
+			and exists (select from mudanca
+				where manipulador = older_run.manipulador and substituida_em is null
+					and vista_em <= older_run.planejado_em and estado` + isUndecidedSQL + `))
 		-- New code may have been deployed since the older check. A check with the new code could hide the faults that
 		-- the older check found. The older verdict therefore stays open in the two cases below.
 		and not exists (

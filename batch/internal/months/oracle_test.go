@@ -72,12 +72,7 @@ func (m *month) noteComparisons(changeIsInvolved bool) {
 		// A check passes over a type that the code has lost. Only the finding of that deploy has its messages.
 		dayWasChecked := m.queuedDays[d.event.daysAgo] && m.deployed.handles(d.event)
 		metByDeploy := m.newDeploy && d.event.daysAgo <= firstDay && !slices.Contains(m.acknowledgedDifferences, d)
-		// The program cannot tell that a row lacks an event while the consumer has yet to reach a later one of its key.
-		mayBeLag := d.member.isColumn() && d.absent && slices.ContainsFunc(m.events, func(e *event) bool {
-			return e.key == d.event.key && !e.reached
-		})
 		switch {
-		case mayBeLag:
 		case dayWasChecked && !changeIsInvolved && !m.newDeploy && m.codeIsRight():
 			compared[d] = ownVerdict
 		case wasCompared:
@@ -151,9 +146,7 @@ func (m *month) requireVerifyAgrees() {
 	if fails && len(differences) == 0 && m.codeIsRight() && !lacksEvidence {
 		m.fail("false alarm of verify", "nothing differs")
 	}
-	isNoLag := func(d difference) bool { return !d.member.isColumn() || !d.absent }
-	rowMayBeLag := m.lagging() && !slices.ContainsFunc(differences, isNoLag)
-	if !fails && len(differences) > 0 && !rowMayBeLag {
+	if !fails && len(differences) > 0 {
 		m.fail("false all-clear of verify", "these differ: %v", differences)
 	}
 }

@@ -21,6 +21,7 @@ var steps = []step{
 	{"an ordinary day", 5, always, (*month).ordinaryDay},
 	{"the consumer errs", 4, withRightCode, (*month).consumerErrs},
 	{"the consumer lags", 2, always, (*month).consumerLags},
+	{"a row lacks more than its lag", 2, withRightCode, (*month).lagOverGap},
 	{"the consumer stops", 1, withRightCode, (*month).consumerStops},
 	{"reprise live", 2, (*month).liveCanBeRight, (*month).liveDay},
 	{"a late event", 2, always, (*month).lateEvent},
@@ -110,6 +111,20 @@ func (m *month) consumerLags() {
 		m.catchUpWithSlip()
 		m.night(day)
 	}
+}
+
+// lagOverGap has the consumer skip an event, and lag at the next one of the same key.
+func (m *month) lagOverGap() {
+	m.catchUp()
+	key := drawFrom(m, m.keys)
+	if slices.Contains(m.undeclaredGoodwill, key) {
+		return
+	}
+	m.consume(m.archive(key, m.daysAgo, false), skipsEvent)
+	m.archive(key, m.daysAgo, false)
+	day := m.archiveDay()
+	m.say("  the consumer lags")
+	m.night(day)
 }
 
 // consumerStops has the consumer stand still for longer than the check tolerates, and then go on.

@@ -55,15 +55,17 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	_, given := projection.Given(p.Table, append(events, deletions...))
 	rows, err := db.Collect(ctx, tx, pgx.RowToStructByName[replay.DiffRow], p.Table.Compare, given...)
 	lags := func(event *projection.Event) bool { return lagging[event.Order] || (!p.isFold() && p.isLag(event)) }
-	var behind map[string]int64
-	if err == nil {
-		behind, err = p.laggingVersions(ctx, tx, newest, lags)
+	waiting := map[string]int64{}
+	for key, event := range newest {
+		if lags(event) {
+			waiting[key] = event.Version
+		}
 	}
 	if err == nil && !p.Table.Folds() {
-		rows, err = p.withoutOvertaken(ctx, tx, rows, behind)
+		rows, err = p.withoutOvertaken(ctx, tx, rows, waiting)
 	}
 	if err == nil {
-		err = p.judgeAtOwnVersion(ctx, tx, chunk, newest, behind)
+		err = p.judgeAtDueVersion(ctx, tx, chunk, newest, waiting)
 	}
 	if err != nil {
 		return err
@@ -258,9 +260,9 @@ func formatScaled(units int64, places int) string {
 
 // withoutOvertaken removes the rows that were compared with an outdated event. That is the case if a later event in the
 // comparison's scope sets the key's state, or if the row is missing because a later event deleted it. If the later event is
-// lag, the row's key and version are added to behind.
+// lag, its key and version are noted in waiting.
 func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []replay.DiffRow,
-	behind map[string]int64,
+	waiting map[string]int64,
 ) ([]replay.DiffRow, error) {
 	versions := make(map[string]int64, len(suspects))
 	for _, row := range suspects {
@@ -275,8 +277,8 @@ func (p *rangeWork) withoutOvertaken(ctx context.Context, tx pgx.Tx, suspects []
 		if row.BeforeVersion == nil && newer[row.OrderID] == nil {
 			missing[row.OrderID] = *row.AfterVersion
 		}
-		if later := newer[row.OrderID]; row.BeforeVersion != nil && later != nil && p.isLag(later) {
-			behind[row.OrderID] = *row.BeforeVersion
+		if later := newer[row.OrderID]; later != nil && p.isLag(later) {
+			waiting[row.OrderID] = later.Version
 		}
 	}
 	deleted, err := p.rows.Deleted(ctx, tx, missing)

@@ -4,126 +4,151 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/projection"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
-// Lag excuses a row for the events that it lacks, but not for the values that it has. So a row that is behind its
-// events is also compared at its own version.
+// Lag excuses a row for the events that wait for the consumer, and for nothing else. So a lagging row is compared at
+// its due version. That is its own version, or that of the newest event which it lacks without an excuse.
+//
+// For example, a key has three events. The consumer has processed the first, has skipped the second, and has yet to
+// reach the third. The row has version 1, and is compared with the state of version 2.
 
 // foldedAtOnce is the number of events that are in memory while keys are folded.
 const foldedAtOnce = 4096
 
-// WrongRow is a row that differs from the expected state of its own version.
+// NoVersion stands for the version of a missing row. It is below that of every event.
+const NoVersion = math.MinInt64 + 1
+
+// LaggingRow is a row that is missing or older than an event which waits for the consumer.
+type LaggingRow struct {
+	Key string
+	// Stored is the version of the row, and Waiting is that of the event.
+	Stored, Waiting int64
+}
+
+// WrongRow is a row that differs from the expected state of its due version.
 type WrongRow struct {
 	replay.DiffRow
 	// Event has that version.
 	Event *projection.Event
 }
 
-// WrongAtOwnVersion compares some rows, given by their keys and versions, and returns the wrong ones. A fold's row has
-// all earlier events in it, so it is compared whatever the scope. Any other row is compared if its event is in scope.
-func (r *Rows) WrongAtOwnVersion(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64,
+// WrongAtDueVersion compares lagging rows, and returns the wrong and the missing ones. A fold's row has all earlier
+// events in it, so it is compared whatever the scope. Any other row is compared with an event in scope.
+func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope replay.Scope, excuse lag.Excuse,
+	lagging []LaggingRow,
 ) (wrong []WrongRow, err error) {
-	if len(versions) == 0 {
+	if len(lagging) == 0 {
 		return nil, nil
 	}
-	states, err := r.statesAt(ctx, q, scope, versions)
+	expected, err := r.dueStates(ctx, q, scope, excuse, lagging)
 	if err != nil {
-		return nil, fmt.Errorf("states of rows that are behind: %w", err)
+		return nil, fmt.Errorf("states of rows that lag: %w", err)
 	}
-	expected := map[string]*projection.Event{}
-	for i := range states {
-		// A row of version 0 is from before its consumer wrote versions, so nothing says which events it holds.
-		if state := &states[i]; state.Leads() && !state.Delete && state.Version != 0 {
-			expected[state.Order] = state
-		}
-	}
+	// A row of version 0 is from before its consumer wrote versions, so nothing says which events it holds.
+	maps.DeleteFunc(expected, func(_ string, state *projection.Event) bool { return state.Version == 0 })
 	_, given := projection.GivenBy(r.Events.Table, expected)
 	differing, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.DiffRow],
 		r.Events.Table.Wrong+" order by order_id", given...)
-	for _, row := range differing {
-		if row.BeforeVersion != nil && *row.BeforeVersion == *row.AfterVersion {
-			wrong = append(wrong, WrongRow{row, expected[row.OrderID]})
-		}
-	}
-	if err != nil || len(wrong) == 0 {
+	if err != nil || len(differing) == 0 {
 		return nil, err
 	}
 	// Beside a consumer that writes no versions, a row may rightly hold later events than its version says.
-	if writesVersions, err := r.HasConsumer(ctx, q); err != nil || !writesVersions {
+	writesVersions, err := r.HasConsumer(ctx, q)
+	if err != nil {
 		return nil, err
 	}
-	return wrong, nil
+	deleted, err := r.deletedAfterDueVersion(ctx, q, differing)
+	for _, row := range differing {
+		isMissing := row.BeforeVersion == nil
+		if (writesVersions || isMissing) && !deleted[row.OrderID] {
+			wrong = append(wrong, WrongRow{row, expected[row.OrderID]})
+		}
+	}
+	return wrong, err
 }
 
-// statesAt returns the expected results of keys at the given versions.
-func (r *Rows) statesAt(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64,
-) ([]projection.Event, error) {
-	keys := slices.Sorted(maps.Keys(versions))
+// dueVersionsSQL returns the due version of each row. No consumer is expected to process an event that was imported as
+// history, so such an event does not raise that version.
+const dueVersionsSQL = `
+	select lagging.key, coalesce((
+		select versao from evento_arquivado
+		where pedido_id = lagging.key and versao > lagging.stored and versao < lagging.waiting
+			and tipo = any(@types::text[]) and historico is not true and not (` + lag.CoversSQL + `)
+		order by versao desc limit 1), lagging.stored)
+	from unnest(@keys::text[], @stored::bigint[], @waiting::bigint[]) lagging(key, stored, waiting)`
+
+// dueVersions leaves out a missing row whose events all wait.
+func (r *Rows) dueVersions(ctx context.Context, q db.Querier, excuse lag.Excuse, lagging []LaggingRow,
+) (map[string]int64, error) {
+	var keys []string
+	var stored, waiting []int64
+	for _, row := range lagging {
+		keys = append(keys, row.Key)
+		stored = append(stored, row.Stored)
+		waiting = append(waiting, row.Waiting)
+	}
+	args := pgx.StrictNamedArgs{"keys": keys, "stored": stored, "waiting": waiting, "types": r.Events.Types}
+	maps.Copy(args, excuse.Args())
+	due, err := db.Pairs[string, int64](ctx, q, dueVersionsSQL, args)
+	maps.DeleteFunc(due, func(_ string, version int64) bool { return version == NoVersion })
+	return due, err
+}
+
+// dueStates returns the expected results of rows at their due versions, as far as those results are known.
+func (r *Rows) dueStates(ctx context.Context, q db.Querier, scope replay.Scope, excuse lag.Excuse, lagging []LaggingRow,
+) (map[string]*projection.Event, error) {
+	due, err := r.dueVersions(ctx, q, excuse, lagging)
+	if err != nil {
+		return nil, err
+	}
 	if r.Events.Table.Folds() {
-		threads := make([]*projection.Thread, len(keys))
-		for i, key := range keys {
-			threads[i] = projection.NewThread(key)
-			threads[i].Until = versions[key]
+		return r.newFolder().StatesAt(ctx, q, due)
+	}
+	// The event of the due version may set no state. An earlier one decides then, down to the row's own.
+	spans := map[string]versionSpan{}
+	for _, row := range lagging {
+		if version, isDue := due[row.Key]; isDue {
+			spans[row.Key] = versionSpan{above: row.Stored - 1, below: version + 1}
 		}
-		err := r.Events.NewFolder(replay.Scope{}, foldedAtOnce, nil).Retrace(nil).Fold(ctx, q, threads)
-		return projection.Ended(threads), err
 	}
-	var above, below []int64
-	for _, key := range keys {
-		above = append(above, versions[key]-1)
-		below = append(below, versions[key]+1)
-	}
-	first, last := query.Bounds(scope)
-	args := append(query.ScopeArgs(scope, first, last), keys, above, below, r.Events.Types)
-	events, _, err := r.Events.ReadSome(ctx, q, betweenSQL, args)
-	return events, err
+	return r.findNewest(ctx, q, scope, spans, math.MaxInt, (*projection.Event).Leads)
 }
 
-const (
-	rowsBehindSQL = `
-		declare rows_behind no scroll cursor for
-		select pedido_id, antes_versao from reprocessamento_diff
-		where execucao_id = $1 and antes_versao < depois_versao
-			-- Only a check tells lag from faults. Any other simulation shows both as rows to change.
-			and exists (select from reprocessamento where id = $1 and agenda is not null)`
-	nextRowsBehindSQL = `fetch 5000 from rows_behind`
-	noteExpectedSQL   = `
-		update reprocessamento_diff set antes_esperado = @expected::jsonb->pedido_id
-		where execucao_id = @simulation and pedido_id = any(@keys::text[])`
-)
+// deletedAfterDueVersion returns the keys of the missing rows that a later event deletes. A consumer may be ahead of its
+// checkpoint, or keep none, so it may have processed that event already.
+func (r *Rows) deletedAfterDueVersion(ctx context.Context, q db.Querier, differing []replay.DiffRow,
+) (map[string]bool, error) {
+	missing := map[string]int64{}
+	for _, row := range differing {
+		if row.BeforeVersion == nil {
+			missing[row.OrderID] = *row.AfterVersion
+		}
+	}
+	if !r.Events.Table.Folds() || len(missing) == 0 {
+		return r.Deleted(ctx, q, missing)
+	}
+	var threads []*projection.Thread
+	for _, key := range slices.Sorted(maps.Keys(missing)) {
+		threads = append(threads, projection.NewThread(key))
+	}
+	deleted := map[string]bool{}
+	err := r.newFolder().Retrace(func(state projection.Event) {
+		if state.Delete && state.Version > missing[state.Order] {
+			deleted[state.Order] = true
+		}
+	}).Fold(ctx, q, threads)
+	return deleted, err
+}
 
-// NoteWrongBehind adds the expected values of [Rows.WrongAtOwnVersion] to the diff of a check. A transaction calls it
-// once.
-func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation replay.Replay) error {
-	if _, err := tx.Exec(ctx, rowsBehindSQL, simulation.ID); err != nil {
-		return err
-	}
-	for {
-		versions, err := db.Pairs[string, int64](ctx, tx, nextRowsBehindSQL)
-		if err != nil || len(versions) == 0 {
-			return err
-		}
-		wrong, err := r.WrongAtOwnVersion(ctx, tx, simulation.Scope, versions)
-		if err != nil {
-			return err
-		}
-		expected := map[string]any{}
-		for _, row := range wrong {
-			expected[row.OrderID] = map[string]any{"Measure": row.After, "State": row.AfterState}
-		}
-		_, err = tx.Exec(ctx, noteExpectedSQL, pgx.StrictNamedArgs{
-			"simulation": simulation.ID, "keys": slices.Collect(maps.Keys(expected)), "expected": db.JSON(expected),
-		})
-		if err != nil {
-			return err
-		}
-	}
+func (r *Rows) newFolder() *projection.Folder {
+	return r.Events.NewFolder(replay.Scope{}, foldedAtOnce, nil)
 }

@@ -7,8 +7,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/jackc/pgx/v5"
-
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
@@ -31,7 +29,7 @@ func (r *Rows) Deleted(ctx context.Context, q db.Querier, missing map[string]int
 	// The consumer may have yet to reach events that create the row again.
 	const mostLaterEvents = 16
 	deletes := func(e *projection.Event) bool { return e.Leads() && e.Delete }
-	deletions, err := r.findNewest(ctx, q, replay.Scope{}, missing, mostLaterEvents, deletes)
+	deletions, err := r.findNewest(ctx, q, replay.Scope{}, spansAfter(missing), mostLaterEvents, deletes)
 	deleted := map[string]bool{}
 	for key := range deletions {
 		deleted[key] = true
@@ -63,21 +61,35 @@ const betweenSQL = `
 func (r *Rows) NewestStates(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64) (
 	map[string]*projection.Event, error,
 ) {
-	return r.findNewest(ctx, q, scope, versions, math.MaxInt, (*projection.Event).Leads)
+	return r.findNewest(ctx, q, scope, spansAfter(versions), math.MaxInt, (*projection.Event).Leads)
 }
 
-// findNewest goes back through so many of the events of each key after its version, until one matches.
-func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64, most int,
+// versionSpan has the versions between two bounds, without the bounds themselves.
+type versionSpan struct{ above, below int64 }
+
+func spansAfter(versions map[string]int64) map[string]versionSpan {
+	spans := make(map[string]versionSpan, len(versions))
+	for key, version := range versions {
+		spans[key] = versionSpan{above: version, below: math.MaxInt64}
+	}
+	return spans
+}
+
+// findNewest goes back through so many of the events in each key's span, until one matches.
+func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope, spans map[string]versionSpan, most int,
 	matches func(*projection.Event) bool,
 ) (map[string]*projection.Event, error) {
 	first, last := query.Bounds(scope)
 	newest := map[string]*projection.Event{}
-	keys := slices.Sorted(maps.Keys(versions))
-	below := slices.Repeat([]int64{math.MaxInt64}, len(keys))
+	keys := slices.Sorted(maps.Keys(spans))
+	below := make([]int64, len(keys))
+	for i, key := range keys {
+		below[i] = spans[key].below
+	}
 	for passed := 0; len(keys) > 0 && passed < most; passed++ {
 		above := make([]int64, len(keys))
 		for i, key := range keys {
-			above[i] = versions[key]
+			above[i] = spans[key].above
 		}
 		args := append(query.ScopeArgs(scope, first, last), keys, above, below, r.Events.Types)
 		events, _, err := r.Events.ReadSome(ctx, q, betweenSQL, args)
@@ -94,37 +106,4 @@ func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope,
 		}
 	}
 	return newest, nil
-}
-
-const (
-	// The cursor lets a diff of any size be read once, in pages.
-	newRowsSQL = `
-		declare new_rows no scroll cursor for
-		select pedido_id, depois_versao from reprocessamento_diff where execucao_id = $1 and antes_versao is null`
-	nextNewRowsSQL = `fetch 5000 from new_rows`
-	dropRowsSQL    = `delete from reprocessamento_diff where execucao_id = $1 and pedido_id = any($2::text[])`
-)
-
-// DropDeleted removes the keys of [Rows.Deleted] from the diff of a simulation, as if their rows were newer. A
-// transaction calls it once.
-func (r *Rows) DropDeleted(ctx context.Context, tx pgx.Tx, simulation string) error {
-	if may, err := r.MayBeDeleted(ctx, tx); err != nil || !may {
-		return err
-	}
-	if _, err := tx.Exec(ctx, newRowsSQL, simulation); err != nil {
-		return err
-	}
-	for {
-		missing, err := db.Pairs[string, int64](ctx, tx, nextNewRowsSQL)
-		if err != nil || len(missing) == 0 {
-			return err
-		}
-		deleted, err := r.Deleted(ctx, tx, missing)
-		if err == nil && len(deleted) > 0 {
-			_, err = tx.Exec(ctx, dropRowsSQL, simulation, slices.Collect(maps.Keys(deleted)))
-		}
-		if err != nil {
-			return err
-		}
-	}
 }

@@ -64,7 +64,7 @@ const (
 	wrongColumnsSQL = `
 		select distinct coalesce(member.key, '*')
 		from reprocessamento_diff diff
-		-- A row that was behind its events was compared at its own version.
+		-- A row that was behind its events was compared at its due version.
 		cross join lateral (select coalesce(diff.antes_esperado->'State', diff.depois_estado) as state,
 			coalesce((diff.antes_esperado->'Measure')::bigint, diff.depois) as measure) expected
 		left join jsonb_each(case when jsonb_typeof(expected.state) = 'object' then expected.state end) member on true

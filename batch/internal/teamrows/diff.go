@@ -1,0 +1,126 @@
+package teamrows
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/lag"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// This file amends the diff of a simulation with what is known of the team's consumer.
+
+// forEachPage reads the result of a query through a cursor, so that a diff of any size is read once.
+func forEachPage[Row any](ctx context.Context, tx pgx.Tx, query string, args pgx.StrictNamedArgs,
+	visit func([]Row) error,
+) error {
+	if _, err := tx.Exec(ctx, `declare diff_rows no scroll cursor for `+query, args); err != nil {
+		return err
+	}
+	for {
+		// The cursor has other columns for each query, so the statement must not be prepared.
+		page, err := db.Collect(ctx, tx, pgx.RowToStructByName[Row], `fetch 5000 from diff_rows`,
+			pgx.QueryExecModeSimpleProtocol)
+		if err != nil {
+			return err
+		}
+		if len(page) == 0 {
+			_, err = tx.Exec(ctx, `close diff_rows`)
+			return err
+		}
+		if err := visit(page); err != nil {
+			return err
+		}
+	}
+}
+
+const (
+	newRowsSQL = `
+		select pedido_id as key, depois_versao as version from reprocessamento_diff
+		where execucao_id = @simulation and antes_versao is null`
+	dropRowsSQL = `delete from reprocessamento_diff where execucao_id = $1 and pedido_id = any($2::text[])`
+)
+
+// DropDeleted removes the keys of [Rows.Deleted] from the diff of a simulation, as if their rows were newer.
+func (r *Rows) DropDeleted(ctx context.Context, tx pgx.Tx, simulation string) error {
+	if may, err := r.MayBeDeleted(ctx, tx); err != nil || !may {
+		return err
+	}
+	type newRow struct {
+		Key     string
+		Version int64
+	}
+	return forEachPage(ctx, tx, newRowsSQL, pgx.StrictNamedArgs{"simulation": simulation}, func(page []newRow) error {
+		missing := map[string]int64{}
+		for _, row := range page {
+			missing[row.Key] = row.Version
+		}
+		deleted, err := r.Deleted(ctx, tx, missing)
+		if err == nil && len(deleted) > 0 {
+			_, err = tx.Exec(ctx, dropRowsSQL, simulation, slices.Collect(maps.Keys(deleted)))
+		}
+		return err
+	})
+}
+
+const (
+	// toleranceSQL returns no row for a simulation that is not a check.
+	toleranceSQL = `
+		select coalesce((select tolerancia from verificacao where execucao_id = $1 and removida_em is null), '{}')
+		from reprocessamento where id = $1 and agenda is not null`
+
+	// laggingRowsSQL also returns the rows whose events have waited too long. Those events are lag again if a stalled
+	// consumer resumes, so the rows are compared at their own versions.
+	laggingRowsSQL = `
+		select diff.pedido_id as key, stored, case when event.is_lag then diff.depois_versao else stored end as waiting
+		from reprocessamento_diff diff
+		cross join lateral (select coalesce(diff.antes_versao, @no_version) as stored) version
+		cross join lateral (
+			select posicao, ` + lag.CoversSQL + ` as is_lag from evento_arquivado
+			where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event
+		where diff.execucao_id = @simulation and stored < diff.depois_versao
+			and (event.is_lag or (event.posicao > @lag_after and diff.antes_versao is not null))`
+
+	noteExpectedSQL = `
+		update reprocessamento_diff set antes_esperado = @expected::jsonb->pedido_id
+		where execucao_id = @simulation and pedido_id = any(@keys::text[])`
+)
+
+// NoteWrongBehind adds the expected values of [Rows.WrongAtDueVersion] to the diff of a check. Only a check tells lag
+// from faults. Any other simulation shows both as rows to change.
+func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation replay.Replay) error {
+	var tolerance replay.Tolerance
+	err := tx.QueryRow(ctx, toleranceSQL, simulation.ID).Scan(&tolerance)
+	if db.IsNoRows(err) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	excuse, err := lag.Read(ctx, tx, simulation.Handler, tolerance.Lag, simulation.ID)
+	if err != nil {
+		return err
+	}
+	args := pgx.StrictNamedArgs{"simulation": simulation.ID, "no_version": int64(NoVersion)}
+	maps.Copy(args, excuse.Args())
+	return forEachPage(ctx, tx, laggingRowsSQL, args, func(page []LaggingRow) error {
+		wrong, err := r.WrongAtDueVersion(ctx, tx, simulation.Scope, excuse, page)
+		if err != nil || len(wrong) == 0 {
+			return err
+		}
+		expected := map[string]any{}
+		for _, row := range wrong {
+			expected[row.OrderID] = map[string]any{
+				"Version": row.AfterVersion, "Measure": row.After, "State": row.AfterState, "Deleted": row.Deleted(),
+			}
+		}
+		_, err = tx.Exec(ctx, noteExpectedSQL, pgx.StrictNamedArgs{
+			"simulation": simulation.ID, "keys": slices.Collect(maps.Keys(expected)), "expected": db.JSON(expected),
+		})
+		return err
+	})
+}
