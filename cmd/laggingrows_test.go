@@ -112,6 +112,25 @@ func TestP22_Accept_FaultOfARowThatLags(t *testing.T) {
 	}
 }
 
+// The row lacked no event, so only its wrong column stands in the way of an acceptance.
+func TestP22_Accept_OtherMemberOfARowThatLagged(t *testing.T) {
+	for name, laterEvents := range map[string]int{"it has caught up": 0, "it has moved on": 1} {
+		t.Run(name, func(t *testing.T) {
+			m := newSilentFoldTeam(t)
+			m.lagBehind(3)
+			m.wantFaultyRows(1)
+			m.exec(`update fees set fee = fee + 10, version = 2`)
+			for range laterEvents {
+				m.buildOnRow("P-1")
+			}
+			m.deploy(`(.payload.cents / 10) as $fee | "charge" as $text` + silentFold)
+			m.run("run", "--once")
+			m.want(exitDone, "change", "accept", "--member", "text", "--note", "meant")
+			m.wantVerified(1)
+		})
+	}
+}
+
 func TestP22_Override_RowThatLags(t *testing.T) {
 	m := newSilentFoldTeam(t)
 	m.lagBehind(0)
@@ -131,6 +150,8 @@ func TestP22_Override_ClosesVerdictThatLags(t *testing.T) {
 	m.pass(status.Check)
 	m.want(exitDone, "override", "add", "P-1", "--note", "goodwill")
 	m.pass()
+	m.answers("override lift override-1 --note mistaken", exitDone, "kept")
+	m.pass(status.Check)
 }
 
 // wantFaultyRows requires that the check of the day and verify both count so many rows, and nothing else.

@@ -222,7 +222,11 @@ func (s sheet) override(o change.Override) {
 			rows = append(rows, message.StayAsTold(strings.Join(slices.Sorted(maps.Keys(row.Effects)), ", ")))
 		}
 	}
-	s.facts(text.Text{"keeps", "mantém"}, rows)
+	label := text.Text{"keeps", "mantém"}
+	if o.LiftedAt != nil {
+		label = text.Text{"kept", "mantinha"}
+	}
+	s.facts(label, rows)
 	if more := o.Keys - int64(len(o.Rows)); more > 0 {
 		s.under(text.StatusMore, more)
 	}

@@ -134,7 +134,7 @@ var judging = []mutant{
 	{"judge: a fold carries a gap past a deploy", judgeCarries, "then 'Absent'", "then null"},
 	{"judge: a fold carries a fault past a check", judgeOutdates, "(older.linhas_contadas)", "('{}'::bigint[])"},
 	{"judge: a fold carries a gap past the archive", judgeCarries, " and versao = moved_on.stored_version", ""},
-	{"judge: a fold carries a fault in a late row", judgeCompares, "is null or behind.still_counts", "is null"},
+	{"judge: a fold carries a fault in a late row", judgeCompares, "(behind.still_counts and", "(false and"},
 	{"judge: a fold carries nothing for ever", judgeRechecks, "interval '1 day'", "interval '1 year'"},
 	{"judge: an override keeps what was put off", judgeEffects, "p.listReservedOtherwise(event, effect, entry)", ""},
 	{"judge: an accepted text is no earlier fault", judgeEarlier, "&& !isReworded", "&& (!isReworded || true)"},

@@ -14,9 +14,7 @@ with counted as materialized (
 ), moved_on as materialized (
     select event.posicao, event.ocorrido_em, diff.depois::numeric - coalesce(diff.antes, 0) as amount, diff.was_counted,
         diff.pedido_id, stored.{{.Version}} as stored_version,
-        diff.antes_versao is not distinct from diff.depois_versao as had_wrong_values,
-        diff.antes_versao is distinct from coalesce((diff.antes_esperado->'Version')::bigint, diff.depois_versao)
-            as lacked_due_event,
+        not {{lackedDueEvent}} as had_wrong_values,
         -- A revert has put back the wrong values that an apply had repaired.
         exists (
             select from applies apply
@@ -44,7 +42,7 @@ select posicao, ocorrido_em, amount,
     case when had_wrong_values or was_restored then 'Wrong'
         -- A row that was behind may have caught up, or its consumer may have skipped an event. It goes on counting
         -- while a new check could not tell which: a deploy is undecided, or the archive lacks the row's last event.
-        when exists (select from undecided_deploy where follows_check or lacked_due_event) or not exists (
+        when exists (select from undecided_deploy) or not exists (
             select from evento_arquivado where pedido_id = moved_on.pedido_id and versao = moved_on.stored_version offset 0)
         then 'Absent' end as fault
 from moved_on

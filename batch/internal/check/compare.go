@@ -21,8 +21,15 @@ var compareText string
 //go:embed carried.sql
 var carriedText string
 
+// lackedDueEventSQL is true for a row of the diff that was missing, or behind the version at which it was compared.
+const lackedDueEventSQL = `
+	(diff.antes_versao is distinct from coalesce((diff.antes_esperado->'Version')::bigint, diff.depois_versao))`
+
 var compareSQL = template.Must(template.New("compare").
-	Funcs(template.FuncMap{"lagCovers": func() string { return lag.CoversSQL }}).
+	Funcs(template.FuncMap{
+		"lagCovers":      func() string { return lag.CoversSQL },
+		"lackedDueEvent": func() string { return lackedDueEventSQL },
+	}).
 	Parse(compareText + `{{define "carried"}}` + carriedText + `{{end}}`))
 
 // checkComparison has the faults of a check as they are now.

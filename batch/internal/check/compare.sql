@@ -111,7 +111,8 @@ with simulation as materialized (
     {{- if .}}
 
     union all
-    select case when stored.{{.Version}} is null or behind.still_counts then 'Absent' else 'Wrong' end,
+    select case when stored.{{.Version}} is null or (behind.still_counts and {{lackedDueEvent}})
+            then 'Absent' else 'Wrong' end,
         event.posicao, event.ocorrido_em, event.historico, stored.{{.Version}} is distinct from diff.depois_versao,
         diff.depois::numeric - coalesce({{.MeasureStored "stored"}}, 0),
         -- The consumer has written the row since the simulation.
@@ -130,7 +131,7 @@ with simulation as materialized (
             and event.posicao = any(@counted_rows::bigint[])
             -- A check with the new code shows such a fault only if the row lacked a due event before its waiting one.
             and exists (select from undecided_deploy where follows_check
-                or diff.antes_esperado->'Version' <> coalesce(to_jsonb(diff.antes_versao), 'null'))) is true
+                or (diff.antes_esperado is not null and {{lackedDueEvent}}))) is true
             as still_counts) behind
     -- The row is missing now, and no later event has deleted it.
     where ((stored.{{.Version}} is null and diff.depois_estado is distinct from 'null'
