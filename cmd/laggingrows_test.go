@@ -310,3 +310,62 @@ func TestP22_Accept_RowsThatOnlyLagged(t *testing.T) {
 	m.want(exitDone, "change", "accept", "--note", "meant")
 	m.pass()
 }
+
+func TestP22_Accept_FaultOfAPlainRowThatLags(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.lagBehind(3)
+	m.wantFaultyRows(1)
+	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + feeResult)
+	m.run("run", "--once")
+	m.answers("change accept --note meant", exitRefused, "fee had a wrong value")
+}
+
+// The deploy's comparison counts the row on the day of its waiting event, which has no verdict.
+func TestP22_Accept_RowBehindWaitsOnALaterDay(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.archiveNext("P-1", 3)
+	m.lagBehind(0)
+	m.exec(`update fees set fee = 500`)
+	day := m.wantFaultyRows(1)
+	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + silentFold)
+	m.run("run", "--once")
+	m.answers("change accept --note meant", exitRefused, day)
+}
+
+// The consumer has passed an event that gives no state, and has left the row's version alone.
+func TestP22_Decisions_RowLacksOnlyIdleEvents(t *testing.T) {
+	deployRate := func(m *team) {
+		m.deploy(rowsOnly(`(.payload.cents / 5) as $fee | "fee" as $text` + feeFold))
+		m.run("run", "--once")
+	}
+	for name, decide := range map[string]func(m *team){
+		"a right row is accepted": func(m *team) {
+			m.wantFaultyRows(0)
+			deployRate(m)
+			m.want(exitDone, "change", "accept", "--note", "meant")
+			m.pass()
+			m.wantVerified(0)
+		},
+		"a wrong row is not accepted": func(m *team) {
+			m.exec(`update fees set fee = 99 where id = 'P-1'`)
+			m.wantFaultyRows(1)
+			deployRate(m)
+			m.answers("change accept --note meant", exitRefused, "fee had a wrong value")
+		},
+		"a lagging row is overridden": func(m *team) {
+			m.lagBehind(0)
+			m.answers("override add P-1 --note goodwill", exitDone, `P-1 at version 1: {"fee": 99}`)
+			m.replay("live", "4:5", "--apply")
+			m.wantFee("P-1", 109)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newFoldTeam(t)
+			m.deploy(rowsOnly(feeRule + feeFold))
+			m.trade(3, 2)
+			m.archiveNextWith("P-1", 3, `{"idle": true}`)
+			decide(m)
+		})
+	}
+}

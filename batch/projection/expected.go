@@ -152,6 +152,7 @@ func (t *Thread) override(table *state.Table, upTo int64) {
 		}
 		t.integer, t.values, t.found = after.integer, after.values, !after.absent
 		t.deleted = after.absent && (t.deleted || !before.absent)
+		t.written = t.version
 		t.decided = t.decided.note(before, after, o)
 		t.inputs = mix(t.inputs, xxhash.Sum64(o.Values))
 	}

@@ -35,6 +35,7 @@ type Thread struct {
 
 	read    int64 // version up to which events were read
 	version int64 // version of the last event in the state
+	written int64 // version of the last event or decision that set the state
 	opening int64 // version of the snapshot at the start
 	integer int64 // the state, as encoded by [state.Table.Encode]
 	values  string
@@ -78,6 +79,7 @@ func NewThread(order string) *Thread {
 // Resume continues after an event's version, with the state at that version.
 func (t *Thread) Resume(version, integer int64, values string) {
 	t.read, t.version, t.integer, t.values, t.found = version, version, integer, values, true
+	t.written = version
 	t.inputs = mix(uint64(version)^uint64(integer), xxhash.Sum64String(values))
 }
 
@@ -349,6 +351,7 @@ func (t *Thread) apply(s step, p *Event) {
 		t.fail(s)
 	case p.Leads():
 		t.integer, t.values, t.found, t.deleted = p.Value, p.Values, !p.Delete, p.Delete
+		t.written = s.Version
 	}
 	if s.scoped {
 		t.scoped, t.at, t.when = true, s.Position, s.OccurredAt
@@ -361,7 +364,7 @@ func (t *Thread) known() bool { return (t.found || t.deleted) && t.lost.IsZero()
 func (t *Thread) state(position int64) Event {
 	return Event{
 		Position: position, Order: t.Order, Version: t.version, Value: t.integer, Values: t.values, Delete: t.deleted,
-		At: t.when, decided: t.decided,
+		At: t.when, decided: t.decided, idleVersions: t.version - t.written,
 	}
 }
 

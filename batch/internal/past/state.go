@@ -74,6 +74,9 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	var ahead []replay.DiffRow
 	for _, row := range rows {
 		event := newest[row.OrderID]
+		if !lags(event) {
+			row.AfterVersion = event.VersionFor(row.BeforeVersion)
+		}
 		if row.BeforeVersion != nil && *row.BeforeVersion > *row.AfterVersion {
 			ahead = append(ahead, row)
 		} else {

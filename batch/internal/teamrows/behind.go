@@ -68,6 +68,7 @@ func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope replay
 	}
 	deleted, err := r.deletedAfterDueVersion(ctx, q, differing)
 	for _, row := range differing {
+		row.AfterVersion = expected[row.OrderID].VersionFor(row.BeforeVersion)
 		isMissing := row.BeforeVersion == nil
 		if (writesVersions || isMissing) && !deleted[row.OrderID] {
 			wrong = append(wrong, WrongRow{row, expected[row.OrderID]})

@@ -68,7 +68,12 @@ const (
 		cross join lateral (select coalesce(diff.antes_esperado->'State', diff.depois_estado) as state,
 			coalesce((diff.antes_esperado->'Measure')::bigint, diff.depois) as measure) expected
 		left join jsonb_each(case when jsonb_typeof(expected.state) = 'object' then expected.state end) member on true
-		where diff.execucao_id = @check and (diff.antes_versao = diff.depois_versao or diff.antes_esperado is not null)
+		where diff.execucao_id = @check and ((diff.antes_versao = diff.depois_versao or diff.antes_esperado is not null)
+				-- The verdict counts this row of a fold, so it is not just behind by its consumer's lag.
+				or diff.pedido_id in (
+					select (select pedido_id from evento_arquivado where posicao = counted.posicao limit 1)
+					from verificacao verdict, unnest(verdict.linhas_contadas) counted(posicao)
+					where verdict.execucao_id = @check and verdict.removida_em is null))
 			-- If the state is a single integer, it has no column names and member.key is null. Compare the integers
 			-- directly in that case.
 			and case when member.key is null then diff.antes <> expected.measure
@@ -171,7 +176,7 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 	for i := range fixed {
 		fixed[i].OfFix = true
 	}
-	return slices.Concat(checked, met, lacking, fixed), err
+	return slices.Concat(lacking, checked, met, fixed), err
 }
 
 // readTalliedFaults reads faults with the given SQL. The SQL must select three columns: a value for [Fault.Where], a
