@@ -9,9 +9,14 @@ import (
 
 // These tests are about rows that are wrong while the live consumer has yet to reach later events of their keys.
 
+// passOffAsConsumer makes the rows look as if a consumer had written them, which leaves no diff.
+func (m *team) passOffAsConsumer() {
+	m.exec(`delete from reprocessamento_diff where execucao_id like 'live-%'`)
+}
+
 // lagBehind gives P-1 and P-2 a further event that the consumer has not reached, and spoils the row of P-1.
 func (m *team) lagBehind(daysAgo int) {
-	m.exec(`delete from reprocessamento_diff where execucao_id like 'live-%'`) // A consumer leaves no diff.
+	m.passOffAsConsumer()
 	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', $1, now())`, m.events)
 	m.archiveNext("P-1", daysAgo)
 	m.archiveNext("P-2", daysAgo)
@@ -352,6 +357,17 @@ func TestP22_Decisions_RowLacksOnlyIdleEvents(t *testing.T) {
 			m.wantFaultyRows(1)
 			deployRate(m)
 			m.answers("change accept --note meant", exitRefused, "fee had a wrong value")
+			m.buildOnRow("P-1")
+			m.run("run", "--once")
+			m.answers("change accept --note meant", exitRefused, "fee had a wrong value")
+		},
+		"a day has only such events": func(m *team) {
+			m.archiveNextWith("P-1", 2, `{"idle": true}`)
+			m.pass()
+			deployRate(m)
+			m.want(exitDone, "change", "accept", "--note", "meant")
+			m.pass()
+			m.wantVerified(0)
 		},
 		"a lagging row is overridden": func(m *team) {
 			m.lagBehind(0)
@@ -365,6 +381,7 @@ func TestP22_Decisions_RowLacksOnlyIdleEvents(t *testing.T) {
 			m.deploy(rowsOnly(feeRule + feeFold))
 			m.trade(3, 2)
 			m.archiveNextWith("P-1", 3, `{"idle": true}`)
+			m.passOffAsConsumer()
 			decide(m)
 		})
 	}

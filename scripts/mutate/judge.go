@@ -90,6 +90,7 @@ var judging = []mutant{
 	{"judge: due version, outlasts a later check", judgeOutdates, "older.linhas_contadas is not null", "false"},
 	{"judge: due version, of a counted row", judgeEarlier, "or diff.pedido_id in (", "or false and diff.pedido_id in ("},
 	{"judge: due version, without a state", judgeStates, "if !lags(event) {", "if false {"},
+	{"judge: due version, on a day without states", judgeCauses, "case key.isOfAnyDay:", "case false:"},
 	{"judge: due version, overridden", judgeOutdates, "and decision.mudanca is null", "and false"},
 	{"judge: backing needs evidence", changeLikeness, "return later.Settled &&", "return false &&"},
 	{"judge: backing of a rollback", changeLikeness, "isRollback := ", "isRollback := false && "},

@@ -21,9 +21,14 @@ var compareText string
 //go:embed carried.sql
 var carriedText string
 
-// lackedDueEventSQL is true for a row of the diff that was missing, or behind the version at which it was compared.
+// lackedDueEventSQL is true for a row of the diff that was missing, or lacked the state of an event that was due.
 const lackedDueEventSQL = `
-	(diff.antes_versao is distinct from coalesce((diff.antes_esperado->'Version')::bigint, diff.depois_versao))`
+	(case when diff.antes_esperado is null then diff.antes_versao is distinct from diff.depois_versao
+		when diff.antes_esperado->'Lagged' = 'true'
+			then diff.antes_versao is distinct from (diff.antes_esperado->'Version')::bigint
+		-- All of the row's events were due. It lacked nothing if they leave the state of its own version as it is.
+		else ((diff.antes_esperado->'Measure')::bigint, nullif(diff.antes_esperado->'State', 'null'))
+			is distinct from (diff.depois, diff.depois_estado) end)`
 
 var compareSQL = template.Must(template.New("compare").
 	Funcs(template.FuncMap{

@@ -131,7 +131,7 @@ with simulation as materialized (
             and event.posicao = any(@counted_rows::bigint[])
             -- A check with the new code shows such a fault only if the row lacked a due event before its waiting one.
             and exists (select from undecided_deploy where follows_check
-                or (diff.antes_esperado is not null and {{lackedDueEvent}}))) is true
+                or (diff.antes_esperado->'Lagged' = 'true' and {{lackedDueEvent}}))) is true
             as still_counts) behind
     -- The row is missing now, and no later event has deleted it.
     where ((stored.{{.Version}} is null and diff.depois_estado is distinct from 'null'

@@ -226,9 +226,10 @@ func (w *Watcher) digestAndCompare(ctx context.Context, v codeVersion, comparer 
 			return cmp.Or(w.noticeChangedData(ctx, v, day.ReadAt), errDataChanged)
 		}
 	}
+	ofAllDays := v.evidenceOfAllDays(&found, days, known)
 	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
 		for i, day := range days {
-			if err := v.storeDay(ctx, tx, &found, &found.Days[i], day, digestsOfDay(known, day)); err != nil {
+			if err := v.storeDay(ctx, tx, &found, &found.Days[i], day, digestsOfDay(known, day), ofAllDays); err != nil {
 				return err
 			}
 		}
@@ -256,16 +257,31 @@ func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []p
 	})
 }
 
+// evidenceOfAllDays returns what the deploy has changed on the days that were compared earlier, and on those of found.
+func (v codeVersion) evidenceOfAllDays(found *past.Result, days []dueDay, known []past.StoredDigest) (all past.Evidence) {
+	for _, day := range v.days {
+		if day.Result.Evidence != nil {
+			all.AddChanges(*day.Result.Evidence)
+		}
+	}
+	for _, day := range days {
+		if day.need == needsComparison && day.Result.Evidence == nil {
+			all.AddChanges(found.Evidence(v.earlier.Recent(), digestsOfDay(known, day)))
+		}
+	}
+	return all
+}
+
 // storeDay stores a day's digest. If the day needed a comparison, storeDay also stores the comparison's result.
 func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result, counts *past.Counts, day dueDay,
-	known []past.StoredDigest,
+	known []past.StoredDigest, ofAllDays past.Evidence,
 ) error {
 	if day.need == needsNothing {
 		return nil
 	}
 	var result dayResult
 	if day.need == needsComparison {
-		result = v.resultOf(found, counts, day.Result, known)
+		result = v.resultOf(found, counts, day.Result, known, ofAllDays)
 	}
 	digest := found.Digest(wholeDay(day))
 	_, err := tx.Exec(ctx, storeDaySQL, pgx.StrictNamedArgs{
@@ -287,7 +303,7 @@ func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result
 // Computing the answer again would be unreliable. By then the old code's digests may have been removed, or an
 // acceptance may have changed the values that a fold starts from.
 func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult,
-	known []past.StoredDigest,
+	known []past.StoredDigest, ofAllDays past.Evidence,
 ) dayResult {
 	result := before
 	if result.Evidence == nil {
@@ -304,7 +320,7 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 			}
 		}
 	}
-	result.Causes = counts.Causes(*result.Evidence, v.AcceptedMembers)
+	result.Causes = counts.Causes(*result.Evidence, ofAllDays, v.AcceptedMembers)
 	result.Events = counts.Compared
 	result.Omitted = counts.Omitted
 	result.Unsettled = counts.Unsettled

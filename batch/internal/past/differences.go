@@ -48,6 +48,9 @@ type resultDifference struct {
 	// already reserved in the ledger. It is also true of a state row whose version matches no archived event, and of
 	// a fold's row that lacks only events after the compared ones.
 	isNotOfCode bool
+	// isOfAnyDay says that the difference is in a fold's row whose last event gives no state. The row's values come from
+	// earlier events, so the digest of that event's day need not show a change of them.
+	isOfAnyDay bool
 }
 
 // groupKey identifies a group of differences with the same fault in the same members.
@@ -58,6 +61,7 @@ type groupKey struct {
 	fault                 replay.Fault
 	kind, members         string
 	digested, isNotOfCode bool
+	isOfAnyDay            bool
 }
 
 type differenceGroup struct {
@@ -99,7 +103,10 @@ func (c *Counts) addDifference(d resultDifference) {
 	for i, m := range d.members {
 		names[i] = m.Name
 	}
-	key := groupKey{d.fault, d.kind, strings.Join(names, "\x00"), d.event.Position <= c.digestedUpTo, d.isNotOfCode}
+	key := groupKey{
+		fault: d.fault, kind: d.kind, members: strings.Join(names, "\x00"),
+		digested: d.event.Position <= c.digestedUpTo, isNotOfCode: d.isNotOfCode, isOfAnyDay: d.isOfAnyDay,
+	}
 	group := c.groupFor(key)
 	*group.tally.Of(d.fault)++
 	group.tally.Note(d.examples[0])
@@ -169,7 +176,9 @@ type Causes struct {
 //
 // The deploy is not blamed for a result that differs only in accepted members. In earlier results, an accepted member
 // is expected to keep its value from before the deploy. The new code cannot cause a mismatch with that value.
-func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
+//
+// The argument evidence is that of this day, and ofAllDays is that of all compared days together.
+func (c *Counts) Causes(evidence, ofAllDays Evidence, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]
 		isMissing := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
@@ -185,6 +194,8 @@ func (c *Counts) Causes(evidence Evidence, accepted []string) (causes Causes) {
 			causes.DeployRows.add(group.rows...)
 		case !key.digested || evidence.Void:
 			ofDeploy = group.tally
+		case key.isOfAnyDay:
+			ofDeploy, earlier = group.splitByCause(key, ofAllDays)
 		default:
 			ofDeploy, earlier = group.splitByCause(key, evidence)
 		}

@@ -22,7 +22,7 @@ func TestP21_Causes_BeyondTheLimitOfGroups(t *testing.T) {
 	counts.addDifference(resultDifference{
 		fault: replay.FaultUnexplained, event: event, examples: examples, isNotOfCode: true,
 	})
-	causes := counts.Causes(Evidence{}, nil)
+	causes := counts.Causes(Evidence{}, Evidence{}, nil)
 	if causes.Deploy.Count() != mostGroups || causes.Earlier.Count() != 1 {
 		t.Errorf("the deploy has %d differences and the past has %d, want %d and 1",
 			causes.Deploy.Count(), causes.Earlier.Count(), mostGroups)

@@ -88,6 +88,13 @@ func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
 	return evidence
 }
 
+// AddChanges adds the changes that the evidence of another day shows.
+func (e *Evidence) AddChanges(other Evidence) {
+	e.Changed = append(e.Changed, other.Changed...)
+	e.AnyValue = e.AnyValue || other.AnyValue
+	e.AnyPresence = e.AnyPresence || other.AnyPresence
+}
+
 // Shows reports whether the new code changed the given member, according to the digests. Set ofPresence to ask whether
 // a state or an effect has appeared or disappeared.
 //

@@ -225,6 +225,8 @@ type eventPlace struct {
 	position int64
 	version  int64
 	at       time.Time
+	// isStateless says that the event gives no state.
+	isStateless bool
 }
 
 // notePlaces remembers the position and time of each key's last compared event. The events of a key arrive sorted by
@@ -238,7 +240,7 @@ func (p *rangeWork) notePlaces(scoped []projection.Event) {
 		event := &scoped[i]
 		isWithin := event.Position <= last && (p.within.To == nil || event.At.Before(*p.within.To))
 		if isWithin {
-			p.lastCompared[event.Order] = eventPlace{event.Position, event.Version, event.At}
+			p.lastCompared[event.Order] = eventPlace{event.Position, event.Version, event.At, !event.Leads()}
 		}
 	}
 }

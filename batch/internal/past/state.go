@@ -180,7 +180,9 @@ func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags
 		p.found.Rows = append(p.found.Rows, row)
 	}
 	if hasVersion && !row.Deleted() {
-		p.addDifference(p.describeDifference(replay.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row))
+		wrong := p.describeDifference(replay.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row)
+		wrong.isOfAnyDay = p.lastCompared[event.Order].isStateless
+		p.addDifference(wrong)
 		return
 	}
 	example := change.Example{At: event.At, Key: event.Order, Recorded: describeRow(row.BeforeState, row.Before)}

@@ -73,8 +73,7 @@ const (
 		select coalesce((select tolerancia from verificacao where execucao_id = $1 and removida_em is null), '{}')
 		from reprocessamento where id = $1 and agenda is not null`
 
-	// laggingRowsSQL also returns the rows whose events have waited too long. Those events are lag again if a stalled
-	// consumer resumes, so the rows are compared at their own versions.
+	// laggingRowsSQL also returns some rows that are behind without an excuse, to be compared at their own versions.
 	laggingRowsSQL = `
 		select diff.pedido_id as key, stored, case when event.is_lag then diff.depois_versao else stored end as waiting
 		from reprocessamento_diff diff
@@ -83,7 +82,11 @@ const (
 			select posicao, ` + lag.CoversSQL + ` as is_lag from evento_arquivado
 			where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event
 		where diff.execucao_id = @simulation and stored < diff.depois_versao
-			and (event.is_lag or (event.posicao > @lag_after and diff.antes_versao is not null))`
+			and (event.is_lag or (diff.antes_versao is not null and (
+				-- The event has waited too long, but is lag again if a stalled consumer resumes.
+				event.posicao > @lag_after
+				-- The wrong row of a fold may lack only events that give no state.
+				or (@is_fold and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)))))`
 
 	noteExpectedSQL = `
 		update reprocessamento_diff set antes_esperado = @expected::jsonb->pedido_id
@@ -105,17 +108,24 @@ func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation replay
 	if err != nil {
 		return err
 	}
-	args := pgx.StrictNamedArgs{"simulation": simulation.ID, "no_version": int64(NoVersion)}
+	args := pgx.StrictNamedArgs{
+		"simulation": simulation.ID, "no_version": int64(NoVersion), "is_fold": r.Events.Table.Folds(),
+	}
 	maps.Copy(args, excuse.Args())
 	return forEachPage(ctx, tx, laggingRowsSQL, args, func(page []LaggingRow) error {
 		wrong, err := r.WrongAtDueVersion(ctx, tx, simulation.Scope, excuse, page)
 		if err != nil || len(wrong) == 0 {
 			return err
 		}
+		lags := map[string]bool{}
+		for _, row := range page {
+			lags[row.Key] = row.Waiting > row.Stored
+		}
 		expected := map[string]any{}
 		for _, row := range wrong {
 			expected[row.OrderID] = map[string]any{
 				"Version": row.AfterVersion, "Measure": row.After, "State": row.AfterState, "Deleted": row.Deleted(),
+				"Lagged": lags[row.OrderID],
 			}
 		}
 		_, err = tx.Exec(ctx, noteExpectedSQL, pgx.StrictNamedArgs{

@@ -64,9 +64,10 @@ const (
 	wrongColumnsSQL = `
 		select distinct coalesce(member.key, '*')
 		from reprocessamento_diff diff
-		-- A row that was behind its events was compared at its due version.
-		cross join lateral (select coalesce(diff.antes_esperado->'State', diff.depois_estado) as state,
-			coalesce((diff.antes_esperado->'Measure')::bigint, diff.depois) as measure) expected
+		-- A row that lagged was compared at its due version.
+		left join lateral (select diff.antes_esperado as due where diff.antes_esperado->'Lagged' = 'true') lagged on true
+		cross join lateral (select coalesce(lagged.due->'State', diff.depois_estado) as state,
+			coalesce((lagged.due->'Measure')::bigint, diff.depois) as measure) expected
 		left join jsonb_each(case when jsonb_typeof(expected.state) = 'object' then expected.state end) member on true
 		where diff.execucao_id = @check and ((diff.antes_versao = diff.depois_versao or diff.antes_esperado is not null)
 				-- The verdict counts this row of a fold, so it is not just behind by its consumer's lag.
