@@ -229,7 +229,8 @@ func (w *Watcher) digestAndCompare(ctx context.Context, v codeVersion, comparer 
 	ofAllDays := v.evidenceOfAllDays(&found, days, known)
 	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
 		for i, day := range days {
-			if err := v.storeDay(ctx, tx, &found, &found.Days[i], day, digestsOfDay(known, day), ofAllDays); err != nil {
+			err := v.storeDay(ctx, tx, &found, &found.Days[i], day, digestsOfDay(known, day), ofAllDays)
+			if err != nil {
 				return err
 			}
 		}
@@ -258,7 +259,8 @@ func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []p
 }
 
 // evidenceOfAllDays returns what the deploy has changed on the days that were compared earlier, and on those of found.
-func (v codeVersion) evidenceOfAllDays(found *past.Result, days []dueDay, known []past.StoredDigest) (all past.Evidence) {
+func (v codeVersion) evidenceOfAllDays(found *past.Result, days []dueDay, known []past.StoredDigest,
+) (all past.Evidence) {
 	for _, day := range v.days {
 		if day.Result.Evidence != nil {
 			all.AddChanges(*day.Result.Evidence)

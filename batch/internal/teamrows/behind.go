@@ -124,8 +124,8 @@ func (r *Rows) dueStates(ctx context.Context, q db.Querier, scope replay.Scope, 
 	return r.findNewest(ctx, q, scope, spans, math.MaxInt, (*projection.Event).Leads)
 }
 
-// deletedAfterDueVersion returns the keys of the missing rows that a later event deletes. A consumer may be ahead of its
-// checkpoint, or keep none, so it may have processed that event already.
+// deletedAfterDueVersion returns the keys of the missing rows that a later event deletes. A consumer may be ahead of
+// its checkpoint, or keep none, so it may have processed that event already.
 func (r *Rows) deletedAfterDueVersion(ctx context.Context, q db.Querier, differing []replay.DiffRow,
 ) (map[string]bool, error) {
 	missing := map[string]int64{}

@@ -82,9 +82,9 @@ func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope,
 	first, last := query.Bounds(scope)
 	newest := map[string]*projection.Event{}
 	keys := slices.Sorted(maps.Keys(spans))
-	below := make([]int64, len(keys))
-	for i, key := range keys {
-		below[i] = spans[key].below
+	var below []int64
+	for _, key := range keys {
+		below = append(below, spans[key].below)
 	}
 	for passed := 0; len(keys) > 0 && passed < most; passed++ {
 		above := make([]int64, len(keys))
