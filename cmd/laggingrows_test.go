@@ -328,12 +328,14 @@ func TestP22_Accept_FaultOfAPlainRowThatLags(t *testing.T) {
 
 // The deploy's comparison counts the row on the day of its waiting event, which has no verdict.
 func TestP22_Accept_RowBehindWaitsOnALaterDay(t *testing.T) {
-	m := newSilentFoldTeam(t)
+	m := newFoldTeam(t)
+	m.trade(3, 2)
 	m.archiveNext("P-1", 3)
 	m.lagBehind(0)
 	m.exec(`update fees set fee = 500`)
-	day := m.wantFaultyRows(1)
-	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + silentFold)
+	day := m.check(3)
+	m.pass(status.Check)
+	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + feeFold)
 	m.run("run", "--once")
 	m.answers("change accept --note meant", exitRefused, day)
 }
