@@ -183,7 +183,8 @@ func (m *team) skipAndLag(payload string) {
 
 // rowsOnly gives a handler's program no effects, and lets a payload ask for a deletion or for no state.
 func rowsOnly(program string) string {
-	return `if .payload.gone then {delete: true} elif .payload.idle then {skip: "idle"} else ` + program + ` | del(.effects) end`
+	return `if .payload.gone then {delete: true} elif .payload.idle then {skip: "idle"} else ` +
+		program + ` | del(.effects) end`
 }
 
 func TestP16_OneAnswer_LagExcusesOnlyWaitingEvents(t *testing.T) {

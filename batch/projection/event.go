@@ -32,7 +32,8 @@ type Event struct {
 	decided *decided // nil unless a decision touches its results
 	inputs  uint64   // see [Event.Inputs]
 
-	idleVersions int64 // by how much events without a state have raised a fold's version since its state was set
+	// statelessVersions says how far events without a state have raised the version of a fold since its state was set.
+	statelessVersions int64
 }
 
 // fate is the result for an event's state.
@@ -61,7 +62,7 @@ func (p *Event) Inputs() uint64 { return p.inputs }
 // VersionFor returns the version at which a stored row is compared with this state. A consumer need not raise a row's
 // version for events that give no state. A row that lacks only such events is compared at the version that it has.
 func (p *Event) VersionFor(stored *int64) *int64 {
-	if stored != nil && *stored != 0 && p.Version-p.idleVersions <= *stored && *stored < p.Version {
+	if stored != nil && *stored != 0 && p.Version-p.statelessVersions <= *stored && *stored < p.Version {
 		return stored
 	}
 	return new(p.Version)

@@ -364,7 +364,7 @@ func (t *Thread) known() bool { return (t.found || t.deleted) && t.lost.IsZero()
 func (t *Thread) state(position int64) Event {
 	return Event{
 		Position: position, Order: t.Order, Version: t.version, Value: t.integer, Values: t.values, Delete: t.deleted,
-		At: t.when, decided: t.decided, idleVersions: t.version - t.written,
+		At: t.when, decided: t.decided, statelessVersions: t.version - t.written,
 	}
 }
 

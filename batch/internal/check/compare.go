@@ -21,7 +21,8 @@ var compareText string
 //go:embed carried.sql
 var carriedText string
 
-// lackedDueEventSQL is true for a row of the diff that was missing, or lacked the state of an event that was due.
+// lackedDueEventSQL is true for a row of the diff that was missing, or lacked the state of an event that was due. An
+// event is due if lag does not excuse its missing results.
 const lackedDueEventSQL = `
 	(case when diff.antes_esperado is null then diff.antes_versao is distinct from diff.depois_versao
 		when diff.antes_esperado->'Lagged' = 'true'

@@ -258,7 +258,7 @@ func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []p
 	})
 }
 
-// evidenceOfAllDays returns what the deploy has changed on the days that were compared earlier, and on those of found.
+// evidenceOfAllDays returns what the deploy has changed on any day, whether it was compared earlier or just now.
 func (v codeVersion) evidenceOfAllDays(found *past.Result, days []dueDay, known []past.StoredDigest,
 ) (all past.Evidence) {
 	for _, day := range v.days {

@@ -30,7 +30,8 @@ const NoVersion = math.MinInt64 + 1
 // LaggingRow is a row that is missing or older than an event which waits for the consumer.
 type LaggingRow struct {
 	Key string
-	// Stored is the version of the row, and Waiting is that of the event.
+	// Stored is the version of the row, and Waiting is that of the event. If the two are equal, no event waits, and the
+	// row is compared at its own version.
 	Stored, Waiting int64
 }
 
