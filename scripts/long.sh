@@ -28,7 +28,7 @@ drawn_histories() {
 
 drawn_months() {
   repeatable go test -count=1 -timeout 10h ./batch/internal/months \
-    -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)" -months.workers 8
+    -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)" -months.workers 5 -months.warm
 }
 
 chaos() { repeatable scripts/chaos/run -for "${REPRISE_LONG_CHAOS:-10m}" -seed "$(new_seed)"; }

@@ -122,9 +122,9 @@ func (c code) jq() string {
 	if c.sendsSMS {
 		effects += `, {kind: "sms", content: {amount: .payload.amount}}`
 	}
-	return strings.Join([]string{
+	return `if .type == "note" then {skip: "a note"} else ` + strings.Join([]string{
 		sum(rowTotal, fmt.Sprint(".payload.amount * ", c.rate)),
 		sum(rowPoints, ".payload.amount / 10"),
-		fmt.Sprintf("{state: {$total, $points}, effects: [%s]} # comment %d", effects, c.comment),
+		fmt.Sprintf("{state: {$total, $points}, effects: [%s]} end # comment %d", effects, c.comment),
 	}, " | ")
 }

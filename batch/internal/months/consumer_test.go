@@ -66,8 +66,7 @@ func (m *month) catchUp() {
 // consume plays the team's own consumer. It runs the deployed code, and goes on from the stored row.
 func (m *month) consume(e *event, mistake slip) {
 	e.reached = true
-	m.exec(`update reprocessamento_checkpoint set ultima_posicao = $1, atualizado_em = now()
-		where execucao_id = 'ao-vivo/fees'`, e.position)
+	m.moveCheckpoint(e.position)
 	if mistake != noSlip {
 		m.say("  at %s the consumer %s", e.id, mistake)
 	}
@@ -93,6 +92,11 @@ func (m *month) consume(e *event, mistake slip) {
 		m.tell(e, "sms", values{"amount": result[smsAmount]})
 	}
 	m.say("  the consumer has processed %s: %v", e.id, e.told)
+}
+
+func (m *month) moveCheckpoint(position int64) {
+	m.exec(`update reprocessamento_checkpoint set ultima_posicao = $1, atualizado_em = now()
+		where execucao_id = 'ao-vivo/fees'`, position)
 }
 
 func (m *month) store(key string, stored row) {

@@ -4,6 +4,7 @@
 //
 //	go test ./batch/internal/months                                 # the first months, always the same
 //	go test ./batch/internal/months -v -timeout 5h -months 2000     # more
+//	go test ./batch/internal/months -months 20 -months.warm         # faster, on sessions that are kept
 //	go test ./batch/internal/months -v -months 1 -months.from 77    # one again, with its story
 //	go test ./batch/internal/months -months.binary /usr/bin/reprise # with another build of the program
 //

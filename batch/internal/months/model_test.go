@@ -41,6 +41,7 @@ type model struct {
 	deployed code // the same, or with a bug
 
 	events     []*event // without those of erased keys
+	notes      []note
 	eventCount int
 	keys       []string
 	erasedKeys []string
@@ -141,7 +142,7 @@ func (m *model) differencesFrom(results map[*event]values) (found []difference) 
 		}
 		stored := m.rows[e.key]
 		for _, name := range columns {
-			isBehind := stored.version != e.version
+			isBehind := m.stateEventAt(e.key, stored.version) != e
 			if isBehind || stored.columns[name] != results[e][name] {
 				found = append(found, difference{e, name, isBehind})
 			}

@@ -19,6 +19,8 @@ var (
 	firstSeed   = flag.Int("months.from", 1, "seed of the first month")
 	workerCount = flag.Int("months.workers", 3, "months at a time; a pass waits for much of its time")
 	otherBinary = flag.String("months.binary", "", "the program to run; default: a build of this checkout")
+
+	keepsSessions = flag.Bool("months.warm", false, "keep the database's sessions and plans from one command to the next")
 )
 
 // TestP16_Months requires that the status is well only if nothing that was compared is wrong, that nothing harmless
@@ -33,12 +35,13 @@ func TestP16_Months(t *testing.T) {
 	var workers sync.WaitGroup
 	var countsLock sync.Mutex
 	stepCounts := map[string]int{}
-	for range *workerCount {
+	for worker := range *workerCount {
+		database := newDatabase(t, program, worker)
 		workers.Go(func() {
 			for number := takenMonths.Add(1); number <= int64(*monthCount); number = takenMonths.Add(1) {
 				seed := *firstSeed + int(number) - 1
 				t.Run(fmt.Sprint(seed), func(t *testing.T) {
-					playedSteps := newMonth(t, program, seed).play()
+					playedSteps := newMonth(t, database, seed).play()
 					countsLock.Lock()
 					defer countsLock.Unlock()
 					for _, name := range playedSteps {
@@ -82,9 +85,9 @@ type month struct {
 	overruledCode *code           // an earlier version, against which a person has decided
 }
 
-func newMonth(t *testing.T, program *program, seed int) *month {
+func newMonth(t *testing.T, database *database, seed int) *month {
 	m := &month{
-		site:                newSite(t, program, seed),
+		site:                newSite(t, database, seed),
 		dice:                rand.New(rand.NewPCG(uint64(seed), 0)),
 		daysAgo:             dayBeforeSpan,
 		checkedDays:         map[int]bool{},

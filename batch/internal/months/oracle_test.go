@@ -182,11 +182,11 @@ func (m *month) requireTrueRow(key string, stored row) {
 	}
 	m.say("    wrote %s: %v, version %d", key, stored.columns, stored.version)
 	m.rows[key] = stored
-	index := slices.IndexFunc(m.events, func(e *event) bool { return e.key == key && e.version == stored.version })
-	if index < 0 || stored.version < before.version {
+	stateEvent := m.stateEventAt(key, stored.version)
+	if stateEvent == nil || stored.version < before.version {
 		m.fail("false row", "%s is erased, or must not get version %d", key, stored.version)
 	}
-	right := m.rightResults()[m.events[index]]
+	right := m.rightResults()[stateEvent]
 	for _, name := range columns {
 		if stored.columns[name] != right[name] {
 			m.fail("false row", "%s of %s was %v, is now %v, and should be %v",

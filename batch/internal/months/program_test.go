@@ -2,7 +2,6 @@ package months_test
 
 import (
 	"context"
-	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -52,23 +51,11 @@ func newProgram(t *testing.T) *program {
 	outputOf("migrate")
 	// As in the template of package pgtest: copies are meant to send, and start faster with a compact catalogue.
 	execAt(t, p.templateURL, `update efeito_continuidade set banco = null`)
+	execAt(t, p.templateURL, createAccountsSQL)
 	execAt(t, p.templateURL, `vacuum (full, freeze) pg_class, pg_attribute, pg_proc, pg_type, pg_depend`)
 	p.hasOverrides = strings.Contains(outputOf("replay", "acknowledge", "--help"), "--keep-rows")
 	p.hasMembers = strings.Contains(outputOf("change", "accept", "--help"), "--member")
 	return p
-}
-
-// newDatabase returns the URL of a copy of the template, which is dropped when the month ends.
-func (p *program) newDatabase(t *testing.T, seed int) string {
-	template := strings.TrimPrefix(p.templateURL.Path, "/")
-	name := fmt.Sprint(template, "_", seed)
-	serverURL := p.templateURL
-	serverURL.Path = "/postgres"
-	execAt(t, serverURL, fmt.Sprintf("create database %s template %s", name, template))
-	t.Cleanup(func() { execAt(t, serverURL, fmt.Sprintf("drop database %s with (force)", name)) })
-	copyURL := p.templateURL
-	copyURL.Path = "/" + name
-	return copyURL.String()
 }
 
 func execAt(t *testing.T, database url.URL, statement string) {

@@ -145,7 +145,10 @@ func (m *month) acknowledge(n need) {
 			keyIsInDay := slices.ContainsFunc(m.events, func(e *event) bool {
 				return e.key == d.event.key && e.daysAgo == daysAgo
 			})
-			return d.event.daysAgo == daysAgo || (d.member.isColumn() && keyIsInDay)
+			noteIsInDay := slices.ContainsFunc(m.notes, func(n note) bool {
+				return n.key == d.event.key && n.daysAgo == daysAgo
+			})
+			return d.event.daysAgo == daysAgo || (d.member.isColumn() && (keyIsInDay || noteIsInDay))
 		}
 		// A verdict also takes in the messages that a lagging consumer has sent since the check.
 		for _, d := range m.differencesAtPass {

@@ -51,10 +51,10 @@ type site struct {
 	lastOutput string
 }
 
-func newSite(t *testing.T, program *program, seed int) *site {
+func newSite(t *testing.T, database *database, seed int) *site {
 	s := &site{
-		t: t, seed: seed, program: program,
-		databaseURL: program.newDatabase(t, seed),
+		t: t, seed: seed, program: database.program,
+		databaseURL: database.startMonth(t),
 		provider:    newProvider(t),
 		configPath:  filepath.Join(t.TempDir(), "reprise.toml"),
 		today:       time.Now().UTC().Truncate(24 * time.Hour),
@@ -63,8 +63,6 @@ func newSite(t *testing.T, program *program, seed int) *site {
 	s.database, err = pgx.Connect(t.Context(), s.databaseURL)
 	must(t, err)
 	t.Cleanup(func() { _ = s.database.Close(context.Background()) })
-	s.exec(`create table accounts (
-		id text primary key, version bigint not null, total bigint not null, points bigint not null)`)
 	s.exec(`insert into reprocessamento_checkpoint (execucao_id, ultima_posicao) values ('ao-vivo/fees', 0)`)
 	return s
 }
@@ -117,9 +115,9 @@ func (s *site) writeConfig(c code) {
 		}
 		return "[]"
 	}
-	eventTypes := `["sale", "tip"]`
+	eventTypes := `["sale", "tip", "note"]`
 	if c.losesTips {
-		eventTypes = `["sale", "tipp"]`
+		eventTypes = `["sale", "tipp", "note"]`
 	}
 	config := fmt.Sprintf(configFormat, s.provider.url,
 		c.mailKind(), formerly(c.mailRenamed, "mail"),
@@ -147,6 +145,9 @@ func (s *site) date(daysAgo int) string { return s.today.AddDate(0, 0, -daysAgo)
 func (s *site) command(args ...string) *exec.Cmd {
 	command := pgtest.Command(s.t, s.program.path, append([]string{"--config", s.configPath}, args...)...)
 	command.Env = []string{"REPRISE_DATABASE_URL=" + s.databaseURL, "TZ=UTC", "GOGC=800"}
+	if *keepsSessions {
+		command.Env = append(command.Env, "GOMAXPROCS=1") // The months of a long run keep all cores busy anyway.
+	}
 	return command
 }
 

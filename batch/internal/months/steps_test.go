@@ -25,6 +25,8 @@ var steps = []step{
 	{"the consumer stops", 1, withRightCode, (*month).consumerStops},
 	{"reprise live", 2, (*month).liveCanBeRight, (*month).liveDay},
 	{"a late event", 2, always, (*month).lateEvent},
+	{"a note on a fold", 3, (*month).isFold, (*month).noteOnFold},
+	{"a note on a wrong row", 2, (*month).canRaiseWrongRow, (*month).noteOnWrongRow},
 	{"a mistake by hand", 3, always, (*month).mistakeByHand},
 	{"a day is checked again", 1, always, (*month).checkAgain},
 	{"verify", 3, always, (*month).requireVerifyAgrees},
