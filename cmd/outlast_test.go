@@ -250,3 +250,29 @@ func TestP16_Check_GetsWhatADeployFinds(t *testing.T) {
 		t.Errorf("the deploy names %d faults that it did not cause, want 2", got)
 	}
 }
+
+// TestP16_Check_OutlastsARollbackInDoubt: the fix has an open finding, and a check with it finds the bug's message on a
+// day before the compared ones. A check with the bug's own code agrees with that message, which repairs nothing.
+func TestP16_Check_OutlastsARollbackInDoubt(t *testing.T) {
+	m := newTeam(t, "compare_days = 5")
+	m.deploy(feeBug + feeResult)
+	m.trade(9, 1)
+	m.trade(3, 1)
+	m.pass()
+	m.deploy(feeRule + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "replay", "approve", "change-2", "--accept", "change")
+	m.pass()
+	m.exec(`update fees set fee = 1 where id = 'P-2'`)
+	m.want(exitDone, "override", "add", "P-2", "--note", "goodwill")
+	m.want(exitDone, "override", "lift", "override-1", "--note", "not after all")
+	oldDay := m.check(9)
+	m.pass(status.Change, status.Check)
+
+	m.deploy(feeBug + feeResult)
+	m.check(9)
+	m.run("run", "--once")
+	if v := m.verdict(oldDay); !v.Open() || v.Left.OtherValue != 1 {
+		t.Errorf("doubted code has closed the verdict about a wrong message: %+v", v)
+	}
+}
