@@ -389,3 +389,19 @@ func TestP22_Decisions_RowLacksOnlyIdleEvents(t *testing.T) {
 		})
 	}
 }
+
+// Support has credited the event by hand while the consumer stalls, so the row is wrong at its own version.
+func TestP22_Accept_EditOfARowThatStalls(t *testing.T) {
+	m := newSilentFoldTeam(t)
+	m.lagBehind(3)
+	m.exec(`update fees set fee = case id when 'P-1' then 510 else 500 end`)
+	const moveCheckpoint = `update reprocessamento_checkpoint set atualizado_em = now() - $1::interval`
+	m.exec(moveCheckpoint, "13 hours")
+	m.check(3)
+	m.run("run", "--once")
+	m.exec(moveCheckpoint, "0")
+	m.pass(status.Check)
+	m.deploy(`(.payload.cents / 5) as $fee | "fee" as $text` + silentFold)
+	m.run("run", "--once")
+	m.answers("change accept --note meant", exitRefused, "fee had a wrong value")
+}

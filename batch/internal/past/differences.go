@@ -192,7 +192,7 @@ func (c *Counts) Causes(evidence, ofAllDays Evidence, accepted []string) (causes
 		case !key.digested && isMissing:
 			causes.UndigestedMissing.Add(group.tally)
 			causes.DeployRows.add(group.rows...)
-		case !key.digested || evidence.Void:
+		case !key.digested, evidence.Void, key.isOfAnyDay && ofAllDays.Void:
 			ofDeploy = group.tally
 		case key.isOfAnyDay:
 			ofDeploy, earlier = group.splitByCause(key, ofAllDays)

@@ -28,3 +28,18 @@ func TestP21_Causes_BeyondTheLimitOfGroups(t *testing.T) {
 			causes.Deploy.Count(), causes.Earlier.Count(), mostGroups)
 	}
 }
+
+// The values of a fold's row may come from any day, so one void digest leaves open whether the deploy changed them.
+func TestP21_Causes_AnotherDayIsVoid(t *testing.T) {
+	counts := Counts{digestedUpTo: 1}
+	counts.addDifference(resultDifference{
+		fault: replay.FaultWrong, event: &projection.Event{Position: 1}, examples: []change.Example{{}},
+		members: []change.Member{{Name: "total"}}, isOfAnyDay: true,
+	})
+	var ofAllDays Evidence
+	ofAllDays.AddChanges(Evidence{Void: true})
+	ofAllDays.AddChanges(Evidence{})
+	if causes := counts.Causes(Evidence{}, ofAllDays, nil); causes.Deploy.Count() != 1 || causes.Earlier.Count() != 0 {
+		t.Errorf("got %+v, want the row among the differences of the deploy", causes)
+	}
+}

@@ -88,8 +88,10 @@ func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
 	return evidence
 }
 
-// AddChanges adds the changes that the evidence of another day shows.
+// AddChanges adds the changes that the evidence of another day shows. If that evidence is void, any member may have
+// changed on its day.
 func (e *Evidence) AddChanges(other Evidence) {
+	e.Void = e.Void || other.Void
 	e.Changed = append(e.Changed, other.Changed...)
 	e.AnyValue = e.AnyValue || other.AnyValue
 	e.AnyPresence = e.AnyPresence || other.AnyPresence

@@ -64,10 +64,12 @@ const (
 	wrongColumnsSQL = `
 		select distinct coalesce(member.key, '*')
 		from reprocessamento_diff diff
-		-- A row that lagged was compared at its due version.
-		left join lateral (select diff.antes_esperado as due where diff.antes_esperado->'Lagged' = 'true') lagged on true
-		cross join lateral (select coalesce(lagged.due->'State', diff.depois_estado) as state,
-			coalesce((lagged.due->'Measure')::bigint, diff.depois) as measure) expected
+		-- A row that was behind was compared at its due version. A row that did not lag was compared with its last event.
+		cross join lateral (
+			select diff.antes_esperado->'State' as state, (diff.antes_esperado->'Measure')::bigint as measure
+			where diff.antes_esperado is not null
+			union all
+			select diff.depois_estado, diff.depois where diff.antes_esperado->'Lagged' is distinct from 'true') expected
 		left join jsonb_each(case when jsonb_typeof(expected.state) = 'object' then expected.state end) member on true
 		where diff.execucao_id = @check and ((diff.antes_versao = diff.depois_versao or diff.antes_esperado is not null)
 				-- The verdict counts this row of a fold, so it is not just behind by its consumer's lag.
