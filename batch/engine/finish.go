@@ -106,6 +106,9 @@ func (e *Engine) completeDiff(ctx context.Context, tx pgx.Tx, r replay.Replay) e
 	if err := rows.NoteWrongBehind(ctx, tx, r); err != nil {
 		return err
 	}
+	if err := rows.AddRaised(ctx, tx, r); err != nil {
+		return err
+	}
 	return rows.DropDeleted(ctx, tx, r.ID)
 }
 

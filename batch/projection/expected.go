@@ -85,21 +85,46 @@ func (p *Reader) expectStates(ctx context.Context, q db.Querier, chunk []Event) 
 	}
 	for i := range chunk {
 		e := &chunk[i]
-		for _, o := range decisions.Overrides[e.Order] {
-			if !e.Leads() || o.Version != e.Version {
-				continue
-			}
-			before := encodedState{e.Value, e.Values, e.Delete}
-			after, err := before.with(p.Table, o)
-			if err != nil {
-				e.Fate, e.Reason, e.Effects = Poison, message.DecidedMisfit(message.Of(err)), nil
-				continue
-			}
-			e.Value, e.Values, e.Delete = after.integer, after.values, after.absent
-			e.decided = e.decided.note(before, after, o)
-		}
+		e.override(p.Table, decisions.Overrides[e.Order], e.Version)
 	}
 	return nil
+}
+
+// Raise gives states of a handler that does not fold a later version each, with the values that people have decided up
+// to that version. The events in between must give no state.
+func (p *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]int64) error {
+	if len(versions) == 0 {
+		return nil
+	}
+	decisions, err := p.Accepted.Read(ctx, q, p.Handler.Name(), p.Table, func() (keys []string) {
+		for e := range versions {
+			keys = append(keys, e.Order)
+		}
+		return keys
+	})
+	for e, version := range versions {
+		firstUndecided := e.Version + 1
+		e.Version = version
+		e.override(p.Table, decisions.Overrides[e.Order], firstUndecided)
+	}
+	return err
+}
+
+// override lays the values that were decided from one version up to the event's own over its state.
+func (p *Event) override(table *state.Table, overrides []accepted.Override, from int64) {
+	for _, o := range overrides {
+		if !p.Leads() || o.Version < from || o.Version > p.Version {
+			continue
+		}
+		before := encodedState{p.Value, p.Values, p.Delete}
+		after, err := before.with(table, o)
+		if err != nil {
+			p.Fate, p.Reason, p.Effects = Poison, message.DecidedMisfit(message.Of(err)), nil
+			continue
+		}
+		p.Value, p.Values, p.Delete = after.integer, after.values, after.absent
+		p.decided = p.decided.note(before, after, o)
+	}
 }
 
 func keysOf(chunk []Event) []string {

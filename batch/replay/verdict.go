@@ -49,6 +49,8 @@ type Omissions struct {
 	Handlers []string       `json:",omitempty"` // that no schedule checks
 	Kinds    []string       `json:",omitempty"` // of effect, which are suppressed
 	Days     []time.Weekday `json:",omitempty"` // whose events no slot checks
+
+	Stateless int64 `json:",omitempty"` // rows with the version of an event that gives no state
 }
 
 // Messages describes the omissions; o may be nil.
@@ -64,6 +66,9 @@ func (o *Omissions) Messages() (said []message.Message) {
 	}
 	if len(o.Days) > 0 {
 		said = append(said, message.OmitsDays(o.Days))
+	}
+	if o.Stateless > 0 {
+		said = append(said, message.OmittedStateless(o.Stateless))
 	}
 	return said
 }

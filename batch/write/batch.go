@@ -220,7 +220,7 @@ func (t *turn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *shard, b *batch) e
 	for _, number := range did.SameAt {
 		states[number-1].Fate = projection.Unchanged
 	}
-	return nil
+	return t.requireNoRaised(ctx, tx, states)
 }
 
 // account counts the events of the keys that a batch has settled. Those that changed no state are kept, so that they

@@ -10,5 +10,6 @@
 //
 // An apply never overtakes what it has not seen. It leaves a row that may hold more than the archive (ahead.go), and
 // moves none past an event that a team's consumer has yet to process (unreached.go). Nor does it bring back a row that
-// this consumer has deleted (deleted.go).
+// this consumer has deleted (deleted.go). An approved apply does repair a wrong row whose version only events without a
+// state have raised (raised.go).
 package write

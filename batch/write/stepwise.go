@@ -47,6 +47,9 @@ func (t *turn) writeSteps(ctx context.Context, tx pgx.Tx, s *shard, b *batch) er
 	if err := t.skipDeleted(ctx, tx, b); err != nil {
 		return err
 	}
+	if err := t.raiseStates(ctx, tx, b); err != nil {
+		return err
+	}
 	if err := stepwise.Begin(ctx, tx, r.Table); err != nil {
 		return err
 	}

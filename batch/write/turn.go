@@ -50,6 +50,8 @@ type turn struct {
 	tried  []int // shards in which only busy keys are left
 	wrote  bool  // a batch has committed
 	steps  bool  // the table has deletions, so no batch can be written at once
+
+	simulation string // from which the apply was approved; or ""
 }
 
 // writers returns the beginning of the names of all valid jobs.
@@ -69,7 +71,10 @@ func (w *Writer) WriteShards(ctx context.Context, r *Target, job Turn) (TurnEnd,
 	next := t.foldShard
 	if r.Mode != replay.Simulate {
 		var err error
-		if t.gaps, err = readSourceGaps(ctx, w.pool, r.Execution); err != nil {
+		if t.gaps, err = readSourceGaps(ctx, w.pool, r.Execution); err == nil {
+			err = w.pool.QueryRow(ctx, simulationSQL, r.Execution).Scan(&t.simulation)
+		}
+		if err != nil {
 			return Held, fmt.Errorf("write the state of %s: %w", r.Execution, err)
 		}
 		next = t.writeShard

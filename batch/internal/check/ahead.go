@@ -69,7 +69,7 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 	mayHaveSkipped := c.Summary.Orders < c.Summary.Written
 	if c.isFirstJudgement() && mayHaveSkipped {
 		_, err := tx.Exec(ctx, fmt.Sprintf(noteRowsAheadSQL, names...),
-			scopesql.Args(c.Scope, pgx.StrictNamedArgs{"check": c.ID, "types": c.types}))
+			scopesql.Args(c.Scope, pgx.StrictNamedArgs{"check": c.ID, "types": c.handler.Types()}))
 		if err != nil {
 			return 0, 0, fmt.Errorf("rows ahead of the archive: %w", err)
 		}

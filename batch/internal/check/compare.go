@@ -69,7 +69,11 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 	if err != nil {
 		return now, err
 	}
-	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse)).Scan(&now.Findings, &now.Lag, &now.Amount,
+	raised, err := c.readRaisedKeys(ctx, tx)
+	if err != nil {
+		return now, err
+	}
+	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse, raised)).Scan(&now.Findings, &now.Lag, &now.Amount,
 		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
 		&now.countedRows, &now.absentRows, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
@@ -95,13 +99,13 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 			now.Lag = 0
 		}
 	}
-	if err == nil && c.isComplete() && c.table != nil && !c.table.Folds() {
+	if err == nil && c.hasPlainTable() {
 		now.Unexplained, now.Ahead, err = c.countRowsAhead(ctx, tx)
 	}
 	return now, err
 }
 
-func (c *endedCheck) compareArgs(excuse lag.Excuse) pgx.NamedArgs {
+func (c *endedCheck) compareArgs(excuse lag.Excuse, raised raisedKeys) pgx.NamedArgs {
 	ifWritten := []string{}
 	sends := map[string]any{}
 	for kind, rule := range c.Rules {
@@ -115,6 +119,7 @@ func (c *endedCheck) compareArgs(excuse lag.Excuse) pgx.NamedArgs {
 	args := pgx.NamedArgs{
 		"id": c.ID, "handler": c.Handler, "queued": c.CreatedAt, "if_written": ifWritten, "sends": db.JSON(sends),
 		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(c.Rules))),
+		"raised_keys": raised.all, "altered_keys": raised.altered,
 	}
 	// An earlier release did not list the rows that it counted, so each wrong row of its open verdict may be one.
 	args["counts_all_rows"] = c.isFirstJudgement() || (c.countedRows == nil && c.verdict.Open())

@@ -113,13 +113,14 @@ with simulation as materialized (
     union all
     select case when stored.{{.Version}} is null or (behind.still_counts and {{lackedDueEvent}})
             then 'Absent' else 'Wrong' end,
-        event.posicao, event.ocorrido_em, event.historico, stored.{{.Version}} is distinct from diff.depois_versao,
+        event.posicao, event.ocorrido_em, event.historico, (stored.{{.Version}} >= diff.depois_versao) is not true,
         diff.depois::numeric - coalesce({{.MeasureStored "stored"}}, 0),
         -- The consumer has written the row since the simulation.
         (stored.{{.Version}} = diff.depois_versao and diff.antes_versao is distinct from diff.depois_versao
                 and not behind.still_counts)
             -- The row has gone since. Only a new simulation can tell whether a later event has deleted it.
             or (stored.{{.Version}} is null and diff.antes_versao is not null)
+            or diff.pedido_id = any(@altered_keys::text[])
     from differing diff
     left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
     left join lateral (
@@ -136,6 +137,8 @@ with simulation as materialized (
     -- The row is missing now, and no later event has deleted it.
     where ((stored.{{.Version}} is null and diff.depois_estado is distinct from 'null'
                 and ({{.Tombstone "diff.pedido_id"}} > diff.depois_versao) is not true)
+            -- Or it has kept a wrong value while events without a state have raised its version.
+            or diff.pedido_id = any(@raised_keys::text[])
             -- Or the row should be gone or have other values, and no later event has written it.
             or (stored.{{.Version}} <= diff.depois_versao and (diff.depois_estado = 'null' or
             {{- if .Integer}} {{.Stored "stored"}} <> diff.depois{{else}} {{.ImageStored "stored"}} <> diff.depois_estado{{end}})))

@@ -77,10 +77,10 @@ type endedCheck struct {
 	verdict replay.Verdict
 	// countedRows has the rows of a fold that the last comparison counted as faults.
 	countedRows []int64
-	// The handler's types and table are read only for a complete simulation. An incomplete one has no diff, and may
-	// have failed because the table is missing.
-	types []string
-	table *state.Table
+	// The handler and its table are read only for a complete simulation. An incomplete one has no diff, and may have
+	// failed because the table is missing.
+	handler replay.Handler
+	table   *state.Table
 }
 
 // isComplete reports whether the simulation went through all of its events.
@@ -118,12 +118,11 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 		return &check, nil
 	}
 	check.verdict.Events = check.Summary.Events
-	handler, err := reader.Handlers().Get(check.Handler)
+	check.handler, err = reader.Handlers().Get(check.Handler)
 	if err != nil {
 		return nil, err
 	}
-	check.types = handler.Types()
-	check.table, err = reader.Table(ctx, handler)
+	check.table, err = reader.Table(ctx, check.handler)
 	if err != nil {
 		return nil, err
 	}
@@ -149,10 +148,13 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 		return err
 	}
 	if check.isComplete() && check.Summary.Events > 0 {
-		now.Vanished, err = vanishedType(ctx, tx, check.Replay, check.types, reader.Handlers())
+		now.Vanished, err = vanishedType(ctx, tx, check.Replay, check.handler.Types(), reader.Handlers())
 		if err != nil {
 			return err
 		}
+	}
+	if err := check.noteStatelessRows(ctx, tx); err != nil {
+		return err
 	}
 	verdict := nextVerdict(check.verdict, now.Findings)
 	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{

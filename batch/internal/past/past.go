@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/internal/scopesql"
+	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/ledger"
@@ -115,6 +116,12 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	}
 	if err := tx.QueryRow(ctx, hasPartsSQL).Scan(&common.ledgerHasParts); err != nil {
 		return r, err
+	}
+	if c.Table != nil && !c.Table.Folds() && !q.DigestsOnly {
+		common.findings, err = teamrows.OpenFindings(ctx, tx, c.Handler.Name())
+		if err != nil {
+			return r, err
+		}
 	}
 	ranges := common.splitInto(all, c.chooseWorkers(all))
 	if err := c.compareInParallel(ctx, tx, ranges); err != nil {

@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -33,6 +34,9 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 	}
 	if len(newest) == 0 {
 		return nil
+	}
+	if err := p.judgeRaised(ctx, tx, chunk, newest); err != nil {
+		return err
 	}
 	var events, deletions []*projection.Event
 	// Looping over the chunk instead of the map makes the sort below cheaper, because a chunk is often sorted by key
@@ -141,7 +145,8 @@ func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string
 }
 
 // countStateless counts the rows whose version comes from a stateless event, which is one for which the handler returns
-// no state. Such rows are not faults, because some consumers raise the row's version for every event.
+// no state. Such rows are not faults, because some consumers raise the row's version for every event. The raised rows
+// among them are left to [rangeWork.judgeRaised].
 func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
 	var keys []string
 	for i := range chunk {
@@ -153,10 +158,16 @@ func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []proje
 		return nil
 	}
 	versions, err := db.Pairs[string, int64](ctx, tx, p.Table.Versions, keys)
+	if err != nil {
+		return err
+	}
+	first, last := query.Bounds(p.within)
+	raised, err := p.rows.Raised(ctx, tx, p.findings.Between(first, last), keys)
 	for i := range chunk {
 		event := &chunk[i]
 		version, found := versions[event.Order]
-		if found && event.Fate == projection.Stateless && version == event.Version {
+		_, isRaised := raised[event.Order]
+		if found && event.Fate == projection.Stateless && version == event.Version && !isRaised {
 			p.countsOf(event).Omitted.Stateless++
 		}
 	}

@@ -56,9 +56,7 @@ func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope replay
 	}
 	// A row of version 0 is from before its consumer wrote versions, so nothing says which events it holds.
 	maps.DeleteFunc(expected, func(_ string, state *projection.Event) bool { return state.Version == 0 })
-	_, given := projection.GivenBy(r.Events.Table, expected)
-	differing, err := db.Collect(ctx, q, pgx.RowToStructByName[replay.DiffRow],
-		r.Events.Table.Wrong+" order by order_id", given...)
+	differing, err := r.compareWith(ctx, q, expected)
 	if err != nil || len(differing) == 0 {
 		return nil, err
 	}
@@ -76,6 +74,13 @@ func (r *Rows) WrongAtDueVersion(ctx context.Context, q db.Querier, scope replay
 		}
 	}
 	return wrong, err
+}
+
+// compareWith returns the rows that are missing or differ from the given states, sorted by key.
+func (r *Rows) compareWith(ctx context.Context, q db.Querier, states map[string]*projection.Event,
+) ([]replay.DiffRow, error) {
+	_, given := projection.GivenBy(r.Events.Table, states)
+	return db.Collect(ctx, q, pgx.RowToStructByName[replay.DiffRow], r.Events.Table.Wrong+" order by order_id", given...)
 }
 
 // dueVersionsSQL returns the due version of each row. No consumer is expected to process an event that was imported as

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/lag"
+	"reprise.dev/reprise/batch/internal/scopesql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -123,14 +124,70 @@ func (r *Rows) NoteWrongBehind(ctx context.Context, tx pgx.Tx, simulation replay
 		}
 		expected := map[string]any{}
 		for _, row := range wrong {
-			expected[row.OrderID] = map[string]any{
-				"Version": row.AfterVersion, "Measure": row.After, "State": row.AfterState, "Deleted": row.Deleted(),
-				"Lagged": lags[row.OrderID],
-			}
+			expected[row.OrderID] = expectationOf(row.DiffRow, *row.AfterVersion, lags[row.OrderID])
 		}
 		_, err = tx.Exec(ctx, noteExpectedSQL, pgx.StrictNamedArgs{
 			"simulation": simulation.ID, "keys": slices.Collect(maps.Keys(expected)), "expected": db.JSON(expected),
 		})
 		return err
 	})
+}
+
+// expectationOf returns the value of the column antes_esperado for a row that was compared with the state of a version.
+func expectationOf(row replay.DiffRow, version int64, lagged bool) map[string]any {
+	return map[string]any{
+		"Version": version, "Measure": row.After, "State": row.AfterState, "Deleted": row.Deleted(), "Lagged": lagged,
+	}
+}
+
+const positionsSQL = `select coalesce(lower(faixa), 0), coalesce(upper(faixa), 0) - 1 from reprocessamento where id = $1`
+
+var addRaisedSQL = `
+	insert into reprocessamento_diff (execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, antes_estado,
+		depois_estado, antes_esperado, instante)
+	select @simulation, event.pedido_id, raised."Before", raised."After", raised."Version", raised."Version",
+		nullif(raised."BeforeState", '')::jsonb, nullif(raised."AfterState", '')::jsonb, raised."Expected",
+		raised."Instant"
+	from jsonb_to_recordset(@rows::jsonb) raised("Position" bigint, "Before" bigint, "After" bigint, "Version" bigint,
+		"BeforeState" text, "AfterState" text, "Expected" jsonb, "Instant" bigint)
+	cross join lateral (select * from evento_arquivado where posicao = raised."Position" limit 1) event
+	where` + scopesql.HasEvent + `
+	-- The diff has the key already if a later event of the simulation gives it a state.
+	on conflict do nothing`
+
+// AddRaised adds the raised rows of open findings to the diff of a simulation, which has left them out as newer. So a
+// new check of the day reports them too, and an approval repairs them.
+func (r *Rows) AddRaised(ctx context.Context, tx pgx.Tx, simulation replay.Replay) error {
+	if r.Events.Table.Folds() {
+		return nil
+	}
+	findings, err := OpenFindings(ctx, tx, simulation.Handler)
+	if err != nil || len(findings) == 0 {
+		return err
+	}
+	var first, last int64
+	if err := tx.QueryRow(ctx, positionsSQL, simulation.ID).Scan(&first, &last); err != nil {
+		return err
+	}
+	raised, err := r.Raised(ctx, tx, findings.Between(first, last), nil)
+	if err != nil {
+		return err
+	}
+	wrong, err := r.CompareRaised(ctx, tx, raised)
+	if err != nil || len(wrong) == 0 {
+		return err
+	}
+	var rows []map[string]any
+	for _, row := range wrong {
+		state := raised[row.OrderID].State
+		rows = append(rows, map[string]any{
+			"Position": state.Position, "Instant": state.At.UnixMicro(), "Version": state.Version,
+			"Before": row.Before, "After": row.After,
+			"BeforeState": string(row.BeforeState), "AfterState": string(row.AfterState),
+			"Expected": expectationOf(row, raised[row.OrderID].StateVersion, false),
+		})
+	}
+	_, err = tx.Exec(ctx, addRaisedSQL,
+		scopesql.Args(simulation.Scope, pgx.StrictNamedArgs{"simulation": simulation.ID, "rows": db.JSON(rows)}))
+	return err
 }

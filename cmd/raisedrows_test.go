@@ -1,0 +1,190 @@
+package cmd
+
+import (
+	"testing"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/verify"
+)
+
+// These tests are about a consumer that raises a row's version for every event, also for one that gives no state.
+
+const (
+	idlePayload = `{"idle": true}`
+	idleRule    = `if .payload.idle then {skip: "idle"} else `
+)
+
+// newRaisingTeam has P-1 and P-2 with a fee of 500. Its handler has no effects, so only rows can differ.
+func newRaisingTeam(t *testing.T) *team {
+	t.Helper()
+	m := newTeam(t, "")
+	m.deploy(rowsOnly(feeRule + feeResult))
+	m.trade(3, 2)
+	return m
+}
+
+// raiseRow archives an event of a key, and gives its row the event's version without changing a value.
+func (m *team) raiseRow(key string, daysAgo int, payload string) {
+	m.t.Helper()
+	m.archiveNextWith(key, daysAgo, payload)
+	m.exec(`update fees set version = version + 1 where id = $1`, key)
+}
+
+// findWrongFee has a check find a fee of 99 in the row of P-1.
+func (m *team) findWrongFee() (day string) {
+	m.t.Helper()
+	m.exec(`update fees set fee = 99 where id = 'P-1'`)
+	day = m.check(3)
+	m.pass(status.Check)
+	return day
+}
+
+func (m *team) wantVersion(key string, want int) {
+	m.t.Helper()
+	if got := m.int(`select version from fees where id = $1`, key); got != want {
+		m.t.Errorf("%s has version %d, want %d", key, got, want)
+	}
+}
+
+func TestP16_Check_RaisedRowStaysWrong(t *testing.T) {
+	for name, c := range map[string]struct {
+		end func(m *team, day string)
+		fee int
+	}{
+		"an approval": {func(m *team, day string) { m.want(exitDone, "replay", "approve", day) }, 500},
+		"the approval of a later check": {func(m *team, day string) {
+			m.check(3)
+			m.pass(status.Check)
+			m.raiseRow("P-1", 1, idlePayload)
+			m.pass(status.Check)
+			m.want(exitDone, "replay", "approve", day+".2")
+		}, 500},
+		"an edit":     {func(m *team, _ string) { m.exec(`update fees set fee = 500`) }, 500},
+		"an override": {func(m *team, _ string) { m.want(exitDone, "override", "add", "P-1", "--note", "goodwill") }, 99},
+		"an event that gives a state": {func(m *team, _ string) { m.raiseRow("P-1", 1, `{"cents": 990}`) }, 99},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newRaisingTeam(t)
+			day := m.findWrongFee()
+			m.raiseRow("P-1", 2, idlePayload)
+			m.pass(status.Check)
+			m.wantVerified(1)
+
+			c.end(m, day)
+			m.pass()
+			m.wantVerified(0)
+			m.wantFee("P-1", c.fee)
+			m.wantVersion("P-1", m.int(`select max(versao) from evento_arquivado where pedido_id = 'P-1'`))
+		})
+	}
+}
+
+func TestP16_Check_RaisedIntegerRow(t *testing.T) {
+	m := newTeam(t, "")
+	m.configure(`{ fee = "", text = "" }`, `{ fee = "" }`)
+	m.exec(`alter table fees drop column text`)
+	m.deploy(idleRule + `{state: {fee: (.payload.cents / 10)}} end`)
+	m.trade(3, 2)
+	day := m.findWrongFee()
+	m.raiseRow("P-1", 3, idlePayload)
+	m.pass(status.Check) // The day has grown, so it is checked again.
+	m.wantVerified(1)
+	m.want(exitDone, "replay", "approve", day+".2", "--id", "repair")
+	m.pass()
+	m.wantFee("P-1", 500)
+
+	m.want(exitDone, "replay", "revert", "repair", "--confirm", "repair")
+	m.wantFee("P-1", 99)
+	m.pass(status.Check)
+}
+
+// The application may have changed the row for the event, so nothing shows that its value is wrong.
+func TestP16_OneAnswer_RowOfAnEventWithoutAState(t *testing.T) {
+	m := newRaisingTeam(t)
+	m.raiseRow("P-1", 3, idlePayload)
+	m.exec(`update fees set fee = 0 where id = 'P-1'`)
+	day := m.wantFaultyRows(0)
+	const named = "1 order whose last event gives no state"
+	m.answers("replay show "+day, exitDone, named)
+	m.answers("verify", exitDone, named)
+	m.replay("mend", "1:3", "--apply")
+	m.wantFee("P-1", 0)
+}
+
+func TestP16_OneAnswer_RaisedRowIsCompared(t *testing.T) {
+	m := newRaisingTeam(t)
+	day := m.findWrongFee()
+	m.raiseRow("P-1", 3, idlePayload)
+	m.pass(status.Check)
+	if omitted := m.verdict(day + ".2").Omits; omitted.Stateless != 0 {
+		t.Errorf("the check omits %+v, want no row", omitted)
+	}
+	if omitted := decode[verify.Report](t, m.run("verify", "--json").out).Comparison.Omitted; omitted.Stateless != 0 {
+		t.Errorf("verify omits %+v, want no row", omitted)
+	}
+
+	m.lagBehind(0)
+	m.pass(status.Check)
+	m.wantVerified(1)
+}
+
+func TestP23_Approval_LeavesARaisedRow(t *testing.T) {
+	for name, raise := range map[string]func(m *team){
+		"with a value that the approver has not seen": func(m *team) {
+			m.raiseRow("P-1", 2, idlePayload)
+			m.exec(`update fees set text = 'noted' where id = 'P-1'`)
+		},
+		"whose event is not archived": func(m *team) { m.exec(`update fees set version = 2 where id = 'P-1'`) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newRaisingTeam(t)
+			day := m.findWrongFee()
+			m.want(exitDone, "replay", "approve", day)
+			raise(m)
+			m.pass(status.Check)
+			m.wantFee("P-1", 99)
+		})
+	}
+}
+
+func TestP16_Check_AlteredRaisedRowIsCheckedAgain(t *testing.T) {
+	m := newRaisingTeam(t)
+	day := m.findWrongFee()
+	m.raiseRow("P-1", 2, idlePayload)
+	m.exec(`update fees set text = 'noted' where id = 'P-1'`)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", day+".2")
+	m.pass()
+	m.wantFee("P-1", 500)
+}
+
+func TestP21_Change_RaisedRowStaysInTheFinding(t *testing.T) {
+	for name, c := range map[string]struct {
+		decide func(m *team)
+		fee    int
+	}{
+		"a repair": {func(m *team) { m.want(exitDone, "replay", "approve", "change-2", "--accept", "change") }, 1000},
+		"a repair after a further deploy": {func(m *team) {
+			m.deploy(rowsOnly(doubledFee+feeResult) + " # a comment")
+			m.pass(status.Change)
+			m.want(exitDone, "replay", "approve", "change-3", "--accept", "change")
+		}, 1000},
+		"an acceptance": {func(m *team) { m.want(exitDone, "change", "accept", "--note", "meant") }, 500},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newRaisingTeam(t)
+			m.pass()
+			m.deploy(rowsOnly(doubledFee + feeResult))
+			m.pass(status.Change)
+			m.raiseRow("P-1", 0, idlePayload)
+			m.pass(status.Change)
+			m.wantChange(change.Open, 2)
+
+			c.decide(m)
+			m.pass()
+			m.wantFee("P-1", c.fee)
+			m.wantVersion("P-1", 2)
+		})
+	}
+}
