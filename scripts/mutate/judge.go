@@ -65,6 +65,14 @@ var judging = []mutant{
 		"(older.restante->>'OtherValue')::bigint > 0", "(older.restante->>'OtherValue')::bigint < 0",
 	},
 	{"judge: a verdict outlasts doubted code", judgeOutdates, " or present.duvidosa)", ")"},
+	{
+		"judge: doubted code follows undecided code", judgeOutdates,
+		"(present.duvidosa and present.numero > finder.numero))", "false)",
+	},
+	{
+		"judge: a row that stalled has a wrong column", judgeEarlier,
+		"where diff.antes_esperado is not null\n", "where diff.antes_esperado->'Lagged' = 'true'\n",
+	},
 	{"judge: old counts cover no verdict", judgeOutdates, "> day.comparado_em)", "> day.comparado_em and false)"},
 	{"judge: a covered day is checked again", judgeOutdates, "d.UnsettledSince == nil {", "false {"},
 	{"judge: a lost type is no other input", changeLikeness, " && !r.lacksTypes", ""},
@@ -106,7 +114,7 @@ var judging = []mutant{
 	},
 	{
 		"judge: a row keeps its decided values", judgeExpects,
-		"e.Value, e.Values, e.Delete = after.integer, after.values, after.absent", "_ = after",
+		"p.Value, p.Values, p.Delete = after.integer, after.values, after.absent", "_ = after",
 	},
 	{"judge: a correction keeps accepted values", judgeContents, "kept = append(kept, d.Member)", "_ = kept"},
 	{"judge: a text quotes no other number", judgeContents, "quotesOtherNumber ||", "(quotesOtherNumber && false) ||"},

@@ -122,7 +122,7 @@ const commands = "./cmd"
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	if slices.Contains(slices.Concat(changeFiles, judgeFiles, approvedFiles, eraseFiles, tableFiles), file) {
+	if slices.Contains(slices.Concat(changeFiles, judgeFiles, raisedFiles, approvedFiles, eraseFiles, tableFiles), file) {
 		return commands
 	}
 	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions}, file) ||
@@ -194,18 +194,22 @@ var likely = map[string]string{
 	judgeRewrites:    "TestP22_Accept_Rewrite",
 	judgeTypes:       "TestP16_VanishedType",
 	judgeRevisits:    "TestP16_Check_",
-	judgeEarlier:     "TestP22_Accept_Keeps|TestP22_Accept_Fault|TestP22_Accept_Lag|TestP22_Accept_Row",
+	judgeEarlier:     "TestP22_Accept_Keeps|TestP22_Accept_Fault|TestP22_Accept_Lag|TestP22_Accept_Row|TestP22_Accept_Edit",
 	judgeWaivers:     "TestP22_Accept_KeepsNoFaultBeside|TestP21_Change_AcknowledgedRows",
 	judgeDays:        "TestP21_Change_AcknowledgedRows",
 	judgeDayResults:  "TestP21_Change_AcknowledgedRowsDuring",
 	judgeCompares:    "TestP16_Check_Carried|TestP22_Accept_FaultOfARow|TestP16_OneAnswer_LagExcuses",
 	judgeCarries:     "TestP16_Check_Carried",
-	judgeRecords:     "TestP16_Check_OfABug",
+	judgeRecords:     "TestP16_Check_OfABug|TestP21_Change_Raised",
 	judgeBacking:     "TestP21_Change_Overruled",
-	judgeExpects:     "TestP22_Override",
+	judgeExpects:     "TestP22_Override|TestP21_Change_Raised",
 	judgeSweeps:      "TestP21_Change_DoubtHolds",
 	judgeResets:      "TestSourceReset_Keeps",
 	judgeOverrides:   "TestP22_Override_Second",
+	raisedRows:       "TestP16_Check_Raised|TestP21_Change_Raised",
+	raisedWrites:     "TestP23_Approval_LeavesARaised",
+	raisedCompares:   "TestP16_OneAnswer_Raised",
+	raisedVerdicts:   "TestP16_Check_RaisedRow|TestP16_Check_AlteredRaised|TestP16_OneAnswer_RowOfAnEvent",
 	approvedRows:     "TestP23_NoEdit|TestP23_EditAfter|TestP23_RowDoes",
 	approvedWrites:   "TestP23_EditAfter",
 	approvedProof:    "TestP23_RowDoes",
