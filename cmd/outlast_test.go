@@ -276,3 +276,21 @@ func TestP16_Check_OutlastsARollbackInDoubt(t *testing.T) {
 		t.Errorf("doubted code has closed the verdict about a wrong message: %+v", v)
 	}
 }
+
+// TestP16_Check_AfterARepairThatIsReverted: the day's newest check has seen only the repaired row.
+func TestP16_Check_AfterARepairThatIsReverted(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.exec(`update fees set fee = 99`)
+	day := m.check(3)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "queue", "--id", "repair", "--positions", "1:2", "--handler", "fees", "--apply")
+	m.pass()
+	m.want(exitDone, "replay", "delete", day)
+	m.check(3)
+	m.pass()
+	m.want(exitDone, "replay", "revert", "repair", "--confirm", "repair")
+	if found := m.pass(status.Check); m.verdict(found[0].Subject).Left.Wrong != 2 {
+		t.Errorf("want both rows wrong again: %+v", found)
+	}
+}

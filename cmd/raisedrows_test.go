@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"testing"
+	"time"
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/status"
@@ -60,8 +61,8 @@ func TestP16_Check_RaisedRowStaysWrong(t *testing.T) {
 			m.pass(status.Check)
 			m.want(exitDone, "replay", "approve", day+".2")
 		}, 500},
-		"an edit":     {func(m *team, _ string) { m.exec(`update fees set fee = 500`) }, 500},
-		"an override": {func(m *team, _ string) { m.want(exitDone, "override", "add", "P-1", "--note", "goodwill") }, 99},
+		"an edit":                     {func(m *team, _ string) { m.exec(`update fees set fee = 500`) }, 500},
+		"an override":                 {func(m *team, _ string) { m.want(exitDone, "override", "add", "P-1", "--note", "goodwill") }, 99},
 		"an event that gives a state": {func(m *team, _ string) { m.raiseRow("P-1", 1, `{"cents": 990}`) }, 99},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -129,34 +130,73 @@ func TestP16_OneAnswer_RaisedRowIsCompared(t *testing.T) {
 	m.wantVerified(1)
 }
 
-func TestP23_Approval_LeavesARaisedRow(t *testing.T) {
-	for name, raise := range map[string]func(m *team){
-		"with a value that the approver has not seen": func(m *team) {
-			m.raiseRow("P-1", 2, idlePayload)
-			m.exec(`update fees set text = 'noted' where id = 'P-1'`)
-		},
-		"whose event is not archived": func(m *team) { m.exec(`update fees set version = 2 where id = 'P-1'`) },
-	} {
+func TestP23_Approval_LeavesARaisedRowAheadOfTheArchive(t *testing.T) {
+	m := newRaisingTeam(t)
+	m.want(exitDone, "replay", "approve", m.findWrongFee())
+	m.exec(`update fees set version = 2 where id = 'P-1'`)
+	m.pass(status.Check)
+	m.wantFee("P-1", 99)
+}
+
+// The application may have changed the text for the event, so neither check has a reason to take that back.
+func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
+	for name, suffix := range map[string]string{"the first check": "", "a later check": ".2"} {
 		t.Run(name, func(t *testing.T) {
 			m := newRaisingTeam(t)
 			day := m.findWrongFee()
-			m.want(exitDone, "replay", "approve", day)
-			raise(m)
+			m.raiseRow("P-1", 2, idlePayload)
+			m.exec(`update fees set text = 'noted' where id = 'P-1'`)
+			if suffix != "" {
+				m.check(3)
+			}
 			m.pass(status.Check)
-			m.wantFee("P-1", 99)
+			if first := m.verdict(day + suffix).Left.First; first.Format(time.DateOnly) != m.date(3) {
+				t.Errorf("the verdict dates the fault %s, want the day of the row's state", first)
+			}
+			m.want(exitDone, "replay", "approve", day+suffix)
+			m.pass()
+			if kept := m.int(`select count(*) from fees where (id, fee, text) = ('P-1', 500, 'noted')`); kept != 1 {
+				t.Error("want the right fee beside the application's text")
+			}
 		})
 	}
 }
 
-func TestP16_Check_AlteredRaisedRowIsCheckedAgain(t *testing.T) {
+func TestP16_Check_NamesARaisedRowThatHasChanged(t *testing.T) {
 	m := newRaisingTeam(t)
 	day := m.findWrongFee()
 	m.raiseRow("P-1", 2, idlePayload)
-	m.exec(`update fees set text = 'noted' where id = 'P-1'`)
-	m.pass(status.Check)
-	m.want(exitDone, "replay", "approve", day+".2")
+	m.exec(`update fees set fee = 0 where id = 'P-1'`)
 	m.pass()
-	m.wantFee("P-1", 500)
+	m.answers("replay show "+day, exitDone, "1 wrong order that has changed beside an event without a state")
+}
+
+func TestP16_Check_RaisedRowComesBack(t *testing.T) {
+	for name, closeAndUndo := range map[string]func(m *team, day string){
+		"an acknowledgement": func(m *team, day string) {
+			m.want(exitDone, "replay", "acknowledge", day, "--note", "later")
+			m.check(3)
+		},
+		"a lifted override": func(m *team, _ string) {
+			m.want(exitDone, "override", "add", "P-1", "--note", "goodwill")
+			m.pass()
+			m.want(exitDone, "override", "lift", "override-1", "--note", "mistaken")
+		},
+		"a reverted repair": func(m *team, day string) {
+			m.want(exitDone, "replay", "approve", day, "--id", "repair")
+			m.pass()
+			m.want(exitDone, "replay", "revert", "repair", "--confirm", "repair")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newRaisingTeam(t)
+			day := m.findWrongFee()
+			m.raiseRow("P-1", 2, idlePayload)
+			closeAndUndo(m, day)
+			m.pass(status.Check)
+			m.wantVerified(1)
+		})
+	}
 }
 
 func TestP21_Change_RaisedRowStaysInTheFinding(t *testing.T) {
@@ -169,6 +209,13 @@ func TestP21_Change_RaisedRowStaysInTheFinding(t *testing.T) {
 			m.deploy(rowsOnly(doubledFee+feeResult) + " # a comment")
 			m.pass(status.Change)
 			m.want(exitDone, "replay", "approve", "change-3", "--accept", "change")
+		}, 1000},
+		"a repair after a revert": {func(m *team) {
+			m.want(exitDone, "replay", "approve", "change-2", "--accept", "change", "--id", "repair")
+			m.pass()
+			m.want(exitDone, "replay", "revert", "repair", "--confirm", "repair")
+			m.pass(status.Change)
+			m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
 		}, 1000},
 		"an acceptance": {func(m *team) { m.want(exitDone, "change", "accept", "--note", "meant") }, 500},
 	} {

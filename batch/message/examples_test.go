@@ -149,6 +149,7 @@ func examples() []Message {
 		OtherHandlers("a", "b"),
 		CodeBroken("h"), CodeComparing("h", 3, 31), CodeFirst("h"), CodeHarmless("h"), CodeDiffers("h", 3),
 		CodeUnproven("h"), ResultsUnproven(3), OmittedStateless(3), OmittedLost(3), RestartLive("bastion", 7),
+		OmitsChangedRows(3),
 		CodeDiffered("h", 3), Unbacked(), CodeInDoubt("h"), DoubtNotAccepted("h"), WaitsForCode("h"), StatesOther(3),
 		StatesBehind(3), MemberDiffers("text", 3), MemberSums("cents", 3, "1.50", "-15.00", "R$"), Example("P-1", "", "5"),
 		say(noResult, nil), Versions(3, at, at), Versions(1, at, at),

@@ -18,6 +18,7 @@ const (
 	omitsHandlers     Code = "omite-manipuladores"
 	omitsKinds        Code = "omite-tipos"
 	omitsDays         Code = "omite-dias"
+	omitsChangedRows  Code = "omite-linhas-alteradas"
 	weekday           Code = "dia-da-semana"
 	notCompared       Code = "nao-comparado"
 	emptyDay          Code = "dia-vazio"
@@ -48,6 +49,16 @@ var verdicts = catalogue{
 	statesAbsent: counts(
 		Words{"{n} order has no state", "{n} pedido está sem estado"},
 		Words{"{n} orders have no state", "{n} pedidos estão sem estado"},
+	),
+	omitsChangedRows: counts(
+		Words{
+			"{n} wrong order that has changed beside an event without a state",
+			"{n} pedido errado que mudou junto a um evento sem estado",
+		},
+		Words{
+			"{n} wrong orders that have changed beside events without a state",
+			"{n} pedidos errados que mudaram junto a eventos sem estado",
+		},
 	),
 	effectsUnwanted: counts(
 		Words{"{n} effect was sent that no event wants", "saiu {n} efeito que nenhum evento pede"},
@@ -127,6 +138,9 @@ func OmitsHandlers(names []string) Message {
 func OmitsKinds(names []string) Message {
 	return say(omitsKinds, Args{"nomes": strings.Join(names, ", ")})
 }
+
+// OmitsChangedRows counts the wrong rows that cannot be compared any more.
+func OmitsChangedRows(n int64) Message { return say(omitsChangedRows, Args{"n": n}) }
 
 // OmitsDays names the days of the week whose events no slot checks.
 func OmitsDays(days []time.Weekday) Message {

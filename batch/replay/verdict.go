@@ -51,6 +51,7 @@ type Omissions struct {
 	Days     []time.Weekday `json:",omitempty"` // whose events no slot checks
 
 	Stateless int64 `json:",omitempty"` // rows with the version of an event that gives no state
+	Changed   int64 `json:",omitempty"` // rows that were wrong, and have such a version and other values now
 }
 
 // Messages describes the omissions; o may be nil.
@@ -69,6 +70,9 @@ func (o *Omissions) Messages() (said []message.Message) {
 	}
 	if o.Stateless > 0 {
 		said = append(said, message.OmittedStateless(o.Stateless))
+	}
+	if o.Changed > 0 {
+		said = append(said, message.OmitsChangedRows(o.Changed))
 	}
 	return said
 }

@@ -174,7 +174,7 @@ func (s *Store) queueAgain(ctx context.Context, tx pgx.Tx, c Checks, q replay.Re
 
 const claimOutdatedSQL = `
 	update verificacao set refazer = false where execucao_id = $1 and removida_em is null and refazer
-	returning agenda, tolerancia, omitido - 'Kinds' - 'Stateless'`
+	returning agenda, tolerancia, omitido - '{Kinds,Stateless,Changed}'::text[]`
 
 // Recheck queues the day of an outdated check again, unless another runner has. It reports whether it did.
 func (s *Store) Recheck(ctx context.Context, id string) (queued bool, err error) {

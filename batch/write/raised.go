@@ -9,9 +9,10 @@ import (
 	"reprise.dev/reprise/batch/projection"
 )
 
-// An approved apply repairs a row that its simulation has shown as wrong, even if events without a state have raised the
-// row's version since. The row keeps that version. Only the handler can tell such events, and it must not run while rows
-// are locked. So a batch that is written at once rolls back if it has met such a row, and is then written stepwise.
+// An approved apply repairs the values that its simulation has shown as wrong, even if events without a state have
+// raised their row's version since. The row keeps that version. Only the handler can tell such events, and it must not
+// run while rows are locked. So a batch that is written at once rolls back if it has met such a row, and is then
+// written stepwise.
 
 const simulationSQL = `select coalesce((select simulacao_id from reprocessamento where id = $1), '')`
 
@@ -38,8 +39,8 @@ func (t *turn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*project
 	return err
 }
 
-// raiseStates gives the states of a batch's raised rows the versions of those rows. It leaves a row that has other
-// values than the approver has seen, and one that may hold an event which the archive lacks.
+// raiseStates gives the states of a batch's raised rows the versions of those rows. It leaves a row that may hold an
+// event which the archive lacks.
 func (t *turn) raiseStates(ctx context.Context, tx pgx.Tx, b *batch) error {
 	raised, err := t.rows.Raised(ctx, tx, t.approvedSimulations(), keysOf(b.keys))
 	for i, state := range b.states {
@@ -47,7 +48,7 @@ func (t *turn) raiseStates(ctx context.Context, tx pgx.Tx, b *batch) error {
 			continue
 		}
 		row, isRaised := raised[state.Order]
-		if isRaised && row.StateVersion == state.Version && row.IsAsShown && row.IsArchived {
+		if isRaised && row.StateVersion == state.Version && row.IsArchived {
 			b.states[i] = row.State
 		}
 	}

@@ -122,7 +122,8 @@ const commands = "./cmd"
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	if slices.Contains(slices.Concat(changeFiles, judgeFiles, raisedFiles, approvedFiles, eraseFiles, tableFiles), file) {
+	ofCommands := slices.Concat(changeFiles, judgeFiles, raisedFiles, approvedFiles, eraseFiles, tableFiles)
+	if slices.Contains(ofCommands, file) {
 		return commands
 	}
 	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions}, file) ||
@@ -206,10 +207,11 @@ var likely = map[string]string{
 	judgeSweeps:      "TestP21_Change_DoubtHolds",
 	judgeResets:      "TestSourceReset_Keeps",
 	judgeOverrides:   "TestP22_Override_Second",
-	raisedRows:       "TestP16_Check_Raised|TestP21_Change_Raised",
+	raisedRows:       "TestP16_Check_RaisedRowStays|TestP16_Check_NamesARaised|TestP23_Approval_KeepsOther",
+	raisedEvidence:   "TestP16_Check_RaisedRowComes|TestP21_Change_Raised",
 	raisedWrites:     "TestP23_Approval_LeavesARaised",
 	raisedCompares:   "TestP16_OneAnswer_Raised",
-	raisedVerdicts:   "TestP16_Check_RaisedRow|TestP16_Check_AlteredRaised|TestP16_OneAnswer_RowOfAnEvent",
+	raisedVerdicts:   "TestP16_OneAnswer_RowOfAnEvent",
 	approvedRows:     "TestP23_NoEdit|TestP23_EditAfter|TestP23_RowDoes",
 	approvedWrites:   "TestP23_EditAfter",
 	approvedProof:    "TestP23_RowDoes",

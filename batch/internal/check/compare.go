@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/lag"
+	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -33,8 +34,9 @@ const lackedDueEventSQL = `
 
 var compareSQL = template.Must(template.New("compare").
 	Funcs(template.FuncMap{
-		"lagCovers":      func() string { return lag.CoversSQL },
-		"lackedDueEvent": func() string { return lackedDueEventSQL },
+		"lagCovers":       func() string { return lag.CoversSQL },
+		"comparedVersion": func() string { return teamrows.ComparedVersionSQL },
+		"lackedDueEvent":  func() string { return lackedDueEventSQL },
 	}).
 	Parse(compareText + `{{define "carried"}}` + carriedText + `{{end}}`))
 
@@ -52,6 +54,8 @@ type checkComparison struct {
 	countedRows []int64
 	// absentRows has the rows of a fold that the table lacks, likewise.
 	absentRows []int64
+	// changedRows counts the wrong rows that have changed beside events without a state, and so cannot be compared.
+	changedRows int64
 	// hasEffectLists says that the simulation's lists of effects are still stored.
 	hasEffectLists bool
 	// wasReplayed says that an apply has processed the check's whole time window since the check was queued. An apply
@@ -69,11 +73,12 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 	if err != nil {
 		return now, err
 	}
-	raised, err := c.readRaisedKeys(ctx, tx)
+	var raisedKeys []string
+	raisedKeys, now.changedRows, err = c.readRaisedKeys(ctx, tx)
 	if err != nil {
 		return now, err
 	}
-	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse, raised)).Scan(&now.Findings, &now.Lag, &now.Amount,
+	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse, raisedKeys)).Scan(&now.Findings, &now.Lag, &now.Amount,
 		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
 		&now.countedRows, &now.absentRows, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {
@@ -105,7 +110,7 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 	return now, err
 }
 
-func (c *endedCheck) compareArgs(excuse lag.Excuse, raised raisedKeys) pgx.NamedArgs {
+func (c *endedCheck) compareArgs(excuse lag.Excuse, raisedKeys []string) pgx.NamedArgs {
 	ifWritten := []string{}
 	sends := map[string]any{}
 	for kind, rule := range c.Rules {
@@ -119,7 +124,7 @@ func (c *endedCheck) compareArgs(excuse lag.Excuse, raised raisedKeys) pgx.Named
 	args := pgx.NamedArgs{
 		"id": c.ID, "handler": c.Handler, "queued": c.CreatedAt, "if_written": ifWritten, "sends": db.JSON(sends),
 		"corrections": slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(c.Rules))),
-		"raised_keys": raised.all, "altered_keys": raised.altered,
+		"raised_keys": raisedKeys,
 	}
 	// An earlier release did not list the rows that it counted, so each wrong row of its open verdict may be one.
 	args["counts_all_rows"] = c.isFirstJudgement() || (c.countedRows == nil && c.verdict.Open())

@@ -120,11 +120,10 @@ with simulation as materialized (
                 and not behind.still_counts)
             -- The row has gone since. Only a new simulation can tell whether a later event has deleted it.
             or (stored.{{.Version}} is null and diff.antes_versao is not null)
-            or diff.pedido_id = any(@altered_keys::text[])
     from differing diff
     left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored on true
     left join lateral (
-        select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event on true
+        select * from evento_arquivado where pedido_id = diff.pedido_id and versao = {{comparedVersion}} limit 1) event on true
     -- The row of a fold was counted as behind, and has caught up with other values. They may be those of newly deployed
     -- code, or may have a fault in them, so the row counts as before until the deploy is decided.
     cross join lateral (

@@ -47,8 +47,7 @@ const (
 			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows,
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
-			omitido = case when @suppressed::text[] is null then omitido
-				else coalesce(omitido, '{}') || jsonb_build_object('Kinds', @suppressed::text[]) end,
+			omitido = nullif((coalesce(omitido, '{}') - 'Changed') || @omitted::jsonb, '{}'),
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
 			aberta_em = case when @state = 'aberta' and estado <> @state then clock_timestamp() else aberta_em end,
 			-- The column relatar says that people have yet to be notified. They are notified when the verdict opens.
@@ -160,7 +159,8 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{
 		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
 		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
-		"suppressed": check.suppressedKinds(), "unlisted": now.hasUnlistedFaults,
+		"omitted":      db.JSON(replay.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}),
+		"unlisted":     now.hasUnlistedFaults,
 		"counted_rows": now.countedRows, "absent_rows": now.absentRows, "unknown": now.hasUnknownRows,
 	})
 	args := pgx.StrictNamedArgs{"faults": faultNames(), "check": id}

@@ -3,6 +3,8 @@ package check
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,28 +16,17 @@ import (
 // This file deals with rows that have the version of an event without a state. Package teamrows says which of them are
 // compared, as raised rows. The verdict names the others.
 
-// raisedKeys are the keys of a check's raised rows.
-type raisedKeys struct {
-	all []string
-	// altered are those whose rows have other values than the simulation shows, so that its approval would leave them.
-	altered []string
-}
-
 func (c *endedCheck) hasPlainTable() bool { return c.table != nil && !c.table.Folds() }
 
-func (c *endedCheck) readRaisedKeys(ctx context.Context, tx pgx.Tx) (keys raisedKeys, err error) {
+// readRaisedKeys returns the keys of the check's raised rows. It also counts the wrong rows that cannot be compared
+// any more.
+func (c *endedCheck) readRaisedKeys(ctx context.Context, tx pgx.Tx) (keys []string, changedRows int64, err error) {
 	if !c.hasPlainTable() || c.Summary.Changed == 0 {
-		return keys, nil
+		return nil, 0, nil
 	}
 	rows := teamrows.Rows{Events: projection.NewReader(c.handler, c.table)}
-	raised, err := rows.Raised(ctx, tx, []string{c.ID}, nil)
-	for key, row := range raised {
-		keys.all = append(keys.all, key)
-		if !row.IsAsShown {
-			keys.altered = append(keys.altered, key)
-		}
-	}
-	return keys, err
+	raised, changedRows, err := rows.RaisedOrChanged(ctx, tx, c.ID)
+	return slices.Collect(maps.Keys(raised)), changedRows, err
 }
 
 // noteStatelessRowsSQL is a format string for the table's name, its join with an event, and its version column.

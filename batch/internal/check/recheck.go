@@ -90,7 +90,14 @@ const recheckAfterOverrideSQL = `
 			where kept.excecao = @override and kept.efeitos is not null
 				-- Lifting an override affects the key's events from the overridden version onward. If the override also
 				-- covered sent effects, lifting it affects the earlier events too.
-				and (decision.suspensa_em is null or event.versao >= kept.versao or kept.efeitos <> '{}')
+				and (decision.suspensa_em is null or event.versao >= kept.versao or kept.efeitos <> '{}'
+					-- The state of a raised row comes from an earlier event, whose day has had a finding about the row.
+					or exists (
+						select from verificacao finding, lateral (select * from reprocessamento_diff
+							where execucao_id = finding.execucao_id and pedido_id = kept.chave offset 0) diff
+						where (finding.agenda, finding.dia) = (verdict.agenda, verdict.dia)
+							and finding.aberta_em is not null and (diff.antes_estado @> kept.valores) is not false
+							and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)))
 				and event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate)`
 
 // AfterOverride marks the days that an override affects for a new check. Call it when the override comes into force or
@@ -110,6 +117,16 @@ const recheckAfterEditSQL = `
 		and estado <> 'substituida'
 		and exists (select from reprocessamento_falha
 			where execucao_id = @apply and motivo_msg->>'codigo' = @edited_code::text)`
+
+// recheckAfterRevertSQL marks the days of a reverted apply for a new check, if their checks ran after the apply had
+// begun. Such a simulation has seen the apply's values, so it does not list the faults that the revert brings back.
+const recheckAfterRevertSQL = `
+	update verificacao verdict set refazer = true
+	from reprocessamento apply, reprocessamento simulation
+	where apply.id = @apply and apply.revertido_em is not null and not apply.revertendo
+		and simulation.manipulador = apply.manipulador and simulation.faixa && apply.faixa
+		and coalesce(simulation.terminado_em, 'infinity') > apply.criado_em
+		and verdict.execucao_id = simulation.id and verdict.removida_em is null and verdict.estado <> 'substituida'`
 
 // watchedChecksSQL returns the checks that may have to be repeated. Only the newest check of each day is considered.
 // That check is returned if it is marked as outdated, or if the day's events are due to be counted again.

@@ -73,7 +73,7 @@ const replaceByLaterCheckSQL = `
 				select * from mudanca where manipulador = older_run.manipulador and vista_em <= older_run.planejado_em
 				order by numero desc limit 1) finder
 			where present.manipulador = older_run.manipulador and present.substituida_em is null
-				-- Faults that undecided code has found may be false. They still outlast a further deploy that is in doubt.
+				-- Faults that undecided code has found may be false, but a further deploy in doubt cannot show that.
 				and (finder.estado not` + isUndecidedSQL + ` or (present.duvidosa and present.numero > finder.numero))
 				-- If the older verdict reports wrong values, it stays open until the latest deploy's finding closes. A
 				-- check with the new code could not tell those wrong values from the values that the deploy changed.

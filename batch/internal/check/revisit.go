@@ -97,5 +97,8 @@ func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply stri
 	if _, err := tx.Exec(ctx, recheckAfterEditSQL, args); err != nil {
 		return fmt.Errorf("the verdict that %s was to repair: %w", apply, err)
 	}
+	if _, err := tx.Exec(ctx, recheckAfterRevertSQL, pgx.StrictNamedArgs{"apply": apply}); err != nil {
+		return fmt.Errorf("the verdicts that the revert of %s outdates: %w", apply, err)
+	}
 	return nil
 }

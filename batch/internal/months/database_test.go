@@ -32,8 +32,8 @@ const rememberStartSQL = `
 			execute format('select json_agg(stored) from %s stored', relation) into stored_rows;
 			insert into months.reset_statement values (format('delete from %s;', relation) || case
 				when stored_rows is null then ''
-				else format('insert into %1$s overriding system value select * from json_populate_recordset(null::%1$s, %2$L);',
-					relation, stored_rows) end);
+				else format('insert into %1$s overriding system value
+					select * from json_populate_recordset(null::%1$s, %2$L);', relation, stored_rows) end);
 		end loop;
 		insert into months.reset_statement
 		select format('select setval(%L, %s, %L);', format('%I.%I', schemaname, sequencename),

@@ -118,7 +118,7 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 		return r, err
 	}
 	if c.Table != nil && !c.Table.Folds() && !q.DigestsOnly {
-		common.findings, err = teamrows.OpenFindings(ctx, tx, c.Handler.Name())
+		common.unrepaired, err = teamrows.ReadUnrepaired(ctx, tx, c.Handler.Name(), common.within, all.First, all.Last)
 		if err != nil {
 			return r, err
 		}

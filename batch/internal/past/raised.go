@@ -11,12 +11,12 @@ import (
 	"reprise.dev/reprise/batch/projection"
 )
 
-// judgeRaised compares the raised rows whose states come from a chunk. It removes their keys from newest, unless a later
-// event of the chunk waits for the consumer. Package teamrows says what a raised row is.
+// judgeRaised compares the raised rows whose states come from a chunk. It removes their keys from newest, unless a
+// later event of the chunk waits for the consumer. Package teamrows says what a raised row is.
 func (p *rangeWork) judgeRaised(ctx context.Context, tx pgx.Tx, chunk []projection.Event,
 	newest map[string]*projection.Event,
 ) error {
-	simulations := p.findings.Between(chunk[0].Position, chunk[len(chunk)-1].Position)
+	simulations := p.unrepaired.Between(chunk[0].Position, chunk[len(chunk)-1].Position)
 	if len(simulations) == 0 {
 		return nil
 	}
@@ -35,8 +35,8 @@ func (p *rangeWork) judgeRaised(ctx context.Context, tx pgx.Tx, chunk []projecti
 	for key, row := range raised {
 		// A row that lacks a later state without an excuse is counted for that state, and must not count twice.
 		lacksLaterState := later[key] != nil && !p.isLag(later[key])
-		_, isInChunk := slices.BinarySearchFunc(chunk, row.State.Position, func(e projection.Event, position int64) int {
-			return cmp.Compare(e.Position, position)
+		_, isInChunk := slices.BinarySearchFunc(chunk, *row.State, func(a, b projection.Event) int {
+			return cmp.Compare(a.Position, b.Position)
 		})
 		switch {
 		case !isInChunk || lacksLaterState:

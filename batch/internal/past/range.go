@@ -31,8 +31,8 @@ type rangeWork struct {
 
 	within replay.Scope
 	excuse lag.Excuse
-	// findings may show that a row was wrong before its version was raised. A fold needs none.
-	findings teamrows.Findings
+	// unrepaired may show that a row was wrong before its version was raised. A fold needs none.
+	unrepaired teamrows.Unrepaired
 	// ledgerHasParts says that at least one effect in the ledger has a part, as a correction does. If it is false, the
 	// query for such effects is skipped.
 	ledgerHasParts bool

@@ -162,7 +162,7 @@ func (p *rangeWork) countStateless(ctx context.Context, tx pgx.Tx, chunk []proje
 		return err
 	}
 	first, last := query.Bounds(p.within)
-	raised, err := p.rows.Raised(ctx, tx, p.findings.Between(first, last), keys)
+	raised, err := p.rows.Raised(ctx, tx, p.unrepaired.Between(first, last), keys)
 	for i := range chunk {
 		event := &chunk[i]
 		version, found := versions[event.Order]

@@ -140,7 +140,8 @@ func expectationOf(row replay.DiffRow, version int64, lagged bool) map[string]an
 	}
 }
 
-const positionsSQL = `select coalesce(lower(faixa), 0), coalesce(upper(faixa), 0) - 1 from reprocessamento where id = $1`
+const positionsSQL = `
+	select coalesce(lower(faixa), 0), coalesce(upper(faixa), 0) - 1 from reprocessamento where id = $1`
 
 var addRaisedSQL = `
 	insert into reprocessamento_diff (execucao_id, pedido_id, antes, depois, antes_versao, depois_versao, antes_estado,
@@ -155,21 +156,21 @@ var addRaisedSQL = `
 	-- The diff has the key already if a later event of the simulation gives it a state.
 	on conflict do nothing`
 
-// AddRaised adds the raised rows of open findings to the diff of a simulation, which has left them out as newer. So a
-// new check of the day reports them too, and an approval repairs them.
+// AddRaised adds the raised rows to the diff of a simulation, which has left them out as newer. So a new check of the
+// day reports them too, and an approval repairs them.
 func (r *Rows) AddRaised(ctx context.Context, tx pgx.Tx, simulation replay.Replay) error {
 	if r.Events.Table.Folds() {
 		return nil
-	}
-	findings, err := OpenFindings(ctx, tx, simulation.Handler)
-	if err != nil || len(findings) == 0 {
-		return err
 	}
 	var first, last int64
 	if err := tx.QueryRow(ctx, positionsSQL, simulation.ID).Scan(&first, &last); err != nil {
 		return err
 	}
-	raised, err := r.Raised(ctx, tx, findings.Between(first, last), nil)
+	unrepaired, err := ReadUnrepaired(ctx, tx, simulation.Handler, simulation.Scope, first, last)
+	if err != nil {
+		return err
+	}
+	raised, err := r.Raised(ctx, tx, unrepaired.Between(first, last), nil)
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package teamrows
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"math"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -19,9 +21,9 @@ import (
 // Some consumers raise a row's version for every event, also for one that gives no state. Without a fold, such a row is
 // normally not compared: the application may have changed it for that event, in a way that the handler does not know.
 //
-// That doubt does not apply to a value that was wrong before. For example, a check finds a fee of 99 at version 1, where
-// 500 is right. A note on the order raises the row to version 2, and the fee is still 99. The row is then a raised row,
-// and is compared at version 2 with the state of version 1.
+// That doubt does not apply to a value that was wrong before. For example, a check finds a fee of 99 at version 1,
+// where 500 is right. A note on the order raises the row to version 2, and the fee is still 99. The row is then a
+// raised row. Its fee is compared with the state of version 1, and its other columns are taken as they are.
 
 // RaisedRow is a row that has kept a wrong value while events without a state have raised its version.
 type RaisedRow struct {
@@ -29,97 +31,177 @@ type RaisedRow struct {
 	State *projection.Event
 	// StateVersion is the version of that event.
 	StateVersion int64
-	// IsAsShown says that a simulation shows the row with exactly the values that it has now.
-	IsAsShown bool
 	// IsArchived says that the archive has the event of the row's version. Otherwise that event may yet give a state.
 	IsArchived bool
 }
 
-// suspectsSQL finds the rows that have a later version than the state with which a simulation compared them, and still
-// have a value that it found wrong. The template's value is the handler's state table.
-var suspectsSQL = template.Must(template.New("suspects").Parse(`
-	select diff.pedido_id as key, max(compared.version) as state_version, stored.{{.Version}} as stored_version,
-		bool_or({{if .Integer}}true{{else}}{{.ImageStored "stored"}} = diff.antes_estado{{end}}) as is_as_shown,
+// ComparedVersionSQL is the version of the state with which a simulation has compared the row "diff". It is below the
+// row's own version if the simulation shows a raised row.
+const ComparedVersionSQL = `
+	(case when (diff.antes_esperado->'Version')::bigint < diff.antes_versao
+		then (diff.antes_esperado->'Version')::bigint else diff.depois_versao end)`
+
+// movedRowsSQL finds the wrong rows of some simulations that have a later version now than the state with which they
+// were compared. The template's value is the handler's state table.
+var movedRowsSQL = template.Must(template.New("moved").Parse(`
+	select diff.pedido_id as key, ` + ComparedVersionSQL + ` as state_version, stored.{{.Version}} as stored_version,
+		present.image, kept.columns as kept_columns,
 		exists (select from evento_arquivado where pedido_id = diff.pedido_id and versao = stored.{{.Version}} offset 0)
 			as is_archived
 	from reprocessamento_diff diff
-	-- The simulation may have shown the row as a raised row already.
-	cross join lateral (select case when (diff.antes_esperado->'Version')::bigint < diff.antes_versao
-		then (diff.antes_esperado->'Version')::bigint else diff.depois_versao end as version) compared
 	cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
-	where diff.execucao_id = any(@simulations::text[]) and (@keys::text[] is null or diff.pedido_id = any(@keys::text[]))
+	cross join lateral (select {{.ImageStored "stored"}} as image) present
+	cross join lateral (select array(
+		{{- if .Integer}}
+		select @any_column::text where {{.Stored "stored"}} = diff.antes
+		{{- else}}
+		select shown.key from jsonb_each(diff.antes_estado) shown
+		where shown.value is distinct from diff.depois_estado->shown.key and shown.value = present.image->shown.key
+		{{- end}}) as columns) kept
+	where diff.execucao_id = any(@simulations::text[])
+		and (@keys::text[] is null or diff.pedido_id = any(@keys::text[]))
 		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
-		and stored.{{.Version}} > compared.version and
-		{{- if .Integer}} {{.Stored "stored"}} = diff.antes
+		and stored.{{.Version}} > ` + ComparedVersionSQL + `
+		-- The row has kept a wrong value, or its wrong values have changed into others that are not the expected ones.
+		and (kept.columns <> '{}' or (@with_changed::boolean and stored.{{.Version}} > diff.depois_versao and
+		{{- if .Integer}} {{.Stored "stored"}} <> diff.depois
 		{{- else}} exists (
 			select from jsonb_each(diff.antes_estado) shown
-			where shown.value is distinct from diff.depois_estado->shown.key
-				and shown.value = {{.ImageStored "stored"}}->shown.key)
-		{{- end}}
-	group by diff.pedido_id, stored.{{.Version}}`))
+			where shown.value <> diff.depois_estado->shown.key
+				and present.image->shown.key <> diff.depois_estado->shown.key)
+		{{- end}}))
+	order by state_version`))
 
-// suspectRow is a raised row, unless one of its later events gives a state.
-type suspectRow struct {
+// movedRow is a raised row if it has kept a wrong value, and none of its later events gives a state.
+type movedRow struct {
 	Key                         string
 	StateVersion, StoredVersion int64
-	IsAsShown, IsArchived       bool
+	Image                       map[string]json.RawMessage
+	KeptColumns                 []string
+	IsArchived                  bool
 }
 
-func (r *Rows) readSuspects(ctx context.Context, q db.Querier, simulations, keys []string) ([]suspectRow, error) {
-	hasNoKeys := keys != nil && len(keys) == 0
-	if len(simulations) == 0 || hasNoKeys || r.Events.Table.Folds() {
+// movedRowsQuery selects moved rows. Nil keys stand for all keys.
+type movedRowsQuery struct {
+	simulations, keys []string
+	// withChanged asks also for the rows that have kept none of their wrong values.
+	withChanged bool
+}
+
+func (r *Rows) readMovedRows(ctx context.Context, q db.Querier, wanted movedRowsQuery) (map[string]movedRow, error) {
+	hasNoKeys := wanted.keys != nil && len(wanted.keys) == 0
+	if len(wanted.simulations) == 0 || hasNoKeys || r.Events.Table.Folds() {
 		return nil, nil
 	}
 	var sql strings.Builder
-	if err := suspectsSQL.Execute(&sql, r.Events.Table); err != nil {
+	if err := movedRowsSQL.Execute(&sql, r.Events.Table); err != nil {
 		return nil, err
 	}
-	suspects, err := db.Collect(ctx, q, pgx.RowToStructByName[suspectRow], sql.String(),
-		pgx.NamedArgs{"simulations": simulations, "keys": keys})
+	shown, err := db.Collect(ctx, q, pgx.RowToStructByName[movedRow], sql.String(), pgx.NamedArgs{
+		"simulations": wanted.simulations, "keys": wanted.keys, "with_changed": wanted.withChanged,
+		"any_column": change.Any,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("wrong rows that have moved on: %w", err)
 	}
-	return suspects, nil
+	// Several simulations may show a row. Those with its newest state count, and they come last.
+	moved := map[string]movedRow{}
+	for _, row := range shown {
+		if earlier := moved[row.Key]; earlier.StateVersion == row.StateVersion {
+			row.KeptColumns = append(row.KeptColumns, earlier.KeptColumns...)
+		}
+		moved[row.Key] = row
+	}
+	return moved, nil
 }
 
 // MayBeRaised reports whether [Rows.Raised] may find a row. Unlike that method, it does not call the handler.
 func (r *Rows) MayBeRaised(ctx context.Context, q db.Querier, simulations, keys []string) (bool, error) {
-	suspects, err := r.readSuspects(ctx, q, simulations, keys)
-	return len(suspects) > 0, err
+	moved, err := r.readMovedRows(ctx, q, movedRowsQuery{simulations: simulations, keys: keys})
+	return len(moved) > 0, err
 }
 
 // Raised returns the raised rows among those that some simulations have found wrong. Nil keys stand for all keys.
 func (r *Rows) Raised(ctx context.Context, q db.Querier, simulations, keys []string) (map[string]RaisedRow, error) {
-	suspects, err := r.readSuspects(ctx, q, simulations, keys)
+	raised, _, err := r.findRaised(ctx, q, movedRowsQuery{simulations: simulations, keys: keys})
+	return raised, err
+}
+
+// RaisedOrChanged is [Rows.Raised] for all rows of one simulation. It also counts the wrong rows that cannot be
+// compared any more, because their wrong values have changed while events without a state raised their versions.
+func (r *Rows) RaisedOrChanged(ctx context.Context, q db.Querier, simulation string) (
+	raised map[string]RaisedRow, changed int64, err error,
+) {
+	return r.findRaised(ctx, q, movedRowsQuery{simulations: []string{simulation}, withChanged: true})
+}
+
+func (r *Rows) findRaised(ctx context.Context, q db.Querier, wanted movedRowsQuery) (
+	raised map[string]RaisedRow, changed int64, err error,
+) {
+	moved, err := r.readMovedRows(ctx, q, wanted)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
+	}
+	raised = map[string]RaisedRow{}
+	for keys := range slices.Chunk(slices.Collect(maps.Keys(moved)), foldedAtOnce) {
+		states, err := r.lastStates(ctx, q, moved, keys)
+		if err != nil {
+			return nil, 0, err
+		}
+		for key, state := range states {
+			row := moved[key]
+			if r.keepOtherColumns(state, row) {
+				raised[key] = RaisedRow{state, row.StateVersion, row.IsArchived}
+			} else if row.IsArchived {
+				changed++
+			}
+		}
+	}
+	return raised, changed, nil
+}
+
+// lastStates returns the states with which some moved rows were compared, at the present versions of the rows. It
+// leaves out a row to which a later event has given another state.
+func (r *Rows) lastStates(ctx context.Context, q db.Querier, moved map[string]movedRow, keys []string,
+) (map[string]*projection.Event, error) {
+	spans := map[string]versionSpan{}
+	for _, key := range keys {
+		spans[key] = versionSpan{above: moved[key].StateVersion - 1, below: moved[key].StoredVersion + 1}
 	}
 	// An event on which the handler fails, or whose payload is purged, may have given a state.
 	mayGiveState := func(e *projection.Event) bool { return e.Leads() || e.Fate == projection.Poison }
-	raised := map[string]RaisedRow{}
-	for page := range slices.Chunk(suspects, foldedAtOnce) {
-		spans := map[string]versionSpan{}
-		for _, row := range page {
-			spans[row.Key] = versionSpan{above: row.StateVersion - 1, below: row.StoredVersion + 1}
-		}
-		newest, err := r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
-		if err != nil {
-			return nil, err
-		}
-		versions := map[*projection.Event]int64{}
-		for _, row := range page {
-			state := newest[row.Key]
-			if state != nil && state.Version == row.StateVersion {
-				versions[state] = row.StoredVersion
-				raised[row.Key] = RaisedRow{state, row.StateVersion, row.IsAsShown, row.IsArchived}
-			}
-		}
-		if err := r.Events.Raise(ctx, q, versions); err != nil {
-			return nil, err
-		}
+	states, err := r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
+	if err != nil {
+		return nil, err
 	}
-	maps.DeleteFunc(raised, func(_ string, row RaisedRow) bool { return !row.State.Leads() })
-	return raised, nil
+	maps.DeleteFunc(states, func(key string, state *projection.Event) bool {
+		return state.Version != moved[key].StateVersion
+	})
+	versions := map[*projection.Event]int64{}
+	for key, state := range states {
+		versions[state] = moved[key].StoredVersion
+	}
+	return states, r.Events.Raise(ctx, q, versions)
+}
+
+// keepOtherColumns gives a state the row's own values, except in the columns that have kept a wrong value. It reports
+// whether the state can then be compared with the row. A row is deleted only if none of its values has changed.
+func (r *Rows) keepOtherColumns(state *projection.Event, row movedRow) (isComparable bool) {
+	others := maps.Clone(row.Image)
+	maps.DeleteFunc(others, func(column string, _ json.RawMessage) bool {
+		return slices.Contains(row.KeptColumns, column) || slices.Contains(row.KeptColumns, change.Any)
+	})
+	switch {
+	case len(row.KeptColumns) == 0 || !state.Leads():
+		return false
+	case state.Delete:
+		return len(others) == 0
+	}
+	object, err := json.Marshal(others)
+	if err == nil {
+		state.Value, state.Values, err = r.Events.Table.Overlay(state.Value, state.Values, object)
+	}
+	return err == nil
 }
 
 // CompareRaised returns those raised rows that differ from their expected states, sorted by key.
@@ -132,42 +214,4 @@ func (r *Rows) CompareRaised(ctx context.Context, q db.Querier, raised map[strin
 		states[key] = row.State
 	}
 	return r.compareWith(ctx, q, states)
-}
-
-// Finding is the simulation of an open finding that shows wrong rows.
-type Finding struct {
-	Simulation string
-	// First and Last are the lowest and the highest position of its events.
-	First, Last int64
-}
-
-// Findings are the evidence from which [Rows.Raised] knows that a value was wrong before its row was raised.
-type Findings []Finding
-
-const openFindingsSQL = `
-	select simulation.id as simulation, lower(simulation.faixa) as first, upper(simulation.faixa) - 1 as last
-	from (select execucao_id from verificacao where vigiada and estado = 'aberta'
-		union
-		select execucao_id from mudanca where manipulador = @handler and estado = 'aberta') finding
-	cross join lateral (select * from reprocessamento where id = finding.execucao_id limit 1) simulation
-	where simulation.manipulador = @handler and (simulation.resumo->>'Changed')::bigint > 0`
-
-// OpenFindings reads the findings of a handler's checks and deploys.
-func OpenFindings(ctx context.Context, q db.Querier, handler string) (Findings, error) {
-	findings, err := db.Collect(ctx, q, pgx.RowToStructByName[Finding], openFindingsSQL,
-		pgx.StrictNamedArgs{"handler": handler})
-	if err != nil {
-		return nil, fmt.Errorf("open findings of %s: %w", handler, err)
-	}
-	return findings, nil
-}
-
-// Between returns the simulations that may have events between two positions, both included.
-func (f Findings) Between(first, last int64) (simulations []string) {
-	for _, finding := range f {
-		if finding.First <= last && finding.Last >= first {
-			simulations = append(simulations, finding.Simulation)
-		}
-	}
-	return simulations
 }

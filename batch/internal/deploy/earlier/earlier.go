@@ -64,7 +64,7 @@ const (
 	wrongColumnsSQL = `
 		select distinct coalesce(member.key, '*')
 		from reprocessamento_diff diff
-		-- A row that was behind was compared at its due version. A row that did not lag was compared with its last event.
+		-- A row that was behind was compared at its due version, and unless it lagged, with its last event too.
 		cross join lateral (
 			select diff.antes_esperado->'State' as state, (diff.antes_esperado->'Measure')::bigint as measure
 			where diff.antes_esperado is not null
