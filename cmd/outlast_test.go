@@ -294,3 +294,18 @@ func TestP16_Check_AfterARepairThatIsReverted(t *testing.T) {
 		t.Errorf("want both rows wrong again: %+v", found)
 	}
 }
+
+// TestP22_Accept_FaultOfAnErasedKey: nobody can tell any more in which member the erased message was wrong, and no
+// acceptance can keep that value.
+func TestP22_Accept_FaultOfAnErasedKey(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(feeText + feeResult)
+	m.trade(3, 2)
+	m.deploy(feeRule + feeResult)
+	m.check(3)
+	m.pass(status.Check)
+	m.want(exitDone, "purge", "--key", "P-1", "--apply")
+	m.deploy(doubledFee + feeResult)
+	m.pass(status.Change, status.Check)
+	m.want(exitDone, "change", "accept", "--member", "fee", "--member", toldFee, "--note", "doubled")
+}

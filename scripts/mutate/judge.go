@@ -74,6 +74,7 @@ var judging = []mutant{
 		"where diff.antes_esperado is not null\n", "where diff.antes_esperado->'Lagged' = 'true'\n",
 	},
 	{"judge: a revert outdates later checks", judgeRechecks, "and not apply.revertendo", "and false"},
+	{"judge: an erased message is no earlier fault", judgeEarlier, "check.IsErasedSQL + `", "check.IsErasedSQL + ` and false"},
 	{"judge: old counts cover no verdict", judgeOutdates, "> day.comparado_em)", "> day.comparado_em and false)"},
 	{"judge: a covered day is checked again", judgeOutdates, "d.UnsettledSince == nil {", "false {"},
 	{"judge: a lost type is no other input", changeLikeness, " && !r.lacksTypes", ""},

@@ -32,8 +32,12 @@ const lackedDueEventSQL = `
 		else ((diff.antes_esperado->'Measure')::bigint, nullif(diff.antes_esperado->'State', 'null'))
 			is distinct from (diff.depois, diff.depois_estado) end)`
 
+// IsErasedSQL is true for a row of the archive whose key has been erased. The faults of such an event no longer count.
+const IsErasedSQL = `(payload = expurgo_marca() and metadados_origem ? 'apagado')`
+
 var compareSQL = template.Must(template.New("compare").
 	Funcs(template.FuncMap{
+		"isErased":        func() string { return IsErasedSQL },
 		"lagCovers":       func() string { return lag.CoversSQL },
 		"comparedVersion": func() string { return teamrows.ComparedVersionSQL },
 		"lackedDueEvent":  func() string { return lackedDueEventSQL },

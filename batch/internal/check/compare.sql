@@ -75,7 +75,7 @@ with simulation as materialized (
             -- The event has not been erased, and its row is not marked as deleted.
             and not exists (
                 select from evento_arquivado
-                where id = substring(listed.chave from '^(.*):') and ((payload = expurgo_marca() and metadados_origem ? 'apagado')
+                where id = substring(listed.chave from '^(.*):') and ({{isErased}}
                     {{- if .}} or {{.IsMarked "evento_arquivado.pedido_id"}}{{end}})
                 offset 0)
             -- An effect that may have been sent with another value counts until it is known that it was not.

@@ -20,6 +20,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -98,7 +99,10 @@ const (
 				and decision.vigente_em >= (
 					select primeira_tentativa_em from efeito_aplicado where chave = listed.chave limit 1)) as accepted
 		from reprocessamento_divergencia listed
-		where execucao_id = @check limit 100000`
+		where execucao_id = @check and not exists (
+			select from evento_arquivado where id = substring(listed.chave from '^(.*):') and ` + check.IsErasedSQL + `
+			offset 0)
+		limit 100000`
 
 	findingOfFixSQL = `
 		select 'change-' || numero, restante, 0 as waived from mudanca
