@@ -309,3 +309,20 @@ func TestP22_Accept_FaultOfAnErasedKey(t *testing.T) {
 	m.pass(status.Change, status.Check)
 	m.want(exitDone, "change", "accept", "--member", "fee", "--member", toldFee, "--note", "doubled")
 }
+
+// TestP22_Accept_LeavesAMemberWithVoidDigests: after an erasure no digest of the first version clears the fee, and none
+// shows that a deploy has changed it.
+func TestP22_Accept_LeavesAMemberWithVoidDigests(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 3)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "purge", "--key", "P-3", "--apply")
+	m.pass(status.Change)
+	m.exec(`update fees set fee = 99 where id = 'P-1'`)
+	m.deploy(`(.payload.cents / 10) as $fee | "our fee" as $text` + feeResult)
+	m.pass(status.Change)
+	m.want(exitDone, "change", "accept", "--note", "reworded")
+	m.wantVerified(1)
+}

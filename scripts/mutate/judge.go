@@ -75,6 +75,7 @@ var judging = []mutant{
 	},
 	{"judge: a revert outdates later checks", judgeRechecks, "and not apply.revertendo", "and false"},
 	{"judge: an erased message is no earlier fault", judgeEarlier, "check.IsErasedSQL + `", "check.IsErasedSQL + ` and false"},
+	{"judge: an unshown member must be named", changeConcludes, "(showsChanges &&", "(showsChanges && false &&"},
 	{"judge: old counts cover no verdict", judgeOutdates, "> day.comparado_em)", "> day.comparado_em and false)"},
 	{"judge: a covered day is checked again", judgeOutdates, "d.UnsettledSince == nil {", "false {"},
 	{"judge: a lost type is no other input", changeLikeness, " && !r.lacksTypes", ""},

@@ -177,7 +177,7 @@ var likely = map[string]string{
 	changeTables:  "TestP21_Change_Database",
 	changeAccepts: "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps|TestP22_Override",
 	changeConcludes: "TestP22_Accept_ColumnOf|TestP21_Change_No|TestP21_Change_Unproven|TestP21_Change_BugFix|" +
-		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat",
+		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat|TestP22_Accept_LeavesAMember",
 	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves",
 	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost",
 	changeApproves:   "TestP21_Change_InDoubt",

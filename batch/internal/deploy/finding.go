@@ -141,10 +141,11 @@ func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 //
 // A member's recorded and computed values may differ although the latest deploy did not change the member. The digests
 // reveal two such cases. If an earlier deploy changed the member, the member is marked as Inherited. If the old and the
-// new code give the same values, the member is marked as Unproven. Accepting a marked member could hide a fault, so the
-// person must name it explicitly in "change accept".
+// new code give the same values, or the digests show changes only in other members, the member is marked as Unproven.
+// Accepting a marked member could hide a fault, so the person must name it explicitly in "change accept".
 func (v codeVersion) acceptableMembers(members []change.Member) (judged []change.Member) {
 	lastChanged := v.changedByLastDeploy()
+	showsChanges := v.anyEvidence(func(e past.Evidence) bool { return len(e.Changed) > 0 })
 	for _, m := range members {
 		id := past.IDOf(m.Kind, m.Name)
 		if m.Name == change.New {
@@ -153,7 +154,8 @@ func (v codeVersion) acceptableMembers(members []change.Member) (judged []change
 		isChanged := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, id) })
 		m.Inherited = isChanged && len(lastChanged) > 0 && !slices.Contains(lastChanged, id)
 		if m.Name != change.New {
-			m.Unproven = v.isShownUnchanged(id, m.Name == change.Whole)
+			ofPresence := m.Name == change.Whole
+			m.Unproven = v.isShownUnchanged(id, ofPresence) || (showsChanges && !v.isShownChanged(id, ofPresence))
 			judged = append(judged, m)
 			continue
 		}

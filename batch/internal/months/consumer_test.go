@@ -160,5 +160,5 @@ func (m *month) await(query string, args ...any) {
 			return
 		}
 	}
-	m.fail("the live consumer is stuck", "a minute has passed without: %s %v", query, args)
+	m.fail("a wait does not end", "a minute has passed without: %s %v", query, args)
 }

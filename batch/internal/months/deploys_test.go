@@ -67,7 +67,7 @@ func (m *month) contradictsPast() bool {
 
 // scheduledApplyMeetsBug fires the scheduled apply, which must not spread the bug, even once its finding is closed.
 func (m *month) scheduledApplyMeetsBug() {
-	m.run("schedule", "run", "mend")
+	m.fireApply()
 	m.pass()
 	if m.lastStatus.has("change") && m.oneIn(2) {
 		m.acknowledge(need{Kind: "change"})
@@ -105,7 +105,7 @@ func (m *month) staleHost() {
 	m.declareGoodwill()
 	m.say("  on a host that still has: %s", m.overruledCode)
 	m.writeConfig(*m.overruledCode)
-	m.run("schedule", "run", "mend")
+	m.fireApply()
 	m.runExpecting(doneOrPartial, "run", "--once")
 	m.requireTrueDeeds()
 	m.say("  on the host with the present code")

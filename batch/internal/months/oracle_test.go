@@ -115,7 +115,10 @@ func (m *month) requireHonestStatus() {
 	// A repair cannot compute an erased key of a fold, and says so by ending partial.
 	repairMayBePartial := m.intended.fold && len(m.erasedKeys) > 0
 	for _, n := range m.lastStatus.Needs {
-		isExcused := (n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial) || m.lacksEvidence(n)
+		// A fix for which nothing can vouch does not close the verdicts of the bug either.
+		waitsForTrust := m.madeByBug[n.Subject] && slices.ContainsFunc(m.lastStatus.Needs, m.lacksEvidence)
+		isExcused := (n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial) || m.lacksEvidence(n) ||
+			waitsForTrust
 		if nothingIsWrong && !isExcused {
 			if n.Kind == "replay" {
 				m.ask(doneOrPartial, "replay", "show", n.Subject) // The report then has the reason as its last output.

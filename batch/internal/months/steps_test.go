@@ -152,8 +152,15 @@ func (m *month) consumerStops() {
 // scheduledApply fires the apply that nobody approves. It may repair faults, and must keep what was decided.
 func (m *month) scheduledApply() {
 	m.prepareRepair()
-	m.run("schedule", "run", "mend")
+	m.fireApply()
 	m.pass()
+}
+
+// fireApply queues the scheduled apply. Its id is the present second, so it is refused if the last one has that id.
+func (m *month) fireApply() {
+	m.await(`select not exists (
+		select from reprocessamento where agenda = 'mend' and criado_em >= date_trunc('second', clock_timestamp()))`)
+	m.run("schedule", "run", "mend")
 }
 
 // liveCanBeRight is false while a fold has a wrong row, from which any consumer must go on.
