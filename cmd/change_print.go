@@ -172,8 +172,8 @@ func (s sheet) waysToAccept(c change.Change) {
 		s.way(text.Text{"If the change is meant from now on:", "Se a mudança vale daqui em diante:"}, s.decision("accept", c))
 	}
 	s.wayToAcceptNamed(c, func(m change.Member) bool { return m.Unproven }, text.Text{
-		"Only the newest events differ in %s, which may be a fault or an edit. If the deploy changed that too:",
-		"Só os eventos mais novos diferem em %s, o que pode ser uma falha ou edição. Se a implantação mudou isso também:",
+		"Nothing shows that the deploy changed %s, so that may be a fault or an edit. If the deploy did change it:",
+		"Nada mostra que a implantação mudou %s, então pode ser uma falha ou edição. Se a implantação mudou isso:",
 	})
 	s.wayToAcceptNamed(c, func(m change.Member) bool { return m.Inherited }, text.Text{
 		"An earlier deploy changed %s. If that was no fix, and is meant from now on too:",

@@ -326,3 +326,45 @@ func TestP22_Accept_LeavesAMemberWithVoidDigests(t *testing.T) {
 	m.want(exitDone, "change", "accept", "--note", "reworded")
 	m.wantVerified(1)
 }
+
+// TestP21_Change_OutlastsTheSpan: the days of an open finding have become older than those that a deploy is compared with.
+func TestP21_Change_OutlastsTheSpan(t *testing.T) {
+	m := newTeam(t, "compare_days = 9")
+	m.trade(8, 1)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.trade(7, 2)
+	m.pass(status.Change)
+	m.deploy(feeRule + feeResult)
+	m.pass(status.Change)
+	m.configure("compare_days = 9", "compare_days = 2")
+	m.pass(status.Change)
+	for _, comment := range []string{" # a comment", " # another"} {
+		m.deploy(feeRule + feeResult + comment)
+		m.pass(status.Change)
+		m.wantChange(change.Open, 4)
+	}
+	m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change")
+	m.pass()
+	m.wantVerified(0)
+}
+
+// TestP21_Change_DoubtOutlastsAnErasure: the bug is still in the code when the only key that showed it is gone.
+func TestP21_Change_DoubtOutlastsAnErasure(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 2)
+	m.pass()
+	m.deploy(`if .key == "P-1" then ` + feeBug + feeResult + ` else ` + feeRule + feeResult + ` end`)
+	m.pass(status.Change)
+	m.want(exitDone, "purge", "--key", "P-1", "--apply")
+	for range 2 {
+		m.pass(status.Change)
+		if c := m.change(); !c.Doubted {
+			t.Fatalf("the code is not in doubt: %+v", c)
+		}
+	}
+	m.deploy(feeRule + feeResult)
+	m.run("run", "--once")
+	m.run("change", "acknowledge", "--trust", "--note", "the earlier code")
+	m.pass()
+}

@@ -65,7 +65,7 @@ func newOverrideApprove(a *app) *cobra.Command {
 func newOverrideLift(a *app) *cobra.Command {
 	c := newOverrideDecision(a, (*store.Store).LiftOverride, "`text` that says why; required")
 	c.Use, c.Short = "lift NAME", "End an override, so that the handler's values are expected again"
-	c.Long = "It changes no row. The next pass checks the days of its keys again, and a repair then writes the " +
+	c.Long = "It changes no row. The next pass repeats the checks of its keys' days, and a repair then writes the " +
 		"handler's values. It also withdraws an override that waits for a second person."
 	c.Example = "  reprise override lift override-3 --note \"given by mistake\""
 	return c

@@ -24,6 +24,7 @@ const (
 	judgeCovers     = "../batch/projection/expectedeffects.go"
 	judgeContents   = "../batch/internal/accepted/content.go"
 	judgeSweeps     = "../batch/send/doubtedcode.go"
+	judgeNotices    = "../batch/internal/deploy/notice.go"
 	judgeResets     = "../batch/store/delete.go"
 )
 
@@ -37,6 +38,7 @@ var judgeFiles = []string{
 	judgeStates, judgeEffects, judgeLag, judgeAsAccepted, judgeVerdicts, judgeOutdates, judgeRevisits, judgeEarlier,
 	judgeBacking, judgeExpects, judgeSweeps, judgeResets, judgeOverrides, judgeRewrites, judgeCauses, judgeCovers,
 	judgeRecords, judgeRechecks, judgeWaivers, judgeDays, judgeDayResults, judgeCompares, judgeCarries, judgeBehind,
+	judgeNotices,
 }
 
 // Every comparison has the same rules, and what a person decided stays true.
@@ -76,6 +78,8 @@ var judging = []mutant{
 	{"judge: a revert outdates later checks", judgeRechecks, "and not apply.revertendo", "and false"},
 	{"judge: an erased message is no earlier fault", judgeEarlier, "check.IsErasedSQL + `", "check.IsErasedSQL + ` and false"},
 	{"judge: an unshown member must be named", changeConcludes, "(showsChanges &&", "(showsChanges && false &&"},
+	{"judge: an erasure clears no code", changeConcludes, "purged += day.Result.Omitted.Purged", ""},
+	{"judge: an old finding is passed on", judgeNotices, "for oldest != nil &&", "for false && oldest != nil &&"},
 	{"judge: old counts cover no verdict", judgeOutdates, "> day.comparado_em)", "> day.comparado_em and false)"},
 	{"judge: a covered day is checked again", judgeOutdates, "d.UnsettledSince == nil {", "false {"},
 	{"judge: a lost type is no other input", changeLikeness, " && !r.lacksTypes", ""},

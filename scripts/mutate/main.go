@@ -177,7 +177,7 @@ var likely = map[string]string{
 	changeTables:  "TestP21_Change_Database",
 	changeAccepts: "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps|TestP22_Override",
 	changeConcludes: "TestP22_Accept_ColumnOf|TestP21_Change_No|TestP21_Change_Unproven|TestP21_Change_BugFix|" +
-		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat|TestP22_Accept_LeavesAMember",
+		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat|TestP22_Accept_LeavesAMember|TestP21_Change_DoubtOutlastsAnE",
 	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves",
 	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost",
 	changeApproves:   "TestP21_Change_InDoubt",
@@ -205,6 +205,7 @@ var likely = map[string]string{
 	judgeBacking:     "TestP21_Change_Overruled",
 	judgeExpects:     "TestP22_Override|TestP21_Change_Raised",
 	judgeSweeps:      "TestP21_Change_DoubtHolds",
+	judgeNotices:     "TestP21_Change_OutlastsTheSpan",
 	judgeResets:      "TestSourceReset_Keeps",
 	judgeOverrides:   "TestP22_Override_Second",
 	raisedRows:       "TestP16_Check_RaisedRowStays|TestP16_Check_NamesARaised|TestP23_Approval_KeepsOther",

@@ -28,6 +28,8 @@ func (v codeVersion) comparedDays() []storedDay {
 
 func (v codeVersion) sumUpDays() (finding deployFinding) {
 	var against []map[int64]past.Likeness
+	// purged counts the events that have lost their payloads on the days on which the deploy had caused differences.
+	var purged int64
 	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.comparedDays() {
 		finding.Events += day.Result.Events
@@ -43,6 +45,7 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 		finding.Omitted.Earlier += earlier.Count()
 		if day.Result.Differed {
 			finding.unsettled += day.Result.Unsettled
+			purged += day.Result.Omitted.Purged
 		}
 		if v.mayHaveChanged(day) || day.Result.Differed {
 			finding.begins = append(finding.begins, day.From)
@@ -56,6 +59,10 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 	isUnvouched := !v.WasApplied && !v.Trusted && v.State != change.Repaired
 	if (neverDiffered || isUnvouched) && v.AcceptedAt == nil {
 		finding.Prove()
+		// An erasure may have removed the only events that showed a bug. That does not clear the code either.
+		if finding.Differences.Count() == 0 && v.Doubted && v.OpenedAt != nil {
+			finding.Differences.Unproven = purged
+		}
 	}
 	isHarmless := finding.Differences.Count() == 0 && v.OpenedAt == nil
 	if isHarmless || finding.Differences.Acceptable() > 0 {

@@ -253,12 +253,37 @@ func (w *Watcher) insertVersion(ctx context.Context, tx pgx.Tx, watched *watched
 	if v.failure == "" {
 		stated = w.statedVersionOf(watched)
 	}
-	_, err := tx.Exec(ctx, insertVersionSQL, pgx.StrictNamedArgs{
-		"handler": watched.Handler, "code": watched.Code, "since": v.since, "from": today.Add(-watched.Days).Start(),
-		"to": today.Add(1).Start(), "days": watched.Days + 1, "error": v.failure, "data": v.ofData, "types": w.typesOf(watched),
+	earlierDays, err := countDaysToCompare(ctx, tx, watched, today)
+	if err != nil {
+		return err
+	}
+	_, err = tx.Exec(ctx, insertVersionSQL, pgx.StrictNamedArgs{
+		"handler": watched.Handler, "code": watched.Code, "since": v.since, "from": today.Add(-earlierDays).Start(),
+		"to": today.Add(1).Start(), "days": earlierDays + 1, "error": v.failure, "data": v.ofData, "types": w.typesOf(watched),
 		"machines": v.machines, "stated": stated,
 	})
 	return err
+}
+
+// unsettledSinceSQL returns the time of the oldest event in the last version's open finding, if it has one.
+const unsettledSinceSQL = `
+	select (
+		select case when estado = 'aberta' then (restante->>'First')::timestamptz
+			-- The version has taken over a finding, and is replaced before it has compared those days.
+			when estado in ('comparando', 'falhou') and dias > @days + 1 then janela_de end
+		from mudanca where manipulador = @handler order by numero desc limit 1)`
+
+// countDaysToCompare returns how many days before today a new version is compared with. The version takes the place of
+// the last one's open finding, so it is compared with all days of that finding, however old they have become.
+func countDaysToCompare(ctx context.Context, tx pgx.Tx, watched *watchedHandler, today schedule.Day) (int, error) {
+	var oldest *time.Time
+	args := pgx.StrictNamedArgs{"handler": watched.Handler, "days": watched.Days}
+	err := tx.QueryRow(ctx, unsettledSinceSQL, args).Scan(&oldest)
+	days := watched.Days
+	for oldest != nil && today.Add(-days).Start().After(*oldest) {
+		days++
+	}
+	return days, err
 }
 
 // statedVersionOf returns the version that a handler's process states, such as a git commit, or "" if it states none.

@@ -70,7 +70,8 @@ type month struct {
 	newDeploy   bool         // the next pass compares the code with the past
 	deployCount int
 
-	sourceWasReset bool
+	sourceWasReset     bool
+	erasedDuringChange bool // a key was erased while a deploy had an open finding
 
 	// comparedDifferences are the differences that the program has had the chance to find, and that no decision names.
 	comparedDifferences map[difference]finder

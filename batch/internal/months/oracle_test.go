@@ -129,10 +129,12 @@ func (m *month) requireHonestStatus() {
 }
 
 // lacksEvidence reports whether a finding asks a person to vouch for code that nothing can vouch for: an erasure has
-// voided the digests of the earlier versions, and the record has decided values.
+// voided the digests of the earlier versions, and the record has decided values. Or it has removed the differences of a
+// deploy that was still undecided.
 func (m *month) lacksEvidence(n need) bool {
 	hasDecisions := slices.ContainsFunc(m.events, func(e *event) bool { return len(e.declared) > 0 })
-	return len(m.erasedKeys) > 0 && hasDecisions && strings.Contains(n.What, "the record cannot show")
+	return len(m.erasedKeys) > 0 && (hasDecisions || m.erasedDuringChange) &&
+		strings.Contains(n.What, "the record cannot show")
 }
 
 func isApply(id string) bool {

@@ -240,6 +240,7 @@ func (m *month) erase() {
 	}
 	m.runExpecting(doneOrPartial, "purge", "--key", key, "--apply")
 	isErased := func(other string) bool { return other == key }
+	m.erasedDuringChange = m.erasedDuringChange || m.lastStatus.has("change")
 	m.erasedKeys = append(m.erasedKeys, key)
 	m.keys = slices.DeleteFunc(m.keys, isErased)
 	m.undeclaredGoodwill = slices.DeleteFunc(m.undeclaredGoodwill, isErased)
