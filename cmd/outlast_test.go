@@ -327,7 +327,7 @@ func TestP22_Accept_LeavesAMemberWithVoidDigests(t *testing.T) {
 	m.wantVerified(1)
 }
 
-// TestP21_Change_OutlastsTheSpan: the days of an open finding have become older than those that a deploy is compared with.
+// TestP21_Change_OutlastsTheSpan: the days of an open finding have become older than the compared ones.
 func TestP21_Change_OutlastsTheSpan(t *testing.T) {
 	m := newTeam(t, "compare_days = 9")
 	m.trade(8, 1)

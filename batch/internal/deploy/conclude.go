@@ -210,11 +210,12 @@ func (w *Watcher) removeSimulation(ctx context.Context, id string) error {
 const (
 	obsoleteSimulationsSQL = `
 		select execucao_id from mudanca
-		where manipulador = $1 and substituida_em is not null and estado = 'aberta' and execucao_id is not null
+		where manipulador = @handler and substituida_em is not null and estado = 'aberta' and execucao_id is not null
 			-- The simulation of the present finding learns from these which rows were wrong before they were raised.
 			and not exists (
 				select from mudanca present join reprocessamento simulation on simulation.id = present.execucao_id
-				where present.manipulador = $1 and present.substituida_em is null and simulation.terminado_em is null)`
+				where present.manipulador = @handler and present.substituida_em is null
+					and simulation.terminado_em is null)`
 	unlinkSimulationSQL = `update mudanca set execucao_id = null where manipulador = $1 and execucao_id = $2`
 	pruneDigestsSQL     = `
 		delete from mudanca_dia day using mudanca version
@@ -229,7 +230,7 @@ const (
 // compare.
 func (w *Watcher) removeObsolete(ctx context.Context, watched *watchedHandler) error {
 	abandoned, err := db.Collect(ctx, roundtrip.Unprepared(w.Pool), pgx.RowTo[string], obsoleteSimulationsSQL,
-		watched.Handler)
+		pgx.StrictNamedArgs{"handler": watched.Handler})
 	if err != nil {
 		return err
 	}
