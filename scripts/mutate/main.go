@@ -203,7 +203,7 @@ var likely = map[string]string{
 	judgeCarries:     "TestP16_Check_Carried",
 	judgeRecords:     "TestP16_Check_OfABug|TestP21_Change_Raised",
 	judgeBacking:     "TestP21_Change_Overruled",
-	judgeExpects:     "TestP22_Override|TestP21_Change_Raised",
+	judgeExpects:     "TestP22_Override|TestP16_Check_RaisedRowStays",
 	judgeSweeps:      "TestP21_Change_DoubtHolds",
 	judgeNotices:     "TestP21_Change_OutlastsTheSpan",
 	judgeResets:      "TestSourceReset_Keeps",
