@@ -163,12 +163,25 @@ func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
 }
 
 func TestP16_Check_NamesARaisedRowThatHasChanged(t *testing.T) {
-	m := newRaisingTeam(t)
-	day := m.findWrongFee()
-	m.raiseRow("P-1", 2, idlePayload)
-	m.exec(`update fees set fee = 0 where id = 'P-1'`)
-	m.pass()
-	m.answers("replay show "+day, exitDone, "1 wrong order that has changed beside an event without a state")
+	for name, c := range map[string]struct {
+		eventType string
+		fee       int
+	}{
+		"to another value": {"paid", 0},
+		"or may have, for an event that the handler does not take": {"refunded", 99},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newRaisingTeam(t)
+			day := m.findWrongFee()
+			m.want(exitDone, "replay", "approve", day)
+			m.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
+				values (3, 'ev-3', $1, 'P-1', 2, $2::jsonb, now())`, c.eventType, idlePayload)
+			m.exec(`update fees set version = 2, fee = $1 where id = 'P-1'`, c.fee)
+			m.pass()
+			m.wantFee("P-1", c.fee)
+			m.answers("replay show "+day, exitDone, "1 wrong order that an event without a state may have changed")
+		})
+	}
 }
 
 func TestP16_Check_RaisedRowComesBack(t *testing.T) {

@@ -52,12 +52,12 @@ var verdicts = catalogue{
 	),
 	omitsChangedRows: counts(
 		Words{
-			"{n} wrong order that has changed beside an event without a state",
-			"{n} pedido errado que mudou junto a um evento sem estado",
+			"{n} wrong order that an event without a state may have changed",
+			"{n} pedido errado que um evento sem estado pode ter mudado",
 		},
 		Words{
-			"{n} wrong orders that have changed beside events without a state",
-			"{n} pedidos errados que mudaram junto a eventos sem estado",
+			"{n} wrong orders that events without a state may have changed",
+			"{n} pedidos errados que eventos sem estado podem ter mudado",
 		},
 	),
 	effectsUnwanted: counts(

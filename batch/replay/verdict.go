@@ -51,7 +51,7 @@ type Omissions struct {
 	Days     []time.Weekday `json:",omitempty"` // whose events no slot checks
 
 	Stateless int64 `json:",omitempty"` // rows with the version of an event that gives no state
-	Changed   int64 `json:",omitempty"` // rows that were wrong, and have such a version and other values now
+	Changed   int64 `json:",omitempty"` // rows that were wrong, and that such an event may have changed since
 }
 
 // Messages describes the omissions; o may be nil.

@@ -17,6 +17,7 @@ var raising = []mutant{
 	{"raised: a later state ends it", raisedRows, "state.Version != moved[key].StateVersion", "key == state.ID"},
 	{"raised: other columns stay", raisedRows, "return slices.Contains(row.KeptColumns, column) ||", "return true ||"},
 	{"raised: a changed row is named", raisedRows, "withChanged: true", "withChanged: false"},
+	{"raised: another type may have set it", raisedRows, " || row.HasOtherType", ""},
 	{"raised: a revert brings it back", raisedEvidence, " or revertido_em is not null", ""},
 	{"raised: a lift brings it back", raisedEvidence, "lifted.suspensa_em is not null", "false"},
 	{"raised: decided values count", judgeExpects, "firstUndecided := e.Version + 1", "firstUndecided := version + 1"},

@@ -58,7 +58,7 @@ type checkComparison struct {
 	countedRows []int64
 	// absentRows has the rows of a fold that the table lacks, likewise.
 	absentRows []int64
-	// changedRows counts the wrong rows that have changed beside events without a state, and so cannot be compared.
+	// changedRows counts the wrong rows that later events without a state may have changed.
 	changedRows int64
 	// hasEffectLists says that the simulation's lists of effects are still stored.
 	hasEffectLists bool

@@ -47,7 +47,11 @@ var movedRowsSQL = template.Must(template.New("moved").Parse(`
 	select diff.pedido_id as key, ` + ComparedVersionSQL + ` as state_version, stored.{{.Version}} as stored_version,
 		present.image, kept.columns as kept_columns,
 		exists (select from evento_arquivado where pedido_id = diff.pedido_id and versao = stored.{{.Version}} offset 0)
-			as is_archived
+			as is_archived,
+		exists (
+			select from evento_arquivado
+			where pedido_id = diff.pedido_id and versao > ` + ComparedVersionSQL + ` and versao <= stored.{{.Version}}
+				and tipo <> all(@types::text[]) offset 0) as has_other_type
 	from reprocessamento_diff diff
 	cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
 	cross join lateral (select {{.ImageStored "stored"}} as image) present
@@ -79,6 +83,9 @@ type movedRow struct {
 	Image                       map[string]json.RawMessage
 	KeptColumns                 []string
 	IsArchived                  bool
+	// HasOtherType says that the handler does not take one of the later events. The application may then have set the
+	// very value that was wrong before, as when a refund zeroes a fee that a bug had left at zero.
+	HasOtherType bool
 }
 
 // movedRowsQuery selects moved rows. Nil keys stand for all keys.
@@ -99,7 +106,7 @@ func (r *Rows) readMovedRows(ctx context.Context, q db.Querier, wanted movedRows
 	}
 	shown, err := db.Collect(ctx, q, pgx.RowToStructByName[movedRow], sql.String(), pgx.NamedArgs{
 		"simulations": wanted.simulations, "keys": wanted.keys, "with_changed": wanted.withChanged,
-		"any_column": change.Any,
+		"any_column": change.Any, "types": r.Events.Types,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("wrong rows that have moved on: %w", err)
@@ -128,7 +135,7 @@ func (r *Rows) Raised(ctx context.Context, q db.Querier, simulations, keys []str
 }
 
 // RaisedOrChanged is [Rows.Raised] for all rows of one simulation. It also counts the wrong rows that cannot be
-// compared any more, because their wrong values have changed while events without a state raised their versions.
+// compared any more, because later events without a state may have changed them.
 func (r *Rows) RaisedOrChanged(ctx context.Context, q db.Querier, simulation string) (
 	raised map[string]RaisedRow, changed int64, err error,
 ) {
@@ -192,7 +199,7 @@ func (r *Rows) keepOtherColumns(state *projection.Event, row movedRow) (isCompar
 		return slices.Contains(row.KeptColumns, column) || slices.Contains(row.KeptColumns, change.Any)
 	})
 	switch {
-	case len(row.KeptColumns) == 0 || !state.Leads():
+	case len(row.KeptColumns) == 0 || row.HasOtherType || !state.Leads():
 		return false
 	case state.Delete:
 		return len(others) == 0
