@@ -98,6 +98,10 @@ func TestSourceReset_Refused(t *testing.T) {
 			`update reprocessamento set estado = 'pausado', terminado_em = null`,
 			`update reprocessamento set estado = 'concluido', terminado_em = now()`, "has not ended",
 		},
+		{
+			`update reprocessamento set modo = 'aplicar', estado = 'enfileirado', faixa = null, terminado_em = null`,
+			`update reprocessamento set modo = 'simular', estado = 'concluido', terminado_em = now()`, "has not begun",
+		},
 		{`update mudanca set aceito_ate = 3`, `update mudanca set aceito_ate = null`, "was accepted"},
 		{
 			`insert into efeito_duvida (desde, ate, tipos, efeitos, posicoes) values (now(), now(), '{}', '{}', '{[3,4)}')`,

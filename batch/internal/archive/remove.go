@@ -35,7 +35,8 @@ const (
 	referrerSQL = targetSQL + `
 		(select 'effect', chave from (select chave, evento_id from efeito_aplicado limit 1000) sample, p
 			where (select posicao from evento_arquivado where id = sample.evento_id limit 1) <@ p.posicoes limit 1)
-		union all (select case modo when 'aplicar' then 'apply' else 'replay' end, id from reprocessamento, p
+		union all (select case when modo <> 'aplicar' then 'replay' when faixa is null then 'queued' else 'apply' end, id
+			from reprocessamento, p
 			where (modo = 'aplicar' or terminado_em is null)
 				and (faixa && p.posicoes or modo = 'aplicar' and faixa is null and terminado_em is null) limit 1)
 		union all (select 'live', execucao_id from reprocessamento_checkpoint, p
@@ -66,6 +67,10 @@ var referrers = map[string][2]string{
 	"override": {"%s keeps the row of one of their keys; lift it first", "%s mantém a linha de uma das suas chaves; suspenda-o antes"},
 	"apply":    {"apply %s covers them", "a aplicação %s os abrange"},
 	"replay":   {"simulation %s has not ended; cancel it first", "a simulação %s não terminou; cancele-a antes"},
+	"queued": {
+		"apply %s has not begun, and may cover them; cancel it first, or wait for its end",
+		"a aplicação %s não começou, e pode abrangê-los; cancele-a antes, ou espere o fim dela",
+	},
 	"live": {
 		"consumer %s has a checkpoint beyond them; if it has sent nothing, see \"reprise live forget\"",
 		"o consumidor %s tem um checkpoint depois deles; se ele nada enviou, veja \"reprise live forget\"",

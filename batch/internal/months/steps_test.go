@@ -232,10 +232,7 @@ func (m *month) rename() {
 func (m *month) erase() {
 	m.catchUp()
 	key := drawFrom(m, m.events).key
-	var applyWaits bool
-	const applyWaitsSQL = `select exists (select from reprocessamento where modo = 'aplicar' and terminado_em is null)`
-	must(m.t, m.database.QueryRow(m.t.Context(), applyWaitsSQL).Scan(&applyWaits))
-	if applyWaits {
+	if m.applyWaits() {
 		return // An erasure would keep the events that the apply needs, and say so.
 	}
 	m.runExpecting(doneOrPartial, "purge", "--key", key, "--apply")
@@ -250,6 +247,9 @@ func (m *month) erase() {
 
 // resetSource pulls two old events from a second source by mistake, and removes them again.
 func (m *month) resetSource() {
+	if m.applyWaits() {
+		return // The reset would be refused, and say so.
+	}
 	m.catchUp()
 	m.sourceWasReset = true
 	m.exec(`create table outbox (
@@ -265,4 +265,11 @@ func (m *month) resetSource() {
 	m.sourceConfig = ""
 	m.writeConfig(m.deployed)
 	m.pass()
+}
+
+// applyWaits reports whether an apply has not ended, such as a scheduled one whose code is in doubt.
+func (m *month) applyWaits() (waits bool) {
+	const applyWaitsSQL = `select exists (select from reprocessamento where modo = 'aplicar' and terminado_em is null)`
+	must(m.t, m.database.QueryRow(m.t.Context(), applyWaitsSQL).Scan(&waits))
+	return waits
 }
