@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -157,6 +158,37 @@ func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
 			m.pass()
 			if kept := m.int(`select count(*) from fees where (id, fee, text) = ('P-1', 500, 'noted')`); kept != 1 {
 				t.Error("want the right fee beside the application's text")
+			}
+		})
+	}
+}
+
+// The apply has read the row, and waits for another writer of the table, when somebody edits the row.
+func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
+	for edit, want := range map[string]string{`text = 'noted'`: "500 noted", `fee = 0, text = 'waived'`: "0 waived"} {
+		t.Run(edit, func(t *testing.T) {
+			m := newRaisingTeam(t)
+			day := m.findWrongFee()
+			m.raiseRow("P-1", 2, idlePayload)
+			m.want(exitDone, "replay", "approve", day, "--id", "repair")
+			writer, err := m.pool.Begin(t.Context())
+			m.must(err)
+			defer func() { _ = writer.Rollback(context.Background()) }()
+			_, err = writer.Exec(t.Context(), `select pg_advisory_xact_lock_shared(1919250546, 'fees'::regclass::oid::int)`)
+			m.must(err)
+
+			apply := m.background("replay", "run", "repair")
+			m.waitUntil("the apply waits", func() bool {
+				return m.int(`select count(*) from pg_stat_activity
+					where datname = current_database() and wait_event = 'advisory'`) > 0
+			})
+			m.exec(`update fees set ` + edit + ` where id = 'P-1'`)
+			m.must(writer.Commit(t.Context()))
+			if code := apply.wait(time.Minute); code != exitDone {
+				t.Errorf("the apply exits with %d: %s", code, apply.errout)
+			}
+			if got := m.text(`select fee || ' ' || text from fees where id = 'P-1'`); got != want {
+				t.Errorf("the row has %q, want %q", got, want)
 			}
 		})
 	}

@@ -5,8 +5,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/giveway"
 	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/state"
 )
 
 // An approved apply repairs the values that its simulation has shown as wrong, even if events without a state have
@@ -27,9 +30,9 @@ func (t *turn) approvedSimulations() []string {
 // requireNoRaised returns [stepwise.ErrNeeded] if a write may have passed over a raised row.
 func (t *turn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*projection.Event) error {
 	newer := []string{}
-	for _, state := range states {
-		if state.Fate == projection.Newer {
-			newer = append(newer, state.Order)
+	for _, final := range states {
+		if final.Fate == projection.Newer {
+			newer = append(newer, final.Order)
 		}
 	}
 	mayBeRaised, err := t.rows.MayBeRaised(ctx, tx, t.approvedSimulations(), newer)
@@ -43,14 +46,39 @@ func (t *turn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*project
 // event which the archive lacks.
 func (t *turn) raiseStates(ctx context.Context, tx pgx.Tx, b *batch) error {
 	raised, err := t.rows.Raised(ctx, tx, t.approvedSimulations(), keysOf(b.keys))
-	for i, state := range b.states {
-		if state == nil || !state.Leads() {
+	if err != nil || len(raised) == 0 {
+		return err
+	}
+	for i, final := range b.states {
+		if final == nil || !final.Leads() {
 			continue
 		}
-		row, isRaised := raised[state.Order]
-		if isRaised && row.StateVersion == state.Version && row.IsArchived {
+		row, isRaised := raised[final.Order]
+		if isRaised && row.StateVersion == final.Version && row.IsArchived {
 			b.states[i] = row.State
 		}
 	}
-	return err
+	b.guard = t.guardRaised(ctx, tx, b.guard, raised)
+	return nil
+}
+
+// guardRaised extends a guard to the raised rows. Their states were made from their values before they were locked,
+// so writing one would undo an edit that somebody has made since. Such a row counts as busy, and is read anew later.
+func (t *turn) guardRaised(ctx context.Context, tx pgx.Tx, guard giveway.Guard, raised map[string]teamrows.RaisedRow,
+) giveway.Guard {
+	return func(table *state.Table, keys []string) ([]string, error) {
+		busy, err := guard(table, keys)
+		if err != nil {
+			return nil, err
+		}
+		isBusy := setOf(busy)
+		toWrite := map[string]teamrows.RaisedRow{}
+		for _, key := range keys {
+			if row, isRaised := raised[key]; isRaised && !isBusy[key] {
+				toWrite[key] = row
+			}
+		}
+		unwritable, err := t.rows.LockRaised(ctx, tx, t.approvedSimulations(), toWrite)
+		return append(busy, unwritable...), err
+	}
 }

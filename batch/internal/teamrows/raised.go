@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"text/template"
@@ -33,6 +34,9 @@ type RaisedRow struct {
 	StateVersion int64
 	// IsArchived says that the archive has the event of the row's version. Otherwise that event may yet give a state.
 	IsArchived bool
+
+	// image has the row's values, from which State was made.
+	image map[string]json.RawMessage
 }
 
 // ComparedVersionSQL is the version of the state with which a simulation has compared the row "diff". It is below the
@@ -134,6 +138,23 @@ func (r *Rows) Raised(ctx context.Context, q db.Querier, simulations, keys []str
 	return raised, err
 }
 
+// LockRaised locks some rows that [Rows.Raised] has returned, without waiting and without calling the handler. It
+// returns the keys of the rows that are in use, or that have other values by now.
+func (r *Rows) LockRaised(ctx context.Context, tx pgx.Tx, simulations []string, raised map[string]RaisedRow,
+) (unwritable []string, err error) {
+	keys := slices.AppendSeq([]string{}, maps.Keys(raised))
+	inUse, err := db.Collect(ctx, tx, pgx.RowTo[string], r.Events.Table.Claim, keys)
+	if err != nil {
+		return nil, fmt.Errorf("lock raised rows: %w", err)
+	}
+	locked, err := r.readMovedRows(ctx, tx, movedRowsQuery{simulations: simulations, keys: keys})
+	for _, key := range inUse {
+		delete(locked, key)
+	}
+	isUnchanged := func(key string) bool { return reflect.DeepEqual(locked[key].Image, raised[key].image) }
+	return slices.DeleteFunc(keys, isUnchanged), err
+}
+
 // RaisedOrChanged is [Rows.Raised] for all rows of one simulation. It also counts the wrong rows that cannot be
 // compared any more, because later events without a state may have changed them.
 func (r *Rows) RaisedOrChanged(ctx context.Context, q db.Querier, simulation string) (
@@ -158,7 +179,7 @@ func (r *Rows) findRaised(ctx context.Context, q db.Querier, wanted movedRowsQue
 		for key, state := range states {
 			row := moved[key]
 			if r.keepOtherColumns(state, row) {
-				raised[key] = RaisedRow{state, row.StateVersion, row.IsArchived}
+				raised[key] = RaisedRow{state, row.StateVersion, row.IsArchived, row.Image}
 			} else if row.IsArchived {
 				changed++
 			}
