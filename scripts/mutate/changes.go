@@ -39,7 +39,7 @@ var changes = []mutant{
 		"change: no results are no evidence", changeEvidence,
 		"likeness == Equal", "(likeness == Equal || likeness == NoResults)",
 	},
-	{"change: unproven is no agreement", changeConcludes, "\t\tfinding.Prove()\n", ""},
+	{"change: unproven is no agreement", doubtDecides, "\t\tfinding.Prove()\n", ""},
 	{"change: no results are no agreement", changeLikeness, "\t\treturn NoResults\n", "\t\treturn Equal\n"},
 	{"change: doubt needs accepting", changeApproves, "if p.Doubted && ", "if false && p.Doubted && "},
 	{"change: no acceptance beside a repair", changeKeeps, "if len(repairing) > 0 {", "if len(repairing) > 9 {"},

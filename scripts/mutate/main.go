@@ -122,7 +122,7 @@ const commands = "./cmd"
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	ofCommands := slices.Concat(changeFiles, judgeFiles, raisedFiles, approvedFiles, eraseFiles, tableFiles)
+	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, raisedFiles, approvedFiles, eraseFiles, tableFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -178,8 +178,11 @@ var likely = map[string]string{
 	changeAccepts: "TestP21_Change_Accepted|TestP21_Change_Missing|TestP21_Change_Keeps|TestP22_Override",
 	changeConcludes: "TestP22_Accept_ColumnOf|TestP21_Change_No|TestP21_Change_Unproven|TestP21_Change_BugFix|" +
 		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat|TestP22_Accept_LeavesAMember|TestP21_Change_DoubtOutlastsAnE",
-	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves",
+	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves|TestP21_Doubt_Outlasts",
 	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost",
+	doubtDecides:     "TestP21_Doubt_|TestP21_Change_Unproven|TestP21_Change_DoubtOutlastsAnE",
+	doubtLineage:     "TestP21_Doubt_|TestP21_Change_DoubtOutlasts",
+	doubtReverts:     "TestP16_Check_AfterARevertAcross",
 	changeApproves:   "TestP21_Change_InDoubt",
 	changeStore:      "TestP21_Change_AcceptOrRepair",
 	judgeStates:      "TestP16_OneAnswer|TestP22_Decisions_RowLacks",
@@ -201,7 +204,7 @@ var likely = map[string]string{
 	judgeDayResults:  "TestP21_Change_AcknowledgedRowsDuring",
 	judgeCompares:    "TestP16_Check_Carried|TestP22_Accept_FaultOfARow|TestP16_OneAnswer_LagExcuses",
 	judgeCarries:     "TestP16_Check_Carried",
-	judgeRecords:     "TestP16_Check_OfABug|TestP21_Change_Raised",
+	judgeRecords:     "TestP16_Check_OfABug|TestP21_Change_Raised|TestP21_Doubt_Ends",
 	judgeBacking:     "TestP21_Change_Overruled",
 	judgeExpects:     "TestP22_Override|TestP16_Check_RaisedRowStays",
 	judgeSweeps:      "TestP21_Change_DoubtHolds",

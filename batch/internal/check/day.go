@@ -22,6 +22,9 @@ type DayVerdict struct {
 	Simulation string
 }
 
+// IsPending reports whether the check has yet to be judged.
+func (v DayVerdict) IsPending() bool { return v.State == "pendente" }
+
 const ofDaySQL = `
 	select verdict.estado as state, verdict.restante as remaining, @handler::text as handler,
 		coalesce(simulation.id, '') as simulation
@@ -66,7 +69,7 @@ func (v DayVerdict) Accounts(ctx context.Context, q db.Querier, reader *query.Re
 	rows []int64,
 ) (bool, error) {
 	switch {
-	case v.State == "pendente":
+	case v.IsPending():
 		return true, nil
 	case v.State == replay.VerdictReplaced || v.Remaining.Count() < faults:
 		return false, nil

@@ -87,7 +87,11 @@ func (w *Watcher) concludeChange(ctx context.Context, watched *watchedHandler) (
 			return err
 		}
 		referred, err := v.referToChecks(ctx, tx, w.Store.Reader)
-		hasNewWork = hasNewWork || referred
+		if err != nil {
+			return err
+		}
+		checksRevert, err := v.checkRevertedDays(ctx, tx)
+		hasNewWork = hasNewWork || referred || checksRevert
 		if err != nil || state != change.Open || finding.Differences.First == nil {
 			return err
 		}
@@ -111,11 +115,12 @@ func (v codeVersion) followsConclusion(at *time.Time) bool {
 	return at != nil && (v.ConcludedAt == nil || at.After(*v.ConcludedAt))
 }
 
-// isRecorded reports whether the stored finding already has the given state, and is newer than every decision and
-// comparison.
+// isRecorded reports whether the stored finding already has the given state, and is newer than every decision, revert
+// and comparison.
 func (v codeVersion) isRecorded(state change.State) bool {
 	wasComparedSince := func(day storedDay) bool { return v.followsConclusion(day.ComparedAt) }
-	return state == v.State && !v.followsConclusion(v.DecidedAt) && !slices.ContainsFunc(v.days, wasComparedSince)
+	return state == v.State && !v.followsConclusion(v.DecidedAt) && !v.wasRevertedSinceConclusion() &&
+		!slices.ContainsFunc(v.days, wasComparedSince)
 }
 
 // storeFinding stores the finding, unless the stored one is up to date. If the finding's state has changed, or a person
@@ -222,7 +227,13 @@ const (
 		where version.manipulador = @handler and day.mudanca = version.numero
 			and day.fim < clock_timestamp() - @age::interval
 			-- The current version keeps the days that make up its finding.
-			and (version.substituida_em is not null or day.dia >= version.janela_ate)`
+			and (version.substituida_em is not null or day.dia >= version.janela_ate)
+			-- A further deploy is compared with all days of an undecided one, and needs the earlier digests of those.
+			and not exists (
+				select from mudanca present
+				where present.manipulador = @handler and present.substituida_em is null
+					and present.estado in ('comparando', 'aberta', 'falhou')
+					and day.fim > present.janela_de and day.dia < present.janela_ate)`
 )
 
 // removeObsolete removes obsolete simulations and digests. A simulation for repairing a deploy's finding is obsolete

@@ -15,6 +15,8 @@ type deployFinding struct {
 	unsettled int64
 	// begins and ends hold the start and end times of the days that the deploy may have affected.
 	begins, ends []time.Time
+	// hasLostEvidence says that results which have put the code in doubt cannot be compared any more.
+	hasLostEvidence bool
 }
 
 // comparedDays returns the days that have been compared. It skips days that were stored under another time zone,
@@ -28,8 +30,6 @@ func (v codeVersion) comparedDays() []storedDay {
 
 func (v codeVersion) sumUpDays() (finding deployFinding) {
 	var against []map[int64]past.Likeness
-	// purged counts the events that have lost their payloads on the days on which the deploy had caused differences.
-	var purged int64
 	blamesMissing := v.mayHaveChangedPresence()
 	for _, day := range v.comparedDays() {
 		finding.Events += day.Result.Events
@@ -45,7 +45,6 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 		finding.Omitted.Earlier += earlier.Count()
 		if day.Result.Differed {
 			finding.unsettled += day.Result.Unsettled
-			purged += day.Result.Omitted.Purged
 		}
 		if v.mayHaveChanged(day) || day.Result.Differed {
 			finding.begins = append(finding.begins, day.From)
@@ -54,16 +53,7 @@ func (v codeVersion) sumUpDays() (finding deployFinding) {
 	}
 	finding.Differences.Members = v.acceptableMembers(finding.Differences.Members)
 	finding.Versions = v.earlier.Stances(against)
-	neverDiffered := v.Found.Count() == v.Found.Unproven
-	// Differences also go away when somebody edits a row, or its key has another event. That does not clear the code.
-	isUnvouched := !v.WasApplied && !v.Trusted && v.State != change.Repaired
-	if (neverDiffered || isUnvouched) && v.AcceptedAt == nil {
-		finding.Prove()
-		// An erasure may have removed the only events that showed a bug. That does not clear the code either.
-		if finding.Differences.Count() == 0 && v.Doubted && v.OpenedAt != nil {
-			finding.Differences.Unproven = purged
-		}
-	}
+	v.weighEvidence(&finding)
 	isHarmless := finding.Differences.Count() == 0 && v.OpenedAt == nil
 	if isHarmless || finding.Differences.Acceptable() > 0 {
 		v.addChangedColumns(&finding.Differences)
@@ -143,6 +133,14 @@ func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
 	return nil
 }
 
+// digestOf returns the id of the digest in which a change of a member shows.
+func digestOf(m change.Member) past.MemberID {
+	if m.Name == change.New {
+		return past.IDOf(m.Kind, change.Whole)
+	}
+	return past.IDOf(m.Kind, m.Name)
+}
+
 // acceptableMembers returns the members that a person may accept. Missing effects can be accepted only if the deploy
 // has introduced their kind.
 //
@@ -154,10 +152,7 @@ func (v codeVersion) acceptableMembers(members []change.Member) (judged []change
 	lastChanged := v.changedByLastDeploy()
 	showsChanges := v.anyEvidence(func(e past.Evidence) bool { return len(e.Changed) > 0 })
 	for _, m := range members {
-		id := past.IDOf(m.Kind, m.Name)
-		if m.Name == change.New {
-			id = past.IDOf(m.Kind, change.Whole)
-		}
+		id := digestOf(m)
 		isChanged := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, id) })
 		m.Inherited = isChanged && len(lastChanged) > 0 && !slices.Contains(lastChanged, id)
 		if m.Name != change.New {
@@ -214,21 +209,4 @@ func (v codeVersion) nextState(remaining change.Tally) change.State {
 		return change.Repaired
 	}
 	return change.Harmless
-}
-
-// isDoubted reports whether this code is in doubt, which means that a repair with it might spread a bug. The doubt ends
-// if a trusted version gives the same results, or if a person accepts the code, trusts it or repairs the past with it.
-// Acknowledging the finding is not enough.
-func (v codeVersion) isDoubted(finding deployFinding) bool {
-	switch {
-	case v.Trusted || finding.Backed():
-		return false
-	case v.earlier.PassesOnDoubt(finding.Comparison):
-		return true
-	case v.AcceptedAt != nil:
-		return finding.Differences.Acceptable() > 0
-	case finding.Differences.Count() > 0:
-		return true
-	}
-	return !v.WasApplied && finding.Overruled()
 }

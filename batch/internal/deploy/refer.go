@@ -1,8 +1,10 @@
 package deploy
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -72,4 +74,61 @@ func (v codeVersion) dayNeedsCheck(ctx context.Context, tx pgx.Tx, reader *query
 	faults := earlier.Count() - day.Result.Waived
 	accounts, err := verdict.Accounts(ctx, tx, reader, faults, day.Result.OtherRows(day.Result.Causes))
 	return !accounts, err
+}
+
+// revertedTimesSQL returns when the events of the rows occurred that reverts have restored since some time. It takes
+// only applies that may have repaired the finding of a version that is now replaced. The times are rounded down to a
+// quarter of an hour, which lies within one day in every time zone.
+const revertedTimesSQL = `
+	select distinct date_bin('15 minutes', event.ocorrido_em, 'epoch')
+	from reprocessamento apply
+	cross join lateral (select * from reprocessamento_diff where execucao_id = apply.id offset 0) diff
+	cross join lateral (
+		select * from evento_arquivado where pedido_id = diff.pedido_id and versao = diff.depois_versao limit 1) event
+	where apply.manipulador = @handler and apply.revertido_em > @since and apply.criado_em < @seen
+		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
+		and exists (
+			select from mudanca repaired
+			where repaired.manipulador = @handler and repaired.aberta_em < apply.revertido_em
+				and repaired.substituida_em > apply.criado_em
+				and event.ocorrido_em >= repaired.janela_de and event.ocorrido_em < repaired.janela_ate)`
+
+// revertsSince returns the time up to which this version, or the one before it, has dealt with reverts.
+func (v codeVersion) revertsSince() time.Time { return *cmp.Or(v.ConcludedAt, v.Since, &v.SeenAt) }
+
+func (v codeVersion) wasRevertedSinceConclusion() bool {
+	return v.happenedAfter(v.Reverted, v.revertsSince())
+}
+
+// checkRevertedDays queues checks for the faults that a revert has brought back, if the apply had repaired the finding
+// of an earlier deploy. That finding cannot open again, and this deploy has not caused its faults. checkRevertedDays
+// reports whether it queued any check.
+func (v codeVersion) checkRevertedDays(ctx context.Context, tx pgx.Tx) (queued bool, err error) {
+	if !v.wasRevertedSinceConclusion() || v.checkDay == nil {
+		return false, nil
+	}
+	if err := db.RaiseLimits(ctx, tx); err != nil {
+		return false, err
+	}
+	times, err := db.Collect(ctx, tx, pgx.RowTo[time.Time], revertedTimesSQL,
+		pgx.StrictNamedArgs{"handler": v.Change.Handler, "since": v.revertsSince(), "seen": v.SeenAt})
+	if err != nil {
+		return false, fmt.Errorf("days of reverted repairs: %w", err)
+	}
+	for _, occurred := range times {
+		day := schedule.DayOf(occurred, v.zone)
+		verdict, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, day.Start())
+		if err != nil && !db.IsNoRows(err) {
+			return false, err
+		}
+		// Today gets its check from the schedule.
+		if verdict.IsPending() || day.Add(1).Start().After(v.Now) {
+			continue
+		}
+		if err := v.checkDay(ctx, tx, v.Change.Handler, day); err != nil {
+			return false, fmt.Errorf("check the day of a reverted repair: %w", err)
+		}
+		queued = true
+	}
+	return queued, nil
 }

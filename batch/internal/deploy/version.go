@@ -88,15 +88,15 @@ const (
 			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler)
 				as values_decided_at,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as maybe_mended_at,
-			applies.reverted,
+			(select max(revertido_em) from reprocessamento where manipulador = @handler and revertido_em is not null)
+				as reverted,
 			version.aberta_em is not null and exists (
 				select from reprocessamento
 				where manipulador = @handler and modo = 'aplicar' and revertido_em is null
 					and planejado_em > version.vista_em) as was_applied,
 			exists (select from excecao where manipulador = @handler and guardada_em is null) as lacks_values
 		from mudanca version, lateral (
-			select max(greatest(terminado_em, atualizado_em)) as ended, max(revertido_em) as reverted
-			from reprocessamento
+			select max(greatest(terminado_em, atualizado_em)) as ended from reprocessamento
 			-- Applies matter only to a change that has had a finding.
 			where version.aberta_em is not null and manipulador = @handler and modo = 'aplicar' and terminado_em is not null
 		) applies

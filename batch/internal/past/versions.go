@@ -27,6 +27,8 @@ type EarlierVersion struct {
 	Types []string
 
 	Accepted accepted.Members
+	// DoubtedFor has the differences with which the finding of a version in doubt opened. It is empty for others.
+	DoubtedFor change.Tally
 
 	// hasComparedCode says that the code being compared is this version's again, as after a rollback.
 	hasComparedCode bool
@@ -40,6 +42,7 @@ type Lineage []EarlierVersion
 const (
 	versionsSQL = `
 		select numero, vista_em, coalesce(versao, ''), estado, duvidosa, tipos, aceito,
+			coalesce(case when duvidosa then achado - 'Hours' end, '{}'),
 			(codigo = (select codigo from mudanca where numero = @before)) is true,
 			jsonb_path_query_array(versoes, '$[*] ? (@.Stance == "contradicts").Number'),
 			-- This column says whether a person has chosen this version over earlier ones, by accepting it, trusting it
@@ -67,7 +70,7 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 		var state change.State
 		var doubted bool
 		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &doubted, &v.Types, &v.Accepted,
-			&v.hasComparedCode, &v.contradicted, &v.Chosen)
+			&v.DoubtedFor, &v.hasComparedCode, &v.contradicted, &v.Chosen)
 		v.Closed = state.Settled()
 		v.Settled = v.Closed && !doubted
 		v.Stance = change.Unknown
@@ -89,25 +92,6 @@ func (l Lineage) Recent() Lineage {
 		}
 	}
 	return l
-}
-
-// PassesOnDoubt reports whether new code is in doubt because an earlier version is in doubt.
-//
-// For example, Monday's deploy breaks the total, and a person acknowledges the finding. That closes the finding, but
-// Monday's code stays in doubt. Tuesday's deploy only rewords a mail. Tuesday's code still has the broken total, so it
-// is in doubt too.
-//
-// The baseline is the last version without an open finding. If the baseline is in doubt, the new code inherits the
-// doubt in two cases: it changes none of the baseline's results, or c still shows differences from before the new code.
-func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
-	if len(l) == 0 {
-		return false
-	}
-	baseline := l.Recent()[0]
-	contradictsBaseline := slices.ContainsFunc(c.Versions, func(other change.Version) bool {
-		return other.Number == baseline.Number && other.Stance == change.Contradicts
-	})
-	return baseline.Closed && !baseline.Settled && (!contradictsBaseline || c.Omitted.Earlier > 0)
 }
 
 // UnsettledSince returns the time of the oldest deploy whose finding is still open. If no earlier finding is open, it

@@ -1,0 +1,75 @@
+package past
+
+import (
+	"slices"
+
+	"reprise.dev/reprise/batch/change"
+)
+
+// This file says what the doubt about earlier versions means for new code.
+
+// PassesOnDoubt reports whether new code is in doubt because an earlier version is in doubt.
+//
+// For example, Monday's deploy breaks the total, and a person acknowledges the finding. That closes the finding, but
+// Monday's code stays in doubt. Tuesday's deploy only rewords a mail. Tuesday's code still has the broken total, so it
+// is in doubt too.
+//
+// The baseline is the last version without an open finding. If the baseline is in doubt, the new code inherits the
+// doubt in two cases: it changes none of the baseline's results, or c still shows differences from before the new code.
+func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
+	if len(l) == 0 {
+		return false
+	}
+	baseline := l.Recent()[0]
+	contradictsBaseline := slices.ContainsFunc(c.Versions, func(other change.Version) bool {
+		return other.Number == baseline.Number && other.Stance == change.Contradicts
+	})
+	return baseline.Closed && !baseline.Settled && (!contradictsBaseline || c.Omitted.Earlier > 0)
+}
+
+// Suspects returns the versions in doubt whose bug the new code may still have. Those are the versions since the last
+// trusted one, unless the new code is a rollback to trusted code. A version with the very same code is a suspect even
+// after a rollback, until a person decides for some version.
+func (l Lineage) Suspects() (suspects Lineage) {
+	isRollback := slices.ContainsFunc(l, EarlierVersion.isTrustedAsCompared)
+	wasLeftBehind := false
+	for _, earlier := range slices.Backward(l) {
+		if earlier.Settled && earlier.Chosen {
+			break
+		}
+		wasLeftBehind = wasLeftBehind || earlier.Settled
+		isSuspect := !wasLeftBehind && !isRollback
+		if earlier.hasComparedCode {
+			isSuspect = !wasLeftBehind || !isRollback
+		}
+		if isSuspect && earlier.DoubtedFor.Count() > 0 {
+			suspects = append(suspects, earlier)
+		}
+	}
+	return suspects
+}
+
+func (v EarlierVersion) isTrustedAsCompared() bool { return v.Settled && v.hasComparedCode }
+
+// IsAcceptedSince reports whether a person has accepted a member for the version with the given number, or a later one.
+func (l Lineage) IsAcceptedSince(number int64, m change.Member) bool {
+	return slices.ContainsFunc(l, func(earlier EarlierVersion) bool {
+		return earlier.Number >= number && slices.Contains(earlier.Accepted[m.Kind], m.Name)
+	})
+}
+
+// WithoutAgreement takes the stances of code whose results in question no earlier version has digested. An agreement
+// in other results says nothing about those, so it becomes unknown. Only the very same code still agrees.
+func (l Lineage) WithoutAgreement(stances []change.Version) []change.Version {
+	stances = slices.Clone(stances)
+	for i, stance := range stances {
+		hasSameCode := slices.ContainsFunc(l, func(earlier EarlierVersion) bool {
+			return earlier.Number == stance.Number && earlier.hasComparedCode
+		})
+		backs := change.Comparison{Versions: []change.Version{stance}}.Backed()
+		if backs && !hasSameCode {
+			stances[i].Stance = change.Unknown
+		}
+	}
+	return stances
+}
