@@ -90,6 +90,13 @@ func TestP21_Doubt_OutlastsItsEvidence(t *testing.T) {
 			m.deployAndPass(rewordedBug)
 			m.want(exitDone, "change", "accept", "--note", "reworded")
 		}, change.Accepted},
+		"an erasure and a repair of a new wording": {func(m *team) {
+			m.deployAndPass(rareBug)
+			m.eraseAndPass("P-1")
+			m.deployAndPass(rewordedBug)
+			m.want(exitDone, "replay", "approve", "change-3", "--accept", "change")
+			m.run("run", "--once")
+		}, change.Open},
 		"an erasure, a rollback and the bug again": {func(m *team) {
 			m.deployAndPass(rareBug)
 			m.eraseAndPass("P-1")
@@ -125,6 +132,39 @@ func TestP21_Doubt_OfUndigestedEvents(t *testing.T) {
 	m.trade(2, 1)
 	m.deployAndPass(rareBug)
 	m.wantBugHeld()
+}
+
+func TestP21_Doubt_OfARollbackToARepairedBug(t *testing.T) {
+	m := newTeam(t, "compare_days = 9"+scheduledApply)
+	m.deploy(rareBug)
+	m.trade(8, 1)
+	m.trade(2, 1)
+	m.pass()
+	m.deployAndPass(feeRule + feeResult)
+	m.want(exitDone, "replay", "approve", "change-2", "--accept", "change")
+	m.pass()
+	m.ageFirstDay()
+	m.deployAndPass(rareBug)
+	m.wantBugHeld()
+
+	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "it was right after all")
+	m.pass()
+}
+
+// The erasure has taken none of the differences, so nothing is left open when the row is mended.
+func TestP21_Doubt_EndsWithAnEditedRow(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 1)
+	m.pass()
+	m.trade(3, 2)
+	m.exec(`update fees set fee = 1 where id = 'P-2'`)
+	m.deployAndPass(feeRule + feeResult + aComment)
+	m.eraseAndPass("P-3")
+	m.exec(`update fees set fee = 500 where id = 'P-2'`)
+	m.pass()
+	if c := m.change(); c.Doubted {
+		t.Errorf("the code is in doubt: %+v", c)
+	}
 }
 
 func TestP21_Doubt_EndsWithAFix(t *testing.T) {

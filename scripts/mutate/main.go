@@ -201,7 +201,7 @@ var likely = map[string]string{
 	judgeEarlier:     "TestP22_Accept_Keeps|TestP22_Accept_Fault|TestP22_Accept_Lag|TestP22_Accept_Row|TestP22_Accept_Edit",
 	judgeWaivers:     "TestP22_Accept_KeepsNoFaultBeside|TestP21_Change_AcknowledgedRows",
 	judgeDays:        "TestP21_Change_AcknowledgedRows",
-	judgeDayResults:  "TestP21_Change_AcknowledgedRowsDuring",
+	judgeDayResults:  "TestP21_Change_AcknowledgedRowsDuring|TestP21_Doubt_Ends",
 	judgeCompares:    "TestP16_Check_Carried|TestP22_Accept_FaultOfARow|TestP16_OneAnswer_LagExcuses",
 	judgeCarries:     "TestP16_Check_Carried",
 	judgeRecords:     "TestP16_Check_OfABug|TestP21_Change_Raised|TestP21_Doubt_Ends",

@@ -326,7 +326,10 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 	result.Events = counts.Compared
 	result.Omitted = counts.Omitted
 	result.Unsettled = counts.Unsettled
-	result.Differed = before.Differed || result.Deploy.Count()+result.UndigestedMissing.Count() > 0
+	result.Differed = before.Differed || result.countBlamed() > 0
+	if result.Omitted.Purged > before.Omitted.Purged {
+		result.Erased += max(0, before.countBlamed()-result.countBlamed())
+	}
 	result.Waiver = result.Within(result.Causes)
 	result.Referred = min(before.Referred, result.Earlier.Count()+result.UndigestedMissing.Count())
 	// A new difference may have taken the place of a mended one. The day's check has then yet to report it.
@@ -336,3 +339,6 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 	}
 	return result
 }
+
+// countBlamed counts the differences that the deploy may have caused.
+func (r dayResult) countBlamed() int64 { return r.Deploy.Count() + r.UndigestedMissing.Count() }

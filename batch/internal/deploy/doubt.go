@@ -29,23 +29,30 @@ func (v codeVersion) isDoubted(finding deployFinding) bool {
 
 // weighEvidence keeps missing evidence from passing for agreement in a finding.
 func (v codeVersion) weighEvidence(finding *deployFinding) {
-	// Differences also go away when somebody edits a row, or its key has another event. That does not clear the code.
-	isUnvouched := !v.WasApplied && !v.Trusted && v.State != change.Repaired
 	var lost lostEvidence
-	if isUnvouched && v.Doubted {
+	if v.Doubted && !v.Trusted {
 		lost = v.findLostEvidence(finding.Versions)
 	}
-	finding.hasLostEvidence = lost.events > 0
-	if finding.hasLostEvidence || v.hasUnexplained(finding.Differences) {
-		finding.Versions = v.earlier.WithoutAgreement(finding.Versions)
+	finding.hasLostEvidence = lost.results > 0
+	switch {
+	case finding.hasLostEvidence:
+		finding.Versions = past.WithoutAgreement(finding.Versions, nil)
+	case v.hasUnexplained(finding.Differences):
+		finding.Versions = past.WithoutAgreement(finding.Versions, v.earlier.WithSameCode())
 	}
 	neverDiffered := v.Found.Count() == v.Found.Unproven
-	if (neverDiffered || isUnvouched) && v.AcceptedAt == nil {
+	if (neverDiffered || v.isUnvouched()) && v.AcceptedAt == nil {
 		finding.Prove()
 	}
-	if lost.isOfOpenFinding && finding.Differences.Count() == 0 {
-		finding.Differences.Unproven = lost.events
+	if lost.needsPerson && finding.Differences.Count() == 0 {
+		finding.Differences.Unproven = lost.results
 	}
+}
+
+// isUnvouched reports whether nobody has repaired the past with this code, or trusted it. Differences also go away when
+// somebody edits a row, or its key has another event, and that does not clear the code.
+func (v codeVersion) isUnvouched() bool {
+	return !v.WasApplied && !v.Trusted && v.State != change.Repaired
 }
 
 // hasUnexplained reports whether some results differ although no digest shows that a deploy has changed them. They are
@@ -56,56 +63,81 @@ func (v codeVersion) hasUnexplained(differences change.Tally) bool {
 	return differences.Count() > 0 && (!showsChanges || slices.ContainsFunc(differences.Members, isUnproven))
 }
 
-// lostEvidence stands for results that have put some code in doubt, and that this version cannot be compared with.
+// lostEvidence stands for results that have spoken against some code, and that this version cannot be compared with.
 // Their events were erased, or have become older than the compared days.
 type lostEvidence struct {
-	events int64
-	// isOfOpenFinding says that nobody has acknowledged the finding that had those results.
-	isOfOpenFinding bool
+	results int64
+	// needsPerson is false if a person has acknowledged the finding that had those results.
+	needsPerson bool
+}
+
+func (l *lostEvidence) add(results int64, needsPerson bool) {
+	l.results = max(l.results, results)
+	l.needsPerson = l.needsPerson || (needsPerson && results > 0)
 }
 
 // findLostEvidence looks at this version's own finding, and at those of the versions whose bug it may still have.
-//
-// For example, Monday's deploy breaks the fee of the only refund, and that customer is erased. Tuesday's deploy rewords
-// a mail. Nothing differs in the fee any more, but nothing shows that Tuesday's code gives another fee than Monday's.
 func (v codeVersion) findLostEvidence(stances []change.Version) (lost lostEvidence) {
-	isUndecided := func(m change.Member) bool { return !m.Unproven && !slices.Contains(v.AcceptedMembers, m.Path()) }
-	if v.OpenedAt != nil && (v.AcceptedAt == nil || slices.ContainsFunc(v.Found.Members, isUndecided)) {
-		lost.events = v.countPurged(func(day storedDay) bool { return day.Result.Differed })
-		lost.isOfOpenFinding = lost.events > 0
+	contradicts := func(earlier past.EarlierVersion) bool {
+		return slices.ContainsFunc(stances, func(other change.Version) bool {
+			return other.Number == earlier.Number && other.Stance == change.Contradicts
+		})
+	}
+	if v.isUnvouched() && (v.AcceptedAt == nil || slices.ContainsFunc(v.Found.Members, v.isUndecided)) {
+		var erased int64
+		for _, day := range v.comparedDays() {
+			erased += day.Result.Erased
+		}
+		lost.add(erased, true)
 	}
 	for _, suspect := range v.earlier.Suspects() {
-		found := suspect.DoubtedFor
-		mayBeKept := func(m change.Member) bool {
-			return isUndecided(m) && !v.earlier.IsAcceptedSince(suspect.Number, m) && !v.hasChangedSince(suspect, m)
+		isUndecidedCopy := !contradicts(suspect) && v.isUnvouched() && v.AcceptedAt == nil && len(suspect.Accepted) == 0
+		if isUndecidedCopy || v.mayKeepMemberOf(suspect) {
+			lost.add(v.countOutOfView(suspect.DoubtedFor), !suspect.Closed)
 		}
-		isShownOther := slices.ContainsFunc(stances, func(other change.Version) bool {
-			return other.Number == suspect.Number && other.Stance == change.Contradicts
-		})
-		mayBeTheSame := !isShownOther && v.AcceptedAt == nil && len(suspect.Accepted) == 0
-		if found.First == nil || !(mayBeTheSame || slices.ContainsFunc(found.Members, mayBeKept)) {
-			continue
-		}
-		events := v.countPurged(func(day storedDay) bool {
-			return day.To.After(*found.First) && !day.From.After(*found.Last)
-		})
-		if found.Last.Before(v.From) {
-			events = found.Count()
-		}
-		lost.events = max(lost.events, events)
-		lost.isOfOpenFinding = lost.isOfOpenFinding || (events > 0 && !suspect.Closed)
+	}
+	// A person has decided against this very code, so at least one result has shown that the two versions differ.
+	if overruler, exists := v.earlier.Overruler(); exists && !contradicts(overruler) && v.isUnvouched() {
+		lost.add(1, true)
 	}
 	return lost
 }
 
-// countPurged counts the events that have lost their payloads on some of the compared days.
-func (v codeVersion) countPurged(isCounted func(storedDay) bool) (events int64) {
+// isUndecided reports whether a deploy is shown to have changed a member, which nobody has accepted for this version.
+func (v codeVersion) isUndecided(m change.Member) bool {
+	return !m.Unproven && !slices.Contains(v.AcceptedMembers, m.Path())
+}
+
+// mayKeepMemberOf reports whether this code may still give a suspect's values in a member that has put it in doubt.
+//
+// For example, Monday's deploy breaks the fee of the only refund, and that customer is erased. Tuesday's deploy rewords
+// a mail. Nothing shows that Tuesday's code gives another fee than Monday's. Whoever accepts the wording, or repairs
+// the past with it, has decided nothing about the fee.
+func (v codeVersion) mayKeepMemberOf(suspect past.EarlierVersion) bool {
+	return slices.ContainsFunc(suspect.DoubtedFor.Members, func(m change.Member) bool {
+		wasRepaired := v.WasApplied && slices.ContainsFunc(v.Found.Members, func(own change.Member) bool {
+			return own.Path() == m.Path()
+		})
+		return v.isUndecided(m) && !wasRepaired && !v.earlier.IsAcceptedSince(suspect.Number, m) &&
+			!v.hasChangedSince(suspect, m)
+	})
+}
+
+// countOutOfView estimates how many of an earlier finding's results this version cannot be compared with. The finding
+// does not list their events, so each purged event of its days counts.
+func (v codeVersion) countOutOfView(found change.Tally) (results int64) {
+	if found.First == nil || found.Last == nil {
+		return 0
+	}
+	if found.Last.Before(v.From) {
+		return found.Count()
+	}
 	for _, day := range v.comparedDays() {
-		if isCounted(day) {
-			events += day.Result.Omitted.Purged
+		if day.To.After(*found.First) && !day.From.After(*found.Last) {
+			results += day.Result.Omitted.Purged
 		}
 	}
-	return events
+	return results
 }
 
 // hasChangedSince reports whether the digests show that this code gives other values for a member than an earlier

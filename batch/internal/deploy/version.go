@@ -69,6 +69,8 @@ type dayResult struct {
 	Unsettled int64          `json:",omitempty"`
 	// Differed says that the deploy has caused a difference on this day, even if it has been repaired since.
 	Differed bool `json:",omitempty"`
+	// Erased counts the deploy's differences that have gone together with the payloads of some of the day's events.
+	Erased int64 `json:",omitempty"`
 	// Against says whether the day's results match those of each earlier version of the code. The map key is the
 	// earlier version's number.
 	Against map[int64]past.Likeness `json:",omitempty"`

@@ -58,16 +58,39 @@ func (l Lineage) IsAcceptedSince(number int64, m change.Member) bool {
 	})
 }
 
+// WithSameCode returns the numbers of the versions that had the very code which is being compared.
+func (l Lineage) WithSameCode() (numbers []int64) {
+	for _, earlier := range l {
+		if earlier.hasComparedCode {
+			numbers = append(numbers, earlier.Number)
+		}
+	}
+	return numbers
+}
+
+// Overruler returns the last version that a person has chosen against the very code which is being compared. There is
+// none if that code has been trusted again since.
+func (l Lineage) Overruler() (overruler EarlierVersion, exists bool) {
+	sameCode := l.WithSameCode()
+	hasSameCode := func(number int64) bool { return slices.Contains(sameCode, number) }
+	for _, earlier := range slices.Backward(l) {
+		if earlier.isTrustedAsCompared() {
+			break
+		}
+		if earlier.Chosen && !earlier.hasComparedCode && slices.ContainsFunc(earlier.contradicted, hasSameCode) {
+			return earlier, true
+		}
+	}
+	return overruler, false
+}
+
 // WithoutAgreement takes the stances of code whose results in question no earlier version has digested. An agreement
-// in other results says nothing about those, so it becomes unknown. Only the very same code still agrees.
-func (l Lineage) WithoutAgreement(stances []change.Version) []change.Version {
+// in other results says nothing about those, so it becomes unknown, except for the versions with the given numbers.
+func WithoutAgreement(stances []change.Version, except []int64) []change.Version {
 	stances = slices.Clone(stances)
 	for i, stance := range stances {
-		hasSameCode := slices.ContainsFunc(l, func(earlier EarlierVersion) bool {
-			return earlier.Number == stance.Number && earlier.hasComparedCode
-		})
 		backs := change.Comparison{Versions: []change.Version{stance}}.Backed()
-		if backs && !hasSameCode {
+		if backs && !slices.Contains(except, stance.Number) {
 			stances[i].Stance = change.Unknown
 		}
 	}
