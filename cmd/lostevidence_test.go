@@ -174,6 +174,13 @@ func TestP21_Doubt_EndsWithAFix(t *testing.T) {
 			m.eraseAndPass("P-2")
 			m.deploy(feeRule + feeResult + aComment)
 		},
+		"whose code was deployed before the bug": func(m *team) {
+			m.deployAndPass(feeText + feeResult)
+			m.deployAndPass(rewordedBug)
+			m.want(exitDone, "change", "accept", "--member", "text", "--member", toldText, "--note", "reworded")
+			m.pass(status.Change)
+			m.deploy(feeText + feeResult)
+		},
 		"of days that have aged": func(m *team) {
 			m.deployAndPass(rewordedBug)
 			m.ageFirstDay()

@@ -165,6 +165,7 @@ func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
 
 // The apply has read the row, and waits for another writer of the table, when somebody edits the row.
 func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
+	const shareTableSQL = `select pg_advisory_xact_lock_shared(1919250546, 'fees'::regclass::oid::int)`
 	for edit, want := range map[string]string{`text = 'noted'`: "500 noted", `fee = 0, text = 'waived'`: "0 waived"} {
 		t.Run(edit, func(t *testing.T) {
 			m := newRaisingTeam(t)
@@ -174,7 +175,7 @@ func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
 			writer, err := m.pool.Begin(t.Context())
 			m.must(err)
 			defer func() { _ = writer.Rollback(context.Background()) }()
-			_, err = writer.Exec(t.Context(), `select pg_advisory_xact_lock_shared(1919250546, 'fees'::regclass::oid::int)`)
+			_, err = writer.Exec(t.Context(), shareTableSQL)
 			m.must(err)
 
 			apply := m.background("replay", "run", "repair")

@@ -217,9 +217,8 @@ func recordAcceptance(ctx context.Context, tx pgx.Tx, c change.Change, chosen []
 		return err
 	}
 	// Only the next comparison can tell whether a member that is not accepted differed in results that are gone.
-	mayHaveLostEvidence := c.Omitted.Purged > 0 || slices.ContainsFunc(lineage.Suspects(), func(v past.EarlierVersion) bool {
-		return v.DoubtedFor.Last != nil && v.DoubtedFor.Last.Before(c.From)
-	})
+	hasAged := func(v past.EarlierVersion) bool { return v.DoubtedFor.Last != nil && v.DoubtedFor.Last.Before(c.From) }
+	mayHaveLostEvidence := c.Omitted.Purged > 0 || slices.ContainsFunc(lineage.Suspects(), hasAged)
 	staysInDoubt := left.Acceptable() > 0 || lineage.PassesOnDoubt(c.Comparison) || mayHaveLostEvidence
 	_, err = tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(members), db.JSON(left), after, staysInDoubt)
 	return err

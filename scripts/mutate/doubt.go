@@ -19,6 +19,7 @@ var doubting = []mutant{
 	{"doubt: age clears no code", doubtDecides, "if found.Last.Before(v.From) {", "if false {"},
 	{"doubt: a repair decides only its members", doubtDecides, "wasRepaired := v.WasApplied &&", "wasRepaired := v.WasApplied ||"},
 	{"doubt: overruled code stays so", doubtDecides, "lost.add(1, true)", ""},
+	{"doubt: a part was accepted", doubtDecides, " || other.Stance == change.AgreesAsAccepted", ""},
 	{"doubt: only erased differences count", judgeDayResults, "max(0, before.countBlamed()-result.countBlamed())", "1"},
 	{"doubt: a rollback is trusted", doubtLineage, "!wasLeftBehind && !isRollback", "!wasLeftBehind"},
 	{"doubt: the same code is suspected", doubtLineage, "!wasLeftBehind || !isRollback", "!wasLeftBehind"},

@@ -35,8 +35,8 @@ const (
 	referrerSQL = targetSQL + `
 		(select 'effect', chave from (select chave, evento_id from efeito_aplicado limit 1000) sample, p
 			where (select posicao from evento_arquivado where id = sample.evento_id limit 1) <@ p.posicoes limit 1)
-		union all (select case when modo <> 'aplicar' then 'replay' when faixa is null then 'queued' else 'apply' end, id
-			from reprocessamento, p
+		union all (select case when modo <> 'aplicar' then 'replay' when faixa is null then 'queued' else 'apply' end,
+			id from reprocessamento, p
 			where (modo = 'aplicar' or terminado_em is null)
 				and (faixa && p.posicoes or modo = 'aplicar' and faixa is null and terminado_em is null) limit 1)
 		union all (select 'live', execucao_id from reprocessamento_checkpoint, p

@@ -78,9 +78,11 @@ func (l *lostEvidence) add(results int64, needsPerson bool) {
 
 // findLostEvidence looks at this version's own finding, and at those of the versions whose bug it may still have.
 func (v codeVersion) findLostEvidence(stances []change.Version) (lost lostEvidence) {
-	contradicts := func(earlier past.EarlierVersion) bool {
+	// An agreement "as accepted" shows a difference too, in the members that were not accepted.
+	differsFrom := func(earlier past.EarlierVersion) bool {
 		return slices.ContainsFunc(stances, func(other change.Version) bool {
-			return other.Number == earlier.Number && other.Stance == change.Contradicts
+			differs := other.Stance == change.Contradicts || other.Stance == change.AgreesAsAccepted
+			return other.Number == earlier.Number && differs
 		})
 	}
 	if v.isUnvouched() && (v.AcceptedAt == nil || slices.ContainsFunc(v.Found.Members, v.isUndecided)) {
@@ -91,13 +93,13 @@ func (v codeVersion) findLostEvidence(stances []change.Version) (lost lostEviden
 		lost.add(erased, true)
 	}
 	for _, suspect := range v.earlier.Suspects() {
-		isUndecidedCopy := !contradicts(suspect) && v.isUnvouched() && v.AcceptedAt == nil && len(suspect.Accepted) == 0
+		isUndecidedCopy := !differsFrom(suspect) && v.isUnvouched() && v.AcceptedAt == nil && len(suspect.Accepted) == 0
 		if isUndecidedCopy || v.mayKeepMemberOf(suspect) {
 			lost.add(v.countOutOfView(suspect.DoubtedFor), !suspect.Closed)
 		}
 	}
 	// A person has decided against this very code, so at least one result has shown that the two versions differ.
-	if overruler, exists := v.earlier.Overruler(); exists && !contradicts(overruler) && v.isUnvouched() {
+	if overruler, exists := v.earlier.Overruler(); exists && !differsFrom(overruler) && v.isUnvouched() {
 		lost.add(1, true)
 	}
 	return lost
