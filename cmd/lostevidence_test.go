@@ -100,9 +100,10 @@ func TestP21_Doubt_OutlastsItsEvidence(t *testing.T) {
 		"an erasure, a rollback and the bug again": {func(m *team) {
 			m.deployAndPass(rareBug)
 			m.eraseAndPass("P-1")
+			m.deployAndPass(rareBug + aComment)
 			m.deploy(feeRule + feeResult)
 			m.pass()
-			m.deployAndPass(rareBug)
+			m.deployAndPass(rareBug + aComment)
 		}, change.Open},
 		"an acknowledgement, age and a comment": {func(m *team) {
 			m.deployAndPass(rareBug)

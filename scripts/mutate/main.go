@@ -213,7 +213,7 @@ var likely = map[string]string{
 	judgeOverrides:   "TestP22_Override_Second",
 	raisedRows:       "TestP16_Check_RaisedRowStays|TestP16_Check_NamesARaised|TestP23_Approval_KeepsOther",
 	raisedEvidence:   "TestP16_Check_RaisedRowComes|TestP21_Change_Raised",
-	raisedWrites:     "TestP23_Approval_LeavesARaised",
+	raisedWrites:     "TestP23_Approval_LeavesARaised|TestP23_Approval_KeepsALateEdit",
 	raisedCompares:   "TestP16_OneAnswer_Raised",
 	raisedVerdicts:   "TestP16_OneAnswer_RowOfAnEvent",
 	approvedRows:     "TestP23_NoEdit|TestP23_EditAfter|TestP23_RowDoes",

@@ -28,21 +28,23 @@ func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 }
 
 // Suspects returns the versions in doubt whose bug the new code may still have. Those are the versions since the last
-// trusted one, unless the new code is a rollback to trusted code. A version with the very same code is a suspect even
-// after a rollback, until a person decides for some version.
+// trusted one, unless the new code is a rollback to trusted code. If the very same code has been in doubt before, its
+// suspects of that time count again, unless a person has decided for some version since.
 func (l Lineage) Suspects() (suspects Lineage) {
 	isRollback := slices.ContainsFunc(l, EarlierVersion.isTrustedAsCompared)
+	mayBeKept := !isRollback
 	wasLeftBehind := false
 	for _, earlier := range slices.Backward(l) {
-		if earlier.Settled && earlier.Chosen {
-			break
+		switch {
+		case earlier.Settled && earlier.Chosen:
+			return suspects
+		case earlier.Settled:
+			wasLeftBehind = true
+			mayBeKept = false
+		case earlier.hasComparedCode && earlier.isDoubted && (!wasLeftBehind || !isRollback):
+			mayBeKept = true
 		}
-		wasLeftBehind = wasLeftBehind || earlier.Settled
-		isSuspect := !wasLeftBehind && !isRollback
-		if earlier.hasComparedCode {
-			isSuspect = !wasLeftBehind || !isRollback
-		}
-		if isSuspect && earlier.DoubtedFor.Count() > 0 {
+		if mayBeKept && earlier.DoubtedFor.Count() > 0 {
 			suspects = append(suspects, earlier)
 		}
 	}

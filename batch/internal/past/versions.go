@@ -30,6 +30,7 @@ type EarlierVersion struct {
 	// DoubtedFor has the differences with which the finding of a version in doubt opened. It is empty for others.
 	DoubtedFor change.Tally
 
+	isDoubted bool
 	// hasComparedCode says that the code being compared is this version's again, as after a rollback.
 	hasComparedCode bool
 	// contradicted has the numbers of the still earlier versions that this one was found to contradict.
@@ -68,11 +69,10 @@ const (
 func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64) (Lineage, error) {
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
-		var doubted bool
-		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &doubted, &v.Types, &v.Accepted,
+		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &v.isDoubted, &v.Types, &v.Accepted,
 			&v.DoubtedFor, &v.hasComparedCode, &v.contradicted, &v.Chosen)
 		v.Closed = state.Settled()
-		v.Settled = v.Closed && !doubted
+		v.Settled = v.Closed && !v.isDoubted
 		v.Stance = change.Unknown
 		return v, err
 	}, versionsSQL, pgx.StrictNamedArgs{"handler": handler, "before": before, "most": mostVersions})
