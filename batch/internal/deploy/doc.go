@@ -2,7 +2,7 @@
 // by day. All of its progress is in the database, so any runner with the same code continues it.
 //
 // [Watcher.Notice] records a new version, and [Watcher.Tend] does the rest: days.go compares the days with package
-// past, finding.go adds them up, and conclude.go stores the finding.
+// past, finding.go adds them up, doubt.go weighs the evidence, and conclude.go stores the finding.
 //
 // # The states of a change
 //
