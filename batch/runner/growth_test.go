@@ -9,9 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"reprise.dev/reprise/batch/batchtest"
+	"reprise.dev/reprise/batch/internal/deploy"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
@@ -188,6 +190,10 @@ func (b *remembering) measure() map[string]int64 {
 	})
 	b.repeat("live consumers", 5, func(int) error { _, err := query.FailingIDs(ctx, b.Pool, "ao-vivo"); return err })
 	b.cost("status", func() error { _, err := status.Read(ctx, b.Pool, status.Query{}); return err })
+	b.cost("the last revert", func() error {
+		_, err := b.Pool.Exec(ctx, deploy.LastRevertSQL, pgx.StrictNamedArgs{"handler": "comissao"})
+		return err
+	})
 	b.commands()
 	return b.blocks
 }

@@ -83,6 +83,10 @@ type dayResult struct {
 	Referred int64 `json:",omitempty"`
 }
 
+// LastRevertSQL returns when an apply of a handler was last reverted. Every pass asks that.
+const LastRevertSQL = `
+	select max(revertido_em) from reprocessamento where manipulador = @handler and revertido_em is not null`
+
 const (
 	versionFactsSQL = `
 		select version.numero as number, version.posicao as position, clock_timestamp() as now,
@@ -90,8 +94,7 @@ const (
 			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler)
 				as values_decided_at,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as maybe_mended_at,
-			(select max(revertido_em) from reprocessamento where manipulador = @handler and revertido_em is not null)
-				as reverted,
+			(` + LastRevertSQL + `) as reverted,
 			version.aberta_em is not null and exists (
 				select from reprocessamento
 				where manipulador = @handler and modo = 'aplicar' and revertido_em is null
