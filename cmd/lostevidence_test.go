@@ -154,12 +154,7 @@ func TestP21_Doubt_OfARollbackToARepairedBug(t *testing.T) {
 
 // The erasure has taken none of the differences, so nothing is left open when the row is mended.
 func TestP21_Doubt_EndsWithAnEditedRow(t *testing.T) {
-	m := newTeam(t, "")
-	m.trade(5, 1)
-	m.pass()
-	m.trade(3, 2)
-	m.exec(`update fees set fee = 1 where id = 'P-2'`)
-	m.deployAndPass(feeRule + feeResult + aComment)
+	m := newEditedRowTeam(t)
 	m.eraseAndPass("P-3")
 	m.exec(`update fees set fee = 500 where id = 'P-2'`)
 	m.pass()

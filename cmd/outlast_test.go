@@ -149,8 +149,10 @@ func TestP22_Accept_ColumnAfterItsMessage(t *testing.T) {
 	m.want(exitDone, "verify", "--fail-on-difference")
 }
 
-// TestP21_Change_EndsWithItsLastWrongRow: the application has mended the row, and no repair has run.
-func TestP21_Change_EndsWithItsLastWrongRow(t *testing.T) {
+// newEditedRowTeam has a harmless deploy with an open finding. Somebody has edited the row of P-2, and the earlier code
+// has no digest of that day.
+func newEditedRowTeam(t *testing.T) *team {
+	t.Helper()
 	m := newTeam(t, "")
 	m.trade(5, 1)
 	m.pass()
@@ -158,6 +160,12 @@ func TestP21_Change_EndsWithItsLastWrongRow(t *testing.T) {
 	m.exec(`update fees set fee = 1 where id = 'P-2'`)
 	m.deploy(feeRule + feeResult + " # a comment")
 	m.pass(status.Change)
+	return m
+}
+
+// TestP21_Change_EndsWithItsLastWrongRow: the application has mended the row, and no repair has run.
+func TestP21_Change_EndsWithItsLastWrongRow(t *testing.T) {
+	m := newEditedRowTeam(t)
 	m.exec(`update fees set fee = 500 where id = 'P-2'`)
 	m.pass()
 }

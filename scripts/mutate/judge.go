@@ -78,7 +78,10 @@ var judging = []mutant{
 	{"judge: a revert outdates later checks", judgeRechecks, "and not apply.revertendo", "and false"},
 	{"judge: an erased message is no earlier fault", judgeEarlier, "check.IsErasedSQL + `", "check.IsErasedSQL + ` and false"},
 	{"judge: an unshown member must be named", changeConcludes, "(showsChanges &&", "(showsChanges && false &&"},
-	{"judge: an erasure clears no code", doubtDecides, "erased += day.Result.Erased", "erased += 0 * day.Result.Erased"},
+	{
+		"judge: an erasure clears no code", doubtDecides,
+		"erased += day.Result.Erased", "erased += 0 * day.Result.Erased",
+	},
 	{"judge: an old finding is passed on", judgeNotices, "for oldest != nil &&", "for false && oldest != nil &&"},
 	{"judge: old counts cover no verdict", judgeOutdates, "> day.comparado_em)", "> day.comparado_em and false)"},
 	{"judge: a covered day is checked again", judgeOutdates, "d.UnsettledSince == nil {", "false {"},

@@ -23,6 +23,9 @@ var raising = []mutant{
 	{"raised: decided values count", judgeExpects, "firstUndecided := e.Version + 1", "firstUndecided := version + 1"},
 	{"raised: lag does not hide it", raisedCompares, " && !p.isLag(later[key])", ""},
 	{"raised: an apply waits for the archive", raisedWrites, " && row.IsArchived", ""},
-	{"raised: an edit before the lock stays", raisedWrites, "append(busy, unwritable...)", "append(busy, unwritable[:0]...)"},
+	{
+		"raised: an edit before the lock stays", raisedWrites,
+		"append(busy, unwritable...)", "append(busy, unwritable[:0]...)",
+	},
 	{"raised: a replaced deploy keeps its simulation", judgeRecords, "simulation.terminado_em is null)`", "false)`"},
 }

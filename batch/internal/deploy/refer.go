@@ -76,7 +76,7 @@ func (v codeVersion) dayNeedsCheck(ctx context.Context, tx pgx.Tx, reader *query
 	return !accounts, err
 }
 
-// revertedTimesSQL returns when the events of the rows occurred that reverts have restored since some time. It takes
+// revertedTimesSQL finds the rows that recent reverts have restored, and returns the times of their events. It takes
 // only applies that may have repaired the finding of a version that is now replaced. The times are rounded down to a
 // quarter of an hour, which lies within one day in every time zone.
 const revertedTimesSQL = `

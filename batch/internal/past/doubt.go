@@ -42,6 +42,8 @@ func (l Lineage) Suspects() (suspects Lineage) {
 			wasLeftBehind = true
 			mayBeKept = false
 		case earlier.hasComparedCode && earlier.isDoubted && (!wasLeftBehind || !isRollback):
+			// The same code was in doubt here. That no longer counts if a trusted version has followed, and this code
+			// has also been trusted at some time.
 			mayBeKept = true
 		}
 		if mayBeKept && earlier.DoubtedFor.Count() > 0 {
@@ -86,8 +88,9 @@ func (l Lineage) Overruler() (overruler EarlierVersion, exists bool) {
 	return overruler, false
 }
 
-// WithoutAgreement takes the stances of code whose results in question no earlier version has digested. An agreement
-// in other results says nothing about those, so it becomes unknown, except for the versions with the given numbers.
+// WithoutAgreement changes the stance of each version that backs the new code to unknown, except for the versions with
+// the given numbers. It is for code that may be wrong in results which those versions have no digests of. Their
+// agreement in other results says nothing about that.
 func WithoutAgreement(stances []change.Version, except []int64) []change.Version {
 	stances = slices.Clone(stances)
 	for i, stance := range stances {
