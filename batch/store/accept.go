@@ -60,7 +60,7 @@ func (s *Store) Accept(ctx context.Context, seen change.Change, a Acceptance) er
 		if err := refuseBesideRepair(ctx, tx, c); err != nil {
 			return err
 		}
-		if err := refuseEarlierFaults(ctx, tx, c, chosen); err != nil {
+		if err := refuseEarlierFaults(ctx, tx, c, chosen, table); err != nil {
 			return err
 		}
 		if err := recordAcceptance(ctx, tx, c, chosen, a.Note); err != nil || types == nil {
@@ -154,42 +154,65 @@ func refuseBesideRepair(ctx context.Context, tx pgx.Tx, c change.Change) error {
 }
 
 // refuseEarlierFaults keeps an acceptance from turning a wrong value into the expected one.
-func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen []change.Member) error {
-	faults, err := earlier.Faults(ctx, tx, c)
+func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen []change.Member,
+	table *state.Table,
+) error {
+	// Whoever accepts only members of effects needs no right to read the team's table.
+	if !slices.ContainsFunc(chosen, func(m change.Member) bool { return m.Kind == "" }) {
+		table = nil
+	}
+	faults, err := earlier.Faults(ctx, tx, c, table)
 	if err != nil {
 		return err
 	}
 	for _, m := range chosen {
 		at := slices.IndexFunc(faults, func(f earlier.Fault) bool { return f.Touches(m) })
-		if at < 0 {
-			continue
+		if at >= 0 {
+			return earlierFaultError(c, m, faults[at])
 		}
-		if faults[at].LacksRow {
-			return bilingual.Errorf(
-				"%s: a row is missing or behind (%s), and after accepting a repair would give it the new %s for its "+
-					"whole past; write the row, or repair it with the earlier code, or acknowledge that finding: %w",
-				"%s: uma linha falta ou está atrasada (%s), e após aceitar um reparo lhe daria o novo %s para todo o "+
-					"seu passado; grave a linha, ou repare-a com o código anterior, ou reconheça esse achado: %w",
-				c.Name(), faults[at].Where, m.Path(), replay.ErrState)
-		}
-		if faults[at].OfFix {
-			return bilingual.Errorf(
-				"%s: %s, a fix, found wrong values of %s, and accepting would keep them; go back to that code, repair or "+
-					"acknowledge its finding, and deploy again: %w",
-				"%s: %s, uma correção, achou valores errados de %s, e aceitar os manteria; volte àquele código, repare ou "+
-					"reconheça seu achado, e implante de novo: %w",
-				c.Name(), faults[at].Where, m.Path(), replay.ErrState)
-		}
-		return bilingual.Errorf(
-			"%s: %s had a wrong value before the deploy (%s), and accepting would keep it; mend the row, override it, or "+
-				"acknowledge that finding, and try again after the next pass; or accept other members with --member; "+
-				"if a fold's row has had another event since, mend it and acknowledge the finding too: %w",
-			"%s: %s tinha um valor errado antes da implantação (%s), e aceitar o manteria; conserte a linha, fixe-a ou "+
-				"reconheça esse achado, e tente de novo após a próxima passada; ou aceite outros membros com --member; "+
-				"se a linha de um fold teve outro evento desde então, conserte-a e também reconheça o achado: %w",
-			c.Name(), m.Path(), faults[at].Where, replay.ErrState)
 	}
 	return nil
+}
+
+// earlierFaultError says why a member cannot be accepted, and what to do about it.
+func earlierFaultError(c change.Change, m change.Member, fault earlier.Fault) error {
+	if fault.LacksRow {
+		return bilingual.Errorf(
+			"%s: a row is missing or behind (%s), and after accepting a repair would give it the new %s for its "+
+				"whole past; write the row, or repair it with the earlier code, or acknowledge that finding: %w",
+			"%s: uma linha falta ou está atrasada (%s), e após aceitar um reparo lhe daria o novo %s para todo o "+
+				"seu passado; grave a linha, ou repare-a com o código anterior, ou reconheça esse achado: %w",
+			c.Name(), fault.Where, m.Path(), replay.ErrState)
+	}
+	if fault.OfFix {
+		return bilingual.Errorf(
+			"%s: %s, a fix, found wrong values of %s, and accepting would keep them; go back to that code, repair or "+
+				"acknowledge its finding, and deploy again: %w",
+			"%s: %s, uma correção, achou valores errados de %s, e aceitar os manteria; volte àquele código, repare ou "+
+				"reconheça seu achado, e implante de novo: %w",
+			c.Name(), fault.Where, m.Path(), replay.ErrState)
+	}
+	if fault.WasLifted {
+		return bilingual.Errorf(
+			"%s: %s was lifted, and accepting would keep its %s, for example for %q; mend the row; if a fold has gone on "+
+				"from that value, mend the row and override it, or go back to the earlier code and repair it: %w",
+			"%s: %s foi suspenso, e aceitar manteria seu %s, por exemplo para %q; conserte a linha; se um fold continuou "+
+				"desse valor, conserte a linha e fixe-a, ou volte ao código anterior e repare-a: %w",
+			c.Name(), fault.Where, m.Path(), fault.Key, replay.ErrState)
+	}
+	wrongValue := bilingual.Errorf("%s had a wrong value before the deploy (%s)",
+		"%s tinha um valor errado antes da implantação (%s)", m.Path(), fault.Where)
+	if fault.Key != "" {
+		wrongValue = bilingual.Errorf("%w, for example for %q", "%w, por exemplo para %q", wrongValue, fault.Key)
+	}
+	return bilingual.Errorf(
+		"%s: %w, and accepting would keep it; mend the row, override it, or "+
+			"acknowledge that finding, and try again after the next pass; or accept other members with --member; "+
+			"if a fold's row has had another event since, mend it and acknowledge the finding too: %w",
+		"%s: %w, e aceitar o manteria; conserte a linha, fixe-a ou "+
+			"reconheça esse achado, e tente de novo após a próxima passada; ou aceite outros membros com --member; "+
+			"se a linha de um fold teve outro evento desde então, conserte-a e também reconheça o achado: %w",
+		c.Name(), wrongValue, replay.ErrState)
 }
 
 func recordAcceptance(ctx context.Context, tx pgx.Tx, c change.Change, chosen []change.Member, note string) error {

@@ -72,11 +72,11 @@ var judging = []mutant{
 		"(present.duvidosa and present.numero > finder.numero))", "false)",
 	},
 	{
-		"judge: a row that stalled has a wrong column", judgeEarlier,
+		"judge: a row that stalled has a wrong column", earlierVerdicts,
 		"where diff.antes_esperado is not null\n", "where diff.antes_esperado->'Lagged' = 'true'\n",
 	},
 	{"judge: a revert outdates later checks", judgeRechecks, "and not apply.revertendo", "and false"},
-	{"judge: an erased message is no earlier fault", judgeEarlier, "check.IsErasedSQL + `", "check.IsErasedSQL + ` and false"},
+	{"judge: an erased message is no earlier fault", earlierVerdicts, "event.is_erased is not true", "true"},
 	{"judge: an unshown member must be named", changeConcludes, "(showsChanges &&", "(showsChanges && false &&"},
 	{
 		"judge: an erasure clears no code", doubtDecides,
@@ -95,7 +95,7 @@ var judging = []mutant{
 	{"judge: own version, across chunks", judgeStates, "p.isLag(later)", "false"},
 	{"judge: own version, in a check", judgeCompares, "fault from wrong_behind", "fault from wrong_behind where false"},
 	{"judge: own version, carried part way", judgeCompares, "else stored.{{.Version}} <", "else false and stored.{{.Version}} <"},
-	{"judge: own version, before an acceptance", judgeEarlier, " or diff.antes_esperado is not null)", ")"},
+	{"judge: own version, before an acceptance", earlierVerdicts, " or diff.antes_esperado is not null)", ")"},
 	{"judge: a decision about a deleted row", judgeOutdates, "older.linhas_ausentes", "'{}'::bigint[]"},
 	{"judge: a decision to accept during a check", judgeRechecks, "simulation.planejado_em < @accepted", "false"},
 	{"judge: a decision to override during a check", judgeRechecks, "simulation.planejado_em is not null", "false"},
@@ -106,7 +106,7 @@ var judging = []mutant{
 	{"judge: due version, of a missing row", judgeCompares, `then not due."Deleted"`, "then false"},
 	{"judge: due version, of a deletion", judgeCompares, `then due."Deleted" or`, `then not due."Deleted" and`},
 	{"judge: due version, outlasts a later check", judgeOutdates, "older.linhas_contadas is not null", "false"},
-	{"judge: due version, of a counted row", judgeEarlier, "or diff.pedido_id in (", "or false and diff.pedido_id in ("},
+	{"judge: due version, of a counted row", earlierVerdicts, "or diff.pedido_id in (", "or false and diff.pedido_id in ("},
 	{"judge: due version, without a state", judgeStates, "if !lags(event) {", "if false {"},
 	{"judge: due version, on a day without states", judgeCauses, "case key.isOfAnyDay:", "case false:"},
 	{"judge: due version, overridden", judgeOutdates, "and decision.mudanca is null", "and false"},
@@ -158,7 +158,7 @@ var judging = []mutant{
 	{"judge: a fold carries a fault in a late row", judgeCompares, "(behind.still_counts and", "(false and"},
 	{"judge: a fold carries nothing for ever", judgeRechecks, "interval '1 day'", "interval '1 year'"},
 	{"judge: an override keeps what was put off", judgeEffects, "p.listReservedOtherwise(event, effect, entry)", ""},
-	{"judge: an accepted text is no earlier fault", judgeEarlier, "&& !isReworded", "&& (!isReworded || true)"},
+	{"judge: an accepted text is no earlier fault", earlierVerdicts, "&& !isReworded", "&& (!isReworded || true)"},
 	{"judge: a new fault is referred anew", judgeDayResults, "result.Referred = 0", ""},
 	{
 		"judge: a day is repeated for each handler", judgeRechecks,
@@ -167,7 +167,7 @@ var judging = []mutant{
 	{"judge: a waiver excuses no other value", judgeWaivers, " && found.Recorded == before.Recorded", ""},
 	{"judge: accept waits for a missing row", judgeEarlier, "Concat(lacking,", "Concat(lacking[:0],"},
 	{
-		"judge: late values are the deploy's", judgeEarlier,
+		"judge: late values are the deploy's", earlierVerdicts,
 		"verdict.sem_lista_em < @deployed_at", "verdict.sem_lista_em < 'infinity'",
 	},
 	{

@@ -122,7 +122,8 @@ const commands = "./cmd"
 
 // home returns the package whose tests run first.
 func home(file string) string {
-	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, raisedFiles, approvedFiles, eraseFiles, tableFiles)
+	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
+		eraseFiles, tableFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -199,6 +200,8 @@ var likely = map[string]string{
 	judgeTypes:       "TestP16_VanishedType",
 	judgeRevisits:    "TestP16_Check_",
 	judgeEarlier:     "TestP22_Accept_Keeps|TestP22_Accept_Fault|TestP22_Accept_Lag|TestP22_Accept_Row|TestP22_Accept_Edit",
+	earlierVerdicts:  "TestP22_Accept_Keeps|TestP22_Accept_Fault|TestP22_Accept_Lag|TestP22_Accept_Row|TestP22_Accept_Edit",
+	earlierLifted:    "TestP22_Accept_KeepsNoLifted",
 	judgeWaivers:     "TestP22_Accept_KeepsNoFaultBeside|TestP21_Change_AcknowledgedRows",
 	judgeDays:        "TestP21_Change_AcknowledgedRows",
 	judgeDayResults:  "TestP21_Change_AcknowledgedRowsDuring|TestP21_Doubt_Ends",

@@ -35,9 +35,19 @@ const lackedDueEventSQL = `
 // IsErasedSQL is true for a row of the archive whose key has been erased. The faults of such an event no longer count.
 const IsErasedSQL = `(payload = expurgo_marca() and metadados_origem ? 'apagado')`
 
+// IsCorrectedSQL is true if one of the replays in the relation "applies" has sent a correction of the effect
+// "sent.chave" with the content "sent.expected".
+const IsCorrectedSQL = `exists (
+	select from applies apply
+	cross join lateral (
+		select * from reprocessamento_divergencia where execucao_id = apply.id and chave = sent.chave limit 1) corrected
+	cross join lateral (select * from efeito_aplicado where chave = corrected.correcao limit 1) entry
+	where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado'))`
+
 var compareSQL = template.Must(template.New("compare").
 	Funcs(template.FuncMap{
 		"isErased":        func() string { return IsErasedSQL },
+		"isCorrected":     func() string { return IsCorrectedSQL },
 		"lagCovers":       func() string { return lag.CoversSQL },
 		"comparedVersion": func() string { return teamrows.ComparedVersionSQL },
 		"lackedDueEvent":  func() string { return lackedDueEventSQL },

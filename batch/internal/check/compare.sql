@@ -83,13 +83,7 @@ with simulation as materialized (
                 select pode_ter_saido and coalesce(desfecho, '') not in ('descartado', 'recusado')
                     and (conteudo = listed.enviaria) is not true
                 from efeito_aplicado where chave = listed.chave limit 1))) sent
-    -- No apply has sent a correction with the expected content since.
-    where not exists (
-        select from applies apply
-        cross join lateral (
-            select * from reprocessamento_divergencia where execucao_id = apply.id and chave = sent.chave limit 1) corrected
-        cross join lateral (select * from efeito_aplicado where chave = corrected.correcao limit 1) entry
-        where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado'))
+    where not {{isCorrected}}
 
     union all
     select 'Failures', null, event.ocorrido_em, null, false, null, false

@@ -9,20 +9,15 @@ package earlier
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/accepted"
-	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/internal/past"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
 )
 
 // Fault describes a member that already had a wrong value before the deploy.
@@ -31,6 +26,10 @@ type Fault struct {
 	// Where names the check or the earlier change that found the fault. If only the current deploy's comparison has
 	// found it, Where is the start time of the affected day.
 	Where string
+	// Key is one of the keys that have the fault. It is empty if only their number is known.
+	Key string
+	// WasLifted says that the value is that of a lifted override, which Where then names.
+	WasLifted bool
 	// OfFix says that the fault was found when an earlier deploy fixed a bug. That deploy's finding is still open.
 	//
 	// For example, Monday's deploy fixes how totals are computed, and its finding lists the wrong totals. On Tuesday
@@ -53,57 +52,6 @@ func (f Fault) Touches(m change.Member) bool {
 }
 
 const (
-	openVerdictsSQL = `
-		select simulation.id, simulation.politica as rules, verdict.restante as remaining,
-			(verdict.sem_lista_em < @deployed_at) is true as unlisted
-		from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
-		where verdict.vigiada and verdict.estado = 'aberta' and simulation.manipulador = @handler
-			-- The check ran before the oldest deploy with an open finding. So the check's faults cannot come from that
-			-- deploy or a later one.
-			and simulation.planejado_em < @deployed_at`
-
-	wrongColumnsSQL = `
-		select distinct coalesce(member.key, '*')
-		from reprocessamento_diff diff
-		-- A row that was behind was compared at its due version, and unless it lagged, with its last event too.
-		cross join lateral (
-			select diff.antes_esperado->'State' as state, (diff.antes_esperado->'Measure')::bigint as measure
-			where diff.antes_esperado is not null
-			union all
-			select diff.depois_estado, diff.depois where diff.antes_esperado->'Lagged' is distinct from 'true') expected
-		left join jsonb_each(case when jsonb_typeof(expected.state) = 'object' then expected.state end) member on true
-		where diff.execucao_id = @check and ((diff.antes_versao = diff.depois_versao or diff.antes_esperado is not null)
-				-- The verdict counts this row of a fold, so it is not just behind by its consumer's lag.
-				or diff.pedido_id in (
-					select (select pedido_id from evento_arquivado where posicao = counted.posicao limit 1)
-					from verificacao verdict, unnest(verdict.linhas_contadas) counted(posicao)
-					where verdict.execucao_id = @check and verdict.removida_em is null))
-			-- If the state is a single integer, it has no column names and member.key is null. Compare the integers
-			-- directly in that case.
-			and case when member.key is null then diff.antes <> expected.measure
-				else diff.antes_estado->member.key <> member.value end
-			-- If a person has overridden the row since the check, its difference no longer counts as a fault.
-			and not exists (
-				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-				where kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao
-					and decision.manipulador = @handler
-					and decision.mudanca is null and decision.suspensa_em is null
-					and decision.vigente_em > (select planejado_em from reprocessamento where id = @check))`
-
-	// otherValuesSQL reads the effects that a check found with other values. Each comes with the members that were
-	// accepted after it was told.
-	otherValuesSQL = `
-		select chave as key, enviado as told, enviaria as expected, (
-			select jsonb_agg(decision.membros) from excecao decision
-			where decision.manipulador = @handler and decision.mudanca is not null and decision.suspensa_em is null
-				and decision.vigente_em >= (
-					select primeira_tentativa_em from efeito_aplicado where chave = listed.chave limit 1)) as accepted
-		from reprocessamento_divergencia listed
-		where execucao_id = @check and not exists (
-			select from evento_arquivado where id = substring(listed.chave from '^(.*):') and ` + check.IsErasedSQL + `
-			offset 0)
-		limit 100000`
-
 	findingOfFixSQL = `
 		select 'change-' || numero, restante, 0 as waived from mudanca
 		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
@@ -145,22 +93,27 @@ const (
 		order by verdict.numero`
 )
 
-// Faults returns the members that already had wrong values before the given change.
-func Faults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, error) {
-	faults, err := readFaults(ctx, q, c)
+// Faults returns the members that already had wrong values before the given change. The handler's table shows which
+// rows have been mended since their checks. If it is nil, such a row counts until its verdict has no wrong row left.
+func Faults(ctx context.Context, q db.Querier, c change.Change, table *state.Table) ([]Fault, error) {
+	faults, err := readFaults(ctx, q, c, table)
 	if err != nil {
 		return nil, fmt.Errorf("faults from before %s: %w", c.Name(), err)
 	}
 	return faults, nil
 }
 
-func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, error) {
+func readFaults(ctx context.Context, q db.Querier, c change.Change, table *state.Table) ([]Fault, error) {
 	lineage, err := past.ReadLineage(ctx, q, c.Handler, c.Number)
 	if err != nil {
 		return nil, err
 	}
 	unsettledSince := lineage.UnsettledSince(c.SeenAt)
-	checked, err := readVerdictFaults(ctx, q, c.Handler, unsettledSince)
+	checked, err := readVerdictFaults(ctx, q, c.Handler, table, unsettledSince)
+	if err != nil {
+		return nil, err
+	}
+	lifted, err := readLiftedFaults(ctx, q, c.Handler, table, unsettledSince)
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +136,7 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change) ([]Fault, er
 	for i := range fixed {
 		fixed[i].OfFix = true
 	}
-	return slices.Concat(lacking, checked, met, fixed), err
+	return slices.Concat(lacking, checked, lifted, met, fixed), err
 }
 
 // readTalliedFaults reads faults with the given SQL. The SQL must select three columns: a value for [Fault.Where], a
@@ -202,92 +155,6 @@ func readTalliedFaults(ctx context.Context, q db.Querier, sql string, args ...an
 		}
 		for _, m := range placed.Tally.Members {
 			faults = append(faults, Fault{Kind: m.Kind, Name: m.Name, Where: placed.Where})
-		}
-	}
-	return faults, err
-}
-
-type openVerdict struct {
-	ID        string
-	Rules     map[string]replay.Rule
-	Remaining replay.Findings
-	// Unlisted says that the check found wrong values before the deploy, but cannot tell which members they are in. The
-	// values were written after the check's simulation ran, so the simulation does not list them.
-	Unlisted bool
-}
-
-// unknownMembers handles a check that found wrong values but cannot say in which members. It returns faults with the
-// wildcard name [change.Any], so that every member counts as wrong. There is one such fault for the state if rows are
-// wrong, and one for each kind if effects are wrong.
-func (v openVerdict) unknownMembers() (faults []Fault) {
-	if v.Unlisted && v.Remaining.Wrong > 0 {
-		faults = append(faults, Fault{Name: change.Any, Where: v.ID})
-	}
-	for kind := range v.Rules {
-		if v.Unlisted && v.Remaining.OtherValue > 0 {
-			faults = append(faults, Fault{Kind: replay.StoredKind(v.Rules, kind), Name: change.Any, Where: v.ID})
-		}
-	}
-	return faults
-}
-
-func readVerdictFaults(ctx context.Context, q db.Querier, handler string,
-	before time.Time,
-) (faults []Fault, err error) {
-	verdicts, err := db.Collect(ctx, q, pgx.RowToStructByName[openVerdict], openVerdictsSQL,
-		pgx.StrictNamedArgs{"handler": handler, "deployed_at": before})
-	if err != nil {
-		return nil, err
-	}
-	for _, v := range verdicts {
-		columns, err := v.wrongColumns(ctx, q, handler)
-		if err != nil {
-			return nil, err
-		}
-		members, err := v.wrongMembers(ctx, q, handler)
-		if err != nil {
-			return nil, err
-		}
-		faults = slices.Concat(faults, columns, members, v.unknownMembers())
-	}
-	return faults, nil
-}
-
-func (v openVerdict) wrongColumns(ctx context.Context, q db.Querier, handler string) ([]Fault, error) {
-	if v.Remaining.Wrong == 0 {
-		return nil, nil
-	}
-	return db.Collect(ctx, q, func(row pgx.CollectableRow) (Fault, error) {
-		fault := Fault{Where: v.ID}
-		err := row.Scan(&fault.Name)
-		return fault, err
-	}, wrongColumnsSQL, pgx.StrictNamedArgs{"check": v.ID, "handler": handler})
-}
-
-func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier, handler string) (faults []Fault, err error) {
-	if v.Remaining.OtherValue+v.Remaining.Unwanted == 0 {
-		return nil, nil
-	}
-	type otherValue struct {
-		Key            string
-		Told, Expected []byte
-		Accepted       []accepted.Members
-	}
-	list, err := db.Collect(ctx, q, pgx.RowToStructByName[otherValue], otherValuesSQL,
-		pgx.StrictNamedArgs{"check": v.ID, "handler": handler})
-	seen := map[Fault]bool{}
-	for _, d := range list {
-		kind, _, _ := strings.Cut(d.Key[strings.LastIndexByte(d.Key, ':')+1:], "~")
-		for _, difference := range accepted.OfContents(d.Told, json.RawMessage(d.Expected)) {
-			fault := Fault{Kind: replay.StoredKind(v.Rules, kind), Name: difference.Member, Where: v.ID}
-			// An accepted text differs only because the expected correction has today's wording.
-			isReworded := slices.ContainsFunc(d.Accepted, func(members accepted.Members) bool {
-				return slices.Contains(members[fault.Kind], fault.Name)
-			})
-			if !seen[fault] && !isReworded {
-				seen[fault] = true
-				faults = append(faults, fault)
-			}
 		}
 	}
 	return faults, err

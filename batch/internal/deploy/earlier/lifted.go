@@ -1,0 +1,60 @@
+package earlier
+
+import (
+	"context"
+	"strings"
+	"text/template"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/state"
+)
+
+// Whoever lifts an override says that its values are wrong, and the next pass repeats the checks that then report them.
+// If a deploy comes first, those checks run the new code, and cannot tell these values from the deploy's doing.
+
+// liftedValuesSQL has the handler's state table for the template's value, or nil.
+var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
+	select 'override-' || lifted.numero as where, member.kind, member.name, min(kept.chave) as key, true as was_lifted
+	from excecao lifted
+	cross join lateral (select * from excecao_valor where excecao = lifted.numero and efeitos is not null offset 0) kept
+	cross join lateral (
+		select '' as kind, key as name, value, null as effect from jsonb_each(nullif(kept.valores, 'null'))
+		union all
+		select split_part(substring(told.key from '[^:]*$'), '~', 1), name, null, told.key
+		from jsonb_each(kept.efeitos) told, jsonb_array_elements_text(told.value) name) member
+	where lifted.manipulador = @handler and lifted.suspensa_em > lifted.vigente_em
+		-- The earlier code has checked nothing since.
+		and lifted.suspensa_em > (
+			select coalesce(max(planejado_em), '-infinity') from reprocessamento
+			where manipulador = @handler and agenda is not null and modo = 'simular' and terminado_em < @deployed_at)
+		-- No later decision keeps the member.
+		and not exists (
+			select from excecao_valor again join excecao decision on decision.numero = again.excecao
+			where again.chave = kept.chave and decision.manipulador = @handler
+				and decision.vigente_em > lifted.vigente_em and decision.suspensa_em is null
+				and case when member.effect is null then again.valores
+					else coalesce(again.efeitos->member.effect, decision.membros->member.kind) end ? member.name)
+	{{- if .}}
+		-- The row still has the value, or a fold may have built on it.
+		and (member.effect is not null or exists (
+			select from {{.Name}} stored
+			where {{.MatchEvent "stored" "kept.chave"}} and (({{.ImageStored "stored"}})->member.name = member.value
+				{{- if .Folds}} or stored.{{.Version}} > kept.versao{{end}})
+			offset 0))
+	{{- end}}
+	group by lifted.numero, member.kind, member.name
+	order by lifted.numero`))
+
+func readLiftedFaults(ctx context.Context, q db.Querier, handler string, table *state.Table,
+	deployedAt time.Time,
+) ([]Fault, error) {
+	var sql strings.Builder
+	if err := liftedValuesSQL.Execute(&sql, table); err != nil {
+		return nil, err
+	}
+	return db.Collect(ctx, q, pgx.RowToStructByNameLax[Fault], sql.String(),
+		pgx.StrictNamedArgs{"handler": handler, "deployed_at": deployedAt})
+}
