@@ -6,6 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/verify"
 )
 
 // These tests are about a bug that shows in few events, and about what remains of the doubt when those are out of view.
@@ -53,6 +54,9 @@ func (m *team) wantBugHeld() {
 	m.run("run", "--once")
 	if c := m.change(); !c.Doubted || c.Backed() {
 		m.t.Errorf("want the code in doubt, and backed by no version: %+v", c)
+	}
+	if r := decode[verify.Report](m.t, m.run("verify", "--json").out); r.Comparison.Backed() {
+		m.t.Errorf("verify says that a version backs the code: %+v", r.Comparison.Versions)
 	}
 	if sent := strings.Join(m.provider.Keys(), " "); strings.Contains(sent, "ev-99") {
 		m.t.Errorf("the bug's fee was sent: %s", sent)
@@ -193,6 +197,23 @@ func TestP21_Doubt_EndsWithAFix(t *testing.T) {
 				t.Errorf("the fix is in doubt: %+v", c)
 			}
 		})
+	}
+}
+
+// The rollback has left the bug behind before the erasure, although its own finding is still open.
+func TestP21_Doubt_EndsWithARollbackThatNeedsARepair(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(3, 2)
+	m.pass()
+	m.deployAndPass(feeBug + feeFold)
+	m.trade(2, 1)
+	m.deployAndPass(feeRule + feeFold)
+	m.eraseAndPass("P-1")
+	m.deployAndPass(feeRule + feeFold + aComment)
+	m.want(exitDone, "override", "add", "P-3", "--handler", "fees", "--note", "the customer keeps it")
+	m.run("run", "--once")
+	if c := m.change(); c.Doubted {
+		t.Errorf("the code is in doubt: %+v", c)
 	}
 }
 

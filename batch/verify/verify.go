@@ -152,6 +152,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	report := reportOf(found)
 	report.Comparison.Versions = versions.Stances(against)
 	report.Comparison.Prove()
+	report.Comparison.Versions = versions.WithLatestDoubt(report.Comparison)
 	if !from.IsZero() {
 		report.Comparison.From, report.Comparison.To = from, to
 	}

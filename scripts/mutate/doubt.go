@@ -39,6 +39,8 @@ var doubting = []mutant{
 		"evidence: an acceptance does not end it early", changeKeeps,
 		" || mayHaveLostEvidence", " || (mayHaveLostEvidence && false)",
 	},
+	{"evidence: a fix leaves the bug behind", doubtLineage, "case !earlier.isDoubted:", "case earlier.Settled:"},
+	{"evidence: verify shares the doubt", doubtLineage, "&& latest.isCompared", "&& false"},
 	{"evidence: a finding keeps earlier digests", judgeRecords, "day.fim > present.janela_de", "false"},
 	{"evidence: a revert across a deploy", doubtReverts, "apply.criado_em < @seen", "apply.criado_em > @seen"},
 }

@@ -28,8 +28,8 @@ func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
 }
 
 // Suspects returns the versions in doubt whose bug the new code may still have. Those are the versions since the last
-// trusted one, unless the new code is a rollback to trusted code. If the very same code has been in doubt before, its
-// suspects of that time count again, unless a person has decided for some version since.
+// one that was not in doubt, unless the new code is a rollback to trusted code. If the very same code has been in doubt
+// before, its suspects of that time count again, unless a person has decided for some version since.
 func (l Lineage) Suspects() (suspects Lineage) {
 	isRollback := slices.ContainsFunc(l, EarlierVersion.isTrustedAsCompared)
 	mayBeKept := !isRollback
@@ -38,10 +38,11 @@ func (l Lineage) Suspects() (suspects Lineage) {
 		switch {
 		case earlier.Settled && earlier.Chosen:
 			return suspects
-		case earlier.Settled:
+		case !earlier.isDoubted:
+			// A fix has left the bug behind, even if its finding is still open for what the bug has done.
 			wasLeftBehind = true
 			mayBeKept = false
-		case earlier.hasComparedCode && earlier.isDoubted && (!wasLeftBehind || !isRollback):
+		case earlier.hasComparedCode && (!wasLeftBehind || !isRollback):
 			// The same code was in doubt here. That no longer counts if a trusted version has followed, and this code
 			// has also been trusted at some time.
 			mayBeKept = true
@@ -86,6 +87,20 @@ func (l Lineage) Overruler() (overruler EarlierVersion, exists bool) {
 		}
 	}
 	return overruler, false
+}
+
+// WithLatestDoubt returns the stances towards code that no runner may have seen. If that code gives the results of the
+// latest version, it is backed no better than the comparison of that version has found.
+func (l Lineage) WithLatestDoubt(c change.Comparison) []change.Version {
+	if !c.Backed() {
+		return c.Versions
+	}
+	latest := l[len(l)-1]
+	agreesWithLatest := c.Versions[len(c.Versions)-1].Stance == change.Agrees
+	if agreesWithLatest && latest.isDoubted && latest.isCompared {
+		return WithoutAgreement(c.Versions, nil)
+	}
+	return c.Versions
 }
 
 // WithoutAgreement changes the stance of each version that backs the new code to unknown, except for the versions with

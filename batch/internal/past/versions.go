@@ -31,6 +31,8 @@ type EarlierVersion struct {
 	DoubtedFor change.Tally
 
 	isDoubted bool
+	// isCompared says that the version's comparison with the past has ended. Until then every version is in doubt.
+	isCompared bool
 	// hasComparedCode says that the code being compared is this version's again, as after a rollback.
 	hasComparedCode bool
 	// contradicted has the numbers of the still earlier versions that this one was found to contradict.
@@ -71,6 +73,7 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 		var state change.State
 		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &v.isDoubted, &v.Types, &v.Accepted,
 			&v.DoubtedFor, &v.hasComparedCode, &v.contradicted, &v.Chosen)
+		v.isCompared = state != change.Comparing
 		v.Closed = state.Settled()
 		v.Settled = v.Closed && !v.isDoubted
 		v.Stance = change.Unknown
