@@ -163,8 +163,8 @@ var changes = catalogue{
 		Words{"{n} effects of suppressed kinds", "{n} efeitos de tipos suprimidos"},
 	),
 	omitAccepted: counts(
-		Words{"{n} result from before an accepted change", "{n} resultado de antes de uma mudança aceita"},
-		Words{"{n} results from before an accepted change", "{n} resultados de antes de uma mudança aceita"},
+		Words{"{n} result that a decision keeps", "{n} resultado que uma decisão mantém"},
+		Words{"{n} results that a decision keeps", "{n} resultados que uma decisão mantém"},
 	),
 	keepsAccepted: says(
 		"results from before the change that was accepted at {em} stay as they are; "+
