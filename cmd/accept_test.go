@@ -227,6 +227,29 @@ func TestP21_Change_LostType(t *testing.T) {
 	m.want(exitDone, "verify", "--fail-on-difference")
 }
 
+// TestP16_Check_VanishedTypeOutlastsADeploy: code that loses the type closes the finding only once it is trusted.
+func TestP16_Check_VanishedTypeOutlastsADeploy(t *testing.T) {
+	m := newTeam(t, "")
+	for daysAgo := 5; daysAgo > 2; daysAgo-- {
+		m.trade(daysAgo, 10)
+		m.check(daysAgo)
+	}
+	m.pass()
+	m.exec(`insert into evento_arquivado values (31, 'ev-31', 'seen', 'P-31', 1, '{}', $1)`, m.today.AddDate(0, 0, -2))
+	m.check(2)
+	m.pass(status.Check)
+	m.configure(`events = ["paid"]`, `events = ["payed"]`)
+	m.pass(status.Change, status.Check)
+	m.configure(`events = ["payed"]`, `events = ["paid"]`)
+	if left := m.verdict(m.pass(status.Check)[0].Subject).Left; left.Vanished == nil {
+		t.Errorf("want the type vanished: %+v", left)
+	}
+	m.configure(`events = ["paid"]`, `events = ["seen-again"]`)
+	m.pass(status.Change, status.Check)
+	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "these events are not ours any more")
+	m.pass()
+}
+
 // TestP21_Change_DataUnderTheCode: unchanged code that contradicts itself is in doubt, and the text blames its data.
 func TestP21_Change_DataUnderTheCode(t *testing.T) {
 	m := newTeam(t, "")

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -77,12 +78,18 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 		return nil, fmt.Errorf("count the types of event: %w", err)
 	}
 	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[typesOfDay], typesOfDaysSQL, pgx.StrictNamedArgs{"check": r.ID})
-	if err != nil || len(days) == 0 {
+	if err != nil || len(days) <= 1 {
 		return nil, err
 	}
+	// Code that no longer takes a type has not brought its events back, so the type counts until that code is trusted.
+	versions, err := past.ReadLineage(ctx, tx, r.Handler, math.MaxInt64)
+	if err != nil {
+		return nil, err
+	}
+	types = slices.Concat(types, versions.LostTypes(all))
 	if len(r.Scope.Types) > 0 {
 		isOutside := func(name string) bool { return !slices.Contains(r.Scope.Types, name) }
-		types = slices.DeleteFunc(slices.Clone(types), isOutside)
+		types = slices.DeleteFunc(types, isOutside)
 	}
 	isHandled := func(name string) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(all)), func(h replay.Handler) bool {
