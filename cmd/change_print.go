@@ -146,7 +146,7 @@ func (s sheet) waysOut(c change.Change, rules map[string]replay.Rule) {
 			approve += " --accept " + change.Key
 		}
 		way(text.Text{"If the past is wrong, repair all of it:", "Se o passado está errado, repare-o todo:"}, approve)
-	} else if c.Differences.Unproven == 0 {
+	} else if c.Differences.OtherValue+c.Differences.Unwanted > 0 {
 		way(text.Text{
 			"A repair would change nothing: these effects have no correction or retraction.",
 			"Um reparo nada mudaria: estes efeitos não têm correção nem retratação.",

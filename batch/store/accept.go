@@ -179,9 +179,11 @@ func earlierFaultError(c change.Change, m change.Member, fault earlier.Fault) er
 	if fault.LacksRow {
 		return bilingual.Errorf(
 			"%s: a row is missing or behind (%s), and after accepting a repair would give it the new %s for its "+
-				"whole past; write the row, or repair it with the earlier code, or acknowledge that finding: %w",
+				"whole past; give the row the earlier code's values, by hand or by a repair with that code, or "+
+				"acknowledge that finding: %w",
 			"%s: uma linha falta ou está atrasada (%s), e após aceitar um reparo lhe daria o novo %s para todo o "+
-				"seu passado; grave a linha, ou repare-a com o código anterior, ou reconheça esse achado: %w",
+				"seu passado; dê à linha os valores do código anterior, à mão ou por um reparo com ele, ou "+
+				"reconheça esse achado: %w",
 			c.Name(), fault.Where, m.Path(), replay.ErrState)
 	}
 	if fault.OfFix {
