@@ -82,6 +82,44 @@ func TestP16_Check_RaisedRowStaysWrong(t *testing.T) {
 	}
 }
 
+// Only a fix of the handler can tell whether the failed event gives a state, so the row counts and is not written.
+func TestP16_Check_RaisedRowStaysBehindAFailure(t *testing.T) {
+	m := newRaisingTeam(t)
+	day := m.findWrongFee()
+	m.raiseRow("P-1", 0, `{"cents": "none"}`)
+	m.check(3)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", day+".2", "--id", "repair")
+	m.pass(status.Check, status.Replay)
+	m.wantFee("P-1", 99)
+	m.want(exitDone, "replay", "cancel", "repair")
+
+	m.deploy(`if .payload.cents == "none" then {skip: "none"} else ` + rowsOnly(feeRule+feeResult) + ` end`)
+	m.run("run", "--once")
+	m.wantVerified(1)
+	m.want(exitPartial, "status")
+}
+
+func TestP16_Check_RaisedRowStaysUnderABug(t *testing.T) {
+	for name, bug := range map[string]string{"that fails": `error("broken")`, "that skips": `{skip: "broken"}`} {
+		t.Run(name, func(t *testing.T) {
+			m := newRaisingTeam(t)
+			day := m.findWrongFee()
+			m.raiseRow("P-1", 2, idlePayload)
+			m.deployAndPass(bug)
+			if verdict := m.verdict(day); !verdict.Open() {
+				t.Errorf("the bug has closed the verdict: %+v", verdict)
+			}
+			m.deployAndPass(rowsOnly(feeRule + feeResult))
+			m.want(exitPartial, "status")
+			m.wantVerified(1)
+
+			m.eraseAndPass("P-1")
+			m.pass()
+		})
+	}
+}
+
 func TestP16_Check_RaisedIntegerRow(t *testing.T) {
 	m := newTeam(t, "")
 	m.configure(`{ fee = "", text = "" }`, `{ fee = "" }`)

@@ -54,7 +54,7 @@ func (t *turn) raiseStates(ctx context.Context, tx pgx.Tx, b *batch) error {
 			continue
 		}
 		row, isRaised := raised[final.Order]
-		if isRaised && row.StateVersion == final.Version && row.IsArchived {
+		if isRaised && row.StateVersion == final.Version && row.IsRepairable {
 			b.states[i] = row.State
 		}
 	}

@@ -14,7 +14,7 @@ var raisedFiles = []string{raisedRows, raisedEvidence, raisedWrites, raisedCompa
 // A wrong row stays wrong when events without a state raise its version.
 var raising = []mutant{
 	{"raised: other rows are named", raisedVerdicts, "stateless.rows > 0", "stateless.rows < 0"},
-	{"raised: a later state ends it", raisedRows, "state.Version != moved[key].StateVersion", "key == state.ID"},
+	{"raised: a later state ends it", raisedRows, "&& state.Version == row.StateVersion", "&& true"},
 	{"raised: other columns stay", raisedRows, "return slices.Contains(row.KeptColumns, column) ||", "return true ||"},
 	{"raised: a changed row is named", raisedRows, "withChanged: true", "withChanged: false"},
 	{"raised: another type may have set it", raisedRows, " || row.HasOtherType", ""},
@@ -22,7 +22,10 @@ var raising = []mutant{
 	{"raised: a lift brings it back", raisedEvidence, "lifted.suspensa_em is not null", "false"},
 	{"raised: decided values count", judgeExpects, "firstUndecided := e.Version + 1", "firstUndecided := version + 1"},
 	{"raised: lag does not hide it", raisedCompares, " && !p.isLag(later[key])", ""},
-	{"raised: an apply waits for the archive", raisedWrites, " && row.IsArchived", ""},
+	{"raised: an apply waits for the archive", raisedWrites, " && row.IsRepairable", ""},
+	{"raised: a failed event mends nothing", raisedRows, "&& !e.Purged() {", "&& false {"},
+	{"raised: an apply waits for a failed event", raisedRows, "&& !hasFailure[row.Key]", "&& hasFailure != nil"},
+	{"raised: a deploy mends nothing", raisedRows, "&& len(row.KeptColumns) > 0", "&& false"},
 	{
 		"raised: an edit before the lock stays", raisedWrites,
 		"append(busy, unwritable...)", "append(busy, unwritable[:0]...)",

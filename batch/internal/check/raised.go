@@ -3,8 +3,6 @@ package check
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -25,8 +23,7 @@ func (c *endedCheck) readRaisedKeys(ctx context.Context, tx pgx.Tx) (keys []stri
 		return nil, 0, nil
 	}
 	rows := teamrows.Rows{Events: projection.NewReader(c.handler, c.table)}
-	raised, changedRows, err := rows.RaisedOrChanged(ctx, tx, c.ID)
-	return slices.Collect(maps.Keys(raised)), changedRows, err
+	return rows.StillWrong(ctx, tx, c.ID)
 }
 
 // noteStatelessRowsSQL is a format string for the table's name, its join with an event, and its version column.

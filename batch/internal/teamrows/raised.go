@@ -32,8 +32,9 @@ type RaisedRow struct {
 	State *projection.Event
 	// StateVersion is the version of that event.
 	StateVersion int64
-	// IsArchived says that the archive has the event of the row's version. Otherwise that event may yet give a state.
-	IsArchived bool
+	// IsRepairable says that the archive has the event of the row's version, and that the handler fails on none of the
+	// later events. Otherwise such an event may yet give a state.
+	IsRepairable bool
 
 	// image has the row's values, from which State was made.
 	image map[string]json.RawMessage
@@ -134,8 +135,8 @@ func (r *Rows) MayBeRaised(ctx context.Context, q db.Querier, simulations, keys 
 
 // Raised returns the raised rows among those that some simulations have found wrong. Nil keys stand for all keys.
 func (r *Rows) Raised(ctx context.Context, q db.Querier, simulations, keys []string) (map[string]RaisedRow, error) {
-	raised, _, err := r.findRaised(ctx, q, movedRowsQuery{simulations: simulations, keys: keys})
-	return raised, err
+	found, err := r.findRaised(ctx, q, movedRowsQuery{simulations: simulations, keys: keys})
+	return found.raised, err
 }
 
 // LockRaised locks some rows that [Rows.Raised] has returned, without waiting and without calling the handler. It
@@ -155,61 +156,81 @@ func (r *Rows) LockRaised(ctx context.Context, tx pgx.Tx, simulations []string, 
 	return slices.DeleteFunc(keys, isUnchanged), err
 }
 
-// RaisedOrChanged is [Rows.Raised] for all rows of one simulation. It also counts the wrong rows that cannot be
-// compared any more, because later events without a state may have changed them.
-func (r *Rows) RaisedOrChanged(ctx context.Context, q db.Querier, simulation string) (
-	raised map[string]RaisedRow, changed int64, err error,
+// StillWrong returns the keys of a simulation's wrong rows that later events have not mended. It also counts the wrong
+// rows that cannot be compared any more, because later events without a state may have changed them.
+func (r *Rows) StillWrong(ctx context.Context, q db.Querier, simulation string) (
+	keys []string, changed int64, err error,
 ) {
-	return r.findRaised(ctx, q, movedRowsQuery{simulations: []string{simulation}, withChanged: true})
+	found, err := r.findRaised(ctx, q, movedRowsQuery{simulations: []string{simulation}, withChanged: true})
+	return slices.AppendSeq(found.uncomputed, maps.Keys(found.raised)), found.changed, err
 }
 
-func (r *Rows) findRaised(ctx context.Context, q db.Querier, wanted movedRowsQuery) (
-	raised map[string]RaisedRow, changed int64, err error,
-) {
+// judgedRows says what has become of moved rows. It leaves out a row to which a later event has given another state.
+type judgedRows struct {
+	raised map[string]RaisedRow
+	// uncomputed has the keys of rows that have kept a wrong value, and for which the present code gives no state at
+	// all. A deploy that breaks or loses their events has not mended them.
+	uncomputed []string
+	changed    int64
+}
+
+func (r *Rows) findRaised(ctx context.Context, q db.Querier, wanted movedRowsQuery) (judgedRows, error) {
 	moved, err := r.readMovedRows(ctx, q, wanted)
 	if err != nil {
-		return nil, 0, err
+		return judgedRows{}, err
 	}
-	raised = map[string]RaisedRow{}
+	found := judgedRows{raised: map[string]RaisedRow{}}
 	for keys := range slices.Chunk(slices.Collect(maps.Keys(moved)), foldedAtOnce) {
-		states, err := r.lastStates(ctx, q, moved, keys)
+		states, hasFailure, err := r.lastStates(ctx, q, moved, keys)
 		if err != nil {
-			return nil, 0, err
+			return judgedRows{}, err
 		}
-		for key, state := range states {
+		versions := map[*projection.Event]int64{}
+		for _, key := range keys {
 			row := moved[key]
+			switch state := states[key]; {
+			case state == nil && len(row.KeptColumns) > 0:
+				found.uncomputed = append(found.uncomputed, key)
+			case state != nil && state.Version == row.StateVersion:
+				versions[state] = row.StoredVersion
+			}
+		}
+		if err := r.Events.Raise(ctx, q, versions); err != nil {
+			return judgedRows{}, err
+		}
+		for state := range versions {
+			row := moved[state.Order]
 			if r.keepOtherColumns(state, row) {
-				raised[key] = RaisedRow{state, row.StateVersion, row.IsArchived, row.Image}
+				isRepairable := row.IsArchived && !hasFailure[row.Key]
+				found.raised[row.Key] = RaisedRow{state, row.StateVersion, isRepairable, row.Image}
 			} else if row.IsArchived {
-				changed++
+				found.changed++
 			}
 		}
 	}
-	return raised, changed, nil
+	return found, nil
 }
 
-// lastStates returns the states with which some moved rows were compared, at the present versions of the rows. It
-// leaves out a row to which a later event has given another state.
-func (r *Rows) lastStates(ctx context.Context, q db.Querier, moved map[string]movedRow, keys []string,
-) (map[string]*projection.Event, error) {
+// lastStates returns the newest state of each of some moved rows, from the version with which the row was compared up
+// to its present one. hasFailure says, by key, that the handler fails on an event after that state.
+func (r *Rows) lastStates(ctx context.Context, q db.Querier, moved map[string]movedRow, keys []string) (
+	states map[string]*projection.Event, hasFailure map[string]bool, err error,
+) {
 	spans := map[string]versionSpan{}
 	for _, key := range keys {
 		spans[key] = versionSpan{above: moved[key].StateVersion - 1, below: moved[key].StoredVersion + 1}
 	}
-	// An event on which the handler fails, or whose payload is purged, may have given a state.
-	mayGiveState := func(e *projection.Event) bool { return e.Leads() || e.Fate == projection.Poison }
-	states, err := r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
-	if err != nil {
-		return nil, err
+	hasFailure = map[string]bool{}
+	// A purged event may have given a state, and nothing will ever tell. A fix of the handler can tell for a failed one.
+	mayGiveState := func(e *projection.Event) bool {
+		if e.Fate == projection.Poison && !e.Purged() {
+			hasFailure[e.Order] = true
+			return false
+		}
+		return e.Leads() || e.Fate == projection.Poison
 	}
-	maps.DeleteFunc(states, func(key string, state *projection.Event) bool {
-		return state.Version != moved[key].StateVersion
-	})
-	versions := map[*projection.Event]int64{}
-	for key, state := range states {
-		versions[state] = moved[key].StoredVersion
-	}
-	return states, r.Events.Raise(ctx, q, versions)
+	states, err = r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
+	return states, hasFailure, err
 }
 
 // keepOtherColumns gives a state the row's own values, except in the columns that have kept a wrong value. It reports
