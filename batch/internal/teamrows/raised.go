@@ -221,7 +221,8 @@ func (r *Rows) lastStates(ctx context.Context, q db.Querier, moved map[string]mo
 		spans[key] = versionSpan{above: moved[key].StateVersion - 1, below: moved[key].StoredVersion + 1}
 	}
 	hasFailure = map[string]bool{}
-	// A purged event may have given a state, and nothing will ever tell. A fix of the handler can tell for a failed one.
+	// A purged event may have given a state, and nobody can find out. A failed event is passed over, so that the row
+	// counts until a fix of the handler shows what that event gives.
 	mayGiveState := func(e *projection.Event) bool {
 		if e.Fate == projection.Poison && !e.Purged() {
 			hasFailure[e.Order] = true

@@ -94,7 +94,7 @@ const (
 )
 
 // Faults returns the members that already had wrong values before the given change. The handler's table shows which
-// rows have been mended since their checks. If it is nil, such a row counts until its verdict has no wrong row left.
+// values have been mended since. If it is nil, a mended value may still count.
 func Faults(ctx context.Context, q db.Querier, c change.Change, table *state.Table) ([]Fault, error) {
 	faults, err := readFaults(ctx, q, c, table)
 	if err != nil {

@@ -48,10 +48,13 @@ const (
 			(select jsonb_agg(decision.membros) from excecao decision
 				where decision.manipulador = @handler and decision.mudanca is not null and decision.suspensa_em is null
 					and decision.vigente_em >= (
-						select primeira_tentativa_em from efeito_aplicado where chave = sent.chave limit 1)) as accepted,
+						select primeira_tentativa_em from efeito_aplicado where chave = sent.chave limit 1)
+			) as accepted,
 			array(select jsonb_array_elements_text(override.efeitos->sent.chave)
 				from (` + laterOverridesSQL + ` and kept.chave = event.pedido_id) override) as overridden
-		from (select chave, enviado, enviaria as expected from reprocessamento_divergencia where execucao_id = @check) sent
+		from (
+			select chave, enviado, enviaria as expected from reprocessamento_divergencia
+			where execucao_id = @check) sent
 		left join lateral (
 			select pedido_id, ` + check.IsErasedSQL + ` as is_erased
 			from evento_arquivado where id = substring(sent.chave from '^(.*):') limit 1) event on true
