@@ -120,6 +120,28 @@ func TestP16_Check_RaisedRowStaysUnderABug(t *testing.T) {
 	}
 }
 
+// The handler gives nothing for notes, so the deploy that misspells their type is harmless.
+func TestP16_Check_RaisedRowStaysWhenATypeIsLost(t *testing.T) {
+	m := newRaisingTeam(t)
+	m.configure(`["paid"]`, `["paid", "noted"]`)
+	day := m.findWrongFee()
+	m.exec(`insert into evento_arquivado values (3, 'ev-3', 'noted', 'P-1', 2, $1::jsonb, now())`, idlePayload)
+	m.exec(`update fees set version = 2 where id = 'P-1'`)
+	m.configure(`"noted"`, `"notde"`)
+	m.check(3)
+	m.pass(status.Check)
+	m.want(exitDone, "replay", "approve", day+".2", "--id", "early")
+	m.pass(status.Check, status.Replay)
+	m.wantFee("P-1", 99)
+	m.want(exitDone, "replay", "cancel", "early")
+
+	m.configure(`"notde"`, `"noted"`)
+	m.check(3)
+	m.want(exitDone, "replay", "approve", m.pass(status.Check)[0].Subject)
+	m.pass()
+	m.wantFee("P-1", 500)
+}
+
 func TestP16_Check_RaisedIntegerRow(t *testing.T) {
 	m := newTeam(t, "")
 	m.configure(`{ fee = "", text = "" }`, `{ fee = "" }`)

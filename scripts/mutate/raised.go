@@ -25,6 +25,8 @@ var raising = []mutant{
 	{"raised: an apply waits for the archive", raisedWrites, " && row.IsRepairable", ""},
 	{"raised: a failed event mends nothing", raisedRows, "&& !e.Purged() {", "&& false {"},
 	{"raised: an apply waits for a failed event", raisedRows, "&& !hasFailure[row.Key]", "&& hasFailure != nil"},
+	{"raised: a lost type mends nothing", raisedRows, "bool_or(not was_taken)", "bool_or(true)"},
+	{"raised: an apply waits for a lost type", raisedRows, "bool_or(was_taken)", "bool_or(false)"},
 	{"raised: a deploy mends nothing", raisedRows, "&& len(row.KeptColumns) > 0", "&& false"},
 	{
 		"raised: an edit before the lock stays", raisedWrites,

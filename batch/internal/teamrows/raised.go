@@ -32,8 +32,8 @@ type RaisedRow struct {
 	State *projection.Event
 	// StateVersion is the version of that event.
 	StateVersion int64
-	// IsRepairable says that the archive has the event of the row's version, and that the handler fails on none of the
-	// later events. Otherwise such an event may yet give a state.
+	// IsRepairable says that the archive has the event of the row's version, and that the handler has processed each
+	// later event. Otherwise such an event may yet give a state.
 	IsRepairable bool
 
 	// image has the row's values, from which State was made.
@@ -53,10 +53,7 @@ var movedRowsSQL = template.Must(template.New("moved").Parse(`
 		present.image, kept.columns as kept_columns,
 		exists (select from evento_arquivado where pedido_id = diff.pedido_id and versao = stored.{{.Version}} offset 0)
 			as is_archived,
-		exists (
-			select from evento_arquivado
-			where pedido_id = diff.pedido_id and versao > ` + ComparedVersionSQL + ` and versao <= stored.{{.Version}}
-				and tipo <> all(@types::text[]) offset 0) as has_other_type
+		untaken.has_other_type, untaken.has_lost_type
 	from reprocessamento_diff diff
 	cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "diff.pedido_id"}} offset 0) stored
 	cross join lateral (select {{.ImageStored "stored"}} as image) present
@@ -67,6 +64,14 @@ var movedRowsSQL = template.Must(template.New("moved").Parse(`
 		select shown.key from jsonb_each(diff.antes_estado) shown
 		where shown.value is distinct from diff.depois_estado->shown.key and shown.value = present.image->shown.key
 		{{- end}}) as columns) kept
+	cross join lateral (
+		select bool_or(not was_taken) is true as has_other_type, bool_or(was_taken) is true as has_lost_type
+		from (
+			select tipo = any(array(select distinct unnest(tipos) from mudanca where manipulador = @handler))
+				as was_taken
+			from evento_arquivado
+			where pedido_id = diff.pedido_id and versao > ` + ComparedVersionSQL + ` and versao <= stored.{{.Version}}
+				and tipo <> all(@types::text[]) offset 0) later) untaken
 	where diff.execucao_id = any(@simulations::text[])
 		and (@keys::text[] is null or diff.pedido_id = any(@keys::text[]))
 		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
@@ -88,9 +93,11 @@ type movedRow struct {
 	Image                       map[string]json.RawMessage
 	KeptColumns                 []string
 	IsArchived                  bool
-	// HasOtherType says that the handler does not take one of the later events. The application may then have set the
-	// very value that was wrong before, as when a refund zeroes a fee that a bug had left at zero.
+	// HasOtherType says that the handler has never taken the type of a later event. The application may then have set
+	// the very value that was wrong before, as when a refund zeroes a fee that a bug had left at zero.
 	HasOtherType bool
+	// HasLostType says that only earlier code took such a type. Its name may be misspelt now, which mends no row.
+	HasLostType bool
 }
 
 // movedRowsQuery selects moved rows. Nil keys stand for all keys.
@@ -111,7 +118,7 @@ func (r *Rows) readMovedRows(ctx context.Context, q db.Querier, wanted movedRows
 	}
 	shown, err := db.Collect(ctx, q, pgx.RowToStructByName[movedRow], sql.String(), pgx.NamedArgs{
 		"simulations": wanted.simulations, "keys": wanted.keys, "with_changed": wanted.withChanged,
-		"any_column": change.Any, "types": r.Events.Types,
+		"any_column": change.Any, "types": r.Events.Types, "handler": r.Events.Handler.Name(),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("wrong rows that have moved on: %w", err)
@@ -201,7 +208,7 @@ func (r *Rows) findRaised(ctx context.Context, q db.Querier, wanted movedRowsQue
 		for state := range versions {
 			row := moved[state.Order]
 			if r.keepOtherColumns(state, row) {
-				isRepairable := row.IsArchived && !hasFailure[row.Key]
+				isRepairable := row.IsArchived && !row.HasLostType && !hasFailure[row.Key]
 				found.raised[row.Key] = RaisedRow{state, row.StateVersion, isRepairable, row.Image}
 			} else if row.IsArchived {
 				found.changed++
