@@ -110,6 +110,7 @@ func (m *month) staleHost() {
 	m.requireTrueDeeds()
 	m.say("  on the host with the present code")
 	m.writeConfig(m.deployed)
+	m.newDeploy = true // Both hosts have one name, so the present code comes back as a deploy, and is compared.
 	m.pass()
 }
 
