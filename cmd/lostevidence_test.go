@@ -78,6 +78,12 @@ func TestP21_Doubt_OutlastsItsEvidence(t *testing.T) {
 			m.eraseAndPass("P-2")
 			m.deployAndPass(rareBug + aComment)
 		}, change.Open},
+		"an erasure before the bug, and one after it": {func(m *team) {
+			m.eraseAndPass("P-2")
+			m.deployAndPass(rareBug)
+			m.eraseAndPass("P-1")
+			m.deployAndPass(rareBug + aComment)
+		}, change.Open},
 		"an erasure just before the deploy": {func(m *team) {
 			m.want(exitDone, "purge", "--key", "P-2", "--apply")
 			m.deployAndPass(rareBug)
@@ -197,6 +203,23 @@ func TestP21_Doubt_EndsWithAFix(t *testing.T) {
 				t.Errorf("the fix is in doubt: %+v", c)
 			}
 		})
+	}
+}
+
+// The finding of the fix has opened after the erasure, so none of its evidence is lost.
+func TestP21_Doubt_EndsDespiteAnEarlierErasure(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(feeBug + feeResult)
+	m.trade(3, 2)
+	m.pass()
+	m.eraseAndPass("P-2")
+	m.deployAndPass(feeRule + feeResult)
+	m.exec(`update fees set fee = 500`)
+	m.deployAndPass(feeRule + feeResult + aComment)
+	m.want(exitDone, "replay", "approve", "change-3", "--accept", "change")
+	m.pass()
+	if c := m.change(); c.Doubted {
+		t.Errorf("the fix is in doubt: %+v", c)
 	}
 }
 

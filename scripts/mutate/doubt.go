@@ -41,6 +41,7 @@ var doubting = []mutant{
 	},
 	{"evidence: a fix leaves the bug behind", doubtLineage, "case !earlier.isDoubted:", "case earlier.Settled:"},
 	{"evidence: verify shares the doubt", doubtLineage, "&& latest.isCompared", "&& false"},
+	{"evidence: an earlier erasure takes none", judgeRecords, "object('Purged'", "object('Others'"},
 	{"evidence: a finding keeps earlier digests", judgeRecords, "day.fim > present.janela_de", "false"},
 	{"evidence: a revert across a deploy", doubtReverts, "apply.criado_em < @seen", "apply.criado_em > @seen"},
 }

@@ -21,7 +21,8 @@ const (
 			versoes = @versions::jsonb, concluida_em = clock_timestamp(),
 			-- An acknowledged finding keeps the differences that its reviewer saw.
 			restante = case when @state = 'reconhecida' then restante else @remaining::jsonb end,
-			achado = case when @state = 'aberta' and aberta_em is null then @remaining::jsonb - 'Examples' else achado end,
+			achado = case when @state = 'aberta' and aberta_em is null
+				then (@remaining::jsonb - 'Examples') || jsonb_build_object('Purged', @purged::bigint) else achado end,
 			aberta_em = case when @state = 'aberta' and estado <> 'aberta' then clock_timestamp() else aberta_em end
 		where numero = @change`
 
@@ -135,7 +136,7 @@ func (w *Watcher) storeFinding(ctx context.Context, tx pgx.Tx, v codeVersion, fi
 	if _, err := tx.Exec(ctx, storeFindingSQL, pgx.StrictNamedArgs{
 		"change": v.Number, "state": state, "events": finding.Events, "omitted": db.JSON(finding.Omitted),
 		"versions": db.JSON(append([]change.Version{}, finding.Versions...)), "remaining": db.JSON(finding.Differences),
-		"doubted": v.isDoubted(finding),
+		"doubted": v.isDoubted(finding), "purged": v.countPurged(finding.Differences),
 	}); err != nil {
 		return false, err
 	}

@@ -95,7 +95,7 @@ func (v codeVersion) findLostEvidence(stances []change.Version) (lost lostEviden
 	for _, suspect := range v.earlier.Suspects() {
 		isUndecidedCopy := !differsFrom(suspect) && v.isUnvouched() && v.AcceptedAt == nil && len(suspect.Accepted) == 0
 		if isUndecidedCopy || v.mayKeepMemberOf(suspect) {
-			lost.add(v.countOutOfView(suspect.DoubtedFor), !suspect.Closed)
+			lost.add(v.countOutOfView(suspect), !suspect.Closed)
 		}
 	}
 	// A person has decided against this very code, so at least one result has shown that the two versions differ.
@@ -126,20 +126,33 @@ func (v codeVersion) mayKeepMemberOf(suspect past.EarlierVersion) bool {
 }
 
 // countOutOfView estimates how many of an earlier finding's results this version cannot be compared with. The finding
-// does not list their events, so each purged event of its days counts.
-func (v codeVersion) countOutOfView(found change.Tally) (results int64) {
+// does not list their events, so each purged event of its days counts, unless all were gone before the finding opened.
+func (v codeVersion) countOutOfView(suspect past.EarlierVersion) int64 {
+	found := suspect.DoubtedFor
 	if found.First == nil || found.Last == nil {
 		return 0
 	}
 	if found.Last.Before(v.From) {
 		return found.Count()
 	}
+	purged := v.countPurged(found)
+	if purged == suspect.PurgedAtOpening && !found.First.Before(v.From) {
+		return 0
+	}
+	return purged
+}
+
+// countPurged counts the purged events of the compared days over which some differences extend.
+func (v codeVersion) countPurged(found change.Tally) (events int64) {
+	if found.First == nil || found.Last == nil {
+		return 0
+	}
 	for _, day := range v.comparedDays() {
 		if day.To.After(*found.First) && !day.From.After(*found.Last) {
-			results += day.Result.Omitted.Purged
+			events += day.Result.Omitted.Purged
 		}
 	}
-	return results
+	return events
 }
 
 // hasChangedSince reports whether the digests show that this code gives other values for a member than an earlier

@@ -76,12 +76,6 @@ func (m *month) approveRepair(n need) {
 		return
 	}
 	approval := printedApproval.FindStringSubmatch(details)
-	// After an erasure, that inherited doubt can be a finding of its own. It has nothing to repair, and asks for trust.
-	asksForTrust := approval == nil && n.Kind == "change" && strings.Contains(details, "--trust")
-	if asksForTrust && m.doubtWasLeft && len(m.erasedKeys) > 0 {
-		m.acknowledge(n)
-		return
-	}
 	if approval == nil {
 		m.fail("no remedy", "the code is right, but %q offers no repair; differences: %v", n.Command, m.differences())
 	}

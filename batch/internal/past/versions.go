@@ -29,6 +29,8 @@ type EarlierVersion struct {
 	Accepted accepted.Members
 	// DoubtedFor has the differences with which the finding of a version in doubt opened. It is empty for others.
 	DoubtedFor change.Tally
+	// PurgedAtOpening counts the events of those differences' days that were purged already at that time.
+	PurgedAtOpening int64
 
 	isDoubted bool
 	// isCompared says that the version's comparison with the past has ended. Until then every version is in doubt.
@@ -45,7 +47,7 @@ type Lineage []EarlierVersion
 const (
 	versionsSQL = `
 		select numero, vista_em, coalesce(versao, ''), estado, duvidosa, tipos, aceito,
-			coalesce(case when duvidosa then achado - 'Hours' end, '{}'),
+			coalesce(case when duvidosa then achado - 'Hours' end, '{}'), coalesce((achado->>'Purged')::bigint, 0),
 			(codigo = (select codigo from mudanca where numero = @before)) is true,
 			jsonb_path_query_array(versoes, '$[*] ? (@.Stance == "contradicts").Number'),
 			-- This column says whether a person has chosen this version over earlier ones, by accepting it, trusting it
@@ -72,7 +74,7 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
 		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &v.isDoubted, &v.Types, &v.Accepted,
-			&v.DoubtedFor, &v.hasComparedCode, &v.contradicted, &v.Chosen)
+			&v.DoubtedFor, &v.PurgedAtOpening, &v.hasComparedCode, &v.contradicted, &v.Chosen)
 		v.isCompared = state != change.Comparing
 		v.Closed = state.Settled()
 		v.Settled = v.Closed && !v.isDoubted
