@@ -89,8 +89,8 @@ func (l Lineage) Overruler() (overruler EarlierVersion, exists bool) {
 	return overruler, false
 }
 
-// WithLatestDoubt returns the stances towards code that no runner may have seen. If that code gives the results of the
-// latest version, it is backed no better than the comparison of that version has found.
+// WithLatestDoubt returns the versions that "reprise verify" reports. If the latest version is in doubt, and the
+// verified code gives the same results, no earlier version counts as backing that code.
 func (l Lineage) WithLatestDoubt(c change.Comparison) []change.Version {
 	if !c.Backed() {
 		return c.Versions

@@ -29,7 +29,7 @@ type EarlierVersion struct {
 	Accepted accepted.Members
 	// DoubtedFor has the differences with which the finding of a version in doubt opened. It is empty for others.
 	DoubtedFor change.Tally
-	// PurgedAtOpening counts the events of those differences' days that were purged already at that time.
+	// PurgedAtOpening counts the purged events on the days of DoubtedFor, as of the time when the finding opened.
 	PurgedAtOpening int64
 
 	isDoubted bool

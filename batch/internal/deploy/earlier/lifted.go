@@ -15,7 +15,8 @@ import (
 // Whoever lifts an override says that its values are wrong, and the next pass repeats the checks that then report them.
 // If a deploy comes first, those checks run the new code, and cannot tell these values from the deploy's doing.
 
-// liftedValuesSQL has the handler's state table for the template's value, or nil.
+// liftedValuesSQL reads the members that still have the values of a lifted override, each with one of its keys. The
+// template's value is the handler's state table, or nil.
 var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 	select 'override-' || lifted.numero as where, member.kind, member.name, min(kept.chave) as key, true as was_lifted
 	from excecao lifted

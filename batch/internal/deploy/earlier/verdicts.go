@@ -62,7 +62,8 @@ const (
 		limit 100000`
 )
 
-// wrongColumnsSQL has the handler's state table for the template's value, or nil.
+// wrongColumnsSQL reads the columns that still have a value which a check found wrong, each with one of its keys. The
+// template's value is the handler's state table, or nil.
 var wrongColumnsSQL = template.Must(template.New("wrong columns").Parse(`
 	with verdict as (select linhas_contadas from verificacao where execucao_id = @check and removida_em is null)
 	select coalesce(member.key, '*'), min(diff.pedido_id)
