@@ -160,6 +160,47 @@ func TestP22_Accept_KeepsNoLiftedValue(t *testing.T) {
 	}
 }
 
+// The day of P-1 has had no check, so the lift repeats none. Only a check of that day can report the lifted value.
+func TestP22_Accept_KeepsNoLiftedValueOfAnUncheckedDay(t *testing.T) {
+	for name, c := range map[string]struct {
+		story      func(*team)
+		isAccepted bool
+	}{
+		"another day is checked":                 {story: func(m *team) { m.check(2) }},
+		"the day of an earlier event is checked": {story: func(m *team) { m.check(4) }},
+		"the day's check is cancelled": {story: func(m *team) {
+			m.check(3)
+			m.want(exitDone, "replay", "cancel", "nightly-"+m.date(3))
+		}},
+		"the day's check is acknowledged and removed": {isAccepted: true, story: func(m *team) {
+			m.check(3)
+			check := m.pass(status.Check)[0].Subject
+			m.want(exitDone, "replay", "acknowledge", check, "--note", "known")
+			m.want(exitDone, "replay", "delete", check)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.trade(4, 2)
+			m.trade(2, 1)
+			m.archiveNext("P-1", 3)
+			m.replay("next", "4:4", "--apply")
+			m.exec(`update fees set fee = 66 where id = 'P-1'`)
+			m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
+			m.pass()
+			m.want(exitDone, "override", "lift", "override-1", "--note", "given by mistake")
+			c.story(m)
+			m.run("run", "--once")
+			m.deployAndPass(doubledFee + feeResult)
+			if c.isAccepted {
+				m.want(exitDone, "change", "accept", "--note", "doubled")
+			} else {
+				m.answers("change accept --note doubled", exitRefused, "override-1 was lifted")
+			}
+		})
+	}
+}
+
 // The override has also kept a mail that told the edited fee, and mending the row does not make that mail right.
 func TestP22_Accept_KeepsNoLiftedMessage(t *testing.T) {
 	m := newFoldTeam(t)

@@ -24,5 +24,8 @@ var earlierFaults = []mutant{
 	{"earlier: a lifted message is a fault", earlierLifted, "(member.effect is not null or", "(false or"},
 	{"earlier: a fold builds on a lifted value", earlierLifted, "if .Folds", "if false"},
 	{"earlier: a lifted value can be kept anew", earlierLifted, "again.chave = kept.chave", "false"},
-	{"earlier: a check takes a lifted value over", earlierLifted, "agenda is not null", "false"},
+	{"earlier: a check takes a lifted value over", earlierLifted, "event.pedido_id = kept.chave", "false"},
+	{"earlier: a lifted value needs its day", earlierLifted, "event.ocorrido_em <@ any(checked.days)", "checked.days <> '{}'"},
+	{"earlier: a lifted value needs its version", earlierLifted, "event.versao >= kept.versao", "true"},
+	{"earlier: a lifted value needs a whole check", earlierLifted, "not verdict.restante ? 'Unfinished'", "true"},
 }

@@ -20,6 +20,15 @@ import (
 var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 	select 'override-' || lifted.numero as where, member.kind, member.name, min(kept.chave) as key, true as was_lifted
 	from excecao lifted
+	-- These are the days that the earlier code has checked in full since the lift. A verdict outlasts its simulation,
+	-- but its handler and its exact times are then unknown.
+	cross join lateral (
+		select array_agg(tstzrange(verdict.dia, coalesce(simulation.janela_ate, verdict.dia + interval '1 day'))) as days
+		from verificacao verdict
+		left join reprocessamento simulation on simulation.id = verdict.execucao_id and verdict.removida_em is null
+		where coalesce(simulation.manipulador, @handler) = @handler and not verdict.restante ? 'Unfinished'
+			and coalesce(simulation.planejado_em, verdict.julgada_em) > lifted.suspensa_em
+			and coalesce(simulation.terminado_em, verdict.julgada_em) < @deployed_at) checked
 	cross join lateral (select * from excecao_valor where excecao = lifted.numero and efeitos is not null offset 0) kept
 	cross join lateral (
 		select '' as kind, key as name, value, null as effect from jsonb_each(nullif(kept.valores, 'null'))
@@ -27,10 +36,13 @@ var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 		select split_part(substring(told.key from '[^:]*$'), '~', 1), name, null, told.key
 		from jsonb_each(kept.efeitos) told, jsonb_array_elements_text(told.value) name) member
 	where lifted.manipulador = @handler and lifted.suspensa_em > lifted.vigente_em
-		-- The earlier code has checked nothing since.
-		and lifted.suspensa_em > (
-			select coalesce(max(planejado_em), '-infinity') from reprocessamento
-			where manipulador = @handler and agenda is not null and modo = 'simular' and terminado_em < @deployed_at)
+		-- None of those checks has compared the row or the message. If one has, its verdict answers for the value.
+		and not exists (
+			select from evento_arquivado event
+			where event.pedido_id = kept.chave and event.ocorrido_em <@ any(checked.days)
+				and case when member.effect is null then event.versao >= kept.versao
+					else event.id = substring(member.effect from '^(.*):') end
+			offset 0)
 		-- No later decision keeps the member.
 		and not exists (
 			select from excecao_valor again join excecao decision on decision.numero = again.excecao
