@@ -227,15 +227,10 @@ func TestP21_Change_LostType(t *testing.T) {
 	m.want(exitDone, "verify", "--fail-on-difference")
 }
 
-// TestP16_Check_VanishedTypeOutlastsADeploy: code that loses the type closes the finding only once it is trusted.
+// TestP16_Check_VanishedTypeOutlastsADeploy: code that loses the type does not bring its events back.
 func TestP16_Check_VanishedTypeOutlastsADeploy(t *testing.T) {
 	m := newTeam(t, "")
-	for daysAgo := 5; daysAgo > 2; daysAgo-- {
-		m.trade(daysAgo, 10)
-		m.check(daysAgo)
-	}
-	m.pass()
-	m.exec(`insert into evento_arquivado values (31, 'ev-31', 'seen', 'P-31', 1, '{}', $1)`, m.today.AddDate(0, 0, -2))
+	m.loseUsualType()
 	m.check(2)
 	m.pass(status.Check)
 	m.configure(`events = ["paid"]`, `events = ["payed"]`)
@@ -247,7 +242,45 @@ func TestP16_Check_VanishedTypeOutlastsADeploy(t *testing.T) {
 	m.configure(`events = ["paid"]`, `events = ["seen-again"]`)
 	m.pass(status.Change, status.Check)
 	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "these events are not ours any more")
+	m.want(exitDone, "replay", "acknowledge", m.pass(status.Check)[0].Subject, "--note", "gone on purpose")
 	m.pass()
+}
+
+// loseUsualType checks three days with events of the handler's type. The day after them, two days ago, has none.
+func (m *team) loseUsualType() {
+	for daysAgo := 5; daysAgo > 2; daysAgo-- {
+		m.trade(daysAgo, 10)
+		m.check(daysAgo)
+	}
+	m.pass()
+	m.exec(`insert into evento_arquivado values (31, 'ev-31', 'seen', 'P-31', 1, '{}', $1)`, m.today.AddDate(0, 0, -2))
+}
+
+// The type's events have given no results, so the deploy that loses it is harmless and needs nobody's trust.
+func TestP16_Check_VanishedTypeAndAHarmlessDeploy(t *testing.T) {
+	for name, c := range map[string]struct {
+		deployedDaysAgo int
+		isFinding       bool
+	}{
+		"after the day":  {0, true},
+		"before the day": {3, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newTeam(t, "")
+			m.deploy(`{effects: []}`)
+			m.loseUsualType()
+			m.configure(`events = ["paid"]`, `events = ["payed"]`)
+			m.pass()
+			m.exec(fmt.Sprintf(`set local session_replication_role = replica;
+				update mudanca set vista_em = vista_em - interval '%d days'`, c.deployedDaysAgo))
+			m.check(2)
+			if !c.isFinding {
+				m.pass()
+			} else if left := m.verdict(m.pass(status.Check)[0].Subject).Left; left.Vanished == nil {
+				t.Errorf("want the type vanished: %+v", left)
+			}
+		})
+	}
 }
 
 // TestP21_Change_DataUnderTheCode: unchanged code that contradicts itself is in doubt, and the text blames its data.

@@ -116,6 +116,8 @@ var judging = []mutant{
 	{"judge: a lift has its days checked", judgeRechecks, "or decision.suspensa_em is not null)", ")"},
 	{"judge: an unhandled successor", judgeTypes, `!= "" && !isHandled(found.Successor)`, `!= "" && false`},
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= minUsualEvents", "found.Usual < 0"},
+	{"judge: a type that is lost later has vanished", changeLikeness, "v.SeenAt.After(since)", "false"},
+	{"judge: a type that is lost earlier has not", changeLikeness, "v.SeenAt.After(since)", "true"},
 	{"judge: a reset keeps the digests before it", judgeResets, "then eventos else 0 end", "then 0 else 0 end"},
 
 	{

@@ -180,7 +180,7 @@ var likely = map[string]string{
 	changeConcludes: "TestP22_Accept_ColumnOf|TestP21_Change_No|TestP21_Change_Unproven|TestP21_Change_BugFix|" +
 		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat|TestP22_Accept_LeavesAMember|TestP21_Change_DoubtOutlastsAnE",
 	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves|TestP21_Doubt_Outlasts",
-	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost",
+	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost|VanishedTypeAnd",
 	doubtDecides:     "TestP21_Doubt_|TestP21_Change_Unproven|TestP21_Change_DoubtOutlastsAnE",
 	doubtLineage:     "TestP21_Doubt_|TestP21_Change_DoubtOutlasts",
 	doubtReverts:     "TestP16_Check_AfterARevertAcross",

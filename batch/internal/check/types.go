@@ -81,12 +81,13 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 	if err != nil || len(days) <= 1 {
 		return nil, err
 	}
-	// Code that no longer takes a type has not brought its events back, so the type counts until that code is trusted.
+	// Code that no longer takes a type has not brought its events back. So the type counts unless trusted code had given
+	// it up by the end of the day. A check has counts only if its window has an end.
 	versions, err := past.ReadLineage(ctx, tx, r.Handler, math.MaxInt64)
 	if err != nil {
 		return nil, err
 	}
-	types = slices.Concat(types, versions.LostTypes(all))
+	types = slices.Concat(types, versions.TypesLostSince(*r.Scope.To, all))
 	if len(r.Scope.Types) > 0 {
 		isOutside := func(name string) bool { return !slices.Contains(r.Scope.Types, name) }
 		types = slices.DeleteFunc(types, isOutside)

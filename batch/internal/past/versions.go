@@ -121,6 +121,15 @@ func (l Lineage) LostTypes(handlers replay.Handlers) []string {
 	return l.unhandledTypes(handlers)
 }
 
+// TypesLostSince is like [Lineage.LostTypes], but looks back as far as the last trusted version from before a time.
+func (l Lineage) TypesLostSince(since time.Time, handlers replay.Handlers) []string {
+	later := slices.IndexFunc(l, func(v EarlierVersion) bool { return v.SeenAt.After(since) })
+	if later < 0 {
+		later = len(l)
+	}
+	return slices.Concat(l[:later].LostTypes(handlers), l[later:].unhandledTypes(handlers))
+}
+
 func (l Lineage) unhandledTypes(handlers replay.Handlers) (lost []string) {
 	for _, earlier := range l {
 		lost = append(lost, earlier.Types...)
