@@ -111,3 +111,22 @@ func TestP8_Killed_ThenRefused(t *testing.T) {
 	s.answers("review list", exitDone, "retry refused")
 	s.answers("review decide "+effectKey(1)+" resend --force --note n", exitDone, "may repeat its first answer")
 }
+
+// A live consumer has put two effects off and has stopped. A replay then sends one, which nobody must send by hand.
+func TestEffects_SentByAnotherRunWaitsNoMore(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(3, 2)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2)`)
+	m.exec(`insert into efeito_espera (execucao_id, posicao, chave, particao, tipo_efeito, motivo)
+		select 'ao-vivo/fees', posicao, id || ':notificar-vendedor', 0, 'notificar-vendedor', 'nao-enviado'
+		from evento_arquivado`)
+	m.replay("first", "1:1", "--apply")
+	if sent := len(m.provider.Bodies(effectKey(1))); sent != 1 {
+		t.Fatalf("the provider has counted %d messages, want 1", sent)
+	}
+	listed := m.run("effects", "--outcome", "waiting").out
+	if strings.Contains(listed, effectKey(1)) || !strings.Contains(listed, effectKey(2)) {
+		t.Errorf("want only the second effect to wait:\n%s", listed)
+	}
+	m.answers("review show "+effectKey(1), exitDone, "it waits for nothing")
+}

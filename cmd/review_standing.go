@@ -28,6 +28,10 @@ func (s sheet) standing(e query.Standing) {
 			"by its provider; after a fix, reprise review resend sends it, or reprise review discard gives it up",
 			"pelo provedor; depois da correção, reprise review resend o envia, ou reprise review discard desiste dele",
 		})
+	case e.State == ledger.Done:
+		s.fact(text.Text{"done", "concluído"}, text.Text{
+			"at %s; it waits for nothing", "em %s; não espera mais nada",
+		}, e.Version)
 	case e.WaitsSince != nil:
 		s.fact(text.Text{"waits", "espera"}, text.Text{"in the queue of %s since %s: %s", "na fila de %s desde %s: %s"},
 			e.Execution, e.WaitsSince, e.Reason.Explain(s.Language))

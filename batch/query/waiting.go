@@ -39,6 +39,8 @@ const waitingSQL = `
 		where execucao_id = x.id and x.id >= $7 and (posicao, chave) > (
 				case when x.id = $7 then $8::bigint else -9223372036854775807 end, $9::text)
 			and $1 in ('', tipo_efeito) and $3 in ('', motivo) and desde >= $6
+			-- A queue keeps an effect that a sweep or another run has finished, until its own run looks again.
+			and not exists (select from efeito_aplicado where chave = w.chave and estado = 'concluido' offset 0)
 			and ($4 in ('', '!') or (
 				position(ltrim($4, '!') in concat_ws(E'\n', chave, execucao_id, motivo, atras_chave)) > 0
 				or motivo = any($5::text[]) is true or starts_with(o.pedido, ltrim($4, '!'))) <> starts_with($4, '!'))
