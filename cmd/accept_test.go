@@ -315,11 +315,17 @@ func TestP22_Accept_HoldsACorrection(t *testing.T) {
 	m.want(exitDone, "change", "accept", "--note", "doubled")
 	m.deploy(code(5, "7"))
 	m.pass(status.Change)
+	day := m.check(3)
+	m.pass(status.Change)
+	if left := m.verdict(day).Left; left.OtherValue != 1 || left.Count() != 1 {
+		t.Errorf("the check finds %+v, want the one message that the deploy's finding has", left)
+	}
 	m.want(exitDone, "replay", "approve", m.change().Simulation, "--accept", "change", "--id", "fix")
 	m.run("run", "--once")
 	m.wantCorrected()
 	m.wantChange(change.Open, 1)
-	m.want(exitPartial, "status")
+	m.answers("status", exitPartial, "no replay can process its failed events: cancel it")
+	m.answers("replay show fix", exitDone, "tell the recipient yourself")
 
 	m.want(exitDone, "replay", "cancel", "fix")
 	m.pass(status.Change)

@@ -100,9 +100,9 @@ var decisions = catalogue{
 		},
 	),
 	correctionHeld: says(
-		"its text would quote other numbers than those that were accepted; tell the recipient yourself, cancel the "+
+		"its correction would quote other numbers than those that were accepted; tell the recipient yourself, cancel the "+
 			"apply, and acknowledge the finding",
-		"seu texto citaria outros números que os aceitos; avise você o destinatário, cancele a aplicação, e "+
+		"sua correção citaria outros números que os aceitos; avise você o destinatário, cancele a aplicação, e "+
 			"reconheça o achado",
 	),
 	effectHeld: says(

@@ -119,7 +119,8 @@ func EffectRefused(kind string, err Message) Message {
 
 // OfEffect reports whether the message concerns a single effect, not the whole event.
 func (m Message) OfEffect() bool {
-	return m.IsHeld() || m.code == noPrerequisite || m.code == effectBarred || m.code == noRequest
+	return m.IsHeld() || m.code == noPrerequisite || m.code == effectBarred || m.code == noRequest ||
+		m.code == correctionHeld
 }
 
 // Panicked: a handler panicked, or returned an invalid result.

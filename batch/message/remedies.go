@@ -37,7 +37,9 @@ func FailuresOfApproval() []string {
 }
 
 // FailuresForGood returns the codes of the failures that every replay meets again.
-func FailuresForGood() []string { return []string{string(purgedEvent), string(afterPurge)} }
+func FailuresForGood() []string {
+	return []string{string(purgedEvent), string(afterPurge), string(correctionHeld)}
+}
 
 // IsOfListedEvents reports whether a reason for a partial end only counts events that are listed among the failures.
 func (m Message) IsOfListedEvents() bool {

@@ -118,6 +118,7 @@ var judging = []mutant{
 	{"judge: a usual type is gone", judgeTypes, "found.Usual >= minUsualEvents", "found.Usual < 0"},
 	{"judge: a type that is lost later has vanished", changeLikeness, "v.SeenAt.After(since)", "false"},
 	{"judge: a type that is lost earlier has not", changeLikeness, "v.SeenAt.After(since)", "true"},
+	{"judge: a held correction counts once", judgeCompares, "'correcao-retida'", "''"},
 	{"judge: a reset keeps the digests before it", judgeResets, "then eventos else 0 end", "then 0 else 0 end"},
 
 	{

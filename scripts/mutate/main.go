@@ -205,7 +205,7 @@ var likely = map[string]string{
 	judgeWaivers:     "TestP22_Accept_KeepsNoFaultBeside|TestP21_Change_AcknowledgedRows",
 	judgeDays:        "TestP21_Change_AcknowledgedRows",
 	judgeDayResults:  "TestP21_Change_AcknowledgedRowsDuring|TestP21_Doubt_Ends",
-	judgeCompares:    "TestP16_Check_Carried|TestP22_Accept_FaultOfARow|TestP16_OneAnswer_LagExcuses",
+	judgeCompares:    "TestP16_Check_Carried|TestP22_Accept_FaultOfARow|TestP16_OneAnswer_LagExcuses|HoldsACorrection",
 	judgeCarries:     "TestP16_Check_Carried",
 	judgeRecords:     "TestP16_Check_OfABug|TestP21_Change_Raised|TestP21_Doubt_Ends",
 	judgeBacking:     "TestP21_Change_Overruled",

@@ -93,6 +93,8 @@ with simulation as materialized (
         -- An event that cannot be computed because of a purge is no fault.
         and event.payload is distinct from expurgo_marca()
         and failure.motivo_msg->>'codigo' is distinct from 'depois-de-expurgo'
+        -- A correction that is held for a person is counted above, as the effect that it corrects.
+        and failure.motivo_msg->>'codigo' is distinct from 'correcao-retida'
         -- No thorough apply has processed the event since without failing on it.
         and not exists (
             select from applies apply
