@@ -126,10 +126,18 @@ func TestP16_OneAnswer(t *testing.T) {
 		want  replay.Findings
 		sends int64 // an apply also does what the consumer has not reached
 	}{
-		"a wrong row":      {`update fees set fee = 1 where id = 'P-1'`, replay.Findings{Wrong: 1}, 0},
-		"a missing row":    {`delete from fees where id = 'P-1'`, replay.Findings{Absent: 1}, 0},
-		"a missed event":   {sellThird, replay.Findings{Absent: 1, Missing: 1}, 1},
-		"a slow consumer":  {sellThird + checkpoint + `'1 second')`, replay.Findings{}, 1},
+		"a wrong row":     {`update fees set fee = 1 where id = 'P-1'`, replay.Findings{Wrong: 1}, 0},
+		"a missing row":   {`delete from fees where id = 'P-1'`, replay.Findings{Absent: 1}, 0},
+		"a missed event":  {sellThird, replay.Findings{Absent: 1, Missing: 1}, 1},
+		"a slow consumer": {sellThird + checkpoint + `'1 second')`, replay.Findings{Lag: 1}, 1},
+		"a slow row": {
+			`delete from fees where id = 'P-2'; insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1, now())`,
+			replay.Findings{Lag: 1}, 0,
+		},
+		"a slow message": {
+			sellThird + `insert into fees values ('P-3', 1, 500, 'fee');` + checkpoint + `'1 second')`,
+			replay.Findings{Lag: 1}, 1,
+		},
 		"a stuck consumer": {sellThird + checkpoint + `'2 days')`, replay.Findings{Absent: 1, Missing: 1}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -153,6 +161,10 @@ func TestP16_OneAnswer(t *testing.T) {
 			}
 			if got := m.replay("all", "1:3").Summary.Effects["notificar-vendedor"].Applied; got != c.sends {
 				t.Errorf("a simulation would send %d effects, want %d", got, c.sends)
+			}
+			shown := m.run("replay", "show", "all").out
+			if checked.Lag != c.want.Lag || strings.Contains(shown, "counts include 1 event") != (c.want.Lag == 1) {
+				t.Errorf("want %d events of lag; the check has %d, and the simulation says:\n%s", c.want.Lag, checked.Lag, shown)
 			}
 		})
 	}

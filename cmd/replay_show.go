@@ -150,6 +150,9 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 			return err
 		}
 		out.timeline(when)
+		if err := a.printLag(cmd, out, r); err != nil {
+			return err
+		}
 		if kept, err := a.opened.Accepted(cmd.Context(), r.ID); err != nil {
 			return err
 		} else if !kept.IsZero() {
@@ -161,6 +164,18 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 	}
 	applyID, err := a.opened.NextApplyID(cmd.Context(), r.ID)
 	out.verdict(r.Verdict, r.Rules, applyID)
+	return err
+}
+
+// printLag explains why a simulation would do more than a check or verify finds wrong.
+func (a *app) printLag(cmd *cobra.Command, out sheet, r replay.Replay) error {
+	events, err := a.opened.Unreached(cmd.Context(), r, a.config.LagOf(r.Handler))
+	if events > 0 {
+		out.fact(text.Text{"lag", "atraso"}, text.Text{
+			"these counts include %s {event|events} that the live consumer had not reached, which is no fault yet",
+			"estas contagens incluem %s {evento|eventos} a que o consumidor ao vivo não tinha chegado, o que ainda não é falha",
+		}, events)
+	}
 	return err
 }
 
