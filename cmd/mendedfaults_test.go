@@ -218,3 +218,32 @@ func TestP22_Accept_KeepsNoLiftedMessage(t *testing.T) {
 	m.want(exitDone, "change", "accept", "--note", "doubled")
 	m.pass()
 }
+
+// The lifted fee is in a fold's row and in its mail. No check follows their repair, and the fold goes on.
+func TestP22_Accept_KeepsNoLiftedValueUnlessRepaired(t *testing.T) {
+	for name, isReverted := range map[string]bool{"the repair stands": false, "the repair is reverted": true} {
+		t.Run(name, func(t *testing.T) {
+			m := newFoldTeam(t)
+			m.deploy(feeBug + feeFold)
+			m.trade(3, 1)
+			m.deploy(feeRule + feeFold)
+			m.trade(3, 1)
+			m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
+			m.pass()
+			m.want(exitDone, "override", "lift", "override-1", "--note", "given by mistake")
+			m.replay("mend", "1:1", "--apply")
+			if isReverted {
+				m.want(exitDone, "replay", "revert", "mend", "--confirm", "mend")
+			}
+			m.archiveNext("P-1", 0)
+			m.exec(`update fees set version = 2, fee = fee + 10 where id = 'P-1'`)
+			m.deployAndPass(doubledFee + feeFold)
+			if isReverted {
+				m.answers("change accept --note doubled", exitRefused, "override-1 was lifted")
+				return
+			}
+			m.want(exitDone, "change", "accept", "--note", "doubled")
+			m.wantFee("P-1", 510)
+		})
+	}
+}

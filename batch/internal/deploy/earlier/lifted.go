@@ -29,6 +29,10 @@ var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 		where coalesce(simulation.manipulador, @handler) = @handler and not verdict.restante ? 'Unfinished'
 			and coalesce(simulation.planejado_em, verdict.julgada_em) > lifted.suspensa_em
 			and coalesce(simulation.terminado_em, verdict.julgada_em) < @deployed_at) checked
+	cross join lateral (
+		select array_agg(id) as ids from reprocessamento
+		where manipulador = @handler and modo = 'aplicar' and revertido_em is null
+			and planejado_em > lifted.suspensa_em and terminado_em < @deployed_at) repairs
 	cross join lateral (select * from excecao_valor where excecao = lifted.numero and efeitos is not null offset 0) kept
 	cross join lateral (
 		select '' as kind, key as name, value, null as effect from jsonb_each(nullif(kept.valores, 'null'))
@@ -43,6 +47,14 @@ var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 				and case when member.effect is null then event.versao >= kept.versao
 					else event.id = substring(member.effect from '^(.*):') end
 			offset 0)
+		-- The earlier code has not repaired the row or corrected the message since.
+		and not exists (
+			select from reprocessamento_diff
+			where member.effect is null and execucao_id = any(repairs.ids) and pedido_id = kept.chave
+			union all
+			select from reprocessamento_divergencia corrected join efeito_aplicado entry on entry.chave = corrected.correcao
+			where corrected.execucao_id = any(repairs.ids) and corrected.chave = member.effect
+				and entry.desfecho in ('aplicado', 'confirmado'))
 		-- No later decision keeps the member.
 		and not exists (
 			select from excecao_valor again join excecao decision on decision.numero = again.excecao
