@@ -180,7 +180,7 @@ var likely = map[string]string{
 	changeConcludes: "TestP22_Accept_ColumnOf|TestP21_Change_No|TestP21_Change_Unproven|TestP21_Change_BugFix|" +
 		"TestP16_Check_OutlastsANew|TestP16_Check_GetsWhat|TestP22_Accept_LeavesAMember|TestP21_Change_DoubtOutlastsAnE",
 	changeKeeps:      "TestP21_Change_AcceptOrRepair|TestP22_Accept_Leaves|TestP21_Doubt_Outlasts",
-	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost|VanishedTypeAnd",
+	changeLikeness:   "TestP21_Change_No|TestP21_Change_BugFix|TestP21_Change_DoubtOutlasts|TestP21_Change_Lost|TestP16_Check_Van",
 	doubtDecides:     "TestP21_Doubt_|TestP21_Change_Unproven|TestP21_Change_DoubtOutlastsAnE",
 	doubtLineage:     "TestP21_Doubt_|TestP21_Change_DoubtOutlasts",
 	doubtReverts:     "TestP16_Check_AfterARevertAcross",
@@ -205,7 +205,7 @@ var likely = map[string]string{
 	judgeWaivers:     "TestP22_Accept_KeepsNoFaultBeside|TestP21_Change_AcknowledgedRows",
 	judgeDays:        "TestP21_Change_AcknowledgedRows",
 	judgeDayResults:  "TestP21_Change_AcknowledgedRowsDuring|TestP21_Doubt_Ends",
-	judgeCompares:    "TestP16_Check_Carried|TestP22_Accept_FaultOfARow|TestP16_OneAnswer_LagExcuses|HoldsACorrection",
+	judgeCompares:    "TestP16_Check_Carried|TestP22_Accept_FaultOfARow|TestP16_OneAnswer_LagExcuses|TestP22_Accept_Holds",
 	judgeCarries:     "TestP16_Check_Carried",
 	judgeRecords:     "TestP16_Check_OfABug|TestP21_Change_Raised|TestP21_Doubt_Ends",
 	judgeBacking:     "TestP21_Change_Overruled",
