@@ -118,6 +118,7 @@ func (m *month) addByHand(key string, column member, amount int) {
 	edited := row{m.rows[key].version, maps.Clone(m.rows[key].columns)}
 	edited.columns[column] = edited.columns.number(column) + amount
 	m.store(key, edited)
+	m.editedKeys = append(m.editedKeys, key)
 	m.say("  somebody sets %s of %s to %d", column, key, edited.columns[column])
 }
 

@@ -45,6 +45,7 @@ type model struct {
 	eventCount int
 	keys       []string
 	erasedKeys []string
+	editedKeys []string // the keys whose rows somebody has edited by hand
 	rows       map[string]row
 
 	lagIsOverdue bool // what the consumer has not reached counts as missing

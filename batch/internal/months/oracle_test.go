@@ -120,6 +120,9 @@ func (m *month) requireHonestStatus() {
 		isExcused := (n.Kind == "replay" && isApply(n.Subject) && repairMayBePartial) || m.lacksEvidence(n) ||
 			waitsForTrust
 		if nothingIsWrong && !isExcused {
+			if n.Kind == "replay" && isApply(n.Subject) && m.stillOwesEvents(n.Subject) {
+				continue
+			}
 			if n.Kind == "replay" {
 				m.ask(doneOrPartial, "replay", "show", n.Subject) // The report then has the reason as its last output.
 			}
