@@ -132,11 +132,13 @@ func TestP16_OneAnswer(t *testing.T) {
 		"a slow consumer": {sellThird + checkpoint + `'1 second')`, replay.Findings{Lag: 1}, 1},
 		"a slow row": {
 			`delete from fees where id = 'P-2'; insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1, now())`,
-			replay.Findings{Lag: 1}, 0,
+			replay.Findings{Lag: 1},
+			0,
 		},
 		"a slow message": {
 			sellThird + `insert into fees values ('P-3', 1, 500, 'fee');` + checkpoint + `'1 second')`,
-			replay.Findings{Lag: 1}, 1,
+			replay.Findings{Lag: 1},
+			1,
 		},
 		"a stuck consumer": {sellThird + checkpoint + `'2 days')`, replay.Findings{Absent: 1, Missing: 1}, 1},
 	} {

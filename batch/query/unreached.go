@@ -25,9 +25,11 @@ const unreachedSQL = `
 			and (diff.antes_versao >= diff.depois_versao) is not true
 			and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
 		union all
-		select event.* from reprocessamento_efeito list, unnest(list.posicoes, list.instantes) effect(posicao, instante),
+		select event.* from reprocessamento_efeito list,
+			unnest(list.posicoes, list.instantes) effect(posicao, instante),
 			lateral (
-				select posicao, ocorrido_em, historico from evento_arquivado where posicao = effect.posicao limit 1) event
+				select posicao, ocorrido_em, historico from evento_arquivado
+				where posicao = effect.posicao limit 1) event
 		where list.execucao_id = @simulation and list.destino in ('applied', 'reserved')
 			and list.tipo_efeito <> all(@corrections::text[])
 			and effect.posicao > @lag_after and (effect.instante <= @since_instant) is not true) unprocessed

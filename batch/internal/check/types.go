@@ -81,8 +81,8 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 	if err != nil || len(days) <= 1 {
 		return nil, err
 	}
-	// Code that no longer takes a type has not brought its events back. So the type counts unless trusted code had given
-	// it up by the end of the day. A check has counts only if its window has an end.
+	// Code that no longer takes a type has not brought its events back. So the type counts unless trusted code had
+	// given it up by the end of the day. A check has counts only if its window has an end.
 	versions, err := past.ReadLineage(ctx, tx, r.Handler, math.MaxInt64)
 	if err != nil {
 		return nil, err

@@ -52,7 +52,8 @@ var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 			select from reprocessamento_diff
 			where member.effect is null and execucao_id = any(repairs.ids) and pedido_id = kept.chave
 			union all
-			select from reprocessamento_divergencia corrected join efeito_aplicado entry on entry.chave = corrected.correcao
+			select from reprocessamento_divergencia corrected
+			join efeito_aplicado entry on entry.chave = corrected.correcao
 			where corrected.execucao_id = any(repairs.ids) and corrected.chave = member.effect
 				and entry.desfecho in ('aplicado', 'confirmado'))
 		-- No later decision keeps the member.
