@@ -71,6 +71,7 @@ func (m *month) consume(e *event, mistake slip) {
 		m.say("  at %s the consumer %s", e.id, mistake)
 	}
 	if mistake == skipsEvent || !m.deployed.handles(e) {
+		e.wasSkipped = true
 		return
 	}
 	running := m.deployed

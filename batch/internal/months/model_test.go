@@ -18,8 +18,9 @@ type event struct {
 	isTip    bool // else it is a sale
 	amount   int
 
-	reached bool   // the consumer has passed it
-	told    values // what the customer was told last
+	reached    bool   // the consumer has passed it
+	wasSkipped bool   // the consumer has passed it without processing it
+	told       values // what the customer was told last
 
 	// meant has the values that people want whatever the code says: an earlier rate or wording, or goodwill.
 	// declared has those of which they have told the program by a decision.

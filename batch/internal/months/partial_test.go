@@ -7,6 +7,10 @@ import (
 	"time"
 )
 
+// An apply leaves out the events of a row that was edited since its simulation, or that would overtake a skipped event.
+// An apply over another day may then rewrite the whole row of a fold. No apply has looked at the effects of the events
+// that were left out, so the first apply still needs a person, although every row and message is right.
+
 // listedReplay is what the month reads of a replay in JSON.
 type listedReplay struct {
 	ID                    string
@@ -14,39 +18,41 @@ type listedReplay struct {
 	PlannedAt, FinishedAt time.Time
 }
 
-// stillOwesEvents reports whether a partial apply rightly needs a person, although every row and message is right.
-//
-// An apply leaves a row alone that was edited since its simulation, and sends nothing for that key's events. An apply
-// over another day may then rewrite the whole row of a fold. No apply has looked at the effects of the events that were
-// left out, so the first one is not repaired.
+// listedFailure is an event that a replay has left out.
+type listedFailure struct {
+	Position        int64
+	OrderID, Reason string
+}
+
+// stillOwesEvents reports whether an apply has left out an event for a true reason, and no later apply has covered it.
 func (m *month) stillOwesEvents(apply string) bool {
 	var shown struct {
 		Replay   listedReplay
-		Failures []struct {
-			Position int64
-			Reason   string
-		}
+		Failures []listedFailure
 	}
 	must(m.t, json.Unmarshal([]byte(m.ask(doneOrPartial, "replay", "show", apply, "--json").stdout), &shown))
 	var replays []listedReplay
 	must(m.t, json.Unmarshal([]byte(m.ask(doneOrPartial, "replay", "list", "--json").stdout), &replays))
-	for _, failure := range shown.Failures {
-		at := slices.IndexFunc(m.events, func(e *event) bool { return e.position == failure.Position })
-		isOfEditedRow := at >= 0 && slices.Contains(m.editedKeys, m.events[at].key) &&
-			strings.Contains(failure.Reason, "somebody has edited its row")
-		if !isOfEditedRow {
-			continue
-		}
-		day, err := time.Parse(time.DateOnly, m.date(m.events[at].daysAgo))
-		must(m.t, err)
-		mayHaveProcessed := func(other listedReplay) bool {
-			missesDay := !other.Scope.To.IsZero() &&
-				(!other.Scope.To.After(day) || !other.Scope.From.Before(day.AddDate(0, 0, 1)))
-			return isApply(other.ID) && other.PlannedAt.After(shown.Replay.FinishedAt) && !missesDay
-		}
-		if !slices.ContainsFunc(replays, mayHaveProcessed) {
-			return true
-		}
+	return slices.ContainsFunc(shown.Failures, func(failure listedFailure) bool {
+		var occurredAt time.Time
+		must(m.t, m.database.QueryRow(m.t.Context(),
+			`select ocorrido_em from evento_arquivado where posicao = $1`, failure.Position).Scan(&occurredAt))
+		wasCoveredLater := slices.ContainsFunc(replays, func(other listedReplay) bool {
+			scope := other.Scope
+			isInScope := !occurredAt.Before(scope.From) && (scope.To.IsZero() || occurredAt.Before(scope.To))
+			return isApply(other.ID) && other.PlannedAt.After(shown.Replay.FinishedAt) && isInScope
+		})
+		return m.hasTrueReason(failure) && !wasCoveredLater
+	})
+}
+
+// hasTrueReason reports whether the month has had the edit or the skipped event that a failure names.
+func (m *month) hasTrueReason(failure listedFailure) bool {
+	if strings.Contains(failure.Reason, "somebody has edited its row") {
+		return slices.Contains(m.editedKeys, failure.OrderID)
 	}
-	return false
+	return slices.ContainsFunc(m.events, func(e *event) bool {
+		return e.wasSkipped && e.key == failure.OrderID &&
+			strings.Contains(failure.Reason, "its row has not reached the event "+e.id+" ")
+	})
 }

@@ -102,9 +102,14 @@ func (m *month) trustCode(showChange string) {
 }
 
 // giveUpReplay cancels a repair that has ended partial. If its simulation was a check that did not show all that is
-// wrong by now, the day is checked again.
+// wrong by now, the day is checked again. A repair that has only waited for another one is resumed, as it advises.
 func (m *month) giveUpReplay(id string) {
 	details := m.ask(doneOrPartial, "replay", "show", id).stdout
+	isRecordRight := len(m.differences()) == 0 && len(m.erasedKeys) == 0
+	if isRecordRight && strings.Contains(details, "repair that event, then resume") {
+		m.run("replay", "resume", id)
+		return
+	}
 	m.run("replay", "cancel", id)
 	if strings.Contains(details, "did not show it") && !strings.Contains(id, "change") {
 		m.queueCheck(m.dayOfCheck(id))
