@@ -149,10 +149,16 @@ func (m *month) requireVerifyAgrees() {
 	differences := m.differences()
 	fails := m.runExpecting(doneOrPartial, "verify", "--fail-on-difference").exitCode == exitPartial
 	// Where the deploy's comparison lacks evidence, verify lacks it too, and says so.
-	lacksEvidence := slices.ContainsFunc(m.lastStatus.Needs, m.lacksEvidence) &&
-		strings.Contains(m.lastOutput, "may differ, and cannot be compared")
+	isUnproven := strings.Contains(m.lastOutput, "may differ, and cannot be compared")
+	lacksEvidence := isUnproven && slices.ContainsFunc(m.lastStatus.Needs, m.lacksEvidence)
 	if fails && len(differences) == 0 && m.codeIsRight() && !lacksEvidence {
-		m.fail("false alarm of verify", "nothing differs")
+		// After an erasure, nothing may show that an acknowledged bug is gone. Trust must then end the alarm.
+		awaitsTrust := isUnproven && m.doubtWasLeft && len(m.erasedKeys) > 0
+		if !awaitsTrust {
+			m.fail("false alarm of verify", "nothing differs")
+		}
+		m.trustCode("change show")
+		m.run("verify", "--fail-on-difference")
 	}
 	if !fails && len(differences) > 0 {
 		m.fail("false all-clear of verify", "these differ: %v", differences)
