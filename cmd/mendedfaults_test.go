@@ -201,8 +201,8 @@ func TestP22_Accept_KeepsNoLiftedValueOfAnUncheckedDay(t *testing.T) {
 	}
 }
 
-// The override has also kept a mail that told the edited fee, and mending the row does not make that mail right.
-func TestP22_Accept_KeepsNoLiftedMessage(t *testing.T) {
+// newTeamWithOverriddenMail has a fold in which an override keeps a wrong fee of P-1, in its row and in its mail.
+func newTeamWithOverriddenMail(t *testing.T) *team {
 	m := newFoldTeam(t)
 	m.deploy(feeBug + feeFold)
 	m.trade(3, 1)
@@ -210,6 +210,12 @@ func TestP22_Accept_KeepsNoLiftedMessage(t *testing.T) {
 	m.trade(3, 1)
 	m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
 	m.pass()
+	return m
+}
+
+// The override has also kept a mail that told the edited fee, and mending the row does not make that mail right.
+func TestP22_Accept_KeepsNoLiftedMessage(t *testing.T) {
+	m := newTeamWithOverriddenMail(t)
 	m.deployAndPass(doubledFee + feeFold)
 	m.want(exitDone, "override", "lift", "override-1", "--note", "given by mistake")
 	m.exec(`update fees set fee = 500`)
@@ -223,13 +229,7 @@ func TestP22_Accept_KeepsNoLiftedMessage(t *testing.T) {
 func TestP22_Accept_KeepsNoLiftedValueUnlessRepaired(t *testing.T) {
 	for name, isReverted := range map[string]bool{"the repair stands": false, "the repair is reverted": true} {
 		t.Run(name, func(t *testing.T) {
-			m := newFoldTeam(t)
-			m.deploy(feeBug + feeFold)
-			m.trade(3, 1)
-			m.deploy(feeRule + feeFold)
-			m.trade(3, 1)
-			m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
-			m.pass()
+			m := newTeamWithOverriddenMail(t)
 			m.want(exitDone, "override", "lift", "override-1", "--note", "given by mistake")
 			m.replay("mend", "1:1", "--apply")
 			if isReverted {

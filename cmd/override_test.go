@@ -131,7 +131,8 @@ func TestP16_OneAnswer(t *testing.T) {
 		"a missed event":  {sellThird, replay.Findings{Absent: 1, Missing: 1}, 1},
 		"a slow consumer": {sellThird + checkpoint + `'1 second')`, replay.Findings{Lag: 1}, 1},
 		"a slow row": {
-			`delete from fees where id = 'P-2'; insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1, now())`,
+			`delete from fees where id = 'P-2';
+			insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1, now())`,
 			replay.Findings{Lag: 1},
 			0,
 		},
@@ -166,7 +167,8 @@ func TestP16_OneAnswer(t *testing.T) {
 			}
 			shown := m.run("replay", "show", "all").out
 			if checked.Lag != c.want.Lag || strings.Contains(shown, "counts include 1 event") != (c.want.Lag == 1) {
-				t.Errorf("want %d events of lag; the check has %d, and the simulation says:\n%s", c.want.Lag, checked.Lag, shown)
+				t.Errorf("want %d events of lag; the check has %d, and the simulation says:\n%s",
+					c.want.Lag, checked.Lag, shown)
 			}
 		})
 	}

@@ -173,7 +173,8 @@ func (a *app) printLag(cmd *cobra.Command, out sheet, r replay.Replay) error {
 	if events > 0 {
 		out.fact(text.Text{"lag", "atraso"}, text.Text{
 			"these counts include %s {event|events} that the live consumer had not reached, which is no fault yet",
-			"estas contagens incluem %s {evento|eventos} a que o consumidor ao vivo não tinha chegado, o que ainda não é falha",
+			"estas contagens incluem %s {evento|eventos} a que o consumidor ao vivo não tinha chegado, " +
+				"o que ainda não é falha",
 		}, events)
 	}
 	return err

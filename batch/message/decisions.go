@@ -100,8 +100,8 @@ var decisions = catalogue{
 		},
 	),
 	correctionHeld: says(
-		"its correction would quote other numbers than those that were accepted; tell the recipient yourself, cancel the "+
-			"apply, and acknowledge the finding",
+		"its correction would quote other numbers than those that were accepted; tell the recipient yourself, "+
+			"cancel the apply, and acknowledge the finding",
 		"sua correção citaria outros números que os aceitos; avise você o destinatário, cancele a aplicação, e "+
 			"reconheça o achado",
 	),

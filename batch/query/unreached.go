@@ -15,7 +15,8 @@ import (
 )
 
 // unreachedSQL counts the events that lag excuses, among those whose rows were behind or whose effects were unsent
-// during a simulation. The times that the simulation has kept spare most look-ups in the archive.
+// during a simulation. A simulation stores the times of its events, so one that is too old to be lag is not looked up
+// in the archive.
 const unreachedSQL = `
 	select count(distinct posicao) from (
 		select event.* from reprocessamento_diff diff, lateral (

@@ -82,12 +82,13 @@ func vanishedType(ctx context.Context, tx pgx.Tx, r replay.Replay, types []strin
 		return nil, err
 	}
 	// Code that no longer takes a type has not brought its events back. So the type counts unless trusted code had
-	// given it up by the end of the day. A check has counts only if its window has an end.
+	// given it up by the end of the day.
 	versions, err := past.ReadLineage(ctx, tx, r.Handler, math.MaxInt64)
 	if err != nil {
 		return nil, err
 	}
-	types = slices.Concat(types, versions.TypesLostSince(*r.Scope.To, all))
+	dayEnd := *r.Scope.To // It is set, because countTypesSQL stores no counts for a window without an end.
+	types = slices.Concat(types, versions.TypesLostSince(dayEnd, all))
 	if len(r.Scope.Types) > 0 {
 		isOutside := func(name string) bool { return !slices.Contains(r.Scope.Types, name) }
 		types = slices.DeleteFunc(types, isOutside)

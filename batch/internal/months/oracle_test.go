@@ -152,7 +152,7 @@ func (m *month) requireVerifyAgrees() {
 	isUnproven := strings.Contains(m.lastOutput, "may differ, and cannot be compared")
 	lacksEvidence := isUnproven && slices.ContainsFunc(m.lastStatus.Needs, m.lacksEvidence)
 	if fails && len(differences) == 0 && m.codeIsRight() && !lacksEvidence {
-		// After an erasure, nothing may show that an acknowledged bug is gone. Trust must then end the alarm.
+		// An erasure can remove the evidence that an acknowledged bug is gone. Trust must then end the alarm.
 		awaitsTrust := isUnproven && m.doubtWasLeft && len(m.erasedKeys) > 0
 		if !awaitsTrust {
 			m.fail("false alarm of verify", "nothing differs")

@@ -38,8 +38,8 @@ func (m *month) stillOwesEvents(apply string) bool {
 		must(m.t, m.database.QueryRow(m.t.Context(),
 			`select ocorrido_em from evento_arquivado where posicao = $1`, failure.Position).Scan(&occurredAt))
 		wasCoveredLater := slices.ContainsFunc(replays, func(other listedReplay) bool {
-			scope := other.Scope
-			isInScope := !occurredAt.Before(scope.From) && (scope.To.IsZero() || occurredAt.Before(scope.To))
+			isBeforeEnd := other.Scope.To.IsZero() || occurredAt.Before(other.Scope.To)
+			isInScope := !occurredAt.Before(other.Scope.From) && isBeforeEnd
 			return isApply(other.ID) && other.PlannedAt.After(shown.Replay.FinishedAt) && isInScope
 		})
 		return m.hasTrueReason(failure) && !wasCoveredLater

@@ -45,7 +45,7 @@ func (m *month) followRemedies() {
 				if holdsEffects && strings.Contains(n.Subject, "change") {
 					changeRepairWasHeld = true
 				}
-				m.giveUpReplay(n.Subject)
+				m.settlePartialReplay(n.Subject)
 			case m.lastStatus.has("replay"):
 				// What is left shows once the partial replays are out of the way.
 			case n.Kind != "change" && m.lastStatus.has("change"):
@@ -101,9 +101,9 @@ func (m *month) trustCode(showChange string) {
 	m.doubtWasLeft = false
 }
 
-// giveUpReplay cancels a repair that has ended partial. If its simulation was a check that did not show all that is
-// wrong by now, the day is checked again. A repair that has only waited for another one is resumed, as it advises.
-func (m *month) giveUpReplay(id string) {
+// settlePartialReplay resumes a partial repair that has only waited for another one, and cancels any other. If its
+// simulation was a check that did not show all that is wrong by now, the day is checked again.
+func (m *month) settlePartialReplay(id string) {
 	details := m.ask(doneOrPartial, "replay", "show", id).stdout
 	isRecordRight := len(m.differences()) == 0 && len(m.erasedKeys) == 0
 	if isRecordRight && strings.Contains(details, "repair that event, then resume") {

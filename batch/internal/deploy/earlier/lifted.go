@@ -23,12 +23,14 @@ var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 	-- These are the days that the earlier code has checked in full since the lift. A verdict outlasts its simulation,
 	-- but its handler and its exact times are then unknown.
 	cross join lateral (
-		select array_agg(tstzrange(verdict.dia, coalesce(simulation.janela_ate, verdict.dia + interval '1 day'))) as days
+		select array_agg(tstzrange(verdict.dia, coalesce(simulation.janela_ate, verdict.dia + interval '1 day')))
+			as days
 		from verificacao verdict
 		left join reprocessamento simulation on simulation.id = verdict.execucao_id and verdict.removida_em is null
 		where coalesce(simulation.manipulador, @handler) = @handler and not verdict.restante ? 'Unfinished'
 			and coalesce(simulation.planejado_em, verdict.julgada_em) > lifted.suspensa_em
 			and coalesce(simulation.terminado_em, verdict.julgada_em) < @deployed_at) checked
+	-- These are the applies that have run between the lift and the deploy.
 	cross join lateral (
 		select array_agg(id) as ids from reprocessamento
 		where manipulador = @handler and modo = 'aplicar' and revertido_em is null
