@@ -29,7 +29,12 @@ func releaseStory(t *testing.T, folder string) *story {
 // inherit fills the story's database with what a release left.
 func (s *story) inherit(folder string) {
 	s.restore(filepath.Join(folder, "database.sql.gz"))
-	// An upgrade happens in place, and later: the dump must not count as a restore, and the killed process is gone.
+	s.continueInPlace()
+}
+
+// continueInPlace makes an upgrade happen in place, and later: the dump must not count as a restore, and the killed
+// process is gone.
+func (s *story) continueInPlace() {
 	s.exec(`do $$ begin
 		if to_regclass('efeito_continuidade') is not null then
 			update efeito_continuidade set (sistema, linha) = (select sistema, linha from efeito_servidor());
@@ -126,12 +131,17 @@ func (s *story) moveProvider(from string) {
 		meanings(s.provider.URL, "reprise.toml")[replay.Original]["providers.p.url"]))
 }
 
-func (s *story) goOn() {
-	// This machine's clock may be behind the one that made the fixtures.
-	s.exec(`update reprise_migracao set tstamp = greatest(tstamp, (select max(criado_em) from reprocessamento))`)
+// abandonCallsInFlight ends the reservations and leases of the process that a story has killed.
+func (s *story) abandonCallsInFlight() {
 	s.exec(`update efeito_aplicado set reservada_ate = now() - interval '1 hour', atualizado_em = now() - interval '2 hours'
 		where estado = 'reservado'`)
 	s.exec(`update reprocessamento_particao set ocupada_ate = now() - interval '1 hour' where ocupada_ate is not null`)
+}
+
+func (s *story) goOn() {
+	// This machine's clock may be behind the one that made the fixtures.
+	s.exec(`update reprise_migracao set tstamp = greatest(tstamp, (select max(criado_em) from reprocessamento))`)
+	s.abandonCallsInFlight()
 	s.expect(exitDone, "review undo "+effectKey(2)+" --note mistaken")
 	s.expect(exitDone, "review decide "+effectKey(2)+" confirm --note seen --force")
 	s.expect(exitDone, "review decide "+effectKey(3)+" discard --note unwanted --force")

@@ -28,6 +28,10 @@ func (s *story) record(folder string, shop *story) {
 	decided := newStory(s.t)
 	decided.release = s.release
 	decided.tellDecided()
+	repairs := newRepairStory(s.t)
+	repairs.release = s.release
+	repairs.seen = s.seen
+	repairs.tellRepairs()
 	s.readHelp("")
 	example, err := os.ReadFile(filepath.Join(folder, "config.example.toml"))
 	s.must(err)
@@ -42,6 +46,7 @@ func (s *story) record(folder string, shop *story) {
 	s.store(filepath.Join(folder, "fixtures"))
 	shop.store(filepath.Join(s.dir, "shop"))
 	decided.store(filepath.Join(s.dir, "decided"))
+	repairs.store(filepath.Join(s.dir, "repairs"))
 	s.write("surface.txt", strings.Join(slices.Sorted(maps.Keys(s.seen)), "\n")+"\n")
 }
 

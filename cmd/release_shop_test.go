@@ -168,10 +168,9 @@ func TestRelease_Shop(t *testing.T) {
 	eachReleaseWith(t, "shop", func(t *testing.T, folder string) {
 		s := newShop(t)
 		s.inherit(folder)
-		s.exec(`update fonte set marca = jsonb_set(marca, '{identity}',
-			to_jsonb((pg_control_system()).system_identifier || '/' || 'outbox'::regclass::oid), false)`)
+		s.moveSourceTable("outbox")
 		s.migrateWhole(shopStoredSQL)
-		s.moveShopProvider(folder)
+		s.moveProviderOf(folder, shopConfig, "billing")
 		// A day that gains events is checked again while its verdict is recent. This one stays, whatever the date.
 		s.exec(`update verificacao set julgada_em = julgada_em - interval '60 days'`)
 
@@ -200,14 +199,20 @@ func TestRelease_Shop(t *testing.T) {
 	})
 }
 
-// moveShopProvider gives the stored replays the address of this test's provider. Everything else in their
+// moveSourceTable tells the source that the restored table is the one that it has been reading.
+func (s *story) moveSourceTable(table string) {
+	s.exec(`update fonte set marca = jsonb_set(marca, '{identity}',
+		to_jsonb((pg_control_system()).system_identifier || '/' || $1::text::regclass::oid), false)`, table)
+}
+
+// moveProviderOf gives the stored replays the address of this test's provider. Everything else in their
 // configuration must still mean the same, or no process works them.
-func (s *story) moveShopProvider(folder string) {
+func (s *story) moveProviderOf(folder, configuration, handler string) {
 	var address string
 	_, err := fmt.Sscan(textOfFile(s.t, filepath.Join(folder, "provider.txt")), &address)
 	s.must(err)
-	then := s.meanings(fmt.Sprintf(shopConfig, address))["billing"]
-	now := s.meanings(fmt.Sprintf(shopConfig, s.provider.URL))["billing"]
+	then := s.meanings(fmt.Sprintf(configuration, address))[handler]
+	now := s.meanings(fmt.Sprintf(configuration, s.provider.URL))[handler]
 	for _, d := range then.Differences(now) {
 		s.exec(fmt.Sprintf(`begin; set local session_replication_role = replica;
 			update reprocessamento set significado = significado || '{%[1]q: %[3]q}' where significado @> '{%[1]q: %[2]q}';

@@ -181,6 +181,9 @@ func TestRelease_Surface(t *testing.T) {
 	s.tell()
 	shop.tellShop()
 	s.tellDeploys()
+	repairs := newRepairStory(t)
+	repairs.seen = s.seen
+	repairs.tellRepairs()
 	s.seen.checkUnreleased(t)
 	root := newRoot()
 	root.InitDefaultHelpCmd()
