@@ -4,7 +4,8 @@
 //	go run ./api check MODULE FOLDER   compares the module with each baseline in a folder
 //
 // A baseline NAME.zst is the compiler's description of the packages, so the check needs no git history. NAME.txt
-// beside it lists the differences that are accepted, with the reason.
+// beside it lists the differences that are accepted, with the reason. NAME.new stands beside the newest baseline alone,
+// and gives the reason for each name that has been exported since.
 package main
 
 import (
@@ -37,7 +38,10 @@ func run(args []string) error {
 		return err
 	}
 	if args[0] == "store" {
-		return store(today, args[2])
+		if err := store(today, args[2]); err != nil {
+			return err
+		}
+		return beginNewNames(args[2])
 	}
 	baselines, err := fs.Glob(os.DirFS(args[2]), "*"+baselineSuffix)
 	if err != nil {
@@ -49,7 +53,7 @@ func run(args []string) error {
 	for _, name := range baselines {
 		err = errors.Join(err, check(today, filepath.Join(args[2], name)))
 	}
-	return err
+	return errors.Join(err, checkNewNames(today, args[2]))
 }
 
 // check fails for each break that is not accepted, and for each accepted one that is mended: it must stay mended.
@@ -86,9 +90,14 @@ func breaks(released, today *apidiff.Module) []string {
 	var lines []string
 	for _, change := range apidiff.ModuleChanges(released, today).Changes {
 		if !change.Compatible {
-			lines = append(lines, strings.TrimPrefix(strings.ReplaceAll(change.Message, today.Path+"/", ""), "./"))
+			lines = append(lines, describeChange(change, today))
 		}
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines)
+}
+
+// describeChange returns apidiff's message with paths that are relative to the module.
+func describeChange(change apidiff.Change, module *apidiff.Module) string {
+	return strings.TrimPrefix(strings.ReplaceAll(change.Message, module.Path+"/", ""), "./")
 }

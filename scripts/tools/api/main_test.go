@@ -24,7 +24,7 @@ func TestCheck(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct{ source, accepted, want string }{
-		"added":    {"func Pay(int) {}\nfunc Refund() {}", "", ""},
+		"added":    {"func Pay(int) {}\nfunc refund() {}", "", ""},
 		"renamed":  {"func Charge(int) {}", "", "breaks programs of v1: Pay: removed"},
 		"changed":  {"func Pay(string) {}", "Pay: removed", "Pay: changed from func(int) to func(string)"},
 		"accepted": {"", "# why\nPay: removed\n", ""},
