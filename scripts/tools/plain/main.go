@@ -1,9 +1,9 @@
-// Plain checks the rules of style for which golangci-lint has no checker. It reads every package that older.txt does
-// not list, so a new package is held to the rules without further ado.
+// Plain checks the rules of style for which golangci-lint has no checker. It reads every file that older.txt does
+// not list, so a new file is held to the rules without further ado.
 //
 //	cd scripts/tools && go run ./plain ../..
 //
-// With -packages it only prints those packages, for the checkers of golangci-lint that apply to them alone.
+// With -files it only prints those files, for the checkers of golangci-lint that apply to them alone.
 package main
 
 import (
@@ -19,16 +19,16 @@ import (
 	"strings"
 )
 
-// olderPackages has a line for each package that was written before the rules. A line may be removed, but none added.
+// olderFiles has a line for each file that was written before the rules. A line may be removed, but none added.
 //
 //go:embed older.txt
-var olderPackages string
+var olderFiles string
 
 func main() {
-	listOnly := flag.Bool("packages", false, "print the packages of the main module that are held to the rules")
+	listOnly := flag.Bool("files", false, "print the files that are held to the rules")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: plain [-packages] FOLDER")
+		fmt.Fprintln(os.Stderr, "usage: plain [-files] FOLDER")
 		os.Exit(2)
 	}
 	if err := run(os.DirFS(flag.Arg(0)), *listOnly); err != nil {
@@ -43,7 +43,7 @@ func run(tree fs.FS, listOnly bool) error {
 		return err
 	}
 	if listOnly {
-		fmt.Println(strings.Join(packagesOf(files), "\n"))
+		fmt.Println(strings.Join(files, "\n"))
 		return nil
 	}
 	total := 0
@@ -68,10 +68,9 @@ func run(tree fs.FS, listOnly bool) error {
 	return nil
 }
 
-// findCheckedFiles returns the Go files outside the older packages. A line such as "batch/send tests" in older.txt
-// exempts only the tests of a package.
+// findCheckedFiles returns the Go files that older.txt does not list.
 func findCheckedFiles(tree fs.FS) ([]string, error) {
-	exempt := strings.Split(olderPackages, "\n")
+	exempt := strings.Split(olderFiles, "\n")
 	var files []string
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -81,22 +80,10 @@ func findCheckedFiles(tree fs.FS) ([]string, error) {
 		if entry.IsDir() && (isHidden || entry.Name() == "testdata" || entry.Name() == "node_modules") {
 			return fs.SkipDir
 		}
-		isOlderTest := strings.HasSuffix(name, "_test.go") && slices.Contains(exempt, path.Dir(name)+" tests")
-		if path.Ext(name) == ".go" && !isOlderTest && !slices.Contains(exempt, path.Dir(name)) {
+		if path.Ext(name) == ".go" && !slices.Contains(exempt, name) {
 			files = append(files, name)
 		}
 		return nil
 	})
 	return files, err
-}
-
-func packagesOf(files []string) []string {
-	var packages []string
-	for _, name := range files {
-		if !strings.HasPrefix(name, "scripts/tools/") {
-			packages = append(packages, "./"+path.Dir(name))
-		}
-	}
-	slices.Sort(packages)
-	return slices.Compact(packages)
 }

@@ -41,14 +41,14 @@ func TestRules(t *testing.T) {
 	}
 }
 
-func TestNewPackagesAreChecked(t *testing.T) {
+func TestNewFilesAreChecked(t *testing.T) {
 	notPlain := &fstest.MapFile{Data: []byte("package p\nvar a, b = 1, 2")}
 	tree := fstest.MapFS{
 		"batch/fresh/a.go": notPlain, "batch/fresh/a_test.go": notPlain, "batch/fresh/testdata/a.go": notPlain,
-		"batch/send/a.go": notPlain, "batch/send/a_test.go": notPlain, "cmd/a.go": notPlain,
+		"batch/send/a.go": notPlain, "cmd/a.go": notPlain, "cmd/main.go": notPlain,
 	}
 	got, err := findCheckedFiles(tree)
-	want := []string{"batch/fresh/a.go", "batch/fresh/a_test.go", "batch/send/a.go"}
+	want := []string{"batch/fresh/a.go", "batch/fresh/a_test.go", "batch/send/a.go", "cmd/a.go"}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v, want %v", got, err, want)
 	}
