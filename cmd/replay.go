@@ -139,7 +139,7 @@ func newReplayQueue(a *app) *cobra.Command {
 	f.BoolVar(&simulate, "simulate", false, "compute the diff and count the effects; change nothing (default)")
 	f.BoolVar(&apply, "apply", false, "write state and send effects")
 	f.IntVar(&q.Partitions, "partitions", 0,
-		fmt.Sprintf("`number` of parallel partitions (default %d)", replay.DefaultPartitions))
+		fmt.Sprintf("`number` of parallel partitions (default: %d, and fewer for a small scope)", replay.DefaultPartitions))
 	f.Int64Var(&q.Limits.Effects, "limit-effects", 0, "stop after exactly this `number` of effects (0: no limit)")
 	f.IntVar(&q.Priority, "priority", 0, "`number` from 1, which goes first, to 4 (default 2)")
 	f.StringVar(&with, "with", "", "simulate what this configuration `file` says, and not that of the runners")

@@ -55,9 +55,13 @@ const sampleKeysSQL = `
 	select pedido_id from evento_arquivado where posicao = any(array(select generate_series($1::bigint, $2, $3)))`
 
 // cutIntoPartitions cuts a replay's scope into partitions with equal numbers of events.
-func cutIntoPartitions(ctx context.Context, tx pgx.Tx, r replay.Replay) (partitionLayout, error) {
+func (e *Engine) cutIntoPartitions(ctx context.Context, tx pgx.Tx, r replay.Replay) (partitionLayout, error) {
 	extent, err := db.One[scopeExtent](ctx, tx, scopeExtentSQL, scopesql.Args(r.Scope, nil))
 	if err != nil || extent.Events == 0 {
+		return partitionLayout{}, err
+	}
+	r.Partitions, err = e.choosePartitionCount(ctx, tx, r, extent.Events)
+	if err != nil {
 		return partitionLayout{}, err
 	}
 	if isSparse := extent.Last-extent.First+1 != extent.Events; isSparse {

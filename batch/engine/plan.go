@@ -66,7 +66,7 @@ const beginCheckpointSQL = `
 	on conflict (execucao_id) do update set ultima_posicao = excluded.ultima_posicao, atualizado_em = now()`
 
 func (e *Engine) planReplay(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
-	layout, err := cutIntoPartitions(ctx, tx, r)
+	layout, err := e.cutIntoPartitions(ctx, tx, r)
 	if err != nil {
 		return err
 	}

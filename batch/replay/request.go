@@ -66,7 +66,7 @@ type ApprovalPreview struct {
 }
 
 // DefaultPartitions is much larger than the number of workers, so that uneven partitions balance out and every replay
-// gets a similar share of the runners.
+// gets a similar share of the runners. It is an upper limit: a small scope gets one partition for each worker.
 const DefaultPartitions = 32
 
 // MaxPosition is the last position that an archive may use: the end of a range is the position after it, and must still
