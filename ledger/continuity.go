@@ -3,7 +3,6 @@ package ledger
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 
 	"github.com/jackc/pgx/v5"
@@ -46,28 +45,27 @@ func (p *place) note(mark int64, turn int) {
 	}
 }
 
-// continuousSQL follows the settings of a transaction that reserves. $1 and $2: the last known place.
-const continuousSQL = `, c.marca, c.vez from efeito_continua($1, $2) c`
+// continuousSQL fails after an unconfirmed restore. $1 and $2: the last known place.
+const continuousSQL = `select marca, vez from efeito_continua($1, $2)`
 
-// check queues a statement that ends with continuousSQL. It fails after an unconfirmed restore.
-func (p *place) check(batch *pgx.Batch, sql string) {
+// check queues the check for a restore. It must follow the statement that has the transaction keep its plans, because
+// the server plans a statement before it runs any part of it.
+func (p *place) check(batch *pgx.Batch) {
 	mark, turn := p.last()
-	batch.Queue(sql, mark, turn).Query(func(rows pgx.Rows) error {
-		for rows.Next() {
-			settings := make([]any, len(rows.RawValues())-2) // nil skips a column
-			if err := rows.Scan(slices.Concat(settings, []any{&mark, &turn})...); err != nil {
-				return err
-			}
-			p.note(mark, turn)
+	batch.Queue(continuousSQL, mark, turn).QueryRow(func(row pgx.Row) error {
+		if err := row.Scan(&mark, &turn); err != nil {
+			return err
 		}
-		return rows.Err()
+		p.note(mark, turn)
+		return nil
 	})
 }
 
 // upsertIfContinuous is upsert for statements that lead to a call.
 func (l *Ledger) upsertIfContinuous(sql string, args []any, read func(pgx.Rows) error) error {
 	batch := &pgx.Batch{}
-	l.place.check(batch, upsertingSQL+continuousSQL)
+	batch.Queue(upsertingSQL)
+	l.place.check(batch)
 	batch.Queue(sql, args...).Query(read)
 	return l.send(batch)
 }

@@ -30,3 +30,6 @@ func (l *Ledger) ReserveRelayed(ctx context.Context, e Effect) (Reservation, Sta
 	r.handOver = func() bool { return false }
 	return r, status, err
 }
+
+// SucceedSQL is the statement that records a success in a relay.
+const SucceedSQL = succeedSQL

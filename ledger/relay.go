@@ -127,10 +127,9 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 		}
 	})
 	batch := &pgx.Batch{}
-	if len(byPolicy) == 0 {
-		batch.Queue(relayingSQL)
-	} else {
-		l.place.check(batch, relayingSQL+continuousSQL)
+	batch.Queue(relayingSQL)
+	if len(byPolicy) > 0 {
+		l.place.check(batch)
 	}
 	for policy, part := range byPolicy {
 		batch.Queue(reserveNewSQL, l.reservationArgs(policy, part)...).Query(read)

@@ -62,7 +62,8 @@ func (t *Transactor) reserve(ctx context.Context, tx pgx.Tx, part []*transacting
 		byToken[q.r.token] = q.reserving
 	}
 	var batch pgx.Batch
-	l.place.check(&batch, upsertingSQL+continuousSQL)
+	batch.Queue(upsertingSQL)
+	l.place.check(&batch)
 	batch.Queue(reserveNewSQL, l.reservationArgs(policy, slices.Collect(maps.Values(byToken)))...).
 		Query(eachToken(func(token string, context []byte) {
 			byToken[token].mineAsNew(context)

@@ -7,10 +7,7 @@ var relaying = []mutant{
 	{"relay: each its own answer", "relay.go", "[array_position($2::text[], dono)]", "[1]"},
 	{"relay: only new keys", "relay.go", "(chave) do nothing", "(chave) do update set dono = excluded.dono"},
 	{"relay: is durable", "relay.go", "relayingSQL = upsertingSQL + `,", "relayingSQL = `select"},
-	{
-		"relay: not after a restore", "relay.go", "l.place.check(batch, relayingSQL+continuousSQL)",
-		"batch.Queue(relayingSQL)",
-	},
+	{"relay: not after a restore", "relay.go", "l.place.check(batch)", ""},
 	{"relay: no answer waits behind a reservation", "relay.go", "'100ms'", "'0'"},
 	{"relay: no scan", "relay.go", "'enable_seqscan', 'off'", "'enable_seqscan', 'on'"},
 	{"relay: no reservation before the answer", "relay.go", "<-q.done //", "_ = q //"},

@@ -14,7 +14,7 @@ const (
 var teamSQLFiles = []string{statementRuns, statementValues, queryRuns, queryRows, queryShape}
 
 var teamSQL = []mutant{
-	{"transact: not after a restore", transacts, "l.place.check(&batch, upsertingSQL+continuousSQL)", "batch.Queue(upsertingSQL)"},
+	{"transact: not after a restore", transacts, "l.place.check(&batch)", ""},
 	{"transact: not after another provider", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "false;"},
 	{"transact: after a person's resend", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "q.r.Attempt > 1;"},
 	{"transact: a failed write is taken back", transacts, "rollback to savepoint", "release savepoint"},

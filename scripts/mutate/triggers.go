@@ -1,8 +1,16 @@
 package main
 
-const conditions = "../schema/migrations/00073_condicoes.sql"
+const (
+	conditions      = "../schema/migrations/00073_condicoes.sql"
+	shortConditions = "../schema/migrations/00089_condicoes_curtas.sql"
+)
 
-var retakes = function("ledger/efeito_aplicado_retomada")
+var (
+	retakes      = function("ledger/efeito_aplicado_retomada")
+	lateAnswers  = function("ledger/efeito_aplicado_tardia")
+	boundedNames = function("ledger/efeito_aplicado_limitado")
+	settledRows  = function("ledger/efeito_aplicado_decidido")
+)
 
 // Triggers keep consumers without tokens, and all other programs, from breaking a guarantee.
 var guards = []mutant{
@@ -37,46 +45,28 @@ var guards = []mutant{
 	{"retake: assumes that it leaves", retakes, "    new.pode_ter_saido := true;\n", ""},
 	{"retake: takes it out of what is given back", retakes, "    new.livre := false;\n", ""},
 	{"retake: spends a permission", retakes, "    new.reenvio := false; -- a person's permission is for one send\n", ""},
-	{"retake: only what is reserved", conditions, "when (old.estado = 'reservado' and new.estado", "when (new.estado"},
-	{"retake: only what stays reserved", conditions, "'reservado' and new.estado = 'reservado'\n", "'reservado'\n"},
-	{"retake: only what is stale", conditions, "new.atualizado_em - old.atualizado_em > interval '5 minutes'", "true"},
+	{"retake: only what is reserved", retakes, "if (old.estado = 'reservado' and new", "if (new"},
+	{"retake: only what stays reserved", shortConditions, "when (new.estado = 'reservado')", "when (true)"},
+	{"retake: only what is stale", retakes, "new.atualizado_em - old.atualizado_em > interval '5 minutes'", "true"},
 	{"retake: only by who knows no tokens", retakes, "(new.dono,", "(old.dono,"},
 	{"retake: only by who counts no attempts", retakes, " new.tentativas,", " old.tentativas,"},
 	{"retake: only by who tells no time of attempt", retakes, " new.tentativa_em,", " old.tentativa_em,"},
 	{"retake: only by who leaves alone what may have left", retakes, " new.pode_ter_saido,", " old.pode_ter_saido,"},
 	{"retake: only by who gives nothing back", retakes, " new.livre)", " old.livre)"},
+	{"former owner: what is done stays done", lateAnswers, "if not (old.estado = 'concluido' and", "if not (false and"},
 	{
-		"former owner: what is done stays done", undoing,
-		"when (old.estado = 'concluido' and new.estado <> 'concluido'\n              and (new.motivo is null or (old.desfecho in ('confirmado', 'descartado')) is not true)\n          or old.dono", "when (old.dono",
+		"former owner: may say again that it is done", shortConditions,
+		"when (new.estado <> 'concluido') execute function ESQUEMA.efeito_aplicado_tardia",
+		"when (true) execute function ESQUEMA.efeito_aplicado_tardia",
 	},
+	{"former owner: doubts its own", lateAnswers, "old.dono is not null and new.estado", "new.estado"},
+	{"former owner: only doubts", lateAnswers, "is not null and new.estado = 'incerto' and", "is not null and"},
+	{"former owner: Reprise's doubts have a reason", lateAnswers, "'incerto' and new.motivo is null)", "'incerto')"},
+	{"former owner: does not doubt Reprise's", lateAnswers, "or old.dono is not null and", "or false and"},
+	{"former owner: does not doubt what a person settled", lateAnswers, "(new.motivo is null or (old", "((old"},
 	{
-		"former owner: may say again that it is done", undoing,
-		"when (old.estado = 'concluido' and new.estado <> 'concluido'\n              and", "when (old.estado = 'concluido'\n              and",
-	},
-	{
-		"former owner: doubts its own", undoing, "old.dono is not null and new.estado = 'incerto'",
-		"new.estado = 'incerto'",
-	},
-	{
-		"former owner: only doubts", undoing,
-		"or old.dono is not null and new.estado = 'incerto' and new.motivo is null)",
-		"or old.dono is not null and new.motivo is null)",
-	},
-	{
-		"former owner: Reprise's doubts have a reason", undoing, "new.estado = 'incerto' and new.motivo is null)",
-		"new.estado = 'incerto')",
-	},
-	{
-		"former owner: does not doubt Reprise's", undoing,
-		"\n          or old.dono is not null and new.estado = 'incerto' and new.motivo is null)", ")",
-	},
-	{
-		"former owner: does not doubt what a person settled", undoing, "and (new.motivo is null or (old.desfecho in ('confirmado', 'descartado')) is not true)",
-		"and (old.desfecho in ('confirmado', 'descartado')) is not true",
-	},
-	{
-		"former owner: nobody takes back what was answered", undoing, "and (new.motivo is null or (old.desfecho in ('confirmado', 'descartado')) is not true)",
-		"and new.motivo is null",
+		"former owner: nobody takes back what was answered", lateAnswers,
+		" or (old.desfecho in ('confirmado', 'descartado')) is not true)", ")",
 	},
 	{
 		"delete: not what has an owner", function("ledger/efeito_aplicado_apagada"), "    if old.dono is null and old.estado = 'reservado' then",
@@ -174,12 +164,10 @@ var guards = []mutant{
 	{"the ledger: keeps keys", hardening, "when (new.chave is distinct from old.chave or", "when (false or"},
 	{"the ledger: keeps events", hardening, "or new.evento_id is distinct from old.evento_id\n", "\n"},
 	{"the ledger: keeps kinds", hardening, "\n          or new.tipo_efeito is distinct from old.tipo_efeito)", ")"},
-	{"the ledger: keys are bounded", hardening, "    when (octet_length(new.chave) > 1025 or octet", "    when (octet"},
-	{"the ledger: kinds are bounded", hardening, " or octet_length(new.tipo_efeito) > 512\n", "\n"},
-	{
-		"the ledger: runs are bounded", hardening, "\n          or octet_length(new.execucao_id) > 512 or",
-		"\n          or",
-	},
+	{"the ledger: keys are bounded", boundedNames, "octet_length(new.chave) > 1025 or ", ""},
+	{"the ledger: kinds are bounded", boundedNames, " or octet_length(new.tipo_efeito) > 512", ""},
+	{"the ledger: runs are bounded", boundedNames, "or octet_length(new.execucao_id) > 512 ", ""},
+	{"the ledger: names up to their bounds are taken", boundedNames, "if tg_op = 'INSERT' and", "if false and"},
 	{
 		"the ledger: runs are bounded later", hardening, "    when (octet_length(new.execucao_id) > 512 or octet",
 		"    when (octet",
@@ -189,8 +177,5 @@ var guards = []mutant{
 		"    when (octet_length(new.execucao_id) > 512 or octet_length(new.motivo) > 512)",
 		"    when (octet_length(new.execucao_id) > 512)",
 	},
-	{
-		"the ledger: reasons are bounded", hardening,
-		"    when (octet_length(new.chave) > 1025 or octet_length(new.tipo_efeito) > 512\n          or octet_length(new.execucao_id) > 512 or octet_length(new.motivo) > 512)", "    when (octet_length(new.chave) > 1025 or octet_length(new.tipo_efeito) > 512\n          or octet_length(new.execucao_id) > 512)",
-	},
+	{"the ledger: reasons are bounded", boundedNames, " or octet_length(new.motivo) > 512", ""},
 }

@@ -5,6 +5,11 @@ create or replace function ESQUEMA.efeito_aplicado_decidido() returns trigger la
 declare
     verbo text := case new.desfecho when 'confirmado' then 'confirmar' when 'descartado' then 'descartar' else 'reenviar' end;
 begin
+    if tg_op = 'UPDATE' and (new.desfecho in ('confirmado', 'descartado') and new.desfecho is distinct from old.desfecho
+            or new.reenvio and not old.reenvio
+            or old.estado = 'incerto' and new.estado = 'reservado') is not true then
+        return new;
+    end if;
     if tg_op = 'UPDATE'
        and current_user = (select pg_get_userbyid(proowner) from pg_proc
                            where oid = 'ESQUEMA.efeito_decide(text,text,text,timestamptz,boolean,text,interval)'::regprocedure)

@@ -2,6 +2,9 @@
 create or replace function ESQUEMA.efeito_aplicado_desfeito() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
+    if (old.estado = 'concluido' and old.desfecho in ('confirmado', 'descartado') and new.motivo is not null) is not true then
+        return new;
+    end if;
     if current_user = (select pg_get_userbyid(proowner) from pg_proc
                        where oid = 'ESQUEMA.efeito_desfaz(bigint,text,text)'::regprocedure)
        and exists (select from ESQUEMA.efeito_revisao r

@@ -3,7 +3,9 @@
 create or replace function ESQUEMA.efeito_aplicado_duvidado() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
-    new.quarentena_ate := greatest(old.quarentena_ate, clock_timestamp() + interval '5 minutes');
+    if old.estado = 'reservado' and new.motivo is null then
+        new.quarentena_ate := greatest(old.quarentena_ate, clock_timestamp() + interval '5 minutes');
+    end if;
     return new;
 end
 $$;

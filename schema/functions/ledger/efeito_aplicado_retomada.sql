@@ -4,7 +4,11 @@
 create or replace function ESQUEMA.efeito_aplicado_retomada() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
-    -- Other clients change one of these. The trigger's condition would be parsed for each statement, so it is short.
+    -- Such a consumer takes a reservation for stale after five minutes.
+    if (old.estado = 'reservado' and new.atualizado_em - old.atualizado_em > interval '5 minutes') is not true then
+        return new;
+    end if;
+    -- Other clients change one of these.
     if (new.dono, new.tentativas, new.tentativa_em, new.pode_ter_saido, new.livre)
         is distinct from (old.dono, old.tentativas, old.tentativa_em, old.pode_ter_saido, old.livre) then
         return new;
