@@ -141,6 +141,7 @@ func (r *repairing) findScope(ctx context.Context) error {
 		return err
 	}
 	r.request, r.events = p.Request, p.Events
+	r.request.Partitions = 0 // The preview names the upper limit, and the plan chooses the number.
 	if r.name == "" {
 		r.name = repair.Name(r.request)
 	}

@@ -107,6 +107,7 @@ func newReplayQueue(a *app) *cobra.Command {
 			if dry {
 				return a.printPreview(cmd, p)
 			}
+			p.Request.Partitions = q.Partitions // The preview names the upper limit of a number that was left open.
 			var r replay.Replay
 			err = a.noted(cmd.Context(), func() (err error) {
 				r, err = store.Try(cmd.Context(), p.Request, experiment)

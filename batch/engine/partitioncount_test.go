@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"strings"
 	"testing"
 
 	"reprise.dev/reprise/batch/batchtest"
@@ -24,7 +25,7 @@ func TestPlan_PartitionsFollowTheScope(t *testing.T) {
 		"two rounds":                        {events: 20_000, want: 8},
 		"three runners":                     {events: 100, runners: 3, want: 12},
 		"more workers than the default":     {events: 100, runners: 9, want: replay.DefaultPartitions},
-		"a number that was asked for":       {events: 100, requested: 50, want: 50},
+		"a number that was asked for":       {events: 100, requested: 32, want: 32},
 	} {
 		b.Exec(`delete from executor`)
 		b.Exec(`insert into executor (id, maquina, pid, papel, versao, visto_em)
@@ -32,16 +33,43 @@ func TestPlan_PartitionsFollowTheScope(t *testing.T) {
 			union all values ('dead', 'host', 0, 'run', 'test', now() - interval '1 hour'), ('live', 'host', 0, 'live', 'test', now())`,
 			c.runners)
 		queued, err := b.Store().Queue(t.Context(),
-			replay.Request{Mode: replay.Simulate, Scope: batchtest.Positions(1, c.events), Partitions: c.requested})
+			replay.Request{ID: strings.ReplaceAll(name, " ", "-"), Scope: batchtest.Positions(1, c.events), Partitions: c.requested})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := b.Host().Plan(t.Context(), store.PlanArgs{Execution: queued.ID, Generation: queued.Generation}); err != nil {
+		queued, err = b.Store().Replay(t.Context(), queued.ID) // Its first job has raised the generation.
+		if err != nil {
+			t.Fatal(err)
+		}
+		job := store.PlanArgs{Execution: queued.ID, Generation: queued.Generation}
+		if err := b.Host().Plan(t.Context(), job); err != nil {
 			t.Fatal(err)
 		}
 		got := batchtest.Scan[int](b, `select count(*) from reprocessamento_particao where execucao_id = $1`, queued.ID)
 		if got != c.want {
 			t.Errorf("%s: %d partitions, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestPlan_ApplyIsCutLikeItsSimulation(t *testing.T) {
+	t.Parallel()
+	for requested, want := range map[int]int{0: 4, replay.DefaultPartitions: 6} {
+		b := batchtest.New(t)
+		b.Archive(batchtest.UpTo(6)...)
+		simulation, err := b.Store().Queue(t.Context(), replay.Request{Scope: batchtest.Positions(1, 6), Partitions: requested})
+		if err != nil {
+			t.Fatal(err)
+		}
+		b.Run(simulation.ID)
+		apply, err := b.Store().Approve(t.Context(), simulation.ID, "apply")
+		if err != nil {
+			t.Fatal(err)
+		}
+		b.WantState(b.Run(apply.ID), replay.Done)
+		got := batchtest.Scan[int](b, `select count(*) from reprocessamento_particao where execucao_id = $1`, apply.ID)
+		if got != want || apply.Partitions != replay.DefaultPartitions {
+			t.Errorf("asked for %d: %d partitions of %d, want %d", requested, got, apply.Partitions, want)
 		}
 	}
 }

@@ -13,7 +13,7 @@ type Request struct {
 	Handler    string // "": the only one that takes the scope's types
 	Mode       Mode   // "": Simulate
 	Scope      Scope
-	Partitions int // 0: DefaultPartitions
+	Partitions int // 0: up to DefaultPartitions
 	Limits     Limits
 	Priority   int // 0: 2
 	// Rewrite also repairs the results from before an accepted change of the handler's code.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -55,6 +56,7 @@ func (s *Store) Preview(ctx context.Context, q replay.Request) (replay.Preview, 
 	if err != nil {
 		return replay.Preview{}, fmt.Errorf("preview: %w", err)
 	}
+	q.Partitions = cmp.Or(q.Partitions, replay.DefaultPartitions)
 	p := replay.Preview{
 		Request: q, Events: found.Events, Orders: found.Orders, First: found.First, Last: found.Last,
 		FirstAt: found.FirstAt, LastAt: found.LastAt,

@@ -55,13 +55,11 @@ func (s *Store) Try(ctx context.Context, q replay.Request, experiment json.RawMe
 	return r, err
 }
 
-// complete fills in the defaults of a request and refuses invalid ones.
+// complete fills in the defaults of a request and refuses invalid ones. It leaves an open number of partitions open,
+// because the plan may then choose one.
 func (s *Store) complete(q replay.Request) (replay.Request, error) {
 	if q.Mode == "" {
 		q.Mode = replay.Simulate
-	}
-	if q.Partitions == 0 {
-		q.Partitions = replay.DefaultPartitions
 	}
 	if q.Priority == 0 {
 		q.Priority = 2
@@ -103,7 +101,7 @@ func faults(q replay.Request) (wrong []message.Message) {
 	say(!idPattern.MatchString(q.ID), message.BadID(q.ID))
 	say(q.ID == ledger.Live, message.LiveID(q.ID))
 	say(q.Mode != replay.Simulate && q.Mode != replay.Apply, message.BadMode(string(q.Mode)))
-	say(q.Partitions < 1 || q.Partitions > 4096, message.BadPartitions(q.Partitions))
+	say(q.Partitions < 0 || q.Partitions > 4096, message.BadPartitions(q.Partitions))
 	say(q.Priority < 1 || q.Priority > 4, message.BadPriority(q.Priority))
 	say(q.Limits.Effects < 0, message.BadLimit(q.Limits.Effects))
 	hasRange := sc.From != nil || sc.To != nil || sc.FirstPos != nil || sc.LastPos != nil
@@ -144,14 +142,15 @@ const insertReplaySQL = `
 	insert into reprocessamento (id, manipulador, modo, janela_de, janela_ate, fuso, posicao_de, posicao_ate, tipos,
 		pedidos,
 		particoes, politica, limites, prioridade, simulacao_id, pedido_por, aprovado_por, aprovado_em, versao_codigo,
-			significado, experimento, reescreve, linhas_por_segundo, atraso_maximo, pedidos_excluidos)
+			significado, experimento, reescreve, linhas_por_segundo, atraso_maximo, pedidos_excluidos, particoes_ajustaveis)
 	values (@id, @handler, @mode, @from, @to, nullif(@zone, ''), @first, @last, @types, @orders,
 		@partitions, coalesce((select reprocessamento_suprime(politica, @suppressed) from reprocessamento
 			where id = @simulation), @rules::jsonb),
 		coalesce((select limites from reprocessamento where id = @simulation), @limits::jsonb),
 		@priority, nullif(@simulation, ''), coalesce(nullif(@requested_by, ''), session_user),
 		nullif(@approved_by, ''), case when @approved_by <> '' then clock_timestamp() end, @version, @meaning::jsonb, @experiment::jsonb,
-		@rewrite, @rows_per_second, @max_lag::bigint * interval '1 microsecond', nullif(@left_out::text[], '{}'))`
+		@rewrite, @rows_per_second, @max_lag::bigint * interval '1 microsecond', nullif(@left_out::text[], '{}'),
+		coalesce((select particoes_ajustaveis from reprocessamento where id = @simulation), @adjustable))`
 
 // insert stores a replay; an identical request returns the existing one.
 func (s *Store) insert(ctx context.Context, on db.Beginner, q replay.Request, r replay.Replay) (replay.Replay, error) {
@@ -189,7 +188,8 @@ func (s *Store) insertNew(ctx context.Context, on db.Beginner, q replay.Request,
 		_, err := tx.Exec(ctx, insertReplaySQL, pgx.NamedArgs{
 			"id": q.ID, "handler": q.Handler, "mode": q.Mode, "from": sc.From, "to": sc.To, "zone": sc.Zone,
 			"first": sc.FirstPos, "last": sc.LastPos,
-			"types": append([]string{}, sc.Types...), "orders": append([]string{}, sc.Orders...), "partitions": q.Partitions, "rules": db.JSON(r.Rules),
+			"types": append([]string{}, sc.Types...), "orders": append([]string{}, sc.Orders...), "rules": db.JSON(r.Rules),
+			"partitions": cmp.Or(q.Partitions, replay.DefaultPartitions), "adjustable": q.Partitions == 0,
 			"limits":   db.JSON(q.Limits),
 			"priority": q.Priority, "simulation": r.Simulation, "requested_by": r.RequestedBy,
 			"approved_by": r.ApprovedBy, "version": s.version,
@@ -234,6 +234,7 @@ func (s *Store) sameReplay(ctx context.Context, q replay.Request, r replay.Repla
 		return replay.Replay{}, err
 	}
 	q.Scope = query.InUTC(q.Scope)
+	q.Partitions = cmp.Or(q.Partitions, replay.DefaultPartitions)
 	a, _ := json.Marshal(replay.Request{
 		ID: old.ID, Handler: old.Handler, Mode: old.Mode, Scope: query.InUTC(old.Scope), Partitions: old.Partitions,
 		Limits: old.Limits, Priority: old.Priority, Rewrite: rewrites,

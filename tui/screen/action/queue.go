@@ -82,7 +82,7 @@ func Queue(e *screen.Env, q Queuer) tea.Cmd {
 				if err != nil {
 					return nil, err
 				}
-				return screen.Show{Modal: preview(e, q, p)}, nil
+				return screen.Show{Modal: preview(e, q, p, request.Partitions)}, nil
 			}, ""
 		},
 	})
@@ -119,8 +119,9 @@ func generatedID(e *screen.Env, q replay.Request) string {
 }
 
 // preview shows what a request would do. To queue an apply, the user types its id.
-func preview(e *screen.Env, q Queuer, p replay.Preview) *form.Form {
+func preview(e *screen.Env, q Queuer, p replay.Preview, typedPartitions int) *form.Form {
 	request := p.Request
+	request.Partitions = typedPartitions // The preview names the upper limit of a number that was left open.
 	spec := form.Spec{
 		Title:  e.S(text.PreviewTitle, e.Mode(request.Mode), text.Clean(request.ID)),
 		Body:   func(_ form.Values, w int) layout.Block { return previewBody(e, p, w) },
