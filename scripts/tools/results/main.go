@@ -1,8 +1,9 @@
 // Command results reads "go test -json", and prints what "go test" would: a line for each package, and the output of
 // what failed. It appends to a file the reasons of tests that skipped with "left out: REASON", which "go test" shows
-// only among the output of all tests. The verdict is the exit code of "go test".
+// only among the output of all tests. To a second file it appends the seconds of each test. The verdict is the exit code
+// of "go test".
 //
-//	go test -json ./... | results FILE
+//	go test -json ./... | results OMISSIONS DURATIONS
 package main
 
 import (
@@ -19,22 +20,33 @@ import (
 
 func main() {
 	log.SetFlags(0)
-	if len(os.Args) != 2 {
-		log.Fatal("usage: go test -json | results FILE")
+	if len(os.Args) != 3 {
+		log.Fatal("usage: go test -json | results OMISSIONS DURATIONS")
 	}
-	file, err := os.OpenFile(os.Args[1], os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	if err != nil {
-		log.Fatal(err)
-	}
-	if err := errors.Join(report(os.Stdin, os.Stdout, file), file.Close()); err != nil {
+	omissions := openToAppend(os.Args[1])
+	durations := openToAppend(os.Args[2])
+	err := report(os.Stdin, os.Stdout, omissions, durations)
+	if err := errors.Join(err, omissions.Close(), durations.Close()); err != nil {
 		log.Fatal(err)
 	}
 }
 
-// event is a line of "go doc cmd/test2json".
-type event struct{ Action, Package, Test, Output string }
+func openToAppend(path string) *os.File {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		log.Fatal(err)
+	}
+	return file
+}
 
-func report(in io.Reader, out, leftOut io.Writer) error {
+// event is a line of "go doc cmd/test2json".
+type event struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64
+}
+
+func report(in io.Reader, out, leftOut, durations io.Writer) error {
+	clock := newTestClock()
 	// Output is kept until its test passes: a test that crashes or times out has no verdict of its own.
 	kept := map[string][]event{}
 	lines := bufio.NewScanner(in)
@@ -45,6 +57,7 @@ func report(in io.Reader, out, leftOut io.Writer) error {
 			fmt.Fprintln(out, lines.Text())
 			continue
 		}
+		clock.note(e)
 		output := kept[e.Package]
 		switch {
 		case e.Action == "build-output":
@@ -62,7 +75,7 @@ func report(in io.Reader, out, leftOut io.Writer) error {
 			printFailure(out, output)
 		}
 	}
-	return lines.Err()
+	return errors.Join(lines.Err(), clock.write(durations))
 }
 
 func noteSkip(leftOut io.Writer, end event, output []event) error {

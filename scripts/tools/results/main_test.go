@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"io"
 	"strings"
 	"testing"
 )
@@ -9,7 +10,7 @@ import (
 func TestReport(t *testing.T) {
 	var in, out, leftOut strings.Builder
 	in.WriteString("no JSON\n")
-	for _, e := range []event{
+	for _, e := range []struct{ Action, Package, Test, Output string }{
 		{"build-output", "", "", "x.go:1: undefined\n"},
 		{"output", "b", "TestOne", "=== RUN   TestOne\n"},
 		{"output", "b", "TestOne", "wrong\n"},
@@ -33,7 +34,7 @@ func TestReport(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := report(strings.NewReader(in.String()), &out, &leftOut); err != nil {
+	if err := report(strings.NewReader(in.String()), &out, &leftOut, io.Discard); err != nil {
 		t.Fatal(err)
 	}
 	want := "no JSON\nx.go:1: undefined\nok a\n=== TestOne\nwrong\n=== TestHangs\npanic: test timed out\nFAIL b\n"
