@@ -54,6 +54,7 @@ name = "nightly"
 spec = "30 2 29 2 *"
 task = "queue"
 `+more)}
+	m.keepSessionsWarm()
 	m.configure(`on_failure = "manter"`, "on_failure = \"manter\"\ncorrection = \"corrigir\"")
 	m.exec(`create table fees (id text primary key, version bigint not null, fee bigint not null, text text not null)`)
 	m.deploy(feeRule + feeResult)

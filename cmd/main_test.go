@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -56,12 +57,14 @@ func TestMain(m *testing.M) {
 
 // site is a database, a counting provider in the test's process, and a configuration file.
 type site struct {
-	t        *testing.T
-	url      string
-	pool     *pgxpool.Pool
-	provider *faultprovider.Server
-	config   string
-	env      []string
+	t          *testing.T
+	url        string
+	pool       *pgxpool.Pool
+	provider   *faultprovider.Server
+	config     string
+	env        []string
+	isMeasured bool              // The test measures the memory of the program, which must then tune it by itself.
+	warm       map[string]string // by a URL, the way to the same database through kept sessions
 }
 
 const notify = "notificar-vendedor"
@@ -175,11 +178,16 @@ func (s *site) command(args ...string) *exec.Cmd {
 	}
 	cmd := pgtest.Command(s.t, path, append([]string{"--config", s.config}, args...)...)
 	cmd.Env = s.env
+	if !s.isMeasured {
+		cmd.Env = append(cmd.Environ(), earlyMemorySettings...)
+	}
+	database := cmp.Or(s.warm[s.url], s.url)
 	if slices.ContainsFunc(s.env, func(v string) bool { return strings.HasPrefix(v, "REPRISE_FAILPOINT=") }) {
 		cmd.Env = append(cmd.Environ(), "PGAPPNAME="+doomed)
+		database = s.url // The sessions of a process that is killed must end with it.
 	}
-	if s.url != "" { // in the environment, where other users do not see its password
-		cmd.Env = append(cmd.Environ(), "REPRISE_DATABASE_URL="+s.url)
+	if database != "" { // in the environment, where other users do not see its password
+		cmd.Env = append(cmd.Environ(), "REPRISE_DATABASE_URL="+database)
 	}
 	return cmd
 }

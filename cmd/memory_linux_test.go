@@ -19,6 +19,7 @@ const mostResident = 200 << 20
 // residentAtMost runs the program to its end and asserts how much it kept in memory at most.
 func (s *site) residentAtMost(most int64, args ...string) {
 	s.t.Helper()
+	s.isMeasured = true
 	cmd, out, errout := s.start(args...)
 	defer endBy(cmd, 5*time.Minute).Stop()
 	ended := make(chan struct{})

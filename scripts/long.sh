@@ -27,7 +27,7 @@ drawn_histories() {
 }
 
 drawn_months() {
-  repeatable go test -count=1 -timeout 10h ./batch/internal/months \
+  repeatable go test -count=1 -timeout 10h ./cmd/internal/months \
     -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)" -months.workers 5 -months.warm
 }
 

@@ -180,8 +180,10 @@ func (s *sharedServer) makeTemplate(ctx context.Context) error {
 	return s.exec(ctx, "alter database "+quote(half)+" rename to "+quote(s.template))
 }
 
+// clone copies the template's files. The default strategy passes each page through the buffers and the log, which takes
+// half as long again on a server that does not wait for the disk.
 func (s *sharedServer) clone(ctx context.Context, name string) error {
-	return s.exec(ctx, "create database "+quote(name)+" template "+quote(s.template))
+	return s.exec(ctx, "create database "+quote(name)+" template "+quote(s.template)+" strategy file_copy")
 }
 
 // drop drops a database with its open connections.

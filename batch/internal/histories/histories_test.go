@@ -3,7 +3,6 @@ package histories_test
 import (
 	"flag"
 	"fmt"
-	"os"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -16,24 +15,21 @@ import (
 )
 
 var (
-	count   = flag.Int("histories", 0, "number of histories to play; 0: those of about a minute")
+	count   = flag.Int("histories", 0, "number of histories to play; 0: 40, or 5 with -short")
 	from    = flag.Int("histories.from", 1, "seed of the first history")
 	workers = flag.Int("histories.workers", 2, "histories at a time, each in a database of its own")
 )
 
 const (
-	usualCount = 150
-	fewCount   = 10
+	usualCount = 40
+	fewCount   = 5
 )
 
 func howMany() int {
 	if *count > 0 {
 		return *count
 	}
-	if build, found := debug.ReadBuildInfo(); found && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
-		return fewCount
-	}
-	if os.Getenv("REPRISE_PGTEST_MODE") != "" { // the usual run has played the rest
+	if testing.Short() {
 		return fewCount
 	}
 	return usualCount

@@ -204,7 +204,7 @@ func (s *site) say(format string, args ...any) {
 // fail ends the month. The rule comes first, so that the failures of a long run can be counted by it.
 func (s *site) fail(brokenRule, format string, args ...any) {
 	s.t.Helper()
-	repeat := fmt.Sprintf("go test ./batch/internal/months -months 1 -months.from %d", s.seed)
+	repeat := fmt.Sprintf("go test ./cmd/internal/months -months 1 -months.from %d", s.seed)
 	if *otherBinary != "" {
 		repeat += " -months.binary " + *otherBinary
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/cmd/internal/warmsession"
+
 	"github.com/jackc/pgx/v5"
 )
 
@@ -46,7 +48,7 @@ type database struct {
 	program   *program
 	serverURL url.URL
 	// keeper is nil unless sessions are kept. Each month then gets a new copy.
-	keeper       *sessionKeeper
+	keeper       *warmsession.Keeper
 	playedMonths int
 }
 
@@ -55,7 +57,10 @@ func newDatabase(t *testing.T, program *program, worker int) *database {
 	d.serverURL.Path += fmt.Sprint("_", worker)
 	t.Cleanup(func() { d.administer(t, "drop database if exists %s with (force)") })
 	if *keepsSessions {
-		d.keeper = newSessionKeeper(t, d.serverURL)
+		keeper, err := warmsession.Start(t.Context(), d.serverURL)
+		must(t, err)
+		t.Cleanup(keeper.Close)
+		d.keeper = keeper
 	}
 	return d
 }
@@ -79,12 +84,12 @@ func (d *database) startMonth(t *testing.T) string {
 		return d.serverURL.String()
 	}
 	if needsNewCopy {
-		d.keeper.closeIdle()
+		d.keeper.CloseIdle()
 		execAt(t, d.serverURL, rememberStartSQL)
 	} else {
 		d.resetRows(t)
 	}
-	return d.keeper.clientURL
+	return d.keeper.URL() + "&plan_cache_mode=force_generic_plan" // The sessions last long enough to reuse their plans.
 }
 
 func (d *database) resetRows(t *testing.T) {

@@ -1,4 +1,11 @@
-package months_test
+// Package warmsession keeps the database's sessions from one command of a test to the next.
+//
+// A story starts the program dozens of times on a handful of rows. Most of its time therefore goes into starting
+// sessions of PostgreSQL, and into parsing and planning the same statements again. A [Keeper] stands between program
+// and server, and hands the session of an ended process on to the next one, with its prepared statements.
+//
+// Every client gets the role of the server's URL, so a test of rights or of connections must connect directly.
+package warmsession
 
 import (
 	"bufio"
@@ -10,17 +17,16 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"testing"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// A month starts the program about forty times on a handful of rows. Most of its time therefore goes into starting
-// sessions of PostgreSQL, and into parsing and planning the same statements again. A sessionKeeper stands between
-// program and server, and hands the session of an ended process on to the next one, with its prepared statements.
-type sessionKeeper struct {
+// Keeper is a proxy for one database. It listens on a Unix socket.
+type Keeper struct {
+	listener  net.Listener
+	folder    string
 	server    *pgconn.Config
 	clientURL string
 
@@ -32,46 +38,69 @@ type sessionKeeper struct {
 // resetSessionSQL is "discard all" without dropping statements and plans.
 const resetSessionSQL = `close all; reset all; unlisten *; select pg_advisory_unlock_all(); discard temp`
 
-func newSessionKeeper(t *testing.T, serverURL url.URL) *sessionKeeper {
-	folder, err := os.MkdirTemp("", "months-") //nolint:usetesting // t.TempDir is too long for the path of a socket.
-	must(t, err)
+// Start starts a keeper for a database on a server of this machine. The database need not exist yet.
+func Start(ctx context.Context, serverURL url.URL) (*Keeper, error) {
+	server, err := configOfSocket(ctx, serverURL)
+	if err != nil {
+		return nil, err
+	}
+	folder, err := os.MkdirTemp("", "reprise-warm-")
+	if err != nil {
+		return nil, err
+	}
 	listener, err := net.Listen("unix", filepath.Join(folder, ".s.PGSQL.5432"))
-	must(t, err)
-	parameters := url.Values{"host": {folder}, "plan_cache_mode": {"force_generic_plan"}}
+	if err != nil {
+		_ = os.RemoveAll(folder)
+		return nil, err
+	}
+	parameters := url.Values{"host": {folder}}
 	clientURL := url.URL{Scheme: "postgres", User: serverURL.User, Path: serverURL.Path, RawQuery: parameters.Encode()}
-	k := &sessionKeeper{
-		server: configOfSocket(t, serverURL), clientURL: clientURL.String(), sessions: map[uint32]*keptSession{},
+	k := &Keeper{
+		listener: listener, folder: folder, server: server, clientURL: clientURL.String(),
+		sessions: map[uint32]*keptSession{},
 	}
 	go func() {
 		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
 			go k.serve(client)
 		}
 	}()
-	t.Cleanup(func() {
-		_ = listener.Close()
-		k.closeIdle()
-		_ = os.RemoveAll(folder)
-	})
-	return k
+	return k, nil
+}
+
+// URL returns what the program connects to.
+func (k *Keeper) URL() string { return k.clientURL }
+
+// Close ends the keeper and its idle sessions.
+func (k *Keeper) Close() {
+	_ = k.listener.Close()
+	k.CloseIdle()
+	_ = os.RemoveAll(k.folder)
 }
 
 // configOfSocket leads to a database through the server's Unix socket, which costs less than TCP.
-func configOfSocket(t *testing.T, serverURL url.URL) *pgconn.Config {
+func configOfSocket(ctx context.Context, serverURL url.URL) (*pgconn.Config, error) {
 	config, err := pgx.ParseConfig(serverURL.String())
-	must(t, err)
+	if err != nil {
+		return nil, err
+	}
 	database := config.Database
 	config.Database = "postgres"
-	connection, err := pgx.ConnectConfig(t.Context(), config)
-	must(t, err)
-	defer connection.Close(context.Background())
-	must(t, connection.QueryRow(t.Context(), `show unix_socket_directories`).Scan(&config.Host))
+	connection, err := pgx.ConnectConfig(ctx, config)
+	if err != nil {
+		return nil, err
+	}
+	defer connection.Close(ctx)
+	if err := connection.QueryRow(ctx, `show unix_socket_directories`).Scan(&config.Host); err != nil {
+		return nil, err
+	}
 	config.Database = database
 	config.TLSConfig = nil
 	config.Fallbacks = nil
-	return &config.Config
+	return &config.Config, nil
 }
 
-func (k *sessionKeeper) closeIdle() {
+// CloseIdle ends the sessions that have no client, for example before their database is dropped.
+func (k *Keeper) CloseIdle() {
 	k.lock.Lock()
 	defer k.lock.Unlock()
 	for _, session := range k.idle {
@@ -81,7 +110,7 @@ func (k *sessionKeeper) closeIdle() {
 }
 
 // serve reports no errors, because the program does so when it loses its connection.
-func (k *sessionKeeper) serve(client net.Conn) {
+func (k *Keeper) serve(client net.Conn) {
 	defer client.Close()
 	greeter := pgproto3.NewBackend(client, client)
 	greeting, err := greeter.ReceiveStartupMessage()
@@ -116,7 +145,7 @@ func (k *sessionKeeper) serve(client net.Conn) {
 }
 
 // cancelStatement passes a request to cancel on. The request may arrive late, so its session is never used again.
-func (k *sessionKeeper) cancelStatement(greeting pgproto3.FrontendMessage) {
+func (k *Keeper) cancelStatement(greeting pgproto3.FrontendMessage) {
 	request, isCancel := greeting.(*pgproto3.CancelRequest)
 	if !isCancel {
 		return
@@ -136,7 +165,7 @@ func (k *sessionKeeper) cancelStatement(greeting pgproto3.FrontendMessage) {
 }
 
 // takeSession prefers the session that was used last, so that few sessions have to prepare each statement.
-func (k *sessionKeeper) takeSession(parameters map[string]string) (*keptSession, error) {
+func (k *Keeper) takeSession(parameters map[string]string) (*keptSession, error) {
 	settings := fmt.Sprint(parameters)
 	k.lock.Lock()
 	for i, session := range slices.Backward(k.idle) {

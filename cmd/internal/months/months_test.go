@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	monthCount  = flag.Int("months", 6, "number of months to play")
+	monthCount  = flag.Int("months", 3, "number of months to play; with -short one")
 	firstSeed   = flag.Int("months.from", 1, "seed of the first month")
 	workerCount = flag.Int("months.workers", 3, "months at a time; a pass waits for much of its time")
 	otherBinary = flag.String("months.binary", "", "the program to run; default: a build of this checkout")
@@ -26,8 +26,11 @@ var (
 // TestP16_Months requires that the status is well only if nothing that was compared is wrong, that nothing harmless
 // alarms, that the program writes and sends no false value, and that its remedies end at the right values.
 func TestP16_Months(t *testing.T) {
-	if testing.Short() || os.Getenv("REPRISE_PGTEST_MODE") != "" {
+	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
 		t.Skip("the usual run plays the months")
+	}
+	if testing.Short() {
+		*monthCount = 1
 	}
 	program := newProgram(t)
 	began := time.Now()
@@ -35,7 +38,7 @@ func TestP16_Months(t *testing.T) {
 	var workers sync.WaitGroup
 	var countsLock sync.Mutex
 	stepCounts := map[string]int{}
-	for worker := range *workerCount {
+	for worker := range min(*workerCount, *monthCount) {
 		database := newDatabase(t, program, worker)
 		workers.Go(func() {
 			for number := takenMonths.Add(1); number <= int64(*monthCount); number = takenMonths.Add(1) {
