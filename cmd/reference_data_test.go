@@ -80,6 +80,9 @@ func TestGenerated_JSON(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if c.Name() == "repair" { // Its parts are those of other commands, and the page explains them by hand.
+				continue
+			}
 			s := all.member(strings.TrimPrefix(c.CommandPath(), "reprise ") + variant.FindString(m[1]))
 			for _, name := range step.FindAllString(m[2], -1) {
 				s = s.member(name)
