@@ -63,7 +63,8 @@ const overchargedBillsSQL = `
 	create table accounts (id bigint primary key, phone text not null, balance bigint not null);
 	create table bills (id bigint primary key, account bigint references accounts, net bigint, total bigint,
 		created_at timestamptz not null);
-	create table invoices (tenant text, id bigint, version bigint not null, fee bigint not null, primary key (tenant, id));
+	create table invoices (tenant text, id bigint, version bigint not null, fee bigint not null,
+		primary key (tenant, id));
 	insert into accounts select number, '+1555' || 1000 + number, 110 from generate_series(1, 12) number;
 	insert into bills
 	select id, id, 100, 110, case when id <= 4 then '2026-10-14T08:00Z' else '2026-10-15T08:00Z' end::timestamptz

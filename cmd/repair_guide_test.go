@@ -142,7 +142,7 @@ func TestP1_P8_RepairGuide_Killed(t *testing.T) {
 	t.Parallel()
 	for _, step := range []string{
 		failpoint.MidImport, failpoint.BeforeCursor, failpoint.MidSeed, failpoint.AfterPlan, failpoint.AfterPlan + ":2",
-		failpoint.BeforeCheckpoint, failpoint.AfterCheckpoint + ":40", failpoint.BeforeReserve,
+		failpoint.BeforeCheckpoint, failpoint.AfterCheckpoint + ":6", failpoint.BeforeReserve,
 		failpoint.BeforeReserve + ":5", failpoint.AfterReserve, failpoint.AfterReserve + ":30", failpoint.RequestWritten,
 		failpoint.RequestWritten + ":30", failpoint.AfterCall, failpoint.AfterCall + ":30", failpoint.AfterRecord,
 		failpoint.AfterRecord + ":30", failpoint.BeforeConclude, failpoint.BeforeConclude + ":2",

@@ -120,9 +120,9 @@ func TestSession_EverySettingIsListed(t *testing.T) {
 	}
 }
 
-// TestP1_P3_P8_RoleSettings, one setting at a time: the consumer's effects are not sent again, everything is finished
+// TestP1_P3_P8_P15_RoleSettings, one setting at a time: the consumer's effects are not sent again, everything is finished
 // once, and the data is readable.
-func TestP1_P3_P8_RoleSettings(t *testing.T) {
+func TestP1_P3_P8_P15_RoleSettings(t *testing.T) {
 	t.Parallel()
 	for name, values := range hostile {
 		t.Run(name, func(t *testing.T) {
@@ -145,8 +145,8 @@ func TestP1_P3_P8_RoleSettings(t *testing.T) {
 	}
 }
 
-// TestP1_P3_P8_ServerSettings: the same with all of them in the configuration of the server, or of the database.
-func TestP1_P3_P8_ServerSettings(t *testing.T) {
+// TestP1_P3_P8_P15_ServerSettings: the same with all of them in the configuration of the server, or of the database.
+func TestP1_P3_P8_P15_ServerSettings(t *testing.T) {
 	t.Parallel()
 	for _, where := range []string{"system", "database"} {
 		t.Run(where, func(t *testing.T) {

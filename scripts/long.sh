@@ -51,4 +51,5 @@ long_steps() {
   step "fuzz targets" fuzz_targets
   step mutants mutants
   [ -z "$long_failures" ] || fail "these commands failed, and repeat the failure:"$'\n'"$long_failures"
+  other_conditions
 }

@@ -57,7 +57,8 @@ func TestPlan_ApplyIsCutLikeItsSimulation(t *testing.T) {
 	for requested, want := range map[int]int{0: 4, replay.DefaultPartitions: 6} {
 		b := batchtest.New(t)
 		b.Archive(batchtest.UpTo(6)...)
-		simulation, err := b.Store().Queue(t.Context(), replay.Request{Scope: batchtest.Positions(1, 6), Partitions: requested})
+		request := replay.Request{Scope: batchtest.Positions(1, 6), Partitions: requested}
+		simulation, err := b.Store().Queue(t.Context(), request)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -63,7 +63,11 @@ func TestP18_Table_Property(t *testing.T) {
 		return
 	}
 	t.Parallel()
-	for seed := range uint64(*tableHistories) {
+	histories := *tableHistories
+	if testing.Short() {
+		histories = min(histories, 2)
+	}
+	for seed := range uint64(histories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			h := &history{

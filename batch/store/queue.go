@@ -142,7 +142,8 @@ const insertReplaySQL = `
 	insert into reprocessamento (id, manipulador, modo, janela_de, janela_ate, fuso, posicao_de, posicao_ate, tipos,
 		pedidos,
 		particoes, politica, limites, prioridade, simulacao_id, pedido_por, aprovado_por, aprovado_em, versao_codigo,
-			significado, experimento, reescreve, linhas_por_segundo, atraso_maximo, pedidos_excluidos, particoes_ajustaveis)
+			significado, experimento, reescreve, linhas_por_segundo, atraso_maximo, pedidos_excluidos,
+			particoes_ajustaveis)
 	values (@id, @handler, @mode, @from, @to, nullif(@zone, ''), @first, @last, @types, @orders,
 		@partitions, coalesce((select reprocessamento_suprime(politica, @suppressed) from reprocessamento
 			where id = @simulation), @rules::jsonb),
