@@ -72,6 +72,9 @@ func each(t *testing.T, play func(t *testing.T, s *site, seed int) (goOn bool)) 
 				urls := prepare(t)
 				synctest.Test(t, func(t *testing.T) {
 					s := open(t, urls)
+					// The group commit of statements waits a moment for a successor, and the worker's clock stops when
+					// this function returns.
+					defer time.Sleep(time.Second)
 					for {
 						if n := int(taken.Add(1)); n > total || !play(t, s, *from+n-1) {
 							return
