@@ -1,7 +1,7 @@
 // Command results reads "go test -json", and prints what "go test" would: a line for each package, and the output of
 // what failed. It appends to a file the reasons of tests that skipped with "left out: REASON", which "go test" shows
-// only among the output of all tests. To a second file it appends the seconds of each test. The verdict is the exit code
-// of "go test".
+// only among the output of all tests. To a second file it appends the seconds of each test. The verdict is the exit
+// code of "go test".
 //
 //	go test -json ./... | results OMISSIONS DURATIONS
 package main
