@@ -78,6 +78,11 @@ func TestP12_Uncertain_NotSettledByHand(t *testing.T) {
 			t.Errorf("a late success of its owner is welcome: %s", state)
 		}
 		refused(t, clerk, pgerrcode.InsufficientPrivilege, `delete from efeito_aplicado where estado = 'concluido'`)
+		// A row that is not uncertain gets no decision by hand either, even if it looks like a plain success.
+		for _, change := range []string{`desfecho = 'confirmado'`, `desfecho = 'aplicado', reenvio = true`} {
+			refused(t, clerk, pgerrcode.InsufficientPrivilege,
+				`update efeito_aplicado set `+change+` where estado = 'concluido'`)
+		}
 	}
 }
 
