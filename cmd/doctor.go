@@ -111,6 +111,7 @@ func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {
 	if err := schema.CheckPlace(ctx, pool); err != nil {
 		d.warn(text.Text{"other schemas", "outros schemas"}, err)
 	}
+	d.jobQueue(ctx, pool)
 	d.check(text.Text{"encoding", "codificação"}, schema.CheckEncoding(ctx, pool), text.Text{"UTF8", "UTF8"})
 	d.check(text.Text{"tables", "tabelas"}, schema.CheckSuitable(ctx, pool), text.Text{
 		"the consumer's tables accept all rows (tested, and rolled back)",

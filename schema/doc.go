@@ -14,7 +14,7 @@
 // current.sql has today's tables, functions and triggers in one generated file. Each function has its source in the
 // folder functions; migrations have copies, and older forms.
 //
-// The job queue's tables are migrated too, into a schema of their own ([QueueSchema]).
+// The job queue's tables are migrated too, into a schema of their own ([FindQueue]).
 //
 // The package has many small files because each checks one possible fault of a server, a role or a consumer's table.
 //

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// QueueSchema is the schema of the job queue's tables.
+	// QueueSchema is the usual schema of the job queue's tables. [FindQueue] returns the one that a database has.
 	QueueSchema = "river"
 
 	// versionTable holds the versions of our own migrations.
@@ -50,6 +50,8 @@ type Report struct {
 	// RestoredRights counts the functions and tables whose public rights were not those of the migrations, as after
 	// pg_restore --no-acl.
 	RestoredRights int `json:"restored_rights,omitempty"`
+	// QueueMovedTo is the schema into which the migration has moved a job queue that another program used too.
+	QueueMovedTo string `json:"queue_moved_to,omitempty"`
 }
 
 // Migrate brings the database to the version of this program, and refuses a newer one. In a current one it only
@@ -68,7 +70,11 @@ func Migrate(ctx context.Context, pool *pgxpool.Pool) (Report, error) {
 	}
 	defer own.Close()
 	report, err := migrate(ctx, own)
-	return report, locks.Explain(ctx, own, append(alteredTables(report.From), versionTable, jobTable), err)
+	if err == nil {
+		return report, nil
+	}
+	queue, _ := FindQueue(ctx, own) // Without it, the explanation only lacks that table.
+	return report, locks.Explain(ctx, own, append(alteredTables(report.From), versionTable, queue+".river_job"), err)
 }
 
 func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
@@ -81,6 +87,13 @@ func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
 	before, err := ReadStatus(ctx, own)
 	if err != nil {
 		return Report{}, err
+	}
+	queue, err := planQueue(ctx, own, before.Database)
+	if err != nil {
+		return Report{}, err
+	}
+	if queue.former != nil {
+		before.QueueDatabase = 0 // The version of the queue that is left behind is the team's business.
 	}
 	if before.newer() {
 		return Report{}, before.Err()
@@ -110,8 +123,13 @@ func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
 			return report, err
 		}
 	}
+	if before.Database < before.Program {
+		if err := checkNames(ctx, own, report.Schema, before.Database); err != nil {
+			return report, err
+		}
+	}
 	done := report
-	if err := applyAll(ctx, own, tx, before, &done); err != nil {
+	if err := applyAll(ctx, own, tx, before, queue, &done); err != nil {
 		return report, notMigrated(err, report.From)
 	}
 	if err := tx.Commit(ctx); err != nil {
@@ -123,11 +141,11 @@ func migrate(ctx context.Context, own *pgxpool.Pool) (Report, error) {
 
 // applyAll runs the missing migrations. Those of the job queue cannot share a transaction. They run before ours commit,
 // so that a failure of theirs takes ours back.
-func applyAll(ctx context.Context, own *pgxpool.Pool, tx pgx.Tx, before Status, report *Report) error {
+func applyAll(ctx context.Context, own *pgxpool.Pool, tx pgx.Tx, before Status, queue queuePlan, report *Report) error {
 	if before.Database < before.Program {
 		tables := alteredTables(before.Database)
 		if before.QueueDatabase == before.QueueProgram { // else its own migration would wait for this lock
-			tables = append(tables, jobTable)
+			tables = append(tables, queue.schema+".river_job")
 		}
 		if err := locks.Take(ctx, tx, tables); err != nil {
 			return err
@@ -136,12 +154,22 @@ func applyAll(ctx context.Context, own *pgxpool.Pool, tx pgx.Tx, before Status, 
 	if err := migrateOwn(ctx, tx, report); err != nil {
 		return err
 	}
-	if err := migrateQueue(ctx, own, report); err != nil || len(report.Applied) == 0 {
+	if err := migrateQueue(ctx, own, queue.queuePlace, report); err != nil {
 		return err
 	}
-	if _, err := tx.Exec(ctx, fenceJobsSQL); err != nil {
+	if queue.isMarked && len(report.Applied) == 0 {
+		return nil
+	}
+	if _, err := tx.Exec(ctx, fmt.Sprintf(fenceJobsSQL, queue.table("river_job"))); err != nil {
 		return fmt.Errorf("keep jobs from older runners: %w", err)
 	}
+	if queue.former == nil {
+		return nil
+	}
+	if err := moveQueue(ctx, tx, queue); err != nil {
+		return fmt.Errorf("move the jobs from schema %s to %s: %w", queue.former.schema, queue.schema, err)
+	}
+	report.QueueMovedTo = queue.schema
 	return nil
 }
 

@@ -76,7 +76,7 @@ func CheckTables(ctx context.Context, pool *pgxpool.Pool) error {
 
 const (
 	ownVersion   = `select coalesce(max(version_id), 0) from ` + versionTable + ` where is_applied`
-	queueVersion = `select coalesce(max(version), 0) from ` + QueueSchema + `.river_migration where line = 'main'`
+	queueVersion = `select coalesce(max(version), 0) from %s where line = 'main'`
 )
 
 // ReadStatus reads the database's versions. It changes nothing.
@@ -86,7 +86,7 @@ func ReadStatus(ctx context.Context, pool *pgxpool.Pool) (Status, error) {
 	if status.Program, err = newestMigration(); err != nil {
 		return status, err
 	}
-	migrator, err := queueMigrator(pool)
+	migrator, err := queueMigrator(pool, QueueSchema)
 	if err != nil {
 		return status, err
 	}
@@ -96,7 +96,11 @@ func ReadStatus(ctx context.Context, pool *pgxpool.Pool) (Status, error) {
 	if status.Database, err = versionOf(ctx, pool, ownVersion); err != nil {
 		return status, err
 	}
-	status.QueueDatabase, err = versionOf(ctx, pool, queueVersion)
+	queue, err := findQueue(ctx, pool)
+	if err != nil || !queue.isInstalled(status.Database) { // A team's own River does not count.
+		return status, err
+	}
+	status.QueueDatabase, err = versionOf(ctx, pool, fmt.Sprintf(queueVersion, queue.table("river_migration")))
 	return status, err
 }
 
@@ -147,7 +151,7 @@ func Digest() (string, error) {
 		}
 		_, _ = fmt.Fprintf(hash, "%s\n%d\n%s\n", file, len(content), content) // a hash never fails
 	}
-	migrator, err := queueMigrator(nil) // listing needs no connection
+	migrator, err := queueMigrator(nil, QueueSchema) // listing needs no connection
 	if err != nil {
 		return "", err
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/clock"
+	"reprise.dev/reprise/batch/internal/jobqueue"
 	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/store"
 )
@@ -13,14 +14,15 @@ import (
 // the future would stay valid until then. Each bound exceeds any regular value.
 const pullBackSQL = `
 	with jobs as (
-		update ` + store.RiverSchema + `.river_job set scheduled_at = clock_timestamp()
-		where state in ('available', 'scheduled', 'retryable')
+		update ` + jobqueue.Jobs + ` set scheduled_at = clock_timestamp()
+		where state in ('available', 'scheduled', 'retryable') and` + jobqueue.IsOwn + `
 			and scheduled_at > clock_timestamp() + interval '1 minute'
 			and (queue <> '` + store.ReportQueue + `' or scheduled_at > clock_timestamp() + interval '2 hours')
 		returning 1
 	), running as (
-		update ` + store.RiverSchema + `.river_job set attempted_at = clock_timestamp()
-		where state = 'running' and attempted_at > clock_timestamp() + interval '1 minute' returning 1
+		update ` + jobqueue.Jobs + ` set attempted_at = clock_timestamp()
+		where state = 'running' and attempted_at > clock_timestamp() + interval '1 minute' and` + jobqueue.IsOwn + `
+		returning 1
 	), processes as (
 		update executor set visto_em = clock_timestamp()
 			where visto_em > clock_timestamp() + interval '1 minute' returning 1
@@ -51,8 +53,12 @@ func (r *Runner) compareClocks(ctx context.Context) error {
 }
 
 func (r *Runner) pullBack(ctx context.Context) error {
+	place, err := r.queueSchema(ctx)
+	if err != nil {
+		return err
+	}
 	var n int64
-	if err := roundtrip.Unprepared(r.pool).QueryRow(ctx, pullBackSQL).Scan(&n); err != nil {
+	if err := roundtrip.Unprepared(r.pool).QueryRow(ctx, jobqueue.In(place, pullBackSQL)).Scan(&n); err != nil {
 		return err
 	}
 	if n > 0 {

@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/clock"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/jobqueue"
 	"reprise.dev/reprise/batch/internal/sqlhandler"
 	"reprise.dev/reprise/batch/internal/stepwise"
 	"reprise.dev/reprise/batch/message"
@@ -86,7 +87,7 @@ func (r jobErrors) HandlePanic(ctx context.Context, job *rivertype.JobRow, value
 	return r.HandleError(ctx, job, fmt.Errorf("panic: %v", value))
 }
 
-const forgetErrorsSQL = `update ` + store.RiverSchema + `.river_job set errors = null where id = $1`
+const forgetErrorsSQL = `update ` + jobqueue.Jobs + ` set errors = null where id = $1`
 
 // ended converts a job's result for River. River stores error texts as JSON, which must not hold NUL. Progress resets
 // the count: only consecutive failures matter.
@@ -95,7 +96,7 @@ func (r *Runner) ended(ctx context.Context, job *rivertype.JobRow, err error) er
 	switch {
 	case errors.As(err, &carriesOn):
 		if len(job.Errors) > 0 {
-			if _, err := r.pool.Exec(ctx, forgetErrorsSQL, job.ID); err != nil {
+			if err := r.execOnJobs(ctx, forgetErrorsSQL, job.ID); err != nil {
 				r.log.Warn("forget the failures of a job that got on", "error", err)
 			}
 		}

@@ -14,15 +14,8 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/pace"
 	"reprise.dev/reprise/batch/process"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema"
 )
-
-// requeueOrphansSQL re-queues the jobs of processes that missed their heartbeats. River alone would wait for the
-// longest job timeout. All jobs are safe to restart.
-const requeueOrphansSQL = `
-	update ` + store.RiverSchema + `.river_job j set state = 'available', scheduled_at = clock_timestamp()
-	where j.state = 'running' and not` + store.JobIsAlive
 
 const (
 	heartbeatSQL = `
@@ -51,8 +44,8 @@ func (r *Runner) appear(ctx context.Context, role string) (leave func()) {
 		defer close(done)
 		tick := time.NewTicker(5 * time.Second)
 		defer tick.Stop()
-		for {
-			r.beat(ctx, role)
+		for isFirst := true; ; isFirst = false {
+			r.beat(ctx, role, isFirst)
 			beaten()
 			r.tellSystemd(daemon.SdNotifyWatchdog) // also without a database: a restart would not help
 			select {
@@ -68,15 +61,12 @@ func (r *Runner) appear(ctx context.Context, role string) (leave func()) {
 	return func() { end(); <-done }
 }
 
-func (r *Runner) beat(ctx context.Context, role string) {
+func (r *Runner) beat(ctx context.Context, role string, isFirst bool) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	err := r.signOn(ctx, r.pool, role)
 	if err == nil && role != liveRole { // a live consumer does not use the job queue, and needs no permission for it
-		if err = r.pullBack(ctx); err == nil {
-			_, err = r.pool.Exec(ctx, requeueOrphansSQL)
-		}
-		if err == nil {
+		if err = r.maintainJobs(ctx, isFirst); err == nil {
 			err = pace.Record(ctx, r.pool)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // TestP14_Notifications_CommandNothing: a role without any grant may notify every channel of the job engine. It pauses
-// no queue, cancels no job and unseats no leader.
+// no queue and cancels no job. No runner is River's leader, so there is none to unseat.
 func TestP14_Notifications_CommandNothing(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
@@ -25,8 +25,7 @@ func TestP14_Notifications_CommandNothing(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	b.Until(`select exists (select from river.river_leader)`)
-	leader := batchtest.Scan[time.Time](b, `select elected_at from river.river_leader`)
+	b.Until(`select exists (select from river.river_queue)`)
 	sweep := store.Schedule{Name: "varredura", Spec: "0 2 * * *", Zone: time.UTC, Task: b.Store().SweepSchedule("varredura")}
 	for range 5 {
 		if _, err := stranger.Exec(ctx, `
@@ -42,7 +41,7 @@ func TestP14_Notifications_CommandNothing(t *testing.T) {
 		}
 		b.Until(`select estado = 'concluido' from agenda_disparo where previsto_para = $1`, fired.Slot)
 	}
-	if now := batchtest.Scan[time.Time](b, `select elected_at from river.river_leader`); !now.Equal(leader) {
-		t.Errorf("the leader of %v was unseated at %v", leader, now)
+	if leaders := batchtest.Scan[int](b, `select count(*) from river.river_leader`); leaders != 0 {
+		t.Errorf("got %d leaders, want none", leaders)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/jobqueue"
 	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/process"
@@ -73,16 +74,15 @@ func (r *Runner) Once(ctx context.Context) (OnceReport, error) { return r.Pass(c
 // nothingQueuedSQL counts a replay without jobs too, because a runner replaces lost jobs. $1: the common queues.
 const nothingQueuedSQL = `
 	select not exists (select from reprocessamento where estado in ('enfileirado', 'executando'))
-		and not exists (select from ` + store.RiverSchema + `.river_job j
-			where j.queue = any($1) and` + store.JobIsOpen + `)`
+		and not exists (select from ` + jobqueue.Jobs + ` j
+			where j.queue = any($1) and` + store.JobIsOpen + ` and` + jobqueue.IsOwn + `)`
 
 // lookAround subscribes to the queues of replays, and reports whether this pass has nothing left to work. Until the job
 // engine runs, all that is queued counts as work.
 func (r *Runner) lookAround(ctx context.Context) (idle bool, err error) {
 	if r.client == nil {
 		queues := slices.Collect(maps.Keys(r.commonQueues()))
-		err = roundtrip.Unprepared(r.pool).QueryRow(ctx, nothingQueuedSQL, queues).Scan(&idle)
-		return idle, err
+		return r.askJobs(ctx, nothingQueuedSQL, queues)
 	}
 	if err := r.followQueues(ctx); err != nil {
 		return false, err
@@ -98,22 +98,22 @@ const (
 		where estado in ('enfileirado', 'executando') and (condutor is null or condutor_ate < clock_timestamp())`
 	// Jobs with some consecutive failures, postponed re-sends and unsent reports are left to the next pass.
 	workableJobSQL = `
-		select exists (select from ` + store.RiverSchema + `.river_job j
+		select exists (select from ` + jobqueue.Jobs + ` j
 			where j.queue = any($1) and` + store.JobIsOpen + ` and coalesce(cardinality(j.errors), 0) < 5
+			and` + jobqueue.IsOwn + `
 			and (j.kind <> 'reenviar' or coalesce((j.metadata->>'snoozes')::int, 0) < 3)
 			and (j.queue <> '` + store.ReportQueue + `' or j.state in ('available', 'running')))`
 )
 
 // Running jobs of this process still have to write their results, even if their replay has ended.
 const runningHereSQL = `
-	select exists (select from ` + store.RiverSchema + `.river_job j where j.state = 'running'
+	select exists (select from ` + jobqueue.Jobs + ` j where j.state = 'running'
 		and starts_with(j.attempted_by[array_upper(j.attempted_by, 1)], left($1, 80) || '-'))`
 
 // idle reports whether everything left waits: for a retry, for sending hours, or for positions that another apply
 // holds.
 func (r *Runner) idle(ctx context.Context) (bool, error) {
-	var running bool
-	if err := r.pool.QueryRow(ctx, runningHereSQL, r.engine.Host()).Scan(&running); err != nil || running {
+	if running, err := r.askJobs(ctx, runningHereSQL, r.engine.Host()); err != nil || running {
 		return false, err
 	}
 	type workable struct {
@@ -168,8 +168,7 @@ func (r *Runner) idle(ctx context.Context) (bool, error) {
 }
 
 func (r *Runner) isWorkable(ctx context.Context, queues ...string) (yes bool, err error) {
-	err = r.pool.QueryRow(ctx, workableJobSQL, queues).Scan(&yes)
-	return yes, err
+	return r.askJobs(ctx, workableJobSQL, queues)
 }
 
 func (r *Runner) reportOnce(ctx context.Context, began time.Time, report *OnceReport) error {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -70,24 +69,12 @@ func (r *Runner) Pass(ctx context.Context, schedules []store.Schedule, every tim
 	return p.result, errors.Join(stopped, failure, err)
 }
 
-// tidyJobsSQL does the part of River's maintenance that a pass needs; River starts it later than a short pass ends.
-// Without it a failed report would never be tried again, and finished jobs would stay for ever.
-const tidyJobsSQL = `
-	with due as (
-		update ` + store.RiverSchema + `.river_job set state = 'available'
-		where state in ('retryable', 'scheduled') and scheduled_at <= clock_timestamp())
-	delete from ` + store.RiverSchema + `.river_job where id = any(array(
-		select id from ` + store.RiverSchema + `.river_job
-		where state in ('completed', 'cancelled') and finalized_at < now() - interval '1 day'
-			or state = 'discarded' and finalized_at < now() - interval '7 days'
-		limit 100000))`
-
 func (p *pass) run(ctx context.Context) (err error) {
 	if p.result.Sweep, err = p.engine.Sweep(ctx); err != nil {
 		return err
 	}
-	if _, err := p.pool.Exec(ctx, tidyJobsSQL); err != nil {
-		return fmt.Errorf("tidy the job queue: %w", err)
+	if err := p.tidyJobs(ctx, mostRemovedByPass); err != nil { // A short pass ends before its second heartbeat.
+		return err
 	}
 	p.result.Sources = p.pull(ctx, p.sources)
 	defer p.followSources(ctx, fireEvery)() // a long pass keeps the following ones out

@@ -51,6 +51,9 @@ type Runner struct {
 	firstBeat   sync.WaitGroup    // done when the first heartbeat has ended
 	interrupted atomic.Bool       // the pending recovery was logged
 	outdated    atomic.Bool       // a newer program has migrated the database, which gives this one no jobs
+
+	queuePlace    atomic.Pointer[string] // the schema of the job queue; nil until it is needed
+	queueHasMoved atomic.Bool
 }
 
 // New returns a runner that uses an engine.
@@ -113,7 +116,7 @@ func (r *Runner) work(
 	if err != nil {
 		return err
 	}
-	if r.client, err = r.newClient(queues); err != nil {
+	if r.client, err = r.newClient(ctx, queues); err != nil {
 		return err
 	}
 	if err := r.client.Start(context.WithoutCancel(ctx)); err != nil {
@@ -123,7 +126,7 @@ func (r *Runner) work(
 	working, end := context.WithCancel(ctx)
 	defer end()
 	r.watch(working, func(ctx context.Context) {
-		if r.outdated.Load() {
+		if r.outdated.Load() || r.queueHasMoved.Load() {
 			end()
 			return
 		}
@@ -134,6 +137,9 @@ func (r *Runner) work(
 	}
 	if r.outdated.Load() {
 		return errors.Join(schema.ErrNewer, r.stop(ctx))
+	}
+	if r.queueHasMoved.Load() {
+		return errors.Join(errQueueMoved, r.stop(ctx))
 	}
 	return r.stop(ctx)
 }

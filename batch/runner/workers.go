@@ -16,7 +16,11 @@ import (
 )
 
 // newClient returns River's client for this process. Queues of replays are added and removed at run time.
-func (r *Runner) newClient(queues map[string]river.QueueConfig) (*river.Client[pgx.Tx], error) {
+func (r *Runner) newClient(ctx context.Context, queues map[string]river.QueueConfig) (*river.Client[pgx.Tx], error) {
+	place, err := r.queueSchema(ctx)
+	if err != nil {
+		return nil, err
+	}
 	workers := river.NewWorkers()
 	river.AddWorker(workers, &worker[store.PlanArgs]{runner: r, work: r.plan, timeout: longJob})
 	river.AddWorker(workers, &worker[store.SliceArgs]{runner: r, work: r.slice})
@@ -26,22 +30,19 @@ func (r *Runner) newClient(queues map[string]river.QueueConfig) (*river.Client[p
 	river.AddWorker(workers, &worker[store.ResendArgs]{runner: r, work: r.resend})
 	river.AddWorker(workers, &worker[store.LookUpArgs]{runner: r, work: r.lookUp, timeout: longJob})
 	river.AddWorker(workers, &worker[store.ReportArgs]{runner: r, work: r.report, timeout: longJob, retry: reportAgain})
-	// A slice yields after its time and its calls in flight; a job that exceeds this has lost its process.
-	longest := r.engine.Options().Slice + r.engine.Grace()
 	client, err := river.NewClient(newDriver(r.pool), &river.Config{
 		// store.JobIsAlive reads the host, and the trigger reprise_tarefa_tomada the version.
 		ID:     fmt.Sprintf("%.80s-%08x-v%d", r.engine.Host(), rand.Uint32(), schema.Version()),
-		Schema: store.RiverSchema, Workers: workers, Queues: queues, Logger: warningsOnly(r.log),
-		// A job that exceeds its slice, grace included, has lost its process. River finds those by the host's clock.
-		JobTimeout: longest, RescueStuckJobsAfter: longest + max(0, r.aheadBy),
+		Schema: place, Workers: workers, Queues: queues, Logger: warningsOnly(r.log),
+		JobTimeout: r.shortJob(),
+		// A team's jobs may be in the same tables: see jobs.go.
+		FetchOnlyKnownKinds: true, LeaderElectionDisabled: true,
 		FetchCooldown: 10 * time.Millisecond, FetchPollInterval: 250 * time.Millisecond,
 		PollOnly:    schema.BehindPooler(r.pool),
 		RetryPolicy: retrySoon{r.clock}, MaxAttempts: 1000,
 		// River schedules by the database's clock. (Its API offers this for tests only.)
 		Test:         river.TestConfig{Time: r.clock},
 		ErrorHandler: jobErrors{r},
-		// Only their owner may rebuild the indexes; a runner would log an error for each, every night.
-		ReindexerSchedule: river.NeverSchedule(),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("job engine: %w", err)

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/jobqueue"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/store"
 )
@@ -15,8 +16,9 @@ import (
 const reportsSQL = `
 	select count(*) as count, min(created_at) as since,
 		coalesce((array_agg(errors[array_upper(errors, 1)]->>'error' order by attempted_at desc))[1], '') as why
-	from ` + store.RiverSchema + `.river_job
+	from ` + jobqueue.Jobs + `
 	where queue = $1 and state in ('retryable', 'discarded') and (state = 'retryable' or finalized_at >= $2)
+		and` + jobqueue.IsOwn + `
 	group by args->>'destino' order by since, args->>'destino'`
 
 // reports finds reports that wait for a retry, or were given up since the given time, by target: each has its own
@@ -27,7 +29,8 @@ func (r *reader) reports(ctx context.Context) error {
 		Since time.Time
 		Why   string
 	}
-	found, err := db.Collect(ctx, r.from, pgx.RowToStructByName[unsent], reportsSQL, store.ReportQueue, r.Since)
+	sql := jobqueue.In(r.queueSchema, reportsSQL)
+	found, err := db.Collect(ctx, r.from, pgx.RowToStructByName[unsent], sql, store.ReportQueue, r.Since)
 	if err != nil {
 		return fmt.Errorf("reports: %w", err)
 	}

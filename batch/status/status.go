@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema"
 )
 
 // Status is the overview.
@@ -177,6 +178,9 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 		}
 		r.unreached(q.Unreached)
 		var err error
+		if r.queueSchema, err = schema.FindQueue(ctx, r.from); err != nil {
+			return err
+		}
 		if r.from, err = roundtrip.Prefetch(ctx, tx, func(empty db.Querier) { r.rehearse(ctx, empty) }); err != nil {
 			return fmt.Errorf("read the status: %w", err)
 		}
@@ -197,7 +201,8 @@ type reader struct {
 	from   db.Querier // reads in tx
 	limits Limits
 
-	configured []string // sources
+	configured  []string // sources
+	queueSchema string
 }
 
 // looks returns the steps that read the status, in the order of their findings.

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/jobqueue"
 	"reprise.dev/reprise/batch/internal/retention"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -34,11 +35,12 @@ const (
 		with gone as (
 			delete from reprocessamento r where id = $1 and reprocessamento_retido(r) is null returning id
 		), jobs as (
-			delete from ` + RiverSchema + `.river_job
-			where state = any(enum_range(null::` + RiverSchema + `.river_job_state)) and state <> 'running'
+			delete from ` + jobqueue.Jobs + `
+			where state = any(enum_range(null::` + jobqueue.Schema + `.river_job_state)) and state <> 'running'
 				and queue in ($2, '` + ReportQueue + `') and args->>'execucao' = (select id from gone)
+				and` + jobqueue.IsOwn + `
 		), queues as (
-			delete from ` + RiverSchema + `.river_queue where name = $2 and exists (select from gone))
+			delete from ` + jobqueue.Queues + ` where name = $2 and exists (select from gone))
 		insert into reprocessamento_remocao select id from gone on conflict do nothing`
 	releasedSQL = `select exists (select from reprocessamento_remocao where execucao_id = $1)`
 	// A slot does not wait for a simulation that is in use; the next one takes it. $2: how many to keep.
@@ -49,6 +51,16 @@ const (
 			and reprocessamento_retido(r) is null
 		order by r.criado_em limit 500 for update skip locked`
 )
+
+// release removes a simulation and its jobs, unless it has to stay. A runner clears its other rows.
+func release(ctx context.Context, tx pgx.Tx, id string) (isReleased bool, err error) {
+	sql, err := jobqueue.Locate(ctx, tx, releaseSQL)
+	if err != nil {
+		return false, err
+	}
+	tag, err := tx.Exec(ctx, sql, id, ReplayQueue(id))
+	return tag.RowsAffected() > 0, err
+}
 
 // Delete removes a finished simulation with all its rows, in batches, and returns their number. progress, unless nil,
 // gets the number so far. Its verdict stays. After an interruption, another call or a runner removes the rest.
@@ -71,7 +83,7 @@ func (s *Store) Delete(ctx context.Context, id string, progress func(rows int64)
 		if why != "" {
 			return bilingual.Errorf("%s is kept: %w: %w", "%s fica: %w: %w", id, keptBecause[why], replay.ErrNotAllowed)
 		}
-		_, err = tx.Exec(ctx, releaseSQL, id, ReplayQueue(id))
+		_, err = release(ctx, tx, id)
 		return err
 	})
 	if err != nil {
@@ -140,11 +152,11 @@ func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []s
 		return nil, fmt.Errorf("remove verdicts: %w", err)
 	}
 	for _, id := range ids {
-		tag, err := tx.Exec(ctx, releaseSQL, id, ReplayQueue(id))
+		isReleased, err := release(ctx, tx, id)
 		if err != nil {
 			return nil, fmt.Errorf("remove %s: %w", id, err)
 		}
-		if tag.RowsAffected() == 0 {
+		if !isReleased {
 			return nil, bilingual.Errorf("simulation %s covers the events, and has to stay: see \"reprise replay delete %[1]s\"",
 				"a simulação %s abrange os eventos, e tem de ficar: veja \"reprise replay delete %[1]s\"",
 				id).Because(replay.ErrState)
@@ -160,7 +172,7 @@ func keepNewest(ctx context.Context, tx pgx.Tx, schedule string, keep int) error
 		return fmt.Errorf("old simulations of %s: %w", schedule, err)
 	}
 	for _, id := range old {
-		if _, err := tx.Exec(ctx, releaseSQL, id, ReplayQueue(id)); err != nil {
+		if _, err := release(ctx, tx, id); err != nil {
 			return fmt.Errorf("remove %s: %w", id, err)
 		}
 	}

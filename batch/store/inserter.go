@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"fmt"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -11,43 +13,65 @@ import (
 	"github.com/riverqueue/river/rivertype"
 
 	"reprise.dev/reprise/batch/clock"
+	"reprise.dev/reprise/schema"
 )
 
 // inserter stamps immediate jobs with the database's time. River would use the host's clock, and a job from a host
 // whose clock is ahead would wait.
 type inserter struct {
-	client *river.Client[pgx.Tx]
-	clock  *clock.Clock
+	pool    *pgxpool.Pool
+	clock   *clock.Clock
+	clients *sync.Map // by the schema of the queue, which a migration may move while a dashboard runs
 }
 
-func newInserter(pool *pgxpool.Pool) (inserter, error) {
-	now := new(clock.Clock)
-	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{
-		Schema: RiverSchema, Test: river.TestConfig{Time: stamp{now}},
+func newInserter(pool *pgxpool.Pool) inserter {
+	return inserter{pool: pool, clock: new(clock.Clock), clients: new(sync.Map)}
+}
+
+// prepare reads the database's clock, and returns the client for the queue where it is now.
+func (i inserter) prepare(ctx context.Context, tx pgx.Tx) (*river.Client[pgx.Tx], error) {
+	if _, err := i.clock.Read(ctx, tx); err != nil {
+		return nil, err
+	}
+	place, err := schema.FindQueue(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	if known, isKnown := i.clients.Load(place); isKnown {
+		return known.(*river.Client[pgx.Tx]), nil
+	}
+	client, err := river.NewClient(riverpgxv5.New(i.pool), &river.Config{
+		Schema: place, Test: river.TestConfig{Time: stamp{i.clock}},
 		// River announces new jobs at most this often. Those after a shorter stage would wait for the next poll.
 		FetchCooldown: river.FetchCooldownMin,
 	})
-	return inserter{client, now}, err
+	if err != nil {
+		return nil, fmt.Errorf("job engine: %w", err)
+	}
+	i.clients.Store(place, client)
+	return client, nil
 }
 
 // InsertTx inserts a job.
 func (i inserter) InsertTx(ctx context.Context, tx pgx.Tx, args river.JobArgs,
 	opts *river.InsertOpts,
 ) (*rivertype.JobInsertResult, error) {
-	if _, err := i.clock.Read(ctx, tx); err != nil {
+	client, err := i.prepare(ctx, tx)
+	if err != nil {
 		return nil, err
 	}
-	return i.client.InsertTx(ctx, tx, args, opts)
+	return client.InsertTx(ctx, tx, args, opts)
 }
 
 // InsertManyTx inserts jobs.
 func (i inserter) InsertManyTx(ctx context.Context, tx pgx.Tx,
 	jobs []river.InsertManyParams,
 ) ([]*rivertype.JobInsertResult, error) {
-	if _, err := i.clock.Read(ctx, tx); err != nil {
+	client, err := i.prepare(ctx, tx)
+	if err != nil {
 		return nil, err
 	}
-	return i.client.InsertManyTx(ctx, tx, jobs)
+	return client.InsertManyTx(ctx, tx, jobs)
 }
 
 // stamp replaces the host's time in River.

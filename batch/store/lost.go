@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/jobqueue"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -18,9 +19,9 @@ const (
 	// $1: replays; $2: their queues.
 	withoutJobSQL = `
 		select r.id from unnest($1::text[], $2::text[]) r(id, fila)
-		where not exists (select from ` + RiverSchema + `.river_job j where j.queue = r.fila and` + JobIsOpen + `)`
+		where not exists (select from ` + jobqueue.Jobs + ` j where j.queue = r.fila and` + JobIsOpen + `)`
 	givenUpSQL = `
-		select coalesce(errors[cardinality(errors)]->>'error', '') from ` + RiverSchema + `.river_job
+		select coalesce(errors[cardinality(errors)]->>'error', '') from ` + jobqueue.Jobs + `
 		where queue = $1 and state = 'discarded' and (args->>'geracao')::int = $2 order by id desc limit 1`
 )
 
@@ -42,8 +43,12 @@ func (s *Store) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []s
 			if still, err := s.withoutJob(ctx, tx, []string{id}); err != nil || len(still) == 0 {
 				return err
 			}
+			sql, err := jobqueue.Locate(ctx, tx, givenUpSQL)
+			if err != nil {
+				return err
+			}
 			var reason string
-			err = tx.QueryRow(ctx, givenUpSQL, ReplayQueue(id), r.Generation).Scan(&reason)
+			err = tx.QueryRow(ctx, sql, ReplayQueue(id), r.Generation).Scan(&reason)
 			if again = db.IsNoRows(err); again {
 				return s.EnqueueJobs(ctx, tx, r)
 			}
@@ -70,7 +75,11 @@ func (s *Store) withoutJob(ctx context.Context, q db.Querier, ids []string) ([]s
 	for i, id := range ids {
 		queues[i] = ReplayQueue(id)
 	}
-	lost, err := db.Collect(ctx, q, pgx.RowTo[string], withoutJobSQL, ids, queues)
+	sql, err := jobqueue.Locate(ctx, q, withoutJobSQL)
+	if err != nil {
+		return nil, err
+	}
+	lost, err := db.Collect(ctx, q, pgx.RowTo[string], sql, ids, queues)
 	if err != nil {
 		return nil, fmt.Errorf("look for lost jobs: %w", err)
 	}

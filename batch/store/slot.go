@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/jobqueue"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
@@ -29,7 +30,7 @@ const JobIsAlive = ` (
 // are unfinished while slots are kept for ever. $2: the slot to ignore.
 const atWorkSQL = `
 	select a.executor, a.reivindicado_em
-	from river.river_job j
+	from ` + jobqueue.Jobs + ` j
 	cross join lateral (
 		select executor, previsto_para, reivindicado_em, estado from agenda_disparo
 		where tarefa = $1 and previsto_para = (j.args->>'previsto_para')::timestamptz limit 1) a
@@ -43,7 +44,11 @@ const atWorkSQL = `
 func TaskAtWork(ctx context.Context, tx pgx.Tx, task string, slot time.Time) (by string, since time.Time, yes bool,
 	err error,
 ) {
-	err = tx.QueryRow(ctx, atWorkSQL, task, slot, SweepArgs{}.Kind()).Scan(&by, &since)
+	sql, err := jobqueue.Locate(ctx, tx, atWorkSQL)
+	if err != nil {
+		return "", since, false, err
+	}
+	err = tx.QueryRow(ctx, sql, task, slot, SweepArgs{}.Kind()).Scan(&by, &since)
 	if db.IsNoRows(err) {
 		return "", since, false, nil
 	}

@@ -1,15 +1,13 @@
 package store
 
 import (
-	"fmt"
-
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
-// RiverSchema is the schema of River's tables.
+// RiverSchema is the usual schema of River's tables. [schema.FindQueue] returns the one that a database has.
 const RiverSchema = "river"
 
 // Store executes commands on replays, and reads them through its [query.Reader]. It needs no provider and no secret, so
@@ -47,13 +45,9 @@ func (s *Store) Rules() map[string]replay.Rule { return s.rules }
 
 // New returns a store on a migrated database.
 func New(pool *pgxpool.Pool, o Options) (*Store, error) {
-	jobs, err := newInserter(pool)
-	if err != nil {
-		return nil, fmt.Errorf("job engine: %w", err)
-	}
 	return &Store{
 		Reader: query.NewReader(pool, o.Handlers, o.Meanings),
 		pool:   pool, handlers: o.Handlers, rules: o.Rules, meanings: o.Meanings, fourEyes: o.FourEyes,
-		origin: o.Origin, version: o.CodeVersion, jobs: jobs, throttle: o.Throttle, codes: o.Codes,
+		origin: o.Origin, version: o.CodeVersion, jobs: newInserter(pool), throttle: o.Throttle, codes: o.Codes,
 	}, nil
 }

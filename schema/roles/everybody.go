@@ -47,7 +47,11 @@ order by 1, 2`
 
 // CheckEverybody returns an [ErrEverybody] with the remedies if public rights bypass the limits of the roles.
 func CheckEverybody(ctx context.Context, pool *pgxpool.Pool) error {
-	rows, err := pool.Query(ctx, everybodySQL, slices.Concat(everything, Internal), schema.QueueSchema)
+	queue, err := schema.FindQueue(ctx, pool)
+	if err != nil {
+		return err
+	}
+	rows, err := pool.Query(ctx, everybodySQL, slices.Concat(everything, Internal), quote(queue))
 	if err != nil {
 		return fmt.Errorf("look at the rights of everybody: %w", err)
 	}

@@ -5,12 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/internal/rights"
 )
-
-// ownFunctions matches the names of Reprise's functions.
-const ownFunctions = `^(ao_vivo|efeito|evento_arquivado|excecao|expurg[ao]|importacao|mudanca|quatro_olhos|` +
-	`reprocessamento|semeadura|somente|reprise|verificacao)(_|$)`
 
 // handOverSQL makes a role the owner of Reprise's objects, because no grant lets a role alter a table. It does all or
 // nothing. The arguments: the role, the schema, the job queue's schema, the tables, the names of the functions.
@@ -54,7 +50,7 @@ begin
             select 3, 'type ' || oid::regtype, typowner from pg_type where typnamespace = queue and typtype = 'e'
             union all
             select 4, 'function ' || oid::regprocedure, proowner from pg_proc
-            where pronamespace = queue or pronamespace = home and proname ~ %[5]s) o
+            where pronamespace = queue or pronamespace = home and proname = any(%[5]s)) o
         -- What another role made under one of our names must not get the rights of the owner.
         where owner <> heir and pg_has_role(owner, heir, 'usage')
         order by turn
@@ -68,7 +64,7 @@ end`
 // handOver returns the statement that gives Reprise's objects to a role.
 func handOver(place Place, role string) string {
 	return block(fmt.Sprintf(handOverSQL, literal(quote(role)), literal(quote(place.Schema)),
-		literal(schema.QueueSchema), ownTables(), literal(ownFunctions)))
+		literal(place.queue()), ownTables(), literal(rights.OwnFunctions)))
 }
 
 // ownTables returns the names of Reprise's tables as an SQL array.

@@ -24,11 +24,20 @@ const DefaultPrefix = "reprise_"
 // Place is the database and schema of the grants.
 type Place struct {
 	Database, Schema string
+	Queue            string  // the schema of the job queue; "" means [schema.QueueSchema]
 	State            []Table // state tables of handlers, beside the tables of Reprise
 	Sources          []Table // that are pulled, with their sequences
 	Recipients       []Table // that recipient queries read
 	Queried          []Table // that the queries of handlers read
 	Statements       []Use   // that the statements of providers name
+}
+
+// queue returns the SQL name of the job queue's schema.
+func (p Place) queue() string {
+	if p.Queue == "" || p.Queue == schema.QueueSchema {
+		return schema.QueueSchema
+	}
+	return quote(p.Queue)
 }
 
 // Use is a team's table with the privileges that a statement needs on it.
@@ -78,9 +87,9 @@ func (r Role) write(b *strings.Builder, place Place, prefix string) {
 		say("%s", handOver(place, prefix+r.Name))
 		return
 	}
-	share("usage", "schema", schema.QueueSchema)
-	say("%s", block(fmt.Sprintf(revokeSQL, literal(quote(place.Schema)), literal(schema.QueueSchema), literal(name),
-		ownTables(), literal(ownFunctions))))
+	share("usage", "schema", place.queue())
+	say("%s", block(fmt.Sprintf(revokeSQL, literal(quote(place.Schema)), literal(place.queue()), literal(name),
+		ownTables(), literal(rights.OwnFunctions))))
 	for _, g := range r.grants {
 		what := make([]string, len(g.on))
 		for i, object := range g.on {
@@ -118,9 +127,9 @@ func (r Role) write(b *strings.Builder, place Place, prefix string) {
 		say("%s", block(fmt.Sprintf(grantReadSQL, literal(table.Schema), literal(table.Name), literal(prefix+r.Name),
 			table.Schema, table.Name, name)))
 	}
-	say("grant %s on all tables in schema %s to %s", strings.Join(r.queue, ", "), schema.QueueSchema, name)
+	say("grant %s on all tables in schema %s to %s", strings.Join(r.queue, ", "), place.queue(), name)
 	if len(r.queue) > 1 {
-		say("grant usage on all sequences in schema %s to %s", schema.QueueSchema, name)
+		say("grant usage on all sequences in schema %s to %s", place.queue(), name)
 	}
 }
 
@@ -135,7 +144,7 @@ const revokeSQL = `declare home regnamespace := %[1]s; queue regnamespace := %[2
                 or oid in (select objid from pg_depend where classid = 'pg_class'::regclass and refclassid = classid
                     and deptype in ('a', 'i') and refobjid in (table own)))
             union all select 'routine ' || oid::regprocedure, proowner from pg_proc
-            where pronamespace = queue or pronamespace = home and proname ~ %[5]s) o(name, owner)
+            where pronamespace = queue or pronamespace = home and proname = any(%[5]s)) o(name, owner)
         where pg_has_role(owner, 'usage')
     loop execute concat('revoke all on ', object, ' from ', %[3]s); end loop;
 end`
@@ -197,7 +206,8 @@ func Here(ctx context.Context, pool *pgxpool.Pool) (Place, error) {
 	if err != nil {
 		return p, fmt.Errorf("find the tables: %w", err)
 	}
-	return p, nil
+	p.Queue, err = schema.FindQueue(ctx, pool)
+	return p, err
 }
 
 // Apply runs the statements in one transaction. A grant without effect is an error, although PostgreSQL only warns.
@@ -215,7 +225,11 @@ func Apply(ctx context.Context, pool *pgxpool.Pool, statements string) error {
 		return fmt.Errorf("make the roles: %w", err)
 	}
 	defer own.Close()
-	tables := slices.Concat(everything, Internal, []string{schema.QueueSchema + ".*"})
+	queue, err := schema.FindQueue(ctx, own)
+	if err != nil {
+		return err
+	}
+	tables := slices.Concat(everything, Internal, []string{queue + ".*"})
 	err = pgx.BeginFunc(ctx, own, func(tx pgx.Tx) error {
 		// Only a change of owner locks tables, and most runs have none.
 		err := locks.Exec(ctx, tx, tables, "set local client_min_messages = warning;\n"+statements)

@@ -42,8 +42,11 @@ func Relations(ctx context.Context, pool *pgxpool.Pool, installed string) (all [
 		if _, err := tx.Exec(ctx, schema.ApplicationNamesSQL); err != nil {
 			return err
 		}
-		all, err = db.Collect(ctx, tx, pgx.RowToStructByName[Relation], allRelationsSQL, schema.QueueSchema, installed,
-			ownTables)
+		queue, err := schema.FindQueue(ctx, tx)
+		if err != nil {
+			return err
+		}
+		all, err = db.Collect(ctx, tx, pgx.RowToStructByName[Relation], allRelationsSQL, queue, installed, ownTables)
 		return err
 	})
 	return all, err

@@ -84,8 +84,11 @@ func Survey(ctx context.Context, pool *pgxpool.Pool, c Choice, reading func(name
 		Name, Bare                string
 		Archive, Likely, Possible bool
 	}
-	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, schema.QueueSchema,
-		ofEvents.String())
+	queue, err := schema.FindQueue(ctx, pool)
+	if err != nil {
+		return nil, nil, err
+	}
+	all, err := db.Collect(ctx, pool, pgx.RowToStructByName[relation], relationsSQL, c.Table, queue, ofEvents.String())
 	if err != nil {
 		return nil, nil, err
 	}

@@ -53,7 +53,7 @@ func adviseRoles(ctx context.Context, pool *pgxpool.Pool, tell func(error)) erro
 	return nil
 }
 
-// WarnOfPrefix tells if the database has its roles under another prefix.
+// WarnOfPrefix tells if the database has its roles under another prefix, or if others use the roles under this one.
 func WarnOfPrefix(ctx context.Context, pool *pgxpool.Pool, prefix string, tell func(error)) error {
 	_, prefixes, err := granted(ctx, pool)
 	if len(prefixes) > 0 && !slices.Contains(prefixes, prefix) {
@@ -62,6 +62,33 @@ func WarnOfPrefix(ctx context.Context, pool *pgxpool.Pool, prefix string, tell f
 				"server: if another database uses those, their members get rights here too",
 			"este banco tem papéis com o --prefix %q, e %q cria um segundo conjunto. Os papéis são de todo o "+
 				"servidor: se outro banco os usa, os membros deles ganham direitos aqui também", prefixes[0], prefix))
+	}
+	if err != nil || len(prefixes) > 0 {
+		return err
+	}
+	return warnOfForeignRoles(ctx, pool, prefix, tell)
+}
+
+// foreignRolesSQL finds the roles under some names that somebody uses already, although they have no rights here.
+const foreignRolesSQL = `
+	select rolname::text from pg_roles
+	where rolname = any(@names::text[]) and not has_table_privilege(oid, 'reprise_migracao'::regclass, 'select')
+		and (rolcanlogin or exists (select from pg_auth_members where roleid = pg_roles.oid))
+	order by 1`
+
+// warnOfForeignRoles only warns, because an administrator may have created the roles for this very purpose.
+func warnOfForeignRoles(ctx context.Context, pool *pgxpool.Pool, prefix string, tell func(error)) error {
+	var names []string
+	for _, role := range roles.All {
+		names = append(names, prefix+role.Name)
+	}
+	foreign, err := db.Collect(ctx, pool, pgx.RowTo[string], foreignRolesSQL, pgx.StrictNamedArgs{"names": names})
+	if len(foreign) > 0 {
+		tell(bilingual.Errorf(
+			"these roles exist already, and are in use: %s. They and their members get rights in this database. "+
+				"If they serve something else, choose another --prefix",
+			"estes papéis já existem, e estão em uso: %s. Eles e seus membros ganham direitos neste banco. "+
+				"Se servem a outra coisa, escolha outro --prefix", strings.Join(foreign, ", ")))
 	}
 	return err
 }

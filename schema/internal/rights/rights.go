@@ -3,7 +3,7 @@
 package rights
 
 // closedFunctions are those whose file in schema/functions has a revoke. A test compares the list with the migrations.
-const closedFunctions = `{
+const closedFunctions = `
 	ao_vivo_esquece, efeito_aplicado_pedido, efeito_aplicado_portao, efeito_aplicado_tardia, efeito_consulta,
 	efeito_continuidade_vista, efeito_decide, efeito_desfaz, efeito_detido, efeito_duvida_abre,
 	efeito_duvida_anota, efeito_duvida_aprovados,
@@ -17,7 +17,25 @@ const closedFunctions = `{
 	reprocessamento_aprova_limites, reprocessamento_devedores, reprocessamento_recusa, reprocessamento_registra,
 	reprocessamento_registra_reversao, reprocessamento_retira, semeadura_consta, semeadura_duvida_abre,
 	semeadura_duvida_marca, semeadura_emenda, semeadura_grava, semeadura_recibos, semeadura_registra,
-	verificacao_reconhece}`
+	verificacao_reconhece`
+
+// openFunctions are the other functions of the migrations.
+const openFunctions = `
+	efeito_ambiente, efeito_aplicado_apagada, efeito_aplicado_decidido, efeito_aplicado_desfeito,
+	efeito_aplicado_duvidado, efeito_aplicado_guardado, efeito_aplicado_lembrado, efeito_aplicado_limitado,
+	efeito_aplicado_retomada, efeito_canonico, efeito_chave, efeito_conclui, efeito_concluidos, efeito_continua,
+	efeito_duvida_cobre, efeito_em_duvida, efeito_espera_atras, efeito_espera_execucoes, efeito_espera_guardada,
+	efeito_falha, efeito_grupos, efeito_reserva, efeito_resposta, efeito_revisao_hash, efeito_revisao_instante,
+	efeito_servidor, efeito_travado, efeito_valor, evento_arquivado_acrescenta, evento_arquivado_anunciado,
+	evento_arquivado_avisa, expurgo_abrange, expurgo_chaves, expurgo_cita, expurgo_marca, expurgo_metadados, expurgo_poupa,
+	importacao_atribui, reprise_atual, reprise_cliente_minimo, reprise_condutor_mantido, reprise_disparo_tomado,
+	reprise_json, reprise_tarefa_tomada, reprocessamento_atribui, reprocessamento_deve, reprocessamento_duvidoso,
+	reprocessamento_liberado, reprocessamento_livre, reprocessamento_prepara, reprocessamento_remove,
+	reprocessamento_resumo, reprocessamento_retido, reprocessamento_sem_codigo, reprocessamento_significa,
+	reprocessamento_situacao, reprocessamento_suprime, reprocessamento_vinculado, somente_acrescimo`
+
+// OwnFunctions is an SQL array with the names of all functions of Reprise. A team's function may have a similar name.
+const OwnFunctions = `{` + closedFunctions + `,` + openFunctions + `}`
 
 // readableTables are read by triggers and functions that run with the rights of any caller.
 const readableTables = `{efeito_continuidade, expurgo_alvo, mapeamento_anterior}`
@@ -29,7 +47,7 @@ func MissingSQL(ledger string) string {
 	return `
     with home as (select relnamespace as oid from pg_class where oid = to_regclass(` + ledger + `))
     select concat('revoke all on function ', p.oid::regprocedure, ' from public') from pg_proc p, home
-    where pronamespace = home.oid and proname = any('` + closedFunctions + `')
+    where pronamespace = home.oid and proname = any('{` + closedFunctions + `}')
         and pg_has_role(proowner, 'usage') and has_function_privilege('public', p.oid, 'execute')
     union all
     select concat('grant select on ', c.oid::regclass, ' to public') from pg_class c, home
