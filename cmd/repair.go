@@ -33,6 +33,7 @@ type repairing struct {
 	nothingSent bool
 	yes         bool
 	canary      int64
+	throttle    throttleFlags
 
 	began     time.Time // by the database's clock
 	name      string    // of the repair; its simulations are named after it
@@ -93,6 +94,9 @@ func newRepairCommand(a *app) *cobra.Command {
 			if err := r.checkFlags(scope); err != nil {
 				return err
 			}
+			if err := r.throttle.overrule(cmd, a); err != nil {
+				return err
+			}
 			stdout := cmd.OutOrStdout()
 			if a.json {
 				cmd.SetOut(io.Discard)
@@ -119,6 +123,7 @@ func newRepairCommand(a *app) *cobra.Command {
 	f.BoolVar(&r.nothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
 	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
 	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first; 0 sends all, also after a bad canary")
+	r.throttle.define(c)
 	return c
 }
 

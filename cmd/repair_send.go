@@ -101,6 +101,9 @@ func hasMetLimit(apply replay.Replay) bool {
 // carryOut works an apply up to its limit, lifts that if the canary is good, and proves the result.
 func (r *repairing) carryOut(ctx context.Context, apply replay.Replay) (err error) {
 	r.report.Apply = &apply // It follows the variable.
+	if apply, err = r.throttle.applyTo(ctx, r.opened, apply); err != nil {
+		return err
+	}
 	if !r.role.Sends {
 		return r.stop("runner", 0, "reprise replay run "+apply.ID, text.Text{
 			"Role %s may not send. Have a runner work the apply, then run this command again.",

@@ -16,10 +16,10 @@ import (
 func newReplayThrottle(a *app) *cobra.Command {
 	var flags throttleFlags
 	c := &cobra.Command{
-		Use: "throttle ID", Short: "Limit how fast an apply or its revert writes state, also while it runs",
+		Use: "throttle ID", Short: "Limit how fast an apply or its revert writes rows, also while it runs",
 		Long: "Sets the rows that an apply may write in a second, on all hosts together, and the lag of a replica at " +
-			"which it waits. The change reaches the next batch, and needs no approval. A limit that you leave out " +
-			"stays, and 0 lifts one.\n\n" +
+			"which it waits. They hold for state and for statements. The change reaches the next batch, and needs no " +
+			"approval. A limit that you leave out stays, and 0 lifts one.\n\n" +
 			"The role that writes needs pg_read_all_stats to read the lag. While it cannot, or no replica is " +
 			"connected, an apply with a greatest lag waits and says so.",
 		Example: "  reprise replay throttle fix-14 --rows-per-second 500 --max-replica-lag 5s\n" +

@@ -20,6 +20,8 @@ import (
 // After a [NotSent] or a [RefusedBy] for several attempts, they are tried again in smaller groups. For a single attempt
 // that is its outcome. Any other error counts as one of the database, and is retried for a while.
 //
+// A serialization failure or a deadlock is tried again at once, in a new transaction, before it counts as that.
+//
 // It must leave the transaction open, and the search_path as it found it.
 type Write func(ctx context.Context, tx pgx.Tx, attempts []Attempt) (answers []json.RawMessage, err error)
 
@@ -29,6 +31,7 @@ type Write func(ctx context.Context, tx pgx.Tx, attempts []Attempt) (answers []j
 type Transactor struct {
 	ledger *Ledger
 	write  Write
+	how    TransactorOptions
 	groups *group.Collector[*transacting]
 	most   atomic.Int64 // effects in one transaction
 }
@@ -39,9 +42,23 @@ const (
 	largestGroup = 64
 )
 
+// TransactorOptions say what a [Write] needs of its transactions. The zero value is fine.
+type TransactorOptions struct {
+	// Isolation is their level. "" means the default of the connection.
+	Isolation pgx.TxIsoLevel
+	// OneAtATime gives each effect a transaction of its own. A write that notifies needs that, because PostgreSQL
+	// delivers equal notifications of one transaction only once.
+	OneAtATime bool
+}
+
 // Transactor returns a transactor for one way of writing.
 func (l *Ledger) Transactor(write Write) *Transactor {
-	t := &Transactor{ledger: l, write: write}
+	return l.TransactorWith(write, TransactorOptions{})
+}
+
+// TransactorWith is [Ledger.Transactor] with options.
+func (l *Ledger) TransactorWith(write Write, options TransactorOptions) *Transactor {
+	t := &Transactor{ledger: l, write: write, how: options}
 	t.most.Store(1)
 	t.groups = group.New(l.FlushSize, 1, t.transactGroup)
 	return t
@@ -54,6 +71,8 @@ type transacting struct {
 	body    json.RawMessage
 	outcome Outcome
 	mixed   bool // see errMixed
+	// conflicts counts the transactions of this effect alone that have lost against another.
+	conflicts int
 	// unconfirmed is the outcome of an attempt whose commit got no reply.
 	unconfirmed *Outcome
 }
@@ -94,14 +113,14 @@ func (t *Transactor) transactGroup(requests []*transacting) {
 		switch took := time.Since(began); {
 		case took > briefly:
 			t.most.Store(int64(max(n/2, 1)))
-		case took < briefly/2:
+		case took < briefly/2 && !t.how.OneAtATime:
 			t.most.Store(max(t.most.Load(), min(2*int64(n), largestGroup)))
 		}
 		requests = requests[n:]
 	}
 }
 
-// errMixed ends the transaction of a group in which the write has failed for some effect.
+// errMixed ends the transaction of a group in which the write has failed for some effect, or which has met a conflict.
 var errMixed = errors.New("the write failed for an effect of the group")
 
 // Finish leaves a request open that is to be tried again in a smaller group. A finished one frees a place of its

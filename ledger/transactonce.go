@@ -25,7 +25,7 @@ func (t *Transactor) transactOnce(part []*transacting) error {
 	var unreserved map[string]*reserving
 	var mine []*transacting
 	failpoint.Hit(failpoint.BeforeReserve)
-	err := pgx.BeginFunc(ctx, l.pool, func(tx pgx.Tx) (err error) {
+	err := pgx.BeginTxFunc(ctx, l.pool, pgx.TxOptions{IsoLevel: t.how.Isolation}, func(tx pgx.Tx) (err error) {
 		if unreserved, err = t.reserve(ctx, tx, part); err != nil {
 			return err
 		}
@@ -44,6 +44,15 @@ func (t *Transactor) transactOnce(part []*transacting) error {
 	})
 	if interrupted(err) {
 		l.interrupt()
+	}
+	if isConflict(err) {
+		for _, q := range mine {
+			q.unconfirmed = nil // The server has answered that nothing was committed.
+		}
+	}
+	if mayRepeat(part, err) {
+		noteConflict(part)
+		return errMixed
 	}
 	if err != nil {
 		return err
@@ -133,7 +142,7 @@ func (t *Transactor) carryOut(ctx context.Context, tx pgx.Tx, mine []*transactin
 	switch {
 	case failure == nil:
 		return t.conclude(ctx, tx, writing, answers)
-	case !notSent(failure) && definite(failure) == nil:
+	case mayRepeat(writing, failure), !notSent(failure) && definite(failure) == nil:
 		return failure
 	case len(writing) > 1:
 		return errMixed

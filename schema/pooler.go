@@ -70,6 +70,8 @@ func newPooledLimits(plans *stalePlans, named map[string]string, statement time.
 			p.setLocal += fmt.Sprintf("set local %s = %s;", l.name, l.value)
 		}
 	}
+	// As on a direct connection, rows that a policy hides are an error.
+	p.setLocal += "set local row_security = off;"
 	if _, given := named["statement_timeout"]; !given {
 		p.statement = statement
 	}

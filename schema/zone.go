@@ -10,7 +10,7 @@ import (
 
 // ApplicationZone returns the time zone that the pool's role gets in psql. A team's SQL runs in it, because a cast
 // to a date, a default and a trigger must give the day that they give the application. The pool's own connections ask
-// for UTC, which hides that zone, so this takes one more connection.
+// for UTC, which hides that zone, so this takes one more connection. [ApplicationSettings] has the other settings too.
 func ApplicationZone(ctx context.Context, pool *pgxpool.Pool) (string, error) {
 	config := pool.Config() // a copy
 	if config.BeforeConnect != nil {

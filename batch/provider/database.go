@@ -21,7 +21,14 @@ import (
 // database is the transport of a statement. It sends nothing by itself, because the statement must share the ledger's
 // transaction: see [Provider.Commit].
 type database struct {
-	transactors sync.Map // by ledger
+	transactors sync.Map // by [transactorKey]
+	// rows has the number of rows that the statement has touched for each effect, until its commit has ended.
+	rows sync.Map
+}
+
+type transactorKey struct {
+	ledger  *ledger.Ledger
+	options ledger.TransactorOptions
 }
 
 func (*database) close() {}
@@ -54,17 +61,25 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 	if !ok {
 		return ledger.Outcome{}, fmt.Errorf("provider %s has no statement: %w", p.Name, errors.ErrUnsupported)
 	}
+	options, err := p.shaper.statement.Transactions(ctx, pool)
+	if err != nil {
+		return ledger.Outcome{}, err
+	}
 	done, err := p.limits.breaker.allow(e.Key(), deferral.Of(ctx).Again)
 	if err != nil {
 		notSent := ledger.Status{Standing: ledger.Absent, Reason: ledger.ReasonNotSent}
 		return ledger.Outcome{Status: notSent, Did: ledger.DidWait, Err: err}, nil //nolint:nilerr // the provider's
 	}
-	shared, known := own.transactors.Load(l)
+	key := transactorKey{l, options}
+	shared, known := own.transactors.Load(key)
 	if !known {
-		shared, _ = own.transactors.LoadOrStore(l, l.Transactor(p.write(pool)))
+		shared, _ = own.transactors.LoadOrStore(key, l.TransactorWith(p.write(pool, own), options))
 	}
 	ctx, ended := p.observe(ctx, e.Kind, ledger.Attempt{Key: e.Key(), Number: 1})
 	out, err := shared.(*ledger.Transactor).Do(ctx, e, body)
+	if rows, hasRun := own.rows.LoadAndDelete(e.Key()); hasRun && out.Did == ledger.DidApply {
+		statement.AddRows(ctx, rows.(int64))
+	}
 	failure := out.Err
 	if out.Attempt == 0 { // the statement has not run, so the breaker learns nothing
 		failure = &ledger.NotSentError{Err: err, Wait: true}
@@ -75,7 +90,7 @@ func (p *Provider) Commit(ctx context.Context, l *ledger.Ledger, pool *pgxpool.P
 }
 
 // write runs the statement for a group of effects, and returns their answers as the ledger stores them.
-func (p *Provider) write(pool *pgxpool.Pool) ledger.Write {
+func (p *Provider) write(pool *pgxpool.Pool, own *database) ledger.Write {
 	return func(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt) ([]json.RawMessage, error) {
 		results, err := p.shaper.statement.Run(ctx, pool, tx, attempts, p.Timeout)
 		switch {
@@ -88,6 +103,7 @@ func (p *Provider) write(pool *pgxpool.Pool) ledger.Write {
 		}
 		answers := make([]json.RawMessage, len(results))
 		for i, r := range results {
+			own.rows.Store(attempts[i].Key, r.Rows)
 			if answers[i] = fmt.Appendf(nil, `{"linhas":%d}`, r.Rows); r.Row != nil {
 				answers[i] = beside("recibo", evidence(r.Receipt, secret.Mask{}), evidence(r.Row, secret.Mask{}))
 			}

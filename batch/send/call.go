@@ -9,6 +9,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/internal/throttle"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )
@@ -24,6 +26,8 @@ type effectCall struct {
 	remainingTries int
 	// usesPermit says that the call counts towards the replay's limit of effects.
 	usesPermit bool
+	// admission is that of the apply's throttle, if the provider is a statement.
+	admission throttle.Admission
 }
 
 // triesWithoutQueue limits the tries in one [effectCall] when the provider keeps putting the effect off. The limit
@@ -55,14 +59,16 @@ func (s *Sender) reserveAndCall(ctx context.Context, call *effectCall, release f
 	if task.correction != nil {
 		correctionBody = task.correction.Body()
 	}
-	if statement, ok := s.Providers[task.rule.Provider].(statementProvider); ok && statement.Commits() {
+	if committer, ok := s.Providers[task.rule.Provider].(statementProvider); ok && committer.Commits() {
 		// An effect that is too old is reserved and refused in one transaction. With two transactions, a crash between
 		// them would make the effect uncertain, which must never happen when the provider is a statement.
 		if _, isTooOld := call.provider.(ageRefuser); isTooOld {
 			return s.Ledger.Transactor(refuseTooOld).Do(ctx, task.effect, nil)
 		}
 		ctx = deferral.With(ctx, deferral.Try{Again: call.wasPutOff, Last: true})
-		return statement.Commit(ctx, s.Ledger, s.Pool, task.effect, correctionBody)
+		var rows int64
+		defer func() { call.admission.Settle(rows) }()
+		return committer.Commit(statement.CountRows(ctx, &rows), s.Ledger, s.Pool, task.effect, correctionBody)
 	}
 	return s.Ledger.Relay(ctx, task.effect, func(ctx context.Context, attempt ledger.Attempt) (json.RawMessage, error) {
 		if correctionBody != nil {

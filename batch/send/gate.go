@@ -169,7 +169,12 @@ func (d *callDispatcher) assignLanes(ready []*effectTask) {
 func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	work := d.work
 
-	// Guard 13: The provider's concurrency, rate, sending hours and circuit breaker must allow a call.
+	// Guard 13: The apply's throttle must allow a statement. The provider's concurrency, rate, sending hours and circuit
+	// breaker must allow a call.
+	admission, mayStart := d.awaitThrottle(lane)
+	if !mayStart {
+		return
+	}
 	release, err := provider.Acquire(d.acquireCtx, work.Holder)
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -190,6 +195,7 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	// Guard 15: A canary sends no more effects than its limit.
 	next := heap.Pop(lane).(readyTask)
 	call := newEffectCall(work, next, provider)
+	call.admission = admission
 	if allowed, err := d.takePermit(d.callCtx, work.Run, call); !allowed {
 		release()
 		d.endDispatch(&Blocked{Why: message.Limit(work.Limits.Effects), Limited: true}, err)

@@ -60,7 +60,9 @@ type Sender struct {
 	// latest [providerClosure].
 	closures sync.Map
 	// blockerScans remembers how far each queue has been searched for effects whose blockers are gone.
-	blockerScans    sync.Map
+	blockerScans sync.Map
+	// pacers has the pacer of each apply with statements.
+	pacers          sync.Map
 	backgroundCalls sync.WaitGroup
 }
 

@@ -23,6 +23,7 @@ const definitionSQL = `
 	select md5(concat(
 		array(select (attrelid, attname, atttypid, atttypmod, attnotnull, atthasdef, attidentity, attgenerated)::text
 			from pg_attribute where attrelid = any(t.oids) and attnum > 0 order by attrelid, attnum),
+		exists (select from pg_inherits where inhparent = any(t.oids)),
 		array(select indexrelid from pg_index where indrelid = any(t.oids) and indisvalid order by 1),
 		array(select oid from pg_constraint where conrelid = any(t.oids) or confrelid = any(t.oids) order by 1)))
 	from (select array(select to_regclass(name)::oid from unnest($1::text[]) name) as oids) t`

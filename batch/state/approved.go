@@ -20,6 +20,7 @@ var approvedFuncs = template.FuncMap{
 	"asLocked":      (*Table).asLocked,
 	"asOverwritten": (*Table).asOverwritten,
 	"asSimulated":   (*Table).asSimulated,
+	"touchedNow":    func(t interface{ touchedNow() string }) string { return t.touchedNow() },
 }
 
 // rowAsFound is the value of the templates that compare a row with a diff. Its fields are SQL.

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -42,12 +43,16 @@ type relation struct {
 	Name, Schema, Kind string
 	MayDelete          bool
 	IsAddressable      bool
+	HasHeirs           bool
+	HidesRows          bool // row-level security applies, and this connection would not be told
 }
 
 // relationSQL finds a table by its SQL name.
 const relationSQL = `
 	select c.oid::regclass::text as name, c.relnamespace::regnamespace::text as schema, c.relkind::text as kind,
-		has_table_privilege(c.oid, 'delete') as may_delete, ` + isAddressableSQL + ` as is_addressable
+		has_table_privilege(c.oid, 'delete') as may_delete, ` + isAddressableSQL + ` as is_addressable,
+		c.relkind = 'r' and exists (select from pg_inherits where inhparent = c.oid) as has_heirs,
+		row_security_active(c.oid) and current_setting('row_security') = 'on' as hides_rows
 	from pg_class c where c.oid = to_regclass($1)`
 
 // alikeSQL returns, as SQL writes them, the tables whose name differs only in schema, case or quotes.
@@ -111,6 +116,7 @@ func Read(ctx context.Context, q db.Querier, handler string, described replay.Ta
 		return nil, err
 	}
 	t.Name, t.Schema, t.isAddressable = found.Name, found.Schema, found.IsAddressable
+	t.hasHeirs = found.HasHeirs
 	if wrong := t.fit(described, attributes); len(wrong) > 0 {
 		return nil, misfit(handler, described.Name, wrong...)
 	}
@@ -150,6 +156,8 @@ func findTable(ctx context.Context, q db.Querier, handler, name string) (found r
 		return found, nil, fmt.Errorf("state of handler %s in table %s: %w", handler, name, err)
 	case found.Kind != "r" && found.Kind != "p":
 		return found, nil, misfit(handler, name, message.NotTable())
+	case found.HidesRows:
+		return found, nil, misfit(handler, name, message.Of(teamsql.ErrHiddenRows))
 	}
 	columns, err = db.Collect(ctx, q, pgx.RowToStructByName[attribute], attributesSQL, name)
 	if err != nil {

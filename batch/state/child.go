@@ -171,7 +171,7 @@ func (c *Child) storedList(row string) string {
 // givenList gives a list from [Table.Encode] the form and order that it has when it is stored.
 func (c *Child) givenList(json string) string {
 	members := c.list(func(_ int, one column) string {
-		return literal(one.Name) + ", " + one.cast("item", literal(one.Name))
+		return one.member(one.cast("item", literal(one.Name)))
 	})
 	return c.sorted(fmt.Sprintf("select jsonb_build_object(%s) from jsonb_array_elements(%s) i(item)", members, json))
 }

@@ -95,6 +95,7 @@ func (t *Table) fit(described replay.Table, attributes []attribute) []message.Me
 	if described.Touched != "" {
 		c, _ := f.find(described.Touched, []string{zoned, zoneless})
 		t.Touched = c.Quoted
+		t.isTouchedInUTC = c.kind.name == zoneless
 	}
 	f.values(t, described.Columns, len(described.Children))
 	if described.Deleted != "" {

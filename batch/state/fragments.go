@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"reprise.dev/reprise/batch/internal/teamsql"
 )
 
 // Typed returns the values of a projected row, converted from their transport form.
@@ -102,12 +104,29 @@ func (t *Table) ImageStored(row string) string {
 }
 
 func (t *Table) image(row string) string {
-	return "jsonb_build_object(" + t.list(func(_ int, c column) string { return literal(c.Name) + ", " + c.read(row) }) + ")"
+	return "jsonb_build_object(" + t.list(func(_ int, c column) string { return c.member(c.read(row)) }) + ")"
 }
 
 func (t *Table) ImageOf(row string) string {
-	object := t.list(func(i int, c column) string { return fmt.Sprintf("%s, %s.v%d", literal(c.Name), row, i+1) })
+	object := t.list(func(i int, c column) string { return c.member(fmt.Sprintf("%s.v%d", row, i+1)) })
 	return "jsonb_build_object(" + object + ")"
+}
+
+// member returns the two arguments of jsonb_build_object for a value of the column. The JSON of an instant and of a
+// float depends on settings, and a write runs under those of the role.
+func (c column) member(value string) string {
+	if name := c.kind.scalar().name; name == zoned || name == "real" || name == "double precision" {
+		value = teamsql.OwnJSON + "(" + value + ")"
+	}
+	return literal(c.Name) + ", " + value
+}
+
+// touchedNow returns the value of the column Touched. One without a zone gets the time in UTC, whatever the role's is.
+func (t *Table) touchedNow() string {
+	if t.isTouchedInUTC {
+		return "(now() at time zone 'UTC')"
+	}
+	return "now()"
 }
 
 // FromImage returns the values of an image, in the form of a projected row.

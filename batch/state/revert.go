@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
 )
 
 // reference is a foreign key that points to the table.
@@ -97,7 +98,7 @@ func (t *Table) Rest(row string) string {
 	if len(t.unmapped) == 0 {
 		return "null::jsonb"
 	}
-	return "(select to_jsonb(o.*) from (select " + t.Unmapped(row + ".")[len(", "):] + ") o)"
+	return "(select " + teamsql.OwnJSON + "(o.*) from (select " + t.Unmapped(row + ".")[len(", "):] + ") o)"
 }
 
 // Unmapped returns the columns that the handler does not write, each after a comma and a prefix.
@@ -123,10 +124,10 @@ var constant = regexp.MustCompile(`^('([^']|'')*'::[^(']+|[0-9.]+|true|false)$`)
 func (t reverting) Deletable() string {
 	var b strings.Builder
 	for _, a := range t.unmapped {
-		now := "coalesce(to_jsonb(c." + a.Quoted + "), 'null')"
+		now := "coalesce(" + teamsql.OwnJSON + "(c." + a.Quoted + "), 'null')"
 		initial := "'null'"
 		if constant.MatchString(a.Initial) {
-			initial = "to_jsonb((" + a.Initial + ")::" + a.Type + ")"
+			initial = teamsql.OwnJSON + "((" + a.Initial + ")::" + a.Type + ")"
 		} else if a.Default {
 			initial = now
 		}
@@ -232,7 +233,7 @@ would read the whole table in each batch. */ -}}
 {{define "Revert"}}
 	{{- template "ours" .}}, restauradas as (
 		update {{.Name}} c
-		set {{.Restore "n"}}, {{.Version}} = n.antes_versao{{if .Touched}}, {{.Touched}} = now(){{end}}
+		set {{.Restore "n"}}, {{.Version}} = n.antes_versao{{if .Touched}}, {{.Touched}} = {{touchedNow $}}{{end}}
 		from nossas n where {{.Match "c" "n.chave"}} and n.antes_versao is not null {{.Restorable}}
 			{{- template "removable" .}}
 		returning n.*
@@ -243,7 +244,7 @@ would read the whole table in each batch. */ -}}
 	), recriadas as (
 		insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}}{{.Unmapped ""}})
 		overriding system value
-		select {{.KeyValues "n.chave"}}, {{.Own "n"}}, n.antes_versao{{if .Touched}}, now(){{end}}{{.Kept}} from ausentes n
+		select {{.KeyValues "n.chave"}}, {{.Own "n"}}, n.antes_versao{{if .Touched}}, {{touchedNow $}}{{end}}{{.Kept}} from ausentes n
 		returning {{.KeyOf "c"}} as chave
 	), todas as materialized (
 		select n.*, true as voltou from apagadas n

@@ -187,7 +187,7 @@ updated than were meant to be, the images are not true. */ -}}
 
 {{define "update"}}
 		update {{.Name}} c
-		set {{.Restore "v"}}, {{.Version}} = v.versao{{if .Touched}}, {{.Touched}} = now(){{end}}
+		set {{.Restore "v"}}, {{.Version}} = v.versao{{if .Touched}}, {{.Touched}} = {{touchedNow $}}{{end}}
 		from visto v
 {{- end}}
 
@@ -203,7 +203,7 @@ updated than were meant to be, the images are not true. */ -}}
 
 {{define "insert"}}
 		insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-		select {{.KeyValues "chave"}}, {{.Own "v"}}, versao{{if .Touched}}, now(){{end}} from visto v
+		select {{.KeyValues "chave"}}, {{.Own "v"}}, versao{{if .Touched}}, {{touchedNow $}}{{end}} from visto v
 {{- end}}
 
 {{- /* A row of "visto" is "firme" if it is locked, is to be written, and keeps its unique values. */ -}}
@@ -230,7 +230,7 @@ sorts by. */ -}}
 
 {{define "follow"}}
 	insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}, {{.Version}}{{if .Touched}}, {{.Touched}}{{end}})
-	select {{.KeyValues "n.chave"}}, {{.Own "n"}}, n.versao{{if .Touched}}, now(){{end}}
+	select {{.KeyValues "n.chave"}}, {{.Own "n"}}, n.versao{{if .Touched}}, {{touchedNow $}}{{end}}
 	from (
 		{{- template "given" .}}
 	) n

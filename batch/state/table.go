@@ -29,8 +29,10 @@ type Table struct {
 	indexes      []index
 	definition   *definition
 
-	isApproved    bool // see [Table.Approved]
-	isAddressable bool // see [isAddressableSQL]
+	isApproved     bool // see [Table.Approved]
+	isAddressable  bool // see [isAddressableSQL]
+	hasHeirs       bool // other tables inherit from it, and may hold some of its rows
+	isTouchedInUTC bool // the column Touched has no zone
 
 	Snapshot *Snapshot // start of a fold; nil: before the first event of each key
 
@@ -134,10 +136,11 @@ func (t *Table) Required() (names []string) {
 }
 
 // AvoidsUpserts reports whether existing rows must be written by plain updates. An upsert first builds a new row
-// without the team's values, which their constraints may refuse, and it knows nothing of marked rows.
+// without the team's values, which their constraints may refuse, and it knows nothing of marked rows. Nor
+// does it find a row in a table that inherits from this one.
 func (t *Table) AvoidsUpserts() bool {
 	isChecked := func(a attribute) bool { return a.Checked }
-	return len(t.Required()) > 0 || t.MarksDeletions() || slices.ContainsFunc(t.unmapped, isChecked)
+	return len(t.Required()) > 0 || t.MarksDeletions() || t.hasHeirs || slices.ContainsFunc(t.unmapped, isChecked)
 }
 
 // Folds reports whether the state is a fold over all events of a key.

@@ -207,7 +207,7 @@ func (p *revertPass) restore(ctx context.Context, permit throttle.Permit, keys [
 	var busy []string
 	var did stepwise.Restored
 	var locked time.Time
-	err := giveway.InTx(ctx, p.pool, way, func(tx pgx.Tx, guard giveway.Guard) (err error) {
+	err := giveway.InTx(ctx, p.pool, p.table, way, func(tx pgx.Tx, guard giveway.Guard) (err error) {
 		if err := p.hold(ctx, tx); err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/giveway"
 	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -74,7 +75,7 @@ func (t *turn) writeBatch(ctx context.Context, s *shard, offered batch, retried 
 	var b batch
 	var next shard
 	transaction := func(write func(context.Context, pgx.Tx, *shard, *batch) error) error {
-		return giveway.InTx(ctx, t.pool, offered.way, func(tx pgx.Tx, guard giveway.Guard) error {
+		return giveway.InTx(ctx, t.pool, t.target.Table, offered.way, func(tx pgx.Tx, guard giveway.Guard) error {
 			b = offered
 			b.guard = guard
 			if err := t.hold(ctx, tx, s); err != nil {
@@ -201,7 +202,7 @@ func (t *turn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *shard, b *batch) e
 		state.Written
 		CreatedAt []int64
 	}
-	did, err := db.One[written](ctx, tx, statement, append(given, t.target.Execution, t.Pass > 1)...)
+	did, err := db.One[written](ctx, teamsql.Writer(tx), statement, append(given, t.target.Execution, t.Pass > 1)...)
 	if err != nil {
 		return err
 	}

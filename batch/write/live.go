@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/giveway"
 	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/ledger/sleep"
@@ -92,7 +93,7 @@ func (w *Writer) followBatch(ctx context.Context, r *Target, chunk []projection.
 ) error {
 	led := slices.Clone(chunk)
 	write := func(steps bool) error {
-		return giveway.InTx(ctx, w.pool, b.way, func(tx pgx.Tx, guard giveway.Guard) error {
+		return giveway.InTx(ctx, w.pool, r.Table, b.way, func(tx pgx.Tx, guard giveway.Guard) error {
 			copy(led, chunk)
 			b.guard = guard
 			return w.follow(ctx, tx, r, led, b, steps)
@@ -179,7 +180,7 @@ func followAtOnce(ctx context.Context, tx pgx.Tx, t *state.Table, final map[stri
 		}
 	}
 	_, given := projection.GivenBy(t, final)
-	wrote, err := db.Collect(ctx, tx, pgx.RowTo[string], t.Follow, given...)
+	wrote, err := db.Collect(ctx, teamsql.Writer(tx), pgx.RowTo[string], t.Follow, given...)
 	if err != nil {
 		return err
 	}

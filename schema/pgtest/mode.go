@@ -3,6 +3,7 @@ package pgtest
 import (
 	"net/url"
 	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -30,6 +31,29 @@ func inMode(t testing.TB, target, owner string) string {
 	}
 	query := u.Query()
 	query.Set("default_query_exec_mode", mode)
+	u.RawQuery = query.Encode()
+	return u.String()
+}
+
+// Pooled returns the URL of a test's database through PgBouncer in transaction mode, which ends with the test. The URL
+// is one from [NewURL] or [Role].
+func Pooled(t testing.TB, target string) string {
+	t.Helper()
+	s, err := shared()
+	if err != nil {
+		t.Fatalf("pgtest: shared server: %v", err)
+	}
+	server, err := url.Parse(s.server.URL("postgres"))
+	if err != nil {
+		t.Fatalf("pgtest: %v", err)
+	}
+	u, err := url.Parse(target)
+	if err != nil {
+		t.Fatalf("pgtest: %v", err)
+	}
+	u.Host = pooler(t, server, filepath.Join(s.server.Dir(), "data"))
+	query := u.Query()
+	query.Set("default_query_exec_mode", "exec")
 	u.RawQuery = query.Encode()
 	return u.String()
 }

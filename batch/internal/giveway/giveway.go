@@ -22,6 +22,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/state"
 )
 
@@ -50,16 +51,30 @@ type Guard func(t *state.Table, keys []string) (busy []string, err error)
 // errCancelled ends a transaction whose watch has seen it wait.
 var errCancelled = errors.New("the transaction gave way to a lock")
 
-// InTx runs a transaction that gives way: once it has called its guard, a lock ends it with an error that [Met] knows.
-func InTx(ctx context.Context, pool *pgxpool.Pool, way Way, write func(pgx.Tx, Guard) error) error {
-	return db.InTx(ctx, pool, func(tx pgx.Tx) error {
-		g := guarded{pool: pool, tx: tx, way: way}
-		err := write(tx, func(t *state.Table, keys []string) ([]string, error) { return g.guard(ctx, t, keys) })
+// InTx runs a transaction that writes a table, and gives way: once it has called its guard, a lock ends it with an
+// error that [Met] knows. Its statements that write the table go through [teamsql.Writer].
+func InTx(ctx context.Context, pool *pgxpool.Pool, table *state.Table, way Way, write func(pgx.Tx, Guard) error) error {
+	session, err := teamsql.SessionOf(ctx, pool)
+	if err != nil {
+		return err
+	}
+	var reachesTrigger bool
+	if err := pool.QueryRow(ctx, triggersSQL, table.Tables()).Scan(&reachesTrigger); err != nil {
+		return err
+	}
+	var beginner db.Beginner = pool
+	if reachesTrigger && session.IsStrict() {
+		beginner = strictBeginner{pool: pool, isolation: session.Isolation}
+	}
+	return db.InTx(ctx, beginner, func(tx pgx.Tx) error {
+		g := guarded{pool: pool, tx: tx, way: way, reachesTrigger: reachesTrigger}
+		guard := func(t *state.Table, keys []string) ([]string, error) { return g.guard(ctx, t, keys) }
+		err := write(session.ForWriting(tx), guard)
 		if g.watch == nil {
 			return err
 		}
 		if err == nil { // deferred triggers would otherwise run in the commit, which must not be cancelled
-			_, err = tx.Exec(ctx, `set constraints all immediate`)
+			_, err = tx.Exec(ctx, session.EnterSQL()+"; set constraints all immediate; "+session.LeaveSQL())
 		}
 		return cmp.Or(g.watch.stop(), err)
 	})
@@ -67,20 +82,16 @@ func InTx(ctx context.Context, pool *pgxpool.Pool, way Way, write func(pgx.Tx, G
 
 // guarded is a transaction of [InTx].
 type guarded struct {
-	pool  *pgxpool.Pool
-	tx    pgx.Tx
-	way   Way
-	watch *watch // nil: lock_timeout limits its waits
+	pool           *pgxpool.Pool
+	tx             pgx.Tx
+	way            Way
+	reachesTrigger bool
+	watch          *watch // nil: lock_timeout limits its waits
 }
 
 func (g *guarded) guard(ctx context.Context, t *state.Table, keys []string) (busy []string, err error) {
 	if g.way == yield {
 		return keys, nil
-	}
-	var pid int32
-	var reachesTrigger bool
-	if err := g.tx.QueryRow(ctx, triggersSQL, t.Tables()).Scan(&pid, &reachesTrigger); err != nil {
-		return nil, err
 	}
 	if g.way == Claim && len(keys) == 1 {
 		if err := g.limitWait(ctx, firstRowWait); err != nil {
@@ -91,7 +102,11 @@ func (g *guarded) guard(ctx context.Context, t *state.Table, keys []string) (bus
 		}
 	}
 	limit := indirectWait
-	if reachesTrigger {
+	if g.reachesTrigger {
+		var pid int32 // A pooler tells the client another one.
+		if err := g.tx.QueryRow(ctx, `select pg_backend_pid()`).Scan(&pid); err != nil {
+			return nil, err
+		}
 		limit, g.watch = 0, startWatch(ctx, g.pool, g.tx, pid, indirectWait)
 	}
 	if err := g.limitWait(ctx, limit); err != nil || g.way == Hope {
@@ -105,14 +120,14 @@ func (g *guarded) limitWait(ctx context.Context, most time.Duration) error {
 	return err
 }
 
-// Met reports whether a statement failed because it met a lock of another transaction. A trigger that raises the
-// same code has its own reasons, which must not be hidden behind a busy row.
+// Met reports whether a statement failed because it met a lock of another transaction, or lost a conflict with one. A
+// trigger that raises the code of a lock has its own reasons, which must not be hidden behind a busy row.
 func Met(err error) bool {
 	var pg *pgconn.PgError
 	if !errors.As(err, &pg) {
 		return errors.Is(err, errCancelled)
 	}
-	return pg.Code == pgerrcode.LockNotAvailable && pg.Routine != "exec_stmt_raise"
+	return teamsql.IsConflict(err) || pg.Code == pgerrcode.LockNotAvailable && pg.Routine != "exec_stmt_raise"
 }
 
 // Write writes the first n items of a batch with [InTx].

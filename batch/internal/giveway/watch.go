@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
@@ -15,7 +16,7 @@ import (
 // another does.
 
 // triggersSQL follows the tables $1 to their partitions, and to the tables that their foreign keys' actions write.
-// A check that calls a function of the team counts as a trigger.
+// A check or a default that calls a function of the team counts as a trigger.
 const triggersSQL = `
 	with recursive reached(relation) as (
 		select unnest($1::text[]::regclass[])::oid
@@ -26,11 +27,16 @@ const triggersSQL = `
 			select tgconstrrelid from pg_trigger join pg_constraint k on k.oid = tgconstraint
 			where tgrelid = reached.relation and k.confrelid = tgrelid
 				and array[k.confdeltype, k.confupdtype]::text[] && '{c,n,d}') next(relation))
-	select pg_backend_pid(), exists (select from reached join pg_trigger on tgrelid = relation where not tgisinternal)
+	select exists (select from reached join pg_trigger on tgrelid = relation where not tgisinternal)
 		or exists (select from reached join pg_constraint k on k.conrelid = relation and k.contype = 'c'
+			join pg_depend d on d.classid = k.tableoid and d.objid = k.oid and d.refclassid = 'pg_proc'::regclass)
+		or exists (select from reached join pg_attrdef k on k.adrelid = relation
 			join pg_depend d on d.classid = k.tableoid and d.objid = k.oid and d.refclassid = 'pg_proc'::regclass)`
 
 const blockedSQL = `select cardinality(pg_blocking_pids($1)) > 0`
+
+// cancelSQL spares a process that no longer waits: its transaction gives way all the same when its statement ends.
+const cancelSQL = `select pg_cancel_backend($1) where cardinality(pg_blocking_pids($1)) > 0`
 
 // blindFor is how long a look may take, for instance for want of a connection. A transaction that cannot be watched
 // gives way too, before anybody's deadlock_timeout of a second is over.
@@ -66,11 +72,32 @@ func startWatch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32, p
 	go func() {
 		err := w.awaitLock(ctx, pool, pid, patience)
 		for over := err == nil; !over; over = w.isOverIn(indirectWait) {
-			_ = session.CancelRequest(ctx) // it is repeated, since it may be lost, or fall between two statements
+			w.cancel(ctx, pool, session, pid) // it is repeated, since it may be lost, or fall between two statements
 		}
 		w.ended <- err
 	}()
 	return w
+}
+
+// cancel ends the statement of the watched transaction. Some proxies drop the protocol's request for that, so another
+// connection asks the server. The request is only for the case that there is no such connection, or no such right.
+//
+// The watch ends only after this call, and the transaction after the watch. So no later statement of the process is hit.
+func (w *watch) cancel(ctx context.Context, pool *pgxpool.Pool, session *pgconn.PgConn, pid int32) {
+	asking, stopAsking := context.WithTimeout(ctx, indirectWait)
+	defer stopAsking()
+	conn, err := pool.Acquire(asking)
+	if err == nil {
+		waiting, stopWaiting := context.WithTimeout(ctx, blindFor/2)
+		defer stopWaiting()
+		_, err = conn.Exec(waiting, cancelSQL, pid)
+		conn.Release()
+	}
+	if err != nil {
+		requesting, stopRequesting := context.WithTimeout(ctx, blindFor)
+		defer stopRequesting()
+		_ = session.CancelRequest(requesting)
+	}
 }
 
 // awaitLock returns why the transaction must give way; nil if the watch is stopped first.

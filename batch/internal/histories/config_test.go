@@ -45,6 +45,7 @@ type config struct {
 	marks                        bool // the application may mark a row as deleted
 	tenants                      bool // the key has two columns, unless the state has child rows
 	longPast                     bool // each key has many earlier events of another type
+	strict                       bool // the database is serializable by default, in another time zone
 
 	policy     int // index of policies
 	partitions int // beyond the first
@@ -92,7 +93,7 @@ func (c *config) switches() map[string]*bool {
 		"retractions": &c.retractions, "fold": &c.fold, "four-eyes": &c.fourEyes, "live": &c.live,
 		"stateless": &c.stateless, "put-off": &c.putOff, "lines": &c.lines, "ages": &c.ages,
 		"query": &c.query, "statement": &c.statement, "marks": &c.marks, "tenants": &c.tenants,
-		"long-past": &c.longPast,
+		"long-past": &c.longPast, "strict": &c.strict,
 	}
 	for i, kind := range kinds {
 		r := &c.rules[i]

@@ -18,6 +18,7 @@ var features = []string{
 	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "erasure", "restore", "day", "emergency stop",
 	"accepted change", "put off", "closed provider", "child rows", "busy row", "throttle", "edited row",
 	"lagging consumer", "desk", "left out", "too old", "query", "statement", "marked row", "two key columns",
+	"strict isolation",
 }
 
 // exclusive are the pairs that no configuration has: two policies on failure, and two consumers. An erasure would end
@@ -76,6 +77,8 @@ func (w *world) meetRequest(r *request, k knowledge) {
 		"put off":    w.putsOff(r.name),
 		"query":      sqlhandler.Of(w.handler()) != nil,
 		"statement":  w.statement,
+
+		"strict isolation": w.strict && (w.statement || w.hasTwoKeyColumns()),
 	} {
 		if met {
 			w.meet(feature)

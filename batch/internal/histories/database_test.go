@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -96,9 +97,10 @@ func prepare(t *testing.T) map[string]string {
 
 // site is a database that one worker uses for one history after the other.
 type site struct {
-	ctx    context.Context
-	pools  map[string]*pgxpool.Pool
-	played int
+	ctx      context.Context
+	pools    map[string]*pgxpool.Pool
+	played   int
+	isStrict bool
 
 	queries map[string]*sqlhandler.Query // by their texts
 
@@ -153,6 +155,21 @@ func (s *site) reset(hasTwoKeyColumns bool) {
 	if s.played%50 == 0 { // the tests' server has no autovacuum
 		s.exec(`vacuum (truncate false, index_cleanup on)`)
 	}
+}
+
+// setDefaults gives the database the settings under which statements and triggers run.
+func (s *site) setDefaults(strict bool) {
+	if strict == s.isStrict {
+		return
+	}
+	s.isStrict = strict
+	alter := "alter database " + column[string](s, `select current_database()::text`)[0]
+	s.exec(alter + " reset all")
+	if strict {
+		s.exec(alter + " set default_transaction_isolation = 'serializable'")
+		s.exec(alter + " set timezone = 'America/Sao_Paulo'")
+	}
+	time.Sleep(2 * time.Minute) // On the test's clock, until each pool has to read them again.
 }
 
 func (s *site) exec(sql string, args ...any) { must(s.pools["owner"].Exec(s.ctx, sql, args...)) }

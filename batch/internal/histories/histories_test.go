@@ -115,6 +115,7 @@ func (s *site) play(h history) (w *world) {
 		}
 	}()
 	s.reset(h.config.hasTwoKeyColumns())
+	s.setDefaults(h.config.strict)
 	w.say("%s", h.config)
 	if w.fourEyes {
 		check(roles.SetRule(s.ctx, s.pools["owner"], "aplicar", true, ""))

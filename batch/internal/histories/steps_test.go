@@ -105,6 +105,7 @@ var histories = rapid.Custom(func(t *rapid.T) history {
 	h.config.query, h.config.statement = chance(t, 60), h.config.policy == 0 && chance(t, 50)
 	h.config.marks, h.config.tenants = chance(t, 50), chance(t, 50)
 	h.config.longPast = chance(t, 50)
+	h.config.strict = chance(t, 40)
 	return h
 })
 

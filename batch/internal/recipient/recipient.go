@@ -14,8 +14,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -33,10 +35,8 @@ func Parse(text string) (Query, error) {
 	if !teamsql.IsSelect(text) || teamsql.HasNumbered(text) {
 		return Query{}, errNoSelect
 	}
-	text = teamsql.Trim(text)
-	uses, err := teamsql.Uses(text)
 	var q Query
-	sql := teamsql.Number(text, uses, func(use teamsql.Use) int {
+	sql := teamsql.Number(teamsql.Trim(text), func(use teamsql.Use) int {
 		if !slices.Contains(q.names, use.Name) {
 			q.names = append(q.names, use.Name)
 		}
@@ -44,15 +44,17 @@ func Parse(text string) (Query, error) {
 	})
 	// A subquery can neither be nor contain a statement that writes.
 	q.sql = "select to_jsonb(r.*)::text from (" + sql + "\n) r limit 2"
-	return q, err
+	return q, nil
 }
 
 // Check runs the query with null parameters. It refuses one that is invalid, writes, or reads what the role may not.
 func (q Query) Check(ctx context.Context, pool *pgxpool.Pool) error {
-	_, err := q.run(ctx, pool, make([]any, len(q.names)))
+	_, err := q.run(ctx, pool, make([]gjson.Result, len(q.names)))
 	switch {
 	case err == nil, teamsql.AboutValues(err):
 		return nil
+	case teamsql.HidesRows(err):
+		return message.NewError(teamsql.LacksRight(err))
 	case teamsql.Reply(err).Code == pgerrcode.UndefinedTable, teamsql.Reply(err).Code == pgerrcode.UndefinedColumn,
 		teamsql.Reply(err).Code == pgerrcode.InsufficientPrivilege:
 		return bilingual.Errorf("%s; correct the query, or grant select to this role",
@@ -73,23 +75,26 @@ func (q Query) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, err
 func (q Query) Row(ctx context.Context, pool *pgxpool.Pool, event string, contents ...json.RawMessage) (
 	row json.RawMessage, why message.Message, err error,
 ) {
-	args, shown := make([]any, len(q.names)), make([]string, len(q.names))
+	args, shown := make([]gjson.Result, len(q.names)), make([]string, len(q.names))
 	for i, name := range q.names {
-		value, found := event, true
+		var value gjson.Result
 		switch name {
 		case teamsql.EventID:
+			value = teamsql.StringValue(event)
 		case teamsql.EventKey:
-			err = pool.QueryRow(ctx, eventKeySQL, event).Scan(&value)
-			if found = err == nil; !found && !errors.Is(err, pgx.ErrNoRows) {
+			var key string
+			if err := pool.QueryRow(ctx, eventKeySQL, event).Scan(&key); err == nil {
+				value = teamsql.StringValue(key)
+			} else if !errors.Is(err, pgx.ErrNoRows) {
 				return nil, why, err
 			}
 		default:
-			value, found = member(name, contents)
+			value = member(name, contents)
 		}
-		if !found {
+		if value.Type == gjson.Null {
 			return nil, message.BadRecipient(message.Absent("@" + name)), nil
 		}
-		args[i], shown[i] = value, fmt.Sprintf("@%s = %.80q", name, value)
+		args[i], shown[i] = value, fmt.Sprintf("@%s = %.80q", name, teamsql.Text(value))
 	}
 	switch rows, err := q.run(ctx, pool, args); {
 	case teamsql.AboutSQL(err), teamsql.AboutValues(err):
@@ -107,14 +112,14 @@ func (q Query) Row(ctx context.Context, pool *pgxpool.Pool, event string, conten
 
 const eventKeySQL = `select pedido_id from evento_arquivado where id = $1`
 
-// member returns a value as text, which the database reads as the type that the query needs.
-func member(name string, contents []json.RawMessage) (value string, found bool) {
+// member returns a value from the first content that has it; null if none does.
+func member(name string, contents []json.RawMessage) gjson.Result {
 	for _, content := range contents {
-		if v := gjson.GetBytes(content, name); v.Type != gjson.Null {
-			return teamsql.Text(v), true
+		if value := gjson.GetBytes(content, name); value.Type != gjson.Null {
+			return value
 		}
 	}
-	return "", false
+	return gjson.Result{}
 }
 
 // readOnlySQL stops functions that write, until the end of the transaction. Behind a pooler that has the role's
@@ -123,10 +128,29 @@ const readOnlySQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
 		set_config('statement_timeout', coalesce(nullif(current_setting('statement_timeout'), '0'), '30s'), true)`
 
-func (q Query) run(ctx context.Context, pool *pgxpool.Pool, args []any) (found []string, err error) {
-	limits, query := teamsql.SQL{Text: readOnlySQL}, teamsql.SQL{Text: q.sql, Args: args}
-	err = teamsql.Read(ctx, pool, limits, query, func(rows pgx.Rows) (err error) {
-		found, err = pgx.CollectRows(rows, pgx.RowTo[string])
+func (q Query) run(ctx context.Context, pool *pgxpool.Pool, values []gjson.Result) (found []string, err error) {
+	err = teamsql.Read(ctx, pool, teamsql.SQL{Text: readOnlySQL}, func(session *teamsql.Session, conn *pgx.Conn) error {
+		types, err := session.ParameterTypes(ctx, conn.PgConn(), q.sql)
+		if err != nil {
+			return err
+		}
+		binder := teamsql.Binder{Session: session, Conn: conn.PgConn()}
+		texts, err := binder.Texts(ctx, types, values)
+		if err != nil {
+			return err
+		}
+		var args []any
+		if schema.BehindPooler(pool) { // The simple protocol would write the values into the SQL.
+			args = append(args, pgx.QueryExecModeExec)
+		}
+		for _, text := range texts {
+			if text == nil {
+				args = append(args, nil)
+			} else {
+				args = append(args, string(text))
+			}
+		}
+		found, err = db.Collect(ctx, conn, pgx.RowTo[string], q.sql, args...)
 		return err
 	})
 	return found, err

@@ -3,8 +3,10 @@ package sqlhandler
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -21,7 +23,7 @@ const (
 
 	// givenEvents are those of the caller, which need not be archived. Its parameters are those of [givenArgs].
 	givenEvents = `
-		select position, id, type, key, version, time, payload::jsonb, metadata::jsonb
+		select position, id, type, key, version, time, nullif(payload, '')::jsonb, nullif(metadata, '')::jsonb
 		from unnest($1::bigint[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::timestamptz[],
 				$7::text[], $8::text[])
 			as given(position, id, type, key, version, time, payload, metadata)`
@@ -32,6 +34,12 @@ const (
 			null::jsonb, null::jsonb
 		offset 0`
 )
+
+// inArchive makes a form of reprise_events read Reprise's archive, wherever the role's search_path leads.
+func inArchive(session *teamsql.Session, events string) string {
+	const archive = "evento_arquivado"
+	return strings.Replace(events, archive, session.OwnTable(archive), 1)
+}
 
 // rowsOfQuery is the name of the team's query in what [Query.over] selects.
 const rowsOfQuery = "reprise_effects"
@@ -49,16 +57,12 @@ func givenArgs(events []replay.Event) []any {
 	n := len(events)
 	positions, versions, times := make([]int64, n), make([]int64, n), make([]time.Time, n)
 	ids, types, keys := make([]string, n), make([]string, n), make([]string, n)
-	payloads, metadata := make([]*string, n), make([]*string, n)
+	// An empty text stands for null, which an array cannot hold if the role has array_nulls off.
+	payloads, metadata := make([]string, n), make([]string, n)
 	for i, e := range events {
 		positions[i], versions[i], times[i] = e.Position, e.Version, e.OccurredAt
 		ids[i], types[i], keys[i] = e.ID, e.Type, e.OrderID
-		if e.Payload != nil {
-			payloads[i] = new(string(e.Payload))
-		}
-		if e.Metadata != nil {
-			metadata[i] = new(string(e.Metadata))
-		}
+		payloads[i], metadata[i] = string(e.Payload), string(e.Metadata)
 	}
 	return []any{positions, ids, types, keys, versions, times, payloads, metadata}
 }

@@ -32,15 +32,14 @@ const (
 const readOnlySQL = `
 	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
 		set_config('statement_timeout', $1, true), set_config('lock_timeout', $2, true),
-		set_config('TimeZone', $3, true),
 		set_config('random_page_cost', '1.1', true), set_config('cpu_tuple_cost', '0.05', true),
 		set_config('max_parallel_workers_per_gather', '0', true)`
 
-// limits returns the time for a run, that for a lock, and the time zone. A lock gets less time, so that a table under
+// limits returns the time for a run, and that for a lock. A lock gets less time, so that a table under
 // migration makes the query wait for another try, and does not make it look slow.
-func (q *Query) limits(zone string) []any {
+func (q *Query) limits() []any {
 	millis := max(q.timeout.Milliseconds(), 2)
-	return []any{strconv.FormatInt(millis, 10), strconv.FormatInt(millis/2, 10), zone}
+	return []any{strconv.FormatInt(millis, 10), strconv.FormatInt(millis/2, 10)}
 }
 
 // Project returns the result of each event. Its error is an [ErrFaulty], or temporary.
@@ -113,7 +112,7 @@ func (r runner) run(ctx context.Context, events []replay.Event, results []replay
 	}
 	batch := r.batchOnly(ctx, events)
 	if r.alone {
-		if err := r.send(ctx, r.over(batch.sql, columns), batch.args, found.read); err != nil {
+		if err := r.send(ctx, batch.sql, columns, batch.args, found); err != nil {
 			return err
 		}
 	} else if err := r.runOverArchive(ctx, events, columns, found); err != nil {
@@ -134,22 +133,36 @@ func (r runner) runOverArchive(ctx context.Context, events []replay.Event, colum
 	}
 	all, batch := r.wholeArchive(ctx, events), r.batchOnly(ctx, events)
 	ofBatch := fmt.Sprintf("%s where event_id::text = any($%d::text[])", columns, len(all.args)+1)
-	if err := r.send(ctx, r.over(all.sql, ofBatch), append(all.args, ids), found.read); err != nil {
+	if err := r.send(ctx, all.sql, ofBatch, append(all.args, ids), found); err != nil {
 		return err
 	}
 	ofOthers := fmt.Sprintf("%s where event_id::text = any($%d::text[]) is not true", columns, len(batch.args)+1)
-	err := r.send(ctx, r.over(batch.sql, ofOthers), append(batch.args, ids), found.read)
+	err := r.send(ctx, batch.sql, ofOthers, append(batch.args, ids), found)
 	if teamsql.AboutValues(err) {
 		return nil // the query is not written for a part of the events
 	}
 	return err
 }
 
-// send runs SQL in a transaction that only reads. It is planned each time, because the best plan depends on the events.
-func (r runner) send(ctx context.Context, sql string, args []any, read func(pgx.Rows) error) error {
+// send runs the query over some events, in a transaction that only reads. It is planned each time, because the best
+// plan depends on the events.
+func (r runner) send(ctx context.Context, events, selected string, args []any, found *collector) error {
 	args = append([]any{pgx.QueryExecModeExec}, args...)
-	limits := teamsql.SQL{Text: readOnlySQL, Args: r.limits(r.zone)}
-	return teamsql.Read(ctx, r.pool, limits, teamsql.SQL{Text: sql, Args: args}, read)
+	limits := teamsql.SQL{Text: readOnlySQL, Args: r.limits()}
+	return teamsql.Read(ctx, r.pool, limits, func(session *teamsql.Session, conn *pgx.Conn) error {
+		rows, err := conn.Query(ctx, r.over(inArchive(session, events), selected), args...)
+		if err != nil {
+			return err
+		}
+		defer rows.Close()
+		bytesBefore := found.bytes
+		err = found.read(rows)
+		if teamsql.IsConflict(err) && found.bytes > bytesBefore {
+			// Its first rows are among the results, so the caller has to start again.
+			return errors.New(teamsql.Reply(err).Message)
+		}
+		return err
+	})
 }
 
 const unknownSQL = `

@@ -87,7 +87,7 @@ func blame(err error) error {
 	case said.Code == pgerrcode.ReadOnlySQLTransaction, said.Routine == "analyzeCTE" && teamsql.AboutSQL(err):
 		return faulty(message.About(message.QueryMustRead(), message.Text(said.Message)))
 	case said.Code == pgerrcode.InsufficientPrivilege:
-		return faulty(message.SQLLacksRight(said.Message))
+		return faulty(teamsql.LacksRight(err))
 	case teamsql.AboutSQL(err), teamsql.AboutValues(err):
 		return faulty(message.QueryFails(said.Message))
 	}

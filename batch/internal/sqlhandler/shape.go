@@ -14,12 +14,10 @@ import (
 
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/schema"
 )
 
 // shape is what the database says about a query.
 type shape struct {
-	zone    string // in which it runs
 	hasPart bool
 	alone   bool // the rows of an event depend on no other event
 }
@@ -47,14 +45,10 @@ func (q *Query) shapeOn(ctx context.Context, pool *pgxpool.Pool) (*shape, error)
 
 // describe checks the query and its columns. It needs no archive.
 func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error) {
-	zone, err := schema.ApplicationZone(ctx, pool)
-	if err != nil {
-		return nil, err
-	}
 	var columns []pgconn.FieldDescription
 	all := q.over(noEvents, "select * from "+rowsOfQuery)
-	err = teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, readOnlySQL, q.limits(zone)...); err != nil {
+	err := teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, readOnlySQL, append([]any{pgx.QueryExecModeExec}, q.limits()...)...); err != nil {
 			return err
 		}
 		described, err := teamsql.Describe(ctx, tx, all)
@@ -81,27 +75,45 @@ func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error
 	if sorted != "content event_id kind" && sorted != "content event_id kind part" {
 		return nil, faulty(message.QueryColumns(names))
 	}
-	return &shape{zone: zone, hasPart: slices.Contains(names, "part")}, nil
+	return &shape{hasPart: slices.Contains(names, "part")}, nil
 }
 
 // probedID stands for the id of an event. The planner must not know its value, or it would drop the scans of a query
 // that returns another constant.
 const probedID = "current_setting('server_encoding'::text)"
 
-var (
-	// pinned matches a condition that leaves a scan of the archive only the probed event.
-	pinned = regexp.MustCompile(`\(\(?` + archiveAlias + `\w*\.id(\)::text)? = ` + regexp.QuoteMeta(probedID) + `\)`)
-	// withQuery matches the start of a "with" query. The planner moves no condition into one that is used twice.
-	withQuery = regexp.MustCompile(`(?i)\bas\s*(?:materialized\s*)?\(((?:\s|\(|--[^\n]*\n)*(?:select|with)\b)`)
-)
+// pinned matches a condition that leaves a scan of the archive only the probed event.
+var pinned = regexp.MustCompile(`\(\(?` + archiveAlias + `\w*\.id(\)::text)? = ` + regexp.QuoteMeta(probedID) + `\)`)
+
+// withoutMaterializing lets the planner merge each "with" query. It moves no condition into one that is used twice.
+func withoutMaterializing(sql string) string {
+	all := teamsql.Lex(sql)
+	for i, token := range slices.Backward(all) {
+		if !token.Is("as") {
+			continue
+		}
+		opening := i + 1
+		if all.At(opening).Is("materialized") {
+			opening++
+		}
+		first := opening
+		for all.At(first).Is("(") {
+			first++
+		}
+		if first > opening && all.At(first).Is("select", "with") {
+			sql = sql[:token.End()] + " not materialized " + sql[all[opening].Start:]
+		}
+	}
+	return sql
+}
 
 // takesEventsAlone plans the query for the rows of one event. The planner moves that condition down to a scan of the
 // archive only where that cannot change the result. If it reaches every scan, no other event matters. In doubt the
 // answer is no, which is slower and always right.
 func (q *Query) takesEventsAlone(ctx context.Context, pool *pgxpool.Pool) (alone bool, err error) {
 	probe := func(sql string) error {
-		return teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
-			plan, err := teamsql.Explain(ctx, tx, wrap(sql, archivedOfTypes+"is not null",
+		return teamsql.Rehearse(ctx, pool, func(session *teamsql.Session, tx pgx.Tx) error {
+			plan, err := teamsql.Explain(ctx, tx, wrap(sql, inArchive(session, archivedOfTypes)+"is not null",
 				"select * from "+rowsOfQuery+" where event_id::text = "+probedID))
 			alone = true
 			for step := range plan.All() {
@@ -112,8 +124,8 @@ func (q *Query) takesEventsAlone(ctx context.Context, pool *pgxpool.Pool) (alone
 			return err
 		})
 	}
-	if err = probe(withQuery.ReplaceAllString(q.sql, "as not materialized ($1")); teamsql.AboutSQL(err) {
-		err = probe(q.sql) // the pattern has matched something else
+	if err = probe(withoutMaterializing(q.sql)); teamsql.AboutSQL(err) {
+		err = probe(q.sql) // one of those was no "with" query
 	}
 	return alone, err
 }

@@ -40,7 +40,7 @@ const nameSQL = `select format('%I.%I', $1::text, $2::text)`
 
 // Writes returns what the statement itself changes. What its functions and triggers do, no plan shows.
 func (s *Statement) Writes(ctx context.Context, pool *pgxpool.Pool) (writes []Write, err error) {
-	err = teamsql.Rehearse(ctx, pool, func(tx pgx.Tx) error {
+	err = teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) error {
 		plan, err := teamsql.Explain(ctx, tx, s.sql)
 		if err != nil {
 			return err
@@ -48,7 +48,8 @@ func (s *Statement) Writes(ctx context.Context, pool *pgxpool.Pool) (writes []Wr
 		for step := range plan.All() {
 			for _, privilege := range s.privilegesOf(step) {
 				w := Write{Privilege: privilege}
-				if err := tx.QueryRow(ctx, nameSQL, step.Schema, step.Relation).Scan(&w.Table); err != nil {
+				row := tx.QueryRow(ctx, nameSQL, pgx.QueryExecModeExec, step.Schema, step.Relation)
+				if err := row.Scan(&w.Table); err != nil {
 					return err
 				}
 				writes = append(writes, w)
@@ -70,8 +71,11 @@ func (s *Statement) privilegesOf(step teamsql.Step) []string {
 		return []string{"insert", "update"}
 	case operation == "merge": // its plan does not list its actions
 		var actions []string
-		for _, found := range mergeAction.FindAllStringSubmatch(s.sql, -1) {
-			actions = append(actions, strings.ToLower(found[1]))
+		all := teamsql.Lex(s.sql)
+		for i, token := range all {
+			if token.Is("insert", "update", "delete") && all.At(i-1).Is("then") {
+				actions = append(actions, token.Name())
+			}
 		}
 		return actions
 	default:
@@ -94,7 +98,7 @@ func explained(err error) error {
 	}
 	switch said := teamsql.Reply(err); said.Code {
 	case pgerrcode.InsufficientPrivilege:
-		return message.Refuse(message.SQLLacksRight(said.Message), errLacksRight)
+		return message.Refuse(teamsql.LacksRight(err), errLacksRight)
 	case pgerrcode.IndeterminateDatatype, pgerrcode.AmbiguousFunction, pgerrcode.DatatypeMismatch:
 		return message.Refuse(message.NeedsCast(said.Message), ErrFaulty)
 	default:

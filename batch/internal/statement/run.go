@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -20,7 +19,6 @@ import (
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
-	"reprise.dev/reprise/schema"
 )
 
 // Causes of a [ledger.NotSent] that tell whose failure it is.
@@ -37,24 +35,25 @@ type Result struct {
 }
 
 // prepareSQL gives the team's SQL the planner's usual choice, and its own time limit. No lock_timeout is set, because a
-// trigger could catch its error: see [giveway.Watch]. $2 are the events whose keys are needed, $3 is the time zone.
+// trigger could catch its error: see [giveway.Watch]. $2 are the events whose keys are needed.
 const prepareSQL = `
 	select pg_backend_pid(), set_config('plan_cache_mode', 'auto', true), set_config('lock_timeout', '0', true),
-		set_config('statement_timeout', $1, true), set_config('TimeZone', $3, true),
+		set_config('statement_timeout', $1, true),
 		(select jsonb_object_agg(id, pedido_id) from unnest($2::text[]) wanted(id),
 			lateral (select pedido_id from evento_arquivado e where e.id = wanted.id offset 0) event)::text`
 
 // Run is a [ledger.Write], but for the form of its results. The pool lends the connection that looks out for locks.
+// The transaction is one as [Statement.Transactions] has described it.
 func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, attempts []ledger.Attempt,
 	timeout time.Duration,
 ) (results []Result, err error) {
-	pid, eventKeys, err := s.prepare(ctx, pool, tx, attempts, timeout)
+	pid, eventKeys, err := s.prepare(ctx, tx, attempts, timeout)
 	if err != nil {
 		return nil, err
 	}
-	values := make([][][]byte, len(attempts))
+	values := make([][]gjson.Result, len(attempts))
 	for i, a := range attempts {
-		if values[i], err = s.texts(a, eventKeys); err != nil {
+		if values[i], err = s.valuesOf(a, eventKeys); err != nil {
 			return nil, ledger.NotSent(message.Refuse(message.Of(err), ErrOfEffect))
 		}
 	}
@@ -72,16 +71,9 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 }
 
 // prepare sets the transaction up for the team's SQL. It returns its process, and the keys of events by their ids.
-func (s *Statement) prepare(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, attempts []ledger.Attempt,
-	timeout time.Duration,
-) (pid int32, eventKeys map[string]string, err error) {
-	if s.zone.Load() == nil {
-		zone, err := schema.ApplicationZone(ctx, pool)
-		if err != nil {
-			return 0, nil, err
-		}
-		s.zone.Store(&zone)
-	}
+func (s *Statement) prepare(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, timeout time.Duration) (
+	pid int32, eventKeys map[string]string, err error,
+) {
 	events := []string{}
 	if slices.ContainsFunc(s.parameters, func(p parameter) bool { return p.name == teamsql.EventKey }) {
 		for _, a := range attempts {
@@ -90,19 +82,17 @@ func (s *Statement) prepare(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, 
 		}
 	}
 	var keys []byte
-	var batch pgx.Batch
-	batch.Queue(prepareSQL, strconv.FormatInt(timeout.Milliseconds(), 10), events, *s.zone.Load()).
-		QueryRow(func(row pgx.Row) error { return row.Scan(&pid, nil, nil, nil, nil, &keys) })
-	batch.Queue(schema.ApplicationNamesSQL)
-	if err = tx.SendBatch(ctx, &batch).Close(); err == nil && keys != nil {
+	err = tx.QueryRow(ctx, prepareSQL, strconv.FormatInt(timeout.Milliseconds(), 10), events).
+		Scan(&pid, nil, nil, nil, &keys)
+	if err == nil && keys != nil {
 		err = json.Unmarshal(keys, &eventKeys)
 	}
 	return pid, eventKeys, err
 }
 
-// texts returns the values of $1, $2, … for an effect; nil is null.
-func (s *Statement) texts(a ledger.Attempt, eventKeys map[string]string) ([][]byte, error) {
-	texts := make([][]byte, len(s.parameters))
+// valuesOf returns the values of $1, $2, … for an effect.
+func (s *Statement) valuesOf(a ledger.Attempt, eventKeys map[string]string) (values []gjson.Result, err error) {
+	values = make([]gjson.Result, len(s.parameters))
 	for i, p := range s.parameters {
 		if p.name == teamsql.EventKey {
 			event, _, _ := ledger.SplitKey(a.Key)
@@ -110,39 +100,84 @@ func (s *Statement) texts(a ledger.Attempt, eventKeys map[string]string) ([][]by
 			if !archived {
 				return nil, message.NewError(message.LacksMember("@" + p.name))
 			}
-			texts[i] = []byte(key)
-		} else if value, err := p.valueIn(a); err != nil {
+			values[i] = teamsql.StringValue(key)
+		} else if values[i], err = p.valueIn(a); err != nil {
 			return nil, err
-		} else if value.Type != gjson.Null {
-			texts[i] = []byte(teamsql.Text(value))
 		}
 	}
-	return texts, nil
+	return values, nil
 }
 
-// execute runs the statement for each effect, in one round trip. It is parsed anew for each transaction, which also
-// works behind a pooler, and after a column has changed its type.
-func (s *Statement) execute(ctx context.Context, session *pgconn.PgConn, values [][][]byte) ([]Result, error) {
-	if _, err := session.Prepare(ctx, "", s.sql, nil); err != nil {
+// execute runs the statement for each effect under the role's settings, and then takes those back. The statement is
+// parsed anew for each transaction, which also works behind a pooler, and after a column has changed its type.
+func (s *Statement) execute(ctx context.Context, conn *pgconn.PgConn, values [][]gjson.Result) ([]Result, error) {
+	session := s.environment.session.Load()
+	types, mayRoute, err := s.enter(ctx, conn, session)
+	if err != nil {
 		return nil, err
 	}
+	binder := teamsql.Binder{Session: session, Conn: conn}
+	texts := make([][][]byte, len(values))
+	for i := range values {
+		if texts[i], err = binder.Texts(ctx, types, values[i]); err != nil {
+			return nil, err
+		}
+	}
+	var results []Result
 	var batch pgconn.Batch
-	for _, texts := range values {
-		batch.ExecPrepared("", texts, nil, nil)
+	if mayRoute {
+		results, err = s.executeRouted(ctx, conn, texts)
+	} else {
+		if binder.HasAsked {
+			_, err = conn.Prepare(ctx, "", s.sql, types)
+		}
+		for _, one := range texts {
+			batch.ExecPrepared("", one, nil, nil)
+		}
+	}
+	if err != nil {
+		return nil, err
 	}
 	// A deferred constraint or trigger would otherwise fail the commit, where nobody can tell whose fault it is.
 	batch.ExecParams(`set constraints all immediate`, nil, nil, nil, nil)
-	batch.ExecParams(schema.OwnNamesSQL+`, set_config('TimeZone', 'UTC', true)`, nil, nil, nil, nil)
-	replies := session.ExecBatch(ctx, &batch)
-	var results []Result
+	batch.ExecParams(session.LeaveSQL(), nil, nil, nil, nil)
+	replies := conn.ExecBatch(ctx, &batch)
 	for len(results) < len(values) && replies.NextResult() {
 		results = append(results, resultOf(replies.ResultReader()))
 	}
-	err := replies.Close()
+	err = replies.Close()
 	if err == nil && len(results) < len(values) {
 		err = fmt.Errorf("%d results for %d statements", len(results), len(values))
 	}
 	return results, err
+}
+
+// enter switches to the role's settings, and parses the statement as the unnamed one, in one round trip.
+func (s *Statement) enter(ctx context.Context, conn *pgconn.PgConn, session *teamsql.Session) (
+	types []uint32, mayRoute bool, err error,
+) {
+	pipeline := conn.StartPipeline(ctx)
+	pipeline.SendQueryParams(session.EnterSQL(), nil, nil, nil, nil)
+	if s.insertsInto != "" {
+		pipeline.SendQueryParams(mayRouteSQL, [][]byte{[]byte(s.insertsInto)}, nil, nil, nil)
+	}
+	pipeline.SendPrepare("", s.sql, nil)
+	for err = pipeline.Sync(); err == nil; {
+		var reply any
+		reply, err = pipeline.GetResults()
+		switch reply := reply.(type) {
+		case *pgconn.ResultReader:
+			result := reply.Read()
+			mayRoute = s.insertsInto != "" && len(result.Rows) > 0 // The last such reply is that of mayRouteSQL.
+			err = result.Err
+		case *pgconn.StatementDescription:
+			if err == nil {
+				return reply.ParamOIDs, mayRoute, pipeline.Close()
+			}
+		}
+	}
+	_ = pipeline.Close() // It repeats the error.
+	return nil, false, err
 }
 
 // resultOf reads the reply to one statement. Its error, if any, is also that of the whole batch.
@@ -184,8 +219,8 @@ func jsonOf(oid uint32, text []byte) json.RawMessage {
 // classify tells the ledger what a failure means. In each case the statement has done nothing.
 func classify(err error) error {
 	switch said := teamsql.Reply(err); {
-	case giveway.Met(err), said.Code == pgerrcode.DeadlockDetected:
-		return ledger.NotSent(message.Refuse(message.StatementGaveWay(), ErrOfEffect))
+	case giveway.Met(err): // The ledger finds a conflict among the causes, and tries that again at once.
+		return ledger.NotSent(message.Refuse(message.StatementGaveWay(), errors.Join(ErrOfEffect, err)))
 	case said.SeverityUnlocalized != "ERROR": // the connection is lost
 		return err
 	case teamsql.AboutValues(err):

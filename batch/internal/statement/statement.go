@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"github.com/tidwall/gjson"
 
@@ -21,10 +20,11 @@ import (
 
 // Statement is a team's statement, ready to run.
 type Statement struct {
-	sql        string
-	parameters []parameter // for $1, $2, …
+	sql         string
+	parameters  []parameter // for $1, $2, …
+	insertsInto string      // see [insertTarget]
 
-	zone atomic.Pointer[string] // in which it runs; nil until the first run
+	environment environment
 }
 
 // parameter is one use of a name. Each use has a number of its own, so that the database finds the type for each.
@@ -35,9 +35,7 @@ type parameter struct {
 }
 
 var (
-	firstWords    = []string{"insert", "update", "delete", "merge", "select", "with"}
-	opensCoalesce = regexp.MustCompile(`(?i)\bcoalesce\s*\(\s*$`)
-	mergeAction   = regexp.MustCompile(`(?i)\bthen\s+(insert|update|delete)\b`)
+	firstWords = []string{"insert", "update", "delete", "merge", "select", "with"}
 	// ofEarlierEffect matches the names that come from [ledger.Effect.Context].
 	ofEarlierEffect = regexp.MustCompile(`^(original|after)_(key|answer|receipt)$`)
 
@@ -51,17 +49,11 @@ func Parse(text string) (*Statement, error) {
 	if !slices.Contains(firstWords, teamsql.FirstWord(text)) || teamsql.HasNumbered(text) {
 		return nil, errNoStatement
 	}
-	text = teamsql.Trim(text)
-	uses, err := teamsql.Uses(text)
-	if err != nil {
-		return nil, err
-	}
-	s := new(Statement)
-	s.sql = teamsql.Number(text, uses, func(use teamsql.Use) int {
+	s := &Statement{insertsInto: insertTarget(teamsql.Lex(text))}
+	s.sql = teamsql.Number(teamsql.Trim(text), func(use teamsql.Use) int {
 		first, _, _ := strings.Cut(use.Name, ".")
 		s.parameters = append(s.parameters, parameter{
-			name: use.Name, earlier: ofEarlierEffect.FindString(first),
-			mayNull: opensCoalesce.MatchString(text[:use.Start]),
+			name: use.Name, earlier: ofEarlierEffect.FindString(first), mayNull: use.OpensCoalesce,
 		})
 		return len(s.parameters)
 	})
@@ -97,8 +89,7 @@ func (p parameter) valueIn(a ledger.Attempt) (gjson.Result, error) {
 	switch content := gjson.ParseBytes(a.Content); {
 	case p.name == teamsql.EventID:
 		event, _, _ := ledger.SplitKey(a.Key)
-		quoted, err := json.Marshal(event)
-		return gjson.ParseBytes(quoted), err
+		return teamsql.StringValue(event), nil
 	case p.earlier != "":
 		if gjson.GetBytes(a.Context, p.earlier).Type == gjson.Null {
 			return value, &jq.AbsentError{Name: p.earlier}

@@ -104,7 +104,11 @@ func (b *books) run(sql, content string, timeout time.Duration) ledger.Outcome {
 		}
 		return make([]json.RawMessage, 1), err
 	}
-	out, err := b.ledger.Transactor(write).Do(b.Context(), ledger.Effect{
+	options, err := s.Transactions(b.Context(), b.pool)
+	if err != nil {
+		b.Fatal(err)
+	}
+	out, err := b.ledger.TransactorWith(write, options).Do(b.Context(), ledger.Effect{
 		EventID: fmt.Sprint("ev-", b.events), Kind: "book", Execution: "test", Content: json.RawMessage(content),
 		Policy: ledger.Policy{OnFailure: ledger.Keep, CallTimeout: timeout},
 	}, nil)

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/state"
 )
 
@@ -26,7 +27,7 @@ func Revert(ctx context.Context, tx pgx.Tx, t *state.Table, execution string, ke
 	}
 	done := map[string]bool{}
 	restore := func(some []string) error {
-		restored, err := db.Collect(ctx, tx, pgx.RowTo[string], state.WithoutWaiting(t.RevertSome), execution, some)
+		restored, err := restoreRows(ctx, tx, t, execution, some)
 		for _, key := range restored {
 			done[key] = true
 		}
@@ -52,7 +53,7 @@ func RevertAtOnce(ctx context.Context, tx pgx.Tx, t *state.Table, execution stri
 	}
 	var restored []string
 	err = attempt(ctx, tx, func() (err error) {
-		restored, err = db.Collect(ctx, tx, pgx.RowTo[string], state.WithoutWaiting(t.RevertSome), execution, r.Stay)
+		restored, err = restoreRows(ctx, tx, t, execution, r.Stay)
 		return err
 	})
 	if Refused(err) {
@@ -66,6 +67,10 @@ func RevertAtOnce(ctx context.Context, tx pgx.Tx, t *state.Table, execution stri
 		return found
 	})
 	return r, err
+}
+
+func restoreRows(ctx context.Context, tx pgx.Tx, t *state.Table, execution string, keys []string) ([]string, error) {
+	return db.Collect(ctx, teamsql.Writer(tx), pgx.RowTo[string], state.WithoutWaiting(t.RevertSome), execution, keys)
 }
 
 // lockRevertible returns the keys that are as the apply left them. It is a statement of its own, because only one that

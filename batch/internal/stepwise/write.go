@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/state"
@@ -257,7 +258,8 @@ func (w *Writer) put(ctx context.Context, steps []*projection.Event) error {
 			return err
 		}
 	}
-	did, err := db.Pairs[string, string](ctx, w.Tx, state.WithoutWaiting(sql), append(args, w.Execution)...)
+	did, err := db.Pairs[string, string](ctx, teamsql.Writer(w.Tx), state.WithoutWaiting(sql),
+		append(args, w.Execution)...)
 	if err != nil {
 		return err
 	}

@@ -9,21 +9,26 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
-
-	"reprise.dev/reprise/schema"
 )
 
-// Rehearse lends a transaction in which plain names mean the application's tables, and rolls it back.
-func Rehearse(ctx context.Context, pool *pgxpool.Pool, rehearse func(pgx.Tx) error) error {
+// Rehearse lends a transaction with the role's settings, and rolls it back.
+func Rehearse(ctx context.Context, pool *pgxpool.Pool, rehearse func(*Session, pgx.Tx) error) error {
+	session, err := SessionOf(ctx, pool)
+	if err != nil {
+		return err
+	}
 	tx, err := pool.Begin(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = tx.Rollback(ctx) }()
-	if _, err := tx.Exec(ctx, schema.ApplicationNamesSQL); err != nil {
+	// Plans are read as text, in which names must have their usual quotes.
+	if _, err := tx.Exec(ctx, session.EnterSQL()+"; set local quote_all_identifiers = off"); err != nil {
 		return err
 	}
-	return rehearse(tx)
+	// pgx sends nothing as plain text while standard_conforming_strings is off, not even the rollback.
+	defer func() { _ = tx.Conn().PgConn().Exec(ctx, session.LeaveSQL()).Close() }()
+	return rehearse(session, tx)
 }
 
 // Describe returns the parameters and the columns of SQL without running it. It refuses several statements.
@@ -76,9 +81,21 @@ func Explain(ctx context.Context, tx pgx.Tx, sql string) (Step, error) {
 	if result.Err != nil {
 		return Step{}, result.Err
 	}
-	var plans [1]struct{ Plan Step }
+	// Each action of a rule has a plan of its own. One that notifies, or does nothing, is only a word in the list.
+	var plans []json.RawMessage
 	if err := json.Unmarshal(result.Rows[0][0], &plans); err != nil {
 		return Step{}, fmt.Errorf("read the plan: %w", err)
 	}
-	return plans[0].Plan, nil
+	var all Step
+	for _, plan := range plans {
+		if plan[0] != '{' {
+			continue
+		}
+		var one struct{ Plan Step }
+		if err := json.Unmarshal(plan, &one); err != nil {
+			return Step{}, fmt.Errorf("read the plan: %w", err)
+		}
+		all.Plans = append(all.Plans, one.Plan)
+	}
+	return all, nil
 }

@@ -26,9 +26,8 @@ func TestRead_ApplicationsNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	read := func(sql string) (found string, err error) {
-		err = teamsql.Read(t.Context(), pool, teamsql.SQL{Text: "select"}, teamsql.SQL{Text: sql}, func(rows pgx.Rows) (err error) {
-			found, err = pgx.CollectOneRow(rows, pgx.RowTo[string])
-			return err
+		err = teamsql.Read(t.Context(), pool, teamsql.SQL{Text: "select"}, func(_ *teamsql.Session, conn *pgx.Conn) error {
+			return conn.QueryRow(t.Context(), sql).Scan(&found)
 		})
 		return found, err
 	}

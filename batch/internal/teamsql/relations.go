@@ -24,13 +24,13 @@ const (
 // Relations returns the tables, views and sequences that SQL names. The database records those for a function, so the
 // SQL becomes the body of a temporary one.
 func Relations(ctx context.Context, pool *pgxpool.Pool, sql string) (named []uint32, err error) {
-	err = Rehearse(ctx, pool, func(tx pgx.Tx) error {
+	err = Rehearse(ctx, pool, func(_ *Session, tx pgx.Tx) error {
 		described, err := Describe(ctx, tx, sql)
 		if err != nil {
 			return err
 		}
 		var types string
-		if err := tx.QueryRow(ctx, typeNamesSQL, described.ParamOIDs).Scan(&types); err != nil {
+		if err := tx.QueryRow(ctx, typeNamesSQL, pgx.QueryExecModeExec, described.ParamOIDs).Scan(&types); err != nil {
 			return err
 		}
 		function := fmt.Sprintf("create function pg_temp.reprise_ensaio(%s) returns void begin atomic %s\n; end", types, sql)
@@ -38,7 +38,7 @@ func Relations(ctx context.Context, pool *pgxpool.Pool, sql string) (named []uin
 		if _, err := tx.Conn().PgConn().ExecParams(ctx, function, nil, nil, nil, nil).Close(); err != nil {
 			return err
 		}
-		named, err = db.Collect(ctx, tx, pgx.RowTo[uint32], namedSQL)
+		named, err = db.Collect(ctx, tx, pgx.RowTo[uint32], namedSQL, pgx.QueryExecModeExec)
 		return err
 	})
 	return named, err

@@ -1,5 +1,6 @@
-// Package throttle holds back the writes of an apply or a revert: to a number of rows a second, and while a replica
-// lags. Both limits are in the replay's row, so they hold for all hosts together, and a change reaches the next batch.
+// Package throttle holds back the state and the statements of an apply, and a revert: to a number of rows a second, and
+// while a replica lags. Both limits are in the replay's row, so they hold for all hosts together, and a change reaches
+// the next batch.
 package throttle
 
 import (

@@ -1,5 +1,5 @@
 -- The second step of an erasure: removes what was made of the events p_livres, which nothing needs, and the rejected
--- messages of the orders and events that were asked for. It returns the rows by table.
+-- messages of the orders and events that were asked for. It also removes stored errors. It returns the rows by table.
 create or replace function ESQUEMA.expurga_vestigios(p_antes timestamptz, p_registro bigint, p_livres text[], p_pedidos text[],
         p_ids text[]) returns jsonb
     language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan
@@ -7,6 +7,8 @@ create or replace function ESQUEMA.expurga_vestigios(p_antes timestamptz, p_regi
 declare
     marca jsonb := ESQUEMA.expurgo_marca();
     texto text := marca->>'expurgado';
+    cita text := $nome$ESQUEMA.expurgo_cita$nome$;
+    faltas text := 'jsonb_array_elements_text(nullif(resumo->''Missing'', ''null'')) with ordinality f(falta, i)';
     posicoes_livres bigint[];
     pedidos text[];
     chaves text[] := ESQUEMA.expurgo_chaves(p_livres);
@@ -79,14 +81,35 @@ begin
             'resultado = resultado #- ''{Values,Examples}'' #- ''{Presence,Examples}'''),
         ('fonte_mensagem',
             'documento is not null and (pedido_id = any($6) or evento_id = any($1 || $7))',
-            'documento = null, motivo = null')
+            'documento = null, motivo = null'),
+        -- Nothing shows whose value an error quotes, so each one goes that has foreign words.
+        ('reprocessamento',
+            '$1 <> ''{}'' and (' || cita || '(erro, erro_msg) or ' || cita || '(espera, espera_msg) or exists (
+                select from ' || faltas || ' where ' || cita || '(falta, resumo_msg->(i::int - 1))))',
+            'erro = case when ' || cita || '(erro, erro_msg) then $5 else erro end,
+                erro_msg = case when not ' || cita || '(erro, erro_msg) then erro_msg end,
+                espera = case when ' || cita || '(espera, espera_msg) then $5 else espera end,
+                espera_msg = case when not ' || cita || '(espera, espera_msg) then espera_msg end,
+                resumo = coalesce(jsonb_set(resumo, ''{Missing}'', (
+                    select jsonb_agg(case when ' || cita || '(falta, resumo_msg->(i::int - 1)) then $5 else falta end order by i)
+                    from ' || faltas || ')), resumo),
+                resumo_msg = coalesce((
+                    select jsonb_agg(case when not ' || cita || '(falta, resumo_msg->(i::int - 1))
+                        then resumo_msg->(i::int - 1) end order by i)
+                    from ' || faltas || '), resumo_msg)'),
+        ('mudanca', '$1 <> ''{}'' and erro not in ('''', $5)', 'erro = $5'),
+        ('passada', '$1 <> ''{}'' and ' || cita || '(erro, erro_msg)', 'erro = $5, erro_msg = null'),
+        ('ao_vivo', '$1 <> ''{}'' and ' || cita || '(espera, espera_msg)', 'espera = $5, espera_msg = null'),
+        ('agenda_disparo',
+            '$1 <> ''{}'' and estado = ''falhou'' and ' || cita || '(detalhe, detalhe_msg)', 'detalhe = $5, detalhe_msg = null'),
+        ('fonte', '$1 <> ''{}'' and erro <> array[$5, $5]', 'erro = array[$5, $5]')
     ) t(tabela, onde, novo) loop
         execute format(case when p_registro is null then 'with linhas as (select from %1$s where %2$s)'
                 when alvo.novo is null then 'with linhas as (delete from %1$s where %2$s returning 1)'
                 else 'with linhas as (update %1$s set %3$s where %2$s returning 1)' end || ' select count(*) from linhas',
             $nome$ESQUEMA.$nome$ || alvo.tabela, alvo.onde, alvo.novo)
         into n using p_livres, posicoes_livres, pedidos, marca, texto, p_pedidos, p_ids, chaves, execucoes;
-        linhas := linhas || jsonb_build_object(alvo.tabela, n);
+        linhas := linhas || jsonb_build_object(alvo.tabela, n + coalesce((linhas->>alvo.tabela)::bigint, 0));
     end loop;
     if p_registro is not null then
         -- The digests of these days are void now, and those of later days too if the handler folds.
