@@ -46,7 +46,8 @@ func newPurge(a *app) *cobra.Command {
 			"the chain of decisions. It may be interrupted at any time; the next one does the rest. Only the " +
 			"owner of the tables may purge. Backups keep what they have.\n\n" +
 			"With --key or --event it erases the data of those keys and events from all tables of Reprise, at any age, " +
-			"and no later pull or import brings it back. It names what it must leave, and exits with 3 if some of " +
+			"and no later pull or import brings it back. It pulls the sources first, to find the newest effects. " +
+			"It names what it must leave, and exits with 3 if some of " +
 			"that is in its own tables.",
 		Example: "  reprise purge --older-than 180d\n  reprise purge --older-than 180d --apply\n" +
 			"  reprise purge --older-than 2026-01-01 --every-event --apply\n  reprise purge --key order-77 --apply",

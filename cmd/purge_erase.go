@@ -29,6 +29,9 @@ func (a *app) erase(cmd *cobra.Command, e purge.Erasure, apply bool) error {
 		return err
 	}
 	e.Folded, e.Origin = purge.Folded(a.config.Handlers()), origin(a.version)
+	if e.Began, err = a.catchUpToErase(cmd); err != nil {
+		return err
+	}
 	line.show(out.say(text.Text{"counting, in the whole ledger", "contando, no ledger inteiro"}))
 	r, err := e.Count(ctx, pool)
 	if err == nil && apply {
@@ -124,8 +127,22 @@ func (s sheet) erased(r purge.Erased, applied bool, tables []string) {
 
 func (s sheet) leftByErasure(r purge.Erased) {
 	const most = 20
-	if len(r.Left)+len(r.Unread) > 0 {
+	if r.UnarchivedSince > 0 {
+		s.line(text.Text{
+			"%s newer {effect has|effects have} no archived event. If a key has had events since its first erasure, " +
+				"erase it again once those are archived",
+			"%s {efeito mais novo não tem|efeitos mais novos não têm} evento arquivado. Se uma chave teve eventos desde " +
+				"que foi apagada, apague-a de novo quando eles estiverem arquivados",
+		}, r.UnarchivedSince)
+	}
+	if len(r.Left)+len(r.Unread) > 0 || r.Unarchived > 0 {
 		s.line(text.Text{"left for now; settle these, and erase again:", "fica por ora; resolva isto, e apague de novo:"})
+	}
+	if r.Unarchived > 0 {
+		s.line(text.Text{
+			"  %s {effect has|effects have} no archived event, and may be of these keys: pull or import the events up to now",
+			"  %s {efeito não tem|efeitos não têm} evento arquivado, e {pode|podem} ser destas chaves: leia ou importe os eventos até agora",
+		}, r.Unarchived)
 	}
 	for _, l := range r.Left[:min(len(r.Left), most)] {
 		switch by := status.ShellWord(l.By); l.Need {

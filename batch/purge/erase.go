@@ -34,6 +34,8 @@ type Erasure struct {
 	Keys, Events []string
 	Folded       []string // types of events: see [Folded]
 	Origin       string   // host and user, for the record
+	// Began is when the erasure was asked for, if the sources were pulled since. Zero means now.
+	Began time.Time
 }
 
 // Need is the kind of what still needs an event.
@@ -67,10 +69,18 @@ type Erased struct {
 	Unknown []string  `json:"unknown"` // keys and events that nothing has: they are not erased
 	Folded  []string  `json:"folded"`  // keys that can no longer be folded from their first event
 	Keys    []string  `json:"keys"`    // of all its events
+
+	// Unarchived counts the effects whose events are not archived yet, so that they may be those of the keys.
+	Unarchived int64 `json:"unarchived"`
+	// UnarchivedSince counts such effects from after an earlier erasure of the keys. They are theirs only if a key has
+	// had events since.
+	UnarchivedSince int64 `json:"unarchived_since"`
 }
 
 // Whole reports whether nothing is left for a later erasure.
-func (e Erased) Whole() bool { return len(e.Left)+len(e.Unread)+len(e.Unknown) == 0 }
+func (e Erased) Whole() bool {
+	return len(e.Left)+len(e.Unread)+len(e.Unknown) == 0 && e.Unarchived == 0
+}
 
 // Count returns what [Erasure.Apply] would do.
 func (e Erasure) Count(ctx context.Context, pool *pgxpool.Pool) (Erased, error) {
@@ -118,6 +128,14 @@ func (e Erasure) run(ctx context.Context, pool *pgxpool.Pool, at time.Time, reco
 			return err
 		}
 		maps.Copy(r.Rows, traces)
+		if len(free) > 0 {
+			if r.Rows["river_job"], err = eraseJobErrors(ctx, tx, record != nil); err != nil {
+				return err
+			}
+		}
+		if r.Unarchived, r.UnarchivedSince, err = e.countUnarchived(ctx, tx); err != nil {
+			return err
+		}
 		// A rejected message is known too.
 		if err := tx.QueryRow(ctx, unknownSQL, unarchived.Keys, unarchived.Events).Scan(&r.Unknown); err != nil {
 			return err

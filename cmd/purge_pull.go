@@ -1,0 +1,57 @@
+package cmd
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/ledger/sleep"
+)
+
+// An erasure waits this long for a runner that follows a source, and looks this often.
+const (
+	followerPatience = 5 * time.Second
+	followerPoll     = 100 * time.Millisecond
+)
+
+const unreadSourcesSQL = `select nome from fonte where (em_dia_em >= $1) is not true`
+
+// catchUpToErase has the sources read up to now, so that an erasure finds the effects of the newest events. It returns
+// that instant. A source that cannot be read stops nothing, because the erasure then says what it has not reached. One
+// that was never pulled is left alone, because its first pull pins its settings.
+func (a *app) catchUpToErase(cmd *cobra.Command) (began time.Time, err error) {
+	ctx := cmd.Context()
+	if err := a.pool.QueryRow(ctx, `select now()`).Scan(&began); err != nil {
+		return began, err
+	}
+	unread, err := db.Collect(ctx, a.pool, pgx.RowTo[string], unreadSourcesSQL, began)
+	if err != nil || len(unread) == 0 {
+		return began, err
+	}
+	isRead := func(s *source.Source) bool { return !slices.Contains(unread, s.Name) }
+	pulled := slices.DeleteFunc(a.config.OpenSources(a.pool, a.log), isRead)
+	var followed []string
+	_, failures := a.pullAll(cmd, pulled, (*source.Source).Pull)
+	for i, failure := range failures {
+		if errors.Is(failure, replay.ErrHeld) {
+			followed = append(followed, pulled[i].Name)
+		} else if failure != nil {
+			a.tell(failure)
+		}
+	}
+	for deadline := time.Now().Add(followerPatience); len(followed) > 0 && time.Now().Before(deadline); {
+		sleep.For(ctx, followerPoll)
+		unread, err = db.Collect(ctx, a.pool, pgx.RowTo[string], unreadSourcesSQL, began)
+		if err != nil {
+			return began, err
+		}
+		followed = slices.DeleteFunc(followed, func(name string) bool { return !slices.Contains(unread, name) })
+	}
+	return began, ctx.Err()
+}
