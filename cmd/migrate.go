@@ -85,6 +85,13 @@ func (a *app) migrate(ctx context.Context, pool *pgxpool.Pool) (schema.Report, e
 			"funções e tabelas cujos direitos públicos estavam errados, como após pg_restore --no-acl, e foram "+
 				`restaurados: %d; se você usa papéis, execute "reprise roles --apply"`, report.RestoredRights))
 	}
+	if report.QueueMovedTo != "" {
+		a.tell(bilingual.Errorf(
+			"another program used the job queue too, so Reprise's jobs have moved to schema %s. Start the runners "+
+				`again; if you use roles, run "reprise roles --apply"`,
+			"outro programa também usava a fila de tarefas, por isso as do Reprise foram para o schema %s. Inicie de "+
+				`novo os executores; se você usa papéis, execute "reprise roles --apply"`, report.QueueMovedTo))
+	}
 	if len(report.Applied) > 0 {
 		c, err := a.settings()
 		if err != nil {
@@ -95,6 +102,7 @@ func (a *app) migrate(ctx context.Context, pool *pgxpool.Pool) (schema.Report, e
 				"o banco agora está na versão %d, mas um passo seguinte falhou: %w", report.To, err)
 		}
 	}
+	a.storeAcceptedValues(ctx, pool)
 	return report, upgrade.NameOlder(ctx, pool, time.Since(began), a.tell)
 }
 

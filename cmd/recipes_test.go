@@ -23,7 +23,7 @@ import (
 func recipe(t *testing.T, section, language string) string {
 	t.Helper()
 	page, err := os.ReadFile("manual/10-providers.md")
-	found := regexp.MustCompile("(?s)\n###? " + section + "\n.*?```" + language + "\n(.*?)```").FindSubmatch(page)
+	found := regexp.MustCompile("(?s)\n#{2,4} " + section + "\n.*?```" + language + "\n(.*?)```").FindSubmatch(page)
 	if found == nil {
 		t.Fatalf("no recipe %q: %v", section, err)
 	}

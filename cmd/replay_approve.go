@@ -26,8 +26,8 @@ func newReplayApprove(a *app) *cobra.Command {
 			"configuration key: the apply keeps the simulation's value, and only hosts that still have that value " +
 			"work it. With four-eyes on, the person who requested the simulation cannot approve it.\n\n" +
 			"First it prints what the apply will do. It warns of rows that people have edited or acknowledged, of " +
-			"effects that are too old, and of a kind that the ledger has never seen. After a warning it asks, on a " +
-			"terminal. --without-order and --without-kind leave a part out.\n\n" +
+			"effects that are too old, and of a kind that the ledger has never seen. After a warning it asks, if it " +
+			"was typed at a shell; in a script it goes on. --without-order and --without-kind leave a part out.\n\n" +
 			"The approval binds: if a simulated event now has a new effect, or one with another content, the " +
 			"apply holds that effect, lists the event among its failures, and ends partial.\n\n" +
 			"With --limit-effects the apply is a canary: it writes all state, sends that many effects, and ends " +
@@ -78,7 +78,7 @@ func newReplayApprove(a *app) *cobra.Command {
 		"leave the row and the effects of this `order` alone (repeat the flag for more)")
 	c.Flags().StringArrayVar(&approval.LeftOut.Kinds, "without-kind", nil,
 		"send no effect of this `kind` (repeat the flag for more)")
-	c.Flags().BoolVar(&yes, "yes", false, "on a terminal, do not ask after a warning")
+	c.Flags().BoolVar(&yes, "yes", false, "at a shell, do not ask after a warning")
 	c.Flags().Int64Var(&limit, "limit-effects", 0,
 		"stop after exactly this `number` of effects (0: no limit; default: the simulation's limit)")
 	c.Flags().BoolVar(&dry, "dry-run", false, "print what would happen; queue nothing")
@@ -109,7 +109,14 @@ func (a *app) confirmWarnings(cmd *cobra.Command, warnings []message.Message, ma
 	if !mayAsk || !a.attended() || len(warnings) == 0 {
 		return nil
 	}
+	origin := findCommandOrigin()
+	if origin == startedByScript { // It would wait for ever.
+		return nil
+	}
 	agrees, err := out.agrees(cmd.Context(), text.Text{"Queue the apply? (y/n)", "Pôr a aplicação na fila? (s/n)"})
+	if hadNoInput := origin == fedByProgram && err != nil && cmd.Context().Err() == nil; hadNoInput {
+		return nil
+	}
 	if err != nil || agrees {
 		return err
 	}

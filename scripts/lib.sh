@@ -224,6 +224,25 @@ have_message_db() {
   [ -d "$sql" ] && export REPRISE_MESSAGE_DB=$sql
 }
 
+# Reports whether the real workers of the recipes for job queues are there, and names their folder in REPRISE_JOB_QUEUES.
+have_job_queues() {
+  local boss=10.4.2 graphile=0.16.6
+  local home=${XDG_CACHE_HOME:-$HOME/.cache}/reprise/job-queues-$boss-$graphile
+  local modules=${REPRISE_JOB_QUEUES:-$home/node_modules}
+  command -v npm >/dev/null && node_since 20.0 || return 1
+  if [ ! -d "$modules" ]; then
+    npm install --prefix "$home" --ignore-scripts --no-audit --no-fund "pg-boss@$boss" "graphile-worker@$graphile"
+  fi
+  [ -d "$modules" ] && export REPRISE_JOB_QUEUES=$modules
+}
+
+# Reports whether the server can write money with a decimal comma. Compiles that locale where possible.
+have_brazilian_locale() {
+  locale -a | grep -qx pt_BR.utf8 && return 0
+  [ -e /usr/share/i18n/locales/pt_BR ] || install_package locales glibc-locale-source || return 1
+  [ "$(id -u)" = 0 ] && localedef -i pt_BR -f UTF-8 pt_BR.UTF-8
+}
+
 # Reports whether the example for JDBC can be run, and names the driver's class path in REPRISE_JDBC.
 have_jdbc() {
   local jars=$unpacked/root/usr/share/java

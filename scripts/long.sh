@@ -31,6 +31,11 @@ drawn_months() {
     -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)" -months.workers 5 -months.warm
 }
 
+drawn_sessions() {
+  repeatable go test -count=1 -timeout 5h ./cmd -run '^TestP26_AsInPsql$' \
+    -psql.cases "${REPRISE_LONG_SESSIONS:-300}" -psql.from "$(new_seed)"
+}
+
 chaos() { repeatable scripts/chaos/run -for "${REPRISE_LONG_CHAOS:-10m}" -seed "$(new_seed)"; }
 
 # Go keeps a failing input in the package's testdata, where the usual tests find it.
@@ -47,6 +52,7 @@ long_steps() {
   step "property tests on new seeds" property_tests
   step "histories on new seeds" drawn_histories
   step "months on new seeds" drawn_months
+  step "sessions on new seeds" drawn_sessions
   step "chaos on a new seed" chaos
   step "fuzz targets" fuzz_targets
   step mutants mutants

@@ -47,6 +47,18 @@ func TestDoubts_AreWarnings(t *testing.T) {
 			[]string{"providers.p.dedup_window is not set"},
 			[2]string{"true", "true\ndedup_window = \"6h\""},
 		},
+		"a catch-all of uncertain answers": {
+			"[providers.p]\nurl = \"http://127.0.0.1:1\"\nnot_sent_statuses = [429]\nuncertain_answers = [\"ok=false\"]\n" +
+				"not_sent_answers = [\"error=ratelimited\"]\n",
+			[]string{"providers.p.uncertain_answers", `"ok=false"`, "fits not_sent_answers, not_sent_statuses"},
+			[2]string{"ok=false", "error=internal_error"},
+		},
+		"one answer in two lists": {
+			"[providers.p]\nurl = \"http://127.0.0.1:1\"\nuncertain_answers = [\"error=late|busy\"]\n" +
+				"refused_answers = [\"ok=false\", \"error=busy\"]\n",
+			[]string{"fits refused_answers"},
+			[2]string{"late|busy", "late"},
+		},
 		"one id for every slot": {
 			queue + "id = \"nightly\"\n",
 			[]string{"schedule 1 (x)", `id = "nightly"`, "{day}"},

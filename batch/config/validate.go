@@ -209,6 +209,7 @@ func (c *Config) doubts() (doubts problems) {
 			"review.quarantine = %s is extended to %s, since a call could still act: providers.%s.acts_within = %s",
 			"review.quarantine = %s passa a %s, pois uma chamada ainda pode ter efeito: providers.%s.acts_within = %s",
 			c.Review.Quarantine, c.lifetime(p), name, p.ActsWithin)
+		doubtHiddenLists(&doubts, name, p)
 		if dot := dotted.FindStringSubmatch(p.Request); dot != nil {
 			doubts.say(true, "providers.%s.request: the input has no .%s; write the name without a dot",
 				"providers.%s.request: a entrada não tem .%s; escreva o nome sem ponto", name, dot[1])

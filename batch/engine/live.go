@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -169,6 +170,9 @@ func (f *Follower) newLiveRun(ctx context.Context, lease *partitionLease) (*slic
 	e := f.engine
 	table, err := e.store.Table(ctx, f.handler)
 	if err != nil {
+		return nil, err
+	}
+	if err := accepted.StoreBeforeWriting(ctx, e.pool, f.handler, table); err != nil {
 		return nil, err
 	}
 	run := &sliceRun{Run: send.Run{

@@ -6,7 +6,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/batch/write"
 )
@@ -23,6 +25,11 @@ func (e *Engine) WriteState(ctx context.Context, a store.StateArgs) (SliceEnd, e
 	run.Borders, err = write.ReadBorders(ctx, e.pool, run.Execution)
 	if err != nil {
 		return SliceWait, err
+	}
+	if run.Mode == replay.Apply {
+		if err := accepted.StoreBeforeWriting(ctx, e.pool, run.Handler, run.Table); err != nil {
+			return SliceWait, err
+		}
 	}
 	if run.Simulation != "" {
 		// Somebody may have edited a row since the simulation. An approved apply therefore uses SQL that leaves such

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/internal/stepwise"
 	"reprise.dev/reprise/batch/message"
@@ -53,6 +54,9 @@ func (s *Store) RevertWatched(ctx context.Context, id string, watch func(RevertP
 		return 0, 0, err
 	}
 	watch(v.progress)
+	if err := accepted.StoreBeforeWriting(ctx, s.pool, h, v.table); err != nil {
+		return 0, 0, err
+	}
 	stay, err := v.restoreRows(ctx)
 	if err == nil {
 		err = v.end(ctx, stay)

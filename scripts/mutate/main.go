@@ -123,7 +123,7 @@ const commands = "./cmd"
 // home returns the package whose tests run first.
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
-		eraseFiles, tableFiles)
+		eraseFiles, tableFiles, psqlFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -247,6 +247,16 @@ var likely = map[string]string{
 	holdImpure:       "TestP17_Without",
 	holdOrphans:      "TestP1_Rename_",
 	holdRenamed:      "TestP1_Rename_",
+	sessionSwitch:    "TestP26_Isolation",
+	strictWrites:     "TestP26_Isolation",
+	sessionWrites:    "TestP26_AsInPsql",
+	sessionValues:    "TestP26_AsInPsql",
+	statementLanes:   "TestP24_Throttle_",
+	statementPacer:   "TestP24_Throttle_",
+	ownJobs:          "TestP26_Queue_Shared",
+	jobEngine:        "TestP26_Queue_Shared",
+	erasedEffects:    "TestErase_",
+	valuesFirst:      "TestRelease_AcceptedFold",
 	"relay.go":       "TestP1_Relay_|TestP5_Relay_|TestRelay_|TestP1_Reserve_Durable",
 	transacts:        "TestP1_Transact_|TestModel_Is",
 	"entry.go":       "TestLook_",

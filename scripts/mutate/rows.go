@@ -51,7 +51,7 @@ var rows = []mutant{
 	{"rows: a unique value that stays is not assigned", rowClaims, "c.child == nil && !c.InUnique", "c.child == nil"},
 	{"rows: a revert waits for a new reference", rowRevert, "exposed := \"n.antes_versao is null\"", "exposed := \"false\""},
 	{"rows: a lock ends a batch", rowGiveWay, "pg.Code == pgerrcode.LockNotAvailable", "pg.Code == pgerrcode.Warning"},
-	{"rows: a trigger cannot catch the end of a wait", rowGiveWay, "if reachesTrigger {", "if false {"},
+	{"rows: a trigger cannot catch the end of a wait", rowGiveWay, "if g.reachesTrigger {", "if false {"},
 	{"rows: a cancelled transaction rolls back", rowGiveWay, "cmp.Or(g.watch.stop(), err)", "cmp.Or(err, []error{g.watch.stop(), nil}[1])"},
 	{"rows: a busy key is remembered", rowShard, "slices.Concat(next.Busy, b.busy)", "slices.Concat(next.Busy)"},
 	{"rows: a batch is counted once", rowShard, "and lotes = $4", "and $4::bigint >= 0"},

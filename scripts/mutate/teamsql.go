@@ -11,19 +11,21 @@ const (
 )
 
 // teamSQLFiles are tested in their own packages.
-var teamSQLFiles = []string{statementRuns, statementValues, queryRuns, queryRows, queryShape}
+var teamSQLFiles = []string{
+	statementRuns, statementValues, queryRuns, queryRows, queryShape, statementRouting, statementSetting,
+}
 
 var teamSQL = []mutant{
 	{"transact: not after a restore", transacts, "l.place.check(&batch)", ""},
 	{"transact: not after another provider", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "false;"},
 	{"transact: after a person's resend", transacts, "q.r.Attempt > 1 && !q.r.Resend;", "q.r.Attempt > 1;"},
 	{"transact: a failed write is taken back", transacts, "rollback to savepoint", "release savepoint"},
-	{"transact: a failure is of one effect", transacts, "return errMixed", "return failure"},
+	{"transact: a failure is of one effect", transacts, "len(writing) > 1:\n\t\treturn errMixed", "len(writing) > 1:\n\t\treturn failure"},
 	{"transact: a lost commit keeps its outcome", transacts, "q.outcome = *earlier", "q.outcome = withoutAttempt(q.status)"},
 	{"statement: must touch a row", statementRuns, "return r.Rows == 0", "return false"},
 	{"statement: deferred constraints are its own", statementRuns, "`set constraints all immediate`", "`select`"},
 	{"statement: has a time limit", statementRuns, "set_config('statement_timeout', $1, true)", "$1::text"},
-	{"statement: a lock is no refusal", statementRuns, "case giveway.Met(err), said", "case said"},
+	{"statement: a lock is no refusal", statementRuns, "case giveway.Met(err):", "case false:"},
 	{"statement: null only where expected", statementValues, "gjson.Null && !p.mayNull", "gjson.Null && false"},
 	{"statement: no absent member", statementValues, "case !value.Exists():", "case false:"},
 	{"statement: not with an unknown told", statementValues, `content.Str == "unknown"`, "false"},

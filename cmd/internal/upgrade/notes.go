@@ -22,6 +22,7 @@ const (
 	passesFire         = 45
 	clientsAcceptLater = 71
 	doubtNeedsTrust    = 80 // applies wait for doubted code since 74, but an acknowledgement released them
+	runsAsInPsql       = 91
 )
 
 // announce tells what works otherwise than under the schema version before the migration.
@@ -44,6 +45,9 @@ func announce(from int64, c *config.Config, tell func(error)) {
 	if from < doubtNeedsTrust {
 		tell(waitingApplies(applies))
 	}
+	if from < runsAsInPsql && hasTeamSQL(c) {
+		tell(asInPsql)
+	}
 	switch {
 	case from >= passesFire:
 	case len(applies) > 0:
@@ -59,6 +63,25 @@ func announce(from int64, c *config.Config, tell func(error)) {
 			`daqui em diante "reprise run --once" dispara agendamentos, inclusive aplicações. Esta configuração não `+
 				`tem nenhum: se os executores têm outra, veja-a com "reprise config check" antes da próxima passada`))
 	}
+}
+
+var asInPsql = bilingual.New(
+	"queries and statements now get the settings that their role has in psql, such as its order of dates. A text "+
+		"stays a text where a parameter is json or jsonb: write @name::text::jsonb if it holds JSON",
+	"consultas e comandos agora recebem as definições que o usuário tem no psql, como a ordem das datas. Um texto "+
+		"continua texto onde o parâmetro é json ou jsonb: escreva @nome::text::jsonb se ele contém JSON")
+
+func hasTeamSQL(c *config.Config) (has bool) {
+	for _, p := range c.Providers {
+		has = has || p.Statement != ""
+	}
+	for _, e := range c.Effects {
+		has = has || e.Recipient != ""
+	}
+	for _, h := range c.Described {
+		has = has || h.Query != "" || h.QueryFile != ""
+	}
+	return has
 }
 
 // waitingApplies tells that a deploy can stop these schedules, which an earlier release went on with.

@@ -1,0 +1,52 @@
+package cmd
+
+import (
+	"bufio"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/creack/pty"
+
+	"reprise.dev/reprise/schema/pgtest"
+)
+
+// TestApproval_AsksOnlyAPerson runs the command from a real shell, on a terminal.
+func TestApproval_AsksOnlyAPerson(t *testing.T) {
+	const endOfInput = "\x04"
+	m := newTeam(t, "")
+	m.env = append(m.env, "TERM=dumb")
+	for _, c := range []struct {
+		id, input string
+		shell     []string
+		asks      bool
+	}{
+		{id: "script", shell: []string{"-c", `"$@"; echo done`}},
+		{id: "typed", shell: []string{"--norc", "-i", "-c", `"$@"; echo done`}, asks: true},
+		{id: "fed", shell: []string{"-c", `exec "$@"`}, input: endOfInput},
+	} {
+		m.replay("sim-"+c.id, m.sell(3, 1))
+		program := m.command("replay", "approve", "sim-"+c.id, "--id", c.id)
+		shell := pgtest.Command(t, "bash", append(append(c.shell, "bash"), program.Args...)...)
+		shell.Env = program.Env
+		terminal, err := pty.Start(shell)
+		m.must(err)
+		timer := endBy(shell, 3*time.Minute)
+		_, err = terminal.WriteString(c.input)
+		m.must(err)
+		screen := bufio.NewReader(terminal)
+		shown, _ := screen.ReadString('?')
+		if strings.HasSuffix(shown, "?") && c.input == "" {
+			_, _ = terminal.WriteString("n\n")
+		}
+		_, _ = io.Copy(io.Discard, screen)
+		_ = shell.Wait()
+		timer.Stop()
+		m.must(terminal.Close())
+		isQueued := m.int(`select count(*) from reprocessamento where id = $1`, c.id) == 1
+		if !strings.Contains(shown, "never seen") || isQueued == c.asks {
+			t.Errorf("%s: the apply is queued: %t, after\n%s", c.id, isQueued, shown)
+		}
+	}
+}

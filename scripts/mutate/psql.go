@@ -1,0 +1,40 @@
+package main
+
+const (
+	sessionSwitch  = "../batch/internal/teamsql/session.go"
+	sessionWrites  = "../batch/internal/teamsql/write.go"
+	sessionValues  = "../batch/internal/teamsql/values.go"
+	strictWrites   = "../batch/internal/giveway/strict.go"
+	statementLanes = "../batch/send/throttle.go"
+	statementPacer = "../batch/internal/throttle/pacer.go"
+	ownJobs        = "../batch/internal/jobqueue/jobqueue.go"
+	jobEngine      = "../batch/runner/workers.go"
+	erasedEffects  = "../batch/purge/unarchived.go"
+	valuesFirst    = "../batch/internal/accepted/beforewriting.go"
+
+	statementRouting = "../batch/internal/statement/routing.go"
+	statementSetting = "../batch/internal/statement/transaction.go"
+)
+
+// psqlFiles are tested through the command line.
+var psqlFiles = []string{
+	sessionSwitch, sessionWrites, sessionValues, strictWrites, statementLanes, statementPacer, ownJobs, jobEngine,
+	erasedEffects, valuesFirst,
+}
+
+var asInPsql = []mutant{
+	{"psql: the role's isolation", sessionSwitch, `pgx.TxIsoLevel(role["default_transaction_isolation"])`, "pgx.ReadCommitted"},
+	{"psql: images keep their form", sessionWrites, "slices.ContainsFunc(jsonFormats, s.differsIn)", "false"},
+	{"psql: text stays text in JSON", sessionValues, "case wanted.isJSON():", "case false:"},
+	{"psql: a trigger gets the isolation", strictWrites, "IsoLevel: b.isolation", ""},
+	{"psql: a strict write waits first", strictWrites, "lock table estado_apagado in share row exclusive mode", "select"},
+	{"psql: a routed row counts", statementRouting, "after-before)", "0*(after-before))"},
+	{"psql: a notification has its own transaction", statementSetting, "OneAtATime: mayNotify", "OneAtATime: mayNotify && false"},
+	{"psql: the throttle holds statements", statementLanes, "|| d.work.Live {", "|| true {"},
+	{"psql: the throttle counts rows", statementPacer, "max(rows, 1)", "1"},
+	{"psql: only its own queues", ownJobs, "and (queue in (", "and (true or queue in ("},
+	{"psql: fetches only its own jobs", jobEngine, "FetchOnlyKnownKinds: true", "FetchOnlyKnownKinds: false"},
+	{"psql: is never River's leader", jobEngine, "LeaderElectionDisabled: true", "LeaderElectionDisabled: false"},
+	{"psql: an erasure names unarchived effects", erasedEffects, "filter (where criado_em < @cutoff)", "filter (where false)"},
+	{"psql: accepted values before any row", valuesFirst, "if table == nil {", "if true {"},
+}
