@@ -67,3 +67,25 @@ func TestErase_StoredErrors(t *testing.T) {
 	s.wantText(`select (resumo->'Missing')::text from reprocessamento`, `["a gap", "removed by reprise purge"]`)
 	s.answers("purge --key 2", exitDone, "rows to erase: 0")
 }
+
+// TestErase_QuotedByOtherEvents: the errors of other events lose the erased value, and all others stay.
+func TestErase_QuotedByOtherEvents(t *testing.T) {
+	t.Parallel()
+	s := billingSite(t, bookADifference)
+	s.exec(`update evento_arquivado set payload = payload || jsonb_build_object('to', $1::text) where posicao = 1`, planted)
+	s.exec(`create function book(account int) returns int language plpgsql as $$ begin
+		raise 'conflicts with %', case account when 4 then '` + planted + `' else 'somebody else' end; end $$`)
+	s.configure("update accounts set balance = balance - @cents where id = @account", "select book(@account)",
+		"'account', b.account", "'account', (case b.id when 2 then '"+planted+"' else b.account::text end)::int")
+	s.applyAll("first", exitPartial)
+	if before := s.holding(planted); len(before) < 4 {
+		t.Fatalf("before the erasure the address is only in %q", before)
+	}
+	s.want(exitDone, "replay", "cancel", "first")
+	s.want(exitDone, "purge", "--key", "1", "--apply")
+	s.wantText(`select count(*)::text from (select motivo from reprocessamento_falha
+		union all select resultado::text from efeito_aplicado union all select resposta::text from efeito_ocorrencia) stored(said)
+		where strpos(said, '`+planted+`') > 0`, "0")
+	s.answers("review show ev-6:tax-refund", exitDone, "somebody else")
+	s.answers("effects --outcome refused", exitDone, "ev-4:tax-refund")
+}

@@ -46,8 +46,8 @@ const (
 type TransactorOptions struct {
 	// Isolation is their level. "" means the default of the connection.
 	Isolation pgx.TxIsoLevel
-	// OneAtATime gives each effect a transaction of its own. A write that notifies needs that, because PostgreSQL
-	// delivers equal notifications of one transaction only once.
+	// OneAtATime gives each effect a transaction of its own. A write needs that if it notifies, or keeps
+	// anything else until its transaction ends.
 	OneAtATime bool
 }
 

@@ -1,10 +1,12 @@
 package schema
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -60,6 +62,12 @@ func ApplicationSettings(ctx context.Context, pool *pgxpool.Pool) (map[string]st
 	if err != nil {
 		return nil, fmt.Errorf("read the settings of the role: %w", err)
 	}
+	if own.isAddedTo(plain) {
+		args := pgx.StrictNamedArgs{"own": namesAfter(0, regexp.MustCompile(tableCreation))}
+		if err := pool.QueryRow(ctx, hasTeamTablesSQL, args).Scan(&own.hasTeamTables); err != nil {
+			return nil, fmt.Errorf("read the settings of the role: %w", err)
+		}
+	}
 	plain.Settings[searchPath] = own.forApplication(plain)
 	// Behind a pooler, Reprise needs a role whose default is "read committed". That says nothing about what the
 	// application relies on, so the default of the database counts there.
@@ -75,29 +83,40 @@ type ownPath struct {
 	schemas []string
 	// remembered is the application's path under [Options.OwnSchema], and otherwise empty.
 	remembered string
+	// hasTeamTables says that the schema of Reprise has other tables too. It is read only where it matters.
+	hasTeamTables bool
 }
 
 const ownPathSQL = `
 	select current_setting('search_path'), current_schemas(false)::text[], coalesce(` + applicationSetting + `, '')`
 
+// tableCreation matches the statement with which a migration creates a table, and captures its name.
+const tableCreation = `create (?:unlogged )?table (?:if not exists )?(?:ESQUEMA\.)?(\w+)`
+
+const hasTeamTablesSQL = `
+	select exists (select from pg_class
+		where relnamespace = to_regnamespace(quote_ident(current_schema())) and relkind in ('r', 'p', 'v', 'm', 'f')
+			and not relispartition and relname <> all(@own::text[]) and relname <> '` + versionTable + `')`
+
+// wasCut reports whether Reprise may have cut the path down to its own schema.
+func (own ownPath) wasCut() bool { return own.remembered == "" && len(own.schemas) == 1 }
+
+// isAddedTo reports whether the role's path lacks the schema of Reprise.
+func (own ownPath) isAddedTo(plain plainSession) bool {
+	return own.wasCut() && len(plain.Schemas) > 0 && !slices.Contains(plain.Schemas, own.schemas[0])
+}
+
 func (own ownPath) forApplication(plain plainSession) string {
-	if own.remembered != "" {
-		return own.remembered
-	}
-	if wasCut := len(own.schemas) == 1; !wasCut {
-		return own.setting
-	}
 	rolePath := plain.Settings[searchPath]
-	schema := own.schemas[0]
-	switch quoted := (pgx.Identifier{schema}).Sanitize(); {
-	case slices.Contains(plain.Schemas, schema):
+	switch {
+	case !own.wasCut() || len(plain.Schemas) == 0:
+		return cmp.Or(own.remembered, own.setting)
+	case !own.isAddedTo(plain):
 		return rolePath
-	case len(plain.Schemas) == 0:
-		return own.setting
-	case schema == UsualOwnSchema:
-		return rolePath + ", " + quoted
-	default: // Somebody has named this schema, so the team's tables are expected in it too.
-		return quoted + ", " + rolePath
+	case own.hasTeamTables: // Somebody has named the schema of the application, as for one tenant of several.
+		return own.setting + ", " + rolePath
+	default:
+		return rolePath + ", " + own.setting
 	}
 }
 

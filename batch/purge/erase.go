@@ -109,11 +109,19 @@ type target struct {
 	By           string
 }
 
-// run has two transactions, because the first keeps replays from starting and so must be short.
+// run has several transactions, because the one for the targets keeps replays from starting and so must be short.
 func (e Erasure) run(ctx context.Context, pool *pgxpool.Pool, at time.Time, record *int64) (Erased, error) {
 	keys, events := append([]string{}, e.Keys...), append([]string{}, e.Events...)
-	var targets []target
+	var quotes Rows
 	err := db.LongTx(ctx, pool, func(tx pgx.Tx) (err error) {
+		quotes, err = eraseQuotes(ctx, tx, keys, events, record != nil)
+		return err
+	})
+	if err != nil {
+		return Erased{}, refused(fmt.Errorf("erase: %w", err))
+	}
+	var targets []target
+	err = db.LongTx(ctx, pool, func(tx pgx.Tx) (err error) {
 		targets, err = db.Collect(ctx, tx, pgx.RowToStructByPos[target], targetsSQL, at, record,
 			append([]string{}, e.Folded...), keys, events)
 		return err
@@ -128,6 +136,9 @@ func (e Erasure) run(ctx context.Context, pool *pgxpool.Pool, at time.Time, reco
 			return err
 		}
 		maps.Copy(r.Rows, traces)
+		for table, rows := range quotes {
+			r.Rows[table] += rows
+		}
 		if len(free) > 0 {
 			if r.Rows["river_job"], err = eraseJobErrors(ctx, tx, record != nil); err != nil {
 				return err

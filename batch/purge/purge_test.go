@@ -101,6 +101,8 @@ func TestErasure_FindsEveryEffect(t *testing.T) {
 	b.Exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, conteudo)
 		select key, 'ev-7', kind, 'concluido', 'a', '{}'
 		from (values ('ev-7:mail~2', 'mail'), ('ev-7:retired', 'retired'), ('own key', 'text')) other(key, kind)`)
+	// An erasure also reads the effects that are newer than the archive, and this archive is up to date.
+	b.Exec(`insert into evento_arquivado values (15001, 'newest', 'paid', 'P-0', 1, '{}', now())`)
 	b.Exec(`insert into efeito_ocorrencia (chave, execucao_id, tipo, detalhe)
 		select id || ':withdrawn', 'a', 'falha-ambigua', 'x' from evento_arquivado;
 		insert into reprocessamento_diff select 'own applier', pedido_id, 1, 2 from evento_arquivado;

@@ -29,7 +29,7 @@ var asInPsql = []mutant{
 	{"psql: a trigger gets the isolation", strictWrites, "IsoLevel: b.isolation", ""},
 	{"psql: a strict write waits first", strictWrites, "lock table estado_apagado in share row exclusive mode", "select"},
 	{"psql: a routed row counts", statementRouting, "after-before)", "0*(after-before))"},
-	{"psql: a notification has its own transaction", statementSetting, "OneAtATime: mayNotify", "OneAtATime: mayNotify && false"},
+	{"psql: a notification has its own transaction", statementSetting, "OneAtATime: isAlone", "OneAtATime: isAlone && false"},
 	{"psql: the throttle holds statements", statementLanes, "|| d.work.Live {", "|| true {"},
 	{"psql: the throttle counts rows", statementPacer, "max(rows, 1)", "1"},
 	{"psql: only its own queues", ownJobs, "and (queue in (", "and (true or queue in ("},

@@ -131,7 +131,12 @@ const notifyingSQL = `
 	create function ring_later() returns trigger language plpgsql as $$ begin perform "Ring"(); return null; end $$;
 	create table calls (n int) partition by list (n); create table all_calls partition of calls default;
 	create trigger ring after insert on all_calls for each row execute function ring_later();
-	create table ruled (n int); create rule ring as on insert to ruled do also notify heard`
+	create table ruled (n int); create rule ring as on insert to ruled do also notify heard;
+	create function rung() returns int language sql as 'select "Ring"(); select 1';
+	create table defaulted (n int default rung());
+	create function by_name() returns int language plpgsql as $$ begin
+		execute 'insert into ca' || 'lls values (1)'; return 1;
+	end $$`
 
 // TestP26_Run_NoNotificationIsFolded listens as a job queue's worker does.
 func TestP26_Run_NoNotificationIsFolded(t *testing.T) {
@@ -152,6 +157,7 @@ func TestP26_Run_NoNotificationIsFolded(t *testing.T) {
 	const effects = 20
 	for _, sql := range []string{
 		`select pg_notify('heard', 'same')`, `insert into calls values (1)`, `insert into ruled values (1)`,
+		`insert into defaulted default values`, `select by_name()`,
 	} {
 		b.runMany(sql, effects)
 		b.exec(`notify heard, 'end'`)
@@ -195,4 +201,27 @@ func TestP26_Run_AConflictIsTriedAgain(t *testing.T) {
 		t.Errorf("with a conflict that lasts: %+v", out)
 	}
 	b.want(`select n::text from totals`, "1")
+}
+
+// leakingSQL has functions that leave something behind until their transaction ends, and count what they find.
+const leakingSQL = `
+	create function with_table() returns int language plpgsql as $$ begin
+		create temp table if not exists pending (n int) on commit drop;
+		insert into pending values (1);
+		update totals set n = n + (select count(*) from pending);
+		return 1;
+	end $$;
+	create function with_setting() returns int language plpgsql as $$ begin
+		update totals set n = n + 1 + length(coalesce(current_setting('app.who', true), ''));
+		set local app.who = 'somebody';
+		return 1;
+	end $$`
+
+func TestP26_Run_NothingLeaksIntoTheNextEffect(t *testing.T) {
+	t.Parallel()
+	b := newBooks(t)
+	b.exec(leakingSQL)
+	b.runMany(`select with_table()`, 20)
+	b.runMany(`select with_setting()`, 20)
+	b.want(`select n::text from totals`, "40")
 }

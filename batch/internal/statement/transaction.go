@@ -31,11 +31,11 @@ func (s *Statement) Transactions(ctx context.Context, pool *pgxpool.Pool) (ledge
 	known.renewing.Lock()
 	defer known.renewing.Unlock()
 	if known.session.Load() != session {
-		mayNotify, err := s.mayNotify(ctx, pool)
+		isAlone, err := s.needsOwnTransaction(ctx, pool)
 		if err != nil {
 			return ledger.TransactorOptions{}, err
 		}
-		known.options = ledger.TransactorOptions{Isolation: session.Isolation, OneAtATime: mayNotify}
+		known.options = ledger.TransactorOptions{Isolation: session.Isolation, OneAtATime: isAlone}
 		known.session.Store(session)
 	}
 	return known.options, nil

@@ -102,3 +102,40 @@ func TestP26_Writer_Names(t *testing.T) {
 		}
 	}
 }
+
+// TestP26_Session_WithANamedSchema: Reprise's table hides none of the team's, and a team's table beside it comes first.
+func TestP26_Session_WithANamedSchema(t *testing.T) {
+	t.Parallel()
+	url := pgtest.NewEmptyURL(t)
+	if strings.Contains(url, "default_query_exec_mode") {
+		t.Skip("behind a pooler the role chooses the schema")
+	}
+	plain, err := pgx.Connect(t.Context(), url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer plain.Close(t.Context())
+	for _, c := range []struct{ setUp, table, want string }{
+		{`create schema named; create table public.comissao as select 'public'::text`, "comissao", "public"},
+		{`create table public.fees as select 'public'::text; create table named.fees as select 'named'::text`, "fees", "named"},
+	} {
+		if _, err := plain.Exec(t.Context(), c.setUp); err != nil {
+			t.Fatal(err)
+		}
+		pool, err := schema.Open(t.Context(), url, schema.Options{Schema: "named"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer pool.Close()
+		if _, err := schema.Migrate(t.Context(), pool); err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		err = teamsql.Read(t.Context(), pool, teamsql.SQL{Text: "select"}, func(_ *teamsql.Session, conn *pgx.Conn) error {
+			return conn.QueryRow(t.Context(), "table "+c.table).Scan(&got)
+		})
+		if err != nil || got != c.want {
+			t.Errorf("%s is that of %q (%v), want %s", c.table, got, err, c.want)
+		}
+	}
+}
