@@ -49,7 +49,7 @@ const psqlConfig = `
 events = ["pedido.pago"]
 query = '''
 select id as event_id, kind, payload || jsonb_build_object('probe', probe(), 'refunds', (select count(*) from refunds)) as content
-from reprise_events, unnest(array['book', 'mail']) kind; -- 'its $5 fee'
+from reprise_events, unnest(array['book', 'mail']) kind; -- 'its fee in $'
 '''
 [handlers.state]
 events = ["state"]

@@ -84,7 +84,8 @@ func TestErase_QuotedByOtherEvents(t *testing.T) {
 	s.want(exitDone, "replay", "cancel", "first")
 	s.want(exitDone, "purge", "--key", "1", "--apply")
 	s.wantText(`select count(*)::text from (select motivo from reprocessamento_falha
-		union all select resultado::text from efeito_aplicado union all select resposta::text from efeito_ocorrencia) stored(said)
+		union all select resultado::text from efeito_aplicado
+		union all select resposta::text from efeito_ocorrencia) stored(said)
 		where strpos(said, '`+planted+`') > 0`, "0")
 	s.answers("review show ev-6:tax-refund", exitDone, "somebody else")
 	s.answers("effects --outcome refused", exitDone, "ev-4:tax-refund")

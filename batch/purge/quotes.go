@@ -34,7 +34,7 @@ type quotingPlace struct {
 	table, rows, text, event, erased string
 }
 
-// The log of attempts is large, so it is read only for the effects that are refused, or that a person has decided about.
+// The log of attempts is large, so it is read only for effects that are refused, or that a person has decided about.
 var quotingPlaces = []quotingPlace{
 	{
 		table: "reprocessamento_falha", rows: "motivo <> expurgo_marca()->>'expurgado'",
@@ -71,7 +71,8 @@ func eraseQuotes(ctx context.Context, tx pgx.Tx, keys, events []string, apply bo
 		if apply {
 			sql = "update " + place.table + " set " + place.erased
 		}
-		tag, err := tx.Exec(ctx, sql+" where "+place.rows+" and "+fmt.Sprintf(quotesOfOthersSQL, place.text, place.event), args)
+		sql += " where " + place.rows + " and " + fmt.Sprintf(quotesOfOthersSQL, place.text, place.event)
+		tag, err := tx.Exec(ctx, sql, args)
 		if err != nil {
 			return nil, err
 		}

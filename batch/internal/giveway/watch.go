@@ -82,7 +82,7 @@ func startWatch(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, pid int32, p
 // cancel ends the statement of the watched transaction. Some proxies drop the protocol's request for that, so another
 // connection asks the server. The request is only for the case that there is no such connection, or no such right.
 //
-// The watch ends only after this call, and the transaction after the watch. So no later statement of the process is hit.
+// The watch ends only after this call, and the transaction after the watch. So no later statement is hit.
 func (w *watch) cancel(ctx context.Context, pool *pgxpool.Pool, session *pgconn.PgConn, pid int32) {
 	asking, stopAsking := context.WithTimeout(ctx, indirectWait)
 	defer stopAsking()

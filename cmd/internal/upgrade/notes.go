@@ -46,7 +46,7 @@ func announce(from int64, c *config.Config, tell func(error)) {
 		tell(waitingApplies(applies))
 	}
 	if from < runsAsInPsql && hasTeamSQL(c) {
-		tell(asInPsql)
+		tell(asInPsql())
 	}
 	switch {
 	case from >= passesFire:
@@ -65,11 +65,13 @@ func announce(from int64, c *config.Config, tell func(error)) {
 	}
 }
 
-var asInPsql = bilingual.New(
-	"queries and statements now get the settings that their role has in psql, such as its order of dates. A text "+
-		"stays a text where a parameter is json or jsonb: write @name::text::jsonb if it holds JSON",
-	"consultas e comandos agora recebem as definições que o usuário tem no psql, como a ordem das datas. Um texto "+
-		"continua texto onde o parâmetro é json ou jsonb: escreva @nome::text::jsonb se ele contém JSON")
+func asInPsql() error {
+	return bilingual.New(
+		"queries and statements now get the settings that their role has in psql, such as its order of dates. A text "+
+			"stays a text where a parameter is json or jsonb: write @name::text::jsonb if it holds JSON",
+		"consultas e comandos agora recebem as definições que o usuário tem no psql, como a ordem das datas. Um "+
+			"texto continua texto onde o parâmetro é json ou jsonb: escreva @nome::text::jsonb se ele contém JSON")
+}
 
 func hasTeamSQL(c *config.Config) (has bool) {
 	for _, p := range c.Providers {

@@ -27,12 +27,13 @@ const openFunctions = `
 	efeito_duvida_cobre, efeito_em_duvida, efeito_espera_atras, efeito_espera_execucoes, efeito_espera_guardada,
 	efeito_falha, efeito_grupos, efeito_reserva, efeito_resposta, efeito_revisao_hash, efeito_revisao_instante,
 	efeito_servidor, efeito_travado, efeito_valor, evento_arquivado_acrescenta, evento_arquivado_anunciado,
-	evento_arquivado_avisa, expurgo_abrange, expurgo_chaves, expurgo_cita, expurgo_marca, expurgo_metadados, expurgo_poupa,
-	importacao_atribui, reprise_atual, reprise_cliente_minimo, reprise_condutor_mantido, reprise_disparo_tomado,
-	reprise_json, reprise_tarefa_tomada, reprocessamento_atribui, reprocessamento_deve, reprocessamento_duvidoso,
-	reprocessamento_liberado, reprocessamento_livre, reprocessamento_prepara, reprocessamento_remove,
-	reprocessamento_resumo, reprocessamento_retido, reprocessamento_sem_codigo, reprocessamento_significa,
-	reprocessamento_situacao, reprocessamento_suprime, reprocessamento_vinculado, somente_acrescimo`
+	evento_arquivado_avisa, expurgo_abrange, expurgo_chaves, expurgo_cita, expurgo_marca, expurgo_metadados,
+	expurgo_poupa, importacao_atribui, reprise_atual, reprise_cliente_minimo, reprise_condutor_mantido,
+	reprise_disparo_tomado, reprise_json, reprise_tarefa_tomada, reprocessamento_atribui, reprocessamento_deve,
+	reprocessamento_duvidoso, reprocessamento_liberado, reprocessamento_livre, reprocessamento_prepara,
+	reprocessamento_remove, reprocessamento_resumo, reprocessamento_retido, reprocessamento_sem_codigo,
+	reprocessamento_significa, reprocessamento_situacao, reprocessamento_suprime, reprocessamento_vinculado,
+	somente_acrescimo`
 
 // OwnFunctions is an SQL array with the names of all functions of Reprise. A team's function may have a similar name.
 const OwnFunctions = `{` + closedFunctions + `,` + openFunctions + `}`
