@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -271,4 +272,20 @@ func TestP26_Money_ReadInTheLocale(t *testing.T) {
 	s.configure("b.total - b.net - b.tax)", "12.50)")
 	s.applyAll("first", exitDone)
 	s.wantText(`select balance::numeric::text from accounts where id = 2`, "2387.50")
+}
+
+// TestP26_State_ATriggerLeavesNothingInTheSession: Reprise's own SQL would not find its tables any more.
+func TestP26_State_ATriggerLeavesNothingInTheSession(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, "")
+	if schema.BehindPooler(s.pool) {
+		t.Skip("behind a pooler the session is not Reprise's")
+	}
+	s.archive(4)
+	s.exec(`create schema tenant;
+		create function stray() returns trigger language plpgsql as $$ begin set search_path = tenant; return new; end $$;
+		create trigger stray before insert or update on comissao for each row execute function stray()`)
+	s.want(exitDone, "replay", "queue", "--id", "stray", "--positions", "1:4", "--apply")
+	s.want(exitDone, "replay", "run", "stray")
+	s.wantText(`select count(*)::text from comissao`, "4")
 }

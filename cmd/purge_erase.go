@@ -45,6 +45,9 @@ func (a *app) erase(cmd *cobra.Command, e purge.Erasure, apply bool) error {
 		return err
 	}
 	a.warnOfUnreachableEffects(ctx)
+	if len(e.Keys) > 0 && r.Unarchived == 0 {
+		a.warnOfGapsInArchive(ctx, r.UnarchivedSince)
+	}
 	if a.json {
 		err = printJSON(out.w, struct {
 			purge.Erased
@@ -129,10 +132,10 @@ func (s sheet) leftByErasure(r purge.Erased) {
 	const most = 20
 	if r.UnarchivedSince > 0 {
 		s.line(text.Text{
-			"%s newer {effect has|effects have} no archived event. If a key has had events since its first erasure, " +
-				"erase it again once those are archived",
-			"%s {efeito mais novo não tem|efeitos mais novos não têm} evento arquivado. Se uma chave teve eventos desde " +
-				"que foi apagada, apague-a de novo quando eles estiverem arquivados",
+			"%s newer {effect has|effects have} no archived event. If any may be of these keys, " +
+				"erase again once its event is archived",
+			"%s {efeito mais novo não tem|efeitos mais novos não têm} evento arquivado. Se algum pode ser destas chaves, " +
+				"apague de novo quando o evento dele estiver arquivado",
 		}, r.UnarchivedSince)
 	}
 	if len(r.Left)+len(r.Unread) > 0 || r.Unarchived > 0 {

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/ledger/sleep"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // An erasure waits this long for a runner that follows a source, and looks this often.
@@ -54,4 +56,26 @@ func (a *app) catchUpToErase(cmd *cobra.Command) (began time.Time, err error) {
 		followed = slices.DeleteFunc(followed, func(name string) bool { return !slices.Contains(unread, name) })
 	}
 	return began, ctx.Err()
+}
+
+// effectsInGapsSQL reads the whole ledger, and so it does that only if no source shows how far the archive is complete.
+const effectsInGapsSQL = `
+	select count(*) from efeito_aplicado
+	where not exists (select from fonte) and (conteudo <> expurgo_marca() or resultado <> expurgo_marca())
+		and not exists (select from evento_arquivado where id = evento_id)`
+
+// warnOfGapsInArchive tells of effects that no erasure can reach, beyond those that it has counted itself. It only
+// warns, because a team may never archive some of its events.
+func (a *app) warnOfGapsInArchive(ctx context.Context, counted int64) {
+	var found int64
+	err := db.LongTx(ctx, a.pool, func(tx pgx.Tx) error { return tx.QueryRow(ctx, effectsInGapsSQL).Scan(&found) })
+	if err != nil {
+		a.tell(err)
+	} else if found > counted {
+		a.tell(bilingual.Errorf(
+			"older effects without an archived event: %d. An erasure cannot tell whose they are. If any may be of "+
+				"these keys, import its event, and erase again",
+			"efeitos mais antigos sem evento arquivado: %d. Não há como saber de quem são. Se algum pode ser destas "+
+				"chaves, importe o evento dele, e apague de novo", found-counted))
+	}
 }

@@ -90,3 +90,62 @@ func TestErase_QuotedByOtherEvents(t *testing.T) {
 	s.answers("review show ev-6:tax-refund", exitDone, "somebody else")
 	s.answers("effects --outcome refused", exitDone, "ev-4:tax-refund")
 }
+
+// TestErase_QuotedByAProvider: an error loses a value in any case of letters, inside JSON, and if it is a long number.
+func TestErase_QuotedByAProvider(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, "")
+	s.archive(5)
+	s.exec(`update evento_arquivado set payload = payload || jsonb_build_object('to', upper($1::text),
+		'phone', 5511987654321, 'name', 'Ann "Nan" Lee') where posicao = 1`, planted)
+	for event, failure := range map[string][2]string{
+		"ev-2": {"recusado", "duplicate of " + planted},
+		"ev-3": {"falha-ambigua", "5511987654321 is busy"},
+		"ev-4": {"nao-enviado", `{"name": "Ann \"Nan\" Lee"}`},
+		"ev-5": {"recusado", "somebody else"},
+	} {
+		s.exec(`select efeito_falha(chave, dono, $3, p_detalhe => $4,
+				p_resposta => jsonb_build_object('said', $4::text)::text)
+			from efeito_reserva($1, $2, '{}')`, event, notify, failure[0], failure[1])
+	}
+	s.want(exitDone, "purge", "--event", "ev-1", "--apply")
+	for _, value := range []string{planted, "5511987654321", "Nan"} {
+		if left := s.holding(value); len(left) > 0 {
+			t.Errorf("%s is left in %q", value, left)
+		}
+	}
+	s.answers("review show "+effectKey(5), exitDone, "somebody else")
+}
+
+// TestErase_BehindAWaitingSource: the consumer has come to an older event of the key only after the first erasure.
+func TestErase_BehindAWaitingSource(t *testing.T) {
+	m := newMailTeam(t, feeResult)
+	m.order("ev-3", "P-1", planted)
+	m.want(exitDone, "source", "pull")
+	m.order("ev-4", "P-1", planted)
+	m.exec(`alter table outbox rename to away`)
+	m.want(exitDone, "purge", "--key", "P-1", "--apply")
+	m.consumeBeforeArchiving("ev-4", planted)
+	m.answers("purge --key P-1 --apply", exitPartial, "1 effect has no archived event")
+	m.exec(`alter table away rename to outbox`)
+	m.want(exitDone, "purge", "--key", "P-1", "--apply")
+	m.wantPlantedIn("outbox")
+}
+
+// TestErase_WithAGapInTheArchive: a later event does not show that all earlier ones have arrived.
+func TestErase_WithAGapInTheArchive(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, "")
+	s.archive(2)
+	s.consumeBeforeArchiving("ev-3", planted)
+	s.exec(`select evento_arquivado_acrescenta('ev-4', 'pedido.pago', 'P-4', '{}', now())`)
+	const warning = "older effects without an archived event: 1"
+	if said := s.want(exitDone, "purge", "--key", "P-1", "--apply").errout; !strings.Contains(said, warning) {
+		t.Errorf("the erasure has said: %s", said)
+	}
+	s.exec(`select evento_arquivado_acrescenta('ev-3', 'pedido.pago', 'P-1', '{}', '2026-10-15Z')`)
+	said := s.want(exitDone, "purge", "--key", "P-1", "--apply").errout
+	if left := s.holding(planted); len(left) > 0 || strings.Contains(said, "older effects") {
+		t.Errorf("the address is left in %q, after: %s", left, said)
+	}
+}

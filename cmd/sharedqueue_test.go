@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"os"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -131,6 +133,15 @@ func TestP26_Queue_NewInstallationSharesNothing(t *testing.T) {
 	}
 }
 
+// cleanUpOfTheManual returns the SQL with which the manual ends the sharing of a queue.
+func cleanUpOfTheManual(t *testing.T) string {
+	page, err := os.ReadFile("manual/18-database.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return regexp.MustCompile(`drop trigger reprise_tarefa_tomada[^;]*;[^;]*;`).FindString(string(page))
+}
+
 // TestP26_Queue_SharedAndMoved: the team has moved into Reprise's queue, and doctor's advice ends that.
 func TestP26_Queue_SharedAndMoved(t *testing.T) {
 	t.Parallel()
@@ -156,6 +167,10 @@ func TestP26_Queue_SharedAndMoved(t *testing.T) {
 	if code := daemon.wait(time.Minute); code != exitError || !strings.Contains(daemon.errout.String(), "start this process again") {
 		t.Errorf("the daemon ended with %d:\n%s", code, daemon.errout)
 	}
+	s.wantText(`select string_agg(distinct kind, ' ') from river.river_job`, "export gravar rebill")
+	s.exec(`insert into river.river_job (kind, queue, args, max_attempts)
+		values ('fatiar', 'replay-0123456789abcdef', '{}', 9)`)
+	s.exec(cleanUpOfTheManual(t))
 	s.wantText(`select string_agg(distinct kind, ' ') from river.river_job`, "export gravar rebill")
 	s.wantText(`select string_agg(kind, ' ') from reprise_river.river_job where state = 'retryable'`, "relatar")
 	runner.want(exitDone, "replay", "queue", "--id", "moved", "--positions", "4:4", "--apply")

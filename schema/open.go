@@ -181,6 +181,7 @@ func (o Options) apply(config *pgxpool.Config, plans *stalePlans) {
 		return // poolers refuse unknown parameters
 	}
 	conn.Tracer = plans
+	resetMarked(config)
 	for _, l := range limitsOf(o.StatementTimeout) {
 		parameter(l.name, l.value)
 	}

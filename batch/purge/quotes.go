@@ -9,32 +9,37 @@ import (
 	"reprise.dev/reprise/batch/db"
 )
 
-// A query or a statement reads other rows than those of its event, so its error for one event may quote a value of
-// another. A reviewer needs the reasons of failures and refusals, so only those go that have a text of the erased
+// A query, a statement or a provider knows more than its event, so its error for one event may quote a value of
+// another. A reviewer needs the reasons of failures and refusals, so only those go that have a value of the erased
 // payloads. This must happen while the payloads are still there.
 
-// erasedTextsSQL returns the texts in the payloads. Shorter ones would be found in any sentence.
-const erasedTextsSQL = `
+// comparableSQL returns the form in which texts are compared. An error may have changed their case, or may have
+// them inside JSON.
+func comparableSQL(text string) string { return `translate(lower(` + text + `), e'\\', '')` }
+
+// erasedValuesSQL returns the texts and numbers in the payloads. Shorter ones would be found in any sentence.
+var erasedValuesSQL = `
 	select array(
-		select distinct leaf #>> '{}' from evento_arquivado, jsonb_path_query(payload, 'strict $.**') leaf
+		select distinct ` + comparableSQL(`leaf #>> '{}'`) + `
+		from evento_arquivado, jsonb_path_query(payload, 'strict $.**') leaf
 		where (pedido_id = any(@keys::text[]) or id = any(@events::text[])) and payload <> expurgo_marca()
-			and jsonb_typeof(leaf) = 'string' and length(leaf #>> '{}') >= 4)`
+			and length(leaf #>> '{}') >= case jsonb_typeof(leaf) when 'string' then 4 when 'number' then 7 end)`
 
 // quotesOfOthersSQL is a condition on the stored text %[1]s of the event %[2]s. A value that this event has too is its
 // own to keep.
-const quotesOfOthersSQL = `exists (
-	select from unnest(@texts::text[]) erased(value)
-	where strpos(%[1]s, value) > 0 and not exists (
+var quotesOfOthersSQL = `exists (
+	select from unnest(@values::text[]) erased(value)
+	where value <> '' and strpos(` + comparableSQL("%[1]s") + `, value) > 0 and not exists (
 		select from evento_arquivado own
 		where own.id = %[2]s and (own.pedido_id = any(@keys::text[]) or own.id = any(@events::text[])
-			or strpos(own.payload::text, to_jsonb(value)::text) > 0)))`
+			or strpos(` + comparableSQL("own.payload::text") + `, value) > 0)))`
 
 // quotingPlace is where the errors of single events are stored.
 type quotingPlace struct {
 	table, rows, text, event, erased string
 }
 
-// The log of attempts is large, so it is read only for effects that are refused, or that a person has decided about.
+// quotingPlaces leave out the words that Reprise has put around an error, because a payload may have those too.
 var quotingPlaces = []quotingPlace{
 	{
 		table: "reprocessamento_falha", rows: "motivo <> expurgo_marca()->>'expurgado'",
@@ -43,28 +48,30 @@ var quotingPlaces = []quotingPlace{
 	},
 	{
 		table: "efeito_ocorrencia",
-		rows:  "chave = any(array(select chave from efeito_aplicado where desfecho = 'recusado' union " + decidedSQL + "))",
-		text:  "resposta #>> '{resposta,mensagem}'", event: "regexp_replace(chave, ':[^:]*$', '')",
-		erased: "detalhe = '', resposta = expurgo_marca()",
+		// A late answer that says "done" is no error, and a reviewer must see it.
+		rows: `tipo in ('recusado', 'nao-enviado', 'falha-ambigua', 'resposta-tardia')
+			and not starts_with(detalhe, 'conclusao')`,
+		text: `concat(regexp_replace(detalhe, '^[a-z-]*$', ''), ' ',
+			nullif(coalesce(resposta->'resposta', resposta), expurgo_marca()))`,
+		event:  "regexp_replace(chave, ':[^:]*$', '')",
+		erased: "detalhe = '', resposta = case when resposta is not null then expurgo_marca() end",
 	},
 	{
 		table: "efeito_aplicado", rows: "desfecho = 'recusado'",
-		text: "resultado #>> '{resposta,mensagem}'", event: "efeito_aplicado.evento_id",
+		text: "nullif(resultado->'resposta', expurgo_marca())::text", event: "efeito_aplicado.evento_id",
 		erased: "resultado = jsonb_set(resultado, '{resposta}', expurgo_marca())",
 	},
 }
-
-const decidedSQL = `select chave from efeito_revisao`
 
 // eraseQuotes returns the number of other events' errors that quote the erased payloads, by table. It removes those
 // errors if it is to apply.
 func eraseQuotes(ctx context.Context, tx pgx.Tx, keys, events []string, apply bool) (Rows, error) {
 	args := pgx.StrictNamedArgs{"keys": keys, "events": events}
-	texts, err := db.Collect(ctx, tx, pgx.RowTo[[]string], erasedTextsSQL, args)
-	if err != nil || len(texts[0]) == 0 {
+	values, err := db.Collect(ctx, tx, pgx.RowTo[[]string], erasedValuesSQL, args)
+	if err != nil || len(values[0]) == 0 {
 		return nil, err
 	}
-	args["texts"] = texts[0]
+	args["values"] = values[0]
 	found := Rows{}
 	for _, place := range quotingPlaces {
 		sql := "select from " + place.table

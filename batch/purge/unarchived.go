@@ -25,10 +25,11 @@ const cutoffSQL = `
 			and criado_em > (select max(ocorrido_em) from evento_arquivado where pedido_id = asked.key)), @now))
 	from unnest(@keys::text[], @in_notes::text[]) asked(key, in_note)`
 
-// reachSQL returns the time up to which the archive is known to be complete.
+// reachSQL returns the time up to which the archive goes, and whether sources vouch for that.
 const reachSQL = `
 	select coalesce((select min(coalesce(em_dia_em, '1970-01-01Z')) from fonte),
-		(select max(ocorrido_em) from evento_arquivado where ocorrido_em <= now()), '1970-01-01Z')`
+		(select max(ocorrido_em) from evento_arquivado where ocorrido_em <= now()), '1970-01-01Z'),
+		exists (select from fonte)`
 
 // unarchivedSQL counts the effects with data whose events are missing, before and after the cutoff. Each branch has an
 // index, so it reads only the effects since the archive's reach.
@@ -65,11 +66,17 @@ func (e Erasure) countUnarchived(ctx context.Context, q db.Querier) (mayBeTheirs
 		err = q.QueryRow(ctx, `select now()`).Scan(&now)
 	}
 	var cutoff, reach time.Time
+	var hasSources bool
 	if err == nil {
 		err = q.QueryRow(ctx, cutoffSQL, pgx.StrictNamedArgs{"keys": e.Keys, "in_notes": inNotes, "now": now}).Scan(&cutoff)
 	}
 	if err == nil {
-		err = q.QueryRow(ctx, reachSQL).Scan(&reach)
+		err = q.QueryRow(ctx, reachSQL).Scan(&reach, &hasSources)
+	}
+	// A source that has not got as far as the first erasure may still have older events of the keys, and a consumer
+	// that lags may have recorded their effects since.
+	if hasSources && reach.Before(cutoff) {
+		cutoff = now
 	}
 	if err == nil {
 		args := pgx.StrictNamedArgs{"reach": reach, "cutoff": cutoff, "now": now}

@@ -16,7 +16,6 @@ import (
 	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/schema"
 )
 
 // Status is the overview.
@@ -164,7 +163,7 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 	r := reader{Status: Status{Since: q.Since}, limits: q.Limits, configured: q.Sources}
 	err := db.Snapshot(ctx, pool, func(tx pgx.Tx) error {
 		r.tx, r.from = tx, roundtrip.Unprepared(tx)
-		if err := db.DisableSeqScan(ctx, tx); err != nil { // where statistics are missing
+		if err := r.setUp(ctx); err != nil {
 			return err
 		}
 		if err := r.clock(ctx); err != nil {
@@ -178,9 +177,6 @@ func Read(ctx context.Context, pool *pgxpool.Pool, q Query) (Status, error) {
 		}
 		r.unreached(q.Unreached)
 		var err error
-		if r.queueSchema, err = schema.FindQueue(ctx, r.from); err != nil {
-			return err
-		}
 		if r.from, err = roundtrip.Prefetch(ctx, tx, func(empty db.Querier) { r.rehearse(ctx, empty) }); err != nil {
 			return fmt.Errorf("read the status: %w", err)
 		}

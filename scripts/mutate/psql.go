@@ -30,11 +30,13 @@ var asInPsql = []mutant{
 	{"psql: a strict write waits first", strictWrites, "lock table estado_apagado in share row exclusive mode", "select"},
 	{"psql: a routed row counts", statementRouting, "after-before)", "0*(after-before))"},
 	{"psql: a notification has its own transaction", statementSetting, "OneAtATime: isAlone", "OneAtATime: isAlone && false"},
+	{"psql: nothing stays in the session", statementSetting, "Store(isAlone)", "Store(false)"},
 	{"psql: the throttle holds statements", statementLanes, "|| d.work.Live {", "|| true {"},
 	{"psql: the throttle counts rows", statementPacer, "max(rows, 1)", "1"},
 	{"psql: only its own queues", ownJobs, "and (queue in (", "and (true or queue in ("},
 	{"psql: fetches only its own jobs", jobEngine, "FetchOnlyKnownKinds: true", "FetchOnlyKnownKinds: false"},
 	{"psql: is never River's leader", jobEngine, "LeaderElectionDisabled: true", "LeaderElectionDisabled: false"},
 	{"psql: an erasure names unarchived effects", erasedEffects, "filter (where criado_em < @cutoff)", "filter (where false)"},
+	{"psql: an erasure waits for a source", erasedEffects, "hasSources && reach.Before(cutoff)", "false"},
 	{"psql: accepted values before any row", valuesFirst, "if table == nil {", "if true {"},
 }

@@ -24,6 +24,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/schema"
 )
 
 const (
@@ -67,6 +68,9 @@ func InTx(ctx context.Context, pool *pgxpool.Pool, table *state.Table, way Way, 
 		beginner = strictBeginner{pool: pool, isolation: session.Isolation}
 	}
 	return db.InTx(ctx, beginner, func(tx pgx.Tx) error {
+		if reachesTrigger {
+			schema.ResetBeforeReuse(tx.Conn())
+		}
 		g := guarded{pool: pool, tx: tx, way: way, reachesTrigger: reachesTrigger}
 		guard := func(t *state.Table, keys []string) ([]string, error) { return g.guard(ctx, t, keys) }
 		err := write(session.ForWriting(tx), guard)

@@ -225,3 +225,44 @@ func TestP26_Run_NothingLeaksIntoTheNextEffect(t *testing.T) {
 	b.runMany(`select with_setting()`, 20)
 	b.want(`select n::text from totals`, "40")
 }
+
+// lastingSQL has functions that leave something in the session. Two note what they find there.
+const lastingSQL = `
+	create schema tenant;
+	create table calls (path text, who text);
+	create function with_path() returns int language plpgsql as $$ begin
+		insert into calls values (current_setting('search_path'), '');
+		if true then -- Only the place of the word tells this from an update.
+			set search_path = tenant; set app.who = 'somebody';
+		end if;
+		return 1;
+	end $$;
+	create function with_name() returns int language plpgsql as $$ begin
+		insert into calls values (current_setting('search_path'), coalesce(current_setting('app.who', true), ''));
+		perform set_config('app.who', 'somebody', false);
+		return 1;
+	end $$;
+	create function with_lasting_table() returns int language plpgsql as $$ begin
+		create temp table work (n int);
+		return 1;
+	end $$`
+
+func TestP26_Run_NothingStaysInTheSession(t *testing.T) {
+	t.Parallel()
+	b := newBooks(t)
+	b.exec(lastingSQL)
+	const settings = `select concat(current_setting('search_path'), current_setting('app.who', true),
+		current_setting('lock_timeout'), current_setting('synchronous_commit'))`
+	var before string
+	if err := b.pool.QueryRow(b.Context(), settings).Scan(&before); err != nil {
+		t.Fatal(err)
+	}
+	if schema.BehindPooler(b.pool) {
+		t.Skip("behind a pooler the session is not Reprise's")
+	}
+	for _, function := range []string{"with_path", "with_name", "with_lasting_table"} {
+		b.runMany(`select `+function+`()`, 20)
+		b.want(settings, before)
+	}
+	b.want(`select count(*)::text from calls where path <> 'tenant' and who = ''`, "40")
+}

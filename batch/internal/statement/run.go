@@ -19,6 +19,7 @@ import (
 	"reprise.dev/reprise/batch/internal/teamsql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema"
 )
 
 // Causes of a [ledger.NotSent] that tell whose failure it is.
@@ -56,6 +57,9 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 		if values[i], err = s.valuesOf(a, eventKeys); err != nil {
 			return nil, ledger.NotSent(message.Refuse(message.Of(err), ErrOfEffect))
 		}
+	}
+	if s.environment.mayLeaveTraces.Load() {
+		schema.ResetBeforeReuse(tx.Conn())
 	}
 	err = giveway.Watch(ctx, pool, tx, pid, len(attempts), func() (err error) {
 		results, err = s.execute(ctx, tx.Conn().PgConn(), values)

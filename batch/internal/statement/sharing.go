@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
 )
 
 // Effects share a transaction for speed. In psql each would have its own, and code that keeps something until the end
@@ -57,7 +58,8 @@ var (
 	anyQuotedName = regexp.MustCompile(`"([^"]+)"`)
 )
 
-// needsOwnTransaction reports whether the statement can reach code with one of the [transactionWords].
+// needsOwnTransaction reports whether the statement can reach code with one of the [transactionWords], or code
+// that changes a setting.
 func (s *Statement) needsOwnTransaction(ctx context.Context, q db.Querier) (bool, error) {
 	isSeen := map[string]bool{}
 	for texts := []string{s.sql}; len(texts) > 0; {
@@ -68,7 +70,8 @@ func (s *Statement) needsOwnTransaction(ctx context.Context, q db.Querier) (bool
 				names = append(names, name)
 			}
 		}
-		if slices.ContainsFunc(transactionWords, func(word string) bool { return isSeen[word] }) {
+		hasWord := slices.ContainsFunc(transactionWords, func(word string) bool { return isSeen[word] })
+		if hasWord || slices.ContainsFunc(texts, hasSetCommand) {
 			return true, nil
 		}
 		if len(names) == 0 {
@@ -81,6 +84,18 @@ func (s *Statement) needsOwnTransaction(ctx context.Context, q db.Querier) (bool
 		}
 	}
 	return false, nil
+}
+
+// hasSetCommand looks at the place of the word, because every update has it too.
+func hasSetCommand(code string) bool {
+	all := teamsql.Lex(code)
+	for i, token := range all {
+		beginsCommand := i == 0 || all.At(i-1).Is(";", "begin", "atomic", "then", "else", "loop")
+		if beginsCommand && token.Is("set", "reset") {
+			return true
+		}
+	}
+	return false
 }
 
 // possibleNames takes the text of a function in any language, so it cannot use the lexer.

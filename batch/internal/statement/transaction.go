@@ -18,6 +18,8 @@ type environment struct {
 	renewing sync.Mutex
 	session  atomic.Pointer[teamsql.Session]
 	options  ledger.TransactorOptions
+	// mayLeaveTraces says that the statement reaches code whose settings or tables may outlast its transaction.
+	mayLeaveTraces atomic.Bool
 }
 
 // Transactions says how the ledger must begin and fill the transactions of the statement. Call it before
@@ -36,6 +38,7 @@ func (s *Statement) Transactions(ctx context.Context, pool *pgxpool.Pool) (ledge
 			return ledger.TransactorOptions{}, err
 		}
 		known.options = ledger.TransactorOptions{Isolation: session.Isolation, OneAtATime: isAlone}
+		known.mayLeaveTraces.Store(isAlone)
 		known.session.Store(session)
 	}
 	return known.options, nil

@@ -86,9 +86,11 @@ func readSession(ctx context.Context, pool *pgxpool.Pool) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	// This is the one setting that differs from psql's on purpose: rows that a policy hides must be an error. A pooler
-	// does not pass it on with the connection.
-	role["row_security"] = "off"
+	// Rows that a policy hides must be an error. A direct connection of [schema.Open] has that setting from its start,
+	// but a pooler does not pass it on. A program that opens its own pool keeps its own choice.
+	if schema.BehindPooler(pool) {
+		role["row_security"] = "off"
+	}
 	s := &Session{Isolation: pgx.TxIsoLevel(role["default_transaction_isolation"]), role: role, readAt: time.Now()}
 	if err := s.readOwnSide(ctx, pool); err != nil {
 		return nil, fmt.Errorf("read the settings of the connection: %w", err)
@@ -117,14 +119,12 @@ func (s *Session) readOwnSide(ctx context.Context, pool *pgxpool.Pool) error {
 	})
 }
 
-// switchSQL returns a statement that sets values until the end of the transaction. It leaves out the settings in which
-// role and connection agree.
+// switchSQL returns a statement that sets values until the end of the transaction. It includes the settings in which
+// role and connection agree, because the team's code may have changed any of them.
 func (s *Session) switchSQL(values map[string]string) string {
 	var calls []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if s.role[name] != s.own[name] {
-			calls = append(calls, fmt.Sprintf("pg_catalog.set_config(%s, %s, true)", literal(name), literal(values[name])))
-		}
+		calls = append(calls, fmt.Sprintf("pg_catalog.set_config(%s, %s, true)", literal(name), literal(values[name])))
 	}
 	return "select " + strings.Join(calls, ", ")
 }
