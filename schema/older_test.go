@@ -24,7 +24,8 @@ func TestP13_OlderRunner_NoJob(t *testing.T) {
 		t.Fatal("no kinds of job: ", err)
 	}
 	for _, kind := range append(kinds, []string{"", "of-the-team"}) {
-		exec(t, pool, `insert into river.river_job (kind, queue, args, max_attempts) values ($1, 'q', '{}', 1)`, kind[1])
+		exec(t, pool, `insert into river.river_job (kind, queue, args, max_attempts) values ($1, 'control', '{}', 1)`,
+			kind[1])
 	}
 	for _, c := range []struct {
 		runner string
@@ -35,7 +36,7 @@ func TestP13_OlderRunner_NoJob(t *testing.T) {
 		{fmt.Sprint("host:7:a1-12345678-v", schema.Version()), 1 + len(kinds)},
 	} {
 		_, err := riverpgxv5.New(pool).GetExecutor().JobGetAvailable(t.Context(), &riverdriver.JobGetAvailableParams{
-			ClientID: c.runner, Queue: "q", Schema: schema.QueueSchema, MaxToLock: 100, MaxAttemptedBy: 10,
+			ClientID: c.runner, Queue: "control", Schema: schema.QueueSchema, MaxToLock: 100, MaxAttemptedBy: 10,
 		})
 		taken := query[[]string](t, pool, `select array(select kind from river.river_job where state = 'running')`)
 		if err != nil || len(taken) != c.taken {

@@ -134,7 +134,7 @@ $$;
 -- Source: functions/state/reprise_json.sql
 create or replace function ESQUEMA.reprise_json(p_valor anyelement) returns jsonb language plpgsql stable strict
     set timezone = 'UTC' set datestyle = 'ISO, MDY' set intervalstyle = 'postgres' set extra_float_digits = 1
-    set bytea_output = 'hex' as $$
+    set bytea_output = 'hex' set search_path = pg_catalog, pg_temp as $$
 begin
     return pg_catalog.to_jsonb(p_valor);
 end
