@@ -32,23 +32,25 @@ const reachSQL = `
 		exists (select from fonte)`
 
 // unarchivedSQL counts the effects with data whose events are missing, before and after the cutoff. Each branch has an
-// index, so it reads only the effects since the archive's reach.
+// index, so it reads only the effects since the archive's reach. A replay had its events from the archive, so if those
+// are missing they were deleted, and no pull brings them.
 const unarchivedSQL = `
 	with recent as (
 		select effect.* from efeito_grupos() kind, lateral (
-			select evento_id, criado_em, conteudo, resultado from efeito_aplicado
+			select evento_id, execucao_id, criado_em, conteudo, resultado from efeito_aplicado
 			where starts_with(estado, 'concluido') and tipo_efeito = kind.tipo_efeito and expurgo = kind.expurgo
 				and atualizado_em >= @reach offset 0) effect
 		union all
-		select evento_id, criado_em, conteudo, resultado from efeito_aplicado
+		select evento_id, execucao_id, criado_em, conteudo, resultado from efeito_aplicado
 		where estado = 'reservado' and atualizado_em >= @reach
 		union all
-		select evento_id, criado_em, conteudo, resultado from efeito_aplicado
+		select evento_id, execucao_id, criado_em, conteudo, resultado from efeito_aplicado
 		where estado = 'incerto' and atualizado_em >= @reach)
 	select count(*) filter (where criado_em < @cutoff), count(*) filter (where criado_em between @cutoff and @now)
 	from recent
 	where (conteudo <> expurgo_marca() or resultado <> expurgo_marca())
-		and not exists (select from evento_arquivado where id = evento_id offset 0)`
+		and not exists (select from evento_arquivado where id = evento_id offset 0)
+		and not exists (select from reprocessamento where id = execucao_id offset 0)`
 
 // countUnarchived returns how many effects may belong to the keys although their events are not archived. It also
 // counts those that can be theirs only if a key has had events since an earlier erasure.
