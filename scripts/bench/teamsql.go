@@ -50,7 +50,8 @@ func (b *bench) simulateQuery(ctx context.Context) error {
 	return b.hold(ctx, contest{"simulate a query", b.events, []string{billsSQL}, sides})
 }
 
-// bookByStatements compares statements with requests, for the effects of the same query.
+// bookByStatements compares statements with requests, for the effects of the same query. If there are other builds,
+// it compares their statements instead.
 func (b *bench) bookByStatements(ctx context.Context) error {
 	provider, err := faultprovider.Start(faultprovider.Options{})
 	if err != nil {
@@ -58,10 +59,16 @@ func (b *bench) bookByStatements(ctx context.Context) error {
 	}
 	defer provider.Close()
 	requests := b.replays(rig.Effects(provider.URL, defaultInFlight, "")+queryHandler, "--apply")[0]
-	statements := b.replays(fmt.Sprintf(bookingConfig, defaultInFlight)+queryHandler, "--apply")[0]
-	requests.name, statements.name = "requests", "statements"
+	statements := b.replays(fmt.Sprintf(bookingConfig, defaultInFlight)+queryHandler, "--apply")
+	for i := range statements {
+		statements[i].before = inTurn(statement(billsSQL), statements[i].before)
+		statements[i].after = requireAllBooked
+	}
+	if len(b.against) > 0 {
+		return b.hold(ctx, contest{name: "statements", events: b.effects, sides: statements})
+	}
+	requests.name, statements[0].name = "requests", "statements"
 	requests.before = inTurn(statement(billsSQL), requests.before)
-	statements.before = inTurn(statement(billsSQL), statements.before)
 	requests.after = func(ctx context.Context, t *trial) error {
 		defer provider.Reset()
 		h, err := audit(ctx, t, provider.Delivered, uncertainSQL)
@@ -70,9 +77,8 @@ func (b *bench) bookByStatements(ctx context.Context) error {
 		}
 		return err
 	}
-	statements.after = requireAllBooked
 	name := fmt.Sprintf("a query's effects, %d in flight", defaultInFlight)
-	return b.hold(ctx, contest{name: name, events: b.effects, sides: []side{requests, statements}})
+	return b.hold(ctx, contest{name: name, events: b.effects, sides: []side{requests, statements[0]}})
 }
 
 const misbookedSQL = `
