@@ -283,7 +283,9 @@ func TestP26_State_ATriggerLeavesNothingInTheSession(t *testing.T) {
 	}
 	s.archive(4)
 	s.exec(`create schema tenant;
-		create function stray() returns trigger language plpgsql as $$ begin set search_path = tenant; return new; end $$;
+		create function stray() returns trigger language plpgsql as $$ begin
+			set search_path = tenant; set role pg_monitor; return new;
+		end $$;
 		create trigger stray before insert or update on comissao for each row execute function stray()`)
 	s.want(exitDone, "replay", "queue", "--id", "stray", "--positions", "1:4", "--apply")
 	s.want(exitDone, "replay", "run", "stray")

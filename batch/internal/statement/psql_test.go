@@ -181,6 +181,18 @@ func TestP26_Run_NoNotificationIsFolded(t *testing.T) {
 	}
 }
 
+func TestP26_Transactions_SeeTheCodeOfADomain(t *testing.T) {
+	t.Parallel()
+	for _, domain := range []string{`check (rung() = value)`, `default rung()`} {
+		b := newBooks(t)
+		b.exec(notifyingSQL + `; create domain loud as int ` + domain + `; create table typed (n loud[])`)
+		typed, _ := Parse(`insert into typed values ('{1}')`)
+		if options, err := typed.Transactions(t.Context(), b.pool); err != nil || !options.OneAtATime {
+			t.Errorf("%s: the statement shares its transactions: %v", domain, err)
+		}
+	}
+}
+
 // conflictsSQL has a function that loses the first conflicts, by a count that no rollback takes back.
 const conflictsSQL = `
 	create sequence tries;
@@ -245,14 +257,15 @@ const lastingSQL = `
 	create function with_lasting_table() returns int language plpgsql as $$ begin
 		create temp table work (n int);
 		return 1;
-	end $$`
+	end $$;
+	create function with_role() returns int language plpgsql as $$ begin set role pg_monitor; return 1; end $$`
 
 func TestP26_Run_NothingStaysInTheSession(t *testing.T) {
 	t.Parallel()
 	b := newBooks(t)
 	b.exec(lastingSQL)
 	const settings = `select concat(current_setting('search_path'), current_setting('app.who', true),
-		current_setting('lock_timeout'), current_setting('synchronous_commit'))`
+		current_setting('lock_timeout'), current_setting('synchronous_commit'), current_user)`
 	var before string
 	if err := b.pool.QueryRow(b.Context(), settings).Scan(&before); err != nil {
 		t.Fatal(err)
@@ -260,7 +273,7 @@ func TestP26_Run_NothingStaysInTheSession(t *testing.T) {
 	if schema.BehindPooler(b.pool) {
 		t.Skip("behind a pooler the session is not Reprise's")
 	}
-	for _, function := range []string{"with_path", "with_name", "with_lasting_table"} {
+	for _, function := range []string{"with_path", "with_name", "with_lasting_table", "with_role"} {
 		b.runMany(`select `+function+`()`, 20)
 		b.want(settings, before)
 	}

@@ -30,7 +30,8 @@ var transactionWords = []string{
 }
 
 // reachedCodeSQL returns the texts of the functions with some names, and of the triggers, rules, defaults and
-// checks of such tables. A write also reaches partitions, and the tables that a foreign key changes.
+// checks of such tables. A write also reaches partitions, and the tables that a foreign key changes. The checks and
+// defaults of all domains count, because a value can get such a type in many ways.
 const reachedCodeSQL = `
 	with recursive reached(relation) as (
 		select oid from pg_class
@@ -49,6 +50,10 @@ const reachedCodeSQL = `
 		union select refobjid from reached, lateral (
 			select tableoid, oid from pg_attrdef where adrelid = relation
 			union all select tableoid, oid from pg_constraint where conrelid = relation and contype = 'c') part
+			join pg_depend on classid = part.tableoid and objid = part.oid and refclassid = 'pg_proc'::regclass
+		union select refobjid from (
+			select tableoid, oid from pg_constraint where contypid <> 0
+			union all select tableoid, oid from pg_type where typtype = 'd') part
 			join pg_depend on classid = part.tableoid and objid = part.oid and refclassid = 'pg_proc'::regclass))
 	union all
 	select pg_get_ruledef(oid) from reached join pg_rewrite on ev_class = relation`

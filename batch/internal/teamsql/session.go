@@ -101,7 +101,8 @@ func readSession(ctx context.Context, pool *pgxpool.Pool) (*Session, error) {
 }
 
 func (s *Session) readOwnSide(ctx context.Context, pool *pgxpool.Pool) error {
-	var names []string
+	// The team's code may also change the role, under which Reprise's own SQL would lack its rights.
+	names := []string{literal("role")}
 	for name := range s.role {
 		names = append(names, literal(name))
 	}
