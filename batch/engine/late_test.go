@@ -116,6 +116,7 @@ func TestP8_Live_GapOpensDuringAWait(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	b.Engine.GapWait = time.Hour
+	b.Engine.Slice = time.Minute // A busy machine must get through all three reads in one slice.
 	beginInsert := func(position int) (commit func() bool) {
 		tx, err := b.Pool.Begin(t.Context())
 		if err != nil {
