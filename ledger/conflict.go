@@ -24,7 +24,10 @@ func isConflict(err error) bool {
 
 // mayRepeat reports whether a transaction has met a conflict, and is to be tried again at once.
 func mayRepeat(part []*transacting, err error) bool {
-	return isConflict(err) && (len(part) > 1 || part[0].conflicts < mostConflicts)
+	if !isConflict(err) {
+		return false
+	}
+	return len(part) > 1 || part[0].conflicts < mostConflicts
 }
 
 // noteConflict prepares the next try. The pause is random, so that two transactions do not meet again.

@@ -25,8 +25,8 @@ var erasedValuesSQL = `
 		where (pedido_id = any(@keys::text[]) or id = any(@events::text[])) and payload <> expurgo_marca()
 			and length(leaf #>> '{}') >= case jsonb_typeof(leaf) when 'string' then 4 when 'number' then 7 end)`
 
-// quotesOfOthersSQL is a condition on the stored text %[1]s of the event %[2]s. A value that this event has too is its
-// own to keep.
+// quotesOfOthersSQL is a condition on the stored text %[1]s of the event %[2]s. It does not hold for a value that the
+// event's own payload has too.
 var quotesOfOthersSQL = `exists (
 	select from unnest(@values::text[]) erased(value)
 	where value <> '' and strpos(` + comparableSQL("%[1]s") + `, value) > 0 and not exists (

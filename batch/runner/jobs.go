@@ -38,8 +38,8 @@ const (
 	mostRemovedByHeartbeat = 2000
 )
 
-// requeueLostSQL starts the jobs again whose process has missed its heartbeats. So it does with a job of this process
-// that is beyond its time limit, because River could not store its end. All jobs are safe to restart.
+// requeueLostSQL starts the jobs again whose process has missed its heartbeats. It also restarts a job of this process
+// that is beyond its time limit, because River has then failed to store its end. All jobs are safe to restart.
 const requeueLostSQL = `
 	update ` + jobqueue.Jobs + ` j set state = 'available', scheduled_at = clock_timestamp()
 	where state = 'running' and` + jobqueue.IsOwn + ` and (not` + store.JobIsAlive + `
@@ -104,7 +104,7 @@ func (r *Runner) maintainJobs(ctx context.Context, isFirst bool) error {
 	return errors.Join(r.tidyJobs(ctx, mostRemovedByHeartbeat), r.noticeMove(ctx))
 }
 
-// shortJob is the time limit of a slice. It yields after its time and its calls in flight.
+// shortJob is the time limit of a job that works one slice: the slice itself, and the grace for its calls in flight.
 func (r *Runner) shortJob() time.Duration { return r.engine.Options().Slice + r.engine.Grace() }
 
 // noticeMove ends the work of this process if its queue is no longer Reprise's.

@@ -131,7 +131,8 @@ func Met(err error) bool {
 	if !errors.As(err, &pg) {
 		return errors.Is(err, errCancelled)
 	}
-	return teamsql.IsConflict(err) || pg.Code == pgerrcode.LockNotAvailable && pg.Routine != "exec_stmt_raise"
+	hasMetLock := pg.Code == pgerrcode.LockNotAvailable && pg.Routine != "exec_stmt_raise"
+	return hasMetLock || teamsql.IsConflict(err)
 }
 
 // Write writes the first n items of a batch with [InTx].

@@ -12,8 +12,8 @@ import (
 //
 // Reprise's own writers rely on the opposite: after waiting for another writer, they must see what that one has
 // committed, such as the tombstone of a deleted key. A strict transaction sees nothing that is committed after its
-// first query. So it waits for the others before that query, and only "lock table" is none. Such writes go one at a
-// time, which also keeps them from ending each other with conflicts.
+// first query. So it must wait for the others first, with "lock table", which does not count as a query. Such writes
+// go one at a time, which also keeps them from ending each other with conflicts.
 const awaitWritersSQL = `lock table estado_apagado in share row exclusive mode`
 
 // strictBeginner begins transactions under "repeatable read" or "serializable".

@@ -16,7 +16,7 @@ import (
 // another does.
 
 // triggersSQL follows the tables $1 to their partitions, and to the tables that their foreign keys' actions write.
-// A check or a default that calls a function of the team counts as a trigger.
+// A check or a default that calls a function of the team counts as a trigger, also that of a column's domain.
 const triggersSQL = `
 	with recursive reached(relation) as (
 		select unnest($1::text[]::regclass[])::oid
@@ -31,7 +31,14 @@ const triggersSQL = `
 		or exists (select from reached join pg_constraint k on k.conrelid = relation and k.contype = 'c'
 			join pg_depend d on d.classid = k.tableoid and d.objid = k.oid and d.refclassid = 'pg_proc'::regclass)
 		or exists (select from reached join pg_attrdef k on k.adrelid = relation
-			join pg_depend d on d.classid = k.tableoid and d.objid = k.oid and d.refclassid = 'pg_proc'::regclass)`
+			join pg_depend d on d.classid = k.tableoid and d.objid = k.oid and d.refclassid = 'pg_proc'::regclass)
+		or exists (select from reached join pg_attribute on attrelid = relation and attnum > 0
+			join pg_type declared on declared.oid = atttypid
+			join pg_type domain on domain.oid in (declared.oid, declared.typelem) and domain.typtype = 'd', lateral (
+				select domain.tableoid, domain.oid
+				union all
+				select tableoid, oid from pg_constraint where contypid in (domain.oid, domain.typbasetype)) part
+			join pg_depend on classid = part.tableoid and objid = part.oid and refclassid = 'pg_proc'::regclass)`
 
 const blockedSQL = `select cardinality(pg_blocking_pids($1)) > 0`
 

@@ -26,7 +26,7 @@ const heirsSQL = `
 		select inhrelid from pg_inherits where inhparent = to_regclass($1)
 		union select inhrelid from pg_inherits join heir on inhparent = heir.oid)`
 
-// insertTarget returns the table into which the main statement inserts, as it is written. It is "" for other statements.
+// insertTarget returns the table into which the main statement inserts, as it is written, or "" if it is no insert.
 func insertTarget(all teamsql.Tokens) (table string) {
 	depth := 0
 	for i, token := range all {
