@@ -12,12 +12,13 @@ func newEffects(a *app) *cobra.Command {
 	var q query.Effects
 	var since string
 	c := &cobra.Command{
-		Use: "effects", Short: "List refused, uncertain, reserved or waiting effects; of one replay also those that it sent",
+		Use: "effects", Short: "List refused, uncertain, waiting or owed effects; of one replay also those that it sent",
 		Long: "Lists effects by outcome, with their order and reason, newest first.\n\n  refused    the provider " +
 			"refused it, and delivered nothing; see \"reprise review resend\"\n" +
 			"  uncertain  it may have been sent; settle it with " +
 			"\"reprise review\"\n  reserved   an attempt is running, or was abandoned and waits for the sweep\n" +
-			"  waiting    for its provider, a retry or an earlier effect; in archive order\n\n" +
+			"  waiting    for its provider, a retry or an earlier effect; in archive order\n" +
+			"  owed       it was approved or left out, and no run is going to send it; see \"reprise review decide\"\n\n" +
 			"With --replay, in archive order, also:\n\n  applied     the replay sent it; a simulation would send " +
 			"it\n  registered  it was sent before\n  suppressed  its policy suppressed it\n  superseded  a newer " +
 			"version of the order was kept",
@@ -69,7 +70,7 @@ func newEffects(a *app) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&q.Outcome, "outcome", "refused", "`outcome`: refused, uncertain, reserved or waiting; with --replay also applied, registered, suppressed or superseded")
+	f.StringVar(&q.Outcome, "outcome", "refused", "`outcome`: refused, uncertain, reserved, waiting or owed; with --replay also applied, registered, suppressed or superseded")
 	f.StringVar(&q.Kind, "kind", "", "only this `kind` of effect")
 	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; ao-vivo is the live consumer")
 	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")

@@ -40,6 +40,9 @@ type repairing struct {
 	events    int64     // in the scope
 	isResumed bool      // an earlier run has begun the apply
 	role      repair.Role
+	history   repair.History
+	copyAge   repair.CopyAge
+	facts     repair.Facts
 	report    repairReport
 }
 
@@ -53,6 +56,8 @@ type repairReport struct {
 	Apply    *replay.Replay          `json:",omitempty"`
 	Answers  []repair.Answer         `json:",omitempty"` // to the canary
 	Proof    *verify.Report          `json:",omitempty"`
+	Warnings []string                `json:",omitempty"` // beside those of the plan
+	Record   []repair.Entry          `json:",omitempty"` // of the runs before this one
 	Needs    []need
 }
 
@@ -65,12 +70,12 @@ func newRepairCommand(a *app) *cobra.Command {
 		Long: "Does a whole repair here, in the foreground. It offers to migrate, pulls the sources, records what " +
 			"--sent has, simulates, and shows the plan. After a yes it writes the state, sends a canary, and shows the " +
 			"provider's answers. After a second yes it sends the rest. It ends with the proof of \"reprise verify\", " +
-			"and with what needs a person. In place of a scope you can name a finding: a change, or the simulation " +
+			"and with what needs a person, such as an approved effect that the handler no longer returns. In place of a scope you can name a finding: a change, or the simulation " +
 			"of a check.\n\n" +
 			"Without a terminal it stops at the plan, unless --yes is given. --yes goes by the plan that was shown " +
 			"last, if there is one. It sends nothing if events fail in the simulation, or if the configuration has " +
 			"changed since that plan. If new events make another plan, it shows that and stops, so use a window that " +
-			"has ended. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
+			"has ended. What an approval has left out stays out. Looking at a plan cancels nothing. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
 			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
 			"--nothing-sent says that none has left. A kind with a log needs one of them each time. The files are " +
 			"recorded for good, also if you stop at the plan; " +
@@ -152,61 +157,44 @@ func (r *repairing) checkFlags(scope scopeFlags) error {
 // sentIfFlag is the seed's --sent, which in a repair names the files.
 const sentIfFlag = "--sent-if"
 
-// run does what is left of the repair.
+// run does what is left of the repair. Package repair says which state it is in, and each state has a step.
 func (r *repairing) run(ctx context.Context) error {
-	for _, step := range []func(context.Context) error{r.openDatabase, r.pullSources, r.findScope, r.seed} {
+	preparation := []func(context.Context) error{
+		r.openDatabase, r.pullSources, r.findScope, r.seed, r.compareCopy, r.readRecord,
+	}
+	for _, step := range preparation {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
-	past, err := repair.Read(ctx, r.pool, r.name)
-	if err != nil {
-		return err
+	// These steps change the facts, and so lead to another state.
+	advancing := map[repair.State]func(context.Context) error{
+		repair.Unplanned: r.plan, repair.Planned: r.approve, repair.Unfinished: r.goOn, repair.Sending: r.send,
+		repair.AtCanary: r.passCanary,
 	}
-	isReplaced, err := r.dropOutdated(ctx, &past)
-	if err != nil {
-		return err
+	final := map[repair.State]func(context.Context) error{
+		repair.NothingToDo:    r.endWithoutApply,
+		repair.UnseenKinds:    r.stopAtUnseenKinds,
+		repair.Incomplete:     r.stopAtFailedEvents,
+		repair.DoubtedCode:    r.stopAtDoubtedCode,
+		repair.MayRepeat:      func(context.Context) error { return silent(exitPartial) }, // They are named already.
+		repair.StaleCopy:      r.stopAtStaleCopy,
+		repair.Replaced:       r.stopAtNewPlan,
+		repair.AwaitsApprover: func(context.Context) error { return r.stopForSecondPerson(r.approvalByHand(*r.report.Plan)) },
+		repair.Reversal:       r.stopAtReversal,
+		repair.ShownOnly:      r.endAtPlan,
+		repair.AwaitsRunner:   r.stopForRunner,
+		repair.Ended:          r.showResult,
 	}
-	if past.Apply != nil {
-		return r.goOn(ctx, *past.Apply)
-	}
-	simulation, err := r.simulate(ctx, past)
-	if err != nil {
-		return err
-	}
-	plan, err := r.showPlan(ctx, simulation)
-	if err != nil {
-		return err
-	}
-	// An effect that is too old is not among those to send, but only an apply hands it to a reviewer.
-	hasEffects := len(plan.Sends) > 0 || simulation.Summary.AllEffects().Applied > 0
-	if simulation.State == replay.Done && !hasEffects && plan.Totals.New+plan.Totals.Changed == 0 {
-		if r.finding == "" && past.Last == nil && r.wantsNothing(simulation) {
-			return r.refuseEmptyPlan(simulation)
+	for {
+		state := repair.StateOf(r.facts)
+		if step, isFinal := final[state]; isFinal {
+			return step(ctx)
 		}
-		r.report.Outcome = "nothing-to-do"
-		r.out.line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
-		return r.prove(ctx, simulation)
+		if err := advancing[state](ctx); err != nil {
+			return err
+		}
 	}
-	departs, err := r.departsFromShown(ctx, past.Shown, simulation)
-	if err != nil {
-		return err
-	}
-	if err := r.checkPlan(plan, isReplaced || departs); err != nil {
-		return err
-	}
-	if err := r.checkReversal(ctx, plan, past); err != nil {
-		return err
-	}
-	if !r.mayAct() {
-		r.report.Outcome = "planned"
-		r.out.line(text.Text{
-			"This is only the plan: nothing was sent. To carry it out, add --yes or use a terminal.",
-			"Isto é só o plano: nada foi enviado. Para executá-lo, acrescente --yes ou use um terminal.",
-		})
-		return nil
-	}
-	return r.start(ctx, plan)
 }
 
 // mayAct reports whether questions get an answer.

@@ -19,13 +19,22 @@ import (
 // need is something that a repair leaves to a person.
 type need struct {
 	Kind  string
-	Count int64  `json:",omitempty"`
-	Next  string `json:",omitempty"` // the command for it
+	Count int64    `json:",omitempty"`
+	Keys  []string `json:",omitempty"` // of the first twenty effects
+	Next  string   `json:",omitempty"` // the command for it
 	said  string
 }
 
 func (r *repairing) need(kind string, count int64, next string, what text.Text, args ...any) {
 	r.report.Needs = append(r.report.Needs, need{Kind: kind, Count: count, Next: next, said: r.out.say(what, args...)})
+}
+
+// needKeys notes some effects, if there are any. what takes their number and a list of their keys.
+func (r *repairing) needKeys(kind string, effects repair.Keys, next string, what text.Text) {
+	if effects.Count > 0 {
+		r.need(kind, effects.Count, next, what, effects.Count, someKeys(effects.First, effects.Count))
+		r.report.Needs[len(r.report.Needs)-1].Keys = effects.First
+	}
 }
 
 // stop ends the run with a need.
@@ -51,6 +60,10 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if err != nil {
 		return err
 	}
+	before := len(r.report.Needs)
+	if err := r.sendResends(ctx, last); err != nil {
+		return err
+	}
 	began := time.Now()
 	proof, err := r.verify(r.cmd, h, last.Scope, "")
 	if err != nil {
@@ -61,8 +74,10 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if err := r.printVerify(r.cmd, proof, time.Since(began)); err != nil {
 		return err
 	}
-	before := len(r.report.Needs)
 	if err := r.nameUnsettled(ctx, last); err != nil {
+		return err
+	}
+	if err := r.nameOwed(ctx, last); err != nil {
 		return err
 	}
 	if _, err := r.nameDrift(ctx, last); err != nil {
@@ -75,6 +90,8 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 			"%s has not done everything. Once the cause is gone, run this command again.",
 			"%s não fez tudo. Quando a causa acabar, repita este comando.",
 		}, last.ID)
+	case !r.leftOut().IsZero() && (proof.WrongN > 0 || !isExplained && differences.Repairable(last.Rules)):
+		r.nameLeftOut()
 	case !proof.OK() || !isExplained && differences.Repairable(last.Rules):
 		r.need("proof", 0, "", text.Text{
 			"The proof above still finds differences.", "A prova acima ainda encontra diferenças.",
@@ -83,16 +100,28 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 		r.need("uncorrected", differences.OtherValue+differences.Unwanted, "", text.Text{
 			"%s {effect was|effects were} sent with another value, or {is|are} not wanted. If the handler reads rows " +
 				"that were mended since, take those from the event's payload. If it is right, give the kind a " +
-				"correction or a retraction. Then run this command again.",
+				"correction or a retraction; for a statement, that needs a statement of its own. Then run this command again.",
 			"%s {efeito saiu|efeitos saíram} com outro valor, ou não {é desejado|são desejados}. Se o manipulador lê " +
 				"linhas que foram corrigidas depois, tire-as do payload do evento. Se ele está certo, dê ao tipo uma " +
-				"correction ou uma retraction. Depois repita este comando.",
+				"correction ou uma retraction; para um comando, isso exige um comando próprio. Depois repita este comando.",
 		}, differences.OtherValue+differences.Unwanted)
+	}
+	r.nameUnplanned()
+	if err := r.nameUnproven(ctx, proof, last); err != nil {
+		return err
 	}
 	if err := r.nameSeededDoubts(ctx); err != nil {
 		return err
 	}
 	return r.nameUnread(ctx, last.Scope)
+}
+
+// leftOut returns what this run has left out of its scope.
+func (r *repairing) leftOut() replay.Exclusion {
+	if r.report.Plan != nil {
+		return r.report.Plan.LeftOut
+	}
+	return r.history.LeftOut
 }
 
 const seededDoubtsSQL = `

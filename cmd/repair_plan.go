@@ -4,13 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -21,13 +23,33 @@ import (
 // A plan shows this many rows, and requests of each kind.
 const planExamples = 3
 
-// dropOutdated cancels an apply whose plan no longer holds. isReplaced: a plan that somebody may have seen is void.
-func (r *repairing) dropOutdated(ctx context.Context, past *repair.History) (isReplaced bool, err error) {
-	earlier := cmp.Or(past.Apply, past.Simulation)
+// readRecord finds out what earlier runs have left. An unfinished apply whose plan no longer holds stays as it is,
+// until somebody agrees to the plan that replaces it.
+func (r *repairing) readRecord(ctx context.Context) (err error) {
+	r.facts = repair.Facts{SaysYes: r.yes, IsAsked: r.attended() && !r.yes, MaySend: r.role.Sends}
+	if r.history, err = repair.Read(ctx, r.pool, r.name); err != nil {
+		return err
+	}
+	r.report.Record = r.history.Record
+	var apply *replay.Replay
+	if unfinished := r.history.Unfinished; len(unfinished) > 0 && unfinished[len(unfinished)-1].ID == r.history.Last.ID {
+		apply = r.history.Last
+	}
+	isOutdated, err := r.tellIfOutdated(ctx, cmp.Or(apply, r.history.Simulation), apply)
+	if !isOutdated {
+		r.setApply(apply)
+	}
+	return err
+}
+
+func (r *repairing) setApply(apply *replay.Replay) { r.facts.Apply, r.report.Apply = apply, apply }
+
+// tellIfOutdated says why the plan of an earlier replay no longer holds. apply is that replay again, if it is an apply.
+func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.Replay) (isOutdated bool, err error) {
 	if earlier == nil {
 		return false, nil
 	}
-	hasUnplanned, err := r.hasUnplannedEvents(ctx, past.Apply)
+	hasUnplanned, err := r.hasUnplannedEvents(ctx, apply)
 	if err != nil {
 		return false, err
 	}
@@ -47,15 +69,78 @@ func (r *repairing) dropOutdated(ctx context.Context, past *repair.History) (isR
 	default:
 		return false, nil
 	}
-	if past.Apply == nil {
-		return earlier.State == replay.Done, nil
-	}
-	if err := r.cancel(ctx, earlier.ID); err != nil {
-		return false, err
-	}
-	past.Apply = nil
-	r.out.line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, earlier.ID)
 	return true, nil
+}
+
+// cancelReplaced cancels the unfinished applies of other plans than the one that is carried out now.
+func (r *repairing) cancelReplaced(ctx context.Context, plan replay.Replay) error {
+	for _, apply := range r.history.Unfinished {
+		if apply.Simulation == plan.ID {
+			continue
+		}
+		err := db.LongTx(ctx, r.pool, func(tx pgx.Tx) error {
+			return repair.KeepDropped(ctx, tx, apply, plan, r.history.LeftOut)
+		})
+		if err == nil {
+			err = r.cancel(ctx, apply.ID)
+		}
+		switch {
+		case errors.Is(err, replay.ErrState): // It has ended by itself meanwhile.
+		case err != nil:
+			return err
+		default:
+			r.out.line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, apply.ID)
+		}
+	}
+	return nil
+}
+
+// plan simulates, shows the plan, and records that.
+func (r *repairing) plan(ctx context.Context) error {
+	simulation, err := r.simulate(ctx, r.history)
+	if err != nil {
+		return err
+	}
+	plan, err := r.showPlan(ctx, simulation)
+	if err != nil {
+		return err
+	}
+	if r.facts.Plan, err = r.judgePlan(ctx, plan); err != nil {
+		return err
+	}
+	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error { return repair.NoteShown(ctx, tx, r.name, simulation.ID) })
+}
+
+// endAtPlan ends a run that nobody can answer.
+func (r *repairing) endAtPlan(context.Context) error {
+	r.report.Outcome = "planned"
+	r.out.line(text.Text{
+		"This is only the plan: nothing was sent. To carry it out, add --yes or use a terminal.",
+		"Isto é só o plano: nada foi enviado. Para executá-lo, acrescente --yes ou use um terminal.",
+	})
+	return nil
+}
+
+// endWithoutApply proves a scope whose plan is empty.
+func (r *repairing) endWithoutApply(ctx context.Context) error {
+	simulation := r.report.Plan.Simulation
+	if r.finding == "" && r.history.Last == nil && r.wantsNothing(simulation) && r.copyAge.Unplanned.Count == 0 {
+		return r.refuseEmptyPlan(simulation)
+	}
+	if r.facts.SaysYes {
+		if err := r.cancelReplaced(ctx, simulation); err != nil {
+			return err
+		}
+	} else if len(r.history.Unfinished) > 0 {
+		apply := r.history.Unfinished[0]
+		r.need("unfinished", 0, "reprise replay cancel "+apply.ID, text.Text{
+			"%s is unfinished, and has another plan. If nobody goes on with it, cancel it.",
+			"%s está inacabado, e tem outro plano. Se ninguém vai continuá-lo, cancele.",
+		}, apply.ID)
+	}
+	r.report.Outcome = "nothing-to-do"
+	r.out.line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
+	return r.prove(ctx, simulation)
 }
 
 // hasUnplannedEvents reports whether an unfinished apply would take in events that its approval does not bind.
@@ -80,6 +165,7 @@ func (r *repairing) simulate(ctx context.Context, past repair.History) (replay.R
 			return *earlier, err
 		case serves:
 			return r.work(ctx, *earlier)
+		case earlier.Holder != "" && !process.IsDead(earlier.Holder): // A colleague is waiting for that plan.
 		case earlier.State != replay.Done: // It would stay in the queue, or among the problems of the status.
 			if err := r.cancel(ctx, earlier.ID); err != nil {
 				return *earlier, err
@@ -125,20 +211,6 @@ func isEmptyPlan(simulation replay.Replay) bool {
 	return simulation.Summary.AllEffects().Applied == 0 && simulation.Summary.Changed == 0
 }
 
-// departsFromShown reports whether --yes had to simulate again, and has got other results than a person has seen.
-func (r *repairing) departsFromShown(ctx context.Context, shown *replay.Replay, simulation replay.Replay) (
-	departs bool, err error,
-) {
-	if !r.yes || shown == nil || shown.ID == simulation.ID {
-		return false, nil
-	}
-	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
-		departs, err = repair.Departs(ctx, tx, *shown, simulation)
-		return err
-	})
-	return departs, err
-}
-
 // showPlan prints what an approval of the simulation would do, with examples.
 func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (plan replay.ApprovalPreview, err error) {
 	r.heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
@@ -146,12 +218,20 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 		return plan, r.endedEarly(simulation)
 	}
 	approval := replay.Approval{Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.canary}}
+	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
+		approval.LeftOut, err = r.history.LastingExclusion(ctx, tx, simulation)
+		return err
+	})
+	if err != nil {
+		return plan, err
+	}
 	if plan, err = r.approvalPreview(ctx, r.opened, approval); err != nil {
 		return plan, err
 	}
 	r.report.Plan = &plan
 	r.out.fact(text.Text{"database", "banco"}, asIs, r.database.name())
 	r.out.planned(plan, text.Text{"canary", "canário"})
+	r.showRecord()
 	for _, warning := range plan.Warnings {
 		// For a kind that the ledger has never seen, a repair has a rule instead of a warning.
 		if warning.Code() != message.KindUnseen("", 0).Code() {
@@ -176,6 +256,22 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	return plan, r.nameFailures(r.cmd, simulation)
 }
 
+// showRecord prints the earlier approvals of the repair.
+func (r *repairing) showRecord() {
+	for _, entry := range r.history.Record {
+		if entry.Apply == "" {
+			continue
+		}
+		r.out.fact(text.Text{"earlier", "antes"}, text.Text{
+			"%s was shown to %s at %s, and %s agreed", "%s foi mostrado a %s em %s, e %s concordou",
+		}, entry.Plan, entry.ShownTo, entry.ShownAt, entry.AgreedBy)
+		if !entry.LeftOut.IsZero() {
+			r.out.under(text.Text{"without %s", "sem %s"},
+				strings.Join(slices.Concat(entry.LeftOut.Orders, entry.LeftOut.Kinds), ", "))
+		}
+	}
+}
+
 // showRequests prints the first requests of each kind, as they would leave.
 func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPreview) error {
 	if len(plan.Sends) > 0 {
@@ -190,6 +286,9 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 			return err
 		}
 		for _, e := range effects {
+			if slices.Contains(plan.LeftOut.Orders, e.Order) {
+				continue
+			}
 			event, _, _ := ledger.SplitKey(e.Key)
 			if e.Content, err = repair.Body(ctx, r.effects, plan.Rules, e.Key, e.Content); err != nil {
 				return err
@@ -241,100 +340,4 @@ func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 		})
 	}
 	return silent(exitUsage)
-}
-
-// checkPlan stops a plan that must not be carried out, or not by this run.
-func (r *repairing) checkPlan(plan replay.ApprovalPreview, isReplaced bool) error {
-	simulation := plan.Simulation
-	unseen := r.unseenKinds(plan)
-	for _, k := range unseen {
-		r.need("unseen-kind", k.Effects, "", text.Text{
-			"For %s, the ledger cannot tell which of these %s left before. Give a log of that kind " +
-				"with --sent FILE, or say --nothing-sent.",
-			"De %s, o ledger não sabe quais destes %s já saíram. Informe um log desse tipo com " +
-				"--sent ARQUIVO, ou diga --nothing-sent.",
-		}, k.Kind, k.Effects)
-	}
-	isDoubted := slices.ContainsFunc(plan.Drift, message.CodeInDoubt(simulation.Handler).Equal)
-	isAsked := r.attended() && !r.yes
-	switch {
-	case len(unseen) > 0:
-		return silent(exitUsage)
-	case simulation.State != replay.Done && !isAsked:
-		return r.stop("simulation", simulation.Summary.Poison, "reprise replay show "+simulation.ID, text.Text{
-			"The simulation is incomplete, so nothing was sent. Mend the cause, or repair the rest on a terminal.",
-			"A simulação está incompleta, por isso nada foi enviado. Corrija a causa, ou repare o resto num terminal.",
-		})
-	case isDoubted && r.yes:
-		return r.stop("doubted-code", 0, "reprise change show "+simulation.Handler, text.Text{
-			"The handler's new code may be a new bug, so nothing was sent. Check it, and repair without --yes.",
-			"O código novo do manipulador pode ser um novo erro, por isso nada foi enviado. Confira, e repare sem --yes.",
-		})
-	case isReplaced && r.yes:
-		return r.stop("new-plan", 0, "", text.Text{
-			"This plan replaces the one that was shown, so nothing was sent. If it is right, run the same command again.",
-			"Este plano substitui o que foi mostrado, por isso nada foi enviado. Se estiver certo, repita o comando.",
-		})
-	case r.needsSecondPerson(simulation):
-		return r.stopForSecondPerson(fmt.Sprintf("reprise replay approve %s --limit-effects %d", simulation.ID, r.canary))
-	}
-	return nil
-}
-
-// checkReversal warns of a plan that takes back what a repair has done. With the same configuration that follows by
-// itself when somebody mends the rows in which a query has found the bug, so no repeated --yes agrees to it. After a
-// change of the configuration, --yes agrees to it once the plan has been shown.
-func (r *repairing) checkReversal(ctx context.Context, plan replay.ApprovalPreview, past repair.History) error {
-	var reversed []replay.Replay
-	err := db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
-		reversed, err = repair.Reversed(ctx, tx, plan.Simulation)
-		return err
-	})
-	if err != nil || len(reversed) == 0 {
-		return err
-	}
-	r.out.fact(text.Text{"warning", "aviso"}, text.Text{
-		"this plan changes or takes back what %s did. If the handler reads rows that were mended since, take those " +
-			"from the event's payload",
-		"este plano altera ou desfaz o que %s fez. Se o manipulador lê linhas que foram corrigidas depois, tire-as " +
-			"do payload do evento",
-	}, reversed[0].ID)
-	hasSameSettings := func(apply replay.Replay) bool { return len(r.opened.Differences(apply)) == 0 }
-	switch {
-	case !r.yes:
-		return nil
-	case slices.ContainsFunc(reversed, hasSameSettings):
-		approve := fmt.Sprintf("reprise replay approve %s --limit-effects %d", plan.Simulation.ID, r.canary)
-		return r.stop("reversal", 0, approve, text.Text{
-			"Changed data makes this plan take back an earlier repair, so nothing was sent. If the plan is right, " +
-				"repair on a terminal without --yes, or approve it and run this command again.",
-			"Dados alterados fazem este plano desfazer um reparo anterior, por isso nada foi enviado. Se o plano " +
-				"estiver certo, repare num terminal sem --yes, ou aprove-o e repita este comando.",
-		})
-	case plan.Simulation.ID == past.NextID:
-		return r.stop("new-plan", 0, "", text.Text{
-			"This plan changes what an earlier repair did, so nothing was sent. If it is right, run the same command again.",
-			"Este plano altera o que um reparo anterior fez, por isso nada foi enviado. Se estiver certo, repita o comando.",
-		})
-	}
-	return nil
-}
-
-// unseenKinds returns the kinds of which the ledger knows nothing, and about which the command line says nothing.
-func (r *repairing) unseenKinds(plan replay.ApprovalPreview) (unseen []replay.KindToSend) {
-	for _, k := range plan.Sends {
-		isSeeded := r.report.Seed != nil && slices.Contains(r.report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
-		isSaid := r.nothingSent || isSeeded || len(r.sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider)
-		// A log is matched only to the effects that were wanted at the time, so an earlier seed says nothing of these.
-		hasLog := r.config.Effects[replay.StoredKind(plan.Rules, k.Kind)].Log != nil
-		if !isSaid && (hasLog || slices.ContainsFunc(plan.Warnings, message.KindUnseen(k.Kind, k.Effects).Equal)) {
-			unseen = append(unseen, k)
-		}
-	}
-	return unseen
-}
-
-// isStatement reports whether a provider is a statement in the database, of which no export could tell.
-func (r *repairing) isStatement(provider string) bool {
-	return r.config.Providers[provider].Statement != ""
 }

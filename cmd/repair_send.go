@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/ledger"
@@ -26,8 +25,9 @@ const canaryAnswers = 10
 // repairPoll is how often a repair looks at what another process holds.
 const repairPoll = time.Second / 2
 
-// start asks, approves the plan with the canary as its limit, and carries it out.
-func (r *repairing) start(ctx context.Context, plan replay.ApprovalPreview) error {
+// approve asks, and approves the plan with the canary as its limit.
+func (r *repairing) approve(ctx context.Context) error {
+	plan := r.report.Plan
 	rows, effects := plan.Totals.New+plan.Totals.Changed, int64(0)
 	for _, k := range plan.Sends {
 		effects += k.Effects
@@ -45,17 +45,29 @@ func (r *repairing) start(ctx context.Context, plan replay.ApprovalPreview) erro
 	if err := r.confirm(ctx, exitRefused, question, args...); err != nil {
 		return err
 	}
+	if err := r.cancelReplaced(ctx, plan.Simulation); err != nil {
+		return err
+	}
 	apply, err := dashboardData{Store: r.opened, app: r.app}.ApproveAs(ctx,
-		replay.Approval{Simulation: plan.Simulation.ID, Limits: &plan.Limits})
+		replay.Approval{Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut})
 	if err != nil {
 		return err
 	}
-	return r.carryOut(ctx, apply)
+	return r.takeUp(ctx, apply)
+}
+
+// takeUp makes an apply the one that this run carries out.
+func (r *repairing) takeUp(ctx context.Context, apply replay.Replay) (err error) {
+	r.setApply(&apply)
+	r.facts.IsAgreed = true
+	apply, err = r.throttle.applyTo(ctx, r.opened, apply)
+	return err
 }
 
 // goOn continues an apply that an earlier run began, or that a second person approved.
-func (r *repairing) goOn(ctx context.Context, apply replay.Replay) error {
-	r.report.Apply, r.isResumed = &apply, true
+func (r *repairing) goOn(ctx context.Context) error {
+	apply := *r.facts.Apply
+	r.isResumed = true
 	r.heading(text.Text{"Unfinished", "Inacabado"})
 	progress, err := r.opened.Progress(ctx, apply.ID)
 	if err != nil {
@@ -80,60 +92,75 @@ func (r *repairing) goOn(ctx context.Context, apply replay.Replay) error {
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
 		}, apply.ID)
 	}
-	if !hasMetLimit(apply) || reserved.Open+reserved.Free > 0 { // Else nothing leaves before the next question.
+	if !repair.HasMetLimit(apply) || reserved.Open+reserved.Free > 0 { // Else nothing leaves before the next question.
 		if err := r.confirm(ctx, exitRefused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
 			return err
 		}
 	}
-	return r.carryOut(ctx, apply)
-}
-
-// isAtCanary reports whether an apply with a limit has ended, and has more to send.
-func isAtCanary(apply replay.Replay) bool {
-	return apply.Limits.Effects > 0 && apply.State == replay.Partial && repair.IsUnfinished(apply)
-}
-
-// hasMetLimit reports whether running a canary again would begin no further effect.
-func hasMetLimit(apply replay.Replay) bool {
-	return isAtCanary(apply) && slices.ContainsFunc(apply.Summary.Missing, message.Message.IsLimit)
-}
-
-// carryOut works an apply up to its limit, lifts that if the canary is good, and proves the result.
-func (r *repairing) carryOut(ctx context.Context, apply replay.Replay) (err error) {
-	r.report.Apply = &apply // It follows the variable.
-	if apply, err = r.throttle.applyTo(ctx, r.opened, apply); err != nil {
+	plan, err := r.opened.Replay(ctx, apply.Simulation)
+	if err == nil {
+		err = r.cancelReplaced(ctx, plan)
+	}
+	if err != nil {
 		return err
 	}
-	if !r.role.Sends {
-		return r.stop("runner", 0, "reprise replay run "+apply.ID, text.Text{
-			"Role %s may not send. Have a runner work the apply, then run this command again.",
-			"O papel %s não pode enviar. Faça um executor processar a aplicação, e depois repita este comando.",
-		}, r.role.Name)
+	return r.takeUp(ctx, apply)
+}
+
+// stopForRunner names the command with which a runner takes the apply to its next stop.
+func (r *repairing) stopForRunner(context.Context) error {
+	apply := r.facts.Apply
+	if apply.State == replay.Paused {
+		return r.stop("replay", 0, "reprise replay resume "+apply.ID, text.Text{
+			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
+		}, apply.ID)
 	}
-	if apply.State == replay.Partial && !hasMetLimit(apply) {
+	next := "reprise replay run " + apply.ID
+	if apply.State == replay.Partial && apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0 {
+		next = "reprise sweep; " + next // See [repairing.sendReleased].
+	}
+	return r.stopUntilRunner(next)
+}
+
+func (r *repairing) stopUntilRunner(command string) error {
+	return r.stop("runner", 0, command, text.Text{
+		"Role %s may not send. Have a runner work the apply, then run this command again.",
+		"O papel %s não pode enviar. Faça um executor processar a aplicação, e depois repita este comando.",
+	}, r.role.Name)
+}
+
+// send works the apply up to its limit.
+func (r *repairing) send(ctx context.Context) (err error) {
+	apply := r.facts.Apply
+	if apply.State == replay.Partial {
 		// Ordered effects may wait behind one that a reviewer has released, which only a sweep or a runner sends.
-		if apply, err = r.sendReleased(ctx, apply); err != nil {
+		if *apply, err = r.sendReleased(ctx, *apply); err != nil {
 			return err
 		}
 	}
-	if !hasMetLimit(apply) {
-		if apply, err = r.work(ctx, apply); err != nil {
-			return err
-		}
+	r.facts.IsWorked = true
+	if !repair.HasMetLimit(*apply) {
+		*apply, err = r.work(ctx, *apply)
 	}
-	if isAtCanary(apply) {
-		if err := r.settleCanary(ctx, apply.ID); err != nil {
-			return err
-		}
-		if apply, err = r.repeatLostCanary(ctx, apply); err != nil {
-			return err
-		}
+	return err
+}
+
+// passCanary settles a canary, and gives the apply its next limit.
+func (r *repairing) passCanary(ctx context.Context) error {
+	apply := *r.facts.Apply
+	if err := r.settleCanary(ctx, apply.ID); err != nil {
+		return err
 	}
-	if isAtCanary(apply) {
-		if apply, err = r.sendRest(ctx, apply); err != nil {
-			return err
-		}
+	isRepeated, err := r.repeatLostCanary(ctx, apply)
+	if err != nil || isRepeated {
+		return err
 	}
+	return r.releaseRest(ctx, apply)
+}
+
+// showResult prints how the apply has ended, and proves the scope.
+func (r *repairing) showResult(ctx context.Context) error {
+	apply := *r.facts.Apply
 	r.heading(text.Text{"Result", "Resultado"})
 	if apply.State != replay.Done && apply.State != replay.Partial {
 		return r.endedEarly(apply)
@@ -162,6 +189,9 @@ func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 	line.done()
 	if err = cmp.Or(ctx.Err(), err); err != nil || !r.isResumed || reserved.Open+reserved.Free == 0 {
 		return err
+	}
+	if !r.facts.MaySend {
+		return r.stopUntilRunner("reprise sweep")
 	}
 	return r.sweepLedger(ctx)
 }
@@ -193,56 +223,56 @@ func (r *repairing) sweepLedger(ctx context.Context) error {
 
 // repeatLostCanary sends another canary if a process was killed after it had taken the whole limit, and before any of
 // those effects reached the ledger.
-func (r *repairing) repeatLostCanary(ctx context.Context, apply replay.Replay) (replay.Replay, error) {
-	if !r.isResumed || r.canary == 0 || !hasMetLimit(apply) {
-		return apply, nil
+func (r *repairing) repeatLostCanary(ctx context.Context, apply replay.Replay) (isRepeated bool, err error) {
+	if !r.isResumed || r.canary == 0 || !repair.HasMetLimit(apply) {
+		return false, nil
 	}
 	answers, err := repair.Answers(ctx, r.pool, apply.ID, 1)
 	if err != nil || len(answers) > 0 {
-		return apply, err
+		return false, err
 	}
 	limit := apply.Limits.Effects + r.canary
 	if r.needsSecondPerson(apply) {
-		return apply, r.stopForSecondPerson(fmt.Sprintf("reprise replay resume %s --limit-effects %d", apply.ID, limit))
+		return false, r.stopForSecondPerson(fmt.Sprintf("reprise replay resume %s --limit-effects %d", apply.ID, limit))
 	}
 	question := text.Text{
 		"The canary was interrupted before it left. Send it now?", "O canário foi interrompido antes de sair. Enviá-lo agora?",
 	}
 	if err := r.confirm(ctx, exitRefused, question); err != nil {
-		return apply, err
+		return false, err
 	}
-	return r.resume(ctx, apply, limit)
+	r.isResumed = false // The new canary is this run's own.
+	return true, r.changeLimit(ctx, limit)
 }
 
-// resume works an apply with another limit; 0 is none.
-func (r *repairing) resume(ctx context.Context, apply replay.Replay, limit int64) (replay.Replay, error) {
-	err := r.noted(ctx, func() (err error) {
-		apply, err = r.opened.Resume(ctx, apply.ID, &replay.Limits{Effects: limit})
+// changeLimit resumes the apply with another limit; 0 is none.
+func (r *repairing) changeLimit(ctx context.Context, limit int64) error {
+	return r.noted(ctx, func() error {
+		resumed, err := r.opened.Resume(ctx, r.facts.Apply.ID, &replay.Limits{Effects: limit})
+		if err == nil {
+			r.setApply(&resumed)
+			r.facts.IsWorked = false
+		}
 		return err
 	})
-	if err != nil {
-		return apply, err
-	}
-	return r.work(ctx, apply)
 }
 
-// sendRest shows the answers to a canary, asks, and works the apply without its limit.
-func (r *repairing) sendRest(ctx context.Context, apply replay.Replay) (replay.Replay, error) {
-	lift := "reprise replay resume " + apply.ID + " --limit-effects 0"
+// releaseRest shows the answers to a canary, asks, and lifts the limit.
+func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error {
 	isGood, err := r.showCanary(ctx, apply)
 	if err != nil {
-		return apply, err
+		return err
 	}
 	if r.canary > 0 {
 		if hasDrifted, err := r.nameDrift(ctx, apply); err != nil || hasDrifted {
-			return apply, cmp.Or[error](err, silent(exitPartial))
+			return cmp.Or[error](err, silent(exitPartial))
 		}
 	}
 	if !isGood && r.canary > 0 {
 		if err := r.nameUnsettled(ctx, apply); err != nil {
-			return apply, err
+			return err
 		}
-		return apply, r.stop("canary", 0, "", text.Text{
+		return r.stop("canary", 0, "", text.Text{
 			"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 				"--canary 0 to send the rest anyway.",
 			"O canário não foi bem, por isso o resto não foi enviado. Resolva isso e repita este comando, ou " +
@@ -250,12 +280,12 @@ func (r *repairing) sendRest(ctx context.Context, apply replay.Replay) (replay.R
 		})
 	}
 	if r.needsSecondPerson(apply) {
-		return apply, r.stopForSecondPerson(lift)
+		return r.stopForSecondPerson("reprise replay resume " + apply.ID + " --limit-effects 0")
 	}
 	if err := r.confirm(ctx, exitPartial, text.Text{"Send the rest?", "Enviar o resto?"}); err != nil {
-		return apply, err
+		return err
 	}
-	return r.resume(ctx, apply, 0)
+	return r.changeLimit(ctx, 0)
 }
 
 // showCanary prints the provider's answers. A canary is good if a call has succeeded, no other is unsettled, and no more

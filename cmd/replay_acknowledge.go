@@ -21,7 +21,9 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 		Long: "A simulation that a schedule queued is a check. Its finding needs a person until it is repaired " +
 			"(reprise replay approve ID) or acknowledged. The note goes into the chain of decisions, with your " +
 			"database role and the numbers. The finding opens again if events that were lag turn out to have faults. " +
-			"A later repair still rewrites the rows of the finding, unless you add --keep-rows.",
+			"A later repair still rewrites the rows of the finding, unless you add --keep-rows.\n\n" +
+			"For an apply it says that the effects which ran under an earlier text of a statement are right, or were " +
+			"mended by hand.",
 		Example: "  reprise replay acknowledge nightly-2026-10-14 --note \"test orders\"", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx := cmd.Context()
@@ -53,10 +55,20 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if a.json && r.Verdict == nil {
+				return printJSON(cmd.OutOrStdout(), r)
+			}
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), r.Verdict)
 			}
 			out := a.sheet(cmd)
+			if r.Verdict == nil {
+				out.line(text.Text{
+					"the effects that %s ran under another statement are acknowledged",
+					"os efeitos que %s executou por outro comando estão reconhecidos",
+				}, r.ID)
+				return nil
+			}
 			out.verdict(r.Verdict, r.Rules, "")
 			if keepsRows && r.Verdict.Left.Absent > 0 {
 				out.under(text.Text{

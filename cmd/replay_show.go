@@ -186,6 +186,7 @@ func (s sheet) account(r replay.Replay, sum replay.Summary) {
 	if len(r.LeftOut) > 0 {
 		s.fact(text.LabelLeftOut, text.LeftOutCounted, strings.Join(r.LeftOut, ", "))
 	}
+	s.unmet(sum.Unmet)
 	if !r.EffectsOnly() {
 		s.fact(text.Text{"orders", "pedidos"}, text.Text{
 			"%s in the diff, %s with another value", "%s nas diferenças, %s com outro valor",
@@ -202,6 +203,20 @@ func (s sheet) account(r replay.Replay, sum replay.Summary) {
 			int64(float64(sum.Read)/sum.Elapsed.Seconds()))
 	}
 	s.undone(sum)
+}
+
+// unmet says what became of the approved effects that an apply has not met.
+func (s sheet) unmet(unmet replay.Unmet) {
+	terms := s.term(unmet.Owed, text.Text{"%s unsent", "%s sem envio"}) +
+		s.term(unmet.SentBefore, text.Text{"%s in the ledger from before", "%s no registro desde antes"}) +
+		s.term(unmet.Erased, text.Text{"%s erased", "%s {apagado|apagados}"}) +
+		s.term(unmet.Superseded, text.Text{"%s superseded", "%s {superado|superados}"}) +
+		s.term(unmet.Discarded, text.Text{"%s discarded", "%s {descartado|descartados}"})
+	if terms != "" {
+		s.fact(text.Text{"approved", "aprovados"}, text.Text{
+			"beside those, the plan had %s", "além desses, o plano tinha %s",
+		}, strings.TrimPrefix(terms, " + "))
+	}
 }
 
 // undone prints what a replay could not do.

@@ -26,9 +26,9 @@ type bulk struct {
 	out     sheet
 	verdict ledger.Verdict
 
-	note, since  string
-	all, waiting bool
-	filter       query.Effects
+	note, since        string
+	all, waiting, owed bool
+	filter             query.Effects
 }
 
 type bulkResult struct {
@@ -53,6 +53,7 @@ func (b *bulk) command(c *cobra.Command) *cobra.Command {
 	f.StringVar(&b.note, "note", "", "`text` that says why (required)")
 	f.BoolVar(&b.all, "all", false, "all effects that match the filters")
 	f.BoolVar(&b.DryRun, "dry-run", false, "only count them")
+	f.BoolVar(&b.owed, "owed", false, "approved effects that were never sent, instead of refused ones")
 	f.StringVar(&q.Kind, "kind", "", "only this `kind` of effect")
 	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; ao-vivo is the live consumer")
 	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
@@ -82,8 +83,13 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 		}
 	}
 	q.Outcome, q.Reason, q.Reasons = "refused", message.Reason(q.Reason), message.Reasons(q.Text)
-	if b.waiting {
+	switch {
+	case b.waiting && b.owed:
+		return usageError{bilingual.New("use --waiting or --owed, not both", "use --waiting ou --owed, não ambos")}
+	case b.waiting:
 		q.Outcome = "waiting"
+	case b.owed:
+		q.Outcome = "owed"
 	}
 	b.out = a.sheet(cmd)
 	if b.all {
@@ -112,7 +118,11 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			if e.Reason == message.Withdrawn || b.waiting && !standing.Waits() {
 				continue
 			}
-			if err := b.decide(ctx, e, standing); err != nil {
+			seen := e
+			if b.owed {
+				seen.At = standing.Seen() // A refusal that was withdrawn is owed too, and has a row.
+			}
+			if err := b.decide(ctx, seen, standing); err != nil {
 				return err
 			}
 		}
@@ -133,7 +143,10 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		case b.waiting && !standing.Waits():
 			b.fail(key, bilingual.New("no waiting effect has this key; reprise effects --outcome waiting lists them",
 				"nenhum efeito em espera tem esta chave; reprise effects --outcome waiting os lista"))
-		case !b.waiting && !refused:
+		case b.owed && standing.OwedSince == nil:
+			b.fail(key, bilingual.New("no owed effect has this key; reprise effects --outcome owed lists them",
+				"nenhum efeito devido tem esta chave; reprise effects --outcome owed os lista"))
+		case !b.waiting && !refused && standing.OwedSince == nil:
 			b.fail(key, bilingual.New("no refused effect has this key; reprise effects lists them",
 				"nenhum efeito recusado tem esta chave; reprise effects os lista"))
 		default:
@@ -215,6 +228,14 @@ func (b *bulk) print() {
 	switch {
 	case b.DryRun && b.waiting:
 		done = text.Text{"waiting effects selected: %s; nothing changed", "efeitos em espera selecionados: %s; nada mudou"}
+	case b.DryRun && b.owed:
+		done = text.Text{"owed effects selected: %s; nothing changed", "efeitos devidos selecionados: %s; nada mudou"}
+	case b.owed && b.verdict == ledger.Resend:
+		done = text.Text{"owed effects released: %s", "efeitos devidos liberados: %s"}
+		follows = []text.Text{{
+			`the repair or a runner with this configuration sends them as they were approved`,
+			`o reparo ou um executor com esta configuração os envia como foram aprovados`,
+		}}
 	case b.DryRun:
 		done = text.Text{"refused effects selected: %s; nothing changed", "efeitos recusados selecionados: %s; nada mudou"}
 	case b.verdict == ledger.Discard:

@@ -21,6 +21,8 @@ func newReviewDecide(a *app) *cobra.Command {
 			"  confirm  it was sent: nothing more is sent\n" +
 			"  resend   it was not sent: a runner sends it once more\n" +
 			"  discard  it must never be sent; also for an effect that was refused, was given back or waits\n\n" +
+			"It also settles an owed effect, which was approved and never sent. Then confirm says that somebody did it " +
+			"by hand, and resend sends it as it was approved, although the handler no longer returns it.\n\n" +
 			"With --seen the decision is refused if the row has changed since you saw it; without --seen it applies to the current " +
 			"row. A row can be decided once no call can be in flight. --force decides earlier and is recorded: a call in flight " +
 			"may then be repeated.\n\nconfirm --receipt records what a refund or another later effect needs to name this one, " +

@@ -26,8 +26,10 @@ func newReviewResend(a *app) *cobra.Command {
 		Use: "resend [EFFECT…]", Short: "Send refused effects again, after the cause is fixed",
 		Long: "Resends effects that their provider refused: the named ones, or with --all those that " +
 			"\"reprise effects\" lists under the same filters. Each gets a recorded decision. A runner sends them " +
-			"with the content that its handler computes now, so deploy the fix first. Until then " +
+			"with the content that its handler computes now. Only one with this command's configuration does, so " +
+			"deploy the fix first. Until then " +
 			"\"review undo\" takes a decision back. --all leaves out those that are no longer owed.\n\n" +
+			"With --owed it sends approved effects that the handler no longer returns, as they were approved. " +
 			"For uncertain effects use \"review decide\".",
 		Example: "  reprise review resend ev-17:notificar-vendedor --note \"address corrected\"\n" +
 			"  reprise review resend --all --reason resposta-422 --since 8h --dry-run",
@@ -42,7 +44,7 @@ func newReviewDiscard(a *app) *cobra.Command {
 			"\"reprise effects\" lists under the same filters. Each gets a recorded decision, and is never sent; the " +
 			"effects that waited for it go on. --all leaves out those that are no longer owed.\n\n" +
 			"With --waiting it gives up effects that wait in a queue; one that was given back can be named by its " +
-			"key. For uncertain effects use \"review decide\".",
+			"key. With --owed it gives up approved effects that were never sent. For uncertain effects use \"review decide\".",
 		Example: "  reprise review discard ev-17:notificar-vendedor --note \"the seller has left\"\n" +
 			"  reprise review discard --all --waiting --kind notificar-vendedor --dry-run",
 	})

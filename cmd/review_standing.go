@@ -23,6 +23,13 @@ func (s sheet) standing(e query.Standing) {
 				"nunca saiu, e não há o que decidir; um replay que o peça o envia",
 			})
 		}
+	case e.OwedSince != nil:
+		s.fact(text.Text{"owed", "devido"}, text.Text{"by %s since %s: %s", "por %s desde %s: %s"},
+			e.Execution, e.OwedSince, e.Reason.Explain(s.Language))
+		s.under(text.Text{
+			"reprise review decide resends it as it was approved, confirms that it was done by hand, or discards it",
+			"reprise review decide o reenvia como foi aprovado, confirma que foi feito à mão, ou o descarta",
+		})
 	case e.Refused:
 		s.fact(text.Text{"refused", "recusado"}, text.Text{
 			"by its provider; after a fix, reprise review resend sends it, or reprise review discard gives it up",
@@ -46,7 +53,7 @@ func (s sheet) standing(e query.Standing) {
 			"é enviado quando nada mais o retiver; reprise review discard --waiting desiste dele",
 		})
 	}
-	if e.Waits() || e.Refused {
+	if e.Waits() || e.Refused || e.OwedSince != nil {
 		s.version(e.Seen())
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -95,7 +96,7 @@ func newVerify(a *app) *cobra.Command {
 	f.StringVar(&to, "to", "", "`end` of the window, exclusive")
 	durationVar(f, &last, "last", 0, "only the events of this `time` up to now, such as 7d")
 	f.BoolVar(&strict, "fail-on-difference", false,
-		"also exit with 3 for an effect that is missing, unwanted or sent with another value, or an event that fails")
+		"also exit with 3 for an effect that is missing, unwanted or sent with another value, an event that fails, or a row of a skipped event")
 	f.StringVar(&zone, "zone", "", "time `zone` of --from and --to")
 	f.StringVar(&positions, "positions", "", "positions from A to B, both inclusive: `A:B`")
 	f.StringVar(&asked, "provider", "", "compare the ledger with what this `provider` says that it did")
@@ -143,6 +144,15 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 			return err
 		}
 	}
+	if r.SkippedN > 0 {
+		out.fact(text.Text{"skipped", "ignorados"}, text.Text{
+			"%s {row keeps|rows keep} the values of an event that the handler now skips",
+			"%s {linha mantém|linhas mantêm} os valores de um evento que o manipulador agora ignora",
+		}, r.SkippedN)
+		if err := out.diff(r.Shape, r.Skipped); err != nil {
+			return err
+		}
+	}
 	if r.IncompleteN > 0 {
 		out.fact(text.Text{"history", "histórico"}, text.Text{
 			"orders that cannot be checked: %s", "pedidos que não podem ser conferidos: %s",
@@ -153,17 +163,27 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 	}
 	for _, kind := range slices.Sorted(maps.Keys(r.Effects)) {
 		e := r.Effects[kind]
-		refused := ""
-		if e.Refused > 0 {
-			refused = out.say(text.Text{" + %s refused", " + %s {recusado|recusados}"}, e.Refused)
-		}
 		out.fact(text.Text{"effects", "efeitos"}, text.Text{
-			"%s: %s wanted = %s done + %s uncertain + %s in flight + %s not in the ledger%s; " +
+			"%s: %s wanted = %s done%s + %s uncertain + %s in flight + %s not in the ledger%s; " +
 				"%s sent with another content",
-			"%s: %s desejados = %s feitos + %s {incerto|incertos} + %s em envio + %s fora do registro%s; " +
+			"%s: %s desejados = %s feitos%s + %s {incerto|incertos} + %s em envio + %s fora do registro%s; " +
 				"%s saíram com outro conteúdo",
-		}, kind, e.Wanted, e.Done, e.Uncertain, e.InFlight, e.Missing, refused, e.Differs)
+		}, kind, e.Wanted, e.Done-e.Seeded-e.Discarded,
+			out.term(e.Seeded, text.Text{"%s seeded", "%s {semeado|semeados}"})+
+				out.term(e.Discarded, text.Text{"%s discarded", "%s {descartado|descartados}"}),
+			e.Uncertain, e.InFlight, e.Missing-e.Withdrawn-e.Superseded,
+			out.term(e.Refused, text.Text{"%s refused", "%s {recusado|recusados}"})+
+				out.term(e.Withdrawn, text.Text{"%s withdrawn", "%s {retirado|retirados}"})+
+				out.term(e.Superseded, text.Text{"%s superseded", "%s {superado|superados}"}),
+			e.Differs)
 		out.unknownContent(e.Unknown)
+	}
+	for _, restated := range r.Restated {
+		out.fact(text.Text{"statement", "comando"}, text.Text{
+			"%s: %s {effect|effects} of %s ran under another statement: %s",
+			"%s: %s {efeito|efeitos} de %s {foi executado|foram executados} por outro comando: %s",
+		}, restated.Kind, restated.Effects, restated.Apply, restated.Statement)
+		out.under(asIs, someKeys(restated.Keys, restated.Effects))
 	}
 	out.comparison(r.Comparison, r.Comparison.Timeline())
 	for _, run := range r.Runs {
@@ -177,6 +197,22 @@ func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duratio
 	}
 	out.fact(text.Text{"decisions", "decisões"}, asIs, out.chain(r.Chain))
 	return nil
+}
+
+// term returns a count as a further term of a sum, or "" if it is zero.
+func (s sheet) term(count int64, said text.Text) string {
+	if count == 0 {
+		return ""
+	}
+	return " + " + s.say(said, count)
+}
+
+// someKeys lists the first keys of a greater number.
+func someKeys(keys []string, all int64) string {
+	if all > int64(len(keys)) {
+		return strings.Join(keys, ", ") + ", …"
+	}
+	return strings.Join(keys, ", ")
 }
 
 // verifyChain checks only the chain of decisions.

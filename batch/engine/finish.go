@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/debt"
 	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -75,10 +77,15 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 		if _, err := tx.Exec(ctx, store.ForgetProjectionSQL, r.ID); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
 		}
+		unmet, err := recordDebts(ctx, tx, locked)
+		if err != nil {
+			return err
+		}
 		summary, err := query.Summarize(ctx, tx, locked, gaps.missingPositions == 0)
 		if err != nil {
 			return err
 		}
+		summary.Unmet = unmet
 		if err := e.closeRepairedFailures(ctx, tx, locked, summary); err != nil {
 			return err
 		}
@@ -87,6 +94,22 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 		}
 		return e.store.End(ctx, tx, locked, summary)
 	})
+}
+
+// recordDebts compares what an apply has done with what its approval has promised.
+func recordDebts(ctx context.Context, tx pgx.Tx, r replay.Replay) (replay.Unmet, error) {
+	if r.Mode != replay.Apply || !replay.Sends(r.Rules) {
+		return replay.Unmet{}, nil
+	}
+	var simulation replay.Replay
+	partitions, err := query.Partitions(ctx, tx, r.ID)
+	if err == nil && r.Simulation != "" {
+		simulation, err = query.ReadReplay(ctx, tx, r.Simulation)
+	}
+	if err != nil && !errors.Is(err, replay.ErrNotFound) {
+		return replay.Unmet{}, err
+	}
+	return debt.AtEnd(ctx, tx, r, simulation, replay.Total(partitions))
 }
 
 // completeDiff computes the diff of a simulation. It does nothing for an apply, because an apply writes its diff while
@@ -124,6 +147,9 @@ func (e *Engine) endAsPartial(ctx context.Context, run *sliceRun, reason message
 		if err != nil {
 			return err
 		}
+		if err := debt.AtStop(ctx, tx, locked); err != nil {
+			return err
+		}
 		summary.Missing = append([]message.Message{reason}, summary.Missing...)
 		return e.store.End(ctx, tx, locked, summary)
 	})
@@ -148,7 +174,17 @@ func (e *Engine) refreshSummary(ctx context.Context, id string) {
 	var endedEarly bool
 	err := e.pool.QueryRow(ctx, endedEarlySQL, pgx.StrictNamedArgs{"execution": id}).Scan(&endedEarly)
 	if err == nil && endedEarly {
-		err = pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error { return amendSummary(ctx, tx, id) })
+		err = pgx.BeginFunc(ctx, e.pool, func(tx pgx.Tx) error {
+			if err := amendSummary(ctx, tx, id); err != nil {
+				return err
+			}
+			// The calls that were in flight have begun further events.
+			stopped, err := query.ReadReplay(ctx, tx, id)
+			if err != nil {
+				return err
+			}
+			return debt.AtStop(ctx, tx, stopped)
+		})
 	}
 	if err != nil {
 		e.log.Warn("the summary of an ended replay lacks the effects that were in flight", "replay", id, "error", err)

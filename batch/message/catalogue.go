@@ -36,7 +36,7 @@ var all = func() catalogue {
 		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
 		approvedRows, leftRows, approvals, ages, remedies, rowKeys,
-		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL,
+		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts,
 	} {
 		maps.Copy(whole, topic)
 	}

@@ -120,7 +120,7 @@ func EffectRefused(kind string, err Message) Message {
 // OfEffect reports whether the message concerns a single effect, not the whole event.
 func (m Message) OfEffect() bool {
 	return m.IsHeld() || m.code == noPrerequisite || m.code == effectBarred || m.code == noRequest ||
-		m.code == correctionHeld
+		m.code == correctionHeld || m.code == repeatsBooking
 }
 
 // Panicked: a handler panicked, or returned an invalid result.

@@ -87,6 +87,13 @@ var vocabulary = map[Word]Words{
 	WithdrawnUnwanted:   {"no longer wanted", "não é mais pedido"},
 	WithdrawnFollower:   {"follows a discard", "segue um descarte"},
 
+	// Debts, and their causes.
+	"devido":       {"was owed", "era devido"},
+	"sumiu":        {"no longer returned", "não é mais devolvido"},
+	"impedido":     {"its event failed", "o evento falhou"},
+	"interrompido": {"left half done", "ficou pela metade"},
+	"excluido":     {"left out", "deixado de fora"},
+
 	// Log entries of effects.
 	"falha-ambigua":    {"uncertain", "incerto"},
 	"resposta-tardia":  {"late answer", "resposta tardia"},
@@ -251,6 +258,17 @@ var explanations = map[Word]Words{
 	WithdrawnSuperseded: {"a newer version of its order was kept", "uma versão mais nova do pedido foi mantida"},
 	WithdrawnUnwanted:   {"the handler no longer produces it", "o manipulador não o produz mais"},
 	WithdrawnFollower:   {"it comes after an effect that was discarded", "ele vem depois de um efeito descartado"},
+	"devido": {
+		"it was approved and never sent, and a person has begun to decide about it",
+		"ele foi aprovado e nunca enviado, e uma pessoa começou a decidir sobre ele",
+	},
+	"sumiu":    {"it was approved, and the handler no longer returns it", "foi aprovado, e o manipulador não o devolve mais"},
+	"impedido": {"it was approved, and its event has failed", "foi aprovado, e o evento dele falhou"},
+	"interrompido": {
+		"it was approved, and its apply ended before it had finished the event",
+		"foi aprovado, e a aplicação terminou antes de concluir o evento",
+	},
+	"excluido": {"the approval of a repair has left it out", "a aprovação de um reparo o deixou de fora"},
 	"aguardava": {
 		"it was waiting when a person discarded it, and that was taken back",
 		"ele aguardava quando uma pessoa o descartou, e isso foi desfeito",

@@ -51,6 +51,9 @@ func (s *shaper) lacks(a ledger.Attempt) error {
 // Commits reports whether the provider is a statement, whose effects take [Provider.Commit] in place of a call.
 func (p *Provider) Commits() bool { return p.shaper.way == byStatement }
 
+// StatementText returns the provider's statement, or "" if it has none.
+func (p *Provider) StatementText() string { return p.Statement }
+
 // Commit runs the statement for an effect in the transaction that records it. The pool is that of the ledger. body
 // replaces the effect's content as the source of the parameters, unless it is nil. The results are those of
 // [ledger.Ledger.Do].

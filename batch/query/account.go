@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/debt"
 	"reprise.dev/reprise/batch/internal/gapsearch"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -105,6 +106,11 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 			return sum, fmt.Errorf("summary of %s: %w", r.ID, err)
 		}
 		say(astray, message.RowsAstray)
+		vanished, err := debt.CountVanished(ctx, tx, r.ID)
+		if err != nil {
+			return sum, err
+		}
+		say(vanished, message.Owed)
 	}
 	var doubt, waiting, barred, held, unapproved, repeats int64
 	corrections := replay.Corrections(r.Rules)

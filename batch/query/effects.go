@@ -30,7 +30,7 @@ type Effect struct {
 }
 
 // Outcomes are the outcomes by which all effects can be listed.
-var Outcomes = []string{"refused", "uncertain", "reserved", "waiting"}
+var Outcomes = []string{"refused", "uncertain", "reserved", "waiting", owedOutcome}
 
 // OfReplay are the additional outcomes for the effects of one replay: sent (in a simulation: would be sent), done
 // before it, suppressed by the policy, or superseded by a newer version.
@@ -101,6 +101,9 @@ var effectsByOutcome = map[string]string{
 func (s *Reader) Effects(ctx context.Context, q Effects) ([]Effect, error) {
 	if q.Outcome == "waiting" {
 		return s.waiting(ctx, q)
+	}
+	if q.Outcome == owedOutcome {
+		return s.owed(ctx, q)
 	}
 	if q.InArchiveOrder() {
 		list, err := s.ofReplay(ctx, q, counted[q.Outcome])

@@ -29,6 +29,8 @@ type Standing struct {
 	WaitsSince *time.Time   // in a queue
 	Withdrawn  message.Word // why it must not leave any more; "": it was not withdrawn
 
+	OwedSince *time.Time `json:",omitempty"` // it was approved, and no run is going to send it; Reason says why
+
 	ApplyPaused bool
 	ApplyEnded  bool // by a cancellation or a revert
 }
@@ -44,17 +46,20 @@ func (s Standing) Seen() time.Time {
 		return *s.WaitsSince
 	case s.State == ledger.Uncertain || s.Refused || s.GivenBack:
 		return *s.Version
+	case s.OwedSince != nil:
+		return *s.OwedSince
 	}
 	return time.Time{}
 }
 
 // A queue keeps a settled effect until its run looks again: only one without a row, or with a free one, waits.
 const standingSQL = `
-	select x.execution, coalesce(f.estado, '') as state, coalesce(w.motivo, f.motivo, '') as reason,
+	select x.execution, coalesce(f.estado, '') as state, coalesce(w.motivo, f.motivo, debt.causa, '') as reason,
+		debt.desde as owed_since,
 		f.atualizado_em as version, f.desfecho = 'recusado' is true as refused,
 		(f.estado = 'reservado' and f.livre) is true as given_back, w.desde as waits_since,
 		case when starts_with(f.motivo, 'retirado') then f.motivo
-			when f.chave is null and w.desde is null then coalesce(o.detalhe, '') else '' end as withdrawn,
+			when f.chave is null and w.desde is null and debt.desde is null then coalesce(o.detalhe, '') else '' end as withdrawn,
 		a.situacao = 'pausado' is true as apply_paused, a.situacao = 'retirado' is true as apply_ended
 	from (select) one
 	left join efeito_aplicado f on f.chave = $1
@@ -65,7 +70,8 @@ const standingSQL = `
 	left join lateral (
 		select detalhe, execucao_id from efeito_ocorrencia where chave = $1 and tipo = 'retirada'
 		order by id desc limit 1) o on true
-	cross join lateral (select coalesce(f.execucao_id, w.execucao_id, o.execucao_id, '') as execution) x
+	left join lateral (select * from efeito_dividas($1) order by desde desc limit 1) debt on true
+	cross join lateral (select coalesce(f.execucao_id, w.execucao_id, debt.execucao_id, o.execucao_id, '') as execution) x
 	left join lateral (
 		select reprocessamento_situacao(r) as situacao from reprocessamento r where r.id = x.execution) a on true`
 
@@ -107,11 +113,15 @@ func (s *Reader) Unsent(ctx context.Context, id string) (Unsent, error) {
 }
 
 // Undecided counts the effects of a replay that wait for a person now. The replay's own counters tell how it ended.
-type Undecided struct{ Uncertain, Refused int64 }
+type Undecided struct {
+	Uncertain, Refused int64
+	Owed               int64 // approved, and no longer returned by the handler
+}
 
 // Effects count that the replay reserved, and those that it found so.
 const undecidedSQL = `
-	select count(*) filter (where estado = 'incerto') as uncertain, count(*) filter (where estado <> 'incerto') as refused
+	select count(*) filter (where estado = 'incerto') as uncertain, count(*) filter (where estado <> 'incerto') as refused,
+		(select count(*) from efeito_dividas() where execucao_id = $1 and causa = 'sumiu') as owed
 	from (
 		select * from efeito_aplicado where estado = 'incerto' and consultar_em is null
 		union all

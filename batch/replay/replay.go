@@ -204,6 +204,8 @@ type Summary struct {
 	GapsFrom *int64 `json:",omitempty"`
 	// Of a partial apply: resuming it would change nothing, and neither would another simulation and approval.
 	ResumeInVain, ReplayInVain bool `json:",omitempty"`
+	// Unmet is set for an approved apply that has read all its events.
+	Unmet Unmet `json:",omitzero"`
 }
 
 // Partition is a contiguous range of positions with its own checkpoint.

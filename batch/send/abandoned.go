@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/binding"
 	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -33,14 +34,23 @@ type reservationFacts struct {
 	// apply's state.
 	ApplyState string
 	WasPutOff  bool
+	// ResentUnder is the configuration to which the effect's newest resend is bound. It is nil if there is none.
+	ResentUnder binding.Meanings
+	// ApprovedContent is set if a person has resent the effect as a debt. It is then sent as it was approved, whatever
+	// the handler returns.
+	ApprovedContent *string
 }
 
-const reservationFactsSQL = `
+var reservationFactsSQL = `
 	select event.posicao as position, coalesce(event.tipo, '') as event_type,
 		coalesce(case when asked.execution <> 'ao-vivo' then efeito_detido(asked.execution, asked.key) end, '')
 			as apply_state,
 		(select tipo = 'nao-enviado' from efeito_ocorrencia where chave = asked.key order by id desc limit 1)
-			is true as was_put_off
+			is true as was_put_off,
+		` + binding.OfResendSQL("asked.key") + ` as resent_under,
+		(select conteudo::text from efeito_aplicado where chave = asked.key and exists (
+			select from efeito_revisao where chave = asked.key and decisao = 'reenviar' and motivo_antes = 'devido'))
+			as approved_content
 	from unnest(@keys::text[], @events::text[], @executions::text[])
 			with ordinality asked(key, event_id, execution, ordinal)
 		left join lateral (select posicao, tipo from evento_arquivado where id = asked.event_id offset 0) event on true
@@ -50,7 +60,7 @@ const reservationFactsSQL = `
 type reservationGroup struct {
 	execution string
 	handler   string // The name is empty if no handler of this host takes the events.
-	// lacksConfiguration says that the replay was queued with another configuration than this host has.
+	// lacksConfiguration says that the effects are bound to another configuration than this host has.
 	lacksConfiguration bool
 }
 
@@ -103,29 +113,16 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 	if err != nil {
 		return nil, fmt.Errorf("events of effects that were left: %w", err)
 	}
-	type permissionKey struct {
-		execution string
-		isResend  bool
-	}
-	type hostPermission struct {
-		mayAct bool
-		err    error
-	}
-	permissions := map[permissionKey]hostPermission{}
+	permissions := permissionFinder{Sender: s, ofRuns: map[runPermissionKey]runPermission{}}
+	var leftAlone []binding.LeftAlone
 	groups := map[reservationGroup][]abandonedReservation{}
 	ofEndedApplies := withdrawalReasons{}
 	for i, row := range rows {
 		reservation := abandonedReservation{Retakable: row, reservationFacts: facts[i]}
-		permission, isKnown := permissions[permissionKey{row.Execution, row.Resend}]
-		if !isKnown {
-			permission.mayAct, permission.err = s.Reader.MayActFor(ctx, row.Execution, row.Resend)
-			permissions[permissionKey{row.Execution, row.Resend}] = permission
+		permission, permissionErr := permissions.permissionFor(ctx, reservation)
+		if len(permission.differences) > 0 && reservation.ApplyState == "" {
+			leftAlone = append(leftAlone, binding.LeftAlone{Key: row.Key, Differences: permission.differences})
 		}
-		// This host's configuration may name a different provider for the effect than the replay's configuration does.
-		// A retry with the stored content is safe on any host, because the ledger checks that the provider is the same
-		// as before. The ledger skips that check if the content is computed again, or if a reviewer has released the
-		// effect for a resend. In those two cases this host needs permission from MayActFor. Without permission, the
-		// sweep leaves the effect to a host with the replay's configuration.
 		needsConfiguration := row.Content == nil || row.Resend
 		rule, hasRule := s.Rules[row.Kind]
 		switch {
@@ -137,17 +134,20 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 			report.countUnfinished(message.UnknownKind(row.Kind))
 		case rule.Mode == replay.ModeApply && s.Providers[rule.Provider] == nil:
 			report.countUnfinished(message.NoProvider(row.Kind, rule.Provider))
-		case permission.err != nil:
-			report.countUnfinished(message.Of(permission.err))
-		case needsConfiguration && !permission.mayAct:
+		case permissionErr != nil:
+			report.countUnfinished(message.Of(permissionErr))
+		case needsConfiguration && !permission.mayCompute:
 			report.countUnfinished(message.LeftToOthers())
 		case reservation.Position == nil && row.Content == nil:
 			report.NoEvent++
 		default:
-			group := reservationGroup{execution: row.Execution, lacksConfiguration: !permission.mayAct}
+			group := reservationGroup{execution: row.Execution, lacksConfiguration: !permission.mayWithdraw}
 			group.handler, reservation.isOwnKind = s.findHandler(reservation)
 			groups[group] = append(groups[group], reservation)
 		}
+	}
+	if err := binding.NoteLeftAlone(ctx, s.Pool, leftAlone); err != nil {
+		return nil, err
 	}
 	remaining, err := s.withdrawEffects(ctx, "", ofEndedApplies, nil)
 	for key, reason := range ofEndedApplies {
@@ -186,6 +186,9 @@ func (s *Sender) sendAbandoned(ctx context.Context, group reservationGroup, rese
 	reservations, err := s.skipIfCodeInDoubt(ctx, group, reservations, report)
 	if err == nil && len(reservations) == 0 {
 		return nil, nil
+	}
+	if err == nil {
+		err = s.noteStatements(ctx, group, reservations)
 	}
 	var work *chunkWork
 	if err == nil {

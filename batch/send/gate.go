@@ -15,7 +15,7 @@ import (
 // This file is the gate: the only way to send an effect. Effects pass the numbered guards below from top to bottom,
 // whether they come from a new chunk, a queue, a sweep or a reviewer's resend. The other files hold the details.
 //
-// Before the gate, a sweep selects the reservations that this host may send; see abandoned.go and doubtedcode.go.
+// Before the gate, a sweep selects the reservations that this host may send; see permission.go and doubtedcode.go.
 //
 // There are two exceptions for an effect that was reserved before. It does not count a second time towards a canary's
 // limit (guard 15). It also skips the checks for repeats and for approval (guards 6 and 7) if a sweep retries it with
@@ -79,6 +79,10 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 		readLedger = s.readLedgerForApply
 	}
 	if err := s.findOwedEffects(ctx, work, readLedger); err != nil {
+		return err
+	}
+	// A correction that is a statement must not book the whole amount on top of the first one.
+	if err := s.barRepeatedBookings(ctx, work); err != nil {
 		return err
 	}
 

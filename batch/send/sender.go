@@ -62,7 +62,9 @@ type Sender struct {
 	// blockerScans remembers how far each queue has been searched for effects whose blockers are gone.
 	blockerScans sync.Map
 	// pacers has the pacer of each apply with statements.
-	pacers          sync.Map
+	pacers sync.Map
+	// statements has the parsed statement of each provider that has sent a correction.
+	statements      sync.Map
 	backgroundCalls sync.WaitGroup
 }
 

@@ -2,6 +2,7 @@ package send
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"sync/atomic"
@@ -21,8 +22,8 @@ const sweepHolder = "sweep"
 // sweptReservations are the abandoned reservations that a sweep passes through the gate together.
 type sweptReservations struct {
 	byKey map[string]abandonedReservation
-	// lacksConfiguration is set if the replay that made the reservations was queued with a configuration that differs
-	// from this host's. This host then cannot tell whether an effect is still wanted, so it withdraws none.
+	// lacksConfiguration is set if the reservations are bound to a configuration that differs from this host's. This
+	// host then cannot tell whether an effect is still wanted, so it withdraws none.
 	lacksConfiguration bool
 }
 
@@ -89,6 +90,7 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 		isPoison[chunk[i].ID] = chunk[i].Fate == projection.Poison
 	}
 	swept := &sweptReservations{byKey: map[string]abandonedReservation{}, lacksConfiguration: group.lacksConfiguration}
+	var owedEvents []*projection.Event
 	waited := make([]waitingEffect, 0, len(reservations))
 	for _, reservation := range reservations {
 		event := eventsByID[reservation.EventID]
@@ -96,7 +98,11 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 			return nil, message.Refuse(message.EventNotFound(reservation.EventID), replay.ErrNotFound)
 		}
 		reservation.isOwnKind = reservation.isOwnKind && !isPoison[reservation.EventID]
-		if !reservation.isOwnKind {
+		if reservation.Resend && reservation.ApprovedContent != nil {
+			reservation.Content = json.RawMessage(*reservation.ApprovedContent)
+			owedEvents = append(owedEvents, event)
+			run.assumeWanted(event, reservation)
+		} else if !reservation.isOwnKind {
 			run.assumeWanted(event, reservation)
 		}
 		effect := waitingEffect{Position: event.Position, Key: reservation.Key, Kind: reservation.Kind}
@@ -106,8 +112,15 @@ func (s *Sender) newSweepWork(ctx context.Context, group reservationGroup, reser
 		swept.byKey[reservation.Key] = reservation
 		waited = append(waited, effect)
 	}
-	if err := write.New(s.Pool, s.Chunk, s.Log).FindOvertaken(ctx, &run.Target, chunk); err != nil {
+	// The reservations may be those of a team's consumer, which deletes rows without leaving a tombstone.
+	asSweep := run.Target
+	asSweep.Execution = sweepHolder
+	if err := write.New(s.Pool, s.Chunk, s.Log).FindOvertaken(ctx, &asSweep, chunk); err != nil {
 		return nil, err
+	}
+	for _, event := range owedEvents {
+		// The row may be marked as deleted by the very chain that the person wants to have finished.
+		event.RowMarked = false
 	}
 	work, err := s.newChunkWork(ctx, run, chunk)
 	if err != nil {

@@ -3,7 +3,9 @@ package send
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"reprise.dev/reprise/batch/internal/debt"
 	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
@@ -80,7 +82,19 @@ func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.
 			maybeSent = append(maybeSent, newMaybeSentTask(run, eventIndex, rule, entry))
 		}
 	}
-	return sent, maybeSent, nil
+	if !run.Live { // A live consumer has no approval, and its role cannot read the decisions.
+		sent, err = s.withoutSettledDebts(ctx, sent)
+	}
+	return sent, maybeSent, err
+}
+
+func (s *Sender) withoutSettledDebts(ctx context.Context, sent []sentEffect) ([]sentEffect, error) {
+	keys := make([]string, len(sent))
+	for i := range sent {
+		keys[i] = sent[i].Key()
+	}
+	isSettled, err := debt.SettledByHand(ctx, s.Pool, keys)
+	return slices.DeleteFunc(sent, func(effect sentEffect) bool { return isSettled[effect.Key()] }), err
 }
 
 // newMaybeSentTask returns the task for an unwanted effect that may have been sent. The ledger shows such an effect as

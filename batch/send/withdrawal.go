@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"reprise.dev/reprise/batch/internal/debt"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
@@ -96,6 +97,25 @@ func (w *chunkWork) requestWithdrawals() (discardedPrerequisites []string) {
 	return discardedPrerequisites
 }
 
+// vanishedEffects returns the effects that are about to be withdrawn, and that no rule or person has given up. If the
+// code has changed since the apply was approved, a person has resent them under code that does not want them.
+func (w *chunkWork) vanishedEffects() (vanished []debt.Effect) {
+	if w.Simulation == "" || w.wasRedeployed {
+		return nil
+	}
+	for key, reason := range w.withdrawals.requested {
+		eventID, kind, _ := ledger.SplitKey(key)
+		eventIndex := indexOfEvent(w.chunk, eventID)
+		hasLostItsRow := reason == message.WithdrawnSuperseded && !debt.MayBeSuperseded(w.Rules, kind)
+		if eventIndex >= 0 && (reason == message.WithdrawnUnwanted || hasLostItsRow) {
+			vanished = append(vanished, debt.Effect{
+				Key: key, Position: w.chunk[eventIndex].Position, Kind: kind, Part: ledger.PartOf(key),
+			})
+		}
+	}
+	return vanished
+}
+
 // withdrawDropped withdraws the chunk's effects that must not be sent. It returns true if one of them turns out to be
 // uncertain or in flight, and so is still a blocker for the later effects of its order.
 func (s *Sender) withdrawDropped(ctx context.Context, work *chunkWork) (stillBlocks bool, err error) {
@@ -105,6 +125,9 @@ func (s *Sender) withdrawDropped(ctx context.Context, work *chunkWork) (stillBlo
 	}
 	discardedPrerequisites := work.requestWithdrawals()
 	withdrawals := &work.withdrawals
+	if err := debt.Withdrawing(ctx, s.Pool, work.Execution, work.Simulation, work.vanishedEffects()); err != nil {
+		return false, err
+	}
 	remaining, err := s.withdrawEffects(ctx, work.Execution, withdrawals.requested, discardedPrerequisites)
 	if err != nil || len(withdrawals.requested) == 0 {
 		return false, err

@@ -165,6 +165,12 @@ func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
 	if v := one.Verdict; v.Open() && (!v.Left.Unfinished || len(needs) == 0) { // else the first has the reason
 		needs = append(needs, OfVerdict(*v))
 	}
+	if n := effects.Owed; n > 0 {
+		needs = append(needs, Finding{
+			Kind: Owed, Subject: one.ID, Count: n, What: message.Owed(n),
+			Command: "reprise effects --outcome owed --replay " + one.ID,
+		})
+	}
 	if n := effects.Uncertain; n > 0 {
 		needs = append(needs, Finding{
 			Kind: Uncertain, Subject: one.ID, Count: n, What: message.Uncertain(n),

@@ -96,12 +96,14 @@ const (
 	Check       Kind = "check"   // the verdict of a scheduled simulation
 
 	Override Kind = "override" // waits for the approval of a second person
+	Owed     Kind = "owed"     // approved effects that no run is going to send
 )
 
 // Kinds lists all kinds of findings, so that absent ones report 0.
 var Kinds = []Kind{
 	Interrupted, NoRunner, ProcessGone, Versions, Settings, Clock, Uncertain, Refused, Abandoned, LivePoison, Replay,
 	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped, Change, Override,
+	Owed,
 }
 
 // aboutRunners are the kinds that a runner leaves out when it judges the status, for its exit code and its pings. They
@@ -205,7 +207,7 @@ type reader struct {
 func (r *reader) looks() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live,
-		r.uncertain, r.refused, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
+		r.uncertain, r.refused, r.debts, r.restated, r.leftAlone, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
 		r.livePoison, r.slots, r.reports,
 	}
 }

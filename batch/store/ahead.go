@@ -27,6 +27,7 @@ func SummarizeStopped(ctx context.Context, tx pgx.Tx, r replay.Replay) (replay.S
 	sum, err := query.Summarize(ctx, tx, r, r.Summary != nil)
 	if r.Summary != nil {
 		sum.Gaps, sum.GapCount, sum.GapsFrom = r.Summary.Gaps, r.Summary.GapCount, r.Summary.GapsFrom
+		sum.Unmet = r.Summary.Unmet
 	}
 	return sum, err
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/internal/binding"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/failpoint"
@@ -23,6 +24,11 @@ func (s *Store) Decide(ctx context.Context, l *ledger.Ledger, d ledger.Decision)
 		}
 		if rec, err = l.DecideTx(ctx, tx, d); err != nil || rec.Requested {
 			return err
+		}
+		if d.Verdict == ledger.Resend {
+			if err := binding.BindResend(ctx, tx, canonical.Text(d.Key), rec.ID, s.StoredMeanings()); err != nil {
+				return err
+			}
 		}
 		if d.Verdict != ledger.Resend && behind == 0 {
 			return nil

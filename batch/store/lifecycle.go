@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/debt"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -95,5 +96,8 @@ func cancel(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
 			return err
 		}
 	}
-	return SetState(ctx, tx, r.ID, replay.Cancelled)
+	if err := SetState(ctx, tx, r.ID, replay.Cancelled); err != nil {
+		return err
+	}
+	return debt.AtCancel(ctx, tx, r)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/debt"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -32,6 +33,9 @@ func fail(ctx context.Context, tx pgx.Tx, id string, why message.Message) error 
 	r, err := query.ReadReplay(ctx, tx, id)
 	if err == nil {
 		err = countAhead(ctx, tx, r)
+	}
+	if err == nil {
+		err = debt.AtStop(ctx, tx, r)
 	}
 	if err != nil {
 		return err
@@ -190,9 +194,13 @@ func ReopenPartition(ctx context.Context, tx pgx.Tx, id string, p replay.Partiti
 }
 
 // ReopenIncomplete reopens the incomplete partitions of a partial replay: a newer program may be able to read its
-// poison events, and uncertain effects may have been decided.
+// poison events, uncertain effects may have been decided, and the handler may return vanished effects again.
 func (s *Store) ReopenIncomplete(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
 	parts, err := query.Partitions(ctx, tx, r.ID)
+	if err != nil {
+		return err
+	}
+	hasVanishedEffects, err := debt.PartitionsWithVanished(ctx, tx, r.ID)
 	if err != nil {
 		return err
 	}
@@ -201,7 +209,7 @@ func (s *Store) ReopenIncomplete(ctx context.Context, tx pgx.Tx, r replay.Replay
 		for _, c := range p.Counters.Effects {
 			left += c.Uncertain + c.Pending + c.TooOld
 		}
-		if left == 0 {
+		if left == 0 && !hasVanishedEffects[p.Index] {
 			continue
 		}
 		if err := ReopenPartition(ctx, tx, r.ID, p, true); err != nil {

@@ -41,6 +41,11 @@ func (s *Store) acknowledge(ctx context.Context, tx pgx.Tx, id, note string, see
 	if err != nil {
 		return err
 	}
+	if r.Mode == replay.Apply {
+		if wasRestated, err := s.acknowledgeRestated(ctx, tx, r, note); err != nil || wasRestated {
+			return err
+		}
+	}
 	if err := mayAcknowledge(r, note, seen); err != nil {
 		return err
 	}

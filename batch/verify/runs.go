@@ -78,6 +78,8 @@ func (v *Verifier) compareCounters(ctx context.Context, runs []replay.Replay, si
 			least += c.Applied + c.Refused - c.RefusedBefore
 			most += c.Applied + c.Refused - c.RefusedBefore + c.Uncertain + c.Pending
 		}
+		// A canary may have sent effects that the handler no longer returned afterwards, and a person may settle debts.
+		most += r.Summary.Unmet.SentBefore + r.Summary.Unmet.Owed
 		if n := done[r.ID]; n < least-released[r.ID] || n-discarded[r.ID] > most {
 			wrong = append(wrong, fmt.Sprintf("%s counted %d effects (and %d open ones), the ledger holds %d", r.ID,
 				least, most-least, n))

@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/binding"
 	"reprise.dev/reprise/batch/internal/gapsearch"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/message"
@@ -56,6 +57,11 @@ type Report struct {
 	Comparison change.Comparison
 	// Deletion is about the whole archive, but its keys are those of the scope.
 	Deletion Deletion `json:",omitzero"`
+	// Skipped lists rows that keep the values of an event that the handler now skips; the first hundred.
+	Skipped  []replay.DiffRow `json:",omitempty"`
+	SkippedN int64            `json:",omitempty"`
+	// Restated lists the effects that ran under another statement than their kind has now.
+	Restated []replay.Restated `json:",omitempty"`
 
 	blind bool
 }
@@ -74,6 +80,11 @@ type EffectCheck struct {
 	// Unknown were sent with a content that is not stored, and cannot be compared; also counted as done.
 	Unknown int64 `json:",omitempty"`
 	Refused int64 // by the provider, and not released since
+	// Seeded left before the ledger knew of them, and a person gave Discarded up; both are also counted as done.
+	Seeded, Discarded int64 `json:",omitempty"`
+	// Withdrawn come after a discarded effect, and a newer version has made Superseded void; both are also counted as
+	// missing.
+	Withdrawn, Superseded int64 `json:",omitempty"`
 }
 
 // OK reports whether everything is consistent. Effects that are missing, uncertain or sent with another value do not
@@ -86,7 +97,7 @@ func (r Report) OK() bool {
 // Differs reports whether the handler would give any result otherwise than it is recorded. It also does if rows have
 // versions that the archive does not know, and no other row could be compared.
 func (r Report) Differs() bool {
-	return r.Comparison.Differences.Count() > 0 || r.blind
+	return r.Comparison.Differences.Count() > 0 || r.SkippedN > 0 || r.blind
 }
 
 // Run passes the whole archive, or a part of it, through a handler and compares everything in one snapshot. It only
@@ -98,6 +109,12 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	report, err := v.compare(ctx, h, s, watch)
 	if err == nil {
 		report.Deletion, err = v.checkDeletion(ctx, h, s, report)
+	}
+	if err == nil {
+		err = db.LongTx(ctx, v.Pool, func(tx pgx.Tx) (err error) {
+			report.Restated, err = binding.Restated(ctx, tx, h.Name(), v.Rules, s, v.Reader.StoredMeanings())
+			return err
+		})
 	}
 	if err != nil {
 		return report, fmt.Errorf("verify: %w", err)
@@ -140,7 +157,7 @@ func (v *Verifier) compare(ctx context.Context, h replay.Handler, s replay.Scope
 	}
 	found, err := c.Run(ctx, past.Query{
 		Scope: s, Probes: past.ProbesOf(known), ByMember: versions.NeedsMembers(),
-		LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch,
+		LostTypes: versions.LostTypes(c.Handlers), Lag: v.Lag, Watch: watch, FindsSkipped: true,
 	})
 	if err != nil {
 		return Report{}, err
@@ -179,7 +196,8 @@ func reportOf(found past.Result) Report {
 		Events: all.Events, Poison: found.Poison, Effects: map[string]EffectCheck{},
 		Wrong: append([]replay.DiffRow{}, found.Wrong...), WrongN: found.WrongN, IncompleteN: found.IncompleteN,
 		Comparison: change.Comparison{Events: all.Compared, Differences: all.Differences(), Omitted: all.Omitted},
-		blind:      found.States > 0 && all.Omitted.Unexplained == found.States,
+		Skipped:    found.Skipped, SkippedN: found.SkippedN,
+		blind: found.States > 0 && all.Omitted.Unexplained == found.States,
 	}
 	for kind, e := range found.Effects {
 		r.Effects[kind] = EffectCheck(*e)

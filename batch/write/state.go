@@ -8,10 +8,12 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/ledger"
 )
 
 // Keep stores the results of a chunk. It only appends: the newest state of each order is determined later, for all
@@ -109,9 +111,11 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 		corrects = corrects || followsState(r.Rules[rule.Correction]) || followsState(r.Rules[rule.Retraction])
 	}
 	var orders []string
+	asked := map[string]int64{}
 	for i := range chunk {
 		if (corrects || dependsOnState(r.Rules, &chunk[i])) && r.Table.CheckKey(chunk[i].Order) == nil {
 			orders = append(orders, chunk[i].Order)
+			asked[chunk[i].Order] = max(asked[chunk[i].Order], chunk[i].Version)
 		}
 	}
 	if len(orders) == 0 {
@@ -120,6 +124,11 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 	slices.Sort(orders)
 	orders = slices.Compact(orders)
 	newest, err := readVersions(ctx, w.pool, r.Table, orders)
+	// Reprise's own live consumer leaves tombstones, and its role may not read what tells of another consumer.
+	if err == nil && r.Execution != ledger.Live {
+		rows := teamrows.Rows{Events: r.Events}
+		err = rows.AddDeleted(ctx, w.pool, asked, newest)
+	}
 	if err != nil {
 		return err
 	}

@@ -54,6 +54,7 @@ var (
 		"reprocessamento_diff", "reprocessamento_projetado", "reprocessamento_dobrado",
 		"reprocessamento_parte", "reprocessamento_falha", "reprocessamento_divergencia", "reprocessamento_ritmo",
 		"reprocessamento_efeito", "reprocessamento_evento", "reprocessamento_remocao",
+		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano",
 	}
 	verdicts  = []string{"verificacao"}
 	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada"}
@@ -171,6 +172,7 @@ var All = []Role{
 		},
 		grants: []grant{
 			{read, everything},
+			{"insert, update", []string{"efeito_vinculo"}}, // to bind a resend to the reviewer's configuration
 			{"execute", slices.Concat(decide, stop, forget)},
 		},
 		queue: []string{"select", "insert", "update"}, temp: true, projects: true,

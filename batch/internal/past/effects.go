@@ -5,13 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/debt"
 	"reprise.dev/reprise/batch/internal/kinds"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -71,6 +72,7 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 				p.judgeFinished(wantedEffect{event, effect, found}, entry, recorded)
 			} else if !found && len(discarded) > 0 && p.followsAny(event, effect, discarded) {
 				count.Missing++
+				count.Withdrawn++
 				p.countsOf(event).Omitted.Suppressed++
 			} else {
 				unsent = append(unsent, wantedEffect{event, effect, found})
@@ -78,9 +80,19 @@ func (p *rangeWork) compareEffects(ctx context.Context, tx pgx.Tx, chunk []proje
 			}
 		}
 	}
-	for _, entry := range recorded.entries {
-		if event := at[entry.EventID]; event != nil && slices.Contains(owned, entry.Kind) && kinds.WasWanted(entry) {
-			p.judgeUnwanted(event, entry, recorded)
+	var unwanted []string
+	for key, entry := range recorded.entries {
+		if at[entry.EventID] != nil && slices.Contains(owned, entry.Kind) && kinds.WasWanted(entry) {
+			unwanted = append(unwanted, key)
+		}
+	}
+	isSettledDebt, err := debt.SettledByHand(ctx, tx, unwanted)
+	if err != nil {
+		return err
+	}
+	for _, key := range unwanted {
+		if entry := recorded.entries[key]; !isSettledDebt[key] {
+			p.judgeUnwanted(at[entry.EventID], entry, recorded)
 		}
 	}
 	return p.judgeUnsent(ctx, tx, unsent)
@@ -124,7 +136,11 @@ func (p *rangeWork) judgeFinished(effect wantedEffect, entry ledger.Entry, recor
 	default:
 		count.Done++
 		if !entry.WasSent() {
+			count.Discarded++
 			return
+		}
+		if strings.HasPrefix(entry.Execution, seedPrefix) {
+			count.Seeded++
 		}
 		if entry.ContentUnknown() && string(effect.Content) != "null" {
 			count.Unknown++
@@ -239,7 +255,7 @@ func (p *rangeWork) judgeUnwanted(event *projection.Event, entry ledger.Entry, r
 // judgeUnsent judges the wanted effects that have no row in the ledger, or only a reservation.
 func (p *rangeWork) judgeUnsent(ctx context.Context, tx pgx.Tx, unsent []wantedEffect) error {
 	var reserved []ledger.Effect
-	var ifWritten []string
+	ifWritten := map[string]int64{}
 	for _, effect := range unsent {
 		rule, _ := replay.RuleOf(p.Rules, effect.Kind)
 		if effect.reserved {
@@ -253,16 +269,12 @@ func (p *rangeWork) judgeUnsent(ctx context.Context, tx pgx.Tx, unsent []wantedE
 				Policy:  rule.Policy,
 			})
 		} else if rule.When == replay.WhenWritten && p.Table != nil {
-			ifWritten = append(ifWritten, effect.event.Order)
+			ifWritten[effect.event.Order] = max(ifWritten[effect.event.Order], effect.event.Version)
 		}
 	}
-	var versions map[string]int64
-	if len(ifWritten) > 0 {
-		var err error
-		versions, err = db.Pairs[string, int64](ctx, tx, p.Table.Versions, ifWritten)
-		if err != nil {
-			return err
-		}
+	versions, err := p.rows.Versions(ctx, tx, ifWritten)
+	if err != nil {
+		return err
 	}
 	for _, effect := range unsent {
 		p.judgeMissing(effect, versions[effect.event.Order] > effect.event.Version)
@@ -282,6 +294,7 @@ func (p *rangeWork) judgeMissing(effect wantedEffect, overtaken bool) {
 		counts.Omitted.Suppressed++
 	case rule.When == replay.WhenWritten && overtaken && !effect.reserved:
 		// The effect is superseded, so it was right to leave it unsent.
+		p.found.effectCounts(effect.Kind).Superseded++
 	case p.isLag(effect.event):
 		counts.Omitted.Lag++
 	default:

@@ -29,6 +29,9 @@ func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logge
 	return ledger.New(pool, options)
 }
 
+// seedPrefix begins the name of the run of each effect that a seed has recorded.
+const seedPrefix = "semeadura/"
+
 const (
 	// sentHashesSQL reads content hashes from the ledger, for one kind of effect and a list of events. It skips effects
 	// that have a part. Nearly all effects were sent with the right content, and the hash is enough to confirm that.
@@ -36,11 +39,12 @@ const (
 	// both null.
 	sentHashesSQL = `
 		select event.ordinal, case when entry.sent then entry.conteudo_hash end,
-			case when entry.sent and entry.conteudo_hash is null then entry.conteudo::text end
+			case when entry.sent and entry.conteudo_hash is null then entry.conteudo::text end,
+			entry.seeded
 		from (select unnest(@ids::text[]) as id, generate_series(0, cardinality(@ids::text[]) - 1) as ordinal) event,
 		lateral (
 			select estado = 'concluido' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado') as sent,
-				conteudo_hash, conteudo
+				conteudo_hash, conteudo, starts_with(execucao_id, '` + seedPrefix + `') as seeded
 			-- "offset 0" keeps the planner from flattening this subquery. The planner then has to use one index look-up
 			-- for each event.
 			from efeito_aplicado where chave = event.id || @suffix offset 0) entry`
@@ -95,12 +99,15 @@ func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projectio
 			return recorded, err
 		}
 		var n int32
+		var isSeeded bool
 		var hash, content pgtype.DriverBytes
-		if _, err := pgx.ForEachRow(rows, []any{&n, &hash, &content}, func() error {
+		if _, err := pgx.ForEachRow(rows, []any{&n, &hash, &content, &isSeeded}, func() error {
 			event := &chunk[indexes[n]]
 			right[indexes[n]] = wantsContent(event, kind, hash, content)
 			if !right[indexes[n]] {
 				otherKeys = append(otherKeys, ledger.Key(event.ID, kind))
+			} else if isSeeded && !event.RowMarked {
+				p.found.effectCounts(kind).Seeded++
 			}
 			return nil
 		}); err != nil {

@@ -57,6 +57,8 @@ type Query struct {
 	// ListsKeys makes the result list every key that differs. These lists have no size limit, so the scope must be
 	// small.
 	ListsKeys bool
+	// FindsSkipped asks for [Result.Skipped]. No replay can repair those rows, so they are no [replay.Fault].
+	FindsSkipped bool
 
 	// LostTypes are types of event that the handler no longer takes. Their events count as having no results.
 	LostTypes []string

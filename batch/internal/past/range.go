@@ -25,6 +25,10 @@ const readAtOnce = 10_000
 
 // rangeWork compares a range of positions.
 type rangeWork struct {
+	// These are the events since the last search for rows of skipped events: see skipped.go.
+	stateless  []projection.Event
+	withStates []int64
+
 	*Comparer
 	Query
 	found Result
@@ -111,11 +115,15 @@ func (p *rangeWork) compareEvents(ctx context.Context, tx pgx.Tx, chunk []projec
 	for i := range chunk {
 		p.countEvent(&chunk[i])
 	}
+	p.noteStateless(chunk)
 	if p.Table != nil && !p.isFold() {
 		if err := p.compareStates(ctx, tx, chunk, nil); err != nil {
 			return fmt.Errorf("compare state: %w", err)
 		}
 		if err := p.countStateless(ctx, tx, chunk); err != nil {
+			return fmt.Errorf("compare state: %w", err)
+		}
+		if err := p.findSkipped(ctx, tx, nil); err != nil {
 			return fmt.Errorf("compare state: %w", err)
 		}
 	}
@@ -199,8 +207,10 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 		return err
 	}
 	lagging := map[string]bool{}
+	hasOwnComparison := map[string]bool{}
 	for _, t := range threads {
 		if why, isIncomplete := t.Incomplete(); isIncomplete {
+			hasOwnComparison[t.Order] = true
 			p.found.Incomplete = appendLimited(p.found.Incomplete, Incomplete{t.Order, why})
 			p.found.IncompleteN++
 		}
@@ -213,11 +223,15 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 	// instead.
 	var ended []projection.Event
 	for _, event := range projection.Ended(threads) {
+		hasOwnComparison[event.Order] = true
 		if place, compared := p.lastCompared[event.Order]; compared {
 			event.Position = place.position
 			event.At = place.at
 			ended = append(ended, event)
 		}
+	}
+	if err := p.findSkipped(ctx, tx, hasOwnComparison); err != nil {
+		return err
 	}
 	return p.compareStates(ctx, tx, ended, lagging)
 }

@@ -31,6 +31,9 @@ type Result struct {
 	WrongN      int64
 	Incomplete  []Incomplete
 	IncompleteN int64
+	// Skipped lists rows that keep the values of an event that the handler skips, if [Query.FindsSkipped] is set.
+	Skipped  []replay.DiffRow
+	SkippedN int64
 
 	// These lists are filled only if [Query.ListsKeys] is set. Rows has every row that differs. Lagging has every key
 	// for which the live consumer is behind. Told has every effect that was sent with another value.
@@ -62,6 +65,7 @@ func (c *Comparer) newResult(q Query) Result {
 // Effects counts the wanted effects of one kind by their state in the ledger.
 type Effects struct {
 	Wanted, Done, Uncertain, InFlight, Missing, Differs, Unknown, Refused int64
+	Seeded, Discarded, Withdrawn, Superseded                              int64
 }
 
 // Incomplete names a key whose fold is incomplete, because some of the key's events are missing from the archive.
@@ -93,12 +97,15 @@ func (r *Result) add(more *Result) {
 		*e = Effects{
 			e.Wanted + m.Wanted, e.Done + m.Done, e.Uncertain + m.Uncertain, e.InFlight + m.InFlight,
 			e.Missing + m.Missing, e.Differs + m.Differs, e.Unknown + m.Unknown, e.Refused + m.Refused,
+			e.Seeded + m.Seeded, e.Discarded + m.Discarded, e.Withdrawn + m.Withdrawn, e.Superseded + m.Superseded,
 		}
 	}
 	r.Wrong = appendLimited(r.Wrong, more.Wrong...)
 	r.WrongN += more.WrongN
 	r.Incomplete = appendLimited(r.Incomplete, more.Incomplete...)
 	r.IncompleteN += more.IncompleteN
+	r.Skipped = appendLimited(r.Skipped, more.Skipped...)
+	r.SkippedN += more.SkippedN
 	r.Rows = append(r.Rows, more.Rows...)
 	r.Lagging = append(r.Lagging, more.Lagging...)
 	r.Told = append(r.Told, more.Told...)

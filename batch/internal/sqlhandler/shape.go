@@ -43,6 +43,16 @@ func (q *Query) shapeOn(ctx context.Context, pool *pgxpool.Pool) (*shape, error)
 	return found, nil
 }
 
+// ReadsOtherEvents reports whether the rows of an event may depend on other events of the archive.
+func (q *Query) ReadsOtherEvents(ctx context.Context) (bool, error) {
+	pool, err := q.connect(ctx)
+	if err != nil {
+		return false, err
+	}
+	found, err := q.shapeOn(ctx, pool)
+	return err == nil && !found.alone, err
+}
+
 // describe checks the query and its columns. It needs no archive.
 func (q *Query) describe(ctx context.Context, pool *pgxpool.Pool) (*shape, error) {
 	var columns []pgconn.FieldDescription

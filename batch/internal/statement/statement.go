@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/tidwall/gjson"
 
@@ -24,7 +25,10 @@ type Statement struct {
 	parameters  []parameter // for $1, $2, …
 	insertsInto string      // see [insertTarget]
 
+	tokens teamsql.Tokens // of the text as it is written
+
 	environment environment
+	style       atomic.Pointer[bookingStyle] // nil until a correction has needed it
 }
 
 // parameter is one use of a name. Each use has a number of its own, so that the database finds the type for each.
@@ -49,7 +53,8 @@ func Parse(text string) (*Statement, error) {
 	if !slices.Contains(firstWords, teamsql.FirstWord(text)) || teamsql.HasNumbered(text) {
 		return nil, errNoStatement
 	}
-	s := &Statement{insertsInto: insertTarget(teamsql.Lex(text))}
+	tokens := teamsql.Lex(teamsql.Trim(text))
+	s := &Statement{tokens: tokens, insertsInto: insertTarget(tokens)}
 	s.sql = teamsql.Number(teamsql.Trim(text), func(use teamsql.Use) int {
 		first, _, _ := strings.Cut(use.Name, ".")
 		s.parameters = append(s.parameters, parameter{

@@ -37,6 +37,33 @@ func (r *Rows) Deleted(ctx context.Context, q db.Querier, missing map[string]int
 	return deleted, err
 }
 
+// Versions returns the versions of some keys' rows. A row that a later event has deleted counts as newer than any
+// event, although a team's consumer leaves no tombstone. newest has the version of each key's newest event in question.
+func (r *Rows) Versions(ctx context.Context, q db.Querier, newest map[string]int64) (map[string]int64, error) {
+	if len(newest) == 0 {
+		return map[string]int64{}, nil
+	}
+	versions, err := db.Pairs[string, int64](ctx, q, r.Events.Table.Versions, slices.Collect(maps.Keys(newest)))
+	if err != nil {
+		return nil, err
+	}
+	return versions, r.AddDeleted(ctx, q, newest, versions)
+}
+
+// AddDeleted completes the stored versions of some keys as [Rows.Versions] does.
+func (r *Rows) AddDeleted(ctx context.Context, q db.Querier, newest, versions map[string]int64) error {
+	missing := maps.Clone(newest)
+	maps.DeleteFunc(missing, func(key string, _ int64) bool {
+		_, hasRow := versions[key]
+		return hasRow
+	})
+	deleted, err := r.Deleted(ctx, q, missing)
+	for key := range deleted {
+		versions[key] = newest[key] + 1
+	}
+	return err
+}
+
 // MayBeDeleted reports whether [Rows.Deleted] can find any key in this table.
 func (r *Rows) MayBeDeleted(ctx context.Context, q db.Querier) (bool, error) {
 	if r.Events.Table.Folds() {

@@ -1,5 +1,3 @@
-// Package repair reads from the database how far a repair has come. A repair keeps no state of its own: the names of
-// its replays tell which scope they are for.
 package repair
 
 import (
@@ -12,7 +10,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -32,14 +29,20 @@ func Name(q replay.Request) string {
 type History struct {
 	// Simulation is the newest one, unless it was approved or cancelled.
 	Simulation *replay.Replay
-	// Shown is the newest simulation that has made a complete plan, also one that was approved.
+	// Record has the plans that were shown, oldest first.
+	Record []Entry
+	// Shown is the simulation of the last of those; nil if there is none, or if it was removed.
 	Shown *replay.Replay
-	// Apply is the newest one that still has something to do, whoever approved it.
-	Apply *replay.Replay
+	// LeftOut is what the newest approval has left out.
+	LeftOut replay.Exclusion
+	// Unfinished has the applies that still have something to do, whoever approved them; oldest first.
+	Unfinished []replay.Replay
 	// Last is the newest apply; nil without one.
 	Last *replay.Replay
 	// NextID is the name for a new simulation.
 	NextID string
+
+	name string
 }
 
 const historySQL = query.SelectReplaysSQL + `
@@ -52,7 +55,7 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 	if err != nil {
 		return History{}, err
 	}
-	var h History
+	h := History{name: name}
 	var last int
 	for _, r := range all {
 		n, err := strconv.Atoi(strings.TrimPrefix(r.ID, prefix))
@@ -61,34 +64,34 @@ func Read(ctx context.Context, q db.Querier, name string) (History, error) {
 			if h.Simulation != nil && h.Simulation.ID == r.Simulation {
 				h.Simulation = nil
 			}
-			if h.Last = &r; IsUnfinished(r) {
-				h.Apply = &r
+			h.Last, h.LeftOut = &r, exclusionOf(r, all)
+			if IsUnfinished(r) {
+				h.Unfinished = append(h.Unfinished, r)
 			}
 		case err == nil:
 			last, h.Simulation = max(last, n), nil
 			if r.Mode == replay.Simulate && r.State != replay.Cancelled {
 				h.Simulation = &r
 			}
-			if r.Mode == replay.Simulate && r.State == replay.Done {
-				h.Shown = &r
-			}
 		}
+	}
+	if h.Record, err = readRecord(ctx, q, name, all); err != nil {
+		return h, err
+	}
+	for _, entry := range h.Record {
+		n, _ := strconv.Atoi(strings.TrimPrefix(entry.Plan, prefix)) // The name of a removed plan is not used again.
+		last, h.Shown = max(last, n), find(all, entry.Plan)
 	}
 	h.NextID = prefix + strconv.Itoa(last+1)
 	return h, nil
 }
 
-// IsUnfinished reports whether running an apply again may do more. One that lacks only decisions, or has events that
-// failed, is finished: what follows from those needs a new simulation.
-func IsUnfinished(r replay.Replay) bool {
-	switch {
-	case r.State == replay.Done || r.State == replay.Cancelled || r.RevertedAt != nil || r.Repaired:
-		return false
-	case r.State != replay.Partial || r.Summary == nil:
-		return true
+// Unapproved returns the id of the plan that was shown last, or "" if that has an approval.
+func (h History) Unapproved() string {
+	if len(h.Record) == 0 || h.Record[len(h.Record)-1].Apply != "" {
+		return ""
 	}
-	effects := r.Summary.AllEffects()
-	return effects.Pending > effects.Barred || slices.ContainsFunc(r.Summary.Missing, message.Message.EndsRun)
+	return h.Record[len(h.Record)-1].Plan
 }
 
 const movedSQL = `

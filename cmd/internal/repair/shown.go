@@ -23,8 +23,18 @@ const departsSQL = `
 		except
 		select pedido_id, antes, antes_estado, depois, depois_estado from reprocessamento_diff where execucao_id = $1)`
 
-// Departs reports whether a plan wants other effects than the one that was shown, or changes a row in another way.
-func Departs(ctx context.Context, q db.Querier, shown, plan replay.Replay) (departs bool, err error) {
+// Departs reports whether a plan goes beyond the one that was shown last: it has another configuration, wants other
+// effects, or changes a row in another way. The first plan of a repair departs from nothing.
+func (h History) Departs(ctx context.Context, q db.Querier, plan replay.Replay) (departs bool, err error) {
+	shown := h.Shown
+	switch {
+	case shown == nil:
+		return len(h.Record) > 0, nil // A plan that was removed cannot be compared.
+	case shown.ID == plan.ID:
+		return false, nil
+	case len(shown.Meaning.Differences(plan.Meaning)) > 0:
+		return true, nil
+	}
 	corrections := slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(plan.Rules)))
 	err = q.QueryRow(ctx, departsSQL, shown.ID, plan.ID, corrections).Scan(&departs)
 	return departs, err

@@ -20,6 +20,7 @@ type field struct {
 	Serial, Stamped  bool // a sequence fills it; the clock does
 	Required         bool
 	sometimesMissing bool // a time that some rows of the sample lack
+	unlikeliness     int  // of a time: how strongly the rows speak against it as the time of creation
 }
 
 type fields []field
@@ -67,6 +68,7 @@ type look struct {
 	tx     pgx.Tx
 	table  string
 	all    fields
+	serial string // the column that a sequence fills, if there is one
 	sample string // a select of some rows: the newest, if an index finds them
 }
 
@@ -84,7 +86,8 @@ func (l look) chosen(part, name string) (fields, error) {
 // times. A clock shows in a default, or in fractions of a second.
 //
 // The time of a row's last update would move an edited row out of its window. It shows by being another time in many
-// rows, and later in the rest. While no row has been edited, only its name tells: $3.
+// rows, and later in the rest. While no row has been edited, only its name tells: $3. $4 and $5 are the results of
+// [look.unlikelyTimes].
 const timesSQL = `
 	with updating as materialized (
 		select v.i from (%[1]s) t, lateral (values %[2]s) v(i, at), lateral (values %[2]s) other(i, at)
@@ -92,10 +95,13 @@ const timesSQL = `
 		having bool_and(v.at > other.at - interval '1 second') and bool_or(v.at > other.at + interval '1 second')
 			and 4 * count(*) filter (where v.at <= other.at + interval '1 second') >= count(*)
 			and count(other.at) = count(*))
-	select v.i, count(*) filter (where isfinite(v.at)) < count(*) as missing
+	select v.i, count(*) filter (where isfinite(v.at)) < count(*) as missing,
+		16 * (count(*) filter (where isfinite(v.at)) < count(*))::int + 8 * bool_or(v.at > now() + interval '1 day')::int
+			+ 4 * (v.i = any($4::int[]))::int + 2 * (v.i in (table updating) or v.i = any($3::int[]))::int
+			+ (v.i = any($5::int[]))::int as unlikeliness
 	from (%[1]s) t cross join lateral (values %[2]s) v(i, at)
 	group by v.i having bool_or(isfinite(v.at))
-	order by missing, bool_or(v.at > now() + interval '1 day'), v.i in (table updating) or v.i = any($3::int[]),
+	order by unlikeliness,
 		v.i <> all($1::int[]),
 		bool_and(v.at = date_trunc('second', v.at)), v.i = any($2::int[]),
 		avg(extract(epoch from v.at)) filter (where isfinite(v.at)), v.i`
@@ -126,15 +132,19 @@ func (l look) times(ctx context.Context, name string) (ranked fields, err error)
 			stamped = append(stamped, i)
 		}
 	}
-	rows, err := l.tx.Query(ctx, fmt.Sprintf(timesSQL, l.sample, timed.values("timestamptz")), stamped, dated,
-		ofUpdates)
+	constant, unordered, err := l.unlikelyTimes(ctx, timed)
 	if err != nil {
 		return nil, err
 	}
-	var i int
+	rows, err := l.tx.Query(ctx, fmt.Sprintf(timesSQL, l.sample, timed.values("timestamptz")), stamped, dated,
+		ofUpdates, constant, unordered)
+	if err != nil {
+		return nil, err
+	}
+	var i, unlikeliness int
 	var missing bool
-	if _, err := pgx.ForEachRow(rows, []any{&i, &missing}, func() error {
-		timed[i].sometimesMissing = missing
+	if _, err := pgx.ForEachRow(rows, []any{&i, &missing, &unlikeliness}, func() error {
+		timed[i].sometimesMissing, timed[i].unlikeliness = missing, unlikeliness
 		ranked = append(ranked, timed[i])
 		return nil
 	}); err != nil || len(ranked) > 0 {

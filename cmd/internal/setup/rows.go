@@ -22,6 +22,8 @@ type Ordinary struct {
 	OtherIDs, OtherTimes []string `json:",omitempty"` // columns that fit as well
 	Dated                bool     `json:"-"`          // its time is a date
 	QuotedID             string   `json:"-"`          // as SQL writes the column
+
+	concerns []Concern
 }
 
 // ForRepair describes the table of a repair. One that has events keeps their ids, because the keys of a ledger or a
@@ -55,6 +57,7 @@ func (t *Table) inspectRows(ctx context.Context, tx pgx.Tx, chosen map[string]st
 	if err != nil {
 		return err
 	}
+	l.serial = serial.Name
 	order := ""
 	if serial.Indexed {
 		order = "order by " + pgx.Identifier{serial.Name}.Sanitize() + " desc"
@@ -72,6 +75,9 @@ func (t *Table) inspectRows(ctx context.Context, tx pgx.Tx, chosen map[string]st
 	t.Rows = &Ordinary{
 		Rows:     mapping.Rows{Type: name(t.Bare), ID: id.Name, Time: at.Name},
 		OtherIDs: ids[1:].names(), OtherTimes: times[1:].names(), Dated: at.Dated, QuotedID: id.Quoted,
+	}
+	if t.Rows.concerns, err = l.doubtTime(ctx, times); err != nil {
+		return err
 	}
 	if chosen["ocorrido_em"] == "" && namesAnUpdate.MatchString(at.Name) {
 		t.Notes = append(t.Notes, bilingual.Errorf(

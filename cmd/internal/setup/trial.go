@@ -48,7 +48,10 @@ type trial struct {
 // Test compares the key, the time and the order of a table's events with its other columns. It goes by values and
 // indexes, so it holds for a known format too. chosen has the paths that a person has named.
 func (t *Table) Test(chosen map[string]string) Findings {
-	if t.Archive || t.Rows != nil {
+	if t.Rows != nil {
+		return Findings{Concerns: t.Rows.concerns}
+	}
+	if t.Archive {
 		return Findings{}
 	}
 	x := &trial{Table: t, places: placesOf(t.rows), every: make([]int, len(t.rows))}

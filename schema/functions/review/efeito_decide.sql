@@ -5,7 +5,7 @@
 -- p_espera: how long a row waits that does not say itself until when a call could be alive; five minutes at least,
 -- after which a consumer without tokens takes a reservation for abandoned.
 -- A refused effect can be sent again or discarded. One that waits or was given back can be discarded; for one in a queue
--- p_vista may be the time since when it waits.
+-- p_vista may be the time since when it waits. An owed effect takes any decision, and p_vista is the time of its record.
 create or replace function ESQUEMA.efeito_decide(p_chave text, p_decisao text, p_nota text, p_vista timestamptz, p_forcar boolean,
         p_origem text, p_espera interval,
         out situacao text, out estado text, out restante float8, out id bigint, out revisor text, out forcada boolean, out motivo text,
@@ -42,6 +42,18 @@ begin
             on conflict (chave) do nothing;
         end if;
     end if;
+    -- An owed effect has no row yet. Nothing of it has left, so it has no quarantine.
+    insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, tentativas,
+        pode_ter_saido, atualizado_em, quarentena_ate, conteudo)
+    select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
+        d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
+    from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
+        -- After a restore it may have left after all. A run then puts it into review.
+        and not exists (select from ESQUEMA.efeito_duvida x, ESQUEMA.evento_arquivado a
+            where a.posicao = d.posicao and x.motivo = 'restaurado'
+                and ESQUEMA.efeito_duvida_cobre(x, a.ocorrido_em, a.posicao, a.pedido_id))
+    limit 1
+    on conflict (chave) do nothing;
     select e.estado, e.motivo, e.atualizado_em, e.livre, e.pode_ter_saido, greatest(0, extract(epoch from coalesce(e.quarentena_ate,
             e.atualizado_em + greatest(p_espera, interval '5 minutes')) - clock_timestamp()))::float8 as quarentena
     into linha from ESQUEMA.efeito_aplicado e where e.chave = p_chave for update;

@@ -37,7 +37,9 @@ func (m *Model) WithDecider(d Decider, origin string) *Model {
 
 func (m *Model) resends() bool { return m.decider != nil && m.by.Outcome == "refused" }
 
-func (m *Model) discards() bool { return m.resends() || m.decider != nil && m.by.Outcome == "waiting" }
+func (m *Model) discards() bool {
+	return m.decider != nil && slices.Contains([]string{"refused", "waiting", "owed"}, m.by.Outcome)
+}
 
 // offer is a decision that the screen offers, with its words.
 type offer struct {

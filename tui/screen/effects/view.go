@@ -20,7 +20,7 @@ import (
 var outcomes = map[string]text.Text{
 	"refused": text.EffectRefused, "uncertain": text.EffectUncertain, "reserved": text.EffectReserved,
 	"applied": text.EffectApplied, "registered": text.EffectRegistered, "suppressed": text.EffectSuppressed,
-	"superseded": text.EffectSuperseded, "waiting": text.EffectWaiting,
+	"superseded": text.EffectSuperseded, "waiting": text.EffectWaiting, "owed": {"owed", "devidos"},
 }
 
 func (m *Model) simulated() bool { return m.of != nil && m.of.Value.Replay.Mode == replay.Simulate }

@@ -150,6 +150,8 @@ func behind(f status.Finding) (to screen.Go, leads bool) {
 		return screen.Go{Screen: screen.Review}, true
 	case status.Refused:
 		return screen.Go{Screen: screen.Effects, Effects: query.Effects{Outcome: "refused"}}, true
+	case status.Owed:
+		return screen.Go{Screen: screen.Effects, Effects: query.Effects{Outcome: "owed"}}, true
 	case status.Abandoned:
 		return screen.Go{Screen: screen.Effects, Effects: query.Effects{Outcome: "reserved"}}, true
 	case status.LivePoison:
@@ -191,6 +193,7 @@ var words = map[status.Kind]text.Text{
 	status.Reports: text.ShortReports, status.Check: text.ShortCheck, status.Source: text.ShortSource,
 	status.Pass: text.ShortPass, status.Archive: text.ShortArchive, status.LiveLag: text.ShortLiveLag,
 	status.Stopped: text.ShortStopped, status.Change: text.ShortChange, status.Override: text.ShortOverride,
+	status.Owed: {"owed effects", "efeitos devidos"},
 }
 
 // Words returns the short names of the findings that need a person, most urgent first.

@@ -1,0 +1,40 @@
+package debt
+
+import "reprise.dev/reprise/batch/replay"
+
+// sortedKinds has the kinds of effect that an apply sends.
+type sortedKinds struct {
+	sent []string
+	// ifWritten are those that a newer version of the state supersedes.
+	ifWritten []string
+	// afterIfWritten are the others that come after such a kind in a chain, and are superseded with it.
+	afterIfWritten []string
+}
+
+func kindsOf(rules map[string]replay.Rule) sortedKinds {
+	kinds := sortedKinds{sent: []string{}, ifWritten: []string{}, afterIfWritten: []string{}}
+	for kind, rule := range rules {
+		if rule.Mode != replay.ModeApply {
+			continue
+		}
+		kinds.sent = append(kinds.sent, kind)
+		if rule.When == replay.WhenWritten {
+			kinds.ifWritten = append(kinds.ifWritten, kind)
+		} else if MayBeSuperseded(rules, kind) {
+			kinds.afterIfWritten = append(kinds.afterIfWritten, kind)
+		}
+	}
+	return kinds
+}
+
+// MayBeSuperseded reports whether a kind, or one before it in its chain, is sent only for a state that was written.
+// Effects of other kinds are owed even if the application has marked their row as deleted.
+func MayBeSuperseded(rules map[string]replay.Rule, kind string) bool {
+	for range len(rules) {
+		if rules[kind].When == replay.WhenWritten {
+			return true
+		}
+		kind = rules[kind].After
+	}
+	return false
+}

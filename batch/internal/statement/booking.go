@@ -1,0 +1,172 @@
+package statement
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
+)
+
+// A correction gets the true content. A statement that sets a column to that value is right as it is. One that adds the
+// value to a column, or appends a row with it, counts it on top of what the first statement has booked. Such a
+// statement is right only if it reads what was told, or what the table holds.
+
+// bookingStyle says how some code writes the values that it is given.
+type bookingStyle struct {
+	// accumulates says that the code adds them to a column, or subtracts them from it.
+	accumulates bool
+	// appends says that the code inserts a row, and neither reads nor changes the rows that are there.
+	appends bool
+}
+
+// RepeatsBooking reports whether the statement would book a whole amount again if it carried out a correction or
+// retraction with this body. original is the statement of the corrected effect, or nil if that has none.
+func (s *Statement) RepeatsBooking(ctx context.Context, q db.Querier, original *Statement, body json.RawMessage) (
+	bool, error,
+) {
+	sides := gjson.ParseBytes(body)
+	switch {
+	case sides.Get(truth).Type == gjson.Null:
+		// A retraction gets the told values by their plain names, so its own statement need not name "told".
+		isOriginal := original != nil && slices.EqualFunc(original.tokens, s.tokens, isSameToken)
+		return isOriginal, nil
+	case s.readsEarlierEffect(), sides.Get(told).Type == gjson.Null:
+		// After a retraction nothing is booked, so the whole amount is the right one.
+		return false, nil
+	}
+	style, err := s.bookingStyle(ctx, q)
+	return style.accumulates || (style.appends && s.takesChangedNumber(sides)), err
+}
+
+func isSameToken(a, b teamsql.Token) bool { return strings.EqualFold(a.Text, b.Text) }
+
+func (s *Statement) readsEarlierEffect() bool {
+	return slices.ContainsFunc(s.parameters, func(p parameter) bool {
+		return strings.HasPrefix(p.name+".", told+".") || strings.HasPrefix(p.earlier, "original_")
+	})
+}
+
+// takesChangedNumber reports whether the statement takes a number that the correction changes. A number that goes into
+// a JSON document belongs to a message, such as a job for a queue.
+func (s *Statement) takesChangedNumber(sides gjson.Result) bool {
+	var enclosingCalls []string
+	for i, token := range s.tokens {
+		switch {
+		case token.Is("("):
+			enclosingCalls = append(enclosingCalls, s.tokens.At(i-1).Name())
+		case token.Is(")") && len(enclosingCalls) > 0:
+			enclosingCalls = enclosingCalls[:len(enclosingCalls)-1]
+		case token.Kind == teamsql.NamedParameter && !slices.ContainsFunc(enclosingCalls, buildsJSON):
+			member := strings.TrimPrefix(strings.TrimPrefix(token.Text, "@"), truth+".")
+			right := sides.Get(truth).Get(member)
+			if isNumber(right.String()) && right.String() != sides.Get(told).Get(member).String() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func buildsJSON(function string) bool { return strings.HasPrefix(function, "json") }
+
+// isNumber takes no plus sign, which begins a telephone number.
+func isNumber(text string) bool {
+	_, err := strconv.ParseFloat(text, 64)
+	return err == nil && strings.ContainsAny(text[:1], "-0123456789")
+}
+
+const calledFunctionsSQL = `
+	select coalesce(pg_get_function_sqlbody(oid), prosrc) as body, coalesce(proargnames, '{}') as arguments
+	from pg_proc where proname = any($1::name[]) and pronamespace <> 'pg_catalog'::regnamespace`
+
+// bookingStyle looks at the statement. A select only calls functions, so for it the bodies of those count.
+func (s *Statement) bookingStyle(ctx context.Context, q db.Querier) (bookingStyle, error) {
+	if known := s.style.Load(); known != nil {
+		return *known, nil
+	}
+	style := styleOf(s.tokens, nil)
+	if s.tokens.At(0).Is("select") {
+		var called []string
+		for i, token := range s.tokens {
+			if s.tokens.At(i+1).Is("(") && token.Name() != "" {
+				called = append(called, token.Name())
+			}
+		}
+		type function struct {
+			Body      string
+			Arguments []string
+		}
+		functions, err := db.Collect(ctx, q, pgx.RowToStructByName[function], calledFunctionsSQL, called)
+		if err != nil {
+			return style, fmt.Errorf("read the functions that the statement calls: %w", err)
+		}
+		for _, f := range functions {
+			its := styleOf(teamsql.Lex(f.Body), f.Arguments)
+			style = bookingStyle{style.accumulates || its.accumulates, style.appends || its.appends}
+		}
+	}
+	s.style.Store(&style)
+	return style, nil
+}
+
+// styleOf judges some code. In a function, arguments are the names of the values that it is given.
+func styleOf(code teamsql.Tokens, arguments []string) (style bookingStyle) {
+	var insertedInto []string
+	var changesRows bool
+	uses := map[string]int{}
+	for i, token := range code {
+		uses[token.Name()]++
+		changesRows = changesRows || token.Is("update", "delete", "merge", "conflict")
+		if token.Is("into") && code.At(i-1).Is("insert") {
+			last := i + 1
+			for code.At(last + 1).Is(".") {
+				last += 2
+			}
+			insertedInto = append(insertedInto, code.At(last).Name())
+		}
+		isAssignment := token.Is("=") && code.At(i-2).Is("set", ",")
+		if isAssignment && addsOnlyGivenValues(code[i+1:], code.At(i-1).Name(), arguments) {
+			style.accumulates = true
+		}
+	}
+	style.appends = !changesRows && slices.ContainsFunc(insertedInto, func(table string) bool { return uses[table] == 1 })
+	return style
+}
+
+// addsOnlyGivenValues reports whether the expression at the start of some code adds given values to a column. If it
+// reads another column too, it may well compute a difference.
+func addsOnlyGivenValues(code teamsql.Tokens, column string, arguments []string) bool {
+	var hasColumn, hasSum, hasGivenValue bool
+	depth := 0
+	for i, token := range code {
+		if depth == 0 && token.Is(",", ";", ")", "where", "from", "returning", "when") {
+			break
+		}
+		isGiven := token.Kind == teamsql.NamedParameter || token.Kind == teamsql.NumberedParameter ||
+			code.At(i-2).Is("excluded") || slices.Contains(arguments, token.Name())
+		isNoColumn := token.Name() == "" || isNumber(token.Text) || code.At(i+1).Is("(", ".") || code.At(i-1).Is(":", "::")
+		switch {
+		case token.Is("("):
+			depth++
+		case token.Is(")"):
+			depth--
+		case token.Is("+", "-"):
+			hasSum = true
+		case isGiven:
+			hasGivenValue = true
+		case token.Name() == column:
+			hasColumn = true
+		case !isNoColumn:
+			return false
+		}
+	}
+	return hasColumn && hasSum && hasGivenValue
+}

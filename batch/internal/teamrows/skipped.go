@@ -1,0 +1,107 @@
+package teamrows
+
+import (
+	"context"
+	"fmt"
+	"math"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// A handler is often mended by skipping events, such as test orders or duplicates. A row that such an event wrote last
+// keeps its value, because no replay of the mended handler has a state at that version.
+//
+// A row at the version of a stateless event is normally not compared, because the application may have changed it in a
+// way that the handler does not know. That doubt ends if the handler does know such events: it gives states for others
+// of the same type, or Reprise itself has written the row for this one.
+
+// knownEventsSQL selects, among some stateless events, those that the handler would be expected to give a state. It
+// also says whether the archive has the beginning of each event's key.
+const knownEventsSQL = `
+	select event.pedido_id, written.by_reprise
+		or exists (select from evento_arquivado where pedido_id = event.pedido_id and versao = 1)
+	from evento_arquivado event, lateral (select exists (
+		select from (
+			select id from reprocessamento where manipulador = @handler and modo = 'aplicar' and faixa @> event.posicao
+			union all select @live_consumer) run,
+		lateral (select from reprocessamento_diff
+			where execucao_id = run.id and pedido_id = event.pedido_id and depois_versao = event.versao offset 0) diff
+		) as by_reprise) written
+	where event.posicao = any(@positions::bigint[]) and (written.by_reprise or event.tipo in (
+		select tipo from evento_arquivado where posicao = any(@with_states::bigint[])))`
+
+// Skipped returns the rows that were last written for an event that the handler now skips, and that differ from the
+// state before that event. stateless are events without a state, and withStates are the positions of some events that
+// have one. For a fold, pass only the events of keys that have no state at all, because the others are compared anyway.
+func (r *Rows) Skipped(ctx context.Context, q db.Querier, stateless []projection.Event, withStates []int64) (
+	[]replay.DiffRow, error,
+) {
+	lastWritten, err := r.eventsAtRowVersions(ctx, q, stateless)
+	if err != nil || len(lastWritten) == 0 {
+		return nil, err
+	}
+	var positions []int64
+	for _, event := range lastWritten {
+		positions = append(positions, event.Position)
+	}
+	handler := r.Events.Handler.Name()
+	hasBeginning, err := db.Pairs[string, bool](ctx, q, knownEventsSQL, pgx.StrictNamedArgs{
+		"positions": positions, "with_states": withStates, "handler": handler,
+		"live_consumer": replay.LiveCheckpoint(handler),
+	})
+	if err != nil {
+		return nil, fmt.Errorf("events that the handler skips: %w", err)
+	}
+	spans := map[string]versionSpan{}
+	for key := range hasBeginning {
+		if !r.Events.Table.Folds() {
+			spans[key] = versionSpan{above: math.MinInt64, below: lastWritten[key].Version}
+		}
+	}
+	mayGiveState := func(e *projection.Event) bool { return e.Leads() || e.Fate == projection.Poison || e.Purged() }
+	earlier, err := r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
+	if err != nil {
+		return nil, err
+	}
+	expected := map[string]*projection.Event{}
+	for key, isWhole := range hasBeginning {
+		switch state := earlier[key]; {
+		case state == nil && isWhole:
+			expected[key] = &projection.Event{Order: key, Version: lastWritten[key].Version, Delete: true}
+		case state != nil && state.Leads():
+			state.Version = lastWritten[key].Version
+			expected[key] = state
+		}
+	}
+	if len(expected) == 0 {
+		return nil, nil
+	}
+	return r.compareWith(ctx, q, expected)
+}
+
+// eventsAtRowVersions returns, by key, those of some events whose version is that of their key's row.
+func (r *Rows) eventsAtRowVersions(ctx context.Context, q db.Querier, events []projection.Event) (
+	map[string]projection.Event, error,
+) {
+	var keys []string
+	for i := range events {
+		if r.Events.Table.CheckKey(events[i].Order) == nil {
+			keys = append(keys, events[i].Order)
+		}
+	}
+	if len(keys) == 0 {
+		return nil, nil
+	}
+	versions, err := db.Pairs[string, int64](ctx, q, r.Events.Table.Versions, keys)
+	found := map[string]projection.Event{}
+	for _, event := range events {
+		if version, hasRow := versions[event.Order]; hasRow && version == event.Version {
+			found[event.Order] = event
+		}
+	}
+	return found, err
+}

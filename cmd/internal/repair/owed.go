@@ -1,0 +1,135 @@
+package repair
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Keys counts some effects, and names the first twenty.
+type Keys struct {
+	Count int64
+	First []string
+}
+
+// asKeysSQL sums up the column "chave" of the relation "found" as [Keys].
+const asKeysSQL = `
+	select count(distinct chave) as count, coalesce((array_agg(distinct chave))[1:20], '{}') as first from found`
+
+// owedSQL finds the open debts in a scope that belong to the handler $7, or are of the kinds $8. It leaves out those
+// that the failures of the replay $9 name already.
+const owedSQL = `
+	with found as (
+		select debt.chave from efeito_dividas() debt
+		join reprocessamento apply on apply.id = debt.execucao_id
+		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) e
+		where debt.causa <> 'excluido' and (apply.manipulador = $7 or debt.tipo_efeito = any($8::text[]))
+			and not exists (select from reprocessamento_falha where execucao_id = $9 and posicao = debt.posicao)
+			and` + query.InScope + `)` + asKeysSQL
+
+// Owed returns the approved effects in the scope of a replay that no run is going to send.
+func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
+	var kinds []string
+	if last.Summary != nil {
+		kinds = slices.Collect(maps.Keys(last.Summary.Effects))
+	}
+	return db.One[Keys](ctx, q, owedSQL, scopeArgs(last.Scope, last.Handler, kinds, last.ID)...)
+}
+
+// releasedSQL finds the effects in a scope that a reviewer has released, that have not left, and that belong to the
+// handler $7.
+const releasedSQL = `
+	with found as (
+		select entry.chave from efeito_aplicado entry
+		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) e
+		where entry.estado = 'reservado' and entry.reenvio
+			and exists (select from reprocessamento where id = entry.execucao_id and manipulador = $7)
+			and` + query.InScope + `)` + asKeysSQL
+
+// Released returns the resends in the scope of a replay that have yet to leave.
+func Released(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
+	return db.One[Keys](ctx, q, releasedSQL, scopeArgs(last.Scope, last.Handler)...)
+}
+
+// droppedSQL defines "found" as the unsent effects of the earlier plan that the newer one lacks.
+const droppedSQL = `
+	with found as (
+		select named.chave, lost.* from (
+			select effect.posicao, list.tipo_efeito, coalesce(effect.parte, '') as parte
+			from reprocessamento_efeito list, unnest(list.posicoes, list.partes) effect(posicao, parte)
+			where list.execucao_id = @newer or (list.execucao_id = @earlier and list.destino = 'applied')
+			group by 1, 2, 3 having bool_and(list.execucao_id = @earlier)) lost
+		cross join lateral (select * from evento_arquivado where posicao = lost.posicao offset 0) event
+		cross join lateral (select efeito_chave(event.id, lost.tipo_efeito, lost.parte) as chave) named
+		where event.payload <> expurgo_marca()
+			and (event.pedido_id = any(@left_out_keys::text[]) or lost.tipo_efeito = any(@left_out_kinds::text[])) is not true
+			and not exists (select from efeito_aplicado where chave = named.chave offset 0)
+			and not exists (select from reprocessamento_falha where execucao_id = @newer and posicao = lost.posicao))`
+
+func droppedArgs(earlier, newer string, leftOut replay.Exclusion) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{
+		"earlier": earlier, "newer": newer, "left_out_keys": leftOut.Orders, "left_out_kinds": leftOut.Kinds,
+	}
+}
+
+// Dropped returns the effects that an earlier plan had, that have not left, and that a newer plan lacks.
+func Dropped(ctx context.Context, q db.Querier, earlier, newer string, leftOut replay.Exclusion) (Keys, error) {
+	dropped, err := db.One[Keys](ctx, q, droppedSQL+asKeysSQL, droppedArgs(earlier, newer, leftOut))
+	if err != nil {
+		return dropped, fmt.Errorf("compare the plans %s and %s: %w", earlier, newer, err)
+	}
+	return dropped, nil
+}
+
+const keepDroppedSQL = droppedSQL + `
+	insert into efeito_devido (execucao_id, chave, posicao, tipo_efeito, parte, causa)
+	select @apply, chave, posicao, tipo_efeito, parte, 'sumiu' from found
+	on conflict (execucao_id, chave) do update set causa = excluded.causa`
+
+// KeepDropped records as debts the effects of an apply that the plan which replaces it lacks, if both have the same
+// query. No person has then taken them out, and the query may lack them only because of what its tables hold now.
+func KeepDropped(ctx context.Context, tx pgx.Tx, apply, newer replay.Replay, leftOut replay.Exclusion) error {
+	key := "handlers." + apply.Handler + ".query"
+	if apply.Meaning[key] == "" || apply.Meaning[key] != newer.Meaning[key] {
+		return nil
+	}
+	args := droppedArgs(apply.Simulation, newer.ID, leftOut)
+	args["apply"] = apply.ID
+	if _, err := tx.Exec(ctx, keepDroppedSQL, args); err != nil {
+		return fmt.Errorf("record what %s still owes: %w", apply.ID, err)
+	}
+	return nil
+}
+
+// noteRestatedSQL also forgets the earlier applies of the repair whose statement has come back.
+const noteRestatedSQL = `
+	with found as (
+		select apply, sum(effects) as effects
+		from unnest(@applies::text[], @effects::bigint[]) restated(apply, effects) group by 1
+	), forgotten as (
+		delete from reprocessamento_comando
+		where nota is null and execucao_id not in (select apply from found)
+			and execucao_id in (select id from reprocessamento where starts_with(simulacao_id, @prefix)))
+	insert into reprocessamento_comando (execucao_id, efeitos) select * from found on conflict do nothing`
+
+// NoteRestated records for the status which applies have run another statement than the repair has now.
+func NoteRestated(ctx context.Context, tx pgx.Tx, name string, found []replay.Restated) error {
+	var applies []string
+	var effects []int64
+	for _, restated := range found {
+		applies = append(applies, restated.Apply)
+		effects = append(effects, restated.Effects)
+	}
+	_, err := tx.Exec(ctx, noteRestatedSQL, pgx.StrictNamedArgs{"applies": applies, "effects": effects, "prefix": name + "-"})
+	if err != nil {
+		return fmt.Errorf("record the effects of other statements: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+package repair
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Entry is one plan in the record of a repair. A plan that was approved twice has two entries.
+type Entry struct {
+	Plan    string
+	ShownTo string
+	ShownAt time.Time
+
+	Apply    string           `json:",omitempty"`
+	AgreedBy string           `json:",omitempty"`
+	LeftOut  replay.Exclusion `json:",omitzero"`
+}
+
+const shownPlansSQL = `
+	select simulacao_id as plan, mostrado_a as shown_to, mostrado_em as shown_at from reparo_plano where reparo = $1
+	order by mostrado_em, simulacao_id`
+
+// readRecord returns the shown plans of a repair, oldest first. replays are the repair's simulations and applies.
+func readRecord(ctx context.Context, q db.Querier, name string, replays []replay.Replay) ([]Entry, error) {
+	shown, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[Entry], shownPlansSQL, name)
+	if err != nil {
+		return nil, fmt.Errorf("the plans of %s: %w", name, err)
+	}
+	var record []Entry
+	for _, entry := range shown {
+		before := len(record)
+		for _, apply := range replays {
+			if apply.Simulation == entry.Plan {
+				entry.Apply = apply.ID
+				entry.AgreedBy = apply.ApprovedBy
+				entry.LeftOut = exclusionOf(apply, replays)
+				record = append(record, entry)
+			}
+		}
+		if len(record) == before {
+			record = append(record, entry)
+		}
+	}
+	return record, nil
+}
+
+func find(replays []replay.Replay, id string) *replay.Replay {
+	if i := slices.IndexFunc(replays, func(r replay.Replay) bool { return r.ID == id }); i >= 0 {
+		return &replays[i]
+	}
+	return nil
+}
+
+// exclusionOf returns what the approval of an apply has left out of its simulation, which is among the replays.
+func exclusionOf(apply replay.Replay, replays []replay.Replay) replay.Exclusion {
+	leftOut := replay.Exclusion{Orders: apply.LeftOut}
+	if simulation := find(replays, apply.Simulation); simulation != nil {
+		for _, kind := range slices.Sorted(maps.Keys(simulation.Rules)) {
+			if simulation.Rules[kind].Mode == replay.ModeApply && apply.Rules[kind].Mode != replay.ModeApply {
+				leftOut.Kinds = append(leftOut.Kinds, kind)
+			}
+		}
+	}
+	return leftOut
+}
+
+const noteShownSQL = `
+	insert into reparo_plano (simulacao_id, reparo) values ($1, $2)
+	on conflict (simulacao_id) do update set mostrado_em = excluded.mostrado_em`
+
+// NoteShown records that a repair has shown the plan of a simulation. Call it once the plan is printed.
+func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string) error {
+	if _, err := tx.Exec(ctx, noteShownSQL, simulation, name); err != nil {
+		return fmt.Errorf("record the plan %s: %w", simulation, err)
+	}
+	return nil
+}
+
+// leftOutKeysSQL lists keys in a scope: those of $7, and those whose effects of the kinds $8 the approval of another
+// repair than $9 has left out.
+const leftOutKeysSQL = `
+	select distinct e.pedido_id from evento_arquivado e
+	where e.pedido_id = any($7::text[] || array(
+		select event.pedido_id from efeito_dividas() debt
+		join reprocessamento apply on apply.id = debt.execucao_id
+		join evento_arquivado event on event.posicao = debt.posicao
+		where debt.tipo_efeito = any($8::text[]) and event.pedido_id = any(apply.pedidos_excluidos)
+			and not starts_with(apply.simulacao_id, $9))) and` + query.InScope + `
+	order by 1`
+
+// LastingExclusion returns what a new plan leaves out, because an earlier approval did. What the approval of another
+// repair has left out counts too, unless the plan's scope names its keys.
+func (h History) LastingExclusion(ctx context.Context, q db.Querier, plan replay.Replay) (replay.Exclusion, error) {
+	isNotSent := func(kind string) bool { return plan.Rules[kind].Mode != replay.ModeApply }
+	lasting := replay.Exclusion{Kinds: slices.DeleteFunc(slices.Clone(h.LeftOut.Kinds), isNotSent)}
+	var wantedKinds []string
+	if len(plan.Scope.Orders) == 0 && plan.Summary != nil {
+		wantedKinds = slices.Collect(maps.Keys(plan.Summary.Effects))
+	}
+	var err error
+	lasting.Orders, err = db.Collect(ctx, q, pgx.RowTo[string], leftOutKeysSQL,
+		scopeArgs(plan.Scope, h.LeftOut.Orders, wantedKinds, h.name+"-")...)
+	if err != nil {
+		return lasting, fmt.Errorf("keys that earlier approvals have left out: %w", err)
+	}
+	return lasting, nil
+}
+
+// scopeArgs returns the arguments of [query.InScope] for a whole scope, followed by others.
+func scopeArgs(scope replay.Scope, others ...any) []any {
+	first, last := query.Bounds(scope)
+	return append(query.ScopeArgs(scope, first, last), others...)
+}

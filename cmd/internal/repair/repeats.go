@@ -1,0 +1,92 @@
+package repair
+
+import (
+	"context"
+	"fmt"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/handler"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// The ledger knows an effect by the id of its event. So it cannot see a repeat if the same row has got another id, or
+// if a query now hangs the same effect on another event.
+
+// plannedSQL defines "planned" as the effects that the simulation $1 would send, with their events.
+const plannedSQL = `
+	with planned as materialized (
+		select event.id || ':' || list.tipo_efeito as chave, list.tipo_efeito, effect.conteudo, event.*
+		from reprocessamento_efeito list, unnest(list.posicoes, list.conteudos) effect(posicao, conteudo),
+			lateral (select * from evento_arquivado where posicao = effect.posicao offset 0) event
+		where list.execucao_id = $1 and list.destino = 'applied'
+			and (event.pedido_id = any($2::text[])) is not true)`
+
+// sameRowSQL finds the planned effects whose kind has left for the same row under another event. Two events are taken
+// for one row if two of three things are equal: the row's id, its time, and the effect's content. The id of a row's
+// event is its type, a hyphen, and the row's id. $3 are the types that the handler takes.
+const sameRowSQL = plannedSQL + `, earlier as materialized (
+		select entry.tipo_efeito, entry.conteudo, substr(event.id, length(event.tipo) + 2) as row_id, event.ocorrido_em
+		from efeito_aplicado entry, lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
+		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned)) and event.tipo <> all($3::text[])
+			and event.id = event.pedido_id and (entry.desfecho in ('aplicado', 'confirmado') or entry.estado = 'incerto')
+	), found as (
+		select chave from (
+			select chave, tipo_efeito, conteudo::jsonb, substr(id, length(tipo) + 2) as row_id, ocorrido_em from planned) row
+		where (tipo_efeito, row_id, ocorrido_em) in (select tipo_efeito, row_id, ocorrido_em from earlier)
+			or (tipo_efeito, row_id, conteudo) in (select tipo_efeito, row_id, conteudo from earlier)
+			or (tipo_efeito, ocorrido_em, conteudo) in (select tipo_efeito, ocorrido_em, conteudo from earlier))` + asKeysSQL
+
+// SentUnderOtherIDs returns the effects of a plan that seem to have left for the same rows of a table, when a source
+// read those under another name.
+func SentUnderOtherIDs(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (Keys, error) {
+	found, err := db.One[Keys](ctx, q, sameRowSQL, plan.Simulation.ID, plan.LeftOut.Orders, h.Types())
+	if err != nil {
+		return found, fmt.Errorf("look for the rows of %s under other ids: %w", plan.Simulation.ID, err)
+	}
+	return found, nil
+}
+
+// afterPurgeSQL finds the planned effects whose kind has left for an event that is purged now. An event that occurred
+// after that effect had left cannot have been a part of it.
+const afterPurgeSQL = plannedSQL + `, purged as materialized (
+		select entry.tipo_efeito, max(entry.criado_em) as sent_at
+		from efeito_aplicado entry, lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
+		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned))
+			and event.tipo = any($3::text[]) and event.payload = expurgo_marca()
+			and exists (select from efeito_revisao where decisao = 'expurgar')
+		group by 1
+	), found as (
+		select chave from planned join purged using (tipo_efeito) where planned.ocorrido_em <= purged.sent_at)` + asKeysSQL
+
+// SentForPurgedEvents returns the effects of a plan that may have left already as a part of the effect of a purged
+// event. That can happen only to a query that reads several events for one effect.
+func SentForPurgedEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (Keys, error) {
+	found, err := db.One[Keys](ctx, q, afterPurgeSQL, plan.Simulation.ID, plan.LeftOut.Orders, h.Types())
+	if err != nil {
+		return found, fmt.Errorf("look for effects of purged events: %w", err)
+	}
+	return found, nil
+}
+
+// ReadsOtherEvents reports whether a handler is a query whose rows for one event depend on other events.
+func ReadsOtherEvents(ctx context.Context, h replay.Handler) (bool, error) {
+	type teamQuery interface {
+		ReadsOtherEvents(context.Context) (bool, error)
+	}
+	if configured, isConfigured := h.(*handler.Handler); isConfigured {
+		if source, isQuery := configured.Source.(teamQuery); isQuery {
+			return source.ReadsOtherEvents(ctx)
+		}
+	}
+	return false, nil
+}
+
+const outsideSQL = `
+	select exists (select from evento_arquivado e where e.tipo = any($7::text[]) and not (` + query.InScope + `))`
+
+// HasEventsOutside reports whether the archive has events of some types outside a scope.
+func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, types []string) (has bool, err error) {
+	err = q.QueryRow(ctx, outsideSQL, scopeArgs(scope, types)...).Scan(&has)
+	return has, err
+}

@@ -1,0 +1,316 @@
+-- An approved effect that its apply has not sent. efeito_dividas says which of these are still open.
+create table efeito_devido (
+    execucao_id text not null,
+    chave       text not null,
+    posicao     bigint not null,
+    tipo_efeito text not null,
+    parte       text not null,
+    causa       text not null check (causa in ('sumiu', 'impedido', 'interrompido', 'excluido')),
+    desde       timestamptz not null default clock_timestamp(),
+    primary key (execucao_id, chave)
+);
+
+-- The configuration under which an effect is finished, where that is not simply the one of its run.
+create table efeito_vinculo (
+    chave       text primary key,
+    decisao     bigint,
+    significado jsonb,
+    execucao_id text,
+    comando     text,
+    deixado_em  timestamptz,
+    diferencas  text[]
+);
+
+-- An apply whose effects ran under another statement than their kind has now.
+create table reprocessamento_comando (
+    execucao_id     text primary key,
+    efeitos         bigint not null,
+    desde           timestamptz not null default clock_timestamp(),
+    nota            text check (nota ~ '\S'),
+    reconhecido_por text
+);
+
+-- A plan that a repair has shown. The row outlasts its simulation, so that a missing plan is not taken for none.
+create table reparo_plano (
+    simulacao_id text primary key,
+    reparo       text not null,
+    mostrado_em  timestamptz not null default clock_timestamp(),
+    mostrado_a   text not null default session_user
+);
+create index reparo_plano_reparo_idx on reparo_plano (reparo, mostrado_em);
+
+-- Earlier versions showed each plan as soon as its simulation had ended.
+insert into reparo_plano (simulacao_id, reparo, mostrado_em, mostrado_a)
+select id, substring(id from '^(.*)-'), terminado_em, pedido_por from reprocessamento
+where id ~ '^repair-[0-9a-f]{10}-[0-9]+$' and modo = 'simular' and estado in ('concluido', 'parcial')
+    and terminado_em is not null;
+
+-- Copies from schema/functions, written by scripts/migration.
+set local check_function_bodies = off;
+
+-- Source: functions/debt/efeito_comando.sql
+create or replace function ESQUEMA.efeito_comando(p_significado jsonb, p_tipo text) returns text language sql immutable
+    set search_path = pg_catalog, pg_temp as $$
+    select nullif(p_significado ->> ('providers.' || (p_significado ->> ('effects.' || p_tipo || '.provider')) || '.statement'), '')
+$$;
+
+-- Source: functions/debt/efeito_devedores.sql
+create or replace function ESQUEMA.efeito_devedores() returns table (id text, em_curso boolean)
+    language sql stable rows 5 set search_path = pg_catalog, pg_temp as $$
+    with recursive x(id) as (
+        select min(execucao_id) from ESQUEMA.efeito_devido
+        union all
+        select (select min(execucao_id) from ESQUEMA.efeito_devido where execucao_id > x.id) from x where id is not null)
+    select ended.* from x, lateral (
+        select r.id, ESQUEMA.reprocessamento_deve(r) from ESQUEMA.reprocessamento r
+        where r.id = x.id and r.terminado_em is not null and (r.revertido_em >= r.terminado_em) is not true
+        offset 0) ended
+$$;
+
+-- Source: functions/debt/efeito_devido_aberto.sql
+create or replace function ESQUEMA.efeito_devido_aberto(d ESQUEMA.efeito_devido) returns boolean language plpgsql stable
+    set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
+begin
+    -- A refusal that was withdrawn shows in no other list.
+    if exists (select from ESQUEMA.efeito_aplicado f
+            where f.chave = d.chave and (f.desfecho = 'recusado' and f.motivo = 'retirado') is not true) then
+        return false;
+    end if;
+    if exists (select from ESQUEMA.evento_arquivado e
+            where e.posicao = d.posicao and e.payload = ESQUEMA.expurgo_marca() and e.metadados_origem ? 'apagado') then
+        return false;
+    end if;
+    -- A person who discards an effect also gives up those that come after it.
+    return (select (o.tipo, o.detalhe) = ('retirada', 'retirado-sem-anterior') from ESQUEMA.efeito_ocorrencia o
+        where o.chave = d.chave order by o.id desc limit 1) is not true;
+end
+$$;
+
+-- Source: functions/debt/efeito_devido_conteudo.sql
+create or replace function ESQUEMA.efeito_devido_conteudo(d ESQUEMA.efeito_devido) returns text language sql stable
+    set search_path = pg_catalog, pg_temp as $$
+    select l.conteudos[i]
+    from ESQUEMA.reprocessamento r join ESQUEMA.reprocessamento_efeito l on l.execucao_id = r.simulacao_id,
+        unnest(array_positions(l.posicoes, d.posicao)) i
+    where r.id = d.execucao_id and l.tipo_efeito = d.tipo_efeito and l.destino = 'applied'
+        and l.posicoes[1] <= d.posicao and l.posicoes[cardinality(l.posicoes)] >= d.posicao
+        and coalesce(l.partes[i], '') = d.parte
+    limit 1
+$$;
+
+-- Source: functions/debt/efeito_dividas.sql
+create or replace function ESQUEMA.efeito_dividas(p_chave text default null) returns setof ESQUEMA.efeito_devido
+    language plpgsql stable rows 20 set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan
+    set jit = off as $$
+declare
+    esperam text[] := array(select ESQUEMA.efeito_espera_execucoes());
+begin
+    return query
+    select d.* from ESQUEMA.efeito_devedores() r, lateral (
+        select * from ESQUEMA.efeito_devido d
+        where d.execucao_id = r.id and (p_chave is null or d.chave = p_chave)
+            and (d.causa in ('sumiu', 'excluido') or not r.em_curso) and ESQUEMA.efeito_devido_aberto(d)
+        offset 0) d
+    where not exists (select from ESQUEMA.efeito_espera w
+        where w.execucao_id = any(esperam) and (w.posicao, w.chave) = (d.posicao, d.chave) offset 0);
+end
+$$;
+
+-- Source: functions/debt/reprocessamento_comando_reconhece.sql
+create or replace function ESQUEMA.reprocessamento_comando_reconhece() returns trigger language plpgsql
+    security definer set search_path = pg_catalog, pg_temp as $$
+begin
+    if tg_relid <> 'ESQUEMA.reprocessamento_comando'::regclass then
+        raise exception 'this function serves reprocessamento_comando alone' using errcode = 'insufficient_privilege';
+    end if;
+    if tg_op = 'UPDATE' and old.nota is not null then
+        raise exception '% was acknowledged already', quote_literal(old.execucao_id) using errcode = 'check_violation';
+    end if;
+    new.reconhecido_por := null;
+    if new.nota is not null then
+        new.reconhecido_por := session_user;
+        perform ESQUEMA.efeito_revisao_acrescenta(new.execucao_id, 'reconhecer',
+            coalesce(current_setting('reprise.origem', true), ''), new.nota, false, 'outro-comando', new.efeitos::text,
+            new.desde);
+    end if;
+    return new;
+end
+$$;
+revoke execute on function ESQUEMA.reprocessamento_comando_reconhece() from public;
+
+-- Source: functions/purge/expurgo_poupa.sql
+create or replace function ESQUEMA.expurgo_poupa() returns text[] language sql stable
+    set search_path = pg_catalog, pg_temp as $$
+    select array(
+        select id from ESQUEMA.reprocessamento where estado in ('enfileirado', 'executando', 'pausado')
+        union
+        select x.id from ESQUEMA.reprocessamento r, unnest(array[r.id, r.simulacao_id]) x(id)
+        where r.modo = 'aplicar' and r.estado not in ('concluido', 'cancelado') and x.id is not null
+          and ESQUEMA.reprocessamento_deve(r)
+        union
+        select r.simulacao_id from ESQUEMA.efeito_devedores() x join ESQUEMA.reprocessamento r using (id)
+        where exists (select from ESQUEMA.efeito_devido d
+            where d.execucao_id = r.id and d.causa <> 'excluido' and ESQUEMA.efeito_devido_aberto(d))
+        union
+        select execucao_id from ESQUEMA.verificacao where vigiada
+        union
+        select execucao_id from ESQUEMA.mudanca
+        where substituida_em is null and estado = 'aberta' and execucao_id is not null)
+$$;
+
+-- Source: functions/review/efeito_decide.sql
+create or replace function ESQUEMA.efeito_decide(p_chave text, p_decisao text, p_nota text, p_vista timestamptz, p_forcar boolean,
+        p_origem text, p_espera interval,
+        out situacao text, out estado text, out restante float8, out id bigint, out revisor text, out forcada boolean, out motivo text,
+        out criado_em timestamptz, out hash_anterior bytea, out hash bytea)
+    language plpgsql security definer set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+#variable_conflict use_column
+declare
+    linha record;
+    registro ESQUEMA.efeito_revisao;
+    a_dois boolean;
+    aguarda boolean := false;
+    recusado ESQUEMA.efeito_aplicado;
+    espera ESQUEMA.efeito_espera;
+    verbo text := p_decisao;
+begin
+    if p_decisao is null or p_decisao not in ('confirmar', 'reenviar', 'descartar') then
+        raise exception 'decision %: confirmar, reenviar or descartar', p_decisao using errcode = 'invalid_parameter_value';
+    end if;
+    if coalesce(btrim(p_nota, E' \t\r\n\v\f'), '') = '' then
+        situacao := 'sem-nota';
+        return;
+    end if;
+    perform ESQUEMA.efeito_revisao_espera();
+    if p_decisao = 'descartar' then
+        select w.* into espera from ESQUEMA.efeito_espera_execucoes() x(id), ESQUEMA.evento_arquivado a, ESQUEMA.efeito_espera w
+        where a.id = substring(p_chave from '^(.*):') and (w.execucao_id, w.posicao, w.chave) = (x.id, a.posicao, p_chave)
+          and w.desde = p_vista;
+        if found then
+            -- An uncertain row passes an emergency stop. It is discarded below, and nobody sees it before.
+            insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, tentativas,
+                pode_ter_saido, atualizado_em)
+            values (p_chave, substring(p_chave from '^(.*):'), espera.tipo_efeito, 'incerto',
+                split_part(espera.execucao_id, '/', 1), 'aguardava', 0, false, p_vista)
+            on conflict (chave) do nothing;
+        end if;
+    end if;
+    -- An owed effect has no row yet. Nothing of it has left, so it has no quarantine.
+    insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, tentativas,
+        pode_ter_saido, atualizado_em, quarentena_ate, conteudo)
+    select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
+        d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
+    from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
+        -- After a restore it may have left after all. A run then puts it into review.
+        and not exists (select from ESQUEMA.efeito_duvida x, ESQUEMA.evento_arquivado a
+            where a.posicao = d.posicao and x.motivo = 'restaurado'
+                and ESQUEMA.efeito_duvida_cobre(x, a.ocorrido_em, a.posicao, a.pedido_id))
+    limit 1
+    on conflict (chave) do nothing;
+    select e.estado, e.motivo, e.atualizado_em, e.livre, e.pode_ter_saido, greatest(0, extract(epoch from coalesce(e.quarentena_ate,
+            e.atualizado_em + greatest(p_espera, interval '5 minutes')) - clock_timestamp()))::float8 as quarentena
+    into linha from ESQUEMA.efeito_aplicado e where e.chave = p_chave for update;
+    estado := linha.estado;
+    select * into recusado from ESQUEMA.efeito_aplicado e
+    where e.chave = p_chave and e.desfecho = 'recusado' and case p_decisao
+        when 'reenviar' then e.conteudo is distinct from ESQUEMA.expurgo_marca()
+        when 'descartar' then true end;
+    if found then
+        linha.motivo := 'recusado';
+        -- Earlier versions took the refusal of a retry for final. The attempt before it may have acted: that needs force.
+        linha.quarentena := (recusado.tentativas > 1 and recusado.anterior_viva is null)::int;
+    elsif p_decisao = 'descartar' and (linha.estado = 'reservado' and linha.livre or linha.motivo = 'aguardava') then
+        linha.motivo := 'aguardava';
+        aguarda := true;
+        if not linha.pode_ter_saido then
+            linha.quarentena := 0;
+        end if;
+        if espera.chave is not null then -- each try changes the row, and the effect still waits as it was seen
+            p_vista := linha.atualizado_em;
+        end if;
+    end if;
+    if linha.estado is null then
+        situacao := 'nao-incerto';
+        return;
+    elsif linha.estado <> 'incerto' and recusado.chave is null and not aguarda or linha.atualizado_em is distinct from p_vista then
+        situacao := 'mudou';
+        return;
+    elsif linha.quarentena > 0 and p_forcar is not true then
+        situacao := 'quarentena';
+        restante := linha.quarentena;
+        return;
+    end if;
+
+    a_dois := exists (select from ESQUEMA.quatro_olhos q
+        where q.acao = 'reenviar' and p_decisao = 'reenviar' or q.acao = 'forcar' and linha.quarentena > 0);
+    if a_dois and not exists (select from ESQUEMA.efeito_revisao r
+            where r.chave = p_chave and r.decisao = 'pedir-' || p_decisao and r.versao_vista = p_vista and r.revisor <> session_user) then
+        if exists (select from ESQUEMA.efeito_revisao r
+                where r.chave = p_chave and r.decisao = 'pedir-' || p_decisao and r.versao_vista = p_vista) then
+            situacao := 'pedido-antes';
+            return;
+        end if;
+        verbo := 'pedir-' || p_decisao;
+    end if;
+    registro := ESQUEMA.efeito_revisao_acrescenta(p_chave, verbo, coalesce(p_origem, ''), p_nota, linha.quarentena > 0, linha.estado,
+        linha.motivo, p_vista);
+    situacao := case when verbo = p_decisao then 'decidido' else 'pedido' end;
+    if verbo = 'reenviar' and recusado.chave is not null then
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'reservado', desfecho = null, resultado = null, dono = null, livre = true, reenvio = true,
+            reaberto = true, tentativas = 0, pode_ter_saido = false, motivo = null, atualizado_em = registro.criado_em
+        where e.chave = recusado.chave;
+    elsif verbo = 'reenviar' then
+        -- One more send is allowed. The row is in the ledger's hands from now on: a consumer without tokens that deletes it
+        -- only gives it back.
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'reservado', dono = null, livre = true, reenvio = true,
+            primeira_tentativa_em = coalesce(e.primeira_tentativa_em, e.criado_em),
+            motivo = null, atualizado_em = registro.criado_em
+        where e.chave = p_chave;
+    elsif verbo = p_decisao then
+        update ESQUEMA.efeito_aplicado e
+        set estado = 'concluido', desfecho = case p_decisao when 'confirmar' then 'confirmado' else 'descartado' end,
+            pode_ter_saido = e.pode_ter_saido or p_decisao = 'confirmar', livre = false, reenvio = false,
+            motivo = null, atualizado_em = registro.criado_em
+        where e.chave = p_chave;
+    end if;
+    restante := 0;
+    id := registro.id;
+    revisor := registro.revisor;
+    forcada := registro.forcada;
+    motivo := registro.motivo_antes;
+    criado_em := registro.criado_em;
+    hash_anterior := registro.hash_anterior;
+    hash := registro.hash;
+end
+$$;
+revoke execute on function ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval) from public;
+
+reset check_function_bodies;
+-- End of the copies.
+
+create trigger reprocessamento_comando_reconhece before insert or update on reprocessamento_comando
+    for each row execute function reprocessamento_comando_reconhece();
+
+-- Each role may do with the new tables what it may do with the lists of replays. A reviewer binds its resends.
+do $$
+declare
+    direito record;
+begin
+    for direito in
+        select a.privilege_type as nome, 'efeito_devido, efeito_vinculo, reprocessamento_comando, reparo_plano' as tabelas,
+            case when a.grantee = 0 then 'public' else quote_ident(pg_get_userbyid(a.grantee)) end as quem
+        from pg_class c, aclexplode(c.relacl) a
+        where c.oid = 'reprocessamento_efeito'::regclass and a.grantee <> c.relowner
+            and a.privilege_type in ('SELECT', 'INSERT', 'UPDATE', 'DELETE')
+        union all
+        select 'select, insert, update', 'efeito_vinculo', quote_ident(pg_get_userbyid(a.grantee))
+        from pg_proc p, aclexplode(p.proacl) a
+        where p.oid = 'efeito_decide(text, text, text, timestamptz, boolean, text, interval)'::regprocedure
+            and a.grantee not in (0, p.proowner)
+    loop
+        execute format('grant %s on %s to %s', direito.nome, direito.tabelas, direito.quem);
+    end loop;
+end
+$$;
