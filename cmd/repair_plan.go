@@ -12,7 +12,6 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -53,6 +52,7 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 	if err != nil {
 		return false, err
 	}
+	warnedOfRows := func(entry repair.Entry) bool { return entry.Apply == earlier.ID && entry.HadOutdatedRows }
 	switch moved := r.opened.Differences(*earlier); {
 	case len(moved) > 0:
 		r.out.line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
@@ -61,6 +61,10 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 		r.out.line(text.Text{
 			"The handler now gives other effects than the plan of %s showed.",
 			"O manipulador agora dá outros efeitos que os do plano de %s.",
+		}, earlier.ID)
+	case apply != nil && r.copyAge.Outdated.Count > 0 && !slices.ContainsFunc(r.history.Record, warnedOfRows):
+		r.out.line(text.Text{
+			"Rows have changed since the plan of %s.", "Linhas mudaram desde o plano de %s.",
 		}, earlier.ID)
 	case hasUnplanned:
 		r.out.line(text.Text{
@@ -108,7 +112,9 @@ func (r *repairing) plan(ctx context.Context) error {
 	if r.facts.Plan, err = r.judgePlan(ctx, plan); err != nil {
 		return err
 	}
-	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error { return repair.NoteShown(ctx, tx, r.name, simulation.ID) })
+	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
+		return repair.NoteShown(ctx, tx, r.name, simulation.ID, r.copyAge)
+	})
 }
 
 // endAtPlan ends a run that nobody can answer.
@@ -165,7 +171,7 @@ func (r *repairing) simulate(ctx context.Context, past repair.History) (replay.R
 			return *earlier, err
 		case serves:
 			return r.work(ctx, *earlier)
-		case earlier.Holder != "" && !process.IsDead(earlier.Holder): // A colleague is waiting for that plan.
+		case repair.IsAttended(*earlier): // A colleague is waiting for that plan.
 		case earlier.State != replay.Done: // It would stay in the queue, or among the problems of the status.
 			if err := r.cancel(ctx, earlier.ID); err != nil {
 				return *earlier, err

@@ -35,7 +35,8 @@ create table reparo_plano (
     simulacao_id text primary key,
     reparo       text not null,
     mostrado_em  timestamptz not null default clock_timestamp(),
-    mostrado_a   text not null default session_user
+    mostrado_a   text not null default session_user,
+    linhas_mudadas boolean not null default false
 );
 create index reparo_plano_reparo_idx on reparo_plano (reparo, mostrado_em);
 
@@ -138,25 +139,133 @@ end
 $$;
 revoke execute on function ESQUEMA.reprocessamento_comando_reconhece() from public;
 
--- Source: functions/purge/expurgo_poupa.sql
-create or replace function ESQUEMA.expurgo_poupa() returns text[] language sql stable
-    set search_path = pg_catalog, pg_temp as $$
-    select array(
-        select id from ESQUEMA.reprocessamento where estado in ('enfileirado', 'executando', 'pausado')
+-- Source: functions/purge/expurga_alvos.sql
+create or replace function ESQUEMA.expurga_alvos(p_antes timestamptz, p_registro bigint, p_dobrados text[], p_pedidos text[],
+        p_ids text[])
+    returns table (evento text, pedido text, dobrado boolean, com_dados boolean, motivo text, por text)
+    language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+declare
+    poupados text[];
+    ids text[];
+begin
+    perform ESQUEMA.expurgo_consta(p_registro, p_antes);
+    if p_registro is not null then
+        -- Neither an appender nor a replay that begins now gets past the erasure with the data.
+        perform pg_advisory_xact_lock($nome$ESQUEMA.evento_arquivado$nome$::regclass::oid::int, 1);
+        lock table ESQUEMA.reprocessamento in share mode;
+        -- A name that nothing has may be misspelt, and another person's.
+        insert into ESQUEMA.expurgo_alvo as a (resumo, ate)
+        select sha256(convert_to('p' || p, 'UTF8')), p_antes from unnest(p_pedidos) p
+        where exists (select from ESQUEMA.evento_arquivado e where e.pedido_id = p)
+           or exists (select from ESQUEMA.fonte_mensagem m where m.pedido_id = p)
         union
-        select x.id from ESQUEMA.reprocessamento r, unnest(array[r.id, r.simulacao_id]) x(id)
-        where r.modo = 'aplicar' and r.estado not in ('concluido', 'cancelado') and x.id is not null
-          and ESQUEMA.reprocessamento_deve(r)
+        select sha256(convert_to('e' || i, 'UTF8')), 'infinity' from unnest(p_ids) i
+        where exists (select from ESQUEMA.evento_arquivado e where e.id = i)
+           or exists (select from ESQUEMA.fonte_mensagem m where m.evento_id = i)
+        on conflict (resumo) do update set ate = greatest(a.ate, excluded.ate);
+    end if;
+    -- A finished check needs no payload, and its lists are cleaned. A replay that failed keeps results for its resume.
+    poupados := ESQUEMA.expurgo_poupa();
+    poupados := array(
+        select r.id from ESQUEMA.reprocessamento r
+        where r.id = any(poupados) and (r.modo = 'aplicar' or r.terminado_em is null)
+           or r.estado not in ('concluido', 'cancelado') and (
+                (select true from ESQUEMA.reprocessamento_projetado p where p.execucao_id = r.id limit 1)
+                or (select true from ESQUEMA.reprocessamento_dobrado d where d.execucao_id = r.id limit 1)));
+    ids := array(
+        select e.id from ESQUEMA.evento_arquivado e where e.pedido_id = any(p_pedidos) or e.id = any(p_ids)
         union
-        select r.simulacao_id from ESQUEMA.efeito_devedores() x join ESQUEMA.reprocessamento r using (id)
-        where exists (select from ESQUEMA.efeito_devido d
-            where d.execucao_id = r.id and d.causa <> 'excluido' and ESQUEMA.efeito_devido_aberto(d))
-        union
-        select execucao_id from ESQUEMA.verificacao where vigiada
-        union
-        select execucao_id from ESQUEMA.mudanca
-        where substituida_em is null and estado = 'aberta' and execucao_id is not null)
+        select o.id from ESQUEMA.evento_arquivado e join ESQUEMA.evento_arquivado o using (pedido_id)
+        where e.id = any(p_ids) and e.tipo = any(p_dobrados));
+    return query
+    with eventos as materialized (
+        select e.posicao, e.id, e.pedido_id, e.tipo = any(p_dobrados) as dobrado,
+            e.pedido_id = any(p_pedidos) or e.id = any(p_ids) as alvo, e.payload <> ESQUEMA.expurgo_marca() as cheio
+        from ESQUEMA.evento_arquivado e where e.id = any(ids)
+    ), retidos as materialized (
+        select distinct e.posicao, r.motivo, r.por
+        from ESQUEMA.expurgo_retidos(ids, poupados) r join eventos n using (posicao)
+        join eventos e on e.posicao = n.posicao or e.pedido_id = n.pedido_id and e.dobrado and n.dobrado
+        where (e.cheio or r.motivo = 'efeito') and r.motivo <> 'devido' -- an erasure closes a debt
+    ), apagados as (
+        update ESQUEMA.evento_arquivado a
+        set payload = ESQUEMA.expurgo_marca(), original = case when a.original is not null then ESQUEMA.expurgo_marca() end,
+            metadados_origem = ESQUEMA.expurgo_metadados(a.metadados_origem->>'ce_source')
+        where p_registro is not null
+          and a.posicao = any(array(select e.posicao from eventos e where e.alvo except select r.posicao from retidos r))
+    )
+    select e.id, e.pedido_id, e.dobrado, e.cheio, r.motivo, r.por
+    from eventos e left join retidos r using (posicao) where e.alvo order by e.posicao, r.motivo, r.por;
+end
 $$;
+revoke execute on function ESQUEMA.expurga_alvos(timestamptz, bigint, text[], text[], text[]) from public;
+
+-- Source: functions/purge/expurga_efeitos_de_replays.sql
+create or replace function ESQUEMA.expurga_efeitos_de_replays(p_antes timestamptz, p_registro bigint, p_manter text[], p_depois text[],
+        p_quantos int, out ultimo text[], out linhas jsonb)
+    language plpgsql set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+declare
+    execucoes text[];
+    n bigint;
+    -- The list of a simulation has the contents of its apply's debts.
+    poupados text[] := ESQUEMA.expurgo_poupa() || array(
+        select r.simulacao_id from ESQUEMA.efeito_devedores() x join ESQUEMA.reprocessamento r using (id)
+        where r.simulacao_id is not null and exists (select from ESQUEMA.efeito_devido d
+            where d.execucao_id = r.id and d.causa <> 'excluido' and ESQUEMA.efeito_devido_aberto(d)));
+begin
+    perform ESQUEMA.expurgo_consta(p_registro, p_antes);
+    select array[max(l.id)], array_agg(l.id) filter (where l.terminado_em < p_antes and l.id <> all(poupados))
+    into ultimo, execucoes
+    from (select r.id, r.terminado_em from ESQUEMA.reprocessamento r
+          where r.id > coalesce(p_depois[1], '') order by r.id limit p_quantos) l;
+    if ultimo[1] is null then
+        ultimo := null;
+        return;
+    end if;
+    if p_registro is null then
+        select count(*) into n from ESQUEMA.reprocessamento_efeito e where e.execucao_id = any(execucoes);
+    else
+        delete from ESQUEMA.reprocessamento_efeito e where e.execucao_id = any(execucoes);
+        get diagnostics n = row_count;
+        update ESQUEMA.reprocessamento r set sem_lista = false where r.id = any(execucoes) and r.sem_lista;
+    end if;
+    linhas := jsonb_build_object('reprocessamento_efeito', n);
+end
+$$;
+revoke execute on function ESQUEMA.expurga_efeitos_de_replays(timestamptz, bigint, text[], text[], int) from public;
+
+-- Source: functions/purge/expurgo_retidos.sql
+create or replace function ESQUEMA.expurgo_retidos(p_ids text[], p_poupados text[])
+    returns table (posicao bigint, motivo text, por text)
+    language plpgsql stable set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
+declare
+    esperam text[] := array(select ESQUEMA.efeito_espera_execucoes());
+begin
+    return query
+    with e as materialized (
+        select a.posicao, a.id, a.pedido_id, a.ocorrido_em, a.historico from ESQUEMA.evento_arquivado a where a.id = any(p_ids))
+    select e.posicao, 'efeito', a.chave from e join ESQUEMA.efeito_aplicado a on a.evento_id = e.id and a.estado = 'reservado'
+    union all
+    select e.posicao, 'efeito', a.chave from e join ESQUEMA.efeito_aplicado a on a.evento_id = e.id and a.estado = 'incerto'
+    union all
+    select e.posicao, 'efeito', a.chave
+    from e join ESQUEMA.efeito_aplicado a on a.evento_id = e.id and a.desfecho = 'recusado' and a.motivo is null
+    union all
+    select e.posicao, 'efeito', w.chave
+    from e join ESQUEMA.efeito_espera w on w.posicao = e.posicao and w.execucao_id = any(esperam)
+    where (select a.desfecho from ESQUEMA.efeito_aplicado a where a.chave = w.chave) is distinct from 'descartado'
+    union all
+    select e.posicao, 'devido', d.chave from e join ESQUEMA.efeito_dividas() d using (posicao) where d.causa <> 'excluido'
+    union all
+    select e.posicao, 'replay', r.id from e join ESQUEMA.reprocessamento r on r.id = any(p_poupados)
+        and coalesce(r.faixa, int8range(r.posicao_de, r.posicao_ate, '[]')) @> e.posicao
+        and e.ocorrido_em >= coalesce(r.janela_de, '-infinity') and e.ocorrido_em < coalesce(r.janela_ate, 'infinity')
+    union all
+    select e.posicao, 'ao-vivo', c.execucao_id from e join ESQUEMA.reprocessamento_checkpoint c
+        on split_part(c.execucao_id, '/', 1) = 'ao-vivo' and c.ultima_posicao < e.posicao and e.historico is not true;
+end
+$$;
+revoke execute on function ESQUEMA.expurgo_retidos(text[], text[]) from public;
 
 -- Source: functions/review/efeito_decide.sql
 create or replace function ESQUEMA.efeito_decide(p_chave text, p_decisao text, p_nota text, p_vista timestamptz, p_forcar boolean,

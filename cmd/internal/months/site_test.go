@@ -54,7 +54,7 @@ type site struct {
 func newSite(t *testing.T, database *database, seed int) *site {
 	s := &site{
 		t: t, seed: seed, program: database.program,
-		databaseURL: database.startMonth(t),
+		databaseURL: database.StartStory(t),
 		provider:    newProvider(t),
 		configPath:  filepath.Join(t.TempDir(), "reprise.toml"),
 		today:       time.Now().UTC().Truncate(24 * time.Hour),
@@ -143,7 +143,7 @@ func (s *site) scheduleName() string {
 func (s *site) date(daysAgo int) string { return s.today.AddDate(0, 0, -daysAgo).Format(time.DateOnly) }
 
 func (s *site) command(args ...string) *exec.Cmd {
-	command := pgtest.Command(s.t, s.program.path, append([]string{"--config", s.configPath}, args...)...)
+	command := pgtest.Command(s.t, s.program.Path, append([]string{"--config", s.configPath}, args...)...)
 	command.Env = []string{"REPRISE_DATABASE_URL=" + s.databaseURL, "TZ=UTC", "GOGC=800"}
 	if *keepsSessions {
 		command.Env = append(command.Env, "GOMAXPROCS=1") // The months of a long run keep all cores busy anyway.

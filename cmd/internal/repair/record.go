@@ -19,6 +19,8 @@ type Entry struct {
 	Plan    string
 	ShownTo string
 	ShownAt time.Time
+	// HadOutdatedRows says that the plan was shown with the warning that today's rows give other contents.
+	HadOutdatedRows bool `json:",omitempty"`
 
 	Apply    string           `json:",omitempty"`
 	AgreedBy string           `json:",omitempty"`
@@ -26,8 +28,8 @@ type Entry struct {
 }
 
 const shownPlansSQL = `
-	select simulacao_id as plan, mostrado_a as shown_to, mostrado_em as shown_at from reparo_plano where reparo = $1
-	order by mostrado_em, simulacao_id`
+	select simulacao_id as plan, mostrado_a as shown_to, mostrado_em as shown_at, linhas_mudadas as had_outdated_rows
+	from reparo_plano where reparo = $1 order by mostrado_em, simulacao_id`
 
 // readRecord returns the shown plans of a repair, oldest first. replays are the repair's simulations and applies.
 func readRecord(ctx context.Context, q db.Querier, name string, replays []replay.Replay) ([]Entry, error) {
@@ -74,12 +76,12 @@ func exclusionOf(apply replay.Replay, replays []replay.Replay) replay.Exclusion 
 }
 
 const noteShownSQL = `
-	insert into reparo_plano (simulacao_id, reparo) values ($1, $2)
-	on conflict (simulacao_id) do update set mostrado_em = excluded.mostrado_em`
+	insert into reparo_plano (simulacao_id, reparo, linhas_mudadas) values ($1, $2, $3)
+	on conflict (simulacao_id) do update set mostrado_em = excluded.mostrado_em, linhas_mudadas = excluded.linhas_mudadas`
 
 // NoteShown records that a repair has shown the plan of a simulation. Call it once the plan is printed.
-func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string) error {
-	if _, err := tx.Exec(ctx, noteShownSQL, simulation, name); err != nil {
+func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string, age CopyAge) error {
+	if _, err := tx.Exec(ctx, noteShownSQL, simulation, name, age.Outdated.Count > 0); err != nil {
 		return fmt.Errorf("record the plan %s: %w", simulation, err)
 	}
 	return nil

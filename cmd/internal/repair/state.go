@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -109,6 +110,9 @@ func IsUnfinished(r replay.Replay) bool {
 	effects := r.Summary.AllEffects()
 	return effects.Pending > effects.Barred || slices.ContainsFunc(r.Summary.Missing, message.Message.EndsRun)
 }
+
+// IsAttended reports whether a process works a replay in the foreground.
+func IsAttended(r replay.Replay) bool { return r.Holder != "" && !process.IsDead(r.Holder) }
 
 // IsAtCanary reports whether an apply with a limit has ended, and has more to send.
 func IsAtCanary(apply replay.Replay) bool {

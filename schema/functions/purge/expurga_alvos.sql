@@ -47,7 +47,7 @@ begin
         select distinct e.posicao, r.motivo, r.por
         from ESQUEMA.expurgo_retidos(ids, poupados) r join eventos n using (posicao)
         join eventos e on e.posicao = n.posicao or e.pedido_id = n.pedido_id and e.dobrado and n.dobrado
-        where e.cheio or r.motivo = 'efeito'
+        where (e.cheio or r.motivo = 'efeito') and r.motivo <> 'devido' -- an erasure closes a debt
     ), apagados as (
         update ESQUEMA.evento_arquivado a
         set payload = ESQUEMA.expurgo_marca(), original = case when a.original is not null then ESQUEMA.expurgo_marca() end,

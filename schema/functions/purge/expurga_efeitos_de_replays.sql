@@ -5,7 +5,11 @@ create or replace function ESQUEMA.expurga_efeitos_de_replays(p_antes timestampt
 declare
     execucoes text[];
     n bigint;
-    poupados text[] := ESQUEMA.expurgo_poupa();
+    -- The list of a simulation has the contents of its apply's debts.
+    poupados text[] := ESQUEMA.expurgo_poupa() || array(
+        select r.simulacao_id from ESQUEMA.efeito_devedores() x join ESQUEMA.reprocessamento r using (id)
+        where r.simulacao_id is not null and exists (select from ESQUEMA.efeito_devido d
+            where d.execucao_id = r.id and d.causa <> 'excluido' and ESQUEMA.efeito_devido_aberto(d)));
 begin
     perform ESQUEMA.expurgo_consta(p_registro, p_antes);
     select array[max(l.id)], array_agg(l.id) filter (where l.terminado_em < p_antes and l.id <> all(poupados))

@@ -1,5 +1,5 @@
 -- The replays whose events and lists a purge leaves alone: those that have not ended, applies that still owe effects
--- with the simulations that bind them or have the contents of their debts, and checks and changes of code that are still being compared.
+-- with the simulations that bind them, and checks and changes of code that are still being compared.
 create or replace function ESQUEMA.expurgo_poupa() returns text[] language sql stable
     set search_path = pg_catalog, pg_temp as $$
     select array(
@@ -8,10 +8,6 @@ create or replace function ESQUEMA.expurgo_poupa() returns text[] language sql s
         select x.id from ESQUEMA.reprocessamento r, unnest(array[r.id, r.simulacao_id]) x(id)
         where r.modo = 'aplicar' and r.estado not in ('concluido', 'cancelado') and x.id is not null
           and ESQUEMA.reprocessamento_deve(r)
-        union
-        select r.simulacao_id from ESQUEMA.efeito_devedores() x join ESQUEMA.reprocessamento r using (id)
-        where exists (select from ESQUEMA.efeito_devido d
-            where d.execucao_id = r.id and d.causa <> 'excluido' and ESQUEMA.efeito_devido_aberto(d))
         union
         select execucao_id from ESQUEMA.verificacao where vigiada
         union

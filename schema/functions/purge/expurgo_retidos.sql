@@ -1,5 +1,5 @@
--- Tells which of some events are still needed, and by what: an effect that waits, is refused or is not finished, one of
--- the replays p_poupados, or a live consumer that is not there yet.
+-- Tells which of some events are still needed, and by what: an effect that waits, is refused or is not finished, one
+-- that is owed, one of the replays p_poupados, or a live consumer that is not there yet.
 create or replace function ESQUEMA.expurgo_retidos(p_ids text[], p_poupados text[])
     returns table (posicao bigint, motivo text, por text)
     language plpgsql stable set search_path = pg_catalog, pg_temp set plan_cache_mode = force_custom_plan as $$
@@ -19,6 +19,8 @@ begin
     select e.posicao, 'efeito', w.chave
     from e join ESQUEMA.efeito_espera w on w.posicao = e.posicao and w.execucao_id = any(esperam)
     where (select a.desfecho from ESQUEMA.efeito_aplicado a where a.chave = w.chave) is distinct from 'descartado'
+    union all
+    select e.posicao, 'devido', d.chave from e join ESQUEMA.efeito_dividas() d using (posicao) where d.causa <> 'excluido'
     union all
     select e.posicao, 'replay', r.id from e join ESQUEMA.reprocessamento r on r.id = any(p_poupados)
         and coalesce(r.faixa, int8range(r.posicao_de, r.posicao_ate, '[]')) @> e.posicao

@@ -1,4 +1,4 @@
-package months_test
+package storydb
 
 import (
 	"context"
@@ -7,21 +7,18 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/cmd/internal/warmsession"
-
 	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/cmd/internal/warmsession"
 )
 
-// monthsPerCopy limits the dead rows that a kept database gathers. A vacuum would make its sessions plan anew.
-const monthsPerCopy = 50
-
-const createAccountsSQL = `
-	create table accounts (id text primary key, version bigint not null, total bigint not null, points bigint not null)`
+// storiesPerCopy limits the dead rows that a kept database gathers. A vacuum would make its sessions plan anew.
+const storiesPerCopy = 50
 
 // rememberStartSQL stores the statements that put each table and sequence back as the template has it.
 const rememberStartSQL = `
-	create schema months;
-	create table months.reset_statement (statement text);
+	create schema stories;
+	create table stories.reset_statement (statement text);
 	do $$
 	declare
 		relation regclass;
@@ -29,34 +26,35 @@ const rememberStartSQL = `
 	begin
 		for relation in
 			select oid from pg_class where relkind = 'r'
-				and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema', 'months')
+				and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema', 'stories')
 		loop
 			execute format('select json_agg(stored) from %s stored', relation) into stored_rows;
-			insert into months.reset_statement values (format('delete from %s;', relation) || case
+			insert into stories.reset_statement values (format('delete from %s;', relation) || case
 				when stored_rows is null then ''
 				else format('insert into %1$s overriding system value
 					select * from json_populate_recordset(null::%1$s, %2$L);', relation, stored_rows) end);
 		end loop;
-		insert into months.reset_statement
+		insert into stories.reset_statement
 		select format('select setval(%L, %s, %L);', format('%I.%I', schemaname, sequencename),
 			coalesce(last_value, start_value), last_value is not null)
 		from pg_sequences;
 	end $$`
 
-// database is the copy of the template on which one worker plays its months.
-type database struct {
-	program   *program
+// Database is the copy of the template on which one worker plays its stories.
+type Database struct {
+	program   *Program
 	serverURL url.URL
-	// keeper is nil unless sessions are kept. Each month then gets a new copy.
-	keeper       *warmsession.Keeper
-	playedMonths int
+	// keeper is nil unless sessions are kept. Each story then gets a new copy.
+	keeper        *warmsession.Keeper
+	playedStories int
 }
 
-func newDatabase(t *testing.T, program *program, worker int) *database {
-	d := &database{program: program, serverURL: program.templateURL}
+// NewDatabase returns a worker's database. With keepsSessions, its sessions and their plans outlast each command.
+func NewDatabase(t *testing.T, program *Program, worker int, keepsSessions bool) *Database {
+	d := &Database{program: program, serverURL: program.templateURL}
 	d.serverURL.Path += fmt.Sprint("_", worker)
 	t.Cleanup(func() { d.administer(t, "drop database if exists %s with (force)") })
-	if *keepsSessions {
+	if keepsSessions {
 		keeper, err := warmsession.Start(t.Context(), d.serverURL)
 		must(t, err)
 		t.Cleanup(keeper.Close)
@@ -66,16 +64,16 @@ func newDatabase(t *testing.T, program *program, worker int) *database {
 }
 
 // administer runs a statement that has %s for the name of the database.
-func (d *database) administer(t *testing.T, statement string) {
+func (d *Database) administer(t *testing.T, statement string) {
 	postgresURL := d.serverURL
 	postgresURL.Path = "/postgres"
 	execAt(t, postgresURL, fmt.Sprintf(statement, strings.TrimPrefix(d.serverURL.Path, "/")))
 }
 
-// startMonth gives the database the contents of the template, and returns its URL.
-func (d *database) startMonth(t *testing.T) string {
-	needsNewCopy := d.keeper == nil || d.playedMonths%monthsPerCopy == 0
-	d.playedMonths++
+// StartStory gives the database the contents of the template, and returns its URL.
+func (d *Database) StartStory(t *testing.T) string {
+	needsNewCopy := d.keeper == nil || d.playedStories%storiesPerCopy == 0
+	d.playedStories++
 	if needsNewCopy {
 		d.administer(t, "drop database if exists %s with (force)")
 		d.administer(t, "create database %s template "+strings.TrimPrefix(d.program.templateURL.Path, "/"))
@@ -92,12 +90,12 @@ func (d *database) startMonth(t *testing.T) string {
 	return d.keeper.URL() + "&plan_cache_mode=force_generic_plan" // The sessions last long enough to reuse their plans.
 }
 
-func (d *database) resetRows(t *testing.T) {
+func (d *Database) resetRows(t *testing.T) {
 	connection, err := pgx.Connect(t.Context(), d.serverURL.String())
 	must(t, err)
 	defer connection.Close(context.Background())
 	var statements string
-	const statementsSQL = `select string_agg(statement, ' ') from months.reset_statement`
+	const statementsSQL = `select string_agg(statement, ' ') from stories.reset_statement`
 	must(t, connection.QueryRow(t.Context(), statementsSQL).Scan(&statements))
 	// The triggers of the ledger and of the archive would refuse the deletions.
 	_, err = connection.Exec(t.Context(),
