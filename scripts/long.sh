@@ -26,6 +26,11 @@ drawn_histories() {
     -histories "${REPRISE_LONG_HISTORIES:-5000}" -histories.from "$(new_seed)" -histories.workers 4
 }
 
+drawn_incidents() {
+  repeatable go test -count=1 -timeout 10h ./cmd/internal/incidents \
+    -incidents "${REPRISE_LONG_INCIDENTS:-1000}" -incidents.from "$(new_seed)" -incidents.warm
+}
+
 drawn_months() {
   repeatable go test -count=1 -timeout 10h ./cmd/internal/months \
     -months "${REPRISE_LONG_MONTHS:-200}" -months.from "$(new_seed)" -months.workers 5 -months.warm
@@ -52,6 +57,7 @@ long_steps() {
   step "property tests on new seeds" property_tests
   step "histories on new seeds" drawn_histories
   step "months on new seeds" drawn_months
+  step "incidents on new seeds" drawn_incidents
   step "sessions on new seeds" drawn_sessions
   step "chaos on a new seed" chaos
   step "fuzz targets" fuzz_targets
