@@ -42,6 +42,7 @@ type repairing struct {
 	role      repair.Role
 	history   repair.History
 	copyAge   repair.CopyAge
+	functions repair.Functions
 	facts     repair.Facts
 	report    repairReport
 }

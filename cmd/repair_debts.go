@@ -77,19 +77,36 @@ func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last 
 				"como a prova mostra. Depois repita este comando.",
 		}, proof.SkippedN)
 	}
-	for _, restated := range proof.Restated {
-		r.needKeys("other-statement", repair.Keys{Count: restated.Effects, First: restated.Keys},
-			"reprise replay acknowledge "+restated.Apply+" --note TEXT", text.Text{
-				"%s {effect|effects} ran under an earlier text of the statement, and {does|do} not run again: %s. Check " +
-					"{its|their} rows, and mend them by hand if need be. Then say so, and run this command again.",
-				"%s {efeito foi executado|efeitos foram executados} por um texto anterior do comando, e não {roda|rodam} de " +
-					"novo: %s. Confira as linhas, e corrija-as à mão se preciso. Depois informe isso, e repita este comando.",
-			})
-	}
-	if !r.facts.MayAct() { // A draft of the configuration must not raise an alarm.
-		return nil
-	}
-	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error { return repair.NoteRestated(ctx, tx, r.name, proof.Restated) })
+	return r.nameRestated(ctx, proof.Restated)
+}
+
+// nameRestated notes the effects that ran under another text of their statement, or before a change of its functions.
+func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) error {
+	return db.LongTx(ctx, r.pool, func(tx pgx.Tx) error {
+		byFunction, err := r.history.RanOtherFunctions(ctx, tx, r.functions)
+		if err != nil {
+			return err
+		}
+		byFunction = slices.DeleteFunc(byFunction, func(found replay.Restated) bool {
+			return slices.ContainsFunc(byText, func(o replay.Restated) bool { return o.Apply == found.Apply && o.Kind == found.Kind })
+		})
+		all := slices.Concat(byText, byFunction)
+		for _, restated := range all {
+			r.needKeys("other-statement", repair.Keys{Count: restated.Effects, First: restated.Keys},
+				"reprise replay acknowledge "+restated.Apply+" --note TEXT", text.Text{
+					"%s {effect|effects} ran before the statement or its functions changed, and {does|do} not run again: %s. " +
+						"Check {its|their} rows, and mend them by hand if need be. Then say so, and run this command again.",
+					"%s {efeito foi executado|efeitos foram executados} antes de o comando ou suas funções mudarem, e não " +
+						"{roda|rodam} de novo: %s. Confira as linhas, e corrija-as à mão se preciso. Depois informe isso, e " +
+						"repita este comando.",
+				})
+		}
+		// A draft of the configuration must not raise an alarm. A function is no draft.
+		if !r.facts.MayAct() && len(byFunction) == 0 {
+			return nil
+		}
+		return repair.NoteRestated(ctx, tx, r.name, all)
+	})
 }
 
 // nameLeftOut notes that the proof finds differences while an approval has left a part out.

@@ -35,7 +35,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		if facts.IsEmpty {
 			return nil
 		}
-		if facts.Departs, err = r.history.Departs(ctx, tx, simulation); err != nil {
+		if facts.Departs, err = r.history.Departs(ctx, tx, simulation, r.functions); err != nil {
 			return err
 		}
 		if err := r.judgeReversal(ctx, tx, simulation, facts); err != nil {
@@ -111,7 +111,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 	if err != nil {
 		return false, err
 	}
-	var renamed, regrouped repair.Keys
+	var renamed, regrouped, moved repair.Keys
 	if len(r.copiedTables(h)) > 0 {
 		if renamed, err = repair.SentUnderOtherIDs(ctx, tx, plan, h); err != nil {
 			return false, err
@@ -121,6 +121,17 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 	if err == nil && groupsEvents {
 		regrouped, err = repair.SentForPurgedEvents(ctx, tx, plan, h)
 	}
+	if err == nil && groupsEvents {
+		moved, err = repair.MovedToOtherEvents(ctx, tx, plan)
+	}
+	r.needKeys("moved-effects", moved, r.approvalByHand(plan), text.Text{
+		"%s {effect|effects} may have left already for another event of the same group, which the query no longer " +
+			"returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If none has left, " +
+			"approve the plan and run this command again.",
+		"%s {efeito pode|efeitos podem} já ter saído por outro evento do mesmo grupo, que a consulta não devolve " +
+			"mais: %s. Nada foi enviado. Prenda cada efeito ao evento de menor posição. Se nenhum saiu, aprove o plano e " +
+			"repita este comando.",
+	})
 	r.needKeys("renamed-source", renamed, r.approvalByHand(plan), text.Text{
 		"%s {effect seems|effects seem} to have left already, when a source read the same rows under another type: %s. " +
 			"Nothing was sent. Give the source its former rows.type and rows.id. If the rows are others, approve the plan " +
@@ -137,7 +148,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 			"eventos para um efeito: %s. Nada foi enviado. Se nenhum saiu, aprove o plano e repita este comando; " +
 			"--without-order deixa de fora os que saíram.",
 	})
-	return renamed.Count+regrouped.Count > 0, err
+	return renamed.Count+regrouped.Count+moved.Count > 0, err
 }
 
 // warnOfOtherEvents reports whether the handler is a query that reads several events for one effect. Such a query sees

@@ -30,6 +30,15 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 		return err
 	}
 	r.report.Record = r.history.Record
+	statements := map[string]string{}
+	for kind, rule := range r.config.Rules() {
+		if r.isStatement(rule.Provider) {
+			statements[kind] = r.config.Providers[rule.Provider].Statement
+		}
+	}
+	if r.functions, err = repair.ReadFunctions(ctx, r.pool, statements); err != nil {
+		return err
+	}
 	var apply *replay.Replay
 	if unfinished := r.history.Unfinished; len(unfinished) > 0 && unfinished[len(unfinished)-1].ID == r.history.Last.ID {
 		apply = r.history.Last
@@ -57,6 +66,11 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 	case len(moved) > 0:
 		r.out.line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
 		r.out.differences(text.Text{}, moved)
+	case r.history.HasOtherFunctions(cmp.Or(earlier.Simulation, earlier.ID), r.functions):
+		r.out.line(text.Text{
+			"A function that a statement calls has changed since the plan of %s.",
+			"Uma função que um comando chama mudou desde o plano de %s.",
+		}, earlier.ID)
 	case earlier.State == replay.Partial && earlier.Summary != nil && earlier.Summary.AllEffects().Held > 0:
 		r.out.line(text.Text{
 			"The handler now gives other effects than the plan of %s showed.",
@@ -113,7 +127,7 @@ func (r *repairing) plan(ctx context.Context) error {
 		return err
 	}
 	return db.InTx(ctx, r.pool, func(tx pgx.Tx) error {
-		return repair.NoteShown(ctx, tx, r.name, simulation.ID, r.copyAge)
+		return repair.NoteShown(ctx, tx, r.name, simulation.ID, r.copyAge, r.functions)
 	})
 }
 
@@ -202,12 +216,15 @@ func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, er
 	default:
 		return false, nil
 	}
-	if len(r.opened.Differences(earlier)) > 0 {
+	if len(r.opened.Differences(earlier)) > 0 || r.history.HasOtherFunctions(earlier.ID, r.functions) {
 		return false, nil
 	}
 	var moved bool
 	err := db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
 		moved, err = repair.HasLedgerMoved(ctx, tx, earlier)
+		if err == nil && !moved && earlier.State == replay.Done {
+			moved, err = repair.WasPurged(ctx, tx, earlier)
+		}
 		return err
 	})
 	return !moved, err

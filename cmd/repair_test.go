@@ -329,10 +329,10 @@ func TestP14_Repair_ChangedConfiguration(t *testing.T) {
 	s.configure("You owe 61", "You owe 62")
 	s.repairs(exitPartial, "new-plan", "--yes", "--sent", log)
 	s.wantDeliveries(0)
-	if n := s.int(`select count(*) from reprocessamento where modo = 'aplicar' and estado = 'cancelado'`); n != 1 {
-		t.Errorf("%d cancelled applies", n)
-	}
+	const cancelledSQL = `select count(*)::text from reprocessamento where modo = 'aplicar' and estado = 'cancelado'`
+	s.wantText(cancelledSQL, "0")
 	s.repairs(exitDone, "", "--yes", "--sent", log)
+	s.wantText(cancelledSQL, "1")
 	s.wantBillsRepaired()
 	if n := s.int(`select count(*) from efeito_aplicado where conteudo::text like '%You owe 62%'`); n != 8 {
 		t.Errorf("%d effects have the newest text", n)

@@ -162,7 +162,8 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 // decide decides about one effect. It returns only errors that would meet the next effect too.
 func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standing) error {
 	if b.verdict == ledger.Resend {
-		if replay.IsPurged(e.Content) {
+		lacksApprovedContent := b.all && standing.OwedSince != nil && e.Content == nil
+		if replay.IsPurged(e.Content) || lacksApprovedContent {
 			b.fail(e.Key, message.NewError(message.PurgedEvent()))
 			return nil
 		}

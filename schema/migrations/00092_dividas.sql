@@ -36,7 +36,8 @@ create table reparo_plano (
     reparo       text not null,
     mostrado_em  timestamptz not null default clock_timestamp(),
     mostrado_a   text not null default session_user,
-    linhas_mudadas boolean not null default false
+    linhas_mudadas boolean not null default false,
+    funcoes      jsonb
 );
 create index reparo_plano_reparo_idx on reparo_plano (reparo, mostrado_em);
 
@@ -310,6 +311,7 @@ begin
     select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
         d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
     from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
+        and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null)
         -- After a restore it may have left after all. A run then puts it into review.
         and not exists (select from ESQUEMA.efeito_duvida x, ESQUEMA.evento_arquivado a
             where a.posicao = d.posicao and x.motivo = 'restaurado'

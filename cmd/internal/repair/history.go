@@ -107,6 +107,22 @@ func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay)
 	return moved, err
 }
 
+const purgedSQL = `
+	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > $7) and exists (
+		select from evento_arquivado e
+		where e.payload = expurgo_marca() and (e.metadados_origem ? 'apagado') is not true and` + query.InScope + `)`
+
+// WasPurged reports whether a purge by age may have taken the list or the events of a simulation. Its plan would then
+// look empty, although its effects are still owed. An erasure takes only what nobody owes any more.
+func WasPurged(ctx context.Context, q db.Querier, simulation replay.Replay) (wasPurged bool, err error) {
+	hasList, err := query.Binds(ctx, q, simulation)
+	if err != nil || !hasList {
+		return true, err
+	}
+	err = q.QueryRow(ctx, purgedSQL, scopeArgs(simulation.Scope, simulation.CreatedAt)...).Scan(&wasPurged)
+	return wasPurged, err
+}
+
 // A seed of a repair has its name as the note, and the repair's replays move only once that seed is complete.
 const openSeedSQL = `
 	select exists (

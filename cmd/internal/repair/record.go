@@ -20,7 +20,8 @@ type Entry struct {
 	ShownTo string
 	ShownAt time.Time
 	// HadOutdatedRows says that the plan was shown with the warning that today's rows give other contents.
-	HadOutdatedRows bool `json:",omitempty"`
+	HadOutdatedRows bool      `json:",omitempty"`
+	Functions       Functions `json:"-"`
 
 	Apply    string           `json:",omitempty"`
 	AgreedBy string           `json:",omitempty"`
@@ -28,7 +29,8 @@ type Entry struct {
 }
 
 const shownPlansSQL = `
-	select simulacao_id as plan, mostrado_a as shown_to, mostrado_em as shown_at, linhas_mudadas as had_outdated_rows
+	select simulacao_id as plan, mostrado_a as shown_to, mostrado_em as shown_at, linhas_mudadas as had_outdated_rows,
+		funcoes as functions
 	from reparo_plano where reparo = $1 order by mostrado_em, simulacao_id`
 
 // readRecord returns the shown plans of a repair, oldest first. replays are the repair's simulations and applies.
@@ -75,13 +77,14 @@ func exclusionOf(apply replay.Replay, replays []replay.Replay) replay.Exclusion 
 	return leftOut
 }
 
+// A plan that is shown again keeps its functions, because it is shown again only while they are the same.
 const noteShownSQL = `
-	insert into reparo_plano (simulacao_id, reparo, linhas_mudadas) values ($1, $2, $3)
+	insert into reparo_plano (simulacao_id, reparo, linhas_mudadas, funcoes) values ($1, $2, $3, $4::jsonb)
 	on conflict (simulacao_id) do update set mostrado_em = excluded.mostrado_em, linhas_mudadas = excluded.linhas_mudadas`
 
 // NoteShown records that a repair has shown the plan of a simulation. Call it once the plan is printed.
-func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string, age CopyAge) error {
-	if _, err := tx.Exec(ctx, noteShownSQL, simulation, name, age.Outdated.Count > 0); err != nil {
+func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string, age CopyAge, functions Functions) error {
+	if _, err := tx.Exec(ctx, noteShownSQL, simulation, name, age.Outdated.Count > 0, db.JSON(functions)); err != nil {
 		return fmt.Errorf("record the plan %s: %w", simulation, err)
 	}
 	return nil

@@ -3,6 +3,7 @@ package repair
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/handler"
@@ -89,4 +90,32 @@ const outsideSQL = `
 func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, types []string) (has bool, err error) {
 	err = q.QueryRow(ctx, outsideSQL, scopeArgs(scope, types)...).Scan(&has)
 	return has, err
+}
+
+// movedEffectsSQL finds the planned effects of kinds that have left for an event of the scope which the plan no longer has.
+// The arguments of the scope come first, then the simulation, the keys that it leaves out, and the kinds to look at.
+var movedEffectsSQL = strings.NewReplacer("$1", "$7", "$2", "$8").Replace(plannedSQL) + `, lost as materialized (
+		select e.posicao, kind from evento_arquivado e, unnest($9::text[]) kind
+		where` + query.InScope + ` and exists (
+			select from efeito_aplicado where chave = e.id || ':' || kind and desfecho in ('aplicado', 'confirmado') offset 0)
+			and e.payload <> expurgo_marca()
+		except
+		select unnest(posicoes), tipo_efeito from reprocessamento_efeito where execucao_id = $7
+	), found as (select chave from planned where tipo_efeito in (select kind from lost))` + asKeysSQL
+
+// MovedToOtherEvents returns the effects of a plan that may have left already for another event of their group. If a
+// kind has a retraction, the plan takes that earlier effect back.
+func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview) (Keys, error) {
+	var kinds []string
+	for _, sent := range plan.Sends {
+		if plan.Rules[sent.Kind].Retraction == "" && replay.Corrections(plan.Rules)[sent.Kind] == "" {
+			kinds = append(kinds, sent.Kind)
+		}
+	}
+	found, err := db.One[Keys](ctx, q, movedEffectsSQL,
+		scopeArgs(plan.Simulation.Scope, plan.Simulation.ID, plan.LeftOut.Orders, kinds)...)
+	if err != nil {
+		return found, fmt.Errorf("look for effects that have moved to other events: %w", err)
+	}
+	return found, nil
 }

@@ -23,19 +23,26 @@ const departsSQL = `
 		except
 		select pedido_id, antes, antes_estado, depois, depois_estado from reprocessamento_diff where execucao_id = $1)`
 
-// Departs reports whether a plan goes beyond the one that was shown last: it has another configuration, wants other
-// effects, or changes a row in another way. The first plan of a repair departs from nothing.
-func (h History) Departs(ctx context.Context, q db.Querier, plan replay.Replay) (departs bool, err error) {
+// Departs reports whether a plan goes beyond the one that was shown last: it has another configuration or other
+// functions, wants other effects, or changes a row in another way. The first plan of a repair departs from nothing.
+func (h History) Departs(ctx context.Context, q db.Querier, plan replay.Replay, functions Functions) (
+	departs bool, err error,
+) {
 	shown := h.Shown
 	switch {
 	case shown == nil:
 		return len(h.Record) > 0, nil // A plan that was removed cannot be compared.
 	case shown.ID == plan.ID:
 		return false, nil
-	case len(shown.Meaning.Differences(plan.Meaning)) > 0:
+	case len(shown.Meaning.Differences(plan.Meaning)) > 0, h.HasOtherFunctions(shown.ID, functions):
 		return true, nil
 	}
 	corrections := slices.AppendSeq([]string{}, maps.Keys(replay.Corrections(plan.Rules)))
 	err = q.QueryRow(ctx, departsSQL, shown.ID, plan.ID, corrections).Scan(&departs)
 	return departs, err
+}
+
+// HasOtherFunctions reports whether a function that a statement calls has changed since a plan was shown.
+func (h History) HasOtherFunctions(plan string, now Functions) bool {
+	return slices.ContainsFunc(h.Record, func(e Entry) bool { return e.Plan == plan && len(e.ChangedKinds(now)) > 0 })
 }

@@ -50,9 +50,12 @@ func (l look) unlikelyTimes(ctx context.Context, timed fields) (constant, unorde
 	return constant, unordered, err
 }
 
-// precedingSQL counts the rows in which another time is more than an hour before the chosen one, and all rows.
+// precedingSQL counts the rows in which another time is more than an hour before the chosen one, and all rows. A round
+// time beside one from a clock is planned, such as the start of a period.
 const precedingSQL = `
-	select count(*) filter (where t.%[2]s::timestamptz < t.%[3]s::timestamptz - interval '1 hour'), count(*) from (%[1]s) t`
+	select count(*) filter (where other < chosen - interval '1 hour'
+			and (other <> date_trunc('minute', other) or chosen = date_trunc('minute', chosen))), count(*)
+	from (select t.%[2]s::timestamptz as other, t.%[3]s::timestamptz as chosen from (%[1]s) t) timed`
 
 // doubtTime returns a concern if the rows leave open which of the ranked times is that of their creation. That is so if
 // a time that is as likely as the first often lies hours before it.

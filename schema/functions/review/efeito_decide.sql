@@ -48,6 +48,7 @@ begin
     select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
         d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
     from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
+        and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null)
         -- After a restore it may have left after all. A run then puts it into review.
         and not exists (select from ESQUEMA.efeito_duvida x, ESQUEMA.evento_arquivado a
             where a.posicao = d.posicao and x.motivo = 'restaurado'

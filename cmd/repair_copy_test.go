@@ -1,0 +1,116 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/ledger"
+)
+
+const copiedBillsConfig = `
+[sources.bills]
+table = "public.bills"
+cursor = "id"
+rows = { type = "bills", id = "id", time = "created_at" }
+[handlers.h]
+events = ["bills"]
+query = '''select e.id as event_id, 'refund' as kind, jsonb_build_object('bill', b.id, 'cents', b.total - 1000) as content
+	from reprise_events e, jsonb_populate_record(null::bills, e.payload) b where b.total > 1000'''
+[effects.refund]
+mode = "apply"
+provider = "p"
+`
+
+// newCopied is a site whose bills were archived for an earlier incident. The first two of the day are overcharged.
+func newCopied(t *testing.T) *site {
+	t.Helper()
+	t.Parallel()
+	s := newSite(t, ledger.Keep, copiedBillsConfig)
+	s.exec(`create table bills (id serial primary key, total int, memo text, created_at timestamptz);
+		insert into bills (total, created_at) values (1080, '2026-10-14T08:00Z'), (1080, '2026-10-14T09:00Z'),
+			(1000, '2026-10-14T10:00Z'), (1080, '2026-10-20T10:00Z')`)
+	s.want(exitDone, "source", "pull")
+	return s
+}
+
+func TestRepair_Copy_AdmitsItsAge(t *testing.T) {
+	for name, edited := range map[string]struct{ sql, need, key string }{
+		"a second bug":     {`update bills set total = 1500 where id = 3`, "stale-rows", "bills-3:refund"},
+		"a time that came": {`update bills set created_at = '2026-10-14T11:00Z' where id = 4`, "stale-rows", "bills-4:refund"},
+		"another amount":   {`update bills set total = 1580 where id = 1`, "outdated-rows", "bills-1:refund"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newCopied(t)
+			s.exec(edited.sql)
+			if keys := s.repairs(exitPartial, edited.need, sends...).Needs[0].Keys; strings.Join(keys, " ") != edited.key {
+				t.Errorf("named are %v", keys)
+			}
+			s.wantDeliveries(0)
+		})
+	}
+}
+
+func TestRepair_Copy_HarmlessChanges(t *testing.T) {
+	s := newCopied(t)
+	s.exec(`update bills set memo = 'called', total = 1000 where id = 1; delete from bills where id = 3;
+		update bills set total = 1500 where id = 4`)
+	s.prints("1 has changed and 1 was deleted", exitDone, repairArgs(sends...)...)
+	s.wantDeliveries(2)
+}
+
+// TestRepair_Copy_ChangesAfterTheCanary: the apply does not go on with amounts that nobody has seen to be outdated.
+func TestRepair_Copy_ChangesAfterTheCanary(t *testing.T) {
+	s := newCopied(t)
+	s.approveShown(exitPartial, "--limit-effects", "1")
+	s.exec(`update bills set total = 1580 where id <= 2`)
+	next := s.repairs(exitPartial, "outdated-rows", sends...).Needs[0].Next
+	s.wantDeliveries(1)
+	s.want(exitDone, strings.Fields(next)[1:]...)
+	s.repairs(exitDone, "", sends...)
+	s.wantDeliveries(2)
+}
+
+func TestP1_Repair_RenamedSource(t *testing.T) {
+	s := newCopied(t)
+	s.repairs(exitDone, "", sends...)
+	s.exec(`create view october as select * from bills`)
+	s.configure("sources.bills", "sources.october", "public.bills", "public.october", `type = "bills"`, `type = "october"`,
+		`["bills"]`, `["october"]`)
+	for range 2 {
+		s.repairs(exitPartial, "renamed-source", sends...)
+	}
+	s.wantDeliveries(2)
+}
+
+func TestP1_Repair_GroupedQuery(t *testing.T) {
+	s := newCopied(t)
+	s.configure("e.id as event_id", "min(e.id) as event_id", "'bill', b.id, 'cents', b.total - 1000", "'cents', sum(b.total - 1000)",
+		"b.total > 1000", "b.total > 1000 having count(*) > 0")
+	s.prints("sees those outside the scope too", exitDone, repairArgs(sends...)...)
+	s.configure("min(e.id)", "replace(min(e.id), '-1', '-2')")
+	s.repairs(exitPartial, "moved-effects", sends...)
+	s.configure("replace(min(e.id), '-1', '-2')", "min(e.id)")
+	s.purgeByAge()
+	s.repairs(exitPartial, "purged-events", "--nothing-sent", "--yes", "--order", "bills-2")
+	s.wantDeliveries(1)
+}
+
+func TestInitRepair_TestsTheTime(t *testing.T) {
+	for name, table := range map[string]struct{ times, warning string }{
+		"a default that jumps":     {`at, at + n % 8 * interval '9 hours'`, ""},
+		"one time in all rows":     {`at, '2020-01-01T00:00:01.5Z'`, ""},
+		"two that rise, far apart": {`at, at + interval '9 hours'`, "--column time=made"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := repairSite(t, `create table tickets (id serial primary key, made timestamptz, seen timestamptz default now());
+				insert into tickets (made, seen) select `+table.times+` from generate_series(0, 71) n,
+					lateral (select timestamptz '2026-10-13 00:10:00.123Z' + n * interval '1 hour' as at) made`)
+			said := s.want(exitDone, "init", "--repair").errout
+			isRight := strings.Contains(s.configText(), `time = "made"`) && said == ""
+			if table.warning == "" && !isRight || !strings.Contains(said, table.warning) {
+				t.Errorf("%s\n%s", said, s.configText())
+			}
+		})
+	}
+}

@@ -1,0 +1,81 @@
+package cmd
+
+import (
+	"fmt"
+	"testing"
+
+	"reprise.dev/reprise/batch/verify"
+	"reprise.dev/reprise/ledger"
+)
+
+// newCounting is a site with a table of numbers. events are rows of key, version, type and number.
+func newCounting(t *testing.T, program string, isFold bool, events string) *site {
+	t.Helper()
+	t.Parallel()
+	s := newSite(t, ledger.Keep, fmt.Sprintf(`
+[handlers.h]
+events = ["set", "note"]
+program = '%s'
+state = { table = "numbers", key = "id", version = "version", fold = %t, columns = { n = "" } }
+[effects.mail]
+mode = "apply"
+provider = "p"
+when = "if-written"`, program, isFold))
+	s.exec(`create table numbers (id text primary key, version bigint not null, n bigint not null);
+		insert into evento_arquivado
+		select row_number() over (), key || version, type, key, version, jsonb_build_object('n', n), '2026-10-14T12:00Z'
+		from (values ` + events + `) event(key, version, type, n)`)
+	return s
+}
+
+func TestP16_SkippedEvents_AreDifferences(t *testing.T) {
+	const skipsWrongOnes = `if .payload.n == 999 then {skip: "cancelled"} else {state: {n: .payload.n}} end`
+	for isFold, want := range map[bool]int64{false: 2, true: 1} {
+		t.Run(fmt.Sprint("fold ", isFold), func(t *testing.T) {
+			s := newCounting(t, skipsWrongOnes, isFold,
+				`('A', 1, 'set', 5), ('B', 1, 'set', 10), ('B', 2, 'set', 999), ('C', 1, 'set', 999)`)
+			s.exec(`insert into numbers values ('A', 1, 5), ('B', 2, 999), ('C', 1, 999)`)
+			s.repairs(exitPartial, "skipped-rows", sends...)
+			found := decode[verify.Report](t, s.want(exitPartial, "verify", "--fail-on-difference", "--json").out)
+			if found.SkippedN != want {
+				t.Errorf("skipped rows: %+v", found.Skipped)
+			}
+			s.exec(`update numbers set n = 10 where id = 'B'; delete from numbers where id = 'C'`)
+			s.repairs(exitDone, "", sends...)
+		})
+	}
+}
+
+// TestP16_StatelessType_IsNoDifference: the application may change a row for an event that the handler does not know.
+func TestP16_StatelessType_IsNoDifference(t *testing.T) {
+	s := newCounting(t, `if .type == "note" then {skip: "a note"} else {state: {n: .payload.n}} end`, false,
+		`('A', 1, 'set', 5), ('A', 2, 'note', 0)`)
+	s.exec(`insert into numbers values ('A', 2, 7)`)
+	s.want(exitDone, "verify", "--fail-on-difference")
+}
+
+func TestP20_IfWritten_NotForADeletedRow(t *testing.T) {
+	const deletesAtZero = `if .payload.n == 0 then {delete: true} ` +
+		`else {state: {n: .payload.n}, effects: [{kind: "mail", content: .payload}]} end`
+	for _, isFold := range []bool{false, true} {
+		t.Run(fmt.Sprint("fold ", isFold), func(t *testing.T) {
+			s := newCounting(t, deletesAtZero, isFold, `('A', 1, 'set', 5), ('B', 1, 'set', 7), ('B', 2, 'set', 0)`)
+			s.exec(`insert into numbers values ('A', 1, 5);
+				update evento_arquivado set ocorrido_em = '2026-10-15T12:00Z' where id = 'B2'`)
+			s.prints("mail: 2 wanted = 1 done + 0 uncertain + 0 in flight + 0 not in the ledger + 1 superseded", exitDone,
+				repairArgs(sends...)...)
+			s.wantDeliveries(1)
+		})
+	}
+}
+
+// TestP25_NewerVersion_ClosesTheDebt: the consumer moves on between the plan and the apply.
+func TestP25_NewerVersion_ClosesTheDebt(t *testing.T) {
+	s := newCounting(t, `{state: {n: .payload.n}, effects: [{kind: "mail", content: .payload}]}`, false,
+		`('A', 1, 'set', 5), ('B', 1, 'set', 7)`)
+	s.repairs(exitDone, "", "--nothing-sent")
+	s.exec(`insert into numbers values ('B', 2, 8);
+		insert into evento_arquivado values (3, 'B2', 'set', 'B', 2, '{"n": 8}', '2026-10-15T12:00Z')`)
+	s.prints("the plan had 1 superseded", exitDone, repairArgs(sends...)...)
+	s.wantOwed("")
+}
