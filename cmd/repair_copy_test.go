@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -70,6 +71,17 @@ func TestRepair_Copy_ChangesAfterTheCanary(t *testing.T) {
 	s.wantDeliveries(2)
 }
 
+func TestRepair_Copy_ChangesAfterARefusal(t *testing.T) {
+	s := newCopied(t)
+	s.configure("[sources.bills]", "refused_statuses = [422]\n[sources.bills]")
+	s.provider.Script("bills-1:refund", faultprovider.Refuse)
+	s.repairs(exitPartial, "refused", sends...)
+	s.exec(`update bills set total = 1580 where id = 1`)
+	s.want(exitDone, "review", "resend", "--all", "--note", "the card is valid again")
+	s.repairs(exitPartial, "outdated-rows", sends...)
+	s.wantDeliveries(1)
+}
+
 func TestP1_Repair_RenamedSource(t *testing.T) {
 	s := newCopied(t)
 	s.repairs(exitDone, "", sends...)
@@ -108,7 +120,7 @@ func TestInitRepair_TestsTheTime(t *testing.T) {
 					lateral (select timestamptz '2026-10-13 00:10:00.123Z' + n * interval '1 hour' as at) made`)
 			said := s.want(exitDone, "init", "--repair").errout
 			isRight := strings.Contains(s.configText(), `time = "made"`) && said == ""
-			if table.warning == "" && !isRight || !strings.Contains(said, table.warning) {
+			if (table.warning == "" && !isRight) || !strings.Contains(said, table.warning) {
 				t.Errorf("%s\n%s", said, s.configText())
 			}
 		})

@@ -38,9 +38,10 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
 	released, err := repair.Released(ctx, r.pool, last)
 	if err == nil && released.Count > 0 && r.facts.MayAct() && r.facts.MaySend && !repair.IsUnfinished(last) {
-		if err = r.sweepLedger(ctx); err == nil {
-			released, err = repair.Released(ctx, r.pool, last)
+		if err := r.sweepLedger(ctx); err != nil {
+			return err
 		}
+		released, err = repair.Released(ctx, r.pool, last)
 	}
 	if !repair.IsUnfinished(last) {
 		r.needKeys("resend", released, "reprise sweep", text.Text{

@@ -35,7 +35,8 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		if facts.IsEmpty {
 			return nil
 		}
-		if facts.Departs, err = r.history.Departs(ctx, tx, simulation, r.functions); err != nil {
+		facts.Departs, err = r.history.Departs(ctx, tx, simulation, r.functions)
+		if err != nil {
 			return err
 		}
 		if err := r.judgeReversal(ctx, tx, simulation, facts); err != nil {
@@ -113,7 +114,8 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 	}
 	var renamed, regrouped, moved repair.Keys
 	if len(r.copiedTables(h)) > 0 {
-		if renamed, err = repair.SentUnderOtherIDs(ctx, tx, plan, h); err != nil {
+		renamed, err = repair.SentUnderOtherIDs(ctx, tx, plan, h)
+		if err != nil {
 			return false, err
 		}
 	}
@@ -319,7 +321,7 @@ func (r *repairing) stopAtReversal(context.Context) error {
 func (r *repairing) unseenKinds(plan replay.ApprovalPreview) (unseen []replay.KindToSend) {
 	for _, k := range plan.Sends {
 		isSeeded := r.report.Seed != nil && slices.Contains(r.report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
-		isSaid := r.nothingSent || isSeeded || len(r.sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider)
+		isSaid := r.nothingSent || isSeeded || (len(r.sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider))
 		// A log is matched only to the effects that were wanted at the time, so an earlier seed says nothing of these.
 		hasLog := r.config.Effects[replay.StoredKind(plan.Rules, k.Kind)].Log != nil
 		if !isSaid && (hasLog || slices.ContainsFunc(plan.Warnings, message.KindUnseen(k.Kind, k.Effects).Equal)) {

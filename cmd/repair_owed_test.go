@@ -305,7 +305,8 @@ func TestRepair_LookingCancelsNothing(t *testing.T) {
 func TestP14_Repair_RolesNameTheNextCommand(t *testing.T) {
 	s := newOwing(t, "")
 	as := s.withRoles()
-	operator, runner := as("operator"), as("runner")
+	operator := as("operator")
+	runner := as("runner")
 	for _, sent := range []int{3, owedEffects} {
 		next := operator.repairs(exitPartial, "runner", sends...).Needs[0].Next
 		runner.run(strings.Fields(next)[1:]...)

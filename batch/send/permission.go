@@ -45,12 +45,16 @@ type runPermission struct {
 func (f *permissionFinder) permissionFor(ctx context.Context, reservation abandonedReservation) (hostPermission, error) {
 	if reservation.Resend && reservation.ResentUnder != nil {
 		var differences []string
+		sendsAlike := true
 		for _, handler := range slices.Sorted(maps.Keys(reservation.ResentUnder)) {
 			computing, sending := f.departures(handler, reservation.ResentUnder[handler], reservation.Kind)
 			differences = slices.Concat(differences, computing, sending)
+			sendsAlike = sendsAlike && len(sending) == 0 && f.hasHandler(handler)
 		}
 		isSame := len(differences) == 0
-		return hostPermission{mayCompute: isSame, mayWithdraw: isSame, differences: differences}, nil
+		// A content that may have left is repeated as it is, so other code cannot change what the reviewer has decided.
+		maySend := isSame || (sendsAlike && reservation.Content != nil)
+		return hostPermission{mayCompute: maySend, mayWithdraw: isSame, differences: differences}, nil
 	}
 	run := f.permissionOfRun(ctx, runPermissionKey{reservation.Execution, reservation.Resend})
 	permission := hostPermission{mayCompute: run.mayAct, mayWithdraw: run.mayAct}

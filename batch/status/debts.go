@@ -22,7 +22,7 @@ const debtsSQL = `
 	where causa = 'sumiu' or execucao_id not in (
 		select id from efeito_devedores() join reprocessamento apply using (id)
 		where reprocessamento_situacao(apply) = 'aberto' and exists (select from reprocessamento_falha where execucao_id = id))
-	group by 1 order by 3, 1 limit $1`
+	group by 1 order by 3, 1 limit @most`
 
 type effectsOfApply struct {
 	Apply   string
@@ -32,7 +32,8 @@ type effectsOfApply struct {
 
 // debts finds the approved effects that no run is going to send.
 func (r *reader) debts(ctx context.Context) error {
-	debtors, err := db.Collect(ctx, r.from, pgx.RowToStructByName[effectsOfApply], debtsSQL, mostEnded)
+	debtors, err := db.Collect(ctx, r.from, pgx.RowToStructByName[effectsOfApply], debtsSQL,
+		pgx.StrictNamedArgs{"most": mostEnded})
 	if err != nil {
 		return fmt.Errorf("owed effects: %w", err)
 	}
@@ -81,13 +82,13 @@ var leftAloneSQL = `
 	select entry.execucao_id as apply, count(*) as effects, min(entry.atualizado_em) as since,
 		coalesce(resend.revisor, '') as reviewer, coalesce(min(resend.origem), '') as origin,
 		min(noted.diferencas) as differences
-	from (select * from efeito_aplicado where estado = 'reservado' order by atualizado_em, chave limit $1) entry
+	from (select * from efeito_aplicado where estado = 'reservado' order by atualizado_em, chave limit @counted) entry
 	cross join lateral (
 		select * from efeito_vinculo where chave = entry.chave and deixado_em >= entry.atualizado_em offset 0) noted
 	left join efeito_revisao resend
 		on resend.id = noted.decisao and entry.reenvio and ` + binding.OfResendSQL("entry.chave") + ` is not null
 	where exists (select from efeito_vinculo where deixado_em is not null)
-	group by entry.execucao_id, resend.revisor order by 3 limit $2`
+	group by entry.execucao_id, resend.revisor order by 3 limit @most`
 
 // leftAlone finds the effects that wait for a host with another configuration, and names that configuration.
 func (r *reader) leftAlone(ctx context.Context) error {
@@ -96,7 +97,8 @@ func (r *reader) leftAlone(ctx context.Context) error {
 		Reviewer, Origin string
 		Differences      []string
 	}
-	groups, err := db.Collect(ctx, r.from, pgx.RowToStructByName[waitingEffects], leftAloneSQL, countLimit, mostEnded)
+	groups, err := db.Collect(ctx, r.from, pgx.RowToStructByName[waitingEffects], leftAloneSQL,
+		pgx.StrictNamedArgs{"counted": countLimit, "most": mostEnded})
 	if err != nil {
 		return fmt.Errorf("effects that wait for another configuration: %w", err)
 	}

@@ -29,5 +29,5 @@ const thread = "../batch/replay/thread.go"
 // mutants lists each condition of the ledger's statements and triggers, with the change that removes it.
 var mutants = slices.Concat(
 	functions, holds, order, rows, sending, relaying, outcomes, review, guards, decisions, approvals, upgrades, gate,
-	changes, judging, doubting, earlierFaults, raising, approving, tables, intake, blame, teamSQL, asInPsql,
+	changes, judging, doubting, earlierFaults, raising, approving, tables, intake, blame, teamSQL, asInPsql, debts,
 )

@@ -78,7 +78,7 @@ type LeftAlone struct {
 // A row is written only if it says something new, because a daemon looks at a waiting resend every few seconds.
 const noteLeftAloneSQL = `
 	insert into efeito_vinculo as bound (chave, deixado_em, diferencas)
-	select chave, clock_timestamp(), diferencas from json_to_recordset($1::json) effect(chave text, diferencas text[])
+	select chave, clock_timestamp(), diferencas from json_to_recordset(@effects::json) effect(chave text, diferencas text[])
 	order by chave
 	on conflict (chave) do update set deixado_em = excluded.deixado_em, diferencas = excluded.diferencas
 	where (bound.deixado_em >= (select atualizado_em from efeito_aplicado where chave = bound.chave)) is not true`
@@ -88,7 +88,7 @@ func NoteLeftAlone(ctx context.Context, pool *pgxpool.Pool, effects []LeftAlone)
 	if len(effects) == 0 {
 		return nil
 	}
-	if _, err := pool.Exec(ctx, noteLeftAloneSQL, db.JSON(effects)); err != nil {
+	if _, err := pool.Exec(ctx, noteLeftAloneSQL, pgx.StrictNamedArgs{"effects": db.JSON(effects)}); err != nil {
 		return fmt.Errorf("note the effects that wait for another configuration: %w", err)
 	}
 	return nil

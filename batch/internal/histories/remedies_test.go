@@ -109,6 +109,10 @@ func (w *world) remedy(needs []status.Finding) (did bool) {
 			for _, r := range w.rowsWhere(func(r row) bool { return r.State == "reservado" && w.putsOff(r.Key) }) {
 				w.decide(r, ledger.Discard)
 			}
+		case status.Settings:
+			w.undoOutdatedResends()
+		case status.Owed:
+			w.discardDebts(f.Subject)
 		case status.Paused, status.Waits, status.Stalled, status.Replay:
 			if r := w.runs[f.Subject]; w.remedyReplay(f) {
 				first, last = min(first, r.first), max(last, r.last)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -134,4 +135,32 @@ func (w *world) undoStep(step) {
 	check(err)
 	w.known[d.key], w.undone = d.before, w.now()
 	w.meet("undo")
+}
+
+const outdatedResendsSQL = `
+	select chave, decisao from efeito_vinculo join efeito_aplicado using (chave)
+	where estado = 'reservado' and reenvio and deixado_em is not null and decisao is not null order by chave`
+
+// undoOutdatedResends takes back the resends that wait for a configuration which no host has any more.
+func (w *world) undoOutdatedResends() {
+	for _, resend := range rows[struct {
+		Key      string
+		Decision int64
+	}](w.site, outdatedResendsSQL) {
+		before := w.known[resend.Key]
+		before.allowed = false
+		w.decision = decision{resend.Decision, resend.Key, before}
+		w.undoStep(step{})
+	}
+}
+
+// discardDebts gives up the approved effects that an apply has not sent. None of them may have arrived.
+func (w *world) discardDebts(apply string) {
+	reviewer := w.storeOf("reviewer")
+	for _, owed := range must(reviewer.Effects(w.ctx, query.Effects{Outcome: "owed", Execution: apply})) {
+		if w.delivery(owed.Key) != nil && w.restored == 0 {
+			w.fail("false debt", "%s has arrived", owed.Key)
+		}
+		w.decide(row{Key: owed.Key, State: "owed", Seen: must(reviewer.Standing(w.ctx, owed.Key)).Seen()}, ledger.Discard)
+	}
 }

@@ -49,7 +49,7 @@ func (i *incident) follow(said report) {
 			i.command("review", "discard", "--owed", "--all", "--reason", "excluido", "--note", "support has paid")
 		case "other-statement":
 			i.mendByHand(n)
-		case "drifting-handler":
+		case "drifting-handler", "no-effects":
 			i.stopReadingWhatChanges()
 		case "stale-rows", "outdated-rows":
 			i.readTodaysRows()
@@ -100,7 +100,7 @@ func (i *incident) settleRefused(n need) {
 	for _, key := range i.listed(strings.Fields(n.Next)[1:]...) {
 		c, kind := i.customerOf(key)
 		isGivenUp := c.hasLeft || c.wasPaidByHand || (kind == "refund" && c.forgoesRefund)
-		if strings.Contains(kind, "-fix") || !isGivenUp && !i.oneIn(4) {
+		if strings.Contains(kind, "-fix") || (!isGivenUp && !i.oneIn(4)) {
 			i.command("review", "resend", key, "--note", "the cause is gone")
 			continue
 		}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -78,10 +80,18 @@ func (c *CopyCheck) wantedBy(ctx context.Context, events []replay.Event) ([]map[
 	return wanted, nil
 }
 
-// recordedSQL says of those keys that the ledger has whether Reprise has carried out their effects.
-const recordedSQL = `
-	select chave, (desfecho = 'aplicado' and not starts_with(execucao_id, 'semeadura/')) is true
-	from unnest($1::text[]) asked(key), lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry`
+// What the ledger says of an effect. One without a row has the empty standing.
+const (
+	carriedOut         = "carried out" // by Reprise, and not only recorded by a seed
+	refusedOrGivenBack = "unsent"      // It may still leave, with the content that its handler gives then.
+)
+
+const standingsSQL = `
+	select chave, case
+		when desfecho = 'aplicado' and not starts_with(execucao_id, 'semeadura/') then '` + carriedOut + `'
+		when desfecho = 'recusado' or not pode_ter_saido and estado = 'reservado' then '` + refusedOrGivenBack + `'
+		else 'other' end
+	from unnest(@keys::text[]) asked(key), lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry`
 
 func (c *CopyCheck) compareEffects(ctx context.Context, archived, today []replay.Event) error {
 	// The results of a fold depend on its state, which only a replay builds.
@@ -100,21 +110,24 @@ func (c *CopyCheck) compareEffects(ctx context.Context, archived, today []replay
 	for _, wanted := range slices.Concat(then, now) {
 		keys = slices.AppendSeq(keys, maps.Keys(wanted))
 	}
-	wasCarriedOut, err := db.Pairs[string, bool](ctx, c.Database, recordedSQL, keys)
+	standings, err := db.Pairs[string, string](ctx, c.Database, standingsSQL, pgx.StrictNamedArgs{"keys": keys})
 	if err != nil {
 		return err
 	}
 	for i := range archived {
 		// Once the repair has begun a row, its own statement may be what has changed the row's values.
-		isBegun := slices.ContainsFunc(slices.Collect(maps.Keys(then[i])), func(key string) bool { return wasCarriedOut[key] })
+		wasCarriedOut := func(key string) bool { return standings[key] == carriedOut }
+		isBegun := slices.ContainsFunc(slices.Collect(maps.Keys(then[i])), wasCarriedOut)
 		for _, key := range slices.Sorted(maps.Keys(now[i])) {
-			_, isRecorded := wasCarriedOut[key]
 			planned, isPlanned := then[i][key]
+			isOutdated := !isBegun && !canonical.Equal(planned, now[i][key])
 			switch {
-			case isRecorded:
+			case standings[key] == refusedOrGivenBack && isPlanned && isOutdated:
+				c.Age.Outdated.add(key)
+			case standings[key] != "":
 			case !isPlanned:
 				c.Age.Unplanned.add(key)
-			case !isBegun && !canonical.Equal(planned, now[i][key]):
+			case isOutdated:
 				c.Age.Outdated.add(key)
 			}
 		}

@@ -20,7 +20,7 @@ type Functions map[string]string
 // Functions of extensions are left out, because they change with an upgrade and are not the team's.
 const calledFunctionsSQL = `
 	with recursive reached(kind, name, code) as (
-		select key, '' collate "C", value collate "C" from jsonb_each_text($1::jsonb)
+		select key, '' collate "C", value collate "C" from jsonb_each_text(@statements::jsonb)
 		union
 		select kind, proname::text, coalesce(pg_get_function_sqlbody(called.oid), prosrc)
 		from reached, regexp_matches(code, '([[:alpha:]_][[:alnum:]_$]*)"?\s*\(', 'g') call, pg_proc called
@@ -34,7 +34,8 @@ func ReadFunctions(ctx context.Context, q db.Querier, statements map[string]stri
 	if len(statements) == 0 {
 		return nil, nil
 	}
-	functions, err := db.Pairs[string, string](ctx, q, calledFunctionsSQL, db.JSON(statements))
+	functions, err := db.Pairs[string, string](ctx, q, calledFunctionsSQL,
+		pgx.StrictNamedArgs{"statements": db.JSON(statements)})
 	if err != nil {
 		return nil, fmt.Errorf("read the functions that the statements call: %w", err)
 	}

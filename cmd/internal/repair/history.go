@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -107,10 +109,10 @@ func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay)
 	return moved, err
 }
 
-const purgedSQL = `
-	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > $7) and exists (
+var purgedSQL = `
+	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > @queued_at) and exists (
 		select from evento_arquivado e
-		where e.payload = expurgo_marca() and (e.metadados_origem ? 'apagado') is not true and` + query.InScope + `)`
+		where e.payload = expurgo_marca() and (e.metadados_origem ? 'apagado') is not true and` + inScopeSQL + `)`
 
 // WasPurged reports whether a purge by age may have taken the list or the events of a simulation. Its plan would then
 // look empty, although its effects are still owed. An erasure takes only what nobody owes any more.
@@ -119,7 +121,8 @@ func WasPurged(ctx context.Context, q db.Querier, simulation replay.Replay) (was
 	if err != nil || !hasList {
 		return true, err
 	}
-	err = q.QueryRow(ctx, purgedSQL, scopeArgs(simulation.Scope, simulation.CreatedAt)...).Scan(&wasPurged)
+	args := scopeArgs(simulation.Scope, pgx.StrictNamedArgs{"queued_at": simulation.CreatedAt})
+	err = q.QueryRow(ctx, purgedSQL, args).Scan(&wasPurged)
 	return wasPurged, err
 }
 

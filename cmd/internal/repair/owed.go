@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -23,16 +22,16 @@ type Keys struct {
 const asKeysSQL = `
 	select count(distinct chave) as count, coalesce((array_agg(distinct chave))[1:20], '{}') as first from found`
 
-// owedSQL finds the open debts in a scope that belong to the handler $7, or are of the kinds $8. It leaves out those
-// that the failures of the replay $9 name already.
-const owedSQL = `
+// owedSQL finds the open debts in a scope that belong to a handler, or are of some kinds. It leaves out those
+// that the failures of the last replay name already.
+var owedSQL = `
 	with found as (
 		select debt.chave from efeito_dividas() debt
 		join reprocessamento apply on apply.id = debt.execucao_id
 		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) e
-		where debt.causa <> 'excluido' and (apply.manipulador = $7 or debt.tipo_efeito = any($8::text[]))
-			and not exists (select from reprocessamento_falha where execucao_id = $9 and posicao = debt.posicao)
-			and` + query.InScope + `)` + asKeysSQL
+		where debt.causa <> 'excluido' and (apply.manipulador = @handler or debt.tipo_efeito = any(@kinds::text[]))
+			and not exists (select from reprocessamento_falha where execucao_id = @last and posicao = debt.posicao)
+			and` + inScopeSQL + `)` + asKeysSQL
 
 // Owed returns the approved effects in the scope of a replay that no run is going to send.
 func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
@@ -40,22 +39,23 @@ func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
 	if last.Summary != nil {
 		kinds = slices.Collect(maps.Keys(last.Summary.Effects))
 	}
-	return db.One[Keys](ctx, q, owedSQL, scopeArgs(last.Scope, last.Handler, kinds, last.ID)...)
+	return db.One[Keys](ctx, q, owedSQL,
+		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "kinds": kinds, "last": last.ID}))
 }
 
-// releasedSQL finds the effects in a scope that a reviewer has released, that have not left, and that belong to the
-// handler $7.
-const releasedSQL = `
+// releasedSQL finds the effects in a scope that a reviewer has released, that have not left, and that belong to a
+// handler.
+var releasedSQL = `
 	with found as (
 		select entry.chave from efeito_aplicado entry
 		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) e
 		where entry.estado = 'reservado' and entry.reenvio
-			and exists (select from reprocessamento where id = entry.execucao_id and manipulador = $7)
-			and` + query.InScope + `)` + asKeysSQL
+			and exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
+			and` + inScopeSQL + `)` + asKeysSQL
 
 // Released returns the resends in the scope of a replay that have yet to leave.
 func Released(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
-	return db.One[Keys](ctx, q, releasedSQL, scopeArgs(last.Scope, last.Handler)...)
+	return db.One[Keys](ctx, q, releasedSQL, scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler}))
 }
 
 // droppedSQL defines "found" as the unsent effects of the earlier plan that the newer one lacks.

@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -90,16 +89,16 @@ func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string, age Copy
 	return nil
 }
 
-// leftOutKeysSQL lists keys in a scope: those of $7, and those whose effects of the kinds $8 the approval of another
-// repair than $9 has left out.
-const leftOutKeysSQL = `
+// leftOutKeysSQL lists keys in a scope: those that the repair has left out, and those whose effects of some kinds the
+// approval of another repair has left out.
+var leftOutKeysSQL = `
 	select distinct e.pedido_id from evento_arquivado e
-	where e.pedido_id = any($7::text[] || array(
+	where e.pedido_id = any(@own_keys::text[] || array(
 		select event.pedido_id from efeito_dividas() debt
 		join reprocessamento apply on apply.id = debt.execucao_id
 		join evento_arquivado event on event.posicao = debt.posicao
-		where debt.tipo_efeito = any($8::text[]) and event.pedido_id = any(apply.pedidos_excluidos)
-			and not starts_with(apply.simulacao_id, $9))) and` + query.InScope + `
+		where debt.tipo_efeito = any(@kinds::text[]) and event.pedido_id = any(apply.pedidos_excluidos)
+			and not starts_with(apply.simulacao_id, @prefix))) and` + inScopeSQL + `
 	order by 1`
 
 // LastingExclusion returns what a new plan leaves out, because an earlier approval did. What the approval of another
@@ -113,15 +112,9 @@ func (h History) LastingExclusion(ctx context.Context, q db.Querier, plan replay
 	}
 	var err error
 	lasting.Orders, err = db.Collect(ctx, q, pgx.RowTo[string], leftOutKeysSQL,
-		scopeArgs(plan.Scope, h.LeftOut.Orders, wantedKinds, h.name+"-")...)
+		scopeArgs(plan.Scope, pgx.StrictNamedArgs{"own_keys": h.LeftOut.Orders, "kinds": wantedKinds, "prefix": h.name + "-"}))
 	if err != nil {
 		return lasting, fmt.Errorf("keys that earlier approvals have left out: %w", err)
 	}
 	return lasting, nil
-}
-
-// scopeArgs returns the arguments of [query.InScope] for a whole scope, followed by others.
-func scopeArgs(scope replay.Scope, others ...any) []any {
-	first, last := query.Bounds(scope)
-	return append(query.ScopeArgs(scope, first, last), others...)
 }

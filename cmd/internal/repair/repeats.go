@@ -3,33 +3,38 @@ package repair
 import (
 	"context"
 	"fmt"
-	"strings"
+
+	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
 // The ledger knows an effect by the id of its event. So it cannot see a repeat if the same row has got another id, or
 // if a query now hangs the same effect on another event.
 
-// plannedSQL defines "planned" as the effects that the simulation $1 would send, with their events.
+// plannedSQL defines "planned" as the effects that a simulation would send, with their events.
 const plannedSQL = `
 	with planned as materialized (
 		select event.id || ':' || list.tipo_efeito as chave, list.tipo_efeito, effect.conteudo, event.*
 		from reprocessamento_efeito list, unnest(list.posicoes, list.conteudos) effect(posicao, conteudo),
 			lateral (select * from evento_arquivado where posicao = effect.posicao offset 0) event
-		where list.execucao_id = $1 and list.destino = 'applied'
-			and (event.pedido_id = any($2::text[])) is not true)`
+		where list.execucao_id = @simulation and list.destino = 'applied'
+			and (event.pedido_id = any(@left_out::text[])) is not true)`
+
+// plannedArgs returns the arguments of [plannedSQL], with one more list.
+func plannedArgs(plan replay.ApprovalPreview, name string, list []string) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{"simulation": plan.Simulation.ID, "left_out": plan.LeftOut.Orders, name: list}
+}
 
 // sameRowSQL finds the planned effects whose kind has left for the same row under another event. Two events are taken
 // for one row if two of three things are equal: the row's id, its time, and the effect's content. The id of a row's
-// event is its type, a hyphen, and the row's id. $3 are the types that the handler takes.
+// event is its type, a hyphen, and the row's id.
 const sameRowSQL = plannedSQL + `, earlier as materialized (
 		select entry.tipo_efeito, entry.conteudo, substr(event.id, length(event.tipo) + 2) as row_id, event.ocorrido_em
 		from efeito_aplicado entry, lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
-		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned)) and event.tipo <> all($3::text[])
+		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned)) and event.tipo <> all(@types::text[])
 			and event.id = event.pedido_id and (entry.desfecho in ('aplicado', 'confirmado') or entry.estado = 'incerto')
 	), found as (
 		select chave from (
@@ -41,7 +46,7 @@ const sameRowSQL = plannedSQL + `, earlier as materialized (
 // SentUnderOtherIDs returns the effects of a plan that seem to have left for the same rows of a table, when a source
 // read those under another name.
 func SentUnderOtherIDs(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (Keys, error) {
-	found, err := db.One[Keys](ctx, q, sameRowSQL, plan.Simulation.ID, plan.LeftOut.Orders, h.Types())
+	found, err := db.One[Keys](ctx, q, sameRowSQL, plannedArgs(plan, "types", h.Types()))
 	if err != nil {
 		return found, fmt.Errorf("look for the rows of %s under other ids: %w", plan.Simulation.ID, err)
 	}
@@ -54,7 +59,7 @@ const afterPurgeSQL = plannedSQL + `, purged as materialized (
 		select entry.tipo_efeito, max(entry.criado_em) as sent_at
 		from efeito_aplicado entry, lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
 		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned))
-			and event.tipo = any($3::text[]) and event.payload = expurgo_marca()
+			and event.tipo = any(@types::text[]) and event.payload = expurgo_marca()
 			and exists (select from efeito_revisao where decisao = 'expurgar')
 		group by 1
 	), found as (
@@ -63,7 +68,7 @@ const afterPurgeSQL = plannedSQL + `, purged as materialized (
 // SentForPurgedEvents returns the effects of a plan that may have left already as a part of the effect of a purged
 // event. That can happen only to a query that reads several events for one effect.
 func SentForPurgedEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (Keys, error) {
-	found, err := db.One[Keys](ctx, q, afterPurgeSQL, plan.Simulation.ID, plan.LeftOut.Orders, h.Types())
+	found, err := db.One[Keys](ctx, q, afterPurgeSQL, plannedArgs(plan, "types", h.Types()))
 	if err != nil {
 		return found, fmt.Errorf("look for effects of purged events: %w", err)
 	}
@@ -83,24 +88,23 @@ func ReadsOtherEvents(ctx context.Context, h replay.Handler) (bool, error) {
 	return false, nil
 }
 
-const outsideSQL = `
-	select exists (select from evento_arquivado e where e.tipo = any($7::text[]) and not (` + query.InScope + `))`
+var outsideSQL = `
+	select exists (select from evento_arquivado e where e.tipo = any(@types::text[]) and not (` + inScopeSQL + `))`
 
 // HasEventsOutside reports whether the archive has events of some types outside a scope.
 func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, types []string) (has bool, err error) {
-	err = q.QueryRow(ctx, outsideSQL, scopeArgs(scope, types)...).Scan(&has)
+	err = q.QueryRow(ctx, outsideSQL, scopeArgs(scope, pgx.StrictNamedArgs{"types": types})).Scan(&has)
 	return has, err
 }
 
 // movedEffectsSQL finds the planned effects of kinds that have left for an event of the scope which the plan no longer has.
-// The arguments of the scope come first, then the simulation, the keys that it leaves out, and the kinds to look at.
-var movedEffectsSQL = strings.NewReplacer("$1", "$7", "$2", "$8").Replace(plannedSQL) + `, lost as materialized (
-		select e.posicao, kind from evento_arquivado e, unnest($9::text[]) kind
-		where` + query.InScope + ` and exists (
+var movedEffectsSQL = plannedSQL + `, lost as materialized (
+		select e.posicao, kind from evento_arquivado e, unnest(@kinds::text[]) kind
+		where` + inScopeSQL + ` and exists (
 			select from efeito_aplicado where chave = e.id || ':' || kind and desfecho in ('aplicado', 'confirmado') offset 0)
 			and e.payload <> expurgo_marca()
 		except
-		select unnest(posicoes), tipo_efeito from reprocessamento_efeito where execucao_id = $7
+		select unnest(posicoes), tipo_efeito from reprocessamento_efeito where execucao_id = @simulation
 	), found as (select chave from planned where tipo_efeito in (select kind from lost))` + asKeysSQL
 
 // MovedToOtherEvents returns the effects of a plan that may have left already for another event of their group. If a
@@ -113,7 +117,7 @@ func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.ApprovalP
 		}
 	}
 	found, err := db.One[Keys](ctx, q, movedEffectsSQL,
-		scopeArgs(plan.Simulation.Scope, plan.Simulation.ID, plan.LeftOut.Orders, kinds)...)
+		scopeArgs(plan.Simulation.Scope, plannedArgs(plan, "kinds", kinds)))
 	if err != nil {
 		return found, fmt.Errorf("look for effects that have moved to other events: %w", err)
 	}

@@ -33,7 +33,8 @@ func TestStateOf_Plans(t *testing.T) {
 
 func TestStateOf_Applies(t *testing.T) {
 	t.Parallel()
-	queued, done := &replay.Replay{State: replay.Queued}, &replay.Replay{State: replay.Done}
+	queued := &replay.Replay{State: replay.Queued}
+	done := &replay.Replay{State: replay.Done}
 	canary := &replay.Replay{
 		State: replay.Partial, Limits: replay.Limits{Effects: 3},
 		Summary: &replay.Summary{Missing: []message.Message{message.Limit(3)}},

@@ -16,12 +16,12 @@ import (
 // timeEvidenceSQL takes the sample, its times as a list of values, and the sequence in which its rows were inserted.
 // Rows that are inserted side by side may take their ids and their times in another order, hence the minute.
 const timeEvidenceSQL = `
-	select i as index, count(at) > 1 and min(at) = max(at) as is_constant,
+	select index, count(at) > 1 and min(at) = max(at) as is_constant,
 		20 * count(*) filter (where at < previous - interval '1 minute') > count(at) as jumps_back
 	from (
-		select v.i, v.at, lag(v.at) over (partition by v.i order by %[3]s) as previous
-		from (%[1]s) t, lateral (values %[2]s) v(i, at) where isfinite(v.at)) timed
-	group by i`
+		select times.index, times.at, lag(times.at) over (partition by times.index order by %[3]s) as previous
+		from %[1]s, lateral (values %[2]s) times(index, at) where isfinite(times.at)) timed
+	group by index`
 
 type timeEvidence struct {
 	Index                 int
@@ -31,12 +31,12 @@ type timeEvidence struct {
 // unlikelyTimes returns the indexes of the times that are the same in all rows, and of those that do not rise with the
 // serial id.
 func (l look) unlikelyTimes(ctx context.Context, timed fields) (constant, unordered []int, err error) {
-	insertion := "v.at" // Without a serial id, every time rises.
+	insertion := "times.at" // Without a serial id, every time rises.
 	if l.serial != "" {
 		insertion = "t." + pgx.Identifier{l.serial}.Sanitize()
 	}
 	evidence, err := db.Collect(ctx, l.tx, pgx.RowToStructByName[timeEvidence],
-		fmt.Sprintf(timeEvidenceSQL, l.sample, timed.values("timestamptz"), insertion))
+		fmt.Sprintf(timeEvidenceSQL, "("+l.sample+") t", timed.values("timestamptz"), insertion))
 	constant = []int{}
 	unordered = []int{}
 	for _, column := range evidence {

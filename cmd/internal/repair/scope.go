@@ -1,0 +1,23 @@
+package repair
+
+import (
+	"fmt"
+	"regexp"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// inScopeSQL is [query.InScope] with named parameters: the archive's row with the alias "e" is in the scope.
+var inScopeSQL = regexp.MustCompile(`\$(\d)`).ReplaceAllString(query.InScope, "@scope_$1")
+
+// scopeArgs adds the arguments of [inScopeSQL] to a statement's others.
+func scopeArgs(scope replay.Scope, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
+	first, last := query.Bounds(scope)
+	for i, value := range query.ScopeArgs(scope, first, last) {
+		args[fmt.Sprint("scope_", i+1)] = value
+	}
+	return args
+}

@@ -1,0 +1,36 @@
+package main
+
+const (
+	debtRecords   = "../batch/internal/debt/record.go"
+	debtIsOpen    = functionFolder + "debt/efeito_devido_aberto.sql"
+	debtsListed   = functionFolder + "debt/efeito_dividas.sql"
+	permissions   = "../batch/send/permission.go"
+	statementsRun = "../batch/internal/binding/statements.go"
+	skippedRows   = "../batch/internal/teamrows/skipped.go"
+	repairCopy    = "../cmd/internal/repair/copy.go"
+	repairOwed    = "../cmd/internal/repair/owed.go"
+	repairShown   = "../cmd/internal/repair/shown.go"
+)
+
+// debtFiles are tested through the commands.
+var debtFiles = []string{
+	debtRecords, debtIsOpen, debtsListed, permissions, statementsRun, skippedRows, repairCopy, repairOwed, repairShown,
+}
+
+var debts = []mutant{
+	{"debt: equal numbers only", debtRecords, " && planned.Applied == counted.AllEffects().Applied", ""},
+	{"debt: a stop owes begun events alone", debtRecords, "(@has_ended::boolean or was_met or is_left_out)", "true"},
+	{"debt: a stop owes begun events", debtRecords, "or was_met or is_left_out)", "or is_left_out)"},
+	{"debt: a marked row closes none", debtRecords, "'superseded' and (tipo_efeito = any(@if_written::text[])", "'superseded' and (true"},
+	{"debt: a newer version closes it", debtRecords, "'superseded' and (tipo_efeito = any(@if_written::text[])", "'superseded' and (false"},
+	{"debt: an erasure closes it", debtIsOpen, "e.metadados_origem ? 'apagado'", "false"},
+	{"debt: a withdrawn refusal is open", debtIsOpen, " and (f.desfecho = 'recusado' and f.motivo = 'retirado') is not true", ""},
+	{"debt: a canary that may go on owes nothing", debtsListed, "or not r.em_curso)", "or true)"},
+	{"debt: a resend has its configuration", permissions, "isSame := len(differences) == 0", "isSame := true"},
+	{"debt: a host without the handler waits", permissions, "lacksHandler := !f.hasHandler(run.apply.Handler)", "lacksHandler := false"},
+	{"debt: a resend has its own statement", statementsRun, "where chave = entry.chave and execucao_id = entry.execucao_id", "where false"},
+	{"debt: a skipped type is no difference", skippedRows, "(written.by_reprise or event.tipo in", "(true or event.tipo in"},
+	{"debt: a refused effect may be outdated", repairCopy, "case standings[key] == refusedOrGivenBack && isPlanned && isOutdated:", "case false:"},
+	{"debt: the same query drops nothing", repairOwed, `apply.Meaning[key] == "" ||`, "true ||"},
+	{"debt: a removed plan departs", repairShown, "return len(h.Record) > 0, nil", "return false, nil"},
+}
