@@ -181,7 +181,7 @@ func (r *repairing) run(ctx context.Context) error {
 		repair.MayRepeat:      func(context.Context) error { return silent(exitPartial) }, // They are named already.
 		repair.StaleCopy:      r.stopAtStaleCopy,
 		repair.Replaced:       r.stopAtNewPlan,
-		repair.AwaitsApprover: func(context.Context) error { return r.stopForSecondPerson(r.approvalByHand(*r.report.Plan)) },
+		repair.AwaitsApprover: r.stopForApprover,
 		repair.Reversal:       r.stopAtReversal,
 		repair.ShownOnly:      r.endAtPlan,
 		repair.AwaitsRunner:   r.stopForRunner,

@@ -89,7 +89,8 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 			return err
 		}
 		byFunction = slices.DeleteFunc(byFunction, func(found replay.Restated) bool {
-			return slices.ContainsFunc(byText, func(o replay.Restated) bool { return o.Apply == found.Apply && o.Kind == found.Kind })
+			isSame := func(other replay.Restated) bool { return other.Apply == found.Apply && other.Kind == found.Kind }
+			return slices.ContainsFunc(byText, isSame)
 		})
 		all := slices.Concat(byText, byFunction)
 		for _, restated := range all {

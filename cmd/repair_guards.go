@@ -308,6 +308,10 @@ func (r *repairing) stopAtNewPlan(context.Context) error {
 	})
 }
 
+func (r *repairing) stopForApprover(context.Context) error {
+	return r.stopForSecondPerson(r.approvalByHand(*r.report.Plan))
+}
+
 func (r *repairing) stopAtReversal(context.Context) error {
 	return r.stop("reversal", 0, r.approvalByHand(*r.report.Plan), text.Text{
 		"Changed data makes this plan take back an earlier repair, so nothing was sent. If the plan is right, " +

@@ -40,7 +40,8 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 		return err
 	}
 	var apply *replay.Replay
-	if unfinished := r.history.Unfinished; len(unfinished) > 0 && unfinished[len(unfinished)-1].ID == r.history.Last.ID {
+	unfinished := r.history.Unfinished
+	if len(unfinished) > 0 && unfinished[len(unfinished)-1].ID == r.history.Last.ID {
 		apply = r.history.Last
 	}
 	isOutdated, err := r.tellIfOutdated(ctx, cmp.Or(apply, r.history.Simulation), apply)

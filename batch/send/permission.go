@@ -42,7 +42,9 @@ type runPermission struct {
 	err    error
 }
 
-func (f *permissionFinder) permissionFor(ctx context.Context, reservation abandonedReservation) (hostPermission, error) {
+func (f *permissionFinder) permissionFor(ctx context.Context, reservation abandonedReservation) (
+	hostPermission, error,
+) {
 	if reservation.Resend && reservation.ResentUnder != nil {
 		var differences []string
 		sendsAlike := true
@@ -106,7 +108,8 @@ func (s *Sender) departures(handler string, bound replay.Meaning, kind string) (
 }
 
 // noteStatements records the statements that a sweep is about to run in the name of an apply.
-func (s *Sender) noteStatements(ctx context.Context, group reservationGroup, reservations []abandonedReservation) error {
+func (s *Sender) noteStatements(ctx context.Context, group reservationGroup, reservations []abandonedReservation,
+) error {
 	var keys, kinds []string
 	for _, reservation := range reservations {
 		provider, mayCommit := s.Providers[s.Rules[reservation.Kind].Provider].(statementProvider)

@@ -17,13 +17,16 @@ import (
 // changed. An erased or purged event has nothing to compare.
 var rowsInScopeSQL = `
 	select today.ordinal - 1, scoped.archived, event.posicao, event.id, event.tipo, event.pedido_id, event.versao,
-		case when event.payload <> today.payload::jsonb or event.ocorrido_em <> today.time then event.payload::text end,
+		case when event.payload <> today.payload::jsonb or event.ocorrido_em <> today.time
+			then event.payload::text end,
 		event.ocorrido_em
-	from unnest(@ids::text[], @payloads::text[], @times::timestamptz[]) with ordinality today(id, payload, time, ordinal),
+	from unnest(@ids::text[], @payloads::text[], @times::timestamptz[])
+			with ordinality today(id, payload, time, ordinal),
 		lateral (select * from evento_arquivado where id = today.id offset 0) event,
 		lateral (select (` + scopesql.HasEvent + `) as archived, (
 			select ` + scopesql.HasEvent + `
-			from (select event.posicao, event.tipo, event.pedido_id, today.time as ocorrido_em) event) as present) scoped
+			from (select event.posicao, event.tipo, event.pedido_id, today.time as ocorrido_em) event
+		) as present) scoped
 	where (scoped.archived or scoped.present) and event.payload <> expurgo_marca()`
 
 var archivedInScopeSQL = `

@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
-	"reprise.dev/reprise/ledger"
 )
 
 // Keep stores the results of a chunk. It only appends: the newest state of each order is determined later, for all
@@ -125,7 +124,7 @@ func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projectio
 	orders = slices.Compact(orders)
 	newest, err := readVersions(ctx, w.pool, r.Table, orders)
 	// Reprise's own live consumer leaves tombstones, and its role may not read what tells of another consumer.
-	if err == nil && r.Execution != ledger.Live {
+	if err == nil && r.Execution != replay.LiveCheckpoint(replay.Original) {
 		rows := teamrows.Rows{Events: r.Events}
 		err = rows.AddDeleted(ctx, w.pool, asked, newest)
 	}

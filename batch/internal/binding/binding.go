@@ -78,7 +78,8 @@ type LeftAlone struct {
 // A row is written only if it says something new, because a daemon looks at a waiting resend every few seconds.
 const noteLeftAloneSQL = `
 	insert into efeito_vinculo as bound (chave, deixado_em, diferencas)
-	select chave, clock_timestamp(), diferencas from json_to_recordset(@effects::json) effect(chave text, diferencas text[])
+	select chave, clock_timestamp(), diferencas
+	from json_to_recordset(@effects::json) effect(chave text, diferencas text[])
 	order by chave
 	on conflict (chave) do update set deixado_em = excluded.deixado_em, diferencas = excluded.diferencas
 	where (bound.deixado_em >= (select atualizado_em from efeito_aplicado where chave = bound.chave)) is not true`

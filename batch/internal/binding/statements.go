@@ -50,7 +50,8 @@ const restatedKindsSQL = `
 			where bound.comando is not null and entry.tipo_efeito = kind and bound.comando is distinct from current))`
 
 var restatedSQL = `
-	select entry.execucao_id as apply, kind, count(*) as effects, (array_agg(entry.chave order by entry.chave))[1:20] as keys,
+	select entry.execucao_id as apply, kind, count(*) as effects,
+		(array_agg(entry.chave order by entry.chave))[1:20] as keys,
 		min(ran.statement) as statement
 	from evento_arquivado event, unnest(@kinds::text[]) kind,
 	lateral (

@@ -22,7 +22,8 @@ type Effect struct {
 // to events that arrived later, or to other runs.
 const withdrawingSQL = `
 	with withdrawn as materialized (
-		select * from json_to_recordset(@effects::json) effect(chave text, posicao bigint, tipo_efeito text, parte text))
+		select * from json_to_recordset(@effects::json)
+			effect(chave text, posicao bigint, tipo_efeito text, parte text))
 	insert into efeito_devido (execucao_id, chave, posicao, tipo_efeito, parte, causa)
 	select @apply, chave, posicao, tipo_efeito, parte, @vanished from withdrawn
 	where (posicao, tipo_efeito, parte) in (

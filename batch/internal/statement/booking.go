@@ -137,7 +137,8 @@ func styleOf(code teamsql.Tokens, arguments []string) (style bookingStyle) {
 			style.accumulates = true
 		}
 	}
-	style.appends = !changesRows && slices.ContainsFunc(insertedInto, func(table string) bool { return uses[table] == 1 })
+	isNeverRead := func(table string) bool { return uses[table] == 1 }
+	style.appends = !changesRows && slices.ContainsFunc(insertedInto, isNeverRead)
 	return style
 }
 

@@ -55,7 +55,8 @@ func TestRepeatsBooking(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if repeats, err := correcting.RepeatsBooking(t.Context(), pool, original, []byte(c.body)); repeats != c.repeats || err != nil {
+		repeats, err := correcting.RepeatsBooking(t.Context(), pool, original, []byte(c.body))
+		if repeats != c.repeats || err != nil {
 			t.Errorf("%s\nwith %s: repeats %t, %v", c.sql, c.body, repeats, err)
 		}
 	}

@@ -4,7 +4,8 @@ import "fmt"
 
 // The refunds are counted in bookings, so that a second one shows even if another error happens to cancel it out.
 const createTablesSQL = `
-	create table accounts (id text primary key, balance bigint not null, bookings int not null, frozen boolean not null);
+	create table accounts (id text primary key, balance bigint not null, bookings int not null,
+		frozen boolean not null);
 	create table bills (id bigserial primary key, account text not null, net bigint not null, total bigint not null,
 		created_at timestamptz not null);
 	create view october as select * from bills;

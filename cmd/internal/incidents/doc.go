@@ -3,8 +3,8 @@
 // discard, purge, kill the process, or run a pass or a second repair with another configuration. A model knows what
 // each customer is owed, and shares no code with the program.
 //
-//	go test ./cmd/internal/incidents                                                  # the first ones, always the same
-//	go test ./cmd/internal/incidents -v -timeout 2h -incidents 1000 -incidents.warm   # more, on sessions that are kept
+//	go test ./cmd/internal/incidents                                                  # the first ones
+//	go test ./cmd/internal/incidents -v -timeout 2h -incidents 1000 -incidents.warm   # more, on kept sessions
 //	go test ./cmd/internal/incidents -v -incidents 1 -incidents.from 77               # one again, with its story
 //	go test ./cmd/internal/incidents -incidents.binary /usr/bin/reprise               # with another build
 //

@@ -50,7 +50,8 @@ func (i *incident) begin() {
 func (i *incident) overcharge(c *customer, cents int) {
 	c.overcharge += cents
 	i.exec(`with bill as (update bills set total = total + $3 where id = $1),
-			listed as (insert into overcharges values ($1, $3) on conflict (bill) do update set cents = overcharges.cents + $3)
+			listed as (insert into overcharges values ($1, $3)
+				on conflict (bill) do update set cents = overcharges.cents + $3)
 		update accounts set balance = balance + $3 where id = $2`, c.bill, c.account(), cents)
 }
 

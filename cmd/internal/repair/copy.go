@@ -73,7 +73,8 @@ func (c *CopyCheck) wantedBy(ctx context.Context, events []replay.Event) ([]map[
 		wanted[i] = map[string][]byte{}
 		for _, effect := range results[i].Effects {
 			if !isBefore && !isAfter && c.Rules[effect.Kind].Mode == replay.ModeApply {
-				wanted[i][ledger.PartKey(event.ID, replay.StoredKind(c.Rules, effect.Kind), effect.Part)] = effect.Content
+				key := ledger.PartKey(event.ID, replay.StoredKind(c.Rules, effect.Kind), effect.Part)
+				wanted[i][key] = effect.Content
 			}
 		}
 	}

@@ -55,17 +55,20 @@ func (e Entry) ChangedKinds(now Functions) (kinds []string) {
 // ranBySQL lists the effects of some kinds that an apply has carried out, unless a person has acknowledged them. An
 // effect is left out if it ran after a plan with today's functions was shown, as a resend may have.
 const ranBySQL = `
-	select execucao_id as apply, tipo_efeito as kind, count(*) as effects, (array_agg(chave order by chave))[1:20] as keys,
-		'' as statement
+	select execucao_id as apply, tipo_efeito as kind, count(*) as effects,
+		(array_agg(chave order by chave))[1:20] as keys, '' as statement
 	from efeito_aplicado entry
 	where execucao_id = @apply and tipo_efeito = any(@kinds::text[]) and desfecho = 'aplicado'
 		and not exists (select from reprocessamento_comando where execucao_id = @apply and nota is not null)
 		and not exists (select from reparo_plano
-			where mostrado_em between @shown_at and entry.atualizado_em and funcoes ->> tipo_efeito = @now::jsonb ->> tipo_efeito)
+			where mostrado_em between @shown_at and entry.atualizado_em
+				and funcoes ->> tipo_efeito = @now::jsonb ->> tipo_efeito)
 	group by 1, 2 order by 2`
 
 // RanOtherFunctions returns the effects of the repair's applies that ran before a function of their statement changed.
-func (h History) RanOtherFunctions(ctx context.Context, q db.Querier, now Functions) (all []replay.Restated, err error) {
+func (h History) RanOtherFunctions(ctx context.Context, q db.Querier, now Functions) (
+	all []replay.Restated, err error,
+) {
 	for _, entry := range h.Record {
 		kinds := entry.ChangedKinds(now)
 		if entry.Apply == "" || len(kinds) == 0 {

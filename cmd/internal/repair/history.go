@@ -111,8 +111,8 @@ func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay)
 
 var purgedSQL = `
 	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > @queued_at) and exists (
-		select from evento_arquivado e
-		where e.payload = expurgo_marca() and (e.metadados_origem ? 'apagado') is not true and` + inScopeSQL + `)`
+		select from evento_arquivado scoped
+		where scoped.payload = expurgo_marca() and (scoped.metadados_origem ? 'apagado') is not true and` + inScopeSQL + `)`
 
 // WasPurged reports whether a purge by age may have taken the list or the events of a simulation. Its plan would then
 // look empty, although its effects are still owed. An erasure takes only what nobody owes any more.

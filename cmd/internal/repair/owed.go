@@ -28,7 +28,7 @@ var owedSQL = `
 	with found as (
 		select debt.chave from efeito_dividas() debt
 		join reprocessamento apply on apply.id = debt.execucao_id
-		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) e
+		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) scoped
 		where debt.causa <> 'excluido' and (apply.manipulador = @handler or debt.tipo_efeito = any(@kinds::text[]))
 			and not exists (select from reprocessamento_falha where execucao_id = @last and posicao = debt.posicao)
 			and` + inScopeSQL + `)` + asKeysSQL
@@ -48,7 +48,7 @@ func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
 var releasedSQL = `
 	with found as (
 		select entry.chave from efeito_aplicado entry
-		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) e
+		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) scoped
 		where entry.estado = 'reservado' and entry.reenvio
 			and exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
 			and` + inScopeSQL + `)` + asKeysSQL
@@ -69,7 +69,8 @@ const droppedSQL = `
 		cross join lateral (select * from evento_arquivado where posicao = lost.posicao offset 0) event
 		cross join lateral (select efeito_chave(event.id, lost.tipo_efeito, lost.parte) as chave) named
 		where event.payload <> expurgo_marca()
-			and (event.pedido_id = any(@left_out_keys::text[]) or lost.tipo_efeito = any(@left_out_kinds::text[])) is not true
+			and (event.pedido_id = any(@left_out_keys::text[])
+				or lost.tipo_efeito = any(@left_out_kinds::text[])) is not true
 			and not exists (select from efeito_aplicado where chave = named.chave offset 0)
 			and not exists (select from reprocessamento_falha where execucao_id = @newer and posicao = lost.posicao))`
 

@@ -92,8 +92,8 @@ func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string, age Copy
 // leftOutKeysSQL lists keys in a scope: those that the repair has left out, and those whose effects of some kinds the
 // approval of another repair has left out.
 var leftOutKeysSQL = `
-	select distinct e.pedido_id from evento_arquivado e
-	where e.pedido_id = any(@own_keys::text[] || array(
+	select distinct scoped.pedido_id from evento_arquivado scoped
+	where scoped.pedido_id = any(@own_keys::text[] || array(
 		select event.pedido_id from efeito_dividas() debt
 		join reprocessamento apply on apply.id = debt.execucao_id
 		join evento_arquivado event on event.posicao = debt.posicao

@@ -32,13 +32,15 @@ func plannedArgs(plan replay.ApprovalPreview, name string, list []string) pgx.St
 // for one row if two of three things are equal: the row's id, its time, and the effect's content. The id of a row's
 // event is its type, a hyphen, and the row's id.
 const sameRowSQL = plannedSQL + `, earlier as materialized (
-		select entry.tipo_efeito, entry.conteudo, substr(event.id, length(event.tipo) + 2) as row_id, event.ocorrido_em
+		select entry.tipo_efeito, entry.conteudo, substr(event.id, length(event.tipo) + 2) as row_id,
+			event.ocorrido_em
 		from efeito_aplicado entry, lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
 		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned)) and event.tipo <> all(@types::text[])
 			and event.id = event.pedido_id and (entry.desfecho in ('aplicado', 'confirmado') or entry.estado = 'incerto')
 	), found as (
 		select chave from (
-			select chave, tipo_efeito, conteudo::jsonb, substr(id, length(tipo) + 2) as row_id, ocorrido_em from planned) row
+			select chave, tipo_efeito, conteudo::jsonb, substr(id, length(tipo) + 2) as row_id, ocorrido_em
+			from planned) row
 		where (tipo_efeito, row_id, ocorrido_em) in (select tipo_efeito, row_id, ocorrido_em from earlier)
 			or (tipo_efeito, row_id, conteudo) in (select tipo_efeito, row_id, conteudo from earlier)
 			or (tipo_efeito, ocorrido_em, conteudo) in (select tipo_efeito, ocorrido_em, conteudo from earlier))` + asKeysSQL
@@ -67,7 +69,9 @@ const afterPurgeSQL = plannedSQL + `, purged as materialized (
 
 // SentForPurgedEvents returns the effects of a plan that may have left already as a part of the effect of a purged
 // event. That can happen only to a query that reads several events for one effect.
-func SentForPurgedEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (Keys, error) {
+func SentForPurgedEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (
+	Keys, error,
+) {
 	found, err := db.One[Keys](ctx, q, afterPurgeSQL, plannedArgs(plan, "types", h.Types()))
 	if err != nil {
 		return found, fmt.Errorf("look for effects of purged events: %w", err)
@@ -89,7 +93,7 @@ func ReadsOtherEvents(ctx context.Context, h replay.Handler) (bool, error) {
 }
 
 var outsideSQL = `
-	select exists (select from evento_arquivado e where e.tipo = any(@types::text[]) and not (` + inScopeSQL + `))`
+	select exists (select from evento_arquivado scoped where scoped.tipo = any(@types::text[]) and not (` + inScopeSQL + `))`
 
 // HasEventsOutside reports whether the archive has events of some types outside a scope.
 func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, types []string) (has bool, err error) {
@@ -97,12 +101,13 @@ func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, typ
 	return has, err
 }
 
-// movedEffectsSQL finds the planned effects of kinds that have left for an event of the scope which the plan no longer has.
+// movedEffectsSQL finds the planned effects of kinds that have left for an event of the scope which the plan no
+// longer has.
 var movedEffectsSQL = plannedSQL + `, lost as materialized (
-		select e.posicao, kind from evento_arquivado e, unnest(@kinds::text[]) kind
+		select scoped.posicao, kind from evento_arquivado scoped, unnest(@kinds::text[]) kind
 		where` + inScopeSQL + ` and exists (
-			select from efeito_aplicado where chave = e.id || ':' || kind and desfecho in ('aplicado', 'confirmado') offset 0)
-			and e.payload <> expurgo_marca()
+			select from efeito_aplicado where chave = scoped.id || ':' || kind and desfecho in ('aplicado', 'confirmado') offset 0)
+			and scoped.payload <> expurgo_marca()
 		except
 		select unnest(posicoes), tipo_efeito from reprocessamento_efeito where execucao_id = @simulation
 	), found as (select chave from planned where tipo_efeito in (select kind from lost))` + asKeysSQL

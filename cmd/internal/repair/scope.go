@@ -2,7 +2,7 @@ package repair
 
 import (
 	"fmt"
-	"regexp"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// inScopeSQL is [query.InScope] with named parameters: the archive's row with the alias "e" is in the scope.
-var inScopeSQL = regexp.MustCompile(`\$(\d)`).ReplaceAllString(query.InScope, "@scope_$1")
+// inScopeSQL is [query.InScope] with named parameters: the archive's row with the alias "scoped" is in the scope.
+var inScopeSQL = strings.NewReplacer("$", "@scope_", "e.", "scoped.").Replace(query.InScope)
 
 // scopeArgs adds the arguments of [inScopeSQL] to a statement's others.
 func scopeArgs(scope replay.Scope, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {

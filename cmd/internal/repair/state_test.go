@@ -23,7 +23,8 @@ func TestStateOf_Plans(t *testing.T) {
 		{NeedsSecondPerson: true}:      {repair.AwaitsApprover, repair.AwaitsApprover, repair.AwaitsApprover},
 		{IsReversal: true}:             {repair.ShownOnly, repair.Reversal, repair.Planned},
 	} {
-		for i, facts := range []repair.Facts{{Plan: &plan}, {Plan: &plan, SaysYes: true}, {Plan: &plan, IsAsked: true}} {
+		runs := []repair.Facts{{Plan: &plan}, {Plan: &plan, SaysYes: true}, {Plan: &plan, IsAsked: true}}
+		for i, facts := range runs {
 			if got := repair.StateOf(facts); got != want[i] {
 				t.Errorf("%+v, run %d: %s, want %s", plan, i, got, want[i])
 			}
