@@ -136,7 +136,7 @@ linters:
             - {pkg: reprise.dev/reprise/batch/secret, desc: the dashboard holds no secret}
         # Test helpers stay out of the program.
         program:
-          files: ["!$test", "!**/pgtest/**", "!**/seedsql/**", "!**/tuitest/**", "!**/batchtest/**"]
+          files: ["!$test", "!**/pgtest/**", "!**/seedsql/**", "!**/tuitest/**", "!**/batchtest/**", "!**/storydb/**"]
           deny:
             - {pkg: testing, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/schema/pgtest, desc: test helpers stay out of the program}

@@ -34,24 +34,49 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 	return err
 }
 
-// sendResends sends the effects of the scope that a reviewer has released and that no plan has, or names them.
+// sendResends sends the effects of the scope that were resent or given back and that no plan has, or names them.
 func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
-	released, err := repair.Released(ctx, r.pool, last)
+	released, err := repair.Unsettled(ctx, r.pool, last, repair.Free)
 	if err == nil && released.Count > 0 && r.facts.MayAct() && r.facts.MaySend && !repair.IsUnfinished(last) {
 		if err := r.sweepLedger(ctx); err != nil {
 			return err
 		}
-		released, err = repair.Released(ctx, r.pool, last)
+		released, err = repair.Unsettled(ctx, r.pool, last, repair.Free)
 	}
 	if !repair.IsUnfinished(last) {
 		r.needKeys("resend", released, "reprise sweep", text.Text{
-			"%s {effect that was resent has|effects that were resent have} not left yet: %s. A runner with the " +
-				"configuration of the resend sends {it|them}. Then run this command again.",
-			"%s {efeito reenviado ainda não saiu|efeitos reenviados ainda não saíram}: %s. Um executor com a configuração " +
-				"do reenvio {o|os} envia. Depois repita este comando.",
+			"%s {effect was|effects were} resent or given back, and {has|have} not left yet: %s. A runner with the " +
+				"configuration that the status names sends {it|them}. Then run this command again.",
+			"%s {efeito reenviado ou devolvido ainda não saiu|efeitos reenviados ou devolvidos ainda não saíram}: %s. Um " +
+				"executor com a configuração que o status indica {o|os} envia. Depois repita este comando.",
 		})
 	}
 	return err
+}
+
+// nameUndecided notes the uncertain and refused effects of the scope that the handler no longer returns. Neither the
+// last replay nor the proof has met them.
+func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error {
+	for _, standing := range []repair.Standing{repair.Uncertain, repair.Refused} {
+		if r.hasNeed(string(standing)) {
+			continue
+		}
+		undecided, err := repair.Unsettled(ctx, r.pool, last, standing)
+		if err != nil {
+			return err
+		}
+		r.needKeys(string(standing), undecided, "reprise effects --outcome "+string(standing), text.Text{
+			`%s {effect|effects} of an earlier apply still {waits|wait} for a decision: %s. Decide with "reprise review ` +
+				`decide", then run this command again.`,
+			`%s {efeito de uma aplicação anterior ainda espera|efeitos de uma aplicação anterior ainda esperam} uma decisão: ` +
+				`%s. Decida com "reprise review decide", e depois repita este comando.`,
+		})
+	}
+	return nil
+}
+
+func (r *repairing) hasNeed(kind string) bool {
+	return slices.ContainsFunc(r.report.Needs, func(n need) bool { return n.Kind == kind })
 }
 
 // nameUnproven notes what the proof has found beside the differences that a replay could mend.
@@ -61,7 +86,7 @@ func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last 
 		refused += counted.Refused
 	}
 	// Another host may have withdrawn a refusal, which no list then counts. The proof shows that it is wanted.
-	if refused > 0 && !slices.ContainsFunc(r.report.Needs, func(n need) bool { return n.Kind == "refused" }) {
+	if refused > 0 && !r.hasNeed("refused") {
 		r.need("refused", refused, "reprise effects --outcome refused --replay "+last.ID, text.Text{
 			`%s {effect was|effects were} refused; name {it|them} to "reprise review resend" or "reprise review discard".`,
 			`%s {efeito foi recusado|efeitos foram recusados}; {informe-o|informe-os} a "reprise review resend" ou ` +

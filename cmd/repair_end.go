@@ -77,6 +77,9 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if err := r.nameUnsettled(ctx, last); err != nil {
 		return err
 	}
+	if err := r.nameUndecided(ctx, last); err != nil {
+		return err
+	}
 	if err := r.nameOwed(ctx, last); err != nil {
 		return err
 	}
@@ -130,8 +133,7 @@ const seededDoubtsSQL = `
 
 // nameSeededDoubts notes the effects outside the scope that the files have made uncertain.
 func (r *repairing) nameSeededDoubts(ctx context.Context) error {
-	isNamed := slices.ContainsFunc(r.report.Needs, func(n need) bool { return n.Kind == "uncertain" })
-	if isNamed || r.report.Seed == nil || r.report.Seed.Reviews() == 0 {
+	if r.hasNeed("uncertain") || r.report.Seed == nil || r.report.Seed.Reviews() == 0 {
 		return nil
 	}
 	var n int64

@@ -153,6 +153,55 @@ func TestP25_Vanished_Decided(t *testing.T) {
 	s.want(exitDone, "verify", "--fail-on-difference")
 }
 
+// TestP25_Vanished_InReview: an owed effect that waits for a second person keeps the repair from being complete.
+func TestP25_Vanished_InReview(t *testing.T) {
+	s := newRefunding(t)
+	apply := s.loseFourRefunds()
+	as := s.withRoles()
+	s.want(exitDone, "four-eyes", "on", "resend")
+	resend := []string{"review", "resend", "--owed", "--all", "--note", "still owed"}
+	as("reviewer").want(exitPartial, resend...)
+	s.repairs(exitPartial, "uncertain", sends...)
+	s.prints("released: 4", exitDone, resend...)
+	s.want(exitDone, "replay", "cancel", apply.ID)
+	s.repairs(exitPartial, "uncertain", sends...)
+	s.want(exitDone, "verify")
+}
+
+func TestP25_Vanished_RefusedBefore(t *testing.T) {
+	s := newRefunding(t)
+	s.exec(`update accounts set frozen = true where id = 'K1'`)
+	s.repairs(exitPartial, "refused", "--nothing-sent", "--yes", "--canary", "0")
+	s.exec(`delete from taxes where id = 'K1'`)
+	s.repairs(exitPartial, "refused", sends...)
+}
+
+func TestP25_Vanished_Correction(t *testing.T) {
+	s := newRefunding(t)
+	s.repairs(exitDone, "", sends...)
+	s.configure("t.cents)", "t.cents + 5)", `provider = "books"`,
+		"provider = \"books\"\ncorrection = \"fix\"\n[effects.fix]\nmode = \"apply\"\nprovider = 'p'")
+	s.repairs(exitDone, "", "--nothing-sent")
+	s.exec(`delete from taxes where id = 'K1'`)
+	s.repairs(exitPartial, "owed", "--nothing-sent", "--yes", "--canary", "0")
+	s.prints("only a new plan sends a correction", exitRefused, "review", "resend", "--owed", "--all", "--note", "owed")
+	s.wantOwed("e1:fix~1=sumiu")
+}
+
+// TestP25_Vanished_PartOfAChain: a text does not tell of a refund that was approved and has not left.
+func TestP25_Vanished_PartOfAChain(t *testing.T) {
+	s := newRefunding(t)
+	s.configure("as content", "as content, part", "unnest(array['refund']) kind",
+		"unnest(array['refund', 'sms']) kind, unnest('{a,b}'::text[]) part where (kind, part) <> ('refund', 'b') or t.id in (select id from all_taxes)")
+	s.repairs(exitDone, "", "--nothing-sent")
+	s.exec(`delete from all_taxes where id = 'K1'`)
+	s.repairs(exitPartial, "failed-events", "--nothing-sent", "--yes", "--canary", "0")
+	if n := s.provider.Delivered("e1:sms~b"); n != 0 {
+		t.Errorf("the text has left %d times", n)
+	}
+	s.wantOwed("e1:refund~b=interrompido e1:sms~b=interrompido")
+}
+
 // TestP25_ClosedDebts_CountedApart: an erasure and a discard between plan and apply leave nothing owed.
 func TestP25_ClosedDebts_CountedApart(t *testing.T) {
 	s := newRefunding(t)

@@ -92,9 +92,17 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 		q.Outcome = "owed"
 	}
 	b.out = a.sheet(cmd)
-	if b.all {
+	if b.all && b.owed && q.Reason == "" {
+		// The first of two people, or an undo, has moved these into the review queue.
+		inReview := q
+		inReview.Outcome, inReview.Reason = "uncertain", wasOwed
+		err = b.matching(ctx, inReview)
+	}
+	switch {
+	case err != nil:
+	case b.all:
 		err = b.matching(ctx, q)
-	} else {
+	default:
 		err = b.named(ctx, keys)
 	}
 	return cmp.Or(adviseRole(err, "reviewer"), b.report()) // decisions before an error stand, and are reported
@@ -143,10 +151,10 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		case b.waiting && !standing.Waits():
 			b.fail(key, bilingual.New("no waiting effect has this key; reprise effects --outcome waiting lists them",
 				"nenhum efeito em espera tem esta chave; reprise effects --outcome waiting os lista"))
-		case b.owed && standing.OwedSince == nil:
+		case b.owed && !isOwed(standing):
 			b.fail(key, bilingual.New("no owed effect has this key; reprise effects --outcome owed lists them",
 				"nenhum efeito devido tem esta chave; reprise effects --outcome owed os lista"))
-		case !b.waiting && !refused && standing.OwedSince == nil:
+		case !b.waiting && !refused && !isOwed(standing):
 			b.fail(key, bilingual.New("no refused effect has this key; reprise effects lists them",
 				"nenhum efeito recusado tem esta chave; reprise effects os lista"))
 		default:
@@ -162,6 +170,10 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 // decide decides about one effect. It returns only errors that would meet the next effect too.
 func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standing) error {
 	if b.verdict == ledger.Resend {
+		if err := b.data.app.refuseOwedCorrection(e.Key, standing); err != nil {
+			b.fail(e.Key, err)
+			return nil
+		}
 		lacksApprovedContent := b.all && standing.OwedSince != nil && e.Content == nil
 		if replay.IsPurged(e.Content) || lacksApprovedContent {
 			b.fail(e.Key, message.NewError(message.PurgedEvent()))

@@ -60,6 +60,9 @@ func newReviewDecide(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if refusal := a.refuseOwedCorrection(d.Key, standing); refusal != nil && verdict == ledger.Resend {
+				return refusal
+			}
 			if verdict == ledger.Discard || !standing.Waits() {
 				d.Seen = standing.Seen() // if it matches no row: refused, and recorded as such
 			}

@@ -4,7 +4,9 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen/review"
 	"reprise.dev/reprise/tui/text"
 )
@@ -81,4 +83,21 @@ func (s sheet) resendCaveats(e query.Standing) (caveats []string) {
 		caveats = append(caveats, s.S(caveat))
 	}
 	return caveats
+}
+
+// wasOwed is the reason of an owed effect that a decision has moved into the review queue.
+const wasOwed = "devido"
+
+func isOwed(e query.Standing) bool { return e.OwedSince != nil || e.Reason == wasOwed }
+
+// refuseOwedCorrection explains why an owed correction or retraction cannot be resent. The database refuses it too.
+func (a *app) refuseOwedCorrection(key string, e query.Standing) error {
+	_, kind, _ := ledger.SplitKey(key)
+	if e.OwedSince == nil || e.Refused || replay.Corrections(a.config.Rules())[kind] == "" {
+		return nil
+	}
+	return bilingual.New(
+		"only a new plan sends a correction: mend what the handler reads and repair again, or confirm or discard it",
+		"só um novo plano envia uma correção: corrija o que o manipulador lê e repare de novo, ou confirme ou descarte",
+	).Because(replay.ErrState)
 }

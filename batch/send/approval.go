@@ -105,6 +105,9 @@ func (s *Sender) holdUnapproved(ctx context.Context, run *Run, chunk []projectio
 	if err != nil {
 		return err
 	}
+	if err := s.barFollowersOfVanished(ctx, run, chunk, tasks, approved); err != nil {
+		return err
+	}
 	reasons := map[*effectTask]message.Message{}
 	for _, task := range tasks {
 		kind := replay.StoredKind(run.Rules, task.effect.Kind)

@@ -311,7 +311,10 @@ begin
     select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
         d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
     from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
-        and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null)
+        -- A correction depends on what was told last, so only a plan can send it.
+        and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null and not exists (
+            select from ESQUEMA.reprocessamento r, jsonb_each(r.politica) k(tipo, regra)
+            where r.id = d.execucao_id and d.tipo_efeito in (k.regra ->> 'Correction', k.regra ->> 'Retraction')))
         -- After a restore it may have left after all. A run then puts it into review.
         and not exists (select from ESQUEMA.efeito_duvida x, ESQUEMA.evento_arquivado a
             where a.posicao = d.posicao and x.motivo = 'restaurado'
@@ -397,6 +400,68 @@ begin
 end
 $$;
 revoke execute on function ESQUEMA.efeito_decide(text, text, text, timestamptz, boolean, text, interval) from public;
+
+-- Source: functions/withdraw/efeito_retira.sql
+create or replace function ESQUEMA.efeito_retira(p_execucao text, p_chaves text[], p_motivos text[]) returns void
+    language plpgsql security definer set search_path = pg_catalog, pg_temp
+    set plan_cache_mode = force_custom_plan set jit = off as $$
+declare
+    chaves text[];
+    motivos text[];
+    destinos text[];
+begin
+    -- After a restore the ledger cannot tell what has left: the recovery settles these rows.
+    if not exists (select from ESQUEMA.efeito_continuidade c, ESQUEMA.efeito_servidor() s
+            where (c.sistema, c.linha) = (s.sistema, s.linha)) then
+        return;
+    end if;
+    with alvo as materialized (
+        select u.chave, u.motivo, coalesce(f.execucao_id, p_execucao) as execucao, case
+            when f.chave is null then case when not exists (select from ESQUEMA.efeito_aplicado where chave = u.chave)
+                and (select (o.tipo, o.detalhe) = ('retirada', u.motivo) from ESQUEMA.efeito_ocorrencia o
+                    where o.chave = u.chave order by o.id desc limit 1) is not true then 'ausente' end
+            when f.desfecho = 'recusado' then case when f.motivo is null then 'recusado' end
+            when f.estado <> 'reservado' or not (f.livre or v.vencida) then null
+            -- A row that a person has decided about stays, so that the chain of decisions still agrees with the ledger.
+            when not f.pode_ter_saido and f.reenvio and f.reaberto is not true then 'incerto'
+            when not f.pode_ter_saido then case when f.reaberto then 'reaberto' else 'apagado' end
+            -- A team's own consumer may be about to retry its effect, by rules that Reprise does not know.
+            when f.reenvio or v.vencida or f.execucao_id <> 'ao-vivo' or exists (
+                select from ESQUEMA.efeito_espera_execucoes() x(id), ESQUEMA.evento_arquivado e, ESQUEMA.efeito_espera w
+                where e.id = f.evento_id and (w.execucao_id, w.posicao, w.chave) = (x.id, e.posicao, f.chave))
+                then 'incerto' end as destino
+        from (select distinct on (chave) * from unnest(p_chaves, p_motivos) n(chave, motivo) order by chave) u
+            -- Who holds the lock is reserving it, or deciding about it.
+            left join lateral (select * from ESQUEMA.efeito_aplicado where chave = u.chave for update skip locked) f on true,
+            lateral (select coalesce(f.reservada_ate, f.atualizado_em + interval '5 minutes') < clock_timestamp() as vencida) v
+    ), registro as (
+        insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, tipo, detalhe)
+        select chave, execucao, 'retirada', motivo from alvo where destino is not null
+    )
+    select array_agg(chave), array_agg(motivo), array_agg(destino) into chaves, motivos, destinos
+    from alvo where destino <> 'ausente';
+    if chaves is null then
+        return;
+    end if;
+
+    delete from ESQUEMA.efeito_aplicado
+    where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d = 'apagado'));
+    update ESQUEMA.efeito_aplicado f
+    set estado = 'incerto', motivo = u.m, dono = null, livre = false, reenvio = false, atualizado_em = clock_timestamp(),
+        quarentena_ate = coalesce(f.quarentena_ate, coalesce(f.tentativa_em, f.atualizado_em) + interval '5 minutes')
+    from unnest(chaves, motivos, destinos) u(c, m, d) where u.d = 'incerto' and f.chave = u.c and f.chave = any(chaves);
+    update ESQUEMA.efeito_aplicado f
+    set estado = 'concluido', desfecho = 'recusado', livre = false, reenvio = false, pode_ter_saido = true, tentativas = 1,
+        reservada_ate = null, quarentena_ate = null, atualizado_em = clock_timestamp(),
+        resultado = (select o.resposta from ESQUEMA.efeito_ocorrencia o
+            where o.chave = f.chave and o.tipo = 'recusado' order by o.id desc limit 1)
+    where chave = any(array(select c from unnest(chaves, destinos) u(c, d) where d = 'reaberto'));
+    update ESQUEMA.efeito_aplicado set motivo = 'retirado'
+    where chave = any(array(select c from unnest(chaves, motivos, destinos) u(c, m, d)
+        where d in ('reaberto', 'recusado') and m <> 'retirado-cancelado'));
+end
+$$;
+revoke execute on function ESQUEMA.efeito_retira(text, text[], text[]) from public;
 
 reset check_function_bodies;
 -- End of the copies.

@@ -43,19 +43,36 @@ func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
 		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "kinds": kinds, "last": last.ID}))
 }
 
-// releasedSQL finds the effects in a scope that a reviewer has released, that have not left, and that belong to a
-// handler.
-var releasedSQL = `
+// unsettledSQL finds the effects in a scope that an apply of a handler has begun, and that are in some standing. The
+// standings are searched apart, because each has an index.
+var unsettledSQL = `
 	with found as (
-		select entry.chave from efeito_aplicado entry
+		select entry.chave from (
+			select * from efeito_aplicado where @standing = 'free' and estado = 'reservado' and livre
+			union all
+			select * from efeito_aplicado where @standing = 'uncertain' and estado = 'incerto'
+			union all
+			select * from efeito_aplicado
+			where @standing = 'refused' and desfecho = 'recusado' and motivo is distinct from 'retirado') entry
 		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) scoped
-		where entry.estado = 'reservado' and entry.reenvio
-			and exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
+		where exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
 			and` + inScopeSQL + `)` + asKeysSQL
 
-// Released returns the resends in the scope of a replay that have yet to leave.
-func Released(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
-	return db.One[Keys](ctx, q, releasedSQL, scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler}))
+// Standing is a way in which an effect is not settled.
+type Standing string
+
+// The standings. A free effect was given back, or released by a reviewer.
+const (
+	Free      Standing = "free"
+	Uncertain Standing = "uncertain"
+	Refused   Standing = "refused"
+)
+
+// Unsettled returns the effects of earlier applies in the scope of a replay that have a standing. It does not ask
+// whether the handler still returns them.
+func Unsettled(ctx context.Context, q db.Querier, last replay.Replay, standing Standing) (Keys, error) {
+	return db.One[Keys](ctx, q, unsettledSQL,
+		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "standing": string(standing)}))
 }
 
 // droppedSQL defines "found" as the unsent effects of the earlier plan that the newer one lacks.

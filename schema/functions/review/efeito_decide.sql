@@ -48,7 +48,10 @@ begin
     select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'devido', 0, false, d.desde,
         d.desde, ESQUEMA.efeito_devido_conteudo(d)::jsonb
     from ESQUEMA.efeito_dividas(p_chave) d where p_chave is not null and d.desde = p_vista
-        and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null)
+        -- A correction depends on what was told last, so only a plan can send it.
+        and (p_decisao <> 'reenviar' or ESQUEMA.efeito_devido_conteudo(d) is not null and not exists (
+            select from ESQUEMA.reprocessamento r, jsonb_each(r.politica) k(tipo, regra)
+            where r.id = d.execucao_id and d.tipo_efeito in (k.regra ->> 'Correction', k.regra ->> 'Retraction')))
         -- After a restore it may have left after all. A run then puts it into review.
         and not exists (select from ESQUEMA.efeito_duvida x, ESQUEMA.evento_arquivado a
             where a.posicao = d.posicao and x.motivo = 'restaurado'

@@ -25,6 +25,8 @@ begin
                     where o.chave = u.chave order by o.id desc limit 1) is not true then 'ausente' end
             when f.desfecho = 'recusado' then case when f.motivo is null then 'recusado' end
             when f.estado <> 'reservado' or not (f.livre or v.vencida) then null
+            -- A row that a person has decided about stays, so that the chain of decisions still agrees with the ledger.
+            when not f.pode_ter_saido and f.reenvio and f.reaberto is not true then 'incerto'
             when not f.pode_ter_saido then case when f.reaberto then 'reaberto' else 'apagado' end
             -- A team's own consumer may be about to retry its effect, by rules that Reprise does not know.
             when f.reenvio or v.vencida or f.execucao_id <> 'ao-vivo' or exists (
