@@ -95,7 +95,12 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 		}, last.ID)
 	case !r.leftOut().IsZero() && (proof.WrongN > 0 || !isExplained && differences.Repairable(last.Rules)):
 		r.nameLeftOut()
-	case !proof.OK() || !isExplained && differences.Repairable(last.Rules):
+	case proof.OK() && !isExplained && differences.Repairable(last.Rules):
+		r.need("proof", 0, "", text.Text{
+			"The proof above still finds differences. Run this command again to plan their repair.",
+			"A prova acima ainda encontra diferenças. Repita este comando para planejar o reparo delas.",
+		})
+	case !proof.OK():
 		r.need("proof", 0, "", text.Text{
 			"The proof above still finds differences.", "A prova acima ainda encontra diferenças.",
 		})
@@ -172,9 +177,11 @@ func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrif
 	if key != "" {
 		r.need("drifting-handler", 0, "", text.Text{
 			"The handler no longer returns %s as it was sent, so it may also lose effects that are still owed. Does it " +
-				"read a value that the repair changes? Take that from the event's payload, and run this command again.",
+				"read a value that the repair changes? Take that from the event's payload, or, if the row has changed " +
+				"since it was archived, from a table that the repair leaves alone. Then run this command again.",
 			"O manipulador não devolve mais %s como foi enviado, e pode perder também efeitos ainda devidos. Ele lê um " +
-				"valor que o reparo altera? Tire-o do payload do evento, e repita este comando.",
+				"valor que o reparo altera? Tire-o do payload do evento ou, se a linha mudou desde que foi arquivada, " +
+				"de uma tabela que o reparo não altera. Depois repita este comando.",
 		}, key)
 	}
 	return key != "", err

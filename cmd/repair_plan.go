@@ -47,6 +47,11 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 	isOutdated, err := r.tellIfOutdated(ctx, cmp.Or(apply, r.history.Simulation), apply)
 	if !isOutdated {
 		r.setApply(apply)
+	} else if apply != nil {
+		r.out.way(text.Text{
+			"That apply stays in force until somebody agrees to the new plan. To end it now:",
+			"Essa aplicação continua valendo até que alguém aceite o novo plano. Para encerrá-la agora:",
+		}, "reprise replay cancel "+apply.ID)
 	}
 	return err
 }

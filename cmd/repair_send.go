@@ -272,6 +272,7 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 		if err := r.nameUnsettled(ctx, apply); err != nil {
 			return err
 		}
+		r.nameWithdrawnRefusals(apply)
 		return r.stop("canary", 0, "", text.Text{
 			"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 				"--canary 0 to send the rest anyway.",
@@ -286,6 +287,22 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 		return err
 	}
 	return r.changeLimit(ctx, 0)
+}
+
+// nameWithdrawnRefusals notes the refusals of a canary that a sweep has withdrawn, which no other count has.
+func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
+	var refused repair.Keys
+	for _, answer := range r.report.Answers {
+		if answer.Outcome == string(repair.Refused) && !r.hasNeed(answer.Outcome) {
+			refused.Count++
+			refused.First = append(refused.First, answer.Key)
+		}
+	}
+	r.needKeys("refused", refused, "reprise effects --outcome refused --replay "+apply.ID, text.Text{
+		`%s {effect was|effects were} refused: %s. Name {it|them} to "reprise review resend" or "reprise review discard".`,
+		`%s {efeito foi recusado|efeitos foram recusados}: %s. {Informe-o|Informe-os} a "reprise review resend" ou ` +
+			`"reprise review discard".`,
+	})
 }
 
 // showCanary prints the provider's answers. A canary is good if a call has succeeded, no other is unsettled, and no more

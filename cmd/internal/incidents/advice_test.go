@@ -37,7 +37,7 @@ func (i *incident) follow(said report) {
 	for _, n := range said.Needs {
 		i.met = append(i.met, "need: "+n.Kind)
 		switch n.Kind {
-		case "new-plan", "canary", "unfinished", "failed-events", "resend":
+		case "new-plan", "canary", "unfinished", "failed-events", "resend", "proof":
 			// These say to run the same command again.
 		case "refused":
 			i.settleRefused(n)
@@ -64,9 +64,14 @@ func (i *incident) follow(said report) {
 func (i *incident) readsWhatItChanges() bool { return i.code.reads == readsTable && i.code.mendsBills }
 
 func (i *incident) stopReadingWhatChanges() {
-	if i.readsWhatItChanges() {
-		i.edit(func(c *code) { c.reads = readsPayload })
+	if !i.readsWhatItChanges() {
+		return
 	}
+	reads := readsPayload
+	if slices.ContainsFunc(i.customers, func(c *customer) bool { return c.isLate }) {
+		reads = readsList
+	}
+	i.edit(func(c *code) { c.reads = reads })
 }
 
 func (i *incident) readTodaysRows() {
