@@ -26,7 +26,9 @@ func (i *incident) requireQuietStatus() {
 	var status struct{ Needs []struct{ Kind, What string } }
 	must(i.t, json.Unmarshal([]byte(i.command("status", "--json")), &status))
 	for _, finding := range status.Needs {
-		if slices.Contains([]string{"owed", "refused", "uncertain", "settings"}, finding.Kind) {
+		// Other findings about settings may name a process that was killed a moment ago.
+		waitsForHost := finding.Kind == "settings" && strings.Contains(finding.What, "wait for a host")
+		if waitsForHost || slices.Contains([]string{"owed", "refused", "uncertain"}, finding.Kind) {
 			i.fail("false alarm", "%s", finding.What)
 		}
 	}

@@ -49,10 +49,10 @@ func (i *incident) begin() {
 
 func (i *incident) overcharge(c *customer, cents int) {
 	c.overcharge += cents
-	i.exec(`with bill as (update bills set total = total + $3 where id = $1),
-			listed as (insert into overcharges values ($1, $3)
-				on conflict (bill) do update set cents = overcharges.cents + $3)
-		update accounts set balance = balance + $3 where id = $2`, c.bill, c.account(), cents)
+	i.exec(`update bills set total = total + $2 where id = $1`, c.bill, cents)
+	i.exec(`update accounts set balance = balance + $2 where id = $1`, c.account(), cents)
+	i.exec(`insert into overcharges values ($1, $2) on conflict (bill) do update set cents = excluded.cents`,
+		c.bill, c.overcharge)
 }
 
 // account is what the team's database has for a customer.
