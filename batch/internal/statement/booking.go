@@ -33,17 +33,20 @@ func (s *Statement) RepeatsBooking(ctx context.Context, q db.Querier, original *
 	bool, error,
 ) {
 	sides := gjson.ParseBytes(body)
+	booked := sides.Get(truth)
 	switch {
-	case sides.Get(truth).Type == gjson.Null:
-		// A retraction gets the told values by their plain names, so its own statement need not name "told".
-		isOriginal := original != nil && slices.EqualFunc(original.tokens, s.tokens, isSameToken)
-		return isOriginal, nil
+	case booked.Type == gjson.Null:
+		// A retraction gets the told values by their plain names, so a statement of its own need not name "told".
+		if original == nil || !slices.EqualFunc(original.tokens, s.tokens, isSameToken) {
+			return false, nil
+		}
+		booked = sides.Get(told)
 	case s.readsEarlierEffect(), sides.Get(told).Type == gjson.Null:
 		// After a retraction nothing is booked, so the whole amount is the right one.
 		return false, nil
 	}
 	style, err := s.bookingStyle(ctx, q)
-	return style.accumulates || (style.appends && s.takesChangedNumber(sides)), err
+	return style.accumulates || (style.appends && s.takesChangedNumber(sides, booked)), err
 }
 
 func isSameToken(a, b teamsql.Token) bool { return strings.EqualFold(a.Text, b.Text) }
@@ -55,8 +58,8 @@ func (s *Statement) readsEarlierEffect() bool {
 }
 
 // takesChangedNumber reports whether the statement takes a number that the correction changes. A number that goes into
-// a JSON document belongs to a message, such as a job for a queue.
-func (s *Statement) takesChangedNumber(sides gjson.Result) bool {
+// a JSON document belongs to a message, such as a job for a queue. booked is the side that gives the parameters.
+func (s *Statement) takesChangedNumber(sides, booked gjson.Result) bool {
 	var enclosingCalls []string
 	for i, token := range s.tokens {
 		switch {
@@ -66,8 +69,8 @@ func (s *Statement) takesChangedNumber(sides gjson.Result) bool {
 			enclosingCalls = enclosingCalls[:len(enclosingCalls)-1]
 		case token.Kind == teamsql.NamedParameter && !slices.ContainsFunc(enclosingCalls, buildsJSON):
 			member := strings.TrimPrefix(strings.TrimPrefix(token.Text, "@"), truth+".")
-			right := sides.Get(truth).Get(member)
-			if isNumber(right.String()) && right.String() != sides.Get(told).Get(member).String() {
+			isChanged := sides.Get(truth).Get(member).String() != sides.Get(told).Get(member).String()
+			if isChanged && isNumber(booked.Get(member).String()) {
 				return true
 			}
 		}

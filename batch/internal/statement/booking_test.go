@@ -21,12 +21,12 @@ func TestRepeatsBooking(t *testing.T) {
 	}
 	const (
 		refund     = "update accounts set balance = balance - @cents where id = @account"
+		reversal   = "update accounts set balance = balance + @cents where id = @account"
 		newAmount  = `{"told":{"account":1,"cents":50,"text":"a"},"true":{"account":1,"cents":80,"text":"a"}}`
 		newText    = `{"told":{"account":1,"cents":50,"text":"a"},"true":{"account":1,"cents":50,"text":"b"}}`
 		retraction = `{"told":{"account":1,"cents":50},"true":null}`
 		restored   = `{"told":null,"true":{"account":1,"cents":80}}`
 	)
-	original, _ := statement.Parse(refund)
 	for _, c := range []struct {
 		sql, body string
 		repeats   bool
@@ -35,13 +35,15 @@ func TestRepeatsBooking(t *testing.T) {
 		{refund, newText, true},
 		{refund, retraction, true},
 		{refund, restored, false},
+		{"insert into entries values (@account, @cents)", retraction, true},
+		{"update caches set stale = true where account = @account", retraction, false},
 		{"update accounts a set seen = now(), balance = coalesce(a.balance, 0) - @true.cents::int where id = @account", newAmount, true},
 		{"insert into entries (account, cents) values (@account, @cents)", newAmount, true},
 		{"insert into public.entries select id, @cents from accounts where id = @account", newAmount, true},
 		{"insert into sums values (@account, @cents) on conflict (id) do update set n = sums.n + excluded.n", newAmount, true},
 		{"select book(@account, @cents)", newAmount, true},
 
-		{"update accounts set balance = balance + @cents where id = @account", retraction, false},
+		{reversal, retraction, false},
 		{"update accounts set balance = balance + @told.cents - @true.cents where id = @account", newAmount, false},
 		{"update entries set cents = @cents, version = version + 1 where id = @account", newAmount, false},
 		{"update bills set total = @cents, open = open - total + @cents where id = @account", newAmount, false},
@@ -54,6 +56,10 @@ func TestRepeatsBooking(t *testing.T) {
 		correcting, err := statement.Parse(c.sql)
 		if err != nil {
 			t.Fatal(err)
+		}
+		original := correcting
+		if c.sql == reversal {
+			original, _ = statement.Parse(refund)
 		}
 		repeats, err := correcting.RepeatsBooking(t.Context(), pool, original, []byte(c.body))
 		if repeats != c.repeats || err != nil {
