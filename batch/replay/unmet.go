@@ -6,6 +6,6 @@ type Unmet struct {
 	Owed       int64 `json:",omitempty"` // the handler no longer returned them, or the approval of a repair left them out
 	SentBefore int64 `json:",omitempty"` // the ledger has them, from a canary or from another run
 	Erased     int64 `json:",omitempty"`
-	Superseded int64 `json:",omitempty"` // by a newer version of their state
-	Discarded  int64 `json:",omitempty"` // by a person, or behind an effect that a person discarded
+	Superseded int64 `json:",omitempty"` // by a newer version of their state, or by a mark of its deletion
+	Discarded  int64 `json:",omitempty"` // by a person, also through an override, or behind a discarded effect
 }

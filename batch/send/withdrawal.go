@@ -106,8 +106,13 @@ func (w *chunkWork) vanishedEffects() (vanished []debt.Effect) {
 	for key, reason := range w.withdrawals.requested {
 		eventID, kind, _ := ledger.SplitKey(key)
 		eventIndex := indexOfEvent(w.chunk, eventID)
-		hasLostItsRow := reason == message.WithdrawnSuperseded && !debt.MayBeSuperseded(w.Rules, kind)
-		if eventIndex >= 0 && (reason == message.WithdrawnUnwanted || hasLostItsRow) {
+		if eventIndex < 0 {
+			continue
+		}
+		wasSent := func(sibling effectTask) bool { return sibling.effect.Kind == w.Rules[kind].After && sibling.wasSent() }
+		isCutChain := reason == message.WithdrawnSuperseded && !debt.MayBeSuperseded(w.Rules, kind) &&
+			slices.ContainsFunc(tasksOfEvent(w.tasks, eventIndex), wasSent)
+		if reason == message.WithdrawnUnwanted || isCutChain {
 			vanished = append(vanished, debt.Effect{
 				Key: key, Position: w.chunk[eventIndex].Position, Kind: kind, Part: ledger.PartOf(key),
 			})

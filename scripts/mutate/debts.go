@@ -22,7 +22,7 @@ var debts = []mutant{
 	{"debt: a stop owes begun events alone", debtRecords, "(@has_ended::boolean or was_met or is_left_out)", "true"},
 	{"debt: a stop owes begun events", debtRecords, "or was_met or is_left_out)", "or is_left_out)"},
 	{"debt: a marked row closes none", debtRecords, "'superseded' and (tipo_efeito = any(@if_written::text[])", "'superseded' and (true"},
-	{"debt: a newer version closes it", debtRecords, "'superseded' and (tipo_efeito = any(@if_written::text[])", "'superseded' and (false"},
+	{"debt: a deletion ends an event that is not begun", debtRecords, "when was_overtaken and not is_begun", "when false"},
 	{"debt: an erasure closes it", debtIsOpen, "e.metadados_origem ? 'apagado'", "false"},
 	{"debt: a withdrawn refusal is open", debtIsOpen, " and (f.desfecho = 'recusado' and f.motivo = 'retirado') is not true", ""},
 	{"debt: a canary that may go on owes nothing", debtsListed, "or not r.em_curso)", "or true)"},

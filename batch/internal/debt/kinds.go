@@ -28,7 +28,7 @@ func kindsOf(rules map[string]replay.Rule) sortedKinds {
 }
 
 // MayBeSuperseded reports whether a kind, or one before it in its chain, is sent only for a state that was written.
-// Effects of other kinds are owed even if the application has marked their row as deleted.
+// The rest of another chain that has begun is owed even if its row is marked as deleted.
 func MayBeSuperseded(rules map[string]replay.Rule, kind string) bool {
 	for range len(rules) {
 		if rules[kind].When == replay.WhenWritten {

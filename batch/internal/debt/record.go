@@ -25,11 +25,12 @@ const recordSQL = `
 		select *, bool_or(outcome in ('applied', 'uncertain')) over of_event is true as was_met,
 			bool_or(outcome in ('applied', 'registered') and tipo_efeito = any(@if_written::text[])) over of_event
 				is true as was_written,
+			bool_or(outcome = 'superseded') over of_event is true as was_overtaken,
 			tipo_efeito <> all(@sent_kinds::text[]) or posicao in (
 				select posicao from evento_arquivado where pedido_id = any(@left_out::text[])) as is_left_out
 		from listed window of_event as (partition by posicao)
 	), unmet as (
-		select marked.*, named.chave, entry.estado, entry.desfecho,
+		select marked.*, named.chave, event.pedido_id, entry.estado, entry.desfecho,
 			(event.payload = expurgo_marca() and event.metadados_origem ? 'apagado') is true as is_erased,
 			was_met or bool_or(entry.execucao_id = @apply and entry.desfecho in ('aplicado', 'confirmado'))
 				over of_event is true as is_begun,
@@ -53,6 +54,11 @@ const recordSQL = `
 			when is_left_out then @left_out_cause::text
 			when outcome = 'superseded' and (tipo_efeito = any(@if_written::text[])
 				or (tipo_efeito = any(@after_if_written::text[]) and not has_passed_if_written)) then 'superseded'
+			-- The application has deleted the row, and that is the end of an event unless the apply has begun it.
+			when was_overtaken and not is_begun then 'superseded'
+			when exists (select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
+				where kept.chave = unmet.pedido_id and decision.manipulador = @handler and decision.mudanca is null)
+				then 'discarded'
 			when (select (tipo, detalhe) = ('retirada', 'retirado-sem-anterior') from efeito_ocorrencia
 				where chave = unmet.chave order by id desc limit 1) then 'discarded'
 			when not @has_ended or estado = 'reservado' then @interrupted::text
@@ -83,7 +89,7 @@ func record(ctx context.Context, tx pgx.Tx, apply replay.Replay, hasEnded bool) 
 		"apply": apply.ID, "simulation": apply.Simulation, "has_ended": hasEnded, "left_out": apply.LeftOut,
 		"sent_kinds": kinds.sent, "if_written": kinds.ifWritten, "after_if_written": kinds.afterIfWritten,
 		"vanished": string(Vanished), "barred": string(Barred), "interrupted": string(Interrupted),
-		"left_out_cause": string(LeftOut),
+		"left_out_cause": string(LeftOut), "handler": apply.Handler,
 	})
 	if err != nil {
 		return unmet, fmt.Errorf("record what %s owes: %w", apply.ID, err)
