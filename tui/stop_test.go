@@ -126,7 +126,7 @@ func TestEffects_Discard(t *testing.T) {
 	golden(t, "give-up-80x24-en", r.frame())
 	r.press("enter", "enter")
 	r.sees("effects discarded: 2")
-	r.press("left")
+	r.press("left", "left")
 	r.advance(time.Second)
 	r.press("d", `"gone"`, "enter", "enter")
 	if want := []string{"a:mail", "c:mail", "w:mail"}; !slices.Equal(data.discarded, want) {
