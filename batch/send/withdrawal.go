@@ -109,7 +109,9 @@ func (w *chunkWork) vanishedEffects() (vanished []debt.Effect) {
 		if eventIndex < 0 {
 			continue
 		}
-		wasSent := func(sibling effectTask) bool { return sibling.effect.Kind == w.Rules[kind].After && sibling.wasSent() }
+		wasSent := func(sibling effectTask) bool {
+			return sibling.effect.Kind == w.Rules[kind].After && sibling.wasSent()
+		}
 		isCutChain := reason == message.WithdrawnSuperseded && !debt.MayBeSuperseded(w.Rules, kind) &&
 			slices.ContainsFunc(tasksOfEvent(w.tasks, eventIndex), wasSent)
 		if reason == message.WithdrawnUnwanted || isCutChain {

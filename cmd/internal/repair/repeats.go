@@ -34,7 +34,8 @@ func plannedArgs(plan replay.ApprovalPreview, name string, list []string) pgx.St
 const sameRowSQL = plannedSQL + `, earlier as materialized (
 		select entry.tipo_efeito, entry.conteudo, substr(event.id, length(event.tipo) + 2) as row_id,
 			event.ocorrido_em
-		from efeito_aplicado entry, lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
+		from efeito_aplicado entry,
+			lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
 		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned)) and event.tipo <> all(@types::text[])
 			and event.id = event.pedido_id and (entry.desfecho in ('aplicado', 'confirmado') or entry.estado = 'incerto')
 	), found as (
@@ -59,7 +60,8 @@ func SentUnderOtherIDs(ctx context.Context, q db.Querier, plan replay.ApprovalPr
 // after that effect had left cannot have been a part of it.
 const afterPurgeSQL = plannedSQL + `, purged as materialized (
 		select entry.tipo_efeito, max(entry.criado_em) as sent_at
-		from efeito_aplicado entry, lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
+		from efeito_aplicado entry,
+			lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
 		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned))
 			and event.tipo = any(@types::text[]) and event.payload = expurgo_marca()
 			and exists (select from efeito_revisao where decisao = 'expurgar')
