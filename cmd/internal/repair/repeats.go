@@ -36,7 +36,8 @@ const sameRowSQL = plannedSQL + `, earlier as materialized (
 			event.ocorrido_em
 		from efeito_aplicado entry,
 			lateral (select * from evento_arquivado where id = entry.evento_id offset 0) event
-		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned)) and event.tipo <> all(@types::text[])
+		where entry.tipo_efeito = any(array(select distinct tipo_efeito from planned))
+			and event.tipo <> all(@types::text[])
 			and event.id = event.pedido_id and (entry.desfecho in ('aplicado', 'confirmado') or entry.estado = 'incerto')
 	), found as (
 		select chave from (
