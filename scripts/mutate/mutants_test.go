@@ -90,3 +90,12 @@ func testsOf(t *testing.T, dir string) string {
 	}
 	return all.String()
 }
+
+// TestMutants_OfCommandsNameTheirTests: with an empty pattern, the program would run all tests instead of listing some.
+func TestMutants_OfCommandsNameTheirTests(t *testing.T) {
+	for _, m := range mutants {
+		if home(m.file) == commands && commandTestsFor(m) == "" {
+			t.Errorf("%s: neither its file has likely tests, nor it a line in catchers.tsv", m.name)
+		}
+	}
+}

@@ -53,6 +53,11 @@ func knownToCatch(m mutant) []string {
 	return strings.Fields(line)
 }
 
+// commandTestsFor returns a pattern for the tests of the commands that may catch a mutant. It is empty if none is known.
+func commandTestsFor(m mutant) string {
+	return strings.Trim(likely[m.file]+"|"+strings.Join(knownToCatch(m), "|"), "|")
+}
+
 // try returns the tests that fail.
 func (t *trial) try(m mutant) (caught []string, err error) {
 	packages := []string{home(m.file)}
@@ -115,7 +120,7 @@ func (t *trial) try(m mutant) (caught []string, err error) {
 func (t *trial) build(m mutant, pkg string) ([]test, error) {
 	program, overlay, listed := filepath.Join(t.dir, "mutant.test"), map[string]string{}, "^Test"
 	if pkg == commands { // each of its tests links the program, and all of them take an hour
-		listed = likely[m.file]
+		listed = commandTestsFor(m)
 	}
 	if m.inDatabase() {
 		folder, source := filepath.Join(t.dir, "migrations"), filepath.Join(t.dir, "mutated.go")
