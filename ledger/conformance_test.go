@@ -26,6 +26,9 @@ func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 	if _, err := pool.Exec(t.Context(), `update reprise_migracao set tstamp = '2000-01-01'`); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := pool.Exec(t.Context(), endedApplySQL); err != nil {
+		t.Fatal(err)
+	}
 	n := 0
 	rapid.Check(t, func(rt *rapid.T) {
 		n++
@@ -41,6 +44,7 @@ func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 			"transact":         m.transact,
 			"sweep":            m.sweep,
 			"decide":           m.decide,
+			"decide owed":      m.decideOwed,
 			"undo":             m.undo,
 			"withdraw":         m.withdraw,
 			"look":             m.look,
@@ -236,6 +240,43 @@ func (m *machine) decide(rt *rapid.T) {
 		Verdict: []ledger.Verdict{ledger.Confirm, ledger.Resend, ledger.Discard}[v],
 	})
 	decided := m.row.decide(v, err == nil && version.Equal(seen), none)
+	if decided != (refused == nil) {
+		rt.Fatalf("%v; the model says decided: %v", refused, decided)
+	}
+	if decided {
+		m.made, m.newest = append(m.made, rec.ID), rec.ID
+	}
+}
+
+const (
+	endedApplySQL = `
+		insert into reprocessamento (id, manipulador, modo, estado, particoes, politica, terminado_em)
+		values ('sim', 'h', 'simular', 'concluido', 1, '{}', now());
+		insert into reprocessamento (id, manipulador, modo, particoes, politica, simulacao_id)
+		values ('fix', 'h', 'aplicar', 1, '{}', 'sim');
+		update reprocessamento set estado = 'parcial', terminado_em = now() where id = 'fix'`
+
+	// recordDebtSQL returns the time of the debt's record.
+	recordDebtSQL = `
+		with listed as (
+			insert into reprocessamento_efeito (execucao_id, particao, tipo_efeito, destino, posicoes, conteudos)
+			values ('sim', 0, $2, 'applied', '{1}', array['{"valorCentavos":1}']))
+		insert into efeito_devido as debt (execucao_id, chave, posicao, tipo_efeito, parte, causa)
+		values ('fix', $1, 1, $2, '', 'sumiu')
+		on conflict (execucao_id, chave) do update set causa = debt.causa returning desde`
+)
+
+func (m *machine) decideOwed(rt *rapid.T) {
+	var since time.Time
+	if err := m.pool.QueryRow(m.t.Context(), recordDebtSQL, m.key(), kind).Scan(&since); err != nil {
+		rt.Fatal(err)
+	}
+	v := rapid.SampledFrom([]verdict{confirm, resend, discard}).Draw(rt, "verdict")
+	rec, refused := m.l.Decide(m.t.Context(), ledger.Decision{
+		Key: m.key(), Seen: since, Note: "n",
+		Verdict: []ledger.Verdict{ledger.Confirm, ledger.Resend, ledger.Discard}[v],
+	})
+	decided := m.row.decideOwed(v, 1, none)
 	if decided != (refused == nil) {
 		rt.Fatalf("%v; the model says decided: %v", refused, decided)
 	}

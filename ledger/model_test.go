@@ -20,12 +20,14 @@ type scenario struct {
 	windowed  bool // the provider deduplicates for a while only
 	contents  [2]byte
 	foreign   bool // a consumer without tokens takes part
+	owed      bool // an apply has recorded the effect as a debt, about which a reviewer may decide at any time
 	reserving int8 // how many reservations may be asked for
 	faults    int8 // how many deaths, lost replies and late statements there may be
 }
 
 var scenarios = []scenario{
 	{name: "keep", policy: keep, contents: [2]byte{1, 1}, reserving: 3, faults: 2},
+	{name: "keep, owed", policy: keep, contents: [2]byte{1, 1}, owed: true, reserving: 2, faults: 1},
 	{name: "release", policy: release, contents: [2]byte{1, 2}, reserving: 3, faults: 2},
 	{name: "release, windowed", policy: release, windowed: true, contents: [2]byte{1, 1}, reserving: 3, faults: 1},
 	{
@@ -97,6 +99,7 @@ type world struct {
 	effective int8
 	automatic int8 // sent by executors without a person's permission
 	permitted int8 // re-sends that persons allowed
+	wasOwed   bool // the newest decision was about a debt, so it allowed no second delivery
 	followed  bool // something was sent since the last decision
 	ours      bool // the row must not vanish any more
 	sent      bool // by an executor: that must not be forgotten
@@ -216,6 +219,9 @@ func (s *search) expand(w world) {
 	s.clock(w)
 	s.network(w)
 	s.sweepAndReview(w)
+	if s.owed {
+		s.decideOwed(w)
+	}
 	s.takeBack(w)
 }
 

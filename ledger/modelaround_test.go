@@ -137,7 +137,7 @@ func (s *search) sweepAndReview(w world) {
 			continue
 		}
 		n.decided++
-		n.followed = false
+		n.followed, n.wasOwed = false, false
 		if n.row.reopened && verdict(v) == resend { // it allows no second delivery
 			n.sent, n.automatic = false, 0
 		} else if verdict(v) == resend {
@@ -154,6 +154,19 @@ func (s *search) sweepAndReview(w world) {
 	}
 }
 
+// decideOwed is a decision about the debt. Nothing of a debt has left, so a resend is its first and only delivery.
+func (s *search) decideOwed(w world) {
+	for v, name := range []string{"confirm", "resend", "discard"} {
+		n := w
+		if w.decided == maxDecisions || !n.row.decideOwed(verdict(v), s.contents[0], s.without) {
+			continue
+		}
+		n.decided++
+		n.followed, n.wasOwed = false, true
+		s.to(w, n, "a reviewer decides about the debt: "+name, "")
+	}
+}
+
 // takeBack undoes the newest decision.
 func (s *search) takeBack(w world) {
 	n := w
@@ -161,7 +174,7 @@ func (s *search) takeBack(w world) {
 		return
 	}
 	n.decided--
-	if w.row.state == reserved && !w.row.reopened {
+	if w.row.state == reserved && !w.row.reopened && !w.wasOwed {
 		n.permitted--
 	}
 	bad := ""

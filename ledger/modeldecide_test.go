@@ -39,6 +39,15 @@ func (r *modelRow) decide(v verdict, seen bool, without guard) bool {
 	return true
 }
 
+// decideOwed decides about an approved effect that its apply has not sent, and that has the approved content.
+func (r *modelRow) decideOwed(v verdict, approved byte, without guard) bool {
+	if r.state != absent && without != owedOnlyWithoutRow {
+		return false
+	}
+	*r = modelRow{state: doubtful, content: approved}
+	return r.decide(v, true, without)
+}
+
 // undo takes the newest decision back. The owner stays: a refusal that is restored is still that of its last attempt.
 func (r *modelRow) undo(without guard) bool {
 	switch {
@@ -63,6 +72,8 @@ func (r *modelRow) withdraw(without guard) bool {
 		return false
 	case r.left && without != deleteOnlyWhatNeverLeft:
 		r.state, r.owner, r.free, r.resend, r.quarantine, r.stale = doubtful, 0, false, false, r.recent, false
+	case r.resend && !r.reopened && !r.wasRefused: // The decision stays on record, so its row does too.
+		r.state, r.free, r.resend, r.quarantine, r.stale = doubtful, false, false, r.recent, false
 	case r.wasRefused:
 		r.state, r.refused, r.attempts, r.left, r.free, r.resend, r.stale = done, true, 1, true, false, false, false
 		r.recent = false

@@ -41,6 +41,7 @@ const (
 	deleteOnlyWhatNeverLeft
 	discardOnlyWhatIsGivenBack
 	discardOnlyAfterQuarantine
+	owedOnlyWithoutRow
 	foreignRetakeByPolicy   // trigger efeito_aplicado_retomada
 	foreignRetakeInTime     // the same
 	foreignRetakeTakesToken // the same
@@ -89,6 +90,7 @@ var variants = [guards]struct{ guard, scenario string }{
 	deleteOnlyWhatNeverLeft:    {"withdraw: deletes only what never left", "release"},
 	discardOnlyWhatIsGivenBack: {"decide: of what is reserved, discards only what is given back", "keep"},
 	discardOnlyAfterQuarantine: {"decide: and after the quarantine, if it may have left", "release"},
+	owedOnlyWithoutRow:         {"decide: an effect is owed only while the ledger has no row", "keep, owed"},
 	foreignRetakeByPolicy: {
 		"trigger: a consumer without tokens retakes only what may be sent again",
 		"release, beside a consumer without tokens",

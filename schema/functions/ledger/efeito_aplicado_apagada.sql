@@ -1,10 +1,12 @@
 -- A consumer that runs the original statements gives a reservation back by deleting it. It may delete its own rows, but
 -- not one that Reprise owns. A row that Reprise once attempted is kept: it is given back, and made old enough for the
--- consumer to retake it at once, as it could a deleted one. Only a withdrawal deletes such a row, if it never left.
+-- consumer to retake it at once, as it could a deleted one. Only a withdrawal deletes such a row, if it never left and no
+-- person has released it.
 create or replace function ESQUEMA.efeito_aplicado_apagada() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
-    if old.livre and not old.pode_ter_saido and current_user = (select pg_get_userbyid(proowner) from pg_proc
+    if old.livre and not old.pode_ter_saido and not old.reenvio and current_user = (
+            select pg_get_userbyid(proowner) from pg_proc
             where oid = 'ESQUEMA.efeito_retira(text,text[],text[])'::regprocedure) then
         if (select o.tipo from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave order by o.id desc limit 1) = 'retirada' then
             return old;

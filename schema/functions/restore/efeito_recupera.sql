@@ -35,6 +35,11 @@ begin
         where w.execucao_id <> all(array(select r.id from ESQUEMA.reprocessamento r
             where r.modo = 'aplicar' and not ESQUEMA.reprocessamento_duvidoso(r)))
         order by 1 on conflict (chave) do nothing;
+        -- So may what was owed, by a resend or a newer plan that is lost.
+        insert into ESQUEMA.efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, quarentena_ate)
+        select d.chave, substring(d.chave from '^(.*):'), d.tipo_efeito, 'incerto', d.execucao_id, 'restaurado', clock_timestamp()
+        from ESQUEMA.efeito_dividas() d
+        order by d.chave, d.desde desc on conflict (chave) do nothing;
     end if;
     update ESQUEMA.efeito_continuidade
     set sistema = agora.sistema, linha = agora.linha, vez = vez + 1, vista_em = clock_timestamp();
