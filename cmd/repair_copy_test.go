@@ -27,6 +27,7 @@ func newCopied(t *testing.T) *site {
 	t.Helper()
 	t.Parallel()
 	s := newSite(t, ledger.Keep, copiedBillsConfig)
+	s.keepSessionsWarm()
 	s.exec(`create table bills (id serial primary key, total int, memo text, created_at timestamptz);
 		insert into bills (total, created_at) values (1080, '2026-10-14T08:00Z'), (1080, '2026-10-14T09:00Z'),
 			(1000, '2026-10-14T10:00Z'), (1080, '2026-10-20T10:00Z')`)
@@ -123,6 +124,53 @@ func TestInitRepair_TestsTheTime(t *testing.T) {
 			if (table.warning == "" && !isRight) || !strings.Contains(said, table.warning) {
 				t.Errorf("%s\n%s", said, s.configText())
 			}
+		})
+	}
+}
+
+// TestRepair_Copy_LacksARow: a bill was missing when the table was copied, and is back under its old id.
+func TestRepair_Copy_LacksARow(t *testing.T) {
+	s := newCopied(t)
+	s.exec(`insert into bills values (0, 1080, 'restored', '2026-10-14T07:00Z'), (-1, 1000, 'right', '2026-10-14T07:00Z'),
+		(-2, 1080, 'another day', '2026-10-13T07:00Z')`)
+	named := s.repairs(exitPartial, "unarchived-rows", sends...).Needs[0]
+	if keys := strings.Join(named.Keys, " "); keys != "bills-0" {
+		t.Errorf("named are %s", keys)
+	}
+	s.wantDeliveries(0)
+	s.want(exitDone, strings.Fields(named.Next)[1:]...)
+	s.repairs(exitPartial, "new-plan", sends...)
+	s.repairs(exitDone, "", sends...)
+	s.wantDeliveries(3)
+}
+
+// TestP1_Repair_GroupedQuery_WithParts: the effect that has left has a part, and so has the one that would repeat it.
+func TestP1_Repair_GroupedQuery_WithParts(t *testing.T) {
+	s := newCopied(t)
+	s.configure("e.id as event_id", "min(e.id) as event_id, 'card' as part", "'bill', b.id, 'cents', b.total - 1000",
+		"'cents', sum(b.total - 1000)", "b.total > 1000", "b.total > 1000 having count(*) > 0")
+	s.repairs(exitDone, "", sends...)
+	s.configure("min(e.id)", "replace(min(e.id), '-1', '-2')")
+	for range 2 {
+		if keys := s.repairs(exitPartial, "moved-effects", sends...).Needs[0].Keys; keys[0] != "bills-2:refund~card" {
+			t.Errorf("named are %v", keys)
+		}
+	}
+	s.wantDeliveries(1)
+}
+
+// TestRepair_Copy_GroupedQuery: the edited row is not the one on which the effect of its group hangs.
+func TestRepair_Copy_GroupedQuery(t *testing.T) {
+	for need, threshold := range map[string]string{"outdated-rows": "3000", "stale-rows": "3500"} {
+		t.Run(need, func(t *testing.T) {
+			s := newCopied(t)
+			s.configure("e.id as event_id", "min(e.id) as event_id", "'bill', b.id, 'cents', b.total - 1000",
+				"'cents', sum(b.total - 1000)", "b.total > 1000", "b.id <= 3 having sum(b.total) > "+threshold)
+			s.exec(`update bills set total = 1500 where id = 3`)
+			if keys := s.repairs(exitPartial, need, sends...).Needs[0].Keys; strings.Join(keys, " ") != "bills-1:refund" {
+				t.Errorf("named are %v", keys)
+			}
+			s.wantDeliveries(0)
 		})
 	}
 }

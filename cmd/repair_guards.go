@@ -3,6 +3,7 @@ package cmd
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -22,7 +23,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		HasUnseenKinds:    len(r.unseenKinds(plan)) > 0,
 		IsIncomplete:      simulation.State != replay.Done,
 		IsDoubted:         slices.ContainsFunc(plan.Drift, message.CodeInDoubt(simulation.Handler).Equal),
-		IsStale:           r.copyAge.Unplanned.Count+r.copyAge.Outdated.Count > 0,
+		IsStale:           r.copyAge.IsStale(),
 		NeedsSecondPerson: r.needsSecondPerson(simulation),
 	}
 	r.warnOfCopy()
@@ -229,10 +230,26 @@ func (r *repairing) warnOfCopy() {
 			"as linhas de hoje pedem %s {efeito|efeitos} que o plano não tem: %s",
 		}, unplanned.Count, someKeys(unplanned.First, unplanned.Count))
 	}
+	for _, name := range slices.Sorted(maps.Keys(r.copyAge.Unarchived)) {
+		rows := r.copyAge.Unarchived[name]
+		r.warn(text.Text{
+			"the plan lacks %s {row|rows} that the archive does not have: %s",
+			"o plano não tem %s {linha|linhas} que o arquivo não tem: %s",
+		}, rows.Count, someKeys(rows.First, rows.Count))
+	}
 }
 
 // nameUnplanned notes the effects that only today's rows want.
 func (r *repairing) nameUnplanned() {
+	for _, name := range slices.Sorted(maps.Keys(r.copyAge.Unarchived)) {
+		pull := "reprise source pull " + shellWord(name) + " --again"
+		r.needKeys("unarchived-rows", r.copyAge.Unarchived[name], pull, text.Text{
+			"%s {row|rows} of the scope came into the table after the source had read past {it|them}: %s. " +
+				"Archive {it|them}, and run this command again.",
+			"%s {linha do escopo entrou|linhas do escopo entraram} na tabela depois que a fonte passou por {ela|elas}: %s. " +
+				"{Arquive-a|Arquive-as}, e repita este comando.",
+		})
+	}
 	r.needKeys("stale-rows", r.copyAge.Unplanned, "", text.Text{
 		"Today's rows want %s {effect|effects} that their archived copies do not: %s. Have the query join the table by " +
 			"the row's id, in place of the payload. A row whose archived time lies outside the window needs a repair with " +

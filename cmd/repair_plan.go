@@ -150,7 +150,7 @@ func (r *repairing) endAtPlan(context.Context) error {
 // endWithoutApply proves a scope whose plan is empty.
 func (r *repairing) endWithoutApply(ctx context.Context) error {
 	simulation := r.report.Plan.Simulation
-	if r.finding == "" && r.history.Last == nil && r.wantsNothing(simulation) && r.copyAge.Unplanned.Count == 0 {
+	if r.finding == "" && r.history.Last == nil && r.wantsNothing(simulation) && !r.copyAge.LacksEffects() {
 		return r.refuseEmptyPlan(simulation)
 	}
 	if r.facts.SaysYes {

@@ -96,10 +96,14 @@ const knownRejectsSQL = `
 			where reject.fonte = @source and reject.ordem = asked.rank
 				and reject.evento_id is not distinct from nullif(asked.id, '') limit 1))`
 
-func (s *readSession) verifyBatch(ctx context.Context, tx pgx.Tx, batch messageBatch, result *Verification) error {
+// findDeviations returns the messages of a batch that the archive lacks or has otherwise. isExcused says which of those
+// are stored as rejects, or were dismissed or erased.
+func (s *readSession) findDeviations(ctx context.Context, tx pgx.Tx, batch messageBatch) (
+	faults batchFaults, isExcused map[int64]bool, err error,
+) {
 	outcomes, err := s.appender.Compare(ctx, tx, batch.Rows)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	for i, outcome := range outcomes {
 		if outcome.New {
@@ -107,7 +111,7 @@ func (s *readSession) verifyBatch(ctx context.Context, tx pgx.Tx, batch messageB
 				"o evento %s não está arquivado", string(outcome.ID))
 		}
 	}
-	faults := batch.collectFaults(outcomes)
+	faults = batch.collectFaults(outcomes)
 	indexes := slices.Sorted(maps.Keys(faults))
 	var digests [][]byte
 	var ranks []int64
@@ -119,14 +123,26 @@ func (s *readSession) verifyBatch(ctx context.Context, tx pgx.Tx, batch messageB
 	}
 	isErased, err := findErased(ctx, tx, faults)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	isReject, err := db.Pairs[int64, bool](ctx, tx, knownRejectsSQL,
 		pgx.StrictNamedArgs{"source": s.Name, "indexes": indexes, "digests": digests, "ranks": ranks, "ids": ids})
+	isExcused = make(map[int64]bool, len(indexes))
 	for _, index := range indexes {
+		isExcused[index] = isReject[index] || isErased[index]
+	}
+	return faults, isExcused, err
+}
+
+func (s *readSession) verifyBatch(ctx context.Context, tx pgx.Tx, batch messageBatch, result *Verification) error {
+	faults, isExcused, err := s.findDeviations(ctx, tx, batch)
+	if err != nil {
+		return err
+	}
+	for _, index := range slices.Sorted(maps.Keys(faults)) {
 		fault := faults[index]
 		switch {
-		case isReject[index], isErased[index]:
+		case isExcused[index]:
 			result.Rejected++
 			continue
 		case fault.Code == value.CodeOtherContent:
@@ -141,5 +157,5 @@ func (s *readSession) verifyBatch(ctx context.Context, tx pgx.Tx, batch messageB
 			})
 		}
 	}
-	return err
+	return nil
 }

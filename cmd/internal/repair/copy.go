@@ -28,7 +28,15 @@ type CopyAge struct {
 	Unplanned Keys
 	// Outdated are the unsent effects to which today's rows give another content.
 	Outdated Keys
+	// Unarchived has, by source, the rows that the archive lacks, and that want an effect or a state.
+	Unarchived map[string]Keys
 }
+
+// IsStale reports whether today's rows want anything that the plan does not have.
+func (a CopyAge) IsStale() bool { return a.LacksEffects() || a.Outdated.Count > 0 }
+
+// LacksEffects reports whether today's rows may want effects where the archive wants none.
+func (a CopyAge) LacksEffects() bool { return a.Unplanned.Count > 0 || len(a.Unarchived) > 0 }
 
 // CopyCheck compares the archived rows of a scope with their tables.
 type CopyCheck struct {
@@ -38,6 +46,16 @@ type CopyCheck struct {
 	Scope    replay.Scope
 
 	Age CopyAge
+
+	// groupsEvents says that the handler is a query whose effects for one event depend on other events.
+	groupsEvents bool
+}
+
+// editedEvents has some events as they are archived, and in the same order as their rows are today.
+type editedEvents struct{ archived, today []replay.Event }
+
+func (e editedEvents) joinedWith(more editedEvents) editedEvents {
+	return editedEvents{slices.Concat(e.archived, more.archived), slices.Concat(e.today, more.today)}
 }
 
 // Compare adds the rows of one source to the result. It reads nothing if the source was first pulled after an instant,
@@ -48,16 +66,68 @@ func (c *CopyCheck) Compare(ctx context.Context, from *source.Source, began time
 	if err := c.Database.QueryRow(ctx, isOlderSQL, from.Name, began).Scan(&isOlder); err != nil || !isOlder {
 		return err
 	}
-	deleted, err := from.Edited(ctx, c.Scope, func(read int64, archived, today []replay.Event) error {
+	var err error
+	if c.groupsEvents, err = ReadsOtherEvents(ctx, c.Handler); err != nil {
+		return err
+	}
+	var grouped editedEvents
+	deleted, err := from.Edited(ctx, c.Scope, func(read int64, archived, today, unarchived []replay.Event) error {
 		watch(read)
 		c.Age.Edited += int64(len(archived))
-		return c.compareEffects(ctx, archived, today)
+		if err := c.noteUnarchived(ctx, from.Name, unarchived); err != nil {
+			return err
+		}
+		if !c.groupsEvents {
+			return c.compareEffects(ctx, editedEvents{archived, today}, 0)
+		}
+		grouped.archived = append(grouped.archived, archived...)
+		grouped.today = append(grouped.today, today...)
+		return nil
 	})
+	if err == nil && len(grouped.archived) > 0 {
+		err = c.compareGroups(ctx, grouped)
+	}
 	if err != nil {
 		return fmt.Errorf("compare source %s with its archived rows: %w", from.Name, err)
 	}
 	c.Age.Deleted += deleted
 	return nil
+}
+
+var uneditedSQL = `
+	select posicao as position, id, tipo as type, pedido_id as order_id, versao as version,
+		convert_to(payload::text, 'UTF8') as payload, ocorrido_em as occurred_at
+	from evento_arquivado scoped
+	where posicao > @after and tipo = any(@types::text[]) and payload <> expurgo_marca()
+		and posicao not in (select unnest(@edited::bigint[])) and` + inScopeSQL + `
+	order by posicao limit 4096`
+
+func scanEvent(row pgx.CollectableRow) (e replay.Event, err error) {
+	err = row.Scan(&e.Position, &e.ID, &e.Type, &e.OrderID, &e.Version, (*[]byte)(&e.Payload), &e.OccurredAt)
+	return e, err
+}
+
+// compareGroups asks a query that groups events about the whole scope, because an edited row may change an effect that
+// hangs on another row. The query sees the edits only if the edited events are among those that it is asked about.
+func (c *CopyCheck) compareGroups(ctx context.Context, edited editedEvents) error {
+	if err := c.compareEffects(ctx, edited, 0); err != nil {
+		return err
+	}
+	var positions []int64
+	for _, event := range edited.archived {
+		positions = append(positions, event.Position)
+	}
+	for after := int64(0); ; {
+		page, err := db.Collect(ctx, c.Database, scanEvent, uneditedSQL,
+			scopeArgs(c.Scope, pgx.StrictNamedArgs{"after": after, "types": c.Handler.Types(), "edited": positions}))
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		if err := c.compareEffects(ctx, edited.joinedWith(editedEvents{page, page}), len(positions)); err != nil {
+			return err
+		}
+		after = page[len(page)-1].Position
+	}
 }
 
 // wantedBy returns the effects that each event wants in the scope's window, by their keys.
@@ -81,6 +151,33 @@ func (c *CopyCheck) wantedBy(ctx context.Context, events []replay.Event) ([]map[
 	return wanted, nil
 }
 
+// noteUnarchived notes the rows that the repair would miss. A row that gives a state, or that may add to the effect of
+// another row, always counts.
+func (c *CopyCheck) noteUnarchived(ctx context.Context, sourceName string, rows []replay.Event) (err error) {
+	eachCounts := c.Handler.State() != nil || c.groupsEvents
+	var wanted []map[string][]byte
+	if len(rows) > 0 && !eachCounts {
+		wanted, err = c.wantedBy(ctx, rows)
+	}
+	if err != nil {
+		return err
+	}
+	missed := c.Age.Unarchived[sourceName]
+	for i, row := range rows {
+		if eachCounts || len(wanted[i]) > 0 {
+			missed.add(row.ID)
+		}
+	}
+	if missed.Count == 0 {
+		return nil
+	}
+	if c.Age.Unarchived == nil {
+		c.Age.Unarchived = map[string]Keys{}
+	}
+	c.Age.Unarchived[sourceName] = missed
+	return nil
+}
+
 // What the ledger says of an effect. One without a row has the empty standing.
 const (
 	carriedOut         = "carried out" // by Reprise, and not only recorded by a seed
@@ -94,16 +191,17 @@ const standingsSQL = `
 		else 'other' end
 	from unnest(@keys::text[]) asked(key), lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry`
 
-func (c *CopyCheck) compareEffects(ctx context.Context, archived, today []replay.Event) error {
+// compareEffects notes how the effects of some events differ today. It judges the events from an index on.
+func (c *CopyCheck) compareEffects(ctx context.Context, events editedEvents, firstJudged int) error {
 	// The results of a fold depend on its state, which only a replay builds.
-	if table := c.Handler.State(); len(archived) == 0 || (table != nil && table.Fold) {
+	if table := c.Handler.State(); len(events.archived) == 0 || (table != nil && table.Fold) {
 		return nil
 	}
-	then, err := c.wantedBy(ctx, archived)
+	then, err := c.wantedBy(ctx, events.archived)
 	if err != nil {
 		return err
 	}
-	now, err := c.wantedBy(ctx, today)
+	now, err := c.wantedBy(ctx, events.today)
 	if err != nil {
 		return err
 	}
@@ -115,10 +213,12 @@ func (c *CopyCheck) compareEffects(ctx context.Context, archived, today []replay
 	if err != nil {
 		return err
 	}
-	for i := range archived {
-		// Once the repair has begun a row, its own statement may be what has changed the row's values.
-		wasCarriedOut := func(key string) bool { return standings[key] == carriedOut }
-		isBegun := slices.ContainsFunc(slices.Collect(maps.Keys(then[i])), wasCarriedOut)
+	// Once the repair has begun a row, its own statement may be what has changed the row's values. Where a query groups
+	// events, that row may be any of them.
+	wasCarriedOut := func(key string) bool { return standings[key] == carriedOut }
+	hasBegunGroup := c.groupsEvents && slices.ContainsFunc(keys, wasCarriedOut)
+	for i := firstJudged; i < len(events.archived); i++ {
+		isBegun := hasBegunGroup || slices.ContainsFunc(slices.Collect(maps.Keys(then[i])), wasCarriedOut)
 		for _, key := range slices.Sorted(maps.Keys(now[i])) {
 			planned, isPlanned := then[i][key]
 			isOutdated := !isBegun && !canonical.Equal(planned, now[i][key])

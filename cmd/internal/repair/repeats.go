@@ -17,8 +17,10 @@ import (
 // plannedSQL defines "planned" as the effects that a simulation would send, with their events.
 const plannedSQL = `
 	with planned as materialized (
-		select event.id || ':' || list.tipo_efeito as chave, list.tipo_efeito, effect.conteudo, event.*
-		from reprocessamento_efeito list, unnest(list.posicoes, list.conteudos) effect(posicao, conteudo),
+		select efeito_chave(event.id, list.tipo_efeito, coalesce(effect.parte, '')) as chave, list.tipo_efeito,
+			effect.conteudo, event.*
+		from reprocessamento_efeito list,
+			unnest(list.posicoes, list.partes, list.conteudos) effect(posicao, parte, conteudo),
 			lateral (select * from evento_arquivado where posicao = effect.posicao offset 0) event
 		where list.execucao_id = @simulation and list.destino = 'applied'
 			and (event.pedido_id = any(@left_out::text[])) is not true)`
@@ -104,12 +106,17 @@ func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, typ
 	return has, err
 }
 
-// movedEffectsSQL finds the planned effects of kinds that have left for an event of the scope which the plan no
-// longer has.
+// movedEffectsSQL finds the planned effects of kinds that have left, or may have, for an event of the scope which the
+// plan no longer has. Effects with and without a part are searched apart, because each sort has an index.
 var movedEffectsSQL = plannedSQL + `, lost as materialized (
 		select scoped.posicao, kind from evento_arquivado scoped, unnest(@kinds::text[]) kind
 		where` + inScopeSQL + ` and exists (
-			select from efeito_aplicado where chave = scoped.id || ':' || kind and desfecho in ('aplicado', 'confirmado') offset 0)
+			select from (
+				(select * from efeito_aplicado where chave = scoped.id || ':' || kind offset 0)
+				union all
+				(select * from efeito_aplicado
+				where evento_id = scoped.id and tipo_efeito = kind and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
+			where desfecho in ('aplicado', 'confirmado') or estado = 'incerto')
 			and scoped.payload <> expurgo_marca()
 		except
 		select unnest(posicoes), tipo_efeito from reprocessamento_efeito where execucao_id = @simulation
