@@ -134,6 +134,47 @@ func TestEffects_Discard(t *testing.T) {
 	}
 }
 
+// owing has two owed effects, and notes which are sent.
+type owing struct {
+	*tuitest.Store
+	sent []string
+}
+
+func (*owing) Effects(_ context.Context, q query.Effects) ([]query.Effect, error) {
+	if q.After != nil || q.Outcome != "owed" {
+		return nil, nil
+	}
+	return []query.Effect{
+		{Key: "bills-3:refund", Order: "bills-3", Execution: "fix", Reason: "sumiu", At: tuitest.Noon},
+		{Key: "bills-4:refund", Order: "bills-4", Execution: "fix", Reason: "sumiu", At: tuitest.Noon},
+	}, nil
+}
+
+func (o *owing) Decide(_ context.Context, d ledger.Decision) (ledger.DecisionRecord, error) {
+	if d.Verdict != ledger.Resend || !d.Seen.Equal(tuitest.Noon) {
+		return ledger.DecisionRecord{}, ledger.ErrStale
+	}
+	o.sent = append(o.sent, d.Key)
+	return ledger.DecisionRecord{}, nil
+}
+
+func TestP25_Effects_SendsWhatIsOwed(t *testing.T) {
+	data := &owing{}
+	r := newRig(t, rigOptions{data: func(store *tuitest.Store) Data {
+		data.Store = store
+		return data
+	}})
+	r.send(screen.Go{Screen: screen.Effects, Effects: query.Effects{Outcome: "owed"}})
+	r.advance(time.Second)
+	r.press("r", `"still owed"`, "enter", "right")
+	r.sees("content that was approved")
+	r.press("enter", "enter")
+	r.sees("owed effects to be sent: 2")
+	if want := []string{"bills-3:refund", "bills-4:refund"}; !slices.Equal(data.sent, want) {
+		t.Errorf("sent %v, want %v", data.sent, want)
+	}
+}
+
 // closed changes the replay whose progress is shown.
 type closed struct {
 	*tuitest.Store

@@ -28,18 +28,16 @@ type Decider interface {
 	Decide(ctx context.Context, d ledger.Decision) (ledger.DecisionRecord, error)
 }
 
-// WithDecider lets the user send refused effects again, and give up refused and waiting ones. origin goes into the
+// WithDecider lets the user send refused and owed effects, and give up those and waiting ones. origin goes into the
 // record of each decision.
 func (m *Model) WithDecider(d Decider, origin string) *Model {
 	m.decider, m.origin = d, origin
 	return m
 }
 
-func (m *Model) resends() bool { return m.decider != nil && m.by.Outcome == "refused" }
+func (m *Model) resends() bool { return m.decider != nil && resendOffers[m.by.Outcome] != nil }
 
-func (m *Model) discards() bool {
-	return m.decider != nil && slices.Contains([]string{"refused", "waiting", "owed"}, m.by.Outcome)
-}
+func (m *Model) discards() bool { return m.resends() || m.decider != nil && m.by.Outcome == "waiting" }
 
 // offer is a decision that the screen offers, with its words.
 type offer struct {
@@ -53,6 +51,22 @@ var (
 		ledger.Resend, text.RefusedTitle, text.ResendButton, text.RefusedReleased, text.RefusedLeft,
 		[]text.Text{text.RefusedWhat, text.ResendSameKey},
 	}
+	sendOwed = offer{
+		ledger.Resend,
+		text.Text{"Send what is owed?", "Enviar o que é devido?"},
+		text.Text{"Send", "Enviar"},
+		text.Text{"owed effects to be sent: %s", "efeitos devidos a enviar: %s"},
+		text.RefusedLeft,
+		[]text.Text{{
+			"A runner with this configuration sends the content that was approved, whatever the handler returns now. " +
+				"Only a new plan sends a correction.",
+			"Um executor com esta configuração envia o conteúdo que foi aprovado, seja qual for o resultado do " +
+				"manipulador agora. Só um novo plano envia uma correção.",
+		}},
+	}
+	// resendOffers has the outcomes whose effects can be sent.
+	resendOffers = map[string]*offer{"refused": &resend, "owed": &sendOwed}
+
 	discard = offer{
 		ledger.Discard, text.GiveUpTitle, text.DiscardButton, text.GiveUpDone, text.GiveUpLeft,
 		[]text.Text{text.GiveUpWhat},

@@ -264,7 +264,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	case key.Matches(msg, k.ToRun):
 		return m.toRun(selected, ok)
 	case key.Matches(msg, k.Resend) && ok && m.resends() && !m.list.Moving(): // else rows of another outcome
-		return m.decide(resend, selected)
+		return m.decide(*resendOffers[m.by.Outcome], selected)
 	case key.Matches(msg, k.Discard) && ok && m.discards() && !m.list.Moving():
 		return m.decide(discard, selected)
 	case key.Matches(msg, k.Pager) && ok:
