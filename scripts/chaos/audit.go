@@ -52,7 +52,15 @@ const watchSQL = `
 		insert into chaos_visto values ('P4', old.chave, format('the row was deleted: %s', to_jsonb(old)));
 		return null;
 	end $$;
-	create trigger chaos_apagada after delete on efeito_aplicado for each row execute function chaos_apagada();`
+	create trigger chaos_apagada after delete on efeito_aplicado for each row execute function chaos_apagada();
+	create function chaos_sumido() returns trigger language plpgsql as $$
+	begin
+		insert into chaos_visto values ('P25', new.chave, format('%s takes it for vanished, and its handler returns it',
+			new.execucao_id));
+		return null;
+	end $$;
+	create trigger chaos_sumido after insert or update on efeito_devido for each row
+		when (new.causa = 'sumiu') execute function chaos_sumido();`
 
 // effect is a row of the ledger with its decisions.
 type effect struct {
@@ -279,6 +287,24 @@ func (s *site) behindCheckpoints(ctx context.Context, a *audit) error {
 		}
 		return nil
 	})
+	return err
+}
+
+// unpaidSQL lists the approved effects of the applies that are done, and that the ledger lacks.
+const unpaidSQL = `
+	select event.id || ':' || list.tipo_efeito
+	from reprocessamento apply
+	join reprocessamento_efeito list on list.execucao_id = apply.simulacao_id and list.destino = 'applied'
+	join evento_arquivado event on event.posicao = any(list.posicoes)
+	where apply.estado = 'concluido'
+	except select chave from efeito_aplicado`
+
+// approvalsArePaid must run before the last replay, which sends whatever is missing.
+func (s *site) approvalsArePaid(ctx context.Context, a *audit) error {
+	unpaid, err := s.strings(ctx, unpaidSQL)
+	for _, key := range unpaid {
+		a.broken("P25", key, "was approved, its apply is done, and the ledger lacks it")
+	}
 	return err
 }
 

@@ -35,7 +35,8 @@ func (s *site) chaos(ctx context.Context) error {
 			monkey{5 * time.Second, 20 * time.Second, s.commandReplay},
 			monkey{10 * time.Second, 40 * time.Second, s.stopSending},
 			monkey{2 * time.Second, 8 * time.Second, s.holdRows},
-			monkey{time.Second, 3 * time.Second, s.review})
+			monkey{time.Second, 3 * time.Second, s.review},
+			monkey{time.Second, 4 * time.Second, s.approveSimulation})
 	}
 	if s.Hosts && !s.Control {
 		monkeys = append(monkeys, monkey{time.Second, 10 * time.Second, s.stepClock})

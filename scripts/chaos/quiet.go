@@ -39,6 +39,9 @@ func (s *site) quiet(ctx context.Context, a *audit, stop func() error) error {
 	if err := s.behindCheckpoints(ctx, a); err != nil {
 		return err
 	}
+	if err := s.approvalsArePaid(ctx, a); err != nil {
+		return err
+	}
 	if err := s.simulateTwice(ctx, a); err != nil {
 		return err
 	}

@@ -96,6 +96,7 @@ const (
 	late       = "… behind others"
 	applies    = "replays, apply"
 	simulated  = "replays, simulation"
+	approved   = "simulations approved"
 	commanded  = "replays paused or cancelled"
 	stops      = "emergency stops"
 	heldRows   = "rows held by the application"
@@ -113,7 +114,7 @@ var order = []string{
 	killed, frozen, terminated, restarted, dbFast, dbAtOnce, dbKilled, dbCrashed, backends, stepped, strays, cuts,
 	faults, archived,
 	late,
-	applies, simulated, commanded, stops, heldRows, decisions, abandoned,
+	applies, simulated, approved, commanded, stops, heldRows, decisions, abandoned,
 	requests, deliveries, again, lateAnswer, swept, left,
 }
 

@@ -34,7 +34,7 @@ func (s *site) queueReplay(ctx context.Context, random *rand.Rand) error {
 	first := 1 + random.Int64N(top)
 	last := min(top, first+random.Int64N(top/2+1))
 	id, mode, what := fmt.Sprintf("r-%d", made+1), "--apply", applies
-	if random.IntN(4) == 0 {
+	if random.IntN(3) == 0 {
 		mode, what = "--simulate", simulated
 	}
 	code, _ := s.reprise(ctx, "replay", "queue", "--id", id, "--positions", fmt.Sprintf("%d:%d", first, last), mode,
@@ -47,6 +47,26 @@ func (s *site) queueReplay(ctx context.Context, random *rand.Rand) error {
 	if random.IntN(4) == 0 {
 		s.foreground(ctx, id, random)
 	}
+	return nil
+}
+
+const unapprovedSQL = `
+	select id from reprocessamento simulation where modo = 'simular' and estado in ('concluido', 'parcial')
+		and not exists (select from reprocessamento where simulacao_id = simulation.id)
+	order by criado_em limit 1`
+
+// approveSimulation approves a simulation that has ended. Its apply owes what that has listed, although the live
+// consumer and other applies send the same effects meanwhile.
+func (s *site) approveSimulation(ctx context.Context, _ *rand.Rand) error {
+	var id string
+	if !s.ask(ctx, unapprovedSQL, nil, &id) {
+		return nil
+	}
+	if code, _ := s.reprise(ctx, "replay", "approve", id, "--id", "fix-"+id); code != exitDone {
+		s.tally.add(abandoned, 1)
+		return nil
+	}
+	s.tally.add(approved, 1)
 	return nil
 }
 
