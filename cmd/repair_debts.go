@@ -57,15 +57,15 @@ func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
 // nameUndecided notes the uncertain and refused effects of the scope that the handler no longer returns. Neither the
 // last replay nor the proof has met them.
 func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error {
-	for _, standing := range []repair.Standing{repair.Uncertain, repair.Refused} {
-		if r.hasNeed(string(standing)) {
+	for _, outcome := range []repair.OpenOutcome{repair.Uncertain, repair.Refused} {
+		if r.hasNeed(string(outcome)) {
 			continue
 		}
-		undecided, err := repair.Unsettled(ctx, r.pool, last, standing)
+		undecided, err := repair.Unsettled(ctx, r.pool, last, outcome)
 		if err != nil {
 			return err
 		}
-		r.needKeys(string(standing), undecided, "reprise effects --outcome "+string(standing), text.Text{
+		r.needKeys(string(outcome), undecided, "reprise effects --outcome "+string(outcome), text.Text{
 			`%s {effect|effects} of an earlier apply still {waits|wait} for a decision: %s. Decide with "reprise review ` +
 				`decide", then run this command again.`,
 			`%s {efeito de uma aplicação anterior ainda espera|efeitos de uma aplicação anterior ainda esperam} uma decisão: ` +

@@ -40,6 +40,7 @@ func newRefunding(t *testing.T) *site {
 	t.Helper()
 	t.Parallel()
 	s := newSite(t, ledger.Keep, refundsConfig)
+	s.keepSessionsWarm()
 	s.exec(refundsSQL)
 	return s
 }
@@ -74,12 +75,17 @@ func (s *site) needsOfKind(kind status.Kind) (said string) {
 	return said
 }
 
+// showPlan has the repair show its plan, and returns the plan's simulation.
+func (s *site) showPlan() string {
+	s.t.Helper()
+	s.repairs(exitDone, "", "--nothing-sent")
+	return s.text(`select simulacao_id from reparo_plano order by mostrado_em desc limit 1`)
+}
+
 // approveShown shows a plan, and has a person approve and run it as the apply "by-hand".
 func (s *site) approveShown(exitOfRun int, flags ...string) {
 	s.t.Helper()
-	s.repairs(exitDone, "", "--nothing-sent")
-	plan := s.text(`select simulacao_id from reparo_plano order by mostrado_em desc limit 1`)
-	s.want(exitDone, append([]string{"replay", "approve", plan, "--id", "by-hand"}, flags...)...)
+	s.want(exitDone, append([]string{"replay", "approve", s.showPlan(), "--id", "by-hand"}, flags...)...)
 	s.want(exitOfRun, "replay", "run", "by-hand")
 }
 

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -77,7 +76,7 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 		if _, err := tx.Exec(ctx, store.ForgetProjectionSQL, r.ID); err != nil {
 			return fmt.Errorf("make the diff of %s: %w", r.ID, err)
 		}
-		unmet, err := recordDebts(ctx, tx, locked)
+		unmet, err := debt.AtEnd(ctx, tx, locked)
 		if err != nil {
 			return err
 		}
@@ -94,22 +93,6 @@ func (e *Engine) endReplay(ctx context.Context, r replay.Replay, gaps gapReport)
 		}
 		return e.store.End(ctx, tx, locked, summary)
 	})
-}
-
-// recordDebts compares what an apply has done with what its approval has promised.
-func recordDebts(ctx context.Context, tx pgx.Tx, r replay.Replay) (replay.Unmet, error) {
-	if r.Mode != replay.Apply || !replay.Sends(r.Rules) {
-		return replay.Unmet{}, nil
-	}
-	var simulation replay.Replay
-	partitions, err := query.Partitions(ctx, tx, r.ID)
-	if err == nil && r.Simulation != "" {
-		simulation, err = query.ReadReplay(ctx, tx, r.Simulation)
-	}
-	if err != nil && !errors.Is(err, replay.ErrNotFound) {
-		return replay.Unmet{}, err
-	}
-	return debt.AtEnd(ctx, tx, r, simulation, replay.Total(partitions))
 }
 
 // completeDiff computes the diff of a simulation. It does nothing for an apply, because an apply writes its diff while

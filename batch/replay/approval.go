@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -13,6 +14,17 @@ type Exclusion struct {
 
 // IsZero reports whether nothing is left out.
 func (x Exclusion) IsZero() bool { return len(x.Orders) == 0 && len(x.Kinds) == 0 }
+
+// LeftOutOf returns what the approval of an apply has left out of its simulation.
+func (r Replay) LeftOutOf(simulation Replay) Exclusion {
+	leftOut := Exclusion{Orders: r.LeftOut}
+	for _, kind := range slices.Sorted(maps.Keys(simulation.Rules)) {
+		if simulation.Rules[kind].Mode == ModeApply && r.Rules[kind].Mode != ModeApply {
+			leftOut.Kinds = append(leftOut.Kinds, kind)
+		}
+	}
+	return leftOut
+}
 
 // Approval asks for the apply of a finished simulation.
 type Approval struct {

@@ -7,5 +7,5 @@ type Unmet struct {
 	SentBefore int64 `json:",omitempty"` // the ledger has them, from a canary or from another run
 	Erased     int64 `json:",omitempty"`
 	Superseded int64 `json:",omitempty"` // by a newer version of their state, or by a mark of its deletion
-	Discarded  int64 `json:",omitempty"` // by a person, also through an override, or behind a discarded effect
+	Discarded  int64 `json:",omitempty"` // by a person, behind a discarded effect, or a correction that an override ends
 }

@@ -136,7 +136,7 @@ func (s *Sender) groupAbandoned(ctx context.Context, rows []ledger.Retakable, re
 			report.countUnfinished(message.NoProvider(row.Kind, rule.Provider))
 		case permissionErr != nil:
 			report.countUnfinished(message.Of(permissionErr))
-		case needsConfiguration && !permission.mayCompute:
+		case needsConfiguration && !permission.maySend:
 			report.countUnfinished(message.LeftToOthers())
 		case reservation.Position == nil && row.Content == nil:
 			report.NoEvent++

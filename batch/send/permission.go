@@ -16,9 +16,9 @@ import (
 //
 // A retry with the stored content is safe on any host, because the ledger checks that the provider is the same as
 // before. The ledger skips that check if the content is computed again, or if a reviewer has released the effect for a
-// resend. Only those two cases need mayCompute.
+// resend. Only those two cases need maySend.
 type hostPermission struct {
-	mayCompute bool
+	maySend bool
 	// mayWithdraw says that this host's handler can tell whether the effect is still wanted.
 	mayWithdraw bool
 	// differences has the configuration keys in which this host departs from the configuration that binds the effect.
@@ -55,11 +55,11 @@ func (f *permissionFinder) permissionFor(ctx context.Context, reservation abando
 		}
 		isSame := len(differences) == 0
 		// A content that may have left is repeated as it is, so other code cannot change what the reviewer has decided.
-		maySend := isSame || (sendsAlike && reservation.Content != nil)
-		return hostPermission{mayCompute: maySend, mayWithdraw: isSame, differences: differences}, nil
+		isRepeatedAlike := sendsAlike && reservation.Content != nil
+		return hostPermission{maySend: isSame || isRepeatedAlike, mayWithdraw: isSame, differences: differences}, nil
 	}
 	run := f.permissionOfRun(ctx, runPermissionKey{reservation.Execution, reservation.Resend})
-	permission := hostPermission{mayCompute: run.mayAct, mayWithdraw: run.mayAct}
+	permission := hostPermission{maySend: run.mayAct, mayWithdraw: run.mayAct}
 	if run.apply == nil || run.apply.Meaning == nil {
 		return permission, run.err
 	}
@@ -70,7 +70,7 @@ func (f *permissionFinder) permissionFor(ctx context.Context, reservation abando
 		// Other code may still send an approved effect in the approved way, because the gate compares its content with
 		// the simulation. What that code does not return proves nothing.
 		permission.differences = slices.Concat(computing, sending)
-		permission.mayCompute = run.mayAct && !lacksHandler && len(sending) == 0
+		permission.maySend = run.mayAct && !lacksHandler && len(sending) == 0
 		permission.mayWithdraw = run.mayAct && len(permission.differences) == 0
 	}
 	return permission, run.err

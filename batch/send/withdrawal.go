@@ -56,6 +56,7 @@ func (s *Sender) withdrawEffects(ctx context.Context, execution string, effects 
 		reasons = append(reasons, string(reason))
 		asked.add(eventID, kind)
 	}
+	failpoint.Hit(failpoint.BeforeWithdrawal)
 	if _, err := s.Pool.Exec(ctx, withdrawSQL, execution, keys, reasons, discardedPrerequisites); err != nil {
 		return nil, fmt.Errorf("withdraw %d effects: %w", len(keys), err)
 	}

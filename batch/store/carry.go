@@ -50,7 +50,7 @@ func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, end
 	}
 	again := replay.Approval{Simulation: simulation.ID, NewID: c.NewID, Limits: c.Limits, Accepted: c.Accepted}
 	for _, old := range earlier {
-		leftOut := exclusionOf(old, simulation)
+		leftOut := old.LeftOutOf(simulation)
 		again.LeftOut.Orders = append(again.LeftOut.Orders, leftOut.Orders...)
 		again.LeftOut.Kinds = append(again.LeftOut.Kinds, leftOut.Kinds...)
 	}

@@ -67,9 +67,3 @@ func suppressedKinds(rules map[string]replay.Rule) []string {
 		return rules[kind].Mode == replay.ModeApply
 	})
 }
-
-// exclusionOf returns what the approval of an apply has left out of its simulation.
-func exclusionOf(apply, simulation replay.Replay) replay.Exclusion {
-	wasNotSent := func(kind string) bool { return simulation.Rules[kind].Mode != replay.ModeApply }
-	return replay.Exclusion{Orders: apply.LeftOut, Kinds: slices.DeleteFunc(suppressedKinds(apply.Rules), wasNotSent)}
-}

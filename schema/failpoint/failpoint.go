@@ -13,6 +13,7 @@ const (
 	BeforeCheckpoint = "before-checkpoint"  // inside the transaction that moves the checkpoint
 	AfterCheckpoint  = "after-checkpoint"   // the checkpoint has moved, the slice continues
 	BeforeWaited     = "before-waited"      // effects that waited are sent, and still listed as waiting
+	BeforeWithdrawal = "before-withdrawal"  // approved effects are recorded as owed, and not withdrawn yet
 	AfterWithdrawal  = "after-withdrawal"   // effects are withdrawn, and still listed as waiting
 	BeforeState      = "before-state"       // inside the transaction that writes a shard of the state
 	AfterState       = "after-state"        // a shard of the state is written, its effects have not begun

@@ -18,11 +18,15 @@ var debtFiles = []string{
 }
 
 var debts = []mutant{
-	{"debt: equal numbers only", debtRecords, " && planned.Applied == counted.AllEffects().Applied", ""},
+	{"debt: the lists are compared", debtRecords, "	if hasUnmet {", "	if false {"},
+	{"debt: an override ends corrections alone", debtRecords, "when corrected_kind is not null and exists (", "when pedido_id in (select chave from excecao_valor) or exists ("},
+	{"debt: an override ends a correction", debtRecords, "when corrected_kind is not null and exists (", "when false and exists ("},
+	{"debt: another kind supersedes nothing", debtRecords, "corrected_kind = any(superseded_kinds)", "superseded_kinds is not null"},
+	{"debt: a row behind the cursor is missed", repairCopy, "if eachCounts || len(wanted[i]) > 0 {", "if eachCounts && len(wanted[i]) > 0 {"},
 	{"debt: a stop owes begun events alone", debtRecords, "(@has_ended::boolean or was_met or is_left_out)", "true"},
 	{"debt: a stop owes begun events", debtRecords, "or was_met or is_left_out)", "or is_left_out)"},
 	{"debt: a marked row closes none", debtRecords, "'superseded' and (tipo_efeito = any(@if_written::text[])", "'superseded' and (true"},
-	{"debt: a deletion ends an event that is not begun", debtRecords, "when was_overtaken and not is_begun", "when false"},
+	{"debt: a deletion ends an event that is not begun", debtRecords, "when not is_begun and (outcome", "when false and (outcome"},
 	{"debt: an erasure closes it", debtIsOpen, "e.metadados_origem ? 'apagado'", "false"},
 	{"debt: a withdrawn refusal is open", debtIsOpen, " and (f.desfecho = 'recusado' and f.motivo = 'retirado') is not true", ""},
 	{"debt: a canary that may go on owes nothing", debtsListed, "or not r.em_curso)", "or true)"},

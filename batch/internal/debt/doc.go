@@ -16,8 +16,9 @@
 //   - Any run sends the effect, or a person confirms, resends or discards it.
 //   - Its event is erased, the effect before it in its chain is discarded, or its apply is reverted.
 //   - A newer version supersedes it, if its kind is sent only for a state that was written.
-//   - Before the apply comes to it, a person overrides its row, or the application marks the row as deleted. The mark
-//     closes nothing of an event that the apply has begun.
+//   - The application marks its row as deleted before the apply has begun its event.
+//   - It is a correction, and since the simulation a person has overridden the row and kept what was told.
+//   - The database is restored from a backup. The effect may have been resent since, so it goes into review.
 //   - A newer plan no longer has it. That holds only if it was [Barred], because a person has then seen the failure.
 //
 // # An example

@@ -10,27 +10,38 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// recordSQL finds the effects that a simulation has listed as to be sent, and that the list of its apply lacks. It
-// records those that are owed, and counts all of them by what became of them. The two lists are grouped instead of
-// joined, because the planner has no statistics for them.
-const recordSQL = `
+// listedSQL defines "listed" as the effects in the lists of an apply and of its simulation. The two lists are grouped
+// instead of joined, because the planner has no statistics for them.
+const listedSQL = `
 	with listed as (
 		select effect.posicao, list.tipo_efeito, coalesce(effect.parte, '') as parte,
 			bool_or(list.execucao_id = @simulation) as is_approved,
 			min(list.destino) filter (where list.execucao_id = @apply) as outcome
 		from reprocessamento_efeito list, unnest(list.posicoes, list.partes) effect(posicao, parte)
 		where list.execucao_id = @apply or (list.execucao_id = @simulation and list.destino = 'applied')
-		group by 1, 2, 3
-	), marked as (
+		group by 1, 2, 3)`
+
+// isUnmetSQL is the condition that the simulation has listed an effect as to be sent, and that the apply has neither
+// sent it nor found it in the ledger.
+const isUnmetSQL = `is_approved and (outcome in ('applied', 'registered', 'refused', 'uncertain')) is not true`
+
+// hasUnmetSQL spares the usual apply the rest of [recordSQL]. Equal counters would not do, because an apply may send
+// an effect that its simulation found done, and that a reviewer has released since.
+const hasUnmetSQL = listedSQL + `select exists (select from listed where ` + isUnmetSQL + `)`
+
+// recordSQL records the unmet effects that are owed, and counts all of them by what became of them.
+const recordSQL = listedSQL + `,
+	marked as (
 		select *, bool_or(outcome in ('applied', 'uncertain')) over of_event is true as was_met,
 			bool_or(outcome in ('applied', 'registered') and tipo_efeito = any(@if_written::text[])) over of_event
 				is true as was_written,
-			bool_or(outcome = 'superseded') over of_event is true as was_overtaken,
+			@corrected::jsonb ->> tipo_efeito as corrected_kind,
+			array_agg(tipo_efeito) filter (where outcome = 'superseded') over of_event as superseded_kinds,
 			tipo_efeito <> all(@sent_kinds::text[]) or posicao in (
 				select posicao from evento_arquivado where pedido_id = any(@left_out::text[])) as is_left_out
 		from listed window of_event as (partition by posicao)
 	), unmet as (
-		select marked.*, named.chave, event.pedido_id, entry.estado, entry.desfecho,
+		select marked.*, named.chave, event.id as event_id, event.pedido_id, entry.estado, entry.desfecho,
 			(event.payload = expurgo_marca() and event.metadados_origem ? 'apagado') is true as is_erased,
 			was_met or bool_or(entry.execucao_id = @apply and entry.desfecho in ('aplicado', 'confirmado'))
 				over of_event is true as is_begun,
@@ -41,7 +52,7 @@ const recordSQL = `
 		cross join lateral (select case when parte = '' then event.id || ':' || marked.tipo_efeito
 			else efeito_chave(event.id, marked.tipo_efeito, parte) end as chave) named
 		left join lateral (select * from efeito_aplicado where chave = named.chave offset 0) entry on true
-		where is_approved and (outcome in ('applied', 'registered', 'refused', 'uncertain')) is not true
+		where ` + isUnmetSQL + `
 			and (@has_ended::boolean or was_met or is_left_out)
 			-- What an approval leaves out matters only to a repair.
 			and (not is_left_out or exists (select from reparo_plano where simulacao_id = @simulation))
@@ -54,10 +65,16 @@ const recordSQL = `
 			when is_left_out then @left_out_cause::text
 			when outcome = 'superseded' and (tipo_efeito = any(@if_written::text[])
 				or (tipo_efeito = any(@after_if_written::text[]) and not has_passed_if_written)) then 'superseded'
-			-- The application has deleted the row, and that is the end of an event unless the apply has begun it.
-			when was_overtaken and not is_begun then 'superseded'
-			when exists (select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
-				where kept.chave = unmet.pedido_id and decision.manipulador = @handler and decision.mudanca is null)
+			-- The application has deleted the row, and that is the end of an event unless the apply has begun it. A
+			-- correction is then not listed at all, but the effect that it would correct is.
+			when not is_begun and (outcome = 'superseded' or corrected_kind = any(superseded_kinds)) then 'superseded'
+			-- An override says that a row is right. It gives up nothing but the corrections of the messages that it keeps.
+			when corrected_kind is not null and exists (
+				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
+				where kept.chave = unmet.pedido_id and decision.manipulador = @handler and decision.suspensa_em is null
+					and decision.vigente_em > (select iniciado_em from reprocessamento where id = @simulation)
+					and exists (select from jsonb_object_keys(nullif(kept.efeitos, 'null')) kept_effect
+						where starts_with(kept_effect || '~', unmet.event_id || ':' || corrected_kind || '~')))
 				then 'discarded'
 			when (select (tipo, detalhe) = ('retirada', 'retirado-sem-anterior') from efeito_ocorrencia
 				where chave = unmet.chave order by id desc limit 1) then 'discarded'
@@ -89,7 +106,7 @@ func record(ctx context.Context, tx pgx.Tx, apply replay.Replay, hasEnded bool) 
 		"apply": apply.ID, "simulation": apply.Simulation, "has_ended": hasEnded, "left_out": apply.LeftOut,
 		"sent_kinds": kinds.sent, "if_written": kinds.ifWritten, "after_if_written": kinds.afterIfWritten,
 		"vanished": string(Vanished), "barred": string(Barred), "interrupted": string(Interrupted),
-		"left_out_cause": string(LeftOut), "handler": apply.Handler,
+		"left_out_cause": string(LeftOut), "handler": apply.Handler, "corrected": db.JSON(replay.Corrections(apply.Rules)),
 	})
 	if err != nil {
 		return unmet, fmt.Errorf("record what %s owes: %w", apply.ID, err)
@@ -98,27 +115,25 @@ func record(ctx context.Context, tx pgx.Tx, apply replay.Replay, hasEnded bool) 
 }
 
 // AtEnd records the debts of an apply that has read all its events, and closes those of earlier applies that it has
-// made void. counted are the apply's own counters.
-func AtEnd(ctx context.Context, tx pgx.Tx, apply, simulation replay.Replay, counted replay.Counters) (
-	unmet replay.Unmet, err error,
-) {
-	if apply.Simulation != "" && !hasSentExactlyThePlan(simulation, counted) {
+// made void.
+func AtEnd(ctx context.Context, tx pgx.Tx, apply replay.Replay) (unmet replay.Unmet, err error) {
+	if apply.Mode != replay.Apply || !replay.Sends(apply.Rules) {
+		return unmet, nil
+	}
+	var hasUnmet bool
+	if apply.Simulation != "" {
+		lists := pgx.StrictNamedArgs{"apply": apply.ID, "simulation": apply.Simulation}
+		if err := tx.QueryRow(ctx, hasUnmetSQL, lists).Scan(&hasUnmet); err != nil {
+			return unmet, fmt.Errorf("compare %s with its approval: %w", apply.ID, err)
+		}
+	}
+	if hasUnmet {
 		unmet, err = record(ctx, tx, apply, true)
 	}
 	if err != nil {
 		return unmet, err
 	}
 	return unmet, forgetClosed(ctx, tx, apply)
-}
-
-// hasSentExactlyThePlan spares the usual apply the comparison of the lists. For the events of its simulation, an apply
-// sends only what that has listed. If the list has no other unsent effects, equal numbers mean equal effects.
-func hasSentExactlyThePlan(simulation replay.Replay, counted replay.Counters) bool {
-	if simulation.Summary == nil || simulation.Summary.Read != counted.Read {
-		return false
-	}
-	planned := simulation.Summary.AllEffects()
-	return planned.Pending+planned.Refused+planned.Uncertain == 0 && planned.Applied == counted.AllEffects().Applied
 }
 
 // AtStop records the rest of the events that an apply has begun, when it stops before its end. These debts open only if

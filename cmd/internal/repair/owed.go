@@ -43,36 +43,36 @@ func Owed(ctx context.Context, q db.Querier, last replay.Replay) (Keys, error) {
 		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "kinds": kinds, "last": last.ID}))
 }
 
-// unsettledSQL finds the effects in a scope that an apply of a handler has begun, and that are in some standing. The
-// standings are searched apart, because each has an index.
+// unsettledSQL finds the effects in a scope that an apply of a handler has begun, and that have an open outcome. The
+// outcomes are searched apart, because each has an index.
 var unsettledSQL = `
 	with found as (
 		select entry.chave from (
-			select * from efeito_aplicado where @standing = 'free' and estado = 'reservado' and livre
+			select * from efeito_aplicado where @outcome = 'free' and estado = 'reservado' and livre
 			union all
-			select * from efeito_aplicado where @standing = 'uncertain' and estado = 'incerto'
+			select * from efeito_aplicado where @outcome = 'uncertain' and estado = 'incerto'
 			union all
 			select * from efeito_aplicado
-			where @standing = 'refused' and desfecho = 'recusado' and motivo is distinct from 'retirado') entry
+			where @outcome = 'refused' and desfecho = 'recusado' and motivo is distinct from 'retirado') entry
 		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) scoped
 		where exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
 			and` + inScopeSQL + `)` + asKeysSQL
 
-// Standing is a way in which an effect is not settled.
-type Standing string
+// OpenOutcome is a way in which an effect is not settled.
+type OpenOutcome string
 
-// The standings. A free effect was given back, or released by a reviewer.
+// The open outcomes. A free effect was given back, or released by a reviewer.
 const (
-	Free      Standing = "free"
-	Uncertain Standing = "uncertain"
-	Refused   Standing = "refused"
+	Free      OpenOutcome = "free"
+	Uncertain OpenOutcome = "uncertain"
+	Refused   OpenOutcome = "refused"
 )
 
-// Unsettled returns the effects of earlier applies in the scope of a replay that have a standing. It does not ask
+// Unsettled returns the effects of earlier applies in the scope of a replay that have an open outcome. It does not ask
 // whether the handler still returns them.
-func Unsettled(ctx context.Context, q db.Querier, last replay.Replay, standing Standing) (Keys, error) {
+func Unsettled(ctx context.Context, q db.Querier, last replay.Replay, outcome OpenOutcome) (Keys, error) {
 	return db.One[Keys](ctx, q, unsettledSQL,
-		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "standing": string(standing)}))
+		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "outcome": string(outcome)}))
 }
 
 // droppedSQL defines "found" as the unsent effects of the earlier plan that the newer one lacks.

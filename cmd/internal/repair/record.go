@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -65,15 +66,7 @@ func find(replays []replay.Replay, id string) *replay.Replay {
 
 // exclusionOf returns what the approval of an apply has left out of its simulation, which is among the replays.
 func exclusionOf(apply replay.Replay, replays []replay.Replay) replay.Exclusion {
-	leftOut := replay.Exclusion{Orders: apply.LeftOut}
-	if simulation := find(replays, apply.Simulation); simulation != nil {
-		for _, kind := range slices.Sorted(maps.Keys(simulation.Rules)) {
-			if simulation.Rules[kind].Mode == replay.ModeApply && apply.Rules[kind].Mode != replay.ModeApply {
-				leftOut.Kinds = append(leftOut.Kinds, kind)
-			}
-		}
-	}
-	return leftOut
+	return apply.LeftOutOf(*cmp.Or(find(replays, apply.Simulation), &replay.Replay{}))
 }
 
 // A plan that is shown again keeps its functions, because it is shown again only while they are the same.

@@ -1,0 +1,113 @@
+package cmd
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"reprise.dev/reprise/ledger"
+)
+
+// These tests are about things that resemble the end of a debt, and are none.
+
+// forgetfulHandler gives each event a state, a mail and a refund. While a file exists, it forgets the refund of B1.
+const forgetfulHandler = `
+echo '{"version":"v1"}'
+while read -r line; do
+	test -z "$line" && echo && continue
+	id=${line#*\"id\":\"} effects='{"kind":"mail","content":{}}'
+	id=${id%%\"*}
+	test "$id" = B1 -a -e "$0.forgets" || effects=$effects',{"kind":"refund","content":{}}'
+	echo "{\"id\":\"$id\",\"result\":{\"state\":{\"n\":1},\"effects\":[$effects]}}"
+done`
+
+const forgetfulConfig = `
+[handlers.h]
+events = ["set"]
+command = ["sh", %q]
+state = { table = "numbers", key = "id", version = "version", columns = { n = "" } }
+[effects.mail]
+mode = "apply"
+provider = "p"
+when = "if-written"
+[effects.refund]
+mode = "apply"
+provider = "p"`
+
+func TestP25_Vanished_OutlastsWhatIsAboutItsRow(t *testing.T) {
+	t.Parallel()
+	override := func(s *site) { s.want(exitDone, "override", "add", "B", "--note", "goodwill") }
+	for name, story := range map[string]struct{ beforePlan, afterPlan func(*site) }{
+		"an earlier override": {beforePlan: override},
+		"a lifted override": {beforePlan: func(s *site) {
+			override(s)
+			s.want(exitDone, "override", "lift", "override-1", "--note", "a mistake")
+		}},
+		"an override since the plan": {afterPlan: override},
+		"a newer version that supersedes the mail": {afterPlan: func(s *site) {
+			s.exec(`update numbers set version = 2, n = 1 where id = 'B';
+				insert into evento_arquivado values (3, 'B2', 'set', 'B', 2, '{}', '2026-10-15T12:00Z')`)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			script := filepath.Join(t.TempDir(), "handler")
+			s := newSite(t, ledger.Keep, fmt.Sprintf(forgetfulConfig, script))
+			s.keepSessionsWarm()
+			s.must(os.WriteFile(script, []byte(forgetfulHandler), 0o600))
+			s.exec(`create table numbers (id text primary key, version bigint not null, n bigint not null);
+				insert into numbers values ('A', 1, 0), ('B', 1, 7);
+				insert into evento_arquivado values (1, 'A1', 'set', 'A', 1, '{}', '2026-10-14T12:00Z'),
+					(2, 'B1', 'set', 'B', 1, '{}', '2026-10-14T12:00Z')`)
+			if story.beforePlan != nil {
+				story.beforePlan(s)
+			}
+			plan := s.showPlan()
+			if story.afterPlan != nil {
+				story.afterPlan(s)
+			}
+			s.must(os.WriteFile(script+".forgets", nil, 0o600))
+			s.want(exitDone, "replay", "approve", plan, "--id", "fix", "--limit-effects", "0")
+			s.want(exitPartial, "replay", "run", "fix")
+			s.wantOwed("B1:refund=sumiu")
+		})
+	}
+}
+
+// TestP25_Vanished_BehindEqualCounts: the apply sends as many effects as its plan had, but one of them is another.
+func TestP25_Vanished_BehindEqualCounts(t *testing.T) {
+	s := newRefunding(t)
+	s.exec(`delete from taxes where id > 'K1'; update accounts set frozen = true`)
+	s.repairs(exitPartial, "refused", "--nothing-sent", "--yes", "--canary", "0")
+	s.want(exitDone, "review", "discard", "e1:refund", "--note", "frozen")
+	discard := s.text(`select max(id)::text from efeito_revisao`)
+	s.exec(restoreTaxesSQL + `; update accounts set frozen = false`)
+	plan := s.showPlan()
+	s.want(exitDone, "review", "undo", discard, "--note", "it has thawed")
+	s.want(exitDone, "review", "resend", "e1:refund", "--note", "it has thawed")
+	s.exec(`delete from taxes where id = 'K2'`)
+	s.want(exitDone, "replay", "approve", plan, "--id", "fix", "--limit-effects", "0")
+	s.want(exitPartial, "replay", "run", "fix")
+	s.wantBalances("1000 1080 1000 1000 1000 1000")
+	s.wantOwed("e2:refund=sumiu")
+}
+
+// TestP25_SettledDebt_IsNotRetracted: a sweep sends the texts of refunds that a person has confirmed, and a lagging
+// consumer comes to their events afterwards.
+func TestP25_SettledDebt_IsNotRetracted(t *testing.T) {
+	s := newRefunding(t)
+	s.configure("array['refund']", "array['refund', 'sms']", `provider = "books"`,
+		"provider = \"books\"\nretraction = \"undo\"\n[effects.undo]\nmode = \"apply\"\nprovider = \"p\"")
+	s.showPlan()
+	s.exec(`delete from taxes where id = 'K6'`)
+	s.repairs(exitPartial, "owed", sends...)
+	s.want(exitDone, "review", "decide", "e6:refund", "confirm", "--note", "paid by hand")
+	s.want(exitDone, "review", "resend", "e6:sms", "--note", "still owed")
+	s.want(exitDone, "sweep")
+	s.withRoles()("consumer").background("live", "--handler", "h", "--from", "0")
+	s.until(`exists (select from reprocessamento_checkpoint where execucao_id = 'ao-vivo/h' and ultima_posicao = 6)`)
+	s.repairs(exitDone, "", sends...)
+	s.wantDeliveries(6)
+	s.wantText(`select count(*)::text from efeito_aplicado where tipo_efeito = 'undo'`, "0")
+}
