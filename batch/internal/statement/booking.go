@@ -23,6 +23,9 @@ import (
 type bookingStyle struct {
 	// accumulates says that the code adds them to a column, or subtracts them from it.
 	accumulates bool
+	// onlyAdds says that the code adds something to a column, and computes no difference anywhere. It does not matter
+	// then by which way a value comes there.
+	onlyAdds bool
 	// appends says that the code inserts a row, and neither reads nor changes the rows that are there.
 	appends bool
 }
@@ -37,23 +40,49 @@ func (s *Statement) RepeatsBooking(ctx context.Context, q db.Querier, original *
 	switch {
 	case booked.Type == gjson.Null:
 		// A retraction gets the told values by their plain names, so a statement of its own need not name "told".
-		if original == nil || !slices.EqualFunc(original.tokens, s.tokens, isSameToken) {
+		if original == nil || !slices.Equal(original.plainWords(), s.plainWords()) {
 			return false, nil
 		}
 		booked = sides.Get(told)
-	case s.readsEarlierEffect(), sides.Get(told).Type == gjson.Null:
+	case s.readsEarlierBooking(sides), sides.Get(told).Type == gjson.Null:
 		// After a retraction nothing is booked, so the whole amount is the right one.
 		return false, nil
 	}
 	style, err := s.bookingStyle(ctx, q)
-	return style.accumulates || (style.appends && s.takesChangedNumber(sides, booked)), err
+	booksItsNumbers := style.onlyAdds || style.appends
+	return style.accumulates || (booksItsNumbers && s.takesChangedNumber(sides, booked)), err
 }
 
-func isSameToken(a, b teamsql.Token) bool { return strings.EqualFold(a.Text, b.Text) }
+// plainWords returns the statement's tokens without what leaves its meaning for a retraction as it is: the case of
+// letters, casts, and "told" before the name of a parameter.
+func (s *Statement) plainWords() (words []string) {
+	for i := 0; i < len(s.tokens); i++ {
+		token := s.tokens[i]
+		switch {
+		case token.Is(":") && s.tokens.At(i+1).Is(":"):
+			i += 2
+		case token.Kind == teamsql.NamedParameter:
+			words = append(words, strings.Replace(token.Text, "@"+told+".", "@", 1))
+		default:
+			words = append(words, strings.ToLower(token.Text))
+		}
+	}
+	return words
+}
 
-func (s *Statement) readsEarlierEffect() bool {
+// readsEarlierBooking reports whether the statement can know what was booked. A told member shows that only if the
+// statement also reads its true value, or if it is a number that has changed. An account's id alone does not.
+func (s *Statement) readsEarlierBooking(sides gjson.Result) bool {
 	return slices.ContainsFunc(s.parameters, func(p parameter) bool {
-		return strings.HasPrefix(p.name+".", told+".") || strings.HasPrefix(p.earlier, "original_")
+		member, isTold := strings.CutPrefix(p.name, told+".")
+		if !isTold {
+			return p.name == told || strings.HasPrefix(p.earlier, "original_")
+		}
+		isItsTrueValue := func(other parameter) bool { return strings.TrimPrefix(other.name, truth+".") == member }
+		before := sides.Get(told).Get(member)
+		isAmount := isNumber(before.String()) || before.IsObject() || before.IsArray()
+		hasChanged := before.String() != sides.Get(truth).Get(member).String()
+		return slices.ContainsFunc(s.parameters, isItsTrueValue) || (isAmount && hasChanged)
 	})
 }
 
@@ -113,7 +142,9 @@ func (s *Statement) bookingStyle(ctx context.Context, q db.Querier) (bookingStyl
 		}
 		for _, f := range functions {
 			its := styleOf(teamsql.Lex(f.Body), f.Arguments)
-			style = bookingStyle{style.accumulates || its.accumulates, style.appends || its.appends}
+			style.accumulates = style.accumulates || its.accumulates
+			style.onlyAdds = style.onlyAdds || (its.onlyAdds && countSums(s.tokens) == 0)
+			style.appends = style.appends || its.appends
 		}
 	}
 	s.style.Store(&style)
@@ -124,6 +155,7 @@ func (s *Statement) bookingStyle(ctx context.Context, q db.Querier) (bookingStyl
 func styleOf(code teamsql.Tokens, arguments []string) (style bookingStyle) {
 	var insertedInto []string
 	var changesRows bool
+	var additions int
 	uses := map[string]int{}
 	for i, token := range code {
 		uses[token.Name()]++
@@ -136,32 +168,58 @@ func styleOf(code teamsql.Tokens, arguments []string) (style bookingStyle) {
 			insertedInto = append(insertedInto, code.At(last).Name())
 		}
 		isAssignment := token.Is("=") && code.At(i-2).Is("set", ",")
-		if isAssignment && addsOnlyGivenValues(code[i+1:], code.At(i-1).Name(), arguments) {
-			style.accumulates = true
+		if !isAssignment {
+			continue
+		}
+		column := code.At(i - 1).Name()
+		value := firstExpression(code[i+1:])
+		style.accumulates = style.accumulates || addsOnlyGivenValues(value, column, arguments)
+		if countSums(value) == 1 && slices.ContainsFunc(value, func(t teamsql.Token) bool { return t.Name() == column }) {
+			additions++
 		}
 	}
+	style.onlyAdds = additions > 0 && additions == countSums(code)
 	isNeverRead := func(table string) bool { return uses[table] == 1 }
 	style.appends = !changesRows && slices.ContainsFunc(insertedInto, isNeverRead)
 	return style
 }
 
-// addsOnlyGivenValues reports whether the expression at the start of some code adds given values to a column. If it
-// reads another column too, it may well compute a difference.
-func addsOnlyGivenValues(code teamsql.Tokens, column string, arguments []string) bool {
-	var hasColumn, hasSum, hasGivenValue bool
+// firstExpression returns the value that an assignment at the start of some code gives its column.
+func firstExpression(code teamsql.Tokens) teamsql.Tokens {
 	depth := 0
 	for i, token := range code {
-		if depth == 0 && token.Is(",", ";", ")", "where", "from", "returning", "when") {
-			break
-		}
-		isGiven := token.Kind == teamsql.NamedParameter || token.Kind == teamsql.NumberedParameter ||
-			code.At(i-2).Is("excluded") || slices.Contains(arguments, token.Name())
-		isNoColumn := token.Name() == "" || isNumber(token.Text) || code.At(i+1).Is("(", ".") || code.At(i-1).Is(":", "::")
 		switch {
+		case depth == 0 && token.Is(",", ";", ")", "where", "from", "returning", "when"):
+			return code[:i]
 		case token.Is("("):
 			depth++
 		case token.Is(")"):
 			depth--
+		}
+	}
+	return code
+}
+
+// countSums counts the signs for plus and minus. It leaves out those before a constant, as in a version that goes up by
+// one, and those that begin an operator for JSON.
+func countSums(code teamsql.Tokens) (sums int) {
+	for i, token := range code {
+		if next := code.At(i + 1); token.Is("+", "-") && !next.Is(">") && !isNumber(next.Text) {
+			sums++
+		}
+	}
+	return sums
+}
+
+// addsOnlyGivenValues reports whether an expression adds given values to a column. If it reads another column too, it
+// may well compute a difference.
+func addsOnlyGivenValues(code teamsql.Tokens, column string, arguments []string) bool {
+	var hasColumn, hasSum, hasGivenValue bool
+	for i, token := range code {
+		isGiven := token.Kind == teamsql.NamedParameter || token.Kind == teamsql.NumberedParameter ||
+			code.At(i-2).Is("excluded") || slices.Contains(arguments, token.Name())
+		isNoColumn := token.Name() == "" || isNumber(token.Text) || code.At(i+1).Is("(", ".") || code.At(i-1).Is(":", "::")
+		switch {
 		case token.Is("+", "-"):
 			hasSum = true
 		case isGiven:

@@ -1,6 +1,7 @@
 package statement_test
 
 import (
+	"strings"
 	"testing"
 
 	"reprise.dev/reprise/batch/internal/statement"
@@ -42,7 +43,16 @@ func TestRepeatsBooking(t *testing.T) {
 		{"insert into public.entries select id, @cents from accounts where id = @account", newAmount, true},
 		{"insert into sums values (@account, @cents) on conflict (id) do update set n = sums.n + excluded.n", newAmount, true},
 		{"select book(@account, @cents)", newAmount, true},
+		{"update accounts a set balance = a.balance - v.c from (select @true.cents::int c) v where id = @account", newAmount, true},
+		{"with v(c) as (values (@cents)) update accounts set balance = balance - c, version = version + 1 from v", newAmount, true},
+		{"update accounts set balance = balance - @cents * rate where id = @account", newAmount, true},
+		{"update accounts set balance = balance - @true.cents where id = @told.account", newAmount, true},
+		{"update accounts set balance = balance - @told.cents::bigint where id = @told.account", retraction, true},
 
+		{"update accounts set balance = balance + @told.cents - @true.cents where id = @account", newText, false},
+		{"update accounts set balance = balance + @told.cents where id = @told.account", retraction, false},
+		{"update accounts a set balance = balance - d.cents from differences d where d.id = @account", newAmount, false},
+		{"with d as (select @cents - sum(cents) c from entries) update accounts set balance = balance - c from d", newAmount, false},
 		{reversal, retraction, false},
 		{"update accounts set balance = balance + @told.cents - @true.cents where id = @account", newAmount, false},
 		{"update entries set cents = @cents, version = version + 1 where id = @account", newAmount, false},
@@ -58,7 +68,7 @@ func TestRepeatsBooking(t *testing.T) {
 			t.Fatal(err)
 		}
 		original := correcting
-		if c.sql == reversal {
+		if c.sql == reversal || strings.Contains(c.sql, "@told") {
 			original, _ = statement.Parse(refund)
 		}
 		repeats, err := correcting.RepeatsBooking(t.Context(), pool, original, []byte(c.body))
