@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/ledger"
 )
@@ -78,4 +79,30 @@ func TestP25_NewerVersion_ClosesTheDebt(t *testing.T) {
 		insert into evento_arquivado values (3, 'B2', 'set', 'B', 2, '{"n": 8}', '2026-10-15T12:00Z')`)
 	s.prints("the plan had 1 superseded", exitDone, repairArgs(sends...)...)
 	s.wantOwed("")
+}
+
+// TestP20_IfWritten_NotForARowDeletedByHand: the row goes while the mail waits for its resend.
+func TestP20_IfWritten_NotForARowDeletedByHand(t *testing.T) {
+	s := newCounting(t, `{state: {n: .payload.n}, effects: [{kind: "mail", content: .payload}]}`, false,
+		`('A', 1, 'set', 5), ('B', 1, 'set', 7)`)
+	s.configure("[handlers.h]", "refused_statuses = [422]\n[handlers.h]")
+	s.provider.Script("A1:mail", faultprovider.Refuse)
+	s.provider.Script("B1:mail", faultprovider.Refuse)
+	s.repairs(exitPartial, "refused", "--nothing-sent", "--yes", "--canary", "0")
+	s.exec(`delete from numbers where id = 'A'`)
+	s.want(exitDone, "review", "resend", "--all", "--note", "the addresses are valid again")
+	s.run("sweep")
+	if ofA, ofB := s.provider.Delivered("A1:mail"), s.provider.Delivered("B1:mail"); ofA != 0 || ofB != 1 {
+		t.Errorf("the deleted row has got %d mails, and the other %d", ofA, ofB)
+	}
+}
+
+func TestP22_SkippedEvent_Overridden(t *testing.T) {
+	s := newCounting(t, `if .payload.n == 999 then {skip: "cancelled"} else {state: {n: .payload.n}} end`, false,
+		`('A', 1, 'set', 5), ('B', 1, 'set', 10), ('B', 2, 'set', 999), ('C', 1, 'set', 999)`)
+	s.exec(`insert into numbers values ('A', 1, 5), ('B', 2, 999), ('C', 1, 999)`)
+	s.want(exitDone, "override", "add", "B", "C", "--member", "n", "--note", "goodwill")
+	s.repairs(exitDone, "", sends...)
+	s.exec(`update numbers set n = 998 where id = 'C'`)
+	s.repairs(exitPartial, "skipped-rows", sends...)
 }

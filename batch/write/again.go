@@ -22,7 +22,38 @@ func (w *Writer) Recompute(ctx context.Context, r *Target, positions []int64, li
 	if err != nil {
 		return nil, err
 	}
-	return chunk, w.FindOvertaken(ctx, r, chunk)
+	if err := w.FindOvertaken(ctx, r, chunk); err != nil || live {
+		return chunk, err
+	}
+	return chunk, w.findRemovedRows(ctx, r, chunk)
+}
+
+// findRemovedRows supersedes the events of an apply whose rows somebody has deleted, where an effect depends on the
+// state. The apply had written each row before it came to the effects. A team's consumer need not have done so.
+func (w *Writer) findRemovedRows(ctx context.Context, r *Target, chunk []projection.Event) error {
+	if r.Table == nil || r.Mode != replay.Apply {
+		return nil
+	}
+	var written []*projection.Event
+	var keys []string
+	for i := range chunk {
+		event := &chunk[i]
+		hasWrittenRow := event.Leads() && !event.Delete && r.Table.CheckKey(event.Order) == nil
+		if hasWrittenRow && dependsOnState(r.Rules, event) {
+			written = append(written, event)
+			keys = append(keys, event.Order)
+		}
+	}
+	versions, err := readVersions(ctx, w.pool, r.Table, slices.Compact(slices.Sorted(slices.Values(keys))))
+	if err != nil {
+		return err
+	}
+	for _, event := range written {
+		if _, isThere := versions[event.Order]; !isThere {
+			event.Fate = projection.Newer
+		}
+	}
+	return nil
 }
 
 func (w *Writer) wantedAt(ctx context.Context, q db.Querier, r *Target, positions []int64, live bool) (

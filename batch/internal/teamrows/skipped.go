@@ -68,17 +68,19 @@ func (r *Rows) Skipped(ctx context.Context, q db.Querier, stateless []projection
 		return nil, err
 	}
 	expected := map[string]*projection.Event{}
+	rowVersions := map[*projection.Event]int64{}
 	for key, isWhole := range hasBeginning {
-		switch state := earlier[key]; {
-		case state == nil && isWhole:
-			expected[key] = &projection.Event{Order: key, Version: lastWritten[key].Version, Delete: true}
-		case state != nil && state.Leads():
-			state.Version = lastWritten[key].Version
+		state := earlier[key]
+		if state == nil && isWhole {
+			state = &projection.Event{Order: key, Version: lastWritten[key].Version - 1, Delete: true}
+		}
+		if state != nil && state.Leads() {
 			expected[key] = state
+			rowVersions[state] = lastWritten[key].Version
 		}
 	}
-	if len(expected) == 0 {
-		return nil, nil
+	if err := r.Events.Raise(ctx, q, rowVersions); err != nil || len(expected) == 0 {
+		return nil, err
 	}
 	return r.compareWith(ctx, q, expected)
 }
