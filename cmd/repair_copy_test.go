@@ -174,3 +174,31 @@ func TestRepair_Copy_GroupedQuery(t *testing.T) {
 		})
 	}
 }
+
+// TestP1_Repair_GroupedQuery_BesideADebt: the first row of a group drops out of a join, so the approved sum is owed, and
+// the next plan hangs a part of it on the second row.
+func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
+	for _, decision := range []string{"resend", "discard"} {
+		t.Run(decision, func(t *testing.T) {
+			s := newCopied(t)
+			s.exec(`create table open_bills as select id from bills where id <= 2`)
+			s.configure("e.id as event_id", "min(e.id) as event_id", "'bill', b.id, 'cents', b.total - 1000",
+				"'cents', sum(b.total - 1000)", "b.total > 1000", "b.id in (table open_bills) having count(*) > 0",
+				`provider = "p"
+[providers.p]`, "provider = \"p\"\n[effects.undo]\nmode = \"apply\"\nprovider = \"p\"\n[providers.p]",
+				"[effects.refund]", "[effects.refund]\nretraction = \"undo\"")
+			s.want(exitDone, "replay", "approve", s.showPlan(), "--id", "fix")
+			s.exec(`delete from open_bills where id = 1`)
+			s.want(exitPartial, "replay", "run", "fix")
+			s.repairs(exitPartial, "moved-effects", sends...)
+			s.want(exitDone, "review", decision, "bills-1:refund", "--note", "checked")
+			s.want(exitDone, "sweep")
+			if decision == "resend" {
+				s.repairs(exitPartial, "moved-effects", sends...)
+			} else {
+				s.repairs(exitDone, "", sends...)
+			}
+			s.wantDeliveries(1)
+		})
+	}
+}

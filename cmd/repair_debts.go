@@ -23,14 +23,27 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 		owed, err = repair.Owed(ctx, tx, last)
 		return err
 	})
-	r.needKeys("owed", owed, "reprise effects --outcome owed", text.Text{
+	if err != nil || owed.Count == 0 {
+		return err
+	}
+	h, err := r.handler(last.Handler)
+	if err != nil {
+		return err
+	}
+	groupsEvents, err := repair.ReadsOtherEvents(ctx, h)
+	advice := text.Text{
 		"%s approved {effect was|effects were} never sent: %s. If the handler should still return {it|them}, mend its " +
 			`tables or its query, and run this command again. Otherwise decide with "reprise review resend --owed", which ` +
 			`sends what was approved, or "reprise review discard --owed".`,
 		"%s {efeito aprovado nunca foi enviado|efeitos aprovados nunca foram enviados}: %s. Se o manipulador ainda deveria " +
 			`{devolvê-lo|devolvê-los}, corrija as tabelas ou a consulta dele, e repita este comando. Senão, decida com ` +
 			`"reprise review resend --owed", que envia o que foi aprovado, ou "reprise review discard --owed".`,
-	})
+	}
+	if groupsEvents {
+		advice[0] += " The query groups events, so check before a resend that no other effect has covered the same rows."
+		advice[1] += " A consulta agrupa eventos; antes de reenviar, confira se nenhum outro efeito cobriu as mesmas linhas."
+	}
+	r.needKeys("owed", owed, "reprise effects --outcome owed", advice)
 	return err
 }
 

@@ -128,12 +128,14 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 		moved, err = repair.MovedToOtherEvents(ctx, tx, plan)
 	}
 	r.needKeys("moved-effects", moved, r.approvalByHand(plan), text.Text{
-		"%s {effect|effects} may have left already for another event of the same group, which the query no longer " +
-			"returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If none has left, " +
-			"approve the plan and run this command again.",
-		"%s {efeito pode|efeitos podem} já ter saído por outro evento do mesmo grupo, que a consulta não devolve " +
-			"mais: %s. Nada foi enviado. Prenda cada efeito ao evento de menor posição. Se nenhum saiu, aprove o plano e " +
-			"repita este comando.",
+		"%s {effect|effects} may have left already, or be owed, for another event of the same group, which the query no " +
+			"longer returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If an owed " +
+			`effect covers the same rows, mend the query's tables, or give it up with "reprise review discard --owed". ` +
+			"If nothing would happen twice, approve the plan and run this command again.",
+		"%s {efeito pode|efeitos podem} já ter saído, ou {ser devido|ser devidos}, por outro evento do mesmo grupo, que a " +
+			"consulta não devolve mais: %s. Nada foi enviado. Prenda cada efeito ao evento de menor posição. Se um efeito " +
+			`devido cobre as mesmas linhas, corrija as tabelas da consulta, ou desista dele com "reprise review discard ` +
+			`--owed". Se nada aconteceria duas vezes, aprove o plano e repita este comando.`,
 	})
 	r.needKeys("renamed-source", renamed, r.approvalByHand(plan), text.Text{
 		"%s {effect seems|effects seem} to have left already, when a source read the same rows under another type: %s. " +
@@ -315,8 +317,8 @@ func (r *repairing) stopAtDoubtedCode(context.Context) error {
 func (r *repairing) stopAtNewPlan(context.Context) error {
 	if len(r.history.Record) == 0 {
 		return r.stop("new-plan", 0, "", text.Text{
-			"This plan changes what an earlier repair did, so nothing was sent. If it is right, run the same command again.",
-			"Este plano altera o que um reparo anterior fez, por isso nada foi enviado. Se estiver certo, repita o comando.",
+			"This plan changes what an earlier repair showed or did, so nothing was sent. If it is right, run the same command again.",
+			"Este plano altera o que um reparo anterior mostrou ou fez, por isso nada foi enviado. Se estiver certo, repita o comando.",
 		})
 	}
 	return r.stop("new-plan", 0, "", text.Text{

@@ -106,33 +106,43 @@ func HasEventsOutside(ctx context.Context, q db.Querier, scope replay.Scope, typ
 	return has, err
 }
 
-// movedEffectsSQL finds the planned effects of kinds that have left, or may have, for an event of the scope which the
-// plan no longer has. Effects with and without a part are searched apart, because each sort has an index.
-var movedEffectsSQL = plannedSQL + `, lost as materialized (
+// movedEffectsSQL finds the planned effects of kinds that have left, or may yet, for an event of the scope which the
+// plan no longer has. A person may resend an open debt at any time, and no retraction follows one that was settled.
+// Effects with and without a part are searched apart, because each sort has an index.
+var movedEffectsSQL = plannedSQL + `, owed as materialized (
+		select posicao, tipo_efeito from efeito_dividas() where causa <> 'excluido'
+	), lost as materialized (
 		select scoped.posicao, kind from evento_arquivado scoped, unnest(@kinds::text[]) kind
-		where` + inScopeSQL + ` and exists (
-			select from (
-				(select * from efeito_aplicado where chave = scoped.id || ':' || kind offset 0)
-				union all
-				(select * from efeito_aplicado
-				where evento_id = scoped.id and tipo_efeito = kind and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
-			where desfecho in ('aplicado', 'confirmado') or estado = 'incerto')
-			and scoped.payload <> expurgo_marca()
+		where` + inScopeSQL + ` and scoped.payload <> expurgo_marca() and (
+			(scoped.posicao, kind) in (select * from owed) or exists (
+				select from (
+					(select * from efeito_aplicado where chave = scoped.id || ':' || kind offset 0)
+					union all
+					(select * from efeito_aplicado
+					where evento_id = scoped.id and tipo_efeito = kind and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
+				where (desfecho in ('aplicado', 'confirmado') or estado = 'incerto' or reenvio)
+					and (kind <> all(@retracted_kinds::text[]) or exists (
+						select from efeito_revisao where chave = entry.chave and motivo_antes = 'devido'))))
 		except
 		select unnest(posicoes), tipo_efeito from reprocessamento_efeito where execucao_id = @simulation
 	), found as (select chave from planned where tipo_efeito in (select kind from lost))` + asKeysSQL
 
-// MovedToOtherEvents returns the effects of a plan that may have left already for another event of their group. If a
-// kind has a retraction, the plan takes that earlier effect back.
+// MovedToOtherEvents returns the effects of a plan that may have left already, or may be owed, for another event of
+// their group. If a kind has a retraction, the plan takes an earlier effect back, unless that was a debt.
 func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview) (Keys, error) {
 	var kinds []string
+	retractedKinds := []string{}
 	for _, sent := range plan.Sends {
-		if plan.Rules[sent.Kind].Retraction == "" && replay.Corrections(plan.Rules)[sent.Kind] == "" {
+		if replay.Corrections(plan.Rules)[sent.Kind] == "" {
 			kinds = append(kinds, sent.Kind)
 		}
+		if plan.Rules[sent.Kind].Retraction != "" {
+			retractedKinds = append(retractedKinds, sent.Kind)
+		}
 	}
-	found, err := db.One[Keys](ctx, q, movedEffectsSQL,
-		scopeArgs(plan.Simulation.Scope, plannedArgs(plan, "kinds", kinds)))
+	args := plannedArgs(plan, "kinds", kinds)
+	args["retracted_kinds"] = retractedKinds
+	found, err := db.One[Keys](ctx, q, movedEffectsSQL, scopeArgs(plan.Simulation.Scope, args))
 	if err != nil {
 		return found, fmt.Errorf("look for effects that have moved to other events: %w", err)
 	}
