@@ -53,6 +53,8 @@ func (i *incident) follow(said report) {
 			i.mendByHand(n)
 		case "drifting-handler", "no-effects":
 			i.stopReadingWhatChanges()
+		case "unarchived-rows":
+			i.command(strings.Fields(n.Next)[1:]...)
 		case "stale-rows", "outdated-rows":
 			i.readTodaysRows()
 		case "uncorrected", "simulation", "reversal":

@@ -29,6 +29,7 @@ var steps = []step{
 	{"a joined table is reloaded", hasUntouched, (*incident).reloadPhones},
 	{"a customer leaves", hasUntouched, (*incident).loseCustomer},
 	{"a second bug edits a bill", always, (*incident).editBill},
+	{"a lost bill is put back", always, (*incident).putBillBack},
 	{"the query is edited", always, func(i *incident) { i.edit(func(c *code) { c.edition++ }) }},
 	{"one is refused", hasUntouched, (*incident).refuseOne},
 	{"a resend meets another host", hasUntouched, (*incident).resendBesideOtherHost},
@@ -128,6 +129,19 @@ func (i *incident) editBill() {
 	i.say("  %s is overcharged by 500", c.account())
 	c.isLate = true
 	i.overcharge(c, 500)
+	i.follow(i.repair("--yes"))
+}
+
+// putBillBack adds an overcharged bill with an id below all that the source has read.
+func (i *incident) putBillBack() {
+	i.repair()
+	c := &customer{bill: i.customers[0].bill - 1, isLate: true}
+	i.say("  the bill of %s is back", c.account())
+	i.customers = slices.Insert(i.customers, 0, c)
+	i.exec(`with account as (insert into accounts values ($1, $4, 0, false)), phone as (insert into phones values ($1, $2))
+		insert into bills values ($5, $1, $4, $4, $3::text::timestamptz)`,
+		c.account(), c.phone(), dayOfBug(0)+" 07:00Z", rightBalance, c.bill)
+	i.overcharge(c, 70)
 	i.follow(i.repair("--yes"))
 }
 
