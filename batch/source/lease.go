@@ -94,8 +94,8 @@ func (s *readSession) releaseLease(ctx context.Context, pullErr error) error {
 		failure = inBothLanguages(pullErr)
 	}
 	if s.Loss != nil {
-		pullErr = bilingual.Errorf("messages may be lost: %w. To go on, run \"reprise source accept %s\"",
-			"mensagens podem ter se perdido: %w. Para continuar, execute \"reprise source accept %s\"",
+		pullErr = bilingual.Errorf("messages may be lost: %w. To go on, run \"reprise source accept %s --note TEXT\"",
+			"mensagens podem ter se perdido: %w. Para continuar, execute \"reprise source accept %s --note TEXTO\"",
 			bilingual.New(s.Loss[0], s.Loss[1]), s.Name).Because(ErrStopped)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)

@@ -95,9 +95,9 @@ func (s *readSession) requirePinnedSettings() error {
 		return nil
 	}
 	return bilingual.Errorf(
-		"its settings have changed, which can change ids and keys: %w; restore them, or run \"reprise source accept %s\" "+
+		"its settings have changed, which can change ids and keys: %w; restore them, or run \"reprise source accept %s --note TEXT\" "+
 			"to use them from now on, or \"reprise source reset %[2]s\" to pull all events again",
-		"a configuração dela mudou, o que pode mudar ids e chaves: %w; restaure-a, ou execute \"reprise source accept %s\" "+
+		"a configuração dela mudou, o que pode mudar ids e chaves: %w; restaure-a, ou execute \"reprise source accept %s --note TEXTO\" "+
 			"para usá-la daqui em diante, ou \"reprise source reset %[2]s\" para ler de novo todos os eventos",
 		s.settingsChange, s.Name).Because(ErrStopped)
 }
