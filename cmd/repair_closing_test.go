@@ -111,3 +111,37 @@ func TestP25_SettledDebt_IsNotRetracted(t *testing.T) {
 	s.wantDeliveries(6)
 	s.wantText(`select count(*)::text from efeito_aplicado where tipo_efeito = 'undo'`, "0")
 }
+
+func TestP25_DiscardedDebt_GivesUpItsChain(t *testing.T) {
+	s := newRefunding(t)
+	s.configure("array['refund']", "array['refund', 'sms']")
+	s.showPlan()
+	s.exec(`delete from taxes where id > 'K4'`)
+	s.repairs(exitPartial, "owed", sends...)
+	s.want(exitDone, "review", "discard", "e5:refund", "--note", "has left")
+	s.wantOwed("e6:refund=sumiu e6:sms=sumiu")
+	s.want(exitDone, "review", "undo", s.text(`select max(id)::text from efeito_revisao`), "--note", "the wrong one")
+	s.wantOwed("e5:sms=sumiu e6:refund=sumiu e6:sms=sumiu")
+	s.want(exitDone, "review", "discard", "--owed", "--all", "--note", "both have left")
+	s.repairs(exitDone, "", sends...)
+	s.wantDeliveries(4)
+}
+
+// TestP25_LeftOutKind_LastsInOtherScopes: the same events under another scope are another repair.
+func TestP25_LeftOutKind_LastsInOtherScopes(t *testing.T) {
+	s := newRefunding(t)
+	s.configure("array['refund']", "array['refund', 'sms']")
+	s.approveShown(exitDone, "--without-kind", "sms")
+	s.repairs(exitPartial, "left-out", "--nothing-sent", "--yes", "--type", "t")
+	s.wantDeliveries(0)
+}
+
+func TestP25_Yes_GoesByThePlanOfAnotherScope(t *testing.T) {
+	s := newRefunding(t)
+	s.showPlan()
+	s.configure("t.cents)", "t.cents * 10)")
+	s.repairs(exitPartial, "new-plan", "--nothing-sent", "--yes", "--type", "t")
+	s.wantBalances("1080 1080 1080 1080 1080 1080")
+	s.repairs(exitDone, "", "--nothing-sent", "--yes", "--type", "t")
+	s.wantBalances("280 280 280 280 280 280")
+}

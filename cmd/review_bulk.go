@@ -123,7 +123,9 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			if err != nil {
 				return err
 			}
-			if e.Reason == message.Withdrawn || b.waiting && !standing.Waits() {
+			// A discard gives up the effects after it too, which this page may still have.
+			isClosedDebt := b.owed && !isOwed(standing) && !standing.Refused
+			if e.Reason == message.Withdrawn || isClosedDebt || b.waiting && !standing.Waits() {
 				continue
 			}
 			seen := e

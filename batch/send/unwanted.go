@@ -82,7 +82,7 @@ func (s *Sender) findUnwanted(ctx context.Context, run *Run, chunk []projection.
 			maybeSent = append(maybeSent, newMaybeSentTask(run, eventIndex, rule, entry))
 		}
 	}
-	// A live consumer or a sweep begins no retraction, and the consumer's role cannot read the decisions.
+	// A live consumer begins no retraction, and its role cannot read the decisions.
 	if !run.Live {
 		sent, err = s.withoutSettledDebts(ctx, sent)
 	}

@@ -28,6 +28,7 @@ var debts = []mutant{
 	{"debt: a marked row closes none", debtRecords, "'superseded' and (tipo_efeito = any(@if_written::text[])", "'superseded' and (true"},
 	{"debt: a deletion ends an event that is not begun", debtRecords, "when not is_begun and (outcome", "when false and (outcome"},
 	{"debt: an erasure closes it", debtIsOpen, "e.metadados_origem ? 'apagado'", "false"},
+	{"debt: a discard closes its chain", debtIsOpen, "exit when anterior is null", "exit"},
 	{"debt: a withdrawn refusal is open", debtIsOpen, " and (f.desfecho = 'recusado' and f.motivo = 'retirado') is not true", ""},
 	{"debt: a canary that may go on owes nothing", debtsListed, "or not r.em_curso)", "or true)"},
 	{"debt: a resend has its configuration", permissions, "isSame := len(differences) == 0", "isSame := true"},
@@ -36,5 +37,5 @@ var debts = []mutant{
 	{"debt: a skipped type is no difference", skippedRows, "(written.by_reprise or event.tipo in", "(true or event.tipo in"},
 	{"debt: a refused effect may be outdated", repairCopy, "case standings[key] == refusedOrGivenBack && isPlanned && isOutdated:", "case false:"},
 	{"debt: the same query drops nothing", repairOwed, `apply.Meaning[key] == "" ||`, "true ||"},
-	{"debt: a removed plan departs", repairShown, "return len(h.Record) > 0, nil", "return false, nil"},
+	{"debt: a removed plan departs", repairShown, "return true, nil // A plan that was removed", "return false, nil //"},
 }

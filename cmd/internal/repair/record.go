@@ -94,16 +94,33 @@ var leftOutKeysSQL = `
 			and not starts_with(apply.simulacao_id, @prefix))) and` + inScopeSQL + `
 	order by 1`
 
+// leftOutKindsSQL lists those of some kinds that the approval of another repair has left out for events in a scope.
+var leftOutKindsSQL = `
+	select distinct debt.tipo_efeito from efeito_dividas() debt
+	join reprocessamento apply on apply.id = debt.execucao_id
+	cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) scoped
+	where debt.tipo_efeito = any(@kinds::text[]) and apply.politica -> debt.tipo_efeito ->> 'Mode' <> 'aplicar'
+		and not starts_with(apply.simulacao_id, @prefix) and` + inScopeSQL
+
 // LastingExclusion returns what a new plan leaves out, because an earlier approval did. What the approval of another
-// repair has left out counts too, unless the plan's scope names its keys.
+// repair has left out counts too, except the keys that the plan's scope names.
 func (h History) LastingExclusion(ctx context.Context, q db.Querier, plan replay.Replay) (replay.Exclusion, error) {
-	isNotSent := func(kind string) bool { return plan.Rules[kind].Mode != replay.ModeApply }
-	lasting := replay.Exclusion{Kinds: slices.DeleteFunc(slices.Clone(h.LeftOut.Kinds), isNotSent)}
 	var wantedKinds []string
-	if len(plan.Scope.Orders) == 0 && plan.Summary != nil {
+	if plan.Summary != nil {
 		wantedKinds = slices.Collect(maps.Keys(plan.Summary.Effects))
 	}
-	var err error
+	var lasting replay.Exclusion
+	kinds, err := db.Collect(ctx, q, pgx.RowTo[string], leftOutKindsSQL,
+		scopeArgs(plan.Scope, pgx.StrictNamedArgs{"kinds": wantedKinds, "prefix": h.name + "-"}))
+	if err != nil {
+		return lasting, fmt.Errorf("kinds that earlier approvals have left out: %w", err)
+	}
+	isNotSent := func(kind string) bool { return plan.Rules[kind].Mode != replay.ModeApply }
+	kinds = slices.DeleteFunc(append(kinds, h.LeftOut.Kinds...), isNotSent)
+	lasting.Kinds = slices.Compact(slices.Sorted(slices.Values(kinds)))
+	if len(plan.Scope.Orders) > 0 {
+		wantedKinds = nil
+	}
 	lasting.Orders, err = db.Collect(ctx, q, pgx.RowTo[string], leftOutKeysSQL,
 		scopeArgs(plan.Scope, pgx.StrictNamedArgs{"own_keys": h.LeftOut.Orders, "kinds": wantedKinds, "prefix": h.name + "-"}))
 	if err != nil {

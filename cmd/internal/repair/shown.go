@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -23,15 +25,34 @@ const departsSQL = `
 		except
 		select pedido_id, antes, antes_estado, depois, depois_estado from reprocessamento_diff where execucao_id = $1)`
 
+// departsFromOtherScopeSQL finds the last plan that any repair has shown of the same events. Unless that was approved,
+// it asks whether the two plans give an effect different contents.
+const departsFromOtherScopeSQL = `
+	with shown as (
+		select other.id from reprocessamento plan
+		join reprocessamento other on other.manipulador = plan.manipulador and other.faixa && plan.faixa
+		join reparo_plano record on record.simulacao_id = other.id
+		where plan.id = @plan order by record.mostrado_em desc limit 1
+	), unapproved as (
+		select id from shown where not exists (select from reprocessamento where simulacao_id = shown.id))
+	select exists (select from unapproved) and exists (
+		select from reprocessamento_efeito list, unnest(posicoes, partes, conteudos) effect(position, part, content)
+		where execucao_id in (@plan, (select id from unapproved)) and destino = 'applied'
+		group by effect.position, tipo_efeito, coalesce(part, '') having min(content) <> max(content))`
+
 // Departs reports whether a plan goes beyond the one that was shown last: it has another configuration or other
-// functions, wants other effects, or changes a row in another way. The first plan of a repair departs from nothing.
+// functions, wants other effects, or changes a row in another way. The first plan of a repair departs only from the
+// contents that were shown for its events under another scope, which may be the same one in other words.
 func (h History) Departs(ctx context.Context, q db.Querier, plan replay.Replay, functions Functions) (
 	departs bool, err error,
 ) {
 	shown := h.Shown
 	switch {
+	case len(h.Record) == 0:
+		err = q.QueryRow(ctx, departsFromOtherScopeSQL, pgx.StrictNamedArgs{"plan": plan.ID}).Scan(&departs)
+		return departs, err
 	case shown == nil:
-		return len(h.Record) > 0, nil // A plan that was removed cannot be compared.
+		return true, nil // A plan that was removed cannot be compared.
 	case shown.ID == plan.ID:
 		return false, nil
 	case len(shown.Meaning.Differences(plan.Meaning)) > 0, h.HasOtherFunctions(shown.ID, functions):
