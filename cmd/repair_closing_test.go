@@ -120,6 +120,7 @@ func TestP25_DiscardedDebt_GivesUpItsChain(t *testing.T) {
 	s.repairs(exitPartial, "owed", sends...)
 	s.want(exitDone, "review", "discard", "e5:refund", "--note", "has left")
 	s.wantOwed("e6:refund=sumiu e6:sms=sumiu")
+	s.prints("given up already, with e5:refund", exitDone, "review", "discard", "e5:sms", "--note", "has left")
 	s.want(exitDone, "review", "undo", s.text(`select max(id)::text from efeito_revisao`), "--note", "the wrong one")
 	s.wantOwed("e5:sms=sumiu e6:refund=sumiu e6:sms=sumiu")
 	s.want(exitDone, "review", "discard", "--owed", "--all", "--note", "both have left")

@@ -178,7 +178,7 @@ func TestRepair_Copy_GroupedQuery(t *testing.T) {
 // TestP1_Repair_GroupedQuery_BesideADebt: the first row of a group drops out of a join, so the approved sum is owed, and
 // the next plan hangs a part of it on the second row.
 func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
-	for _, decision := range []string{"resend", "discard"} {
+	for _, decision := range []string{"resend", "discard", "none"} {
 		t.Run(decision, func(t *testing.T) {
 			s := newCopied(t)
 			s.exec(`create table open_bills as select id from bills where id <= 2`)
@@ -191,6 +191,13 @@ func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
 			s.exec(`delete from open_bills where id = 1`)
 			s.want(exitPartial, "replay", "run", "fix")
 			s.repairs(exitPartial, "moved-effects", sends...)
+			if decision == "none" {
+				s.exec(`insert into open_bills values (1)`)
+				s.repairs(exitPartial, "new-plan", sends...)
+				s.repairs(exitDone, "", sends...)
+				s.wantText(`select string_agg(chave || conteudo::text, ' ') from efeito_aplicado`, `bills-1:refund{"cents": 160}`)
+				return
+			}
 			s.want(exitDone, "review", decision, "bills-1:refund", "--note", "checked")
 			s.want(exitDone, "sweep")
 			if decision == "resend" {

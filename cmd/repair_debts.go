@@ -43,6 +43,12 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 		advice[0] += " The query groups events, so check before a resend that no other effect has covered the same rows."
 		advice[1] += " A consulta agrupa eventos; antes de reenviar, confira se nenhum outro efeito cobriu as mesmas linhas."
 	}
+	if len(r.sent) > 0 {
+		advice[0] += " The files of --sent are matched only with what the handler returns, so look for owed effects there " +
+			`yourself, and settle those that have left with "reprise review decide EFFECT confirm".`
+		advice[1] += " Os arquivos de --sent só são comparados com o que o manipulador devolve; procure neles os efeitos " +
+			`devidos, e resolva os que saíram com "reprise review decide EFEITO confirm".`
+	}
 	r.needKeys("owed", owed, "reprise effects --outcome owed", advice)
 	return err
 }
@@ -110,10 +116,11 @@ func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last 
 		r.need("skipped-rows", proof.SkippedN, "", text.Text{
 			"%s {row keeps|rows keep} the values of an event that the handler now skips, which no replay can mend. " +
 				"Have the handler return the right state or a deletion for that event, or edit the rows as the proof " +
-				"shows. Then run this command again.",
+				`shows. "reprise override add KEY --member COLUMN" keeps a row as it is. Then run this command again.`,
 			"%s {linha mantém|linhas mantêm} os valores de um evento que o manipulador agora ignora, o que nenhum replay " +
 				"corrige. Faça o manipulador devolver o estado certo ou uma exclusão para esse evento, ou edite as linhas " +
-				"como a prova mostra. Depois repita este comando.",
+				`como a prova mostra. "reprise override add CHAVE --member COLUNA" mantém uma linha como está. Depois ` +
+				"repita este comando.",
 		}, proof.SkippedN)
 	}
 	return r.nameRestated(ctx, proof.Restated)

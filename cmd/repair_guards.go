@@ -125,17 +125,17 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 		regrouped, err = repair.SentForPurgedEvents(ctx, tx, plan, h)
 	}
 	if err == nil && groupsEvents {
-		moved, err = repair.MovedToOtherEvents(ctx, tx, plan)
+		moved, err = repair.MovedToOtherEvents(ctx, tx, plan.Simulation, plan.LeftOut)
 	}
 	r.needKeys("moved-effects", moved, r.approvalByHand(plan), text.Text{
 		"%s {effect|effects} may have left already, or be owed, for another event of the same group, which the query no " +
 			"longer returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If an owed " +
 			`effect covers the same rows, mend the query's tables, or give it up with "reprise review discard --owed". ` +
-			"If nothing would happen twice, approve the plan and run this command again.",
+			"Otherwise approve the plan, with --without-order for what would happen twice, and run this command again.",
 		"%s {efeito pode|efeitos podem} já ter saído, ou {ser devido|ser devidos}, por outro evento do mesmo grupo, que a " +
 			"consulta não devolve mais: %s. Nada foi enviado. Prenda cada efeito ao evento de menor posição. Se um efeito " +
 			`devido cobre as mesmas linhas, corrija as tabelas da consulta, ou desista dele com "reprise review discard ` +
-			`--owed". Se nada aconteceria duas vezes, aprove o plano e repita este comando.`,
+			`--owed". Senão, aprove o plano, com --without-order para o que aconteceria duas vezes, e repita este comando.`,
 	})
 	r.needKeys("renamed-source", renamed, r.approvalByHand(plan), text.Text{
 		"%s {effect seems|effects seem} to have left already, when a source read the same rows under another type: %s. " +

@@ -67,6 +67,12 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 	if err != nil {
 		return false, err
 	}
+	decided, err := repair.DecidedSince(ctx, r.pool, *earlier)
+	if err != nil {
+		return false, err
+	}
+	// The failure of an edited row stays with its apply, so such a canary would never become a good one.
+	hasFailedCanary := apply != nil && r.canary > 0 && repair.IsAtCanary(*apply) && failedEvents(*apply) > 0
 	warnedOfRows := func(entry repair.Entry) bool { return entry.Apply == earlier.ID && entry.HadOutdatedRows }
 	switch moved := r.opened.Differences(*earlier); {
 	case len(moved) > 0:
@@ -85,6 +91,10 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 	case apply != nil && r.copyAge.Outdated.Count > 0 && !slices.ContainsFunc(r.history.Record, warnedOfRows):
 		r.out.line(text.Text{
 			"Rows have changed since the plan of %s.", "Linhas mudaram desde o plano de %s.",
+		}, earlier.ID)
+	case hasFailedCanary && decided.HasOverride:
+		r.out.line(text.Text{
+			"Rows were overridden since the canary of %s.", "Linhas ganharam exceções desde o canário de %s.",
 		}, earlier.ID)
 	case hasUnplanned:
 		r.out.line(text.Text{
@@ -231,9 +241,29 @@ func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, er
 		if err == nil && !moved && earlier.State == replay.Done {
 			moved, err = repair.WasPurged(ctx, tx, earlier)
 		}
+		if err == nil && !moved && earlier.State == replay.Done {
+			moved, err = r.isDeadEnd(ctx, tx, earlier)
+		}
 		return err
 	})
 	return !moved, err
+}
+
+// isDeadEnd reports whether a repair would stop at a shown plan, whatever has been mended since.
+func (r *repairing) isDeadEnd(ctx context.Context, tx pgx.Tx, shown replay.Replay) (bool, error) {
+	decided, err := repair.DecidedSince(ctx, tx, shown)
+	if err != nil || (decided.HasAcceptance && !r.request.Rewrite) {
+		return true, err
+	}
+	h, err := r.handler(shown.Handler)
+	if err != nil {
+		return false, err
+	}
+	if groupsEvents, err := repair.ReadsOtherEvents(ctx, h); err != nil || !groupsEvents {
+		return false, err
+	}
+	moved, err := repair.MovedToOtherEvents(ctx, tx, shown, r.history.LeftOut)
+	return moved.Count > 0, err
 }
 
 func isEmptyPlan(simulation replay.Replay) bool {

@@ -148,8 +148,16 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 			return err
 		}
 		entry, refused, err := refusedEntry(ctx, b.data.Ledger, key)
+		var givenUpWith string
+		if isUnknown := standing == (query.Standing{}); err == nil && isUnknown && b.verdict == ledger.Discard {
+			givenUpWith, err = b.data.discardedPrerequisite(ctx, key)
+		}
 		switch {
 		case err != nil:
+		case givenUpWith != "":
+			b.caveats = append(b.caveats, b.out.say(text.Text{
+				"%s was given up already, with %s", "%s já foi descartado, com %s",
+			}, key, givenUpWith))
 		case b.waiting && !standing.Waits():
 			b.fail(key, bilingual.New("no waiting effect has this key; reprise effects --outcome waiting lists them",
 				"nenhum efeito em espera tem esta chave; reprise effects --outcome waiting os lista"))

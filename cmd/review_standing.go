@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"context"
 	"time"
 
 	"reprise.dev/reprise/batch/query"
@@ -100,4 +101,27 @@ func (a *app) refuseOwedCorrection(key string, e query.Standing) error {
 		"only a new plan sends a correction: mend what the handler reads and repair again, or confirm or discard it",
 		"só um novo plano envia uma correção: corrija o que o manipulador lê e repare de novo, ou confirme ou descarte",
 	).Because(replay.ErrState)
+}
+
+// discardedPrerequisite returns the discarded effect that comes before another in its chain, or "" if there is none.
+func (d dashboardData) discardedPrerequisite(ctx context.Context, key string) (string, error) {
+	event, kind, _ := ledger.SplitKey(key)
+	rules := d.app.config.Rules()
+	for range len(rules) {
+		kind = rules[kind].After
+		if kind == "" {
+			break
+		}
+		entries, err := d.Ledger.Entries(ctx, []string{event}, []string{kind})
+		if err != nil {
+			return "", err
+		}
+		for _, entry := range entries {
+			isOfItsPart := entry.Part == "" || entry.Part == ledger.PartOf(key)
+			if entry.Result == ledger.Discarded && isOfItsPart {
+				return entry.Key, nil
+			}
+		}
+	}
+	return "", nil
 }

@@ -109,6 +109,18 @@ func HasLedgerMoved(ctx context.Context, q db.Querier, simulation replay.Replay)
 	return moved, err
 }
 
+// Decided says which decisions about a handler's results have come into force since a replay was queued.
+type Decided struct{ HasAcceptance, HasOverride bool }
+
+const decidedSinceSQL = `
+	select count(mudanca) > 0 as has_acceptance, count(*) > count(mudanca) as has_override
+	from excecao where manipulador = $1 and vigente_em > $2`
+
+// DecidedSince returns the decisions that a replay may not know of.
+func DecidedSince(ctx context.Context, q db.Querier, r replay.Replay) (Decided, error) {
+	return db.One[Decided](ctx, q, decidedSinceSQL, r.Handler, r.CreatedAt)
+}
+
 var purgedSQL = `
 	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > @queued_at) and exists (
 		select from evento_arquivado scoped

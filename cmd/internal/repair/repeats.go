@@ -3,6 +3,7 @@ package repair
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -25,9 +26,9 @@ const plannedSQL = `
 		where list.execucao_id = @simulation and list.destino = 'applied'
 			and (event.pedido_id = any(@left_out::text[])) is not true)`
 
-// plannedArgs returns the arguments of [plannedSQL], with one more list.
-func plannedArgs(plan replay.ApprovalPreview, name string, list []string) pgx.StrictNamedArgs {
-	return pgx.StrictNamedArgs{"simulation": plan.Simulation.ID, "left_out": plan.LeftOut.Orders, name: list}
+// plannedArgs returns the arguments of [plannedSQL], and the types of event that a handler takes.
+func plannedArgs(plan replay.ApprovalPreview, h replay.Handler) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{"simulation": plan.Simulation.ID, "left_out": plan.LeftOut.Orders, "types": h.Types()}
 }
 
 // sameRowSQL finds the planned effects whose kind has left for the same row under another event. Two events are taken
@@ -52,7 +53,7 @@ const sameRowSQL = plannedSQL + `, earlier as materialized (
 // SentUnderOtherIDs returns the effects of a plan that seem to have left for the same rows of a table, when a source
 // read those under another name.
 func SentUnderOtherIDs(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (Keys, error) {
-	found, err := db.One[Keys](ctx, q, sameRowSQL, plannedArgs(plan, "types", h.Types()))
+	found, err := db.One[Keys](ctx, q, sameRowSQL, plannedArgs(plan, h))
 	if err != nil {
 		return found, fmt.Errorf("look for the rows of %s under other ids: %w", plan.Simulation.ID, err)
 	}
@@ -77,7 +78,7 @@ const afterPurgeSQL = plannedSQL + `, purged as materialized (
 func SentForPurgedEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview, h replay.Handler) (
 	Keys, error,
 ) {
-	found, err := db.One[Keys](ctx, q, afterPurgeSQL, plannedArgs(plan, "types", h.Types()))
+	found, err := db.One[Keys](ctx, q, afterPurgeSQL, plannedArgs(plan, h))
 	if err != nil {
 		return found, fmt.Errorf("look for effects of purged events: %w", err)
 	}
@@ -129,20 +130,21 @@ var movedEffectsSQL = plannedSQL + `, owed as materialized (
 
 // MovedToOtherEvents returns the effects of a plan that may have left already, or may be owed, for another event of
 // their group. If a kind has a retraction, the plan takes an earlier effect back, unless that was a debt.
-func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.ApprovalPreview) (Keys, error) {
+func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.Replay, leftOut replay.Exclusion) (Keys, error) {
 	var kinds []string
 	retractedKinds := []string{}
-	for _, sent := range plan.Sends {
-		if replay.Corrections(plan.Rules)[sent.Kind] == "" {
-			kinds = append(kinds, sent.Kind)
+	for kind, rule := range plan.Rules {
+		isPlanned := plan.Summary != nil && plan.Summary.Effects[kind].Applied > 0 && !slices.Contains(leftOut.Kinds, kind)
+		if isPlanned && replay.Corrections(plan.Rules)[kind] == "" {
+			kinds = append(kinds, kind)
 		}
-		if plan.Rules[sent.Kind].Retraction != "" {
-			retractedKinds = append(retractedKinds, sent.Kind)
+		if rule.Retraction != "" {
+			retractedKinds = append(retractedKinds, kind)
 		}
 	}
-	args := plannedArgs(plan, "kinds", kinds)
-	args["retracted_kinds"] = retractedKinds
-	found, err := db.One[Keys](ctx, q, movedEffectsSQL, scopeArgs(plan.Simulation.Scope, args))
+	found, err := db.One[Keys](ctx, q, movedEffectsSQL, scopeArgs(plan.Scope, pgx.StrictNamedArgs{
+		"simulation": plan.ID, "left_out": leftOut.Orders, "kinds": kinds, "retracted_kinds": retractedKinds,
+	}))
 	if err != nil {
 		return found, fmt.Errorf("look for effects that have moved to other events: %w", err)
 	}
