@@ -175,8 +175,8 @@ func TestRepair_Copy_GroupedQuery(t *testing.T) {
 	}
 }
 
-// TestP1_Repair_GroupedQuery_BesideADebt: the first row of a group drops out of a join, so the approved sum is owed, and
-// the next plan hangs a part of it on the second row.
+// TestP1_Repair_GroupedQuery_BesideADebt: the first row of a group drops out of a join, so the approved sum is owed,
+// and the next plan hangs a part of it on the second row.
 func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
 	for _, decision := range []string{"resend", "discard", "none"} {
 		t.Run(decision, func(t *testing.T) {

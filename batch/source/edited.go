@@ -116,8 +116,8 @@ func (s *readSession) findUnarchived(ctx context.Context, tx pgx.Tx, scope repla
 		if row := &batch.Rows[index]; !isExcused[row.Line.Number] {
 			unarchived = append(unarchived, replay.Event{
 				// The handler tells the events of one call apart by their positions.
-				Position: int64(index) + 1, ID: ids[index], Type: string(row.Kind), OrderID: string(row.Order), Version: 1,
-				Payload: slices.Clone(row.Payload), OccurredAt: times[index],
+				Position: int64(index) + 1, ID: ids[index], Type: string(row.Kind), OrderID: string(row.Order),
+				Version: 1, Payload: slices.Clone(row.Payload), OccurredAt: times[index],
 			})
 		}
 	}

@@ -53,7 +53,7 @@ func knownToCatch(m mutant) []string {
 	return strings.Fields(line)
 }
 
-// commandTestsFor returns a pattern for the tests of the commands that may catch a mutant. It is empty if none is known.
+// commandTestsFor returns a pattern for the tests of the commands that may catch a mutant, or "" if none is known.
 func commandTestsFor(m mutant) string {
 	return strings.Trim(likely[m.file]+"|"+strings.Join(knownToCatch(m), "|"), "|")
 }

@@ -68,7 +68,7 @@ const recordSQL = listedSQL + `,
 			-- The application has deleted the row, and that is the end of an event unless the apply has begun it. A
 			-- correction is then not listed at all, but the effect that it would correct is.
 			when not is_begun and (outcome = 'superseded' or corrected_kind = any(superseded_kinds)) then 'superseded'
-			-- An override says that a row is right. It gives up nothing but the corrections of the messages that it keeps.
+			-- An override says that a row is right. It gives up only the corrections of the messages that it keeps.
 			when corrected_kind is not null and exists (
 				select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
 				where kept.chave = unmet.pedido_id and decision.manipulador = @handler and decision.suspensa_em is null

@@ -174,7 +174,8 @@ func styleOf(code teamsql.Tokens, arguments []string) (style bookingStyle) {
 		column := code.At(i - 1).Name()
 		value := firstExpression(code[i+1:])
 		style.accumulates = style.accumulates || addsOnlyGivenValues(value, column, arguments)
-		if countSums(value) == 1 && slices.ContainsFunc(value, func(t teamsql.Token) bool { return t.Name() == column }) {
+		isColumn := func(t teamsql.Token) bool { return t.Name() == column }
+		if countSums(value) == 1 && slices.ContainsFunc(value, isColumn) {
 			additions++
 		}
 	}

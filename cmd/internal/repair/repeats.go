@@ -120,7 +120,8 @@ var movedEffectsSQL = plannedSQL + `, owed as materialized (
 					(select * from efeito_aplicado where chave = scoped.id || ':' || kind offset 0)
 					union all
 					(select * from efeito_aplicado
-					where evento_id = scoped.id and tipo_efeito = kind and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
+					where evento_id = scoped.id and tipo_efeito = kind
+						and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
 				where (desfecho in ('aplicado', 'confirmado') or estado = 'incerto' or reenvio)
 					and (kind <> all(@retracted_kinds::text[]) or exists (
 						select from efeito_revisao where chave = entry.chave and motivo_antes = 'devido'))))
@@ -134,8 +135,8 @@ func MovedToOtherEvents(ctx context.Context, q db.Querier, plan replay.Replay, l
 	var kinds []string
 	retractedKinds := []string{}
 	for kind, rule := range plan.Rules {
-		isPlanned := plan.Summary != nil && plan.Summary.Effects[kind].Applied > 0 && !slices.Contains(leftOut.Kinds, kind)
-		if isPlanned && replay.Corrections(plan.Rules)[kind] == "" {
+		isPlanned := plan.Summary != nil && plan.Summary.Effects[kind].Applied > 0
+		if isPlanned && !slices.Contains(leftOut.Kinds, kind) && replay.Corrections(plan.Rules)[kind] == "" {
 			kinds = append(kinds, kind)
 		}
 		if rule.Retraction != "" {
