@@ -92,8 +92,9 @@ func TestP20_IfWritten_NotForARowDeletedByHand(t *testing.T) {
 	s.exec(`delete from numbers where id = 'A'`)
 	s.want(exitDone, "review", "resend", "--all", "--note", "the addresses are valid again")
 	s.run("sweep")
-	if ofA, ofB := s.provider.Delivered("A1:mail"), s.provider.Delivered("B1:mail"); ofA != 0 || ofB != 1 {
-		t.Errorf("the deleted row has got %d mails, and the other %d", ofA, ofB)
+	s.wantDeliveries(1)
+	if n := s.provider.Delivered("A1:mail"); n != 0 {
+		t.Errorf("the deleted row has got %d mails", n)
 	}
 }
 

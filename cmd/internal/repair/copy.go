@@ -66,10 +66,11 @@ func (c *CopyCheck) Compare(ctx context.Context, from *source.Source, began time
 	if err := c.Database.QueryRow(ctx, isOlderSQL, from.Name, began).Scan(&isOlder); err != nil || !isOlder {
 		return err
 	}
-	var err error
-	if c.groupsEvents, err = ReadsOtherEvents(ctx, c.Handler); err != nil {
+	groupsEvents, err := ReadsOtherEvents(ctx, c.Handler)
+	if err != nil {
 		return err
 	}
+	c.groupsEvents = groupsEvents
 	var grouped editedEvents
 	deleted, err := from.Edited(ctx, c.Scope, func(read int64, archived, today, unarchived []replay.Event) error {
 		watch(read)
