@@ -146,3 +146,18 @@ func TestP25_Yes_GoesByThePlanOfAnotherScope(t *testing.T) {
 	s.repairs(exitDone, "", "--nothing-sent", "--yes", "--type", "t")
 	s.wantBalances("280 280 280 280 280 280")
 }
+
+// TestP1_ResendOfAllDebts_SparesWhatWasLeftOut: support has paid one refund by hand, and another vanishes.
+func TestP1_ResendOfAllDebts_SparesWhatWasLeftOut(t *testing.T) {
+	s := newRefunding(t)
+	s.want(exitDone, "replay", "approve", s.showPlan(), "--id", "fix", "--without-order", "K2")
+	s.exec(`delete from taxes where id = 'K6'`)
+	s.want(exitPartial, "replay", "run", "fix")
+	resend := []string{"review", "resend", "--owed", "--all", "--note", "still owed"}
+	s.prints("left out is not sent", exitDone, resend...)
+	s.repairs(exitPartial, "left-out", sends...)
+	s.wantBalances("1000 1080 1000 1000 1000 1000")
+	s.want(exitDone, append(resend, "--reason", "excluido")...)
+	s.repairs(exitDone, "", sends...)
+	s.wantBalances("1000 1000 1000 1000 1000 1000")
+}

@@ -128,6 +128,14 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			if e.Reason == message.Withdrawn || isClosedDebt || b.waiting && !standing.Waits() {
 				continue
 			}
+			// A person has left it out, perhaps because it was paid by hand. Only an explicit reason selects it.
+			if b.verdict == ledger.Resend && e.Reason == message.LeftOutOfRepair && q.Reason == "" {
+				b.warn(b.out.say(text.Text{
+					"what an approval has left out is not sent; name it, or add --reason excluido",
+					"o que uma aprovação deixou de fora não é enviado; indique-o, ou acrescente --reason excluido",
+				}))
+				continue
+			}
 			seen := e
 			if b.owed {
 				seen.At = standing.Seen() // A refusal that was withdrawn is owed too, and has a row.
@@ -155,7 +163,7 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		switch {
 		case err != nil:
 		case givenUpWith != "":
-			b.caveats = append(b.caveats, b.out.say(text.Text{
+			b.warn(b.out.say(text.Text{
 				"%s was given up already, with %s", "%s já foi descartado, com %s",
 			}, key, givenUpWith))
 		case b.waiting && !standing.Waits():
@@ -190,9 +198,7 @@ func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standi
 			return nil
 		}
 		for _, caveat := range b.out.resendCaveats(standing) {
-			if !slices.Contains(b.caveats, caveat) {
-				b.caveats = append(b.caveats, caveat)
-			}
+			b.warn(caveat)
 		}
 	}
 	if b.DryRun {
@@ -213,6 +219,12 @@ func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standi
 		b.decided++
 	}
 	return nil
+}
+
+func (b *bulk) warn(caveat string) {
+	if !slices.Contains(b.caveats, caveat) {
+		b.caveats = append(b.caveats, caveat)
+	}
 }
 
 func (b *bulk) fail(key string, why error) {

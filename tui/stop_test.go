@@ -134,7 +134,7 @@ func TestEffects_Discard(t *testing.T) {
 	}
 }
 
-// owing has two owed effects, and notes which are sent.
+// owing has an owed refund with its text, and a refund that was left out. It notes which are sent.
 type owing struct {
 	*tuitest.Store
 	sent []string
@@ -146,19 +146,24 @@ func (*owing) Effects(_ context.Context, q query.Effects) ([]query.Effect, error
 	}
 	return []query.Effect{
 		{Key: "bills-3:refund", Order: "bills-3", Execution: "fix", Reason: "sumiu", At: tuitest.Noon},
-		{Key: "bills-4:refund", Order: "bills-4", Execution: "fix", Reason: "sumiu", At: tuitest.Noon},
+		{Key: "bills-3:sms", Order: "bills-3", Execution: "fix", Reason: "sumiu", At: tuitest.Noon},
+		{Key: "bills-4:refund", Order: "bills-4", Execution: "fix", Reason: message.LeftOutOfRepair, At: tuitest.Noon},
 	}, nil
 }
 
 func (o *owing) Decide(_ context.Context, d ledger.Decision) (ledger.DecisionRecord, error) {
-	if d.Verdict != ledger.Resend || !d.Seen.Equal(tuitest.Noon) {
+	switch {
+	case !d.Seen.Equal(tuitest.Noon):
 		return ledger.DecisionRecord{}, ledger.ErrStale
+	case d.Verdict == ledger.Resend:
+		o.sent = append(o.sent, d.Key)
+	case d.Key == "bills-3:sms": // It has gone with its refund.
+		return ledger.DecisionRecord{}, ledger.ErrNotUncertain
 	}
-	o.sent = append(o.sent, d.Key)
 	return ledger.DecisionRecord{}, nil
 }
 
-func TestP25_Effects_SendsWhatIsOwed(t *testing.T) {
+func TestP25_Effects_SettlesWhatIsOwed(t *testing.T) {
 	data := &owing{}
 	r := newRig(t, rigOptions{data: func(store *tuitest.Store) Data {
 		data.Store = store
@@ -170,9 +175,11 @@ func TestP25_Effects_SendsWhatIsOwed(t *testing.T) {
 	r.sees("content that was approved")
 	r.press("enter", "enter")
 	r.sees("owed effects to be sent: 2")
-	if want := []string{"bills-3:refund", "bills-4:refund"}; !slices.Equal(data.sent, want) {
+	if want := []string{"bills-3:refund", "bills-3:sms"}; !slices.Equal(data.sent, want) {
 		t.Errorf("sent %v, want %v", data.sent, want)
 	}
+	r.press("d", `"all have left"`, "enter", "right", "enter", "enter")
+	r.sees("effects discarded: 3")
 }
 
 // closed changes the replay whose progress is shown.

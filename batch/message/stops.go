@@ -10,6 +10,8 @@ const (
 
 	// Withdrawn marks a refused effect that nothing wants any more.
 	Withdrawn Word = "retirado"
+	// LeftOutOfRepair is the reason of an owed effect that the approval of a repair has left out.
+	LeftOutOfRepair Word = "excluido"
 )
 
 // What keeps an effect from leaving although it is wanted.

@@ -40,5 +40,5 @@ const (
 	Interrupted message.Word = "interrompido"
 	// LeftOut says that the approval of a repair has left the effect out. No apply owes it. It is recorded so that
 	// later repairs leave it out too, and so that a person can decide about it.
-	LeftOut message.Word = "excluido"
+	LeftOut = message.LeftOutOfRepair
 )

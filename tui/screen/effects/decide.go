@@ -2,6 +2,7 @@ package effects
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -81,7 +82,10 @@ func (m *Model) decide(c offer, selected query.Effect) tea.Cmd {
 		if err != nil {
 			return nil, err
 		}
-		all = slices.DeleteFunc(slices.Clone(all), func(e query.Effect) bool { return e.Reason == message.Withdrawn })
+		// What an approval has left out may have been paid by hand, so it is sent only one effect at a time.
+		all = slices.DeleteFunc(slices.Clone(all), func(e query.Effect) bool {
+			return e.Reason == message.Withdrawn || (c.verdict == ledger.Resend && e.Reason == message.LeftOutOfRepair)
+		})
 		return screen.Show{Modal: form.New(m.form(c, selected, all), e.Theme, e.Printer, e.Keys)}, nil
 	}))
 }
@@ -157,19 +161,26 @@ func (m *Model) record(c offer, list []query.Effect, note string, decided *atomi
 	e := m.env
 	var requested int64
 	var failure error
+	var decidedEvents []string
 	for i := 0; i < len(list) && (failure == nil || ledger.DecisionRefused(failure)); i++ {
 		ctx, cancel := context.WithTimeout(e.Ctx, screen.Quick)
 		rec, err := m.decider.Decide(ctx, ledger.Decision{
 			Key: list[i].Key, Verdict: c.verdict, Note: note, Seen: list[i].At, Origin: m.origin,
 		})
 		cancel()
+		// The discard of an owed effect gives up those that come after it, which the ledger then does not know.
+		wentWithItsChain := c.verdict == ledger.Discard && errors.Is(err, ledger.ErrNotUncertain) &&
+			slices.Contains(decidedEvents, eventOf(list[i]))
 		switch {
+		case wentWithItsChain:
+			decided.Add(1)
 		case err != nil:
 			failure = err
 		case rec.Requested:
 			requested++
 		default:
 			decided.Add(1)
+			decidedEvents = append(decidedEvents, eventOf(list[i]))
 		}
 	}
 	recorded := decided.Load() + requested
@@ -186,4 +197,9 @@ func (m *Model) record(c offer, list []query.Effect, note string, decided *atomi
 		said.Text += "; " + e.S(c.left, e.Int(int64(len(list))-recorded), e.Error(failure))
 	}
 	return screen.Changed{Toast: said}, nil
+}
+
+func eventOf(effect query.Effect) string {
+	event, _, _ := ledger.SplitKey(effect.Key)
+	return event
 }
