@@ -125,7 +125,8 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			}
 			// A discard gives up the effects after it too, which this page may still have.
 			isClosedDebt := b.owed && !isOwed(standing) && !standing.Refused
-			if e.Reason == message.Withdrawn || isClosedDebt || b.waiting && !standing.Waits() {
+			hasStoppedWaiting := b.waiting && !standing.Waits()
+			if e.Reason == message.Withdrawn || isClosedDebt || hasStoppedWaiting {
 				continue
 			}
 			// A person has left it out, perhaps because it was paid by hand. Only an explicit reason selects it.

@@ -38,7 +38,10 @@ func (m *Model) WithDecider(d Decider, origin string) *Model {
 
 func (m *Model) resends() bool { return m.decider != nil && resendOffers[m.by.Outcome] != nil }
 
-func (m *Model) discards() bool { return m.resends() || m.decider != nil && m.by.Outcome == "waiting" }
+func (m *Model) discards() bool {
+	givesUpWaiting := m.decider != nil && m.by.Outcome == "waiting"
+	return m.resends() || givesUpWaiting
+}
 
 // offer is a decision that the screen offers, with its words.
 type offer struct {
