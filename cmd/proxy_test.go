@@ -9,6 +9,8 @@ import (
 
 	toxiproxy "github.com/Shopify/toxiproxy/v2"
 	"github.com/rs/zerolog"
+
+	"reprise.dev/reprise/schema/devserver"
 )
 
 // proxy sits between the program and its database, and injects network faults.
@@ -25,12 +27,22 @@ func (s *site) throughProxy() *proxy {
 		s.t.Fatal(err)
 	}
 	server := toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop())
-	p := &proxy{s.t, toxiproxy.NewProxy(server, "database", "127.0.0.1:0", u.Host)}
+	p := &proxy{s.t, toxiproxy.NewProxy(server, "database", freeAddress(s.t), u.Host)}
 	p.start()
 	s.t.Cleanup(p.Stop)
 	u.Host = p.Listen
 	s.url = u.String()
 	return p
+}
+
+// freeAddress is one on which nothing listens, and that no connection of another test gets meanwhile.
+func freeAddress(t *testing.T) string {
+	t.Helper()
+	port, err := devserver.FreePort(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("127.0.0.1:%d", port)
 }
 
 // start listens, on the same address as before.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"testing"
 	"time"
 
@@ -17,14 +16,7 @@ import (
 func TestDashboard_DatabaseAway(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := listener.Addr().String()
-	if err := listener.Close(); err != nil { // the port is closed
-		t.Fatal(err)
-	}
+	address := freeAddress(t)
 	pool, err := schema.Open(ctx, "postgres://reprise@"+address+"/reprise?sslmode=disable", schema.Options{Lazy: true})
 	if err != nil {
 		t.Fatal(err)

@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -29,12 +28,7 @@ func TestReadme_YourEvents(t *testing.T) {
 			config += block[2]
 		}
 	}
-	port, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := port.Addr().String()
-	port.Close()
+	address := freeAddress(t)
 	folder := t.TempDir()
 	config = strings.ReplaceAll(config, "127.0.0.1:8025", address)
 	if err := os.WriteFile(filepath.Join(folder, "reprise.toml"), []byte(config), 0o600); err != nil {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/schema/devserver"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
 )
@@ -70,14 +71,11 @@ func TestOutage_BannerShortensError(t *testing.T) {
 		!strings.HasSuffix(got, ".s.PGSQL.5432 is missing") || len([]rune(got)) > 45 {
 		t.Fatal(got)
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := devserver.FreePort(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	address := listener.Addr().String()
-	if err := listener.Close(); err != nil {
-		t.Fatal(err)
-	}
+	address := fmt.Sprintf("127.0.0.1:%d", port)
 	_, err = net.Dial("tcp", address)
 	if got := reason(fmt.Errorf("read: %w", err), 40); got != address+" refuses connections" {
 		t.Fatal(got)

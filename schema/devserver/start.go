@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -309,17 +308,6 @@ func (s *Server) setPassword(ctx context.Context) error {
 		return fmt.Errorf("set the password of the TCP port: %w", err)
 	}
 	return nil
-}
-
-// FreePort returns a free port of the loopback interface. Another process may take it before it is used.
-func FreePort(ctx context.Context) (int, error) {
-	var config net.ListenConfig
-	listener, err := config.Listen(ctx, "tcp", "127.0.0.1:0")
-	if err != nil {
-		return 0, bilingual.Errorf("find a free port: %w", "achar uma porta livre: %w", err)
-	}
-	port := listener.Addr().(*net.TCPAddr).Port
-	return port, listener.Close()
 }
 
 func pause(ctx context.Context) error {

@@ -9,6 +9,8 @@ import (
 
 	toxiproxy "github.com/Shopify/toxiproxy/v2"
 	"github.com/rs/zerolog"
+
+	"reprise.dev/reprise/schema/devserver"
 )
 
 // proxy is the connection of one process to the database, or of all processes to the provider.
@@ -22,7 +24,12 @@ func newProxy(server *toxiproxy.ApiServer, name, to string) (*proxy, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &proxy{Proxy: toxiproxy.NewProxy(server, name, "127.0.0.1:0", u.Host)}
+	// A fault stops the proxy for a while, and no other connection may get its port meanwhile.
+	port, err := devserver.FreePort(context.Background())
+	if err != nil {
+		return nil, err
+	}
+	p := &proxy{Proxy: toxiproxy.NewProxy(server, name, fmt.Sprintf("127.0.0.1:%d", port), u.Host)}
 	if err := p.Start(); err != nil {
 		return nil, fmt.Errorf("proxy to %s: %w", name, err)
 	}
