@@ -93,7 +93,7 @@ func (r *releases) trade(from, to int) (positions []int) {
 // TestP21_ThirtyNightsOfDeploys: consumer and handler run the same code. The first pass after the bug's deploy reports
 // it, the fix shows its 36 hours, one approval corrects exactly those sellers, and a new wording is accepted.
 func TestP21_ThirtyNightsOfDeploys(t *testing.T) {
-	fullOnly(t, "thirty passes with Node")
+	pgtest.SkipIfSampled(t, "TestP21_Change_BugFixRepairRevert")
 	t.Parallel()
 	r := newReleases(t)
 	harmless := []int{2, 3, 5, 8, 9, 11, 17, 20, 24, 28}

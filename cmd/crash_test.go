@@ -23,7 +23,7 @@ func TestP1_P8_Killed_AtEveryStep(t *testing.T) {
 		for _, policy := range []ledger.OnFailure{ledger.Keep, ledger.Release} {
 			for _, hit := range hits(step) {
 				t.Run(fmt.Sprintf("%s/%s/%d", step, policy, hit), func(t *testing.T) {
-					matrixCase(t, step == failpoint.AfterCall && hit > 1)
+					wholeMatrixCase(t, step == failpoint.AfterCall && hit > 1)
 					s := newSite(t, policy, "")
 					s.archive(events)
 					s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprintf("1:%d", events),

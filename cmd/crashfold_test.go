@@ -26,7 +26,7 @@ func TestP1_P7_P8_Fold_Killed(t *testing.T) {
 		{failpoint.BeforeCheckpoint, 6, ledger.Release},
 	} {
 		t.Run(fmt.Sprintf("%s/%d", kill.step, kill.hit), func(t *testing.T) {
-			matrixCase(t, kill.step == failpoint.BeforeState)
+			wholeMatrixCase(t, kill.step == failpoint.BeforeState)
 			s := newSite(t, kill.policy, `
 [handlers.contas]
 events = ["pedido.pago"]

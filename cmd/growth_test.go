@@ -102,9 +102,7 @@ func queueFiveEvents(s *site, id string) {
 // TestCost_TenTimesTheHistory runs the everyday commands on two sites whose recent days are the same. It compares each
 // statement by itself, because at this size a scan of a whole table would vanish in the sum of a large command.
 func TestCost_TenTimesTheHistory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a site of 400 days")
-	}
+	pgtest.SkipIfSampled(t, "TestCost_FlatOverHistory")
 	t.Parallel()
 	server, today := countingServer(t), dayAtItsNoon(t)
 	young := newAgedSite(t, server.URL("young"), today, youngDays)

@@ -51,7 +51,7 @@ func TestP26_Isolation_NoPaymentIsLost(t *testing.T) {
 	for name, config := range bookingConfigs {
 		for _, level := range []string{"serializable", "repeatable read"} {
 			t.Run(name+"/"+level, func(t *testing.T) {
-				matrixCase(t, level == "serializable")
+				wholeMatrixCase(t, level == "serializable")
 				s := newSite(t, ledger.Keep, "")
 				s.must(os.WriteFile(s.config, []byte(config), 0o600))
 				s.archive(19)

@@ -8,12 +8,13 @@ import (
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // TestP1_Seed_Killed among the sent effects, or among the unknown ones, and repeated: the ledger has each effect once,
 // none is missing, and the chain of decisions is valid.
 func TestP1_Seed_Killed(t *testing.T) {
-	fullOnly(t, "volume")
+	pgtest.SkipIfSampled(t, "TestP1_P8_RepairGuide_Killed")
 	t.Parallel()
 	const told, unknown, events = 100_000, 12_000, 120_000
 	lines := make([]string, told+1)

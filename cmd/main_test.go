@@ -186,6 +186,9 @@ func (s *site) command(args ...string) *exec.Cmd {
 		cmd.Env = append(cmd.Environ(), "PGAPPNAME="+doomed)
 		database = s.url // The sessions of a process that is killed must end with it.
 	}
+	if hasWarmSessions := database != s.url; hasWarmSessions {
+		cmd.Env = append(cmd.Environ(), oneThread)
+	}
 	if database != "" { // in the environment, where other users do not see its password
 		cmd.Env = append(cmd.Environ(), "REPRISE_DATABASE_URL="+database)
 	}

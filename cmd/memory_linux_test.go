@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // mostResident is the memory limit of the program, for any work.
@@ -89,7 +90,7 @@ func TestMemory_Payloads(t *testing.T) {
 
 // TestMemory_Arrays: an array is never in memory as a whole, be it the file or a member of an object.
 func TestMemory_Arrays(t *testing.T) {
-	fullOnly(t, "volume")
+	pgtest.SkipIfSampled(t, "TestMemory_Payloads")
 	t.Parallel()
 	const events, size, most = 12_000, 10_000, 100 << 20
 	s := newSite(t, ledger.Keep, "")
@@ -119,9 +120,7 @@ func TestMemory_Arrays(t *testing.T) {
 // simulated, and memory stays within its limit.
 func TestMemory_AMillionEventsInOneSecond(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("a million events")
-	}
+	pgtest.SkipIfSampled(t, "TestMemory_Payloads")
 	const events = 1_000_000
 	s := newSite(t, ledger.Keep, "")
 	s.configure(`mode = "aplicar"`, `mode = "suprimir"`)

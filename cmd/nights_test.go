@@ -16,6 +16,7 @@ import (
 
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/seedsql"
 )
 
@@ -174,7 +175,7 @@ func (m *month) pass(want ...status.Kind) []status.Finding {
 // TestP16_ThirtyNights: with one pass a night, each incident is reported on its night, and no other night raises
 // anything.
 func TestP16_ThirtyNights(t *testing.T) {
-	fullOnly(t, "a month of passes")
+	pgtest.SkipIfSampled(t, "TestP16_Months")
 	t.Parallel()
 	m := newMonth(t)
 	for night := 1; night <= 30; night++ {

@@ -125,7 +125,7 @@ func TestP19_Crash_EveryStep(t *testing.T) {
 		failpoint.BeforeCheckpoint: 3, failpoint.AfterCheckpoint: 3, failpoint.BeforeWaited: 1,
 	} {
 		t.Run(step, func(t *testing.T) {
-			matrixCase(t, step == failpoint.BeforeWaited)
+			wholeMatrixCase(t, step == failpoint.BeforeWaited)
 			s, w := orderedSite(t, keys, false)
 			s.env = []string{fmt.Sprintf("REPRISE_FAILPOINT=%s:%d", step, hit)}
 			if r := s.run("replay", "run", "a"); r.code != -1 {
@@ -140,7 +140,7 @@ func TestP19_Crash_EveryStep(t *testing.T) {
 
 // TestP19_TwoHosts: two runners share a replay and are killed three times, at a provider that does not deduplicate.
 func TestP19_TwoHosts(t *testing.T) {
-	matrixCase(t, false)
+	wholeMatrixCase(t, false)
 	keys := *orderKeys
 	s, w := orderedSite(t, keys, true)
 	for round := 1; round <= 3; round++ {

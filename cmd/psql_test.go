@@ -153,7 +153,7 @@ func TestP26_AsInPsql(t *testing.T) {
 	t.Parallel()
 	for i := range *psqlCases {
 		t.Run(fmt.Sprint(*psqlFrom+i), func(t *testing.T) {
-			matrixCase(t, i < 3)
+			wholeMatrixCase(t, i < 3)
 			c := drawPsqlCase.Example(*psqlFrom + i)
 			t.Logf("%+v", c)
 			s := newSite(t, ledger.Keep, "")

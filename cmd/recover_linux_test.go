@@ -28,7 +28,7 @@ func TestP1_Recover(t *testing.T) {
 		"a snapshot of the same disk":          diskSnapshot,
 	} {
 		t.Run(name, func(t *testing.T) {
-			matrixCase(t, name == "a dump, in another server")
+			wholeMatrixCase(t, name == "a dump, in another server")
 			s := newSite(t, ledger.Keep, "")
 			server := pgtest.Server(t)
 			s.moveTo(server.URL(pgtest.Database))

@@ -148,7 +148,7 @@ func TestP1_P8_RepairGuide_Killed(t *testing.T) {
 		failpoint.AfterRecord + ":30", failpoint.BeforeConclude, failpoint.BeforeConclude + ":2",
 	} {
 		t.Run(step, func(t *testing.T) {
-			matrixCase(t, step == failpoint.AfterCall+":30")
+			matrixCase(t, step == failpoint.AfterCall+":30" || step == failpoint.MidSeed)
 			g := followGuide(t)
 			g.env = []string{"REPRISE_FAILPOINT=" + step}
 			g.want(-1, g.send...)

@@ -10,7 +10,6 @@ import (
 func TestP25_Repair_PlansAgainAfterAnOverride(t *testing.T) {
 	s := newCounting(t, `{state: {n: .payload.n}, effects: [{kind: "mail", content: .payload}]}`, false,
 		`('A', 1, 'set', 5), ('B', 1, 'set', 7), ('C', 1, 'set', 9)`)
-	s.keepSessionsWarm()
 	s.exec(`insert into numbers values ('A', 1, 0), ('B', 1, 0), ('C', 1, 0)`)
 	s.showPlan()
 	s.exec(`update numbers set n = 77 where id = 'B'`)

@@ -22,6 +22,7 @@ state = { table = "numbers", key = "id", version = "version", fold = %t, columns
 mode = "apply"
 provider = "p"
 when = "if-written"`, program, isFold))
+	s.keepSessionsWarm()
 	s.exec(`create table numbers (id text primary key, version bigint not null, n bigint not null);
 		insert into evento_arquivado
 		select row_number() over (), key || version, type, key, version, jsonb_build_object('n', n), '2026-10-14T12:00Z'

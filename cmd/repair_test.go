@@ -21,6 +21,7 @@ func newOwing(t *testing.T, more string) *site {
 	t.Helper()
 	t.Parallel()
 	s := newSite(t, ledger.Keep, more)
+	s.keepSessionsWarm()
 	s.archive(owedEffects)
 	return s
 }
@@ -93,6 +94,7 @@ func newBilling(t *testing.T) (s *site, log string) {
 	t.Helper()
 	t.Parallel()
 	s = newSiteOn(t, pgtest.NewEmptyURL(t), ledger.Keep, billsConfig)
+	s.keepSessionsWarm()
 	s.configure("[effects."+notify+"]\nmode = \"aplicar\"\non_failure = \"manter\"\nprovider = \"p\"\n", "")
 	s.exec(`create table public.bills as select n::bigint, '+155500' || n as phone,
 		'2026-10-14T12:00:00Z'::timestamptz as at from generate_series(1, 8) n`)
@@ -143,9 +145,7 @@ func TestP1_Repair_KilledBeforeSending(t *testing.T) {
 		failpoint.BeforeCursor, failpoint.MidSeed + ":2", failpoint.AfterPlan, failpoint.BeforeConclude,
 	} {
 		t.Run(step, func(t *testing.T) {
-			if step != failpoint.AfterPlan {
-				fullOnly(t, "the whole matrix")
-			}
+			skipUnlessDrawn(t, step == failpoint.AfterPlan)
 			s, log := newBilling(t)
 			s.killedAt(step, "--sent", log, "--yes")
 			s.want(exitDone, repairArgs("--sent", log, "--yes")...)
@@ -172,9 +172,7 @@ func TestP1_Repair_Killed(t *testing.T) {
 		failpoint.BeforeConclude + ":2",
 	} {
 		t.Run(step, func(t *testing.T) {
-			if !strings.HasPrefix(step, failpoint.AfterCall) {
-				fullOnly(t, "the whole matrix")
-			}
+			skipUnlessDrawn(t, strings.HasPrefix(step, failpoint.AfterCall))
 			s := newOwing(t, "")
 			s.configure(`sweep_age = "15s"`, `sweep_age = "55s"`)
 			s.killedAt(step, "--nothing-sent", "--yes")

@@ -151,7 +151,7 @@ func TestP14_Roles_EachCommand(t *testing.T) {
 	t.Run("roles", func(t *testing.T) {
 		for _, r := range roles.All {
 			t.Run(r.Name, func(t *testing.T) {
-				matrixCase(t, r.Name == "operator")
+				wholeMatrixCase(t, r.Name == "operator")
 				s := siteAs(t, r.Name)
 				for _, c := range commands {
 					outcome := s.try(trials[c], r.Name, c)

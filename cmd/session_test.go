@@ -150,7 +150,7 @@ func TestP1_P3_P8_P15_ServerSettings(t *testing.T) {
 	t.Parallel()
 	for _, where := range []string{"system", "database"} {
 		t.Run(where, func(t *testing.T) {
-			matrixCase(t, where == "database")
+			wholeMatrixCase(t, where == "database")
 			s := newSite(t, ledger.Keep, "")
 			s.ownServer()
 			s.prepareDay()

@@ -113,7 +113,7 @@ func TestP26_Queue_NewInstallationSharesNothing(t *testing.T) {
 	t.Parallel()
 	for schema, own := range map[string]string{"river": "reprise_river", "public": "river", "reprise_river": "river"} {
 		t.Run(schema, func(t *testing.T) {
-			matrixCase(t, schema == "river")
+			wholeMatrixCase(t, schema == "river")
 			s := newSiteOn(t, pgtest.NewEmptyURL(t), ledger.Keep, "")
 			wantUntouched := s.plantJobs(s.startTeamRiver(schema), schema)
 			catalogueSQL := `select string_agg(concat(relname, relowner, relacl, relhastriggers), ' ' order by relname)

@@ -25,3 +25,7 @@ func (s *site) keepSessionsWarm() {
 // earlyMemorySettings are the values that [Main] chooses. From the environment they hold while the packages are
 // initialised too, where collecting garbage takes a third of a short command's start.
 var earlyMemorySettings = []string{"GOGC=400", "GOMEMLIMIT=128MiB"}
+
+// oneThread spares a story's short commands the threads that look for work while other tests occupy the cores. The
+// tests of races and of crashes do not keep their sessions warm, so they run on every core.
+const oneThread = "GOMAXPROCS=1"

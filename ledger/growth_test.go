@@ -304,6 +304,9 @@ func TestCost_FlatOverLedger(t *testing.T) {
 		"empty when analyzed, and uncertain": {mostlyUncertain, `analyze`, ``},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if hasStaleStatistics := tc.before != ""; !hasStaleStatistics {
+				pgtest.SkipIfSampled(t, "TestCost_WhatIsReturned")
+			}
 			t.Parallel()
 			for what, n := range grow(t, tc.size, tc.before, tc.after).measure() {
 				if grown(base[what], n) {
@@ -320,9 +323,7 @@ func grown(from, to int64) bool { return 2*to > 3*from+8 }
 
 // TestIndexes_AllNeeded: without any one of the ledger's indexes some query costs more, so none is superfluous.
 func TestIndexes_AllNeeded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("volume")
-	}
+	pgtest.SkipIfSampled(t, "TestPrice_PlainTransitions")
 	t.Parallel()
 	g := grow(t, old, ``, `analyze`)
 	base := g.measure()

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // The model check: everything that can happen to one effect, searched breadth first. Two executors, a consumer
@@ -229,7 +231,7 @@ func TestModel_TheProtocolKeepsItsPromises(t *testing.T) {
 	t.Parallel()
 	for _, sc := range scenarios {
 		t.Run(sc.name, func(t *testing.T) {
-			if testing.Short() { // the race detector makes it ten times as long
+			if pgtest.IsSampled() { // The whole search takes a minute, and ten with the race detector.
 				sc.reserving, sc.faults = 2, min(sc.faults, 1)
 			}
 			s := &search{scenario: sc}

@@ -13,6 +13,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/ansi"
 
+	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/theme"
 	"reprise.dev/reprise/tui/tuitest"
@@ -272,9 +273,9 @@ func (r *rig) seesNot(parts ...string) {
 	}
 }
 
-// rounds returns how often a random test repeats: a fifth of all in a short run.
+// rounds returns how often a random test repeats: a fifth of all in a sampled run.
 func rounds(all int) int {
-	if testing.Short() {
+	if pgtest.IsSampled() {
 		return all / 5
 	}
 	return all

@@ -263,6 +263,9 @@ func TestCost_FlatOverHistory(t *testing.T) {
 		"analyzed when empty": {old, `analyze`, ``},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if tc.past == old && tc.before == "" {
+				pgtest.SkipIfSampled(t, "TestCost_FlatOverHistory") // Stale statistics are the hardest case.
+			}
 			t.Parallel()
 			b := remember(t, tc.past, tc.before, tc.after)
 			if tc.past != young { // of few rows, more may be read than are asked for
@@ -303,9 +306,7 @@ func grown(from, to int64) bool { return 2*to > 3*from+20 }
 
 // TestIndexes_AllNeeded: without any one of the indexes some query costs more, so none is superfluous.
 func TestIndexes_AllNeeded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("volume")
-	}
+	pgtest.SkipIfSampled(t, "TestCost_FlatOverHistory")
 	t.Parallel()
 	b := remember(t, old, ``, `analyze`)
 	base := b.measure()

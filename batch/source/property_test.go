@@ -66,6 +66,8 @@ func TestP18_Table_Property(t *testing.T) {
 	histories := *tableHistories
 	if testing.Short() {
 		histories = min(histories, 2)
+	} else if pgtest.IsSampled() {
+		histories = min(histories, 4)
 	}
 	for seed := range uint64(histories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

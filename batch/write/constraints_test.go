@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/internal/stepwise"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/write"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 const guard = `
@@ -116,6 +117,8 @@ func TestP7_P8_Table_OneAtATime(t *testing.T) {
 	seeds := []uint64{1, 5, 8, 21, 22} // these meet deferred checks, and steps that an earlier batch refused
 	if testing.Short() {
 		seeds = seeds[:1]
+	} else if pgtest.IsSampled() {
+		seeds = seeds[:2]
 	}
 	for n := range *moreSeeds {
 		seeds = append(seeds, 100+n)

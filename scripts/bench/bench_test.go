@@ -109,18 +109,34 @@ func build(t *testing.T, folder string) string {
 	return program
 }
 
-// TestSides_DoTheWork judges no speed. A contest fails by itself if a side leaves out an event or an effect.
-func TestSides_DoTheWork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the peers, and kills them")
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute) // for the processes that it starts
-	defer cancel()
+// startRig starts a server for a build of this checkout. The context ends the processes that the test starts.
+func startRig(t *testing.T) (context.Context, *rig.Rig) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+	t.Cleanup(cancel)
 	server, err := rig.Start(ctx, build(t, "../../cmd/reprise"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer server.Close()
+	t.Cleanup(server.Close)
+	return ctx, server
+}
+
+// TestSides_WriteTheState holds one contest from its beginning to its table. It judges no speed.
+func TestSides_WriteTheState(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the program")
+	}
+	ctx, server := startRig(t)
+	if rows, err := measure(ctx, server, small, t.Output()); err != nil || len(rows) != 2 {
+		t.Fatalf("%d rows, want 2: %v", len(rows), err)
+	}
+}
+
+// TestSides_DoTheWork judges no speed. A contest fails by itself if a side leaves out an event or an effect.
+func TestSides_DoTheWork(t *testing.T) {
+	pgtest.SkipIfSampled(t, "TestSides_WriteTheState")
+	ctx, server := startRig(t)
 	o, sides := small, 8+2+2+2+3+2+2
 	o.only, o.peersFile = "simulate,state,lines,compare,peers,query,statements", build(t, "peers")
 	if _, err := os.Stat("../clients/node/node_modules"); err == nil { // scripts/test says if it is missing

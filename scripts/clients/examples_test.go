@@ -72,6 +72,9 @@ func TestP1_Manual_Examples(t *testing.T) {
 			{"/closed", "reservado object unsent", "(?i)refused|ConnectException", 0},
 		} {
 			t.Run(name+c.path, func(t *testing.T) {
+				if isJavaVariant := name == "jdbc" && c.path != "/mail" && c.path != "/lost"; isJavaVariant {
+					pgtest.SkipIfSampled(t, "TestP1_Manual_Examples") // Each case compiles the example again.
+				}
 				var requests atomic.Int32
 				server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 					_, _ = io.Copy(io.Discard, r.Body)

@@ -183,7 +183,8 @@ func (t test) fails() (bool, error) {
 	if cmd.Dir = t.pkg; t.pkg == "./ledger" {
 		cmd.Args = append(cmd.Args, "-rapid.nofailfile", "-rapid.shrinktime=0s")
 	}
-	if t.pkg == commands { // its tests build the program that they run
+	cmd.Env = append(cmd.Environ(), "REPRISE_TEST_SAMPLE=1") // A mutant must die under "scripts/test --full".
+	if t.pkg == commands {                                   // its tests build the program that they run
 		cmd.Env = append(cmd.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+t.overlay)
 	}
 	out, err := cmd.CombinedOutput()

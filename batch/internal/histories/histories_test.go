@@ -11,18 +11,20 @@ import (
 	"testing/synctest"
 	"time"
 
+	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/roles"
 )
 
 var (
-	count   = flag.Int("histories", 0, "number of histories to play; 0: 40, or 5 with -short")
+	count   = flag.Int("histories", 0, "number of histories to play; 0: 40, or fewer in a sampled run")
 	from    = flag.Int("histories.from", 1, "seed of the first history")
 	workers = flag.Int("histories.workers", 2, "histories at a time, each in a database of its own")
 )
 
 const (
-	usualCount = 40
-	fewCount   = 5
+	usualCount   = 40
+	sampledCount = 12
+	fewCount     = 5
 )
 
 func howMany() int {
@@ -31,6 +33,9 @@ func howMany() int {
 	}
 	if testing.Short() {
 		return fewCount
+	}
+	if pgtest.IsSampled() {
+		return sampledCount
 	}
 	return usualCount
 }

@@ -14,10 +14,11 @@ import (
 	"time"
 
 	"reprise.dev/reprise/cmd/internal/storydb"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 var (
-	incidentCount = flag.Int("incidents", 12, "number of incidents to play; with -short three")
+	incidentCount = flag.Int("incidents", 12, "number of incidents to play; fewer in a sampled run")
 	firstSeed     = flag.Int("incidents.from", 1, "seed of the first incident")
 	workerCount   = flag.Int("incidents.workers", 3, "incidents at a time")
 	otherBinary   = flag.String("incidents.binary", "", "the program to run; default: a build of this checkout")
@@ -32,6 +33,8 @@ func TestP25_Incidents(t *testing.T) {
 	}
 	if testing.Short() {
 		*incidentCount = 3
+	} else if pgtest.IsSampled() {
+		*incidentCount = 6
 	}
 	program := storydb.NewProgram(t, *otherBinary, createTablesSQL, "-tags", "failpoint")
 	began := time.Now()

@@ -12,10 +12,12 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 var (
-	monthCount  = flag.Int("months", 3, "number of months to play; with -short one")
+	monthCount  = flag.Int("months", 3, "number of months to play; one in a sampled run")
 	firstSeed   = flag.Int("months.from", 1, "seed of the first month")
 	workerCount = flag.Int("months.workers", 3, "months at a time; a pass waits for much of its time")
 	otherBinary = flag.String("months.binary", "", "the program to run; default: a build of this checkout")
@@ -29,7 +31,7 @@ func TestP16_Months(t *testing.T) {
 	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
 		t.Skip("the usual run plays the months")
 	}
-	if testing.Short() {
+	if pgtest.IsSampled() {
 		*monthCount = 1
 	}
 	program := newProgram(t)
