@@ -54,6 +54,7 @@ fuzz_targets() {
 mutants() { repeatable go run ./scripts/mutate -only "${REPRISE_LONG_MUTANTS:-}"; }
 
 long_steps() {
+  step "every test, with all its volume and cases" repeatable all_tests
   step "property tests on new seeds" property_tests
   step "histories on new seeds" drawn_histories
   step "months on new seeds" drawn_months

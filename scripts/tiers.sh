@@ -70,19 +70,31 @@ both_kinds_of_packages() { # FOLDER-PATTERN NAME-PATTERN FLAGS...
   slow_packages "$@"
 }
 
+# Plays every test, but only a sample of volume, seeds and matrices of faults: see pgtest.IsSampled.
+sampled_tests() {
+  REPRISE_TEST_SAMPLE=1 RAPID_CHECKS=${RAPID_CHECKS:-30} all_tests
+}
+
+all_tests() { tests ./cmd ./...; } # The slowest package starts first.
+
+# The race detector links each test program anew. So --full chooses the packages that send and write side by side.
 races() {
+  local folders='ledger|batch/(engine|handler|provider|runner|send|write)'
+  [ "$tier" != --long ] || folders='ledger|batch'
   if have_race; then
-    CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 both_kinds_of_packages 'ledger|batch' . -race
+    CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 both_kinds_of_packages "$folders" . -race
   else
     left_out "the race detector, which needs a C compiler (install gcc and libc6-dev)"
   fi
 }
 
-# Without PgBouncer its protocol is tested: no prepared statements.
+# Without PgBouncer its protocol is tested: no prepared statements. The drawn histories then take longer than all other
+# promises together, and the engine's tests have the same statements, so they are left to --long.
 pooler() {
-  local mode=pooler
+  local mode=pooler skipped='^TestP20_Histories'
   have pgbouncer || mode=simple_protocol
-  REPRISE_PGTEST_MODE=$mode both_kinds_of_packages 'ledger|batch' 'TestP[0-9]'
+  [ "$tier" != --long ] || skipped='^$'
+  REPRISE_PGTEST_MODE=$mode both_kinds_of_packages 'ledger|batch' 'TestP[0-9]' -skip "$skipped"
 }
 
 # Plays the guides, the promises about state and what differs between versions on the newest PostgreSQL, and upgrades to

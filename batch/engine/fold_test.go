@@ -16,6 +16,7 @@ import (
 
 	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 // accounts is a fold: a balance that events add to, and a message with each new balance.
@@ -130,7 +131,7 @@ func naively(history []move, openings map[string]opening) (rows []string, sent m
 func TestP7_P8_P9_Fold(t *testing.T) {
 	t.Parallel()
 	seeds := uint64(4)
-	if testing.Short() {
+	if pgtest.IsSampled() {
 		seeds = 2
 	}
 	for seed := range seeds {

@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/batchtest"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/seedsql"
 )
 
@@ -21,7 +22,7 @@ func TestP1_LiveBesideTwoReplays(t *testing.T) {
 	t.Parallel()
 	b := batchtest.New(t)
 	rounds, events := int64(4), int64(1000)
-	if testing.Short() {
+	if pgtest.IsSampled() {
 		events = 100
 	}
 	for round := range rounds {

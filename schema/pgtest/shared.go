@@ -177,6 +177,15 @@ func (s *sharedServer) makeTemplate(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("migrate the template: %w", err)
 	}
+	// The vacuum has removed the file from which a new session reads the catalogue's own description. This session
+	// writes it again, or the first sessions of every copy would have to.
+	session, err := pgx.Connect(ctx, s.server.URL(half))
+	if err != nil {
+		return err
+	}
+	if err := session.Close(ctx); err != nil {
+		return err
+	}
 	return s.exec(ctx, "alter database "+quote(half)+" rename to "+quote(s.template))
 }
 

@@ -43,7 +43,7 @@ func TestP25_Incidents(t *testing.T) {
 	var countsLock sync.Mutex
 	counts := map[string]int{}
 	for worker := range min(*workerCount, *incidentCount) {
-		database := storydb.NewDatabase(t, program, worker, *keepsSessions)
+		database := storydb.NewDatabase(t, program, worker, *keepsSessions || pgtest.IsSampled())
 		workers.Go(func() {
 			for number := taken.Add(1); number <= int64(*incidentCount); number = taken.Add(1) {
 				seed := *firstSeed + int(number) - 1

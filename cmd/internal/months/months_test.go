@@ -32,7 +32,7 @@ func TestP16_Months(t *testing.T) {
 		t.Skip("the usual run plays the months")
 	}
 	if pgtest.IsSampled() {
-		*monthCount = 1
+		*monthCount, *keepsSessions = 1, true
 	}
 	program := newProgram(t)
 	began := time.Now()

@@ -87,7 +87,7 @@ func (d *Database) StartStory(t *testing.T) string {
 	} else {
 		d.resetRows(t)
 	}
-	return d.keeper.URL() + "&plan_cache_mode=force_generic_plan" // The sessions last long enough to reuse their plans.
+	return d.keeper.URL()
 }
 
 func (d *Database) resetRows(t *testing.T) {

@@ -53,7 +53,8 @@ func Start(ctx context.Context, serverURL url.URL) (*Keeper, error) {
 		_ = os.RemoveAll(folder)
 		return nil, err
 	}
-	parameters := url.Values{"host": {folder}}
+	// The sessions last long enough to reuse their plans.
+	parameters := url.Values{"host": {folder}, "plan_cache_mode": {"force_generic_plan"}}
 	clientURL := url.URL{Scheme: "postgres", User: serverURL.User, Path: serverURL.Path, RawQuery: parameters.Encode()}
 	k := &Keeper{
 		listener: listener, folder: folder, server: server, clientURL: clientURL.String(),
