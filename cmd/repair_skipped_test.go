@@ -108,3 +108,28 @@ func TestP22_SkippedEvent_Overridden(t *testing.T) {
 	s.exec(`update numbers set n = 998 where id = 'C'`)
 	s.repairs(exitPartial, "skipped-rows", sends...)
 }
+
+// TestP20_IfWritten_ForAnEventWithoutARow: the provider puts the mails off. Meanwhile the row of one key is deleted,
+// while the other key has never had a row, because its event gives no state.
+func TestP20_IfWritten_ForAnEventWithoutARow(t *testing.T) {
+	const notesHaveNoState = `{effects: [{kind: "mail", content: .payload}]} + ` +
+		`if .type == "note" then {} else {state: {n: .payload.n}} end`
+	for _, isFold := range []bool{false, true} {
+		t.Run(fmt.Sprint("fold ", isFold), func(t *testing.T) {
+			s := newCounting(t, notesHaveNoState, isFold, `('A', 1, 'note', 5), ('B', 1, 'set', 7)`)
+			s.configure("[handlers.h]", "not_sent_statuses = [503]\n[handlers.h]")
+			s.provider.Script("A1:mail", faultprovider.Unavailable)
+			s.provider.Script("B1:mail", faultprovider.Unavailable)
+			s.provider.OnRequest(func(key string) {
+				if key == "B1:mail" {
+					s.exec(`delete from numbers`)
+				}
+			})
+			s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:2", "--apply")
+			s.run("replay", "run", "a")
+			if note, set := s.provider.Delivered("A1:mail"), s.provider.Delivered("B1:mail"); note != 1 || set != 0 {
+				t.Errorf("the note has got %d mails, and the deleted row %d", note, set)
+			}
+		})
+	}
+}

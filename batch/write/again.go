@@ -48,12 +48,41 @@ func (w *Writer) findRemovedRows(ctx context.Context, r *Target, chunk []project
 	if err != nil {
 		return err
 	}
-	for _, event := range written {
-		if _, isThere := versions[event.Order]; !isThere {
+	rowless := slices.DeleteFunc(written, func(event *projection.Event) bool {
+		_, isThere := versions[event.Order]
+		return isThere
+	})
+	isStateless, err := w.findStateless(ctx, r, rowless)
+	if err != nil {
+		return err
+	}
+	for _, event := range rowless {
+		if !isStateless[event.Position] {
 			event.Fate = projection.Newer
 		}
 	}
 	return nil
+}
+
+// findStateless folds some events again to learn which of them give no state, and so have never written a row. The
+// effects that an apply has stored of a fold do not tell.
+func (w *Writer) findStateless(ctx context.Context, r *Target, events []*projection.Event) (map[int64]bool, error) {
+	if len(events) == 0 || !r.Table.Folds() {
+		return nil, nil
+	}
+	var positions []int64
+	for _, event := range events {
+		positions = append(positions, event.Position)
+	}
+	folded, err := r.Events.ReadAt(ctx, w.pool, positions)
+	if err == nil && len(folded) > 0 {
+		err = w.foldAgain(ctx, w.pool, r, folded, nil, false)
+	}
+	isStateless := map[int64]bool{}
+	for _, event := range folded {
+		isStateless[event.Position] = event.Fate == projection.Stateless
+	}
+	return isStateless, err
 }
 
 func (w *Writer) wantedAt(ctx context.Context, q db.Querier, r *Target, positions []int64, live bool) (
@@ -79,6 +108,13 @@ func (w *Writer) refold(ctx context.Context, q db.Querier, r *Target, positions 
 			return err
 		}
 	}
+	return w.foldAgain(ctx, q, r, chunk, stored, live)
+}
+
+// foldAgain gives the events of a chunk their stored effects, by position, and folds the keys of the others.
+func (w *Writer) foldAgain(ctx context.Context, q db.Querier, r *Target, chunk []projection.Event,
+	stored map[int64]string, live bool,
+) error {
 	at, threads := map[int64]*projection.Event{}, map[string]*projection.Thread{}
 	for i := range chunk {
 		p := &chunk[i]
