@@ -75,6 +75,33 @@ func FromArchive(ctx context.Context) context.Context {
 	return context.WithValue(ctx, archivedKey{}, true)
 }
 
+type editsKey struct{}
+
+// WithEdits returns a context in which a query that reads other events sees these in place of their archived forms,
+// whichever events it is asked about.
+func (*Query) WithEdits(ctx context.Context, edits []replay.Event) context.Context {
+	return context.WithValue(ctx, editsKey{}, edits)
+}
+
+// joinedWithEdits adds the edits of a context to the events of a call.
+func joinedWithEdits(ctx context.Context, events []replay.Event) []replay.Event {
+	edits, _ := ctx.Value(editsKey{}).([]replay.Event)
+	if len(edits) == 0 {
+		return events
+	}
+	isAsked := make(map[string]bool, len(events))
+	for _, event := range events {
+		isAsked[event.ID] = true
+	}
+	joined := slices.Clone(events)
+	for _, edit := range edits {
+		if !isAsked[edit.ID] {
+			joined = append(joined, edit)
+		}
+	}
+	return joined
+}
+
 // selection is a form of reprise_events with its arguments.
 type selection struct {
 	sql  string
@@ -109,6 +136,6 @@ func (q *Query) wholeArchive(ctx context.Context, events []replay.Event) selecti
 	}
 	return selection{
 		givenEvents + " union all " + archivedOfTypes + `= any($9::text[]) and id <> all($2::text[])`,
-		append(givenArgs(events), q.types),
+		append(givenArgs(joinedWithEdits(ctx, events)), q.types),
 	}
 }

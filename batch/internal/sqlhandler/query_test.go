@@ -217,3 +217,21 @@ func TestQuery_GivenEvent(t *testing.T) {
 		t.Errorf("%v, %v", got, err)
 	}
 }
+
+// TestQuery_EditsOfOtherBatches: a sum sees all edited events, however few of them a batch has.
+func TestQuery_EditsOfOtherBatches(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	for i := range s.events {
+		s.events[i].Payload = json.RawMessage(`{"n": 100}`)
+	}
+	q, err := s.open(`select min(id) as event_id, 'mail' as kind, to_jsonb(sum((payload->>'n')::int)) as content
+		from reprise_events`, time.Minute)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := s.inBatches(q.WithEdits(t.Context(), s.events), q, 5)
+	if err != nil || !slices.Equal(got, []string{"ev-1 mail 1200"}) {
+		t.Errorf("%v, %v", got, err)
+	}
+}

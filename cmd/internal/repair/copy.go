@@ -49,14 +49,14 @@ type CopyCheck struct {
 
 	// groupsEvents says that the handler is a query whose effects for one event depend on other events.
 	groupsEvents bool
+	// groupedEdits are today's forms of all edited events, which such a query sees whatever it is asked about.
+	groupedEdits []replay.Event
+	// hasBegunGroup says that the repair has carried out an effect of such a query.
+	hasBegunGroup bool
 }
 
 // editedEvents has some events as they are archived, and in the same order as their rows are today.
 type editedEvents struct{ archived, today []replay.Event }
-
-func (e editedEvents) joinedWith(more editedEvents) editedEvents {
-	return editedEvents{slices.Concat(e.archived, more.archived), slices.Concat(e.today, more.today)}
-}
 
 // Compare adds the rows of one source to the result. It reads nothing if the source was first pulled after an instant,
 // because the copy is then as old as the repair.
@@ -79,7 +79,7 @@ func (c *CopyCheck) Compare(ctx context.Context, from *source.Source, began time
 			return err
 		}
 		if !c.groupsEvents {
-			return c.compareEffects(ctx, editedEvents{archived, today}, 0)
+			return c.compareEffects(ctx, editedEvents{archived, today})
 		}
 		grouped.archived = append(grouped.archived, archived...)
 		grouped.today = append(grouped.today, today...)
@@ -109,11 +109,13 @@ func scanEvent(row pgx.CollectableRow) (e replay.Event, err error) {
 }
 
 // compareGroups asks a query that groups events about the whole scope, because an edited row may change an effect that
-// hangs on another row. The query sees the edits only if the edited events are among those that it is asked about.
+// hangs on another row.
 func (c *CopyCheck) compareGroups(ctx context.Context, edited editedEvents) error {
-	if err := c.compareEffects(ctx, edited, 0); err != nil {
+	c.groupedEdits, c.hasBegunGroup = edited.today, false
+	if err := c.compareEffects(ctx, edited); err != nil {
 		return err
 	}
+	hasBegunEdited := c.hasBegunGroup
 	var positions []int64
 	for _, event := range edited.archived {
 		positions = append(positions, event.Position)
@@ -124,7 +126,8 @@ func (c *CopyCheck) compareGroups(ctx context.Context, edited editedEvents) erro
 		if err != nil || len(page) == 0 {
 			return err
 		}
-		if err := c.compareEffects(ctx, edited.joinedWith(editedEvents{page, page}), len(positions)); err != nil {
+		c.hasBegunGroup = hasBegunEdited // What was begun in another page says nothing about this one.
+		if err := c.compareEffects(ctx, editedEvents{page, page}); err != nil {
 			return err
 		}
 		after = page[len(page)-1].Position
@@ -192,8 +195,8 @@ const standingsSQL = `
 		else 'other' end
 	from unnest(@keys::text[]) asked(key), lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry`
 
-// compareEffects notes how the effects of some events differ today. It judges the events from an index on.
-func (c *CopyCheck) compareEffects(ctx context.Context, events editedEvents, firstJudged int) error {
+// compareEffects notes how the effects of some events differ today.
+func (c *CopyCheck) compareEffects(ctx context.Context, events editedEvents) error {
 	// The results of a fold depend on its state, which only a replay builds.
 	if table := c.Handler.State(); len(events.archived) == 0 || (table != nil && table.Fold) {
 		return nil
@@ -202,7 +205,11 @@ func (c *CopyCheck) compareEffects(ctx context.Context, events editedEvents, fir
 	if err != nil {
 		return err
 	}
-	now, err := c.wantedBy(ctx, events.today)
+	todayCtx := ctx
+	if source, isQuery := queryOf(c.Handler); isQuery {
+		todayCtx = source.WithEdits(ctx, c.groupedEdits)
+	}
+	now, err := c.wantedBy(todayCtx, events.today)
 	if err != nil {
 		return err
 	}
@@ -217,9 +224,9 @@ func (c *CopyCheck) compareEffects(ctx context.Context, events editedEvents, fir
 	// Once the repair has begun a row, its own statement may be what has changed the row's values. Where a query groups
 	// events, that row may be any of them.
 	wasCarriedOut := func(key string) bool { return standings[key] == carriedOut }
-	hasBegunGroup := c.groupsEvents && slices.ContainsFunc(keys, wasCarriedOut)
-	for i := firstJudged; i < len(events.archived); i++ {
-		isBegun := hasBegunGroup || slices.ContainsFunc(slices.Collect(maps.Keys(then[i])), wasCarriedOut)
+	c.hasBegunGroup = c.hasBegunGroup || c.groupsEvents && slices.ContainsFunc(keys, wasCarriedOut)
+	for i := range events.archived {
+		isBegun := c.hasBegunGroup || slices.ContainsFunc(slices.Collect(maps.Keys(then[i])), wasCarriedOut)
 		for _, key := range slices.Sorted(maps.Keys(now[i])) {
 			planned, isPlanned := then[i][key]
 			isOutdated := !isBegun && !canonical.Equal(planned, now[i][key])

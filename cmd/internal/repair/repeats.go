@@ -85,15 +85,23 @@ func SentForPurgedEvents(ctx context.Context, q db.Querier, plan replay.Approval
 	return found, nil
 }
 
+// teamQuery is the source of a handler that is written in SQL.
+type teamQuery interface {
+	ReadsOtherEvents(context.Context) (bool, error)
+	WithEdits(context.Context, []replay.Event) context.Context
+}
+
+func queryOf(h replay.Handler) (source teamQuery, isQuery bool) {
+	if configured, isConfigured := h.(*handler.Handler); isConfigured {
+		source, isQuery = configured.Source.(teamQuery)
+	}
+	return source, isQuery
+}
+
 // ReadsOtherEvents reports whether a handler is a query whose rows for one event depend on other events.
 func ReadsOtherEvents(ctx context.Context, h replay.Handler) (bool, error) {
-	type teamQuery interface {
-		ReadsOtherEvents(context.Context) (bool, error)
-	}
-	if configured, isConfigured := h.(*handler.Handler); isConfigured {
-		if source, isQuery := configured.Source.(teamQuery); isQuery {
-			return source.ReadsOtherEvents(ctx)
-		}
+	if source, isQuery := queryOf(h); isQuery {
+		return source.ReadsOtherEvents(ctx)
 	}
 	return false, nil
 }
