@@ -43,12 +43,6 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 		advice[0] += " The query groups events, so check before a resend that no other effect has covered the same rows."
 		advice[1] += " A consulta agrupa eventos; antes de reenviar, confira se nenhum outro efeito cobriu as mesmas linhas."
 	}
-	if len(r.sent) > 0 {
-		advice[0] += " The files of --sent are matched only with what the handler returns, so look for owed effects there " +
-			`yourself, and settle those that have left with "reprise review decide EFFECT confirm".`
-		advice[1] += " Os arquivos de --sent só são comparados com o que o manipulador devolve; procure neles os efeitos " +
-			`devidos, e resolva os que saíram com "reprise review decide EFEITO confirm".`
-	}
 	r.needKeys("owed", owed, "reprise effects --outcome owed", advice)
 	return err
 }

@@ -465,3 +465,25 @@ func TestP25_Correction_BooksNoWholeAmount(t *testing.T) {
 	s.want(exitPartial, "replay", "run", "unapproved")
 	s.wantBalances("1000 1000 1000 1000 1000 1000")
 }
+
+// TestP1_Owed_ShownByAnExport: support has sent two owed texts by hand, and the provider's export shows them.
+func TestP1_Owed_ShownByAnExport(t *testing.T) {
+	s := newRefunding(t)
+	s.configure("array['refund']", "array['sms']", `after = "refund"`,
+		"[effects.sms.log]\nmatch = { account = \"To\" }\ntime = \"SentDate\"")
+	s.want(exitDone, "replay", "approve", s.showPlan(), "--id", "fix")
+	s.exec(`delete from taxes where id in ('K1', 'K2', 'K3')`)
+	s.want(exitPartial, "replay", "run", "fix")
+	s.wantDeliveries(3)
+
+	export := seedFile(t, "texts.csv", "To,SentDate,Status", "K1,2026-10-14T12:00:05Z,delivered",
+		"K2,2026-10-14T12:00:05Z,delivered", "K3,2026-10-14T12:00:05Z,failed", "K4,2026-10-14T12:00:05Z,delivered")
+	s.repairs(exitPartial, "owed", "--sent", export, "--yes")
+	s.wantOwed("e3:sms=sumiu")
+	s.want(exitDone, "review", "resend", "--owed", "--all", "--note", "the taxes are gone")
+	s.repairs(exitDone, "", "--sent", export, "--yes")
+	s.wantDeliveries(4)
+	if n := s.provider.Delivered("e3:sms"); n != 1 {
+		t.Errorf("the text that had failed has left %d times", n)
+	}
+}

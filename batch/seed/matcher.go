@@ -51,6 +51,8 @@ type matcher struct {
 	wanted    int64           // effects in the period of the lines
 	example   []byte          // the content of one of them
 	fractions map[string]bool // told members that are not a whole number in some content
+
+	unstagedOwed map[string]owedEffect // by key
 }
 
 // matchLogs stages the effects that the logs show as sent, and those that they leave in doubt.

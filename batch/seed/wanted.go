@@ -25,8 +25,11 @@ const copyWantedSQL = `
 	copy semeadura_querido (chave, evento_id, ocorrido_em, semelhanca, valores, conteudo) from stdin with (format binary)`
 
 // stageWanted stages the effects that the handlers want for the events of a period. An effect counts even if no replay
-// would send it now, because the application may have.
+// would send it now, because the application may have. Owed effects count too.
 func (m *matcher) stageWanted(ctx context.Context, from, to time.Time) error {
+	if err := m.readOwed(ctx, from, to); err != nil {
+		return err
+	}
 	lister := doubt.Lister{Pool: m.pool, Reader: query.NewReader(m.pool, m.Handlers, nil), Rules: m.Rules}
 	wanted := &copier{sql: copyWantedSQL}
 	for _, name := range slices.Sorted(maps.Keys(m.Handlers)) {
@@ -46,7 +49,7 @@ func (m *matcher) stageWanted(ctx context.Context, from, to time.Time) error {
 			return bilingual.Errorf("the effects of handler %s: %w", "os efeitos do manipulador %s: %w", name, err)
 		}
 	}
-	return nil
+	return m.stageOwed(ctx, wanted)
 }
 
 func (m *matcher) isKind(kind string) bool { return replay.StoredKind(m.Rules, kind) == m.stored }
@@ -56,33 +59,36 @@ func (m *matcher) addEvent(wanted *copier, e *projection.Event) {
 		m.addUnchecked(wanted, e, "", message.NewError(e.Reason))
 		return
 	}
-	matched, told := m.log.members()
 	for _, w := range e.Effects {
-		if !m.isKind(w.Kind) {
-			continue
+		if m.isKind(w.Kind) {
+			m.addEffect(wanted, e, w.Part, w.Content)
 		}
-		content, err := canonical.JSON(w.Content)
-		if err != nil {
-			m.addUnchecked(wanted, e, w.Part, err)
-			continue
-		}
-		var values []gjson.Result
-		for _, member := range matched {
-			values = append(values, cell.Member(content, member))
-		}
-		for _, member := range told {
-			if v := cell.Member(content, member); v.Type == gjson.Number && strings.Contains(v.Raw, ".") {
-				m.fractions[member] = true
-			}
-		}
-		if m.wanted++; m.example == nil {
-			m.example = content
-		}
-		b := m.beginWanted(wanted, e, w.Part)
-		b.Bigint(alike(values))
-		b.JSONB(list(cell.Values(values)))
-		b.Text(content)
 	}
+}
+
+func (m *matcher) addEffect(wanted *copier, e *projection.Event, part string, returned []byte) {
+	content, err := canonical.JSON(returned)
+	if err != nil {
+		m.addUnchecked(wanted, e, part, err)
+		return
+	}
+	matched, told := m.log.members()
+	var values []gjson.Result
+	for _, member := range matched {
+		values = append(values, cell.Member(content, member))
+	}
+	for _, member := range told {
+		if v := cell.Member(content, member); v.Type == gjson.Number && strings.Contains(v.Raw, ".") {
+			m.fractions[member] = true
+		}
+	}
+	if m.wanted++; m.example == nil {
+		m.example = content
+	}
+	b := m.beginWanted(wanted, e, part)
+	b.Bigint(alike(values))
+	b.JSONB(list(cell.Values(values)))
+	b.Text(content)
 }
 
 // addUnchecked stages an effect whose content is unknown, so that any line of its time may be its own.
@@ -98,8 +104,10 @@ func (m *matcher) addUnchecked(wanted *copier, e *projection.Event, part string,
 }
 
 func (m *matcher) beginWanted(wanted *copier, e *projection.Event, part string) *copyin.Buffer {
+	key := ledger.PartKey(e.ID, m.stored, part)
+	delete(m.unstagedOwed, key)
 	b := wanted.row(6)
-	b.Text([]byte(ledger.PartKey(e.ID, m.stored, part)))
+	b.Text([]byte(key))
 	b.Text([]byte(e.ID))
 	b.Timestamptz(e.At.UnixMicro())
 	return b

@@ -161,7 +161,9 @@ func AtCancel(ctx context.Context, tx pgx.Tx, apply replay.Replay) error {
 // forgetClosedSQL deletes debts that cannot open again, so that the table holds little more than the open ones.
 const forgetClosedSQL = `
 	delete from efeito_devido debt using reprocessamento debtor, reprocessamento newer
-	where debtor.id = debt.execucao_id and newer.id = @apply and debtor.manipulador = newer.manipulador and (
+	where debtor.id = debt.execucao_id and newer.id = @apply and debtor.manipulador = newer.manipulador
+		-- Only its debt keeps such an effect from counting as unwanted.
+		and not (` + isPaidBySeedSQL + `) and (
 		exists (select from efeito_aplicado
 			where chave = debt.chave and desfecho in ('aplicado', 'confirmado', 'descartado') offset 0)
 		-- This apply has found that a newer version supersedes the effect.
