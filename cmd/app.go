@@ -19,6 +19,7 @@ import (
 	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/help"
+	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
@@ -86,7 +87,7 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(stderr())
 	f := root.PersistentFlags()
 	f.StringVar(&a.configPath, "config", "",
-		"configuration `file` (default: $REPRISE_CONFIG, ~/.config/reprise/config.toml, /etc/reprise/reprise.toml)")
+		"configuration `file` (default: $REPRISE_CONFIG, ~/.config/reprise/config.toml, /etc/reprise/reprise.toml), or a repair file")
 	f.StringVar(&a.databaseFlag, "database", "",
 		"`URL` of the database, without a password, which every user of this machine could see (default: $REPRISE_DATABASE_URL, the configuration's, the development server)")
 	f.StringVar(&a.schema, "schema", "",
@@ -120,6 +121,9 @@ func (a *app) settings() (*config.Config, error) {
 
 // load reads a configuration, and adds what this program has in Go.
 func (a *app) load(path string) (*config.Config, error) {
+	if repairfile.IsAt(path) {
+		return a.loadRepairFile(path)
+	}
 	c, err := config.Load(path)
 	if err != nil {
 		return nil, err

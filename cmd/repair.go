@@ -35,6 +35,7 @@ type repairing struct {
 	canary      int64
 	throttle    throttleFlags
 
+	isQuiet   bool      // a short replay shows no progress without a terminal
 	began     time.Time // by the database's clock
 	name      string    // of the repair; its simulations are named after it
 	events    int64     // in the scope
@@ -60,15 +61,22 @@ type repairReport struct {
 	Warnings []string                `json:",omitempty"` // beside those of the plan
 	Record   []repair.Entry          `json:",omitempty"` // of the runs before this one
 	Needs    []need
+
+	*fileReport
 }
 
 func newRepairCommand(a *app) *cobra.Command {
 	r := repairing{app: a}
 	var scope scopeFlags
+	var file fileFlags
 	c := &cobra.Command{
-		Use:   "repair [FINDING]",
-		Short: "Repair a window or a finding from start to end: plan, canary, the rest, proof",
-		Long: "Does a whole repair here, in the foreground. It offers to migrate, pulls the sources, records what " +
+		Use:   "repair [FILE.toml | FINDING]",
+		Short: "Repair the rows of a file, a window or a finding from start to end: plan, canary, the rest, proof",
+		Long: "Does a whole repair here, in the foreground. A file has a query for the rows to repair, and the steps that " +
+			"happen for each; --new writes one. It needs only the database's URL. Each row is asked for again before " +
+			"its first step, and left if it has changed. The canary takes whole rows. --undo takes steps back, and " +
+			"--export lists who got what. Any other command works with the repair if --config names its file.\n\n" +
+			"Without a file it replays archived events. It offers to migrate, pulls the sources, records what " +
 			"--sent has, simulates, and shows the plan. After a yes it writes the state, sends a canary, and shows the " +
 			"provider's answers. After a second yes it sends the rest. It ends with the proof of \"reprise verify\", " +
 			"and with what needs a person, such as an approved effect that the handler no longer returns. In place of a scope you can name a finding: a change, or the simulation " +
@@ -85,36 +93,28 @@ func newRepairCommand(a *app) *cobra.Command {
 			"terminal, --not-sent or --sent-if says what they mean.\n\n" +
 			"Run it again after Ctrl-C, a crash or a decision: it does what is left. Its replays are ordinary ones, " +
 			"so a running \"reprise run\" works them too, and roles and four-eyes apply.",
-		Example: "  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv\n" +
+		Example: "  reprise repair --new coupon\n" +
+			"  reprise repair coupon.toml --nothing-sent\n" +
+			"  reprise repair coupon.toml --export csv\n" +
 			"  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv --yes\n" +
 			"  reprise repair --order P-1042\n" +
 			"  reprise repair change-12",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := scope.parse(&r.request.Scope, a.times()); err != nil {
-				return err
-			}
 			if len(args) > 0 {
 				r.finding = args[0]
+			}
+			r.cmd = cmd
+			if file.areMeant(r.finding) {
+				return r.runFile(file, scope)
+			}
+			if err := scope.parse(&r.request.Scope, a.times()); err != nil {
+				return err
 			}
 			if err := r.checkFlags(scope); err != nil {
 				return err
 			}
-			if err := r.throttle.overrule(cmd, a); err != nil {
-				return err
-			}
-			stdout := cmd.OutOrStdout()
-			if a.json {
-				cmd.SetOut(io.Discard)
-			}
-			r.cmd, r.out, r.report = cmd, a.sheet(cmd), repairReport{Outcome: "stopped", Needs: []need{}}
-			err := r.end(cmd.Context(), r.run(cmd.Context()))
-			if _, isTold := errors.AsType[silent](err); a.json && (err == nil || isTold) {
-				if err := printJSON(stdout, r.report); err != nil {
-					return err
-				}
-			}
-			return err
+			return r.runAndReport(r.run)
 		},
 	}
 	scope.define(c, &r.request)
@@ -128,9 +128,30 @@ func newRepairCommand(a *app) *cobra.Command {
 		"a `COLUMN=VALUE` in those files whose lines were not sent; may be repeated")
 	f.BoolVar(&r.nothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
 	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
-	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first; 0 sends all, also after a bad canary")
+	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
 	r.throttle.define(c)
+	file.define(c)
 	return c
+}
+
+// runAndReport runs a repair, and ends with what needs a person, or with its JSON.
+func (r *repairing) runAndReport(run func(context.Context) error) error {
+	cmd := r.cmd
+	if err := r.throttle.overrule(cmd, r.app); err != nil {
+		return err
+	}
+	stdout := cmd.OutOrStdout()
+	if r.json {
+		cmd.SetOut(io.Discard)
+	}
+	r.out, r.report = r.sheet(cmd), repairReport{Outcome: "stopped", Needs: []need{}}
+	err := r.end(cmd.Context(), run(cmd.Context()))
+	if _, isTold := errors.AsType[silent](err); r.json && (err == nil || isTold) {
+		if err := printJSON(stdout, r.report); err != nil {
+			return err
+		}
+	}
+	return err
 }
 
 // checkFlags refuses a wrong command line before anything is migrated or pulled.
@@ -138,16 +159,22 @@ func (r *repairing) checkFlags(scope scopeFlags) error {
 	q := r.request
 	hasScope := scope.from != "" || scope.to != "" || scope.positions != "" || len(q.Scope.Orders) > 0
 	switch {
-	case r.canary < 0:
-		return message.Refuse(message.BadLimit(r.canary), replay.ErrUsage)
 	case r.finding == "" && !hasScope:
-		return usageError{bilingual.New("say what to repair: --from and --to, --positions, --order, or a finding",
-			"diga o que reparar: --from e --to, --positions, --order, ou um achado")}
+		return usageError{bilingual.New("say what to repair: a FILE.toml, --from and --to, --positions, --order, or a finding",
+			"diga o que reparar: um ARQUIVO.toml, --from e --to, --positions, --order, ou um achado")}
 	case r.finding != "" && (hasScope || q.Handler != "" || q.Rewrite || len(q.Scope.Types) > 0):
 		return usageError{bilingual.New("a finding has its own scope and handler: name it, or give those",
 			"um achado tem seu próprio escopo e manipulador: informe o achado, ou esses")}
 	case (scope.from == "") != (scope.to == ""):
 		return message.Refuse(message.HalfWindow(), replay.ErrUsage)
+	}
+	return r.checkCommonFlags()
+}
+
+func (r *repairing) checkCommonFlags() error {
+	switch {
+	case r.canary < 0:
+		return message.Refuse(message.BadLimit(r.canary), replay.ErrUsage)
 	case len(r.sent) == 0 && len(r.meanings.Sent)+len(r.meanings.NotSent) > 0:
 		return usageError{bilingual.New("--sent-if and --not-sent explain the files of --sent: name one",
 			"--sent-if e --not-sent explicam os arquivos de --sent: informe um")}

@@ -67,14 +67,7 @@ func (r *repairing) goOn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if reserved.Open > 0 {
-		r.out.line(text.Text{
-			"%s {call has|calls have} no recorded result, as after a crash. The repair waits for the lease, at most " +
-				"until %s. What cannot be repeated safely then goes to review.",
-			"%s {chamada está|chamadas estão} sem resultado registrado, como após uma queda. O reparo espera a reserva " +
-				"vencer, no máximo até %s. O que não pode ser repetido com segurança vai então para a revisão.",
-		}, reserved.Open, reserved.Until)
-	}
+	r.tellOfOpenCalls(reserved)
 	if !r.mayAct() {
 		return r.stop("unfinished", 0, "", text.Text{
 			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
@@ -94,6 +87,17 @@ func (r *repairing) goOn(ctx context.Context) error {
 		return err
 	}
 	return r.takeUp(ctx, apply)
+}
+
+func (r *repairing) tellOfOpenCalls(reserved repair.Reservations) {
+	if reserved.Open > 0 {
+		r.out.line(text.Text{
+			"%s {call has|calls have} no recorded result, as after a crash. The repair waits for the lease, at most " +
+				"until %s. What cannot be repeated safely then goes to review.",
+			"%s {chamada está|chamadas estão} sem resultado registrado, como após uma queda. O reparo espera a reserva " +
+				"vencer, no máximo até %s. O que não pode ser repetido com segurança vai então para a revisão.",
+		}, reserved.Open, reserved.Until)
+	}
 }
 
 // stopForRunner names the command with which a runner takes the apply to its next stop.
@@ -195,7 +199,7 @@ func (r *repairing) work(ctx context.Context, one replay.Replay) (replay.Replay,
 		return one, err
 	}
 	runner.Sources(r.config.OpenSources(r.pool, r.log))
-	line := newStatusLine()
+	line := r.newStatusLine()
 	defer line.done()
 	watch := func(p replay.Progress) { line.show(r.progressLine(p)) }
 	for {
@@ -233,4 +237,12 @@ func (r *repairing) stopForSecondPerson(command string) error {
 		"This needs two people. Another role than %s runs the following, then you run this command again.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o seguinte, e depois você repete este comando.",
 	}, r.role.Name)
+}
+
+func (r *repairing) newStatusLine() *statusLine {
+	line := newStatusLine()
+	if r.isQuiet {
+		line.last = time.Now()
+	}
+	return line
 }

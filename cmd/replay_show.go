@@ -332,7 +332,7 @@ func (s sheet) scope(scope replay.Scope) string {
 		}
 		parts = append(parts, window)
 	}
-	if scope.FirstPos != nil {
+	if scope.FirstPos != nil && !scope.IsOfRepairFile() {
 		parts = append(parts, s.say(text.Text{"positions %s to %s", "posições %s a %s"}, digits(*scope.FirstPos),
 			digits(*scope.LastPos)))
 	}

@@ -31,6 +31,12 @@ const (
 		select set_config('search_path', coalesce(quote_ident(` + ownSetting + `), current_setting('search_path')), true)`
 )
 
+// isInOwnSchemaSQL is the condition that the search_path leads to no ledger, while the usual schema has one. A repair
+// file installs it there, and writes no configuration that could say so.
+const isInOwnSchemaSQL = `to_regclass('efeito_aplicado') is null and exists (
+    select from pg_class c join pg_namespace n on n.oid = c.relnamespace
+    where n.nspname = '` + UsualOwnSchema + `' and c.relname = '` + versionTable + `')`
+
 // rememberPathSQL notes the search_path of the URL or the role, before it is replaced. The usual schema goes last,
 // because "$user" would put it first for a role of the same name. Any other may hold tables of the application too, and
 // keeps its place.

@@ -206,8 +206,13 @@ func (s *sessions) inUse(ctx context.Context, conn *pgx.Conn) (string, error) {
 		asked = &s.schema
 	}
 	var name string
-	err := conn.QueryRow(ctx, schemaSQL, append(withoutPreparing(conn), asked)...).Scan(&name)
+	var isInOwnSchema bool
+	err := conn.QueryRow(ctx, `select nspname, `+isInOwnSchemaSQL+` from (`+schemaSQL+`) found`,
+		append(withoutPreparing(conn), asked)...).Scan(&name, &isInOwnSchema)
 	switch {
+	case isInOwnSchema && asked == nil && !s.pooled:
+		name = UsualOwnSchema
+		s.own = true
 	case errors.Is(err, pgx.ErrNoRows) && asked != nil:
 		return "", bilingual.Errorf(
 			"%w: there is no schema %s: create it, or name another one with --schema",

@@ -120,6 +120,8 @@ type Effect struct {
 	Formerly *[]string `toml:"formerly" local:"true"`
 	// Log describes the provider's log for a seed, if its lines have no event ids.
 	Log *seed.Log `toml:"log" local:"true"`
+	// IsStep is [replay.Rule.IsStep].
+	IsStep bool `toml:"-" json:",omitempty"`
 }
 
 // Schedule is a scheduled task of the runner.

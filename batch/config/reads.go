@@ -50,6 +50,11 @@ func (c *Config) Reads(ctx context.Context, pool *pgxpool.Pool) (sources, recipi
 	return sources, recipients, errors.Join(append(bad, err)...)
 }
 
+// relationReader is a handler in Go that reads a team's tables, as that of a repair file does.
+type relationReader interface {
+	Relations(context.Context, *pgxpool.Pool) ([]uint32, error)
+}
+
 // Uses adds to a place what the queries of handlers read, and what statements read and write. Its error is as that of
 // [Config.Reads].
 func (c *Config) Uses(ctx context.Context, pool *pgxpool.Pool, place *roles.Place) error {
@@ -65,6 +70,9 @@ func (c *Config) Uses(ctx context.Context, pool *pgxpool.Pool, place *roles.Plac
 	for _, name := range slices.Sorted(maps.Keys(handlers)) {
 		if query := sqlhandler.Of(handlers[name]); query != nil {
 			place.Queried = append(place.Queried, named("handlers."+name+".query", query.Relations)...)
+		}
+		if file, isFile := handlers[name].(relationReader); isFile {
+			place.Queried = append(place.Queried, named("rows", file.Relations)...)
 		}
 	}
 	for where, s := range c.statements() {

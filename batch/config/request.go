@@ -6,6 +6,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -56,6 +57,9 @@ func (c *Config) NeedsReceipt(kind string) bool {
 		reads := func(of string) bool {
 			contract := c.Providers[rule.Provider]
 			return contract.Reads(of+"_receipt") || contract.Reads(of+"_answer")
+		}
+		if _, step, _ := strings.Cut(kind, "."); rule.IsStep && reads(step) {
+			return true
 		}
 		if rule.After == kind && reads("after") ||
 			slices.Contains(c.Effects[kind].corrections(), other) && reads("original") {

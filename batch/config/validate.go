@@ -201,6 +201,9 @@ func (c *Config) extendsQuarantine(p provider.Config) bool {
 
 var slug = regexp.MustCompile(`^[a-z0-9_-]+$`)
 
+// Doubts returns the warnings of a valid configuration that a program has built itself. [Load] puts them into Warnings.
+func (c *Config) Doubts() []error { return c.doubts() }
+
 // doubts lists the valid settings that will not do what they seem to say.
 func (c *Config) doubts() (doubts problems) {
 	for _, name := range slices.Sorted(maps.Keys(c.Providers)) {

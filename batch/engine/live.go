@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -53,7 +54,7 @@ type Follower struct {
 const startLiveSQL = `
 	with new_checkpoint as (
 		insert into reprocessamento_checkpoint (execucao_id, ultima_posicao)
-		values (@execution, coalesce(@from, (select max(posicao) from evento_arquivado), 0))
+		values (@execution, coalesce(@from, (select max(posicao) from evento_arquivado where` + logrange.HasSQL + `), 0))
 		on conflict (execucao_id) do nothing
 	), new_status as (
 		insert into ao_vivo (execucao_id) values (@execution) on conflict (execucao_id) do nothing

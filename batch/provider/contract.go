@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -132,6 +133,12 @@ type Config struct {
 	Formerly []string `toml:"formerly" local:"true"`
 	// Kinds maps stored names of kinds of effect to the current ones, which the request program knows.
 	Kinds map[string]string `toml:"-"`
+	// OfEarlierSteps are further names that the request or the statement of a repair's step may read, such as
+	// "refund_receipt". Their values come from the effect's context, or else from its content.
+	OfEarlierSteps []string `toml:"-" json:",omitempty"`
+	// ShowChanges gets what a statement has changed for each effect, as JSON: the Table, its first Rows with Before and
+	// After, and all tables Written. The transaction may still fail. It is meant for a few effects, because it is slow.
+	ShowChanges func(key string, changes json.RawMessage) `toml:"-" json:"-"`
 
 	roots *x509.CertPool // nil: the system's
 }
@@ -265,7 +272,8 @@ func (c Config) Problems(where string) (problems []error) {
 func (c Config) programs(where string) (request, answer *jq.Program, err error) {
 	var errs [2]error
 	if c.Request != "" {
-		request, errs[0] = jq.CompileGiven(cmp.Or(c.RequestFile, where+".request"), c.Request, givenNames...)
+		request, errs[0] = jq.CompileGiven(cmp.Or(c.RequestFile, where+".request"), c.Request,
+			slices.Concat(givenNames, c.OfEarlierSteps)...)
 	}
 	if c.Answer != "" {
 		answer, errs[1] = jq.Compile(cmp.Or(c.AnswerFile, where+".answer"), c.Answer)

@@ -51,7 +51,10 @@ func (c *Config) newShaper(program *jq.Program) *shaper {
 		own = append(own, http.CanonicalHeaderKey(name))
 	}
 	to, _ := url.Parse(c.URL) // checked
-	sql, _ := statement.Parse(c.Statement)
+	sql, _ := statement.Parse(c.Statement, c.OfEarlierSteps...)
+	if sql != nil {
+		sql.ShowChanges = c.ShowChanges
+	}
 	return &shaper{c, c.way(), program, to, own, sql}
 }
 
@@ -142,6 +145,14 @@ func (s *shaper) ask(ctx context.Context, kind string, a ledger.Attempt) (any, e
 		return content, nil
 	}
 	given, _ := stored.(map[string]any)
+	if members, _ := content.(map[string]any); len(s.OfEarlierSteps) > 0 {
+		ofSteps := map[string]any{}
+		for _, name := range s.OfEarlierSteps {
+			ofSteps[name] = members[name]
+		}
+		maps.Copy(ofSteps, given)
+		given = ofSteps
+	}
 	values, err := s.program.Once(ctx, jq.Given(map[string]any{"kind": kind, "key": a.Key, "content": content}, given))
 	if absent, ok := errors.AsType[*jq.AbsentError](err); ok {
 		return nil, message.Refuse(whyAbsent(absent.Name, given), err)

@@ -121,7 +121,11 @@ func (s *Reader) Diff(ctx context.Context, q replay.DiffQuery) ([]replay.DiffRow
 	if q.After != nil {
 		after, key = *q.After, sortKey(q, *q.After)
 	}
-	page, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[replay.DiffRow], diffSQL(q.Sort, q.Descending),
+	sql, err := s.overPlannedRows(ctx, q.Execution, diffSQL(q.Sort, q.Descending))
+	if err != nil {
+		return nil, err
+	}
+	page, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[replay.DiffRow], sql,
 		q.Execution, q.Prefix, q.NewOnly, q.ChangedOnly, after.OrderID, key, q.After != nil, q.Limit)
 	if err != nil {
 		return nil, fmt.Errorf("diff of %s: %w", q.Execution, err)
@@ -159,7 +163,11 @@ const diffHistogramSQL = `
 
 // DiffTotals returns the totals of a diff.
 func (s *Reader) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, error) {
-	return s.diffTotals(ctx, id, replay.Exclusion{})
+	sql, err := s.overPlannedRows(ctx, id, diffTotalsSQL)
+	if err != nil {
+		return replay.DiffTotals{}, err
+	}
+	return s.diffTotals(ctx, sql, id, replay.Exclusion{})
 }
 
 // TotalsWithout returns [Reader.DiffTotals] and [Reader.ToldSums] of a simulation, without the part that an approval
@@ -167,7 +175,7 @@ func (s *Reader) DiffTotals(ctx context.Context, id string) (replay.DiffTotals, 
 func (s *Reader) TotalsWithout(ctx context.Context, id string, x replay.Exclusion) (
 	replay.DiffTotals, []replay.ToldSum, error,
 ) {
-	totals, err := s.diffTotals(ctx, id, x)
+	totals, err := s.diffTotals(ctx, diffTotalsSQL, id, x)
 	if err != nil {
 		return totals, nil, err
 	}
@@ -175,13 +183,12 @@ func (s *Reader) TotalsWithout(ctx context.Context, id string, x replay.Exclusio
 	return totals, sums, err
 }
 
-func (s *Reader) diffTotals(ctx context.Context, id string, x replay.Exclusion) (replay.DiffTotals, error) {
+func (s *Reader) diffTotals(ctx context.Context, sql, id string, x replay.Exclusion) (replay.DiffTotals, error) {
 	shape, err := s.ShapeOf(ctx, id)
 	if err != nil {
 		return replay.DiffTotals{}, err
 	}
-	totals, err := db.Collect(ctx, s.pool, pgx.RowToStructByNameLax[replay.DiffTotals], diffTotalsSQL, id, x.Orders,
-		x.Kinds)
+	totals, err := db.Collect(ctx, s.pool, pgx.RowToStructByNameLax[replay.DiffTotals], sql, id, x.Orders, x.Kinds)
 	if err != nil {
 		return replay.DiffTotals{}, fmt.Errorf("totals of %s: %w", id, err)
 	}

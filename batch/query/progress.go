@@ -32,6 +32,9 @@ func (s *Reader) Progress(ctx context.Context, id string) (replay.Progress, erro
 		return p, err
 	}
 	p.Shape = s.shape(ctx, p.Replay.Handler)
+	if p.Replay.Scope.IsOfRepairFile() {
+		p.Shape = replay.Shape{Word: plannedWord}
+	}
 	p.Hosts, err = s.Hosts(ctx)
 	return p, err
 }

@@ -3,6 +3,7 @@ package query
 import (
 	"time"
 
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -19,10 +20,10 @@ func ScopeArgs(s replay.Scope, first, last int64) []any {
 	return []any{s.From, s.To, first, last, notNil(s.Types), notNil(s.Orders)}
 }
 
-// Bounds returns the positions of a scope, or the whole range.
+// Bounds returns the positions of a scope, or those of the whole log.
 func Bounds(s replay.Scope) (first, last int64) {
 	if s.FirstPos == nil {
-		return -replay.MaxPosition, replay.MaxPosition
+		return logrange.First, replay.MaxPosition
 	}
 	return *s.FirstPos, min(*s.LastPos, replay.MaxPosition)
 }

@@ -94,9 +94,15 @@ func (s *Reader) Tables(ctx context.Context) (map[string]*state.Table, error) {
 // handler.
 func (s *Reader) ShapeOf(ctx context.Context, id string) (replay.Shape, error) {
 	handler := replay.Original
-	err := s.pool.QueryRow(ctx, `select manipulador from reprocessamento where id = $1`, id).Scan(&handler)
+	var scope replay.Scope
+	err := s.pool.QueryRow(ctx, `select manipulador, posicao_ate from reprocessamento where id = $1`, id).
+		Scan(&handler, &scope.LastPos)
 	if err != nil && !db.IsNoRows(err) {
 		return replay.Shape{}, fmt.Errorf("handler of %s: %w", id, err)
+	}
+	if scope.IsOfRepairFile() {
+		shape, _, err := s.plannedShape(ctx, id)
+		return shape, err
 	}
 	return s.shape(ctx, handler), nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/schedule"
 )
@@ -49,6 +50,9 @@ type Scope struct {
 	Types    []string   `json:",omitempty"`
 	Orders   []string   `json:",omitempty"`
 }
+
+// IsOfRepairFile reports whether the events are planned rows of a repair file, whose positions mean nothing to a reader.
+func (s Scope) IsOfRepairFile() bool { return s.LastPos != nil && *s.LastPos < logrange.First }
 
 // Limits bound a replay.
 type Limits struct {

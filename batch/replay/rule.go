@@ -29,6 +29,9 @@ type Rule struct {
 	Retraction string `json:",omitempty"`
 	// After is the kind of effect of the same event that must be done first. "": none.
 	After string `json:",omitempty"`
+	// IsStep marks a step of a repair file. It follows the nearest kind before it that its event wants, and its request
+	// may quote each of those kinds.
+	IsStep bool `json:",omitempty"`
 	// Recipient is the query for the recipient's row; "": none. It is not stored with a replay: a runner must not
 	// execute SQL from whoever may queue one.
 	Recipient string `json:"-"`

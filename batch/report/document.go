@@ -129,6 +129,9 @@ func (w writer) scope(s replay.Scope) string {
 	if s.From != nil && s.To != nil {
 		return w.time(*s.From) + " " + w.say(until) + " " + w.time(*s.To)
 	}
+	if s.IsOfRepairFile() {
+		return strings.Join(s.Types, ", ")
+	}
 	if s.FirstPos != nil && s.LastPos != nil {
 		return w.say(position) + " " + w.number(*s.FirstPos) + " " + w.say(until) + " " + w.number(*s.LastPos)
 	}

@@ -81,6 +81,9 @@ func (t *effectTask) hasNoSender() bool {
 // effects of the prerequisite kind. If one of them has the same part as the follower, such as the same recipient, only
 // that one is returned.
 func prerequisitesOf(rules map[string]replay.Rule, siblings []effectTask, follower *effectTask) []*effectTask {
+	if follower.rule.IsStep {
+		return earlierSteps(rules, siblings, follower)
+	}
 	var ofKind []*effectTask
 	for i := range siblings {
 		sibling := &siblings[i]

@@ -42,8 +42,8 @@ const (
 
 // contextNeeds says which data a request needs besides the effect's content.
 type contextNeeds struct {
-	original, prerequisite bool
-	recipientQuery         string
+	original, prerequisite, steps bool
+	recipientQuery                string
 }
 
 func (n contextNeeds) isEmpty() bool { return n == contextNeeds{} }
@@ -56,6 +56,7 @@ func (s *Sender) contextNeedsOf(task *effectTask) contextNeeds {
 	if provider, ok := s.Providers[task.rule.Provider].(referringProvider); ok {
 		needs.original = task.correction != nil && provider.Reads(originalPrefix)
 		needs.prerequisite = task.rule.After != "" && provider.Reads(prerequisitePrefix)
+		needs.steps = len(s.quotedSteps(task)) > 0
 	}
 	return needs
 }
@@ -103,7 +104,12 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 		}
 	}
 	ownKey := task.effect.Key()
-	exchanges, err := s.Ledger.Exchanges(ctx, slices.Concat([]string{ownKey}, original.keys, prerequisites.keys))
+	keys := slices.Concat([]string{ownKey}, original.keys, prerequisites.keys)
+	steps := s.quotedSteps(task)
+	for _, step := range steps {
+		keys = append(keys, step.keys...)
+	}
+	exchanges, err := s.Ledger.Exchanges(ctx, keys)
 	if err != nil {
 		return err
 	}
@@ -122,6 +128,12 @@ func (s *Sender) loadRequestContext(ctx context.Context, task *effectTask, mode 
 	areFinal := len(prerequisites.keys) == 1 && !prerequisites.byPart && exchanges[prerequisites.keys[0]].Sent
 	if mode == replay.Apply || areFinal {
 		s.describeEffects(values, task, prerequisites, exchanges)
+	}
+	for _, step := range steps {
+		// Any other step is skipped for this row, or belongs to a simulation's future.
+		if exchanges[step.keys[0]].Sent {
+			s.describeEffects(values, task, step, exchanges)
+		}
 	}
 	if needs.recipientQuery != "" {
 		values["recipient"], err = s.readRecipient(ctx, task, needs.recipientQuery)
@@ -228,6 +240,10 @@ func (s *Sender) barIfNoRequest(ctx context.Context, task *effectTask) {
 // is still unsent.
 func (s *Sender) lacksFutureAnswer(task *effectTask, err error) bool {
 	absent, ok := errors.AsType[*jq.AbsentError](err)
-	return ok && s.contextNeedsOf(task).prerequisite && strings.HasPrefix(absent.Name, prerequisitePrefix) &&
-		!gjson.GetBytes(task.effect.Context, missingPrefix+absent.Name).Exists()
+	if !ok || gjson.GetBytes(task.effect.Context, missingPrefix+absent.Name).Exists() {
+		return false
+	}
+	isOfStep := func(step referredEffects) bool { return strings.HasPrefix(absent.Name, step.prefix) }
+	isOfPrerequisite := s.contextNeedsOf(task).prerequisite && strings.HasPrefix(absent.Name, prerequisitePrefix)
+	return isOfPrerequisite || slices.ContainsFunc(s.quotedSteps(task), isOfStep)
 }

@@ -55,6 +55,9 @@ func wantedTasks(execution string, rules map[string]replay.Rule, chunk []project
 			if outcomeByRule(rule, event) != outcomeUnsent {
 				continue
 			}
+			if rule.IsStep {
+				rule = ruleOfStep(rules, rule, event)
+			}
 			tasks = append(tasks, effectTask{eventIndex: i, rule: rule, effect: ledger.Effect{
 				EventID: event.ID, Kind: wanted.Kind, Part: wanted.Part, Execution: execution,
 				Content: wanted.Content, Policy: rule.Policy,

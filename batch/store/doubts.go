@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -26,7 +27,8 @@ const (
 	// unreadSQL returns the positions that a live consumer had not read, and whether it keeps a checkpoint. Without
 	// one, only those beyond the archive are known to be unread.
 	unreadSQL = `
-		select (int8multirange(int8range(coalesce(c.ultima_posicao, (select max(posicao) from evento_arquivado)), null, '()'))
+		select (int8multirange(int8range(coalesce(c.ultima_posicao,
+				(select max(posicao) from evento_arquivado where` + logrange.HasSQL + `)), null, '()'))
 			+ coalesce((select range_agg(int8range(de, ate, '[]')) from ao_vivo_lacuna where execucao_id = $1), '{}'))::text,
 			c.ultima_posicao is not null
 		from (select) x left join reprocessamento_checkpoint c on c.execucao_id = $1`
@@ -71,6 +73,11 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 			ranges = append(ranges, within(events, scope))
 		}
 	}
+	ofRepairs, err := s.repairsInDoubt(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ranges = append(ranges, ofRepairs...)
 	open, err := db.Collect(ctx, s.pool, pgx.RowTo[string], openAppliesSQL)
 	if err != nil {
 		return nil, fmt.Errorf("open applies: %w", err)

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -63,7 +64,8 @@ const deletionSQL = `
 	select (select min(first) from held
 			where ((select min(posicao) from evento_arquivado where posicao >= first) <= last) is not true),
 		greatest(0, (select sum(events) from added)
-			- (select coalesce(max(posicao)::numeric - min(posicao) + 1, 0) from evento_arquivado))::bigint`
+			- (select coalesce(max(posicao)::numeric - min(posicao) + 1, 0) from evento_arquivado
+				where` + logrange.HasSQL + `))::bigint`
 
 // The keys of this many events are compared with their rows.
 const (

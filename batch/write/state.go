@@ -100,7 +100,7 @@ func readVersions(ctx context.Context, q db.Querier, t *state.Table, orders []st
 // events of deleted rows too.
 func (w *Writer) FindOvertaken(ctx context.Context, r *Target, chunk []projection.Event) error {
 	if r.Table == nil {
-		return nil
+		return findLeftRows(ctx, r, chunk)
 	}
 	if err := projection.FindMarked(ctx, w.pool, r.Table, chunk); err != nil {
 		return err

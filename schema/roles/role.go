@@ -54,7 +54,7 @@ var (
 		"reprocessamento_diff", "reprocessamento_projetado", "reprocessamento_dobrado",
 		"reprocessamento_parte", "reprocessamento_falha", "reprocessamento_divergencia", "reprocessamento_ritmo",
 		"reprocessamento_efeito", "reprocessamento_evento", "reprocessamento_remocao",
-		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano",
+		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano", "reparo", "reparo_aceite",
 	}
 	verdicts  = []string{"verificacao"}
 	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada"}
@@ -102,6 +102,9 @@ var override = []string{
 	"excecao_guarda(bigint, text[], bigint[], jsonb[], boolean)",
 }
 
+// replan is the function that gives the rows of a repair file the values of a newer plan.
+var replan = []string{"reparo_regrava(text, bigint[], text[], timestamptz[])"}
+
 // refuse is the function that records a refused approval.
 var refuse = []string{"reprocessamento_recusa(text, text, text, text)"}
 
@@ -138,7 +141,7 @@ var All = []Role{
 			{"insert", slices.Concat(archive, ignored, []string{"fonte_mensagem"})},
 			{"insert, update", []string{"fonte", "fonte_trecho"}},
 			{"insert", log},
-			{"execute", slices.Concat(refuse, send, stop, forget, override)},
+			{"execute", slices.Concat(refuse, send, stop, forget, override, replan)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, pulls: true, addresses: true,
 		projects: true, sends: true,
@@ -159,7 +162,7 @@ var All = []Role{
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
-			{"execute", slices.Concat(send[:1], refuse, stop, forget, override)},
+			{"execute", slices.Concat(send[:1], refuse, stop, forget, override, replan)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, temp: true, pulls: true, addresses: true,
 		projects: true,

@@ -164,7 +164,7 @@ func (e *Env) Scope(s replay.Scope) string {
 		}
 		parts = append(parts, e.window(zone, *s.From, *s.To))
 	}
-	if s.FirstPos != nil && s.LastPos != nil {
+	if s.FirstPos != nil && s.LastPos != nil && !s.IsOfRepairFile() {
 		parts = append(parts, e.S(text.ScopePositions, e.Int(*s.FirstPos), e.Int(*s.LastPos)))
 	}
 	if n := len(s.Orders); n > 0 {

@@ -1,5 +1,9 @@
 package number
 
+import (
+	"reprise.dev/reprise/batch/internal/logrange"
+)
+
 const (
 	tablesSQL = `
 		create temporary table importacao_ordem (
@@ -100,7 +104,7 @@ const (
 
 	uniqueSQL = `select count(distinct numero) = count(*) from importacao_lugar`
 
-	lastSQL = `select coalesce(max(posicao), 0) from evento_arquivado`
+	lastSQL = `select coalesce(max(posicao), 0) from evento_arquivado where` + logrange.HasSQL
 
 	// An aggregate's archived events before the import. $1: the first position of the import. Under the staged
 	// collation the archive's index would not apply, and each order would scan the archive.

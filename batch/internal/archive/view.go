@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/decode"
+	"reprise.dev/reprise/batch/internal/logrange"
 )
 
 // view is the part of the archive that concerns a batch. It grows by the rows that are judged new, so that the borders
@@ -74,7 +75,7 @@ const (
 		cross join lateral (
 			select versao, ocorrido_em from evento_arquivado where pedido_id = u.pedido order by versao desc limit 1) a`
 
-	lastSQL = `select coalesce(max(posicao), 0) from evento_arquivado`
+	lastSQL = `select coalesce(max(posicao), 0) from evento_arquivado where` + logrange.HasSQL
 )
 
 func (a *Appender) newView(q db.Querier) *view {

@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/arrival"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/internal/roundtrip"
 )
 
@@ -158,7 +159,7 @@ const recheckIfGrownSQL = `
 	update verificacao verdict set contada_em = now(), refazer = refazer or verdict.eventos < (
 		select count(*) from evento_arquivado event
 		where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate
-			and (simulation.tipos = '{}' or event.tipo = any(simulation.tipos)))
+			and (simulation.tipos = '{}' or event.tipo = any(simulation.tipos)) and` + logrange.HasSQL + `)
 	from reprocessamento simulation
 	where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null
 	returning refazer`

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -30,6 +31,7 @@ const (
 			select coalesce(jsonb_object_agg(tipo, events), '{}') from (
 				select tipo, count(*) as events from evento_arquivado
 				where ocorrido_em >= simulation.janela_de and ocorrido_em < simulation.janela_ate
+					and` + logrange.HasSQL + `
 				group by tipo order by events desc limit 200) counted))
 		from reprocessamento simulation
 		where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null

@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
@@ -31,7 +32,8 @@ var errDataChanged = errors.New("the handler's data has changed")
 const (
 	recountDaySQL = `
 		update mudanca_dia set contado_em = now() where mudanca = $1 and dia = $2
-		returning lidos < (select count(*) from evento_arquivado where ocorrido_em >= dia and ocorrido_em < fim)`
+		returning lidos < (select count(*) from evento_arquivado
+			where ocorrido_em >= dia and ocorrido_em < fim and` + logrange.HasSQL + `)`
 	storeDaySQL = `
 		insert into mudanca_dia as day (mudanca, dia, fim, lidos, posicao, eventos, valores, forma, entradas, membros,
 			resultado, lido_em, contado_em, comparado_em)
@@ -140,7 +142,7 @@ func (w *Watcher) recountDay(ctx context.Context, v codeVersion, day *dueDay) er
 }
 
 const lastEventSQL = `
-	select max(ocorrido_em) from evento_arquivado where ocorrido_em >= $1 and ocorrido_em < $2`
+	select max(ocorrido_em) from evento_arquivado where ocorrido_em >= $1 and ocorrido_em < $2 and` + logrange.HasSQL
 
 // groupEmptyDays returns the days to process next, which is usually just days[0]. Consecutive days that have no events
 // and need the same work are returned together, because each would otherwise cost a dozen SQL statements.

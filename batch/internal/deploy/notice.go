@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
@@ -115,7 +116,8 @@ const (
 	insertVersionSQL = `
 		insert into mudanca (manipulador, codigo, desde, posicao, janela_de, janela_ate, dias, erro, estado, duvidosa,
 			dados, tipos, maquinas, versao)
-		select @handler, @code, @since::timestamptz, coalesce((select max(posicao) from evento_arquivado), 0),
+		select @handler, @code, @since::timestamptz,
+			coalesce((select max(posicao) from evento_arquivado where` + logrange.HasSQL + `), 0),
 			@from, @to, @days, nullif(@error, ''), case when @error = '' then 'comparando' else 'falhou' end,
 			@since::timestamptz is not null, @data, @types::text[], @machines::text[], nullif(@stated, '')`
 )

@@ -33,6 +33,8 @@ type Result struct {
 	Rows    int64           // that it touched
 	Row     json.RawMessage // the first that it returned, as an object; nil if it returns none
 	Receipt json.RawMessage // the first column of that row
+
+	images []json.RawMessage // of its first rows, if it has returned an [imageColumn]
 }
 
 // prepareSQL gives the team's SQL the planner's usual choice, and its own time limit. No lock_timeout is set, because a
@@ -62,7 +64,11 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 		schema.ResetBeforeReuse(tx.Conn())
 	}
 	err = giveway.Watch(ctx, pool, tx, pid, len(attempts), func() (err error) {
-		results, err = s.execute(ctx, tx.Conn().PgConn(), values)
+		if s.ShowChanges != nil {
+			results, err = s.executeShown(ctx, tx.Conn().PgConn(), attempts, values)
+		} else {
+			results, err = s.execute(ctx, tx.Conn().PgConn(), values)
+		}
 		return err
 	})
 	if err != nil {
@@ -186,10 +192,20 @@ func (s *Statement) enter(ctx context.Context, conn *pgconn.PgConn, session *tea
 
 // resultOf reads the reply to one statement. Its error, if any, is also that of the whole batch.
 func resultOf(reply *pgconn.ResultReader) (result Result) {
-	if reply.NextRow() {
+	for read := 0; read < mostImages && reply.NextRow(); read++ {
+		columns, values := reply.FieldDescriptions(), reply.Values()
+		if last := len(columns) - 1; last >= 0 && columns[last].Name == imageColumn {
+			result.images = append(result.images, slices.Clone(values[last]))
+			if columns = columns[:last]; last == 0 {
+				continue
+			}
+		}
+		if read > 0 {
+			continue
+		}
 		row := map[string]json.RawMessage{}
-		for i, column := range reply.FieldDescriptions() {
-			row[column.Name] = jsonOf(column.DataTypeOID, reply.Values()[i])
+		for i, column := range columns {
+			row[column.Name] = jsonOf(column.DataTypeOID, values[i])
 			if i == 0 {
 				result.Receipt = row[column.Name]
 			}

@@ -5,6 +5,7 @@ package statement
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,6 +22,9 @@ import (
 
 // Statement is a team's statement, ready to run.
 type Statement struct {
+	// ShowChanges gets the [changes] of each effect as JSON, unless it is nil.
+	ShowChanges func(key string, changes json.RawMessage)
+
 	sql         string
 	parameters  []parameter // for $1, $2, …
 	insertsInto string      // see [insertTarget]
@@ -35,6 +39,7 @@ type Statement struct {
 type parameter struct {
 	name    string
 	earlier string // the member of the effect's context that has it; "" if the content has it
+	ofStep  bool   // it is of an earlier step of a repair file, which a row may have skipped
 	mayNull bool   // it is the first argument of coalesce
 }
 
@@ -48,8 +53,9 @@ var (
 		"escreva um único insert, update, delete, merge, ou select de uma função, com parâmetros como @conta")
 )
 
-// Parse refuses what is plainly no statement; [Statement.Check] asks the database.
-func Parse(text string) (*Statement, error) {
+// Parse refuses what is plainly no statement; [Statement.Check] asks the database. ofSteps are the names
+// that stand for the values of earlier steps.
+func Parse(text string, ofSteps ...string) (*Statement, error) {
 	if !slices.Contains(firstWords, teamsql.FirstWord(text)) || teamsql.HasNumbered(text) {
 		return nil, errNoStatement
 	}
@@ -58,7 +64,8 @@ func Parse(text string) (*Statement, error) {
 	s.sql = teamsql.Number(teamsql.Trim(text), func(use teamsql.Use) int {
 		first, _, _ := strings.Cut(use.Name, ".")
 		s.parameters = append(s.parameters, parameter{
-			name: use.Name, earlier: ofEarlierEffect.FindString(first), mayNull: use.OpensCoalesce,
+			name: use.Name, earlier: ofEarlierEffect.FindString(first), ofStep: slices.Contains(ofSteps, first),
+			mayNull: use.OpensCoalesce,
 		})
 		return len(s.parameters)
 	})
@@ -67,13 +74,17 @@ func Parse(text string) (*Statement, error) {
 
 // Lacks returns why an effect has no value for some parameter; nil if it has all. It leaves out @event_key, which only
 // the archive has. A member that the effect's context lacks is a [*jq.AbsentError], as in a request.
-func (s *Statement) Lacks(a ledger.Attempt) error {
+func (s *Statement) Lacks(a ledger.Attempt) (ofContext error) {
 	for _, p := range s.parameters {
-		if _, err := p.valueIn(a); err != nil && p.name != teamsql.EventKey {
+		_, err := p.valueIn(a)
+		// A simulation excuses a value that an earlier effect has yet to give, which must not hide any other fault.
+		if _, isAbsent := errors.AsType[*jq.AbsentError](err); isAbsent {
+			ofContext = cmp.Or(ofContext, err)
+		} else if err != nil && p.name != teamsql.EventKey {
 			return err
 		}
 	}
-	return nil
+	return ofContext
 }
 
 // Values returns the parameters of an effect that lacks none, by their names, for a person to read.
@@ -100,6 +111,8 @@ func (p parameter) valueIn(a ledger.Attempt) (gjson.Result, error) {
 			return value, &jq.AbsentError{Name: p.earlier}
 		}
 		value = gjson.GetBytes(a.Context, p.name)
+	case p.ofStep:
+		return p.valueOfStep(a)
 	case isCorrection(content):
 		var known bool
 		if value, known = memberOfCorrection(content, p.name); !known {
@@ -115,6 +128,21 @@ func (p parameter) valueIn(a ledger.Attempt) (gjson.Result, error) {
 		return value, message.NewError(message.NullMember("@" + p.name))
 	}
 	return value, nil
+}
+
+// valueOfStep finds a value of an earlier step. That of a skipped step is null where the statement expects it, but a
+// step that was done and has no such value is an error.
+func (p parameter) valueOfStep(a ledger.Attempt) (gjson.Result, error) {
+	name, _, _ := strings.Cut(p.name, ".")
+	for _, holder := range []json.RawMessage{a.Context, a.Content} {
+		if gjson.GetBytes(holder, name).Type != gjson.Null {
+			return parameter{name: p.name, mayNull: p.mayNull}.valueIn(ledger.Attempt{Content: holder})
+		}
+	}
+	if p.mayNull && !gjson.GetBytes(a.Context, name).Exists() {
+		return gjson.Result{}, nil
+	}
+	return gjson.Result{}, &jq.AbsentError{Name: name}
 }
 
 // The members of a correction's body: see [replay.Correction.Body].

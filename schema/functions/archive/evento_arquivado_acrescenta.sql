@@ -71,7 +71,8 @@ begin
     if found then
         raise exception 'version % of order % is event %', p_versao, p_pedido_id, outro using errcode = 'unique_violation';
     end if;
-    posicao := coalesce(p_posicao, (select max(e.posicao) + 1 from ESQUEMA.evento_arquivado e), 1);
+    posicao := coalesce(p_posicao, (select max(e.posicao) + 1 from ESQUEMA.evento_arquivado e
+        where e.posicao >= -1000000000000000), 1); -- The rows of repair files stand below the log.
     versao := coalesce(p_versao, (select max(e.versao) + 1 from ESQUEMA.evento_arquivado e where e.pedido_id = p_pedido_id), 1);
     -- In a snapshot from before the lock, "on conflict" raises the serialization failure that the caller retries.
     insert into ESQUEMA.evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em, historico, metadados_origem)

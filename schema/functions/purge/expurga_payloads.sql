@@ -8,7 +8,10 @@ declare
 begin
     select array_agg(e.posicao), array_agg(e.id) into livres, ids from ESQUEMA.evento_arquivado e
     where e.id = any(p_ids) and e.ocorrido_em < p_antes and e.tipo <> all(p_manter)
-      and (e.payload <> ESQUEMA.expurgo_marca() or e.original <> ESQUEMA.expurgo_marca());
+      and (e.payload <> ESQUEMA.expurgo_marca() or e.original <> ESQUEMA.expurgo_marca())
+      -- The rows of a repair file age from its last work on, because its groups and its undo need all of them.
+      and not exists (select from ESQUEMA.reparo r
+          where e.posicao between r.primeira and r.primeira + 999999999 and (r.repousa_desde < p_antes) is not true);
     livres := array(select unnest(livres) except select posicao from ESQUEMA.expurgo_retidos(ids, ESQUEMA.expurgo_poupa()));
     if p_registro is not null then
         update ESQUEMA.evento_arquivado e

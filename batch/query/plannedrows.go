@@ -1,0 +1,55 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/logrange"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// A repair file writes no state, so it stores no diff. Its planned rows are shown in that place, each as a new one.
+
+const plannedWord = "row"
+
+// plannedRowsSQL has the columns of reprocessamento_diff for the replay $1.
+const plannedRowsSQL = `(
+	select replay.id as execucao_id, event.pedido_id, null::bigint as antes, 0::bigint as depois,
+		null::bigint as antes_versao, event.versao as depois_versao, null::jsonb as antes_estado,
+		event.payload -> 'values' as depois_estado
+	from reprocessamento replay
+	join evento_arquivado event on event.posicao between replay.posicao_de and replay.posicao_ate
+	where replay.id = $1 and event.payload ? 'values' and (replay.pedidos = '{}' or event.pedido_id = any(replay.pedidos))
+		and not exists (select from evento_arquivado later
+			where later.pedido_id = event.pedido_id and later.versao > event.versao
+				and later.posicao between replay.posicao_de and replay.posicao_ate)) planned`
+
+const plannedColumnsSQL = `
+	select array(select jsonb_object_keys((
+		select payload -> 'values' from evento_arquivado
+		where posicao between replay.posicao_de and replay.posicao_ate and payload ? 'values' limit 1)))
+	from reprocessamento replay where id = $1 and posicao_ate < $2`
+
+// plannedShape returns the columns of a repair file's rows. isPlanned is false for any other replay.
+func (s *Reader) plannedShape(ctx context.Context, id string) (shape replay.Shape, isPlanned bool, err error) {
+	err = s.pool.QueryRow(ctx, plannedColumnsSQL, id, int64(logrange.First)).Scan(&shape.Columns)
+	if db.IsNoRows(err) {
+		return shape, false, nil
+	}
+	if err != nil {
+		return shape, false, fmt.Errorf("columns of %s: %w", id, err)
+	}
+	shape.Word = plannedWord
+	return shape, true, nil
+}
+
+// overPlannedRows makes a statement about the stored diff read the planned rows, if the replay is of a repair file.
+func (s *Reader) overPlannedRows(ctx context.Context, id, sql string) (string, error) {
+	_, isPlanned, err := s.plannedShape(ctx, id)
+	if isPlanned {
+		sql = strings.Replace(sql, "reprocessamento_diff", plannedRowsSQL, 1)
+	}
+	return sql, err
+}

@@ -1,0 +1,197 @@
+// Package rowquery runs a team's query for the rows of a repair. The query means what it means in psql under the same
+// role, and cannot write. Each row is named by its column "id".
+package rowquery
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/teamsql"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Query is the text of a select. An error that is the query's own fault is a [replay.ErrUsage].
+type Query string
+
+// Column describes a column of the query.
+type Column struct {
+	Name                        string
+	IsNumber, IsBoolean, IsTime bool
+	// IsKey says that it comes straight from a primary, unique or foreign key, so that its sum means nothing.
+	IsKey bool
+}
+
+// Row is a row that the query has found.
+type Row struct {
+	ID     *string
+	Values json.RawMessage // This is an object in the form that jsonb prints.
+	// Time is the value of the column "time". It is zero if that is null, or is no date or timestamp.
+	Time time.Time
+}
+
+// limitsSQL leaves the query all the time that it needs, as psql would, because a plan reads its rows as they come.
+const limitsSQL = `
+	select set_config('transaction_read_only', 'on', true), set_config('jit', 'off', true),
+		set_config('statement_timeout', $1, true), set_config('lock_timeout', '30s', true)`
+
+// from returns the query as a subquery, which can neither be nor contain a statement that writes.
+func (q Query) from() string { return " from (" + teamsql.Trim(string(q)) + "\n) reprise_row" }
+
+// columnFactsSQL looks beneath a domain, and takes the origin of each column from the server's description.
+const columnFactsSQL = `
+	select name, base = any('{int2,int4,int8,numeric,float4,float8}'::regtype[]), base = 'bool'::regtype,
+		base = any('{date,timestamp,timestamptz}'::regtype[]),
+		exists (select from pg_constraint where conrelid = relation and attribute = any(conkey) and contype in ('p', 'u', 'f'))
+	from unnest(@names::text[], @types::oid[], @relations::oid[], @attributes::int[])
+			with ordinality described(name, type, relation, attribute, place),
+		lateral (select coalesce(nullif(typbasetype, 0), oid)::regtype as base from pg_type where oid = type) beneath
+	order by place`
+
+// Columns checks the query without running it, and describes its columns.
+func (q Query) Columns(ctx context.Context, pool *pgxpool.Pool) ([]Column, error) {
+	if !teamsql.IsSelect(string(q)) || teamsql.HasNumbered(string(q)) {
+		return nil, bilingual.New("write one select that only reads, without parameters",
+			"escreva um único select que só lê, sem parâmetros").Because(replay.ErrUsage)
+	}
+	var described *pgconn.StatementDescription
+	err := teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) (err error) {
+		described, err = teamsql.Describe(ctx, tx, "select *"+q.from())
+		return err
+	})
+	if err != nil {
+		return nil, explained(err)
+	}
+	var names []string
+	var types, relations, attributes []int64
+	for _, field := range described.Fields {
+		names = append(names, field.Name)
+		types = append(types, int64(field.DataTypeOID))
+		relations = append(relations, int64(field.TableOID))
+		attributes = append(attributes, int64(int16(field.TableAttributeNumber)))
+	}
+	return db.Collect(ctx, pool, pgx.RowToStructByPos[Column], columnFactsSQL,
+		pgx.StrictNamedArgs{"names": names, "types": types, "relations": relations, "attributes": attributes})
+}
+
+// Each reads all rows in one snapshot, and hands them over in pages while the query still runs. columns are those of
+// [Query.Columns].
+func (q Query) Each(ctx context.Context, pool *pgxpool.Pool, columns []Column, visit func([]Row) error) error {
+	const pageRows, pageBytes = 5000, 4 << 20
+	instant := "null"
+	if slices.ContainsFunc(columns, func(column Column) bool { return column.Name == "time" && column.IsTime }) {
+		instant = `case when isfinite(reprise_row.time) then (extract(epoch from reprise_row.time::timestamptz) * 1e6)::bigint end`
+	}
+	sql := "select reprise_row.id::text, to_jsonb(reprise_row.*), " + instant + q.from()
+	var visitErr error
+	limits := teamsql.SQL{Text: limitsSQL, Args: []any{"0"}}
+	err := teamsql.Read(ctx, pool, limits, func(_ *teamsql.Session, conn *pgx.Conn) error {
+		reading, giveUp := context.WithCancel(ctx)
+		defer giveUp()
+		reply := conn.PgConn().ExecParams(reading, sql, nil, nil, nil, nil)
+		var page []Row
+		bytes := 0
+		hasVisited := false
+		for visitErr == nil && reply.NextRow() {
+			page = append(page, rowOf(reply.Values()))
+			bytes += len(reply.Values()[1])
+			if len(page) == pageRows || bytes >= pageBytes {
+				visitErr = visit(page)
+				page = nil
+				bytes = 0
+				hasVisited = true
+			}
+		}
+		if visitErr != nil {
+			giveUp()
+		}
+		_, err := reply.Close()
+		if teamsql.IsConflict(err) && hasVisited {
+			// The caller has some rows already, so the query must not be tried again here.
+			return errors.New(teamsql.Reply(err).Message)
+		}
+		if err == nil && visitErr == nil && len(page) > 0 {
+			visitErr = visit(page)
+		}
+		return err
+	})
+	if visitErr != nil {
+		return visitErr
+	}
+	return explained(err)
+}
+
+func rowOf(cells [][]byte) Row {
+	row := Row{Values: slices.Clone(cells[1])}
+	if cells[0] != nil {
+		row.ID = new(string(cells[0]))
+	}
+	if micros, err := strconv.ParseInt(string(cells[2]), 10, 64); err == nil {
+		row.Time = time.UnixMicro(micros)
+	}
+	return row
+}
+
+// Again returns the values that the rows with some ids have now. An id that is found twice has none.
+func (q Query) Again(ctx context.Context, pool *pgxpool.Pool, ids []string) (map[string]json.RawMessage, error) {
+	sql := "select reprise_row.id::text, to_jsonb(reprise_row.*)" + q.from() + " where reprise_row.id = any($1)"
+	list, err := pgtype.NewMap().Encode(pgtype.TextArrayOID, pgtype.TextFormatCode, ids, nil)
+	if err != nil {
+		return nil, fmt.Errorf("write the ids as an array: %w", err)
+	}
+	var found map[string]json.RawMessage
+	limits := teamsql.SQL{Text: limitsSQL, Args: []any{"10min"}}
+	err = teamsql.Read(ctx, pool, limits, func(_ *teamsql.Session, conn *pgx.Conn) error {
+		// The server reads the list as an array of the id's own type, so that an index can serve.
+		result := conn.PgConn().ExecParams(ctx, sql, [][]byte{list}, nil, nil, nil).Read()
+		found = make(map[string]json.RawMessage, len(result.Rows))
+		for _, cells := range result.Rows {
+			id := string(cells[0])
+			if _, isRepeated := found[id]; isRepeated {
+				cells[1] = nil
+			}
+			found[id] = cells[1]
+		}
+		return result.Err
+	})
+	return found, explained(err)
+}
+
+// Relations returns the tables and views that the query names.
+func (q Query) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, error) {
+	named, err := teamsql.Relations(ctx, pool, "select"+q.from())
+	return named, explained(err)
+}
+
+// Parameters returns the names of a statement's parameters, without their paths.
+func Parameters(statement string) (names []string) {
+	teamsql.Number(statement, func(use teamsql.Use) int {
+		name, _, _ := strings.Cut(use.Name, ".")
+		names = append(names, name)
+		return len(names)
+	})
+	return names
+}
+
+func explained(err error) error {
+	switch {
+	case teamsql.HidesRows(err):
+		return message.Refuse(teamsql.LacksRight(err), replay.ErrUsage)
+	case teamsql.AboutValues(err), teamsql.AboutSQL(err):
+		return message.Refuse(message.Text(teamsql.Reply(err).Message), replay.ErrUsage)
+	}
+	return err
+}

@@ -1,0 +1,74 @@
+package repairfile
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/secret"
+)
+
+// Signature is a digest of what a step does, whatever its name, its spaces and its secrets are.
+func (s *Step) Signature() string {
+	contract := s.Provider
+	parts := []string{contract.URL, contract.Request, strings.ToLower(contract.Statement), contract.Transport}
+	text := strings.Join(append(parts, contract.Command...), "\x00")
+	sum := sha256.Sum256([]byte(strings.Join(strings.Fields(strings.ReplaceAll(text, ";", "")), "")))
+	return fmt.Sprintf("%x", sum[:8])
+}
+
+// Destination says where a step happens, without the path of a URL, which may be a secret.
+func (s *Step) Destination() string {
+	switch contract := s.Provider; {
+	case contract.URL != "":
+		return hostOf(contract.URL)
+	case len(contract.Command) > 0:
+		return contract.Command[0]
+	}
+	return s.Provider.Transport
+}
+
+func hostOf(address string) string {
+	parsed, err := url.Parse(address)
+	if err != nil {
+		return hidden
+	}
+	return parsed.Scheme + "://" + parsed.Host
+}
+
+const hidden = "…"
+
+// secretKeys may hold a secret itself in place of a reference to one.
+var secretKeys = []string{"headers", "password", "proxy", "client_id", "token_params", "ca", "client_certificate"}
+
+// Stored returns the file's keys for the record of a plan. It has references to secrets, and the hosts of URLs.
+func (f *File) Stored() any { return withoutSecrets("", f.tree, false) }
+
+func withoutSecrets(key string, value any, isSecret bool) any {
+	isSecret = isSecret || slices.Contains(secretKeys, key)
+	if tables := tablesOf(value); len(tables) > 0 {
+		var shown []any
+		for _, table := range tables {
+			shown = append(shown, withoutSecrets("", table, isSecret))
+		}
+		return shown
+	}
+	switch value := value.(type) {
+	case map[string]any:
+		shown := map[string]any{}
+		for name, member := range value {
+			shown[name] = withoutSecrets(name, member, isSecret)
+		}
+		return shown
+	case string:
+		if isSecret && !secret.Ref(value).IsReference() {
+			return hidden
+		}
+		if strings.HasSuffix(key, "url") {
+			return hostOf(value)
+		}
+	}
+	return value
+}

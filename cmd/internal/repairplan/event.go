@@ -1,0 +1,269 @@
+package repairplan
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/cmd/internal/repairfile"
+)
+
+// The key of a row is "coupon/12", and that of a group "coupon#email/" with a digest of its value. The first event of a
+// key has version 1, and the key as its id. Its undo has version 2. A row that is repaired again goes on with 3 and 4.
+
+func keyOfRow(repair, id string) string { return repair + "/" + id }
+
+func keyOfGroup(repair, column string, value gjson.Result) string {
+	text := value.Raw
+	if value.Type == gjson.String {
+		text = value.Str
+	}
+	sum := sha256.Sum256([]byte(text))
+	return fmt.Sprintf("%s#%s/%x", repair, column, sum[:12])
+}
+
+// idOfEvent puts a later version after the repair's name, where no id of a row can have it.
+func idOfEvent(repair, key string, version int64) string {
+	if version == 1 {
+		return key
+	}
+	return fmt.Sprint(repair, "@", version, strings.TrimPrefix(key, repair))
+}
+
+// payload is that of any event of a repair. An event that the newest plan does not have is an empty object.
+type payload struct {
+	// Values are the columns of a row. A group has only its own column here.
+	Values json.RawMessage `json:"values,omitempty"`
+	// Per and Members belong to a group.
+	Per     string   `json:"per,omitempty"`
+	Members []member `json:"members,omitempty"`
+	// Done has the names of the steps that an undo takes back, and Answers what those have left in the ledger.
+	Done    []string `json:"done,omitempty"`
+	Answers answers  `json:"answers,omitempty"`
+}
+
+// answers has values of earlier steps, by names such as "refund_receipt".
+type answers map[string]json.RawMessage
+
+// member is a row of a group.
+type member struct {
+	Position int64           `json:"position"`
+	Values   json.RawMessage `json:"values"`
+	Answers  answers         `json:"answers,omitempty"`
+	// HasSkippedAll says that the file has steps for rows, and that none was meant for this one.
+	HasSkippedAll bool `json:"skipped,omitempty"`
+}
+
+const emptyPayload = "{}"
+
+// parsePayload takes a row's values as they stand, because decoding a million rows would take longer than reading them.
+func parsePayload(list List, text string) (parsed payload, err error) {
+	if list != Rows {
+		err = json.Unmarshal([]byte(text), &parsed)
+	} else if values := gjson.Get(text, "values"); values.Exists() {
+		parsed.Values = json.RawMessage(values.Raw)
+	}
+	return parsed, err
+}
+
+// event is a row, a group or an undo, with what the ledger has for it.
+type event struct {
+	list              List
+	Position, Version int64
+	Key               string
+	At                time.Time
+	Text              string
+	IsErased          bool
+	payload
+	// entries has the effects of the row or group and those of its undo, by their kinds.
+	entries map[string]entry
+}
+
+// Outcome says what has become of a step for a row.
+type Outcome string
+
+// The outcomes. The ledger has no row for the first three.
+const (
+	Skipped   Outcome = "skipped"
+	Unsent    Outcome = "unsent"
+	Waiting   Outcome = "waiting" // An earlier step needs a person.
+	InFlight  Outcome = "in-flight"
+	Uncertain Outcome = "uncertain"
+	Refused   Outcome = "refused"
+	Discarded Outcome = "discarded" // A person has given up this step, or an earlier one.
+	Done      Outcome = "done"
+	Seeded    Outcome = "sent-before" // An export has shown that somebody else did it.
+	Undone    Outcome = "undone"
+)
+
+func (o Outcome) hasHappened() bool { return o == Done || o == Seeded }
+
+func (o Outcome) needsPerson() bool { return o == Uncertain || o == Refused }
+
+// isWork includes a call in flight, because an apply waits for it, and settles it if its process has died.
+func (o Outcome) isWork() bool { return o == Unsent || o == InFlight }
+
+func (o Outcome) isOpen() bool { return o.isWork() || o.needsPerson() || o == Waiting }
+
+// entry is an effect's row in the ledger.
+type entry struct {
+	Outcome     Outcome
+	HasBegun    bool
+	IsUndo      bool
+	IsWithdrawn bool
+	Answer      json.RawMessage
+	At          time.Time
+}
+
+func (e *event) hasEntry(matches func(entry) bool) bool {
+	for _, found := range e.entries {
+		if matches(found) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasBegun reports whether the event's values are fixed.
+func (e *event) hasBegun() bool {
+	return e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo == e.list.IsUndo() })
+}
+
+// wasTold reports whether a group's message may have left, by whatever hand.
+func (e *event) wasTold() bool {
+	return e.hasBegun() || e.hasEntry(func(found entry) bool { return found.Outcome == Seeded || found.Outcome == Uncertain })
+}
+
+// awaitsReview reports whether a reviewer still needs the event's values.
+func (e *event) awaitsReview() bool {
+	return e.hasEntry(func(found entry) bool {
+		return found.Outcome.isOpen() && !found.IsWithdrawn && found.IsUndo == e.list.IsUndo()
+	})
+}
+
+// isTakenBack reports whether the undo of a row or group has begun. None of its steps happens after that.
+func (e *event) isTakenBack() bool {
+	return !e.list.IsUndo() && e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo })
+}
+
+// isWhollyUndone reports whether nothing is left of a row or group, so that it can be repaired again.
+func (e *event) isWhollyUndone() bool {
+	for kind, found := range e.entries {
+		isLeft := found.Outcome.hasHappened() && e.entries[kind+".undo"].Outcome != Done
+		if !found.IsUndo && (isLeft || found.Outcome.isOpen()) {
+			return false
+		}
+	}
+	return e.isTakenBack()
+}
+
+// label names the event for a person: a row by its id, and a group by its value.
+func (e *event) label() string {
+	if e.Per != "" {
+		return cell(e.Values, e.Per).String()
+	}
+	_, id, _ := strings.Cut(e.Key, "/")
+	return id
+}
+
+func cell(values []byte, column string) gjson.Result {
+	return gjson.GetBytes(values, gjson.Escape(column))
+}
+
+// StepState is a step that an event wants.
+type StepState struct {
+	Step    *repairfile.Step
+	Content json.RawMessage
+	Outcome Outcome
+}
+
+// states returns the steps that an event wants, in their sequence, each with its outcome.
+func (e *event) states(file *repairfile.File) []StepState {
+	states := wantedSteps(file, e.list, e.payload)
+	ofFollowers := Unsent
+	if e.isTakenBack() {
+		ofFollowers = Skipped
+	}
+	for i := range states {
+		state := &states[i]
+		found, isKnown := e.entries[state.Step.Kind]
+		switch state.Outcome = found.Outcome; {
+		case !isKnown || found.Outcome == Unsent:
+			state.Outcome = ofFollowers
+		case found.Outcome == Done && e.entries[state.Step.Kind+".undo"].Outcome == Done:
+			state.Outcome = Undone
+		case found.Outcome == Discarded:
+			ofFollowers = Discarded
+		case found.Outcome.needsPerson() && ofFollowers == Unsent:
+			ofFollowers = Waiting
+		}
+	}
+	return states
+}
+
+func hasOutcome(states []StepState, matches func(Outcome) bool) bool {
+	for _, state := range states {
+		if matches(state.Outcome) {
+			return true
+		}
+	}
+	return false
+}
+
+func isDiscarded(outcome Outcome) bool { return outcome == Discarded }
+
+// hasEnded also looks at the steps that the file no longer has.
+func (e *event) hasEnded(states []StepState) bool {
+	return !hasOutcome(states, Outcome.isOpen) && !e.awaitsReview()
+}
+
+// answersFor returns what some steps read of those that were done for the event. lacking is the key of an effect whose
+// receipt or answer is needed and not stored, as after a confirmation without one.
+func (e *event) answersFor(file *repairfile.File, quoted []quote) (found answers, lacking string) {
+	found = answers{}
+	for _, quote := range quoted {
+		done := e.entries[quote.step.Kind]
+		if !done.Outcome.hasHappened() {
+			continue
+		}
+		key := idOfEvent(file.Name, e.Key, e.Version) + ":" + quote.step.Kind
+		answer, receipt := quote.step.Provider.ReadStored(done.Answer)
+		sentKey, _ := json.Marshal(quote.step.Provider.SentKey(key)) // Encoding a string cannot fail.
+		value := map[string]json.RawMessage{
+			repairfile.Receipt: receipt, repairfile.Answer: answer, repairfile.Key: sentKey,
+		}[quote.suffix]
+		if value != nil {
+			found[quote.step.Name+quote.suffix] = value
+		} else if quote.isNeeded {
+			lacking = key
+		}
+	}
+	return found, lacking
+}
+
+// quote is a value of a step that goes into the content of a group or an undo.
+type quote struct {
+	step     *repairfile.Step
+	suffix   string
+	isNeeded bool
+}
+
+// quotesOf returns the values that some steps mention. A receipt is passed on anyway, if there is one.
+func quotesOf(file *repairfile.File, readers []*repairfile.Step) (quoted []quote) {
+	for _, step := range file.Steps {
+		for _, suffix := range []string{repairfile.Receipt, repairfile.Answer, repairfile.Key} {
+			isNeeded := false
+			for _, reader := range readers {
+				isNeeded = isNeeded || reader.Mentions(step.Name+suffix)
+			}
+			if isNeeded || suffix == repairfile.Receipt {
+				quoted = append(quoted, quote{step, suffix, isNeeded})
+			}
+		}
+	}
+	return quoted
+}

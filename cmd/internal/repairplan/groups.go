@@ -1,0 +1,168 @@
+package repairplan
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+)
+
+// PlanGroups makes the groups whose rows have all ended the plan for the steps with "per".
+func (r *Repair) PlanGroups(ctx context.Context) (Changes, error) {
+	survey, err := r.Survey(ctx, nil)
+	if err != nil {
+		return Changes{}, err
+	}
+	rowsAt := r.ChangedAt(Rows)
+	return r.store(ctx, Groups, func(w *writer) error {
+		if !w.Lists[Rows].ChangedAt.Equal(rowsAt) {
+			return r.errNewerPlan()
+		}
+		w.isFixed = (*event).wasTold
+		return r.eachEndedGroup(ctx, w.reader, survey, func(page []wantedEvent) error { return w.put(ctx, page) })
+	})
+}
+
+// group collects the rows with one value of a column.
+type group struct {
+	key  string
+	rows []*event // These are the rows behind its members.
+	at   time.Time
+	payload
+	isHeld bool
+}
+
+// byValueSQL lets the database sort, because a list may have more rows than this process should hold.
+const byValueSQL = `
+	select posicao from evento_arquivado where posicao between @first and @last and payload ? 'values'
+	order by (payload -> 'values' ->> @column::text) collate "C", posicao`
+
+// eachEndedGroup visits the groups that can be told, in pages. It notes the others in the survey.
+func (r *Repair) eachEndedGroup(ctx context.Context, events reader, s *Survey, visit func([]wantedEvent) error) error {
+	for _, column := range r.File.GroupColumns() {
+		first := events.firstOf(Rows)
+		positions, err := db.Collect(ctx, events.tx, pgx.RowTo[int64], byValueSQL,
+			pgx.StrictNamedArgs{"first": first, "last": first + events.Lists[Rows].Events - 1, "column": column})
+		if err != nil {
+			return err
+		}
+		steps := r.stepsPer(column)
+		quoted := quotesOf(r.File, steps)
+		var groups []*group
+		for page := range slices.Chunk(positions, pageOfRows) {
+			rows, err := events.at(ctx, page)
+			if err != nil {
+				return err
+			}
+			for _, row := range rows {
+				groups = r.addToGroups(groups, s, row, steps, quoted)
+			}
+			// The next page may have more rows of the last group.
+			whole := max(len(groups)-1, 0)
+			if err := r.judgeGroups(ctx, events, s, groups[:whole], visit); err != nil {
+				return err
+			}
+			groups = slices.Clone(groups[whole:])
+		}
+		if err := r.judgeGroups(ctx, events, s, groups, visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Repair) stepsPer(column string) []*repairfile.Step {
+	return slices.DeleteFunc(slices.Clone(r.File.Steps), func(step *repairfile.Step) bool { return step.Per != column })
+}
+
+// asMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
+func (r *Repair) asMember(row *event, states []StepState, steps []*repairfile.Step) (member, bool) {
+	hasRowSteps := r.File.Steps[0].Per == ""
+	joined := member{Position: row.Position, Values: row.Values, HasSkippedAll: hasRowSteps && len(states) == 0}
+	isVoid := row.Values == nil || row.isTakenBack() || hasOutcome(states, isDiscarded)
+	return joined, !isVoid && slices.ContainsFunc(steps, joined.isToldBy)
+}
+
+// addToGroups adds a row to the last group, or begins a new one. Rows come sorted by their value.
+func (r *Repair) addToGroups(groups []*group, s *Survey, row *event, steps []*repairfile.Step, quoted []quote) []*group {
+	column := steps[0].Per
+	states := row.states(r.File)
+	joined, isTold := r.asMember(row, states, steps)
+	value := cell(row.Values, column)
+	isGone := s.isLeft(row) && !s.foundChanged.has(row.Position)
+	if !isTold || isGone || value.Type == gjson.Null {
+		return groups
+	}
+	if key := keyOfGroup(r.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
+		values, _ := json.Marshal(answers{column: json.RawMessage(value.Raw)}) // The database has written the value.
+		groups = append(groups, &group{key: key, at: row.At, payload: payload{Per: column, Values: values}})
+	}
+	current := groups[len(groups)-1]
+	if s.isLeft(row) || !row.hasEnded(states) {
+		current.isHeld = true
+		return groups
+	}
+	var lacking string
+	joined.Answers, lacking = row.answersFor(r.File, quoted)
+	if lacking != "" {
+		note(&s.LackingReceipts, lacking)
+		current.isHeld = true
+	}
+	if row.At.Before(current.at) {
+		current.at = row.At
+	}
+	current.Members = append(current.Members, joined)
+	current.rows = append(current.rows, row)
+	return groups
+}
+
+// judgeGroups visits those of some whole groups that can be told. A group that was told is never told again, so each
+// row that it lacked is named.
+func (r *Repair) judgeGroups(ctx context.Context, events reader, s *Survey, groups []*group,
+	visit func([]wantedEvent) error,
+) error {
+	var keys []string
+	for _, one := range groups {
+		keys = append(keys, one.key)
+	}
+	known, err := events.newest(ctx, Groups, keys)
+	if err != nil {
+		return err
+	}
+	var page []wantedEvent
+	for _, one := range groups {
+		earlier := known[one.key]
+		label := cell(one.Values, one.Per).String()
+		switch {
+		case earlier != nil && earlier.IsErased:
+		case earlier != nil && earlier.wasTold() && !earlier.isWhollyUndone():
+			isMember := map[int64]bool{}
+			for _, told := range earlier.Members {
+				isMember[told.Position] = true
+			}
+			for _, row := range one.rows {
+				if !isMember[row.Position] {
+					s.doubt(&s.Late, row, "late", []byte(one.Per))
+				}
+			}
+		case one.isHeld || s.openGroups[one.key]:
+			note(&s.HeldGroups, label)
+		default:
+			text, err := json.Marshal(one.payload)
+			if err != nil {
+				return err
+			}
+			if earlier == nil || !earlier.awaitsReview() {
+				note(&s.UntoldGroups, label)
+			}
+			page = append(page, wantedEvent{key: one.key, text: string(text), version: 1, at: one.at})
+		}
+	}
+	return visit(page)
+}

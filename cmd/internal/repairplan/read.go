@@ -1,0 +1,217 @@
+package repairplan
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/db"
+)
+
+// A page has at most so many events. Groups come in smaller pages, because each holds its rows.
+const pageOfRows, pageOfGroups = 5000, 500
+
+const (
+	selectEventSQL = `
+		select event.posicao, event.versao, event.pedido_id, event.ocorrido_em, event.payload::text,
+			(event.metadados_origem ? 'apagado') is true`
+	atPositionsSQL = selectEventSQL + `
+		from unnest($1::bigint[]) with ordinality wanted(position, place),
+			lateral (select * from evento_arquivado where posicao = wanted.position offset 0) event
+		order by wanted.place`
+	// newestOfKeysSQL tests the position as a sum, so that the planner goes by the key.
+	newestOfKeysSQL = selectEventSQL + `
+		from unnest(@keys::text[]) wanted(key), lateral (
+			select * from evento_arquivado where pedido_id = wanted.key and posicao + 0 between @first and @last
+			order by versao desc limit 1) event`
+
+	entriesSQL = `
+		select wanted.place, case
+				when entry.estado = 'incerto' then 'uncertain'
+				when entry.estado = 'reservado' and entry.livre then 'unsent'
+				when entry.estado = 'reservado' then 'in-flight'
+				when entry.desfecho = 'recusado' then 'refused'
+				when entry.desfecho = 'descartado' then 'discarded'
+				when starts_with(entry.execucao_id, 'semeadura/') then 'sent-before'
+				else 'done' end,
+			has_begun, (entry.motivo = 'retirado') is true, entry.resultado::text, entry.atualizado_em
+		from unnest($1::text[]) with ordinality wanted(key, place), lateral (
+			select found.*, reparo_iniciou(found) as has_begun from efeito_aplicado found where chave = wanted.key offset 0) entry`
+
+	// byIndexSQL keeps the planner from scanning a table that was empty when it was last analyzed.
+	byIndexSQL = `select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
+)
+
+// reader reads the events of a repair in one transaction. It needs no file, so it serves for other repairs too.
+type reader struct {
+	tx pgx.Tx
+	record
+}
+
+// withReader lends a reader whose statements see what has been committed when each begins.
+func withReader(ctx context.Context, pool *pgxpool.Pool, of record, read func(reader) error) error {
+	return db.LongTx(ctx, pool, func(tx pgx.Tx) error {
+		// The transaction waits for the team's query, or for whoever reads an export.
+		_, err := tx.Exec(ctx, byIndexSQL+`, set_config('idle_in_transaction_session_timeout', '0', true)`)
+		if err != nil {
+			return err
+		}
+		return read(reader{tx, of})
+	})
+}
+
+func (r reader) read(ctx context.Context, sql string, args ...any) ([]*event, error) {
+	events, err := db.Collect(ctx, r.tx, func(row pgx.CollectableRow) (*event, error) {
+		e := new(event)
+		err := row.Scan(&e.Position, &e.Version, &e.Key, &e.At, &e.Text, &e.IsErased)
+		if err == nil {
+			e.list = r.listAt(e.Position)
+			e.payload, err = parsePayload(e.list, e.Text)
+		}
+		return e, err
+	}, sql, args...)
+	if err == nil {
+		err = r.addEntries(ctx, events)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the rows of repair %s: %w", r.Name, err)
+	}
+	return events, nil
+}
+
+func (r reader) addEntries(ctx context.Context, events []*event) error {
+	type place struct {
+		event *event
+		kind  string
+	}
+	var keys []string
+	var places []place
+	hasUndo := r.Lists[UndoOfRows].Events+r.Lists[UndoOfGroups].Events > 0
+	for _, e := range events {
+		forward := e.Version - 1 + e.Version%2
+		for kind, step := range r.Steps {
+			version := forward
+			if step.IsUndo {
+				version++
+			}
+			if (step.Per != "") == e.list.isOfGroups() && (hasUndo || !step.IsUndo) {
+				keys = append(keys, idOfEvent(r.Name, e.Key, version)+":"+kind)
+				places = append(places, place{e, kind})
+			}
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	rows, err := r.tx.Query(ctx, entriesSQL, keys)
+	if err != nil {
+		return err
+	}
+	var number int
+	var found entry
+	var answer []byte
+	cells := []any{&number, &found.Outcome, &found.HasBegun, &found.IsWithdrawn, &answer, &found.At}
+	_, err = pgx.ForEachRow(rows, cells, func() error {
+		at := places[number-1]
+		if at.event.entries == nil {
+			at.event.entries = map[string]entry{}
+		}
+		found.IsUndo = r.Steps[at.kind].IsUndo
+		found.Answer = answer
+		at.event.entries[at.kind] = found
+		return nil
+	})
+	return err
+}
+
+// at returns the events at some positions, in that sequence.
+func (r reader) at(ctx context.Context, positions []int64) ([]*event, error) {
+	if len(positions) == 0 {
+		return nil, nil
+	}
+	return r.read(ctx, atPositionsSQL, positions)
+}
+
+// newest returns, by key, the newest event that a list has for some keys.
+func (r reader) newest(ctx context.Context, list List, keys []string) (map[string]*event, error) {
+	byKey := make(map[string]*event, len(keys))
+	if r.Lists[list].Events == 0 || len(keys) == 0 {
+		return byKey, nil
+	}
+	first := r.firstOf(list)
+	events, err := r.read(ctx, newestOfKeysSQL, pgx.StrictNamedArgs{"keys": keys, "first": first, "last": first + MostRows})
+	for _, e := range events {
+		byKey[e.Key] = e
+	}
+	return byKey, err
+}
+
+// each visits the events of a list in pages. It spares those that skipped has, which may be nil.
+func (r reader) each(ctx context.Context, list List, skipped *positionSet, visit func([]*event) error) error {
+	size := pageOfRows
+	if list.isOfGroups() {
+		size = pageOfGroups
+	}
+	first := r.firstOf(list)
+	end := first + r.Lists[list].Events
+	var positions []int64
+	for position := first; position < end; position++ {
+		if !skipped.has(position) {
+			positions = append(positions, position)
+		}
+		if len(positions) < size && position < end-1 {
+			continue
+		}
+		events, err := r.at(ctx, positions)
+		if err == nil {
+			err = visit(events)
+		}
+		if err != nil {
+			return err
+		}
+		positions = positions[:0]
+	}
+	return nil
+}
+
+// toldRows returns the rows that a group was told about. Their values are fixed even if they have no step of their own.
+func (r reader) toldRows(ctx context.Context) (*positionSet, error) {
+	told := newPositionSet(r.firstOf(Rows))
+	return told, r.each(ctx, Groups, nil, func(groups []*event) error {
+		for _, group := range groups {
+			if group.wasTold() && !group.isWhollyUndone() {
+				for _, row := range group.Members {
+					told.add(row.Position)
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// positionSet has one bit for each event of a list, so that millions of rows take little memory.
+type positionSet struct {
+	first int64
+	words []uint64
+}
+
+func newPositionSet(first int64) *positionSet { return &positionSet{first: first} }
+
+func (s *positionSet) add(position int64) {
+	offset := int(position - s.first)
+	if lacking := offset/64 + 1 - len(s.words); lacking > 0 {
+		s.words = slices.Grow(s.words, lacking)[:len(s.words)+lacking]
+	}
+	s.words[offset/64] |= 1 << (offset % 64)
+}
+
+func (s *positionSet) has(position int64) bool {
+	if s == nil {
+		return false
+	}
+	offset := int(position - s.first)
+	return offset/64 < len(s.words) && s.words[offset/64]&(1<<(offset%64)) != 0
+}

@@ -1,0 +1,112 @@
+package repairplan
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"reprise.dev/reprise/ledger/canonical"
+)
+
+// FindLeft returns those of some events whose steps must not happen. The engine asks before it sends for them.
+//
+// A row that has not begun is left if the query no longer finds it with its planned values. A group is left if that is
+// so for one of its rows. Either is left once it is being undone.
+func (h *Handler) FindLeft(ctx context.Context, positions []int64, asksTables bool) (map[int64]bool, error) {
+	pool, err := h.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	of, err := readRecord(ctx, pool, h.File.Name, "")
+	hasUndo := of.Lists[UndoOfRows].Events+of.Lists[UndoOfGroups].Events > 0
+	if err != nil || (!asksTables && !hasUndo) {
+		return nil, err
+	}
+	isLeft := map[int64]bool{}
+	var questions []question
+	err = withReader(ctx, pool, of, func(r reader) (err error) {
+		questions, err = r.findQuestions(ctx, positions, isLeft)
+		return err
+	})
+	if err != nil || !asksTables || len(questions) == 0 {
+		return isLeft, err
+	}
+	var ids []string
+	for _, asked := range questions {
+		ids = append(ids, asked.id)
+	}
+	today, err := h.File.Rows.Again(ctx, pool, ids)
+	if err != nil {
+		return nil, err
+	}
+	differing := map[int64]bool{}
+	for _, asked := range questions {
+		if today[asked.id] == nil || !canonical.Equal(today[asked.id], asked.planned) {
+			differing[asked.position] = true
+		}
+	}
+	if len(differing) == 0 {
+		return isLeft, nil
+	}
+	// Another process may have begun an event meanwhile, and its own step may be what has changed the row.
+	return isLeft, withReader(ctx, pool, of, func(r reader) error {
+		events, err := r.at(ctx, slices.Collect(maps.Keys(differing)))
+		for _, e := range events {
+			isLeft[e.Position] = isLeft[e.Position] || !e.hasBegun()
+		}
+		return err
+	})
+}
+
+// question is a row that the query must still find, for the event at a position.
+type question struct {
+	position int64
+	id       string
+	planned  json.RawMessage
+}
+
+// findQuestions also notes the events that an undo has overtaken.
+func (r reader) findQuestions(ctx context.Context, positions []int64, isLeft map[int64]bool) ([]question, error) {
+	events, err := r.at(ctx, positions)
+	if err != nil {
+		return nil, err
+	}
+	var questions []question
+	var memberPositions []int64
+	for _, e := range events {
+		switch {
+		case e.isTakenBack():
+			isLeft[e.Position] = true
+		case e.list.IsUndo() || e.hasBegun():
+		case e.list == Rows:
+			questions = append(questions, question{e.Position, e.label(), e.Values})
+		default:
+			for _, row := range e.Members {
+				memberPositions = append(memberPositions, row.Position)
+			}
+		}
+	}
+	members, err := r.at(ctx, memberPositions)
+	if err != nil {
+		return nil, err
+	}
+	rowAt := map[int64]*event{}
+	for _, row := range members {
+		rowAt[row.Position] = row
+	}
+	for _, group := range events {
+		if group.list != Groups || group.hasBegun() {
+			continue
+		}
+		for _, planned := range group.Members {
+			switch row := rowAt[planned.Position]; {
+			case row == nil || row.isTakenBack() || row.IsErased:
+				isLeft[group.Position] = true
+			case !row.hasBegun():
+				questions = append(questions, question{group.Position, row.label(), planned.Values})
+			}
+		}
+	}
+	return questions, nil
+}

@@ -1,0 +1,235 @@
+package repairplan
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// List is one of a repair's lists of events. Its name ends their type.
+type List string
+
+// The lists, in the sequence of their positions.
+const (
+	Rows         List = "rows"
+	Groups       List = "groups"
+	UndoOfGroups List = "undo-groups"
+	UndoOfRows   List = "undo"
+)
+
+// Lists has all lists.
+var Lists = []List{Rows, Groups, UndoOfGroups, UndoOfRows}
+
+// IsUndo reports whether the list's events take steps back.
+func (l List) IsUndo() bool { return l == UndoOfGroups || l == UndoOfRows }
+
+func (l List) isOfGroups() bool { return l == Groups || l == UndoOfGroups }
+
+const (
+	// MostRows is the greatest number of events in a list.
+	MostRows = 20_000_000
+	// positionsOfList leaves room to raise that limit.
+	positionsOfList = 100_000_000
+)
+
+// record is a repair's row in the table reparo.
+type record struct {
+	Name      string
+	First     int64
+	CreatedAt time.Time
+	// Steps has every step that a plan has had, by its kind.
+	Steps map[string]recordedStep
+	Lists map[List]recordedList
+}
+
+type recordedStep struct {
+	Per                 string `json:",omitempty"`
+	IsStatement, IsUndo bool
+	// Signatures has one for each form that the step has had.
+	Signatures []string
+}
+
+type recordedList struct {
+	Events    int64
+	ChangedAt time.Time
+}
+
+const recordsSQL = `
+	select nome as name, primeira as first, criado_em as created_at, passos as steps, listas as lists from reparo`
+
+// readRecord returns an empty record for a repair that was never planned.
+func readRecord(ctx context.Context, q db.Querier, name, lock string) (record, error) {
+	found, err := db.One[record](ctx, q, recordsSQL+` where nome = $1 `+lock, name)
+	if db.IsNoRows(err) {
+		return record{Name: name}, nil
+	}
+	if err != nil {
+		return found, fmt.Errorf("read the record of repair %s: %w", name, err)
+	}
+	return found, nil
+}
+
+func (r record) firstOf(list List) int64 {
+	return r.First + int64(slices.Index(Lists, list))*positionsOfList
+}
+
+func (r record) listAt(position int64) List { return Lists[(position-r.First)/positionsOfList] }
+
+// Repair is a repair file together with its database.
+type Repair struct {
+	File *repairfile.File
+	// Pool is Reprise's own. Tables has the connections for the file's query, which runs while that pool is at work.
+	Pool, Tables *pgxpool.Pool
+	// Progress gets the number of rows that a long reading has passed.
+	Progress func(rows int64)
+
+	columns []rowquery.Column
+	record  record
+	// begunKinds has the kinds of which the ledger has any effect.
+	begunKinds []string
+}
+
+const begunKindsSQL = `
+	select tipo_efeito from (
+		select tipo_efeito from efeito_grupos()
+		union select tipo_efeito from efeito_aplicado where estado = 'incerto'
+		union select tipo_efeito from efeito_aplicado where estado = 'reservado') kinds
+	where starts_with(tipo_efeito, $1 || '.')`
+
+// Read reads what earlier runs have left.
+func (r *Repair) Read(ctx context.Context) (err error) {
+	r.record, err = readRecord(ctx, r.Pool, r.File.Name, "")
+	if err != nil {
+		return err
+	}
+	r.begunKinds, err = db.Collect(ctx, r.Pool, pgx.RowTo[string], begunKindsSQL, r.File.Name)
+	return err
+}
+
+// WasPlanned reports whether the database knows the repair.
+func (r *Repair) WasPlanned() bool { return r.record.First != 0 }
+
+// HasRun reports whether the ledger has any effect of a step.
+func (r *Repair) HasRun(step *repairfile.Step) bool { return slices.Contains(r.begunKinds, step.Kind) }
+
+// ChangedAt returns when a plan last changed the events of a list.
+func (r *Repair) ChangedAt(list List) time.Time { return r.record.Lists[list].ChangedAt }
+
+// NameOf returns the type of a list's events, after which its replays are named.
+func (r *Repair) NameOf(list List) string { return r.File.Name + "." + string(list) }
+
+// ScopeOf returns the scope of a replay over a whole list. isEmpty says that the list has no event.
+func (r *Repair) ScopeOf(list List) (scope replay.Scope, isEmpty bool) {
+	first := r.record.firstOf(list)
+	events := r.record.Lists[list].Events
+	return replay.Scope{FirstPos: &first, LastPos: new(first + events - 1), Types: []string{r.NameOf(list)}}, events == 0
+}
+
+// Columns returns those of the query, after [Repair.CheckQuery].
+func (r *Repair) Columns() []rowquery.Column { return r.columns }
+
+// CheckQuery compares the file with the columns of its query.
+func (r *Repair) CheckQuery(ctx context.Context) (err error) {
+	r.columns, err = r.File.Rows.Columns(ctx, r.Tables)
+	if err != nil {
+		return r.blameRows(err)
+	}
+	if err := r.File.CheckColumns(r.columns); err != nil {
+		return asUsage(err)
+	}
+	return nil
+}
+
+func asUsage(err error) error { return bilingual.Errorf("%w", "%w", err).Because(replay.ErrUsage) }
+
+const purgedSQL = `
+	select exists (select from efeito_revisao where decisao = 'expurgar' and criado_em > @created_at) and exists (
+		select from evento_arquivado where posicao between @first and @last
+			and payload = expurgo_marca() and (metadados_origem ? 'apagado') is not true)`
+
+// CheckRecord refuses a file that would repeat a step for groups of another kind, and a repair whose rows are purged.
+func (r *Repair) CheckRecord(ctx context.Context) error {
+	for _, step := range r.File.Steps {
+		if recorded, isKnown := r.record.Steps[step.Kind]; isKnown && r.HasRun(step) && recorded.Per != step.Per {
+			return bilingual.Errorf(
+				"%s: step %s has run with per = %q, so with another one it would happen again for the same rows",
+				"%s: o passo %s foi executado com per = %q, e com outro ele aconteceria de novo para as mesmas linhas",
+				r.File.Path, step.Name, recorded.Per).Because(replay.ErrUsage)
+		}
+	}
+	if len(r.begunKinds) == 0 {
+		return nil
+	}
+	var isPurged bool
+	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
+		return tx.QueryRow(ctx, purgedSQL, pgx.StrictNamedArgs{
+			"created_at": r.record.CreatedAt, "first": r.record.First, "last": r.record.firstOf(UndoOfRows) + MostRows,
+		}).Scan(&isPurged)
+	})
+	if err == nil && isPurged {
+		return bilingual.Errorf(
+			"a purge has removed the values of repair %s, so it can neither go on nor be undone; give a new repair a new name",
+			"um expurgo removeu os valores do reparo %s, por isso ele não continua nem é desfeito; dê outro nome a um reparo novo",
+			r.File.Name).Because(replay.ErrState)
+	}
+	return err
+}
+
+// recordedSteps returns the steps of the record, together with those that the file has now.
+func (r *Repair) recordedSteps() map[string]recordedStep {
+	all := map[string]recordedStep{}
+	maps.Copy(all, r.record.Steps)
+	for _, step := range r.File.AllSteps() {
+		signatures := all[step.Kind].Signatures
+		if !slices.Contains(signatures, step.Signature()) {
+			signatures = append(slices.Clip(signatures), step.Signature())
+		}
+		all[step.Kind] = recordedStep{
+			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: !slices.Contains(r.File.Steps, step),
+			Signatures: signatures,
+		}
+	}
+	return all
+}
+
+// restSQL keeps the time at which a repair came to rest, so that a run which only looks does not put a purge off.
+const restSQL = `
+	update reparo set repousa_desde = case when $2 then coalesce(repousa_desde, clock_timestamp()) end where nome = $1`
+
+// SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of any other.
+func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
+	_, err := r.Pool.Exec(ctx, restSQL, r.File.Name, isAtRest)
+	return err
+}
+
+// NoteFile adds the file to the record of a plan.
+func (r *Repair) NoteFile(ctx context.Context, tx pgx.Tx, plan string) error {
+	_, err := tx.Exec(ctx, `update reparo_plano set arquivo = $2::jsonb where simulacao_id = $1`, plan, db.JSON(r.File.Stored()))
+	return err
+}
+
+// CheckUnchanged fails if another run has changed a list since this one read it. A person has then seen other rows than
+// an approval would send.
+func (r *Repair) CheckUnchanged(ctx context.Context, list List) error {
+	now, err := readRecord(ctx, r.Pool, r.File.Name, "for share")
+	if err == nil && !now.Lists[list].ChangedAt.Equal(r.ChangedAt(list)) {
+		return r.errNewerPlan()
+	}
+	return err
+}
+
+func (r *Repair) errNewerPlan() error {
+	return bilingual.Errorf("another run has made a newer plan of repair %s; run this command again",
+		"outra execução fez um plano mais novo do reparo %s; repita este comando", r.File.Name).Because(replay.ErrState)
+}

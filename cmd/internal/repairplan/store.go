@@ -1,0 +1,219 @@
+package repairplan
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgerrcode"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/ledger/canonical"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Changes says how a plan differs from the one before it.
+type Changes struct {
+	Found, New, Changed int64
+	// Gone are those that the last plan had, that have not begun, and that this one lacks.
+	Gone repair.Keys
+}
+
+// note counts a row, and keeps the names of the first twenty.
+func note(keys *repair.Keys, name string) {
+	if keys.Count++; len(keys.First) < 20 {
+		keys.First = append(keys.First, name)
+	}
+}
+
+// wantedEvent is an event that a plan should have.
+type wantedEvent struct {
+	key, text string
+	version   int64
+	at        time.Time
+}
+
+// writer brings a list into line with a plan, in one transaction.
+type writer struct {
+	reader
+	list List
+	// isFixed says whether an event keeps its values.
+	isFixed func(*event) bool
+	wanted  *positionSet
+	changes Changes
+}
+
+// repeatedKeyError says that a plan has a key twice.
+type repeatedKeyError string
+
+func (e repeatedKeyError) Error() string { return "repeated key " + string(e) }
+
+const (
+	createRecordSQL = `insert into reparo (nome) select $1 where not exists (select from reparo where nome = $1) on conflict do nothing`
+	storeStepsSQL   = `update reparo set passos = $2::jsonb where nome = $1`
+	storeListSQL    = `
+		update reparo set repousa_desde = case when repousa_desde is not null then clock_timestamp() end,
+			listas = listas || jsonb_build_object(@list::text,
+				jsonb_build_object('Events', @events::bigint, 'ChangedAt', clock_timestamp()))
+		where nome = @name`
+	appendSQL = `
+		insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em, historico)
+		select @first + place - 1, id, @type, key, version, payload::jsonb, at, true
+		from unnest(@ids::text[], @keys::text[], @versions::bigint[], @payloads::text[], @times::timestamptz[])
+			with ordinality added(id, key, version, payload, at, place)`
+)
+
+// store lets a plan put its events into a list, and empties the others that have not begun. The lock on the record makes
+// other runs of the repair wait.
+func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error) (changes Changes, err error) {
+	name := r.File.Name
+	err = withReader(ctx, r.Pool, record{}, func(base reader) (err error) {
+		tx := base.tx
+		if _, err := tx.Exec(ctx, createRecordSQL, name); err != nil {
+			return err
+		}
+		r.record, err = readRecord(ctx, tx, name, "for update")
+		if err != nil {
+			return err
+		}
+		r.record.Steps = r.recordedSteps()
+		if _, err := tx.Exec(ctx, storeStepsSQL, name, db.JSON(r.record.Steps)); err != nil {
+			return err
+		}
+		w := &writer{reader: reader{tx, r.record}, list: list, isFixed: (*event).hasBegun}
+		w.wanted = newPositionSet(w.firstOf(list))
+		if err := plan(w); err != nil {
+			return err
+		}
+		if err := w.emptyOthers(ctx); err != nil {
+			return err
+		}
+		if changes = w.changes; changes.New+changes.Changed+changes.Gone.Count == 0 {
+			return nil
+		}
+		_, err = tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{"name": name, "list": string(list), "events": w.Lists[list].Events})
+		if err == nil {
+			r.record, err = readRecord(ctx, tx, name, "")
+		}
+		return err
+	})
+	if refusal, isRefused := errors.AsType[*pgconn.PgError](err); isRefused && refusal.Code == pgerrcode.ObjectInUse {
+		return changes, bilingual.Errorf("another process works on repair %s; run this command again once it has ended",
+			"outro processo trabalha no reparo %s; repita este comando quando ele terminar", name).Because(replay.ErrHeld)
+	}
+	return changes, err
+}
+
+// put adds the events of a page that are new, and gives those that have not begun their present values.
+func (w *writer) put(ctx context.Context, page []wantedEvent) error {
+	keys := make([]string, len(page))
+	for i, wanted := range page {
+		keys[i] = wanted.key
+	}
+	known, err := w.newest(ctx, w.list, keys)
+	if err != nil {
+		return err
+	}
+	var added, changed []wantedEvent
+	var changedPositions []int64
+	isInPage := make(map[string]bool, len(page))
+	for _, wanted := range page {
+		e := known[wanted.key]
+		if isInPage[wanted.key] || (e != nil && w.wanted.has(e.Position)) {
+			return repeatedKeyError(wanted.key)
+		}
+		isInPage[wanted.key] = true
+		w.changes.Found++
+		if e != nil && e.isWhollyUndone() && !e.IsErased {
+			wanted.version = e.Version + 2
+		}
+		if e == nil || e.Version < wanted.version {
+			added = append(added, wanted)
+			continue
+		}
+		w.wanted.add(e.Position)
+		if e.IsErased || w.isFixed(e) || canonical.Equal([]byte(e.Text), []byte(wanted.text)) {
+			continue
+		}
+		changed = append(changed, wanted)
+		changedPositions = append(changedPositions, e.Position)
+		if e.Values == nil {
+			w.changes.New++
+		} else {
+			w.changes.Changed++
+		}
+	}
+	if err := w.rewrite(ctx, changedPositions, changed); err != nil {
+		return err
+	}
+	return w.append(ctx, added)
+}
+
+func (w *writer) append(ctx context.Context, added []wantedEvent) error {
+	if len(added) == 0 {
+		return nil
+	}
+	list := w.Lists[w.list]
+	first := w.firstOf(w.list) + list.Events
+	if list.Events += int64(len(added)); list.Events > MostRows {
+		return bilingual.Errorf("a repair holds at most %d rows: divide them among files with different names",
+			"um reparo comporta no máximo %d linhas: divida-as entre arquivos com nomes diferentes", MostRows).
+			Because(replay.ErrUsage)
+	}
+	w.Lists[w.list] = list
+	w.changes.New += int64(len(added))
+	var ids, keys, payloads []string
+	var versions []int64
+	var times []time.Time
+	for i, wanted := range added {
+		w.wanted.add(first + int64(i))
+		ids = append(ids, idOfEvent(w.Name, wanted.key, wanted.version))
+		keys = append(keys, wanted.key)
+		versions = append(versions, wanted.version)
+		payloads = append(payloads, wanted.text)
+		times = append(times, wanted.at)
+	}
+	_, err := w.tx.Exec(ctx, appendSQL, pgx.StrictNamedArgs{
+		"first": first, "type": w.Name + "." + string(w.list), "ids": ids, "keys": keys, "versions": versions,
+		"payloads": payloads, "times": times,
+	})
+	if err != nil {
+		return fmt.Errorf("store the rows of repair %s: %w", w.Name, err)
+	}
+	return nil
+}
+
+func (w *writer) rewrite(ctx context.Context, positions []int64, changed []wantedEvent) error {
+	if len(positions) == 0 {
+		return nil
+	}
+	var payloads []string
+	var times []time.Time
+	for _, wanted := range changed {
+		payloads = append(payloads, wanted.text)
+		times = append(times, wanted.at)
+	}
+	_, err := w.tx.Exec(ctx, `select reparo_regrava($1, $2::bigint[], $3::text[], $4::timestamptz[])`,
+		w.Name, positions, payloads, times)
+	return err
+}
+
+func (w *writer) emptyOthers(ctx context.Context) error {
+	return w.each(ctx, w.list, w.wanted, func(events []*event) error {
+		var positions []int64
+		var emptied []wantedEvent
+		for _, e := range events {
+			if e.Text != emptyPayload && !e.IsErased && !w.isFixed(e) && !e.awaitsReview() {
+				note(&w.changes.Gone, e.label())
+				positions = append(positions, e.Position)
+				emptied = append(emptied, wantedEvent{text: emptyPayload, at: e.At})
+			}
+		}
+		return w.rewrite(ctx, positions, emptied)
+	})
+}

@@ -1,0 +1,97 @@
+package repairplan
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+)
+
+// Obstacles has what an undo cannot take back yet.
+type Obstacles struct {
+	// Unended are rows or groups with a step that is still open. It might happen after the undo.
+	Unended repair.Keys
+	// LackingReceipts are the keys of effects whose receipt or answer an undo needs.
+	LackingReceipts repair.Keys
+}
+
+// PlanUndo makes a plan that takes back the steps of groups or of rows. ids selects rows; none are all.
+func (r *Repair) PlanUndo(ctx context.Context, list List, ids []string) (changes Changes, held Obstacles, err error) {
+	done := Rows
+	if list == UndoOfGroups {
+		done = Groups
+	}
+	var undos []*repairfile.Step
+	for _, step := range r.File.Steps {
+		if step.Undo != nil && (step.Per != "") == list.isOfGroups() {
+			undos = append(undos, step.Undo)
+		}
+	}
+	quoted := quotesOf(r.File, undos)
+	changes, err = r.store(ctx, list, func(w *writer) error {
+		return w.each(ctx, done, nil, func(events []*event) error {
+			var page []wantedEvent
+			for _, e := range events {
+				if e.Values == nil || e.isWhollyUndone() || (len(ids) > 0 && !slices.Contains(ids, e.label())) {
+					continue
+				}
+				undo, isWanted := r.undoOf(e, quoted, &held)
+				if !isWanted {
+					continue
+				}
+				text, err := json.Marshal(undo)
+				if err != nil {
+					return err
+				}
+				page = append(page, wantedEvent{key: e.Key, text: string(text), version: e.Version + 1, at: w.CreatedAt})
+			}
+			return w.put(ctx, page)
+		})
+	})
+	return changes, held, err
+}
+
+// undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.
+func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload, isWanted bool) {
+	undo = e.payload
+	mayBeWanted := false
+	for _, step := range r.File.Steps {
+		found := e.entries[step.Kind]
+		if found.Outcome == Done {
+			undo.Done = append(undo.Done, step.Name)
+		}
+		isWanted = isWanted || (step.Undo != nil && found.Outcome == Done)
+		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.isOpen())
+	}
+	if (isWanted || mayBeWanted) && !e.hasEnded(e.states(r.File)) {
+		note(&held.Unended, e.label())
+		return undo, false
+	}
+	var lacking string
+	undo.Answers, lacking = e.answersFor(r.File, quoted)
+	if isWanted && lacking != "" {
+		note(&held.LackingReceipts, lacking)
+		return undo, false
+	}
+	return undo, isWanted
+}
+
+// UnknownRows returns those of some ids that no plan of the repair has had.
+func (r *Repair) UnknownRows(ctx context.Context, ids []string) (unknown []string, err error) {
+	var keys []string
+	for _, id := range ids {
+		keys = append(keys, keyOfRow(r.File.Name, id))
+	}
+	err = withReader(ctx, r.Pool, r.record, func(events reader) error {
+		known, err := events.newest(ctx, Rows, keys)
+		for i, key := range keys {
+			if known[key] == nil {
+				unknown = append(unknown, ids[i])
+			}
+		}
+		return err
+	})
+	return unknown, err
+}

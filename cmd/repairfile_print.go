@@ -1,0 +1,318 @@
+package cmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/jq"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+// A cell of a table, and a request, are cut to so many columns.
+const widestCell, widestRequest = 32, 600
+
+var (
+	labelRows = text.Text{"rows", "linhas"}
+	labelStep = text.Text{"step", "passo"}
+)
+
+// counted says a number of the list's rows or groups.
+func (l *listRun) counted(n int64) string {
+	if l.list == repairplan.Groups || l.list == repairplan.UndoOfGroups {
+		return l.out.say(text.Text{"%s {group|groups}", "%s {grupo|grupos}"}, n)
+	}
+	return l.out.say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, n)
+}
+
+func (l *listRun) showPlan(ctx context.Context) error {
+	l.report.Planned = l.tally.Steps
+	l.heading(text.Text{"Plan %s", "Plano %s"}, l.simulation.ID)
+	isFirstPlan := !l.hasAgreedToRows
+	if isFirstPlan {
+		l.out.fact(text.Text{"database", "banco"}, asIs, l.database.name())
+		l.showRowCounts()
+		l.showGone()
+	}
+	if err := l.showStepsToDo(); err != nil {
+		return err
+	}
+	if err := l.showExampleRows(); err != nil {
+		return err
+	}
+	for _, count := range l.tally.Steps {
+		if count.Example != nil {
+			l.showRequest(ctx, count.Step, *count.Example)
+		}
+	}
+	if isFirstPlan {
+		l.showLastingSteps()
+	}
+	if differing := l.simulation.Summary.AllEffects().Differs; differing > 0 {
+		l.warn(text.Text{
+			"%s {step was|steps were} done with other values than this plan has, and {is|are} not done again",
+			"%s {passo foi feito|passos foram feitos} com outros valores que os deste plano, e não se {repete|repetem}",
+		}, differing)
+	}
+	return l.nameFailures(l.cmd, l.simulation)
+}
+
+func (l *listRun) showRowCounts() {
+	work := l.counted(l.tally.Work)
+	switch changes := l.report.Changes; {
+	case l.undo:
+		l.out.fact(labelRows, text.Text{"%s to undo", "%s a desfazer"}, work)
+	case changes == nil:
+		l.out.fact(labelRows, text.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
+	default:
+		l.out.fact(labelRows, text.Text{
+			"%s found, %s new and %s changed since the last plan; %s to go",
+			"%s {encontrada|encontradas}, %s {nova|novas} e %s {alterada|alteradas} desde o último plano; %s a fazer",
+		}, changes.Found, changes.New, changes.Changed, work)
+	}
+}
+
+func (l *listRun) showGone() {
+	if l.list == repairplan.Rows && l.changes != nil && l.changes.Gone.Count > 0 {
+		gone := l.changes.Gone
+		l.out.fact(text.Text{"gone", "sumiram"}, text.Text{
+			"%s {row|rows} of the last plan {is|are} no longer found, and {is|are} left alone: %s",
+			"%s {linha do último plano não é mais encontrada, e fica|linhas do último plano não são mais encontradas, e ficam} de fora: %s",
+		}, gone.Count, someKeys(gone.First, gone.Count))
+	}
+}
+
+func (l *listRun) showStepsToDo() error {
+	var rows [][]any
+	for _, count := range l.tally.Steps {
+		way := l.out.say(text.Text{"statement", "comando"})
+		if !count.Step.IsStatement() {
+			way = count.Step.Destination()
+		}
+		if count.Step.Per != "" {
+			way += l.out.say(text.Text{", once per %s", ", uma vez por %s"}, count.Step.Per)
+		}
+		before := maps.Clone(count.Outcomes)
+		delete(before, repairplan.Unsent)
+		rows = append(rows, []any{l.titleOf(count.Step), count.Work(), l.sums(count.ToDo), way, l.outcomes(before)})
+	}
+	return l.table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
+}
+
+// table prints a table between blank lines, without the columns that are empty.
+func (f *fileRepair) table(titles []text.Text, rows [][]any) error {
+	for column := len(titles) - 1; column >= 0; column-- {
+		if slices.ContainsFunc(rows, func(row []any) bool { return row[column] != "" }) {
+			continue
+		}
+		titles = slices.Delete(titles, column, column+1)
+		for i := range rows {
+			rows[i] = slices.Delete(rows[i], column, column+1)
+		}
+	}
+	f.out.line(text.Text{})
+	return f.out.table(titles, rows)
+}
+
+func (f *fileRepair) titleOf(step *repairfile.Step) string {
+	if slices.Contains(f.file.Steps, step) {
+		return step.Name
+	}
+	return f.out.say(text.Text{"undo of %s", "undo de %s"}, step.Name)
+}
+
+func (f *fileRepair) sums(sums []*repairplan.Sum) string {
+	var said []string
+	for _, sum := range sums {
+		whole, fraction, hasFraction := strings.Cut(sum.Total(), ".")
+		total := f.out.Digits(whole)
+		if hasFraction {
+			_, point := message.Separators(f.out.Language)
+			total += point + fraction
+		}
+		said = append(said, sum.Column+" "+total)
+	}
+	return strings.Join(said, "; ")
+}
+
+var stepOutcomes = []struct {
+	outcome repairplan.Outcome
+	word    text.Text
+}{
+	{repairplan.Done, text.Text{"done", "feito"}},
+	{repairplan.Seeded, text.Text{"sent before", "enviado antes"}},
+	{repairplan.Undone, text.Text{"undone", "desfeito"}},
+	{repairplan.Left, text.Text{"left alone", "deixado de fora"}},
+	{repairplan.Discarded, text.Text{"discarded", "descartado"}},
+	{repairplan.Refused, text.Text{"refused", "recusado"}},
+	{repairplan.Uncertain, text.Text{"uncertain", "incerto"}},
+	{repairplan.Waiting, text.Text{"waiting", "em espera"}},
+	{repairplan.InFlight, text.Text{"in flight", "em curso"}},
+	{repairplan.Unsent, text.Text{"not sent", "não enviado"}},
+}
+
+func (f *fileRepair) outcomes(counts map[repairplan.Outcome]int64) string {
+	var said []string
+	for _, known := range stepOutcomes {
+		if n := counts[known.outcome]; n > 0 {
+			said = append(said, f.out.say(text.Text{"%s %s", "%[2]s: %[1]s"}, n, known.word))
+		}
+	}
+	return strings.Join(said, ", ")
+}
+
+func (l *listRun) showExampleRows() error {
+	if len(l.tally.Examples) == 0 {
+		l.out.line(text.Text{})
+		return nil
+	}
+	var titles []text.Text
+	rows := make([][]any, len(l.tally.Examples))
+	for _, column := range l.planner.Columns() {
+		// A title is a format, and a column's name is the team's text.
+		title := strings.NewReplacer("%", "%%", "{", "(", "}", ")").Replace(text.CleanLine(column.Name))
+		titles = append(titles, text.Text{title, title})
+		for i, values := range l.tally.Examples {
+			rows[i] = append(rows[i], asCell(gjson.GetBytes(values, gjson.Escape(column.Name))))
+		}
+	}
+	err := l.table(titles, rows)
+	if more := l.tally.Work - int64(len(rows)); more > 0 {
+		l.out.line(text.Text{"and %s more; all are in: %s", "e mais %s; todas estão em: %s"}, more, l.command("--export", "csv"))
+	}
+	l.out.line(text.Text{})
+	return err
+}
+
+func asCell(value gjson.Result) string {
+	said := value.Raw
+	if value.Type == gjson.String {
+		said = value.Str
+	}
+	return text.Truncate(text.CleanLine(said), widestCell)
+}
+
+// showRequest prints one effect of a step as it would leave. A receipt that is still to come stands there by its name.
+func (l *listRun) showRequest(ctx context.Context, step *repairfile.Step, example repairplan.Example) {
+	future := map[string]string{}
+	for _, name := range step.Provider.OfEarlierSteps {
+		if !l.undo && !strings.HasSuffix(name, repairfile.Answer) {
+			future[name] = "(" + name + ")"
+		}
+	}
+	given, _ := json.Marshal(future) // Strings always have a JSON form.
+	effect := ledger.Effect{EventID: example.EventID, Kind: step.Kind, Content: example.Content, Context: given}
+	request, err := step.Provider.Asked(ctx, effect)
+	if request == nil {
+		request = example.Content
+	}
+	shown := tried{Effect: effect.Key(), Request: request}
+	said := text.Truncate(string(request), widestRequest)
+	if step.IsStatement() {
+		said = strings.Join(strings.Fields(step.Provider.Statement), " ") + "  " + said
+	}
+	if absent, isAbsent := errors.AsType[*jq.AbsentError](err); isAbsent {
+		shown.Needs = absent.Name
+		said += l.out.say(text.Text{"; it also takes %s, when it is sent", "; também recebe %s, na hora do envio"}, absent.Name)
+	} else if err != nil {
+		shown.Error = message.Of(err)
+		said = l.out.say(asIs, shown.Error)
+	}
+	l.report.Requests = append(l.report.Requests, shown)
+	l.out.line(text.Text{"%s for %s: %s", "%s para %s: %s"}, l.titleOf(step), example.Label, said)
+}
+
+// showLastingSteps names the steps that have no undo.
+func (l *listRun) showLastingSteps() {
+	var names []string
+	for _, step := range l.file.Steps {
+		if step.Undo == nil {
+			names = append(names, step.Name)
+		}
+	}
+	if len(names) > 0 {
+		l.out.line(text.Text{"Cannot be undone: %s.", "Não pode ser desfeito: %s."}, strings.Join(names, ", "))
+	}
+}
+
+func (l *listRun) showCanary(results []repairplan.Result) {
+	l.report.Canary = append(l.report.Canary, results...)
+	l.heading(text.Text{"Canary", "Canário"})
+	for _, result := range results {
+		said := result.Row + " " + result.Step + ": "
+		for _, known := range stepOutcomes {
+			if known.outcome == result.Outcome {
+				said += l.out.S(known.word)
+			}
+		}
+		isStatement := l.config.Providers[ledgerKind(result.Key)].Statement != ""
+		switch {
+		case result.Receipt != nil && result.Outcome == repairplan.Done:
+			said += l.out.say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
+		case len(result.Answer) > 0 && (!isStatement || result.Outcome != repairplan.Done):
+			said += ", " + text.Truncate(string(result.Answer), widestRequest)
+		}
+		l.out.line(asIs, said)
+		l.showChangedRows(result.Changes)
+	}
+}
+
+func ledgerKind(key string) string {
+	_, kind, _ := ledger.SplitKey(key)
+	return kind
+}
+
+// showChangedRows prints the columns that a statement has changed, and the other tables that it has written.
+func (l *listRun) showChangedRows(changes json.RawMessage) {
+	changed := gjson.ParseBytes(changes)
+	for _, row := range changed.Get("Rows").Array() {
+		before := row.Get("Before")
+		after := row.Get("After")
+		whole := after
+		if !after.IsObject() {
+			whole = before
+		}
+		var said []string
+		whole.ForEach(func(column, value gjson.Result) bool {
+			switch earlier := before.Get(gjson.Escape(column.Str)); {
+			case !before.IsObject() || !after.IsObject():
+				said = append(said, column.Str+" "+asCell(value))
+			case earlier.Raw != value.Raw:
+				said = append(said, column.Str+" "+asCell(earlier)+" → "+asCell(value))
+			}
+			return true
+		})
+		what := text.Text{"    %s: %s", "    %s: %s"}
+		switch {
+		case !after.IsObject():
+			what = text.Text{"    %s, deleted: %s", "    %s, apagada: %s"}
+		case !before.IsObject():
+			what = text.Text{"    %s, now: %s", "    %s, agora: %s"}
+		case len(said) == 0:
+			said = []string{l.out.say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
+		}
+		l.out.line(what, changed.Get("Table").Str, strings.Join(said, ", "))
+	}
+	switch more, table := changed.Get("MoreRows").Int(), changed.Get("Table").Str; {
+	case more > 0 && changed.Get("Rows.0").Exists():
+		l.out.line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
+	case more > 0 && table != "":
+		l.out.line(text.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
+	}
+	var written []string
+	for _, table := range changed.Get("Written").Array() {
+		written = append(written, table.Str)
+	}
+	if len(written) > 0 {
+		l.out.line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+	}
+}
