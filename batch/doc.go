@@ -3,7 +3,7 @@
 //
 // # Packages by purpose
 //
-//	events come in     importer, source, sample
+//	events come in     importer, source, sample, rowquery
 //	what they mean     handler, jq, commission, projection
 //	replays            replay, store, engine, pace, change
 //	state              state, write

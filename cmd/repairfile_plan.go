@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -87,9 +88,9 @@ func (l *listRun) readPast(ctx context.Context) (err error) {
 	return err
 }
 
-// isAsShown reports whether a finished simulation has the file as it is now, and the present events of a list.
-func (f *fileRepair) isAsShown(simulation *replay.Replay, of repair.History, list repairplan.List) bool {
-	return simulation != nil && simulation.State == replay.Done && simulation.CreatedAt.After(f.planner.ChangedAt(list)) &&
+// isCurrent reports whether a finished simulation has the file as it is now, and is newer than a change of its events.
+func (f *fileRepair) isCurrent(simulation *replay.Replay, of repair.History, changedAt time.Time) bool {
+	return simulation != nil && simulation.State == replay.Done && simulation.CreatedAt.After(changedAt) &&
 		len(f.opened.Differences(*simulation)) == 0 && !of.HasOtherFunctions(simulation.ID, f.functions)
 }
 
@@ -97,7 +98,7 @@ func (f *fileRepair) isAsShown(simulation *replay.Replay, of repair.History, lis
 // looks gets a new plan. --yes and a second person agree to the one that was shown.
 func (l *listRun) goesBy(of repair.History, list repairplan.List) bool {
 	shown := of.Simulation
-	if !l.isAsShown(shown, of, list) || of.Unapproved() != shown.ID {
+	if !l.isCurrent(shown, of, l.planner.ChangedAt(list)) || of.Unapproved() != shown.ID {
 		return false
 	}
 	isSecondPerson := l.attended() && l.hasFourEyes() && shown.RequestedBy != l.role.Name
@@ -248,7 +249,7 @@ func (l *listRun) departs(ctx context.Context) (bool, error) {
 	if planned == repairplan.Groups {
 		planned = repairplan.Rows
 	}
-	return !l.isAsShown(newest.Shown, *newest, planned), nil
+	return !l.isCurrent(newest.Shown, *newest, l.planner.GrownAt(planned)), nil
 }
 
 // nameRepeats notes the steps that may have happened under another name.

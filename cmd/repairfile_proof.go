@@ -199,7 +199,7 @@ func (f *fileRepair) nameOtherStatements(ctx context.Context, list repairplan.Li
 func (f *fileRepair) nameUndecided(refused, uncertain repair.Keys) {
 	if refused.Count > 0 {
 		f.needKeys("refused", refused, "reprise review resend "+shellWord(refused.First[0])+" --note TEXT", text.Text{
-			`%s {step was|steps were} refused: %s. Mend the cause and resend, or give {it|them} up with "reprise review ` +
+			`%s {step was|steps were} refused: %s. Mend the cause and resend, or give up with "reprise review ` +
 				`discard". Then run this command again.`,
 			`%s {passo foi recusado|passos foram recusados}: %s. Corrija a causa e reenvie, ou desista com "reprise review ` +
 				`discard". Depois repita este comando.`,
@@ -213,7 +213,7 @@ func (f *fileRepair) nameUndecided(refused, uncertain repair.Keys) {
 }
 
 func (f *fileRepair) nameLackingReceipts(keys repair.Keys) {
-	f.needKeys("lacking-receipt", keys, "reprise review receipt --help", text.Text{
+	f.needKeys("lacking-receipt", keys, "reprise review decide KEY confirm --receipt ID --note TEXT", text.Text{
 		"A later step needs the receipt or answer of %s {step|steps}, which the ledger lacks: %s. Record it, and run this command again.",
 		"Um passo seguinte precisa do recibo ou da resposta de %s {passo|passos}, que o ledger não tem: %s. Registre, e repita este comando.",
 	})

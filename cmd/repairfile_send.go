@@ -225,7 +225,7 @@ func (l *listRun) planCanary(ctx context.Context) (replay.Replay, error) {
 		return replay.Replay{}, l.stopAtLeftCanary(ctx)
 	}
 	earlier := l.canaries.Simulation
-	if l.isAsShown(earlier, l.canaries, l.list) && slices.Equal(earlier.Scope.Orders, keys) {
+	if l.isCurrent(earlier, l.canaries, l.planner.ChangedAt(l.list)) && slices.Equal(earlier.Scope.Orders, keys) {
 		return *earlier, nil
 	}
 	scope := l.simulation.Scope

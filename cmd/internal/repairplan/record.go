@@ -61,8 +61,9 @@ type recordedStep struct {
 }
 
 type recordedList struct {
-	Events    int64
-	ChangedAt time.Time
+	Events int64
+	// GrownAt is like ChangedAt, but for the plans that have only lost events.
+	ChangedAt, GrownAt time.Time
 }
 
 const recordsSQL = `
@@ -125,6 +126,9 @@ func (r *Repair) HasRun(step *repairfile.Step) bool { return slices.Contains(r.b
 
 // ChangedAt returns when a plan last changed the events of a list.
 func (r *Repair) ChangedAt(list List) time.Time { return r.record.Lists[list].ChangedAt }
+
+// GrownAt returns when a plan last added an event to a list, or gave one other values.
+func (r *Repair) GrownAt(list List) time.Time { return r.record.Lists[list].GrownAt }
 
 // NameOf returns the type of a list's events, after which its replays are named.
 func (r *Repair) NameOf(list List) string { return r.File.Name + "." + string(list) }

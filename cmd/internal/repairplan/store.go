@@ -59,7 +59,8 @@ const (
 	storeListSQL    = `
 		update reparo set repousa_desde = case when repousa_desde is not null then clock_timestamp() end,
 			listas = listas || jsonb_build_object(@list::text,
-				jsonb_build_object('Events', @events::bigint, 'ChangedAt', clock_timestamp()))
+				jsonb_build_object('Events', @events::bigint, 'ChangedAt', clock_timestamp(), 'GrownAt',
+					case when @has_grown::boolean then to_jsonb(clock_timestamp()) else listas -> @list::text -> 'GrownAt' end))
 		where nome = @name`
 	appendSQL = `
 		insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em, historico)
@@ -96,7 +97,9 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 		if changes = w.changes; changes.New+changes.Changed+changes.Gone.Count == 0 {
 			return nil
 		}
-		_, err = tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{"name": name, "list": string(list), "events": w.Lists[list].Events})
+		_, err = tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{
+			"name": name, "list": string(list), "events": w.Lists[list].Events, "has_grown": changes.New+changes.Changed > 0,
+		})
 		if err == nil {
 			r.record, err = readRecord(ctx, tx, name, "")
 		}
