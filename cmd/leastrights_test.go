@@ -89,10 +89,10 @@ func TestP14_Roles_LeastRights(t *testing.T) {
 			"efeito_recusa semeadura_duvida_abre semeadura_duvida_marca semeadura_emenda semeadura_grava " +
 			"semeadura_recibos semeadura_registra",
 		"operator": "ao_vivo_esquece efeito_continuidade_vista efeito_libera efeito_para excecao_decide " +
-			"excecao_guarda excecao_registra reprocessamento_recusa",
+			"excecao_guarda excecao_registra reparo_regrava reprocessamento_recusa",
 		"runner": "ao_vivo_esquece efeito_continuidade_vista efeito_detido efeito_interrompe efeito_libera efeito_para " +
-			"efeito_retira efeito_seguido excecao_decide excecao_guarda excecao_registra reprocessamento_devedores " +
-			"reprocessamento_recusa",
+			"efeito_retira efeito_seguido excecao_decide excecao_guarda excecao_registra reparo_regrava " +
+			"reprocessamento_devedores reprocessamento_recusa",
 		"consumer": "ao_vivo_esquece efeito_continuidade_vista efeito_detido efeito_interrompe efeito_retira efeito_seguido " +
 			"reprocessamento_devedores",
 	}

@@ -65,6 +65,8 @@ type site struct {
 	env        []string
 	isMeasured bool              // The test measures the memory of the program, which must then tune it by itself.
 	warm       map[string]string // by a URL, the way to the same database through kept sessions
+
+	beforeAnswer func() // It runs while a question stands on the terminal; it may be nil.
 }
 
 const notify = "notificar-vendedor"

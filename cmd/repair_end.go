@@ -230,7 +230,10 @@ func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
 
 // end prints what needs a person, and returns the exit of the run.
 func (r *repairing) end(ctx context.Context, err error) error {
-	if ctx.Err() != nil && r.report.Apply != nil {
+	if ctx.Err() != nil && r.report.Apply != nil && r.report.fileReport != nil {
+		r.tell(bilingual.Errorf("the same command goes on with %s; to end it: reprise replay cancel %[1]s",
+			"o mesmo comando continua %s; para encerrar: reprise replay cancel %[1]s", r.report.Apply.ID))
+	} else if ctx.Err() != nil && r.report.Apply != nil {
 		r.tell(bilingual.Errorf(
 			`the same command goes on with %s, and a "reprise run" finishes what was agreed to; to end it: `+
 				`reprise replay cancel %s`,

@@ -33,6 +33,9 @@ func (s *site) repairsAtTerminal(code int, answers string, args ...string) strin
 				s.t.Fatalf("no question for %q: %v\n%s", answer, err, &shown)
 			}
 		}
+		if s.beforeAnswer != nil {
+			s.beforeAnswer()
+		}
 		typed := string(answer)
 		if typed != controlC {
 			typed += "\n"

@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/export"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
@@ -126,7 +126,7 @@ func (f *fileRepair) writeTemplate() error {
 	}
 	out := f.sheet(f.cmd)
 	out.way(text.Text{"The file is written. Edit it, then look at its plan:", "O arquivo foi gravado. Edite-o, e depois veja o plano:"},
-		"reprise repair "+status.ShellWord(path)+" --nothing-sent")
+		"reprise repair "+shellWord(path)+" --nothing-sent")
 	return nil
 }
 
@@ -177,12 +177,16 @@ func (a *app) loadRepairFile(path string) (*config.Config, error) {
 
 // command returns the command line for this file with some flags.
 func (f *fileRepair) command(flags ...string) string {
-	return strings.Join(append([]string{"reprise repair", status.ShellWord(f.file.Path)}, flags...), " ")
+	return strings.Join(append([]string{"reprise repair", shellWord(f.file.Path)}, flags...), " ")
 }
 
 // withFile returns another command, for which the file is the configuration.
 func (f *fileRepair) withFile(command string) string {
-	return "reprise --config " + status.ShellWord(f.file.Path) + " " + command
+	command = "reprise --config " + shellWord(f.file.Path) + " " + command
+	if f.configPath != "" {
+		return "REPRISE_CONFIG=" + shellWord(f.configPath) + " " + command
+	}
+	return command
 }
 
 // run does what is left of the repair, or of its undo.
@@ -366,7 +370,23 @@ func (f *fileRepair) readHistories(ctx context.Context, list repairplan.List) (h
 		return h, err
 	}
 	h.canaries, err = repair.Read(ctx, f.pool, f.nameOfCanary(list))
-	return h, err
+	if err != nil {
+		return h, err
+	}
+	for _, of := range []*repair.History{&h.plans, &h.canaries} {
+		if of.Simulation == nil || of.Simulation.State != replay.Done {
+			continue
+		}
+		// A purge may have taken the list that would bind an approval.
+		hasList, err := query.Binds(ctx, f.pool, *of.Simulation)
+		if err != nil {
+			return h, err
+		}
+		if !hasList {
+			of.Simulation = nil
+		}
+	}
+	return h, nil
 }
 
 func (f *fileRepair) nameOfCanary(list repairplan.List) string {

@@ -145,8 +145,8 @@ func (l *listRun) seedList(ctx context.Context) error {
 	hasGroupLog := slices.ContainsFunc(l.file.Steps, func(step *repairfile.Step) bool {
 		return step.Per != "" && step.Effect.Log != nil
 	})
-	isDue := l.list == repairplan.Rows || hasGroupLog
-	if len(l.sent) == 0 || !isDue {
+	_, isEmpty := l.planner.ScopeOf(l.list)
+	if len(l.sent) == 0 || isEmpty || hasGroupLog != (l.list == repairplan.Groups) {
 		return nil
 	}
 	if err := l.seed(ctx); err != nil {
@@ -289,9 +289,10 @@ func (l *listRun) unseenSteps() (unseen []*repairplan.StepCount) {
 	for _, count := range l.tally.Steps {
 		step := count.Step
 		isSeeded := l.report.Seed != nil && slices.Contains(l.report.Seed.Kinds, step.Kind)
+		willBeSeeded := len(l.sent) > 0 && step.Effect.Log != nil && step.Per != "" && l.list == repairplan.Rows
 		// A log is matched only with the rows of its time, so an earlier run says nothing of these.
 		wasSaid := step.Effect.Log == nil && (l.planner.HasRun(step) || l.wasAgreedWithRows(step))
-		if count.Work() > 0 && !step.IsStatement() && !isSeeded && !wasSaid {
+		if count.Work() > 0 && !step.IsStatement() && !isSeeded && !willBeSeeded && !wasSaid {
 			unseen = append(unseen, count)
 		}
 	}

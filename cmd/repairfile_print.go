@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/ledger"
@@ -57,13 +59,56 @@ func (l *listRun) showPlan(ctx context.Context) error {
 	if isFirstPlan {
 		l.showLastingSteps()
 	}
+	if l.list == repairplan.UndoOfGroups {
+		l.out.line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
+	}
+	l.warnOfNumbers()
 	if differing := l.simulation.Summary.AllEffects().Differs; differing > 0 {
 		l.warn(text.Text{
 			"%s {step was|steps were} done with other values than this plan has, and {is|are} not done again",
 			"%s {passo foi feito|passos foram feitos} com outros valores que os deste plano, e não se {repete|repetem}",
 		}, differing)
 	}
-	return l.nameFailures(l.cmd, l.simulation)
+	return l.nameFailedRows(ctx, l.simulation)
+}
+
+// jqArithmetic finds most sums and products. The operator for a difference is too like a hyphen in a text.
+var jqArithmetic = regexp.MustCompile(`\badd\b|[+*]| / | - `)
+
+// warnOfNumbers names the amounts that a request would get wrong. A statement refuses a null, and computes exactly.
+func (l *listRun) warnOfNumbers() {
+	for _, count := range l.tally.Steps {
+		for _, sum := range count.ToDo {
+			if sum.Nulls > 0 && !count.Step.IsStatement() {
+				l.warn(text.Text{"%s is null in %s {row|rows} of step %s", "%s é nulo em %s {linha|linhas} do passo %s"},
+					sum.Column, sum.Nulls, count.Step.Name)
+			}
+			if sum.HasFraction() && jqArithmetic.MatchString(count.Step.Provider.Request) {
+				l.warn(text.Text{
+					"%s has decimal places, and the request of step %s computes in floating point, where 10.1 + 20.1 is " +
+						"30.200000000000003. Select whole cents",
+					"%s tem casas decimais, e a chamada do passo %s calcula em ponto flutuante, onde 10.1 + 20.1 dá " +
+						"30.200000000000003. Selecione centavos inteiros",
+				}, sum.Column, count.Step.Name)
+			}
+		}
+	}
+}
+
+// nameFailedRows prints why the first steps of a replay cannot be sent.
+func (f *fileRepair) nameFailedRows(ctx context.Context, of replay.Replay) error {
+	const most = 10
+	if failedEvents(of) == 0 {
+		return nil
+	}
+	failures, err := f.opened.Failures(ctx, of.ID, nil, most+1)
+	for _, failure := range failures[:min(len(failures), most)] {
+		f.out.fact(text.Text{"fails", "falha"}, text.Text{"%s: %s", "%s: %s"}, failure.OrderID, failure.Reason)
+	}
+	if len(failures) > most {
+		f.out.line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+of.ID)
+	}
+	return err
 }
 
 func (l *listRun) showRowCounts() {

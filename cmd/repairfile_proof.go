@@ -16,14 +16,7 @@ import (
 
 // prove compares the ledger with the plan, asks the query once more, and notes what is still open.
 func (f *fileRepair) prove(ctx context.Context) error {
-	if _, isEmpty := f.planner.ScopeOf(repairplan.Rows); isEmpty {
-		f.need("no-effects", 0, "", text.Text{
-			"The query finds no row, so nothing is repaired. Try it in psql.",
-			"A consulta não encontra nenhuma linha, e nada é reparado. Teste-a no psql.",
-		})
-		return silent(exitUsage)
-	}
-	if err := f.releaseWaiting(ctx); err != nil {
+	if err := f.withdrawUnwanted(ctx); err != nil {
 		return err
 	}
 	var tallies []*repairplan.Tally
@@ -34,6 +27,11 @@ func (f *fileRepair) prove(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	hasOutcomes := func(count *repairplan.StepCount) bool { return len(count.Outcomes) > 0 }
+	if !f.undo && !slices.ContainsFunc(f.report.Steps, hasOutcomes) && f.report.Survey.Unplanned.Count == 0 &&
+		!slices.ContainsFunc(tallies, (*repairplan.Tally).IsOpen) && f.report.Survey.HeldGroups.Count == 0 {
+		return f.refuseEmptyRepair()
+	}
 	if err := f.showResult(); err != nil {
 		return err
 	}
@@ -43,30 +41,49 @@ func (f *fileRepair) prove(ctx context.Context) error {
 		}
 	}
 	f.nameObstacles()
+	if err := f.nameOpenUndos(ctx); err != nil {
+		return err
+	}
 	if f.report.Survey != nil {
 		f.nameSurveyed(f.report.Survey)
 	}
 	return f.conclude(ctx, tallies)
 }
 
-// releaseWaiting sweeps if steps of an earlier apply wait behind one that a person has decided about since.
-func (f *fileRepair) releaseWaiting(ctx context.Context) error {
+// refuseEmptyRepair keeps a file that has never done anything from passing for a repair that is complete.
+func (f *fileRepair) refuseEmptyRepair() error {
+	f.need("no-effects", 0, "", text.Text{
+		"The query finds no row that a step is meant for, so nothing is repaired. Try it in psql.",
+		"A consulta não encontra nenhuma linha a que um passo se aplique, e nada é reparado. Teste-a no psql.",
+	})
+	return silent(exitUsage)
+}
+
+// withdrawUnwanted sweeps for the steps that no apply takes: the followers of one that was discarded, and a resend for a
+// row that is gone. A sweep sends whatever a reviewer has released, so there is none beside an undo.
+func (f *fileRepair) withdrawUnwanted(ctx context.Context) error {
+	released, err := f.planner.Released(ctx)
+	maySweep := f.mayAct() && f.role.Sends && f.jobs() == 0 && !released.HasUndo
+	if err != nil || !maySweep {
+		return err
+	}
+	hasUnwanted := released.HasStep
 	for _, list := range f.lists() {
 		of, err := f.readHistories(ctx, list)
 		if err != nil {
 			return err
 		}
 		waits := func(apply replay.Replay) bool { return apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0 }
-		if !slices.ContainsFunc(of.unfinished(), waits) || !f.mayAct() || !f.role.Sends || len(f.rightRows) > 0 {
-			continue
-		}
-		engine, err := f.engine(ctx)
-		if err == nil {
-			_, err = engine.Sweep(ctx)
-		}
-		return err
+		hasUnwanted = hasUnwanted || slices.ContainsFunc(of.unfinished(), waits)
 	}
-	return nil
+	if !hasUnwanted {
+		return nil
+	}
+	engine, err := f.engine(ctx)
+	if err == nil {
+		_, err = engine.Sweep(ctx)
+	}
+	return err
 }
 
 func (f *fileRepair) countAll(ctx context.Context) (tallies []*repairplan.Tally, err error) {
@@ -123,6 +140,12 @@ func (f *fileRepair) showResult() error {
 // would otherwise stay among the problems of the status.
 func (f *fileRepair) closeList(ctx context.Context, list repairplan.List, tally *repairplan.Tally) error {
 	f.nameUndecided(tally.Refused, tally.Uncertain)
+	f.needKeys("overtaken-rows", tally.Overtaken, "", text.Text{
+		"The query no longer finds %s of those rows as {it was|they were} planned: %s. So a resend would not leave. If " +
+			"the step has not happened, discard it.",
+		"A consulta não encontra mais %s dessas linhas como {foi planejada|foram planejadas}: %s. Por isso um reenvio " +
+			"não sairia. Se o passo não aconteceu, descarte-o.",
+	})
 	f.needKeys("left-rows", tally.Left, "", text.Text{
 		"%s {row was|rows were} gone or had other values at {its|their} turn, and {was|were} left alone: %s. Run this " +
 			"command again for a plan of what the query finds now.",
@@ -221,10 +244,34 @@ func (f *fileRepair) nameLackingReceipts(keys repair.Keys) {
 
 func (f *fileRepair) nameObstacles() {
 	f.nameLackingReceipts(f.obstacles.LackingReceipts)
-	f.needKeys("unended-rows", f.obstacles.Unended, f.command(), text.Text{
-		"%s cannot be undone while a step is still open for {it|them}: %s. Finish or discard those steps first.",
-		"%s não {pode ser desfeito|podem ser desfeitos} enquanto há um passo em aberto: %s. Termine ou descarte esses passos antes.",
+	f.needKeys("unended-rows", f.obstacles.Unended, "reprise status", text.Text{
+		"%s cannot be undone while a step is still open for {it|them}: %s. The status lists those steps. Decide about " +
+			`the uncertain ones, and give the others up with "reprise review discard".`,
+		"%s não {pode ser desfeito|podem ser desfeitos} enquanto há um passo em aberto: %s. O status lista esses passos. " +
+			`Decida sobre os incertos, e desista dos outros com "reprise review discard".`,
 	})
+}
+
+// nameOpenUndos keeps a repair from being complete beside an undo that has stopped half-way.
+func (f *fileRepair) nameOpenUndos(ctx context.Context) error {
+	for _, list := range []repairplan.List{repairplan.UndoOfGroups, repairplan.UndoOfRows} {
+		if _, isEmpty := f.planner.ScopeOf(list); isEmpty || f.undo {
+			continue
+		}
+		tally, err := f.planner.Count(ctx, list, repairplan.Counting{})
+		if err != nil {
+			return err
+		}
+		f.nameUndecided(tally.Refused, tally.Uncertain)
+		next := f.command("--undo")
+		if !f.undoesGroups() {
+			next += " --order ID"
+		}
+		f.needKeys("unfinished-undo", tally.HalfDone, next, text.Text{
+			"The undo of %s has begun, and is not finished: %s.", "O undo de %s começou, e não terminou: %s.",
+		})
+	}
+	return nil
 }
 
 func (f *fileRepair) nameSurveyed(survey *repairplan.Survey) {

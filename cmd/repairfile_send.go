@@ -112,7 +112,7 @@ func (f *fileRepair) carryOut(ctx context.Context, apply replay.Replay) (err err
 			f.out.fact(labelWarning, asIs, reason)
 		}
 	}
-	if err := f.nameFailures(f.cmd, apply); err != nil {
+	if err := f.nameFailedRows(ctx, apply); err != nil {
 		return err
 	}
 	return f.planner.Read(ctx)

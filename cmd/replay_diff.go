@@ -63,7 +63,7 @@ func newReplayDiff(a *app) *cobra.Command {
 					Rows   []replay.DiffRow
 				}{t, page})
 			}
-			if r.EffectsOnly() {
+			if r.EffectsOnly() && !r.Scope.IsOfRepairFile() {
 				a.sheet(cmd).line(text.Text{
 					"handler %s keeps no state; effects that were sent with another value: %s",
 					"o manipulador %s não guarda estado; efeitos enviados com outro valor: %s",

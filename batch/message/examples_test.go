@@ -137,6 +137,7 @@ func examples() []Message {
 		ClocksDiffer(3 * time.Second), Refused(3), Asked(3),
 		Abandoned(3, time.Hour), LivePoison(3), EndedBut("fix-1", Poison(3)), ReplayFailed("fix-1", Poison(3)), poisonOfAll(),
 		WaitsAt("fix-1", 25, Provider("avisos", Failing(50))), ResumesBySelf(), MoreEnded(3), Paused("fix-1"),
+		AwaitsRepairFile("coupon.rows-1-apply"),
 		StandsStill("fix-1"), NotInArchive("fix-1", 3), SlotsMissed("varredura", 1, at), SlotsMissed("varredura", 3, at),
 		SlotsFailed("varredura", 1, NotFound()), SlotsFailed("varredura", 3, NotFound()),
 		Counted(3, "sem-resposta"), AtLeast(Refused(3)),

@@ -25,6 +25,7 @@ const (
 	moreEnded    Code = "outros-terminaram"
 	paused       Code = "pausado"
 	standsStill  Code = "sem-avanco"
+	awaitsFile   Code = "reparo-sem-arquivo"
 	notInArchive Code = "ausentes-do-arquivo"
 	slotMissed   Code = "disparo-nao-rodou"
 	slotsMissed  Code = "disparos-perdidos"
@@ -101,6 +102,8 @@ var needs = catalogue{
 	),
 	paused:      says("{replay} is paused until a person resumes it", "{replay} está pausado até que alguém o retome"),
 	standsStill: says("{replay} does not move, for no known reason", "{replay} está travado, sem motivo conhecido"),
+	awaitsFile: says("{replay} is unfinished, and no running process has its repair file",
+		"{replay} não terminou, e nenhum processo em execução tem o arquivo do reparo"),
 	notInArchive: counts(
 		Words{"{replay}: {n} position is not in the archive", "{replay}: {n} posição não está no arquivo"},
 		Words{"{replay}: {n} positions are not in the archive", "{replay}: {n} posições não estão no arquivo"},
@@ -183,6 +186,9 @@ func Paused(replay string) Message { return say(paused, Args{"replay": replay}) 
 
 // StandsStill: a replay runs without progress and without a reason for waiting.
 func StandsStill(replay string) Message { return say(standsStill, Args{"replay": replay}) }
+
+// AwaitsRepairFile says that an unfinished replay of a repair file has nobody to work it.
+func AwaitsRepairFile(replay string) Message { return say(awaitsFile, Args{"replay": replay}) }
 
 func NotInArchive(replay string, n int64) Message {
 	return say(notInArchive, Args{"replay": replay, "n": n})

@@ -32,7 +32,7 @@ const RoleLive = "live"
 func ActivityOf(r Replay, s Signs) Activity {
 	switch r.State {
 	case Running, Queued:
-		if s.Read && r.Holder == "" && !s.runnerUp() {
+		if s.Read && r.Holder == "" && !s.hasRunnerFor(r) {
 			return Stalled
 		}
 		if r.State == Running && !r.Waiting.IsZero() && !s.Moves {
@@ -47,9 +47,10 @@ func ActivityOf(r Replay, s Signs) Activity {
 	return Activity(r.State)
 }
 
-func (s Signs) runnerUp() bool {
+func (s Signs) hasRunnerFor(r Replay) bool {
 	for _, h := range s.Hosts {
-		if h.Role != RoleLive && !h.Outdated && s.Now.Sub(h.SeenAt) <= hostGone {
+		lacksRepairFile := r.Scope.IsOfRepairFile() && h.Meanings[r.Handler] == nil
+		if h.Role != RoleLive && !h.Outdated && !lacksRepairFile && s.Now.Sub(h.SeenAt) <= hostGone {
 			return true
 		}
 	}

@@ -164,6 +164,10 @@ const HostHandler = "{}"
 
 // Mismatch returns the keys because of which a process with this configuration must not work the replay.
 func (r Replay) Mismatch(here Meaning) []Difference {
+	// Most hosts lack the file of a repair, and must not even try its jobs.
+	if handler := "handlers." + r.Handler; here == nil && r.Meaning[handler+".repair_rows"] != "" {
+		return []Difference{{Key: handler, Want: r.Handler + ".toml"}}
+	}
 	switch string(r.Experiment) {
 	case "":
 		return r.Meaning.Differences(here)

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
@@ -59,7 +60,8 @@ const (
 
 	eventsAroundCheckpointSQL = `
 		with reached as (select ultima_posicao from reprocessamento_checkpoint where execucao_id = @checkpoint)
-		(select id from evento_arquivado where posicao <= (table reached) order by posicao desc limit @most)
+		(select id from evento_arquivado where posicao <= (table reached) and` + logrange.HasSQL + `
+			order by posicao desc limit @most)
 		union all (select id from evento_arquivado where posicao > (table reached) order by posicao limit @most)`
 )
 

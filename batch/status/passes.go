@@ -52,7 +52,7 @@ func (r *reader) passes(ctx context.Context) error {
 func (r *reader) leftBy(last *passes.Pass) {
 	rare := last.Interval() > time.Hour && len(last.Starts) > 1
 	for i, a := range r.Active {
-		if a.Does != replay.Stalled {
+		if a.Does != replay.Stalled || a.Replay.Scope.IsOfRepairFile() {
 			continue
 		}
 		r.Active[i].Does = replay.Waiting

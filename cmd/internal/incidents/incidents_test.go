@@ -28,6 +28,15 @@ var (
 // TestP25_Incidents requires that a repair calls itself complete only if each customer has exactly what is owed, that
 // nobody gets anything twice, and that the advice of a repair ends at the right values.
 func TestP25_Incidents(t *testing.T) {
+	playIncidents(t, createTablesSQL, func(s *site) []string {
+		played := newIncident(s)
+		played.play()
+		return played.met
+	})
+}
+
+// playIncidents plays a story for each seed. play returns the steps and the needs that it has met.
+func playIncidents(t *testing.T, createTables string, play func(*site) []string) {
 	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
 		t.Skip("the usual run plays the incidents")
 	}
@@ -36,7 +45,7 @@ func TestP25_Incidents(t *testing.T) {
 	} else if pgtest.IsSampled() {
 		*incidentCount = 6
 	}
-	program := storydb.NewProgram(t, *otherBinary, createTablesSQL, "-tags", "failpoint")
+	program := storydb.NewProgram(t, *otherBinary, createTables, "-tags", "failpoint")
 	began := time.Now()
 	var taken atomic.Int64
 	var workers sync.WaitGroup
@@ -48,11 +57,10 @@ func TestP25_Incidents(t *testing.T) {
 			for number := taken.Add(1); number <= int64(*incidentCount); number = taken.Add(1) {
 				seed := *firstSeed + int(number) - 1
 				t.Run(fmt.Sprint(seed), func(t *testing.T) {
-					played := newIncident(newSite(t, program, database, seed))
-					played.play()
+					met := play(newSite(t, program, database, seed))
 					countsLock.Lock()
 					defer countsLock.Unlock()
-					for _, name := range played.met {
+					for _, name := range met {
 						counts[name]++
 					}
 				})

@@ -95,9 +95,9 @@ func (s *site) fail(brokenRule, format string, args ...any) {
 	s.t.Helper()
 	const longestOutput = 1500
 	s.t.Fatalf("incident %d: %s: %s\n\n%s\n\nThe end of the last output:\n%s\n"+
-		"To play it again: go test ./cmd/internal/incidents -v -incidents 1 -incidents.from %[1]d",
+		"To play it again: go test ./cmd/internal/incidents -v -run %[6]s -incidents 1 -incidents.from %[1]d",
 		s.seed, brokenRule, fmt.Sprintf(format, args...), strings.Join(s.story, "\n"),
-		s.lastOutput[max(0, len(s.lastOutput)-longestOutput):])
+		s.lastOutput[max(0, len(s.lastOutput)-longestOutput):], strings.Split(s.t.Name(), "/")[0])
 }
 
 // provider notes each text that it accepts. It does not deduplicate.

@@ -1,6 +1,7 @@
 package repairfile
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"regexp"
@@ -117,11 +118,16 @@ func (f *File) readStep(path string, table map[string]any) (*Step, error) {
 		refuse("per", `a group has its rows under "rows": give this column another name`,
 			`um grupo tem suas linhas em "rows": dê outro nome a esta coluna`)
 	}
+	hasOtherLog := func(earlier *Step) bool { return earlier.Effect.Log != nil && isOfGroup(earlier) != isOfGroup(step) }
+	if table["log"] != nil && slices.ContainsFunc(f.Steps, hasOtherLog) {
+		refuse("log", "a file has logs for its rows or for its groups, and not for both: make this step a repair of its own",
+			"um arquivo tem logs das linhas ou dos grupos, e não de ambos: faça deste passo um reparo próprio")
+	}
 	undo := table["undo"]
 	delete(table, "undo")
 	problems = append(problems, f.configure(step, table, f.chainOf(step)))
 	if statement, isText := undo.(string); isText {
-		undo = map[string]any{"statement": statement}
+		undo = map[string]any{"statement": statement, "timeout": cmp.Or(table["timeout"], any(provider.Default().Timeout.String()))}
 	}
 	if undoTable, isTable := undo.(map[string]any); isTable {
 		step.Undo = &Step{Name: step.Name, Kind: step.Kind + ".undo", Per: step.Per, path: path + ".undo"}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 )
 
@@ -54,8 +55,6 @@ type member struct {
 	Position int64           `json:"position"`
 	Values   json.RawMessage `json:"values"`
 	Answers  answers         `json:"answers,omitempty"`
-	// HasSkippedAll says that the file has steps for rows, and that none was meant for this one.
-	HasSkippedAll bool `json:"skipped,omitempty"`
 }
 
 const emptyPayload = "{}"
@@ -115,6 +114,7 @@ type entry struct {
 	HasBegun    bool
 	IsUndo      bool
 	IsWithdrawn bool
+	IsResent    bool
 	Answer      json.RawMessage
 	At          time.Time
 }
@@ -132,6 +132,13 @@ func (e *event) hasEntry(matches func(entry) bool) bool {
 func (e *event) hasBegun() bool {
 	return e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo == e.list.IsUndo() })
 }
+
+// mayHaveHappened is like hasBegun, but a reviewer who resends an effect has said that it did not happen.
+func (e *event) mayHaveHappened() bool {
+	return e.hasEntry(func(found entry) bool { return found.HasBegun && !found.IsUndo && !found.IsResent })
+}
+
+func (e *event) isPurged() bool { return replay.IsPurged([]byte(e.Text)) }
 
 // wasTold reports whether a group's message may have left, by whatever hand.
 func (e *event) wasTold() bool {

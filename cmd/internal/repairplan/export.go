@@ -15,8 +15,13 @@ import (
 	"reprise.dev/reprise/cmd/internal/repairfile"
 )
 
-// NotTold is the outcome of a step with "per" for a row that its group's message does not have, or not yet.
-const NotTold Outcome = "not-told"
+// These outcomes appear only in an export.
+const (
+	// NotTold is that of a step with "per" for a row that its group's message does not have, or not yet.
+	NotTold Outcome = "not-told"
+	// Purged says that the values which would tell are gone.
+	Purged Outcome = "purged"
+)
 
 const storedColumnsSQL = `
 	select distinct jsonb_object_keys(payload -> 'values') from evento_arquivado
@@ -30,7 +35,8 @@ type exporter struct {
 	columns []string
 	steps   []*repairfile.Step
 	// groupsOf has the positions of each row's groups.
-	groupsOf map[int64][]int64
+	groupsOf       map[int64][]int64
+	hasPurgedGroup bool
 }
 
 // Export writes a line for each row that a plan has had: its values, and the outcome, receipt and time of each step.
@@ -43,6 +49,7 @@ func (r *Repair) Export(ctx context.Context, format string, w io.Writer) error {
 		}
 		err := events.each(ctx, Groups, nil, func(groups []*event) error {
 			for _, one := range groups {
+				x.hasPurgedGroup = x.hasPurgedGroup || one.isPurged()
 				for _, row := range one.Members {
 					x.groupsOf[row.Position] = append(x.groupsOf[row.Position], one.Position)
 				}
@@ -119,8 +126,12 @@ func (x *exporter) writePage(ctx context.Context, rows []*event) error {
 }
 
 func (x *exporter) writeGroupStep(step *repairfile.Step, row, telling *event, statesAt map[int64][]StepState) {
-	joined, _ := x.asMember(row, statesAt[row.Position], nil)
-	if telling == nil || !joined.isToldBy(step) {
+	isTold := func(told member) bool { return told.Position == row.Position && told.isToldBy(step) }
+	if telling == nil && x.hasPurgedGroup {
+		x.out.Text(string(Purged), "", "", "")
+		return
+	}
+	if telling == nil || !slices.ContainsFunc(telling.Members, isTold) {
 		x.out.Text(string(NotTold), "", "", "")
 		return
 	}
@@ -136,6 +147,8 @@ func (x *exporter) writeStep(step *repairfile.Step, e *event, states []StepState
 		outcome = states[i].Outcome
 	} else if !isKnown && e.Text == emptyPayload {
 		outcome = Left
+	} else if !isKnown && e.isPurged() {
+		outcome = Purged
 	}
 	if undo := e.entries[step.Kind+".undo"]; undo.Outcome == Done {
 		outcome = Undone

@@ -83,9 +83,10 @@ func (r *Repair) stepsPer(column string) []*repairfile.Step {
 
 // asMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
 func (r *Repair) asMember(row *event, states []StepState, steps []*repairfile.Step) (member, bool) {
-	hasRowSteps := r.File.Steps[0].Per == ""
-	joined := member{Position: row.Position, Values: row.Values, HasSkippedAll: hasRowSteps && len(states) == 0}
-	isVoid := row.Values == nil || row.isTakenBack() || hasOutcome(states, isDiscarded)
+	joined := member{Position: row.Position, Values: row.Values}
+	// Nothing has happened for such a row, so no message may speak of it.
+	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
+	isVoid := row.Values == nil || hasSkippedAll || row.isTakenBack() || hasOutcome(states, isDiscarded)
 	return joined, !isVoid && slices.ContainsFunc(steps, joined.isToldBy)
 }
 

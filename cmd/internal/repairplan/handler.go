@@ -44,7 +44,7 @@ func (h *Handler) Kinds() (kinds []string) {
 
 // Meaning has what the kinds and their providers do not say.
 func (h *Handler) Meaning() map[string]string {
-	meaning := map[string]string{"rows": string(h.File.Rows)}
+	meaning := map[string]string{"repair_rows": string(h.File.Rows)}
 	for _, step := range h.File.Steps {
 		meaning[step.Name+".when"] = step.When
 		meaning[step.Name+".per"] = step.Per
@@ -97,12 +97,9 @@ func isMeantFor(step *repairfile.Step, planned payload) bool {
 	return step.When == "" || cell(planned.Values, step.When).Bool()
 }
 
-// isToldBy reports whether a step for a group has this row. Without a "when", it has those for which something happened.
+// isToldBy reports whether a step for a group has this row.
 func (m member) isToldBy(step *repairfile.Step) bool {
-	if step.When != "" {
-		return cell(m.Values, step.When).Bool()
-	}
-	return !m.HasSkippedAll
+	return step.When == "" || cell(m.Values, step.When).Bool()
 }
 
 func contentOf(step *repairfile.Step, planned payload) json.RawMessage {

@@ -37,7 +37,8 @@ const (
 				when entry.desfecho = 'descartado' then 'discarded'
 				when starts_with(entry.execucao_id, 'semeadura/') then 'sent-before'
 				else 'done' end,
-			has_begun, (entry.motivo = 'retirado') is true, entry.resultado::text, entry.atualizado_em
+			has_begun, (entry.motivo = 'retirado') is true, entry.estado = 'reservado' and entry.livre and entry.reenvio,
+			entry.resultado::text, entry.atualizado_em
 		from unnest($1::text[]) with ordinality wanted(key, place), lateral (
 			select found.*, reparo_iniciou(found) as has_begun from efeito_aplicado found where chave = wanted.key offset 0) entry`
 
@@ -113,7 +114,7 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 	var number int
 	var found entry
 	var answer []byte
-	cells := []any{&number, &found.Outcome, &found.HasBegun, &found.IsWithdrawn, &answer, &found.At}
+	cells := []any{&number, &found.Outcome, &found.HasBegun, &found.IsWithdrawn, &found.IsResent, &answer, &found.At}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]
 		if at.event.entries == nil {

@@ -53,10 +53,18 @@ func (h *Handler) FindLeft(ctx context.Context, positions []int64, asksTables bo
 	return isLeft, withReader(ctx, pool, of, func(r reader) error {
 		events, err := r.at(ctx, slices.Collect(maps.Keys(differing)))
 		for _, e := range events {
-			isLeft[e.Position] = isLeft[e.Position] || !e.hasBegun()
+			isLeft[e.Position] = isLeft[e.Position] || e.mayBeLeft()
 		}
 		return err
 	})
+}
+
+// mayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
+func (e *event) mayBeLeft() bool {
+	if e.list == Rows {
+		return !e.mayHaveHappened()
+	}
+	return e.list == Groups && !e.hasBegun()
 }
 
 // question is a row that the query must still find, for the event at a position.
@@ -78,7 +86,7 @@ func (r reader) findQuestions(ctx context.Context, positions []int64, isLeft map
 		switch {
 		case e.isTakenBack():
 			isLeft[e.Position] = true
-		case e.list.IsUndo() || e.hasBegun():
+		case !e.mayBeLeft():
 		case e.list == Rows:
 			questions = append(questions, question{e.Position, e.label(), e.Values})
 		default:

@@ -118,6 +118,19 @@ func (r *Repair) Read(ctx context.Context) (err error) {
 	return err
 }
 
+// Released says whether the ledger has effects of the repair that a reviewer has released, or a sender has given back.
+type Released struct{ HasStep, HasUndo bool }
+
+const releasedSQL = `
+	select count(*) filter (where not is_undo) > 0 as has_step, count(*) filter (where is_undo) > 0 as has_undo
+	from efeito_aplicado, lateral (select split_part(tipo_efeito, '.', 3) = 'undo' as is_undo) kind
+	where estado = 'reservado' and livre and starts_with(tipo_efeito, $1 || '.')`
+
+// Released reads the ledger.
+func (r *Repair) Released(ctx context.Context) (Released, error) {
+	return db.One[Released](ctx, r.Pool, releasedSQL, r.File.Name)
+}
+
 // WasPlanned reports whether the database knows the repair.
 func (r *Repair) WasPlanned() bool { return r.record.First != 0 }
 

@@ -15,7 +15,12 @@ type Sum struct {
 	Column string
 	total  big.Rat
 	places int
+	// Nulls counts the rows without a value.
+	Nulls int64
 }
+
+// HasFraction reports whether any value had decimal places.
+func (s *Sum) HasFraction() bool { return s.places > 0 }
 
 // Total has as many decimal places as the longest value had.
 func (s *Sum) Total() string { return s.total.FloatString(s.places) }
@@ -43,6 +48,7 @@ func addRow(sums []*Sum, values []byte) {
 	for _, sum := range sums {
 		value := cell(values, sum.Column)
 		if value.Type != gjson.Number {
+			sum.Nulls++
 			continue
 		}
 		if exact, isNumber := new(big.Rat).SetString(value.Raw); isNumber {

@@ -88,6 +88,9 @@ func (r *Repair) compare(s *Survey, row rowquery.Row, planned *event) {
 		s.doubt(&s.PartlyUndone, planned, "undone", row.Values)
 		return
 	case planned.hasBegun() || s.told.has(planned.Position):
+		if isSame {
+			s.foundAsPlanned.add(planned.Position)
+		}
 		states := planned.states(r.File)
 		switch {
 		case !planned.hasEnded(states):

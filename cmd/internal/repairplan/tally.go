@@ -43,6 +43,10 @@ type Tally struct {
 	// Refused and Uncertain have keys of effects, and the others names of rows.
 	Refused, Uncertain    repair.Keys
 	Unsent, Left, LeftOut repair.Keys
+	// HalfDone are those of the unsent ones that have begun.
+	HalfDone repair.Keys
+	// Overtaken are rows whose first step is uncertain, and that the query no longer finds as they were planned.
+	Overtaken repair.Keys
 	// Outdated are rows that began without a column which one of their unsent steps needs.
 	Outdated repair.Keys
 	// Examples has the values of the first rows with work.
@@ -158,11 +162,19 @@ func (c *counter) add(e *event, states []StepState) {
 		count.Outcomes[state.Outcome]++
 	}
 	c.noteUndecided(e)
-	for keys, has := range map[*repair.Keys]bool{
-		&c.tally.Left: wasLeft, &c.tally.LeftOut: wasLeftOut, &c.tally.Unsent: len(work) > 0, &c.tally.Outdated: c.isOutdated(e),
+	for _, found := range []struct {
+		keys *repair.Keys
+		has  bool
+	}{
+		{&c.tally.Left, wasLeft},
+		{&c.tally.LeftOut, wasLeftOut},
+		{&c.tally.Unsent, len(work) > 0},
+		{&c.tally.HalfDone, len(work) > 0 && e.hasBegun()},
+		{&c.tally.Overtaken, c.isOvertaken(e, states)},
+		{&c.tally.Outdated, c.isOutdated(e)},
 	} {
-		if has {
-			note(keys, e.label())
+		if found.has {
+			note(found.keys, e.label())
 		}
 	}
 	if len(work) > 0 {
@@ -172,6 +184,12 @@ func (c *counter) add(e *event, states []StepState) {
 	if len(work) > 0 && len(c.tally.Examples) < examples && !e.list.isOfGroups() {
 		c.tally.Examples = append(c.tally.Examples, e.Values)
 	}
+}
+
+func (c *counter) isOvertaken(e *event, states []StepState) bool {
+	survey := c.Counting.Survey
+	return survey != nil && e.list == Rows && len(states) > 0 && states[0].Outcome == Uncertain &&
+		!survey.foundAsPlanned.has(e.Position)
 }
 
 // noteUndecided goes by the ledger, so it also finds the effects of steps that the file no longer has.

@@ -41,6 +41,8 @@ begin
               and (a.desfecho = 'recusado' and a.motivo is null) is not true -- a refused one is still owed
             order by em, hash fetch first (p_quantos) rows with ties) efeito
         where grupo.expurgo <> all(prontos)
+          -- The later steps of a repair file, and its undo, need the receipts of all its rows.
+          and not exists (select from ESQUEMA.reparo r where r.passos ? grupo.tipo_efeito and (r.repousa_desde < p_antes) is not true)
         order by em, hash fetch first (p_quantos) rows with ties) pagina;
     if chaves is null then
         -- An empty first page is still a page, so that callers list these tables with a count of 0.

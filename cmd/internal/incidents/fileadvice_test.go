@@ -1,0 +1,106 @@
+package incidents_test
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// followAdvice repeats the repair or its undo, and does what each need says, until it is complete.
+func (i *fileIncident) followAdvice(flags ...string) {
+	const mostRounds = 10
+	for range mostRounds {
+		r := i.repair("", "coupon", append(slices.Clone(flags), "--yes")...)
+		// A query that finds nothing, or an undo of a repair that was never planned, has no advice.
+		if len(r.Needs) == 0 || r.needs("no-effects") {
+			return
+		}
+		for _, n := range r.Needs {
+			i.met = append(i.met, "need "+n.Kind)
+			i.follow(n)
+		}
+	}
+	i.fail("advice goes in a circle", "after %d rounds", mostRounds)
+}
+
+func (i *fileIncident) follow(n need) {
+	switch n.Kind {
+	case "new-plan", "new-rows", "left-rows", "held-groups", "canary":
+	case "unfinished":
+		if n.Next != "" {
+			i.command(strings.Fields(n.Next)[1:]...)
+		}
+	case "overtaken-rows":
+	case "unfinished-undo":
+		var flags []string
+		for _, id := range n.Keys {
+			flags = append(flags, "--order", id)
+		}
+		i.followAdvice(append(flags, "--undo")...)
+	case "unended-rows":
+		i.followAdvice()
+	case "refused":
+		for _, key := range n.Keys {
+			i.settleRefusal(key)
+		}
+	case "uncertain":
+		for _, key := range n.Keys {
+			i.settleDoubt(key)
+		}
+	case "late-rows", "partly-undone":
+		var flags []string
+		for _, id := range n.Keys {
+			i.orderAt(id).wasNamed = true
+			flags = append(flags, "--is-right", id)
+		}
+		i.repair("", "coupon", flags...)
+	default:
+		i.fail("unexpected need", "%+v", n)
+	}
+}
+
+// orderAt takes an order's id, or the key of one of its effects. It returns an empty order for a mail.
+func (i *fileIncident) orderAt(key string) *order {
+	text, _, _ := strings.Cut(key[strings.Index(key, "/")+1:], ":")
+	if id, err := strconv.Atoi(text); err == nil && !strings.Contains(key, "#") {
+		return i.orders[id-1]
+	}
+	return new(order)
+}
+
+func (i *fileIncident) settleRefusal(key string) {
+	o := i.orderAt(key)
+	if i.dice.IntN(3) == 0 {
+		o.isGivenUp = true
+		i.command("review", "discard", key, "--note", "the card is closed")
+		return
+	}
+	i.bank.block(o.id, false)
+	i.command("review", "resend", key, "--note", "the card works again")
+}
+
+// settleDoubt decides by what the bank has counted, and by what support has paid.
+func (i *fileIncident) settleDoubt(key string) {
+	decision := []string{"resend"}
+	if id, wasAccepted := i.bank.accepted(key); wasAccepted {
+		decision = []string{"confirm", "--receipt", receiptOf(id)}
+	} else if o := i.orderAt(key); o.wasPaidByHand || (i.unloaded[o.email] && !strings.HasSuffix(key, ".undo")) {
+		o.isGivenUp = true
+		decision = []string{"discard"}
+	}
+	i.command(slices.Concat([]string{"review", "decide", key}, decision, []string{"--force", "--note", "counted"})...)
+}
+
+// outliveKilledProcess waits for the sessions of a killed process to end, and lets its reservations run out.
+func (i *fileIncident) outliveKilledProcess() {
+	const busySQL = `select exists (select from pg_stat_activity
+		where datname = current_database() and pid <> pg_backend_pid() and xact_start is not null
+			and backend_type = 'client backend')`
+	for isBusy := true; isBusy; time.Sleep(20 * time.Millisecond) {
+		must(i.t, i.database.QueryRow(i.t.Context(), busySQL).Scan(&isBusy))
+	}
+	i.exec(`update efeito_aplicado set atualizado_em = atualizado_em - interval '10 minutes',
+		tentativa_em = tentativa_em - interval '10 minutes', reservada_ate = reservada_ate - interval '10 minutes',
+		quarentena_ate = quarentena_ate - interval '10 minutes' where estado = 'reservado'`)
+}
