@@ -87,7 +87,7 @@ func newRepairCommand(a *app) *cobra.Command {
 			"has ended. What an approval has left out stays out. Looking at a plan cancels nothing. A canary that is refused, fails or is uncertain stops the rest.\n\n" +
 			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
 			"--nothing-sent says that none has left. A kind with a log needs one of them each time. The files are " +
-			"recorded for good, also if you stop at the plan; " +
+			"recorded for good, also if you stop at the plan, but a repair file needs them again for later rows and for groups; " +
 			"\"reprise ledger seed\" only counts them, and has more ways to read them. A column whose values look " +
 			"like outcomes, such as true and false, stops the repair, also with --yes, until an answer on the " +
 			"terminal, --not-sent or --sent-if says what they mean.\n\n" +

@@ -127,7 +127,8 @@ func TestP20_IfWritten_ForAnEventWithoutARow(t *testing.T) {
 			})
 			s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:2", "--apply")
 			s.run("replay", "run", "a")
-			if note, set := s.provider.Delivered("A1:mail"), s.provider.Delivered("B1:mail"); note != 1 || set != 0 {
+			note := s.provider.Delivered("A1:mail")
+			if set := s.provider.Delivered("B1:mail"); note != 1 || set != 0 {
 				t.Errorf("the note has got %d mails, and the deleted row %d", note, set)
 			}
 		})

@@ -181,3 +181,45 @@ func TestP1_RepairFile_GroupWasToldBefore(t *testing.T) {
 	s.repairs(exitDone, "", "--yes", "--sent", seedFile(t, "mails.csv", "To,Date", "k2,2026-10-14T12:10:00Z"))
 	s.wantSent(allRefunds, "k1:30 k3:110 k4:150")
 }
+
+// TestP1_RepairFile_ExportIsNeededAgain: the ledger has nothing of a line until its row or group exists.
+func TestP1_RepairFile_ExportIsNeededAgain(t *testing.T) {
+	t.Run("groups", func(t *testing.T) {
+		s := newCouponShop(t, "select id,", "select placed_at as time, id,",
+			`per = "email"`, "per = \"email\"\nlog = { match = { email = \"To\" }, time = \"Date\" }")
+		mails := seedFile(t, "mails.csv", "To,Date", "k2,2026-10-14T12:10:00Z")
+		s.repairs(exitDone, "", "--sent", mails)
+		s.repairs(exitUsage, "unseen-kind", "--yes")
+		s.wantSent("", "")
+		s.repairs(exitDone, "", "--yes", "--sent", mails)
+		s.wantSent(allRefunds, "k1:30 k3:110 k4:150")
+	})
+	t.Run("rows", func(t *testing.T) {
+		s := newCouponShop(t, "select id,", "select placed_at as time, id,", "= @refund_receipt", "= 'x'",
+			`receipt = "id"`, `log = { match = { id = "Order" }, time = "Date" }`)
+		refunds := seedFile(t, "refunds.csv", "Order,Date", "1,2026-10-14T12:10:00Z", "9,2026-10-14T12:10:00Z")
+		s.repairs(exitDone, "", "--sent", refunds)
+		s.repairs(exitDone, "", "--yes")
+		s.exec(`insert into orders (id, email, cents) values (9, 'k5', 90)`)
+		s.repairs(exitUsage, "unseen-kind")
+		s.repairs(exitDone, "", "--sent", refunds)
+		s.repairs(exitDone, "", "--yes")
+		s.wantGot("/refund", "2:20 3:30 4:40 5:50 6:60 7:70 8:80")
+	})
+}
+
+// TestP25_RepairFile_StatusBetweenApplies: a runner has sent the rows, and nobody has planned their groups.
+func TestP25_RepairFile_StatusBetweenApplies(t *testing.T) {
+	s := newCouponShop(t)
+	s.repairs(exitDone, "")
+	s.want(exitDone, "status")
+	s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1")
+	s.withFile().want(exitDone, "replay", "run", "apply-coupon.rows-1")
+	s.wantSent(allRefunds, "")
+	wantPhrases(t, s.want(exitPartial, "status").out, "repair coupon has begun", "reprise repair coupon.toml")
+	s.repairs(exitDone, "")
+	s.want(exitPartial, "status")
+	s.repairs(exitDone, "", "--yes")
+	s.wantRepaired()
+	s.want(exitDone, "status")
+}

@@ -74,7 +74,8 @@ func TestRepairFile_OfTheReadme(t *testing.T) {
 	s := newWinterShop(t, textOfFile(t, "../README.md"))
 	s.exec(`alter table orders add email text default 'k@example.com'`)
 	s.repairs(exitDone, "", "--yes")
-	if refunds, mails := strings.Count(s.got("/v1/refunds"), "charge="), strings.Count(s.got("/send"), `"rows"`); refunds != 40 || mails != 1 {
+	refunds := strings.Count(s.got("/v1/refunds"), "charge=")
+	if mails := strings.Count(s.got("/send"), `"rows"`); refunds != 40 || mails != 1 {
 		t.Errorf("%d refunds and %d mails", refunds, mails)
 	}
 }
@@ -94,7 +95,8 @@ func TestRepairFile_CostFollowsTheRows(t *testing.T) {
 	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
 		t.Skip("a pooler keeps the sessions, which report their reads when they end")
 	}
-	const tableRows, wrongRows = 30_000, 50
+	const tableRows = 30_000
+	const wrongRows = 50
 	t.Parallel()
 	s := &couponShop{site: initSite(t, pgtest.NewURL(t)), path: filepath.Join(t.TempDir(), "term.toml"), cashier: &cashier{}}
 	s.config = ""

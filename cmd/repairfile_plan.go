@@ -145,11 +145,15 @@ func (l *listRun) seedList(ctx context.Context) error {
 	hasGroupLog := slices.ContainsFunc(l.file.Steps, func(step *repairfile.Step) bool {
 		return step.Per != "" && step.Effect.Log != nil
 	})
-	_, isEmpty := l.planner.ScopeOf(l.list)
-	if len(l.sent) == 0 || isEmpty || hasGroupLog != (l.list == repairplan.Groups) {
+	if len(l.sent) == 0 {
 		return nil
 	}
-	if err := l.seed(ctx); err != nil {
+	if _, isEmpty := l.planner.ScopeOf(l.list); !isEmpty && hasGroupLog == (l.list == repairplan.Groups) {
+		if err := l.seed(ctx); err != nil {
+			return err
+		}
+	}
+	if err := l.planner.NoteExport(ctx, l.list); err != nil {
 		return err
 	}
 	return l.planner.Read(ctx)
@@ -163,8 +167,8 @@ func (l *listRun) count(ctx context.Context) error {
 	})
 }
 
-// simulate returns an ended simulation of a scope. An earlier one that nobody has approved is cancelled if it would stay
-// in the queue, or among the problems of the status.
+// simulate returns an ended simulation of a scope. An earlier one that nobody has approved is cancelled if it would
+// stay in the queue, or among the problems of the status.
 func (l *listRun) simulate(ctx context.Context, of repair.History, scope replay.Scope) (replay.Replay, error) {
 	if earlier := of.Simulation; earlier != nil && earlier.State != replay.Done && !repair.IsAttended(*earlier) {
 		if err := l.cancel(ctx, earlier.ID); err != nil {
@@ -283,11 +287,14 @@ func (l *listRun) nameRepeats(ctx context.Context) (bool, error) {
 
 // unseenSteps returns the requests of which neither the ledger nor the command line says whether they have left before.
 func (l *listRun) unseenSteps() (unseen []*repairplan.StepCount) {
-	if l.undo || l.nothingSent {
+	if l.undo {
 		return nil
 	}
 	for _, count := range l.tally.Steps {
 		step := count.Step
+		if l.nothingSent && !l.lacksExport(step) {
+			continue
+		}
 		isSeeded := l.report.Seed != nil && slices.Contains(l.report.Seed.Kinds, step.Kind)
 		willBeSeeded := len(l.sent) > 0 && step.Effect.Log != nil && step.Per != "" && l.list == repairplan.Rows
 		// A log is matched only with the rows of its time, so an earlier run says nothing of these.
@@ -299,12 +306,25 @@ func (l *listRun) unseenSteps() (unseen []*repairplan.StepCount) {
 	return unseen
 }
 
+// lacksExport reports whether an earlier run has contradicted --nothing-sent, with an export that this one needs too.
+func (l *listRun) lacksExport(step *repairfile.Step) bool {
+	return len(l.sent) == 0 && l.planner.NeedsExportAgain(step, l.list)
+}
+
 func (l *listRun) wasAgreedWithRows(step *repairfile.Step) bool {
 	return step.Per != "" && l.hasAgreedToRows
 }
 
 func (l *listRun) stopAtUnseenSteps(context.Context) error {
 	for _, count := range l.unseenSteps() {
+		if l.lacksExport(count.Step) {
+			l.need("unseen-kind", count.Work(), "", text.Text{
+				"An earlier run had an export for %s, which was not matched with all of these %s. Give it again with --sent FILE.",
+				"Uma execução anterior tinha uma exportação de %s, que não foi comparada com todos estes %s. Informe-a de " +
+					"novo com --sent ARQUIVO.",
+			}, count.Step.Name, count.Work())
+			continue
+		}
 		l.need("unseen-kind", count.Work(), "", text.Text{
 			"For %s, the ledger cannot tell which of these %s left before. Say --nothing-sent, or give the step a log and " +
 				"the provider's export with --sent FILE.",
@@ -316,6 +336,12 @@ func (l *listRun) stopAtUnseenSteps(context.Context) error {
 }
 
 func (l *listRun) stopAtFailedRows(context.Context) error {
+	if failedEvents(l.simulation) == 0 {
+		for _, reason := range l.simulation.Summary.Missing {
+			l.out.fact(labelWarning, asIs, reason)
+		}
+		l.nameUndecided(l.tally.Refused, l.tally.Uncertain)
+	}
 	return l.stop("simulation", failedEvents(l.simulation), "reprise replay show "+l.simulation.ID, text.Text{
 		"Some steps cannot be sent, so nothing was. Mend the file, or repair the rest on a terminal.",
 		"Alguns passos não podem ser enviados, por isso nada foi. Corrija o arquivo, ou repare o resto num terminal.",

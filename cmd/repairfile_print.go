@@ -21,7 +21,10 @@ import (
 )
 
 // A cell of a table, and a request, are cut to so many columns.
-const widestCell, widestRequest = 32, 600
+const (
+	widestCell    = 32
+	widestRequest = 600
+)
 
 var (
 	labelRows = text.Text{"rows", "linhas"}
@@ -61,6 +64,14 @@ func (l *listRun) showPlan(ctx context.Context) error {
 	}
 	if l.list == repairplan.UndoOfGroups {
 		l.out.line(text.Text{"The rows have a plan of their own afterwards.", "As linhas têm depois um plano próprio."})
+	}
+	for _, count := range l.tally.Steps {
+		if len(l.sent) > 0 && l.list == repairplan.Rows && count.Step.Per != "" && count.Step.Effect.Log != nil {
+			l.warn(text.Text{
+				"the export for step %s is read once the rows have ended, so the count may fall, and each run needs --sent",
+				"a exportação do passo %s é lida quando as linhas terminam; a contagem pode cair, e cada execução precisa de --sent",
+			}, count.Step.Name)
+		}
 	}
 	l.warnOfNumbers()
 	if differing := l.simulation.Summary.AllEffects().Differs; differing > 0 {
@@ -347,7 +358,8 @@ func (l *listRun) showChangedRows(changes json.RawMessage) {
 		}
 		l.out.line(what, changed.Get("Table").Str, strings.Join(said, ", "))
 	}
-	switch more, table := changed.Get("MoreRows").Int(), changed.Get("Table").Str; {
+	table := changed.Get("Table").Str
+	switch more := changed.Get("MoreRows").Int(); {
 	case more > 0 && changed.Get("Rows.0").Exists():
 		l.out.line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
 	case more > 0 && table != "":

@@ -59,8 +59,8 @@ func (f *fileRepair) refuseEmptyRepair() error {
 	return silent(exitUsage)
 }
 
-// withdrawUnwanted sweeps for the steps that no apply takes: the followers of one that was discarded, and a resend for a
-// row that is gone. A sweep sends whatever a reviewer has released, so there is none beside an undo.
+// withdrawUnwanted sweeps for the steps that no apply takes: the followers of one that was discarded, and a resend for
+// a row that is gone. A sweep sends whatever a reviewer has released, so there is none beside an undo.
 func (f *fileRepair) withdrawUnwanted(ctx context.Context) error {
 	released, err := f.planner.Released(ctx)
 	maySweep := f.mayAct() && f.role.Sends && f.jobs() == 0 && !released.HasUndo
@@ -73,7 +73,9 @@ func (f *fileRepair) withdrawUnwanted(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		waits := func(apply replay.Replay) bool { return apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0 }
+		waits := func(apply replay.Replay) bool {
+			return apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0
+		}
 		hasUnwanted = hasUnwanted || slices.ContainsFunc(of.unfinished(), waits)
 	}
 	if !hasUnwanted {
@@ -200,17 +202,21 @@ func (f *fileRepair) cancelOvertaken(ctx context.Context, of histories) error {
 	return nil
 }
 
-func (f *fileRepair) nameOtherStatements(ctx context.Context, list repairplan.List, scope replay.Scope, of histories) error {
+func (f *fileRepair) nameOtherStatements(
+	ctx context.Context, list repairplan.List, scope replay.Scope, of histories,
+) error {
 	byText, err := f.opened.Restated(ctx, f.file.Name, scope)
 	if err != nil {
 		return err
 	}
 	f.facts = repair.Facts{SaysYes: f.yes, IsAsked: f.attended()}
-	for name, history := range map[string]repair.History{f.planner.NameOf(list): of.plans, f.nameOfCanary(list): of.canaries} {
+	byName := map[string]repair.History{f.planner.NameOf(list): of.plans, f.nameOfCanary(list): of.canaries}
+	for name, history := range byName {
 		f.name = name
 		f.history = history
 		isOfOther := func(restated replay.Restated) bool {
-			return !slices.ContainsFunc(history.Record, func(entry repair.Entry) bool { return entry.Apply == restated.Apply })
+			hasApply := func(entry repair.Entry) bool { return entry.Apply == restated.Apply }
+			return !slices.ContainsFunc(history.Record, hasApply)
 		}
 		if err := f.nameRestated(ctx, slices.DeleteFunc(slices.Clone(byText), isOfOther)); err != nil {
 			return err
@@ -223,9 +229,9 @@ func (f *fileRepair) nameUndecided(refused, uncertain repair.Keys) {
 	if refused.Count > 0 {
 		f.needKeys("refused", refused, "reprise review resend "+shellWord(refused.First[0])+" --note TEXT", text.Text{
 			`%s {step was|steps were} refused: %s. Mend the cause and resend, or give up with "reprise review ` +
-				`discard". Then run this command again.`,
+				`discard", which gives up the later steps of that row too. Then run this command again.`,
 			`%s {passo foi recusado|passos foram recusados}: %s. Corrija a causa e reenvie, ou desista com "reprise review ` +
-				`discard". Depois repita este comando.`,
+				`discard", que desiste também dos passos seguintes da linha. Depois repita este comando.`,
 		})
 	}
 	f.needKeys("uncertain", uncertain, "reprise review list", text.Text{
@@ -244,11 +250,15 @@ func (f *fileRepair) nameLackingReceipts(keys repair.Keys) {
 
 func (f *fileRepair) nameObstacles() {
 	f.nameLackingReceipts(f.obstacles.LackingReceipts)
-	f.needKeys("unended-rows", f.obstacles.Unended, "reprise status", text.Text{
-		"%s cannot be undone while a step is still open for {it|them}: %s. The status lists those steps. Decide about " +
-			`the uncertain ones, and give the others up with "reprise review discard".`,
-		"%s não {pode ser desfeito|podem ser desfeitos} enquanto há um passo em aberto: %s. O status lista esses passos. " +
-			`Decida sobre os incertos, e desista dos outros com "reprise review discard".`,
+	next := "reprise status"
+	if key := f.obstacles.UnsentStep; key != "" {
+		next = "reprise review decide " + shellWord(key) + " discard --note TEXT"
+	}
+	f.needKeys("unended-rows", f.obstacles.Unended, next, text.Text{
+		"%s cannot be undone while a step is still open for {it|them}: %s. Decide about the uncertain and refused steps, " +
+			"give up those that are unsent, and run this command again.",
+		"%s não {pode ser desfeito|podem ser desfeitos} enquanto há um passo em aberto: %s. Decida sobre os passos " +
+			"incertos e recusados, desista dos não enviados, e repita este comando.",
 	})
 }
 
@@ -324,6 +334,17 @@ func (f *fileRepair) conclude(ctx context.Context, tallies []*repairplan.Tally) 
 		return nil
 	}
 	f.out.line(text.Text{})
+	for _, tally := range tallies {
+		if givenUp := tally.GivenUp; givenUp.Count > 0 && f.undo {
+			f.warn(text.Text{
+				"a person has given up the undo of %s, so {its|their} steps stand in part or in whole: %s",
+				"uma pessoa desistiu do undo de %s, e os passos permanecem, em parte ou no todo: %s",
+			}, givenUp.Count, someKeys(givenUp.First, givenUp.Count))
+		} else if givenUp.Count > 0 {
+			f.warn(text.Text{"a person has given up steps of %s: %s", "uma pessoa desistiu de passos de %s: %s"},
+				givenUp.Count, someKeys(givenUp.First, givenUp.Count))
+		}
+	}
 	if f.undo {
 		f.out.line(text.Text{"The undo is complete. Nothing needs a person.", "O undo está completo. Nada precisa de uma pessoa."})
 	} else {

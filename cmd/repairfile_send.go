@@ -18,8 +18,8 @@ type resumedApply struct {
 	isCanary bool
 }
 
-// finishActiveApply goes on with an apply that was interrupted, or that somebody has approved by hand. One that has ended
-// needs nothing of that kind, because a new plan takes up whatever it has left.
+// finishActiveApply goes on with an apply that was interrupted, or that somebody has approved by hand. One that has
+// ended needs nothing of that kind, because a new plan takes up whatever it has left.
 func (f *fileRepair) finishActiveApply(ctx context.Context) (resumed resumedApply, err error) {
 	for _, list := range repairplan.Lists {
 		of, err := f.readHistories(ctx, list)

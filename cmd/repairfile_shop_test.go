@@ -18,8 +18,8 @@ import (
 
 // couponSQL has two orders for each of four customers. Order 3 has 30 cents to refund.
 const couponSQL = `
-	create table orders (id int primary key, email text, cents int, by_card boolean not null default true, refund_id text,
-		placed_at timestamptz not null default '2026-10-14T12:00:00Z');
+	create table orders (id int primary key, email text, cents int, by_card boolean not null default true,
+		refund_id text, placed_at timestamptz not null default '2026-10-14T12:00:00Z');
 	create table credits (email text primary key, cents int not null check (cents < 1000));
 	insert into orders (id, email, cents) select g, 'k' || (g + 1) / 2, 10 * g from generate_series(1, 8) g;
 	insert into credits select distinct email, 0 from orders`

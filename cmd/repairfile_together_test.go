@@ -20,7 +20,8 @@ func TestP26_RepairFile_LeavesTheLogAlone(t *testing.T) {
 	live := s.background("live")
 	s.until(`exists (select from ao_vivo where em_dia_em is not null)`)
 	live.signal(syscall.SIGTERM)
-	if live.wait(time.Minute); strings.Contains(live.errout.String(), "coupon") {
+	live.wait(time.Minute)
+	if strings.Contains(live.errout.String(), "coupon") {
 		t.Errorf("the live consumer has met the repair:\n%s", live.errout)
 	}
 	s.want(exitDone, "replay", "queue", "--id", "day", "--from", "2026-10-14", "--to", "2026-10-15")
@@ -66,9 +67,10 @@ func TestP14_RepairFile_TwoPeopleWithRoles(t *testing.T) {
 			continue
 		}
 		approver.repairs(exitPartial, "runner", "--yes")
-		runner.want(exitDone, "run", "--once")
+		wantPhrases(t, runner.want(exitPartial, "run", "--once").out, "1 thing needs a person", "repair coupon has begun")
 	}
 	operator.repairs(exitDone, "", "--yes")
+	runner.want(exitDone, "run", "--once")
 	s.wantRepaired()
 }
 

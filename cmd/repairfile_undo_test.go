@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 )
 
@@ -99,4 +100,25 @@ func TestP1_RepairFile_UndoOfGroups(t *testing.T) {
 	s.repairs(exitDone, "")
 	s.repairs(exitDone, "", "--yes", "--canary", "0")
 	s.wantText(creditsSQL, "31 70 110 150")
+}
+
+// TestP25_RepairFile_UndoWithoutFinishing: whoever takes a repair back need not run the rest of it first.
+func TestP25_RepairFile_UndoWithoutFinishing(t *testing.T) {
+	s := newCouponShop(t, "refused_statuses = [422]", reversal, "is null", "is null and id = 1")
+	s.answer("1:10", http.StatusInternalServerError)
+	s.want(exitPartial, s.args("--yes")...)
+	s.review("decide", keyOfStep(1, "refund"), "confirm", "--force", "--receipt", "re_1")
+	next := s.repairs(exitPartial, "unended-rows=1", "--undo", "--yes").Needs[0].Next
+	s.want(exitDone, strings.Fields(next)[1:]...)
+	s.repairs(exitDone, "", "--undo", "--yes")
+	s.wantGot("/reverse", "re_1")
+}
+
+func TestP25_RepairFile_UndoGivenUp(t *testing.T) {
+	s := newCouponShop(t, "refused_statuses = [422]", reversal, "is null", "is null and id < 3")
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`delete from orders where id = 2`)
+	s.want(exitPartial, s.args("--undo", "--yes")...)
+	s.review("discard", "--all")
+	wantPhrases(t, s.want(exitDone, s.args("--undo", "--yes")...).out, "has given up the undo of 1", "whole: 2")
 }

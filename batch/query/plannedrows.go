@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/replay"
@@ -14,14 +16,14 @@ import (
 
 const plannedWord = "row"
 
-// plannedRowsSQL has the columns of reprocessamento_diff for the replay $1.
+// plannedRowsSQL has the columns of reprocessamento_diff. The statement around it selects one replay.
 const plannedRowsSQL = `(
 	select replay.id as execucao_id, event.pedido_id, null::bigint as antes, 0::bigint as depois,
 		null::bigint as antes_versao, event.versao as depois_versao, null::jsonb as antes_estado,
 		event.payload -> 'values' as depois_estado
 	from reprocessamento replay
 	join evento_arquivado event on event.posicao between replay.posicao_de and replay.posicao_ate
-	where replay.id = $1 and event.payload ? 'values' and (replay.pedidos = '{}' or event.pedido_id = any(replay.pedidos))
+	where event.payload ? 'values' and (replay.pedidos = '{}' or event.pedido_id = any(replay.pedidos))
 		and not exists (select from evento_arquivado later
 			where later.pedido_id = event.pedido_id and later.versao > event.versao
 				and later.posicao between replay.posicao_de and replay.posicao_ate)) planned`
@@ -30,11 +32,12 @@ const plannedColumnsSQL = `
 	select array(select jsonb_object_keys((
 		select payload -> 'values' from evento_arquivado
 		where posicao between replay.posicao_de and replay.posicao_ate and payload ? 'values' limit 1)))
-	from reprocessamento replay where id = $1 and posicao_ate < $2`
+	from reprocessamento replay where id = @id and posicao_ate < @first_of_log`
 
 // plannedShape returns the columns of a repair file's rows. isPlanned is false for any other replay.
 func (s *Reader) plannedShape(ctx context.Context, id string) (shape replay.Shape, isPlanned bool, err error) {
-	err = s.pool.QueryRow(ctx, plannedColumnsSQL, id, int64(logrange.First)).Scan(&shape.Columns)
+	args := pgx.StrictNamedArgs{"id": id, "first_of_log": int64(logrange.First)}
+	err = s.pool.QueryRow(ctx, plannedColumnsSQL, args).Scan(&shape.Columns)
 	if db.IsNoRows(err) {
 		return shape, false, nil
 	}

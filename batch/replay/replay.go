@@ -51,7 +51,8 @@ type Scope struct {
 	Orders   []string   `json:",omitempty"`
 }
 
-// IsOfRepairFile reports whether the events are planned rows of a repair file, whose positions mean nothing to a reader.
+// IsOfRepairFile reports whether the events are planned rows of a repair file, whose positions mean nothing to a
+// reader.
 func (s Scope) IsOfRepairFile() bool { return s.LastPos != nil && *s.LastPos < logrange.First }
 
 // Limits bound a replay.

@@ -90,7 +90,8 @@ func (q Query) Columns(ctx context.Context, pool *pgxpool.Pool) ([]Column, error
 // Each reads all rows in one snapshot, and hands them over in pages while the query still runs. columns are those of
 // [Query.Columns].
 func (q Query) Each(ctx context.Context, pool *pgxpool.Pool, columns []Column, visit func([]Row) error) error {
-	const pageRows, pageBytes = 5000, 4 << 20
+	const pageRows = 5000
+	const pageBytes = 4 << 20
 	instant := "null"
 	if slices.ContainsFunc(columns, func(column Column) bool { return column.Name == "time" && column.IsTime }) {
 		instant = `case when isfinite(reprise_row.time) then (extract(epoch from reprise_row.time::timestamptz) * 1e6)::bigint end`

@@ -31,13 +31,14 @@ const owedSQL = `
 			convert_to(efeito_devido_conteudo(debt), 'UTF8') as content
 		from efeito_dividas() debt
 		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) event
-		where debt.tipo_efeito = $1 and event.ocorrido_em >= $2 and event.ocorrido_em < $3
+		where debt.tipo_efeito = @kind and event.ocorrido_em >= @from and event.ocorrido_em < @to
 		order by debt.desde offset 0) owed
 	where content is not null`
 
 // readOwed notes the owed effects of the log's kind for the events of a period.
 func (m *matcher) readOwed(ctx context.Context, from, to time.Time) error {
-	owed, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByName[owedEffect], owedSQL, m.stored, from, to)
+	owed, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByName[owedEffect], owedSQL,
+		pgx.StrictNamedArgs{"kind": m.stored, "from": from, "to": to})
 	if err != nil {
 		return fmt.Errorf("read the owed effects: %w", err)
 	}

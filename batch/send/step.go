@@ -63,7 +63,8 @@ func (s *Sender) quotedSteps(task *effectTask) (quoted []referredEffects) {
 	for _, kind := range kindsInChain(s.Rules, task.rule.After) {
 		prefix := prefixOfStep(kind)
 		if provider.Reads(prefix+"key") || provider.Reads(prefix+"answer") || provider.Reads(prefix+"receipt") {
-			quoted = append(quoted, referredEffects{prefix: prefix, keys: []string{ledger.Key(task.effect.EventID, kind)}})
+			key := ledger.Key(task.effect.EventID, kind)
+			quoted = append(quoted, referredEffects{prefix: prefix, keys: []string{key}})
 		}
 	}
 	return quoted

@@ -106,7 +106,7 @@ func (r *reader) processes(ctx context.Context) error {
 		}
 		r.need(f)
 	}
-	r.unfinishedRepairs()
+	r.stalledRepairs()
 	for _, h := range gone {
 		f := Finding{
 			Kind: ProcessGone, What: message.RunnerDied(h.Machine), Since: &h.SeenAt, Subject: h.Machine,
@@ -187,20 +187,4 @@ func (r *reader) waitsForRunner() bool {
 	return slices.ContainsFunc(r.Active, func(a Activity) bool {
 		return a.Replay.State != replay.Paused && a.Replay.Holder == "" && !a.Replay.Scope.IsOfRepairFile()
 	})
-}
-
-// unfinishedRepairs names the repair files whose replays stand still. Cron leaves them alone, so only the file's own
-// command ends them.
-func (r *reader) unfinishedRepairs() {
-	for _, a := range r.Active {
-		if !a.Replay.Scope.IsOfRepairFile() || a.Does != replay.Stalled {
-			continue
-		}
-		id := a.Replay.ID
-		r.Needs = slices.DeleteFunc(r.Needs, func(f Finding) bool { return f.Kind == Stalled && f.Subject == id })
-		r.need(Finding{
-			Kind: Stalled, Subject: id, What: message.AwaitsRepairFile(id), Since: a.Replay.UpdatedAt,
-			Command: "reprise repair " + a.Replay.Handler + ".toml",
-		})
-	}
 }

@@ -208,7 +208,7 @@ func (r *reader) looks() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live,
 		r.uncertain, r.refused, r.debts, r.restated, r.leftAlone, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
-		r.livePoison, r.slots, r.reports,
+		r.unprovenRepairs, r.livePoison, r.slots, r.reports,
 	}
 }
 

@@ -9,7 +9,8 @@ import (
 // TestFreePort_NotGivenToConnections compares with the ports that the system hands out by itself.
 func TestFreePort_NotGivenToConnections(t *testing.T) {
 	t.Parallel()
-	highestOwn, lowestOfSystem := 0, 1<<16
+	highestOwn := 0
+	lowestOfSystem := 1 << 16
 	for range 50 {
 		port, err := FreePort(t.Context())
 		if err != nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
 )
 
@@ -31,21 +33,21 @@ func PartitionsWithVanished(ctx context.Context, q db.Querier, apply string) (ma
 
 const settledByHandSQL = `
 	select distinct chave, true from efeito_revisao
-	where chave = any($1::text[]) and motivo_antes = 'devido' and decisao in ('reenviar', 'confirmar')
+	where chave = any(@keys::text[]) and motivo_antes = 'devido' and decisao in ('reenviar', 'confirmar')
 	union
-	select chave, true from efeito_devido debt where chave = any($1::text[]) and ` + isPaidBySeedSQL
+	select chave, true from efeito_devido debt where chave = any(@keys::text[]) and ` + isPaidBySeedSQL
 
 // isPaidBySeedSQL is the condition that a provider's export has shown a debt as sent after its handler had dropped it.
 const isPaidBySeedSQL = `debt.causa = 'sumiu' and exists (
 	select from efeito_aplicado where chave = debt.chave and starts_with(execucao_id, 'semeadura/') offset 0)`
 
-// SettledByHand returns those of some effects that a person has resent, confirmed or seeded as debts. They were approved
-// although the handler no longer returns them, so they do not count as unwanted, and get no retraction.
+// SettledByHand returns those of some effects that a person has resent, confirmed or seeded as debts. They were
+// approved although the handler no longer returns them, so they do not count as unwanted, and get no retraction.
 func SettledByHand(ctx context.Context, q db.Querier, keys []string) (map[string]bool, error) {
 	if len(keys) == 0 {
 		return nil, nil
 	}
-	settled, err := db.Pairs[string, bool](ctx, q, settledByHandSQL, keys)
+	settled, err := db.Pairs[string, bool](ctx, q, settledByHandSQL, pgx.StrictNamedArgs{"keys": keys})
 	if err != nil {
 		return nil, fmt.Errorf("decisions about debts: %w", err)
 	}

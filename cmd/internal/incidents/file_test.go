@@ -19,9 +19,11 @@ import (
 func TestP25_FileIncidents(t *testing.T) {
 	playIncidents(t, createOrdersSQL, func(s *site) []string {
 		played := &fileIncident{
-			site: s, dice: rand.New(rand.NewPCG(uint64(s.seed), 14)), checkedMails: map[string]bool{}, unloaded: map[string]bool{},
+			site: s, dice: rand.New(rand.NewPCG(uint64(s.seed), 14)),
+			checkedMails: map[string]bool{}, unloaded: map[string]bool{},
 			bank: &bank{
-				blocked: map[int]bool{}, refunds: map[int][]int{}, keys: map[string]int{}, mails: map[string][][]repayment{},
+				blocked: map[int]bool{}, refunds: map[int][]int{}, keys: map[string]int{},
+				mails: map[string][][]repayment{},
 			},
 			folder: s.t.TempDir(),
 		}
@@ -180,8 +182,8 @@ func (i *fileIncident) loadCustomers() {
 
 func (i *fileIncident) kill(flags ...string) {
 	points := []string{
-		failpoint.AfterPlan, failpoint.BeforeReserve, failpoint.AfterReserve, failpoint.RequestWritten, failpoint.AfterCall,
-		failpoint.AfterRecord, failpoint.BeforeCheckpoint, failpoint.BeforeConclude,
+		failpoint.AfterPlan, failpoint.BeforeReserve, failpoint.AfterReserve, failpoint.RequestWritten,
+		failpoint.AfterCall, failpoint.AfterRecord, failpoint.BeforeCheckpoint, failpoint.BeforeConclude,
 	}
 	at := fmt.Sprint(points[i.dice.IntN(len(points))], ":", 1+i.dice.IntN(5))
 	i.say("  at %s", at)

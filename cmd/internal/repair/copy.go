@@ -111,7 +111,8 @@ func scanEvent(row pgx.CollectableRow) (e replay.Event, err error) {
 // compareGroups asks a query that groups events about the whole scope, because an edited row may change an effect that
 // hangs on another row.
 func (c *CopyCheck) compareGroups(ctx context.Context, edited editedEvents) error {
-	c.groupedEdits, c.hasBegunGroup = edited.today, false
+	c.groupedEdits = edited.today
+	c.hasBegunGroup = false
 	if err := c.compareEffects(ctx, edited); err != nil {
 		return err
 	}
@@ -224,7 +225,7 @@ func (c *CopyCheck) compareEffects(ctx context.Context, events editedEvents) err
 	// Once the repair has begun a row, its own statement may be what has changed the row's values. Where a query groups
 	// events, that row may be any of them.
 	wasCarriedOut := func(key string) bool { return standings[key] == carriedOut }
-	c.hasBegunGroup = c.hasBegunGroup || c.groupsEvents && slices.ContainsFunc(keys, wasCarriedOut)
+	c.hasBegunGroup = c.hasBegunGroup || (c.groupsEvents && slices.ContainsFunc(keys, wasCarriedOut))
 	for i := range events.archived {
 		isBegun := c.hasBegunGroup || slices.ContainsFunc(slices.Collect(maps.Keys(then[i])), wasCarriedOut)
 		for _, key := range slices.Sorted(maps.Keys(now[i])) {

@@ -114,8 +114,8 @@ func membersIn(pattern *regexp.Regexp, program string) (names []string) {
 
 var returnsRow = regexp.MustCompile(`(?i)\b(returning|select)\b`)
 
-// checkReceipts refuses a step that reads a receipt which no answer can give. Otherwise only the canary would show that,
-// after its first step has left.
+// checkReceipts refuses a step that reads a receipt which no answer can give. Otherwise only the canary would show
+// that, after its first step has left.
 func (f *File) checkReceipts(reader *Step) error {
 	for _, step := range f.Steps {
 		contract := step.Provider

@@ -63,8 +63,8 @@ func IsAt(path string) bool {
 	return err == nil && (tree["rows"] != nil || tree["step"] != nil)
 }
 
-// Load reads a file. main is the main configuration, whose providers a step may name. Like that one, the file is refused
-// if other users may change it, because it decides where secrets are sent.
+// Load reads a file. main is the main configuration, whose providers a step may name. Like that one, the file is
+// refused if other users may change it, because it decides where secrets are sent.
 func Load(path string, main *config.Config) (*File, error) {
 	text, err := secret.ReadTrusted(path)
 	if err != nil {

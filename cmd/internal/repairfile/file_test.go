@@ -58,8 +58,10 @@ func TestLoad_NamesTheLine(t *testing.T) {
 
 func TestLoad_ChainsStepsAndUndos(t *testing.T) {
 	text := head
-	for _, step := range []string{`name = "a"` + "\nundo = 'select 1'", `name = "b"`, `name = "c"` + "\nundo = 'select 1'",
-		`name = "d"` + "\nper = 'x'", `name = "e"` + "\nper = 'y'", `name = "f"` + "\nper = 'x'"} {
+	for _, step := range []string{
+		`name = "a"` + "\nundo = 'select 1'", `name = "b"`, `name = "c"` + "\nundo = 'select 1'",
+		`name = "d"` + "\nper = 'x'", `name = "e"` + "\nper = 'y'", `name = "f"` + "\nper = 'x'",
+	} {
 		text += "[[step]]\nstatement = 'select 1'\n" + step + "\n"
 	}
 	file, err := load(t, "r.toml", text)

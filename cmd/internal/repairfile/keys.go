@@ -167,8 +167,8 @@ func reworded(err error, reword func(string) string) error {
 	return bilingual.New(said(message.English), said(message.Portuguese))
 }
 
-// Locate gives the lines of the file to the errors about its steps, such as a secret that is not set or a statement that
-// the database refuses. Other errors stay as they are.
+// Locate gives the lines of the file to the errors about its steps, such as a secret that is not set or a statement
+// that the database refuses. Other errors stay as they are.
 func (f *File) Locate(err error) error {
 	var located []error
 	ofStep := regexp.MustCompile(`(providers|effects)\.(` + f.Name + `\.[\w-]+(?:\.undo)?)\.`)

@@ -118,7 +118,9 @@ func (f *File) readStep(path string, table map[string]any) (*Step, error) {
 		refuse("per", `a group has its rows under "rows": give this column another name`,
 			`um grupo tem suas linhas em "rows": dê outro nome a esta coluna`)
 	}
-	hasOtherLog := func(earlier *Step) bool { return earlier.Effect.Log != nil && isOfGroup(earlier) != isOfGroup(step) }
+	hasOtherLog := func(earlier *Step) bool {
+		return earlier.Effect.Log != nil && isOfGroup(earlier) != isOfGroup(step)
+	}
 	if table["log"] != nil && slices.ContainsFunc(f.Steps, hasOtherLog) {
 		refuse("log", "a file has logs for its rows or for its groups, and not for both: make this step a repair of its own",
 			"um arquivo tem logs das linhas ou dos grupos, e não de ambos: faça deste passo um reparo próprio")

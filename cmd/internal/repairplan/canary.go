@@ -24,7 +24,8 @@ func (t *Tally) offer(offered candidate, canary int) {
 	}
 	hasRoom := len(t.candidates) < canary+spareCandidates
 	isPreferred := offered.hasBegun && len(t.candidates) < 2*canary+spareCandidates
-	if hasRoom || isPreferred || slices.ContainsFunc(offered.kinds, func(kind string) bool { return !isCovered(kind) }) {
+	addsStep := slices.ContainsFunc(offered.kinds, func(kind string) bool { return !isCovered(kind) })
+	if hasRoom || isPreferred || addsStep {
 		t.candidates = append(t.candidates, offered)
 	}
 }
@@ -56,7 +57,8 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *Handler, rows int) ([]strin
 		func(offered candidate) bool { return offered.hasBegun }, addsStep, func(candidate) bool { return true },
 	} {
 		for _, offered := range t.candidates {
-			if len(keys) < rows && !isLeft[offered.position] && !slices.Contains(keys, offered.key) && isWanted(offered) {
+			isFree := !isLeft[offered.position] && !slices.Contains(keys, offered.key)
+			if len(keys) < rows && isFree && isWanted(offered) {
 				keys = append(keys, offered.key)
 				kinds = append(kinds, offered.kinds...)
 			}

@@ -12,8 +12,8 @@
 //	UndoOfGroups  One for each group that is to be undone, with what was done for it.
 //	UndoOfRows    The same for rows.
 //
-// An event keeps its id for good, so the ledger lets each of its steps happen once. Until one of them has begun, a newer
-// plan may give the event other values, or empty it. From then on the database refuses that.
+// An event keeps its id for good, so the ledger lets each of its steps happen once. Until one of them has begun, a
+// newer plan may give the event other values, or empty it. From then on the database refuses that.
 //
 // # An example
 //

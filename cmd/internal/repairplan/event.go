@@ -142,7 +142,8 @@ func (e *event) isPurged() bool { return replay.IsPurged([]byte(e.Text)) }
 
 // wasTold reports whether a group's message may have left, by whatever hand.
 func (e *event) wasTold() bool {
-	return e.hasBegun() || e.hasEntry(func(found entry) bool { return found.Outcome == Seeded || found.Outcome == Uncertain })
+	mayBeTold := func(found entry) bool { return found.Outcome == Seeded || found.Outcome == Uncertain }
+	return e.hasBegun() || e.hasEntry(mayBeTold)
 }
 
 // awaitsReview reports whether a reviewer still needs the event's values.
@@ -198,7 +199,8 @@ func (e *event) states(file *repairfile.File) []StepState {
 	for i := range states {
 		state := &states[i]
 		found, isKnown := e.entries[state.Step.Kind]
-		switch state.Outcome = found.Outcome; {
+		state.Outcome = found.Outcome
+		switch {
 		case !isKnown || found.Outcome == Unsent:
 			state.Outcome = ofFollowers
 		case found.Outcome == Done && e.entries[state.Step.Kind+".undo"].Outcome == Done:

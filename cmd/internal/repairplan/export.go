@@ -64,7 +64,8 @@ func (r *Repair) Export(ctx context.Context, format string, w io.Writer) error {
 }
 
 func (x *exporter) writeHead(ctx context.Context) error {
-	stored, err := db.Collect(ctx, x.events.tx, pgx.RowTo[string], storedColumnsSQL, x.events.First, x.events.First+MostRows)
+	stored, err := db.Collect(ctx, x.events.tx, pgx.RowTo[string], storedColumnsSQL,
+		x.events.First, x.events.First+MostRows)
 	if err != nil {
 		return err
 	}
@@ -139,7 +140,8 @@ func (x *exporter) writeGroupStep(step *repairfile.Step, row, telling *event, st
 	x.out.Text(telling.Key)
 }
 
-// writeStep goes by the ledger where the file does not want a step, so that it also serves a row whose values are purged.
+// writeStep goes by the ledger where the file does not want a step, so that it also serves a row whose values are
+// purged.
 func (x *exporter) writeStep(step *repairfile.Step, e *event, states []StepState) {
 	found, isKnown := e.entries[step.Kind]
 	outcome := cmp.Or(found.Outcome, Skipped)

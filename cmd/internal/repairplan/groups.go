@@ -91,7 +91,9 @@ func (r *Repair) asMember(row *event, states []StepState, steps []*repairfile.St
 }
 
 // addToGroups adds a row to the last group, or begins a new one. Rows come sorted by their value.
-func (r *Repair) addToGroups(groups []*group, s *Survey, row *event, steps []*repairfile.Step, quoted []quote) []*group {
+func (r *Repair) addToGroups(
+	groups []*group, s *Survey, row *event, steps []*repairfile.Step, quoted []quote,
+) []*group {
 	column := steps[0].Per
 	states := row.states(r.File)
 	joined, isTold := r.asMember(row, states, steps)

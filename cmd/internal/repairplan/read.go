@@ -12,7 +12,10 @@ import (
 )
 
 // A page has at most so many events. Groups come in smaller pages, because each holds its rows.
-const pageOfRows, pageOfGroups = 5000, 500
+const (
+	pageOfRows   = 5000
+	pageOfGroups = 500
+)
 
 const (
 	selectEventSQL = `
@@ -39,7 +42,7 @@ const (
 				else 'done' end,
 			has_begun, (entry.motivo = 'retirado') is true, entry.estado = 'reservado' and entry.livre and entry.reenvio,
 			entry.resultado::text, entry.atualizado_em
-		from unnest($1::text[]) with ordinality wanted(key, place), lateral (
+		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
 			select found.*, reparo_iniciou(found) as has_begun from efeito_aplicado found where chave = wanted.key offset 0) entry`
 
 	// byIndexSQL keeps the planner from scanning a table that was empty when it was last analyzed.
@@ -107,7 +110,7 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 	if len(keys) == 0 {
 		return nil
 	}
-	rows, err := r.tx.Query(ctx, entriesSQL, keys)
+	rows, err := r.tx.Query(ctx, entriesSQL, pgx.StrictNamedArgs{"keys": keys})
 	if err != nil {
 		return err
 	}

@@ -58,6 +58,9 @@ type recordedStep struct {
 	IsStatement, IsUndo bool
 	// Signatures has one for each form that the step has had.
 	Signatures []string
+	// MatchedAt is nil until somebody gives an export for the step's log. Then it is the GrownAt of the step's list as
+	// the export has met it, or zero while it has met none.
+	MatchedAt *time.Time `json:",omitempty"`
 }
 
 type recordedList struct {
@@ -106,7 +109,7 @@ const begunKindsSQL = `
 		select tipo_efeito from efeito_grupos()
 		union select tipo_efeito from efeito_aplicado where estado = 'incerto'
 		union select tipo_efeito from efeito_aplicado where estado = 'reservado') kinds
-	where starts_with(tipo_efeito, $1 || '.')`
+	where starts_with(tipo_efeito, @name || '.')`
 
 // Read reads what earlier runs have left.
 func (r *Repair) Read(ctx context.Context) (err error) {
@@ -114,7 +117,7 @@ func (r *Repair) Read(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	r.begunKinds, err = db.Collect(ctx, r.Pool, pgx.RowTo[string], begunKindsSQL, r.File.Name)
+	r.begunKinds, err = db.Collect(ctx, r.Pool, pgx.RowTo[string], begunKindsSQL, pgx.StrictNamedArgs{"name": r.File.Name})
 	return err
 }
 
@@ -150,7 +153,8 @@ func (r *Repair) NameOf(list List) string { return r.File.Name + "." + string(li
 func (r *Repair) ScopeOf(list List) (scope replay.Scope, isEmpty bool) {
 	first := r.record.firstOf(list)
 	events := r.record.Lists[list].Events
-	return replay.Scope{FirstPos: &first, LastPos: new(first + events - 1), Types: []string{r.NameOf(list)}}, events == 0
+	last := first + events - 1
+	return replay.Scope{FirstPos: &first, LastPos: &last, Types: []string{r.NameOf(list)}}, events == 0
 }
 
 // Columns returns those of the query, after [Repair.CheckQuery].
@@ -214,7 +218,7 @@ func (r *Repair) recordedSteps() map[string]recordedStep {
 		}
 		all[step.Kind] = recordedStep{
 			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: !slices.Contains(r.File.Steps, step),
-			Signatures: signatures,
+			Signatures: signatures, MatchedAt: all[step.Kind].MatchedAt,
 		}
 	}
 	return all
@@ -222,11 +226,13 @@ func (r *Repair) recordedSteps() map[string]recordedStep {
 
 // restSQL keeps the time at which a repair came to rest, so that a run which only looks does not put a purge off.
 const restSQL = `
-	update reparo set repousa_desde = case when $2 then coalesce(repousa_desde, clock_timestamp()) end where nome = $1`
+	update reparo set repousa_desde = case when @is_at_rest then greatest(coalesce(repousa_desde, clock_timestamp()),
+		(select max(criado_em) from reprocessamento where manipulador = @name and modo = 'aplicar')) end
+	where nome = @name`
 
 // SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of any other.
 func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
-	_, err := r.Pool.Exec(ctx, restSQL, r.File.Name, isAtRest)
+	_, err := r.Pool.Exec(ctx, restSQL, pgx.StrictNamedArgs{"name": r.File.Name, "is_at_rest": isAtRest})
 	return err
 }
 

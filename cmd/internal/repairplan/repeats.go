@@ -13,7 +13,8 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair"
 )
 
-// Repeat says that some rows of a plan have had an equal step, under a name that the ledger cannot connect with its own.
+// Repeat says that some rows of a plan have had an equal step, under a name that the ledger cannot connect with its
+// own.
 type Repeat struct {
 	Step, Earlier string // These are kinds of effect.
 	Rows          repair.Keys
@@ -52,7 +53,9 @@ func (r *Repair) findRepeated(ctx context.Context, list List, other record, repe
 	isUnsent := func(state StepState) bool { return state.Step.Kind == repeat.Step && state.Outcome == Unsent }
 	return withReader(ctx, r.Pool, r.record, func(events reader) error {
 		return events.each(ctx, list, nil, func(page []*event) error {
-			page = slices.DeleteFunc(page, func(e *event) bool { return !slices.ContainsFunc(e.states(r.File), isUnsent) })
+			page = slices.DeleteFunc(page, func(e *event) bool {
+				return !slices.ContainsFunc(e.states(r.File), isUnsent)
+			})
 			var keys []string
 			for _, e := range page {
 				keys = append(keys, other.Name+strings.TrimPrefix(e.Key, r.File.Name))
@@ -71,7 +74,8 @@ func (r *Repair) findRepeated(ctx context.Context, list List, other record, repe
 // mayHave reports whether a step may have happened for the event, and was not undone.
 func (e *event) mayHave(kind string) bool {
 	found := e.entries[kind]
-	mayHaveLeft := found.Outcome.hasHappened() || found.Outcome == Uncertain || (found.HasBegun && found.Outcome.isWork())
+	isUnderWay := found.HasBegun && found.Outcome.isWork()
+	mayHaveLeft := found.Outcome.hasHappened() || found.Outcome == Uncertain || isUnderWay
 	return mayHaveLeft && e.entries[kind+".undo"].Outcome != Done
 }
 

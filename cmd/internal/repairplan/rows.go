@@ -113,7 +113,9 @@ func (r *Repair) checkSteady(ctx context.Context, sample []rowquery.Row) error {
 		}
 		// A sum of many edits must not pass for a volatile column, so each row of the sample has to differ.
 		suspects = slices.DeleteFunc(slices.Clone(suspects), func(column rowquery.Column) bool {
-			return slices.ContainsFunc(ids, func(id string) bool { return isSteady(column.Name, earlier[id], later, id) })
+			return slices.ContainsFunc(ids, func(id string) bool {
+				return isSteady(column.Name, earlier[id], later, id)
+			})
 		})
 		if len(suspects) == 0 {
 			return nil

@@ -26,7 +26,8 @@ type Changes struct {
 
 // note counts a row, and keeps the names of the first twenty.
 func note(keys *repair.Keys, name string) {
-	if keys.Count++; len(keys.First) < 20 {
+	keys.Count++
+	if len(keys.First) < 20 {
 		keys.First = append(keys.First, name)
 	}
 }
@@ -57,7 +58,9 @@ const (
 	createRecordSQL = `insert into reparo (nome) select $1 where not exists (select from reparo where nome = $1) on conflict do nothing`
 	storeStepsSQL   = `update reparo set passos = $2::jsonb where nome = $1`
 	storeListSQL    = `
-		update reparo set repousa_desde = case when repousa_desde is not null then clock_timestamp() end,
+		update reparo set repousa_desde = case when repousa_desde >= (
+				select coalesce(max(criado_em), '-infinity') from reprocessamento where manipulador = @name and modo = 'aplicar')
+				then clock_timestamp() end,
 			listas = listas || jsonb_build_object(@list::text,
 				jsonb_build_object('Events', @events::bigint, 'ChangedAt', clock_timestamp(), 'GrownAt',
 					case when @has_grown::boolean then to_jsonb(clock_timestamp()) else listas -> @list::text -> 'GrownAt' end))
@@ -69,8 +72,8 @@ const (
 			with ordinality added(id, key, version, payload, at, place)`
 )
 
-// store lets a plan put its events into a list, and empties the others that have not begun. The lock on the record makes
-// other runs of the repair wait.
+// store lets a plan put its events into a list, and empties the others that have not begun. The lock on the record
+// makes other runs of the repair wait.
 func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error) (changes Changes, err error) {
 	name := r.File.Name
 	err = withReader(ctx, r.Pool, record{}, func(base reader) (err error) {
@@ -94,7 +97,8 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 		if err := w.emptyOthers(ctx); err != nil {
 			return err
 		}
-		if changes = w.changes; changes.New+changes.Changed+changes.Gone.Count == 0 {
+		changes = w.changes
+		if changes.New+changes.Changed+changes.Gone.Count == 0 {
 			return nil
 		}
 		_, err = tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{
@@ -163,7 +167,8 @@ func (w *writer) append(ctx context.Context, added []wantedEvent) error {
 	}
 	list := w.Lists[w.list]
 	first := w.firstOf(w.list) + list.Events
-	if list.Events += int64(len(added)); list.Events > MostRows {
+	list.Events += int64(len(added))
+	if list.Events > MostRows {
 		return bilingual.Errorf("a repair holds at most %d rows: divide them among files with different names",
 			"um reparo comporta no máximo %d linhas: divida-as entre arquivos com nomes diferentes", MostRows).
 			Because(replay.ErrUsage)

@@ -45,7 +45,9 @@ func (s *Survey) isLeft(row *event) bool {
 // Survey reads the query once more. isRight says for which ids a person now settles what would need one; it may be nil.
 func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Survey, error) {
 	first := r.record.firstOf(Rows)
-	s := &Survey{foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first), openGroups: map[string]bool{}}
+	s := &Survey{
+		foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first), openGroups: map[string]bool{},
+	}
 	return s, withReader(ctx, r.Pool, r.record, func(events reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)
 		if err != nil {

@@ -45,6 +45,8 @@ type Tally struct {
 	Unsent, Left, LeftOut repair.Keys
 	// HalfDone are those of the unsent ones that have begun.
 	HalfDone repair.Keys
+	// GivenUp are those with a discarded step.
+	GivenUp repair.Keys
 	// Overtaken are rows whose first step is uncertain, and that the query no longer finds as they were planned.
 	Overtaken repair.Keys
 	// Outdated are rows that began without a column which one of their unsent steps needs.
@@ -72,7 +74,9 @@ type Counting struct {
 
 // Count reads a whole list.
 func (r *Repair) Count(ctx context.Context, list List, o Counting) (*Tally, error) {
-	c := &counter{Repair: r, Counting: o, tally: new(Tally), byKind: map[string]*StepCount{}, foreseen: map[string]bool{}}
+	c := &counter{
+		Repair: r, Counting: o, tally: new(Tally), byKind: map[string]*StepCount{}, foreseen: map[string]bool{},
+	}
 	foreseesGroups := list == Rows && o.Survey == nil
 	for _, step := range r.File.Steps {
 		isOfList := (step.Per != "") == list.isOfGroups() || foreseesGroups
@@ -170,6 +174,7 @@ func (c *counter) add(e *event, states []StepState) {
 		{&c.tally.LeftOut, wasLeftOut},
 		{&c.tally.Unsent, len(work) > 0},
 		{&c.tally.HalfDone, len(work) > 0 && e.hasBegun()},
+		{&c.tally.GivenUp, hasOutcome(states, isDiscarded)},
 		{&c.tally.Overtaken, c.isOvertaken(e, states)},
 		{&c.tally.Outdated, c.isOutdated(e)},
 	} {
@@ -219,7 +224,8 @@ func (c *counter) isOutdated(e *event) bool {
 		isSkipped := step.When != "" && cell(e.Values, step.When).Exists() && !cell(e.Values, step.When).Bool()
 		isTold := step.Per != "" && c.foreseen[keyOfGroup(c.File.Name, step.Per, cell(e.Values, step.Per))+":told"]
 		lacks := func(column string) bool { return !cell(e.Values, column).Exists() }
-		if !hasEntry && !isUnwantedUndo && !isSkipped && !isTold && slices.ContainsFunc(c.neededColumns[step.Kind], lacks) {
+		isToCome := !hasEntry && !isUnwantedUndo && !isSkipped && !isTold
+		if isToCome && slices.ContainsFunc(c.neededColumns[step.Kind], lacks) {
 			return true
 		}
 	}
@@ -261,7 +267,8 @@ func (c *counter) foresee(row *event, states []StepState) {
 		}
 		addRow(count.ToDo, row.Values)
 		if count.Example == nil {
-			values, _ := json.Marshal(answers{step.Per: json.RawMessage(value.Raw)}) // The database has written the value.
+			// The database has written the value, so it is valid JSON.
+			values, _ := json.Marshal(answers{step.Per: json.RawMessage(value.Raw)})
 			c.exampleGroup[step.Kind] = &payload{Per: step.Per, Values: values}
 			count.Example = &Example{EventID: key, Label: value.String()}
 		}

@@ -13,6 +13,8 @@ import (
 type Obstacles struct {
 	// Unended are rows or groups with a step that is still open. It might happen after the undo.
 	Unended repair.Keys
+	// UnsentStep is the key of the first such step that has not left and that no reviewer has before them, or "".
+	UnsentStep string
 	// LackingReceipts are the keys of effects whose receipt or answer an undo needs.
 	LackingReceipts repair.Keys
 }
@@ -45,7 +47,8 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, ids []string) (changes
 				if err != nil {
 					return err
 				}
-				page = append(page, wantedEvent{key: e.Key, text: string(text), version: e.Version + 1, at: w.CreatedAt})
+				wanted := wantedEvent{key: e.Key, text: string(text), version: e.Version + 1, at: w.CreatedAt}
+				page = append(page, wanted)
 			}
 			return w.put(ctx, page)
 		})
@@ -65,8 +68,12 @@ func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload
 		isWanted = isWanted || (step.Undo != nil && found.Outcome == Done)
 		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.isOpen())
 	}
-	if (isWanted || mayBeWanted) && !e.hasEnded(e.states(r.File)) {
+	if states := e.states(r.File); (isWanted || mayBeWanted) && !e.hasEnded(states) {
 		note(&held.Unended, e.label())
+		firstOpen := slices.IndexFunc(states, func(state StepState) bool { return state.Outcome.isOpen() })
+		if held.UnsentStep == "" && firstOpen >= 0 && states[firstOpen].Outcome == Unsent {
+			held.UnsentStep = idOfEvent(r.File.Name, e.Key, e.Version) + ":" + states[firstOpen].Step.Kind
+		}
 		return undo, false
 	}
 	var lacking string

@@ -1,0 +1,53 @@
+package repairplan
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+)
+
+// The ledger records only those lines of a provider's export that have met an event. So a row or group that a later plan
+// adds needs that export again.
+
+const noteMatchSQL = `
+	update reparo set passos = jsonb_set(passos, array[@kind::text, 'MatchedAt'], @matched_at::jsonb)
+	where nome = @name and (@has_met::boolean or not passos -> @kind::text ? 'MatchedAt')`
+
+func listOf(step *repairfile.Step) List {
+	if step.Per != "" {
+		return Groups
+	}
+	return Rows
+}
+
+// NoteExport records that an export was given for the file's logs, and has met the present events of a list.
+func (r *Repair) NoteExport(ctx context.Context, list List) error {
+	for _, step := range r.File.Steps {
+		if step.Effect.Log == nil {
+			continue
+		}
+		hasMet := listOf(step) == list
+		var matchedAt time.Time
+		if hasMet {
+			matchedAt = r.GrownAt(list)
+		}
+		_, err := r.Pool.Exec(ctx, noteMatchSQL, pgx.StrictNamedArgs{
+			"name": r.File.Name, "kind": step.Kind, "has_met": hasMet, "matched_at": db.JSON(matchedAt),
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// NeedsExportAgain reports whether an export was given for a step, and has not met all that a plan of a list has for
+// it.
+func (r *Repair) NeedsExportAgain(step *repairfile.Step, list List) bool {
+	matchedAt := r.record.Steps[step.Kind].MatchedAt
+	return step.Effect.Log != nil && matchedAt != nil && (listOf(step) != list || !matchedAt.Equal(r.GrownAt(list)))
+}
