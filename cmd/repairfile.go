@@ -60,6 +60,8 @@ type fileRepair struct {
 	// hasAgreedToRows says that this run has sent for the rows, whose plan has shown the steps for groups too.
 	hasAgreedToRows bool
 	obstacles       repairplan.Obstacles
+	// leavesRestOpen says that this run undoes only some rows of a repair that is not complete.
+	leavesRestOpen bool
 	// hasSent says that this run has worked an apply.
 	hasSent bool
 }
@@ -198,6 +200,13 @@ func (f *fileRepair) run(ctx context.Context) error {
 	if len(f.rightRows) > 0 {
 		return f.prove(ctx)
 	}
+	if len(f.undoneRows) > 0 {
+		isAtRest, err := f.planner.IsAtRest(ctx)
+		if err != nil {
+			return err
+		}
+		f.leavesRestOpen = !isAtRest
+	}
 	resumed, err := f.finishActiveApply(ctx)
 	if err != nil {
 		return err
@@ -205,6 +214,11 @@ func (f *fileRepair) run(ctx context.Context) error {
 	for _, list := range f.lists() {
 		if list == resumed.list && !resumed.isCanary {
 			continue
+		}
+		if waits, err := f.awaitsAllGroups(ctx, list); err != nil {
+			return err
+		} else if waits {
+			break
 		}
 		step := &listRun{fileRepair: f, list: list, hasResumedCanary: list == resumed.list}
 		if err := step.run(ctx); errors.Is(err, errOnlyShown) {
@@ -218,6 +232,21 @@ func (f *fileRepair) run(ctx context.Context) error {
 		}
 	}
 	return f.prove(ctx)
+}
+
+// awaitsAllGroups reports whether an export for groups cannot be read yet. The lines of a held group would match
+// nothing.
+func (f *fileRepair) awaitsAllGroups(ctx context.Context, list repairplan.List) (bool, error) {
+	if list != repairplan.Groups || len(f.sent) == 0 || !f.hasGroupLog() {
+		return false, nil
+	}
+	survey, err := f.planner.Survey(ctx, func(string) bool { return false })
+	return err == nil && survey.HeldGroups.Count > 0, err
+}
+
+func (f *fileRepair) hasGroupLog() bool {
+	isLoggedGroup := func(step *repairfile.Step) bool { return step.Per != "" && step.Effect.Log != nil }
+	return slices.ContainsFunc(f.file.Steps, isLoggedGroup)
 }
 
 // lists returns the lists that this run carries out, in their sequence.

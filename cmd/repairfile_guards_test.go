@@ -190,9 +190,20 @@ func TestP1_RepairFile_ExportIsNeededAgain(t *testing.T) {
 		mails := seedFile(t, "mails.csv", "To,Date", "k2,2026-10-14T12:10:00Z")
 		s.repairs(exitDone, "", "--sent", mails)
 		s.repairs(exitUsage, "unseen-kind", "--yes")
+		s.edit(`name = "mail"`, `name = "tell"`, "log =", "# log =")
+		s.repairs(exitUsage, "unseen-kind", "--yes")
+		s.edit(`name = "tell"`, `name = "mail"`)
+		s.repairs(exitUsage, "unseen-kind", "--yes")
+		s.edit("# log =", "log =")
 		s.wantSent("", "")
+		s.answer("4:40", http.StatusUnprocessableEntity)
+		s.repairs(exitPartial, "refused="+keyOfStep(4, "refund")+" held-groups=k2 unfinished=k1,k3,k4",
+			"--yes", "--sent", mails)
+		s.review("discard", "--all")
+		s.repairs(exitUsage, "unseen-kind", "--yes")
+		s.wantText(`select count(*)::text from reprocessamento where starts_with(id, 'coupon.groups')`, "0")
 		s.repairs(exitDone, "", "--yes", "--sent", mails)
-		s.wantSent(allRefunds, "k1:30 k3:110 k4:150")
+		s.wantSent("1:10 2:20 3:30 5:50 6:60 7:70 8:80", "k1:30 k3:110 k4:150")
 	})
 	t.Run("rows", func(t *testing.T) {
 		s := newCouponShop(t, "select id,", "select placed_at as time, id,", "= @refund_receipt", "= 'x'",
@@ -221,5 +232,7 @@ func TestP25_RepairFile_StatusBetweenApplies(t *testing.T) {
 	s.want(exitPartial, "status")
 	s.repairs(exitDone, "", "--yes")
 	s.wantRepaired()
+	s.want(exitDone, "status")
+	s.repairs(exitDone, "", "--undo", "--order", "1", "--yes")
 	s.want(exitDone, "status")
 }

@@ -57,6 +57,11 @@ func (l *listRun) run(ctx context.Context) error {
 			return err
 		}
 	}
+	// No simulation is made, because somebody could approve it by hand.
+	lacksExport := func(count *repairplan.StepCount) bool { return l.lacksExport(count.Step) }
+	if slices.ContainsFunc(l.unseenSteps(), lacksExport) {
+		return l.stopAtUnseenSteps(ctx)
+	}
 	facts, err := l.showAndJudge(ctx)
 	if err != nil {
 		return err
@@ -142,13 +147,10 @@ func (l *listRun) keepsShownRows(ctx context.Context) (bool, error) {
 // seedList matches the files of --sent with the list's events. Groups exist only once their rows have ended, so a step
 // with "per" is matched then.
 func (l *listRun) seedList(ctx context.Context) error {
-	hasGroupLog := slices.ContainsFunc(l.file.Steps, func(step *repairfile.Step) bool {
-		return step.Per != "" && step.Effect.Log != nil
-	})
 	if len(l.sent) == 0 {
 		return nil
 	}
-	if _, isEmpty := l.planner.ScopeOf(l.list); !isEmpty && hasGroupLog == (l.list == repairplan.Groups) {
+	if _, isEmpty := l.planner.ScopeOf(l.list); !isEmpty && l.hasGroupLog() == (l.list == repairplan.Groups) {
 		if err := l.seed(ctx); err != nil {
 			return err
 		}
@@ -298,7 +300,8 @@ func (l *listRun) unseenSteps() (unseen []*repairplan.StepCount) {
 		isSeeded := l.report.Seed != nil && slices.Contains(l.report.Seed.Kinds, step.Kind)
 		willBeSeeded := len(l.sent) > 0 && step.Effect.Log != nil && step.Per != "" && l.list == repairplan.Rows
 		// A log is matched only with the rows of its time, so an earlier run says nothing of these.
-		wasSaid := step.Effect.Log == nil && (l.planner.HasRun(step) || l.wasAgreedWithRows(step))
+		needsNoExport := step.Effect.Log == nil && !l.lacksExport(step)
+		wasSaid := needsNoExport && (l.planner.HasRun(step) || l.wasAgreedWithRows(step))
 		if count.Work() > 0 && !step.IsStatement() && !isSeeded && !willBeSeeded && !wasSaid {
 			unseen = append(unseen, count)
 		}
@@ -319,9 +322,10 @@ func (l *listRun) stopAtUnseenSteps(context.Context) error {
 	for _, count := range l.unseenSteps() {
 		if l.lacksExport(count.Step) {
 			l.need("unseen-kind", count.Work(), "", text.Text{
-				"An earlier run had an export for %s, which was not matched with all of these %s. Give it again with --sent FILE.",
-				"Uma execução anterior tinha uma exportação de %s, que não foi comparada com todos estes %s. Informe-a de " +
-					"novo com --sent ARQUIVO.",
+				"An earlier run had an export that may concern %s, and was not matched with all of these %s. Give it again " +
+					"with --sent FILE, for which the step needs its log.",
+				"Uma execução anterior tinha uma exportação que pode ser de %s, e não foi comparada com todos estes %s. " +
+					"Informe-a de novo com --sent ARQUIVO, para o que o passo precisa do seu log.",
 			}, count.Step.Name, count.Work())
 			continue
 		}

@@ -40,6 +40,9 @@ func (f *fileRepair) prove(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := f.closeUndoneApplies(ctx); err != nil {
+		return err
+	}
 	f.nameObstacles()
 	if err := f.nameOpenUndos(ctx); err != nil {
 		return err
@@ -185,6 +188,22 @@ func (f *fileRepair) closeList(ctx context.Context, list repairplan.List, tally 
 			`Devolva isso ao arquivo, ou desista com "reprise review discard --owed".`,
 	})
 	return err
+}
+
+// closeUndoneApplies cancels the applies of a repair whose last open steps were given up for the sake of its undo.
+func (f *fileRepair) closeUndoneApplies(ctx context.Context) error {
+	if !f.undo {
+		return nil
+	}
+	of, err := f.readHistories(ctx, repairplan.Rows)
+	if err != nil || len(of.unfinished()) == 0 {
+		return err
+	}
+	tally, err := f.planner.Count(ctx, repairplan.Rows, repairplan.Counting{LeftOut: of.leftOut()})
+	if err != nil || tally.IsOpen() {
+		return err
+	}
+	return f.cancelOvertaken(ctx, of)
 }
 
 func (f *fileRepair) cancelOvertaken(ctx context.Context, of histories) error {
@@ -350,5 +369,5 @@ func (f *fileRepair) conclude(ctx context.Context, tallies []*repairplan.Tally) 
 	} else {
 		f.out.line(text.Text{"The repair is complete. Nothing needs a person.", "O reparo está completo. Nada precisa de uma pessoa."})
 	}
-	return f.planner.SetAtRest(ctx, !slices.ContainsFunc(tallies, (*repairplan.Tally).IsOpen))
+	return f.planner.SetAtRest(ctx, !f.leavesRestOpen && !slices.ContainsFunc(tallies, (*repairplan.Tally).IsOpen))
 }

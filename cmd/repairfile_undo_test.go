@@ -112,6 +112,17 @@ func TestP25_RepairFile_UndoWithoutFinishing(t *testing.T) {
 	s.want(exitDone, strings.Fields(next)[1:]...)
 	s.repairs(exitDone, "", "--undo", "--yes")
 	s.wantGot("/reverse", "re_1")
+	s.want(exitDone, "status")
+}
+
+func TestP25_RepairFile_UndoOfOneRowProvesNoOthers(t *testing.T) {
+	s := newCouponShop(t)
+	s.repairsAtTerminal(exitPartial, "yn", s.args()...)
+	s.repairs(exitDone, "", "--undo", "--order", "1", "--yes")
+	s.prints("repair coupon has begun", exitPartial, "status")
+	s.repairs(exitPartial, "new-plan", "--undo", "--yes")
+	s.repairs(exitDone, "", "--undo", "--yes")
+	s.want(exitDone, "status")
 }
 
 func TestP25_RepairFile_UndoGivenUp(t *testing.T) {

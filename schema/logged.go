@@ -18,7 +18,7 @@ from unnest(array['evento_arquivado', 'comissao', 'efeito_aplicado', 'efeito_oco
 	'efeito_revisao_trava', 'efeito_continuidade', 'efeito_duvida', 'efeito_parada', 'ambiente', 'quatro_olhos', 'importacao',
 	'passada', 'passada_agenda', 'verificacao', 'mudanca', 'mudanca_dia', 'reprocessamento_remocao', 'posicao_ignorada',
 	'estado_apagado', 'estado_herdado', 'efeito_espera', 'evento_origem', 'fonte', 'fonte_mensagem', 'fonte_decisao',
-	'efeito_devido', 'efeito_vinculo', 'reprocessamento_comando', 'reparo_plano',
+	'efeito_devido', 'efeito_vinculo', 'reprocessamento_comando', 'reparo_plano', 'reparo', 'reparo_aceite',
 	'agenda_disparo', 'reprocessamento', 'reprocessamento_checkpoint', 'reprocessamento_diff', 'reprocessamento_projetado',
 	'reprocessamento_parte', 'reprocessamento_particao', 'reprocessamento_falha', 'reprocessamento_divergencia',
 	'reprocessamento_dobrado', 'reprocessamento_efeito', 'reprocessamento_evento', 'ao_vivo', 'ao_vivo_lacuna',

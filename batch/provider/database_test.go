@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/giveway"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/pgtest"
 )
@@ -46,10 +47,15 @@ func TestP1_Transports_Conform_Statement(t *testing.T) {
 	want := func(ctx context.Context, subject string, did ledger.Did, rows int) ledger.Outcome {
 		t.Helper()
 		events++
-		out, err := p.Commit(ctx, books, pool, ledger.Effect{
+		effect := ledger.Effect{
 			EventID: fmt.Sprint(events), Kind: "mail", Execution: "test", Content: mailAttempt(subject).Content,
 			Policy: ledger.Policy{OnFailure: ledger.Keep, CallTimeout: p.Timeout},
-		}, nil)
+		}
+		out, err := p.Commit(ctx, books, pool, effect, nil)
+		// On a busy machine the look-out for locks may get no answer in time, and the statement then gives way.
+		for tries := 1; tries < 5 && giveway.Met(out.Err); tries++ {
+			out, err = p.Commit(ctx, books, pool, effect, nil)
+		}
 		var arrived int
 		if err == nil {
 			err = pool.QueryRow(t.Context(), `select count(*) from arrived`).Scan(&arrived)

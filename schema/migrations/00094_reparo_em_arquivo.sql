@@ -236,9 +236,10 @@ $$;
 revoke execute on function ESQUEMA.expurga_payloads(timestamptz, bigint, text[], text[]) from public;
 
 -- Source: functions/repair/reparo_iniciou.sql
-create or replace function ESQUEMA.reparo_iniciou(f ESQUEMA.efeito_aplicado) returns boolean language sql immutable
-    return not starts_with(f.execucao_id, 'semeadura/') and f.desfecho is distinct from 'recusado'
-        and (f.estado <> 'reservado' or not f.livre or f.pode_ter_saido);
+create or replace function ESQUEMA.reparo_iniciou(p_execucao text, p_estado text, p_desfecho text, p_livre boolean,
+        p_pode_ter_saido boolean) returns boolean language sql immutable
+    return not starts_with(p_execucao, 'semeadura/') and p_desfecho is distinct from 'recusado'
+        and (p_estado <> 'reservado' or not p_livre or p_pode_ter_saido);
 
 -- Source: functions/repair/reparo_regrava.sql
 create or replace function ESQUEMA.reparo_regrava(p_nome text, p_posicoes bigint[], p_payloads text[], p_instantes timestamptz[])
@@ -264,7 +265,8 @@ begin
     where e.posicao = novo.posicao and e.posicao = any(p_posicoes) and novo.posicao <@ faixa_dele
         and (e.metadados_origem ? 'apagado') is not true
         and not exists (select from unnest(tipos) tipo,
-            lateral (select ESQUEMA.reparo_iniciou(f) as iniciou from ESQUEMA.efeito_aplicado f
+            lateral (select ESQUEMA.reparo_iniciou(f.execucao_id, f.estado, f.desfecho, f.livre, f.pode_ter_saido) as iniciou
+                from ESQUEMA.efeito_aplicado f
                 where f.chave = e.id || ':' || tipo offset 0) efeito
             where efeito.iniciou);
     get diagnostics regravados = row_count;

@@ -2,6 +2,7 @@ package repairplan
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -46,8 +47,17 @@ func (r *Repair) NoteExport(ctx context.Context, list List) error {
 }
 
 // NeedsExportAgain reports whether an export was given for a step, and has not met all that a plan of a list has for
-// it.
+// it. A step that has not run may be the one of that export under another name.
 func (r *Repair) NeedsExportAgain(step *repairfile.Step, list List) bool {
-	matchedAt := r.record.Steps[step.Kind].MatchedAt
-	return step.Effect.Log != nil && matchedAt != nil && (listOf(step) != list || !matchedAt.Equal(r.GrownAt(list)))
+	for kind, recorded := range r.record.Steps {
+		isGone := !slices.ContainsFunc(r.File.Steps, func(other *repairfile.Step) bool { return other.Kind == kind })
+		mayBeRenamed := isGone && !r.HasRun(step) && (recorded.Per == "") == (step.Per == "")
+		if recorded.MatchedAt == nil || (kind != step.Kind && !mayBeRenamed) {
+			continue
+		}
+		if listOf(step) != list || !recorded.MatchedAt.Equal(r.GrownAt(list)) {
+			return true
+		}
+	}
+	return false
 }

@@ -43,7 +43,8 @@ const (
 			has_begun, (entry.motivo = 'retirado') is true, entry.estado = 'reservado' and entry.livre and entry.reenvio,
 			entry.resultado::text, entry.atualizado_em
 		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
-			select found.*, reparo_iniciou(found) as has_begun from efeito_aplicado found where chave = wanted.key offset 0) entry`
+			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
+			from efeito_aplicado found where chave = wanted.key offset 0) entry`
 
 	// byIndexSQL keeps the planner from scanning a table that was empty when it was last analyzed.
 	byIndexSQL = `select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`

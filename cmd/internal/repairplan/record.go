@@ -230,6 +230,17 @@ const restSQL = `
 		(select max(criado_em) from reprocessamento where manipulador = @name and modo = 'aplicar')) end
 	where nome = @name`
 
+const isAtRestSQL = `
+	select coalesce(repousa_desde >= all (
+		select criado_em from reprocessamento where manipulador = @name and modo = 'aplicar'), false)
+	from reparo where nome = @name`
+
+// IsAtRest reports whether a run has found the repair complete, and no apply has come since.
+func (r *Repair) IsAtRest(ctx context.Context) (isAtRest bool, err error) {
+	err = r.Pool.QueryRow(ctx, isAtRestSQL, pgx.StrictNamedArgs{"name": r.File.Name}).Scan(&isAtRest)
+	return isAtRest, err
+}
+
 // SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of any other.
 func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
 	_, err := r.Pool.Exec(ctx, restSQL, pgx.StrictNamedArgs{"name": r.File.Name, "is_at_rest": isAtRest})

@@ -23,7 +23,8 @@ begin
     where e.posicao = novo.posicao and e.posicao = any(p_posicoes) and novo.posicao <@ faixa_dele
         and (e.metadados_origem ? 'apagado') is not true
         and not exists (select from unnest(tipos) tipo,
-            lateral (select ESQUEMA.reparo_iniciou(f) as iniciou from ESQUEMA.efeito_aplicado f
+            lateral (select ESQUEMA.reparo_iniciou(f.execucao_id, f.estado, f.desfecho, f.livre, f.pode_ter_saido) as iniciou
+                from ESQUEMA.efeito_aplicado f
                 where f.chave = e.id || ':' || tipo offset 0) efeito
             where efeito.iniciou);
     get diagnostics regravados = row_count;
