@@ -3,7 +3,6 @@ package cmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -35,7 +35,7 @@ type listRun struct {
 }
 
 // errOnlyShown ends a run that nobody can answer, once it has shown a plan.
-var errOnlyShown = errors.New("only the plan was shown")
+var errOnlyShown = bilingual.New("only the plan was shown", "só o plano foi mostrado")
 
 func (l *listRun) run(ctx context.Context) error {
 	l.name = l.planner.NameOf(l.list)

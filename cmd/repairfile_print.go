@@ -220,7 +220,7 @@ func (f *fileRepair) outcomes(counts map[repairplan.Outcome]int64) string {
 	var said []string
 	for _, known := range stepOutcomes {
 		if n := counts[known.outcome]; n > 0 {
-			said = append(said, f.out.say(text.Text{"%s %s", "%[2]s: %[1]s"}, n, known.word))
+			said = append(said, f.out.say(text.Text{"%[1]s %[2]s", "%[2]s: %[1]s"}, n, known.word))
 		}
 	}
 	return strings.Join(said, ", ")
