@@ -316,9 +316,9 @@ func (f *fileRepair) nameSurveyed(survey *repairplan.Survey) {
 			`duas vezes. Desfaça com --undo --order ID, ou diga que está certo; "all" vale para todas.`,
 	})
 	f.needKeys("partly-undone", survey.PartlyUndone, isRight, text.Text{
-		"The query finds %s {row|rows} of which only a part is undone, so that {it is|they are} not repaired again: %s. " +
+		"%s {row is|rows are} undone only in part, so that {it is|they are} not repaired again: %s. " +
 			"Undo the other steps too, or repair the undone ones with a new file. Or say that this is right.",
-		"A consulta encontra %s {linha|linhas} com só uma parte desfeita, o que impede um novo reparo: %s. Desfaça também " +
+		"%s {linha tem|linhas têm} só uma parte desfeita, o que impede um novo reparo: %s. Desfaça também " +
 			"os outros passos, ou repare os desfeitos com um arquivo novo. Ou diga que está certo assim.",
 	})
 	f.needKeys("late-rows", survey.Late, isRight, text.Text{

@@ -57,6 +57,16 @@ func TestP1_RepairFile_UndoneInPart(t *testing.T) {
 	s.wantGot("/text", "8")
 }
 
+func TestP25_RepairFile_UndoneInPartAndHidden(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and by_card and id < 3")
+	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--undo", "--order", "1", "--yes")
+	s.exec(`update orders set by_card = false`)
+	s.repairs(exitPartial, "partly-undone=1", "--yes")
+	s.repairs(exitDone, "", "--is-right", "1")
+	s.wantSent("1:10 2:20", "k1:30")
+}
+
 func TestP25_RepairFile_UndoWaits(t *testing.T) {
 	s := newCouponShop(t, "refused_statuses = [422]", reversal, "= @refund_receipt", "= 'x'", "is null", "is null and id < 3")
 	s.answer("1:10", http.StatusInternalServerError)

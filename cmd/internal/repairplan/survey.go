@@ -71,10 +71,29 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 		if err != nil {
 			return err
 		}
+		if err := s.findPartlyUndone(ctx, events); err != nil {
+			return err
+		}
 		if err := r.eachEndedGroup(ctx, events, s, func([]wantedEvent) error { return nil }); err != nil {
 			return err
 		}
 		return s.verdicts.store(ctx, events.tx)
+	})
+}
+
+// findPartlyUndone goes by the ledger alone. Such a row is neither repaired nor as it was, also while the query does not
+// find it.
+func (s *Survey) findPartlyUndone(ctx context.Context, events reader) error {
+	if events.Lists[UndoOfRows].Events == 0 {
+		return nil
+	}
+	return events.each(ctx, Rows, nil, func(rows []*event) error {
+		for _, row := range rows {
+			if row.isTakenBack() && !row.isWhollyUndone() && !row.IsErased {
+				s.doubt(&s.PartlyUndone, row, "undone", nil)
+			}
+		}
+		return nil
 	})
 }
 
@@ -87,7 +106,6 @@ func (r *Repair) compare(s *Survey, row rowquery.Row, planned *event) {
 	case planned == nil || planned.Values == nil || planned.isWhollyUndone():
 		note(&s.Unplanned, *row.ID)
 	case planned.isTakenBack():
-		s.doubt(&s.PartlyUndone, planned, "undone", row.Values)
 		return
 	case planned.hasBegun() || s.told.has(planned.Position):
 		if isSame {
