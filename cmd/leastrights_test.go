@@ -87,7 +87,7 @@ func TestP14_Roles_LeastRights(t *testing.T) {
 			"efeito_duvida_aprovados efeito_duvida_delimita efeito_duvida_marca efeito_interrompe efeito_libera " +
 			"efeito_para efeito_recibo efeito_recupera " +
 			"efeito_recusa semeadura_duvida_abre semeadura_duvida_marca semeadura_emenda semeadura_grava " +
-			"semeadura_recibos semeadura_registra",
+			"semeadura_reabre semeadura_recibos semeadura_registra",
 		"operator": "ao_vivo_esquece efeito_continuidade_vista efeito_libera efeito_para excecao_decide " +
 			"excecao_guarda excecao_registra reparo_regrava reprocessamento_recusa",
 		"runner": "ao_vivo_esquece efeito_continuidade_vista efeito_detido efeito_interrompe efeito_libera efeito_para " +

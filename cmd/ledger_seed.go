@@ -2,14 +2,13 @@ package cmd
 
 import (
 	"context"
-	"encoding/csv"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/schema/bilingual"
@@ -24,9 +23,9 @@ func newLedger(a *app) *cobra.Command {
 
 func newLedgerSeed(a *app) *cobra.Command {
 	var (
-		o seed.Options
-
-		mappingFile, zone, header, from, to string
+		o       seed.Options
+		reading exportFlags
+		zone    string
 	)
 	c := &cobra.Command{
 		Use:   "seed [FILE…]",
@@ -49,14 +48,15 @@ func newLedgerSeed(a *app) *cobra.Command {
 			"'select(.status == \"delivered\") | {evento_id: .metadata.event, tipo_efeito: \"order-mail\"}'\n\n" +
 			"A provider's log needs no event ids if the configuration describes it:\n\n" +
 			"  [effects.sms.log]\n  match = { to = \"To\" }\n  time = \"SentDate\"\n  told = { text = \"Body\" }\n\n" +
-			"A line is then of the effect that has the same members, and whose event came at most an hour before " +
+			"Lines with one receipt are one message, with its last outcome. " +
+			"A message is of the effect that has the same members, and whose event came at most an hour before " +
 			"it (within). The told members are recorded as the line has them, so that a replay corrects a wrong " +
 			"message. Where a match is not unique, or a line nearly matches, the effects become uncertain, and " +
-			"the exit code is 3. Failed lines count as not sent. Lines that match nothing are counted and shown; " +
-			"if no line matches, nothing is recorded.\n\n" +
+			"the exit code is 3. Failed messages count as not sent. The report shows the times that the log covers, and what is " +
+			"left over on both sides; if no line matches, nothing is recorded.\n\n" +
 			"Uncertain effects in the files become done, so an export also settles effects that wait in review " +
-			"after a crash or a restore. Effects that are done already, or may be in flight now, stay " +
-			"unchanged.\n\n" +
+			"after a crash or a restore. Effects that may be in flight now stay unchanged. One that is done goes back " +
+			"to review if the files show that it has failed since.\n\n" +
 			"If the sources do not cover a period, give it with --unknown-from and --unknown-to. Effects of its " +
 			"events that are in no source become uncertain, and are sent only after a decision.\n\n" +
 			"The whole seed is one record in the chain of decisions, with the files' hashes. Only a reviewer may " +
@@ -77,21 +77,7 @@ func newLedgerSeed(a *app) *cobra.Command {
 					return usageError{bilingual.Errorf("--zone %q is not a time zone", "--zone %q não é um fuso horário", zone)}
 				}
 			}
-			if header != "" {
-				if o.Columns, err = csv.NewReader(strings.NewReader(header)).Read(); err != nil {
-					return usageError{bilingual.Errorf(
-						"--columns %q is no line of CSV: %w",
-						"--columns %q não é uma linha de CSV: %w",
-						header, err,
-					)}
-				}
-			}
-			if mappingFile != "" {
-				if o.Mapping, err = mapping.ReadEffects(mappingFile); err != nil {
-					return err
-				}
-			}
-			if o.Unknown, err = a.window(from, to); err != nil {
+			if err := reading.applyTo(&o, a); err != nil {
 				return err
 			}
 			if _, err := a.migrated(cmd.Context()); err != nil {
@@ -110,26 +96,20 @@ func newLedgerSeed(a *app) *cobra.Command {
 				a.tell(bilingual.Errorf("warning: %w. Until then they count as sent",
 					"atenção: %w. Até lá elas contam como enviadas", unclearAdvice(u, "")))
 			}
+			for _, warning := range slices.Concat(out.exportDoubts(report), out.toldWarnings(report)) {
+				a.tell(bilingual.Errorf("warning: %s", "atenção: %s", warning))
+			}
 			return a.seeded(cmd, report, err)
 		},
 	}
 	f := c.Flags()
 	f.BoolVar(&o.Apply, "apply", false, "record the effects; without it they are counted")
 	f.StringVar(&o.Note, "note", "", "`text` for the record: why, and where the files are from")
-	f.StringVar(&o.Kind, "kind", "", "`kind` of the effects for which a file names none")
-	f.StringVar(&mappingFile, "mapping", "", "TOML `file` that says where the columns are")
-	f.StringVar(&header, "columns", "", "the `header` that a table lacks, as a line of CSV")
+	reading.define(c)
 	f.StringVar(&zone, "zone", "", "time `zone` of times without one (default: reject them)")
-	textFlags(c, &o.Dates, &o.Encoding)
 	f.StringArrayVar(&o.Meanings.Sent, "sent", nil, "a `COLUMN=VALUE` that means sent; may be repeated")
 	f.StringArrayVar(&o.Meanings.NotSent, "not-sent", nil,
 		"a `COLUMN=VALUE` whose lines are left to a replay; may be repeated")
-	f.BoolVar(&o.Unmatched, "unmatched", false, "record also keys with another part than the handler's")
-	f.StringVar(&from, "unknown-from", "",
-		"`start` of a window that the files do not cover, inclusive: date, local time, or timestamp with offset")
-	f.StringVar(&to, "unknown-to", "", "`end` of that window, exclusive")
-	f.BoolVar(&o.SkipRejected, "skip-rejected", false, "record the rest although lines were rejected")
-	f.BoolVar(&o.Unarchived, "unarchived", false, "accept effects of events that are not in the archive, even if none is")
 	return c
 }
 
@@ -193,6 +173,7 @@ func (a *app) seeded(cmd *cobra.Command, r seed.Report, err error) error {
 			return err
 		}
 	} else {
+		a.sheet(cmd).seedLogs(r)
 		a.sheet(cmd).printSeed(r)
 	}
 	switch {
@@ -262,8 +243,8 @@ func (s sheet) printSeed(r seed.Report) {
 			j.Why))
 	}
 	s.seedFindings(r)
-	s.seedLogs(r)
-	if r.Doubted+r.Reviews() > 0 && r.Applied {
+	s.printLateFailures(r)
+	if r.Doubted+r.Reviews() > r.FailedLater+r.MayHaveFailed && r.Applied {
 		s.line(text.Text{
 			"settle them with: reprise review list --reason sem-registro",
 			"decida-os com: reprise review list --reason sem-registro",

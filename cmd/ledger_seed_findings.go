@@ -1,8 +1,6 @@
 package cmd
 
 import (
-	"fmt"
-
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/tui/text"
 )
@@ -27,9 +25,7 @@ var mismatchCauses = map[string]text.Text{
 
 // seedFindings prints what may lead to a duplicate after a seed.
 func (s sheet) seedFindings(r seed.Report) {
-	row := func(first string, what text.Text, args ...any) {
-		fmt.Fprintf(s.w, "%12s  %s\n", first, s.say(what, args...))
-	}
+	row := s.seedRow
 	for _, note := range sortedKeys(r.Notes) {
 		row(s.Int(r.Notes[note]), text.Text{"note: %s", "nota: %s"}, r.Said[note])
 	}
@@ -77,10 +73,11 @@ func (s sheet) seedFindings(r seed.Report) {
 
 // printUncompared says that ignored lines take nothing back, if the files may be a newer export of what was seeded.
 func (s sheet) printUncompared(r seed.Report) {
-	if r.Known > 0 && len(r.Ignored) > 0 && len(r.Overrecorded) == 0 {
+	if r.Known > 0 && len(r.Ignored) > 0 && len(r.Overrecorded)+len(r.Logs) == 0 {
 		s.line(text.Text{
-			"the ignored lines were not compared with the ledger: if an earlier seed took one as sent, that stays",
-			"as linhas ignoradas não foram comparadas com o ledger: se uma semeadura anterior tomou uma como enviada, " +
+			"the ignored lines were not compared with the ledger, unless their status is a failure: if an earlier seed " +
+				"took one as sent, that stays",
+			"as linhas ignoradas não foram comparadas com o ledger, salvo as com status de falha: se uma semeadura anterior tomou uma como enviada, " +
 				"isso fica",
 		})
 	}

@@ -30,10 +30,13 @@ type repairing struct {
 	sent        []string
 	sentZone    string
 	meanings    mapping.Meanings
+	reading     exportFlags
 	nothingSent bool
 	yes         bool
 	canary      int64
 	throttle    throttleFlags
+
+	isSentComplete bool // a person vouches for the files where they have no message
 
 	isQuiet   bool      // a short replay shows no progress without a terminal
 	began     time.Time // by the database's clock
@@ -88,9 +91,13 @@ func newRepairCommand(a *app) *cobra.Command {
 			"If the ledger has never seen a kind of effect, nothing is sent until --sent has a file of that kind, or " +
 			"--nothing-sent says that none has left. A kind with a log needs one of them each time. The files are " +
 			"recorded for good, also if you stop at the plan, but a repair file needs them again for later rows and for groups; " +
-			"\"reprise ledger seed\" only counts them, and has more ways to read them. A column whose values look " +
+			"\"reprise ledger seed\" only counts them. A column whose values look " +
 			"like outcomes, such as true and false, stops the repair, also with --yes, until an answer on the " +
 			"terminal, --not-sent or --sent-if says what they mean.\n\n" +
+			"A provider's log is in doubt if it does not cover the time of an effect without a message, or also has " +
+			"messages without an effect. A terminal then asks before anything is recorded. Elsewhere, and with --yes, a " +
+			"repair file stops until --sent-is-complete is given, and a repair of events warns. An effect that is done " +
+			"goes back to review if a newer export shows that it has failed.\n\n" +
 			"Run it again after Ctrl-C, a crash or a decision: it does what is left. Its replays are ordinary ones, " +
 			"so a running \"reprise run\" works them too, and roles and four-eyes apply.",
 		Example: "  reprise repair --new coupon\n" +
@@ -126,6 +133,9 @@ func newRepairCommand(a *app) *cobra.Command {
 		"a `COLUMN=VALUE` in those files that means sent; COLUMN=* for a harmless column; may be repeated")
 	f.StringArrayVar(&r.meanings.NotSent, "not-sent", nil,
 		"a `COLUMN=VALUE` in those files whose lines were not sent; may be repeated")
+	f.BoolVar(&r.isSentComplete, "sent-is-complete", false,
+		"the effects without a message in those files never left, also where the files do not show that")
+	r.reading.define(c)
 	f.BoolVar(&r.nothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
 	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
 	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
@@ -178,6 +188,9 @@ func (r *repairing) checkCommonFlags() error {
 	case len(r.sent) == 0 && len(r.meanings.Sent)+len(r.meanings.NotSent) > 0:
 		return usageError{bilingual.New("--sent-if and --not-sent explain the files of --sent: name one",
 			"--sent-if e --not-sent explicam os arquivos de --sent: informe um")}
+	case len(r.sent) == 0 && (r.isSentComplete || r.reading != exportFlags{}):
+		return usageError{bilingual.New("flags such as --sent-is-complete, --kind and --dates are about the files of --sent: name one",
+			"opções como --sent-is-complete, --kind e --dates tratam dos arquivos de --sent: informe um")}
 	}
 	return checkMeanings(r.meanings, sentIfFlag)
 }

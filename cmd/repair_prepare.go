@@ -4,13 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 
-	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -210,93 +206,4 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 	}
 	r.request = replay.Request{Handler: found.Simulation.Handler, Scope: found.Simulation.Scope}
 	return nil
-}
-
-// seed records what the files have. It counts first, because a ledger with a part of an export looks seeded to a later
-// run that lacks --sent.
-func (r *repairing) seed(ctx context.Context) (err error) {
-	if len(r.sent) == 0 {
-		return r.refuseOpenSeed(ctx)
-	}
-	o := seed.Options{
-		Files: r.sent, Handlers: r.config.Handlers(), Rules: r.config.Rules(), Logs: r.config.SeedLogs(),
-		Note: r.name, Origin: origin(r.version),
-		Meanings: r.meanings, SentFlag: sentIfFlag, StopIfUnclear: true,
-	}
-	if r.sentZone != "" {
-		if o.Zone, err = schedule.Zone(r.sentZone); err != nil {
-			return usageError{err}
-		}
-	}
-	var found seed.Report
-	run := func() (seed.Report, error) { return r.runSeed(ctx, r.out, o) }
-	if r.attended() && !r.yes { // a yes to everything cannot tell which lines were sent
-		found, err = r.out.seedAsking(ctx, &o, run)
-	} else {
-		found, err = run()
-	}
-	isFlawed := len(found.Rejects)+len(found.Empty)+len(found.Incomplete) > 0 || found.Withheld > 0
-	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts > 0
-	if o.Apply = err == nil && !isFlawed && hasNews; o.Apply {
-		found, err = run()
-	}
-	if r.report.Seed = &found; errors.Is(err, seed.ErrUnclear) {
-		for _, u := range found.Unclear {
-			r.need("unclear-column", 0, "", text.Text{"Nothing was recorded, because %s.", "Nada foi registrado, porque %s."},
-				unclearAdvice(u, sentIfFlag))
-		}
-		return silent(exitPartial)
-	}
-	if err == nil && !o.Apply && !found.Partial() && found.Known == found.Effects() && found.Known > 0 {
-		r.out.line(text.Text{
-			"the ledger has what the files say already: %s {effect|effects}",
-			"o ledger já tem o que os arquivos dizem: %s {efeito|efeitos}",
-		}, found.Known)
-		r.out.printUncompared(found)
-	} else if found.Lines > 0 || err == nil {
-		r.heading(text.Text{"Sent before", "Enviado antes"})
-		r.out.printSeed(found)
-	}
-	for _, f := range found.Overrecorded {
-		r.need("recorded-as-sent", f.Lines, "", text.Text{
-			"Unsent lines of %s were recorded as sent before, so this repair does not send their effects.",
-			"Linhas não enviadas de %s foram registradas antes como enviadas, por isso este reparo não envia seus efeitos.",
-		}, f.File)
-	}
-	byHand := "reprise ledger seed"
-	for _, file := range r.sent {
-		byHand += " " + status.ShellWord(file)
-	}
-	byHand = strings.TrimSpace(byHand + " " + meaningFlags(o.Meanings, ""))
-	switch {
-	case found.Rejected[value.CodeNoZone] > 0:
-		return r.stop("flawed-export", 0, "", text.Text{
-			"The files have times without a zone, so nothing was recorded. Name it with --sent-zone; here --zone is " +
-				"that of the window.",
-			"Os arquivos têm horários sem fuso, por isso nada foi registrado. Informe-o com --sent-zone; aqui --zone é " +
-				"o da janela.",
-		})
-	case errors.Is(err, replay.ErrUsage):
-		return bilingual.Errorf("%w; more options for the files belong to %q, after which a repair takes --nothing-sent",
-			"%w; outras opções para os arquivos são de %q, e depois dele um reparo leva --nothing-sent", err, byHand)
-	case err == nil && isFlawed:
-		return r.stop("flawed-export", 0, byHand, text.Text{
-			"%s may lack effects that have left, so nothing was recorded. Mend that, or seed by hand.",
-			"Em %s podem faltar efeitos que saíram, por isso nada foi registrado. Corrija isso, ou registre à mão.",
-		}, strings.Join(r.sent, ", "))
-	}
-	return err
-}
-
-// refuseOpenSeed stops a run without files after one that may have recorded only a part of them.
-func (r *repairing) refuseOpenSeed(ctx context.Context) error {
-	mayLack, err := repair.MayLackSeed(ctx, r.pool, r.name)
-	if err != nil || !mayLack {
-		return err
-	}
-	r.need("interrupted-seed", 0, "", text.Text{
-		"An earlier run may have recorded only a part of its files. Give them again with --sent.",
-		"Uma execução anterior pode ter registrado só uma parte dos arquivos. Informe-os de novo com --sent.",
-	})
-	return silent(exitUsage)
 }

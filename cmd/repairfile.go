@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -64,6 +65,9 @@ type fileRepair struct {
 	leavesRestOpen bool
 	// hasSent says that this run has worked an apply.
 	hasSent bool
+	// matchedList is the list with which this run has matched its export, as that list was at matchedAt.
+	matchedList repairplan.List
+	matchedAt   time.Time
 }
 
 // fileReport is what a repair file adds to the JSON of a repair.
@@ -88,6 +92,9 @@ func (r *repairing) runFile(flags fileFlags, scope scopeFlags) error {
 	}
 	if f.export != "" {
 		return f.exportRows(r.cmd.Context())
+	}
+	if err := f.checkExport(); err != nil {
+		return err
 	}
 	r.isQuiet = true
 	return r.runAndReport(f.run)

@@ -144,22 +144,7 @@ func (l *listRun) keepsShownRows(ctx context.Context) (bool, error) {
 	return err == nil && groups.openCanary() == nil && l.goesBy(groups.plans, repairplan.Rows), err
 }
 
-// seedList matches the files of --sent with the list's events. Groups exist only once their rows have ended, so a step
-// with "per" is matched then.
-func (l *listRun) seedList(ctx context.Context) error {
-	if len(l.sent) == 0 {
-		return nil
-	}
-	if _, isEmpty := l.planner.ScopeOf(l.list); !isEmpty && l.hasGroupLog() == (l.list == repairplan.Groups) {
-		if err := l.seed(ctx); err != nil {
-			return err
-		}
-	}
-	if err := l.planner.NoteExport(ctx, l.list); err != nil {
-		return err
-	}
-	return l.planner.Read(ctx)
-}
+func (l *listRun) seedList(ctx context.Context) error { return l.matchExport(ctx, l.list) }
 
 func (l *listRun) count(ctx context.Context) error {
 	return l.withProgress(func() (err error) {

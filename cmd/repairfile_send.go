@@ -75,6 +75,10 @@ func (f *fileRepair) goOn(ctx context.Context, list repairplan.List, of historie
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
 		}, apply.ID)
 	}
+	// The export may be newer than the approval.
+	if err := f.matchExport(ctx, list); err != nil {
+		return err
+	}
 	reserved, err := repair.ReservationsOf(ctx, f.pool, apply.ID)
 	if err != nil {
 		return err

@@ -98,6 +98,12 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 		inReview.Outcome, inReview.Reason = "uncertain", wasOwed
 		err = b.matching(ctx, inReview)
 	}
+	// An effect that has failed later waits in review. Only an explicit reason selects those that may not have.
+	if reason := cmp.Or(q.Reason, failedLater); b.all && q.Outcome == "refused" && isLateFailure(reason) {
+		inReview := q
+		inReview.Outcome, inReview.Reason = "uncertain", reason
+		err = b.matching(ctx, inReview)
+	}
 	switch {
 	case err != nil:
 	case b.all:
@@ -173,7 +179,7 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		case b.owed && !isOwed(standing):
 			b.fail(key, bilingual.New("no owed effect has this key; reprise effects --outcome owed lists them",
 				"nenhum efeito devido tem esta chave; reprise effects --outcome owed os lista"))
-		case !b.waiting && !refused && !isOwed(standing):
+		case !b.waiting && !refused && !isOwed(standing) && !isLateFailure(string(standing.Reason)):
 			b.fail(key, bilingual.New("no refused effect has this key; reprise effects lists them",
 				"nenhum efeito recusado tem esta chave; reprise effects os lista"))
 		default:

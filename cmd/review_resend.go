@@ -29,6 +29,8 @@ func newReviewResend(a *app) *cobra.Command {
 			"with the content that its handler computes now. Only one with this command's configuration does, so " +
 			"deploy the fix first. Until then " +
 			"\"review undo\" takes a decision back. --all leaves out those that are no longer owed.\n\n" +
+			"It also takes the effects that an export has shown as \"failed later\". Those that \"may have failed\" " +
+			"need that --reason, or their keys.\n\n" +
 			"With --owed it sends approved effects that the handler no longer returns, as they were approved. " +
 			"For uncertain effects use \"review decide\".",
 		Example: "  reprise review resend ev-17:notificar-vendedor --note \"address corrected\"\n" +

@@ -124,6 +124,8 @@ var vocabulary = map[Word]Words{
 	"abandonada":              {"process died", "processo morreu"},
 	"restaurado":              {"database restored", "banco restaurado"},
 	"sem-registro":            {"in no source", "em nenhuma fonte"},
+	"falhou-depois":           {"failed later", "falhou depois"},
+	"pode-ter-falhado":        {"may have failed", "pode ter falhado"},
 	"panico":                  {"code crashed", "código falhou"},
 	"erro-desconhecido":       {"unknown error", "erro desconhecido"},
 	"janela-encerrada":        {"window over", "janela encerrada"},
@@ -311,6 +313,14 @@ var explanations = map[Word]Words{
 	"sem-registro": {
 		"nothing says whether it was sent before there was a ledger",
 		"nada diz se foi enviado antes de existir o registro de efeitos",
+	},
+	"falhou-depois": {
+		"the provider accepted it, and its export shows that it failed afterwards",
+		"o provedor o aceitou, e a exportação dele mostra que falhou depois",
+	},
+	"pode-ter-falhado": {
+		"it was sent, and an export shows a failure that may be its own or another message's",
+		"foi enviado, e uma exportação mostra uma falha que pode ser dele ou de outra mensagem",
 	},
 	"panico": {"the code that was sending it crashed", "o código que enviava falhou"},
 	"erro-desconhecido": {

@@ -36,15 +36,16 @@ const overrecordedSQL = `
 		offset 0)
 	order by file, record`
 
-// findOverrecorded tells a person who now names lines as not sent that it is too late for them.
-func (o *Options) findOverrecorded(ctx context.Context, q db.Querier, report *Report) (err error) {
+// findOverrecorded tells a person who now names lines as not sent that it is too late for them. It is not
+// for the failed lines of each file, which put their effects before a reviewer.
+func (o *Options) findOverrecorded(ctx context.Context, q db.Querier, report *Report, failed []int64) (err error) {
 	if len(o.Meanings.NotSent) == 0 {
 		return nil
 	}
 	var names, digests []string
 	var lines []int64
-	for _, f := range report.Files {
-		names, digests, lines = append(names, f.Name), append(digests, f.SHA256), append(lines, f.Lines)
+	for i, f := range report.Files {
+		names, digests, lines = append(names, f.Name), append(digests, f.SHA256), append(lines, f.Lines+failed[i])
 	}
 	report.Overrecorded, err = db.Collect(ctx, q, pgx.RowToStructByName[Overrecorded], overrecordedSQL, names, digests,
 		lines, append([]string{}, report.Kinds...))

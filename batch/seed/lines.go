@@ -8,16 +8,21 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
+	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/importer/copyin"
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/internal/cell"
+	"reprise.dev/reprise/batch/internal/outcome"
 )
 
 // The lines of logs wait in semeadura_linha until all files are read, since any line may make a match unclear.
 const copyLinesSQL = `
-	copy semeadura_linha (tipo_efeito, arquivo, linha, saida, semelhanca, leituras, celulas, recibo)
+	copy semeadura_linha (tipo_efeito, arquivo, linha, saida, semelhanca, leituras, celulas, recibo, step, is_sent, is_final,
+		is_whole, tokens, clues, wording)
 	from stdin with (format binary)`
 
 // members returns the matched and the told members, in the order of a line's cells.
@@ -47,18 +52,78 @@ func (o *Options) logColumns() (logs []mapping.Log) {
 	return logs
 }
 
+// valuesIn returns the matched and the told members of a content.
+func (l Log) valuesIn(content []byte) (matched, told []gjson.Result) {
+	var values []gjson.Result
+	for _, member := range slices.Concat(l.members()) {
+		values = append(values, cell.Member(content, member))
+	}
+	return values[:len(l.Match)], values[len(l.Match):]
+}
+
 // addLine stages a line of a log; file counts from 0.
 func (s *stage) addLine(log *mapping.Log, file int, row *decode.Row) {
-	matched := gjson.ParseBytes(row.Payload).Array()[:len(log.Match)]
-	b := s.lines.row(8)
+	cells := gjson.ParseBytes(row.Payload).Array()
+	matched, told := cells[:len(log.Match)], cells[len(log.Match):]
+	likeness := alike(matched)
+	isWhole := !slices.ContainsFunc(matched, func(c gjson.Result) bool { return c.Type == gjson.Null })
+	if s.logs[log.Kind] == nil {
+		s.logs[log.Kind] = new(logLines)
+	}
+	seen := s.logs[log.Kind]
+	seen.count(row.Delivery)
+	seen.hasPartialLines = seen.hasPartialLines || !isWhole
+	if isWhole {
+		seen.finder.Add(likeness, row.At.Micros, row.Delivery)
+	}
+	if outcome.IsPlaceholder(gjson.ParseBytes(row.Receipt).String()) {
+		row.Receipt = nil
+	}
+	b := s.lines.row(15)
 	b.Text(row.Kind)
 	b.Bigint(int64(file))
 	b.Bigint(row.Line.Number)
-	b.Timestamptz(row.At.Micros)
-	b.Bigint(alike(matched))
+	optionalTime(b, row.At.Micros)
+	b.Bigint(likeness)
 	b.JSONB(list(cell.Readings(matched)))
 	b.Text(row.Payload)
 	optional(b, row.Receipt)
+	b.Text([]byte(row.Delivery.Step))
+	b.Bool(row.Delivery.Step.CountsAsSent())
+	b.Bool(row.Delivery.IsFinal)
+	b.Bool(isWhole)
+	b.JSONB(tokenObject(row.Delivery.Tokens))
+	b.Text(bigintArray(cell.MessageClues(matched, told)))
+	if wording := cell.Wording(told); wording != "" {
+		b.Bigint(int64(xxhash.Sum64String(wording)))
+	} else {
+		b.Null()
+	}
+}
+
+// tokenObject has each token by its column.
+func tokenObject(tokens []outcome.Token) []byte {
+	object := []byte{'{'}
+	for i, token := range tokens {
+		if i > 0 {
+			object = append(object, ',')
+		}
+		object = append(gjson.AppendJSONString(object, token.Column), ':')
+		object = gjson.AppendJSONString(object, token.Value)
+	}
+	return append(object, '}')
+}
+
+// bigintArray returns an array in the binary form of COPY: dimensions, flags, type, length, lower bound, elements.
+func bigintArray(numbers []int64) []byte {
+	var array copyin.Buffer
+	for _, field := range []uint32{1, 0, pgtype.Int8OID, uint32(len(numbers)), 1} {
+		array = binary.BigEndian.AppendUint32(array, field)
+	}
+	for _, number := range numbers {
+		array.Bigint(number)
+	}
+	return array
 }
 
 // alike returns a number that equal and similar values share. A collision could only send an effect to review.

@@ -16,10 +16,10 @@ const DefaultWithin = time.Hour
 // in the effect's content: keys joined by dots.
 type Log struct {
 	Match   map[string]string `toml:"match"`   // by member: the column that has the same value
-	Time    string            `toml:"time"`    // the column with the time of sending
+	Time    string            `toml:"time"`    // the column with the time of sending; "": found in the file
 	Within  time.Duration     `toml:"within"`  // the longest time from an event to its line; 0: [DefaultWithin]
 	Told    map[string]string `toml:"told"`    // by member: the column that has the value that was sent
-	Receipt string            `toml:"receipt"` // the column with the provider's id; "": none
+	Receipt string            `toml:"receipt"` // the column with the provider's id; "": none is stored
 	// Sent and NotSent explain statuses, each as COLUMN=VALUE.
 	Sent    []string `toml:"sent"`
 	NotSent []string `toml:"not_sent"`
@@ -35,8 +35,6 @@ func (l Log) Problems(where string) (problems []error) {
 	say(len(l.Match) == 0,
 		`match is missing: name a member of the content and its column in the log, such as match = { to = "To" }`,
 		`match falta: indique um membro do conteúdo e a coluna dele no log, como match = { to = "To" }`)
-	say(strings.TrimSpace(l.Time) == "", "time is missing: name the log's column with the time of sending",
-		"time falta: indique a coluna do log com o horário do envio")
 	say(l.Within < 0, "within = %s: not negative", "within = %s: não pode ser negativo", l.Within)
 	var earlier []string
 	for _, table := range []struct {
@@ -76,6 +74,8 @@ type LogReport struct {
 	Strays  []Line   `json:"strays,omitempty"`  // the first ones
 	// Reserved are effects in doubt that a sender holds or has given back. They stay as they are, so they may be sent.
 	Reserved int64 `json:"reserved,omitempty"`
+
+	Account Account `json:"account,omitzero"`
 }
 
 // Line is a line of a log.

@@ -67,12 +67,16 @@ func (x *texts) ledger() (rows string) {
 	return must(rows, err)
 }
 
+func payloadsAsTexts() replay.Handlers {
+	return replay.Handlers{"mails": mails{Program: must(handler.Compile("test",
+		`if .payload.broken then error("broken") else {effects: [{kind: "sms", content: .payload}]} end`, false))}}
+}
+
 // seed counts, applies, and applies again. It fails unless the count writes nothing and has the numbers of the apply,
 // and the repetition changes no effect.
 func (x *texts) seed(t interface{ Errorf(string, ...any) }, o seed.Options) (seed.Report, error) {
 	if o.Handlers == nil {
-		o.Handlers = replay.Handlers{"mails": mails{Program: must(handler.Compile("test",
-			`if .payload.broken then error("broken") else {effects: [{kind: "sms", content: .payload}]} end`, false))}}
+		o.Handlers = payloadsAsTexts()
 	}
 	rows := func() (all string) {
 		err := x.pool.QueryRow(x.Context(), `select coalesce(string_agg(e::text, ' ' order by chave), '')

@@ -1,6 +1,7 @@
 package seed
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -20,21 +21,31 @@ import (
 )
 
 const (
-	periodSQL = `select count(*), min(saida), max(saida) from semeadura_linha where tipo_efeito = $1`
+	periodSQL = `
+		select coalesce(min(saida), 'epoch'), coalesce(max(saida), 'epoch'), count(*) filter (where outcome = 'failed') > 0
+		from semeadura_mensagem`
 
 	pairsSQL = `
 		declare semeadura_pares no scroll cursor for
-		select w.n, w.chave, w.evento_id, w.conteudo, l.arquivo, l.linha, l.saida, l.celulas, l.recibo
-		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_posse l on l.n = j.linha
+		select w.n, w.chave, w.evento_id, w.ocorrido_em, w.conteudo, l.arquivo, l.linha, l.saida, l.celulas, l.recibo
+		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_mensagem l on l.n = j.linha
 		where j.causa is null order by l.n`
 	fetchPairsSQL = `fetch 2000 from semeadura_pares`
 	unreadableSQL = `update semeadura_juizo set causa = $2 where querido = any($1)`
 
+	// These count lines, as the report always has. The account counts messages.
 	linesSQL = `
-		select (select count(*) from semeadura_posse where donos > 0),
-			(select count(*) from semeadura_posse l join semeadura_juizo j on j.querido = l.dono where j.causa is null),
-			(select count(*)` + straySQL + `)`
-	straysSQL = `select l.arquivo, l.linha, l.saida, l.celulas` + straySQL + ` order by l.n limit @most`
+		select exists (select from semeadura_posse where donos > 0) or exists (select from semeadura_propria),
+			@has_failures::boolean and exists (select from efeito_ocorrencia where tipo = 'falhou-depois' and chave in (
+				select chave from semeadura_querido
+				union all select chave from efeito_aplicado where estado = 'incerto' and tipo_efeito = @stored)),
+			(select count(*) from semeadura_juizo where causa = @outside),
+			(select coalesce(sum(sent_lines), 0)::bigint from semeadura_mensagem
+				where n in (select linha from semeadura_juizo where causa is null)),
+			(select coalesce(sum(sent_lines), 0)::bigint from semeadura_mensagem join semeadura_aberta using (n))`
+	straysSQL = `
+		select arquivo, linha, saida, celulas from semeadura_mensagem
+		where n in (select n from semeadura_aberta order by n limit @most) order by n`
 )
 
 // matcher matches the lines of the logs of one kind to the wanted effects.
@@ -44,9 +55,14 @@ type matcher struct {
 	stage  *stage
 	report *Report
 
-	log          Log
-	kind, stored string // as the configuration names it, and as keys do
-	result       *LogReport
+	log           Log
+	kind, stored  string // as the configuration names it, and as keys do
+	result        *LogReport
+	lines         *logLines
+	first, last   time.Time // of its messages
+	hasFailures   bool
+	isToldRightly bool  // some match says what is wanted
+	done          int64 // effects that the ledger has as sent, and that the log may tell of
 
 	wanted    int64           // effects in the period of the lines
 	example   []byte          // the content of one of them
@@ -57,9 +73,9 @@ type matcher struct {
 
 // matchLogs stages the effects that the logs show as sent, and those that they leave in doubt.
 func (o *Options) matchLogs(ctx context.Context, pool *pgxpool.Pool, s *stage, report *Report) error {
-	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
+	for _, kind := range slices.Sorted(maps.Keys(s.logs)) {
 		m := matcher{
-			Options: o, pool: pool, stage: s, report: report, log: o.Logs[kind], kind: kind,
+			Options: o, pool: pool, stage: s, report: report, log: o.Logs[kind], kind: kind, lines: s.logs[kind],
 			stored: replay.StoredKind(o.Rules, kind), result: report.Logs[kind], fractions: map[string]bool{},
 		}
 		if err := m.run(ctx); err != nil {
@@ -70,54 +86,75 @@ func (o *Options) matchLogs(ctx context.Context, pool *pgxpool.Pool, s *stage, r
 }
 
 func (m *matcher) run(ctx context.Context) error {
-	var (
-		lines, owned int64
-		first, last  *time.Time
-		tx, s        = m.stage.tx, m.log.spans()
-	)
-	if err := tx.QueryRow(ctx, periodSQL, m.kind).Scan(&lines, &first, &last); err != nil || lines == 0 {
-		return err
-	}
 	if err := m.stage.script(ctx, joinTablesSQL); err != nil {
 		return err
 	}
-	if err := m.stageWanted(ctx, first.Add(-s.span-s.reach), last.Add(s.reach+time.Microsecond)); err != nil {
+	if err := m.joinLines(ctx); err != nil {
 		return err
 	}
-	if err := m.join(ctx); err != nil {
+	if err := m.stage.tx.QueryRow(ctx, periodSQL).Scan(&m.first, &m.last, &m.hasFailures); err != nil {
 		return err
 	}
-	if err := m.stageMatches(ctx); err != nil {
+	s := m.log.spans()
+	if err := m.stageWanted(ctx, m.first.Add(-s.span-s.reach), m.last.Add(s.reach+time.Microsecond)); err != nil {
 		return err
 	}
-	if err := tx.QueryRow(ctx, linesSQL, m.args()).Scan(&owned, &m.result.Matched, &m.result.Stray); err != nil {
+	for _, step := range []func(context.Context) error{m.stageDone, m.join, m.stageMatches, m.giveAccount, m.conclude} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return m.stage.script(ctx, dropJoinTablesSQL)
+}
+
+// conclude refuses a log that seems to be about something else, and otherwise stages what it leaves to a reviewer.
+func (m *matcher) conclude(ctx context.Context) error {
+	var (
+		isOwned, wasReopened bool
+		shifted              int64
+	)
+	err := m.stage.tx.QueryRow(ctx, linesSQL, m.args()).
+		Scan(&isOwned, &wasReopened, &shifted, &m.result.Matched, &m.result.Stray)
+	if err != nil {
 		return err
 	}
-	m.result.Unclear = lines - m.result.Matched - m.result.Stray
-	strays, err := db.Collect(ctx, tx, pgx.RowToStructByName[stagedLine], straysSQL, m.args())
+	m.result.Unclear = m.lines.sent - m.result.Matched - m.result.Stray
+	strays, err := db.Collect(ctx, m.stage.tx, pgx.RowToStructByName[stagedLine], straysSQL, m.args())
 	if err != nil {
 		return err
 	}
 	for _, l := range strays {
 		m.result.Strays = append(m.result.Strays, m.shown(l))
 	}
-	if owned == 0 {
-		return m.noMatch(ctx, *first, *last)
+	if m.lines.hasAssumedZone && shifted > 0 && shifted >= m.result.Account.Matched {
+		return bilingual.Errorf("its times have no zone, and most do not fit as UTC: name the zone with %s",
+			"os horários não têm fuso, e a maioria não serve como UTC: informe o fuso com %s",
+			cmp.Or(m.ZoneFlag, "--zone")).Because(replay.ErrUsage)
 	}
-	if err := m.stageReviews(ctx); err != nil {
+	hasSuspects, err := m.findFailures(ctx)
+	if err != nil {
 		return err
 	}
-	return m.stage.script(ctx, dropJoinTablesSQL)
+	// A list of failures shows nothing about the effects that it lacks.
+	lacksNothing := m.Scope == nil || m.result.Account.WithoutMessage == 0
+	tellsOfLedger := lacksNothing && (hasSuspects || wasReopened)
+	m.stage.tellsOfLedger = m.stage.tellsOfLedger || tellsOfLedger
+	hasOnlyFailures := m.Scope != nil && lacksNothing && m.result.Account.Failed > 0 && shifted+m.result.Stray == 0
+	if !isOwned && !tellsOfLedger && !hasOnlyFailures && m.lines.sent > 0 {
+		return m.noMatch(ctx, m.first, m.last)
+	}
+	return m.stageReviews(ctx)
 }
 
 // pair is a unique match.
 type pair struct {
 	stagedLine
-	N       int64   `db:"n"`
-	Key     string  `db:"chave"`
-	Event   string  `db:"evento_id"`
-	Content string  `db:"conteudo"`
-	Receipt *string `db:"recibo"`
+	N        int64     `db:"n"`
+	Key      string    `db:"chave"`
+	Event    string    `db:"evento_id"`
+	Occurred time.Time `db:"ocorrido_em"`
+	Content  string    `db:"conteudo"`
+	Receipt  *string   `db:"recibo"`
 }
 
 // stageMatches stages each unique match as sent. If its line does not show what was told, the line is rejected, and the
@@ -167,6 +204,16 @@ func (m *matcher) sent(p pair) (e effect, err error) {
 		if e.content, err = cell.Tell(e.content, member, cells[i], !m.fractions[member]); err != nil {
 			return e, fmt.Errorf("%s: %w", m.log.Told[member], err)
 		}
+		if account := &m.result.Account; account.OtherUnit == nil && string(e.content) != p.Content &&
+			cell.HasOtherUnit(cell.Member([]byte(p.Content), member), cells[i]) {
+			account.OtherUnit = m.sideBySide(p)
+		}
+	}
+	// If no message says what is wanted, the export may have changed them all.
+	if m.isToldRightly = m.isToldRightly || string(e.content) == p.Content; m.isToldRightly {
+		m.result.Account.ToldOtherwise = nil
+	} else if m.result.Account.ToldOtherwise == nil {
+		m.result.Account.ToldOtherwise = m.sideBySide(p)
 	}
 	return e, nil
 }
@@ -190,6 +237,8 @@ func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
 	case len(near) > 0:
 		hint = bilingual.Errorf("%s comes close: %w. Check the time zone, and match and within in [effects.%s.log]",
 			"%s chega perto: %w. Confira o fuso, e match e within em [effects.%s.log]", near[0].Key, near[0].Why, m.kind)
+	case len(m.result.Strays) == 0:
+		hint = bilingual.New("it has only failures and openings", "ele só tem falhas e aberturas")
 	default:
 		hint = bilingual.Errorf("a line has %s, and an effect of that time has %s. Check match in [effects.%s.log]",
 			"uma linha tem %s, e um efeito da mesma época tem %s. Confira match em [effects.%s.log]",

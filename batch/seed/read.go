@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/importer/input"
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/outcome"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/canonical"
@@ -30,13 +31,15 @@ const (
 // reader stages the effects in files.
 type reader struct {
 	Options
-	stage    *stage
-	report   *Report
-	outcomes mapping.Outcomes
-	total    int64 // bytes of all files; 0 is unknown
-	read     int64 // of finished files
-	past     decode.Past
-	ended    bool // a file was the last page of a list
+	stage       *stage
+	report      *Report
+	outcomes    mapping.Outcomes
+	total       int64 // bytes of all files; 0 is unknown
+	read        int64 // of finished files
+	past        decode.Past
+	ended       bool // a file was the last page of a list
+	lists       pagedLists
+	failedLines []int64 // by file
 }
 
 func (r *reader) file(ctx context.Context, name string) error {
@@ -49,8 +52,16 @@ func (r *reader) file(ctx context.Context, name string) error {
 	if err := s.SetEncoding(r.Encoding); err != nil {
 		return err
 	}
-	if _, err := s.Head(); err != nil {
+	head, err := s.Head()
+	if err != nil {
 		return foreign(name, err)
+	}
+	r.failedLines = append(r.failedLines, 0)
+	if isEmptyPage(head) {
+		r.lists.hasEmptyPage = true
+		sum, err := s.Sum()
+		r.report.Files = append(r.report.Files, File{Name: name, SHA256: sum})
+		return err
 	}
 	list := ""
 	if r.Mapping != nil {
@@ -80,7 +91,10 @@ func (r *reader) file(ctx context.Context, name string) error {
 	}
 	file, kinds := File{Name: name}, r.kinds()
 	pages, before, offset := cmp.Or(s.Values, new(input.Values)), r.report.Lines, int64(-1)
+	var listed pageFacts
+	pages.Member = listed.takeMember
 	take := func(row decode.Row, fault *value.Fault) {
+		listed.entries++
 		if s.Table == nil && pages.List == "" && row.Line.Offset != offset {
 			pages.Page(row.Line.Text)
 			offset = row.Line.Offset
@@ -91,6 +105,7 @@ func (r *reader) file(ctx context.Context, name string) error {
 			e, fault = effectOf(&row, kinds)
 		}
 		if !r.count(name, row.Line.Number, fault) {
+			r.addUnsent(log, &row, fault, kinds)
 			return
 		}
 		if file.Lines++; log != nil {
@@ -121,15 +136,35 @@ func (r *reader) file(ctx context.Context, name string) error {
 	if log := chosen(); log != nil {
 		r.report.Logs[log.Kind] = new(LogReport)
 	}
-	if pages.More {
+	if r.lists.add(file, listed); pages.More {
 		r.report.Incomplete = append(r.report.Incomplete, name)
 	}
-	if r.ended = r.ended || pages.Last; r.report.Lines == before {
+	if r.ended = r.ended || pages.Last; r.report.Lines == before && r.failedLines[len(r.report.Files)] == 0 {
 		r.report.Empty = append(r.report.Empty, name)
 	}
 	r.read += s.Stored.N.Load()
 	r.report.Files = append(r.report.Files, file)
 	return r.stage.flush(ctx)
+}
+
+// addUnsent stages a line that does not count as sent, and may end the message of one that does.
+func (r *reader) addUnsent(log *mapping.Log, row *decode.Row, fault *value.Fault, kinds []string) {
+	isReadable := fault.Code == value.CodeIgnored || fault.Code == value.CodeUndelivered
+	if !isReadable || row.Delivery == nil || row.Delivery.Step.CountsAsSent() {
+		return
+	}
+	file := len(r.report.Files)
+	if row.Delivery.Step == outcome.Failed {
+		r.failedLines[file]++
+	}
+	if log != nil {
+		r.stage.addLine(log, file, row)
+		return
+	}
+	row.Payload = nil
+	if failed, fault := effectOf(row, kinds); fault == nil {
+		r.stage.addFailure(failed, file, row.Line.Number)
+	}
 }
 
 // files reads all files.
@@ -148,7 +183,15 @@ func (r *reader) files(ctx context.Context) (err error) {
 			"um arquivo tem próxima página, e outro é uma última página: confira se não falta nenhuma entre elas")
 		r.report.Incomplete, r.report.Notes[note.Error()], r.report.Said[note.Error()] = nil, int64(len(more)), note
 	}
-	if r.report.Lines > 0 || r.Unknown != nil {
+	r.lists.judge(r.report)
+	r.findReceipts()
+	r.excuseColumns()
+	return nil
+}
+
+// refuseEmpty ends a seed whose files have no sent effect, and no failure of one that the ledger has.
+func (r *reader) refuseEmpty() (err error) {
+	if r.report.Lines > 0 || r.Unknown != nil || r.stage.tellsOfLedger {
 		return nil
 	}
 	err = bilingual.Errorf("%w: no effect found in %s", "%w: nenhum efeito encontrado em %s",

@@ -25,7 +25,7 @@ const (
 
 const (
 	judgedSQL = `
-		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_posse l on l.n = j.linha`
+		from semeadura_juizo j join semeadura_querido w on w.n = j.querido join semeadura_mensagem l on l.n = j.linha`
 	reviewColumns = `select w.chave, j.causa, l.arquivo, l.linha, l.saida, l.celulas`
 
 	// An effect needs no person if a file names its key, or if the ledger knows what became of it.

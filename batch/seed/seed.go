@@ -37,6 +37,8 @@ type Options struct {
 	Meanings mapping.Meanings // of statuses that are no known success or failure
 	// SentFlag is what messages call the option for Meanings.Sent; "" is --sent.
 	SentFlag string
+	// ZoneFlag is what messages call the option for Zone; "" is --zone.
+	ZoneFlag string
 	// StopIfUnclear ends the seed with [ErrUnclear], before it writes, if [Report.Unclear] has a column.
 	StopIfUnclear bool
 
@@ -52,6 +54,8 @@ type Options struct {
 	// Unknown is a window of events that the files do not cover: their effects become uncertain unless a file or the
 	// ledger has them.
 	Unknown *Window
+	// Scope has the events that are about to be replayed, for which a log must account; nil: those of its own time.
+	Scope *replay.Scope
 
 	Apply        bool   // write the result; else only count
 	Note, Origin string // reason and host, for the record
@@ -97,6 +101,14 @@ type Report struct {
 	Unmatched  map[string]int64 `json:"unmatched,omitempty"`  // keys that no handler is known to make, by cause
 	Mismatches []Mismatch       `json:"mismatches,omitempty"` // the first ones of each cause
 	Withheld   int64            `json:"withheld,omitempty"`   // near misses that are left out
+
+	// Unended is a file with a link to a next page, if no file is the empty page that ends such a list.
+	Unended string `json:"unended,omitempty"`
+	// FailedLater and MayHaveFailed count the effects that were done, and that a failure in the files puts in review.
+	FailedLater   int64 `json:"failed_later,omitempty"`
+	MayHaveFailed int64 `json:"may_have_failed,omitempty"`
+	// Contradicted counts the effects in review whose key has a sent line, and a failed one after it.
+	Contradicted int64 `json:"contradicted,omitempty"`
 
 	// Unclear are the columns that may show unsent effects. Their lines count as sent.
 	Unclear []mapping.UnclearColumn `json:"unclear_columns,omitempty"`
@@ -164,22 +176,28 @@ func (r Report) RejectedTotal() (n int64) {
 	return n
 }
 
-// Reviews returns the number of effects that the logs leave for a person to decide.
+// Reviews returns the number of effects that the files leave for a person to decide.
 func (r Report) Reviews() (n int64) {
 	for _, log := range r.Logs {
 		n += log.Review
 	}
-	return n
+	return n + r.FailedLater + r.MayHaveFailed + r.Contradicted
+}
+
+func (r *Report) note(what error) {
+	r.Notes[what.Error()]++
+	r.Said[what.Error()] = what
 }
 
 // Partial reports whether the result needs a person.
 func (r Report) Partial() bool {
 	for _, log := range r.Logs {
-		if log.Review+log.Reserved > 0 {
+		if log.Reserved > 0 {
 			return true
 		}
 	}
-	return len(r.Rejects)+len(r.Empty)+len(r.Incomplete)+len(r.Unmatched)+len(r.Overrecorded) > 0 || r.Doubted > 0
+	return len(r.Rejects)+len(r.Empty)+len(r.Incomplete)+len(r.Unmatched)+len(r.Overrecorded) > 0 ||
+		r.Doubted+r.Reviews() > 0
 }
 
 // Run reads the files and writes their effects into the ledger, or only counts them. An interrupted run may be
@@ -209,7 +227,10 @@ func Run(ctx context.Context, pool *pgxpool.Pool, o Options) (report Report, err
 		if err := o.compare(ctx, pool, s, &report); err != nil {
 			return err
 		}
-		if err := o.findOverrecorded(ctx, pool, &report); err != nil {
+		if err := r.refuseEmpty(); err != nil {
+			return err
+		}
+		if err := o.findOverrecorded(ctx, pool, &report, r.failedLines); err != nil {
 			return err
 		}
 		return o.write(ctx, pool, s, &report)
@@ -275,6 +296,9 @@ func (o *Options) compare(ctx context.Context, pool *pgxpool.Pool, s *stage, rep
 		seeded = append(seeded, replay.StoredKind(o.Rules, kind))
 	}
 	report.Kinds = slices.Compact(slices.Sorted(slices.Values(seeded)))
+	if err := s.applyKeyedFailures(ctx, report); err != nil {
+		return err
+	}
 	if err := o.match(ctx, pool, s, report); err != nil {
 		return fmt.Errorf("compare the keys with those of the handlers: %w", err)
 	}
@@ -282,6 +306,9 @@ func (o *Options) compare(ctx context.Context, pool *pgxpool.Pool, s *stage, rep
 		return message.Refuse(message.SeedUnarchived(), replay.ErrUsage)
 	}
 	if err := o.matchLogs(ctx, pool, s, report); err != nil {
+		return err
+	}
+	if err := s.countFailures(ctx, report); err != nil {
 		return err
 	}
 	return o.refuseRejects(report)
@@ -315,6 +342,9 @@ func (o *Options) write(ctx context.Context, pool *pgxpool.Pool, s *stage, repor
 		}
 		record, report.Applied = &report.Record, true
 		// The doubts come first: after an interruption, a ledger with sent effects looks seeded.
+		if err := o.reopenFailures(ctx, pool, s, record); err != nil {
+			return err
+		}
 		if err := s.markReviews(ctx, pool, record); err != nil {
 			return err
 		}

@@ -24,8 +24,15 @@ const (
 		) on commit drop;
 		create temporary table semeadura_linha (
 			n bigint generated always as identity, tipo_efeito text not null, arquivo bigint not null,
-			linha bigint not null, saida timestamptz not null, semelhanca bigint not null, leituras jsonb not null,
-			celulas text not null, recibo text
+			linha bigint not null, saida timestamptz, semelhanca bigint not null, leituras jsonb not null,
+			celulas text not null, recibo text, step text not null, is_sent boolean, is_final boolean, is_whole boolean,
+			tokens jsonb, clues bigint[], wording bigint
+		) on commit drop;
+		create temporary table semeadura_falha (
+			chave text, evento_id text, tipo_efeito text, saida timestamptz, recibo text, arquivo bigint, linha bigint
+		) on commit drop;
+		create temporary table semeadura_reaberta (
+			chave text primary key, version timestamptz, is_sure boolean, saida timestamptz, arquivo bigint, linha bigint
 		) on commit drop;
 		create temporary table semeadura_incerta (
 			chave text primary key, evento_id text not null, tipo_efeito text not null, causa text not null,
@@ -55,9 +62,14 @@ const (
 // stage holds the effects in a temporary table, so that memory does not grow with the files, and each effect is written
 // once, in the order of the ledger's index.
 type stage struct {
-	tx             pgx.Tx
-	effects, lines copier
-	rows           int64 // number of effects so far
+	tx                       pgx.Tx
+	effects, lines, failures copier
+	rows                     int64                // number of effects so far
+	logs                     map[string]*logLines // by kind
+
+	hasKeyedFailures bool
+	// tellsOfLedger says that a failed line may be of an effect that the ledger has, as in a list of bounces.
+	tellsOfLedger bool
 }
 
 // staged runs f with a stage, and drops it afterwards.
@@ -71,7 +83,10 @@ func staged(ctx context.Context, pool *pgxpool.Pool, f func(*stage) error) error
 		defer cancel()
 		_ = tx.Rollback(ctx)
 	}()
-	s := &stage{tx: tx, effects: copier{sql: copySQL}, lines: copier{sql: copyLinesSQL}}
+	s := &stage{
+		tx: tx, effects: copier{sql: copySQL}, lines: copier{sql: copyLinesSQL}, failures: copier{sql: copyFailuresSQL},
+		logs: map[string]*logLines{},
+	}
 	if err := s.script(ctx, stageSQL); err != nil {
 		return err
 	}
@@ -85,21 +100,19 @@ func (s *stage) add(e effect) {
 	b.Text([]byte(e.event))
 	b.Text([]byte(e.kind))
 	optional(b, e.content)
-	if e.at == 0 {
-		b.Null()
-	} else {
-		b.Timestamptz(e.at)
-	}
+	optionalTime(b, e.at)
 	optional(b, e.receipt)
 }
 
-func (s *stage) waiting() int { return s.effects.held + s.lines.held }
+func (s *stage) waiting() int { return s.effects.held + s.lines.held + s.failures.held }
 
 func (s *stage) flush(ctx context.Context) error {
-	if err := s.effects.flush(ctx, s.tx); err != nil {
-		return err
+	for _, table := range []*copier{&s.effects, &s.lines, &s.failures} {
+		if err := table.flush(ctx, s.tx); err != nil {
+			return err
+		}
 	}
-	return s.lines.flush(ctx, s.tx)
+	return nil
 }
 
 // script runs statements without arguments.
@@ -145,6 +158,15 @@ func optional(b *copyin.Buffer, text []byte) {
 		b.Null()
 	} else {
 		b.Text(text)
+	}
+}
+
+// optionalTime writes microseconds since 1970, or null for 0.
+func optionalTime(b *copyin.Buffer, micros int64) {
+	if micros == 0 {
+		b.Null()
+	} else {
+		b.Timestamptz(micros)
 	}
 }
 

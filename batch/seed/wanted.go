@@ -2,7 +2,9 @@ package seed
 
 import (
 	"context"
+	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -22,7 +24,8 @@ import (
 )
 
 const copyWantedSQL = `
-	copy semeadura_querido (chave, evento_id, ocorrido_em, semelhanca, valores, conteudo) from stdin with (format binary)`
+	copy semeadura_querido (chave, evento_id, ocorrido_em, semelhanca, valores, conteudo, near_clues, lasting_clues, is_due)
+	from stdin with (format binary)`
 
 // stageWanted stages the effects that the handlers want for the events of a period. An effect counts even if no replay
 // would send it now, because the application may have. Owed effects count too.
@@ -37,19 +40,44 @@ func (m *matcher) stageWanted(ctx context.Context, from, to time.Time) error {
 		if !slices.ContainsFunc(doubt.KindsOf(h, m.Handlers, m.Rules), m.isKind) {
 			continue
 		}
-		span := doubt.Range{Handler: h, From: &from, To: &to}
-		err := lister.Results(ctx, span, func(events []projection.Event) error {
-			for i := range events {
-				m.addEvent(wanted, &events[i])
+		for _, span := range m.ranges(h, from, to) {
+			err := lister.Results(ctx, span, func(events []projection.Event) error {
+				for i := range events {
+					m.addEvent(wanted, &events[i])
+				}
+				m.Progress(Progress{Compared: m.wanted})
+				return wanted.flush(ctx, m.stage.tx)
+			})
+			if err != nil {
+				return bilingual.Errorf("the effects of handler %s: %w", "os efeitos do manipulador %s: %w", name, err)
 			}
-			m.Progress(Progress{Compared: m.wanted})
-			return wanted.flush(ctx, m.stage.tx)
-		})
-		if err != nil {
-			return bilingual.Errorf("the effects of handler %s: %w", "os efeitos do manipulador %s: %w", name, err)
 		}
 	}
-	return m.stageOwed(ctx, wanted)
+	if err := m.stageOwed(ctx, wanted); err != nil {
+		return err
+	}
+	return m.execute(ctx, `create index on semeadura_querido (semelhanca, ocorrido_em)`,
+		`create index on semeadura_querido (n)`, `analyze semeadura_querido (n, chave, semelhanca, ocorrido_em)`)
+}
+
+// ranges returns the period of the log, and the parts of the scope before and after it.
+func (m *matcher) ranges(h replay.Handler, from, to time.Time) []doubt.Range {
+	period, scope := doubt.Range{Handler: h, From: &from, To: &to}, m.Scope
+	if scope == nil {
+		return []doubt.Range{period}
+	}
+	whole := doubt.Range{Handler: h, From: scope.From, To: scope.To, Types: scope.Types, Orders: scope.Orders}
+	if scope.FirstPos != nil && scope.LastPos != nil {
+		whole.Positions = new(fmt.Sprintf("{[%d,%d)}", *scope.FirstPos, min(*scope.LastPos, math.MaxInt64-1)+1))
+	}
+	before, after := whole, whole
+	if scope.To == nil || scope.To.After(from) {
+		before.To = &from
+	}
+	if scope.From == nil || scope.From.Before(to) {
+		after.From = &to
+	}
+	return []doubt.Range{period, before, after}
 }
 
 func (m *matcher) isKind(kind string) bool { return replay.StoredKind(m.Rules, kind) == m.stored }
@@ -61,24 +89,21 @@ func (m *matcher) addEvent(wanted *copier, e *projection.Event) {
 	}
 	for _, w := range e.Effects {
 		if m.isKind(w.Kind) {
-			m.addEffect(wanted, e, w.Part, w.Content)
+			m.addEffect(wanted, e, w.Part, w.Content, doubt.WouldLeave(m.Rules, m.stored, e))
 		}
 	}
 }
 
-func (m *matcher) addEffect(wanted *copier, e *projection.Event, part string, returned []byte) {
+func (m *matcher) addEffect(wanted *copier, e *projection.Event, part string, returned []byte, isDue bool) {
 	content, err := canonical.JSON(returned)
 	if err != nil {
 		m.addUnchecked(wanted, e, part, err)
 		return
 	}
-	matched, told := m.log.members()
-	var values []gjson.Result
-	for _, member := range matched {
-		values = append(values, cell.Member(content, member))
-	}
-	for _, member := range told {
-		if v := cell.Member(content, member); v.Type == gjson.Number && strings.Contains(v.Raw, ".") {
+	values, toldValues := m.log.valuesIn(content)
+	_, told := m.log.members()
+	for i, member := range told {
+		if v := toldValues[i]; v.Type == gjson.Number && strings.Contains(v.Raw, ".") {
 			m.fractions[member] = true
 		}
 	}
@@ -89,6 +114,10 @@ func (m *matcher) addEffect(wanted *copier, e *projection.Event, part string, re
 	b.Bigint(alike(values))
 	b.JSONB(list(cell.Values(values)))
 	b.Text(content)
+	near, lasting := cell.EffectClues(values, toldValues)
+	b.Text(bigintArray(near))
+	b.Text(bigintArray(lasting))
+	b.Bool(isDue)
 }
 
 // addUnchecked stages an effect whose content is unknown, so that any line of its time may be its own.
@@ -98,15 +127,15 @@ func (m *matcher) addUnchecked(wanted *copier, e *projection.Event, part string,
 			Mismatch{Key: ledger.PartKey(e.ID, m.stored, part), Cause: Unchecked, Reason: why.Error(), Why: why})
 	}
 	b := m.beginWanted(wanted, e, part)
-	b.Null()
-	b.Null()
-	b.Null()
+	for range 6 {
+		b.Null()
+	}
 }
 
 func (m *matcher) beginWanted(wanted *copier, e *projection.Event, part string) *copyin.Buffer {
 	key := ledger.PartKey(e.ID, m.stored, part)
 	delete(m.unstagedOwed, key)
-	b := wanted.row(6)
+	b := wanted.row(9)
 	b.Text([]byte(key))
 	b.Text([]byte(e.ID))
 	b.Timestamptz(e.At.UnixMicro())

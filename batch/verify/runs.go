@@ -16,13 +16,13 @@ const (
 )
 
 // releasedSQL counts, for each execution, the refusals that it met and that a person released afterwards, or a
-// restore put in doubt.
+// restore put in doubt. It also counts the effects that an export has shown as failed since.
 const releasedSQL = `
 	select o.execucao_id, count(distinct o.chave)
 	from (select chave, criado_em from efeito_revisao where decisao = 'reenviar' and (criado_em < $1::timestamptz) is not true
 		union all select chave, atualizado_em from efeito_aplicado where estado = 'incerto') r
 	join efeito_ocorrencia o using (chave)
-	where o.tipo = 'recusado' and o.criado_em < r.criado_em group by 1`
+	where o.tipo in ('recusado', 'falhou-depois') and o.criado_em < r.criado_em group by 1`
 
 // discardedSQL counts, for each execution, the effects that a person gave up. It may have counted them as registered.
 const discardedSQL = `

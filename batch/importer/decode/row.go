@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/input"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/outcome"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )
@@ -18,9 +19,10 @@ type Row struct {
 	Kind     []byte // the type of event
 	Order    []byte
 	Payload  []byte
-	Original []byte // source of a converted payload; nil if unchanged
-	Metadata []byte // an object: headers, tenant; nil if there is none
-	Receipt  []byte // of an effect that was sent: the provider's id, as JSON; nil if there is none
+	Original []byte        // source of a converted payload; nil if unchanged
+	Metadata []byte        // an object: headers, tenant; nil if there is none
+	Receipt  []byte        // of an effect that was sent: the provider's id, as JSON; nil if there is none
+	Delivery *outcome.Line // of a line in a file of sent effects, also one that is ignored; only package seed reads it
 	At       value.Instant
 	OtherAt  int64   // with [Decoder.Ordered]: the other instant that a local time may mean; else 0
 	Former   *Former // set with [Decoder.Former]

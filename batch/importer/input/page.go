@@ -8,6 +8,9 @@ import (
 
 // turn notes what a member of a page says about the next page.
 func (v *Values) turn(key string, said gjson.Result) {
+	if v.Member != nil {
+		v.Member(key, said)
+	}
 	switch key {
 	case "has_more", "hasMore", "next_page_uri", "next_page", "next_cursor", "nextPageToken", "NextToken":
 		v.More = said.Type == gjson.True || said.Str != "" || said.Num > 0

@@ -17,6 +17,8 @@ type Values struct {
 	List   string // member of the outermost objects that holds the events; "" if these are the events
 	More   bool   // the last of these objects says that there are more events (has_more)
 	Last   bool   // it says that there are no more
+	// Member, unless it is nil, gets each member of those objects that stands beside their list.
+	Member func(name string, value gjson.Result)
 
 	inArray bool // inside an array of events, at the outermost level or under List
 	inList  bool

@@ -8,6 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/outcome"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -87,7 +88,8 @@ func original(c *decode.Document, r *decode.Row) gjson.Result {
 }
 
 func (x *export) effect(c *decode.Document, r *decode.Row, kind string) {
-	if !x.survey(c, original(c, r)) {
+	// A failure is read too, because it may take back an earlier line, or an effect that is done.
+	if !x.survey(c, r) && r.Delivery.Step != outcome.Failed {
 		return
 	}
 	if column, found := x.find(c, key); found {

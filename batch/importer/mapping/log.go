@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -18,7 +19,7 @@ import (
 type Log struct {
 	Kind        string
 	Match, Told []string
-	Time        string
+	Time        string // "": the first line shows it
 	Receipt     string // "": none
 	Meanings
 }
@@ -49,6 +50,9 @@ func (m *Mapping) EffectsOrLog(kind string, outcomes *Outcomes, logs []Log) (f *
 	f.Decode = func(c *decode.Document, r *decode.Row) {
 		if !decided {
 			_ = decide(slices.Sorted(maps.Keys(c.Map())), false) // the end of the file reports it
+		}
+		if refusal == nil && x.log != nil && x.log.Time == "" {
+			refusal = x.adoptTime(f, c)
 		}
 		switch {
 		case refusal != nil:
@@ -125,8 +129,8 @@ func (x *export) choose(f *decode.Format, logs []Log, kind string, names []strin
 	case len(whole) == 1:
 		return x.adopt(f, whole[0], names)
 	case len(whole) > 1:
-		return bilingual.Errorf("its columns fit the logs of %s and of %s; say which it is (reprise ledger seed --kind)",
-			"as colunas servem aos logs de %s e de %s; diga qual é (reprise ledger seed --kind)",
+		return bilingual.Errorf("its columns fit the logs of %s and of %s; say which it is (--kind)",
+			"as colunas servem aos logs de %s e de %s; diga qual é (--kind)",
 			whole[0].Kind, whole[1].Kind)
 	case table && lacking != nil:
 		return bilingual.Errorf(
@@ -152,7 +156,7 @@ func (x *export) adopt(f *decode.Format, l Log, names []string) error {
 		}
 	}
 	own, timed := *x.Mapping, x.Columns[sentAt]
-	timed.From = l.Time
+	timed.From = cmp.Or(l.Time, timed.From)
 	own.Columns, own.Payload = map[string]Column{sentAt: timed, receipt: {From: l.Receipt}}, map[string]Field{}
 	for i, path := range slices.Concat(l.Match, l.Told) {
 		own.Payload[strconv.Itoa(i)] = Field{From: path} // so that it counts as used, and as no status
@@ -162,11 +166,27 @@ func (x *export) adopt(f *decode.Format, l Log, names []string) error {
 	return nil
 }
 
-// line reads a line of a log.
-func (x *export) line(c *decode.Document, r *decode.Row) {
-	if !x.survey(c, original(c, r)) {
-		return
+// adoptTime finds the column of the times in a log's first line, unless a mapping names it.
+func (x *export) adoptTime(f *decode.Format, c *decode.Document) (err error) {
+	timed := x.Columns[sentAt]
+	if timed.From == "" {
+		timed.From, err = findTime(c.Result, *x.log)
+		if err != nil {
+			return err
+		}
+		x.hasFoundTime = true
+		c.D.Count(bilingual.Errorf("the time of sending was taken from column %s",
+			"o horário do envio foi tirado da coluna %s", timed.From))
 	}
+	f.Paths[timed.From] = literal(timed.From)
+	x.Columns[sentAt] = timed
+	x.log.Time = timed.From
+	return nil
+}
+
+// line reads a line of a log. One that does not count as sent is read too, because it may end a message.
+func (x *export) line(c *decode.Document, r *decode.Row) {
+	x.survey(c, r)
 	var cells []string
 	for i, path := range slices.Concat(x.log.Match, x.log.Told) {
 		v := c.Get(path)
@@ -185,5 +205,5 @@ func (x *export) line(c *decode.Document, r *decode.Row) {
 			"%s está vazio, e uma linha sem horário não pode ser associada", x.log.Time)
 		return
 	}
-	r.At = x.Columns[sentAt].instant(c)
+	r.At = x.timeOfLine(c, r.Delivery)
 }

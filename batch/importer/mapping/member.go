@@ -32,6 +32,7 @@ type member struct {
 	depth      int
 	isWhole    bool // it is used with all that it holds
 	isEntered  bool // its own members matter
+	isOfLog    bool // its file has neither event ids nor keys
 	sayings    sayings
 	judged     map[string]judgement
 
@@ -80,6 +81,7 @@ func (x *export) memberOf(parent *member, name string, isLaterItem bool) *member
 	m := &member{
 		path: prefix + name, stem: heading.Stem(name), parent: parent, depth: parent.depth + 1,
 		sayings: x.sayings.about(name, prefix), inner: map[string]*member{}, judged: map[string]judgement{},
+		isOfLog: x.log != nil,
 	}
 	// Lists differ in length for many reasons, so only their first items are compared.
 	m.isWhole = parent.isWhole || isLaterItem || x.readsWhole(m)
@@ -179,6 +181,11 @@ func (x *export) take(m *member, v gjson.Result) {
 	}
 	for _, s := range m.sayings {
 		s.lastLine = x.lines
+	}
+	isFirstOfLog := m.isOfLog && x.lines == 1 && x.program == nil && m.depth == 1
+	if isFirstOfLog && m.role == unusedRole && eventName.MatchString(m.stem) && outcome.StepOf(found.text) != "" {
+		m.role = statusRole
+		x.members[m.path] = true
 	}
 	if m.isJudged() {
 		found.judgement = m.judge(found.text)

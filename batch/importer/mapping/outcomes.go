@@ -199,12 +199,19 @@ func (c *seedColumn) unclearValues(lines int64) *outcome.Tally {
 	switch {
 	case c.isStatus && c.open.Lines > 0 && !isUnusedStatus:
 		return &c.open
+	case c.isStatus && len(c.sayings) == 0 && c.counted.Lines > 0 && c.isAlwaysUnfinished():
+		return &c.counted
 	case c.isStatus, len(c.sayings) > 0:
 		return nil
 	case c.counted.Splits(), c.counted.AllFailed() && c.counted.Lines == lines:
 		return &c.counted
 	}
 	return nil
+}
+
+// isAlwaysUnfinished recognises a log of the provider's first answers, in which every line is "queued".
+func (c *seedColumn) isAlwaysUnfinished() bool {
+	return c.all.Lines > 0 && c.all.IsUniform() && outcome.StepOf(c.all.Groups()[0].Value) == outcome.Unfinished
 }
 
 // unexplained returns the error for values of which nobody has said what they mean.

@@ -44,7 +44,8 @@ const (
 	silent          // it says nothing of the delivery
 	sent
 	failed
-	notSent // as a person says
+	notSent    // as a person says
+	unfinished // the provider has the message, and does not say yet how it ended
 )
 
 // judgement is what one value of a column means.
@@ -53,6 +54,7 @@ type judgement struct {
 	isVouched   bool // a person has named this very value as sent
 	isAmbiguous bool // it counts as sent, but may mean the opposite
 	note        error
+	step        outcome.Step // what the word means at a provider
 }
 
 // usualMeaning returns what a value means everywhere in a status of this name.
@@ -76,6 +78,9 @@ func usualMeaning(stem, text string) meaning {
 	return unknown
 }
 
+// meaningAtProvider holds only in a provider's log. In a team's outbox, "processed" may as well mean "given up".
+var meaningAtProvider = map[outcome.Step]meaning{outcome.Accepted: sent, outcome.Reaction: sent, outcome.Failed: failed}
+
 // judge returns what a value means. A value that a person names goes before the usual meanings, and * after them.
 func (m *member) judge(text string) judgement {
 	j, known := m.judged[text]
@@ -83,6 +88,7 @@ func (m *member) judge(text string) judgement {
 		return j
 	}
 	j.meaning = m.sayings.of(text)
+	j.step = outcome.StepOf(text)
 	j.isVouched = j.meaning == sent && text != ""
 	if j.meaning == unknown && m.role == statusRole {
 		j.meaning = usualMeaning(m.stem, text)
@@ -95,11 +101,14 @@ func (m *member) judge(text string) judgement {
 	if j.meaning == unknown && !staysOpen {
 		j.meaning = m.sayings.ofOthers()
 	}
+	if j.meaning == unknown && m.role == statusRole && m.isOfLog && !failedFlag.MatchString(m.stem) {
+		j.meaning = meaningAtProvider[j.step]
+	}
 	if j.meaning == unknown && m.role == timeRole && text != "" {
 		j.meaning = silent
 	}
 	if len(m.judged) < mostStatuses {
-		if j.meaning == sent && m.role == statusRole {
+		if isPlain := m.isOfLog && j.step != ""; j.meaning == sent && m.role == statusRole && !isPlain {
 			j.note = bilingual.Errorf("%s is %q, which counts as sent", "%s é %q, o que conta como enviado",
 				m.path, value.Excerpt(text))
 		}
@@ -119,8 +128,21 @@ func filledText(text string) string {
 }
 
 // survey looks at the members of a line as the file has it, and reports whether it may be that of a delivery.
-func (x *export) survey(c *decode.Document, line gjson.Result) bool {
-	cells := x.cellsOf(c, line)
+func (x *export) survey(c *decode.Document, r *decode.Row) bool {
+	cells := x.cellsOf(c, original(c, r))
+	r.Delivery = new(outcome.Line)
+	if x.log != nil {
+		if x.log.Receipt == "" {
+			r.Delivery.Tokens = tokensOf(cells)
+		}
+		readTogether(cells, x.log.Receipt != "" || len(r.Delivery.Tokens) > 0)
+	}
+	isSent := x.judgeLine(c, cells)
+	describe(r.Delivery, cells, isSent)
+	return isSent
+}
+
+func (x *export) judgeLine(c *decode.Document, cells []cell) bool {
 	first := func(is func(cell) bool) *cell {
 		if i := slices.IndexFunc(cells, is); i >= 0 {
 			return &cells[i]
@@ -131,7 +153,7 @@ func (x *export) survey(c *decode.Document, line gjson.Result) bool {
 		withheld = first(func(c cell) bool { return c.meaning == notSent })
 		failure  = first(func(c cell) bool { return c.meaning == failed })
 		voucher  = first(func(c cell) bool { return c.isVouched })
-		proof    = first(func(c cell) bool { return c.meaning == sent && c.role == statusRole })
+		proof    = first(func(c cell) bool { return c.meaning == unfinished || (c.meaning == sent && c.role == statusRole) })
 	)
 	switch {
 	case withheld != nil:
@@ -146,8 +168,8 @@ func (x *export) survey(c *decode.Document, line gjson.Result) bool {
 		leaveOut(c, failure.path)
 	case failure != nil:
 		c.Fail(value.CodeUndelivered,
-			"%s is %q: a failed delivery, which no replay would send once it is recorded",
-			"%s é %q: uma entrega que falhou, e que nenhum replay enviaria depois de registrada",
+			"%s is %q: a failed delivery, which no replay would send once it is recorded. Name it with --not-sent",
+			"%s é %q: uma entrega que falhou, e que nenhum replay enviaria depois de registrada. Indique-a com --not-sent",
 			failure.path, value.Excerpt(failure.text))
 	default:
 		isProven := proof != nil || voucher != nil

@@ -48,6 +48,8 @@ func TestTell(t *testing.T) {
 	for _, c := range [][3]string{ // the member, the cell, and what was told; "": an error
 		{`"right"`, `"wrong "`, `"wrong "`},
 		{`"right"`, `" right"`, `"right"`},
+		{`"a\nb"`, `"a  b"`, `"a\nb"`},
+		{`"a\nb"`, `"a\\r\\nb"`, `"a\nb"`},
 		{`"right"`, `7`, `"7"`},
 		{`"right"`, `null`, ""},
 		{`""`, `null`, `""`},

@@ -54,7 +54,7 @@ func Readings(cells []gjson.Result) []string {
 	for i, c := range cells {
 		place, text := strconv.Itoa(i), Text(c)
 		if text != "" {
-			readings = append(readings, place+" text "+text)
+			readings = append(readings, place+" text "+standardSpelling(text))
 		}
 		if n := number(text); n != "" {
 			readings = append(readings, place+" number "+n)
@@ -75,7 +75,7 @@ func Values(members []gjson.Result) (values []string) {
 		case m.IsBool():
 			values = append(values, place+" boolean "+m.Raw)
 		default:
-			values = append(values, place+" text "+Text(m))
+			values = append(values, place+" text "+standardSpelling(Text(m)))
 		}
 	}
 	return values
@@ -86,14 +86,16 @@ func Values(members []gjson.Result) (values []string) {
 func Likeness(values []gjson.Result) string {
 	var all strings.Builder
 	for _, v := range values {
-		text := Text(v)
-		folded := heading.Fold(text)
-		if decimal.MatchString(text) || amount.MatchString(text) {
-			folded = digits(text)
-		}
-		all.WriteString(strings.TrimLeft(folded, "0") + " ")
+		all.WriteString(likenessOf(standardSpelling(Text(v))) + " ")
 	}
 	return all.String()
+}
+
+func likenessOf(text string) string {
+	if strings.ContainsAny(text, ".,") && (decimal.MatchString(text) || amount.MatchString(text)) {
+		return strings.TrimLeft(digits(text), "0")
+	}
+	return strings.TrimLeft(heading.Fold(text), "0")
 }
 
 // digits returns the letters and digits of a number, without the zeros at the end of its fraction.

@@ -21,7 +21,8 @@ func Tell(content []byte, path string, c gjson.Result, whole bool) ([]byte, erro
 	}
 	// The member keeps its own spelling, or a replay would correct a message that was right.
 	bothEmpty := Text(member) == "" && Text(c) == ""
-	if bothEmpty || slices.Contains(Readings([]gjson.Result{c}), Values([]gjson.Result{member})[0]) {
+	isSameText := member.Type == gjson.String && withoutSpaces(Text(member)) == withoutSpaces(Text(c))
+	if bothEmpty || isSameText || slices.Contains(Readings([]gjson.Result{c}), Values([]gjson.Result{member})[0]) {
 		return content, nil
 	}
 	told, err := typed(member, c, whole)

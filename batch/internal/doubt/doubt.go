@@ -189,9 +189,7 @@ func (l Lister) wanted(r Range, chunk []projection.Event) (page Page) {
 		p := &chunk[i]
 		for _, w := range p.Effects {
 			kind := replay.StoredKind(l.Rules, w.Kind)
-			rule, ruled := l.Rules[kind]
-			superseded := rule.When == replay.WhenWritten && p.Overtaken
-			if ruled && rule.Mode != replay.ModeApply || superseded || !slices.Contains(r.Kinds, kind) {
+			if !WouldLeave(l.Rules, kind, p) || !slices.Contains(r.Kinds, kind) {
 				continue
 			}
 			page.Keys = append(page.Keys, ledger.PartKey(p.ID, kind, w.Part))
@@ -199,6 +197,13 @@ func (l Lister) wanted(r Range, chunk []projection.Event) (page Page) {
 		}
 	}
 	return page
+}
+
+// WouldLeave reports whether the rule of a kind lets an event's effect be sent.
+func WouldLeave(rules map[string]replay.Rule, kind string, event *projection.Event) bool {
+	rule, hasRule := rules[kind]
+	isSuperseded := rule.When == replay.WhenWritten && event.Overtaken
+	return !isSuperseded && (!hasRule || rule.Mode == replay.ModeApply)
 }
 
 func collect[T any](ctx context.Context, pool *pgxpool.Pool, sql string, args pgx.NamedArgs) (rows []T, err error) {

@@ -10,6 +10,8 @@ const (
 	Respelled    = "respelled"
 	Unreadable   = "unreadable"
 	Unchecked    = "unchecked"
+	OpenOutcome  = "open-outcome"
+	OnlyOpened   = "only-opened"
 )
 
 // Ground is the line of a log that leaves an effect in doubt. The record of a seed keeps it for the reviewer. It has
@@ -30,8 +32,16 @@ var causes = map[string][2]string{
 		"tem os membros deste efeito, mas fica fora do seu intervalo de tempo",
 	},
 	Respelled: {
-		"has the members of this effect in another spelling, or one is empty",
-		"tem os membros deste efeito em outra grafia, ou um deles está vazio",
+		"has the members of this effect in another spelling or unit, or one is empty",
+		"tem os membros deste efeito em outra grafia ou unidade, ou um deles está vazio",
+	},
+	OpenOutcome: {
+		"is of this effect, but its message is still under way, or another line may be its failure",
+		"é deste efeito, mas a mensagem ainda está a caminho, ou outra linha pode ser a falha dela",
+	},
+	OnlyOpened: {
+		"is an opening or a click, of this effect's message or of another",
+		"é uma abertura ou um clique, da mensagem deste efeito ou de outra",
 	},
 	Unreadable: {
 		"is of this effect, but does not show what was told", "é deste efeito, mas não mostra o que foi dito",

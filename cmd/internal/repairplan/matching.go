@@ -27,14 +27,23 @@ func listOf(step *repairfile.Step) List {
 
 // NoteExport records that an export was given for the file's logs, and has met the present events of a list.
 func (r *Repair) NoteExport(ctx context.Context, list List) error {
+	return r.noteMatch(ctx, func(step *repairfile.Step) bool { return listOf(step) == list }, r.GrownAt(list))
+}
+
+// NoteUnreadExport records that an export has messages of the file's steps, of which the ledger has nothing.
+func (r *Repair) NoteUnreadExport(ctx context.Context) error {
+	return r.noteMatch(ctx, func(*repairfile.Step) bool { return true }, time.Time{})
+}
+
+func (r *Repair) noteMatch(ctx context.Context, meets func(*repairfile.Step) bool, grownAt time.Time) error {
 	for _, step := range r.File.Steps {
 		if step.Effect.Log == nil {
 			continue
 		}
-		hasMet := listOf(step) == list
+		hasMet := meets(step)
 		var matchedAt time.Time
 		if hasMet {
-			matchedAt = r.GrownAt(list)
+			matchedAt = grownAt
 		}
 		_, err := r.Pool.Exec(ctx, noteMatchSQL, pgx.StrictNamedArgs{
 			"name": r.File.Name, "kind": step.Kind, "has_met": hasMet, "matched_at": db.JSON(matchedAt),

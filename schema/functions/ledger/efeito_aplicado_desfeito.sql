@@ -1,7 +1,17 @@
--- What is done stays done, whatever a former owner says, unless a person takes back what a person said.
+-- What is done stays done, whatever a former owner says, unless a person takes back what a person said, or vouches
+-- for an export that shows its failure.
 create or replace function ESQUEMA.efeito_aplicado_desfeito() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
+    if old.estado = 'concluido' and new.motivo in ('falhou-depois', 'pode-ter-falhado') then
+        if current_user = (select pg_get_userbyid(proowner) from pg_proc
+                           where oid = 'ESQUEMA.semeadura_reabre(bigint,json,text[])'::regprocedure) and exists (
+                select from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave and o.tipo = 'falhou-depois') then
+            return new;
+        end if;
+        raise exception 'what is done is called failed by semeadura_reabre alone (%)', quote_literal(old.chave)
+            using errcode = 'insufficient_privilege';
+    end if;
     if (old.estado = 'concluido' and old.desfecho in ('confirmado', 'descartado') and new.motivo is not null) is not true then
         return new;
     end if;

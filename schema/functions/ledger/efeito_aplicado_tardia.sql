@@ -14,6 +14,10 @@ begin
     if old.desfecho = 'recusado' and (new.reenvio and not old.reenvio or new.estado = 'incerto' and new.motivo = 'restaurado') then
         return new;
     end if;
+    -- The trigger efeito_aplicado_desfeito has checked who says so.
+    if new.estado = 'incerto' and new.motivo in ('falhou-depois', 'pode-ter-falhado') then
+        return new;
+    end if;
     insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe)
     values (old.chave, old.execucao_id, old.dono, 'resposta-tardia',
             format('%s asked for by a former owner, ignored: the effect is %s', new.estado, old.estado));

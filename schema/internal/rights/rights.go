@@ -17,7 +17,7 @@ const closedFunctions = `
 	reprocessamento_comando_reconhece,
 	reprocessamento_aprova_limites, reprocessamento_devedores, reprocessamento_recusa, reprocessamento_registra,
 	reprocessamento_registra_reversao, reprocessamento_retira, semeadura_consta, semeadura_duvida_abre,
-	semeadura_duvida_marca, semeadura_emenda, semeadura_grava, semeadura_recibos, semeadura_registra,
+	semeadura_duvida_marca, semeadura_emenda, semeadura_grava, semeadura_reabre, semeadura_recibos, semeadura_registra,
 	verificacao_reconhece`
 
 // openFunctions are the other functions of the migrations.

@@ -1,0 +1,163 @@
+package seed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/failpoint"
+)
+
+// A provider may accept a message that fails later. An export that shows this puts the effect before a reviewer again.
+// A failure is sure if it has the effect's receipt, or if no other message or effect is near. A reviewer may resend the
+// sure ones in bulk.
+
+const (
+	failureTablesSQL = `
+		create temporary table semeadura_suspeito (like semeadura_feito, known_failure timestamptz, is_confirmed boolean,
+			is_matched boolean, receipts text[]) on commit drop;
+		create temporary table semeadura_indicio (
+			semelhanca bigint, saida timestamptz, n bigint, has_failed boolean, receipt text) on commit drop;
+		create temporary table semeadura_recibado (chave text, n bigint) on commit drop`
+
+	// knownFailureSQL is the time of the newest failed message about which a reviewer was asked before.
+	knownFailureSQL = ` coalesce((select max((resposta ->> 'saida')::timestamptz) from efeito_ocorrencia
+		where chave = entry.chave and tipo = 'falhou-depois'), '-infinity') `
+	// receiptsOfEntrySQL takes every value of the stored answer, because not every provider names its receipt.
+	receiptsOfEntrySQL = ` array(select btrim(value #>> '{}', '<>') from jsonb_path_query(entry.resultado, 'strict $.**') value
+		where jsonb_typeof(value) in ('string', 'number')) `
+
+	// suspectsSQL takes the done effects that resemble a failed message.
+	suspectsSQL = `
+		insert into semeadura_suspeito
+		select done.*,` + knownFailureSQL + `, entry.desfecho = 'confirmado' is true,
+			not done.was_attempted and exists (select from semeadura where chave = done.chave offset 0),` + receiptsOfEntrySQL + `
+		from semeadura_feito done, lateral (select * from efeito_aplicado where chave = done.chave offset 0) entry
+		where done.chave in (select chave from semeadura_feito, unnest(clues) clue
+			where clue in (select unnest(clues) from semeadura_mensagem where outcome = 'failed'))`
+
+	// hintsSQL files each message under the likeness of the suspects that it resembles.
+	hintsSQL = `
+		insert into semeadura_indicio
+		select distinct suspect.semelhanca, message.saida, message.n, message.outcome = 'failed', btrim(message.receipt, '"<>')
+		from semeadura_mensagem message, unnest(message.clues) own(clue),
+			(select distinct semelhanca, unnest(clues) as clue from semeadura_suspeito) suspect
+		where suspect.clue = own.clue and message.outcome in ('sent', 'failed')`
+
+	byReceiptSQL = `
+		insert into semeadura_recibado
+		select suspect.chave, hint.n
+		from (select chave, semelhanca, unnest(receipts) as receipt from semeadura_suspeito offset 0) suspect
+			join semeadura_indicio hint using (semelhanca, receipt)`
+
+	// laterSuccessSQL finds a message by which the application, or somebody by hand, may have made up for a failure.
+	laterSuccessSQL = ` exists (select from semeadura_indicio where semelhanca = suspect.semelhanca and not has_failed
+		and saida >= suspect.sent_at - @skew::interval offset 0) `
+
+	// A resend that has got the same receipt again was swallowed by the provider, so it is no old news.
+	failedByReceiptSQL = `
+		insert into semeadura_reaberta
+		select suspect.chave, suspect.version, not` + laterSuccessSQL + `, message.saida, message.arquivo, message.linha
+		from semeadura_recibado paired join semeadura_suspeito suspect using (chave) join semeadura_mensagem message using (n)
+		where message.outcome = 'failed' and not suspect.is_matched
+			and not (suspect.is_confirmed and message.saida <= suspect.known_failure)
+		on conflict do nothing`
+
+	// rivalSQL holds if a message is in the span of another done effect.
+	rivalSQL = ` exists (select from semeadura_suspeito rival where rival.semelhanca = suspect.semelhanca
+		and rival.chave <> suspect.chave
+		and rival.sent_at between message.saida - @span::interval and message.saida + @skew::interval offset 0) `
+
+	failedByTimeSQL = `
+		insert into semeadura_reaberta
+		select suspect.chave, suspect.version,
+			failure.is_in_span and not failure.has_rival and line.leituras @> suspect.valores
+				and failure.saida >= date_trunc('second', suspect.sent_at) and @began <= suspect.sent_at + @skew::interval
+				and not` + laterSuccessSQL + `,
+			(select max(saida) from semeadura_indicio where semelhanca = suspect.semelhanca and has_failed),
+			line.arquivo, line.linha
+		from semeadura_suspeito suspect
+			cross join lateral (
+				select *, saida <= suspect.sent_at + @span::interval as is_in_span,` + rivalSQL + `or exists (
+					select from semeadura_querido wanted
+					where` + similar + `and` + inSpan + `and wanted.chave <> suspect.chave offset 0) as has_rival
+				from semeadura_indicio message
+				where semelhanca = suspect.semelhanca and has_failed and saida > suspect.known_failure
+					and saida between suspect.sent_at - @skew::interval and suspect.sent_at + @bounce::interval
+				order by saida limit 1) failure
+			left join lateral (
+				select saida,` + rivalSQL + `as has_rival from semeadura_indicio message
+				where semelhanca = suspect.semelhanca and not has_failed
+					and saida between suspect.sent_at - @skew::interval and suspect.sent_at + @span::interval
+				order by saida limit 1) success on true
+			cross join lateral (select * from semeadura_mensagem where n = failure.n offset 0) line
+		where not suspect.is_matched and case
+			-- A reviewer has confirmed it by one of these messages, or in view of this failure.
+			when suspect.is_confirmed and not suspect.was_attempted and` + laterSuccessSQL + `then false
+			when success.saida is null then failure.is_in_span or not failure.has_rival
+			when not failure.is_in_span then false
+			-- An attempt leaves at once, so its message is the first one after it.
+			else success.has_rival or suspect.was_attempted
+				and failure.saida between date_trunc('second', suspect.sent_at) and success.saida end
+		on conflict do nothing`
+
+	reopenedPageSQL = `
+		select json_agg(page order by chave)::text, max(chave)
+		from (select chave, version as vista, is_sure as certa, saida,
+				concat((@files::text[])[arquivo + 1], ':', linha) as linha
+			from semeadura_reaberta where chave > @after order by chave limit @size) page
+		having count(*) > 0`
+)
+
+// findFailures stages the done effects that a failed message may be of. It reports whether any resembles one.
+func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error) {
+	if !m.hasFailures || m.done == 0 {
+		return false, nil
+	}
+	if err := m.stage.script(ctx, failureTablesSQL); err != nil {
+		return false, err
+	}
+	suspects, err := m.stage.tx.Exec(ctx, suspectsSQL)
+	if err != nil {
+		return false, err
+	}
+	return suspects.RowsAffected() > 0, m.execute(ctx,
+		`create index on semeadura_suspeito (semelhanca, sent_at)`, `analyze semeadura_suspeito (chave, semelhanca, sent_at)`,
+		hintsSQL, `create index on semeadura_indicio (semelhanca, has_failed, saida)`, `analyze semeadura_indicio`,
+		byReceiptSQL, `analyze semeadura_recibado`,
+		`delete from semeadura_indicio where n in (select n from semeadura_recibado)`, failedByReceiptSQL,
+		`delete from semeadura_suspeito where chave in (select chave from semeadura_recibado)`, failedByTimeSQL,
+		`drop table semeadura_suspeito, semeadura_indicio, semeadura_recibado`)
+}
+
+// countFailures tells the report how many done effects go back to review.
+func (s *stage) countFailures(ctx context.Context, report *Report) error {
+	const countSQL = `select count(*) filter (where is_sure), count(*) filter (where not is_sure) from semeadura_reaberta`
+	return s.tx.QueryRow(ctx, countSQL).Scan(&report.FailedLater, &report.MayHaveFailed)
+}
+
+// reopenFailures makes the staged effects uncertain in the ledger.
+func (o *Options) reopenFailures(ctx context.Context, pool *pgxpool.Pool, s *stage, record *int64) error {
+	corrections := slices.Collect(maps.Keys(replay.Corrections(o.Rules)))
+	for after := ""; ; {
+		var page string
+		err := s.tx.QueryRow(ctx, reopenedPageSQL, pgx.StrictNamedArgs{"files": o.Files, "after": after, "size": atOnce}).
+			Scan(&page, &after)
+		if errors.Is(err, pgx.ErrNoRows) {
+			return nil
+		}
+		if err == nil {
+			_, err = pool.Exec(ctx, `select semeadura_reabre($1, $2::text::json, $3)`, record, page, corrections)
+		}
+		if err != nil {
+			return fmt.Errorf("put failed effects before a reviewer: %w", err)
+		}
+		failpoint.Hit(failpoint.MidSeed)
+	}
+}

@@ -1,0 +1,111 @@
+package seed_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/seed"
+)
+
+// attempt records that Reprise has sent an event's effect, for which the provider gave the receipt "own-NAME1".
+func (x *texts) attempt(name string, after time.Duration) {
+	must(x.pool.Exec(x.Context(), `
+		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, desfecho, execucao_id, conteudo, resultado, tentativa_em)
+		select id || ':sms', id, 'sms', 'concluido', 'aplicado', 'r', payload, jsonb_build_object('id', $2::text), $3
+		from evento_arquivado where id = $1`, fmt.Sprint(x.stories, "-", name), "own-"+name+"1", x.at(after)))
+}
+
+// inReview describes the story's uncertain effects: "a!" has failed, "a~" may have, and "a?" has another reason.
+func (x *texts) inReview() (effects string) {
+	err := x.pool.QueryRow(x.Context(), `select coalesce(string_agg(split_part(evento_id, '-', 2) || case motivo
+		when 'falhou-depois' then '!' when 'pode-ter-falhado' then '~' else '?' end, ' ' order by chave), '')
+		from efeito_aplicado where starts_with(chave, $1) and estado = 'incerto'`, fmt.Sprint(x.stories, "-")).Scan(&effects)
+	return must(effects, err)
+}
+
+// TestP27_Seed_LateFailures: a failure goes before a reviewer once, and counts as sure only if it can be no other's.
+func TestP27_Seed_LateFailures(t *testing.T) {
+	t.Parallel()
+	const keys = "key,sent_at,status\n#z:sms,@1s,sent\n"
+	x := newTexts(t)
+	for _, c := range []struct{ name, events, attempts, older, newer, want string }{
+		{"by its receipt", twoEvents, "a b", "", withReceipts + "a,@50h,delivered,own-b1\na,@90h,bounce,own-a1", "a!"},
+		{"by its time", oneEvent, "a", "", withoutReceipts + "a,@50h1s,bounce", "a!"},
+		{"a list of bounces", "a 0s a", "a", "", "To,At,event,message_id\na,@55h,bounce,own-a1", "a!"},
+		{"a national number", "z 0s z;a 0s (415) 555-0104", "a", "", withReceipts + "+14155550104,@50h,failed,own-a1", "a!"},
+		{"one of two", twoEvents, "a b", "", withoutReceipts + "a,@50h1s,bounce\na,@50h2s,delivered", "a~ b~"},
+		{"hours later", oneEvent, "a", "", withoutReceipts + "a,@55h,bounce", "a~"},
+		{"made up for by hand", oneEvent, "a", "", withReceipts + "a,@50h,bounce,own-a1\na,@70h,delivered,m2", "a~"},
+		{"the failure that was repaired", oneEvent, "a", "", withoutReceipts + "a,@1s,bounce", ""},
+		{"another mail fails", oneEvent, "a", "", withReceipts + "a,@50h,delivered,m1\na,@50h9m,bounce,m2", ""},
+		{"the next effect fails", oneEvent + ";b 70h a", "a", "", withoutReceipts + "a,@70h,bounce", ""},
+		{"its own message proves no other", oneEvent + ";b 49h30m a", "a", "", withoutReceipts + "a,@50h,delivered", "b?"},
+		{"seeded", oneEvent, "", withReceipts + "a,@1s,sent,m1", withReceipts + "a,@1s,sent,m1\na,@9h,bounce,m1", "a!"},
+		{"seeded, and tried again", oneEvent, "", withReceipts + "a,@1s,sent,m1", withReceipts + "a,@1s,bounce,m1\na,@9m,sent,m2", ""},
+		{"by its key", oneEvent, "a", "", keys + "#a:sms,@51h,bounced", "a!"},
+		{"an old failure of its key", oneEvent, "a", "", keys + "#a:sms,@1s,bounced\n#a:sms,,bounced", ""},
+		{"seeded by its key", oneEvent, "", keys + "#a:sms,@1s,sent", keys + "#a:sms,@1s,sent\n#a:sms,@9h,bounced", "a!"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := x.begin(exportCase{events: c.events})
+			o.SkipRejected = true
+			for name := range strings.FieldsSeq(c.attempts) {
+				x.attempt(name, 50*time.Hour)
+			}
+			seedOf := func(file, want string) {
+				t.Helper()
+				if file == "" {
+					return
+				}
+				o.Files = x.files(file)
+				if _, err := seed.Run(t.Context(), x.pool, o); err != nil || x.inReview() != want {
+					t.Fatalf("%q is in review, want %q: %v", x.inReview(), want, err)
+				}
+			}
+			seedOf(c.older, "")
+			seedOf(c.newer, c.want)
+			seedOf(c.older, c.want)
+			must(x.pool.Exec(t.Context(), `select efeito_decide(chave, 'confirmar', 'it arrived', atualizado_em, false, '', '0')
+				from efeito_aplicado where estado = 'incerto'`))
+			seedOf(c.newer, "")
+		})
+	}
+}
+
+// TestP27_Seed_Reopens calls the database's function as any client could.
+func TestP27_Seed_Reopens(t *testing.T) {
+	t.Parallel()
+	x := newTexts(t)
+	names := strings.Fields("corrected discarded purged stale sure unsure")
+	for _, name := range names {
+		x.archive(name, 0, `{}`)
+		x.attempt(name, 0)
+	}
+	const reopenSQL = `select semeadura_reabre(%s, json_agg(json_build_object('chave', chave, 'certa', evento_id <> '0-unsure',
+		'vista', case when evento_id = '0-stale' then 'epoch' else atualizado_em end)), '{again}')
+		from efeito_aplicado where tipo_efeito = 'sms'`
+	for _, sql := range []string{
+		fmt.Sprintf(reopenSQL, "1"), `update efeito_aplicado set estado = 'incerto', motivo = 'falhou-depois'`,
+	} {
+		if _, err := x.pool.Exec(t.Context(), sql); !strings.Contains(fmt.Sprint(err), "42501") {
+			t.Errorf("without a record, %s gives %v", sql, err)
+		}
+	}
+	for _, sql := range []string{
+		`update efeito_aplicado set conteudo = expurgo_marca() where evento_id = '0-purged'`,
+		`update efeito_aplicado set desfecho = 'recusado' where evento_id = '0-discarded'`,
+		`insert into efeito_aplicado values ('0-corrected:again~1', '0-corrected', 'again', 'concluido', 'r')`,
+		fmt.Sprintf(reopenSQL, "semeadura_registra('n', '', '')"),
+	} {
+		must(x.pool.Exec(t.Context(), sql))
+	}
+	var mendable string
+	var lookUps int
+	err := x.pool.QueryRow(t.Context(), `select string_agg(evento_id, ' ') filter (where not pode_ter_saido),
+		efeito_consulta(array_agg(chave), '{sms}') from efeito_aplicado`).Scan(&mendable, &lookUps)
+	if got := x.inReview(); err != nil || got != "corrected! sure! unsure~" || mendable != "0-sure" || lookUps != 0 {
+		t.Errorf("%q is in review, %q may get another content, and %d are looked up: %v", got, mendable, lookUps, err)
+	}
+}
