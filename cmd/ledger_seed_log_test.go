@@ -17,7 +17,7 @@ import (
 // each missing text and each correction once, and leaves the unclear ones to a person.
 func TestP1_Seed_LogWithoutIDs(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("manual/13-seeding.md")
+	page, err := os.ReadFile("manual/13a-exports.md")
 	s := newSite(t, ledger.Keep, `
 [handlers.bills]
 events = ["billed"]
@@ -57,9 +57,9 @@ provider = "p"
 	export := seedFile(t, "messages.csv", append(lines, "+15559999,Your code is 1234,2026-10-01T08:00:00Z,delivered")...)
 
 	for _, said := range []string{
-		"8 sent effects were counted", "8  lines are each of one effect", "2  effects may have been sent",
+		"8 sent effects were counted", "8  matched", "2  effects may have been sent",
 		`"bill-18:sms": ` + export + " line 14 may be of this effect or of another",
-		"1  lines match no effect", `Body="Your code is 1234" To="+15559999"`, "4  lines were ignored: not sent",
+		"1  messages without an effect", "4  effects without a message", "| Your code is 1234", "| +15559999", "4  lines were ignored: not sent",
 	} {
 		s.prints(said, exitPartial, "ledger", "seed", export)
 	}

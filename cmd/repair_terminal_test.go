@@ -76,7 +76,7 @@ func TestRepair_OffersToMigrate(t *testing.T) {
 	if n := s.int(`select count(*) from pg_tables where tablename = 'efeito_aplicado'`); n != 0 {
 		t.Error("it migrated after a no")
 	}
-	s.repairsAtTerminal(exitDone, "yyy", repairArgs("--sent", log)...)
+	s.repairsAtTerminal(exitDone, "yyyy", repairArgs("--sent", log)...)
 	s.wantBillsRepaired()
 }
 

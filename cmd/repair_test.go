@@ -238,7 +238,7 @@ func TestP1_Repair_FlawedExport(t *testing.T) {
 	s.repairs(exitUsage, "unseen-kind", "--yes")
 	odd := seedFile(t, "odd.csv", "To,Body,SentDate,Status", "+1555001,Hi,2026-10-14T12:00:05Z,relayed")
 	s.repairs(exitPartial, "unclear-column", "--yes", "--sent", odd)
-	s.prints("reprise ledger seed", exitUsage, repairArgs("--yes", "--sent", log, "--sent", odd)...)
+	s.prints("--sent-if COLUMN=VALUE", exitUsage, repairArgs("--yes", "--sent", log, "--sent", odd)...)
 	s.wantDeliveries(0)
 }
 

@@ -45,7 +45,7 @@ log = { match = { email = "to_email", subject = "subject" }, time = "last_event_
 	s.wantLinesAtMost(7)
 	sent := seedFile(t, "activity.csv", "to_email,subject,last_event_time", "k1,Order 1,2026-10-14T12:00:05Z",
 		"k2,Order 4,2026-10-14T12:00:07Z", "k4,Order 7,2026-10-14T12:00:09Z")
-	s.want(exitDone, "repair", s.path, "--sent", sent, "--yes")
+	s.want(exitDone, "repair", s.path, "--sent-is-complete", "--sent", sent, "--yes")
 	s.wantGot("/mail", "k1:2 k2:3 k3:5 k3:6 k4:8")
 }
 

@@ -169,7 +169,7 @@ func TestP20_RepairFile_SentBefore(t *testing.T) {
 		name = "note"`, "= @refund_receipt", "= 'x'")
 	texts := seedFile(t, "texts.csv", "Order,Sent", "1,2026-10-14T12:00:05Z", "8,2026-10-14T12:00:05Z")
 	s.answer("8:80", http.StatusUnprocessableEntity)
-	s.repairs(exitPartial, "refused="+keyOfStep(8, "refund")+" held-groups=k4", "--yes", "--sent", texts)
+	s.repairs(exitPartial, "refused="+keyOfStep(8, "refund")+" held-groups=k4", "--yes", "--sent-is-complete", "--sent", texts)
 	s.wantGot("/text", "2 3 4 5 6 7")
 	s.wantGot("/mail", "k1:30 k2:70 k3:110")
 	s.wantNotes("x x x x x x x -")
@@ -178,7 +178,7 @@ func TestP20_RepairFile_SentBefore(t *testing.T) {
 func TestP1_RepairFile_GroupWasToldBefore(t *testing.T) {
 	s := newCouponShop(t, "select id,", "select placed_at as time, id,",
 		`per = "email"`, "per = \"email\"\nlog = { match = { email = \"To\" }, time = \"Date\" }")
-	s.repairs(exitDone, "", "--yes", "--sent", seedFile(t, "mails.csv", "To,Date", "k2,2026-10-14T12:10:00Z"))
+	s.repairs(exitDone, "", "--yes", "--sent-is-complete", "--sent", seedFile(t, "mails.csv", "To,Date", "k2,2026-10-14T12:10:00Z"))
 	s.wantSent(allRefunds, "k1:30 k3:110 k4:150")
 }
 
@@ -188,7 +188,7 @@ func TestP1_RepairFile_ExportIsNeededAgain(t *testing.T) {
 		s := newCouponShop(t, "select id,", "select placed_at as time, id,",
 			`per = "email"`, "per = \"email\"\nlog = { match = { email = \"To\" }, time = \"Date\" }")
 		mails := seedFile(t, "mails.csv", "To,Date", "k2,2026-10-14T12:10:00Z")
-		s.repairs(exitDone, "", "--sent", mails)
+		s.repairs(exitDone, "", "--sent-is-complete", "--sent", mails)
 		s.repairs(exitUsage, "unseen-kind", "--yes")
 		s.edit(`name = "mail"`, `name = "tell"`, "log =", "# log =")
 		s.repairs(exitUsage, "unseen-kind", "--yes")
@@ -198,22 +198,22 @@ func TestP1_RepairFile_ExportIsNeededAgain(t *testing.T) {
 		s.wantSent("", "")
 		s.answer("4:40", http.StatusUnprocessableEntity)
 		s.repairs(exitPartial, "refused="+keyOfStep(4, "refund")+" held-groups=k2 unfinished=k1,k3,k4",
-			"--yes", "--sent", mails)
+			"--yes", "--sent-is-complete", "--sent", mails)
 		s.review("discard", "--all")
 		s.repairs(exitUsage, "unseen-kind", "--yes")
 		s.wantText(`select count(*)::text from reprocessamento where starts_with(id, 'coupon.groups')`, "0")
-		s.repairs(exitDone, "", "--yes", "--sent", mails)
+		s.repairs(exitDone, "", "--yes", "--sent-is-complete", "--sent", mails)
 		s.wantSent("1:10 2:20 3:30 5:50 6:60 7:70 8:80", "k1:30 k3:110 k4:150")
 	})
 	t.Run("rows", func(t *testing.T) {
 		s := newCouponShop(t, "select id,", "select placed_at as time, id,", "= @refund_receipt", "= 'x'",
 			`receipt = "id"`, `log = { match = { id = "Order" }, time = "Date" }`)
 		refunds := seedFile(t, "refunds.csv", "Order,Date", "1,2026-10-14T12:10:00Z", "9,2026-10-14T12:10:00Z")
-		s.repairs(exitDone, "", "--sent", refunds)
+		s.repairs(exitDone, "", "--sent-is-complete", "--sent", refunds)
 		s.repairs(exitDone, "", "--yes")
 		s.exec(`insert into orders (id, email, cents) values (9, 'k5', 90)`)
 		s.repairs(exitUsage, "unseen-kind")
-		s.repairs(exitDone, "", "--sent", refunds)
+		s.repairs(exitDone, "", "--sent-is-complete", "--sent", refunds)
 		s.repairs(exitDone, "", "--yes")
 		s.wantGot("/refund", "2:20 3:30 4:40 5:50 6:60 7:70 8:80")
 	})

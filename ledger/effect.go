@@ -20,7 +20,8 @@ type State string
 //	      ambiguous, swept  ▼    │ resend (a person)                │ look-up
 //	                       Uncertain ───────────────────────────────┘
 //
-// A person's resend also takes an effect that is Done as [Refused] back to Reserved.
+// A person's resend also takes an effect that is Done as [Refused] back to Reserved. An export that shows a later
+// failure takes one that was sent back to Uncertain.
 const (
 	Reserved  State = "reservado"
 	Done      State = "concluido"

@@ -150,7 +150,7 @@ func TestP1_Seed_Files(t *testing.T) {
 		{files: dated, ends: refused, says: "--dates"},
 		{files: dated, o: seed.Options{Dates: value.DayFirst, Zone: time.UTC}, ends: done, recorded: right},
 
-		{"id,Created (UTC),Status,event_id (metadata)\nch_1,2026-10-14 12:30,Paid,@", recipes[0][1], plain, done, "", "@:mail"},
+		{"id,Created date (UTC),Status,event_id (metadata)\nch_1,2026-10-14 12:30,Paid,@", recipes[0][1], plain, done, "", "@:mail"},
 		{twilio, referring, plain, done, "", "@:mail"},
 		{strings.Replace(twilio, `"status"`, `"sid":"SM1","status"`, 1), recipes[1][1], logged, done, "", "@:mail"},
 		{strings.Replace(twilio, "null", `"/2"`, 1), referring, plain, partial, "incomplete 1", "@:mail"},
