@@ -106,6 +106,12 @@ func (s sheet) exportDoubts(report seed.Report) (doubts []string) {
 			"%s {effect|effects} without a message {falls|fall} into gaps of the log of %s: an outage, or a missing page",
 			"%s {efeito sem mensagem cai|efeitos sem mensagem caem} em lacunas do log de %s: uma pane, ou uma página que falta",
 		}, account.InGaps, kind)
+		add(account.Released > 0, text.Text{
+			`%s {effect waits|effects wait} to be sent again, although the log of %s has a message that may be {its|their} ` +
+				`own; "reprise review undo" takes a resend back`,
+			`%s {efeito espera|efeitos esperam} um novo envio, embora o log de %s tenha uma mensagem que pode ser {dele|deles}; ` +
+				`"reprise review undo" desfaz um reenvio`,
+		}, account.Released, kind)
 		add(account.WithoutMessage > 0 && account.WithoutEffect > 0, text.Text{
 			"the log of %s leaves %s {effect|effects} without a message and %s {message|messages} without an effect, which " +
 				"may belong together",
@@ -153,8 +159,8 @@ func (s sheet) printLateFailures(report seed.Report) {
 	}
 	if report.MayHaveFailed > 0 {
 		s.seedRow(s.Int(report.MayHaveFailed), text.Text{
-			"effects were done, and may have failed since: for a reviewer, with reprise review list",
-			"efeitos estavam concluídos, e podem ter falhado depois: para um revisor, com reprise review list",
+			"effects may have failed, or were made up for since: for a reviewer, with reprise review list",
+			"efeitos podem ter falhado, ou já foram compensados: para um revisor, com reprise review list",
 		})
 	}
 	if report.FailedLater > 0 {

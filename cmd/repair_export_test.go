@@ -92,3 +92,17 @@ func TestP27_Repair_FailedLater(t *testing.T) {
 	s.withFile().want(exitDone, "verify")
 	s.want(exitDone, "status")
 }
+
+// TestP27_Repair_RefundFailsLater: the repair's own statement has taken the row out of the query by then.
+func TestP27_Repair_RefundFailsLater(t *testing.T) {
+	s := newCouponShop(t, "select id,", "select placed_at as time, id,", "is null", "is null and id < 3",
+		"refused_statuses = [422]", `log = { match = { id = "Order" } }`)
+	s.repairs(exitDone, "", "--yes")
+	export := seedFile(t, "refunds.csv", "id,Order,At,Status", "re_2,2,"+time.Now().Format(time.RFC3339)+",failed")
+	s.repairs(exitPartial, "failed-later uncertain="+keyOfStep(2, "refund"), "--yes", "--sent", export)
+	s.review("resend", "--all", "--reason", "failed later")
+	s.repairs(exitDone, "", "--yes")
+	s.wantSent("1:10 2:20 2:20", "k1:30")
+	// The provider has answered with the same receipt, as one does that still remembers the key.
+	s.repairs(exitPartial, "failed-later uncertain="+keyOfStep(2, "refund"), "--yes", "--sent", export)
+}

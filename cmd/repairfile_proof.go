@@ -248,9 +248,11 @@ func (f *fileRepair) nameUndecided(refused, uncertain repair.Keys) {
 	if refused.Count > 0 {
 		f.needKeys("refused", refused, "reprise review resend "+shellWord(refused.First[0])+" --note TEXT", text.Text{
 			`%s {step was|steps were} refused: %s. Mend the cause and resend, or give up with "reprise review ` +
-				`discard", which gives up the later steps of that row too. Then run this command again.`,
+				`discard", which gives up the later steps of that row too. No resend leaves for a row that is gone or undone. ` +
+				`Then run this command again.`,
 			`%s {passo foi recusado|passos foram recusados}: %s. Corrija a causa e reenvie, ou desista com "reprise review ` +
-				`discard", que desiste também dos passos seguintes da linha. Depois repita este comando.`,
+				`discard", que desiste também dos passos seguintes da linha. Nenhum reenvio sai para uma linha que sumiu ou foi ` +
+				`desfeita. Depois repita este comando.`,
 		})
 	}
 	f.needKeys("uncertain", uncertain, "reprise review list", text.Text{

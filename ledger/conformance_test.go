@@ -45,6 +45,7 @@ func TestModel_IsWhatTheStatementsDo(t *testing.T) {
 			"sweep":            m.sweep,
 			"decide":           m.decide,
 			"decide owed":      m.decideOwed,
+			"fail later":       m.failLater,
 			"undo":             m.undo,
 			"withdraw":         m.withdraw,
 			"look":             m.look,
@@ -285,6 +286,22 @@ func (m *machine) decideOwed(rt *rapid.T) {
 	}
 }
 
+func (m *machine) failLater(rt *rapid.T) {
+	// The model knows neither how a person has settled a row, nor whether two calls really overlapped.
+	const reopenSQL = `
+		select from efeito_aplicado where chave = $1 and case when estado <> 'concluido' or desfecho = 'recusado'
+				or desfecho = 'aplicado' and anterior_viva is not true and not $2
+			then 1 = semeadura_reabre(semeadura_registra('n', '', ''),
+				json_build_array(json_build_object('chave', chave, 'vista', atualizado_em, 'certa', true)), '{}') end`
+	if m.exec(rt, reopenSQL, m.key(), m.row.unproven) == 0 {
+		return
+	}
+	if !m.row.failLater(none) {
+		rt.Fatal("the model says that it cannot fail later")
+	}
+	m.newest, m.row.recent = 0, false
+}
+
 func (m *machine) undo(rt *rapid.T) {
 	if len(m.made) == 0 {
 		rt.Skip("nothing was decided")
@@ -399,10 +416,11 @@ func (m *machine) check(rt *rapid.T) {
 	if err := rows.Err(); err != nil {
 		rt.Fatal(err)
 	}
-	got.owner, got.recent = m.row.owner, m.row.recent           // shows in the quarantine
-	got.settled = m.row.settled                                 // shows when the decision is taken back
-	got.unproven, got.reopened = m.row.unproven, m.row.reopened // show at a refusal, and at an undo
-	got.wasRefused = m.row.wasRefused                           // shows at a withdrawal
+	got.owner, got.recent = m.row.owner, m.row.recent               // shows in the quarantine
+	got.settled = m.row.settled                                     // shows when the decision is taken back
+	got.unproven, got.reopened = m.row.unproven, m.row.reopened     // show at a refusal, and at an undo
+	got.wasRefused = m.row.wasRefused                               // shows at a withdrawal
+	got.hasFailed, got.hadFailed = m.row.hasFailed, m.row.hadFailed // show at a late success
 	want := m.row
 	if want.policy == unknownPolicy {
 		want.window = got.window // the model uses the window that the database computed from the caller's policy

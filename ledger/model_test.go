@@ -23,6 +23,7 @@ type scenario struct {
 	contents  [2]byte
 	foreign   bool // a consumer without tokens takes part
 	owed      bool // an apply has recorded the effect as a debt, about which a reviewer may decide at any time
+	bounces   bool // a delivery may fail afterwards, and an export then shows that
 	reserving int8 // how many reservations may be asked for
 	faults    int8 // how many deaths, lost replies and late statements there may be
 }
@@ -30,6 +31,8 @@ type scenario struct {
 var scenarios = []scenario{
 	{name: "keep", policy: keep, contents: [2]byte{1, 1}, reserving: 3, faults: 2},
 	{name: "keep, owed", policy: keep, contents: [2]byte{1, 1}, owed: true, reserving: 2, faults: 1},
+	{name: "keep, failing later", policy: keep, contents: [2]byte{1, 2}, bounces: true, reserving: 2, faults: 1},
+	{name: "release, failing later", policy: release, contents: [2]byte{1, 1}, bounces: true, reserving: 2, faults: 1},
 	{name: "release", policy: release, contents: [2]byte{1, 2}, reserving: 3, faults: 2},
 	{name: "release, windowed", policy: release, windowed: true, contents: [2]byte{1, 1}, reserving: 3, faults: 1},
 	{
@@ -127,7 +130,7 @@ type search struct {
 	queue   []world
 	bad     string
 	end     world
-	undoing bool // the step takes a decision back
+	undoing bool // the step takes a decision or a delivery back
 }
 
 func (s *search) run() (states int, trace []string, bad string) {
@@ -223,6 +226,9 @@ func (s *search) expand(w world) {
 	s.sweepAndReview(w)
 	if s.owed {
 		s.decideOwed(w)
+	}
+	if s.bounces {
+		s.failLater(w)
 	}
 	s.takeBack(w)
 }

@@ -167,6 +167,18 @@ func (s *search) decideOwed(w world) {
 	}
 }
 
+// failLater is an export that shows the failure of the one delivery. The provider has forgotten its content by then.
+func (s *search) failLater(w world) {
+	n := w
+	if w.effective == 0 || w.decided > 0 || !n.row.failLater(s.without) {
+		return
+	}
+	n.effective, n.sent, n.automatic, n.first = 0, false, 0, 0
+	s.undoing = true
+	s.to(w, n, "an export shows that it has failed", "")
+	s.undoing = false
+}
+
 // takeBack undoes the newest decision.
 func (s *search) takeBack(w world) {
 	n := w

@@ -10,7 +10,12 @@ const (
 	discard
 )
 
-func (r *modelRow) decide(v verdict, seen bool, without guard) bool {
+func (r *modelRow) decide(v verdict, seen bool, without guard) (isDecided bool) {
+	defer func() {
+		if isDecided {
+			r.hadFailed, r.hasFailed = r.hasFailed, false
+		}
+	}()
 	if r.state == done && (r.refused || without == reopenOnlyRefused) && v == resend && seen {
 		r.state, r.owner, r.free, r.resend, r.stale = reserved, 0, true, true, false
 		r.attempts, r.left, r.refused, r.reopened, r.wasRefused = 0, false, false, true, true
@@ -58,7 +63,7 @@ func (r *modelRow) undo(without guard) bool {
 		return false
 	}
 	r.state, r.free, r.resend, r.settled, r.stale = doubtful, false, false, false, false
-	r.quarantine = r.recent
+	r.quarantine, r.hasFailed = r.recent, r.hadFailed
 	if r.reopened {
 		r.state, r.refused, r.attempts, r.left, r.quarantine, r.reopened = done, true, 1, true, false, false
 	}
@@ -80,5 +85,16 @@ func (r *modelRow) withdraw(without guard) bool {
 	default:
 		*r = modelRow{}
 	}
+	return true
+}
+
+// failLater is semeadura_reabre, for an effect that its provider has accepted and that has no correction.
+func (r *modelRow) failLater(without guard) bool {
+	isAccepted := r.state == done && !r.refused && !r.settled
+	if !isAccepted && (without != failOnlyWhatIsDone || r.state == absent) {
+		return false
+	}
+	r.state, r.owner, r.free, r.resend, r.left, r.attempts = doubtful, 0, false, false, false, 0
+	r.quarantine, r.wasRefused, r.reopened, r.hasFailed = r.recent && r.unproven, true, false, true
 	return true
 }

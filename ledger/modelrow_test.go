@@ -42,6 +42,7 @@ const (
 	discardOnlyWhatIsGivenBack
 	discardOnlyAfterQuarantine
 	owedOnlyWithoutRow
+	failOnlyWhatIsDone
 	foreignRetakeByPolicy   // trigger efeito_aplicado_retomada
 	foreignRetakeInTime     // the same
 	foreignRetakeTakesToken // the same
@@ -91,6 +92,7 @@ var variants = [guards]struct{ guard, scenario string }{
 	discardOnlyWhatIsGivenBack: {"decide: of what is reserved, discards only what is given back", "keep"},
 	discardOnlyAfterQuarantine: {"decide: and after the quarantine, if it may have left", "release"},
 	owedOnlyWithoutRow:         {"decide: an effect is owed only while the ledger has no row", "keep, owed"},
+	failOnlyWhatIsDone:         {"seed: only what is done can fail later", "release, failing later"},
 	foreignRetakeByPolicy: {
 		"trigger: a consumer without tokens retakes only what may be sent again",
 		"release, beside a consumer without tokens",
@@ -157,6 +159,8 @@ type modelRow struct {
 	refused    bool
 	reopened   bool // by the newest decision, after a refusal
 	wasRefused bool // and reopened, at any time
+	hasFailed  bool // by an export, which is why it is uncertain
+	hadFailed  bool // before the newest decision
 }
 
 // caller holds the arguments of a reservation.
@@ -345,7 +349,7 @@ func (r *modelRow) foreignReserve(deduplicated bool, without guard) (mine bool) 
 }
 
 func (r *modelRow) foreignComplete() {
-	if r.state != absent {
+	if r.state != absent && !r.hasFailed {
 		r.state, r.settled = done, false
 	}
 }

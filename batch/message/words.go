@@ -125,6 +125,7 @@ var vocabulary = map[Word]Words{
 	"restaurado":              {"database restored", "banco restaurado"},
 	"sem-registro":            {"in no source", "em nenhuma fonte"},
 	"falhou-depois":           {"failed later", "falhou depois"},
+	"falhou-corrigido":        {"failed, corrected", "falhou, corrigido"},
 	"pode-ter-falhado":        {"may have failed", "pode ter falhado"},
 	"panico":                  {"code crashed", "código falhou"},
 	"erro-desconhecido":       {"unknown error", "erro desconhecido"},
@@ -318,9 +319,13 @@ var explanations = map[Word]Words{
 		"the provider accepted it, and its export shows that it failed afterwards",
 		"o provedor o aceitou, e a exportação dele mostra que falhou depois",
 	},
+	"falhou-corrigido": {
+		"an export shows a failure, but a correction has followed; a resend would repeat the first, wrong content",
+		"uma exportação mostra uma falha, mas houve uma correção; um reenvio repetiria o primeiro conteúdo, o errado",
+	},
 	"pode-ter-falhado": {
-		"it was sent, and an export shows a failure that may be its own or another message's",
-		"foi enviado, e uma exportação mostra uma falha que pode ser dele ou de outra mensagem",
+		"an export shows a failure, which may be another message's, or may have been made up for",
+		"uma exportação mostra uma falha, que pode ser de outra mensagem, ou já ter sido compensada",
 	},
 	"panico": {"the code that was sending it crashed", "o código que enviava falhou"},
 	"erro-desconhecido": {

@@ -26,6 +26,8 @@ type Account struct {
 	Before int64 `json:"before_first"`
 	After  int64 `json:"after_last"`
 	InGaps int64 `json:"in_gaps"`
+	// Released counts the effects that wait to be sent again, although the log has a message that may be theirs.
+	Released int64 `json:"released,omitempty"`
 	// Closest are the three most similar pairs of an effect without a message and a message without an effect.
 	Closest []Pair `json:"closest,omitempty"`
 
@@ -37,7 +39,7 @@ type Account struct {
 
 const (
 	// dropAccountedSQL leaves the effects for which only the log's silence says that they have not left. A failed
-	// message accounts for an effect if it can be of no other.
+	// message accounts for an effect if it can be of no other, and no stray one to its recipient follows.
 	dropAccountedSQL = `
 		delete from semeadura_falta wanted
 		where not is_in_scope or not is_due or not` + unjudged + `
@@ -47,7 +49,9 @@ const (
 			or exists (select from efeito_aplicado where chave = wanted.chave
 				and (estado <> 'reservado' or pode_ter_saido or reenvio) offset 0)`
 	dropFailedSQL = `
-		delete from semeadura_falta where n in (
+		delete from semeadura_falta lacking
+		where not exists (select from semeadura_pista where clue = any(lacking.near_clues) and standing = ` + ownerless + `
+			and saida >= lacking.ocorrido_em offset 0) and n in (
 			select owners.n from semeadura_mensagem message, lateral (
 				select min(n) as n from (
 					select wanted.n from semeadura_querido wanted where` + equal + `and` + inSpan + `limit 2) two
@@ -63,6 +67,14 @@ const (
 			join semeadura_posse message on message.n = judged.linha,
 			lateral (select (extract(epoch from message.saida - wanted.ocorrido_em) * 1000000)::bigint as delay) times
 		where judged.causa is null`
+
+	// releasedSQL spares what a reviewer has released in view of an export. A unique match settles what was only given back.
+	releasedSQL = `
+		select count(*) from efeito_aplicado entry join semeadura_querido wanted using (chave)
+			join semeadura_juizo judged on judged.querido = wanted.n
+		where entry.estado = 'reservado' and entry.livre and (entry.reenvio or judged.causa is not null)
+			and not exists (select from efeito_revisao where chave = entry.chave and motivo_antes = 'sem-registro')
+			and not exists (select from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois')`
 
 	// Openings and bounces come long after their messages. So they do not show that the messages of their own time are
 	// in the export, and neither does a message that is only known by its failure in a log of steps.
@@ -83,6 +95,9 @@ func (m *matcher) giveAccount(ctx context.Context) error {
 	err := m.stage.tx.QueryRow(ctx, accountSQL).
 		Scan(&account.Matched, &account.Failed, &account.WithoutEffect, &export.Delay, &export.Lead)
 	if err != nil {
+		return err
+	}
+	if err := m.stage.tx.QueryRow(ctx, releasedSQL).Scan(&account.Released); err != nil {
 		return err
 	}
 	export.Messages, err = db.Collect(ctx, m.stage.tx, pgx.RowTo[int64], messageTimesSQL, m.args())

@@ -17,7 +17,7 @@ const (
 	doneTablesSQL = `
 		create temporary table semeadura_feito (
 			chave text, version timestamptz, sent_at timestamptz, was_attempted boolean, semelhanca bigint, valores jsonb,
-			clues bigint[]
+			clues bigint[], awaits_resend boolean
 		) on commit drop;
 		create temporary table semeadura_propria (n bigint primary key, chave text) on commit drop`
 	copyDoneSQL = `copy semeadura_feito from stdin with (format binary)`
@@ -26,25 +26,38 @@ const (
 	countsAsSentSQL = ` entry.estado = 'concluido' and coalesce(entry.desfecho, 'aplicado') in ('aplicado', 'confirmado')
 		and entry.conteudo is distinct from expurgo_marca() `
 	// wasAttemptedSQL is false for what only a seed or a reviewer has called sent.
-	wasAttemptedSQL = ` (entry.tentativa_em is not null or entry.desfecho is null) `
+	wasAttemptedSQL = ` (entry.tentativa_em is not null or entry.estado = 'concluido' and entry.desfecho is null) `
+
+	// awaitsResendSQL holds for an effect that has failed for sure, or that a reviewer has released after a failure.
+	awaitsResendSQL = ` (entry.estado = 'incerto' and entry.motivo = 'falhou-depois'
+		or entry.estado = 'reservado' and entry.livre and entry.reenvio
+			and exists (select from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois')) `
 
 	// An effect without an attempt matters only if it may have failed. Its event explains its message otherwise.
+	// Corrections are in the log of their kind, and a retraction has the recipient of what it retracts.
 	doneSQL = `
 		declare semeadura_feitos no scroll cursor for
-		select entry.chave as key, entry.atualizado_em as version, known.sent_at, known.content,` + wasAttemptedSQL + `as was_attempted
+		select entry.chave as key, entry.atualizado_em as version, known.sent_at, known.content,
+			` + wasAttemptedSQL + `as was_attempted, entry.estado <> 'concluido' as awaits_resend
 		from (
 			select found.chave from efeito_grupos() grupo, lateral (
 				select chave from efeito_aplicado
 				where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
 					and atualizado_em >= @began::timestamptz - @bounce::interval offset 0) found
-			where grupo.tipo_efeito = @stored) recent
+			where grupo.tipo_efeito = any(@with_corrections::text[])
+			union all
+			select chave from efeito_aplicado entry
+			where tipo_efeito = any(@with_corrections::text[]) and` + awaitsResendSQL + `) recent
 			full join semeadura_querido wanted using (chave),
 			lateral (select * from efeito_aplicado where chave = coalesce(recent.chave, wanted.chave) offset 0) entry,
-			lateral (select coalesce(entry.conteudo::text, wanted.conteudo) as content, coalesce(entry.tentativa_em,
-				entry.primeira_tentativa_em, case when entry.desfecho is null then entry.criado_em end, wanted.ocorrido_em) as sent_at) known
-		where` + countsAsSentSQL + `and known.content is not null and known.sent_at <= @ended::timestamptz + @skew::interval
+			lateral (select coalesce(nullif(entry.conteudo, 'null')::text, wanted.conteudo,
+					(select conteudo::text from efeito_aplicado where chave = entry.evento_id || ':' || @stored)) as content,
+				coalesce(entry.tentativa_em, entry.primeira_tentativa_em,
+					case when entry.desfecho is null then entry.criado_em end, wanted.ocorrido_em) as sent_at) known
+		where known.content is not null and (` + awaitsResendSQL + `or` + countsAsSentSQL + `
+			and known.sent_at <= @ended::timestamptz + @skew::interval
 			and (wanted.chave is not null or known.sent_at >= @began::timestamptz - @bounce::interval)
-			and (@has_failures::boolean or` + wasAttemptedSQL + `)`
+			and (@has_failures::boolean or` + wasAttemptedSQL + `))`
 
 	// ownMessagesSQL pairs each attempt with one message of its minute, in the sequence of both.
 	ownMessagesSQL = `
@@ -65,9 +78,9 @@ const (
 
 // doneEffect is an effect that the ledger has as sent.
 type doneEffect struct {
-	Key, Content    string
-	Version, SentAt time.Time
-	WasAttempted    bool
+	Key, Content               string
+	Version, SentAt            time.Time
+	WasAttempted, AwaitsResend bool
 }
 
 // stageDone stages the sent effects that the export may tell of, and finds the messages of their attempts.
@@ -102,7 +115,8 @@ func (m *matcher) addDone(staged *copier, effect doneEffect) {
 	matched, _ := m.log.valuesIn([]byte(effect.Content))
 	near, lasting := cell.EffectClues(matched, nil)
 	m.done++
-	row := staged.row(7)
+	m.hasResends = m.hasResends || effect.AwaitsResend
+	row := staged.row(8)
 	row.Text([]byte(effect.Key))
 	row.Timestamptz(effect.Version.UnixMicro())
 	row.Timestamptz(effect.SentAt.UnixMicro())
@@ -110,4 +124,5 @@ func (m *matcher) addDone(staged *copier, effect doneEffect) {
 	row.Bigint(alike(matched))
 	row.JSONB(list(cell.Values(matched)))
 	row.Text(bigintArray(append(near, lasting...)))
+	row.Bool(effect.AwaitsResend)
 }

@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/failpoint"
 )
@@ -26,20 +25,20 @@ const (
 			semelhanca bigint, saida timestamptz, n bigint, has_failed boolean, receipt text) on commit drop;
 		create temporary table semeadura_recibado (chave text, n bigint) on commit drop`
 
-	// knownFailureSQL is the time of the newest failed message about which a reviewer was asked before.
+	// knownFailureSQL is the time of the newest message about which a reviewer was asked before.
 	knownFailureSQL = ` coalesce((select max((resposta ->> 'saida')::timestamptz) from efeito_ocorrencia
 		where chave = entry.chave and tipo = 'falhou-depois'), '-infinity') `
 	// receiptsOfEntrySQL takes every value of the stored answer, because not every provider names its receipt.
 	receiptsOfEntrySQL = ` array(select btrim(value #>> '{}', '<>') from jsonb_path_query(entry.resultado, 'strict $.**') value
 		where jsonb_typeof(value) in ('string', 'number')) `
 
-	// suspectsSQL takes the done effects that resemble a failed message.
+	// suspectsSQL takes the done effects that resemble a failed message, and those that have failed before.
 	suspectsSQL = `
 		insert into semeadura_suspeito
 		select done.*,` + knownFailureSQL + `, entry.desfecho = 'confirmado' is true,
 			not done.was_attempted and exists (select from semeadura where chave = done.chave offset 0),` + receiptsOfEntrySQL + `
 		from semeadura_feito done, lateral (select * from efeito_aplicado where chave = done.chave offset 0) entry
-		where done.chave in (select chave from semeadura_feito, unnest(clues) clue
+		where done.awaits_resend or done.chave in (select chave from semeadura_feito, unnest(clues) clue
 			where clue in (select unnest(clues) from semeadura_mensagem where outcome = 'failed'))`
 
 	// hintsSQL files each message under the likeness of the suspects that it resembles.
@@ -60,10 +59,27 @@ const (
 	laterSuccessSQL = ` exists (select from semeadura_indicio where semelhanca = suspect.semelhanca and not has_failed
 		and saida >= suspect.sent_at - @skew::interval offset 0) `
 
+	newestHintSQL = ` greatest((select max(saida) from semeadura_indicio where semelhanca = suspect.semelhanca and has_failed),
+		(select max(saida) from semeadura_indicio where semelhanca = suspect.semelhanca and not has_failed)) `
+
+	// madeUpForSQL takes an effect out of a bulk resend if its recipient has got a message since the failure.
+	madeUpForSQL = `
+		insert into semeadura_reaberta
+		select suspect.chave, suspect.version, false, line.saida, line.arquivo, line.linha
+		from semeadura_suspeito suspect, lateral (
+				select n from semeadura_indicio hint
+				where semelhanca = suspect.semelhanca and not has_failed and saida > suspect.known_failure
+					and not exists (select from semeadura_propria where n = hint.n)
+				order by saida desc limit 1) newest,
+			lateral (select * from semeadura_mensagem where n = newest.n offset 0) line
+		where suspect.awaits_resend
+		on conflict do nothing`
+
 	// A resend that has got the same receipt again was swallowed by the provider, so it is no old news.
 	failedByReceiptSQL = `
 		insert into semeadura_reaberta
-		select suspect.chave, suspect.version, not` + laterSuccessSQL + `, message.saida, message.arquivo, message.linha
+		select suspect.chave, suspect.version, not` + laterSuccessSQL + `,
+			greatest(message.saida,` + newestHintSQL + `), message.arquivo, message.linha
 		from semeadura_recibado paired join semeadura_suspeito suspect using (chave) join semeadura_mensagem message using (n)
 		where message.outcome = 'failed' and not suspect.is_matched
 			and not (suspect.is_confirmed and message.saida <= suspect.known_failure)
@@ -80,8 +96,7 @@ const (
 			failure.is_in_span and not failure.has_rival and line.leituras @> suspect.valores
 				and failure.saida >= date_trunc('second', suspect.sent_at) and @began <= suspect.sent_at + @skew::interval
 				and not` + laterSuccessSQL + `,
-			(select max(saida) from semeadura_indicio where semelhanca = suspect.semelhanca and has_failed),
-			line.arquivo, line.linha
+			` + newestHintSQL + `, line.arquivo, line.linha
 		from semeadura_suspeito suspect
 			cross join lateral (
 				select *, saida <= suspect.sent_at + @span::interval as is_in_span,` + rivalSQL + `or exists (
@@ -110,26 +125,30 @@ const (
 	reopenedPageSQL = `
 		select json_agg(page order by chave)::text, max(chave)
 		from (select chave, version as vista, is_sure as certa, saida,
-				concat((@files::text[])[arquivo + 1], ':', linha) as linha
+				coalesce((@files::text[])[arquivo + 1] || ':' || linha, 'an export') as linha
 			from semeadura_reaberta where chave > @after order by chave limit @size) page
 		having count(*) > 0`
 )
 
 // findFailures stages the done effects that a failed message may be of. It reports whether any resembles one.
 func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error) {
-	if !m.hasFailures || m.done == 0 {
+	if (!m.hasFailures && !m.hasResends) || m.done == 0 {
 		return false, nil
 	}
 	if err := m.stage.script(ctx, failureTablesSQL); err != nil {
 		return false, err
 	}
-	suspects, err := m.stage.tx.Exec(ctx, suspectsSQL)
+	err = m.execute(ctx, suspectsSQL,
+		`create index on semeadura_suspeito (semelhanca, sent_at)`, `analyze semeadura_suspeito (chave, semelhanca, sent_at)`,
+		hintsSQL, `create index on semeadura_indicio (semelhanca, has_failed, saida)`, `analyze semeadura_indicio`)
+	if err == nil {
+		err = m.stage.tx.QueryRow(ctx, `select exists (select from semeadura_indicio)`).Scan(&hasSuspects)
+	}
 	if err != nil {
 		return false, err
 	}
-	return suspects.RowsAffected() > 0, m.execute(ctx,
-		`create index on semeadura_suspeito (semelhanca, sent_at)`, `analyze semeadura_suspeito (chave, semelhanca, sent_at)`,
-		hintsSQL, `create index on semeadura_indicio (semelhanca, has_failed, saida)`, `analyze semeadura_indicio`,
+	return hasSuspects, m.execute(ctx,
+		madeUpForSQL, `delete from semeadura_suspeito where awaits_resend`,
 		byReceiptSQL, `analyze semeadura_recibado`,
 		`delete from semeadura_indicio where n in (select n from semeadura_recibado)`, failedByReceiptSQL,
 		`delete from semeadura_suspeito where chave in (select chave from semeadura_recibado)`, failedByTimeSQL,
@@ -144,7 +163,7 @@ func (s *stage) countFailures(ctx context.Context, report *Report) error {
 
 // reopenFailures makes the staged effects uncertain in the ledger.
 func (o *Options) reopenFailures(ctx context.Context, pool *pgxpool.Pool, s *stage, record *int64) error {
-	corrections := slices.Collect(maps.Keys(replay.Corrections(o.Rules)))
+	corrections := db.JSON(replay.Corrections(o.Rules))
 	for after := ""; ; {
 		var page string
 		err := s.tx.QueryRow(ctx, reopenedPageSQL, pgx.StrictNamedArgs{"files": o.Files, "after": after, "size": atOnce}).
@@ -153,7 +172,7 @@ func (o *Options) reopenFailures(ctx context.Context, pool *pgxpool.Pool, s *sta
 			return nil
 		}
 		if err == nil {
-			_, err = pool.Exec(ctx, `select semeadura_reabre($1, $2::text::json, $3)`, record, page, corrections)
+			_, err = pool.Exec(ctx, `select semeadura_reabre($1, $2::text::json, $3::jsonb)`, record, page, corrections)
 		}
 		if err != nil {
 			return fmt.Errorf("put failed effects before a reviewer: %w", err)

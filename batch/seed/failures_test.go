@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/seed"
 )
 
@@ -54,22 +55,11 @@ func TestP27_Seed_LateFailures(t *testing.T) {
 			for name := range strings.FieldsSeq(c.attempts) {
 				x.attempt(name, 50*time.Hour)
 			}
-			seedOf := func(file, want string) {
-				t.Helper()
-				if file == "" {
-					return
-				}
-				o.Files = x.files(file)
-				if _, err := seed.Run(t.Context(), x.pool, o); err != nil || x.inReview() != want {
-					t.Fatalf("%q is in review, want %q: %v", x.inReview(), want, err)
-				}
-			}
-			seedOf(c.older, "")
-			seedOf(c.newer, c.want)
-			seedOf(c.older, c.want)
-			must(x.pool.Exec(t.Context(), `select efeito_decide(chave, 'confirmar', 'it arrived', atualizado_em, false, '', '0')
-				from efeito_aplicado where estado = 'incerto'`))
-			seedOf(c.newer, "")
+			x.wantInReview(t, o, c.older, "")
+			x.wantInReview(t, o, c.newer, c.want)
+			x.wantInReview(t, o, c.older, c.want)
+			x.decideAll("confirmar")
+			x.wantInReview(t, o, c.newer, "")
 		})
 	}
 }
@@ -84,7 +74,7 @@ func TestP27_Seed_Reopens(t *testing.T) {
 		x.attempt(name, 0)
 	}
 	const reopenSQL = `select semeadura_reabre(%s, json_agg(json_build_object('chave', chave, 'certa', evento_id <> '0-unsure',
-		'vista', case when evento_id = '0-stale' then 'epoch' else atualizado_em end)), '{again}')
+		'vista', case when evento_id = '0-stale' then 'epoch' else atualizado_em end)), '{"again": "sms", "other": "mail"}')
 		from efeito_aplicado where tipo_efeito = 'sms'`
 	for _, sql := range []string{
 		fmt.Sprintf(reopenSQL, "1"), `update efeito_aplicado set estado = 'incerto', motivo = 'falhou-depois'`,
@@ -96,16 +86,78 @@ func TestP27_Seed_Reopens(t *testing.T) {
 	for _, sql := range []string{
 		`update efeito_aplicado set conteudo = expurgo_marca() where evento_id = '0-purged'`,
 		`update efeito_aplicado set desfecho = 'recusado' where evento_id = '0-discarded'`,
-		`insert into efeito_aplicado values ('0-corrected:again~1', '0-corrected', 'again', 'concluido', 'r')`,
+		`insert into efeito_aplicado values ('0-corrected:again~1', '0-corrected', 'again', 'concluido', 'r'),
+			('0-sure:again~x.1', '0-sure', 'again', 'concluido', 'r'), ('0-sure:other~1', '0-sure', 'other', 'concluido', 'r')`,
 		fmt.Sprintf(reopenSQL, "semeadura_registra('n', '', '')"),
+		`update efeito_aplicado set estado = 'concluido'`, // A consumer without tokens reports its success late.
 	} {
 		must(x.pool.Exec(t.Context(), sql))
 	}
 	var mendable string
 	var lookUps int
-	err := x.pool.QueryRow(t.Context(), `select string_agg(evento_id, ' ') filter (where not pode_ter_saido),
+	err := x.pool.QueryRow(t.Context(), `select string_agg(evento_id, ' ' order by chave) filter (where not pode_ter_saido),
 		efeito_consulta(array_agg(chave), '{sms}') from efeito_aplicado`).Scan(&mendable, &lookUps)
-	if got := x.inReview(); err != nil || got != "corrected! sure! unsure~" || mendable != "0-sure" || lookUps != 0 {
+	if got := x.inReview(); err != nil || got != "corrected? sure! unsure~" || mendable != "0-sure 0-unsure" || lookUps != 0 {
 		t.Errorf("%q is in review, %q may get another content, and %d are looked up: %v", got, mendable, lookUps, err)
 	}
+}
+
+func (x *texts) decideAll(verdict string) {
+	must(x.pool.Exec(x.Context(), `select efeito_decide(chave, $2, 'checked', atualizado_em, false, '', '0')
+		from efeito_aplicado where starts_with(chave, $1)`, fmt.Sprint(x.stories, "-"), verdict))
+}
+
+// wantInReview seeds a file, if there is one.
+func (x *texts) wantInReview(t *testing.T, o seed.Options, file, want string) {
+	t.Helper()
+	if file == "" {
+		return
+	}
+	o.Files = x.files(file)
+	if _, err := seed.Run(t.Context(), x.pool, o); err != nil || x.inReview() != want {
+		t.Fatalf("%q is in review, want %q: %v", x.inReview(), want, err)
+	}
+}
+
+// TestP27_Seed_MadeUpFor: support steps in after a failure, before or after a reviewer has released the effect.
+func TestP27_Seed_MadeUpFor(t *testing.T) {
+	t.Parallel()
+	x := newTexts(t)
+	for failure, byHand := range map[string]string{
+		withReceipts + "a,@50h,bounce,own-a1\n":     "a,@99h,delivered,m2",
+		"key,sent_at,status\n#a:sms,@51h,bounced\n": "#a:sms,@99h,sent",
+	} {
+		for _, isReleased := range []bool{false, true} {
+			o := x.begin(exportCase{events: oneEvent})
+			o.SkipRejected = true
+			x.attempt("a", 50*time.Hour)
+			x.wantInReview(t, o, failure, "a!")
+			if isReleased {
+				x.decideAll("reenviar")
+				x.wantInReview(t, o, failure, "")
+			}
+			x.wantInReview(t, o, failure+byHand, "a~")
+			x.decideAll("reenviar")
+			x.wantInReview(t, o, failure+byHand, "")
+			x.decideAll("descartar")
+		}
+	}
+	o := x.begin(exportCase{events: oneEvent, files: withReceipts + "a,@9h,delivered,m1"})
+	x.attempt("a", time.Second)
+	must(x.pool.Exec(t.Context(), `update efeito_aplicado set desfecho = 'recusado' where evento_id = $1::int || '-a'`, x.stories))
+	x.decideAll("reenviar")
+	if account := must(seed.Run(t.Context(), x.pool, o)).Logs["sms"].Account; account.Released != 1 {
+		t.Errorf("a refused effect is resent beside a message: %+v", account)
+	}
+}
+
+func TestP27_Seed_CorrectionFails(t *testing.T) {
+	t.Parallel()
+	x := newTexts(t)
+	o := x.begin(exportCase{events: oneEvent})
+	o.Rules = map[string]replay.Rule{"sms": {Mode: replay.ModeApply, Correction: "again"}}
+	x.attempt("a", time.Second)
+	must(x.pool.Exec(t.Context(), `insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, conteudo, tentativa_em)
+		values ('1-a:again~1', '1-a', 'again', 'concluido', 'r', '{"to": "a"}', $1)`, x.at(50*time.Hour)))
+	x.wantInReview(t, o, withReceipts+"a,@1s,delivered,m1\na,@50h,bounce,m2", "a!")
 }

@@ -187,6 +187,7 @@ func exact(d time.Duration) string { return fmt.Sprintf("%d microseconds", d.Mic
 func (m *matcher) args() pgx.NamedArgs {
 	s := m.log.spans()
 	unknown := cmp.Or(m.Unknown, new(Window))
+	rule, _ := replay.RuleOf(m.Rules, m.stored)
 	args := pgx.NamedArgs{
 		"kind": m.kind, "stored": m.stored, "most": mostKeys, "receipt": m.lines.receiptColumn,
 		"skew": exact(skew), "span": exact(s.span), "twice": exact(s.twice), "reach": exact(s.reach),
@@ -194,7 +195,8 @@ func (m *matcher) args() pgx.NamedArgs {
 		"shared": SharedLine, "several": SeveralLines, "outside": OutsideSpan, "spelling": Respelled,
 		"unchecked": Unchecked, "open": doubt.OpenOutcome, "opened": doubt.OnlyOpened,
 		"has_scope": m.Scope != nil, "unknown_from": unknown.From, "unknown_to": unknown.To,
-		"has_steps": m.lines.hasSteps(), "has_failures": m.hasFailures,
+		"with_corrections": replay.KindNames(m.Rules, m.stored, rule.Correction, rule.Retraction),
+		"has_steps":        m.lines.hasSteps(), "has_failures": m.hasFailures,
 		// A status that all lines share counts as sent, and the report names it as unclear.
 		"takes_unfinished": m.lines.unfinished == m.lines.sent && len(m.report.Unclear) > 0,
 	}

@@ -46,6 +46,12 @@ const (
 			else failure.saida >= facts.sent_at - @skew::interval is not false end
 		order by failure.chave, failure.saida desc nulls last`
 
+	keyedMadeUpForSQL = `
+		insert into semeadura_reaberta
+		select entry.chave, entry.atualizado_em, false, sent.saida
+		from efeito_aplicado entry, lateral (select max(saida) as saida from semeadura where chave = entry.chave) sent
+		where` + awaitsResendSQL + `and sent.saida >` + knownFailureSQL
+
 	settledDoubtsSQL = `
 		delete from semeadura_incerta doubted where exists (select from semeadura where chave = doubted.chave)
 			or exists (select from efeito_aplicado where chave = doubted.chave and estado <> 'incerto' offset 0)`
@@ -73,9 +79,9 @@ func (s *stage) addFailure(failed effect, file int, line int64) {
 // applyKeyedFailures takes the failed effects off the stage, and stages those of them that the ledger has as sent.
 func (s *stage) applyKeyedFailures(ctx context.Context, report *Report) error {
 	if !s.hasKeyedFailures {
-		return nil
+		return s.script(ctx, keyedMadeUpForSQL)
 	}
-	for _, sql := range []string{`analyze semeadura_falha`, takeBackSQL, keyedFailuresSQL, settledDoubtsSQL} {
+	for _, sql := range []string{`analyze semeadura_falha`, takeBackSQL, keyedFailuresSQL, keyedMadeUpForSQL, settledDoubtsSQL} {
 		if _, err := s.tx.Exec(ctx, sql, pgx.NamedArgs{"open": doubt.OpenOutcome, "skew": exact(skew)}); err != nil {
 			return fmt.Errorf("compare the failed lines with the sent ones: %w", err)
 		}

@@ -60,6 +60,7 @@ type matcher struct {
 	result        *LogReport
 	lines         *logLines
 	first, last   time.Time // of its messages
+	hasResends    bool      // some effect has failed, and is not sent again yet
 	hasFailures   bool
 	isToldRightly bool  // some match says what is wanted
 	done          int64 // effects that the ledger has as sent, and that the log may tell of
@@ -234,16 +235,28 @@ func (m *matcher) noMatch(ctx context.Context, first, last time.Time) error {
 			"the handlers want no such effect from %s to %s. Import the events first, and check the time zone",
 			"os manipuladores não querem nenhum efeito desses de %s a %s. Importe antes os eventos, e confira o fuso",
 			first.UTC().Format(time.RFC3339), last.UTC().Format(time.RFC3339))
+	case len(near) > 0 && near[0].Cause == Respelled:
+		var content []byte
+		const contentSQL = `select conteudo from semeadura_querido where chave = $1`
+		if err := m.stage.tx.QueryRow(ctx, contentSQL, near[0].Key).Scan(&content); err != nil {
+			return err
+		}
+		hint = bilingual.Errorf(
+			"a line has %s, where %s has %s. Have your query or handler also give the value as the export writes it, and match that",
+			"uma linha tem %s, onde %s tem %s. Faça a consulta ou o manipulador dar também o valor como a exportação o "+
+				"escreve, e use-o em match",
+			m.matched(func(member string) string { return near[0].Line.Values[m.log.Match[member]] }), near[0].Key,
+			m.matched(func(member string) string { return cell.Text(cell.Member(content, member)) }))
 	case len(near) > 0:
-		hint = bilingual.Errorf("%s comes close: %w. Check the time zone, and match and within in [effects.%s.log]",
-			"%s chega perto: %w. Confira o fuso, e match e within em [effects.%s.log]", near[0].Key, near[0].Why, m.kind)
+		hint = bilingual.Errorf("%s comes close: %w. Check the time zone, and the log's match and within",
+			"%s chega perto: %w. Confira o fuso, e match e within do log", near[0].Key, near[0].Why)
 	case len(m.result.Strays) == 0:
 		hint = bilingual.New("it has only failures and openings", "ele só tem falhas e aberturas")
 	default:
-		hint = bilingual.Errorf("a line has %s, and an effect of that time has %s. Check match in [effects.%s.log]",
-			"uma linha tem %s, e um efeito da mesma época tem %s. Confira match em [effects.%s.log]",
+		hint = bilingual.Errorf("a line has %s, and an effect of that time has %s. Check the log's match",
+			"uma linha tem %s, e um efeito da mesma época tem %s. Confira match no log",
 			m.matched(func(member string) string { return m.result.Strays[0].Values[m.log.Match[member]] }),
-			m.matched(func(member string) string { return cell.Text(cell.Member(m.example, member)) }), m.kind)
+			m.matched(func(member string) string { return cell.Text(cell.Member(m.example, member)) }))
 	}
 	return bilingual.Errorf("no line matches an effect, so nothing is recorded: %w",
 		"nenhuma linha corresponde a um efeito, e nada é registrado: %w", hint).Because(replay.ErrUsage)

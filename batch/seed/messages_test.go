@@ -125,6 +125,8 @@ func TestP27_Seed_CouldBe(t *testing.T) {
 		{name: "two recipients", events: "z 0s z;a 0s a@x.org;b 0s b@x.org", files: withoutReceipts + `"a@x.org, b@x.org",@1s,sent`, ledger: "a? b? z="},
 		{name: "a late reference", events: "z 190h z;a 0s ch_1", files: "To,At\nz,@190h\nch_1,@200h", ledger: "a? z=", says: "outside-span"},
 		{name: "a later mail", events: "z 0s z;a 0s a@x.org;b 0s b@x.org", files: withoutReceipts + "q@x.org,@1s,sent\nb@x.org,@99h,sent", ledger: "z=", says: "b@x.org|b@x.org a@x.org|q@x.org"},
+		{name: "a second try after days", events: oneEvent, files: withReceipts + "a,@1s,failed,m1\na,@30h,delivered,m2", ledger: "z=", says: "account 1 1 1"},
+		{name: "no plus sign in any line", events: "a 0s +14155550104", files: "To,At\n14155550104,@1s", says: `has to = "+14155550104". Have your query`},
 		{name: "dollars", events: "z 0s z;a 0s ch_1;b 0s ch_2", match: "To,Amount", files: refunds + "ch_1,11.00,@48h\nch_3,11.00,@1s", ledger: "a? z=", says: "account 1 1 1"},
 		{name: "both ends", events: "a 0s a;b 100h b;c 100h5m c;d 101h d;e 102h e;f 200h f", files: "To,At\nb,@100h\nd,@101h\ne,@102h", ledger: "b= d= e=", says: "account 3 0 3 uncovered 1 0 1"},
 	})

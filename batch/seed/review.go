@@ -30,7 +30,10 @@ const (
 
 	// An effect needs no person if a file names its key, or if the ledger knows what became of it.
 	unsettled = ` j.causa is not null and not exists (select from semeadura s where s.chave = w.chave) `
-	stateSQL  = `coalesce((select e.estado from efeito_aplicado e where e.chave = w.chave), 'incerto')`
+	stateSQL  = `coalesce((
+		select case when exists (select from efeito_ocorrencia o where o.chave = e.chave and o.tipo = 'falhou-depois')
+			then 'failed' else e.estado end
+		from efeito_aplicado e where e.chave = w.chave), 'incerto')`
 
 	stageReviewsSQL = `
 		insert into semeadura_incerta

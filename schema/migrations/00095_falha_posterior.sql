@@ -1,14 +1,42 @@
 -- Copies from schema/functions, written by scripts/migration.
 set local check_function_bodies = off;
 
+-- Source: functions/ledger/efeito_aplicado_decidido.sql
+create or replace function ESQUEMA.efeito_aplicado_decidido() returns trigger language plpgsql
+    set search_path = pg_catalog, pg_temp as $$
+declare
+    verbo text := case new.desfecho when 'confirmado' then 'confirmar' when 'descartado' then 'descartar' else 'reenviar' end;
+begin
+    -- A late success only says that the provider accepted what an export has shown as failed since.
+    if tg_op = 'UPDATE' and old.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido')
+            and new.estado = 'concluido' and coalesce(new.desfecho, 'aplicado') = 'aplicado' then
+        return null;
+    end if;
+    if tg_op = 'UPDATE' and (new.desfecho in ('confirmado', 'descartado') and new.desfecho is distinct from old.desfecho
+            or new.reenvio and not old.reenvio
+            or old.estado = 'incerto' and new.estado = 'reservado') is not true then
+        return new;
+    end if;
+    if tg_op = 'UPDATE'
+       and current_user = (select pg_get_userbyid(proowner) from pg_proc
+                           where oid = 'ESQUEMA.efeito_decide(text,text,text,timestamptz,boolean,text,interval)'::regprocedure)
+       and exists (select from ESQUEMA.efeito_revisao r
+                   where r.chave = new.chave and r.versao_vista = old.atualizado_em and r.decisao = verbo) then
+        return new;
+    end if;
+    raise exception 'what is uncertain is settled, or sent once more, by efeito_decide alone (%)', quote_literal(new.chave)
+        using errcode = 'insufficient_privilege';
+end
+$$;
+
 -- Source: functions/ledger/efeito_aplicado_desfeito.sql
 create or replace function ESQUEMA.efeito_aplicado_desfeito() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
-    if old.estado = 'concluido' and new.motivo in ('falhou-depois', 'pode-ter-falhado') then
-        if current_user = (select pg_get_userbyid(proowner) from pg_proc
-                           where oid = 'ESQUEMA.semeadura_reabre(bigint,json,text[])'::regprocedure) and exists (
-                select from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave and o.tipo = 'falhou-depois') then
+    if old.estado = 'concluido' and new.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido') then
+        if exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave and o.tipo = 'falhou-depois')
+           and current_user = (select pg_get_userbyid(proowner) from pg_proc
+                               where oid = 'ESQUEMA.semeadura_reabre(bigint,json,jsonb)'::regprocedure) then
             return new;
         end if;
         raise exception 'what is done is called failed by semeadura_reabre alone (%)', quote_literal(old.chave)
@@ -43,7 +71,7 @@ begin
         return new;
     end if;
     -- The trigger efeito_aplicado_desfeito has checked who says so.
-    if new.estado = 'incerto' and new.motivo in ('falhou-depois', 'pode-ter-falhado') then
+    if new.estado = 'incerto' and new.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido') then
         return new;
     end if;
     insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe)
@@ -61,7 +89,7 @@ create or replace function ESQUEMA.efeito_consulta(p_chaves text[], p_tipos text
         update ESQUEMA.efeito_aplicado e set consultar_em = clock_timestamp()
         where e.chave = any(p_chaves) and e.estado = 'incerto'
             -- The provider knows the key of a message that has failed later, so its answer would settle nothing.
-            and (motivo in ('falhou-depois', 'pode-ter-falhado')) is not true
+            and (motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido')) is not true
           and (e.ao_falhar = 'consultar' or e.ao_falhar is null and e.tipo_efeito = any(p_tipos))
         returning e.chave, e.execucao_id
     ), registro as (
@@ -84,7 +112,7 @@ begin
     with lote as materialized (
         select n.*, e.estado,
             -- An older export still shows a message as sent that a newer one has shown as failed.
-            (e.motivo in ('falhou-depois', 'pode-ter-falhado')) is not true and
+            (e.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido')) is not true and
             coalesce(e.estado = 'incerto' and coalesce(e.quarentena_ate, e.atualizado_em + interval '5 minutes') <= clock_timestamp() or e.estado = 'reservado' and e.livre and not e.reenvio, false) as aberto,
             e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
                 and coalesce(nullif(e.conteudo, ESQUEMA.expurgo_marca()) = n.conteudo::jsonb, e.conteudo_hash = sha256(convert_to(n.conteudo, 'UTF8')), true) as igual,
@@ -123,12 +151,13 @@ $$;
 revoke execute on function ESQUEMA.semeadura_grava(bigint, text[], text[], text[], text[], timestamptz[]) from public;
 
 -- Source: functions/seed/semeadura_reabre.sql
-create or replace function ESQUEMA.semeadura_reabre(p_registro bigint, p_falhas json, p_corretoras text[]) returns bigint
+create or replace function ESQUEMA.semeadura_reabre(p_registro bigint, p_falhas json, p_corretoras jsonb) returns bigint
     language plpgsql security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
 declare
     falha record;
     linha ESQUEMA.efeito_aplicado;
-    nada_chegou boolean;
+    parte text;
+    corrigido boolean;
     reabertos bigint := 0;
 begin
     perform ESQUEMA.semeadura_consta(p_registro);
@@ -136,22 +165,31 @@ begin
             order by chave loop
         select * into linha from ESQUEMA.efeito_aplicado e
         where e.chave = falha.chave and e.atualizado_em = falha.vista
-            and e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+            and (e.estado = 'concluido' and coalesce(e.desfecho, 'aplicado') in ('aplicado', 'confirmado')
+                or not falha.certa and (e.motivo = 'falhou-depois' or e.estado = 'reservado' and e.livre and e.reenvio and e.reaberto))
             and e.conteudo is distinct from ESQUEMA.expurgo_marca()
         for update;
         continue when not found;
-        -- A resend may then have a mended content or address. A correction has built on the content, which must stay.
-        nada_chegou := falha.certa is true and not exists (select from ESQUEMA.efeito_aplicado c
-            where c.evento_id = linha.evento_id and c.tipo_efeito = any(p_corretoras) and c.chave <> c.evento_id || ':' || c.tipo_efeito);
+        -- A resend may have a mended content or address. A correction has built on the content, which must stay.
+        -- The part of a correction is that of its effect, with a number behind it.
+        parte := substr(linha.chave, length(linha.evento_id || ':' || linha.tipo_efeito) + 2);
+        corrigido := exists (select from ESQUEMA.efeito_aplicado c
+            where c.evento_id = linha.evento_id and c.chave <> c.evento_id || ':' || c.tipo_efeito
+                and p_corretoras ->> c.tipo_efeito = coalesce(p_corretoras ->> linha.tipo_efeito, linha.tipo_efeito)
+                and regexp_replace(substr(c.chave, length(c.evento_id || ':' || c.tipo_efeito) + 2), '[.]?[0-9]+$', '') = case
+                    when p_corretoras ->> linha.tipo_efeito is null then parte
+                    when c.criado_em > linha.criado_em then regexp_replace(parte, '[.]?[0-9]+$', '') end);
         insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, tipo, detalhe, resposta)
         values (linha.chave, linha.execucao_id, 'falhou-depois', concat(falha.linha, ', record ', p_registro),
             jsonb_build_object('saida', falha.saida, 'resposta', linha.resultado));
         update ESQUEMA.efeito_aplicado e
-        set estado = 'incerto', desfecho = null, motivo = case when falha.certa then 'falhou-depois' else 'pode-ter-falhado' end,
-            pode_ter_saido = not nada_chegou, tentativas = case when nada_chegou then 0 else e.tentativas end,
+        set estado = 'incerto', desfecho = null,
+            motivo = case when corrigido then 'falhou-corrigido' when falha.certa then 'falhou-depois' else 'pode-ter-falhado' end,
+            pode_ter_saido = corrigido, tentativas = case when corrigido then e.tentativas else 0 end,
             reaberto = true, dono = null, livre = false, reenvio = false, consultar_em = null,
-            -- An earlier call may still act only if it overlapped the last one, or if a confirmation was forced.
-            quarentena_ate = greatest(clock_timestamp(), case when e.anterior_viva or e.desfecho = 'confirmado' then e.quarentena_ate end),
+            -- An earlier call may still act only if it overlapped the last one, or if a decision was forced.
+            quarentena_ate = greatest(clock_timestamp(), case when e.anterior_viva or e.desfecho is distinct from 'aplicado'
+                then e.quarentena_ate end),
             atualizado_em = clock_timestamp()
         where e.chave = linha.chave;
         reabertos := reabertos + 1;
@@ -159,7 +197,7 @@ begin
     return reabertos;
 end
 $$;
-revoke execute on function ESQUEMA.semeadura_reabre(bigint, json, text[]) from public;
+revoke execute on function ESQUEMA.semeadura_reabre(bigint, json, jsonb) from public;
 
 reset check_function_bodies;
 -- End of the copies.
@@ -175,7 +213,7 @@ begin
         where p.oid = 'ESQUEMA.semeadura_grava(bigint, text[], text[], text[], text[], timestamptz[])'::regprocedure
             and a.grantee not in (0, p.proowner)
     loop
-        execute format('grant execute on function ESQUEMA.semeadura_reabre(bigint, json, text[]) to %s', papel);
+        execute format('grant execute on function ESQUEMA.semeadura_reabre(bigint, json, jsonb) to %s', papel);
     end loop;
 end
 $$;

@@ -83,7 +83,7 @@ var (
 		"semeadura_registra(text, text, text)",
 		"semeadura_grava(bigint, text[], text[], text[], text[], timestamptz[])",
 		"semeadura_recibos(bigint, text[], text[])", "semeadura_emenda(bigint, text[], text[], text[])",
-		"semeadura_reabre(bigint, json, text[])",
+		"semeadura_reabre(bigint, json, jsonb)",
 		"semeadura_duvida_abre(bigint, timestamptz, timestamptz, text[], text[])",
 		"semeadura_duvida_marca(bigint, timestamptz, bigint, timestamptz, text[], text[], int)",
 	}

@@ -123,7 +123,7 @@ const commands = "./cmd"
 // home returns the package whose tests run first.
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
-		eraseFiles, tableFiles, psqlFiles, debtFiles)
+		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -131,7 +131,7 @@ func home(file string) string {
 		slices.Contains(teamSQLFiles, file) {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
-	if file == seedAmends {
+	if slices.Contains(seedFiles, file) {
 		return "./batch/seed"
 	}
 	if slices.Contains(sourceFiles, file) {

@@ -53,6 +53,14 @@ func timeInAnyOrder(text string) (micros int64, isTime bool) {
 	return 0, false
 }
 
+func lacksZone(text string) bool {
+	_, fault := value.MonthFirst.Instant([]byte(text), nil)
+	if fault != nil && fault.Code != value.CodeNoZone {
+		_, fault = value.DayFirst.Instant([]byte(text), nil)
+	}
+	return fault != nil && fault.Code == value.CodeNoZone
+}
+
 // isEpoch recognises the seconds or milliseconds since 1970 of the years 2001 to 2096.
 func isEpoch(text string) bool {
 	if strings.Trim(text, "0123456789.") != "" {
@@ -73,13 +81,11 @@ func (x *export) timeOfLine(c *decode.Document, line *outcome.Line) value.Instan
 	if c.D.Zone == nil && strings.Contains(strings.ToUpper(column.From), "(UTC)") {
 		c.D.Zone = time.UTC
 	}
-	if c.D.Zone == nil && x.hasFoundTime {
-		if _, fault := value.ParseInstant([]byte(text), nil); fault != nil && fault.Code == value.CodeNoZone {
-			c.D.Zone = time.UTC
-			x.hasAssumedZone = true
-			c.D.Count(bilingual.Errorf("the times of %s have no zone, and were read as UTC",
-				"os horários de %s não têm fuso, e foram lidos como UTC", c.D.File))
-		}
+	if c.D.Zone == nil && x.hasFoundTime && lacksZone(text) {
+		c.D.Zone = time.UTC
+		x.hasAssumedZone = true
+		c.D.Count(bilingual.Errorf("the times of %s have no zone, and were read as UTC",
+			"os horários de %s não têm fuso, e foram lidos como UTC", c.D.File))
 	}
 	line.HasAssumedZone = x.hasAssumedZone
 	return column.instant(c)

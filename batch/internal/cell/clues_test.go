@@ -18,6 +18,7 @@ func TestP27_Spellings(t *testing.T) {
 		"same": {
 			{"a@x.org", "Ann <a@x.org>"},
 			{"a@x.org", `"Lee, Ann" <a@X.ORG>`},
+			{"a@x.org", `["a@x.org"]`},
 			{"a@x.org", "mailto:a@x.org"},
 			{"a@bücher.example", "a@xn--bcher-kva.example"},
 			{"+14155550104", "+1 (415) 555-0104"},

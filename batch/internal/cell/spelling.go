@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/nyaruka/phonenumbers"
+	"github.com/tidwall/gjson"
 	"golang.org/x/net/idna"
 )
 
@@ -20,6 +21,9 @@ var phoneForm = lazily(`^\(?\+?[\d\p{Pd} ()./]+$`)
 // standardSpelling returns one spelling for all texts that are provably the same: an address without the name around
 // it, or an international number in E.164. The part of an address before the @ keeps its case, which a server may heed.
 func standardSpelling(text string) string {
+	if strings.HasPrefix(text, `["`) && gjson.Valid(text) && gjson.Get(text, "#").Int() == 1 { // It is a list of one.
+		text = gjson.Get(text, "0").Str
+	}
 	text = strings.Join(strings.Fields(text), " ")
 	if address := addressIn(text); address != "" {
 		return address

@@ -18,7 +18,7 @@ var features = []string{
 	"resend", "discard", "undo", "withdrawal", "sweep", "seed", "purge", "erasure", "restore", "day", "emergency stop",
 	"accepted change", "put off", "closed provider", "child rows", "busy row", "throttle", "edited row",
 	"lagging consumer", "desk", "left out", "too old", "query", "statement", "marked row", "two key columns",
-	"strict isolation",
+	"strict isolation", "bounce",
 }
 
 // exclusive are the pairs that no configuration has: two policies on failure, and two consumers. An erasure would end
@@ -28,6 +28,7 @@ var exclusive = [][2]string{
 	{"live", "lagging consumer"},
 	{"fold", "erasure"},
 	{"erasure", "lagging consumer"},
+	{"bounce", "statement"},
 	{"retry", "statement"},
 	{"look-up", "statement"},
 	{string(acted), "statement"},

@@ -63,6 +63,7 @@ var actions = []action{
 	{"busy", 4, false, (*world).busyStep, "pause cancel revert events work"},
 	{"mark", 3, false, (*world).markStep, "events live work replay decide revert"},
 	{"throttle", 2, false, (*world).throttleStep, "work busy revert"},
+	{"bounce", 0, true, (*world).bounceStep, ""}, // It is drawn last, so that the other draws stay as they are.
 	{"minutes", 2, true, (*world).minutesStep, "sweep"},
 	{"day", 2, false, (*world).dayStep, "decide"},
 }
@@ -106,6 +107,10 @@ var histories = rapid.Custom(func(t *rapid.T) history {
 	h.config.marks, h.config.tenants = chance(t, 50), chance(t, 50)
 	h.config.longPast = chance(t, 50)
 	h.config.strict = chance(t, 40)
+	if chance(t, 40) {
+		place := len(h.steps)/3 + uniform(t, len(h.steps)/2)
+		h.steps = slices.Insert(h.steps, place, step{action: "bounce", a: uniform(t, 720)})
+	}
 	return h
 })
 

@@ -55,7 +55,10 @@ var unsettledSQL = `
 			select * from efeito_aplicado
 			where @outcome = 'refused' and desfecho = 'recusado' and motivo is distinct from 'retirado') entry
 		cross join lateral (select * from evento_arquivado where id = entry.evento_id offset 0) scoped
-		where exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
+		where (exists (select from reprocessamento where id = entry.execucao_id and manipulador = @handler)
+				-- An effect that failed later may be from a seed or from the live consumer.
+				or entry.tipo_efeito = any(@kinds::text[]) and exists (
+					select from efeito_ocorrencia where chave = entry.chave and tipo = 'falhou-depois'))
 			and` + inScopeSQL + `)` + asKeysSQL
 
 // OpenOutcome is a way in which an effect is not settled.
@@ -71,8 +74,9 @@ const (
 // Unsettled returns the effects of earlier applies in the scope of a replay that have an open outcome. It does not ask
 // whether the handler still returns them.
 func Unsettled(ctx context.Context, q db.Querier, last replay.Replay, outcome OpenOutcome) (Keys, error) {
-	return db.One[Keys](ctx, q, unsettledSQL,
-		scopeArgs(last.Scope, pgx.StrictNamedArgs{"handler": last.Handler, "outcome": string(outcome)}))
+	return db.One[Keys](ctx, q, unsettledSQL, scopeArgs(last.Scope, pgx.StrictNamedArgs{
+		"handler": last.Handler, "outcome": string(outcome), "kinds": slices.Collect(maps.Keys(last.Rules)),
+	}))
 }
 
 // droppedSQL defines "found" as the unsent effects of the earlier plan that the newer one lacks.

@@ -115,8 +115,10 @@ type entry struct {
 	IsUndo      bool
 	IsWithdrawn bool
 	IsResent    bool
-	Answer      json.RawMessage
-	At          time.Time
+	// TakesNewValues says that a resend of an uncertain effect may have other values, because the old ones did not arrive.
+	TakesNewValues bool
+	Answer         json.RawMessage
+	At             time.Time
 }
 
 func (e *event) hasEntry(matches func(entry) bool) bool {

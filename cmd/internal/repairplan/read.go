@@ -41,7 +41,9 @@ const (
 				when starts_with(entry.execucao_id, 'semeadura/') then 'sent-before'
 				else 'done' end,
 			has_begun, (entry.motivo = 'retirado') is true, entry.estado = 'reservado' and entry.livre and entry.reenvio,
-			entry.resultado::text, entry.atualizado_em
+			entry.estado = 'incerto' and not entry.pode_ter_saido, entry.resultado::text,
+			coalesce(case when entry.tentativa_em is null and entry.desfecho = 'aplicado' then entry.primeira_tentativa_em end,
+				entry.atualizado_em)
 		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
 			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
 			from efeito_aplicado found where chave = wanted.key offset 0) entry`
@@ -118,7 +120,10 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 	var number int
 	var found entry
 	var answer []byte
-	cells := []any{&number, &found.Outcome, &found.HasBegun, &found.IsWithdrawn, &found.IsResent, &answer, &found.At}
+	cells := []any{
+		&number, &found.Outcome, &found.HasBegun, &found.IsWithdrawn, &found.IsResent, &found.TakesNewValues,
+		&answer, &found.At,
+	}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]
 		if at.event.entries == nil {

@@ -110,6 +110,8 @@ func (r *Repair) compare(s *Survey, row rowquery.Row, planned *event) {
 	case planned.hasBegun() || s.told.has(planned.Position):
 		if isSame {
 			s.foundAsPlanned.add(planned.Position)
+		} else {
+			s.foundChanged.add(planned.Position)
 		}
 		states := planned.states(r.File)
 		switch {

@@ -193,8 +193,13 @@ func (c *counter) add(e *event, states []StepState) {
 
 func (c *counter) isOvertaken(e *event, states []StepState) bool {
 	survey := c.Counting.Survey
-	return survey != nil && e.list == Rows && len(states) > 0 && states[0].Outcome == Uncertain &&
-		!survey.foundAsPlanned.has(e.Position)
+	if survey == nil || e.list != Rows || len(states) == 0 || states[0].Outcome != Uncertain {
+		return false
+	}
+	// A first step that has failed later may have followers that are done. Such a row is not asked for again.
+	hasGoneOn := hasOutcome(states, func(outcome Outcome) bool { return outcome == Done })
+	isPlannedAnew := e.entries[states[0].Step.Kind].TakesNewValues && survey.foundChanged.has(e.Position)
+	return !survey.foundAsPlanned.has(e.Position) && !hasGoneOn && !isPlannedAnew
 }
 
 // noteUndecided goes by the ledger, so it also finds the effects of steps that the file no longer has.

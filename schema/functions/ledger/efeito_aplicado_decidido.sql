@@ -5,6 +5,11 @@ create or replace function ESQUEMA.efeito_aplicado_decidido() returns trigger la
 declare
     verbo text := case new.desfecho when 'confirmado' then 'confirmar' when 'descartado' then 'descartar' else 'reenviar' end;
 begin
+    -- A late success only says that the provider accepted what an export has shown as failed since.
+    if tg_op = 'UPDATE' and old.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido')
+            and new.estado = 'concluido' and coalesce(new.desfecho, 'aplicado') = 'aplicado' then
+        return null;
+    end if;
     if tg_op = 'UPDATE' and (new.desfecho in ('confirmado', 'descartado') and new.desfecho is distinct from old.desfecho
             or new.reenvio and not old.reenvio
             or old.estado = 'incerto' and new.estado = 'reservado') is not true then

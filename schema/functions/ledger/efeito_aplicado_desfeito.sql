@@ -3,10 +3,10 @@
 create or replace function ESQUEMA.efeito_aplicado_desfeito() returns trigger language plpgsql
     set search_path = pg_catalog, pg_temp as $$
 begin
-    if old.estado = 'concluido' and new.motivo in ('falhou-depois', 'pode-ter-falhado') then
-        if current_user = (select pg_get_userbyid(proowner) from pg_proc
-                           where oid = 'ESQUEMA.semeadura_reabre(bigint,json,text[])'::regprocedure) and exists (
-                select from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave and o.tipo = 'falhou-depois') then
+    if old.estado = 'concluido' and new.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido') then
+        if exists (select from ESQUEMA.efeito_ocorrencia o where o.chave = old.chave and o.tipo = 'falhou-depois')
+           and current_user = (select pg_get_userbyid(proowner) from pg_proc
+                               where oid = 'ESQUEMA.semeadura_reabre(bigint,json,jsonb)'::regprocedure) then
             return new;
         end if;
         raise exception 'what is done is called failed by semeadura_reabre alone (%)', quote_literal(old.chave)

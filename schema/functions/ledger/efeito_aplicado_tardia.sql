@@ -15,7 +15,7 @@ begin
         return new;
     end if;
     -- The trigger efeito_aplicado_desfeito has checked who says so.
-    if new.estado = 'incerto' and new.motivo in ('falhou-depois', 'pode-ter-falhado') then
+    if new.estado = 'incerto' and new.motivo in ('falhou-depois', 'pode-ter-falhado', 'falhou-corrigido') then
         return new;
     end if;
     insert into ESQUEMA.efeito_ocorrencia (chave, execucao_id, dono, tipo, detalhe)
