@@ -143,7 +143,11 @@ func (s sheet) toldWarnings(report seed.Report) (warnings []string) {
 }
 
 // The reasons of the effects that were done until an export showed a failure.
-const failedLater, mayHaveFailed = "falhou-depois", "pode-ter-falhado"
+const (
+	failedLater        = "falhou-depois"
+	mayHaveFailed      = "pode-ter-falhado"
+	failedButCorrected = "falhou-corrigido"
+)
 
 func isLateFailure(reason string) bool { return reason == failedLater || reason == mayHaveFailed }
 

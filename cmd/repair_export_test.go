@@ -24,12 +24,14 @@ func newMailingShop(t *testing.T) *couponShop {
 func TestP27_Repair_DoubtIsAQuestion(t *testing.T) {
 	s := newMailingShop(t)
 	export := seedFile(t, "mails.csv", "To,At", "k1,2026-10-14T12:00:05Z", "k2-new,2026-10-14T12:00:06Z")
+	s.repairs(exitDone, "")
 	s.repairs(exitPartial, "export-doubt", "--sent", export)
+	wantPhrases(t, s.withFile().run("replay", "approve", "coupon.rows-1").errout, "no such replay")
 	wantPhrases(t, s.want(exitPartial, s.args("--sent", export, "--yes")...).out, "from 2026-10-14 12:00:05", "1  matched",
 		"1  messages without an effect", "3  effects without a message", "| k2-new", "add --sent-is-complete")
 	s.repairs(exitUsage, "unseen-kind", "--yes")
 	s.repairsAtTerminal(exitPartial, "n", s.args("--sent", export)...)
-	s.wantText(`select concat(count(*), (select count(*) from efeito_revisao)) from efeito_aplicado`, "00")
+	s.wantText(`select concat(count(*), (select count(*) from efeito_revisao where decisao = 'semear')) from efeito_aplicado`, "00")
 	s.repairsAtTerminal(exitDone, "yy", s.args("--sent", export)...)
 	s.wantGot("/mail", "3:k2 5:k3 7:k4")
 	s.repairs(exitDone, "", "--sent", export, "--yes")
@@ -101,7 +103,7 @@ func TestP27_Repair_RefundFailsLater(t *testing.T) {
 	export := seedFile(t, "refunds.csv", "id,Order,At,Status", "re_2,2,"+time.Now().Format(time.RFC3339)+",failed")
 	s.repairs(exitPartial, "failed-later uncertain="+keyOfStep(2, "refund"), "--yes", "--sent", export)
 	s.review("resend", "--all", "--reason", "failed later")
-	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--yes", "--sent", export)
 	s.wantSent("1:10 2:20 2:20", "k1:30")
 	// The provider has answered with the same receipt, as one does that still remembers the key.
 	s.repairs(exitPartial, "failed-later uncertain="+keyOfStep(2, "refund"), "--yes", "--sent", export)

@@ -351,6 +351,10 @@ func (f *fileRepair) conclude(ctx context.Context, tallies []*repairplan.Tally) 
 		f.tell(bilingual.New("the proof names none of those rows, so nothing was recorded",
 			"a prova não aponta nenhuma dessas linhas, por isso nada foi registrado"))
 	}
+	// The ledger has nothing open for such rows, so the status learns of them only here.
+	if f.hasNeed("partly-undone") || f.hasNeed("other-values") || f.hasNeed("late-rows") {
+		return f.planner.SetAtRest(ctx, false)
+	}
 	if len(f.report.Needs) > 0 {
 		return nil
 	}

@@ -3,9 +3,13 @@ package cmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
+	"slices"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/tui/text"
 )
 
 // checkExport finds a mistake in the flags before any step happens, because an export for groups is read only later.
@@ -36,7 +40,7 @@ func (f *fileRepair) matchExport(ctx context.Context, list repairplan.List) erro
 		err := f.seedScope(ctx, scope)
 		if err != nil && f.showsSentEffects() {
 			// Leaving the export out must be no way around its question.
-			return cmp.Or(f.planner.NoteUnreadExport(ctx), err)
+			return cmp.Or(f.planner.NoteUnreadExport(ctx), f.deleteOpenPlans(ctx, list), err)
 		}
 		if err != nil {
 			return err
@@ -54,4 +58,21 @@ func (f *fileRepair) matchExport(ctx context.Context, list repairplan.List) erro
 func (f *fileRepair) showsSentEffects() bool {
 	found := f.report.Seed
 	return found != nil && found.New+found.Reviews() > 0
+}
+
+// deleteOpenPlans keeps anybody from approving by hand what an export has contradicted.
+func (f *fileRepair) deleteOpenPlans(ctx context.Context, list repairplan.List) error {
+	of, err := f.readHistories(ctx, list)
+	for _, shown := range slices.Concat(of.plans.Record, of.canaries.Record) {
+		if shown.Apply != "" {
+			continue
+		}
+		if _, err := f.opened.Delete(ctx, shown.Plan, nil); err != nil && !errors.Is(err, replay.ErrNotFound) {
+			f.warn(text.Text{
+				"do not approve plan %s, which is older than the export and could not be deleted: %s",
+				"não aprove o plano %s, que é anterior à exportação e não pôde ser apagado: %s",
+			}, shown.Plan, err)
+		}
+	}
+	return err
 }

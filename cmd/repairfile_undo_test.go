@@ -63,7 +63,9 @@ func TestP25_RepairFile_UndoneInPartAndHidden(t *testing.T) {
 	s.repairs(exitDone, "", "--undo", "--order", "1", "--yes")
 	s.exec(`update orders set by_card = false`)
 	s.repairs(exitPartial, "partly-undone=1", "--yes")
+	s.want(exitPartial, "status")
 	s.repairs(exitDone, "", "--is-right", "1")
+	s.want(exitDone, "status")
 	s.wantSent("1:10 2:20", "k1:30")
 }
 

@@ -179,6 +179,9 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		case b.owed && !isOwed(standing):
 			b.fail(key, bilingual.New("no owed effect has this key; reprise effects --outcome owed lists them",
 				"nenhum efeito devido tem esta chave; reprise effects --outcome owed os lista"))
+		case standing.Reason == failedButCorrected:
+			b.fail(key, bilingual.New("a correction has followed it, and a resend would have the wrong content; use reprise review decide",
+				"houve uma correção, e um reenvio teria o conteúdo errado; use reprise review decide"))
 		case !b.waiting && !refused && !isOwed(standing) && !isLateFailure(string(standing.Reason)):
 			b.fail(key, bilingual.New("no refused effect has this key; reprise effects lists them",
 				"nenhum efeito recusado tem esta chave; reprise effects os lista"))

@@ -68,9 +68,16 @@ const (
 			lateral (select (extract(epoch from message.saida - wanted.ocorrido_em) * 1000000)::bigint as delay) times
 		where judged.causa is null`
 
-	// releasedSQL spares what a reviewer has released in view of an export. A unique match settles what was only given back.
+	// releasedSQL spares what a reviewer has released in view of an export. A unique match settles what was only given
+	// back.
 	releasedSQL = `
-		select count(*) from efeito_aplicado entry join semeadura_querido wanted using (chave)
+		select count(*) + (
+			-- Any stray message since a failure may be what support has sent in its place.
+			select count(*) from semeadura_feito done,
+				lateral (select * from efeito_aplicado where chave = done.chave offset 0) entry
+			where done.awaits_resend and entry.estado = 'reservado'
+				and (select max(saida) from semeadura_aberta) >` + knownFailureSQL + `)
+		from efeito_aplicado entry join semeadura_querido wanted using (chave)
 			join semeadura_juizo judged on judged.querido = wanted.n
 		where entry.estado = 'reservado' and entry.livre and (entry.reenvio or judged.causa is not null)
 			and not exists (select from efeito_revisao where chave = entry.chave and motivo_antes = 'sem-registro')

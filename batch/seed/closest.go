@@ -38,7 +38,8 @@ const neighboursSQL = `
 		lateral (
 			select wanted.to_recipient as n
 			union (select n from semeadura_aberta where saida >= wanted.ocorrido_em order by saida, n limit 10)
-			union (select n from semeadura_aberta where saida < wanted.ocorrido_em order by saida desc, n desc limit 1)) near,
+			union (select n from semeadura_aberta where saida < wanted.ocorrido_em
+				order by saida desc, n desc limit 1)) near,
 		lateral (select * from semeadura_mensagem where n = near.n offset 0) message
 	order by wanted.chave, message.n`
 
@@ -70,7 +71,9 @@ func (m *matcher) closestPairs(ctx context.Context) (closest []Pair, err error) 
 }
 
 func (m *matcher) sideBySide(found pair) *Pair {
-	shown := &Pair{Key: found.Key, At: found.Occurred.UTC(), Values: map[string]string{}, Line: m.shown(found.stagedLine)}
+	shown := &Pair{
+		Key: found.Key, At: found.Occurred.UTC(), Values: map[string]string{}, Line: m.shown(found.stagedLine),
+	}
 	for _, columns := range []map[string]string{m.log.Match, m.log.Told} {
 		for member, column := range columns {
 			shown.Values[column] = cell.Text(cell.Member([]byte(found.Content), member))

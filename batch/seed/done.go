@@ -16,7 +16,8 @@ import (
 const (
 	doneTablesSQL = `
 		create temporary table semeadura_feito (
-			chave text, version timestamptz, sent_at timestamptz, was_attempted boolean, semelhanca bigint, valores jsonb,
+			chave text, version timestamptz, sent_at timestamptz, was_attempted boolean, semelhanca bigint,
+			valores jsonb,
 			clues bigint[], awaits_resend boolean
 		) on commit drop;
 		create temporary table semeadura_propria (n bigint primary key, chave text) on commit drop`

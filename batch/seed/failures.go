@@ -19,7 +19,8 @@ import (
 
 const (
 	failureTablesSQL = `
-		create temporary table semeadura_suspeito (like semeadura_feito, known_failure timestamptz, is_confirmed boolean,
+		create temporary table semeadura_suspeito (like semeadura_feito, known_failure timestamptz,
+			is_confirmed boolean,
 			is_matched boolean, receipts text[]) on commit drop;
 		create temporary table semeadura_indicio (
 			semelhanca bigint, saida timestamptz, n bigint, has_failed boolean, receipt text) on commit drop;
@@ -40,6 +41,11 @@ const (
 		from semeadura_feito done, lateral (select * from efeito_aplicado where chave = done.chave offset 0) entry
 		where done.awaits_resend or done.chave in (select chave from semeadura_feito, unnest(clues) clue
 			where clue in (select unnest(clues) from semeadura_mensagem where outcome = 'failed'))`
+
+	// A resend goes to the address of today, to which support may have written already.
+	presentCluesSQL = `
+		update semeadura_feito done set clues = done.clues || wanted.near_clues
+		from semeadura_querido wanted where done.awaits_resend and wanted.chave = done.chave`
 
 	// hintsSQL files each message under the likeness of the suspects that it resembles.
 	hintsSQL = `
@@ -80,7 +86,8 @@ const (
 		insert into semeadura_reaberta
 		select suspect.chave, suspect.version, not` + laterSuccessSQL + `,
 			greatest(message.saida,` + newestHintSQL + `), message.arquivo, message.linha
-		from semeadura_recibado paired join semeadura_suspeito suspect using (chave) join semeadura_mensagem message using (n)
+		from semeadura_recibado paired join semeadura_suspeito suspect using (chave)
+			join semeadura_mensagem message using (n)
 		where message.outcome = 'failed' and not suspect.is_matched
 			and not (suspect.is_confirmed and message.saida <= suspect.known_failure)
 		on conflict do nothing`
@@ -138,7 +145,7 @@ func (m *matcher) findFailures(ctx context.Context) (hasSuspects bool, err error
 	if err := m.stage.script(ctx, failureTablesSQL); err != nil {
 		return false, err
 	}
-	err = m.execute(ctx, suspectsSQL,
+	err = m.execute(ctx, presentCluesSQL, suspectsSQL,
 		`create index on semeadura_suspeito (semelhanca, sent_at)`, `analyze semeadura_suspeito (chave, semelhanca, sent_at)`,
 		hintsSQL, `create index on semeadura_indicio (semelhanca, has_failed, saida)`, `analyze semeadura_indicio`)
 	if err == nil {

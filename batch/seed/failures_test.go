@@ -13,7 +13,8 @@ import (
 // attempt records that Reprise has sent an event's effect, for which the provider gave the receipt "own-NAME1".
 func (x *texts) attempt(name string, after time.Duration) {
 	must(x.pool.Exec(x.Context(), `
-		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, desfecho, execucao_id, conteudo, resultado, tentativa_em)
+		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, desfecho, execucao_id, conteudo, resultado,
+			tentativa_em)
 		select id || ':sms', id, 'sms', 'concluido', 'aplicado', 'r', payload, jsonb_build_object('id', $2::text), $3
 		from evento_arquivado where id = $1`, fmt.Sprint(x.stories, "-", name), "own-"+name+"1", x.at(after)))
 }
@@ -149,6 +150,21 @@ func TestP27_Seed_MadeUpFor(t *testing.T) {
 	if account := must(seed.Run(t.Context(), x.pool, o)).Logs["sms"].Account; account.Released != 1 {
 		t.Errorf("a refused effect is resent beside a message: %+v", account)
 	}
+}
+
+func TestP27_Seed_MadeUpForElsewhere(t *testing.T) {
+	t.Parallel()
+	const failure = withReceipts + "old,@50h,bounce,own-a1\n"
+	x := newTexts(t)
+	o := x.begin(exportCase{events: oneEvent, files: failure + "other,@99h,delivered,m2"})
+	x.attempt("a", 50*time.Hour)
+	must(x.pool.Exec(t.Context(), `update efeito_aplicado set conteudo = '{"to": "old"}'`))
+	x.wantInReview(t, o, failure, "a!")
+	x.decideAll("reenviar")
+	if account := must(seed.Run(t.Context(), x.pool, o)).Logs["sms"].Account; account.Released != 1 {
+		t.Errorf("a stray message raises no doubt about the resend: %+v", account)
+	}
+	x.wantInReview(t, o, failure+"a,@99h,delivered,m2", "a~")
 }
 
 func TestP27_Seed_CorrectionFails(t *testing.T) {

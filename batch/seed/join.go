@@ -30,7 +30,8 @@ const (
 		set local jit = off;
 		create temporary table semeadura_mensagem (
 			n bigint, arquivo bigint, linha bigint, saida timestamptz, semelhanca bigint, leituras jsonb, celulas text,
-			recibo text, receipt text, clues bigint[], sent_lines bigint, was_opened_later boolean, is_only_accepted boolean,
+			recibo text, receipt text, clues bigint[], sent_lines bigint, was_opened_later boolean,
+			is_only_accepted boolean,
 			outcome text
 		) on commit drop;
 		create temporary table semeadura_querido (
@@ -39,15 +40,19 @@ const (
 			lasting_clues bigint[], is_due boolean
 		) on commit drop;
 		create temporary table semeadura_posse (
-			n bigint, saida timestamptz, semelhanca bigint, leituras jsonb, sent_lines bigint, outcome text, donos bigint,
+			n bigint, saida timestamptz, semelhanca bigint, leituras jsonb, sent_lines bigint, outcome text,
+			donos bigint,
 			dono bigint
 		) on commit drop;
-		create temporary table semeadura_aberta (n bigint, saida timestamptz, semelhanca bigint, donos bigint) on commit drop;
-		create temporary table semeadura_juizo (querido bigint primary key, linha bigint not null, causa text) on commit drop;
+		create temporary table semeadura_aberta (n bigint, saida timestamptz, semelhanca bigint, donos bigint)
+			on commit drop;
+		create temporary table semeadura_juizo (querido bigint primary key, linha bigint not null, causa text)
+			on commit drop;
 		create temporary table semeadura_falta (like semeadura_querido, is_in_scope boolean) on commit drop;
 		create temporary table semeadura_pista (clue bigint, saida timestamptz, n bigint, standing int) on commit drop`
 	dropJoinTablesSQL = `
-		drop table semeadura_mensagem, semeadura_querido, semeadura_posse, semeadura_aberta, semeadura_juizo, semeadura_falta,
+		drop table semeadura_mensagem, semeadura_querido, semeadura_posse, semeadura_aberta, semeadura_juizo,
+			semeadura_falta,
 			semeadura_pista, semeadura_feito, semeadura_propria`
 
 	similar = ` message.semelhanca = wanted.semelhanca `

@@ -20,7 +20,8 @@ const (
 	takeBackSQL = `
 		with dropped as (
 			delete from semeadura sent using semeadura_falha failure
-			where failure.chave = sent.chave and case when sent.recibo = failure.recibo then failure.saida >= sent.saida is not false
+			where failure.chave = sent.chave and case when sent.recibo = failure.recibo
+				then failure.saida >= sent.saida is not false
 				else (sent.recibo is null or failure.recibo is null) and failure.saida >= sent.saida end
 			returning failure.*, (sent.recibo = failure.recibo and failure.saida >= sent.saida) is true as is_sure)
 		insert into semeadura_incerta

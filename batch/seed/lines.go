@@ -21,7 +21,8 @@ import (
 
 // The lines of logs wait in semeadura_linha until all files are read, since any line may make a match unclear.
 const copyLinesSQL = `
-	copy semeadura_linha (tipo_efeito, arquivo, linha, saida, semelhanca, leituras, celulas, recibo, step, is_sent, is_final,
+	copy semeadura_linha (tipo_efeito, arquivo, linha, saida, semelhanca, leituras, celulas, recibo, step, is_sent,
+		is_final,
 		is_whole, tokens, clues, wording)
 	from stdin with (format binary)`
 

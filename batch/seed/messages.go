@@ -36,7 +36,8 @@ const (
 	messagesSQL = `
 		insert into semeadura_mensagem
 		select n, arquivo, linha, joined.began_at, semelhanca, leituras, celulas, recibo, joined.receipt, clues,
-			joined.sent_lines, joined.has_reaction and joined.has_delivery, @has_steps::boolean and delivered_at is null,
+			joined.sent_lines, joined.has_reaction and joined.has_delivery,
+			@has_steps::boolean and delivered_at is null,
 			case when failed_at is null or succeeded_at > failed_at then case
 					when has_wordings then 'open'
 					when succeeded_at is not null or has_reaction and has_delivery then 'sent'
@@ -75,8 +76,8 @@ const (
 				select from semeadura_mensagem where receipt is null group by semelhanca
 				having max(saida) filter (where outcome = 'opening') > min(saida))`
 
-	// Without receipts, a failure may be the end of any earlier message to its recipient. It is not, if it fits an effect
-	// whose event came after that message, unless a log of steps lacks the end of the earlier one.
+	// Without receipts, a failure may be the end of any earlier message to its recipient. It is not, if it fits an
+	// effect whose event came after that message, unless a log of steps lacks the end of the earlier one.
 	laterFailuresSQL = `
 		update semeadura_mensagem earlier set outcome = 'open'
 		where outcome = 'sent' and exists (select from semeadura_mensagem where outcome = 'failed' and receipt is null)
@@ -136,8 +137,8 @@ func (r *reader) findReceipts() {
 	}
 }
 
-// excuseColumns asks nothing about the other columns of an export in which the provider itself tells the outcome of each
-// message. Many of them are filled only for some steps.
+// excuseColumns asks nothing about the other columns of an export in which the provider itself tells the outcome of
+// each message. Many of them are filled only for some steps.
 func (r *reader) excuseColumns() {
 	if r.stage.rows > 0 {
 		return

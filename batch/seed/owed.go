@@ -31,7 +31,8 @@ const owedSQL = `
 			convert_to(efeito_devido_conteudo(debt), 'UTF8') as content
 		from efeito_dividas() debt
 		cross join lateral (select * from evento_arquivado where posicao = debt.posicao offset 0) event
-		where debt.tipo_efeito = @kind and (@has_scope::boolean or event.ocorrido_em >= @from) and event.ocorrido_em < @to
+		where debt.tipo_efeito = @kind and (@has_scope::boolean or event.ocorrido_em >= @from)
+			and event.ocorrido_em < @to
 		order by debt.desde offset 0) owed
 	where content is not null`
 
@@ -53,7 +54,8 @@ func (m *matcher) readOwed(ctx context.Context, from, to time.Time) error {
 func (m *matcher) stageOwed(ctx context.Context, wanted *copier) error {
 	for _, key := range slices.Sorted(maps.Keys(m.unstagedOwed)) {
 		effect := m.unstagedOwed[key]
-		m.addEffect(wanted, &projection.Event{ID: effect.EventID, At: effect.OccurredAt}, effect.Part, effect.Content, true)
+		m.addEffect(wanted, &projection.Event{ID: effect.EventID, At: effect.OccurredAt}, effect.Part, effect.Content,
+			true)
 	}
 	return wanted.flush(ctx, m.stage.tx)
 }

@@ -32,7 +32,8 @@ const (
 			chave text, evento_id text, tipo_efeito text, saida timestamptz, recibo text, arquivo bigint, linha bigint
 		) on commit drop;
 		create temporary table semeadura_reaberta (
-			chave text primary key, version timestamptz, is_sure boolean, saida timestamptz, arquivo bigint, linha bigint
+			chave text primary key, version timestamptz, is_sure boolean, saida timestamptz, arquivo bigint,
+			linha bigint
 		) on commit drop;
 		create temporary table semeadura_incerta (
 			chave text primary key, evento_id text not null, tipo_efeito text not null, causa text not null,

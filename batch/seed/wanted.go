@@ -24,7 +24,8 @@ import (
 )
 
 const copyWantedSQL = `
-	copy semeadura_querido (chave, evento_id, ocorrido_em, semelhanca, valores, conteudo, near_clues, lasting_clues, is_due)
+	copy semeadura_querido (chave, evento_id, ocorrido_em, semelhanca, valores, conteudo, near_clues, lasting_clues,
+		is_due)
 	from stdin with (format binary)`
 
 // stageWanted stages the effects that the handlers want for the events of a period. An effect counts even if no replay

@@ -108,7 +108,7 @@ func (m *member) judge(text string) judgement {
 		j.meaning = silent
 	}
 	if len(m.judged) < mostStatuses {
-		if isPlain := m.isOfLog && j.step != ""; j.meaning == sent && m.role == statusRole && !isPlain {
+		if j.meaning == sent && m.role == statusRole {
 			j.note = bilingual.Errorf("%s is %q, which counts as sent", "%s é %q, o que conta como enviado",
 				m.path, value.Excerpt(text))
 		}
@@ -153,7 +153,9 @@ func (x *export) judgeLine(c *decode.Document, cells []cell) bool {
 		withheld = first(func(c cell) bool { return c.meaning == notSent })
 		failure  = first(func(c cell) bool { return c.meaning == failed })
 		voucher  = first(func(c cell) bool { return c.isVouched })
-		proof    = first(func(c cell) bool { return c.meaning == unfinished || (c.meaning == sent && c.role == statusRole) })
+		proof    = first(func(c cell) bool {
+			return c.meaning == unfinished || (c.meaning == sent && c.role == statusRole)
+		})
 	)
 	switch {
 	case withheld != nil:

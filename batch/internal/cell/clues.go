@@ -26,8 +26,10 @@ type forms struct {
 const (
 	// National numbers differ from international ones in more than a prefix, as in Argentina and Brazil, but never in
 	// their last digits.
-	shortestPhone, phoneEnding, longestPhone = 7, 8, 17
-	longestCountryCode                       = 3
+	phoneEnding        = 8
+	shortestPhone      = 7
+	longestPhone       = 17
+	longestCountryCode = 3
 	// mostClues bounds the combinations of several cells that are long lists.
 	mostClues = 4000
 )
@@ -106,6 +108,10 @@ func (f *forms) addPhone(number string) {
 	f.whole = append(f.whole, digits)
 	if strings.Contains(number, "+") {
 		f.parts = append(f.parts, ending(phoneEnding), ending(shortestPhone))
+		// Mexico, Argentina and Brazil write a mobile number with or without one more digit.
+		if country := digits[:min(2, len(digits))]; slices.Contains([]string{"52", "54", "55"}, country) {
+			f.whole = append(f.whole, country+" "+ending(phoneEnding))
+		}
 		// Some people keep the zero of the national form behind the country code.
 		if zero := strings.IndexByte(digits, '0'); zero > 0 && zero <= longestCountryCode {
 			f.parts = append(f.parts, digits[:zero]+digits[zero+1:])

@@ -43,6 +43,7 @@ func TestP27_Spellings(t *testing.T) {
 			{"a@x.org", "Lee, Ann <A@x.org>"},
 			{"o'hara@x.org", "b@x.org; o'hara@x.org"},
 			{"a@x.org", `["b@x.org","a@x.org"]`},
+			{"+5511987654321", "+551187654321"},
 			{"1042", "Order #1042"},
 			{"1042", "INV1042"},
 		},
@@ -63,7 +64,8 @@ func TestP27_Spellings(t *testing.T) {
 				got := "other"
 				if near, _ := cell.EffectClues(member, nil); shareClue(near, cell.MessageClues(cells, nil)) {
 					got = "could be"
-					if cell.Likeness(member) == cell.Likeness(cells) && slices.Contains(cell.Readings(cells), cell.Values(member)[0]) {
+					if cell.Likeness(member) == cell.Likeness(cells) &&
+						slices.Contains(cell.Readings(cells), cell.Values(member)[0]) {
 						got = "same"
 					}
 				}

@@ -23,7 +23,8 @@ func TestP27_Coverage(t *testing.T) {
 		{"a long silence", append([]int64{-10}, steady...), []int64{50}, "{0 0 1 [{-10 100 1}]}"},
 		{"a quiet night", append([]int64{-10}, steady...), nil, "{0 0 0 [{-10 100 0}]}"},
 	} {
-		if got := fmt.Sprint(coverage.Export{Messages: c.messages, Within: 20, Delay: 2}.Judge(c.events)); got != c.want {
+		got := fmt.Sprint(coverage.Export{Messages: c.messages, Within: 20, Delay: 2}.Judge(c.events))
+		if got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}

@@ -149,9 +149,9 @@ func (i *exportIncident) playLateFailures() {
 	for _, reason := range []string{"failed later", "may have failed"} {
 		i.run(call{config: i.config, args: []string{"review", "resend", "--all", "--reason", reason, "--note", "bounced"}})
 	}
-	r, _ = i.repair()
+	r, _ = i.repair("--sent-is-complete")
 	if r.needs("new-plan") {
-		r, _ = i.repair()
+		r, _ = i.repair("--sent-is-complete")
 	}
 	if inReview := i.judge(r); inReview > 0 {
 		i.fail("late failures", "%d are in review after their resend", inReview)

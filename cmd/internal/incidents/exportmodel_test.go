@@ -217,7 +217,8 @@ func (x *traffic) export() string {
 			at := d.at.Add(line.after)
 			isKeptFailure := d.failsAfter > 0 && !x.isCutOut(d.at)
 			if isKeptFailure || !x.isCutOut(at) {
-				records = append(records, []string{at.Format(time.RFC3339), d.recipient, d.detail, line.status, d.receipt})
+				records = append(records,
+					[]string{at.Format(time.RFC3339), d.recipient, d.detail, line.status, d.receipt})
 			}
 		}
 	}

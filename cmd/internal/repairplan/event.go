@@ -115,7 +115,8 @@ type entry struct {
 	IsUndo      bool
 	IsWithdrawn bool
 	IsResent    bool
-	// TakesNewValues says that a resend of an uncertain effect may have other values, because the old ones did not arrive.
+	// TakesNewValues says that a resend of an uncertain effect may have other values, because the old ones did not
+	// arrive.
 	TakesNewValues bool
 	Answer         json.RawMessage
 	At             time.Time

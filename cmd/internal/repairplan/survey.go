@@ -81,8 +81,8 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 	})
 }
 
-// findPartlyUndone goes by the ledger alone. Such a row is neither repaired nor as it was, also while the query does not
-// find it.
+// findPartlyUndone goes by the ledger alone. Such a row is neither repaired nor as it was, also while the query does
+// not find it.
 func (s *Survey) findPartlyUndone(ctx context.Context, events reader) error {
 	if events.Lists[UndoOfRows].Events == 0 {
 		return nil
