@@ -32,7 +32,7 @@ const overrecordedSQL = `
 	select distinct on (file) * from larger
 	where exists (
 		select from efeito_aplicado
-		where execucao_id = 'semeadura/' || record and (tipo_efeito = any($4::text[]) or cardinality($4) = 0)
+		where execucao_id = 'semeadura/' || record and (tipo_efeito = any($4::text[]) or cardinality($4::text[]) = 0)
 		offset 0)
 	order by file, record`
 
