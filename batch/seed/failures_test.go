@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/seed"
 )
@@ -15,8 +17,9 @@ func (x *texts) attempt(name string, after time.Duration) {
 	must(x.pool.Exec(x.Context(), `
 		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, desfecho, execucao_id, conteudo, resultado,
 			tentativa_em)
-		select id || ':sms', id, 'sms', 'concluido', 'aplicado', 'r', payload, jsonb_build_object('id', $2::text), $3
-		from evento_arquivado where id = $1`, fmt.Sprint(x.stories, "-", name), "own-"+name+"1", x.at(after)))
+		select id || ':sms', id, 'sms', 'concluido', 'aplicado', 'r', payload, jsonb_build_object('id', @receipt::text), @at
+		from evento_arquivado where id = @id`,
+		pgx.StrictNamedArgs{"id": fmt.Sprint(x.stories, "-", name), "receipt": "own-" + name + "1", "at": x.at(after)}))
 }
 
 // inReview describes the story's uncertain effects: "a!" has failed, "a~" may have, and "a?" has another reason.

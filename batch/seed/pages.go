@@ -2,6 +2,8 @@ package seed
 
 import (
 	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/importer/input"
 )
 
 // pagedLists follows the lists whose pages do not say which is the last. Postmark's and Mailgun's logs give the number
@@ -15,22 +17,6 @@ type pagedLists struct {
 	hasEmptyPage    bool
 }
 
-// pageFacts is what one file says of its list.
-type pageFacts struct {
-	total, entries int64
-	hasLink        bool
-}
-
-func (p *pageFacts) takeMember(name string, value gjson.Result) {
-	switch name {
-	case "TotalCount":
-		p.total = max(p.total, value.Int())
-	case "paging", "pagination":
-		p.total = max(p.total, value.Get("total").Int())
-		p.hasLink = value.Get("next").String() != ""
-	}
-}
-
 // isEmptyPage recognises the page with which a list of Mailgun ends.
 func isEmptyPage(file []byte) bool {
 	if !gjson.ValidBytes(file) {
@@ -41,15 +27,15 @@ func isEmptyPage(file []byte) bool {
 	return isPaged && page.Get("items").IsArray() && !page.Get("items.0").Exists()
 }
 
-func (l *pagedLists) add(file File, page pageFacts) {
-	if page.total > 0 {
+func (l *pagedLists) add(file File, page *input.Values, entries int64) {
+	if page.Total > 0 {
 		if l.entries == nil {
 			l.entries = map[string]int64{}
 		}
-		l.entries[file.SHA256] = page.entries
-		l.total = max(l.total, page.total)
+		l.entries[file.SHA256] = entries
+		l.total = max(l.total, page.Total)
 		l.counted = file.Name
-	} else if page.hasLink {
+	} else if page.HasLink {
 		l.linked = file.Name
 	}
 }

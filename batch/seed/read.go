@@ -91,10 +91,9 @@ func (r *reader) file(ctx context.Context, name string) error {
 	}
 	file, kinds := File{Name: name}, r.kinds()
 	pages, before, offset := cmp.Or(s.Values, new(input.Values)), r.report.Lines, int64(-1)
-	var listed pageFacts
-	pages.Member = listed.takeMember
+	var entries int64
 	take := func(row decode.Row, fault *value.Fault) {
-		listed.entries++
+		entries++
 		if s.Table == nil && pages.List == "" && row.Line.Offset != offset {
 			pages.Page(row.Line.Text)
 			offset = row.Line.Offset
@@ -136,7 +135,8 @@ func (r *reader) file(ctx context.Context, name string) error {
 	if log := chosen(); log != nil {
 		r.report.Logs[log.Kind] = new(LogReport)
 	}
-	if r.lists.add(file, listed); pages.More {
+	r.lists.add(file, pages, entries)
+	if pages.More {
 		r.report.Incomplete = append(r.report.Incomplete, name)
 	}
 	if r.ended = r.ended || pages.Last; r.report.Lines == before && r.failedLines[len(r.report.Files)] == 0 {

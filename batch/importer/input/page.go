@@ -8,13 +8,15 @@ import (
 
 // turn notes what a member of a page says about the next page.
 func (v *Values) turn(key string, said gjson.Result) {
-	if v.Member != nil {
-		v.Member(key, said)
-	}
 	switch key {
 	case "has_more", "hasMore", "next_page_uri", "next_page", "next_cursor", "nextPageToken", "NextToken":
 		v.More = said.Type == gjson.True || said.Str != "" || said.Num > 0
 		v.Last = !v.More
+	case "TotalCount":
+		v.Total = max(v.Total, said.Int())
+	case "paging", "pagination":
+		v.Total = max(v.Total, said.Get("total").Int())
+		v.HasLink = said.Get("next").String() != ""
 	}
 }
 

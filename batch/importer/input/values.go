@@ -17,8 +17,9 @@ type Values struct {
 	List   string // member of the outermost objects that holds the events; "" if these are the events
 	More   bool   // the last of these objects says that there are more events (has_more)
 	Last   bool   // it says that there are no more
-	// Member, unless it is nil, gets each member of those objects that stands beside their list.
-	Member func(name string, value gjson.Result)
+	// Some lists do not mark their last page. They give the number of all their entries, or always link to a next page.
+	Total   int64
+	HasLink bool
 
 	inArray bool // inside an array of events, at the outermost level or under List
 	inList  bool
