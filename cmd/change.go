@@ -101,7 +101,7 @@ func standing(c change.Change) any {
 
 func newChangeAccept(a *app) *cobra.Command {
 	var members []string
-	c := newChangeDecision(a, func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
+	c := newChangeDecision(a, new(true), func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
 		line, out := newStatusLine(), sheet{Printer: a.printer()}
 		defer line.done()
 		return st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
@@ -123,7 +123,7 @@ func newChangeAccept(a *app) *cobra.Command {
 
 func newChangeAcknowledge(a *app) *cobra.Command {
 	var trusts bool
-	c := newChangeDecision(a, func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
+	c := newChangeDecision(a, &trusts, func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
 		if trusts {
 			return st.TrustChange(ctx, seen, note)
 		}
@@ -141,12 +141,16 @@ func newChangeAcknowledge(a *app) *cobra.Command {
 
 type changeDecision func(st *store.Store, ctx context.Context, seen change.Change, note string) error
 
-func newChangeDecision(a *app, decide changeDecision) *cobra.Command {
+func newChangeDecision(a *app, isFinal *bool, decide changeDecision) *cobra.Command {
 	var note string
+	var isConfirmed bool
 	c := &cobra.Command{
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := a.change(cmd.Context(), args)
+			if err == nil && *isFinal && !isConfirmed && note != "" {
+				err = a.confirmFinal(cmd, c)
+			}
 			if err != nil {
 				return err
 			}
@@ -154,6 +158,7 @@ func newChangeDecision(a *app, decide changeDecision) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&note, "note", "", "`text` that says why; required")
+	c.Flags().BoolVar(&isConfirmed, "yes", false, "at a shell, do not ask before a decision that cannot be undone")
 	return c
 }
 

@@ -57,7 +57,8 @@ func newLiveForget(a *app) *cobra.Command {
 		Use: "forget HANDLER", Short: "Remove the checkpoint of a live consumer that has stopped for good",
 		Long: "Removes the checkpoint of a handler's live consumer, so that \"reprise status\" no longer reports its " +
 			"backlog. The effects that wait for it are withdrawn; the ledger and its failures stay. If it starts again, it starts as the first time: at the end " +
-			"of the archive, or after --from. Refused while \"reprise live\" runs for that handler.",
+			"of the archive, or after --from. Refused while \"reprise live\" runs for that handler. " +
+			"A consumer without a checkpoint is no longer reported as silent, until it has worked again.",
 		Example: "  reprise live forget comissao", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			st, err := a.store(cmd.Context())

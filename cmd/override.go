@@ -36,7 +36,8 @@ func newOverrideAdd(a *app) *cobra.Command {
 			"other columns are compared and repaired as before. It needs the role that approves replays, and a second " +
 			"person where an apply needs one. The note goes into the chain of decisions, with your database role.",
 		Example: "  reprise override add P-1042 --note \"goodwill, ticket 881\"\n" +
-			"  reprise override add P-7 P-9 --member fee --note \"waived\"",
+			"  reprise override add P-7 P-9 --member fee --note \"waived\"\n" +
+			"  reprise override add P-3 --member payout.cents --note \"goodwill, paid out\"",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, keys []string) error {
 			return a.decideOverride(cmd, func(ctx context.Context, st *store.Store) (change.Override, error) {
@@ -50,7 +51,8 @@ func newOverrideAdd(a *app) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&request.Note, "note", "", "`text` that says why; required")
-	c.Flags().StringArrayVar(&request.Members, "member", nil, "a `column` to keep; may be repeated (default: those that differ)")
+	c.Flags().StringArrayVar(&request.Members, "member", nil,
+		"a `column` to keep, or a member of sent messages such as payout.cents; may be repeated (default: the columns that differ)")
 	c.Flags().StringVar(&request.Handler, "handler", "", "`handler` to use (default: the only one)")
 	return c
 }
@@ -247,5 +249,13 @@ func (d dashboardData) AcknowledgeKeepingRows(ctx context.Context, id, note stri
 ) {
 	return d.app.notedOverride(ctx, func() (change.Override, error) {
 		return d.Store.AcknowledgeKeepingRows(ctx, id, note, seen)
+	})
+}
+
+func (d dashboardData) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
+	rows, messages bool,
+) (change.Override, error) {
+	return d.app.notedOverride(ctx, func() (change.Override, error) {
+		return d.Store.AcknowledgeKeeping(ctx, id, note, seen, rows, messages)
 	})
 }

@@ -2,12 +2,15 @@ package cmd
 
 import (
 	"context"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -15,13 +18,14 @@ import (
 
 func newReplayAcknowledge(a *app) *cobra.Command {
 	var note string
-	var keepsRows bool
+	var keepsRows, keepsMessages bool
 	c := &cobra.Command{
 		Use: "acknowledge ID", Short: "Close the finding of a scheduled check without a repair, with a note",
 		Long: "A simulation that a schedule queued is a check. Its finding needs a person until it is repaired " +
 			"(reprise replay approve ID) or acknowledged. The note goes into the chain of decisions, with your " +
 			"database role and the numbers. The finding opens again if events that were lag turn out to have faults. " +
-			"A later repair still rewrites the rows of the finding, unless you add --keep-rows.\n\n" +
+			"A later repair still rewrites the rows of the finding, unless you add --keep-rows, and " +
+			"corrects its messages, unless you add --keep-messages.\n\n" +
 			"For an apply it says that the effects which ran under an earlier text of a statement are right, or were " +
 			"mended by hand.",
 		Example: "  reprise replay acknowledge nightly-2026-10-14 --note \"test orders\"", Args: cobra.ExactArgs(1),
@@ -34,16 +38,17 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			c, err := st.Change(ctx, args[0])
 			isOfChange := err == nil && c.Simulation == args[0]
 			var kept change.Override
+			keeps := keepsRows || keepsMessages
 			switch {
-			case isOfChange && keepsRows:
+			case isOfChange && keeps:
 				return usageError{bilingual.New(
 					"--keep-rows is for a check; for a change use \"reprise change accept\" or \"reprise override add\"",
 					"--keep-rows é para uma verificação; para uma mudança use \"reprise change accept\" ou \"reprise override add\"")}
 			case isOfChange:
 				return a.decideChange(cmd, c, note, (*store.Store).AcknowledgeChange)
-			case keepsRows:
+			case keeps:
 				kept, err = a.notedOverride(ctx, func() (change.Override, error) {
-					return st.AcknowledgeKeepingRows(ctx, args[0], note, nil)
+					return st.AcknowledgeKeeping(ctx, args[0], note, nil, keepsRows, keepsMessages)
 				})
 			default:
 				err = a.noted(ctx, func() error { return st.Acknowledge(ctx, args[0], note, nil) })
@@ -69,16 +74,17 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 				}, r.ID)
 				return nil
 			}
-			out.verdict(r.Verdict, r.Rules, "")
-			if keepsRows && r.Verdict.Left.Absent > 0 {
+			out.verdict(r.Verdict)
+			if keepsRows && r.Verdict.Left.Absent > 0 && !strings.HasSuffix(r.Verdict.Schedule, replay.RotationSuffix) {
 				out.under(text.Text{
 					"orders without a row are not kept so; if one was deleted on purpose: reprise override add KEY --note TEXT",
 					"pedidos sem linha não ficam assim; se um foi apagado de propósito: reprise override add CHAVE --note TEXTO",
 				})
 			}
-			if keepsRows {
+			if keeps {
 				out.override(kept)
-			} else if r.Verdict.Left.Wrong > 0 {
+			}
+			if !keepsRows && r.Verdict.Left.Wrong > 0 {
 				out.under(text.Text{
 					"a later repair still rewrites these rows; to keep one: reprise override add KEY --note TEXT",
 					"um reparo posterior ainda regrava estas linhas; para manter uma: reprise override add CHAVE --note TEXTO",
@@ -89,6 +95,8 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 	}
 	c.Flags().StringVar(&note, "note", "", "`text` that says why it needs no repair; required")
 	c.Flags().BoolVar(&keepsRows, "keep-rows", false, "the rows with a wrong state are right as they are: override them")
+	c.Flags().BoolVar(&keepsMessages, "keep-messages", false,
+		"the effects with other values are right as they were sent: no repair corrects them")
 	return c
 }
 
@@ -96,14 +104,15 @@ func (d dashboardData) Acknowledge(ctx context.Context, id, note string, seen *r
 	return d.app.noted(ctx, func() error { return d.Store.Acknowledge(ctx, id, note, seen) })
 }
 
-// verdict prints the verdict of a check, if there is one, and the ways to close it. applyID is the name that a repair
-// needs; "": the default.
-func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule, applyID string) {
+// verdict prints the verdict of a check, if there is one, and the ways to close it.
+func (s sheet) verdict(v *replay.Verdict) {
 	if v == nil {
 		return
 	}
 	s.fact(text.Text{"verdict", "veredito"}, asIs, message.Word(v.State))
-	if v.State != replay.VerdictRepaired {
+	if v.Outdated {
+		s.under(asIs, status.OfVerdict(*v).What)
+	} else if v.State != replay.VerdictRepaired {
 		for _, m := range append(v.Left.Counts(), v.Left.Details(v.Measure)...) {
 			s.under(asIs, m)
 		}
@@ -117,25 +126,8 @@ func (s sheet) verdict(v *replay.Verdict, rules map[string]replay.Rule, applyID 
 	if omitted := v.Omits.Messages(); len(omitted) > 0 {
 		s.under(asIs, message.NotCompared(omitted))
 	}
-	if !v.Open() {
-		return
-	}
 	if v.Doubted != "" {
 		s.under(asIs, message.CodeInDoubt(v.Doubted))
-	} else if v.Left.Repairable(rules) {
-		args := v.Replay
-		if applyID != "" {
-			args += " --id " + applyID
-		}
-		s.under(text.Text{"to repair: reprise replay approve %s", "para reparar: reprise replay approve %s"}, args)
 	}
-	if v.Left.Wrong > 0 {
-		s.under(text.Text{
-			"if the rows are right as they are: reprise replay acknowledge %s --keep-rows --note TEXT",
-			"se as linhas estão certas assim: reprise replay acknowledge %s --keep-rows --note TEXTO",
-		}, v.Replay)
-	}
-	s.under(text.Text{
-		"to close it without one: reprise replay acknowledge %s --note TEXT", "para fechar sem reparo: reprise replay acknowledge %s --note TEXTO",
-	}, v.Replay)
+	s.ways(remedy.ForVerdict(*v))
 }

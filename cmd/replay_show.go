@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sort"
@@ -12,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
@@ -46,7 +48,8 @@ func newReplayShow(a *app) *cobra.Command {
 					Does     replay.Activity // whether it makes progress
 					Failures []replay.Failure
 					Timeline change.Timeline `json:",omitzero"`
-				}{p, does, list, when})
+					Ways     remedy.Ways     `json:",omitempty"`
+				}{p, does, list, when, remedy.ForVerdict(*cmp.Or(p.Replay.Verdict, &replay.Verdict{}))})
 			}
 			out := a.sheet(cmd)
 			if p.Replay.Summary == nil {
@@ -159,12 +162,8 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 			out.fact(text.Text{"accepted", "aceitos"}, asIs, kept)
 		}
 	}
-	if r.Verdict == nil {
-		return nil
-	}
-	applyID, err := a.opened.NextApplyID(cmd.Context(), r.ID)
-	out.verdict(r.Verdict, r.Rules, applyID)
-	return err
+	out.verdict(r.Verdict)
+	return nil
 }
 
 // printLag explains why a simulation would do more than a check or verify finds wrong.

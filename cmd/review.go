@@ -65,7 +65,7 @@ func newReviewList(a *app) *cobra.Command {
 			for i, e := range list {
 				keys[i] = e.Key
 			}
-			about, err := st.About(cmd.Context(), keys)
+			about, err := dashboardData{Store: st, app: a}.About(cmd.Context(), keys)
 			if err != nil {
 				return err
 			}
@@ -83,14 +83,15 @@ func newReviewList(a *app) *cobra.Command {
 					string(e.Content), now,
 				}
 			}
-			return out.table(withHolds(about, []text.Text{
+			titles, rows := withHolds(about, []text.Text{
 				text.ColEffect, text.ColOrder, text.ColReason, text.ColReplay,
 				{"ATTEMPTS", "TENTATIVAS"},
 				{"SINCE", "DESDE"},
 				{"DECIDABLE", "DECIDÍVEL"},
 				text.ColContent,
 				text.ColTrueNow,
-			}, rows))
+			}, rows)
+			return out.table(withSentKeys(about, titles, rows))
 		},
 	}
 	f := c.Flags()

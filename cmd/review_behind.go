@@ -16,13 +16,14 @@ var goOn = text.Text{
 // holding is a row of the review queue with the number of effects that wait behind it.
 type holding struct {
 	ledger.UncertainEffect
-	Behind int64 `json:",omitempty"`
+	Behind  int64  `json:",omitempty"`
+	SentKey string `json:",omitempty"`
 }
 
 func withBehind(list []ledger.UncertainEffect, about []query.About) []holding {
 	rows := make([]holding, len(list))
 	for i, e := range list {
-		rows[i] = holding{e, about[i].Behind}
+		rows[i] = holding{e, about[i].Behind, about[i].SentKey}
 	}
 	return rows
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/status"
@@ -174,6 +175,12 @@ func (a *app) printFindings(w io.Writer, s status.Status, list []status.Finding)
 			a.printWrapped(w, "", strings.Join(details, ", "))
 		}
 		fmt.Fprintf(w, "%s  $ %s\n", strings.Repeat(" ", ageWidth), text.CleanLine(f.Command))
+		if f.Kind == status.LiveLag { // It has no page of its own that could show them.
+			for _, way := range f.Ways {
+				said := p.Message(message.About(way.Answer.Message(), way.What))
+				a.printWrapped(w, "", strings.TrimSuffix(said+": "+text.CleanLine(way.Command), ": "))
+			}
+		}
 	}
 	a.printMore(w, len(list))
 }

@@ -23,7 +23,7 @@ func findCommandOrigin() commandOrigin {
 	if unix.Getpgrp() != os.Getpid() {
 		return startedByScript
 	}
-	if session, err := unix.Getsid(0); err != nil || session != os.Getpid() {
+	if !leadsSession() {
 		return typedByPerson
 	}
 	ready, err := unix.Poll([]unix.PollFd{{Fd: int32(os.Stdin.Fd()), Events: unix.POLLIN}}, 0)
@@ -31,4 +31,10 @@ func findCommandOrigin() commandOrigin {
 		return fedByProgram
 	}
 	return typedByPerson
+}
+
+// leadsSession reports whether the terminal was made for this very command, as by "ssh -t" or "docker run -t".
+func leadsSession() bool {
+	session, err := unix.Getsid(0)
+	return err == nil && session == os.Getpid()
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"reprise.dev/reprise/batch/replay"
 )
 
 // State is the state of a change.
@@ -55,6 +57,11 @@ type Change struct {
 	Simulation string     `json:",omitempty"` // of the range that differs; approving it repairs the past
 	Error      string     `json:",omitempty"` // why it does not start
 	OpenedAt   *time.Time `json:",omitempty"`
+
+	// DoubtReason names the line of the manual's table that puts the code in doubt, such as "unbacked".
+	DoubtReason string `json:",omitempty"`
+	// Repair has the facts on which the advice to repair depends.
+	Repair replay.RepairOutlook `json:"-" db:"-"`
 
 	AcceptedUpTo *int64 `json:",omitempty"` // the last position whose results stay
 	// AcceptedMembers are named as by [Member.Path].

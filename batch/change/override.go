@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Override is a person's decision that some rows are right as they are, whatever the handler gives for them.
@@ -52,6 +53,9 @@ type OverrideRequest struct {
 func (r OverriddenRow) Message() message.Message {
 	if string(r.Values) == "null" {
 		return message.KeptWithoutRow(r.Key, r.Version)
+	}
+	if string(r.Values) == "{}" {
+		return message.About(message.Text(r.Key), message.Of(bilingual.New("only messages", "só mensagens")))
 	}
 	return message.KeptValues(r.Key, r.Version, string(r.Values))
 }

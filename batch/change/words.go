@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/internal/trust"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Headline says in one sentence where a change stands.
@@ -64,13 +66,20 @@ func (c Change) Details() (said []message.Message) {
 // Doubt says why the code is in doubt.
 func (c Change) Doubt() message.Message {
 	agrees := func(v Version) bool { return v.Stance == Agrees }
-	switch {
+	switch reason := trust.Reason(c.DoubtReason); {
 	case c.DataChanged:
 		return message.ReadsChangingData()
 	case c.Overruled():
 		return message.Overruled()
+	case reason == trust.LostEvidence:
+		return message.Of(bilingual.New(
+			"results that spoke against it, or against the code before it, are erased or too old to compare",
+			"resultados que depunham contra ele, ou contra o código anterior, foram apagados ou são antigos demais"))
 	case slices.ContainsFunc(c.Versions, agrees):
 		return message.OnlyDoubtedAgree()
+	case reason == trust.Inherited:
+		return message.Of(bilingual.New("it still gives results of an earlier version that was left in doubt",
+			"ele ainda dá resultados de uma versão anterior que ficou em dúvida"))
 	}
 	return message.Unbacked()
 }

@@ -33,6 +33,13 @@ func (s Schedule) validateCheck(p *problems, where string) {
 		"%s: tolerate_amount limita os pedidos que tolerate_state admite: defina essa chave também",
 		where,
 	)
+	p.value(s.RotateEvents < -1, where+": rotate_events", s.RotateEvents,
+		"a number of events, or -1 for no rotation", "um número de eventos, ou -1 para não haver rodízio")
+	p.say(!s.checks() && s.RotateEvents != 0,
+		"%s: rotate_events is for schedules that queue simulations: remove it here",
+		"%s: rotate_events é para agendamentos que põem simulações na fila: remova-o daqui",
+		where,
+	)
 	p.value(s.CompareDays > 3660, where+": compare_days", s.CompareDays, "up to 3660", "no máximo 3660")
 	p.say(!s.checks() && s.CompareDays != 0 && s.CompareDays != defaultSchedule.CompareDays,
 		"%s: compare_days is for schedules that queue simulations: remove it here",

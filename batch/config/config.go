@@ -142,6 +142,7 @@ type Schedule struct {
 	// For simulations; see [replay.Tolerance].
 	Keep               int           `toml:"keep"`
 	CompareDays        int           `toml:"compare_days"`
+	RotateEvents       int64         `toml:"rotate_events"`
 	TolerateMissing    int64         `toml:"tolerate_missing"`
 	TolerateOtherValue int64         `toml:"tolerate_other_value"`
 	TolerateState      int64         `toml:"tolerate_state"`

@@ -46,7 +46,7 @@ func (c *Config) watches(s Schedule) (list []store.Watch) {
 	for _, name := range c.checked(s) {
 		list = append(list, store.Watch{
 			Handler: name, Code: c.code(name, meanings[name]), Days: cmp.Or(s.CompareDays, defaultSchedule.CompareDays),
-			Lag: s.TolerateLag,
+			Lag: s.TolerateLag, RotateEvents: s.RotateEvents,
 		})
 	}
 	return list

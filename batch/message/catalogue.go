@@ -35,7 +35,7 @@ var all = func() catalogue {
 	for _, topic := range []catalogue{
 		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
-		approvedRows, leftRows, approvals, ages, remedies, rowKeys,
+		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation,
 		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts,
 	} {
 		maps.Copy(whole, topic)

@@ -17,6 +17,8 @@ func examples() []Message {
 		QuerySlow(256, 3*time.Second), QueryUnknownEvent("ev-9"), QueryKeyTwice("ev-1:mail"), RowsTooLarge(16),
 		SQLLacksRight("permission denied"), NeedsCast("operator is not unique"), LacksMember("@account"),
 		NullMember("@amount"), ToldUnknown("@told.amount"), StatementGaveWay(),
+		LiveSilent("shop", at), RowsKnownToDiffer(2), RowsCompared("shop", at, 0, 9, false),
+		RowsCompared("shop", at, 2, 9, false), RowsCompared("shop", at, 2, 9, true),
 		LiveReplaced("bastion", 7, []string{"shop"}), LiveNeedsRestart(),
 		RowsBusy("orders", []string{"7", "8"}), RowRateUsedUp(500), ReplicaLags("r1", time.Minute, time.Second),
 		ReplicaCatchesUp("r1"), NoReplica(), LagHidden("runner"), LagUnavailable(Text("denied")), BadThrottle(),

@@ -113,7 +113,7 @@ func (p *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]in
 // override lays the values that were decided from one version up to the event's own over its state.
 func (p *Event) override(table *state.Table, overrides []accepted.Override, from int64) {
 	for _, o := range overrides {
-		if !p.Leads() || o.Version < from || o.Version > p.Version {
+		if !p.Leads() || o.Version < from || o.Version > p.Version || o.KeepsNoColumn() {
 			continue
 		}
 		before := encodedState{p.Value, p.Values, p.Delete}
@@ -165,7 +165,7 @@ func (t *Thread) override(table *state.Table, upTo int64) {
 		passed = len(t.overrides)
 	}
 	for _, o := range t.overrides[:passed] {
-		if o.Version < t.version || !t.lost.IsZero() {
+		if o.Version < t.version || !t.lost.IsZero() || o.KeepsNoColumn() {
 			continue
 		}
 		before := encodedState{t.integer, t.values, !t.found}

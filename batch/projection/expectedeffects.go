@@ -152,9 +152,7 @@ func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, i
 		}
 	}
 	for _, o := range overrides {
-		if o.Version >= e.Version {
-			c.byKey = joined(c.byKey, o.Effects)
-		}
+		c.byKey = joined(c.byKey, o.Effects)
 	}
 	return c, len(r.kindsOf(c)) > 0
 }
@@ -178,9 +176,10 @@ func (r record) kindsOf(c coveredEvent) (kinds []string) {
 			kinds = append(kinds, replay.StoredKind(r.Rules, kind))
 		}
 	}
-	for _, w := range c.Effects {
-		kind := replay.StoredKind(r.Rules, w.Kind)
-		if len(c.byKey) > 0 && c.byKey[ledger.PartKey(c.ID, w.Kind, w.Part)] != nil && !slices.Contains(kinds, kind) {
+	for key := range c.byKey {
+		event, kind, _ := ledger.SplitKey(key)
+		kind = replay.StoredKind(r.Rules, kind)
+		if event == c.ID && !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -271,7 +270,8 @@ func (r record) expectOf(c coveredEvent, told toldEffects) {
 		isWanted := slices.ContainsFunc(expected, func(w replay.Wanted) bool {
 			return name == effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}
 		})
-		if !isWanted && entry.WasSent() && slices.Contains(r.membersOf(c.membersFor(entry), name.kind), change.Whole) {
+		kept := slices.Concat(r.membersOf(c.membersFor(entry), name.kind), c.byKey[entry.Key])
+		if !isWanted && entry.WasSent() && slices.Contains(kept, change.Whole) {
 			c.expect(name, Expectation{Stays: true})
 		}
 	}

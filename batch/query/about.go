@@ -24,6 +24,9 @@ type About struct {
 	Corrects bool  // it corrects another effect
 	Behind   int64 // effects that wait behind it
 
+	// SentKey is the key as the provider knows it. It is empty if that is Key, or if the provider is not configured.
+	SentKey string `json:",omitempty"`
+
 	same bool // the effect itself has the correct content
 }
 

@@ -32,6 +32,8 @@ const (
 			coalesce(erro, '') as error, aberta_em as opened_at, aceito_ate as accepted_up_to,
 			coalesce(decidida_por, '') as decided_by, decidida_em as decided_at, coalesce(nota, '') as note,
 			coalesce(versao, '') as stated_version, dados as data_changed, confiada as trusted,
+			case when not duvidosa or erro is not null then '' when concluida_em is null then 'comparing'
+				else coalesce(duvida, '') end as doubt_reason,
 			(select array_agg(path order by path) from (
 				select distinct concat_ws('.', nullif(kind.key, ''), case when name <> all('{"",*,+}') or kind.key = '' then name end)
 				from jsonb_each(aceito) kind, jsonb_array_elements_text(kind.value) name) member(path)
@@ -46,6 +48,9 @@ const (
 
 func readChanges(ctx context.Context, q db.Querier, sql string, args ...any) ([]change.Change, error) {
 	list, err := db.Collect(ctx, q, pgx.RowToStructByName[change.Change], sql, args...)
+	for i := 0; i < len(list) && err == nil; i++ {
+		err = completeChange(ctx, q, &list[i])
+	}
 	if err != nil {
 		return nil, fmt.Errorf("changes of code: %w", err)
 	}

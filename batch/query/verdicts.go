@@ -3,8 +3,6 @@ package query
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -56,36 +54,6 @@ func ReadVerdicts(ctx context.Context, q db.Querier, newest int, until *time.Tim
 		all[i] = &list[i]
 	}
 	return list, completeVerdicts(ctx, q, all)
-}
-
-// The text of [SelectReplaysSQL] is released, so a verdict cannot gain these members there.
-const remarksSQL = `
-	select v.execucao_id as replay, v.omitido as omits, case when v.estado = 'aberta' and` + Doubted + `
-		then r.manipulador else '' end as doubted
-	from unnest($1::text[]) u(id),
-		lateral (select * from verificacao where execucao_id = u.id and removida_em is null limit 1) v,
-		lateral (select * from reprocessamento where id = u.id limit 1) r`
-
-// completeVerdicts adds what the checks left out, and whether their handlers are in doubt. Some of them may be nil.
-func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*replay.Verdict) error {
-	of := map[string]*replay.Verdict{}
-	for _, v := range verdicts {
-		if v != nil && !v.Removed {
-			of[v.Replay] = v
-		}
-	}
-	if len(of) == 0 {
-		return nil
-	}
-	remarks, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[replay.Verdict], remarksSQL,
-		slices.Collect(maps.Keys(of)))
-	if err != nil {
-		return fmt.Errorf("verdicts: %w", err)
-	}
-	for _, r := range remarks {
-		of[r.Replay].Omits, of[r.Replay].Doubted = r.Omits, r.Doubted
-	}
-	return nil
 }
 
 // Verdicts is [ReadVerdicts] up to now.

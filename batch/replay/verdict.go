@@ -42,6 +42,26 @@ type Verdict struct {
 	// is then not advised.
 	Doubted string     `json:",omitempty"`
 	Omits   *Omissions `json:",omitempty"`
+
+	// Under names the undecided deploy that explains an open verdict, such as "change-4".
+	Under string `json:",omitempty"`
+	// Outdated says that an open verdict has the figures of replaced code, and that the present code gives others.
+	Outdated bool `json:",omitempty"`
+	// Repair has the facts on which the advice to repair depends.
+	Repair RepairOutlook `json:"-" db:"-"`
+}
+
+// RotationSuffix follows the name of a schedule in the verdicts about rows that its rotation has found wrong.
+const RotationSuffix = "/rows"
+
+// RepairOutlook says what stands in the way of simply approving a finding's simulation. The zero value is nothing.
+type RepairOutlook struct {
+	// MendsNothing says that the simulation's rules can mend none of the faults.
+	MendsNothing bool
+	// HasOtherCode says that a deploy has replaced the simulation's code.
+	HasOtherCode bool
+	// ApplyID is the id that the apply needs, because an earlier one has the default id.
+	ApplyID string
 }
 
 // Omissions are what a check does not compare.

@@ -52,7 +52,10 @@ type section struct {
 func (s section) empty() bool { return len(s.Items)+len(s.Rows) == 0 }
 
 // item is a sentence, with the command for its details.
-type item struct{ Text, Detail, Command string }
+type item struct {
+	Text, Detail, Command string
+	Ways                  []item
+}
 
 func (r Report) document() document {
 	w := writer{r.Language, r.zone()}
@@ -318,6 +321,10 @@ func (w writer) findings(title message.Words, list []status.Finding, alert bool)
 		one := item{Text: w.message(f.What), Command: clean(f.Command)}
 		if len(f.Details) > 0 {
 			one.Detail = w.message(message.Join(f.Details))
+		}
+		for _, way := range f.Ways {
+			said := w.message(message.About(way.Answer.Message(), way.What))
+			one.Ways = append(one.Ways, item{Text: said, Command: clean(way.Command)})
 		}
 		s.Items = append(s.Items, one)
 	}

@@ -83,6 +83,12 @@ func (d document) text() string {
 				fmt.Fprintf(&b, "  %s\n", one.Detail)
 			}
 			fmt.Fprintf(&b, "  $ %s\n", one.Command)
+			for _, way := range one.Ways {
+				fmt.Fprintf(&b, "  %s\n", way.Text)
+				if way.Command != "" {
+					fmt.Fprintf(&b, "    $ %s\n", way.Command)
+				}
+			}
 		}
 		s.table(&b)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/notify"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/status"
 )
@@ -130,7 +131,7 @@ func (r *Runner) pingEnded(ctx context.Context) {
 		return // the next call finds them again
 	}
 	for _, e := range ended {
-		r.pingDone(e.Task, needs)
+		r.pingDone(strings.TrimSuffix(e.Task, replay.RotationSuffix), needs)
 		r.pinged = &e.At
 	}
 }

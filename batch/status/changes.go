@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -67,5 +68,6 @@ func OfChange(c change.Change) Finding {
 	return Finding{
 		Kind: Change, Subject: c.Name(), What: c.Headline(), Details: c.Details(), Count: c.Differences.Count(),
 		Since: cmp.Or(c.OpenedAt, &c.SeenAt), Command: "reprise change show " + ShellWord(c.Handler),
+		Ways: remedy.ForChange(c),
 	}
 }

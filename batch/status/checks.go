@@ -6,6 +6,7 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -20,11 +21,13 @@ func (r *reader) checks(ctx context.Context) (err error) {
 	newest := slices.Clone(r.Verdicts)
 	slices.SortStableFunc(newest, func(a, b replay.Verdict) int { return b.Day.Compare(a.Day) })
 	var open int64
+	deploys := explainedChecks{}
 	for _, v := range newest {
 		f := OfVerdict(v)
 		switch {
 		case v.Removed:
 		case v.Open() && v.Left.Unfinished && r.needsFor(v.Replay): // that finding has the reason
+		case v.Under != "" && deploys.take(v, r.Needs):
 		case v.Open():
 			if open++; open <= mostChecks {
 				r.need(f)
@@ -42,6 +45,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 			r.note(f)
 		}
 	}
+	deploys.tell(r.Needs)
 	r.omissions()
 	if more := open - mostChecks; more > 0 {
 		r.need(Finding{Kind: Check, Count: more, What: message.MoreFindings(more), Command: "reprise schedule checks"})
@@ -73,7 +77,13 @@ func OfVerdict(v replay.Verdict) Finding {
 	f := Finding{
 		Kind: Check, Subject: v.Replay, Since: &v.JudgedAt, Count: v.Left.Count(), Poison: v.Left.Failures > 0,
 		What:    message.About(message.Text(v.Replay), message.Join(v.Left.Counts())),
-		Details: v.Left.Details(v.Measure), Command: "reprise replay show " + v.Replay,
+		Details: v.Left.Details(v.Measure), Command: "reprise replay show " + v.Replay, Ways: remedy.ForVerdict(v),
+	}
+	if v.Outdated {
+		f.What = message.About(message.Text(v.Replay), message.About(
+			inBothLanguages("outdated figures, by replaced code", "números superados, de código substituído"),
+			message.Join(v.Left.Counts())))
+		f.Details = v.Left.Details(replay.Measure{})
 	}
 	if v.Open() {
 		f.Since = v.OpenedAt

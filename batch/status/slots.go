@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
@@ -58,14 +57,7 @@ func (r *reader) makesUp(task string, at, slot time.Time) bool {
 }
 
 // ShellWord quotes a name for a shell, where needed.
-func ShellWord(name string) string {
-	if plain.MatchString(name) {
-		return name
-	}
-	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
-}
-
-var plain = regexp.MustCompile(`^[\pL\pN_.:][\pL\pN_.:-]*$`)
+func ShellWord(name string) string { return shellword.Quote(name) }
 
 // slots finds the schedules with missed or failed slots since the given time.
 func (r *reader) slots(ctx context.Context) error {

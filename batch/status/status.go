@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/roundtrip"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -42,6 +43,8 @@ type Status struct {
 	NewestEvent *time.Time `json:",omitempty"` // of the archive
 
 	Sources []SourceState `json:",omitempty"`
+
+	Rows []RowCoverage `json:",omitempty"` // of each handler whose rows are compared in rotation
 }
 
 // Well reports whether nothing needs a person.
@@ -63,6 +66,7 @@ type Finding struct {
 	Subject string            `json:",omitempty"` // the replay or schedule, if it is about one
 	Poison  bool              `json:",omitempty"` // the replay could not process some events: its failures have the details
 	Command string            // shows the details, or settles it
+	Ways    remedy.Ways       `json:",omitempty"` // the three answers to a check, a deploy or a silent consumer
 }
 
 // Kind identifies the topic of a finding, for programs.
@@ -97,13 +101,14 @@ const (
 
 	Override Kind = "override" // waits for the approval of a second person
 	Owed     Kind = "owed"     // approved effects that no run is going to send
+	Rotation Kind = "rotation" // a note on how much of a table has been compared, and when
 )
 
 // Kinds lists all kinds of findings, so that absent ones report 0.
 var Kinds = []Kind{
 	Interrupted, NoRunner, ProcessGone, Versions, Settings, Clock, Uncertain, Refused, Abandoned, LivePoison, Replay,
 	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped, Change, Override,
-	Owed,
+	Owed, Rotation,
 }
 
 // aboutRunners are the kinds that a runner leaves out when it judges the status, for its exit code and its pings. They
@@ -206,9 +211,9 @@ type reader struct {
 // looks returns the steps that read the status, in the order of their findings.
 func (r *reader) looks() []func(context.Context) error {
 	return []func(context.Context) error{
-		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live,
+		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live, r.silentConsumers,
 		r.uncertain, r.refused, r.debts, r.restated, r.leftAlone, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
-		r.unprovenRepairs, r.livePoison, r.slots, r.reports,
+		r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.rotations,
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/deploy/earlier"
 	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/internal/trust"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/schema/bilingual"
@@ -30,7 +31,7 @@ const (
 	// then compares the days again.
 	acceptChangeSQL = `
 		update mudanca set nota = $2, aceito = $3::jsonb, restante = $4::jsonb, estado = $5::text,
-			duvidosa = duvidosa and $6
+			duvidosa = duvidosa and $6, duvida = $7
 		where numero = $1`
 	// A scheduled apply that has not begun will respect the acceptance.
 	repairingSQL = `
@@ -243,8 +244,11 @@ func recordAcceptance(ctx context.Context, tx pgx.Tx, c change.Change, chosen []
 	}
 	// Only the next comparison can tell whether a member that is not accepted differed in results that are gone.
 	hasAged := func(v past.EarlierVersion) bool { return v.DoubtedFor.Last != nil && v.DoubtedFor.Last.Before(c.From) }
-	mayHaveLostEvidence := c.Omitted.Purged > 0 || slices.ContainsFunc(lineage.Suspects(), hasAged)
-	staysInDoubt := left.Acceptable() > 0 || lineage.PassesOnDoubt(c.Comparison) || mayHaveLostEvidence
-	_, err = tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(members), db.JSON(left), after, staysInDoubt)
+	c.Differences = left
+	facts := lineage.TrustFacts(c, c.Comparison, true)
+	facts.HasLostEvidence = c.Omitted.Purged > 0 || slices.ContainsFunc(lineage.Suspects(), hasAged)
+	ruling := trust.Decide(facts)
+	_, err = tx.Exec(ctx, acceptChangeSQL, c.Number, note, db.JSON(members), db.JSON(left), after, ruling.IsDoubted(),
+		string(ruling.Reason))
 	return err
 }

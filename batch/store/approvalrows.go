@@ -99,7 +99,7 @@ const leftEditedSQL = `
 const overridesOfRowSQL = `
 	select from excecao_valor kept join excecao decision on decision.numero = kept.excecao
 	where kept.chave = diff.pedido_id and decision.mudanca is null and decision.manipulador = simulation.manipulador
-		and decision.vigente_em is not null and decision.suspensa_em is null`
+		and decision.vigente_em is not null and decision.suspensa_em is null and kept.valores <> '{}'`
 
 // warnOfRows names the sources that fail, and the rows that may hold what the simulation does not know of. It returns
 // the keys of those that were edited since.

@@ -2,10 +2,10 @@ package store
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/internal/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -36,16 +36,7 @@ func (s *Store) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay
 // NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or
 // reverted; otherwise "". An approval under that name would only return the old apply.
 func (s *Store) NextApplyID(ctx context.Context, simulation string) (string, error) {
-	earlier, err := s.Replay(ctx, replay.NameOfApply(simulation, "apply"))
-	switch {
-	case errors.Is(err, replay.ErrNotFound):
-		return "", nil
-	case err != nil:
-		return "", err
-	case earlier.State == replay.Cancelled || earlier.RevertedAt != nil:
-		return freeID(ctx, s.pool, earlier.ID)
-	}
-	return "", nil
+	return replayid.OfNextApply(ctx, s.pool, simulation)
 }
 
 // approval returns the apply of a simulation, or refuses it. again: it is for this process's code, whatever the

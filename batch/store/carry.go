@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/internal/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -107,7 +108,7 @@ func (s *Store) nameAgain(ctx context.Context, c Carry, simulation replay.Replay
 	if c.NewID != "" {
 		return c.NewID, nil
 	}
-	return freeID(ctx, s.pool, name)
+	return replayid.Free(ctx, s.pool, name)
 }
 
 func (s *Store) sameResults(ctx context.Context, simulation replay.Replay, watch func(int64)) error {

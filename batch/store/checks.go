@@ -4,15 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
+	"reprise.dev/reprise/batch/internal/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -33,6 +33,8 @@ type Watch struct {
 	Code    string // a digest of this process's version
 	Days    int    // how far back
 	Lag     time.Duration
+	// RotateEvents is how many events a night the rotation of rows may read. 0 is the default, and -1 turns it off.
+	RotateEvents int64
 }
 
 // CheckEach returns the task that queues the replays of a slot, one for each handler.
@@ -58,7 +60,7 @@ func (s *Store) CheckDay(c Checks, requests func(schedule.Day) []replay.Request)
 		for _, q := range requests(day) {
 			h, err := s.handlers.Get(q.Handler)
 			if err == nil && h.Name() == handler {
-				q.ID = withNumber(q.ID, 2)
+				q.ID = replayid.WithNumber(q.ID, 2)
 				_, err = s.queueAgain(ctx, tx, c, q)
 			}
 			if err != nil {
@@ -98,7 +100,11 @@ func (s *Store) queueCheck(ctx context.Context, tx pgx.Tx, c Checks, q replay.Re
 	if err != nil {
 		return "", err
 	}
-	_, err = s.insertNew(ctx, tx, q, replay.Replay{Rules: s.rules, Meaning: s.meanings[q.Handler]})
+	rules := s.rules
+	if strings.HasSuffix(c.Schedule, replay.RotationSuffix) {
+		rules = suppressing(rules, s.Kinds())
+	}
+	_, err = s.insertNew(ctx, tx, q, replay.Replay{Rules: rules, Meaning: s.meanings[q.Handler]})
 	if errors.Is(err, replay.ErrExists) {
 		return "", message.Refuse(message.QueuedBefore(q.ID), replay.ErrExists)
 	}
@@ -139,33 +145,8 @@ func (s *Store) queueForSlot(ctx context.Context, tx pgx.Tx, c Checks, q replay.
 	return s.queueCheck(ctx, tx, c, q)
 }
 
-var numbered = regexp.MustCompile(`\.[0-9]+$`)
-
-// An id also counts as taken while the rows of a removed simulation are being cleared.
-const takenSQL = `
-	select exists (select from reprocessamento where id = $1)
-		or exists (select from reprocessamento_remocao where execucao_id = $1)`
-
-// freeID returns an id that no replay has: the given one, or that one with a number.
-func freeID(ctx context.Context, q db.Querier, id string) (string, error) {
-	base := numbered.ReplaceAllString(id, "")
-	for n := 2; ; n++ {
-		var taken bool
-		if err := q.QueryRow(ctx, takenSQL, id).Scan(&taken); err != nil || !taken {
-			return id, err
-		}
-		id = withNumber(base, n)
-	}
-}
-
-func withNumber(id string, n int) string {
-	const longest = 100
-	suffix := "." + strconv.Itoa(n)
-	return id[:min(len(id), longest-len(suffix))] + suffix
-}
-
 func (s *Store) queueAgain(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (_ string, err error) {
-	q.ID, err = freeID(ctx, tx, q.ID)
+	q.ID, err = replayid.Free(ctx, tx, q.ID)
 	if err != nil {
 		return "", err
 	}
@@ -212,7 +193,9 @@ const (
 		where estado in ('enfileirado', 'executando', 'pausado') and agenda is not null and simulacao_id is null
 			and manipulador = $1 and criado_em < $2`
 	renewSQL = `
-		update reprocessamento set significado = $2::jsonb, politica = case when modo = 'simular' then $3::jsonb else politica end,
+		update reprocessamento set significado = $2::jsonb,
+			politica = case when modo = 'simular' and agenda not like '%` + replay.RotationSuffix + `' then $3::jsonb
+				else politica end,
 			espera = null, espera_msg = null, atualizado_em = clock_timestamp()
 		where id = $1 and planejado_em is null`
 	redoSQL = `update verificacao set refazer = true where execucao_id = $1 and removida_em is null`
@@ -264,7 +247,7 @@ func (s *Store) redeploy(ctx context.Context, r replay.Replay) error {
 
 // QueueIn queues a simulation in the caller's transaction, under an id that is free.
 func (s *Store) QueueIn(ctx context.Context, tx pgx.Tx, q replay.Request) (_ replay.Replay, err error) {
-	q.ID, err = freeID(ctx, tx, q.ID)
+	q.ID, err = replayid.Free(ctx, tx, q.ID)
 	if err != nil {
 		return replay.Replay{}, err
 	}

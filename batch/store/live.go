@@ -43,7 +43,11 @@ const LiveIsUp = ` (
 	or coalesce((select p.ocupada_ate > clock_timestamp() from reprocessamento_particao p
 		where p.execucao_id = c.execucao_id and p.particao = 0), false))`
 
-const liveToForgetSQL = `select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = $1`
+const liveToForgetSQL = `
+	select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = $1
+	union all
+	select posicao, false from ao_vivo_rastro where execucao_id = $1 and posicao is not null and not esquecido
+		and not exists (select from reprocessamento_checkpoint where execucao_id = $1)`
 
 // ForgetLive removes the checkpoint of a handler's live consumer that has stopped for good, and returns its position.
 // The effects that wait for it are withdrawn.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -27,7 +28,7 @@ const (
 
 	changedKeysSQL = `
 		select pedido_id from reprocessamento_diff
-		where execucao_id = $1 and antes_versao is not null
+		where execucao_id = $1 and (antes_versao is not null or $2)
 			and (antes, antes_estado) is distinct from (depois, depois_estado) order by pedido_id`
 )
 
@@ -42,7 +43,7 @@ func (s *Store) Override(ctx context.Context, q change.OverrideRequest) (change.
 	if err != nil {
 		return change.Override{}, err
 	}
-	rows, refusals, err := s.rowsToOverride(ctx, h, q.Keys, q.Members)
+	rows, refusals, err := s.membersToOverride(ctx, h, q.Keys, q.Members)
 	if err != nil {
 		return change.Override{}, err
 	}
@@ -56,6 +57,14 @@ func (s *Store) Override(ctx context.Context, q change.OverrideRequest) (change.
 func (s *Store) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
 	change.Override, error,
 ) {
+	return s.AcknowledgeKeeping(ctx, id, note, seen, true, false)
+}
+
+// AcknowledgeKeeping is [Store.Acknowledge], and also overrides the rows in which the check found other values, or the
+// messages, or both.
+func (s *Store) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
+	keepsRows, keepsMessages bool,
+) (change.Override, error) {
 	r, err := s.Replay(ctx, id)
 	if err == nil {
 		err = mayAcknowledge(r, note, seen)
@@ -67,14 +76,18 @@ func (s *Store) AcknowledgeKeepingRows(ctx context.Context, id, note string, see
 	if err != nil {
 		return change.Override{}, err
 	}
-	keys, err := db.Collect(ctx, s.pool, pgx.RowTo[string], changedKeysSQL, id)
+	keepsDeletions := strings.HasSuffix(r.Verdict.Schedule, replay.RotationSuffix)
+	keys, err := db.Collect(ctx, s.pool, pgx.RowTo[string], changedKeysSQL, id, keepsDeletions)
 	if err != nil {
 		return change.Override{}, fmt.Errorf("wrong rows of %s: %w", id, err)
 	}
 	var rows []change.OverriddenRow
 	var refusals []error
-	if len(keys) > 0 {
+	if keepsRows && len(keys) > 0 {
 		rows, refusals, err = s.rowsToOverride(ctx, h, keys, nil)
+	}
+	if keepsMessages && err == nil {
+		rows, err = s.addMessagesOfCheck(ctx, h, id, rows)
 	}
 	if err != nil {
 		return change.Override{}, err
@@ -82,6 +95,10 @@ func (s *Store) AcknowledgeKeepingRows(ctx context.Context, id, note string, see
 	refusals = slices.DeleteFunc(refusals, isAgreement) // mended since the check
 	if len(refusals) > 0 {
 		return change.Override{}, fmt.Errorf("%w: %w", bilingual.List(refusals[:min(len(refusals), 10)]), replay.ErrState)
+	}
+	if len(rows) == 0 && keepsMessages {
+		return change.Override{}, bilingual.Errorf("%s lists no message with other values to keep: %w",
+			"%s não lista mensagem com outros valores a manter: %w", id, replay.ErrState)
 	}
 	if len(rows) == 0 {
 		return change.Override{}, bilingual.Errorf("%s has no row with other values to keep: %w",

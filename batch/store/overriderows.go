@@ -31,13 +31,8 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 	if err := checkOverride(h, table, keys, columns); err != nil {
 		return nil, nil, err
 	}
-	effects := past.NewLedger(s.pool, s.rules, nil)
-	defer effects.Close()
-	comparer := past.Comparer{
-		Pool: s.pool, Ledger: effects, Handler: h, Handlers: s.handlers, Table: table, Rules: s.rules,
-	}
 	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(keys))), 1000) {
-		found, err := comparer.Run(ctx, past.Query{Scope: replay.Scope{Orders: some}, ListsKeys: true})
+		found, err := s.compareKeys(ctx, h, some)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -63,6 +58,20 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 		}
 	}
 	return rows, refusals, nil
+}
+
+// compareKeys lists all in which the rows and messages of some keys differ from the expected ones.
+func (s *Store) compareKeys(ctx context.Context, h replay.Handler, keys []string) (past.Result, error) {
+	table, err := s.Table(ctx, h)
+	if err != nil {
+		return past.Result{}, err
+	}
+	effects := past.NewLedger(s.pool, s.rules, nil)
+	defer effects.Close()
+	comparer := past.Comparer{
+		Pool: s.pool, Ledger: effects, Handler: h, Handlers: s.handlers, Table: table, Rules: s.rules,
+	}
+	return comparer.Run(ctx, past.Query{Scope: replay.Scope{Orders: keys}, ListsKeys: true})
 }
 
 func checkOverride(h replay.Handler, table *state.Table, keys, columns []string) error {
@@ -95,6 +104,8 @@ type keyFacts struct {
 	diff   *replay.DiffRow // nil: its row is the expected one, is lag, or cannot be compared
 	lags   bool
 	told   map[string][]string // the members in which its effects were told otherwise, by effect
+
+	lastTold *past.ToldOtherwise // nil: all its effects are as expected
 }
 
 func keyFactsOf(key string, table *state.Table, found *past.Result, stored []state.Stored) keyFacts {
@@ -106,7 +117,12 @@ func keyFactsOf(key string, table *state.Table, found *past.Result, stored []sta
 		facts.diff = &found.Rows[at]
 	}
 	for _, told := range found.Told {
-		if told.Key == key {
+		if told.Key != key {
+			continue
+		}
+		facts.lastTold = &told
+		// An unwanted effect does not follow from the values of a row.
+		if !slices.Contains(told.Members, change.Whole) {
 			facts.told[told.Effect] = told.Members
 		}
 	}
@@ -142,6 +158,11 @@ func (f keyFacts) override(columns []string) (row change.OverriddenRow, err erro
 	case f.stored == nil:
 		return row, agreementError{bilingual.Errorf("%s: it has no row, and no event gives it one",
 			"%s: não tem linha, e nenhum evento lhe dá uma", f.key)}
+	case f.lastTold != nil:
+		return row, agreementError{bilingual.Errorf(
+			"%s: nothing is known to differ in its row, but the message %s differs; --member %s keeps such messages",
+			"%s: não se sabe de diferença na sua linha, mas a mensagem %s difere; --member %s mantém tais mensagens",
+			f.key, f.lastTold.Effect, change.Member{Kind: f.lastTold.Kind, Name: f.lastTold.Members[0]}.Path())}
 	default:
 		return row, agreementError{bilingual.Errorf(
 			"%s: nothing is known to differ in its row; --member keeps columns all the same",

@@ -57,10 +57,10 @@ var (
 		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano", "reparo", "reparo_aceite",
 	}
 	verdicts  = []string{"verificacao"}
-	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada"}
+	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada", "rodizio", "rodizio_linha"}
 	overrides = []string{"excecao", "excecao_valor"} // whoever computes results reads these; functions write them
 	schedule  = []string{"agenda_disparo", "passada", "passada_agenda"}
-	live      = []string{"ao_vivo", "ao_vivo_lacuna", "efeito_espera"} // a row makes a process send: senders add it
+	live      = []string{"ao_vivo", "ao_vivo_lacuna", "ao_vivo_rastro", "efeito_espera"} // a row makes a process send: senders add it
 	stops     = []string{"efeito_parada"}
 	processes = []string{"executor"}
 	versions  = []string{"reprise_migracao", "ambiente", "expurgo_alvo", "mapeamento_anterior"} // every role reads these

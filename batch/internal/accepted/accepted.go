@@ -91,6 +91,9 @@ type Override struct {
 	ByHand bool
 }
 
+// KeepsNoColumn reports whether the override keeps only messages.
+func (o Override) KeepsNoColumn() bool { return o.ByHand && string(o.Values) == "{}" }
+
 // Decisions holds a handler's acceptances, and the accepted or overridden values of the keys that were passed to
 // [Changes.Read].
 type Decisions struct {
@@ -156,7 +159,7 @@ func (c Changes) readDecisions(ctx context.Context, q db.Querier, handler string
 	isOverride := func(a Acceptance) bool { return a.Members == nil }
 	hasValues := slices.ContainsFunc(all, func(a Acceptance) bool { return isOverride(a) || a.keepsColumns() })
 	d.Acceptances = slices.DeleteFunc(all, isOverride)
-	if table == nil || !hasValues {
+	if !hasValues {
 		return d, nil
 	}
 	asked := slices.Compact(slices.Sorted(slices.Values(keys())))
@@ -166,7 +169,7 @@ func (c Changes) readDecisions(ctx context.Context, q db.Querier, handler string
 		return d, err
 	}
 	for _, a := range d.Acceptances {
-		if a.Stored || !a.keepsColumns() {
+		if a.Stored || !a.keepsColumns() || table == nil {
 			continue
 		}
 		standing, err := a.standingValues(ctx, q, table, asked)

@@ -23,7 +23,14 @@ const (
 	// table. The statement is a format string for [standingRows]. The expression "posicao + 0" makes the planner use
 	// the index on keys instead of the index on positions.
 	standingSQL = `
-		select standing.* from (%s) standing
+		select standing.key, standing.image,
+			-- A row of version 0 is from before its consumer wrote versions. It holds the events that the consumer has
+			-- passed, and without a checkpoint all that are archived.
+			case when standing.version <> 0 then standing.version else coalesce((
+				select max(event.versao) from evento_arquivado event
+				where event.pedido_id = standing.key and (event.tipo = any(@types::text[])) is not false
+					and event.posicao + 0 <= @reached), 0) end as version
+		from (%s) standing
 		where case when %t
 			-- For a fold, the acceptance stores a row's values if the row's key already had an archived event when the
 			-- acceptance was made.
@@ -40,7 +47,7 @@ const (
 		from (%s) page`
 
 	unstoredSQL = `
-		select numero as number, membros as members, ate as up_to from excecao
+		select numero as number, membros as members, ate as up_to, least(ate, alcancado) as reached from excecao
 		where manipulador = $1 and guardada_em is null order by numero`
 
 	// keysSQL reads the next page of keys for an acceptance. A key is included if it already had an event for the
@@ -67,7 +74,7 @@ func (a Acceptance) standingValues(ctx context.Context, q db.Querier, table *sta
 	[]Override, error,
 ) {
 	rows, err := db.Collect(ctx, q, pgx.RowToStructByName[state.Stored], standingRows(table),
-		pgx.StrictNamedArgs{"keys": validKeys(table, keys), "up_to": a.UpTo})
+		pgx.StrictNamedArgs{"keys": validKeys(table, keys), "up_to": a.UpTo, "reached": a.Reached, "types": nil})
 	if err != nil {
 		return nil, err
 	}
@@ -132,6 +139,7 @@ func (a Acceptance) storeValues(ctx context.Context, tx pgx.Tx, types []string, 
 		var wasOpen bool
 		err = tx.QueryRow(ctx, fmt.Sprintf(storeValuesSQL, standingRows(table)), pgx.StrictNamedArgs{
 			"keys": validKeys(table, keys), "up_to": a.UpTo, "decision": a.Number, "is_last_page": isLast,
+			"reached": a.Reached, "types": types,
 		}).Scan(&wasOpen)
 		if err != nil || isLast || !wasOpen {
 			return err

@@ -18,7 +18,7 @@ import (
 const (
 	storeFindingSQL = `
 		update mudanca set estado = @state::text, duvidosa = @doubted, eventos = @events, omitido = @omitted::jsonb,
-			versoes = @versions::jsonb, concluida_em = clock_timestamp(),
+			duvida = @reason, versoes = @versions::jsonb, concluida_em = clock_timestamp(),
 			-- An acknowledged finding keeps the differences that its reviewer saw.
 			restante = case when @state = 'reconhecida' then restante else @remaining::jsonb end,
 			achado = case when @state = 'aberta' and aberta_em is null
@@ -133,10 +133,11 @@ func (w *Watcher) storeFinding(ctx context.Context, tx pgx.Tx, v codeVersion, fi
 	if v.isRecorded(state) {
 		return false, nil
 	}
+	ruling := v.rulingOn(finding)
 	if _, err := tx.Exec(ctx, storeFindingSQL, pgx.StrictNamedArgs{
 		"change": v.Number, "state": state, "events": finding.Events, "omitted": db.JSON(finding.Omitted),
 		"versions": db.JSON(append([]change.Version{}, finding.Versions...)), "remaining": db.JSON(finding.Differences),
-		"doubted": v.isDoubted(finding), "purged": v.countPurged(finding.Differences),
+		"doubted": ruling.IsDoubted(), "reason": string(ruling.Reason), "purged": v.countPurged(finding.Differences),
 	}); err != nil {
 		return false, err
 	}

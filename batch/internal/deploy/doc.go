@@ -20,7 +20,7 @@
 // reopens a finding in the same way. A further deploy replaces the change, and its own comparison finds whatever still
 // differs.
 //
-// Whether the code is in doubt is a separate question, which [codeVersion.isDoubted] answers. Unchanged code that
+// Whether the code is in doubt is a separate question, which package trust answers. Unchanged code that
 // contradicts its own digests becomes a new version too, because data that it reads has changed.
 //
 // # An example

@@ -5,26 +5,18 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/internal/trust"
 )
 
-// This file decides whether code is in doubt. Digests show agreement only for the events that both versions have seen,
-// and that are still there. So an agreement does not count if the results in question are not among those.
+// This file collects the facts from which package trust decides whether code is in doubt. Digests show agreement only
+// for the events that both versions have seen, and that are still there. So an agreement does not count if the results
+// in question are not among those.
 
-// isDoubted reports whether this code is in doubt, which means that a repair with it might spread a bug. The doubt ends
-// if a trusted version gives the same results, or if a person accepts the code, trusts it or repairs the past with it.
-// Acknowledging the finding is not enough.
-func (v codeVersion) isDoubted(finding deployFinding) bool {
-	switch {
-	case v.Trusted || finding.Backed():
-		return false
-	case finding.hasLostEvidence, v.earlier.PassesOnDoubt(finding.Comparison):
-		return true
-	case v.AcceptedAt != nil:
-		return finding.Differences.Acceptable() > 0
-	case finding.Differences.Count() > 0:
-		return true
-	}
-	return !v.WasApplied && finding.Overruled()
+func (v codeVersion) rulingOn(finding deployFinding) trust.Ruling {
+	facts := v.earlier.TrustFacts(v.Change, finding.Comparison, v.AcceptedAt != nil)
+	facts.HasLostEvidence = finding.hasLostEvidence
+	facts.IsChosen = facts.IsChosen || v.WasApplied
+	return trust.Decide(facts)
 }
 
 // weighEvidence keeps missing evidence from passing for agreement in a finding.

@@ -99,7 +99,10 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 			hasNewWork = hasNewWork || queued
 		}
 	}
-	return hasNewWork, w.removeObsolete(ctx, watched)
+	if !hasNewWork {
+		hasNewWork, err = w.lookBeyondDays(ctx, round, watched, effects)
+	}
+	return hasNewWork, errors.Join(err, w.removeObsolete(ctx, watched))
 }
 
 // isAtRest reports whether a round can skip the comparison of this version. It can if no day needs work, all accepted

@@ -35,6 +35,9 @@ type versionFacts struct {
 	ConcludedAt *time.Time
 	// ValuesDecidedAt is when an acceptance or an override last came into force or was lifted.
 	ValuesDecidedAt *time.Time
+	// ClosingValuesAt is the last of those times that concerns a closed finding: an acceptance, or the lifting of an
+	// override that was made while the finding was open.
+	ClosingValuesAt *time.Time
 	// MaybeMendedAt is the last time at which something happened that could have removed a difference: an apply of the
 	// handler ended, or a person made a decision of any sort.
 	MaybeMendedAt *time.Time
@@ -93,6 +96,10 @@ const (
 			version.aceita_em as accepted_at, version.concluida_em as concluded_at,
 			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler)
 				as values_decided_at,
+			greatest(version.aceita_em, (
+				select max(suspensa_em) from excecao
+				where manipulador = @handler and vigente_em between version.aberta_em and version.concluida_em
+			)) as closing_values_at,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as maybe_mended_at,
 			(` + LastRevertSQL + `) as reverted,
 			version.aberta_em is not null and exists (
@@ -206,11 +213,18 @@ func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
 func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	isOpen := v.State == change.Open
 	compared := *day.ComparedAt
-	if day.Result.Differed && (v.happenedAfter(v.ValuesDecidedAt, compared) || v.happenedAfter(v.Reverted, compared)) {
+	// A comparison cannot tell a later edit by hand from the deploy's doing. So a closed finding is compared again only
+	// if what has closed it changes, and all else is left to the checks.
+	isClosed := !isOpen && v.OpenedAt != nil
+	decided := v.ValuesDecidedAt
+	if isClosed {
+		decided = v.ClosingValuesAt
+	}
+	if day.Result.Differed && (v.happenedAfter(decided, compared) || v.happenedAfter(v.Reverted, compared)) {
 		return true
 	}
 	hasRested := v.hasRested(day, compared, since)
-	if hasRested && v.awaitsConsumer(day) {
+	if hasRested && !isClosed && v.awaitsConsumer(day) {
 		return true
 	}
 	differs := day.Result.Differed || day.Result.Earlier.Count() > 0

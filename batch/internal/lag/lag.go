@@ -25,9 +25,9 @@ const (
 	// event yet. The limit is long, because the consumer may be waiting overnight for a provider's sending hours.
 	// Meanwhile "reprise status" reports the backlog.
 	defaultWithCheckpoint = 12 * time.Hour
-	// defaultWithoutCheckpoint applies if the live consumer has no checkpoint. The limit is short, because a slow
+	// DefaultWithoutCheckpoint applies if the live consumer has no checkpoint. The limit is short, because a slow
 	// consumer then cannot be told from a dead one, and only the missing results would reveal an outage.
-	defaultWithoutCheckpoint = time.Hour
+	DefaultWithoutCheckpoint = time.Hour
 	// DefaultOfArchive applies when a row is ahead of the archive. It is how long to wait for the row's event to be
 	// archived. The wait is long enough for a daily import.
 	DefaultOfArchive = 26 * time.Hour
@@ -99,7 +99,7 @@ func Read(ctx context.Context, q db.Querier, handler string, limit time.Duration
 		return x, fmt.Errorf("lag of the live consumer: %w", err)
 	}
 	x.After = math.MinInt64
-	deadline := x.Now.Add(-cmp.Or(limit, defaultWithoutCheckpoint))
+	deadline := x.Now.Add(-cmp.Or(limit, DefaultWithoutCheckpoint))
 	if checkpoint != nil {
 		x.After = *checkpoint
 		deadline = x.Now.Add(-cmp.Or(limit, defaultWithCheckpoint))

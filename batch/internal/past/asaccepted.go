@@ -119,22 +119,32 @@ type decidedMembers struct {
 	// enclosing has the JSON objects that contain an accepted member. They may differ too, because changing a member
 	// also changes the digest of the object around it.
 	enclosing map[MemberID]bool
-	// addedKinds and removedKinds have the kinds of effect whose addition or removal a person has accepted. Their
-	// members appear or disappear without having been accepted one by one.
-	addedKinds, removedKinds []string
+	// wholeKinds has the kinds of effect whose addition or removal a person has accepted. Their members appear or
+	// disappear without having been accepted one by one.
+	wholeKinds []string
+	// withWholeKinds has the digests of the newest version with such an acceptance.
+	withWholeKinds map[MemberID]int64
+	// disputed has the members in which the findings of the accepted versions have shown other values.
+	disputed []MemberID
 }
 
 // add records which members a person has accepted in an earlier version. It reports whether that version and the new
 // code have equal digests for those members.
 func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agrees bool) {
+	for _, member := range version.DoubtedFor.Members {
+		d.disputed = append(d.disputed, IDOf(member.Kind, member.Name))
+	}
 	for kind, names := range version.Accepted {
 		d.enclosing[IDOf(kind, change.Any)] = true
 		for _, name := range names {
 			ids := []MemberID{IDOf(kind, name)}
 			if name == change.New || name == change.Whole {
 				ids = []MemberID{IDOf(kind, change.Whole), IDOf(kind, change.Any)}
+				d.wholeKinds = append(d.wholeKinds, kind)
+				if d.withWholeKinds == nil {
+					d.withWholeKinds = digests.earlier
+				}
 			}
-			d.noteWholeKind(kind, name)
 			for _, id := range ids {
 				if !d.compared[id] && digests.earlier[id] != digests.now[id] {
 					return false
@@ -150,22 +160,11 @@ func (d *decidedMembers) add(version EarlierVersion, digests memberDigests) (agr
 	return true
 }
 
-func (d *decidedMembers) noteWholeKind(kind, name string) {
-	switch name {
-	case change.New:
-		d.addedKinds = append(d.addedKinds, kind)
-	case change.Whole:
-		d.removedKinds = append(d.removedKinds, kind)
-	}
-}
-
 // explainsShape reports whether all states and effects that have appeared or disappeared since the last trusted version
 // are of accepted kinds. A [Digest.Shape] is the sum of the shapes of all kinds, so the accepted ones can be taken out.
 func (d *decidedMembers) explainsShape(settled memberDigests) bool {
-	kinds := slices.Concat(d.addedKinds, d.removedKinds)
-	slices.Sort(kinds)
 	unexplained := settled.shapeDifference
-	for _, kind := range slices.Compact(kinds) {
+	for _, kind := range slices.Compact(slices.Sorted(slices.Values(d.wholeKinds))) {
 		shape := IDOf(kind, change.Whole)
 		unexplained -= settled.now[shape] - settled.earlier[shape]
 	}
@@ -175,12 +174,11 @@ func (d *decidedMembers) explainsShape(settled memberDigests) bool {
 // explains reports whether an acceptance allows a member to differ from the last trusted version. The member must be
 // accepted itself, or contain an accepted member.
 //
-// A member's id does not reveal its kind. So any member may appear if the addition of a kind was accepted, and any may
-// disappear if the removal of a kind was accepted.
+// A member's id does not reveal its kind. So a member counts as one of an added or removed kind only if it came or went
+// in the same version, and no finding has named it as a difference of its own.
 func (d *decidedMembers) explains(id MemberID, settled memberDigests) bool {
 	_, wasGiven := settled.earlier[id]
 	_, isGiven := settled.now[id]
-	mayBeOfAddedKind := !wasGiven && len(d.addedKinds) > 0
-	mayBeOfRemovedKind := !isGiven && len(d.removedKinds) > 0
-	return d.compared[id] || d.enclosing[id] || mayBeOfAddedKind || mayBeOfRemovedKind
+	movedWithKind := wasGiven != isGiven && d.withWholeKinds != nil && d.withWholeKinds[id] == settled.now[id]
+	return d.compared[id] || d.enclosing[id] || (movedWithKind && !slices.Contains(d.disputed, id))
 }

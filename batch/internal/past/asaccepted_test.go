@@ -40,6 +40,9 @@ func TestP22_AsAccepted_WholeKinds(t *testing.T) {
 		"added, and so is another":    {change.New, mended + payout + sms + ` push={}`, false},
 		"added, and a member is lost": {change.New, `mail={"text":"new"}` + payout + sms, false},
 		"removed":                     {change.Whole, mended + payout, true},
+		"removed, and a member lost":  {change.Whole, `mail={"text":"new"}` + payout, false},
+		"added, and a member added":   {change.New, `mail={"text":"new","total":1,"tip":1}` + payout + sms, false},
+		"both with one deploy":        {change.Whole, `mail={"text":"new"}` + payout, false},
 		"removed, and so is another":  {change.Whole, mended, false},
 		"removed, and a member added": {change.Whole, `mail={"text":"new","total":1,"tip":1}` + payout, false},
 	} {
@@ -52,6 +55,10 @@ func TestP22_AsAccepted_WholeKinds(t *testing.T) {
 		versions := Lineage{{Version: change.Version{Number: 1}}, {Version: change.Version{Number: 2}}}
 		versions[0].Settled = true
 		versions[1].Accepted = map[string][]string{"mail": {"text"}, "sms": {c.accepted}}
+		if name == "both with one deploy" {
+			second = c.third + ` push={}`
+			versions[1].DoubtedFor.Members = []change.Member{{Kind: "mail", Name: "total"}}
+		}
 		known := []StoredDigest{
 			{Version: 1, Probe: probe, Digest: resultOf(first).Digest(probe)},
 			{Version: 2, Probe: probe, Digest: resultOf(second).Digest(probe)},

@@ -178,7 +178,7 @@ type Causes struct {
 // is expected to keep its value from before the deploy. The new code cannot cause a mismatch with that value.
 //
 // The argument evidence is that of this day, and ofAllDays is that of all compared days together.
-func (c *Counts) Causes(evidence, ofAllDays Evidence, accepted []string) (causes Causes) {
+func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted []string) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]
 		isMissing := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
@@ -196,6 +196,8 @@ func (c *Counts) Causes(evidence, ofAllDays Evidence, accepted []string) (causes
 			ofDeploy = group.tally
 		case key.isOfAnyDay:
 			ofDeploy, earlier = group.splitByCause(key, ofAllDays)
+		case key.fault == replay.FaultWrong:
+			ofDeploy, earlier = group.splitByCause(key, evidence.ForRows(recent))
 		default:
 			ofDeploy, earlier = group.splitByCause(key, evidence)
 		}

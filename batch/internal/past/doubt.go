@@ -4,11 +4,21 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/internal/trust"
 )
 
 // This file says what the doubt about earlier versions means for new code.
 
-// PassesOnDoubt reports whether new code is in doubt because an earlier version is in doubt.
+// TrustFacts returns the facts about new code that follow from its comparison with the past.
+func (l Lineage) TrustFacts(code change.Change, c change.Comparison, isAccepted bool) trust.Facts {
+	return trust.Facts{
+		IsVouchedFor: code.Trusted, ReadsChangedData: code.DataChanged, IsChosen: isAccepted,
+		IsBacked: c.Backed(), IsOverruled: c.Overruled(), KeepsDoubtedResults: l.passesOnDoubt(c),
+		HasUndecidedResults: c.Differences.Acceptable() > 0 || (!isAccepted && c.Differences.Count() > 0),
+	}
+}
+
+// passesOnDoubt reports whether new code is in doubt because an earlier version is in doubt.
 //
 // For example, Monday's deploy breaks the total, and a person acknowledges the finding. That closes the finding, but
 // Monday's code stays in doubt. Tuesday's deploy only rewords a mail. Tuesday's code still has the broken total, so it
@@ -16,7 +26,7 @@ import (
 //
 // The baseline is the last version without an open finding. If the baseline is in doubt, the new code inherits the
 // doubt in two cases: it changes none of the baseline's results, or c still shows differences from before the new code.
-func (l Lineage) PassesOnDoubt(c change.Comparison) bool {
+func (l Lineage) passesOnDoubt(c change.Comparison) bool {
 	if len(l) == 0 {
 		return false
 	}

@@ -189,7 +189,8 @@ func (p *rangeWork) listToldOtherwise(event *projection.Event, effectKey string,
 	if !p.ListsKeys || len(differences) == 0 {
 		return
 	}
-	told := ToldOtherwise{Key: event.Order, Effect: effectKey}
+	_, kind, _ := ledger.SplitKey(effectKey)
+	told := ToldOtherwise{Key: event.Order, Effect: effectKey, Kind: kind, Version: event.Version}
 	for _, d := range differences {
 		told.Members = append(told.Members, d.Member)
 	}
@@ -250,6 +251,7 @@ func (p *rangeWork) judgeUnwanted(event *projection.Event, entry ledger.Entry, r
 		p.countsOf(event).Unsettled++
 	}
 	p.addDifference(p.describeDifference(replay.FaultUnwanted, event, entry.Key, kind, differences, nil))
+	p.listToldOtherwise(event, entry.Key, differences)
 }
 
 // judgeUnsent judges the wanted effects that have no row in the ledger, or only a reservation.

@@ -88,6 +88,17 @@ func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
 	return evidence
 }
 
+// ForRows returns the evidence by which wrong rows of digested events are judged.
+//
+// Those events were there before the first undecided deploy, so their rows are the work of the version before it,
+// unless an apply has rewritten them. If a fix gives that version's values again, such a row was edited by hand.
+func (e Evidence) ForRows(recent Lineage) Evidence {
+	if len(recent) > 1 && !slices.ContainsFunc(recent, func(v EarlierVersion) bool { return v.mayHaveRewritten }) {
+		e.Changed = e.ChangedSince[recent[0].Number]
+	}
+	return e
+}
+
 // AddChanges adds the changes that the evidence of another day shows. If that evidence is void, any member may have
 // changed on its day.
 func (e *Evidence) AddChanges(other Evidence) {

@@ -197,14 +197,22 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 	if err := p.compareEvents(ctx, tx, passed); err != nil {
 		return err
 	}
+	_, err = p.compareThreads(ctx, tx, threads, p.compareEvents)
+	return err
+}
+
+// compareThreads folds some keys, passes their events to visit, and compares their final states, which it returns.
+func (p *rangeWork) compareThreads(ctx context.Context, tx pgx.Tx, threads []*projection.Thread,
+	visit func(context.Context, pgx.Tx, []projection.Event) error,
+) (ended []projection.Event, err error) {
 	p.lastCompared = make(map[string]eventPlace, len(threads))
 	folder := p.events.NewFolder(p.Scope, readAtOnce,
 		func(ctx context.Context, scoped []projection.Event) error {
 			p.notePlaces(scoped)
-			return p.compareEvents(ctx, tx, scoped)
+			return visit(ctx, tx, scoped)
 		})
 	if err := folder.Fold(ctx, tx, threads); err != nil || p.DigestsOnly {
-		return err
+		return nil, err
 	}
 	lagging := map[string]bool{}
 	hasOwnComparison := map[string]bool{}
@@ -221,7 +229,6 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 	// A difference is counted on the day of its event, so each final state needs an event on a compared day. A fold's
 	// last event may be later than all of those days. Use the position and time of the key's last compared event
 	// instead.
-	var ended []projection.Event
 	for _, event := range projection.Ended(threads) {
 		hasOwnComparison[event.Order] = true
 		if place, compared := p.lastCompared[event.Order]; compared {
@@ -231,9 +238,9 @@ func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []project
 		}
 	}
 	if err := p.findSkipped(ctx, tx, hasOwnComparison); err != nil {
-		return err
+		return nil, err
 	}
-	return p.compareStates(ctx, tx, ended, lagging)
+	return ended, p.compareStates(ctx, tx, ended, lagging)
 }
 
 // eventPlace is where an event is in the archive, among the events of its key, and in time.

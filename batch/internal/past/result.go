@@ -38,6 +38,7 @@ type Result struct {
 	// These lists are filled only if [Query.ListsKeys] is set. Rows has every row that differs. Lagging has every key
 	// for which the live consumer is behind. Told has every effect that was sent with another value.
 	Rows    []replay.DiffRow
+	ahead   []replay.DiffRow
 	Lagging []string
 	Told    []ToldOtherwise
 
@@ -50,6 +51,9 @@ type Result struct {
 type ToldOtherwise struct {
 	Key, Effect string
 	Members     []string
+	// Kind is the one in the effect's key, and Version is that of its event.
+	Kind    string
+	Version int64
 }
 
 func (c *Comparer) newResult(q Query) Result {

@@ -119,6 +119,9 @@ const unexplainedSQL = `
 func (p *rangeWork) judgeAhead(ctx context.Context, tx pgx.Tx, newest map[string]*projection.Event,
 	ahead []replay.DiffRow,
 ) (err error) {
+	if p.ListsKeys {
+		p.found.ahead = append(p.found.ahead, ahead...)
+	}
 	var unexplained map[string]bool
 	if len(ahead) > 0 && !p.isFold() {
 		keys := make([]string, len(ahead))
@@ -190,7 +193,9 @@ func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags
 	if p.ListsKeys {
 		p.found.Rows = append(p.found.Rows, row)
 	}
-	if hasVersion && !row.Deleted() {
+	// A row of version 0 is from before its consumer wrote versions, so only its values can be compared.
+	isUnversioned := row.BeforeVersion != nil && *row.BeforeVersion == 0
+	if (hasVersion || isUnversioned) && !row.Deleted() {
 		wrong := p.describeDifference(replay.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row)
 		wrong.isOfAnyDay = p.lastCompared[event.Order].isStateless
 		p.addDifference(wrong)

@@ -33,6 +33,8 @@ type EarlierVersion struct {
 	PurgedAtOpening int64
 
 	isDoubted bool
+	// mayHaveRewritten says that the version was left with an open finding, and that an apply has run with it.
+	mayHaveRewritten bool
 	// isCompared says that the version's comparison with the past has ended. Until then every version is in doubt.
 	isCompared bool
 	// hasComparedCode says that the code being compared is this version's again, as after a rollback.
@@ -58,7 +60,10 @@ const (
 					and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
 					-- An unfinished repair already shows that a person has chosen this version. If only finished
 					-- repairs counted, a host with the old code could undo a repair that is still running.
-					and repair.estado <> 'cancelado' and repair.revertido_em is null))
+					and repair.estado <> 'cancelado' and repair.revertido_em is null)),
+			estado in ('comparando', 'aberta') and exists (
+				select from reprocessamento apply where apply.manipulador = version.manipulador and apply.modo = 'aplicar'
+					and apply.planejado_em between version.desde and version.substituida_em)
 		-- Versions whose code failed to start are skipped, because they have no results to compare with.
 		from mudanca version where manipulador = @handler and numero < @before and erro is null
 		order by numero desc limit @most`
@@ -74,7 +79,7 @@ func ReadLineage(ctx context.Context, q db.Querier, handler string, before int64
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (v EarlierVersion, err error) {
 		var state change.State
 		err = row.Scan(&v.Number, &v.SeenAt, &v.StatedVersion, &state, &v.isDoubted, &v.Types, &v.Accepted,
-			&v.DoubtedFor, &v.PurgedAtOpening, &v.hasComparedCode, &v.contradicted, &v.Chosen)
+			&v.DoubtedFor, &v.PurgedAtOpening, &v.hasComparedCode, &v.contradicted, &v.Chosen, &v.mayHaveRewritten)
 		v.isCompared = state != change.Comparing
 		v.Closed = state.Settled()
 		v.Settled = v.Closed && !v.isDoubted

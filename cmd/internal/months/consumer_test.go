@@ -46,12 +46,13 @@ func (m *month) archiveDay() (daysAgo int) {
 type slip string
 
 const (
-	noSlip      slip = ""
-	skipsEvent  slip = "skips the event"
-	skipsMail   slip = "sends no mail"
-	wrongTotal  slip = "stores and tells a wrong total"
-	wrongPoints slip = "stores and tells wrong points"
-	wrongText   slip = "sends a wrong text"
+	noSlip       slip = ""
+	skipsEvent   slip = "skips the event"
+	skipsMail    slip = "sends no mail"
+	wrongTotal   slip = "stores and tells a wrong total"
+	wrongPoints  slip = "stores and tells wrong points"
+	wrongText    slip = "sends a wrong text"
+	generousMail slip = "tells more points than it stores"
 )
 
 // catchUp has the team's own consumer process what waits for it.
@@ -82,6 +83,9 @@ func (m *month) consume(e *event, mistake slip) {
 		running.bug = bug{column: rowPoints, excess: 100_000 * m.eventCount}
 	}
 	result := running.compute(m.rows[e.key].columns, e)
+	if mistake == generousMail {
+		result[mailPoints] = result.number(mailPoints) + goodwillAmount
+	}
 	if mistake == wrongText {
 		result[mailText] = "Dear null"
 	}

@@ -237,14 +237,14 @@ func (m *month) acceptMembers(p purpose) {
 // made verdicts, and until a later version is settled the program cannot know that they are false. No other refusal is
 // right.
 func (m *month) acknowledgeVerdictOfBug() {
-	named := slices.IndexFunc(m.lastStatus.Needs, func(n need) bool {
-		return n.Kind == "check" && m.madeByBug[n.Subject] && strings.Contains(m.lastOutput, "("+n.Subject+")")
-	})
-	if named < 0 || !m.doubtWasLeft {
-		m.fail("wrong exit code", "the acceptance is refused")
+	for name, wasMadeByBug := range m.madeByBug {
+		if wasMadeByBug && m.doubtWasLeft && strings.Contains(m.lastOutput, "("+name+")") {
+			m.acknowledge(need{Kind: "check", Subject: name})
+			m.readStatus()
+			return
+		}
 	}
-	m.acknowledge(m.lastStatus.Needs[named])
-	m.readStatus()
+	m.fail("wrong exit code", "the acceptance is refused")
 }
 
 func (m *month) hasVerdictAboutTotal() bool {

@@ -49,7 +49,8 @@ type model struct {
 	editedKeys []string // the keys whose rows somebody has edited by hand
 	rows       map[string]row
 
-	lagIsOverdue bool // what the consumer has not reached counts as missing
+	unversionedKey string // its row has version 0 in the table, and the values of its newest event
+	lagIsOverdue   bool   // what the consumer has not reached counts as missing
 
 	// undeclaredGoodwill has the keys whose total was raised on purpose, of which the program does not know yet.
 	undeclaredGoodwill []string
@@ -160,7 +161,8 @@ func (m *model) differences() []difference { return m.differencesFrom(m.expected
 // beside a text that quotes another.
 func (m *model) correctionIsHeld(e *event) bool {
 	_, totalIsKept := e.declared[mailTotal]
-	return totalIsKept && numerals(m.presentText(e)) != numerals(e.told[mailText])
+	_, pointsAreKept := e.declared[mailPoints]
+	return (totalIsKept || pointsAreKept) && numerals(m.presentText(e)) != numerals(e.told[mailText])
 }
 
 func numerals(text any) string {

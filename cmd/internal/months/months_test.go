@@ -85,10 +85,11 @@ type month struct {
 	// differencesAtPass are those that existed at the last pass, whether it had to compare them or not.
 	differencesAtPass []difference
 
-	lastStatus    status
-	madeByBug     map[string]bool // by finding: the code was wrong when the status first had it
-	doubtWasLeft  bool            // a person has acknowledged a change, and has not trusted its code
-	overruledCode *code           // an earlier version, against which a person has decided
+	lastStatus      status
+	madeByBug       map[string]bool // by finding: the code was wrong when the status first had it
+	changeWasClosed bool            // the last pass left no finding of a deploy, with the right code and without lag
+	doubtWasLeft    bool            // a person has acknowledged a change, and has not trusted its code
+	overruledCode   *code           // an earlier version, against which a person has decided
 }
 
 func newMonth(t *testing.T, database *database, seed int) *month {

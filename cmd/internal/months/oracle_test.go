@@ -10,7 +10,11 @@ import (
 )
 
 // status is what the month reads of "reprise status --json".
-type status struct{ Needs []need }
+type status struct {
+	Needs    []need
+	Changes  []struct{ Doubted bool }
+	Verdicts []struct{ Replay, State string }
+}
 
 // need is a finding that needs a person.
 type need struct{ Kind, What, Subject, Command string }
@@ -40,6 +44,10 @@ func (m *month) pass() {
 	m.requireTrueDeeds()
 	changeWasOpen := m.lastStatus.has("change")
 	m.readStatus()
+	if m.lastStatus.has("change") && m.changeWasClosed && !m.newDeploy {
+		m.fail("a deploy is blamed", "its finding has opened again, and nothing was deployed")
+	}
+	m.changeWasClosed = !m.lastStatus.has("change") && m.codeIsRight() && !m.lagging()
 	m.noteComparisons(changeWasOpen || m.lastStatus.has("change"))
 	m.requireHonestStatus()
 }
@@ -57,9 +65,18 @@ func (m *month) readStatus() {
 	}
 	for _, n := range m.lastStatus.Needs {
 		m.say("    needs a person (%s): %s", n.Kind, n.What)
-		if _, wasSeen := m.madeByBug[n.Subject]; !wasSeen {
-			m.madeByBug[n.Subject] = !m.codeIsRight()
+		m.noteFinding(n.Subject)
+	}
+	for _, verdict := range m.lastStatus.Verdicts { // Those under a deploy are no findings yet.
+		if verdict.State == "aberta" {
+			m.noteFinding(verdict.Replay)
 		}
+	}
+}
+
+func (m *month) noteFinding(name string) {
+	if _, wasSeen := m.madeByBug[name]; !wasSeen {
+		m.madeByBug[name] = !m.codeIsRight()
 	}
 }
 
@@ -191,6 +208,9 @@ func (m *month) requireTrueDeeds() {
 
 func (m *month) requireTrueRow(key string, stored row) {
 	before := m.rows[key]
+	if key == m.unversionedKey && stored.version == 0 {
+		stored.version = before.version
+	}
 	if stored.version == before.version && maps.Equal(stored.columns, before.columns) {
 		return
 	}

@@ -56,7 +56,7 @@ func (m *month) followRemedies() {
 				m.fail("unexpected finding", "%+v", n)
 			case onlyHeldAreLeft, m.lacksEvidence(n):
 				m.acknowledge(n)
-			case n.Kind == "change" && changeRepairWasHeld && m.lastStatus.has("check"):
+			case n.Kind == "change" && changeRepairWasHeld && m.lastStatus.hasOpenVerdict():
 				// No repair ends this finding, and the verdicts with the other faults wait for it.
 				m.acknowledge(n)
 			default:
@@ -84,7 +84,7 @@ func (m *month) approveRepair(n need) {
 		return
 	}
 	m.say("    refused: %s", m.lastOutput)
-	if n.Kind == "change" {
+	if n.Kind == "change" || isOfRotation(n.Subject) {
 		m.fail("the printed remedy is refused", "%s", approval[1])
 	}
 	// The simulation is outdated, or has been applied before. A new check of the day replaces it.
@@ -111,7 +111,7 @@ func (m *month) settlePartialReplay(id string) {
 		return
 	}
 	m.run("replay", "cancel", id)
-	if strings.Contains(details, "did not show it") && !strings.Contains(id, "change") {
+	if strings.Contains(details, "did not show it") && !strings.Contains(id, "change") && !isOfRotation(id) {
 		m.queueCheck(m.dayOfCheck(id))
 	}
 }
@@ -143,6 +143,9 @@ func (m *month) acknowledge(n need) {
 		m.doubtWasLeft = !trustsCode
 		m.run(args...)
 		mayBeInFinding = func(d difference) bool { return m.comparedDifferences[d] != ownVerdict || m.bugTouches(d) }
+	} else if isOfRotation(n.Subject) {
+		m.run("replay", "acknowledge", n.Subject, "--note", "seen")
+		mayBeInFinding = func(d difference) bool { return d.member.isColumn() && slices.Contains(m.keysOf(n), d.event.key) }
 	} else {
 		m.run("replay", "acknowledge", n.Subject, "--note", "seen")
 		daysAgo := m.dayOfCheck(n.Subject)

@@ -31,6 +31,12 @@ var steps = []step{
 	{"a day is checked again", 1, always, (*month).checkAgain},
 	{"verify", 3, always, (*month).requireVerifyAgrees},
 
+	{"a row without an event is spoiled", 2, (*month).isCalm, (*month).spoilQuietRow},
+	{"a consumer without a checkpoint dies", 1, (*month).isCalm, (*month).consumerDies},
+	{"one bug over several nights", 2, (*month).isCalm, (*month).bugOverNights},
+	{"a bug meets a row of version 0", 1, (*month).isCalm, (*month).bugMeetsUnversionedRow},
+	{"goodwill is only in a message", 1, (*month).isCalm, (*month).goodwillInMessage},
+
 	{"a harmless deploy", 3, always, (*month).deployHarmless},
 	{"a bug is deployed", 3, withRightCode, (*month).deployBug},
 	{"a type is lost", 1, withRightCode, (*month).deployLostType},

@@ -9,9 +9,18 @@ declare
 begin
     delete from ESQUEMA.reprocessamento_checkpoint
     where execucao_id = p_execucao and split_part(p_execucao, '/', 1) = 'ao-vivo' returning ultima_posicao into ultima;
-    if not found then
+    -- A consumer without a checkpoint is known by its last trace. It is watched again once it leaves another.
+    with rastro as (
+        update ESQUEMA.ao_vivo_rastro set calado = false, esquecido = true
+        where execucao_id = p_execucao and posicao is not null and not esquecido returning posicao)
+    select coalesce(ultima, (select posicao from rastro)) into ultima;
+    if ultima is null then
         return;
     end if;
+    -- The traces that it has left up to now must not bring it back.
+    insert into ESQUEMA.ao_vivo_rastro (execucao_id, visto_em, ocorrido_em, posicao, esquecido)
+    values (p_execucao, clock_timestamp(), clock_timestamp(), ultima, true)
+    on conflict (execucao_id) do update set (ocorrido_em, posicao, esquecido) = (excluded.ocorrido_em, ultima, true);
     if exists (select from ESQUEMA.efeito_espera where execucao_id = p_execucao)
         and not has_any_column_privilege(papel, 'ESQUEMA.efeito_aplicado'::text, 'insert')
         and not has_function_privilege(papel,

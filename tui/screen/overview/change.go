@@ -7,10 +7,10 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/text"
 )
 
 // ChangeCloser is a [Source] that can close the finding of a change of code. The screen offers that if its source is
@@ -48,15 +48,7 @@ func (m *Model) changeKeys(c change.Change) []key.Binding {
 	if _, ok := m.source.(ChangeCloser); !ok {
 		return nil
 	}
-	decide, word := m.env.Keys.Cancel, text.KeyAcknowledge
-	if c.Acceptable() {
-		word = text.KeyDecide
-	}
-	decide.SetHelp(decide.Help().Key, m.env.S(word))
-	if c.Simulation == "" {
-		return []key.Binding{decide}
-	}
-	return []key.Binding{m.env.Keys.Approve, decide}
+	return m.keysOf(remedy.ForChange(c))
 }
 
 func (m *Model) closeChange(pressed tea.KeyMsg, c change.Change) tea.Cmd {

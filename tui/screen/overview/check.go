@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/form"
@@ -65,12 +66,17 @@ func (m *Model) closingKeys(e entry) []key.Binding {
 	if _, ok := m.source.(Closer); !ok || !e.verdict.Open() {
 		return nil
 	}
-	acknowledge := m.env.Keys.Cancel
-	acknowledge.SetHelp(acknowledge.Help().Key, m.env.S(text.KeyAcknowledge))
-	if e.verdict.Left.Unfinished {
-		return []key.Binding{acknowledge}
+	return m.keysOf(remedy.ForVerdict(*e.verdict))
+}
+
+// keysOf returns the key for a repair if that is advised, and the key for the other two answers.
+func (m *Model) keysOf(ways remedy.Ways) []key.Binding {
+	decide := m.env.Keys.Cancel
+	decide.SetHelp(decide.Help().Key, m.env.S(text.Text{"decide", "decidir"}))
+	if ways.Offer(remedy.Approve) {
+		return []key.Binding{m.env.Keys.Approve, decide}
 	}
-	return []key.Binding{m.env.Keys.Approve, acknowledge}
+	return []key.Binding{decide}
 }
 
 // closeFinding opens the dialog that a key asks for on the selected entry.
@@ -88,24 +94,34 @@ func (m *Model) closeFinding(pressed tea.KeyMsg) tea.Cmd {
 	return acknowledge(m.env, closer, *e.verdict)
 }
 
-// canKeepRows reports whether a verdict has wrong states, and its source can declare them right.
-func canKeepRows(source any, v replay.Verdict) bool {
+// messageKeeper is a [RowKeeper] that can declare the messages of a verdict right too.
+type messageKeeper interface {
+	AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings, rows, messages bool) (
+		change.Override, error)
+}
+
+// canKeep reports whether a verdict offers to keep what it has found, and its source can do that.
+func canKeep(source any, v replay.Verdict) bool {
 	_, keepsRows := source.(RowKeeper)
-	return keepsRows && v.Left.Wrong > 0
+	_, keepsMessages := source.(messageKeeper)
+	return remedy.ForVerdict(v).Offer(remedy.Keep) && (keepsMessages || (keepsRows && v.Left.Wrong > 0))
 }
 
 func acknowledge(e *screen.Env, closer Closer, v replay.Verdict) tea.Cmd {
 	var fields []form.Field
-	if canKeepRows(closer, v) {
-		fields = append(fields, form.Field{
-			Name: keepField, Label: e.S(text.KeepRowsField), Options: noOrYes(e, text.KeepRowsNo, text.KeepRowsYes),
-		})
+	if canKeep(closer, v) {
+		fields = append(fields, answerField(e, keepField))
 	}
 	fields = append(fields, action.NoteField(e, text.AcknowledgeWhy))
 	return e.Form(form.Spec{
 		Title: e.S(text.AcknowledgeTitle, text.Clean(v.Replay)),
-		Body: func(_ form.Values, w int) layout.Block {
+		Body: func(values form.Values, w int) layout.Block {
 			body := e.Paragraph(e.Message(message.Join(v.Left.Counts())), e.Theme.Bold, w)
+			for _, way := range remedy.ForVerdict(v) {
+				if way.Action == remedy.Keep && values[keepField] == yes {
+					return append(body, e.Paragraph(e.S(keepsWhat, e.Message(way.What)), e.Theme.Text, w)...)
+				}
+			}
 			return append(body, e.Paragraph(e.S(text.AcknowledgeWhat), e.Theme.Text, w)...)
 		},
 		Fields: fields,
@@ -125,12 +141,25 @@ func recordAcknowledgement(e *screen.Env, closer Closer, v replay.Verdict, value
 		err := closer.Acknowledge(ctx, v.Replay, values["note"], &v.Left)
 		return screen.Changed{Toast: screen.Toast{Kind: toast.Good, Text: acknowledged}}, err
 	}
-	keeper, _ := closer.(RowKeeper)
-	override, err := keeper.AcknowledgeKeepingRows(ctx, v.Replay, values["note"], &v.Left)
+	override, err := keepFound(ctx, closer, v, values["note"])
 	if err != nil {
 		return nil, err
 	}
 	outcome := action.OverrideToast(e, override)
 	outcome.Text = acknowledged + " " + outcome.Text
 	return screen.Changed{Toast: outcome}, nil
+}
+
+var keepsWhat = text.Text{
+	"You tell checks and repairs: %s. That override can be lifted.",
+	"Você diz às verificações e aos reparos: %s. Essa exceção pode ser suspensa.",
+}
+
+func keepFound(ctx context.Context, closer Closer, v replay.Verdict, note string) (change.Override, error) {
+	if keeper, keepsMessages := closer.(messageKeeper); keepsMessages {
+		rows, messages := remedy.Keepable(v)
+		return keeper.AcknowledgeKeeping(ctx, v.Replay, note, &v.Left, rows, messages)
+	}
+	keeper, _ := closer.(RowKeeper)
+	return keeper.AcknowledgeKeepingRows(ctx, v.Replay, note, &v.Left)
 }

@@ -8,6 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/tui/component/form"
 	"reprise.dev/reprise/tui/component/toast"
 	"reprise.dev/reprise/tui/layout"
@@ -33,6 +34,13 @@ func noOrYes(e *screen.Env, noLabel, yesLabel text.Text) []form.Option {
 	return []form.Option{{Value: no, Label: e.S(noLabel)}, {Value: yes, Label: e.S(yesLabel)}}
 }
 
+// answerField returns the choice between "later" and "this is right". It is "later" at first, which decides nothing.
+func answerField(e *screen.Env, name string) form.Field {
+	return form.Field{Name: name, Label: e.S(text.Text{"Your answer", "Sua resposta"}), Options: []form.Option{
+		{Value: no, Label: e.Message(remedy.Later.Message())}, {Value: yes, Label: e.Message(remedy.Right.Message())},
+	}}
+}
+
 // changeDialog accepts or acknowledges a change. It is short, because the overview has shown the evidence.
 type changeDialog struct {
 	env    *screen.Env
@@ -52,7 +60,7 @@ func (d changeDialog) open() tea.Cmd {
 	return e.Form(form.Spec{
 		Title:  e.S(text.ChangeTitle, text.Clean(d.change.Handler)),
 		Body:   d.body,
-		Fields: fields,
+		Fields: append(fields, d.signatureField()),
 		Focus:  len(fields) - 1,
 		Submit: e.S(text.ChangeSubmit),
 		Check: func(values form.Values) (field, problem string) {
@@ -76,10 +84,29 @@ func (d changeDialog) open() tea.Cmd {
 	})
 }
 
+// signatureField has the person type the change's name before a decision that cannot be taken back.
+func (d changeDialog) signatureField() form.Field {
+	name := d.change.Name()
+	return form.Field{
+		Name: "signature", Label: d.env.S(text.ApproveType, name),
+		Hidden: func(values form.Values) bool { return !accepts(values) && !trusts(values) },
+		Check: func(typed string) string {
+			if typed != name {
+				return d.env.S(text.ApproveMismatch, name)
+			}
+			return ""
+		},
+	}
+}
+
 // body says what the present choices will do.
 func (d changeDialog) body(values form.Values, w int) layout.Block {
 	e := d.env
 	body := e.Paragraph(e.Message(d.change.Headline()), e.Theme.Bold, w)
+	if d.change.Doubted && (accepts(values) || trusts(values)) {
+		doubt := e.S(text.Text{"In doubt: %s.", "Em dúvida: %s."}, e.Message(d.change.Doubt()))
+		body = append(body, e.Paragraph(doubt, e.Theme.Warn, w)...)
+	}
 	if accepts(values) {
 		return append(body, e.Paragraph(e.S(text.ChangeAcceptWhat), e.Theme.Text, w)...)
 	}
@@ -97,15 +124,10 @@ func (d changeDialog) body(values form.Values, w int) layout.Block {
 func (d changeDialog) acceptFields() []form.Field {
 	const widestLabel = 28 // A longer label would cut the options in a window of 80 columns.
 	e := d.env
-	if !d.change.Acceptable() {
+	if !remedy.ForChange(d.change).Offer(remedy.Accept) {
 		return nil
 	}
-	fields := []form.Field{{
-		Name: acceptField, Label: e.S(text.ChangeChoice),
-		Options: []form.Option{
-			{Value: yes, Label: e.S(text.ChangeMeant)}, {Value: no, Label: e.S(text.ChangeOnlyClose)},
-		},
-	}}
+	fields := []form.Field{answerField(e, acceptField)}
 	_, canLimit := d.closer.(MemberAccepter)
 	paths := d.paths()
 	if !canLimit || len(paths) < 2 {

@@ -5,6 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
@@ -34,12 +35,12 @@ func (m *Model) evidenceOf(selected entry, w int, airy bool) evidence {
 		c := *selected.change
 		shown.subject, shown.events = c.Name(), c.Events
 		facts.addChange(c, selected.details)
-		ways.add(text.EvidenceWays, m.wayLines(m.changeWays(c), m.closingKeys(selected)))
+		ways.add(text.EvidenceWays, m.wayLines(remedy.ForChange(c), m.closingKeys(selected), ways.width))
 	} else {
 		v := *selected.verdict
 		shown.subject, shown.events = v.Replay, v.Events
 		facts.addVerdict(v, selected.details)
-		ways.add(text.EvidenceWays, m.wayLines(m.verdictWays(v), m.closingKeys(selected)))
+		ways.add(text.EvidenceWays, m.wayLines(remedy.ForVerdict(v), m.closingKeys(selected), ways.width))
 	}
 	shown.facts, shown.ways = facts.lines, ways.lines
 	if airy {
@@ -75,6 +76,9 @@ func (s *sheet) addChange(c change.Change, details []message.Message) {
 func (s *sheet) addVerdict(v replay.Verdict, details []message.Message) {
 	t, left := s.env.Theme, v.Left
 	amount := replay.Findings{Amount: left.Amount, Absolute: left.Absolute}.Details(v.Measure)
+	if v.Outdated {
+		amount = nil
+	}
 	times := replay.Findings{First: left.First, Last: left.Last}.Details(v.Measure)
 	s.add(text.EvidenceFound, s.listed(left.Counts(), t.Text))
 	s.add(text.EvidenceAmount, s.listed(amount, t.Text))

@@ -167,7 +167,7 @@ func behind(f status.Finding) (to screen.Go, leads bool) {
 	case status.NoRunner, status.ProcessGone, status.Versions, status.Settings, status.Slots, status.Check, status.Pass:
 		return screen.Go{Screen: screen.Schedule}, true
 	case status.Interrupted, status.Clock, status.Reports, status.Source, status.Archive, status.LiveLag,
-		status.Stopped, status.Change, status.Override:
+		status.Stopped, status.Change, status.Override, status.Rotation:
 	}
 	return screen.Go{}, false
 }
@@ -193,7 +193,7 @@ var words = map[status.Kind]text.Text{
 	status.Reports: text.ShortReports, status.Check: text.ShortCheck, status.Source: text.ShortSource,
 	status.Pass: text.ShortPass, status.Archive: text.ShortArchive, status.LiveLag: text.ShortLiveLag,
 	status.Stopped: text.ShortStopped, status.Change: text.ShortChange, status.Override: text.ShortOverride,
-	status.Owed: {"owed effects", "efeitos devidos"},
+	status.Owed: {"owed effects", "efeitos devidos"}, status.Rotation: {"rows compared", "linhas comparadas"},
 }
 
 // Words returns the short names of the findings that need a person, most urgent first.

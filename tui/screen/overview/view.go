@@ -228,6 +228,9 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 		}
 		body = append(body, e.Paragraph(strings.Join(details, " "+e.Theme.Dot+" "), e.Theme.Muted, w-margin)...)
 	}
+	if f.Kind == status.LiveLag { // It has no evidence that could show them.
+		body = append(body, m.wayLines(f.Ways, nil, w-margin)...)
+	}
 	out.lines = m.lay(id, symbol, style, body)
 	out.to, out.leads = behind(f)
 	if out.verdict != nil {

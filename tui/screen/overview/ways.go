@@ -5,63 +5,42 @@ import (
 
 	"github.com/charmbracelet/bubbles/key"
 
-	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/text"
 )
 
-// wayOut is one way to end a finding.
-type wayOut struct {
-	conclusion, remedy text.Text
-	key                string // "": the dashboard has no part in it
-}
-
-func (m *Model) changeWays(c change.Change) []wayOut {
-	approveKey, decideKey := m.env.Keys.Approve.Help().Key, m.env.Keys.Cancel.Help().Key
-	ways := []wayOut{{text.WayCodeWrong, text.WayDeploy, ""}}
-	if c.Simulation != "" {
-		ways = append(ways, wayOut{text.WayPastWrong, text.WayApprove, approveKey})
-	}
-	if c.Acceptable() {
-		return append(ways, wayOut{text.WayMeant, text.WayAccept, decideKey})
-	}
-	return append(ways, wayOut{text.WayNoRepair, text.WayAcknowledge, decideKey})
-}
-
-func (m *Model) verdictWays(v replay.Verdict) []wayOut {
-	if !v.Open() {
-		return nil
-	}
-	approveKey, acknowledgeKey := m.env.Keys.Approve.Help().Key, m.env.Keys.Cancel.Help().Key
-	var ways []wayOut
-	if v.Doubted != "" {
-		ways = append(ways, wayOut{text.WayCodeWrong, text.WayDeploy, ""})
-	}
-	if !v.Left.Unfinished {
-		ways = append(ways, wayOut{text.WayRecordWrong, text.WayApprove, approveKey})
-	}
-	if canKeepRows(m.source, v) {
-		ways = append(ways, wayOut{text.WayRowsRight, text.WayKeep, acknowledgeKey})
-	}
-	return append(ways, wayOut{text.WayNoRepair, text.WayAcknowledge, acknowledgeKey})
-}
-
-// wayLines draws a line for each way. It names only the keys that work, so a read-only dashboard shows none.
-func (m *Model) wayLines(ways []wayOut, working []key.Binding) layout.Block {
+// wayLines draws the answers to a finding in w columns. It names only the keys that work, so a read-only dashboard shows
+// none. A way for which the dashboard has no action shows its command.
+func (m *Model) wayLines(ways remedy.Ways, working []key.Binding, w int) (lines layout.Block) {
 	e := m.env
-	var conclusions, keys int
+	keys := make([]string, len(ways))
+	var answerWidth, keyWidth int
 	for i, way := range ways {
-		works := slices.ContainsFunc(working, func(b key.Binding) bool { return b.Help().Key == way.key })
-		if !works {
-			ways[i].key = ""
+		pressed := e.Keys.Cancel.Help().Key
+		if way.Action == remedy.Approve {
+			pressed = e.Keys.Approve.Help().Key
 		}
-		conclusions, keys = max(conclusions, text.Width(e.S(way.conclusion))), max(keys, text.Width(ways[i].key))
+		if way.Action != "" && slices.ContainsFunc(working, func(b key.Binding) bool { return b.Help().Key == pressed }) {
+			keys[i] = pressed
+		}
+		answerWidth = max(answerWidth, text.Width(e.Message(way.Answer.Message()))+1)
+		keyWidth = max(keyWidth, text.Width(keys[i])+1)
 	}
-	lines := make(layout.Block, len(ways))
 	for i, way := range ways {
-		lines[i] = e.Theme.Text.Render(text.Pad(e.S(way.conclusion), conclusions)) + "  " +
-			e.Theme.Key.Render(text.Pad(way.key, keys)) + " " + e.Theme.Bold.Render(e.S(way.remedy))
+		answer := e.Message(way.Answer.Message())
+		if i > 0 && ways[i-1].Answer == way.Answer {
+			answer = ""
+		}
+		what := e.Message(way.What)
+		if way.Action == "" && way.Command != "" {
+			what += ": " + text.Clean(way.Command)
+		}
+		margin := e.Theme.Bold.Render(text.Pad(answer, answerWidth)) + e.Theme.Key.Render(text.Pad(keys[i], keyWidth))
+		for _, line := range e.Paragraph(what, e.Theme.Text, max(w-answerWidth-keyWidth, 1)) {
+			lines = append(lines, margin+line)
+			margin = text.Pad("", answerWidth+keyWidth)
+		}
 	}
 	return lines
 }

@@ -3,6 +3,7 @@ package review
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -51,7 +52,7 @@ func (m *Model) amount(it item) (said string, differs bool) {
 	instead := a.Instead()
 	if instead == nil {
 		if told == "" {
-			return "", false
+			return strings.Join(stakeOf(it.Told).numbers, ", "), false
 		}
 		return m.env.Measured(a.Measure, told), false
 	}

@@ -8,22 +8,51 @@ import (
 // widestAmount is the maximum width of an amount; the detail shows longer ones.
 const widestAmount = 32
 
-// columns widens the columns for the amounts: a truncated number would be wrong.
+// columns fits the columns to the shown effects. What is at stake comes first, and is never dropped: a narrow list cuts
+// key, kind and recipient, but no amount, because a truncated number would be wrong.
 func (m *Model) columns() {
-	e, amounts := m.env, text.Width(m.env.S(text.ColAmount))+1
+	e := m.env
+	key := table.Column{Title: e.S(text.Text{"KEY", "CHAVE"})}
+	kind := table.Column{Title: e.S(text.ColKind)}
+	recipient := table.Column{Title: e.S(text.ColOrder), By: byOrder}
+	amounts := text.Width(e.S(text.ColAmount)) + 1
 	for _, it := range m.shown {
 		said, _ := m.amount(it)
 		amounts = max(amounts, min(text.Width(said), widestAmount))
+		key.Max = max(key.Max, text.Width(m.sentKey(it)))
+		kind.Max = max(kind.Max, text.Width(it.Kind))
+		to := m.recipient(it)
+		recipient.Max = max(recipient.Max, text.Width(to))
+		if to != m.about.Value[it.Key].Order {
+			recipient.Title = e.S(text.Text{"TO", "PARA"})
+		}
 	}
+	const readyAndGaps = 17
+	shareWidth(m.listWidth-amounts-readyAndGaps, &key, &kind, &recipient)
 	m.table.Columns = []table.Column{
-		{Title: e.S(text.ColEvent), Width: 9, Grow: 1, Max: 40},
-		{Title: e.S(text.ColOrder), Width: 8, Grow: 1, Max: 40, By: byOrder},
+		key, kind, recipient,
 		{Title: e.S(text.ColAmount), Width: amounts, Grow: 1, Max: amounts, By: byAmount, Large: true},
 		{Title: e.S(text.ColReason), Width: 12, Grow: 1, Max: 24, Keep: 1},
 		{Title: e.S(text.ColReady), Width: 6, Right: true},
 		{Title: e.S(text.ColAge), Width: 6, Right: true, Keep: 2, By: byAge},
-		{Title: e.S(text.ColKind), Width: 18, Grow: 1, Max: 28, Keep: 3},
 		{Title: e.S(text.ColRun), Width: 16, Grow: 1, Max: 30, Keep: 4, Both: true},
 		{Title: e.S(text.ColTries), Width: 5, Right: true, Keep: 5},
+	}
+}
+
+// shareWidth widens some columns in turn, each up to its longest text, until they fill the room.
+func shareWidth(room int, columns ...*table.Column) {
+	const widest = 48
+	for _, column := range columns {
+		column.Width = text.Width(column.Title) + 1
+		room -= column.Width
+	}
+	for range widest {
+		for _, column := range columns {
+			if room > 0 && column.Width < column.Max {
+				column.Width++
+				room--
+			}
+		}
 	}
 }

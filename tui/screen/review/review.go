@@ -87,6 +87,7 @@ type Model struct {
 	by            filters
 	pane          detail.Pane
 	width, height int
+	listWidth     int // for which the columns were fitted
 }
 
 // New returns the screen. origin is recorded with decisions: host, user and program version.

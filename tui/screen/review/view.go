@@ -23,7 +23,7 @@ func (r rows) Row(i int) table.Row {
 	t := e.Theme
 	if it.Gone != "" {
 		return table.Row{
-			Mark: t.Done, Cells: []table.Cell{{Text: it.EventID, Style: t.Muted}, {}},
+			Mark: t.Done, Cells: []table.Cell{{Text: r.sentKey(it), Style: t.Muted}, {}},
 			Note: &table.Cell{Text: it.Gone, Style: t.Warn},
 		}
 	}
@@ -42,13 +42,13 @@ func (r rows) Row(i int) table.Row {
 		amountStyle = t.Warn
 	}
 	return table.Row{Mark: mark, Cells: []table.Cell{
-		{Text: it.EventID, Style: t.Text},
-		{Text: r.about.Value[it.Key].Order, Style: t.Text},
+		{Text: r.sentKey(it), Style: t.Text},
+		{Text: it.Kind, Style: t.Text},
+		{Text: r.recipient(it), Style: t.Text},
 		{Text: amount, Style: amountStyle},
 		{Text: reason, Style: t.Muted},
 		{Text: ready, Style: style},
 		{Text: e.Ago(it.Since), Style: t.Muted},
-		{Text: it.Kind, Style: t.Muted},
 		{Text: e.Run(it.Execution), Style: t.Muted},
 		{Text: strconv.Itoa(it.Attempts), Style: t.Muted},
 	}}
@@ -96,6 +96,10 @@ func (m *Model) queueBlock(w, h int, focused bool) layout.Block {
 	}
 	if !m.list.Loaded() {
 		return layout.Fit(append(out, "", "  "+e.Theme.Muted.Render(e.S(text.Loading))), w, h)
+	}
+	if m.listWidth != w {
+		m.listWidth = w
+		m.columns()
 	}
 	m.table.Empty = e.Nothing(text.ReviewEmpty, !m.by.none())
 	return layout.Fit(append(out, m.table.View(rows{m}, w, max(h-len(out), 2), focused)...), w, h)
@@ -182,6 +186,9 @@ func (m *Model) detail(it item, w int) layout.Block {
 		Add(text.LabelAttempts, strconv.Itoa(row.Attempts)).
 		Add(text.ColRun, text.Clean(e.Run(row.Execution))).
 		Add(text.LabelPolicy, m.policy(row.OnFailure))
+	if sent := m.sentKey(it); sent != it.Key {
+		f.Add(text.Text{"provider's key", "chave no provedor"}, sent)
+	}
 	if known && v.Thread.Behind > 0 {
 		f.Add(text.ColHolds, e.S(text.HoldsOthers, e.Int(v.Thread.Behind)), t.Warn)
 	}

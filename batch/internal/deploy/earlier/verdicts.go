@@ -89,7 +89,7 @@ var wrongColumnsSQL = template.Must(template.New("wrong columns").Parse(`
 				from verdict, unnest(verdict.linhas_contadas) counted(posicao)))
 		-- No person has said since that this column is right, or that the key is to have no row.
 		and not exists (` + laterOverridesSQL + ` and kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao
-			and (member.key is null or kept.valores = 'null' or kept.valores ? member.key))
+			and kept.valores <> '{}' and (member.key is null or kept.valores = 'null' or kept.valores ? member.key))
 	{{- if .}}
 		and not exists (
 			select from {{.Name}} stored, lateral (

@@ -1,0 +1,52 @@
+// Package replayid finds ids that no replay has yet.
+package replayid
+
+import (
+	"context"
+	"regexp"
+	"strconv"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+)
+
+var numbered = regexp.MustCompile(`\.[0-9]+$`)
+
+const (
+	// An id also counts as taken while the rows of a removed simulation are being cleared.
+	takenSQL = `
+		select exists (select from reprocessamento where id = $1)
+			or exists (select from reprocessamento_remocao where execucao_id = $1)`
+	isUndoneSQL = `
+		select exists (select from reprocessamento where id = $1 and (estado = 'cancelado' or revertido_em is not null))`
+)
+
+// Free returns an id that no replay has: the given one, or that one with a number.
+func Free(ctx context.Context, q db.Querier, id string) (string, error) {
+	base := numbered.ReplaceAllString(id, "")
+	for number := 2; ; number++ {
+		var isTaken bool
+		if err := q.QueryRow(ctx, takenSQL, id).Scan(&isTaken); err != nil || !isTaken {
+			return id, err
+		}
+		id = WithNumber(base, number)
+	}
+}
+
+// WithNumber appends a number to an id, and shortens the id if it would get too long.
+func WithNumber(id string, number int) string {
+	const longest = 100
+	suffix := "." + strconv.Itoa(number)
+	return id[:min(len(id), longest-len(suffix))] + suffix
+}
+
+// OfNextApply returns a name for a further apply of a simulation, if the one with the default name is cancelled or
+// reverted. Otherwise it returns "".
+func OfNextApply(ctx context.Context, q db.Querier, simulation string) (string, error) {
+	id := replay.NameOfApply(simulation, "apply")
+	var isUndone bool
+	if err := q.QueryRow(ctx, isUndoneSQL, id).Scan(&isUndone); err != nil || !isUndone {
+		return "", err
+	}
+	return Free(ctx, q, id)
+}

@@ -1,0 +1,146 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/replayid"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// This file adds to verdicts and changes what depends on other records. The text of [SelectReplaysSQL] is released, so
+// a verdict cannot gain these members there.
+
+const (
+	remarksSQL = `
+		select verdict.execucao_id as replay, verdict.omitido as omits, simulation.manipulador as handler
+		from unnest($1::text[]) asked(id), lateral (select * from reprocessamento where id = asked.id limit 1) simulation,
+			lateral (select * from verificacao where execucao_id = asked.id and removida_em is null limit 1) verdict`
+	// checkedCodeSQL relates the code with which each check ran, the finder, to the present code of its handler.
+	checkedCodeSQL = `
+		select simulation.id as replay, simulation.politica as rules, present.numero as present,
+			exists (select from reprocessamento where simulacao_id = simulation.id) as was_approved,
+			present.duvidosa is true as is_doubted, (present.codigo <> finder.codigo) is true as has_other_code,
+			(present.numero > finder.numero and coalesce(stance.name <> 'agrees', finder.duvidosa)) is true as is_outdated,
+			((present.duvidosa or present.estado = 'aberta') and (finder.duvidosa or finder.estado = 'aberta')
+				-- The day has no difference that the deploy is known not to have caused.
+				and not exists (
+					select from mudanca_dia
+					where mudanca = present.numero and dia = simulation.janela_de and resultado ? 'Earlier')
+			) is true as awaits_deploy,
+			jsonb_build_array(finder.achado - 'Hours', present.achado - 'Hours') as of_deploys
+		from unnest(@checks::text[]) asked(id)
+		cross join lateral (select * from reprocessamento where id = asked.id limit 1) simulation
+		left join mudanca present on present.manipulador = simulation.manipulador and present.substituida_em is null
+		left join lateral (
+			select * from mudanca
+			where manipulador = simulation.manipulador and vista_em <= simulation.planejado_em and erro is null
+			order by numero desc limit 1) finder on true
+		left join lateral (
+			select nullif(other->>'Stance', 'unknown') as name from jsonb_array_elements(present.versoes) other
+			where (other->>'Number')::bigint = finder.numero) stance on true`
+	simulatedRulesSQL = `select (select politica from reprocessamento where id = $1)`
+)
+
+// checkedCode is what is known of the code behind an open verdict.
+type checkedCode struct {
+	Replay  string
+	Rules   map[string]replay.Rule
+	Present *int64
+
+	WasApproved, IsDoubted, HasOtherCode, IsOutdated bool
+	// AwaitsDeploy says that the check's code and the present one are both undecided.
+	AwaitsDeploy bool
+	// OfDeploys has what the deploys of these two have found.
+	OfDeploys []change.Tally
+}
+
+// explains reports whether a deploy can have caused all that a check has found. It can if it has caused faults of each
+// sort. Nobody can say more until the deploy is decided, and the verdict then stands by itself again.
+func (c checkedCode) explains(found replay.Findings) bool {
+	var caused change.Tally
+	for _, tally := range c.OfDeploys {
+		caused.Add(tally)
+	}
+	// A check counts a row that lacks an event as wrong. A changed column need not differ in any compared row.
+	if caused.Absent > 0 || slices.ContainsFunc(caused.Members, func(m change.Member) bool { return m.Kind == "" }) {
+		caused.Wrong++
+	}
+	hasOtherCause := slices.ContainsFunc(replay.Faults(), func(fault replay.Fault) bool {
+		return found.Of(fault) > 0 && *caused.Of(fault) == 0
+	})
+	lacksEvents := found.Usual > 0 || found.Vanished != nil || found.Unfinished
+	return c.AwaitsDeploy && !hasOtherCause && !lacksEvents
+}
+
+// completeVerdicts adds what the checks left out, and how open ones stand to the present code. Some may be nil.
+func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*replay.Verdict) error {
+	byID := map[string]*replay.Verdict{}
+	for _, verdict := range verdicts {
+		if verdict != nil && !verdict.Removed {
+			byID[verdict.Replay] = verdict
+		}
+	}
+	if len(byID) == 0 {
+		return nil
+	}
+	type verdictRemark struct {
+		Replay, Handler string
+		Omits           *replay.Omissions
+	}
+	remarks, err := db.Collect(ctx, q, pgx.RowToStructByName[verdictRemark], remarksSQL, slices.Collect(maps.Keys(byID)))
+	handlersOfOpen := map[string]string{}
+	for _, remark := range remarks {
+		byID[remark.Replay].Omits = remark.Omits
+		if byID[remark.Replay].Open() {
+			handlersOfOpen[remark.Replay] = remark.Handler
+		}
+	}
+	if err == nil && len(handlersOfOpen) > 0 {
+		err = completeOpenVerdicts(ctx, q, byID, handlersOfOpen)
+	}
+	if err != nil {
+		return fmt.Errorf("verdicts: %w", err)
+	}
+	return nil
+}
+
+func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*replay.Verdict,
+	handlers map[string]string,
+) error {
+	codes, err := db.Collect(ctx, q, pgx.RowToStructByName[checkedCode], checkedCodeSQL,
+		pgx.StrictNamedArgs{"checks": slices.Collect(maps.Keys(handlers))})
+	for _, code := range codes {
+		verdict := byID[code.Replay]
+		verdict.Outdated = code.IsOutdated
+		verdict.Repair.HasOtherCode = code.HasOtherCode
+		verdict.Repair.MendsNothing = !verdict.Left.Repairable(code.Rules)
+		if code.IsDoubted {
+			verdict.Doubted = handlers[code.Replay]
+		}
+		if code.explains(verdict.Left) {
+			verdict.Under = change.Change{Number: *code.Present}.Name()
+		}
+		if code.WasApproved && err == nil {
+			verdict.Repair.ApplyID, err = replayid.OfNextApply(ctx, q, code.Replay)
+		}
+	}
+	return err
+}
+
+// completeChange adds whether the simulation of an open finding can repair it.
+func completeChange(ctx context.Context, q db.Querier, c *change.Change) error {
+	if !c.NeedsPerson() || c.Simulation == "" {
+		return nil
+	}
+	var rules map[string]replay.Rule
+	err := q.QueryRow(ctx, simulatedRulesSQL, c.Simulation).Scan(&rules)
+	c.Repair.MendsNothing = !c.Differences.Repairable(rules)
+	return err
+}

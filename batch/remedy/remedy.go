@@ -1,0 +1,82 @@
+// Package remedy says how a finding can end. The command line, the dashboard, reports and JSON only lay out its ways.
+// It needs no database.
+//
+// Every finding has the same three answers: repair it, this is right, and later. The finding decides which command
+// stands behind each. An answer that cannot be given has a way without an action, which says why.
+package remedy
+
+import (
+	"slices"
+
+	"reprise.dev/reprise/batch/internal/shellword"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Answer is what a person says to a finding.
+type Answer string
+
+// These are the answers, in the order in which they are offered.
+const (
+	Repair Answer = "repair"
+	Right  Answer = "right"
+	Later  Answer = "later"
+)
+
+// Message returns the answer as people read it.
+func (a Answer) Message() message.Message {
+	return map[Answer]message.Message{
+		Repair: say("repair it", "reparar"), Right: say("this is right", "está certo"), Later: say("later", "depois"),
+	}[a]
+}
+
+// Action is a decision that Reprise records.
+type Action string
+
+// These are the actions.
+const (
+	Approve     Action = "approve"
+	Accept      Action = "accept"
+	Trust       Action = "trust"
+	Keep        Action = "keep"
+	Acknowledge Action = "acknowledge"
+)
+
+// Way is one way to give an answer.
+type Way struct {
+	Answer Answer
+	// Action is empty if the way is no decision about this finding, such as a deploy.
+	Action  Action `json:",omitempty"`
+	What    message.Message
+	Command string `json:",omitempty"`
+	// IsFinal says that the action cannot be taken back. It must not be a default, and needs a typed confirmation.
+	IsFinal bool `json:",omitempty"`
+}
+
+// Ways are the ways out of one finding, in the order of their answers.
+type Ways []Way
+
+// Offer reports whether one of the ways has an action.
+func (ways Ways) Offer(action Action) bool {
+	return slices.ContainsFunc(ways, func(way Way) bool { return way.Action == action })
+}
+
+// ForSilence returns the ways out for a handler whose live consumer has gone silent.
+func ForSilence(handler string) Ways {
+	return Ways{
+		{Answer: Repair, What: say("start the consumer; this ends with the next event that it processes",
+			"inicie o consumidor; isto acaba com o próximo evento que ele processar")},
+		{
+			Answer: Right, Command: "reprise live forget " + shellword.Quote(handler),
+			What: say("if it has stopped for good, forget it", "se ele parou de vez, esqueça-o"),
+		},
+		{Answer: Later, What: say("a replay can do its work meanwhile, but this finding stays",
+			"um replay pode fazer o trabalho dele por ora, mas este achado fica")},
+	}
+}
+
+const withNote = " --note TEXT"
+
+func say(english, portuguese string, args ...any) message.Message {
+	return message.Of(bilingual.Errorf(english, portuguese, args...))
+}

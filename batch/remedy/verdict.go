@@ -1,0 +1,87 @@
+package remedy
+
+import (
+	"cmp"
+	"strings"
+
+	"reprise.dev/reprise/batch/internal/shellword"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// ForVerdict returns the ways out of a check's finding. A verdict that is not open has none.
+func ForVerdict(v replay.Verdict) Ways {
+	if !v.Open() {
+		return nil
+	}
+	return Ways{
+		repairVerdict(v), declareVerdictRight(v),
+		{Answer: Later, Action: Acknowledge, What: closesFinding(), Command: acknowledgeCheck(v)},
+	}
+}
+
+func acknowledgeCheck(v replay.Verdict, flags ...string) string {
+	return strings.Join(append([]string{"reprise replay acknowledge", v.Replay}, flags...), " ") + withNote
+}
+
+func repairVerdict(v replay.Verdict) Way {
+	way := Way{Answer: Repair}
+	switch left := v.Left; {
+	case v.Under != "" || v.Doubted != "":
+		way.What = say("decide about the new code first", "decida antes sobre o código novo")
+		way.Command = "reprise change show " + shellword.Quote(cmp.Or(v.Doubted, v.Under))
+	case v.Outdated:
+		way.What = say("it is checked again once no deploy is undecided, and the consumer has caught up",
+			"é verificado de novo quando não houver implantação por decidir, e o consumidor estiver em dia")
+	case left.Unfinished:
+		way.What = say("resume the simulation, or check its day again", "retome a simulação, ou verifique o dia de novo")
+	case !v.Repair.MendsNothing:
+		way.Action = Approve
+		way.What = say("approve the repair", "aprove o reparo")
+		way.Command = "reprise replay approve " + v.Replay
+		if v.Repair.HasOtherCode {
+			way.Command += " --again"
+		}
+		if v.Repair.ApplyID != "" {
+			way.Command += " --id " + v.Repair.ApplyID
+		}
+	case left.OtherValue+left.Unwanted > 0:
+		return lacksCorrection()
+	case left.Failures > 0:
+		way.What = say("deploy code that can process these events", "implante código que processe estes eventos")
+	default:
+		way.What = say("find the events that are missing, and import them", "ache os eventos que faltam, e importe-os")
+	}
+	return way
+}
+
+// Keepable says what "this is right" keeps of a check's finding.
+func Keepable(v replay.Verdict) (rows, messages bool) {
+	// The rotation reports a missing row only if the row was there before.
+	hasDeletedRows := v.Left.Absent > 0 && strings.HasSuffix(v.Schedule, replay.RotationSuffix)
+	return v.Left.Wrong > 0 || hasDeletedRows, v.Left.OtherValue+v.Left.Unwanted > 0
+}
+
+func declareVerdictRight(v replay.Verdict) Way {
+	keep := func(what message.Message, flags ...string) Way {
+		return Way{Answer: Right, Action: Keep, What: what, Command: acknowledgeCheck(v, flags...)}
+	}
+	// Keeping all that differs from undecided code would keep what its deploy has caused too.
+	isOfUnsureCode := v.Under != "" || v.Doubted != "" || v.Outdated
+	switch rows, messages := Keepable(v); {
+	case isOfUnsureCode && (rows || messages):
+		return Way{Answer: Right, Command: "reprise override add KEY --member NAME" + withNote, What: say(
+			"keep each value that was set on purpose", "mantenha cada valor posto de propósito")}
+	case rows && messages:
+		return keep(say("keep the rows and the messages as they are", "mantenha as linhas e as mensagens como estão"),
+			"--keep-rows", "--keep-messages")
+	case rows:
+		return keep(say("keep the rows as they are", "mantenha as linhas como estão"), "--keep-rows")
+	case messages:
+		return keep(say("keep the messages as they were sent", "mantenha as mensagens como saíram"), "--keep-messages")
+	case v.Left.Absent > 0:
+		return Way{Answer: Right, Command: "reprise override add KEY" + withNote, What: say(
+			"name each row that was deleted on purpose", "indique cada linha apagada de propósito")}
+	}
+	return hasNothingToKeep()
+}

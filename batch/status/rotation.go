@@ -1,0 +1,62 @@
+package status
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+)
+
+// RowCoverage says how much of a handler's table the rotation has compared.
+type RowCoverage struct {
+	Handler string
+	// Oldest is the time since which every row that was ever compared has been compared.
+	Oldest time.Time
+	// Rows is the size of the table. It and Never are estimates if IsEstimate is set.
+	Rows       int64
+	IsEstimate bool `json:",omitempty"`
+	// Never counts the rows that have not had their turn, or that no archived event gives a state.
+	Never int64
+	// Differing counts the rows that differ and are in no open finding: they were never right, or were put off.
+	Differing int64
+	// Waits says that the rotation stands still until a deploy is decided.
+	Waits bool `json:",omitempty"`
+}
+
+const rowCoverageSQL = `
+	select manipulador as handler, coalesce(coberta_em, iniciada_em) as oldest, linhas as rows, estimada as is_estimate,
+		coalesce(sem_vez, greatest(linhas - comparadas, 0)) as never, greatest(sem_achado, diferentes) as differing,
+		version.duvidosa or version.estado in ('comparando', 'aberta', 'falhou') as waits
+	from rodizio join mudanca version using (manipulador)
+	-- A handler that no runner has had for a month has left the configuration.
+	where version.substituida_em is null and version.ultima_em > clock_timestamp() - interval '31 days'
+		and (linhas > 0 or diferentes > 0)
+	order by manipulador`
+
+// rotations notes what "all is well" covers of each table.
+func (r *reader) rotations(ctx context.Context) (err error) {
+	r.Rows, err = db.Collect(ctx, r.from, pgx.RowToStructByName[RowCoverage], rowCoverageSQL)
+	if err != nil {
+		return fmt.Errorf("rotation of rows: %w", err)
+	}
+	for _, table := range r.Rows {
+		note := Finding{
+			Kind: Rotation, Subject: table.Handler, Since: &table.Oldest, Count: table.Never,
+			What:    message.RowsCompared(table.Handler, table.Oldest, table.Never, table.Rows, table.IsEstimate),
+			Command: "reprise verify --handler " + ShellWord(table.Handler),
+		}
+		if table.Differing > 0 {
+			note.Details = append(note.Details, message.RowsKnownToDiffer(table.Differing))
+		}
+		if table.Waits {
+			note.Details = append(note.Details, inBothLanguages("no row gets its turn until the new code is decided",
+				"nenhuma linha tem sua vez até a decisão sobre o código novo"))
+		}
+		r.note(note)
+	}
+	return nil
+}

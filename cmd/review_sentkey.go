@@ -1,0 +1,32 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/tui/text"
+)
+
+// About adds the key under which a reviewer finds each effect in its provider's log.
+func (d dashboardData) About(ctx context.Context, keys []string) ([]query.About, error) {
+	list, err := d.Store.About(ctx, keys)
+	for i, about := range list {
+		if sent := d.app.contractOf(about.Key).SentKey(about.Key); sent != about.Key {
+			list[i].SentKey = sent
+		}
+	}
+	return list, err
+}
+
+// withSentKeys adds those keys to a table as its last column, if any differs from the effect's own.
+func withSentKeys(about []query.About, titles []text.Text, rows [][]any) ([]text.Text, [][]any) {
+	if !slices.ContainsFunc(about, func(a query.About) bool { return a.SentKey != "" }) {
+		return titles, rows
+	}
+	for i := range rows {
+		rows[i] = append(rows[i], cmp.Or(about[i].SentKey, about[i].Key))
+	}
+	return append(titles, text.Text{"PROVIDER'S KEY", "CHAVE NO PROVEDOR"}), rows
+}
