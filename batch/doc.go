@@ -5,7 +5,7 @@
 //
 //	events come in     importer, source, sample, rowquery
 //	what they mean     handler, jq, commission, projection
-//	replays            replay, store, engine, pace, change
+//	replays            replay, store, engine, pace, change, remedy
 //	state              state, write
 //	effects            send, provider, seed
 //	running            runner, schedule, process, clock, trace

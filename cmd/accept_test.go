@@ -137,12 +137,10 @@ func (m *team) tradeAgain(key string, daysAgo int) {
 func TestP21_Change_OverruledCode(t *testing.T) {
 	for name, decide := range map[string]func(*team){
 		"trust": func(m *team) { m.want(exitDone, "change", "acknowledge", "--trust", "--note", "right") },
-		"a repair whose finding has opened again": func(m *team) {
+		"a repair whose finding stays open": func(m *team) {
 			m.want(exitDone, "replay", "approve", "change-2", "--accept", "change")
-			m.pass()
+			m.want(exitDone, "replay", "run", "apply-change-2")
 			m.exec(`update fees set fee = 1`)
-			m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill")
-			m.want(exitDone, "override", "lift", "override-1", "--note", "not after all")
 			m.pass(status.Change)
 		},
 	} {

@@ -85,7 +85,7 @@ func TestP22_Accept_KeepsNoMissingRow(t *testing.T) {
 	const deletion = `delete from fees where id = 'P-2'`
 	for name, damage := range map[string]struct{ before, after string }{
 		"missing":                  {deletion, `select`},
-		"behind":                   {`update fees set version = 0, fee = 0 where id = 'P-2'`, `select`},
+		"behind":                   {`update fees set version = -1, fee = 0 where id = 'P-2'`, `select`},
 		"missing since the deploy": {`select`, deletion},
 	} {
 		t.Run(name, func(t *testing.T) {

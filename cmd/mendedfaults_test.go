@@ -135,7 +135,6 @@ func TestP22_Accept_KeepsNoLiftedValue(t *testing.T) {
 		}, 520},
 		"the earlier code checks it": {func(m *team) {
 			m.deployAndPass(feeRule + feeFold)
-			m.want(exitDone, "change", "acknowledge", "--note", "known")
 			m.check(3)
 			m.want(exitDone, "replay", "acknowledge", m.pass(status.Check)[0].Subject, "--note", "known")
 			m.deployAndPass(doubledFee + feeFold)

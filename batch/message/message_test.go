@@ -71,7 +71,7 @@ func TestCodes_Unique(t *testing.T) {
 	for _, topic := range []catalogue{
 		consumers, stateRows, sources, orders, stops, throttles,
 		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
-		approvedRows, leftRows, approvals, ages, remedies, rowKeys,
+		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation,
 		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts,
 	} {
 		sum += len(topic)

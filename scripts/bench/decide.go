@@ -17,6 +17,9 @@ program = '''((.payload.valorCentavos * .payload.percentual / 100 + 0.5 | floor)
 state = { table = "comissao", key = "pedido_id", version = "versao_evento", columns = { valor_centavos = "" } }
 `
 
+// newNightSQL gives the rotation the budget that the pass before has spent. An earlier release has no rotation.
+const newNightSQL = `do $$ begin delete from rodizio; exception when undefined_table then null; end $$`
+
 // checks returns the sides that make a whole pass, which checks the day of all events and finds nothing.
 func (b *bench) checks(config string) []side {
 	return b.builds(side{
@@ -26,7 +29,7 @@ func (b *bench) checks(config string) []side {
 			}
 			yesterday := time.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly)
 			_, err := t.Run(ctx, "schedule", "run", "nightly", "--day", yesterday)
-			return err
+			return errors.Join(err, t.Exec(ctx, newNightSQL))
 		},
 		run:   command("run", "--once", asText),
 		after: requires(`select exists (select from verificacao where estado = 'em-ordem' and eventos > 0)`),

@@ -324,7 +324,7 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 			}
 		}
 	}
-	result.Causes = counts.Causes(*result.Evidence, ofAllDays, v.earlier.Recent(), v.AcceptedMembers)
+	result.Causes = counts.Causes(*result.Evidence, ofAllDays, v.earlier.Recent(), v.AcceptedMembers, v.isCleared())
 	result.Events = counts.Compared
 	result.Omitted = counts.Omitted
 	result.Unsettled = counts.Unsettled

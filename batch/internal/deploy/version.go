@@ -213,18 +213,15 @@ func (v codeVersion) needOfDay(day storedDay, since time.Time) dayNeed {
 func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	isOpen := v.State == change.Open
 	compared := *day.ComparedAt
-	// A comparison cannot tell a later edit by hand from the deploy's doing. So a closed finding is compared again only
-	// if what has closed it changes, and all else is left to the checks.
-	isClosed := !isOpen && v.OpenedAt != nil
 	decided := v.ValuesDecidedAt
-	if isClosed {
+	if v.State == change.Acknowledged { // It has differences left, so a later edit by hand would be counted among them.
 		decided = v.ClosingValuesAt
 	}
 	if day.Result.Differed && (v.happenedAfter(decided, compared) || v.happenedAfter(v.Reverted, compared)) {
 		return true
 	}
 	hasRested := v.hasRested(day, compared, since)
-	if hasRested && !isClosed && v.awaitsConsumer(day) {
+	if hasRested && v.awaitsConsumer(day) {
 		return true
 	}
 	differs := day.Result.Differed || day.Result.Earlier.Count() > 0
@@ -241,6 +238,13 @@ func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	mayEndUnseen = mayEndUnseen || hasOnlyRows
 	return v.happenedAfter(v.MaybeMendedAt, compared) || (hasRested && mayEndUnseen) ||
 		v.Now.Sub(compared) > 24*time.Hour || day.Read < 0 || day.Result.Evidence == nil
+}
+
+// isCleared reports whether a comparison has found none of the deploy's differences left, and nothing has taken back
+// what ended them. Whatever differs from then on has another cause, such as an edit by hand.
+func (v codeVersion) isCleared() bool {
+	return (v.State == change.Repaired || v.State == change.Accepted) && !v.followsConclusion(v.ClosingValuesAt) &&
+		!v.wasRevertedSinceConclusion()
 }
 
 // happenedAfter reports whether the first time is set and is later than the second. It returns false if the first time

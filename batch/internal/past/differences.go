@@ -177,8 +177,10 @@ type Causes struct {
 // The deploy is not blamed for a result that differs only in accepted members. In earlier results, an accepted member
 // is expected to keep its value from before the deploy. The new code cannot cause a mismatch with that value.
 //
-// The argument evidence is that of this day, and ofAllDays is that of all compared days together.
-func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted []string) (causes Causes) {
+// The argument evidence is that of this day, and ofAllDays is that of all compared days together. A deploy that
+// is cleared is blamed for nothing.
+func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted []string, isCleared bool,
+) (causes Causes) {
 	for _, key := range c.sortedKeys() {
 		group := c.groups[key]
 		isMissing := key.fault == replay.FaultMissing || key.fault == replay.FaultAbsent
@@ -187,7 +189,7 @@ func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted [
 		canBeAccepted := !isMissing || isOfNewKind
 		var ofDeploy, earlier change.Tally
 		switch {
-		case key.isNotOfCode, canBeAccepted && group.differsOnlyIn(accepted):
+		case isCleared, key.isNotOfCode, canBeAccepted && group.differsOnlyIn(accepted):
 			earlier = group.tally
 		case !key.digested && isMissing:
 			causes.UndigestedMissing.Add(group.tally)

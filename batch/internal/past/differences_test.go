@@ -22,7 +22,7 @@ func TestP21_Causes_BeyondTheLimitOfGroups(t *testing.T) {
 	counts.addDifference(resultDifference{
 		fault: replay.FaultUnexplained, event: event, examples: examples, isNotOfCode: true,
 	})
-	causes := counts.Causes(Evidence{}, Evidence{}, nil)
+	causes := counts.Causes(Evidence{}, Evidence{}, nil, nil, false)
 	if causes.Deploy.Count() != mostGroups || causes.Earlier.Count() != 1 {
 		t.Errorf("the deploy has %d differences and the past has %d, want %d and 1",
 			causes.Deploy.Count(), causes.Earlier.Count(), mostGroups)
@@ -39,7 +39,7 @@ func TestP21_Causes_AnotherDayIsVoid(t *testing.T) {
 	var ofAllDays Evidence
 	ofAllDays.AddChanges(Evidence{Void: true})
 	ofAllDays.AddChanges(Evidence{})
-	if causes := counts.Causes(Evidence{}, ofAllDays, nil); causes.Deploy.Count() != 1 || causes.Earlier.Count() != 0 {
+	if causes := counts.Causes(Evidence{}, ofAllDays, nil, nil, false); causes.Deploy.Count() != 1 || causes.Earlier.Count() != 0 {
 		t.Errorf("got %+v, want the row among the differences of the deploy", causes)
 	}
 }

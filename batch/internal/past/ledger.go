@@ -33,6 +33,7 @@ func NewLedger(pool *pgxpool.Pool, rules map[string]replay.Rule, log *slog.Logge
 const seedPrefix = "semeadura/"
 
 const (
+	wasSentSQL = `estado = 'concluido' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado')`
 	// sentHashesSQL reads content hashes from the ledger, for one kind of effect and a list of events. It skips effects
 	// that have a part. Nearly all effects were sent with the right content, and the hash is enough to confirm that.
 	// The content itself is returned only if no hash is stored. If an effect was not sent, its hash and content are
@@ -43,7 +44,7 @@ const (
 			entry.seeded
 		from (select unnest(@ids::text[]) as id, generate_series(0, cardinality(@ids::text[]) - 1) as ordinal) event,
 		lateral (
-			select estado = 'concluido' and coalesce(desfecho, 'aplicado') in ('aplicado', 'confirmado') as sent,
+			select ` + wasSentSQL + ` as sent,
 				conteudo_hash, conteudo, starts_with(execucao_id, '` + seedPrefix + `') as seeded
 			-- "offset 0" keeps the planner from flattening this subquery. The planner then has to use one index look-up
 			-- for each event.
@@ -74,12 +75,10 @@ func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projectio
 ) {
 	recorded := ledgerRows{isRight: map[string][]bool{}, entries: map[string]ledger.Entry{}}
 	ids := make([]string, 0, len(chunk))
-	indexes := make([]int, 0, len(chunk))
 	names := slices.Clone(owned)
 	for i := range chunk {
 		if event := &chunk[i]; hasResult(event) {
 			ids = append(ids, event.ID)
-			indexes = append(indexes, i)
 			for _, effect := range event.Effects {
 				if !slices.Contains(names, effect.Kind) {
 					names = append(names, effect.Kind)
@@ -94,7 +93,17 @@ func (p *rangeWork) readLedger(ctx context.Context, tx pgx.Tx, chunk []projectio
 	for _, kind := range names {
 		right := make([]bool, len(chunk))
 		recorded.isRight[kind] = right
-		rows, err := tx.Query(ctx, sentHashesSQL, pgx.StrictNamedArgs{"ids": ids, "suffix": ":" + kind})
+		var asked []string
+		var indexes []int
+		for i := range chunk {
+			var needsLookUp bool
+			right[i], needsLookUp = p.scan.find(&chunk[i], kind)
+			if needsLookUp && hasResult(&chunk[i]) {
+				asked = append(asked, chunk[i].ID)
+				indexes = append(indexes, i)
+			}
+		}
+		rows, err := tx.Query(ctx, sentHashesSQL, pgx.StrictNamedArgs{"ids": asked, "suffix": ":" + kind})
 		if err != nil {
 			return recorded, err
 		}

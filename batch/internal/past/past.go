@@ -108,10 +108,11 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	if err != nil {
 		return r, err
 	}
-	if err := db.DisableSeqScan(ctx, tx); err != nil {
+	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), eventsRead: new(atomic.Int64)}
+	common.scan, err = scanLedger(ctx, tx, q, all)
+	if err := cmp.Or(err, db.DisableSeqScan(ctx, tx)); err != nil {
 		return r, err
 	}
-	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), eventsRead: new(atomic.Int64)}
 	common.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), q.Lag, "")
 	if err != nil {
 		return r, err

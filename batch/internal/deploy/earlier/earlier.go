@@ -136,7 +136,7 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change, table *state
 	for i := range fixed {
 		fixed[i].OfFix = true
 	}
-	return slices.Concat(lacking, checked, lifted, met, fixed), err
+	return slices.Concat(lacking, lifted, checked, met, fixed), err
 }
 
 // readTalliedFaults reads faults with the given SQL. The SQL must select three columns: a value for [Fault.Where], a

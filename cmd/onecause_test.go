@@ -1,0 +1,108 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/status"
+)
+
+func TestP28_OneCause_BugAndFix(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 2)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.pass(status.Change)
+	for _, daysAgo := range []int{4, 3} { // The consumer still has the right code.
+		m.sell(daysAgo, 1)
+		m.consumeFrom(m.events, true)
+		m.check(daysAgo)
+	}
+	bug := m.pass(status.Change)[0]
+	wantPhrases(t, message.Join(bug.Details).String(), "nightly-"+m.date(3), "nightly-"+m.date(4))
+	m.answer(bug, remedy.Later)
+	if newest := m.pass(status.Check)[0]; newest.Ways.Offer(remedy.Approve) {
+		t.Errorf("code in doubt advises its repair: %+v", newest)
+	}
+
+	m.trade(2, 1)
+	m.pass(status.Check)
+	m.deploy(feeRule + feeResult)
+	fix := m.pass(status.Change)[0]
+	shown := m.want(exitDone, "replay", "show", "nightly-"+m.date(3)).out
+	wantPhrases(t, shown, "outdated figures")
+	if strings.Contains(shown, "changes the sum") || strings.Contains(shown, "replay approve") {
+		t.Errorf("replaced code gives advice: %s", shown)
+	}
+	m.answer(fix, remedy.Repair)
+	m.pass()
+	m.wantCorrected(5)
+
+	m.exec(`update fees set fee = 7 where id in ('P-1', 'P-5')`)
+	m.want(exitDone, "override", "add", "P-1", "--note", "goodwill")
+	m.pass(status.Check)
+	m.wantChange(change.Repaired, 0)
+}
+
+func TestP28_OneCause_EditIsNotOfTheFix(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 2)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.pass(status.Change)
+	m.sell(2, 1) // The bug loses no effect, so this has another cause.
+	m.check(2)
+	m.answer(m.pass(status.Change, status.Check)[1], remedy.Later)
+	m.consumeFrom(m.events, true)
+	m.exec(`update fees set fee = 7 where id = 'P-1'`)
+	m.deploy(feeRule + feeResult)
+	m.pass(status.Check)
+	m.wantChange(change.Harmless, 0)
+}
+
+func TestP28_OneCause_RowsOfVersionZero(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 2)
+	m.exec(`update fees set version = 0 where id = 'P-1'`)
+	m.check(5)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	found := m.pass(status.Change)[0]
+	m.wantChange(change.Open, 4)
+	m.answer(found, remedy.Right)
+	m.quietNight()
+	m.wantChange(change.Accepted, 0)
+	m.want(exitDone, "verify", "--fail-on-difference")
+}
+
+func TestP28_KeptMessages(t *testing.T) {
+	m := newTeam(t, "")
+	m.deploy(feeRule + ` | .key as $key` + feeResult + ` | if $key == "P-4" then .effects = [] end`)
+	m.sell(5, 2)
+	m.sell(4, 2)
+	m.consumeFrom(1, false)
+	m.exec(`select efeito_conclui(chave, dono) from evento_arquivado,
+		efeito_reserva(id, 'notificar-vendedor', '{"fee": 900, "text": "fee"}')`)
+	m.answers("override add P-1 --note x", exitRefused, "--member notificar-vendedor.fee keeps")
+	m.answers("override add P-1 --member notificar-vendedor.text --note x", exitRefused, "none of its messages")
+	m.want(exitDone, "override", "add", "P-1", "--member", "notificar-vendedor.fee", "--note", "goodwill")
+	m.check(4)
+	m.answer(m.pass(status.Check)[0], remedy.Right)
+	m.check(4)
+	m.pass()
+
+	m.exec(`update fees set fee = 7 where id = 'P-3'`) // The override keeps no column.
+	m.replay("all", "1:4", "--apply")
+	m.wantCorrected(2)
+	m.want(exitDone, "verify", "--fail-on-difference")
+	if wrong := m.int(`select count(*) from fees where fee <> 500`); wrong > 0 {
+		t.Errorf("%d rows are wrong", wrong)
+	}
+	m.want(exitDone, "override", "lift", "override-2", "--note", "a mistake")
+	if found := m.pass(status.Check)[0]; found.Count != 2 {
+		t.Errorf("%+v", found)
+	}
+}

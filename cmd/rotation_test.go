@@ -1,0 +1,115 @@
+package cmd
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/status"
+)
+
+// consumeFrom plays a consumer of the team's own for the events from a position on. It keeps no checkpoint.
+func (m *team) consumeFrom(position int, sends bool) {
+	m.exec(`insert into fees select pedido_id, versao, 500, 'fee' from evento_arquivado where posicao >= $1`, position)
+	m.exec(`select efeito_conclui(chave, dono) from (select id from evento_arquivado where posicao >= $1 and $2) event,
+		efeito_reserva(id, 'notificar-vendedor', '{"fee": 500, "text": "fee"}')`, position, sends)
+}
+
+// quietNight checks yesterday, with a new budget for the rotation.
+func (m *team) quietNight(want ...status.Kind) []status.Finding {
+	m.t.Helper()
+	m.exec(`update rodizio set gasto = 0`)
+	m.check(1)
+	return m.pass(want...)
+}
+
+// answer runs the last command that a finding offers for an answer.
+func (m *team) answer(finding status.Finding, answer remedy.Answer) {
+	m.t.Helper()
+	for _, way := range slices.Backward(finding.Ways) {
+		if way.Answer == answer && way.Command != "" {
+			m.want(exitDone, strings.Fields(way.Command)[1:]...)
+			return
+		}
+	}
+	m.t.Fatalf("no command for %q: %+v", answer, finding)
+}
+
+func (m *team) wantCoverage(never, differing int64) {
+	m.t.Helper()
+	rows := decode[status.Status](m.t, m.want(exitDone, "status", "--json").out).Rows
+	if len(rows) != 1 || rows[0].Never != never || rows[0].Differing != differing {
+		m.t.Fatalf("want %d rows never compared and %d that differ: %+v", never, differing, rows)
+	}
+}
+
+// The events are older than the ledger, so a repair that sent their effects would repeat them.
+func TestP28_Rotation_FindsRowsWithoutEvents(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(90, 2)
+	m.sell(35, 2)
+	m.consumeFrom(1, false)
+	m.exec(`update fees set fee = 7 where id = 'P-4'; insert into fees values ('no event', 0, 1, '')`)
+	m.pass()
+	m.quietNight()
+	m.wantCoverage(1, 1)
+
+	const spoil = `update fees set fee = 99 where id = 'P-1'; delete from fees where id = 'P-3'`
+	m.exec(spoil)
+	m.quietNight(status.Check)
+	found := m.quietNight(status.Check)[0]
+	if left := m.verdict(found.Subject).Left; left.Wrong != 1 || left.Absent != 1 || left.Count() != 2 {
+		t.Fatalf("%+v", left)
+	}
+	m.answer(found, remedy.Repair)
+	m.pass()
+	if right := m.int(`select count(*) from fees where fee = 500`); right != 3 || len(m.provider.Keys()) > 0 {
+		t.Fatalf("%d rows are right, and %v were sent", right, m.provider.Keys())
+	}
+
+	m.exec(spoil)
+	m.answer(m.quietNight(status.Check)[0], remedy.Right)
+	m.quietNight()
+	m.wantCoverage(1, 1)
+	m.want(exitDone, "override", "lift", "override-1", "--note", "a mistake")
+	m.answer(m.quietNight(status.Check)[0], remedy.Later)
+	m.quietNight()
+	m.wantCoverage(1, 3)
+
+	m.exec(`update fees set fee = 8 where id = 'P-4'`)
+	m.quietNight(status.Check)
+	m.want(exitDone, "override", "add", "P-4", "--note", "meant")
+	m.pass()
+}
+
+func TestP28_Rotation_KeepsItsBudget(t *testing.T) {
+	m := newTeam(t, "rotate_events = 2")
+	m.trade(9, 5)
+	m.check(9)
+	m.pass()
+	m.wantCoverage(3, 0)
+	m.exec(`update fees set fee = 99 where id = 'P-5'`)
+	m.check(1)
+	m.pass()
+	wantPhrases(t, m.want(exitDone, "status").out, "not compared in rotation: 3 of 5")
+	m.exec(`update rodizio set vez_em = vez_em - interval '1 day'`)
+	m.pass()
+	m.wantCoverage(1, 0)
+	m.quietNight(status.Check)
+	// The check of its day takes the row over.
+	m.check(9)
+	wantPhrases(t, m.pass(status.Check)[0].Subject, m.date(9))
+}
+
+func TestP28_Rotation_RowAheadOfTheArchive(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(9, 2)
+	m.pass()
+	m.exec(`update fees set fee = 99, version = 2 where id = 'P-1'`)
+	m.quietNight()
+	m.wantCoverage(1, 0)
+	m.exec(`update rodizio_linha set desde = desde - interval '2 days'`)
+	m.answer(m.quietNight(status.Check)[0], remedy.Later)
+	m.quietNight()
+}
