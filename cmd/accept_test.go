@@ -293,7 +293,7 @@ func TestP21_Change_DataUnderTheCode(t *testing.T) {
 	if c := m.change(); !c.DataChanged || !c.Doubted {
 		t.Fatalf("want changed data, in doubt: %+v", c)
 	}
-	m.answers("change show", exitDone, "Put the data back")
+	m.answers("change show", exitDone, "put the data back")
 	m.answers("replay approve "+day, exitRefused, "--accept change")
 }
 
@@ -427,7 +427,7 @@ func TestP22_Accept_WhileTheConsumerLags(t *testing.T) {
 	m.pass()
 	m.deploy(doubledFee + feeResult)
 	m.check(3)
-	m.pass(status.Change, status.Check)
+	m.pass(status.Change)
 	m.want(exitDone, "change", "accept", "--note", "doubled")
 	m.pass()
 }

@@ -20,7 +20,7 @@ func TestP22_Accept_LeavesAnEarlierFix(t *testing.T) {
 	m.pass(status.Change)
 	m.deploy(feeText + feeResult)
 	m.pass(status.Change)
-	m.answers("change show", exitDone, "An earlier deploy changed fee, "+toldFee)
+	m.answers("change show", exitDone, "an earlier deploy changed fee, "+toldFee)
 	m.want(exitDone, "change", "accept", "--note", "reworded")
 	m.pass(status.Change)
 	if c := m.wantChange(change.Open, 4); !slices.Equal(c.AcceptedMembers, []string{toldText, "text"}) {

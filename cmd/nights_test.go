@@ -184,9 +184,9 @@ func TestP16_ThirtyNights(t *testing.T) {
 		check := fmt.Sprintf("n%d-%s", night, m.noon.Format(time.DateOnly))
 		m.checkpoint = night > 15
 		switch night {
-		case 7: // the consumer is dead, and has left no trace
+		case 7: // the consumer is dead, and keeps no checkpoint
 			m.sell()
-			m.pass(status.Check)
+			m.pass(status.Check, status.LiveLag)
 		case 14: // the bug
 			m.sell()
 			m.consume(true)

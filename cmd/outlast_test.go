@@ -234,8 +234,11 @@ func TestP16_Check_OfABugBeforeTheSpan(t *testing.T) {
 	m.trade(3, 1)
 	m.pass()
 	m.deploy(feeBug + feeResult)
-	m.check(40)
-	m.pass(status.Change, status.Check)
+	oldDay := m.check(40)
+	m.pass(status.Change)
+	if v := m.verdict(oldDay); !v.Open() || v.Under != "change-2" {
+		t.Fatalf("the check must stand under the deploy: %+v", v)
+	}
 	m.deploy(feeRule + feeResult)
 	m.pass()
 }
@@ -270,12 +273,10 @@ func TestP16_Check_OutlastsARollbackInDoubt(t *testing.T) {
 	m.deploy(feeRule + feeResult)
 	m.pass(status.Change)
 	m.want(exitDone, "replay", "approve", "change-2", "--accept", "change")
-	m.pass()
+	m.want(exitDone, "replay", "run", "apply-change-2")
 	m.exec(`update fees set fee = 1 where id = 'P-2'`)
-	m.want(exitDone, "override", "add", "P-2", "--note", "goodwill")
-	m.want(exitDone, "override", "lift", "override-1", "--note", "not after all")
 	oldDay := m.check(9)
-	m.pass(status.Change, status.Check)
+	m.pass(status.Change)
 
 	m.deploy(feeBug + feeResult)
 	m.check(9)

@@ -113,3 +113,19 @@ func TestP28_Rotation_RowAheadOfTheArchive(t *testing.T) {
 	m.answer(m.quietNight(status.Check)[0], remedy.Later)
 	m.quietNight()
 }
+
+// The first row is older than the days that a deploy is compared with, so only the rotation could report it.
+func TestP28_Rotation_WaitsForTrust(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(35, 1)
+	m.trade(5, 1)
+	m.pass()
+	m.deploy(feeBug + feeResult)
+	m.answer(m.pass(status.Change)[0], remedy.Later)
+	m.quietNight()
+	wantPhrases(t, m.want(exitDone, "status").out, "no row gets its turn")
+	m.want(exitDone, "change", "acknowledge", "--trust", "--note", "it is a fix")
+	if found := m.pass(status.Check)[0]; found.Count != 1 {
+		t.Errorf("want only the row that was not acknowledged: %+v", found)
+	}
+}

@@ -120,7 +120,8 @@ func TestP21_Overview_ShowsChange(t *testing.T) {
 
 func TestP21_Overview_DecidesChange(t *testing.T) {
 	for want, keys := range map[change.State][]string{
-		change.Open: {"ctrl+s"}, change.Accepted: {"o", "k", "ctrl+s"}, change.Acknowledged: {"o", "k", "up", "right", "ctrl+s"},
+		change.Open: {"ctrl+s", "o", "k", "up", "right", "ctrl+s"}, change.Acknowledged: {"o", "k", "ctrl+s"},
+		change.Accepted: {"o", "k", "up", "right", "down", "down", `"change-9"`, "ctrl+s"},
 	} {
 		r, d := changeRig(t, Options{})
 		r.press("x")
@@ -132,7 +133,7 @@ func TestP21_Overview_DecidesChange(t *testing.T) {
 	r, _ := changeRig(t, Options{ReadOnly: true})
 	r.press("x")
 	r.sees("Ways out")
-	r.seesNot("x accept", "a approve", "is meant from now on")
+	r.seesNot("x accept", "a approve", "Your answer")
 }
 
 func TestP21_Approve_InDoubt(t *testing.T) {

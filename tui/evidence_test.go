@@ -57,7 +57,7 @@ func TestGoldenEvidence(t *testing.T) {
 			}
 			r, d := doubtedRig(t, Options{Language: language})
 			compare("change", r)
-			compare("change-members", r, "x", "up", "right", "down", "right")
+			compare("change-members", r, "x", "up", "up", "right", "down", "right", "down", "right")
 			compare("change-trust", r, "up", "up", "right")
 			r.press("esc")
 			d.busyNight = true
@@ -74,10 +74,10 @@ func TestP21_Evidence_Scrolls(t *testing.T) {
 	r, d := doubtedRig(t, Options{})
 	d.busyNight = true
 	r.reread()
-	r.sees("tab shows more", "x accept it from now on", "is paused")
+	r.sees("tab shows more", "x accept the change", "is paused")
 	r.seesNot("12 purged events")
 	r.press("tab", "G")
-	r.sees("12 purged events", "x accept it from now on")
+	r.sees("12 purged events", "x accept the change")
 	r.press("esc", "down")
 	r.seesNot("Evidence")
 	r.press("up", "tab", "x", `"ok"`, "ctrl+s")
@@ -91,7 +91,7 @@ func TestP21_Evidence_BrokenCode(t *testing.T) {
 	r, d := changeRig(t, Options{})
 	d.Change = change.Change{Number: 9, Handler: "shop", State: change.Broken, Error: "no such\x1b[2J file"}
 	r.reread()
-	r.sees("Error", "no such", "deploy a fix", "x acknowledge the finding")
+	r.sees("Error", "no such", "deploy a fix", "x acknowledge it")
 	r.seesNot("approve")
 }
 

@@ -12,7 +12,7 @@ import (
 
 func TestP22_Accept_SomeMembers(t *testing.T) {
 	r, d := doubtedRig(t, Options{})
-	r.press("x", `"wording"`, "up", "right", "ctrl+s")
+	r.press("x", `"wording"`, "up", "up", "right", "down", "down", "down", `"change-9"`, "up", "up", "right", "ctrl+s")
 	r.sees("accept at least one member")
 	r.press("down", "down", "right", "down", "down", "right", "ctrl+s")
 	if !slices.Equal(d.members, []string{"mail.text", "sms"}) || d.Note != "wording" {
@@ -24,11 +24,14 @@ func TestP21_Acknowledge_TrustsOnlyIfAsked(t *testing.T) {
 	for _, trust := range []bool{false, true} {
 		r, d := doubtedRig(t, Options{})
 		// The choice of some members is hidden again by the choice to acknowledge, and must not count.
-		r.press("x", `"seen"`, "up", "right", "up", "right")
+		r.press("x", `"seen"`, "up", "up", "right", "down", "right", "up", "right")
 		r.sees("scheduled applies go on waiting")
 		if trust {
 			r.press("down", "right")
-			r.sees("The doubt ends")
+			r.sees("The doubt ends", "In doubt: no earlier version")
+			r.press("ctrl+s")
+			r.sees("Does not match change-9")
+			r.press(`"change-9"`)
 		}
 		r.press("ctrl+s")
 		if d.State != change.Acknowledged || d.Doubted == trust {

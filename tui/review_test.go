@@ -327,7 +327,7 @@ func TestReview_HundredThousandRows(t *testing.T) {
 	r.sees("▌ ev-" + strconv.Itoa(1042+99_599))
 	r.press("g")
 	r.advance(time.Second)
-	r.sees("▌ ev-1042 ")
+	r.sees("▌ ev-1042:")
 }
 
 // meddling is a world in which something happens between a decision and its answer.

@@ -21,16 +21,17 @@ func queue(t *testing.T, uncertain int) (*rig, func(keys ...string)) {
 	return r, press
 }
 
-// TestReview_RowSaysWhatWouldBeSentNow: at 80 columns the row has the order, the amount, and the current amount if it
+// TestReview_RowSaysWhatWouldBeSentNow: at 80 columns the row has the key, the order, the amount, and the current amount if it
 // differs, all untruncated.
 func TestReview_RowSaysWhatWouldBeSentNow(t *testing.T) {
 	r, _ := queue(t, 0)
-	r.sees("ev-1042      P-1042      R$ 47.13 → R$ 471.30 ", "ev-1043      P-1043      R$ 47.13 ")
+	r.sees("ev-1042:notificar-vendedor  notificar-…  P-1042  R$ 47.13 → R$ 471.30 ", "P-1043  R$ 47.13 ")
 }
 
 // TestReview_Sort: the whole queue is sorted, not only the part in memory, and marks stay.
 func TestReview_Sort(t *testing.T) {
 	r, press := queue(t, 900)
+	r.resize(109, 24) // A narrower list has no room for the age.
 	r.sees("AGE↓")
 	press("s")
 	r.sees("ORDER↑")

@@ -30,7 +30,7 @@ var changes = []mutant{
 		"change: accepted unless told", changeAccepts,
 		"not @rewrites::boolean and", "@rewrites::boolean is not null and",
 	},
-	{"change: accepted columns stay", changeAccepts, "table == nil || !hasValues", "table == nil || hasValues"},
+	{"change: accepted columns stay", changeAccepts, "if !hasValues", "if hasValues"},
 	{
 		"change: only its own doing", changeConcludes,
 		"earlier.Add(r.Earlier)", "ofDeploy.Add(r.Earlier)",

@@ -15,7 +15,7 @@ var doubting = []mutant{
 		"evidence: undigested events back nothing", doubtDecides,
 		"case v.hasUnexplained(", "case false && v.hasUnexplained(",
 	},
-	{"evidence: lost evidence keeps it", doubtDecides, "case finding.hasLostEvidence, ", "case "},
+	{"evidence: lost evidence keeps it", doubtDecides, "= finding.hasLostEvidence", "= false"},
 	{
 		"evidence: a member is left undecided", doubtDecides,
 		" || slices.ContainsFunc(v.Found.Members, v.isUndecided)", "",
@@ -37,7 +37,7 @@ var doubting = []mutant{
 	{"evidence: the same code is suspected", doubtLineage, "!wasLeftBehind || !isRollback", "!wasLeftBehind"},
 	{
 		"evidence: an acceptance does not end it early", changeKeeps,
-		" || mayHaveLostEvidence", " || (mayHaveLostEvidence && false)",
+		"facts.HasLostEvidence = ", "_ = ",
 	},
 	{"evidence: a fix leaves the bug behind", doubtLineage, "case !earlier.isDoubted:", "case earlier.Settled:"},
 	{"evidence: verify shares the doubt", doubtLineage, "&& latest.isCompared", "&& false"},

@@ -144,7 +144,7 @@ var judging = []mutant{
 	},
 	{"judge: a rewrite ends what is right", judgeRewrites, "new.estado in ('concluido', 'parcial')", "false"},
 	{"judge: accept takes the last deploy alone", changeKeeps, "&& !m.NeedsNaming())", ")"},
-	{"judge: accept keeps no fault of a verdict", judgeEarlier, "lacking, checked,", "lacking, checked[:0],"},
+	{"judge: accept keeps no fault of a verdict", judgeEarlier, "lifted, checked,", "lifted, checked[:0],"},
 	{"judge: accept keeps no fault of a fix", judgeEarlier, "met, fixed)", "met)"},
 	{"judge: a waiver excuses no whole day", judgeEarlier, "placed.Tally.Count() <= placed.Waived", "0 < placed.Waived"},
 	{"judge: a waiver excuses no other member", judgeWaivers, "others += count", "_ = count"},

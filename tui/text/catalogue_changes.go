@@ -5,12 +5,8 @@ var (
 	ShortChange   = Text{"new code", "código novo"}
 	ShortOverride = Text{"override", "exceção"}
 	ChangeMark    = Text{"new code", "código novo"}
-	KeyDecide     = Text{"accept", "aceitar"}
 
 	ChangeTitle       = Text{"The new code of %s", "O código novo de %s"}
-	ChangeChoice      = Text{"The change", "A mudança"}
-	ChangeMeant       = Text{"is meant from now on", "vale daqui em diante"}
-	ChangeOnlyClose   = Text{"is only acknowledged", "só é reconhecida"}
 	ChangeAccepted    = Text{"%s is accepted: earlier results stay.", "%s foi aceita: os resultados anteriores ficam."}
 	ChangeSubmit      = Text{"Record", "Registrar"}
 	ChangeDoubtField  = Text{"The new code", "O código novo"}

@@ -2,8 +2,7 @@ package text
 
 // Checks and their verdicts.
 var (
-	ShortCheck     = Text{"finding", "achado"}
-	KeyAcknowledge = Text{"acknowledge", "reconhecer"}
+	ShortCheck = Text{"finding", "achado"}
 
 	AcknowledgeTitle = Text{"Acknowledge the finding of %s", "Reconhecer o achado de %s"}
 	AcknowledgeWhat  = Text{

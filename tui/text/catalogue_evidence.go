@@ -25,17 +25,4 @@ var (
 )
 
 // The ways out of a finding: what a person may conclude, and what to do then.
-var (
-	WayCodeWrong   = Text{"The new code is wrong:", "O código novo está errado:"}
-	WayPastWrong   = Text{"The past is wrong:", "O passado está errado:"}
-	WayMeant       = Text{"The change is meant:", "A mudança é proposital:"}
-	WayRecordWrong = Text{"The record is wrong:", "O registro está errado:"}
-	WayRowsRight   = Text{"The rows are right:", "As linhas estão certas:"}
-	WayNoRepair    = Text{"It needs no repair:", "Não precisa de reparo:"}
-
-	WayDeploy      = Text{"deploy a fix", "implante uma correção"}
-	WayApprove     = Text{"approve the repair", "aprove o reparo"}
-	WayAccept      = Text{"accept it from now on", "aceite-a daqui em diante"}
-	WayKeep        = Text{"acknowledge, and keep them", "reconheça, e mantenha-as"}
-	WayAcknowledge = Text{"acknowledge the finding", "reconheça o achado"}
-)
+var ()

@@ -21,8 +21,4 @@ var (
 		"Not in force yet: a second person has to run \"reprise override approve %s\".",
 		"Ainda não vale: uma segunda pessoa precisa executar \"reprise override approve %s\".",
 	}
-
-	KeepRowsField = Text{"The rows are right as they are", "As linhas estão certas assim"}
-	KeepRowsNo    = Text{"no", "não"}
-	KeepRowsYes   = Text{"yes: keep them in later repairs", "sim: mantê-las nos próximos reparos"}
 )

@@ -7,8 +7,33 @@ var UnitYear = Text{" y", " a"}
 
 // ChangeWays named the ways out in the dialog of a change.
 //
-// Deprecated: The overview lists them, beginning with [WayCodeWrong].
+// Deprecated: Package remedy words the ways out.
 var ChangeWays = Text{
 	"If the new code is wrong, deploy a fix. If the past is wrong, approve the repair (%s).",
 	"Se o código novo está errado, implante uma correção. Se o passado está errado, aprove o reparo (%s).",
 }
+
+// Texts of the ways out of a finding.
+//
+// Deprecated: Package remedy words the ways out.
+var (
+	KeyDecide       = Text{"accept", "aceitar"}
+	ChangeChoice    = Text{"The change", "A mudança"}
+	ChangeMeant     = Text{"is meant from now on", "vale daqui em diante"}
+	ChangeOnlyClose = Text{"is only acknowledged", "só é reconhecida"}
+	KeyAcknowledge  = Text{"acknowledge", "reconhecer"}
+	WayCodeWrong    = Text{"The new code is wrong:", "O código novo está errado:"}
+	WayPastWrong    = Text{"The past is wrong:", "O passado está errado:"}
+	WayMeant        = Text{"The change is meant:", "A mudança é proposital:"}
+	WayRecordWrong  = Text{"The record is wrong:", "O registro está errado:"}
+	WayRowsRight    = Text{"The rows are right:", "As linhas estão certas:"}
+	WayNoRepair     = Text{"It needs no repair:", "Não precisa de reparo:"}
+	WayDeploy       = Text{"deploy a fix", "implante uma correção"}
+	WayApprove      = Text{"approve the repair", "aprove o reparo"}
+	WayAccept       = Text{"accept it from now on", "aceite-a daqui em diante"}
+	WayKeep         = Text{"acknowledge, and keep them", "reconheça, e mantenha-as"}
+	WayAcknowledge  = Text{"acknowledge the finding", "reconheça o achado"}
+	KeepRowsField   = Text{"The rows are right as they are", "As linhas estão certas assim"}
+	KeepRowsNo      = Text{"no", "não"}
+	KeepRowsYes     = Text{"yes: keep them in later repairs", "sim: mantê-las nos próximos reparos"}
+)

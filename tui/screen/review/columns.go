@@ -28,7 +28,11 @@ func (m *Model) columns() {
 		}
 	}
 	const readyAndGaps = 17
-	shareWidth(m.listWidth-amounts-readyAndGaps, &key, &kind, &recipient)
+	// Most keys end in their kind, so a long kind gives way to them.
+	const shortKind = 10
+	room := m.listWidth - amounts - readyAndGaps
+	kind.Max = min(kind.Max, max(shortKind, room-key.Max-recipient.Max))
+	shareWidth(room, &key, &kind, &recipient)
 	m.table.Columns = []table.Column{
 		key, kind, recipient,
 		{Title: e.S(text.ColAmount), Width: amounts, Grow: 1, Max: amounts, By: byAmount, Large: true},

@@ -1,0 +1,52 @@
+package main
+
+const (
+	rotationHistory = "../batch/internal/rotation/history.go"
+	rotationTurns   = "../batch/internal/rotation/turn.go"
+	rotationQueues  = "../batch/store/checks.go"
+	silenceTraces   = "../batch/internal/silence/silence.go"
+	verdictRemarks  = "../batch/query/remarks.go"
+)
+
+// coverageFiles are tested through the commands.
+var coverageFiles = []string{rotationHistory, rotationTurns, rotationQueues, silenceTraces, verdictRemarks}
+
+// "All is well" covers every row and the consumer, and one cause is one finding.
+var covering = []mutant{
+	{
+		"covers: a row that was right is a finding", rotationHistory,
+		"case known.WasChecked, known.WasInLap &&", "case false &&",
+	},
+	{
+		"covers: its repair sends nothing", rotationQueues,
+		"rules = suppressing(rules, s.Kinds())", "",
+	},
+	{
+		"covers: a lift takes back what was said", rotationHistory,
+		"decision.suspensa_em > finding.criado_em", "false",
+	},
+	{
+		"covers: a night has a budget", rotationTurns,
+		"t.SpentEvents += events", "",
+	},
+	{
+		"covers: doubted code takes no turn", rotationTurns,
+		" and not version.duvidosa", "",
+	},
+	{
+		"covers: a replay's effect is no trace", silenceTraces,
+		"where id = entry.execucao_id", "where false",
+	},
+	{
+		"covers: an apply's row is no trace", silenceTraces,
+		"diff.depois_versao = event.versao", "false",
+	},
+	{
+		"covers: a cleared deploy is not blamed", judgeCauses,
+		"case isCleared, ", "case ",
+	},
+	{
+		"covers: another sort has another cause", verdictRemarks,
+		"&& !hasOtherCause", "&& (!hasOtherCause || true)",
+	},
+}
