@@ -106,3 +106,18 @@ func TestP28_KeptMessages(t *testing.T) {
 		t.Errorf("%+v", found)
 	}
 }
+
+func TestP28_Repair_AfterAHarmlessDeploy(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 1)
+	m.pass()
+	m.deploy(feeText + feeResult)
+	m.answer(m.pass(status.Change)[0], remedy.Right)
+	m.exec(`update fees set fee = 7`)
+	m.check(5)
+	m.pass(status.Check)
+	m.deploy(feeText + feeResult + " # a comment")
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.wantFee("P-1", 500)
+}

@@ -120,7 +120,9 @@ func (s *Store) sameResults(ctx context.Context, simulation replay.Replay, watch
 	if err != nil {
 		return err
 	}
-	c := past.Comparer{Pool: s.pool, Handler: h, Table: table, Rules: simulation.Rules}
+	effects := past.NewLedger(s.pool, simulation.Rules, nil)
+	defer effects.Close()
+	c := past.Comparer{Pool: s.pool, Ledger: effects, Handler: h, Table: table, Rules: simulation.Rules}
 	other, err := c.Unlike(ctx, simulation, watch)
 	if err != nil {
 		return fmt.Errorf("compare with %s: %w", simulation.ID, err)

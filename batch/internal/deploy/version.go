@@ -35,9 +35,6 @@ type versionFacts struct {
 	ConcludedAt *time.Time
 	// ValuesDecidedAt is when an acceptance or an override last came into force or was lifted.
 	ValuesDecidedAt *time.Time
-	// ClosingValuesAt is the last of those times that concerns a closed finding: an acceptance, or the lifting of an
-	// override that was made while the finding was open.
-	ClosingValuesAt *time.Time
 	// MaybeMendedAt is the last time at which something happened that could have removed a difference: an apply of the
 	// handler ended, or a person made a decision of any sort.
 	MaybeMendedAt *time.Time
@@ -96,10 +93,6 @@ const (
 			version.aceita_em as accepted_at, version.concluida_em as concluded_at,
 			(select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler)
 				as values_decided_at,
-			greatest(version.aceita_em, (
-				select max(suspensa_em) from excecao
-				where manipulador = @handler and vigente_em between version.aberta_em and version.concluida_em
-			)) as closing_values_at,
 			greatest(applies.ended, (select criado_em from efeito_revisao order by id desc limit 1)) as maybe_mended_at,
 			(` + LastRevertSQL + `) as reverted,
 			version.aberta_em is not null and exists (
@@ -215,7 +208,7 @@ func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 	compared := *day.ComparedAt
 	decided := v.ValuesDecidedAt
 	if v.State == change.Acknowledged { // It has differences left, so a later edit by hand would be counted among them.
-		decided = v.ClosingValuesAt
+		decided = v.AcceptedAt
 	}
 	if day.Result.Differed && (v.happenedAfter(decided, compared) || v.happenedAfter(v.Reverted, compared)) {
 		return true
@@ -240,10 +233,10 @@ func (v codeVersion) comparisonIsOutdated(day storedDay, since time.Time) bool {
 		v.Now.Sub(compared) > 24*time.Hour || day.Read < 0 || day.Result.Evidence == nil
 }
 
-// isCleared reports whether a comparison has found none of the deploy's differences left, and nothing has taken back
-// what ended them. Whatever differs from then on has another cause, such as an edit by hand.
+// isCleared reports whether a comparison has found none of the deploy's differences left, and no apply has been
+// reverted since. Whatever differs from then on has another cause, such as an edit by hand.
 func (v codeVersion) isCleared() bool {
-	return (v.State == change.Repaired || v.State == change.Accepted) && !v.followsConclusion(v.ClosingValuesAt) &&
+	return (v.State == change.Repaired || v.State == change.Accepted) && !v.followsConclusion(v.AcceptedAt) &&
 		!v.wasRevertedSinceConclusion()
 }
 

@@ -37,7 +37,8 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 		}
 		stillWrong, isSettled := selectStillWrong(rows, histories)
 		hasShrunk := int64(len(stillWrong)) < checked.Verdict.Left.Count()
-		if !isSettled || (!hasShrunk && !slices.Contains(t.OutdatedChecks, id)) {
+		isOutdated := slices.Contains(t.OutdatedChecks, id) || len(t.Store.Differences(checked)) > 0
+		if !isSettled || (!hasShrunk && !isOutdated) {
 			continue
 		}
 		replaced, err := t.tx.Exec(ctx, replaceCheckSQL, id)

@@ -20,11 +20,12 @@ func (s status) hasOpenVerdict() bool {
 
 func isOfRotation(id string) bool { return strings.Contains(id, "-rows-") }
 
-// keysOf returns the keys to which a check is limited.
-func (m *month) keysOf(check need) (keys []string) {
-	must(m.t, m.database.QueryRow(m.t.Context(), `select pedidos from reprocessamento where id = $1`, check.Subject).
-		Scan(&keys))
-	return keys
+// listsRow reports whether a difference is in a column that the diff of a check shows as wrong.
+func (m *month) listsRow(check need, d difference) (isListed bool) {
+	must(m.t, m.database.QueryRow(m.t.Context(), `select exists (select from reprocessamento_diff
+		where execucao_id = $1 and pedido_id = $2 and antes_estado->$3::text is distinct from depois_estado->$3::text)`,
+		check.Subject, d.event.key, string(d.member)).Scan(&isListed))
+	return isListed
 }
 
 func (m *month) requireFindings(kinds ...string) {

@@ -84,7 +84,7 @@ func (m *month) approveRepair(n need) {
 		return
 	}
 	m.say("    refused: %s", m.lastOutput)
-	if n.Kind == "change" || isOfRotation(n.Subject) {
+	if n.Kind == "change" {
 		m.fail("the printed remedy is refused", "%s", approval[1])
 	}
 	// The simulation is outdated, or has been applied before. A new check of the day replaces it.
@@ -117,6 +117,9 @@ func (m *month) settlePartialReplay(id string) {
 }
 
 func (m *month) dayOfCheck(id string) (daysAgo int) {
+	if isOfRotation(id) {
+		return 1 // It is renewed after the check of any day.
+	}
 	for daysAgo := range m.checkedDays {
 		if strings.Contains(id, m.date(daysAgo)) {
 			return daysAgo
@@ -145,7 +148,7 @@ func (m *month) acknowledge(n need) {
 		mayBeInFinding = func(d difference) bool { return m.comparedDifferences[d] != ownVerdict || m.bugTouches(d) }
 	} else if isOfRotation(n.Subject) {
 		m.run("replay", "acknowledge", n.Subject, "--note", "seen")
-		mayBeInFinding = func(d difference) bool { return d.member.isColumn() && slices.Contains(m.keysOf(n), d.event.key) }
+		mayBeInFinding = func(d difference) bool { return m.listsRow(n, d) }
 	} else {
 		m.run("replay", "acknowledge", n.Subject, "--note", "seen")
 		daysAgo := m.dayOfCheck(n.Subject)
@@ -163,6 +166,11 @@ func (m *month) acknowledge(n need) {
 			if d.event.daysAgo == daysAgo && !d.member.isColumn() {
 				m.acknowledgedDifferences = append(m.acknowledgedDifferences, d)
 			}
+		}
+	}
+	for _, d := range m.differencesAtPass { // The program may have found a row before it had to.
+		if m.listsRow(n, d) {
+			m.acknowledgedDifferences = append(m.acknowledgedDifferences, d)
 		}
 	}
 	for _, d := range m.openDifferences() {
