@@ -77,7 +77,7 @@ func newLiveForget(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), struct{ Position int64 }{position})
 			}
 			a.sheet(cmd).line(text.Text{
-				"the checkpoint is removed; it was at position %s", "o checkpoint foi removido; estava na posição %s",
+				"the consumer is forgotten; it was at position %s", "o consumidor foi esquecido; estava na posição %s",
 			}, digits(position))
 			return nil
 		},

@@ -121,3 +121,18 @@ func TestP28_Repair_AfterAHarmlessDeploy(t *testing.T) {
 	m.pass()
 	m.wantFee("P-1", 500)
 }
+
+func TestP28_OneCause_FoldCarriesAnEdit(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(5, 1)
+	m.trade(4, 1)
+	m.tradeAgain("P-1", 3)
+	m.exec(`update fees set fee = fee + 7`)
+	for _, daysAgo := range []int{5, 4, 3} {
+		m.check(daysAgo)
+	}
+	newest := m.pass(status.Check, status.Check)[0]
+	wantPhrases(t, message.Join(newest.Details).String(), "also found by nightly-"+m.date(5))
+	m.answer(newest, remedy.Right)
+	wantPhrases(t, m.pass(status.Check)[0].Subject, m.date(4))
+}

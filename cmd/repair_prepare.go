@@ -204,6 +204,12 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// A new plan would also send what the ledger lacks of these keys, whose events may be older than the ledger.
+	if found.Simulation.Verdict.IsOfRotation() {
+		return bilingual.Errorf(`%s is about rows alone, and its repair must send nothing: use "reprise replay approve %s"`,
+			`%s trata só de linhas, e seu reparo nada deve enviar: use "reprise replay approve %s"`, id, id).
+			Because(replay.ErrState)
+	}
 	r.request = replay.Request{Handler: found.Simulation.Handler, Scope: found.Simulation.Scope}
 	return nil
 }

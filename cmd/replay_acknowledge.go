@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"context"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -75,7 +74,7 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 				return nil
 			}
 			out.verdict(r.Verdict)
-			if keepsRows && r.Verdict.Left.Absent > 0 && !strings.HasSuffix(r.Verdict.Schedule, replay.RotationSuffix) {
+			if keepsRows && r.Verdict.Left.Absent > 0 && !r.Verdict.IsOfRotation() {
 				out.under(text.Text{
 					"orders without a row are not kept so; if one was deleted on purpose: reprise override add KEY --note TEXT",
 					"pedidos sem linha não ficam assim; se um foi apagado de propósito: reprise override add CHAVE --note TEXTO",

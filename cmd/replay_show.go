@@ -339,7 +339,12 @@ func (s sheet) scope(scope replay.Scope) string {
 		parts = append(parts, s.say(text.Text{"types %s", "tipos %s"}, strings.Join(scope.Types, ", ")))
 	}
 	if len(scope.Orders) > 0 {
-		parts = append(parts, s.say(text.Text{"orders %s", "pedidos %s"}, strings.Join(scope.Orders, ", ")))
+		const mostOrders = 50
+		orders := strings.Join(scope.Orders[:min(len(scope.Orders), mostOrders)], ", ")
+		if more := len(scope.Orders) - mostOrders; more > 0 {
+			orders += " " + s.say(text.StatusMore, more)
+		}
+		parts = append(parts, s.say(text.Text{"orders %s", "pedidos %s"}, orders))
 	}
 	return strings.Join(parts, "; ")
 }

@@ -103,7 +103,12 @@ func TestP28_Rotation_KeepsItsBudget(t *testing.T) {
 }
 
 func TestP28_Rotation_RowAheadOfTheArchive(t *testing.T) {
-	m := newTeam(t, "")
+	t.Parallel()
+	t.Run("plain", func(t *testing.T) { spoilRowAndVersion(newTeam(t, "")) })
+	t.Run("fold", func(t *testing.T) { spoilRowAndVersion(newFoldTeam(t)) })
+}
+
+func spoilRowAndVersion(m *team) {
 	m.trade(9, 2)
 	m.pass()
 	m.exec(`update fees set fee = 99, version = 2 where id = 'P-1'`)
@@ -128,4 +133,29 @@ func TestP28_Rotation_WaitsForTrust(t *testing.T) {
 	if found := m.pass(status.Check)[0]; found.Count != 1 {
 		t.Errorf("want only the row that was not acknowledged: %+v", found)
 	}
+}
+
+// A consumer that goes by versions would skip an event whose state the repair had written, and never send its mail.
+func TestP28_Rotation_LeavesLaterEventsToTheConsumer(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(9, 2)
+	m.pass()
+	m.exec(`update fees set fee = 99 where id = 'P-1'`)
+	m.quietNight(status.Check)
+	m.exec(`update fees set fee = 99`)
+	m.quietNight(status.Check)
+	m.deploy(feeRule + feeFold + " # a comment")
+	found := m.pass(status.Check)[0]
+	m.archiveNext("P-1", 0)
+	m.archiveNext("P-2", 0)
+	m.exec(`update fees set fee = fee + 10, version = 2 where id = 'P-2'`)
+	m.answers("repair --yes "+found.Subject, exitRefused, "must send nothing")
+	m.answer(found, remedy.Repair)
+	m.pass()
+	m.wantFee("P-1", 500)
+	m.wantFee("P-2", 510)
+
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 4)`) // The event of P-1 is overdue.
+	m.quietNight()
+	m.quietNight()
 }

@@ -2,8 +2,10 @@ package cmd
 
 import (
 	"fmt"
+	"os"
 	"strings"
 
+	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/change"
@@ -39,11 +41,16 @@ func (s sheet) ways(ways remedy.Ways) {
 // confirmFinal has a person at a shell type the name of a change before a decision that cannot be taken back. A script
 // is not asked, because it has spelled the decision out, and would wait for ever.
 func (a *app) confirmFinal(cmd *cobra.Command, c change.Change) error {
-	if !a.attended() || findCommandOrigin() != typedByPerson || leadsSession() {
+	isAtTerminal := !a.json && term.IsTerminal(os.Stdin.Fd()) && term.IsTerminal(os.Stderr.Fd())
+	if !isAtTerminal || findCommandOrigin() != typedByPerson || leadsSession() {
 		return nil
 	}
 	out := a.sheet(cmd)
+	out.w = os.Stderr // The output may go into a pipe.
 	out.line(text.Text{"%s: %s", "%s: %s"}, c.Name(), c.Headline())
+	for _, member := range c.Differences.Members {
+		out.under(asIs, member.Message())
+	}
 	if c.Doubted {
 		out.fact(text.Text{"in doubt", "em dúvida"}, asIs, c.Doubt())
 	}

@@ -49,6 +49,9 @@ func repairVerdict(v replay.Verdict) Way {
 		return lacksCorrection()
 	case left.Failures > 0:
 		way.What = say("deploy code that can process these events", "implante código que processe estes eventos")
+	case left.Unexplained > 0:
+		way.What = say("import the missing events; or give the rows their versions back, and run reprise verify",
+			"importe os eventos que faltam; ou devolva às linhas suas versões, e execute reprise verify")
 	default:
 		way.What = say("find the events that are missing, and import them", "ache os eventos que faltam, e importe-os")
 	}
@@ -58,7 +61,7 @@ func repairVerdict(v replay.Verdict) Way {
 // Keepable says what "this is right" keeps of a check's finding.
 func Keepable(v replay.Verdict) (rows, messages bool) {
 	// The rotation reports a missing row only if the row was there before.
-	hasDeletedRows := v.Left.Absent > 0 && strings.HasSuffix(v.Schedule, replay.RotationSuffix)
+	hasDeletedRows := v.Left.Absent > 0 && v.IsOfRotation()
 	return v.Left.Wrong > 0 || hasDeletedRows, v.Left.OtherValue+v.Left.Unwanted > 0
 }
 
@@ -68,8 +71,10 @@ func declareVerdictRight(v replay.Verdict) Way {
 	}
 	// Keeping all that differs from undecided code would keep what its deploy has caused too.
 	isOfUnsureCode := v.Under != "" || v.Doubted != "" || v.Outdated
+	// Rows that lack events cannot be kept, and most such events lack their effects too.
+	mayLackEvents := v.Left.Missing > 0
 	switch rows, messages := Keepable(v); {
-	case isOfUnsureCode && (rows || messages):
+	case (isOfUnsureCode || mayLackEvents) && (rows || messages):
 		return Way{Answer: Right, Command: "reprise override add KEY --member NAME" + withNote, What: say(
 			"keep each value that was set on purpose", "mantenha cada valor posto de propósito")}
 	case rows && messages:

@@ -3,6 +3,7 @@ package replay
 import (
 	"math/big"
 	"slices"
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/message"
@@ -53,6 +54,11 @@ type Verdict struct {
 
 // RotationSuffix follows the name of a schedule in the verdicts about rows that its rotation has found wrong.
 const RotationSuffix = "/rows"
+
+// IsOfRotation reports whether there is a verdict, and whether it is about rows that the rotation has found wrong.
+func (v *Verdict) IsOfRotation() bool {
+	return v != nil && strings.HasSuffix(v.Schedule, RotationSuffix)
+}
 
 // RepairOutlook says what stands in the way of simply approving a finding's simulation. The zero value is nothing.
 type RepairOutlook struct {

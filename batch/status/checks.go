@@ -20,6 +20,10 @@ func (r *reader) checks(ctx context.Context) (err error) {
 	}
 	newest := slices.Clone(r.Verdicts)
 	slices.SortStableFunc(newest, func(a, b replay.Verdict) int { return b.Day.Compare(a.Day) })
+	carried, err := r.readCarriedFaults(ctx)
+	if err != nil {
+		return err
+	}
 	var open int64
 	deploys := explainedChecks{}
 	for _, v := range newest {
@@ -27,7 +31,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 		switch {
 		case v.Removed:
 		case v.Open() && v.Left.Unfinished && r.needsFor(v.Replay): // that finding has the reason
-		case v.Under != "" && deploys.take(v, r.Needs):
+		case v.Under != "" && deploys.take(v, r.Needs), carried.take(v, r.Needs):
 		case v.Open():
 			if open++; open <= mostChecks {
 				r.need(f)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,7 +34,12 @@ func (r *reader) silentConsumers(ctx context.Context) error {
 	for _, silent := range consumers {
 		_, handler, _ := strings.Cut(silent.Consumer, "/")
 		handler = cmp.Or(handler, replay.Original)
-		r.need(Finding{
+		report := r.need
+		// A consumer that obeys an emergency stop is silent for that reason.
+		if slices.ContainsFunc(r.Needs, func(f Finding) bool { return f.Kind == Stopped }) {
+			report = r.note
+		}
+		report(Finding{
 			Kind: LiveLag, Subject: handler, Since: &silent.Since, What: message.LiveSilent(handler, silent.Since),
 			Command: "reprise verify --handler " + ShellWord(handler), Ways: remedy.ForSilence(handler),
 		})

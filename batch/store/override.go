@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -76,7 +75,7 @@ func (s *Store) AcknowledgeKeeping(ctx context.Context, id, note string, seen *r
 	if err != nil {
 		return change.Override{}, err
 	}
-	keepsDeletions := strings.HasSuffix(r.Verdict.Schedule, replay.RotationSuffix)
+	keepsDeletions := r.Verdict.IsOfRotation()
 	keys, err := db.Collect(ctx, s.pool, pgx.RowTo[string], changedKeysSQL, id, keepsDeletions)
 	if err != nil {
 		return change.Override{}, fmt.Errorf("wrong rows of %s: %w", id, err)

@@ -149,8 +149,9 @@ func (f keyFacts) override(columns []string) (row change.OverriddenRow, err erro
 		row.Version = f.stored.Version
 	case f.lags || f.diff != nil:
 		err := bilingual.Errorf(
-			"%s: its row is not at its newest event; wait for the consumer, or name the columns with --member",
-			"%s: sua linha não está no evento mais novo; espere o consumidor, ou indique as colunas com --member", f.key)
+			"%s: its row is not at its newest event; wait for the consumer, or name the columns with override add --member",
+			"%s: sua linha não está no evento mais novo; espere o consumidor, ou indique as colunas com override add --member",
+			f.key)
 		if onlyLags := f.diff == nil; onlyLags {
 			return row, agreementError{err}
 		}

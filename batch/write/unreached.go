@@ -95,8 +95,11 @@ func (t *turn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads []scop
 	map[string]message.Message, error,
 ) {
 	simulated, err := readSimulatedRules(ctx, tx, t.target)
-	if err != nil || !replay.Sends(simulated.Rules) {
+	if err != nil {
 		return nil, err
+	}
+	if !replay.Sends(simulated.Rules) {
+		return nil, t.stopRotationAtRows(ctx, tx, threads)
 	}
 	byKey := make(map[string]scopedThread, len(threads))
 	for _, thread := range threads {

@@ -66,7 +66,7 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 	names := []any{c.table.Name, c.table.MatchEvent("stored", "event.pedido_id"), c.table.Version}
 	// A simulation omits a row from its diff if the row is newer than the simulated events. If the diff has a row for
 	// every computed state, nothing was omitted, and the search can be skipped.
-	mayHaveSkipped := c.Summary.Orders < c.Summary.Written
+	mayHaveSkipped := c.Summary.Orders < c.Summary.Written || c.verdict.IsOfRotation()
 	if c.isFirstJudgement() && mayHaveSkipped {
 		_, err := tx.Exec(ctx, fmt.Sprintf(noteRowsAheadSQL, names...),
 			scopesql.Args(c.Scope, pgx.StrictNamedArgs{"check": c.ID, "types": c.handler.Types()}))

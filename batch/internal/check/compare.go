@@ -118,7 +118,7 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 			now.Lag = 0
 		}
 	}
-	if err == nil && c.hasPlainTable() {
+	if err == nil && (c.hasPlainTable() || (c.table != nil && c.verdict.IsOfRotation())) {
 		now.Unexplained, now.Ahead, err = c.countRowsAhead(ctx, tx)
 	}
 	return now, err

@@ -34,7 +34,7 @@ const (
 	lockSimulationSQL = `select from reprocessamento where id = $1 for key share`
 
 	lockVerdictSQL = `
-		select tolerancia, linhas_contadas from verificacao
+		select tolerancia, linhas_contadas, agenda from verificacao
 		where execucao_id = $1 and removida_em is null and estado <> 'substituida' for update`
 
 	storeVerdictSQL = `
@@ -99,7 +99,7 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 		return nil, err
 	}
 	var check endedCheck
-	err := tx.QueryRow(ctx, lockVerdictSQL, id).Scan(&check.verdict.Tolerance, &check.countedRows)
+	err := tx.QueryRow(ctx, lockVerdictSQL, id).Scan(&check.verdict.Tolerance, &check.countedRows, &check.verdict.Schedule)
 	if db.IsNoRows(err) {
 		return nil, nil
 	}
@@ -178,7 +178,7 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 
 // suppressedKinds returns the kinds of effect that the simulation did not compare, because their rules suppress them.
 func (c *endedCheck) suppressedKinds() []string {
-	if c.Summary == nil {
+	if c.Summary == nil || c.verdict.IsOfRotation() {
 		return nil
 	}
 	var suppressed []string

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
+	"reprise.dev/reprise/batch/internal/rotation"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/schedule"
 )
@@ -62,6 +63,12 @@ func (v codeVersion) referToChecks(ctx context.Context, tx pgx.Tx, reader *query
 func (v codeVersion) dayNeedsCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, day storedDay,
 	earlier change.Tally,
 ) (bool, error) {
+	if rows := day.Result.EarlierRows; int64(len(rows)) == earlier.Count() {
+		isReported, err := rotation.HasReported(ctx, tx, reader, v.Change.Handler, v.schedules[0], rows)
+		if err != nil || isReported {
+			return false, err
+		}
+	}
 	verdict, err := check.OfDay(ctx, tx, v.Change.Handler, v.schedules, day.From)
 	if db.IsNoRows(err) {
 		// A day that was never checked gets a check only if it has wrong values or unwanted effects. Missing results

@@ -20,12 +20,18 @@ const replaceCheckSQL = `
 	where execucao_id = $1 and removida_em is null and estado = 'aberta'`
 
 // renewChecks compares the keys of the rotation's open checks again. It replaces a check that is outdated, or some of
-// whose rows the check of a day has found since, by one of the rows that still need it.
+// whose rows the check of a day has found since, by one of the rows that still need it. If the turn has found
+// more rows, they all go into one check, because one wrong statement may have spoiled the rows of many turns.
 func (t *nightTurn) renewChecks(ctx context.Context) error {
+	const mostMerged = 20_000
 	for _, id := range t.OpenChecks {
 		checked, err := query.ReadReplay(ctx, t.tx, id)
 		if err != nil {
 			return err
+		}
+		isOutdated := slices.Contains(t.OutdatedChecks, id) || len(t.Store.Differences(checked)) > 0
+		if !isOutdated && len(checked.Scope.Orders)+len(t.spoiled) > mostMerged {
+			continue
 		}
 		rows, _, err := t.comparer.CompareRows(ctx, checked.Scope.Orders, t.Lag)
 		if err != nil {
@@ -35,10 +41,9 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		stillWrong, isSettled := selectStillWrong(rows, histories)
+		stillWrong, isSettled := selectStillWrong(rows, histories, *checked.Scope.LastPos)
 		hasShrunk := int64(len(stillWrong)) < checked.Verdict.Left.Count()
-		isOutdated := slices.Contains(t.OutdatedChecks, id) || len(t.Store.Differences(checked)) > 0
-		if !isSettled || (!hasShrunk && !isOutdated) {
+		if !isSettled || (!hasShrunk && !isOutdated && len(t.spoiled) == 0) {
 			continue
 		}
 		replaced, err := t.tx.Exec(ctx, replaceCheckSQL, id)
@@ -56,12 +61,13 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 //
 // It reports false if such a row is on the move. A new check could not judge a row that is ahead of the archive, and its
 // repair would take a lagging row past events whose effects have yet to be sent.
-func selectStillWrong(rows []past.DifferingRow, histories []rowHistory) (wrong map[string]int64, isSettled bool) {
+func selectStillWrong(rows []past.DifferingRow, histories []rowHistory, checkedUpTo int64,
+) (wrong map[string]int64, isSettled bool) {
 	wrong = map[string]int64{}
 	for i, row := range rows {
 		switch {
 		case histories[i].IsReportedAsItIs:
-		case row.IsAhead, row.IsWrong && row.IsLagging:
+		case row.IsAhead, row.IsWrong && lacksEvent(row) && row.Position > checkedUpTo:
 			return nil, false
 		case row.IsWrong:
 			wrong[row.OrderID] = row.Position

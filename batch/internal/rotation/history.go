@@ -41,14 +41,13 @@ const (
 //
 // A table may have rows that were never right, because they are from before the present rules or their events were
 // never meant to be processed. They are no news, so they become a finding only when they change.
-func fateOf(row past.DifferingRow, known rowHistory, isFold bool) rowFate {
+func fateOf(row past.DifferingRow, known rowHistory) rowFate {
 	isUnchanged := known.UnchangedFor != nil
 	mayGetItsEvent := row.IsAhead && (!isUnchanged || *known.UnchangedFor < lag.DefaultOfArchive)
 	switch {
 	case row.IsLagging, known.IsInOpenFinding, mayGetItsEvent:
 		return leftToOthers
-	// No check can judge the row of a fold whose events are missing.
-	case known.WasPutOff, row.IsAhead && isFold:
+	case known.WasPutOff:
 		return onlyCounted
 	case known.WasChecked, known.WasInLap && (!isUnchanged || row.IsAhead):
 		return hasGoneWrong
@@ -81,6 +80,7 @@ const (
 				left join reprocessamento simulation on simulation.id = verdict.execucao_id and verdict.removida_em is null
 				where verdict.agenda = any(@schedules) and verdict.dia = differing.day
 					and verdict.julgada_em is not null and not verdict.restante ? 'Unfinished'
+					and verdict.restante->'Lag' = '0'
 					-- The handler and the positions of a simulation that was removed are unknown.
 					and (simulation.id is null or (simulation.manipulador = @handler and simulation.tipos = '{}'
 						and simulation.faixa @> differing.position))) as was_checked,
@@ -113,15 +113,29 @@ const (
 			desde = case when known.resumo = excluded.resumo then known.desde else excluded.desde end`
 )
 
+// lacksEvent reports whether a row is missing, or has not reached its key's newest event.
+func lacksEvent(row past.DifferingRow) bool {
+	return row.IsLagging || row.BeforeVersion == nil || (*row.BeforeVersion != 0 && *row.BeforeVersion < *row.AfterVersion)
+}
+
+// digestOf is the same for all rows that lack an event. Such a row has not gone wrong by waiting longer, or by catching
+// up in part, and a repair without effects must not take it past that event.
+func digestOf(row past.DifferingRow) int64 {
+	if lacksEvent(row) {
+		return 0
+	}
+	stored, _ := json.Marshal([]any{row.Before, row.BeforeState, row.BeforeVersion}) // These came from the database.
+	return int64(xxhash.Sum64(stored))
+}
+
 // encodeRows returns the argument of [differingRowsSQL].
 func (t *nightTurn) encodeRows(rows []past.DifferingRow) any {
 	encoded := make([]map[string]any, len(rows))
 	for i, row := range rows {
-		stored, _ := json.Marshal([]any{row.Before, row.BeforeState, row.BeforeVersion}) // These came from the database.
 		encoded[i] = map[string]any{
 			"key": row.OrderID, "position": row.Position, "day": schedule.DayOf(row.At, t.Zone).Start(),
 			"measure": row.Before, "state": row.BeforeState, "version": row.BeforeVersion,
-			"digest": int64(xxhash.Sum64(stored)),
+			"digest": digestOf(row),
 		}
 	}
 	return db.JSON(encoded)
@@ -149,9 +163,8 @@ func (t *nightTurn) sortOut(ctx context.Context, rows []past.DifferingRow) (coun
 	}
 	var remembered []past.DifferingRow
 	for i, row := range rows {
-		fate := fateOf(row, histories[i], t.comparer.Table.Folds())
-		_, isRenewed := t.spoiled[row.OrderID]
-		if fate == hasGoneWrong || isRenewed {
+		fate := fateOf(row, histories[i])
+		if fate == hasGoneWrong {
 			t.spoiled[row.OrderID] = row.Position
 			continue
 		}

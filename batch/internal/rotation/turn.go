@@ -141,10 +141,10 @@ func (r *Rotation) Tend(ctx context.Context) (queued bool, err error) {
 			return err
 		}
 		turn := nightTurn{Rotation: r, lapProgress: progress, tx: tx, comparer: comparer, spoiled: map[string]int64{}}
-		if err := turn.renewChecks(ctx); err != nil {
+		if err := turn.compareNextKeys(ctx); err != nil {
 			return err
 		}
-		if err := turn.compareNextKeys(ctx); err != nil {
+		if err := turn.renewChecks(ctx); err != nil {
 			return err
 		}
 		queued = len(turn.spoiled) > 0

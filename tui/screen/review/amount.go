@@ -9,6 +9,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/screen"
 )
 
@@ -48,17 +49,26 @@ func (m *Model) askAbout() tea.Cmd {
 // amount returns the amount to be sent, and the current one if it differs.
 func (m *Model) amount(it item) (said string, differs bool) {
 	a := m.about.Value[it.Key]
-	told := screen.AmountIn(a.Measure, it.Told)
+	said = m.amountIn(a.Measure, it.Told)
 	instead := a.Instead()
 	if instead == nil {
-		if told == "" {
-			return strings.Join(stakeOf(it.Told).numbers, ", "), false
-		}
-		return m.env.Measured(a.Measure, told), false
+		return said, false
 	}
-	now := screen.AmountIn(a.Measure, instead.Content)
-	if told == "" || now == "" || told == now {
-		return m.env.Changes(string(it.Told), string(instead.Content)), true
+	changes := m.env.Changes(string(it.Told), string(instead.Content))
+	switch now := m.amountIn(a.Measure, instead.Content); {
+	case said == "":
+		return changes, true
+	case now == "" || now == said:
+		return said + "; " + changes, true
+	default:
+		return said + " " + m.env.Theme.Right + " " + now, true
 	}
-	return m.env.Measured(a.Measure, told) + " " + m.env.Theme.Right + " " + m.env.Measured(a.Measure, now), true
+}
+
+// amountIn returns the member of a content that has the measure's name, or else all of its numbers.
+func (m *Model) amountIn(measure replay.Measure, content []byte) string {
+	if amount := screen.AmountIn(measure, content); amount != "" {
+		return m.env.Measured(measure, amount)
+	}
+	return strings.Join(stakeOf(content).numbers, ", ")
 }
