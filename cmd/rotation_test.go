@@ -159,3 +159,14 @@ func TestP28_Rotation_LeavesLaterEventsToTheConsumer(t *testing.T) {
 	m.quietNight()
 	m.quietNight()
 }
+
+func TestP28_Rotation_LagExcusesNoWrongRow(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(9, 1)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 1)`)
+	m.pass()
+	m.exec(`update fees set fee = 99`)
+	m.quietNight(status.Check)
+	m.archiveNext("P-1", 1)
+	m.quietNight(status.Check)
+}

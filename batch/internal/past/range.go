@@ -40,6 +40,7 @@ type rangeWork struct {
 	// ledgerHasParts says that at least one effect in the ledger has a part, as a correction does. If it is false, the
 	// query for such effects is skipped.
 	ledgerHasParts bool
+	isOfRotation   bool
 	scan           ledgerScan
 	after, last    int64
 	// eventsRead is shared by all ranges of a comparison.

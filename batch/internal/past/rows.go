@@ -43,6 +43,7 @@ func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time
 			return err
 		}
 		work := &rangeWork{Comparer: c, Query: Query{ListsKeys: true, Lag: lagLimit}, found: c.newResult(Query{})}
+		work.isOfRotation = true
 		work.events = projection.NewReader(c.Handler, c.Table)
 		work.rows = teamrows.Rows{Events: work.events}
 		work.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), lagLimit, "")
@@ -59,6 +60,9 @@ func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time
 	})
 	return differing, compared, err
 }
+
+// hasOnlyFinalStates reports whether no earlier event of a key is going to be compared with its row.
+func (p *rangeWork) hasOnlyFinalStates() bool { return p.isFold() || p.isOfRotation }
 
 func (p *rangeWork) compareNewestStates(ctx context.Context, tx pgx.Tx, keys []string) ([]projection.Event, error) {
 	if p.isFold() {
@@ -111,6 +115,7 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 		if row, differs := found[event.Order]; differs {
 			row.Position = event.Position
 			row.At = event.At
+			row.IsLagging = row.IsLagging || (*row.AfterVersion < event.Version && p.isLag(event))
 			differing = append(differing, row)
 		}
 	}

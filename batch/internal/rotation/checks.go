@@ -66,7 +66,7 @@ func selectStillWrong(rows []past.DifferingRow, histories []rowHistory, checkedU
 	wrong = map[string]int64{}
 	for i, row := range rows {
 		switch {
-		case histories[i].IsReportedAsItIs:
+		case histories[i].IsReportedAsItIs && !row.IsLagging: // A diff also lists the rows that only lag.
 		case row.IsAhead, row.IsWrong && lacksEvent(row) && row.Position > checkedUpTo:
 			return nil, false
 		case row.IsWrong:
