@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -106,6 +107,15 @@ func (r Report) Differs() bool {
 func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, head string,
 	watch func(events int64),
 ) (Report, error) {
+	// The comparison begins on one core, so the other checks of the ledger run beside it if connections are to spare.
+	const roomyPool = 8
+	var ofLedger Report
+	checkLedger := sync.OnceValue(func() error { return v.checkLedger(ctx, s, head, &ofLedger) })
+	var beside sync.WaitGroup
+	defer beside.Wait()
+	if v.Pool.Config().MaxConns >= roomyPool {
+		beside.Go(func() { _ = checkLedger() }) // The call below gets its error.
+	}
 	report, err := v.compare(ctx, h, s, watch)
 	if err == nil {
 		report.Deletion, err = v.checkDeletion(ctx, h, s, report)
@@ -119,8 +129,16 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	if err != nil {
 		return report, fmt.Errorf("verify: %w", err)
 	}
+	err = checkLedger()
+	report.Runs, report.Chain = ofLedger.Runs, ofLedger.Chain
+	report.Settled, report.SettledN = ofLedger.Settled, ofLedger.SettledN
+	return report, err
+}
+
+// checkLedger compares the ledger with the counters of applies and with the chain of decisions.
+func (v *Verifier) checkLedger(ctx context.Context, s replay.Scope, head string, report *Report) (err error) {
 	if report.Runs, err = v.checkRuns(ctx, s.From); err != nil {
-		return report, err
+		return err
 	}
 	if s.From == nil {
 		report.Settled, report.SettledN, err = v.Ledger.Reconcile(ctx)
@@ -128,10 +146,10 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 		report.Settled, report.SettledN, err = v.Ledger.ReconcileSince(ctx, *s.From)
 	}
 	if err != nil {
-		return report, err
+		return err
 	}
 	report.Chain, err = v.Ledger.VerifyChain(ctx, head)
-	return report, err
+	return err
 }
 
 // compare compares the handler with the record, and with the versions of its code that runners have seen.

@@ -88,7 +88,7 @@ func (b *bench) dropDatabases() {
 
 // Tables are found by pattern, because each build has others.
 const (
-	ofReplays  = `^reprocessamento|^mudanca|^excecao|^verificacao`
+	ofReplays  = `^reprocessamento|^mudanca|^excecao|^verificacao|^rodizio|^ao_vivo_rastro`
 	everything = ofReplays + `|^team_|^(comissao|efeito_(aplicado|ocorrencia|espera))$`
 )
 

@@ -18,6 +18,7 @@ const olderEventsSQL = `
 
 // rotation compares the pass that checks a day with and without the rotation, in tables of two sizes.
 func (b *bench) rotation(ctx context.Context) error {
+	defer b.dropDatabases() // The other contests must not find the older events.
 	config := simulating("") + checked
 	without := b.checks(config + "rotate_events = -1")[0]
 	without.name = "without the rotation"

@@ -110,6 +110,9 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	}
 	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), eventsRead: new(atomic.Int64)}
 	common.scan, err = scanLedger(ctx, tx, q, all)
+	if err == nil {
+		common.scannedRows, err = common.scanRows(ctx, tx)
+	}
 	if err := cmp.Or(err, db.DisableSeqScan(ctx, tx)); err != nil {
 		return r, err
 	}
@@ -128,6 +131,9 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 	}
 	ranges := common.splitInto(all, c.chooseWorkers(all))
 	if err := c.compareInParallel(ctx, tx, ranges); err != nil {
+		return r, err
+	}
+	if err := ranges[0].judgeSpared(ctx, tx); err != nil {
 		return r, err
 	}
 	r = c.newResult(q)

@@ -41,6 +41,7 @@ type rangeWork struct {
 	// query for such effects is skipped.
 	ledgerHasParts bool
 	isOfRotation   bool
+	scannedRows    rowScan
 	scan           ledgerScan
 	after, last    int64
 	// eventsRead is shared by all ranges of a comparison.

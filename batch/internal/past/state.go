@@ -47,9 +47,11 @@ func (p *rangeWork) compareStates(ctx context.Context, tx pgx.Tx, chunk []projec
 			continue
 		}
 		p.countDecided(event)
-		if event.Delete {
+		switch {
+		case p.scannedRows.spares(event):
+		case event.Delete:
 			deletions = append(deletions, event)
-		} else {
+		default:
 			events = append(events, event)
 		}
 	}
