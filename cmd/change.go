@@ -101,13 +101,14 @@ func standing(c change.Change) any {
 
 func newChangeAccept(a *app) *cobra.Command {
 	var members []string
-	c := newChangeDecision(a, new(true), func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
+	accept := func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
 		line, out := newStatusLine(), sheet{Printer: a.printer()}
 		defer line.done()
 		return st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
 			line.show(out.say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
 		}})
-	})
+	}
+	c := newChangeDecision(a, new(true), accept)
 	c.Use, c.Short = "accept [HANDLER]", "Record that a change is meant from now on; earlier results stay"
 	c.Long = "In the members that the deploy changed, each row keeps the values that it has now, and earlier messages " +
 		"keep those that they told. A fold goes on from its row, and later events are compared in full. Earlier events " +
@@ -123,12 +124,13 @@ func newChangeAccept(a *app) *cobra.Command {
 
 func newChangeAcknowledge(a *app) *cobra.Command {
 	var trusts bool
-	c := newChangeDecision(a, &trusts, func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
+	acknowledge := func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
 		if trusts {
 			return st.TrustChange(ctx, seen, note)
 		}
 		return st.AcknowledgeChange(ctx, seen, note)
-	})
+	}
+	c := newChangeDecision(a, &trusts, acknowledge)
 	c.Use, c.Short = "acknowledge [HANDLER]", "Close the finding of a change without a repair, with a note"
 	c.Long = "Unlike \"reprise change accept\" this protects nothing: a later replay over those days still repairs " +
 		"the differences. Use it for effects that need not be sent any more, or for a handler that is gone. Code that " +

@@ -72,7 +72,14 @@ func TestP28_OneCause_RowsOfVersionZero(t *testing.T) {
 	m.deploy(feeBug + feeResult)
 	found := m.pass(status.Change)[0]
 	m.wantChange(change.Open, 4)
+	m.archiveNext("P-1", 0)
+	m.exec(`update evento_arquivado set ocorrido_em = now() where posicao = 3`)
+	m.answers("change accept --note meant", exitRefused, `"P-1" has version 0`)
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2)`)
 	m.answer(found, remedy.Right)
+	if kept := m.int(`select versao::int from excecao_valor where chave = 'P-1'`); kept != 1 {
+		t.Errorf("the row is kept as of version %d", kept)
+	}
 	m.quietNight()
 	m.wantChange(change.Accepted, 0)
 	m.want(exitDone, "verify", "--fail-on-difference")
@@ -135,4 +142,22 @@ func TestP28_OneCause_FoldCarriesAnEdit(t *testing.T) {
 	wantPhrases(t, message.Join(newest.Details).String(), "also found by nightly-"+m.date(5))
 	m.answer(newest, remedy.Right)
 	wantPhrases(t, m.pass(status.Check)[0].Subject, m.date(4))
+}
+
+// The repair ends partial, because an erased key cannot be folded. It has overruled the bug all the same.
+func TestP21_Change_OverruledByACancelledRepair(t *testing.T) {
+	m := newFoldTeam(t)
+	m.deploy(feeBug + feeFold)
+	m.trade(3, 3)
+	m.run("purge", "--key", "P-2", "--apply")
+	m.pass()
+	m.deploy(feeRule + feeFold)
+	m.answer(m.pass(status.Change)[0], remedy.Repair)
+	m.pass(status.Replay)
+	m.want(exitDone, "replay", "cancel", "apply-change-2")
+	m.deploy(feeBug + feeFold)
+	m.run("run", "--once")
+	if c := m.change(); c.DoubtReason != "overruled" {
+		t.Errorf("%+v", c)
+	}
 }

@@ -115,8 +115,11 @@ func spoilRowAndVersion(m *team) {
 	m.quietNight()
 	m.wantCoverage(1, 0)
 	m.exec(`update rodizio_linha set desde = desde - interval '2 days'`)
-	m.answer(m.quietNight(status.Check)[0], remedy.Later)
-	m.quietNight()
+	m.quietNight(status.Check)
+	m.exec(`update fees set version = 1`)
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.wantFee("P-1", 500)
 }
 
 // The first row is older than the days that a deploy is compared with, so only the rotation could report it.
@@ -168,5 +171,7 @@ func TestP28_Rotation_LagExcusesNoWrongRow(t *testing.T) {
 	m.exec(`update fees set fee = 99`)
 	m.quietNight(status.Check)
 	m.archiveNext("P-1", 1)
+	m.quietNight(status.Check)
+	m.exec(`update fees set version = 0`)
 	m.quietNight(status.Check)
 }

@@ -21,8 +21,8 @@ func queue(t *testing.T, uncertain int) (*rig, func(keys ...string)) {
 	return r, press
 }
 
-// TestReview_RowSaysWhatWouldBeSentNow: at 80 columns the row has the key, the order, the amount, and the current amount if it
-// differs, all untruncated.
+// TestReview_RowSaysWhatWouldBeSentNow: at 80 columns the row has the key, the order, the amount, and the current
+// amount if it differs, all untruncated.
 func TestReview_RowSaysWhatWouldBeSentNow(t *testing.T) {
 	r, _ := queue(t, 0)
 	r.sees("ev-1042:notificar-vendedor  notificar-…  P-1042  R$ 47.13 → R$ 471.30 ", "P-1043  R$ 47.13 ")

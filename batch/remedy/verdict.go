@@ -33,8 +33,11 @@ func repairVerdict(v replay.Verdict) Way {
 	case v.Outdated:
 		way.What = say("it is checked again once no deploy is undecided, and the consumer has caught up",
 			"é verificado de novo quando não houver implantação por decidir, e o consumidor estiver em dia")
+	case left.Unfinished && v.IsOfRotation():
+		way.What = say("the next night checks these rows again", "a próxima noite verifica estas linhas de novo")
 	case left.Unfinished:
-		way.What = say("resume the simulation, or check its day again", "retome a simulação, ou verifique o dia de novo")
+		way.What = say("check its day again, with reprise schedule run --day",
+			"verifique o dia de novo, com reprise schedule run --day")
 	case !v.Repair.MendsNothing:
 		way.Action = Approve
 		way.What = say("approve the repair", "aprove o reparo")

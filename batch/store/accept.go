@@ -64,6 +64,9 @@ func (s *Store) Accept(ctx context.Context, seen change.Change, a Acceptance) er
 		if err := refuseEarlierFaults(ctx, tx, c, chosen, table); err != nil {
 			return err
 		}
+		if err := refuseUnversionedLag(ctx, tx, c, chosen, types, table); err != nil {
+			return err
+		}
 		if err := recordAcceptance(ctx, tx, c, chosen, a.Note); err != nil || types == nil {
 			return err
 		}

@@ -98,7 +98,8 @@ func (s *Store) addMessages(ctx context.Context, h replay.Handler, keys []string
 			return nil, err
 		}
 		for _, told := range found.Told {
-			kept := slices.DeleteFunc(slices.Clone(told.Members), func(member string) bool { return !selects(told, member) })
+			kept := slices.DeleteFunc(slices.Clone(told.Members),
+				func(member string) bool { return !selects(told, member) })
 			if len(kept) > 0 {
 				byKey[told.Key] = withMessage(byKey[told.Key], told, kept)
 			}
@@ -117,6 +118,7 @@ func withMessage(row change.OverriddenRow, told past.ToldOtherwise, members []st
 	if row.Effects == nil {
 		row.Effects = map[string][]string{}
 	}
-	row.Effects[told.Effect] = slices.Compact(slices.Sorted(slices.Values(append(members, row.Effects[told.Effect]...))))
+	members = append(members, row.Effects[told.Effect]...)
+	row.Effects[told.Effect] = slices.Compact(slices.Sorted(slices.Values(members)))
 	return row
 }

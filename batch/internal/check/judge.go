@@ -99,7 +99,8 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 		return nil, err
 	}
 	var check endedCheck
-	err := tx.QueryRow(ctx, lockVerdictSQL, id).Scan(&check.verdict.Tolerance, &check.countedRows, &check.verdict.Schedule)
+	err := tx.QueryRow(ctx, lockVerdictSQL, id).
+		Scan(&check.verdict.Tolerance, &check.countedRows, &check.verdict.Schedule)
 	if db.IsNoRows(err) {
 		return nil, nil
 	}

@@ -24,6 +24,7 @@ func (w *Watcher) lookBeyondDays(ctx context.Context, round Round, watched *watc
 		rows := rotation.Rotation{
 			Watch: watched.Watch, Pool: w.Pool, Store: w.Store, Schedules: watched.schedules, Zone: watched.zone,
 			Tolerance: *cmp.Or(w.tolerances[watched.schedules[0]], &replay.Tolerance{}), NewComparer: newComparer,
+			PostponedAt: &watched.rotationPostponedAt,
 		}
 		queued, err = rows.Tend(ctx)
 	}

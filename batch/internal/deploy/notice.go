@@ -46,7 +46,8 @@ type watchedHandler struct {
 	// checkDay queues the check of one day. It may be nil.
 	checkDay store.DayCheck
 
-	missedDeploy atomic.Bool
+	missedDeploy        atomic.Bool
+	rotationPostponedAt time.Time
 }
 
 // Watch registers every handler that one of the given schedules checks.

@@ -39,7 +39,8 @@ func TestP21_Causes_AnotherDayIsVoid(t *testing.T) {
 	var ofAllDays Evidence
 	ofAllDays.AddChanges(Evidence{Void: true})
 	ofAllDays.AddChanges(Evidence{})
-	if causes := counts.Causes(Evidence{}, ofAllDays, nil, nil, false); causes.Deploy.Count() != 1 || causes.Earlier.Count() != 0 {
+	causes := counts.Causes(Evidence{}, ofAllDays, nil, nil, false)
+	if causes.Deploy.Count() != 1 || causes.Earlier.Count() != 0 {
 		t.Errorf("got %+v, want the row among the differences of the deploy", causes)
 	}
 }

@@ -31,6 +31,8 @@ type DifferingRow struct {
 	IsLagging bool
 	// IsAhead says that no archived event has the row's version.
 	IsAhead bool
+	// IsUnjudged says that the row lags at version 0, so that nothing tells which events it should hold.
+	IsUnjudged bool
 }
 
 // CompareRows compares the rows of some keys with all of their events, and leaves the effects out. It serves the
@@ -109,12 +111,14 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 	for i := range states {
 		event := &states[i]
 		stored, hasRow := storedVersions[event.Order]
-		if hasRow && !event.Delete && (stored <= event.Version || stored == state.MarkedVersion) {
+		isUnjudged := hasRow && stored == 0 && found[event.Order].IsLagging
+		if hasRow && !isUnjudged && !event.Delete && (stored <= event.Version || stored == state.MarkedVersion) {
 			compared++
 		}
 		if row, differs := found[event.Order]; differs {
 			row.Position = event.Position
 			row.At = event.At
+			row.IsUnjudged = isUnjudged
 			row.IsLagging = row.IsLagging || (*row.AfterVersion < event.Version && p.isLag(event))
 			differing = append(differing, row)
 		}

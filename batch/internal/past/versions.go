@@ -60,7 +60,8 @@ const (
 					and repair.criado_em between version.vista_em and coalesce(version.substituida_em, 'infinity')
 					-- An unfinished repair already shows that a person has chosen this version. If only finished
 					-- repairs counted, a host with the old code could undo a repair that is still running.
-					and repair.estado <> 'cancelado' and repair.revertido_em is null)),
+					-- A cancelled repair counts too if nothing was left for it, as when it failed only on erased keys.
+					and (repair.estado <> 'cancelado' or version.estado = 'reparada') and repair.revertido_em is null)),
 			estado in ('comparando', 'aberta') and exists (
 				select from reprocessamento apply where apply.manipulador = version.manipulador and apply.modo = 'aplicar'
 					and apply.planejado_em between version.desde and version.substituida_em)

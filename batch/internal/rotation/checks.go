@@ -17,7 +17,7 @@ import (
 
 const replaceCheckSQL = `
 	update verificacao set estado = 'substituida', fechada_em = clock_timestamp(), relatar = false, refazer = false
-	where execucao_id = $1 and removida_em is null and estado = 'aberta'`
+	where execucao_id = $1 and removida_em is null and estado in ('aberta', 'reparada')`
 
 // renewChecks compares the keys of the rotation's open checks again. It replaces a check that is outdated, or some of
 // whose rows the check of a day has found since, by one of the rows that still need it. If the turn has found
@@ -42,6 +42,9 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 			return err
 		}
 		stillWrong, isSettled := selectStillWrong(rows, histories, *checked.Scope.LastPos)
+		if !isSettled {
+			*t.PostponedAt = time.Now()
+		}
 		hasShrunk := int64(len(stillWrong)) < checked.Verdict.Left.Count()
 		if !isSettled || (!hasShrunk && !isOutdated && len(t.spoiled) == 0) {
 			continue
@@ -59,15 +62,15 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 
 // selectStillWrong returns the wrong rows that no other open finding has, with the positions of their events.
 //
-// It reports false if such a row is on the move. A new check could not judge a row that is ahead of the archive, and its
-// repair would take a lagging row past events whose effects have yet to be sent.
+// It reports false if such a row is on the move. A new check could not judge a row that is ahead of the archive, and
+// its repair would take a lagging row past events whose effects have yet to be sent.
 func selectStillWrong(rows []past.DifferingRow, histories []rowHistory, checkedUpTo int64,
 ) (wrong map[string]int64, isSettled bool) {
 	wrong = map[string]int64{}
 	for i, row := range rows {
 		switch {
 		case histories[i].IsReportedAsItIs && !row.IsLagging: // A diff also lists the rows that only lag.
-		case row.IsAhead, row.IsWrong && lacksEvent(row) && row.Position > checkedUpTo:
+		case row.IsAhead, row.IsUnjudged, row.IsWrong && lacksEvent(row) && row.Position > checkedUpTo:
 			return nil, false
 		case row.IsWrong:
 			wrong[row.OrderID] = row.Position
@@ -84,7 +87,11 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 		return nil
 	}
 	name := t.Schedules[0]
-	id := unfitForID.ReplaceAllString(name, "-")
+	id := name
+	if len(t.Store.Handlers()) > 1 {
+		id += "-" + t.Handler
+	}
+	id = unfitForID.ReplaceAllString(id, "-")
 	id = strings.TrimLeft(id[:min(len(id), longestName)]+"-rows-", "-") + t.Now.In(t.Zone).Format(time.DateOnly)
 	id, err := replayid.Free(ctx, t.tx, id)
 	if err != nil {
@@ -92,7 +99,8 @@ func (t *nightTurn) queueCheck(ctx context.Context) error {
 	}
 	positions := slices.Collect(maps.Values(t.spoiled))
 	request := replay.Request{ID: id, Handler: t.Handler, Scope: replay.Scope{
-		Orders: slices.Sorted(maps.Keys(t.spoiled)), FirstPos: new(slices.Min(positions)), LastPos: new(slices.Max(positions)),
+		Orders:   slices.Sorted(maps.Keys(t.spoiled)),
+		FirstPos: new(slices.Min(positions)), LastPos: new(slices.Max(positions)),
 	}}
 	queue := t.Store.CheckEach(store.Checks{Schedule: name + replay.RotationSuffix, Tolerance: t.Tolerance},
 		func(time.Time) []replay.Request { return []replay.Request{request} })

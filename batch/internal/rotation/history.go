@@ -77,7 +77,8 @@ const (
 			coalesce(reported.was_put_off, false) as was_put_off,
 			exists (
 				select from verificacao verdict
-				left join reprocessamento simulation on simulation.id = verdict.execucao_id and verdict.removida_em is null
+				left join reprocessamento simulation
+					on simulation.id = verdict.execucao_id and verdict.removida_em is null
 				where verdict.agenda = any(@schedules) and verdict.dia = differing.day
 					and verdict.julgada_em is not null and not verdict.restante ? 'Unfinished'
 					and verdict.restante->'Lag' = '0'
@@ -115,7 +116,8 @@ const (
 
 // lacksEvent reports whether a row is missing, or has not reached its key's newest event.
 func lacksEvent(row past.DifferingRow) bool {
-	return row.IsLagging || row.BeforeVersion == nil || (*row.BeforeVersion != 0 && *row.BeforeVersion < *row.AfterVersion)
+	return row.IsLagging || row.BeforeVersion == nil ||
+		(*row.BeforeVersion != 0 && *row.BeforeVersion < *row.AfterVersion)
 }
 
 // digestOf is the same for all rows that lack an event. Such a row has not gone wrong by waiting longer, or by catching

@@ -36,6 +36,8 @@ type Rotation struct {
 	Schedules []string
 	Zone      *time.Location
 	Tolerance replay.Tolerance
+	// PostponedAt is when this process last found that a check could not be renewed yet. It then rests for a minute.
+	PostponedAt *time.Time
 	// NewComparer is called only if there is work.
 	NewComparer func() (*past.Comparer, error)
 }
@@ -73,14 +75,20 @@ const (
 		) checked
 		cross join lateral (
 			select array_agg(simulation.id) as open_checks,
-				array_agg(simulation.id) filter (where verdict.refazer or verdict.restante ? 'Unfinished'
-						and checked.events is not null
+				array_agg(simulation.id) filter (where verdict.refazer or verdict.estado = 'reparada'
+					or (verdict.restante ? 'Unfinished' and checked.events is not null)
 					or greatest(version.vista_em, (
 						select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler
 					)) between simulation.criado_em and clock_timestamp()) as outdated_checks
-			from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
-			where verdict.vigiada and verdict.estado = 'aberta' and verdict.agenda like '%' || @suffix
-				and simulation.manipulador = @handler
+			from (
+				select * from verificacao where vigiada and estado = 'aberta' and agenda like '%' || @suffix
+				union all
+				-- A row that has got its version back has yet to be compared in its values.
+				select * from verificacao
+				where agenda = (@schedules::text[])[1] || @suffix and estado = 'reparada' and achado ? 'Unexplained'
+					and removida_em is null) verdict
+			join reprocessamento simulation on simulation.id = verdict.execucao_id
+			where simulation.manipulador = @handler
 				and not exists (select from reprocessamento where simulacao_id = simulation.id and terminado_em is null)
 		) own
 		where version.manipulador = @handler and version.substituida_em is null and version.codigo = @code
@@ -163,7 +171,8 @@ func (r *Rotation) readProgress(ctx context.Context, q db.Querier) (progress lap
 	if db.IsNoRows(err) {
 		return progress, false, nil
 	}
-	return progress, progress.IsDue || len(progress.OutdatedChecks) > 0, err
+	hasRested := time.Since(*r.PostponedAt) > time.Minute
+	return progress, progress.IsDue || (len(progress.OutdatedChecks) > 0 && hasRested), err
 }
 
 // nightTurn is the work of one call of [Rotation.Tend].

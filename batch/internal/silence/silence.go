@@ -208,7 +208,8 @@ func (l *consumerLook) judgeSilence(ctx context.Context, toleratedLag time.Durat
 	args := l.laterEventsArgs(deadline)
 	args["compared"] = mostCompared
 	var overdue replay.Scope
-	err := l.Pool.QueryRow(ctx, overdueEventsSQL, args).Scan(&overdue.From, &overdue.To, &overdue.FirstPos, &overdue.LastPos)
+	err := l.Pool.QueryRow(ctx, overdueEventsSQL, args).
+		Scan(&overdue.From, &overdue.To, &overdue.FirstPos, &overdue.LastPos)
 	if err != nil || overdue.From == nil {
 		return err
 	}

@@ -10,8 +10,8 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// wayLines draws the answers to a finding in w columns. It names only the keys that work, so a read-only dashboard shows
-// none. A way for which the dashboard has no action shows its command.
+// wayLines draws the answers to a finding in w columns. It names only the keys that work, so a read-only dashboard
+// shows none. A way for which the dashboard has no action shows its command.
 func (m *Model) wayLines(ways remedy.Ways, working []key.Binding, w int) (lines layout.Block) {
 	e := m.env
 	keys := make([]string, len(ways))
