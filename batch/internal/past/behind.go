@@ -28,7 +28,7 @@ func (p *rangeWork) readLaggingRows(ctx context.Context, tx pgx.Tx, chunk []proj
 			stored = teamrows.NoVersion
 		}
 		awaited, waits := waiting[event.Order]
-		mayBeDue := p.hasOnlyFinalStates() || event.Version == stored || (event.Version > stored && !p.isLag(event))
+		mayBeDue := p.isFold() || event.Version == stored || (event.Version > stored && !p.isLag(event))
 		if waits && stored < awaited && mayBeDue && !isListed[event.Order] {
 			isListed[event.Order] = true
 			lagging = append(lagging, teamrows.LaggingRow{Key: event.Order, Stored: stored, Waiting: awaited})
@@ -52,7 +52,7 @@ func (p *rangeWork) judgeAtDueVersion(ctx context.Context, tx pgx.Tx, chunk []pr
 	for _, row := range wrong {
 		isInChunk := chunk[0].Position <= row.Event.Position && row.Event.Position <= chunk[len(chunk)-1].Position
 		switch {
-		case p.hasOnlyFinalStates(): // The event of the due version may be older than the compared days.
+		case p.isFold(): // The event of the due version may be older than the compared days.
 			p.judgeState(newest[row.OrderID], row.DiffRow, false)
 		case isInChunk:
 			p.judgeState(row.Event, row.DiffRow, false)

@@ -40,7 +40,6 @@ type rangeWork struct {
 	// ledgerHasParts says that at least one effect in the ledger has a part, as a correction does. If it is false, the
 	// query for such effects is skipped.
 	ledgerHasParts bool
-	isOfRotation   bool
 	scannedRows    rowScan
 	scan           ledgerScan
 	after, last    int64

@@ -31,8 +31,6 @@ type DifferingRow struct {
 	IsLagging bool
 	// IsAhead says that no archived event has the row's version.
 	IsAhead bool
-	// IsUnjudged says that the row lags at version 0, so that nothing tells which events it should hold.
-	IsUnjudged bool
 }
 
 // CompareRows compares the rows of some keys with all of their events, and leaves the effects out. It serves the
@@ -45,7 +43,6 @@ func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time
 			return err
 		}
 		work := &rangeWork{Comparer: c, Query: Query{ListsKeys: true, Lag: lagLimit}, found: c.newResult(Query{})}
-		work.isOfRotation = true
 		work.events = projection.NewReader(c.Handler, c.Table)
 		work.rows = teamrows.Rows{Events: work.events}
 		work.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), lagLimit, "")
@@ -62,9 +59,6 @@ func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time
 	})
 	return differing, compared, err
 }
-
-// hasOnlyFinalStates reports whether no earlier event of a key is going to be compared with its row.
-func (p *rangeWork) hasOnlyFinalStates() bool { return p.isFold() || p.isOfRotation }
 
 func (p *rangeWork) compareNewestStates(ctx context.Context, tx pgx.Tx, keys []string) ([]projection.Event, error) {
 	if p.isFold() {
@@ -111,6 +105,7 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 	for i := range states {
 		event := &states[i]
 		stored, hasRow := storedVersions[event.Order]
+		// Nothing tells which events a lagging row of version 0 should hold.
 		isUnjudged := hasRow && stored == 0 && found[event.Order].IsLagging
 		if hasRow && !isUnjudged && !event.Delete && (stored <= event.Version || stored == state.MarkedVersion) {
 			compared++
@@ -118,7 +113,6 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 		if row, differs := found[event.Order]; differs {
 			row.Position = event.Position
 			row.At = event.At
-			row.IsUnjudged = isUnjudged
 			row.IsLagging = row.IsLagging || (*row.AfterVersion < event.Version && p.isLag(event))
 			differing = append(differing, row)
 		}

@@ -62,7 +62,7 @@ func (t *nightTurn) renewChecks(ctx context.Context) error {
 
 // selectStillWrong returns the wrong rows that no other open finding has, with the positions of their events.
 //
-// It reports false if such a row is on the move. A new check could not judge a row that is ahead of the archive, and
+// It reports false if any row is on the move. A new check could not judge a row that is ahead of the archive, and
 // its repair would take a lagging row past events whose effects have yet to be sent.
 func selectStillWrong(rows []past.DifferingRow, histories []rowHistory, checkedUpTo int64,
 ) (wrong map[string]int64, isSettled bool) {
@@ -70,9 +70,9 @@ func selectStillWrong(rows []past.DifferingRow, histories []rowHistory, checkedU
 	for i, row := range rows {
 		switch {
 		case histories[i].IsReportedAsItIs && !row.IsLagging: // A diff also lists the rows that only lag.
-		case row.IsAhead, row.IsUnjudged, row.IsWrong && lacksEvent(row) && row.Position > checkedUpTo:
+		case row.IsAhead, row.IsLagging, lacksEvent(row) && row.Position > checkedUpTo:
 			return nil, false
-		case row.IsWrong:
+		default:
 			wrong[row.OrderID] = row.Position
 		}
 	}
