@@ -161,3 +161,14 @@ func TestP21_Change_OverruledByACancelledRepair(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 }
+
+// A check of that day would advise sending the mails of events from before the ledger.
+func TestP28_OneCause_OldRowsDoNotAlarmADeploy(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(5, 1)
+	m.exec(`insert into fees values ('P-1', 0, 7, 'by older rules')`)
+	m.pass()
+	m.deploy(feeRule + feeResult + " # a comment")
+	m.pass()
+	m.wantCoverage(0, 1)
+}

@@ -51,6 +51,8 @@ type resultDifference struct {
 	// isOfAnyDay says that the difference is in a fold's row whose last event gives no state. The row's values come from
 	// earlier events, so the digest of that event's day need not show a change of them.
 	isOfAnyDay bool
+	// isUnversioned says that a wrong row has version 0. Unless the deploy explains it, it counts as lacking its event.
+	isUnversioned bool
 }
 
 // groupKey identifies a group of differences with the same fault in the same members.
@@ -58,10 +60,10 @@ type resultDifference struct {
 // Grouping saves memory. A comparison can tell which differences the deploy caused only at the end, when the digests
 // are complete. It decides once for each group, so it need not keep the individual differences.
 type groupKey struct {
-	fault                 replay.Fault
-	kind, members         string
-	digested, isNotOfCode bool
-	isOfAnyDay            bool
+	fault                     replay.Fault
+	kind, members             string
+	digested, isNotOfCode     bool
+	isOfAnyDay, isUnversioned bool
 }
 
 type differenceGroup struct {
@@ -106,6 +108,7 @@ func (c *Counts) addDifference(d resultDifference) {
 	key := groupKey{
 		fault: d.fault, kind: d.kind, members: strings.Join(names, "\x00"),
 		digested: d.event.Position <= c.digestedUpTo, isNotOfCode: d.isNotOfCode, isOfAnyDay: d.isOfAnyDay,
+		isUnversioned: d.isUnversioned,
 	}
 	group := c.groupFor(key)
 	*group.tally.Of(d.fault)++
@@ -191,8 +194,8 @@ func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted [
 		switch {
 		case isCleared, key.isNotOfCode, canBeAccepted && group.differsOnlyIn(accepted):
 			earlier = group.tally
-		case !key.digested && isMissing:
-			causes.UndigestedMissing.Add(group.tally)
+		case !key.digested && (isMissing || key.isUnversioned):
+			causes.UndigestedMissing.Add(key.unexplained(group.tally))
 			causes.DeployRows.add(group.rows...)
 		case !key.digested, evidence.Void, key.isOfAnyDay && ofAllDays.Void:
 			ofDeploy = group.tally
@@ -208,13 +211,23 @@ func (c *Counts) Causes(evidence, ofAllDays Evidence, recent Lineage, accepted [
 			causes.DeployRows.add(group.rows...)
 		}
 		if earlier.Count() > 0 {
-			causes.Earlier.Add(earlier)
+			causes.Earlier.Add(key.unexplained(earlier))
 			causes.EarlierRows.add(group.rows...)
 		}
 	}
 	causes.Earlier.Examples = nil
 	causes.Earlier.Hours = nil
 	return causes
+}
+
+// unexplained returns a group's tally as it counts where no deploy is shown to have caused it.
+func (key groupKey) unexplained(tally change.Tally) change.Tally {
+	if key.isUnversioned {
+		tally.Absent = tally.Wrong
+		tally.Wrong = 0
+		tally.Members = nil
+	}
+	return tally
 }
 
 func (g *differenceGroup) differsOnlyIn(paths []string) bool {

@@ -195,11 +195,12 @@ func (p *rangeWork) judgeState(event *projection.Event, row replay.DiffRow, lags
 	if p.ListsKeys {
 		p.found.Rows = append(p.found.Rows, row)
 	}
-	// A row of version 0 is from before its consumer wrote versions, so only its values can be compared.
-	isUnversioned := row.BeforeVersion != nil && *row.BeforeVersion == 0
+	// A row of version 0 is from before its consumer wrote versions, so a deploy may have made its values differ.
+	isUnversioned := !hasVersion && p.Within != nil && row.BeforeVersion != nil && *row.BeforeVersion == 0
 	if (hasVersion || isUnversioned) && !row.Deleted() {
 		wrong := p.describeDifference(replay.FaultWrong, event, event.Order, "", accepted.OfRow(p.Table, row), &row)
 		wrong.isOfAnyDay = p.lastCompared[event.Order].isStateless
+		wrong.isUnversioned = isUnversioned
 		p.addDifference(wrong)
 		return
 	}
