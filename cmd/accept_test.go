@@ -101,7 +101,7 @@ func TestP16_Check_RowMendedByALaterDay(t *testing.T) {
 	m.exec(`update fees set fee = 1`)
 	m.check(3)
 	later := m.check(2)
-	m.pass(status.Check, status.Check)
+	m.pass(status.Check)
 	m.want(exitDone, "replay", "approve", later)
 	m.pass()
 }

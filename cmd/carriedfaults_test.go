@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 )
@@ -110,7 +111,7 @@ func TestP16_Check_CarriedAheadOfTheArchive(t *testing.T) {
 	m.pass(status.Check)
 	m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'`)
 	m.check(3)
-	m.pass(status.Check, status.Check)
+	wantPhrases(t, message.Join(m.pass(status.Check)[0].Details).String(), "also found by nightly-"+m.date(3)+".2")
 	m.exec(`update fees set fee = 500 where id = 'P-2'`)
 	m.pass(status.Check)
 

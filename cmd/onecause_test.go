@@ -172,3 +172,13 @@ func TestP28_OneCause_OldRowsDoNotAlarmADeploy(t *testing.T) {
 	m.pass()
 	m.wantCoverage(0, 1)
 }
+
+func TestP28_RowsBehind_AreNotOfferedForKeeping(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(5, 1)
+	m.archiveNext("P-1", 4)
+	m.check(4)
+	if ways := m.pass(status.Check)[0].Ways; ways.Offer(remedy.Keep) || !ways.Offer(remedy.Approve) {
+		t.Errorf("%+v", ways)
+	}
+}

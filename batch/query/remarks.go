@@ -27,6 +27,10 @@ const (
 	checkedCodeSQL = `
 		select simulation.id as replay, simulation.politica as rules, present.numero as present,
 			exists (select from reprocessamento where simulacao_id = simulation.id) as was_approved,
+			-- A consumer that has stopped leaves most rows behind, so the first ones show it.
+			exists (
+				select from (select * from reprocessamento_diff where execucao_id = simulation.id limit 1000) diff
+				where nullif(diff.antes_versao, 0) < diff.depois_versao) as had_rows_behind,
 			present.duvidosa is true as is_doubted, (present.codigo <> finder.codigo) is true as has_other_code,
 			(present.numero > finder.numero and coalesce(stance.name <> 'agrees', finder.duvidosa)) is true as is_outdated,
 			((present.duvidosa or present.estado = 'aberta') and (finder.duvidosa or finder.estado = 'aberta')
@@ -55,7 +59,7 @@ type checkedCode struct {
 	Rules   map[string]replay.Rule
 	Present *int64
 
-	WasApproved, IsDoubted, HasOtherCode, IsOutdated bool
+	WasApproved, HadRowsBehind, IsDoubted, HasOtherCode, IsOutdated bool
 	// AwaitsDeploy says that the check's code and the present one are both undecided.
 	AwaitsDeploy bool
 	// OfDeploys has what the deploys of these two have found.
@@ -123,6 +127,7 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		verdict.Outdated = code.IsOutdated
 		verdict.Repair.HasOtherCode = code.HasOtherCode
 		verdict.Repair.MendsNothing = !verdict.Left.Repairable(code.Rules)
+		verdict.Repair.HasRowsBehind = code.HadRowsBehind && verdict.Left.Missing > 0
 		if code.IsDoubted {
 			verdict.Doubted = handlers[code.Replay]
 		}

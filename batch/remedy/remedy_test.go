@@ -45,7 +45,7 @@ func TestP28_Ways_OfVerdicts(t *testing.T) {
 		"a row that went": {
 			replay.Verdict{Left: replay.Findings{Absent: 1}, Schedule: "n/rows"}, "approve n; acknowledge n --keep-rows",
 		},
-		"a dead consumer":  {replay.Verdict{Left: replay.Findings{Wrong: 1, Missing: 1}}, "approve n"},
+		"a dead consumer":  {replay.Verdict{Left: row, Repair: replay.RepairOutlook{HasRowsBehind: true}}, "approve n"},
 		"code in doubt":    {replay.Verdict{Left: row, Doubted: "h"}, ""},
 		"under a fix":      {replay.Verdict{Left: row, Under: "change-3"}, ""},
 		"of replaced code": {replay.Verdict{Left: row, Outdated: true}, ""},

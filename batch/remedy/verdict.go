@@ -74,10 +74,8 @@ func declareVerdictRight(v replay.Verdict) Way {
 	}
 	// Keeping all that differs from undecided code would keep what its deploy has caused too.
 	isOfUnsureCode := v.Under != "" || v.Doubted != "" || v.Outdated
-	// Rows that lack events cannot be kept, and most such events lack their effects too.
-	mayLackEvents := v.Left.Missing > 0
 	switch rows, messages := Keepable(v); {
-	case (isOfUnsureCode || mayLackEvents) && (rows || messages):
+	case (isOfUnsureCode || v.Repair.HasRowsBehind) && (rows || messages):
 		return Way{Answer: Right, Command: "reprise override add KEY --member NAME" + withNote, What: say(
 			"keep each value that was set on purpose", "mantenha cada valor posto de propósito")}
 	case rows && messages:

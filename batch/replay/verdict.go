@@ -66,6 +66,8 @@ type RepairOutlook struct {
 	MendsNothing bool
 	// HasOtherCode says that a deploy has replaced the simulation's code.
 	HasOtherCode bool
+	// HasRowsBehind says that some rows lack their events. They can be repaired, but not kept as they are.
+	HasRowsBehind bool
 	// ApplyID is the id that the apply needs, because an earlier one has the default id.
 	ApplyID string
 }
