@@ -20,7 +20,7 @@ import (
 const (
 	remarksSQL = `
 		select verdict.execucao_id as replay, verdict.omitido as omits, simulation.manipulador as handler
-		from unnest($1::text[]) asked(id),
+		from unnest(@checks::text[]) asked(id),
 			lateral (select * from reprocessamento where id = asked.id limit 1) simulation,
 			lateral (select * from verificacao where execucao_id = asked.id and removida_em is null limit 1) verdict`
 	// checkedCodeSQL relates the code with which each check ran, the finder, to the present code of its handler.
@@ -100,7 +100,7 @@ func completeVerdicts(ctx context.Context, q db.Querier, verdicts []*replay.Verd
 		Omits           *replay.Omissions
 	}
 	remarks, err := db.Collect(ctx, q, pgx.RowToStructByName[verdictRemark], remarksSQL,
-		slices.Collect(maps.Keys(byID)))
+		pgx.StrictNamedArgs{"checks": slices.Collect(maps.Keys(byID))})
 	handlersOfOpen := map[string]string{}
 	for _, remark := range remarks {
 		byID[remark.Replay].Omits = remark.Omits
