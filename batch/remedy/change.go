@@ -72,7 +72,8 @@ func declareChangeRight(c change.Change) Ways {
 	ways := acceptChange(c)
 	// An earlier release stored no reason.
 	reason := cmp.Or(trust.Reason(c.DoubtReason), trust.Unbacked)
-	if c.Doubted && (len(ways) == 0 || !reason.IsEndedBy(trust.Accept)) {
+	acceptanceEndsDoubt := len(ways) > 0 && reason.IsEndedBy(trust.Accept)
+	if c.Doubted && !acceptanceEndsDoubt {
 		return append(ways, trustCode(c))
 	}
 	if len(ways) == 0 {

@@ -172,7 +172,8 @@ func (r *Rotation) readProgress(ctx context.Context, q db.Querier) (progress lap
 		return progress, false, nil
 	}
 	hasRested := time.Since(*r.PostponedAt) > time.Minute
-	return progress, progress.IsDue || (len(progress.OutdatedChecks) > 0 && hasRested), err
+	mayRenew := len(progress.OutdatedChecks) > 0 && hasRested
+	return progress, progress.IsDue || mayRenew, err
 }
 
 // nightTurn is the work of one call of [Rotation.Tend].

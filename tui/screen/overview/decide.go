@@ -54,6 +54,9 @@ func acceptsSome(values form.Values) bool { return accepts(values) && values[lim
 
 func trusts(values form.Values) bool { return !accepts(values) && values[trustField] == yes }
 
+// isFinal reports whether the choices make a decision that cannot be taken back.
+func isFinal(values form.Values) bool { return accepts(values) || trusts(values) }
+
 func (d changeDialog) open() tea.Cmd {
 	e := d.env
 	fields := slices.Concat(d.acceptFields(), d.trustFields(), []form.Field{action.NoteField(e, text.AcknowledgeWhy)})
@@ -89,7 +92,7 @@ func (d changeDialog) signatureField() form.Field {
 	name := d.change.Name()
 	return form.Field{
 		Name: "signature", Label: d.env.S(text.ApproveType, name),
-		Hidden: func(values form.Values) bool { return !accepts(values) && !trusts(values) },
+		Hidden: func(values form.Values) bool { return !isFinal(values) },
 		Check: func(typed string) string {
 			if typed != name {
 				return d.env.S(text.ApproveMismatch, name)
@@ -103,7 +106,7 @@ func (d changeDialog) signatureField() form.Field {
 func (d changeDialog) body(values form.Values, w int) layout.Block {
 	e := d.env
 	body := e.Paragraph(e.Message(d.change.Headline()), e.Theme.Bold, w)
-	if d.change.Doubted && (accepts(values) || trusts(values)) {
+	if d.change.Doubted && isFinal(values) {
 		doubt := e.S(text.Text{"In doubt: %s.", "Em dúvida: %s."}, e.Message(d.change.Doubt()))
 		body = append(body, e.Paragraph(doubt, e.Theme.Warn, w)...)
 	}
