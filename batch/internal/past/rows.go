@@ -25,8 +25,6 @@ type DifferingRow struct {
 	// Position and At are those of that event.
 	Position int64
 	At       time.Time
-	// IsWrong is false if the live consumer's lag explains the difference, or if the row is ahead.
-	IsWrong bool
 	// IsLagging says that the live consumer has yet to reach the event. The row may be wrong as well.
 	IsLagging bool
 	// IsAhead says that no archived event has the row's version.
@@ -97,7 +95,7 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 		found[key] = DifferingRow{DiffRow: replay.DiffRow{OrderID: key}, IsLagging: true}
 	}
 	for _, row := range p.found.Rows {
-		found[row.OrderID] = DifferingRow{DiffRow: row, IsWrong: true, IsLagging: found[row.OrderID].IsLagging}
+		found[row.OrderID] = DifferingRow{DiffRow: row, IsLagging: found[row.OrderID].IsLagging}
 	}
 	for _, row := range p.found.ahead {
 		found[row.OrderID] = DifferingRow{DiffRow: row, IsAhead: true}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestP28_Rotation_Fates(t *testing.T) {
-	wrong := past.DifferingRow{IsWrong: true}
+	wrong := past.DifferingRow{}
 	ahead := past.DifferingRow{IsAhead: true}
 	days := new(48 * time.Hour)
 	for name, c := range map[string]struct {
