@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/internal/replayid"
+	"reprise.dev/reprise/batch/internal/rerun"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -123,7 +124,7 @@ func (s *Store) sameResults(ctx context.Context, simulation replay.Replay, watch
 	effects := past.NewLedger(s.pool, simulation.Rules, nil)
 	defer effects.Close()
 	c := past.Comparer{Pool: s.pool, Ledger: effects, Handler: h, Table: table, Rules: simulation.Rules}
-	other, err := c.Unlike(ctx, simulation, watch)
+	other, err := rerun.Unlike(ctx, &c, simulation, watch)
 	if err != nil {
 		return fmt.Errorf("compare with %s: %w", simulation.ID, err)
 	}

@@ -20,7 +20,7 @@ var doubting = []mutant{
 		"evidence: a member is left undecided", doubtDecides,
 		" || slices.ContainsFunc(v.Found.Members, v.isUndecided)", "",
 	},
-	{"evidence: a changed member is cleared", doubtDecides, "!v.hasChangedSince(suspect, m)", "true"},
+	{"evidence: a changed member is cleared", doubtDecides, "&& !hasChanged", "&& (!hasChanged || true)"},
 	{"evidence: an acknowledgement stands", doubtDecides, "!suspect.Closed", "true"},
 	{"evidence: age clears no code", doubtDecides, "if found.Last.Before(v.From) {", "if false {"},
 	{

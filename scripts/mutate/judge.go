@@ -77,7 +77,7 @@ var judging = []mutant{
 	},
 	{"judge: a revert outdates later checks", judgeRechecks, "and not apply.revertendo", "and false"},
 	{"judge: an erased message is no earlier fault", earlierVerdicts, "event.is_erased is not true", "true"},
-	{"judge: an unshown member must be named", changeConcludes, "(showsChanges &&", "(showsChanges && false &&"},
+	{"judge: an unshown member must be named", changeConcludes, "len(v.evidence.Changed) > 0 &&", "false &&"},
 	{
 		"judge: an erasure clears no code", doubtDecides,
 		"erased += day.Result.Erased", "erased += 0 * day.Result.Erased",

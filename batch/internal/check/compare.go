@@ -5,13 +5,13 @@ import (
 	_ "embed"
 	"maps"
 	"slices"
-	"strings"
 	"text/template"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/lag"
+	"reprise.dev/reprise/batch/internal/tablesql"
 	"reprise.dev/reprise/batch/internal/teamrows"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -44,15 +44,13 @@ const IsCorrectedSQL = `exists (
 	cross join lateral (select * from efeito_aplicado where chave = corrected.correcao limit 1) entry
 	where corrected.enviaria is not distinct from sent.expected and entry.desfecho in ('aplicado', 'confirmado'))`
 
-var compareSQL = template.Must(template.New("compare").
-	Funcs(template.FuncMap{
-		"isErased":        func() string { return IsErasedSQL },
-		"isCorrected":     func() string { return IsCorrectedSQL },
-		"lagCovers":       func() string { return lag.CoversSQL },
-		"comparedVersion": func() string { return teamrows.ComparedVersionSQL },
-		"lackedDueEvent":  func() string { return lackedDueEventSQL },
-	}).
-	Parse(compareText + `{{define "carried"}}` + carriedText + `{{end}}`))
+var compareSQL = tablesql.Parse(compareText+`{{define "carried"}}`+carriedText+`{{end}}`, template.FuncMap{
+	"isErased":        func() string { return IsErasedSQL },
+	"isCorrected":     func() string { return IsCorrectedSQL },
+	"lagCovers":       func() string { return lag.CoversSQL },
+	"comparedVersion": func() string { return teamrows.ComparedVersionSQL },
+	"lackedDueEvent":  func() string { return lackedDueEventSQL },
+})
 
 // checkComparison has the faults of a check as they are now.
 type checkComparison struct {
@@ -79,10 +77,6 @@ type checkComparison struct {
 
 // compareWithRecord returns which of the simulation's results are missing or wrong in ledger and state now.
 func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now checkComparison, err error) {
-	var sql strings.Builder
-	if err := compareSQL.Execute(&sql, c.table); err != nil {
-		return now, err
-	}
 	excuse, err := lag.Read(ctx, tx, c.Handler, c.verdict.Tolerance.Lag, c.ID)
 	if err != nil {
 		return now, err
@@ -92,7 +86,7 @@ func (c *endedCheck) compareWithRecord(ctx context.Context, tx pgx.Tx) (now chec
 	if err != nil {
 		return now, err
 	}
-	err = tx.QueryRow(ctx, sql.String(), c.compareArgs(excuse, raisedKeys)).Scan(&now.Findings, &now.Lag, &now.Amount,
+	err = tx.QueryRow(ctx, compareSQL(c.table), c.compareArgs(excuse, raisedKeys)).Scan(&now.Findings, &now.Lag, &now.Amount,
 		&now.Absolute, &now.First, &now.Last, &now.hasUnlistedFaults, &now.hasCarriedRows, &now.hasUnknownRows,
 		&now.countedRows, &now.absentRows, &now.hasEffectLists, &now.wasReplayed)
 	if err != nil {

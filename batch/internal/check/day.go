@@ -2,13 +2,12 @@ package check
 
 import (
 	"context"
-	"strings"
-	"text/template"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/tablesql"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -43,7 +42,7 @@ func OfDay(ctx context.Context, q db.Querier, handler string, schedules []string
 
 // countReportedRowsSQL counts how many of the given rows a simulation has reported with the values that they have now.
 // The template's value is the handler's state table.
-var countReportedRowsSQL = template.Must(template.New("reported").Parse(`
+var countReportedRowsSQL = tablesql.Parse(`
 	select count(*) from unnest(@positions::bigint[]) given(posicao)
 	cross join lateral (select * from evento_arquivado where posicao = given.posicao limit 1) event
 	cross join lateral (
@@ -58,7 +57,7 @@ var countReportedRowsSQL = template.Must(template.New("reported").Parse(`
 			(diff.antes_versao = diff.depois_versao and stored.{{.Version}} > diff.depois_versao) or{{end}}
 			(stored.{{.Version}} is not distinct from diff.antes_versao and (diff.antes_versao is null or
 			{{- if .Integer}} {{.Stored "stored"}} is not distinct from diff.antes
-			{{- else}} {{.ImageStored "stored"}} = diff.antes_estado{{end}})))`))
+			{{- else}} {{.ImageStored "stored"}} = diff.antes_estado{{end}})))`, nil)
 
 // Accounts reports whether the verdict already accounts for some faults, so that the day needs no new check. The caller
 // gives the number of those faults, and names the state rows among them by the positions of their events.
@@ -84,11 +83,7 @@ func (v DayVerdict) Accounts(ctx context.Context, q db.Querier, reader *query.Re
 	if err != nil || table == nil {
 		return false, err
 	}
-	var sql strings.Builder
-	if err := countReportedRowsSQL.Execute(&sql, table); err != nil {
-		return false, err
-	}
 	var reported int
-	err = q.QueryRow(ctx, sql.String(), pgx.NamedArgs{"check": v.Simulation, "positions": rows}).Scan(&reported)
+	err = q.QueryRow(ctx, countReportedRowsSQL(table), pgx.NamedArgs{"check": v.Simulation, "positions": rows}).Scan(&reported)
 	return reported == len(rows), err
 }

@@ -2,6 +2,7 @@ package check
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -137,10 +138,7 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 	if err != nil || check == nil {
 		return err
 	}
-	if err := db.RaiseLimits(ctx, tx); err != nil {
-		return err
-	}
-	if err := db.DisableSeqScan(ctx, tx); err != nil {
+	if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
 		return err
 	}
 	now, err := check.compareWithRecord(ctx, tx)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/arrival"
@@ -179,12 +180,10 @@ func (c watchedCheck) mayBeOutdated(arrivals arrival.Arrivals) bool {
 // it was marked as outdated, or if its day has gained events.
 //
 // The argument since is a cut-off time. If a day's events were counted after that time, they are not counted again.
-func Outdated(ctx context.Context, on interface {
-	db.Querier
-	db.Beginner
-}, schedule, handler string, days int, since time.Time, arrivals arrival.Arrivals,
+func Outdated(ctx context.Context, pool *pgxpool.Pool, schedule, handler string, days int, since time.Time,
+	arrivals arrival.Arrivals,
 ) (ids []string, err error) {
-	watched, err := db.Collect(ctx, roundtrip.Unprepared(on), pgx.RowToStructByName[watchedCheck], watchedChecksSQL,
+	watched, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowToStructByName[watchedCheck], watchedChecksSQL,
 		pgx.StrictNamedArgs{
 			"schedule": schedule, "handler": handler, "watched_for": time.Duration(days) * 24 * time.Hour, "since": since,
 		})
@@ -196,10 +195,7 @@ func Outdated(ctx context.Context, on interface {
 			continue
 		}
 		var isOutdated bool
-		err := db.InTx(ctx, on, func(tx pgx.Tx) error {
-			if err := db.RaiseLimits(ctx, tx); err != nil {
-				return err
-			}
+		err := db.LongTx(ctx, pool, func(tx pgx.Tx) error {
 			return tx.QueryRow(ctx, recheckIfGrownSQL, pgx.StrictNamedArgs{"check": check.ID}).Scan(&isOutdated)
 		})
 		if err != nil && !db.IsNoRows(err) {

@@ -122,7 +122,8 @@ func findVanished(today map[string]int64, days []typesOfDay, types []string, isH
 		}
 		for _, other := range slices.Sorted(maps.Keys(today)) {
 			makesUpForIt := 2*today[other] >= lacks && (found.Events == 0 || today[other] <= 2*lacks)
-			if makesUpForIt && today[other] > found.SuccessorEvents && isNewType(earlier, other) {
+			isNewType := usualEvents(earlier, other) == 0
+			if makesUpForIt && today[other] > found.SuccessorEvents && isNewType {
 				found.Successor = other
 				found.SuccessorEvents = today[other]
 			}
@@ -135,16 +136,4 @@ func findVanished(today map[string]int64, days []typesOfDay, types []string, isH
 		}
 	}
 	return nil
-}
-
-// isNewType reports whether the earlier days usually had no events of the named type.
-func isNewType(earlier []typesOfDay, name string) bool { return usualEvents(earlier, name) == 0 }
-
-// usualEvents returns how many events of one type the earlier days usually had.
-func usualEvents(earlier []typesOfDay, name string) int64 {
-	days := make([]eventsOfDay, len(earlier))
-	for i, day := range earlier {
-		days[i] = eventsOfDay{Events: day.Events[name], Ago: day.Ago}
-	}
-	return usualOf(days)
 }

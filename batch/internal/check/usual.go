@@ -10,7 +10,7 @@ import (
 )
 
 const earlierDaysSQL = `
-	select distinct on (other.dia) coalesce(other.eventos, 0) as events,
+	select distinct on (other.dia) jsonb_build_object(@any_type::text, coalesce(other.eventos, 0)) as events,
 		-- The distance is rounded, because a day with a clock change does not have 24 hours.
 		round(extract(epoch from verdict.dia - other.dia) / 86400)::int as ago
 	from verificacao verdict
@@ -22,28 +22,23 @@ const earlierDaysSQL = `
 	where verdict.execucao_id = @check and verdict.removida_em is null
 	order by other.dia desc, other.numero desc`
 
-// eventsOfDay is how many events a checked day had, of all types or of one.
-type eventsOfDay struct {
-	Events int64
-	// Ago is the number of days by which this day precedes the judged one.
-	Ago int
-}
-
 // readUsualEvents returns how many events comparable days of the same schedule had, or 0 if that is unknown.
 func readUsualEvents(ctx context.Context, tx pgx.Tx, id string) (int64, error) {
-	days, err := db.Collect(ctx, tx, pgx.RowToStructByName[eventsOfDay], earlierDaysSQL, pgx.StrictNamedArgs{"check": id})
-	return usualOf(days), err
+	const anyType = "*"
+	days, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[typesOfDay], earlierDaysSQL,
+		pgx.StrictNamedArgs{"check": id, "any_type": anyType})
+	return usualEvents(days, anyType), err
 }
 
-// usualOf returns how many events to expect on the judged day. It takes the median of the earlier days with the same
+// usualEvents returns how many events of a type to expect. It takes the median of the earlier days with the same
 // weekday, because a shop may close on Sundays, for example. If no day has that weekday, it falls back to the median of
 // all given days. The fallback needs at least three days, and gives 0 otherwise.
-func usualOf(days []eventsOfDay) int64 {
+func usualEvents(days []typesOfDay, name string) int64 {
 	var sameWeekday, all []int64
 	for _, day := range days {
-		all = append(all, day.Events)
+		all = append(all, day.Events[name])
 		if day.Ago%7 == 0 {
-			sameWeekday = append(sameWeekday, day.Events)
+			sameWeekday = append(sameWeekday, day.Events[name])
 		}
 	}
 	if len(sameWeekday) > 0 {

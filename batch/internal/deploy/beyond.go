@@ -4,20 +4,18 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"sync"
 
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/internal/rotation"
 	"reprise.dev/reprise/batch/internal/silence"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/ledger"
 )
 
 // lookBeyondDays looks for what the check of a day cannot see: a live consumer that has gone silent, and rows that have
 // gone wrong without an event. It reports whether it queued a check.
-func (w *Watcher) lookBeyondDays(ctx context.Context, round Round, watched *watchedHandler, effects *ledger.Ledger,
+func (w *Watcher) lookBeyondDays(ctx context.Context, round Round, watched *watchedHandler,
+	newComparer func() (*past.Comparer, error),
 ) (queued bool, err error) {
-	newComparer := sync.OnceValues(func() (*past.Comparer, error) { return w.comparerOf(ctx, watched, effects) })
 	unheard := silence.Listen(ctx, w.Pool, watched.Watch, round.Since, newComparer)
 	handler, err := w.Store.Handlers().Get(watched.Handler)
 	if err == nil && handler.State() != nil && (round.Yield == nil || round.Yield(ctx)) {

@@ -200,13 +200,11 @@ func (w *Watcher) digestAndCompare(ctx context.Context, v codeVersion, comparer 
 		DigestsOnly: !slices.ContainsFunc(days, func(d dueDay) bool { return d.need == needsComparison }),
 		ByMember:    true, Lag: v.Lag, LostTypes: v.earlier.LostTypes(comparer.Handlers),
 	}
-	versions := []int64{v.Number}
+	versions := past.Lineage{{Version: change.Version{Number: v.Number}}}
 	if !q.DigestsOnly {
-		for _, older := range v.earlier {
-			versions = append(versions, older.Number)
-		}
+		versions = slices.Concat(v.earlier, versions)
 	}
-	known, err := past.DigestsOf(ctx, w.Pool, versions, from, to)
+	known, err := versions.Digests(ctx, w.Pool, from, to)
 	if err != nil {
 		return err
 	}
@@ -224,15 +222,16 @@ func (w *Watcher) digestAndCompare(ctx context.Context, v codeVersion, comparer 
 		return err
 	}
 	for _, day := range days {
+		if day.need == needsComparison && day.Result.Evidence == nil {
+			v.evidence = v.evidence.With(found.Evidence(v.earlier.Recent(), digestsOfDay(known, day)))
+		}
 		if v.contradictsItself(&found, day, digestsOfDay(known, day)) {
 			return cmp.Or(w.noticeChangedData(ctx, v, day.ReadAt), errDataChanged)
 		}
 	}
-	ofAllDays := v.evidenceOfAllDays(&found, days, known)
 	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
 		for i, day := range days {
-			err := v.storeDay(ctx, tx, &found, &found.Days[i], day, digestsOfDay(known, day), ofAllDays)
-			if err != nil {
+			if err := v.storeDay(ctx, tx, &found, &found.Days[i], day, digestsOfDay(known, day)); err != nil {
 				return err
 			}
 		}
@@ -260,32 +259,16 @@ func (v codeVersion) contradictsItself(found *past.Result, day dueDay, known []p
 	})
 }
 
-// evidenceOfAllDays returns what the deploy has changed on any day, whether it was compared earlier or just now.
-func (v codeVersion) evidenceOfAllDays(found *past.Result, days []dueDay, known []past.StoredDigest,
-) (all past.Evidence) {
-	for _, day := range v.days {
-		if day.Result.Evidence != nil {
-			all.AddChanges(*day.Result.Evidence)
-		}
-	}
-	for _, day := range days {
-		if day.need == needsComparison && day.Result.Evidence == nil {
-			all.AddChanges(found.Evidence(v.earlier.Recent(), digestsOfDay(known, day)))
-		}
-	}
-	return all
-}
-
 // storeDay stores a day's digest. If the day needed a comparison, storeDay also stores the comparison's result.
 func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result, counts *past.Counts, day dueDay,
-	known []past.StoredDigest, ofAllDays past.Evidence,
+	known []past.StoredDigest,
 ) error {
 	if day.need == needsNothing {
 		return nil
 	}
 	var result dayResult
 	if day.need == needsComparison {
-		result = v.resultOf(found, counts, day.Result, known, ofAllDays)
+		result = v.resultOf(found, counts, day.Result, known)
 	}
 	digest := found.Digest(wholeDay(day))
 	_, err := tx.Exec(ctx, storeDaySQL, pgx.StrictNamedArgs{
@@ -306,8 +289,7 @@ func (v codeVersion) storeDay(ctx context.Context, tx pgx.Tx, found *past.Result
 // The day's first comparison determines which members the deploy changed, and later comparisons reuse that answer.
 // Computing the answer again would be unreliable. By then the old code's digests may have been removed, or an
 // acceptance may have changed the values that a fold starts from.
-func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult,
-	known []past.StoredDigest, ofAllDays past.Evidence,
+func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before dayResult, known []past.StoredDigest,
 ) dayResult {
 	result := before
 	if result.Evidence == nil {
@@ -324,7 +306,7 @@ func (v codeVersion) resultOf(found *past.Result, counts *past.Counts, before da
 			}
 		}
 	}
-	result.Causes = counts.Causes(*result.Evidence, ofAllDays, v.earlier.Recent(), v.AcceptedMembers, v.isCleared())
+	result.Causes = counts.Causes(*result.Evidence, v.evidence, v.earlier.Recent(), v.AcceptedMembers, v.isCleared())
 	result.Events = counts.Compared
 	result.Omitted = counts.Omitted
 	result.Unsettled = counts.Unsettled

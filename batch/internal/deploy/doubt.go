@@ -50,9 +50,8 @@ func (v codeVersion) isUnvouched() bool {
 // hasUnexplained reports whether some results differ although no digest shows that a deploy has changed them. They are
 // those of events that the earlier code has not digested, such as the first refund, which arrived this morning.
 func (v codeVersion) hasUnexplained(differences change.Tally) bool {
-	showsChanges := v.anyEvidence(func(e past.Evidence) bool { return e.AnyValue || len(e.Changed) > 0 })
 	isUnproven := func(m change.Member) bool { return m.Unproven }
-	return differences.Count() > 0 && (!showsChanges || slices.ContainsFunc(differences.Members, isUnproven))
+	return differences.Count() > 0 && (!v.evidence.ShowsChanges() || slices.ContainsFunc(differences.Members, isUnproven))
 }
 
 // lostEvidence stands for results that have spoken against some code, and that this version cannot be compared with.
@@ -112,8 +111,8 @@ func (v codeVersion) mayKeepMemberOf(suspect past.EarlierVersion) bool {
 		wasRepaired := v.WasApplied && slices.ContainsFunc(v.Found.Members, func(own change.Member) bool {
 			return own.Path() == m.Path()
 		})
-		return v.isUndecided(m) && !wasRepaired && !v.earlier.IsAcceptedSince(suspect.Number, m) &&
-			!v.hasChangedSince(suspect, m)
+		hasChanged := v.evidence.AnyValue || slices.Contains(v.changedSince(suspect), digestOf(m))
+		return v.isUndecided(m) && !wasRepaired && !v.earlier.IsAcceptedSince(suspect.Number, m) && !hasChanged
 	})
 }
 
@@ -145,17 +144,4 @@ func (v codeVersion) countPurged(found change.Tally) (events int64) {
 		}
 	}
 	return events
-}
-
-// hasChangedSince reports whether the digests show that this code gives other values for a member than an earlier
-// version. The oldest recent version stands for those before it.
-func (v codeVersion) hasChangedSince(earlier past.EarlierVersion, m change.Member) bool {
-	recent := v.earlier.Recent()
-	return v.anyEvidence(func(e past.Evidence) bool {
-		changed := e.Changed
-		if len(recent) > 1 {
-			changed = e.ChangedSince[max(earlier.Number, recent[0].Number)]
-		}
-		return e.AnyValue || slices.Contains(changed, digestOf(m))
-	})
 }

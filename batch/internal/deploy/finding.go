@@ -78,13 +78,6 @@ func (r dayResult) splitByCause(blamesMissing bool) (ofDeploy, earlier change.Ta
 	return ofDeploy, earlier
 }
 
-// anyEvidence reports whether, on any day, the comparison of the old and the new digests meets a condition.
-func (v codeVersion) anyEvidence(holds func(past.Evidence) bool) bool {
-	return slices.ContainsFunc(v.days, func(day storedDay) bool {
-		return day.Result.Evidence != nil && holds(*day.Result.Evidence)
-	})
-}
-
 // mayHaveChangedPresence reports whether missing rows and effects with an unknown cause belong in the deploy's finding.
 //
 // A mail may be missing because it was lost, or because only the new code wants it. If the old code has no digest for
@@ -104,33 +97,32 @@ func (v codeVersion) mayHaveChangedPresence() bool {
 	})
 }
 
-func (v codeVersion) isShownChanged(id past.MemberID, ofPresence bool) bool {
-	return v.anyEvidence(func(e past.Evidence) bool { return e.Shows(id, ofPresence) })
-}
-
 // isShownUnchanged reports whether the digests prove that the deploy left a member unchanged. At least one day must
 // show the member as unchanged, and no day may show it as changed.
 func (v codeVersion) isShownUnchanged(id past.MemberID, ofPresence bool) bool {
-	return !v.isShownChanged(id, ofPresence) &&
-		v.anyEvidence(func(e past.Evidence) bool { return e.Clears(id, ofPresence) })
+	return !v.evidence.Shows(id, ofPresence) && slices.ContainsFunc(v.days, func(day storedDay) bool {
+		return day.Result.Evidence != nil && day.Result.Evidence.Clears(id, ofPresence)
+	})
 }
 
-// changedByLastDeploy returns the members that the latest deploy changed. It skips deploys that changed no result.
-//
-// Code may be deployed while an earlier deploy still has an open finding. The new finding then has the differences of
-// both deploys, and the caller uses this list to tell them apart. The list is empty if no earlier finding is open.
-func (v codeVersion) changedByLastDeploy() (members []past.MemberID) {
-	for _, version := range slices.Backward(v.earlier.Recent()) {
-		for _, day := range v.days {
-			if day.Result.Evidence != nil {
-				members = append(members, day.Result.Evidence.ChangedSince[version.Number]...)
-			}
-		}
-		if len(members) > 0 {
-			return members
+// changedSince returns the members in which the digests show other values than an earlier version gave. The oldest
+// recent version stands for those before it.
+func (v codeVersion) changedSince(earlier past.EarlierVersion) []past.MemberID {
+	if recent := v.earlier.Recent(); len(recent) > 1 {
+		return v.evidence.ChangedSince[max(earlier.Number, recent[0].Number)]
+	}
+	return v.evidence.Changed
+}
+
+// isInherited reports whether a changed member is the doing of an earlier deploy whose finding was still open, because
+// the last deploy that changed any result has left it alone.
+func (v codeVersion) isInherited(id past.MemberID) bool {
+	for _, earlier := range slices.Backward(v.earlier.Recent()) {
+		if changed := v.changedSince(earlier); len(changed) > 0 {
+			return !slices.Contains(changed, id)
 		}
 	}
-	return nil
+	return false
 }
 
 // digestOf returns the id of the digest in which a change of a member shows.
@@ -149,20 +141,16 @@ func digestOf(m change.Member) past.MemberID {
 // new code give the same values, or the digests show changes only in other members, the member is marked as Unproven.
 // Accepting a marked member could hide a fault, so the person must name it explicitly in "change accept".
 func (v codeVersion) acceptableMembers(members []change.Member) (judged []change.Member) {
-	lastChanged := v.changedByLastDeploy()
-	showsChanges := v.anyEvidence(func(e past.Evidence) bool { return len(e.Changed) > 0 })
 	for _, m := range members {
 		id := digestOf(m)
-		isChanged := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, id) })
-		m.Inherited = isChanged && len(lastChanged) > 0 && !slices.Contains(lastChanged, id)
+		isChanged := slices.Contains(v.evidence.Changed, id)
+		m.Inherited = isChanged && v.isInherited(id)
 		if m.Name != change.New {
 			ofPresence := m.Name == change.Whole
-			m.Unproven = v.isShownUnchanged(id, ofPresence) || (showsChanges && !v.isShownChanged(id, ofPresence))
+			hasOnlyOthersChanged := len(v.evidence.Changed) > 0 && !v.evidence.Shows(id, ofPresence)
+			m.Unproven = v.isShownUnchanged(id, ofPresence) || hasOnlyOthersChanged
 			judged = append(judged, m)
-			continue
-		}
-		wasGiven := v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Given, id) })
-		if isChanged && !wasGiven {
+		} else if isChanged && !slices.Contains(v.evidence.Given, id) {
 			judged = append(judged, m)
 		}
 	}
@@ -176,23 +164,14 @@ func (v codeVersion) acceptableMembers(members []change.Member) (judged []change
 // values.
 func (v codeVersion) addChangedColumns(differences *change.Tally) {
 	for _, column := range v.columns {
-		if v.differsFromAllRecent(past.IDOf("", column)) && !slices.Contains(v.AcceptedMembers, column) {
+		id := past.IDOf("", column)
+		isRolledBack := slices.ContainsFunc(v.earlier.Recent(), func(earlier past.EarlierVersion) bool {
+			return !slices.Contains(v.changedSince(earlier), id)
+		})
+		if slices.Contains(v.evidence.Changed, id) && !isRolledBack && !slices.Contains(v.AcceptedMembers, column) {
 			differences.Sum(change.Member{Name: column})
 		}
 	}
-}
-
-// differsFromAllRecent compares a member's values under the new code with its values under each recent version. It
-// reports whether every comparison shows a difference. After a rollback it returns false, because the new code matches
-// the restored version.
-func (v codeVersion) differsFromAllRecent(id past.MemberID) bool {
-	recent := v.earlier.Recent()
-	if len(recent) <= 1 {
-		return v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.Changed, id) })
-	}
-	return !slices.ContainsFunc(recent, func(earlier past.EarlierVersion) bool {
-		return !v.anyEvidence(func(e past.Evidence) bool { return slices.Contains(e.ChangedSince[earlier.Number], id) })
-	})
 }
 
 // nextState returns the next state of a change, given the differences that remain. It decides every transition except

@@ -180,11 +180,9 @@ func (w *Watcher) noticeVersion(ctx context.Context, tx pgx.Tx, watched *watched
 		watched.missedDeploy.Store(missed && !current.Broken)
 		return err
 	}
-	if _, err := tx.Exec(ctx, retireVersionSQL, pgx.StrictNamedArgs{"change": current.Number}); err != nil {
-		return err
-	}
 	w.Log.Info("the code of a handler has changed: comparing it with the past", "handler", watched.Handler, "days", watched.Days)
 	next.since = &current.LastAt
+	next.replaces = current.Number
 	return w.insertVersion(ctx, tx, watched, now, next)
 }
 
@@ -225,20 +223,18 @@ func (w *Watcher) noticeChangedData(ctx context.Context, v codeVersion, since ti
 		if err != nil || current.Number != v.Number {
 			return err
 		}
-		if _, err := tx.Exec(ctx, retireVersionSQL, pgx.StrictNamedArgs{"change": current.Number}); err != nil {
-			return err
-		}
 		w.Log.Warn("unchanged code gives other results than before: comparing it with the past",
 			"handler", v.Change.Handler)
-		next := newVersion{since: &since, ofData: true, machines: current.Machines}
+		next := newVersion{replaces: v.Number, since: &since, ofData: true, machines: current.Machines}
 		return w.insertVersion(ctx, tx, v.watchedHandler, v.Now, next)
 	})
 }
 
 // newVersion is what is known of a version when it is first seen.
 type newVersion struct {
-	// since is when the previous version was last seen. It is nil for a handler's first version.
-	since *time.Time
+	// replaces is the previous version, and since is when it was last seen. A handler's first version has neither.
+	replaces int64
+	since    *time.Time
 	// failure says why the code does not start. It is empty if it starts.
 	failure  string
 	ofData   bool
@@ -248,13 +244,16 @@ type newVersion struct {
 func (w *Watcher) insertVersion(ctx context.Context, tx pgx.Tx, watched *watchedHandler, now time.Time,
 	v newVersion,
 ) error {
+	if _, err := tx.Exec(ctx, retireVersionSQL, pgx.StrictNamedArgs{"change": v.replaces}); err != nil {
+		return err
+	}
 	today := schedule.DayOf(now, watched.zone)
 	stated := ""
 	// If the new code has failed to start, a daemon is still running the previous code. Asking the handler for its
 	// version label, such as a git commit, would then give the label of the previous code. So the handler is asked only
 	// if the new code has started.
-	if v.failure == "" {
-		stated = w.statedVersionOf(watched)
+	if stating, ok := w.Store.Handlers()[watched.Handler].(interface{ StatedVersion() string }); ok && v.failure == "" {
+		stated = stating.StatedVersion()
 	}
 	earlierDays, err := countDaysToCompare(ctx, tx, watched, today)
 	if err != nil {
@@ -287,14 +286,6 @@ func countDaysToCompare(ctx context.Context, tx pgx.Tx, watched *watchedHandler,
 		days++
 	}
 	return days, err
-}
-
-// statedVersionOf returns the version that a handler's process states, such as a git commit, or "" if it states none.
-func (w *Watcher) statedVersionOf(watched *watchedHandler) string {
-	if stating, ok := w.Store.Handlers()[watched.Handler].(interface{ StatedVersion() string }); ok {
-		return stating.StatedVersion()
-	}
-	return ""
 }
 
 func (w *Watcher) typesOf(watched *watchedHandler) []string {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -16,6 +17,7 @@ import (
 	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/internal/roundtrip"
+	"reprise.dev/reprise/batch/internal/silence"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -69,10 +71,19 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 		// The runner deals with them first, and the comparison waits for a later round.
 		return hasNewWork, err
 	}
+	newComparer := sync.OnceValues(func() (*past.Comparer, error) { return w.comparerOf(ctx, watched, effects) })
 	if !v.isAtRest(round) {
-		comparer, err := w.comparerOf(ctx, watched, effects)
+		comparer, err := newComparer()
 		if err != nil {
 			return false, err
+		}
+		// An acceptance from a host without the handler's configuration has not stored its values yet. That may have
+		// to wait for a new trace of the consumer.
+		err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
+			return accepted.StoreValues(ctx, tx, watched.Handler, comparer.Handler.Types(), comparer.Table, nil)
+		})
+		if err != nil {
+			return false, errors.Join(err, silence.Listen(ctx, w.Pool, watched.Watch, round.Since, newComparer))
 		}
 		done, err := w.compareDays(ctx, round, v, comparer)
 		if errors.Is(err, errDataChanged) {
@@ -100,7 +111,7 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 		}
 	}
 	if !hasNewWork {
-		hasNewWork, err = w.lookBeyondDays(ctx, round, watched, effects)
+		hasNewWork, err = w.lookBeyondDays(ctx, round, watched, newComparer)
 	}
 	return hasNewWork, errors.Join(err, w.removeObsolete(ctx, watched))
 }
@@ -115,10 +126,6 @@ func (v codeVersion) isAtRest(round Round) bool {
 	return v.isRecorded(v.nextState(v.sumUpDays().Differences)) && len(v.daysToRefer()) == 0
 }
 
-// comparerOf prepares the comparison of a handler.
-//
-// An acceptance may not have stored its values yet. For example, it may have been made on a host without the handler's
-// configuration. comparerOf first copies those values from the team's table.
 func (w *Watcher) comparerOf(ctx context.Context, watched *watchedHandler,
 	effects *ledger.Ledger,
 ) (*past.Comparer, error) {
@@ -127,12 +134,6 @@ func (w *Watcher) comparerOf(ctx context.Context, watched *watchedHandler,
 		return nil, err
 	}
 	table, err := w.Store.Table(ctx, handler)
-	if err != nil {
-		return nil, err
-	}
-	err = db.InTx(ctx, w.Pool, func(tx pgx.Tx) error {
-		return accepted.StoreValues(ctx, tx, watched.Handler, handler.Types(), table, nil)
-	})
 	return &past.Comparer{
 		Pool: w.Pool, Ledger: effects, Handler: handler, Handlers: w.Store.Handlers(), Table: table, Rules: w.Rules,
 	}, err

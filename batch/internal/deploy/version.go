@@ -24,6 +24,8 @@ type codeVersion struct {
 	earlier past.Lineage
 	// The days are sorted newest first.
 	days []storedDay
+	// evidence is that of all compared days together.
+	evidence past.Evidence
 }
 
 // versionFacts has the times of everything that can make a day's comparison outdated.
@@ -150,6 +152,11 @@ func (w *Watcher) readCurrentVersion(ctx context.Context, q db.Querier,
 	}
 	v.days, err = db.Collect(ctx, q, pgx.RowToStructByName[storedDay], storedDaysSQL,
 		pgx.StrictNamedArgs{"change": v.Number, "schedules": watched.schedules})
+	for _, day := range v.days {
+		if day.Result.Evidence != nil {
+			v.evidence = v.evidence.With(*day.Result.Evidence)
+		}
+	}
 	return v, err
 }
 
@@ -267,11 +274,5 @@ func (v codeVersion) awaitsConsumer(day storedDay) bool {
 // change, the answer is true. Otherwise, one day that is proven unchanged makes the answer false. With no evidence
 // either way, the answer is true.
 func (v codeVersion) mayHaveChanged(day storedDay) bool {
-	showsChange := func(day storedDay) bool {
-		e := day.Result.Evidence
-		return e != nil && (e.Void || e.AnyValue || len(e.Changed) > 0)
-	}
-	showsNone := func(day storedDay) bool { return day.Result.Evidence != nil && day.Result.Evidence.Unchanged }
-	return day.ComparedAt != nil &&
-		(slices.ContainsFunc(v.days, showsChange) || !slices.ContainsFunc(v.days, showsNone))
+	return day.ComparedAt != nil && (v.evidence.Void || v.evidence.ShowsChanges() || !v.evidence.Unchanged)
 }

@@ -88,9 +88,8 @@ type memberDigests struct {
 }
 
 func (d memberDigests) differing() []MemberID {
-	ids := slices.AppendSeq(slices.Collect(maps.Keys(d.earlier)), maps.Keys(d.now))
-	slices.Sort(ids)
-	return slices.DeleteFunc(slices.Compact(ids), func(id MemberID) bool { return d.earlier[id] == d.now[id] })
+	ids := unionOf(slices.Collect(maps.Keys(d.earlier)), slices.Collect(maps.Keys(d.now)))
+	return slices.DeleteFunc(ids, func(id MemberID) bool { return d.earlier[id] == d.now[id] })
 }
 
 // memberDigestsOfDay returns two sets of per-member digests for one day: one from an earlier version, and one from the

@@ -37,8 +37,8 @@ func TestP21_Causes_AnotherDayIsVoid(t *testing.T) {
 		members: []change.Member{{Name: "total"}}, isOfAnyDay: true,
 	})
 	var ofAllDays Evidence
-	ofAllDays.AddChanges(Evidence{Void: true})
-	ofAllDays.AddChanges(Evidence{})
+	ofAllDays = ofAllDays.With(Evidence{Void: true})
+	ofAllDays = ofAllDays.With(Evidence{})
 	causes := counts.Causes(Evidence{}, ofAllDays, nil, nil, false)
 	if causes.Deploy.Count() != 1 || causes.Earlier.Count() != 0 {
 		t.Errorf("got %+v, want the row among the differences of the deploy", causes)

@@ -56,21 +56,6 @@ const poisonMember = "!"
 // mostMembers limits the size of a stored digest.
 const mostMembers = 256
 
-func (d *Digest) add(more *digestSum) {
-	d.Events += more.events
-	d.Values += more.values
-	d.Shape += more.shape
-	*d.Inputs += more.inputs
-	if more.tooMany {
-		d.Members = nil
-	}
-	for id, sum := range more.members {
-		if d.Members != nil {
-			d.Members[id] += sum
-		}
-	}
-}
-
 // Probe asks for the digest of a set of events: those of a time window, up to a position.
 type Probe struct {
 	From, To time.Time
@@ -79,21 +64,18 @@ type Probe struct {
 
 // Digest returns the digest of a time window up to a position. The query must have asked for it in [Query.Probes].
 func (r *Result) Digest(p Probe) Digest {
-	sum := Digest{Inputs: new(int64)}
-	if r.digests.byMember {
-		sum.Members = map[MemberID]int64{}
-	}
+	sum := digestSum{members: map[MemberID]int64{}}
 	for _, w := range r.digests.windows {
 		for i, cut := range w.positions {
 			if w.from.Equal(p.From) && w.to.Equal(p.To) && cut <= p.UpTo {
-				sum.add(&w.sums[i])
+				sum.add(w.sums[i])
 			}
 		}
 	}
-	if len(sum.Members) > mostMembers {
-		sum.Members = nil
+	if sum.tooMany || !r.digests.byMember {
+		sum.members = nil
 	}
-	return sum
+	return Digest{Events: sum.events, Values: sum.values, Shape: sum.shape, Inputs: &sum.inputs, Members: sum.members}
 }
 
 // digestBuilder computes all the digests that a [Query] asks for. It needs to see each event only once.
@@ -142,16 +124,19 @@ func (c *Comparer) newDigestBuilder(q Query) digestBuilder {
 func (d digestBuilder) add(more digestBuilder) {
 	for i, w := range more.windows {
 		for j, other := range w.sums {
-			sum := &d.windows[i].sums[j]
-			sum.events += other.events
-			sum.values += other.values
-			sum.shape += other.shape
-			sum.inputs += other.inputs
-			sum.tooMany = sum.tooMany || other.tooMany
-			for id, value := range other.members {
-				sum.addTo(id, value)
-			}
+			d.windows[i].sums[j].add(other)
 		}
+	}
+}
+
+func (s *digestSum) add(more digestSum) {
+	s.events += more.events
+	s.values += more.values
+	s.shape += more.shape
+	s.inputs += more.inputs
+	s.tooMany = s.tooMany || more.tooMany
+	for id, value := range more.members {
+		s.addTo(id, value)
 	}
 }
 

@@ -52,39 +52,29 @@ func DigestedUpTo(recent Lineage, known []StoredDigest) int64 {
 // Evidence finds out which members the deploy has changed in one day's results. It compares the new code's digests in r
 // with those that the recent versions of the code have stored. The argument known has the stored digests of that day.
 func (r *Result) Evidence(recent Lineage, known []StoredDigest) Evidence {
-	evidence := Evidence{UpTo: DigestedUpTo(recent, known), ChangedSince: map[int64][]MemberID{}}
-	changed := map[MemberID]bool{}
-	given := map[MemberID]bool{}
-	allEqual := evidence.UpTo != math.MinInt64
+	evidence := Evidence{UpTo: DigestedUpTo(recent, known)}
+	evidence.Unchanged = evidence.UpTo != math.MinInt64
 	for _, stored := range known {
 		if !slices.ContainsFunc(recent, func(v EarlierVersion) bool { return v.Number == stored.Version }) {
 			continue
 		}
 		likeness := r.Likeness(stored)
 		now := r.Digest(stored.Probe)
-		allEqual = allEqual && likeness == Equal
-		evidence.Void = evidence.Void || likeness == OtherEvents
-		for id := range stored.Members {
-			given[id] = true
-		}
+		evidence.Unchanged = evidence.Unchanged && likeness == Equal
+		ofVersion := Evidence{Void: likeness == OtherEvents, Given: slices.Collect(maps.Keys(stored.Members))}
 		switch {
 		case !likeness.Contradicts():
 		case stored.Members == nil || now.Members == nil:
-			evidence.AnyValue = true
-			evidence.AnyPresence = evidence.AnyPresence || likeness == OtherShape
+			ofVersion.AnyValue = true
+			ofVersion.AnyPresence = likeness == OtherShape
 		default:
-			differing := memberDigests{earlier: stored.Members, now: now.Members}.differing()
-			for _, id := range differing {
-				changed[id] = true
-			}
+			ofVersion.Changed = memberDigests{earlier: stored.Members, now: now.Members}.differing()
 			if len(recent) > 1 {
-				evidence.ChangedSince[stored.Version] = differing
+				ofVersion.ChangedSince = map[int64][]MemberID{stored.Version: ofVersion.Changed}
 			}
 		}
+		evidence = evidence.With(ofVersion)
 	}
-	evidence.Changed = slices.Sorted(maps.Keys(changed))
-	evidence.Given = slices.Sorted(maps.Keys(given))
-	evidence.Unchanged = allEqual
 	return evidence
 }
 
@@ -99,14 +89,26 @@ func (e Evidence) ForRows(recent Lineage) Evidence {
 	return e
 }
 
-// AddChanges adds the changes that the evidence of another day shows. If that evidence is void, any member may have
-// changed on its day.
-func (e *Evidence) AddChanges(other Evidence) {
-	e.Void = e.Void || other.Void
-	e.Changed = append(e.Changed, other.Changed...)
-	e.AnyValue = e.AnyValue || other.AnyValue
-	e.AnyPresence = e.AnyPresence || other.AnyPresence
+// With returns all that this evidence or another shows, such as that of another day.
+func (e Evidence) With(other Evidence) Evidence {
+	changedSince := map[int64][]MemberID{}
+	maps.Copy(changedSince, e.ChangedSince)
+	for version, members := range other.ChangedSince {
+		changedSince[version] = unionOf(changedSince[version], members)
+	}
+	return Evidence{
+		UpTo: e.UpTo, Void: e.Void || other.Void, Unchanged: e.Unchanged || other.Unchanged,
+		Changed: unionOf(e.Changed, other.Changed), Given: unionOf(e.Given, other.Given), ChangedSince: changedSince,
+		AnyValue: e.AnyValue || other.AnyValue, AnyPresence: e.AnyPresence || other.AnyPresence,
+	}
 }
+
+func unionOf(some, others []MemberID) []MemberID {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(some, others))))
+}
+
+// ShowsChanges reports whether the digests show that any result has changed.
+func (e Evidence) ShowsChanges() bool { return e.AnyValue || len(e.Changed) > 0 }
 
 // Shows reports whether the new code changed the given member, according to the digests. Set ofPresence to ask whether
 // a state or an effect has appeared or disappeared.

@@ -3,6 +3,7 @@ package past
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"sync/atomic"
@@ -71,25 +72,16 @@ type Query struct {
 
 const hasPartsSQL = `select exists (select from efeito_aplicado where chave <> evento_id || ':' || tipo_efeito)`
 
-var (
-	extentSQL = `
-		select count(*) as events, coalesce(min(event.posicao), 0) as first, coalesce(max(event.posicao), -1) as last
-		from evento_arquivado event where` + scopesql.HasEvent
-	// endsSQL is used instead of extentSQL for a scope without a time window. It returns the first and last positions
-	// without counting the events, so it needs only quick look-ups in the primary key.
-	endsSQL = `
-		select -1 as events, coalesce(min(event.posicao), 0) as first, coalesce(max(event.posicao), -1) as last
-		from evento_arquivado event where` + scopesql.HasEvent
-)
+// extentSQL takes an expression for the number of events.
+var extentSQL = `
+	select %s as events, coalesce(min(event.posicao), 0) as first, coalesce(max(event.posicao), -1) as last
+	from evento_arquivado event where` + scopesql.HasEvent
 
 type scopeExtent struct{ Events, First, Last int64 }
 
 // Run compares the events of a scope, in one snapshot.
 func (c *Comparer) Run(ctx context.Context, q Query) (r Result, err error) {
 	err = db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) error {
-		if err := db.RaiseLimits(ctx, tx); err != nil {
-			return err
-		}
 		r, err = c.compareScope(ctx, tx, q)
 		return err
 	})
@@ -100,20 +92,19 @@ func (c *Comparer) Run(ctx context.Context, q Query) (r Result, err error) {
 }
 
 func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Result, err error) {
-	sql := extentSQL
-	if q.Scope.From == nil {
-		sql = endsSQL
+	if err := db.RaiseLimits(ctx, tx); err != nil {
+		return r, err
 	}
-	all, err := db.One[scopeExtent](ctx, tx, sql, scopesql.Args(q.Scope, nil))
+	countSQL := "count(*)"
+	if q.Scope.From == nil { // This estimate needs only two look-ups in the primary key.
+		countSQL = "least(coalesce(max(event.posicao)::numeric - min(event.posicao), 0), 1e18)::bigint"
+	}
+	all, err := db.One[scopeExtent](ctx, tx, fmt.Sprintf(extentSQL, countSQL), scopesql.Args(q.Scope, nil))
 	if err != nil {
 		return r, err
 	}
 	common := rangeWork{Comparer: c, Query: q, within: *cmp.Or(q.Within, &q.Scope), eventsRead: new(atomic.Int64)}
-	common.scan, err = scanLedger(ctx, tx, q, all)
-	if err == nil {
-		common.scannedRows, err = common.scanRows(ctx, tx)
-	}
-	if err := cmp.Or(err, db.DisableSeqScan(ctx, tx)); err != nil {
+	if err := cmp.Or(common.scanRecord(ctx, tx, all.Events), db.DisableSeqScan(ctx, tx)); err != nil {
 		return r, err
 	}
 	common.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), q.Lag, "")
@@ -150,11 +141,7 @@ func (c *Comparer) compareScope(ctx context.Context, tx pgx.Tx, q Query) (r Resu
 // CPU cores, so that the cores stay busy while a worker waits for the database. The pool's size also limits the number,
 // because each worker may need two connections.
 func (c *Comparer) chooseWorkers(all scopeExtent) int {
-	events := all.Events
-	if events < 0 {
-		events = all.Last/2 - all.First/2
-	}
-	if events <= readAtOnce {
+	if all.Events <= readAtOnce {
 		return 1
 	}
 	return max(1, min(runtime.GOMAXPROCS(0)+1, 4, int(c.Pool.Config().MaxConns)/3))
@@ -194,10 +181,7 @@ func (c *Comparer) compareInParallel(ctx context.Context, tx pgx.Tx, ranges []*r
 				if _, err := tx.Exec(ctx, "set transaction snapshot '"+snapshot+"'"); err != nil {
 					return err
 				}
-				if err := db.RaiseLimits(ctx, tx); err != nil {
-					return err
-				}
-				if err := db.DisableSeqScan(ctx, tx); err != nil {
+				if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
 					return err
 				}
 				return p.compareRange(ctx, tx)

@@ -41,7 +41,7 @@ type rangeWork struct {
 	// query for such effects is skipped.
 	ledgerHasParts bool
 	scannedRows    rowScan
-	scan           ledgerScan
+	scannedLedger  sentEffects
 	after, last    int64
 	// eventsRead is shared by all ranges of a comparison.
 	eventsRead *atomic.Int64
@@ -191,7 +191,7 @@ func (p *rangeWork) countEvent(event *projection.Event) {
 // compareFolds computes the folds of a chunk's keys, and compares the results with ledger and state. A key may have
 // events in several chunks. To fold it only once, it is handled in the chunk that has its newest event in the scope.
 func (p *rangeWork) compareFolds(ctx context.Context, tx pgx.Tx, chunk []projection.Event) error {
-	threads, err := p.keysToFold(ctx, tx, chunk)
+	threads, err := KeysToFold(ctx, tx, p.events, p.Scope, chunk)
 	if err != nil {
 		return err
 	}
@@ -270,16 +270,19 @@ func (p *rangeWork) notePlaces(scoped []projection.Event) {
 	}
 }
 
-// keysToFold selects the keys to fold with this chunk, and returns a starting point for each fold. A key is selected if
+// KeysToFold selects the keys to fold with this chunk, and returns a starting point for each fold. A key is selected if
 // the chunk contains the key's newest event. Events outside the scope are ignored.
-func (p *rangeWork) keysToFold(ctx context.Context, tx pgx.Tx, chunk []projection.Event) ([]*projection.Thread, error) {
+func KeysToFold(ctx context.Context, tx pgx.Tx, events *projection.Reader, scope replay.Scope, chunk []projection.Event,
+) ([]*projection.Thread, error) {
 	here := map[string]int64{}
 	for i := range chunk {
 		if event := &chunk[i]; event.Fate != projection.Passed {
 			here[event.Order] = max(here[event.Order], event.Version)
 		}
 	}
-	newest, err := p.readNewestVersions(ctx, tx, p.Scope, slices.Collect(maps.Keys(here)))
+	first, last := query.Bounds(scope)
+	newest, err := db.Pairs[string, int64](ctx, tx, projection.NewestSQL,
+		append(query.ScopeArgs(scope, first, last), slices.Collect(maps.Keys(here)), events.Types)...)
 	var threads []*projection.Thread
 	for _, key := range slices.Sorted(maps.Keys(newest)) {
 		if newest[key] == here[key] {
@@ -287,19 +290,6 @@ func (p *rangeWork) keysToFold(ctx context.Context, tx pgx.Tx, chunk []projectio
 		}
 	}
 	return threads, err
-}
-
-// readNewestVersions returns, for each of the given keys, the version of its newest event in the scope.
-func (p *rangeWork) readNewestVersions(ctx context.Context, tx pgx.Tx, s replay.Scope,
-	keys []string,
-) (map[string]int64, error) {
-	first, last := query.Bounds(s)
-	newest, err := db.Pairs[string, int64](ctx, tx, projection.NewestSQL,
-		append(query.ScopeArgs(s, first, last), keys, p.events.Types)...)
-	if err != nil {
-		return nil, fmt.Errorf("newest versions: %w", err)
-	}
-	return newest, nil
 }
 
 // These constants limit the length of the texts in an example of a difference. Failure messages have a higher limit

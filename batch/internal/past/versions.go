@@ -69,8 +69,7 @@ const (
 		from mudanca version where manipulador = @handler and numero < @before and erro is null
 		order by numero desc limit @most`
 	storedDigestsSQL = `
-		select mudanca, dia, fim, posicao, eventos, valores, forma, entradas, membros,
-			resultado
+		select mudanca, dia, fim, posicao, eventos, valores, forma, entradas, membros, resultado
 		from mudanca_dia where mudanca = any($1) and eventos > 0 and dia >= $2 and fim <= $3 order by mudanca`
 )
 
@@ -196,16 +195,11 @@ func (l Lineage) Digests(ctx context.Context, q db.Querier, from, to time.Time) 
 	for i, v := range l {
 		numbers[i] = v.Number
 	}
-	return DigestsOf(ctx, q, numbers, from, to)
-}
-
-// DigestsOf reads the digests that the given versions of the code have stored for the days between two times.
-func DigestsOf(ctx context.Context, q db.Querier, versions []int64, from, to time.Time) ([]StoredDigest, error) {
 	list, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (stored StoredDigest, err error) {
 		err = row.Scan(&stored.Version, &stored.From, &stored.To, &stored.UpTo, &stored.Events, &stored.Values,
 			&stored.Shape, &stored.Inputs, &stored.Members, &stored.Waiver)
 		return stored, err
-	}, storedDigestsSQL, versions, from, to)
+	}, storedDigestsSQL, numbers, from, to)
 	if err != nil {
 		return nil, fmt.Errorf("results of earlier versions: %w", err)
 	}

@@ -12,8 +12,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-	"text/template"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -24,6 +22,7 @@ import (
 	"reprise.dev/reprise/batch/internal/lag"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/internal/roundtrip"
+	"reprise.dev/reprise/batch/internal/tablesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 )
@@ -84,13 +83,13 @@ const (
 )
 
 // newestTraceSQL finds the newest event with a trace. The template's value is the handler's state table, or nil.
-var newestTraceSQL = template.Must(template.New("newest trace").Parse(`
+var newestTraceSQL = tablesql.Parse(`
 	with applies as materialized (
 		select id from reprocessamento where manipulador = @handler and modo = 'aplicar'
 			and (terminado_em < @event_at::timestamptz) is not true
 		order by criado_em desc limit 100)
 	select event.ocorrido_em, event.posicao, sent.at
-	from (` + laterEventsSQL + ` offset 0) event
+	from (`+laterEventsSQL+` offset 0) event
 	cross join lateral (
 		select max(coalesce(primeira_tentativa_em, atualizado_em)) as at from (
 			select entry.* from unnest(@kinds::text[]) kind,
@@ -111,7 +110,7 @@ var newestTraceSQL = template.Must(template.New("newest trace").Parse(`
 					where execucao_id = applies.id and pedido_id = event.pedido_id offset 0) diff
 				where diff.depois_versao = event.versao and diff.antes_versao is distinct from event.versao))
 	{{- end}}
-	limit 1`))
+	limit 1`, nil)
 
 // Listen looks for a new trace of a handler's live consumer, unless that was done after the given time. It records a
 // silence if the last trace is older than the tolerated lag, and later events that are as old lack their results.
@@ -167,11 +166,7 @@ func (l *consumerLook) searchEvents(ctx context.Context, q db.Querier, args pgx.
 	args["fitting"] = slices.Collect(maps.Keys(keys))
 	args["handler"] = l.Handler.Name()
 	args["kinds"] = replay.KindNames(l.Rules, kinds.Owned(l.Handler, l.Handlers, l.Rules)...)
-	var sql strings.Builder
-	if err := newestTraceSQL.Execute(&sql, l.Table); err != nil {
-		return nil, err
-	}
-	err = q.QueryRow(ctx, sql.String(), args).Scan(&l.EventAt, &l.Position, &sentAt)
+	err = q.QueryRow(ctx, newestTraceSQL(l.Table), args).Scan(&l.EventAt, &l.Position, &sentAt)
 	return sentAt, err
 }
 

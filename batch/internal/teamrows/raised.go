@@ -8,13 +8,12 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"strings"
-	"text/template"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/tablesql"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 )
@@ -48,8 +47,8 @@ const ComparedVersionSQL = `
 
 // movedRowsSQL finds the wrong rows of some simulations that have a later version now than the state with which they
 // were compared. The template's value is the handler's state table.
-var movedRowsSQL = template.Must(template.New("moved").Parse(`
-	select diff.pedido_id as key, ` + ComparedVersionSQL + ` as state_version, stored.{{.Version}} as stored_version,
+var movedRowsSQL = tablesql.Parse(`
+	select diff.pedido_id as key, `+ComparedVersionSQL+` as state_version, stored.{{.Version}} as stored_version,
 		present.image, kept.columns as kept_columns,
 		exists (select from evento_arquivado where pedido_id = diff.pedido_id and versao = stored.{{.Version}} offset 0)
 			as is_archived,
@@ -70,12 +69,12 @@ var movedRowsSQL = template.Must(template.New("moved").Parse(`
 			select tipo = any(array(select distinct unnest(tipos) from mudanca where manipulador = @handler))
 				as was_taken
 			from evento_arquivado
-			where pedido_id = diff.pedido_id and versao > ` + ComparedVersionSQL + ` and versao <= stored.{{.Version}}
+			where pedido_id = diff.pedido_id and versao > `+ComparedVersionSQL+` and versao <= stored.{{.Version}}
 				and tipo <> all(@types::text[]) offset 0) later) untaken
 	where diff.execucao_id = any(@simulations::text[])
 		and (@keys::text[] is null or diff.pedido_id = any(@keys::text[]))
 		and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)
-		and stored.{{.Version}} > ` + ComparedVersionSQL + `
+		and stored.{{.Version}} > `+ComparedVersionSQL+`
 		-- The row has kept a wrong value, or its wrong values have changed into others that are not the expected ones.
 		and (kept.columns <> '{}' or (@with_changed::boolean and stored.{{.Version}} > diff.depois_versao and
 		{{- if .Integer}} {{.Stored "stored"}} <> diff.depois
@@ -84,7 +83,7 @@ var movedRowsSQL = template.Must(template.New("moved").Parse(`
 			where shown.value <> diff.depois_estado->shown.key
 				and present.image->shown.key <> diff.depois_estado->shown.key)
 		{{- end}}))
-	order by state_version`))
+	order by state_version`, nil)
 
 // movedRow is a raised row if it has kept a wrong value, and none of its later events gives a state.
 type movedRow struct {
@@ -112,11 +111,7 @@ func (r *Rows) readMovedRows(ctx context.Context, q db.Querier, wanted movedRows
 	if len(wanted.simulations) == 0 || hasNoKeys || r.Events.Table.Folds() {
 		return nil, nil
 	}
-	var sql strings.Builder
-	if err := movedRowsSQL.Execute(&sql, r.Events.Table); err != nil {
-		return nil, err
-	}
-	shown, err := db.Collect(ctx, q, pgx.RowToStructByName[movedRow], sql.String(), pgx.NamedArgs{
+	shown, err := db.Collect(ctx, q, pgx.RowToStructByName[movedRow], movedRowsSQL(r.Events.Table), pgx.NamedArgs{
 		"simulations": wanted.simulations, "keys": wanted.keys, "with_changed": wanted.withChanged,
 		"any_column": change.Any, "types": r.Events.Types, "handler": r.Events.Handler.Name(),
 	})

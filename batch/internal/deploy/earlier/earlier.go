@@ -9,7 +9,6 @@ package earlier
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -53,7 +52,7 @@ func (f Fault) Touches(m change.Member) bool {
 
 const (
 	findingOfFixSQL = `
-		select 'change-' || numero, restante, 0 as waived from mudanca
+		select 'change-' || numero as where, restante as tally, true as of_fix from mudanca
 		where manipulador = @handler and vista_em >= @deployed_at and numero < @change
 			-- This condition recognizes a bug fix. An open finding normally puts a version in doubt. But if the version
 			-- gives the same results as a trusted one, its code is taken to be right. The finding then means that the
@@ -65,8 +64,8 @@ const (
 	// but the deploy did not change the affected members.
 	earlierDifferencesSQL = `
 		select case when latest.estado = 'aberta' then latest.execucao_id
-				else to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') end,
-			day.resultado->'Earlier', coalesce((day.resultado->>'Waived')::bigint, 0) as waived
+				else to_char(day.dia at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') end as where,
+			day.resultado->'Earlier' as tally, coalesce((day.resultado->>'Waived')::bigint, 0) as waived
 		from mudanca_dia day left join lateral (
 			select verdict.execucao_id, verdict.estado from verificacao verdict
 			join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
@@ -78,7 +77,7 @@ const (
 	// lacksRowSQL finds the open verdicts that have a missing or outdated row. It ignores faults that the deploy
 	// caused.
 	lacksRowSQL = `
-		select verdict.execucao_id
+		select verdict.execucao_id as where, '*' as name, true as lacks_row
 		from verificacao verdict
 		join reprocessamento simulation on simulation.id = verdict.execucao_id and simulation.manipulador = @handler
 		left join mudanca_dia day on day.mudanca = @change and day.dia = verdict.dia
@@ -96,14 +95,6 @@ const (
 // Faults returns the members that already had wrong values before the given change. The handler's table shows which
 // values have been mended since. If it is nil, a mended value may still count.
 func Faults(ctx context.Context, q db.Querier, c change.Change, table *state.Table) ([]Fault, error) {
-	faults, err := readFaults(ctx, q, c, table)
-	if err != nil {
-		return nil, fmt.Errorf("faults from before %s: %w", c.Name(), err)
-	}
-	return faults, nil
-}
-
-func readFaults(ctx context.Context, q db.Querier, c change.Change, table *state.Table) ([]Fault, error) {
 	lineage, err := past.ReadLineage(ctx, q, c.Handler, c.Number)
 	if err != nil {
 		return nil, err
@@ -113,7 +104,8 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change, table *state
 	if err != nil {
 		return nil, err
 	}
-	lifted, err := readLiftedFaults(ctx, q, c.Handler, table, unsettledSince)
+	lifted, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[Fault], liftedValuesSQL(table),
+		pgx.StrictNamedArgs{"handler": c.Handler, "deployed_at": unsettledSince})
 	if err != nil {
 		return nil, err
 	}
@@ -121,11 +113,7 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change, table *state
 	if err != nil {
 		return nil, err
 	}
-	lacking, err := db.Collect(ctx, q, func(row pgx.CollectableRow) (Fault, error) {
-		fault := Fault{Name: change.Any, LacksRow: true}
-		err := row.Scan(&fault.Where)
-		return fault, err
-	}, lacksRowSQL, pgx.StrictNamedArgs{
+	lacking, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[Fault], lacksRowSQL, pgx.StrictNamedArgs{
 		"change": c.Number, "handler": c.Handler, "deploy_lacks_none": c.Differences.Absent == 0,
 	})
 	if err != nil {
@@ -133,28 +121,25 @@ func readFaults(ctx context.Context, q db.Querier, c change.Change, table *state
 	}
 	fixed, err := readTalliedFaults(ctx, q, findingOfFixSQL,
 		pgx.StrictNamedArgs{"handler": c.Handler, "deployed_at": unsettledSince, "change": c.Number})
-	for i := range fixed {
-		fixed[i].OfFix = true
-	}
 	return slices.Concat(lacking, lifted, checked, met, fixed), err
 }
 
-// readTalliedFaults reads faults with the given SQL. The SQL must select three columns: a value for [Fault.Where], a
+// readTalliedFaults reads faults with the given SQL. The SQL selects what these faults have in common, a
 // [change.Tally], and the number of its differences that people have acknowledged. Each member in a tally becomes one
 // fault, unless all of the tally's differences are acknowledged.
 func readTalliedFaults(ctx context.Context, q db.Querier, sql string, args ...any) (faults []Fault, err error) {
 	type placedTally struct {
-		Where  string
+		Fault
 		Tally  change.Tally
 		Waived int64
 	}
-	tallies, err := db.Collect(ctx, q, pgx.RowToStructByPos[placedTally], sql, args...)
+	tallies, err := db.Collect(ctx, q, pgx.RowToStructByNameLax[placedTally], sql, args...)
 	for _, placed := range tallies {
 		if placed.Tally.Count() <= placed.Waived {
 			continue
 		}
 		for _, m := range placed.Tally.Members {
-			faults = append(faults, Fault{Kind: m.Kind, Name: m.Name, Where: placed.Where})
+			faults = append(faults, Fault{Kind: m.Kind, Name: m.Name, Where: placed.Where, OfFix: placed.OfFix})
 		}
 	}
 	return faults, err

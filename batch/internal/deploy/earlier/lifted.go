@@ -1,15 +1,7 @@
 package earlier
 
 import (
-	"context"
-	"strings"
-	"text/template"
-	"time"
-
-	"github.com/jackc/pgx/v5"
-
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/batch/internal/tablesql"
 )
 
 // Whoever lifts an override says that its values are wrong, and the next pass repeats the checks that then report them.
@@ -17,7 +9,7 @@ import (
 
 // liftedValuesSQL reads the members that still have the values of a lifted override, each with one of its keys. The
 // template's value is the handler's state table, or nil.
-var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
+var liftedValuesSQL = tablesql.Parse(`
 	select 'override-' || lifted.numero as where, member.kind, member.name, min(kept.chave) as key, true as was_lifted
 	from excecao lifted
 	-- These are the days that the earlier code has checked in full since the lift. A verdict outlasts its simulation,
@@ -74,15 +66,4 @@ var liftedValuesSQL = template.Must(template.New("lifted values").Parse(`
 			offset 0))
 	{{- end}}
 	group by lifted.numero, member.kind, member.name
-	order by lifted.numero`))
-
-func readLiftedFaults(ctx context.Context, q db.Querier, handler string, table *state.Table,
-	deployedAt time.Time,
-) ([]Fault, error) {
-	var sql strings.Builder
-	if err := liftedValuesSQL.Execute(&sql, table); err != nil {
-		return nil, err
-	}
-	return db.Collect(ctx, q, pgx.RowToStructByNameLax[Fault], sql.String(),
-		pgx.StrictNamedArgs{"handler": handler, "deployed_at": deployedAt})
-}
+	order by lifted.numero`, nil)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"text/template"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -14,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/check"
+	"reprise.dev/reprise/batch/internal/tablesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 )
@@ -64,9 +64,9 @@ const (
 
 // wrongColumnsSQL reads the columns that still have a value which a check found wrong, each with one of its keys. The
 // template's value is the handler's state table, or nil.
-var wrongColumnsSQL = template.Must(template.New("wrong columns").Parse(`
+var wrongColumnsSQL = tablesql.Parse(`
 	with verdict as (select linhas_contadas from verificacao where execucao_id = @check and removida_em is null)
-	select coalesce(member.key, '*'), min(diff.pedido_id)
+	select @check::text as where, coalesce(member.key, '*') as name, min(diff.pedido_id) as key
 	from reprocessamento_diff diff
 	-- A row that was behind was compared at its due version, and unless it lagged, with its last event too.
 	cross join lateral (
@@ -88,7 +88,7 @@ var wrongColumnsSQL = template.Must(template.New("wrong columns").Parse(`
 				select (select pedido_id from evento_arquivado where posicao = counted.posicao limit 1)
 				from verdict, unnest(verdict.linhas_contadas) counted(posicao)))
 		-- No person has said since that this column is right, or that the key is to have no row.
-		and not exists (` + laterOverridesSQL + ` and kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao
+		and not exists (`+laterOverridesSQL+` and kept.chave = diff.pedido_id and kept.versao >= diff.antes_versao
 			and kept.valores <> '{}' and (member.key is null or kept.valores = 'null' or kept.valores ? member.key))
 	{{- if .}}
 		and not exists (
@@ -104,7 +104,7 @@ var wrongColumnsSQL = template.Must(template.New("wrong columns").Parse(`
 				{{- end}})
 			offset 0)
 	{{- end}}
-	group by member.key`))
+	group by member.key`, nil)
 
 type openVerdict struct {
 	ID        string
@@ -158,16 +158,8 @@ func (v openVerdict) wrongColumns(ctx context.Context, q db.Querier, handler str
 	if v.Remaining.Wrong == 0 {
 		return nil, nil
 	}
-	var sql strings.Builder
-	if err := wrongColumnsSQL.Execute(&sql, table); err != nil {
-		return nil, err
-	}
 	args := pgx.StrictNamedArgs{"check": v.ID, "handler": handler, "faulty_rows": v.Remaining.Wrong + v.Remaining.Absent}
-	return db.Collect(ctx, q, func(row pgx.CollectableRow) (Fault, error) {
-		fault := Fault{Where: v.ID}
-		err := row.Scan(&fault.Name, &fault.Key)
-		return fault, err
-	}, sql.String(), args)
+	return db.Collect(ctx, q, pgx.RowToStructByNameLax[Fault], wrongColumnsSQL(table), args)
 }
 
 func (v openVerdict) wrongMembers(ctx context.Context, q db.Querier, handler string) (faults []Fault, err error) {

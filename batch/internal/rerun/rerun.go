@@ -1,4 +1,6 @@
-package past
+// Package rerun finds out whether a handler's present code gives the very results of a stored simulation, so that the
+// simulation can be approved after a deploy. It only reads.
+package rerun
 
 import (
 	"context"
@@ -10,11 +12,15 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/accepted"
+	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/canonical"
 )
+
+// readAtOnce is the number of events that are in memory at a time.
+const readAtOnce = 10_000
 
 const (
 	lastSimulatedSQL = `select upper(faixa) - 1 from reprocessamento where id = $1`
@@ -47,7 +53,10 @@ func (u mismatchError) Error() string { return string(u) }
 
 // simulationRerun compares a handler with the stored results of a simulation.
 type simulationRerun struct {
-	*rangeWork
+	*past.Comparer
+	scope      replay.Scope
+	events     *projection.Reader
+	watch      func(events int64)
 	simulation replay.Replay
 	// matchedRows counts the rows of the simulation's diff for which the rerun has produced a state with the same key
 	// and version.
@@ -57,15 +66,15 @@ type simulationRerun struct {
 // Unlike runs the handler over the events of a simulation, and returns the first event or key whose result differs from
 // the simulated one. If only the totals differ, it returns the simulation's id. It returns "" if all results are the
 // same.
-func (c *Comparer) Unlike(ctx context.Context, simulation replay.Replay, watch func(int64)) (string, error) {
+func Unlike(ctx context.Context, c *past.Comparer, simulation replay.Replay, watch func(int64)) (string, error) {
 	err := db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) (err error) {
 		if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
 			return err
 		}
-		a := simulationRerun{simulation: simulation, rangeWork: &rangeWork{
-			Comparer: c, Query: Query{Scope: simulation.Scope, Watch: watch},
+		a := simulationRerun{
+			Comparer: c, simulation: simulation, scope: simulation.Scope, watch: watch,
 			events: projection.NewReader(c.Handler, c.Table),
-		}}
+		}
 		a.events.Accepted, err = accepted.OfReplay(ctx, tx, simulation.ID)
 		if err != nil {
 			return err
@@ -84,12 +93,12 @@ func (a *simulationRerun) compareAll(ctx context.Context, tx pgx.Tx) error {
 	if err := tx.QueryRow(ctx, lastSimulatedSQL, a.simulation.ID).Scan(&last); err != nil || last == nil {
 		return err
 	}
-	first, _ := query.Bounds(a.Scope)
-	a.Scope.FirstPos = &first
-	a.Scope.LastPos = last
+	first, _ := query.Bounds(a.scope)
+	a.scope.FirstPos = &first
+	a.scope.LastPos = last
 	var read int64
 	for after := first - 1; after < *last; {
-		chunk, _, _, err := a.events.Read(ctx, tx, a.Scope, after, *last, readAtOnce, func(int) bool { return false })
+		chunk, _, _, err := a.events.Read(ctx, tx, a.scope, after, *last, readAtOnce, func(int) bool { return false })
 		if err != nil {
 			return err
 		}
@@ -98,8 +107,8 @@ func (a *simulationRerun) compareAll(ctx context.Context, tx pgx.Tx) error {
 		}
 		after = chunk[len(chunk)-1].Position
 		read += int64(len(chunk))
-		if a.Watch != nil {
-			a.Watch(read)
+		if a.watch != nil {
+			a.watch(read)
 		}
 		if err := a.compareChunk(ctx, tx, chunk); err != nil {
 			return err
@@ -118,11 +127,11 @@ func (a *simulationRerun) compareChunk(ctx context.Context, tx pgx.Tx, chunk []p
 		}
 		return a.requireSameStates(ctx, tx, chunk)
 	}
-	threads, err := a.keysToFold(ctx, tx, chunk)
+	threads, err := past.KeysToFold(ctx, tx, a.events, a.scope, chunk)
 	if err != nil {
 		return err
 	}
-	f := a.events.NewFolder(a.Scope, readAtOnce,
+	f := a.events.NewFolder(a.scope, readAtOnce,
 		func(ctx context.Context, scoped []projection.Event) error {
 			return a.requireSameEffects(ctx, tx, scoped)
 		})

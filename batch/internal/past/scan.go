@@ -11,9 +11,34 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/logrange"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 )
+
+// isMostOfArchiveSQL goes by positions, which needs no count.
+const isMostOfArchiveSQL = `
+	select 2 * $1::numeric > max(posicao)::numeric - min(posicao) from evento_arquivado where` + logrange.HasSQL
+
+// scanRecord reads ledger and table in one pass each if the scope is most of the archive, because a look-up in an index
+// costs several times as much for each row.
+func (p *rangeWork) scanRecord(ctx context.Context, tx pgx.Tx, events int64) error {
+	const mostEffects = 1_500_000 // These take about 60 MB. A larger ledger is asked by its index.
+	if p.DigestsOnly || len(p.Scope.Orders) > 0 || events <= readAtOnce || events > mostEffects {
+		return nil
+	}
+	var isMostOfArchive bool
+	if err := tx.QueryRow(ctx, isMostOfArchiveSQL, events).Scan(&isMostOfArchive); err != nil || !isMostOfArchive {
+		return err
+	}
+	sent, read, err := readSent(ctx, tx, int(events), ` from efeito_aplicado limit $1`, mostEffects+1)
+	if err != nil || read > mostEffects {
+		return err
+	}
+	p.scannedLedger = sent
+	p.scannedRows, err = p.scanRows(ctx, tx)
+	return err
+}
 
 // rowScan has the versions of a table's rows by key, read in one pass. It spares the look-ups for events that their
 // rows have passed. Those could only show that no archived event has the row's version, and the comparison of most of
@@ -29,7 +54,7 @@ type scannedRow struct {
 func (p *rangeWork) scanRows(ctx context.Context, tx pgx.Tx) (rowScan, error) {
 	const mostRows = 250_000
 	hasPlainRows := p.Table != nil && !p.isFold() && !p.Table.MarksDeletions() && !p.Table.ParsesKeys()
-	if p.scan == nil || !hasPlainRows || p.Within != nil {
+	if !hasPlainRows || p.Within != nil {
 		return nil, nil
 	}
 	sql := fmt.Sprintf("select (%s)::text, stored.%s from %s stored where (%[1]s, stored.%[2]s) is not null limit $1",
