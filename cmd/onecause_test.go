@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -181,4 +182,27 @@ func TestP28_RowsBehind_AreNotOfferedForKeeping(t *testing.T) {
 	if ways := m.pass(status.Check)[0].Ways; ways.Offer(remedy.Keep) || !ways.Offer(remedy.Approve) {
 		t.Errorf("%+v", ways)
 	}
+}
+
+// A runner stores the values of an acceptance that was made by SQL, or on a host that lacks the handler.
+func TestP28_Accept_ElsewhereGuessesNoVersion(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(5, 2)
+	m.exec(`update fees set version = 0 where id = 'P-1'`)
+	m.pass()
+	m.deploy(doubledFee + feeFold)
+	m.pass(status.Change)
+	m.archiveNext("P-1", 0)
+	m.exec(`update evento_arquivado set ocorrido_em = now() where posicao = 3`)
+	m.exec(`update mudanca set nota = 'meant', aceito = '{"": ["fee"], "notificar-vendedor": ["fee"]}' where numero = 2`)
+	refused := m.run("run", "--once")
+	if guessed := m.int(`select count(*) from excecao_valor`); guessed > 0 || refused.code == exitDone {
+		t.Fatalf("%d rows are kept, although one may lack its newest event: %+v", guessed, refused)
+	}
+	wantPhrases(t, fmt.Sprint(refused), "has version 0")
+
+	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2)`)
+	m.run("run", "--once")
+	m.replay("rest", "3:3", "--apply")
+	m.wantFee("P-1", 500+20)
 }

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -62,9 +63,6 @@ func (s *Store) Accept(ctx context.Context, seen change.Change, a Acceptance) er
 			return err
 		}
 		if err := refuseEarlierFaults(ctx, tx, c, chosen, table); err != nil {
-			return err
-		}
-		if err := refuseUnversionedLag(ctx, tx, c, chosen, types, table); err != nil {
 			return err
 		}
 		if err := recordAcceptance(ctx, tx, c, chosen, a.Note); err != nil || types == nil {
@@ -167,7 +165,7 @@ func refuseEarlierFaults(ctx context.Context, tx pgx.Tx, c change.Change, chosen
 	}
 	faults, err := earlier.Faults(ctx, tx, c, table)
 	if err != nil {
-		return err
+		return fmt.Errorf("faults from before %s: %w", c.Name(), err)
 	}
 	for _, m := range chosen {
 		at := slices.IndexFunc(faults, func(f earlier.Fault) bool { return f.Touches(m) })

@@ -12,7 +12,9 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // keysAtOnce is how many keys one statement of [StoreValues] takes.
@@ -47,8 +49,9 @@ const (
 		from (%s) page`
 
 	unstoredSQL = `
-		select numero as number, membros as members, ate as up_to, least(ate, alcancado) as reached from excecao
-		where manipulador = $1 and guardada_em is null order by numero`
+		select numero as number, membros as members, ate as up_to, least(ate, coalesce(alcancado,
+			(select ultima_posicao from reprocessamento_checkpoint where execucao_id = $2))) as reached
+		from excecao where manipulador = $1 and guardada_em is null order by numero`
 
 	// keysSQL reads the next page of keys for an acceptance. A key is included if it already had an event for the
 	// handler when the change was accepted.
@@ -108,24 +111,28 @@ func Pick(image json.RawMessage, columns []string) (json.RawMessage, error) {
 func StoreValues(ctx context.Context, tx pgx.Tx, handler string, types []string, table *state.Table,
 	watch func(keys int64),
 ) error {
-	unstored, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[Acceptance], unstoredSQL, handler)
+	unstored, err := db.Collect(ctx, tx, pgx.RowToStructByNameLax[Acceptance], unstoredSQL, handler,
+		replay.LiveCheckpoint(handler))
 	if err == nil && len(unstored) > 0 {
 		err = db.RaiseLimits(ctx, tx)
 	}
 	for i := 0; err == nil && i < len(unstored); i++ {
-		err = unstored[i].storeValues(ctx, tx, types, table, watch)
+		err = unstored[i].storeValues(ctx, tx, handler, types, table, watch)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the accepted values of %s: %w", handler, err)
+		return bilingual.Errorf("keep the accepted values of %s: %w", "guardar os valores aceitos de %s: %w", handler, err)
 	}
 	return nil
 }
 
-func (a Acceptance) storeValues(ctx context.Context, tx pgx.Tx, types []string, table *state.Table,
+func (a Acceptance) storeValues(ctx context.Context, tx pgx.Tx, handler string, types []string, table *state.Table,
 	watch func(int64),
 ) error {
 	if table == nil || !a.keepsColumns() {
 		_, err := tx.Exec(ctx, `select excecao_guarda($1, null, null, null, true)`, a.Number)
+		return err
+	}
+	if err := a.refuseUnversionedLag(ctx, tx, handler, types, table); err != nil {
 		return err
 	}
 	var passed int64
