@@ -7,6 +7,7 @@ import (
 
 	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 // consumeFrom plays a consumer of the team's own for the events from a position on. It keeps no checkpoint.
@@ -174,4 +175,36 @@ func TestP28_Rotation_LagExcusesNoWrongRow(t *testing.T) {
 	m.quietNight(status.Check)
 	m.exec(`update fees set version = 0`)
 	m.quietNight(status.Check)
+}
+
+func TestP28_Rotation_IsNoScheduleOfTheTeam(t *testing.T) {
+	m := newTeam(t, `
+[[schedule]]
+name = "fees/rows"
+id = "own-{day}"
+spec = "30 3 29 2 *"
+task = "queue"`)
+	m.sell(3, 1)
+	m.want(exitDone, "schedule", "run", "fees/rows", "--day", m.date(3))
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.wantSentFor("ev-1")
+}
+
+// A turn stores its progress together with its check, so a kill between the two loses no row.
+func TestP28_Rotation_SurvivesAKill(t *testing.T) {
+	m := newTeam(t, "rotate_events = 2")
+	m.trade(9, 4)
+	m.check(9)
+	m.pass()
+	m.exec(`update fees set fee = 99 where id = 'P-4'; update rodizio set gasto = 0`)
+	m.check(1)
+	m.env = []string{"REPRISE_FAILPOINT=" + failpoint.MidTurn + ":1"}
+	if r := m.run("run", "--once"); r.code != -1 {
+		t.Fatalf("not killed: %+v", r)
+	}
+	m.env = nil
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.wantFee("P-4", 500)
 }

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/check"
 	"reprise.dev/reprise/batch/internal/replayid"
+	"reprise.dev/reprise/batch/internal/scopesql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -101,7 +102,7 @@ func (s *Store) queueCheck(ctx context.Context, tx pgx.Tx, c Checks, q replay.Re
 		return "", err
 	}
 	rules := s.rules
-	if strings.HasSuffix(c.Schedule, replay.RotationSuffix) {
+	if strings.HasSuffix(c.Schedule, replay.RotationSuffix) && q.Scope.From == nil {
 		rules = suppressing(rules, s.Kinds())
 	}
 	_, err = s.insertNew(ctx, tx, q, replay.Replay{Rules: rules, Meaning: s.meanings[q.Handler]})
@@ -193,8 +194,8 @@ const (
 		where estado in ('enfileirado', 'executando', 'pausado') and agenda is not null and simulacao_id is null
 			and manipulador = $1 and criado_em < $2`
 	renewSQL = `
-		update reprocessamento set significado = $2::jsonb,
-			politica = case when modo = 'simular' and agenda not like '%` + replay.RotationSuffix + `' then $3::jsonb
+		update reprocessamento simulation set significado = $2::jsonb,
+			politica = case when modo = 'simular' and not ` + scopesql.IsOfRotation + ` then $3::jsonb
 				else politica end,
 			espera = null, espera_msg = null, atualizado_em = clock_timestamp()
 		where id = $1 and planejado_em is null`

@@ -5,12 +5,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/internal/scopesql"
 )
 
 // isOfRotationSQL reports whether a replay is a check of the rotation, or the repair of one.
 const isOfRotationSQL = `
-	select exists (select from reprocessamento where agenda like '%` + replay.RotationSuffix + `'
+	select exists (select from reprocessamento simulation where ` + scopesql.IsOfRotation + `
 		and id = (select coalesce(simulacao_id, id) from reprocessamento where id = $1))`
 
 // stopRotationAtRows keeps a replay of the rotation from taking rows past later events. It suppresses effects only

@@ -25,5 +25,6 @@ const (
 	MidImport        = "mid-import"         // some batches of a file are in the archive
 	BeforeCursor     = "before-cursor"      // inside the transaction that moves the cursor of a source
 	AfterComparedDay = "after-compared-day" // a day is compared with new code, the finding is not concluded
+	MidTurn          = "mid-turn"           // the rotation has compared some rows, their check is not queued
 	MidSeed          = "mid-seed"           // some pages of a seed are in the ledger
 )

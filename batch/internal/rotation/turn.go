@@ -13,9 +13,11 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/past"
 	"reprise.dev/reprise/batch/internal/roundtrip"
+	"reprise.dev/reprise/batch/internal/scopesql"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/schema/failpoint"
 )
 
 const (
@@ -81,14 +83,14 @@ const (
 						select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler
 					)) between simulation.criado_em and clock_timestamp()) as outdated_checks
 			from (
-				select * from verificacao where vigiada and estado = 'aberta' and agenda like '%' || @suffix
+				select * from verificacao where vigiada and estado = 'aberta'
 				union all
 				-- A row that has got its version back has yet to be compared in its values.
 				select * from verificacao
 				where agenda = (@schedules::text[])[1] || @suffix and estado = 'reparada' and achado ? 'Unexplained'
 					and removida_em is null) verdict
 			join reprocessamento simulation on simulation.id = verdict.execucao_id
-			where simulation.manipulador = @handler
+			where simulation.manipulador = @handler and ` + scopesql.IsOfRotation + `
 				and not exists (select from reprocessamento where simulacao_id = simulation.id and terminado_em is null)
 		) own
 		where version.manipulador = @handler and version.substituida_em is null and version.codigo = @code
@@ -155,6 +157,7 @@ func (r *Rotation) Tend(ctx context.Context) (queued bool, err error) {
 		if err := turn.renewChecks(ctx); err != nil {
 			return err
 		}
+		failpoint.Hit(failpoint.MidTurn)
 		queued = len(turn.spoiled) > 0
 		return turn.queueCheck(ctx)
 	})

@@ -32,3 +32,7 @@ func Args(scope replay.Scope, others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	maps.Copy(args, others)
 	return args
 }
+
+// IsOfRotation is the SQL condition that the replay with the alias "simulation" is a check of the rotation. A team's own
+// schedule may have a name with the same ending, but its checks have a time window.
+const IsOfRotation = `(simulation.agenda like '%` + replay.RotationSuffix + `' and simulation.janela_de is null)`
