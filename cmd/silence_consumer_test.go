@@ -24,6 +24,7 @@ func TestP28_SilentConsumer(t *testing.T) {
 			m.check(5)
 			found := m.pass(status.Check, status.LiveLag)
 			wantPhrases(t, found[0].What.String(), "has done nothing since")
+			wantPhrases(t, m.run("status").out, "1 thing needs", "therefore  "+found[1].Subject)
 			m.answer(found[1], remedy.Repair)
 			m.pass(status.LiveLag)
 
@@ -35,5 +36,19 @@ func TestP28_SilentConsumer(t *testing.T) {
 			m.answer(m.pass(status.LiveLag)[0], remedy.Right)
 			m.pass()
 		})
+	}
+}
+
+func TestP28_SilentConsumer_ExplainsNoEarlierFault(t *testing.T) {
+	m := newTeam(t, "")
+	m.sell(6, 2)
+	m.consumeFrom(1, true)
+	m.pass()
+	m.exec(`update ao_vivo_rastro set ativo_ate = ativo_ate - interval '2 hours'; update fees set fee = 7 where id = 'P-2'`)
+	m.sell(5, 2)
+	edited, undone := m.check(6), m.check(5)
+	found := m.pass(status.Check, status.Check, status.LiveLag)
+	if found[1].Subject != undone || !found[1].Follows || found[2].Subject != edited || found[2].Follows {
+		t.Fatalf("%+v", found)
 	}
 }

@@ -122,7 +122,7 @@ func (a *app) printStatus(w io.Writer, s status.Status) {
 	p := a.printer()
 	head := p.S(text.StatusWell)
 	if !s.Well() {
-		head = p.N(text.StatusNeeds, int64(len(s.Needs)))
+		head = p.N(text.StatusNeeds, s.Causes())
 	}
 	from := p.Short(s.Since.Truncate(time.Minute))
 	if s.At.Sub(s.Since) > 300*24*time.Hour { // without its year it would be read as this year's

@@ -180,8 +180,8 @@ func (a *app) tabs(w int) string {
 		names[i] = string(rune('0'+int(id))) + " " + e.S(id.Name())
 	}
 	counts := map[screen.ID]string{}
-	if n := len(a.night.Value.Needs); n > 0 {
-		counts[screen.Overview] = t.Warning + e.Int(int64(n))
+	if n := a.night.Value.Causes(); n > 0 {
+		counts[screen.Overview] = t.Warning + e.Int(n)
 	}
 	if n := a.uncertain(); n > 0 {
 		counts[screen.Review] = " " + e.Compact(n)

@@ -54,7 +54,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 	if more := open - mostChecks; more > 0 {
 		r.need(Finding{Kind: Check, Count: more, What: message.MoreFindings(more), Command: "reprise schedule checks"})
 	}
-	return nil
+	return r.listUnderConsumers(ctx)
 }
 
 // omissions notes the handlers and days that the checks of the period left out.

@@ -50,6 +50,11 @@ type Status struct {
 // Well reports whether nothing needs a person.
 func (s Status) Well() bool { return len(s.Needs) == 0 }
 
+// Causes counts what needs a person, without the findings that only follow from another.
+func (s Status) Causes() int64 {
+	return int64(len(slices.DeleteFunc(slices.Clone(s.Needs), func(f Finding) bool { return f.Follows })))
+}
+
 // Still reports whether no runner is up, or passes have stopped: nothing fires.
 func (s Status) Still() bool {
 	return s.Passes != nil && s.Passes.Overdue ||
@@ -66,7 +71,9 @@ type Finding struct {
 	Subject string            `json:",omitempty"` // the replay or schedule, if it is about one
 	Poison  bool              `json:",omitempty"` // the replay could not process some events: its failures have the details
 	Command string            // shows the details, or settles it
-	Ways    remedy.Ways       `json:",omitempty"` // the three answers to a check, a deploy or a silent consumer
+	// Follows says that the finding lists what the live consumer of the finding before it has left undone.
+	Follows bool        `json:",omitempty"`
+	Ways    remedy.Ways `json:",omitempty"` // the three answers to a check, a deploy or a silent consumer
 }
 
 // Kind identifies the topic of a finding, for programs.

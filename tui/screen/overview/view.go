@@ -110,7 +110,7 @@ func (m *Model) verdict(w int, more bool) string {
 	t := e.Theme
 	line := t.Good.Render(t.Done + " " + e.S(text.StatusWell))
 	if !s.Well() {
-		line = t.Warn.Render(t.Warning + " " + e.N(text.StatusNeeds, int64(len(s.Needs))))
+		line = t.Warn.Render(t.Warning + " " + e.N(text.StatusNeeds, s.Causes()))
 	}
 	next := e.S(text.OverviewNothingNext)
 	if all := upcoming(s); s.Still() {
@@ -151,7 +151,11 @@ func (m *Model) entries(w int) []entry {
 		title(e.S(text.OverviewNeeds))
 	}
 	for _, f := range s.Needs {
-		out = append(out, m.finding(f, e.Theme.Warning, e.Theme.Warn, w))
+		symbol := e.Theme.Warning
+		if f.Follows {
+			symbol = e.Theme.Dot
+		}
+		out = append(out, m.finding(f, symbol, e.Theme.Warn, w))
 	}
 	if len(s.Active) > 0 {
 		title(e.S(text.StatusActive))

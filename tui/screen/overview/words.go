@@ -13,6 +13,9 @@ import (
 
 // Since says how long a finding has lasted, or how long ago it happened.
 func Since(p *text.Printer, f status.Finding, now time.Time) string {
+	if f.Follows {
+		return p.S(text.Text{"therefore", "por isso"})
+	}
 	if f.Since == nil {
 		return ""
 	}
