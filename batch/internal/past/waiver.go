@@ -12,7 +12,8 @@ import (
 // Effects need no such list. What was sent stays as it is, but anybody can edit a row after a finding has reported it.
 type RowList []int64
 
-// mostListedRows limits a [RowList], because every pass reads the stored lists.
+// mostListedRows limits a [RowList], because every pass reads the stored lists. Beyond it a deploy tells acknowledged
+// rows from newly spoiled ones only by their number and sums. A new check of the day shows every difference.
 const mostListedRows = 200
 
 // add keeps the list sorted. Beyond the limit it drops the highest positions, so that the result does not depend on the
