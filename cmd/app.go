@@ -58,14 +58,10 @@ func (a *app) root() *cobra.Command {
 	a.log = newLogger(stderr(), slog.LevelInfo)
 	a.tell = func(what error) { fmt.Fprintln(stderr(), "reprise: "+a.printer().Lines(what)) }
 	root := &cobra.Command{
-		Use:   "reprise",
-		Short: "Replay archived events without repeating their effects on the outside world",
-		Long: "Reprise replays archived events without repeating their effects on the outside world. Each external effect has one " +
-			"row in a ledger, under a key that live consumer and replay share. An effect whose outcome cannot be known goes to a " +
-			"person, never to a blind resend.\n\nWithout a command it opens the dashboard.\n\n" +
-			"Exit codes: 0 done, 1 error, 2 usage or configuration, 3 partial (something needs a person), 4 refused (in use by " +
-			"another, stale, not allowed), 130 interrupted.",
-		Example:       "  reprise up\n  reprise import day.ndjson.gz\n  reprise replay queue --from 2026-10-14 --to 2026-10-15 --zone America/Sao_Paulo\n  reprise",
+		Use:           "reprise",
+		Short:         "Replay archived events without repeating their effects on the outside world",
+		Long:          "Reprise repairs what a bug did, without repeating what has already left. Without a command it opens the dashboard.",
+		Example:       "  reprise demo\n  reprise repair --new coupon\n  reprise status",
 		Version:       a.version,
 		SilenceErrors: true, SilenceUsage: true,
 		PersistentPreRun: func(c *cobra.Command, _ []string) {
@@ -93,7 +89,7 @@ func (a *app) root() *cobra.Command {
 	f.StringVar(&a.schema, "schema", "",
 		"`schema` of the tables (default: the configuration's, else where the role's search_path leads)")
 	f.BoolVar(&a.json, "json", false, "print data as JSON")
-	f.BoolVarP(&a.verbose, "verbose", "v", false, "log more")
+	f.BoolVarP(&a.verbose, "verbose", "v", false, "log more; also print counts of zero, and how the work was done")
 	root.AddCommand(newUp(a), newDown(a), newMigrate(a), newDoctor(a), newConfig(a), newImport(a), newReplay(a),
 		newRun(a), newSweep(a),
 		newReview(a), newLive(a), newVerify(a), newTUI(a), newProvider(a), newSchedule(a), newHistory(a), newStatus(a),

@@ -49,7 +49,7 @@ func newInit(a *app) *cobra.Command {
 	n := &initializer{app: a}
 	c := &cobra.Command{
 		Use:   "init",
-		Short: "Look at a database, and write a first configuration for its events",
+		Short: "Look at a database, and write a first configuration",
 		Long: "Finds an outbox, an event store or an archive, works out its columns, and writes a short configuration: " +
 			"the source with its mapping, a handler skeleton for the types of its newest events, suppressed effects, and " +
 			"a nightly check. With --state it describes your state table too. Then it shows one event as a handler will " +

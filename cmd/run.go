@@ -22,7 +22,7 @@ func newRun(a *app) *cobra.Command {
 	var maxTime time.Duration
 	c := &cobra.Command{
 		Use:   "run",
-		Short: "The batch runner: work the queue, sweep and fire schedules; --once for one pass",
+		Short: "Work the queue, sweep and fire schedules; --once for one pass",
 		Long: "Follows sources, works the queue, sweeps and fires schedules until it gets SIGTERM or Ctrl-C, beside any number of runners on any hosts. " +
 			"It stops after the calls in flight; other runners continue. When the code of a checked handler changes, it " +
 			"starts anew with that code, and compares it with the past.\n" +

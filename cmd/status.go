@@ -27,7 +27,7 @@ func newStatus(a *app) *cobra.Command {
 	var limit time.Duration
 	c := &cobra.Command{
 		Use:   "status",
-		Short: "Show open problems, tasks for a person, running replays and the next schedules",
+		Short: "Show what needs a person, what runs, and what comes next",
 		Long: "Sums up the last 24 hours and lists everything that needs a person, each with the command for its " +
 			"details: uncertain and refused effects; replays that failed, are partial, paused or stalled; " +
 			"schedules with missed or failed slots; lost processes; an overdue pass; an archive without new " +

@@ -20,10 +20,14 @@ var ungrouped = text.Text{"Commands:", "Comandos:"}
 // groups are by the path of the command above.
 var groups = map[string][]group{
 	"reprise": {
-		{text.Text{"Commands to start:", "Comandos para começar:"}, "demo init doctor config up down help"},
-		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "repair replay change override tui explain history handler import"},
-		{text.Text{"Commands to review:", "Comandos para revisar:"}, "review effects report"},
-		{text.Text{"Commands to operate:", "Comandos para operar:"}, "status stop lift run schedule source live verify sweep"},
+		{
+			text.Text{"Commands for a repair or a nightly check:", "Comandos para um reparo ou uma verificação noturna:"},
+			"demo repair review init run status change verify",
+		},
+		{text.Text{"Commands to set up:", "Comandos para preparar:"}, "doctor config up down help"},
+		{text.Text{"Commands to replay:", "Comandos para reprocessar:"}, "replay override tui explain history handler import"},
+		{text.Text{"Commands to review:", "Comandos para revisar:"}, "effects report"},
+		{text.Text{"Commands to operate:", "Comandos para operar:"}, "stop lift schedule source live sweep"},
 		{
 			text.Text{"Commands to administer:", "Comandos para administrar:"},
 			"migrate roles four-eyes ledger purge recover chain provider completion",

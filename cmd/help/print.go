@@ -36,11 +36,23 @@ func Print(w io.Writer, p *text.Printer, c *cobra.Command) {
 	}
 	table(w, p.S(text.Text{"Flags:", "Opções:"}), flags(p, c.LocalFlags()))
 	table(w, p.S(text.Text{"Flags of every command:", "Opções de todos os comandos:"}), flags(p, c.InheritedFlags()))
+	if !c.HasParent() {
+		fmt.Fprintln(w)
+		paragraph(w, p.S(exitCodes))
+	}
 	if len(titles) > 0 {
 		fmt.Fprintf(w, "\n%s\n", p.S(text.Text{
 			`"%s COMMAND --help" says more about a command.`, `"%s COMANDO --help" diz mais sobre um comando.`,
 		}, c.CommandPath()))
 	}
+}
+
+// exitCodes stand at the end of the program's help, so that its first screen has room for the everyday commands.
+var exitCodes = text.Text{
+	"Exit codes: 0 done, 1 error, 2 usage or configuration, 3 partial (something needs a person), 4 refused (in use " +
+		"by another, stale, not allowed), 130 interrupted.",
+	"Códigos de saída: 0 feito, 1 erro, 2 uso ou configuração, 3 parcial (algo exige ação), 4 recusado (está com " +
+		"outro, mudou desde então, não é permitido), 130 interrompido.",
 }
 
 // Usage returns a command with its arguments.
