@@ -58,7 +58,7 @@ func newEffects(a *app) *cobra.Command {
 				}
 				rows[i] = []any{
 					e.Key, e.Order, e.Execution, e.Reason, at, string(e.Content),
-					text.Truncate(text.CleanLine(string(e.Answer)), 80),
+					text.Truncate(a.sheet(cmd).providerAnswer(e.Answer), 80),
 				}
 			}
 			return a.sheet(cmd).table([]text.Text{

@@ -31,7 +31,7 @@ func TestP20_MaxAge_Apply(t *testing.T) {
 	m.replay("sim", "1:4")
 	wantPhrases(t, m.want(exitDone, "replay", "approve", "sim", "--id", "fix").out,
 		notify+": 1 will go", "3 effects of kind "+notify+" are older than")
-	m.answers("replay run fix", exitPartial, "1 applied, 0 already done, 3 too old")
+	m.answers("replay run fix", exitPartial, "1 applied, 3 too old")
 	m.settleOld()
 	m.pass()
 	m.wantSentFor("ev-1", "ev-3", "ev-4")

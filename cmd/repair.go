@@ -38,7 +38,6 @@ type repairing struct {
 
 	isSentComplete bool // a person vouches for the files where they have no message
 
-	isQuiet   bool      // a short replay shows no progress without a terminal
 	began     time.Time // by the database's clock
 	name      string    // of the repair; its simulations are named after it
 	events    int64     // in the scope
@@ -74,7 +73,7 @@ func newRepairCommand(a *app) *cobra.Command {
 	var file fileFlags
 	c := &cobra.Command{
 		Use:   "repair [FILE.toml | FINDING]",
-		Short: "Repair the rows of a file, a window or a finding from start to end: plan, canary, the rest, proof",
+		Short: "Repair a file's rows, a window or a finding, from plan to proof",
 		Long: "Does a whole repair here, in the foreground. A file has a query for the rows to repair, and the steps that " +
 			"happen for each; --new writes one. It needs only the database's URL. Each row is asked for again before " +
 			"its first step, and left if it has changed. The canary takes whole rows. --undo takes steps back, and " +

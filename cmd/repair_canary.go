@@ -160,7 +160,7 @@ func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood
 			said += r.out.say(text.Text{" (%s)", " (%s)"}, a.Reason)
 		}
 		if len(a.Answer) > 0 {
-			said += ": " + string(a.Answer)
+			said += ": " + r.out.providerAnswer(a.Answer)
 		}
 		r.out.line(text.Text{"    %s", "    %s"}, said)
 	}

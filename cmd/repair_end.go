@@ -71,7 +71,12 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	}
 	r.report.Proof = &proof
 	r.heading(text.Text{"Proof", "Prova"})
-	if err := r.printVerify(r.cmd, proof, time.Since(began)); err != nil {
+	if r.verbose || !proof.OK() {
+		err = r.out.verified(proof, h, time.Since(began))
+	} else {
+		err = r.out.proof(proof, h)
+	}
+	if err != nil {
 		return err
 	}
 	if err := r.nameUnsettled(ctx, last); err != nil {
@@ -250,7 +255,9 @@ func (r *repairing) end(ctx context.Context, err error) error {
 					"Nada registra o conteúdo de %s {efeito|efeitos}, por isso não houve conferência nem correção.",
 				}, n)
 			}
-			r.out.line(text.Text{"The repair is complete. Nothing needs a person.", "O reparo está completo. Nada precisa de uma pessoa."})
+			r.out.line(text.Text{
+				"The repair is complete. Nothing in it needs a person.", "O reparo está completo. Nada nele precisa de uma pessoa.",
+			})
 		}
 		return err
 	}

@@ -221,8 +221,8 @@ func TestP25_ClosedDebts_CountedApart(t *testing.T) {
 	s.want(exitDone, "review", "discard", "e1:refund", "--note", "charged back")
 	s.prints("the plan had 2 erased + 1 discarded", exitDone, "replay", "run", "fix")
 	s.wantOwed("")
-	wantPhrases(t, s.want(exitDone, "verify").out, "refund: 5 wanted = 4 done + 1 discarded + 0 uncertain",
-		"sms: 5 wanted = 4 done + 0 uncertain + 0 in flight + 0 not in the ledger + 1 withdrawn")
+	wantPhrases(t, s.want(exitDone, "verify").out, "refund: 5 wanted = 4 done + 1 discarded\n",
+		"sms: 5 wanted = 4 done + 1 withdrawn")
 }
 
 func TestP25_CancelledCanary_OwesItsChains(t *testing.T) {

@@ -141,11 +141,11 @@ func (r *repairing) send(ctx context.Context) (err error) {
 // showResult prints how the apply has ended, and proves the scope.
 func (r *repairing) showResult(ctx context.Context) error {
 	apply := *r.facts.Apply
-	r.heading(text.Text{"Result", "Resultado"})
+	r.heading(text.Text{"Result %s", "Resultado %s"}, apply.ID)
 	if apply.State != replay.Done && apply.State != replay.Partial {
 		return r.endedEarly(apply)
 	}
-	if err := r.printReplay(r.cmd, apply, replay.Activity(apply.State)); err != nil {
+	if err := r.printApply(apply); err != nil {
 		return err
 	}
 	if err := r.nameFailures(r.cmd, apply); err != nil {
@@ -153,6 +153,14 @@ func (r *repairing) showResult(ctx context.Context) error {
 	}
 	r.report.Outcome = "done"
 	return r.prove(ctx, apply)
+}
+
+// printApply does not repeat the plan's handler and scope for an apply that is done.
+func (r *repairing) printApply(apply replay.Replay) error {
+	if apply.State != replay.Done || apply.Summary == nil || r.verbose || r.json {
+		return r.printReplay(r.cmd, apply, replay.Activity(apply.State))
+	}
+	return r.printSummary(r.cmd, r.out, apply)
 }
 
 // sendReleased sweeps if effects of an apply wait, and returns the apply as it is then.
@@ -239,9 +247,10 @@ func (r *repairing) stopForSecondPerson(command string) error {
 	}, r.role.Name)
 }
 
+// newStatusLine returns a line on which a short step shows no progress without a terminal.
 func (r *repairing) newStatusLine() *statusLine {
 	line := newStatusLine()
-	if r.isQuiet {
+	if !r.verbose {
 		line.last = time.Now()
 	}
 	return line

@@ -64,7 +64,7 @@ func TestP20_IfWritten_NotForADeletedRow(t *testing.T) {
 			s := newCounting(t, deletesAtZero, isFold, `('A', 1, 'set', 5), ('B', 1, 'set', 7), ('B', 2, 'set', 0)`)
 			s.exec(`insert into numbers values ('A', 1, 5);
 				update evento_arquivado set ocorrido_em = '2026-10-15T12:00Z' where id = 'B2'`)
-			s.prints("mail: 2 wanted = 1 done + 0 uncertain + 0 in flight + 0 not in the ledger + 1 superseded", exitDone,
+			s.prints("mail: 2 wanted = 1 done + 1 superseded", exitDone,
 				repairArgs(sends...)...)
 			s.wantDeliveries(1)
 		})

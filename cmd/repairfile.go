@@ -96,7 +96,6 @@ func (r *repairing) runFile(flags fileFlags, scope scopeFlags) error {
 	if err := f.checkExport(); err != nil {
 		return err
 	}
-	r.isQuiet = true
 	return r.runAndReport(f.run)
 }
 

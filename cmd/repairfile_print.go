@@ -189,13 +189,7 @@ func (f *fileRepair) titleOf(step *repairfile.Step) string {
 func (f *fileRepair) sums(sums []*repairplan.Sum) string {
 	var said []string
 	for _, sum := range sums {
-		whole, fraction, hasFraction := strings.Cut(sum.Total(), ".")
-		total := f.out.Digits(whole)
-		if hasFraction {
-			_, point := message.Separators(f.out.Language)
-			total += point + fraction
-		}
-		said = append(said, sum.Column+" "+total)
+		said = append(said, f.out.Sums(map[string]json.Number{sum.Column: json.Number(sum.Total())}))
 	}
 	return strings.Join(said, "; ")
 }

@@ -371,9 +371,13 @@ func (f *fileRepair) conclude(ctx context.Context, tallies []*repairplan.Tally) 
 		}
 	}
 	if f.undo {
-		f.out.line(text.Text{"The undo is complete. Nothing needs a person.", "O undo está completo. Nada precisa de uma pessoa."})
+		f.out.line(text.Text{
+			"The undo is complete. Nothing in it needs a person.", "O undo está completo. Nada nele precisa de uma pessoa.",
+		})
 	} else {
-		f.out.line(text.Text{"The repair is complete. Nothing needs a person.", "O reparo está completo. Nada precisa de uma pessoa."})
+		f.out.line(text.Text{
+			"The repair is complete. Nothing in it needs a person.", "O reparo está completo. Nada nele precisa de uma pessoa.",
+		})
 	}
 	return f.planner.SetAtRest(ctx, !f.leavesRestOpen && !slices.ContainsFunc(tallies, (*repairplan.Tally).IsOpen))
 }

@@ -187,16 +187,21 @@ func (s sheet) planned(p replay.ApprovalPreview, limit text.Text) {
 	}
 	for _, kind := range sortedNames(p.Effects) {
 		e := p.Effects[kind]
-		s.fact(text.Text{"effects", "efeitos"}, text.Text{
-			"%s: %s will go to provider %s; %s {is|are} already done",
-			"%s: %s {irá|irão} para o provedor %s; %s já {está feito|estão feitos}",
-		}, kind, e.Applied, p.Rules[kind].Provider, e.Registered)
+		said := s.say(text.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"},
+			kind, e.Applied, p.Rules[kind].Provider)
+		if s.shows(e.Registered) {
+			said += s.say(text.Text{"; %s {is|are} already done", "; %s já {está feito|estão feitos}"}, e.Registered)
+		}
+		if sums := s.Sums(p.Sums[kind]); sums != "" {
+			said += s.say(text.Text{" (sum to send: %s)", " (soma a enviar: %s)"}, sums)
+		}
+		s.fact(text.Text{"effects", "efeitos"}, asIs, said)
 		if e.Uncertain > 0 {
 			s.under(text.Text{"%s {goes|go} to review instead", "%s {vai|vão} para a revisão"}, e.Uncertain)
 		}
 	}
 	for _, k := range p.Sends {
-		s.fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, k.Age)
+		s.fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, s.AgeInWords(k.Age))
 	}
 	if keys := p.LeftOut.Orders; len(keys) > 0 {
 		s.fact(text.LabelLeftOut, text.LeftOutOrders, strings.Join(keys, ", "))

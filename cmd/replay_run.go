@@ -112,12 +112,16 @@ func (a *app) progressLine(p replay.Progress) string {
 	if p.Speed.Left > 0 {
 		line += "  " + out.S(text.StatusLeft, out.Duration(p.Speed.Left))
 	}
-	line += out.say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
+	if a.verbose {
+		line += out.say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
+	}
 	for _, kind := range kinds(p.Total) {
 		e := p.Total.Effects[kind]
-		line += out.say(text.Text{
-			"  %s: %s applied, %s already done, %s uncertain", "  %s: %s {aplicado|aplicados}, %s já {feito|feitos}, %s {incerto|incertos}",
-		}, kind, e.Applied, e.Registered, e.Uncertain)
+		line += "  " + printable(kind) + ": " + out.addends([]namedCount{
+			{e.Applied, text.Text{"%s applied", "%s {aplicado|aplicados}"}},
+			{e.Registered, text.Text{"%s already done", "%s já {feito|feitos}"}},
+			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
+		})
 	}
 	if !p.Replay.Waiting.IsZero() {
 		line += out.say(text.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)

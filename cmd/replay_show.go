@@ -145,25 +145,30 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 		out.fact(text.Text{"error", "erro"}, asIs, r.Error)
 	}
 	if r.Summary != nil {
-		out.account(r, *r.Summary)
-	}
-	if r.Summary != nil {
-		when, err := a.opened.Timeline(cmd.Context(), r)
-		if err != nil {
+		if err := a.printSummary(cmd, out, r); err != nil {
 			return err
-		}
-		out.timeline(when)
-		if err := a.printLag(cmd, out, r); err != nil {
-			return err
-		}
-		if kept, err := a.opened.Accepted(cmd.Context(), r.ID); err != nil {
-			return err
-		} else if !kept.IsZero() {
-			out.fact(text.Text{"accepted", "aceitos"}, asIs, kept)
 		}
 	}
 	out.verdict(r.Verdict)
 	return nil
+}
+
+// printSummary prints what a replay that has ended did with its events.
+func (a *app) printSummary(cmd *cobra.Command, out sheet, r replay.Replay) error {
+	out.account(r, *r.Summary)
+	when, err := a.opened.Timeline(cmd.Context(), r)
+	if err != nil {
+		return err
+	}
+	out.timeline(when)
+	if err := a.printLag(cmd, out, r); err != nil {
+		return err
+	}
+	kept, err := a.opened.Accepted(cmd.Context(), r.ID)
+	if err == nil && !kept.IsZero() {
+		out.fact(text.Text{"accepted", "aceitos"}, asIs, kept)
+	}
+	return err
 }
 
 // printLag explains why a simulation would do more than a check or verify finds wrong.
@@ -197,7 +202,7 @@ func (s sheet) account(r replay.Replay, sum replay.Summary) {
 			"%s {evento apareceu|eventos apareceram} atrás de um checkpoint e {foi processado|foram processados}",
 		}, sum.Late)
 	}
-	if sum.Elapsed > 0 {
+	if sum.Elapsed >= time.Minute || (s.isVerbose && sum.Elapsed > 0) {
 		s.fact(text.Text{"took", "durou"}, text.Text{"%s (%s events/s)", "%s (%s eventos/s)"}, sum.Elapsed,
 			int64(float64(sum.Read)/sum.Elapsed.Seconds()))
 	}
@@ -234,19 +239,20 @@ func (s sheet) undone(sum replay.Summary) {
 }
 
 func (s sheet) counters(r replay.Replay, c replay.Counters) {
-	if r.Mode == replay.Simulate || r.EffectsOnly() {
-		s.fact(text.LabelEvents, text.Text{
-			"%s read = %s projected + %s of other types + %s poison",
-			"%s lidos = %s projetados + %s de outros tipos + %s com falha",
-		}, c.Read, c.Written+c.Unchanged, c.Passed, c.Poison) // unchanged if the handler has no state
-	} else {
+	// Events count as unchanged if their handler has no state.
+	fates := []namedCount{{c.Written + c.Unchanged, text.Text{"%s projected", "%s {projetado|projetados}"}}}
+	if r.Mode != replay.Simulate && !r.EffectsOnly() {
 		// While the state is written, no partition has counted its events as read.
 		c.Read = max(c.Read, c.Written+c.Unchanged+c.Newer+c.Passed+c.Poison)
-		s.fact(text.LabelEvents, text.Text{
-			"%s read = %s written + %s already correct + %s with a newer version kept + %s of other types + %s poison",
-			"%s {lido|lidos} = %s {gravado|gravados} + %s já {correto|corretos} + %s com versão mais nova mantida + %s de outros tipos + %s com falha",
-		}, c.Read, c.Written, c.Unchanged, c.Newer, c.Passed, c.Poison)
+		fates = []namedCount{
+			{c.Written, text.Text{"%s written", "%s {gravado|gravados}"}},
+			{c.Unchanged, text.Text{"%s already correct", "%s já {correto|corretos}"}},
+			{c.Newer, text.Text{"%s with a newer version kept", "%s com versão mais nova mantida"}},
+		}
 	}
+	fates = append(fates, namedCount{c.Passed, text.Text{"%s of other types", "%s de outros tipos"}},
+		namedCount{c.Poison, text.Text{"%s poison", "%s com falha"}})
+	s.fact(text.LabelEvents, text.Text{"%s read = %s", "%s {lido|lidos} = %s"}, c.Read, s.addends(fates))
 	if c.OtherMode > 0 {
 		s.fact(text.Text{"cents", "centavos"}, text.Text{
 			"%s {event gives|events give} another value in the other arithmetic (IEEE against exact)",
@@ -259,13 +265,9 @@ func (s sheet) counters(r replay.Replay, c replay.Counters) {
 	}
 	for _, kind := range kinds(c) {
 		e := c.Effects[kind]
-		parts := []string{
-			s.say(applied, e.Applied), s.say(text.Text{"%s already done", "%s já {feito|feitos}"}, e.Registered),
-		}
-		for _, p := range []struct {
-			n    int64
-			text text.Text
-		}{
+		parts := []string{s.say(applied, e.Applied)}
+		for _, p := range []namedCount{
+			{e.Registered, text.Text{"%s already done", "%s já {feito|feitos}"}},
 			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
 			{e.TooOld, text.Text{"%s too old", "%s {antigo|antigos} demais"}},
 			{e.Refused - e.TooOld, text.Text{"%s refused by the provider", "%s {recusado|recusados} pelo provedor"}},
@@ -275,8 +277,8 @@ func (s sheet) counters(r replay.Replay, c replay.Counters) {
 			{e.Pending - e.Held - e.Waiting, text.Text{"%s pending", "%s {pendente|pendentes}"}},
 			{e.Held, text.Text{"%s held", "%s {retido|retidos}"}},
 		} {
-			if p.n > 0 {
-				parts = append(parts, s.say(p.text, p.n))
+			if p.count > 0 {
+				parts = append(parts, s.say(p.said, p.count))
 			}
 		}
 		s.fact(text.Text{"effects", "efeitos"}, text.Text{"%s: %s", "%s: %s"}, kind, strings.Join(parts, ", "))

@@ -42,6 +42,15 @@ func (s sheet) exchange(x ledger.Exchange) {
 		s.fact(text.LabelSentWith, asIs, string(x.Context))
 	}
 	if x.Answer != nil {
-		s.fact(text.LabelAnswer, asIs, string(x.Answer))
+		s.fact(text.LabelAnswer, asIs, s.providerAnswer(x.Answer))
 	}
+}
+
+// providerAnswer writes an answer as it is stored, except for the count of rows that Reprise stores for a statement.
+func (s sheet) providerAnswer(stored []byte) string {
+	members := gjson.ParseBytes(stored).Map()
+	if rows := members["linhas"]; len(members) == 1 && rows.Type == gjson.Number {
+		return s.say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, rows.Int())
+	}
+	return printable(string(stored))
 }

@@ -23,10 +23,12 @@ type sheet struct {
 	*text.Printer
 	w      io.Writer
 	indent string // before each fact
+	// isVerbose also asks for counts of zero, and for what only tells how the work was done.
+	isVerbose bool
 }
 
 func (a *app) sheet(cmd *cobra.Command) sheet {
-	return sheet{Printer: a.printer(), w: cmd.OutOrStdout()}
+	return sheet{Printer: a.printer(), w: cmd.OutOrStdout(), isVerbose: a.verbose}
 }
 
 // line prints a line.
@@ -49,7 +51,8 @@ var asIs = text.Text{"%s", "%s"}
 func (s sheet) in(zone *time.Location) sheet {
 	printer := *s.Printer
 	printer.Zone = zone
-	return sheet{&printer, s.w, s.indent}
+	s.Printer = &printer
+	return s
 }
 
 func (s sheet) say(format text.Text, args ...any) string {

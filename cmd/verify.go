@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/ledger"
@@ -80,7 +81,7 @@ func newVerify(a *app) *cobra.Command {
 				if err := printJSON(cmd.OutOrStdout(), report); err != nil {
 					return err
 				}
-			} else if err := a.printVerify(cmd, report, time.Since(began)); err != nil {
+			} else if err := a.sheet(cmd).verified(report, h, time.Since(began)); err != nil {
 				return err
 			}
 			if !report.OK() || strict && report.Differs() {
@@ -112,6 +113,7 @@ func (a *app) verify(cmd *cobra.Command, h replay.Handler, scope replay.Scope, h
 		return verify.Report{}, err
 	}
 	line, out := newStatusLine(), a.sheet(cmd)
+	line.last = time.Now() // A short comparison shows no progress.
 	defer line.done()
 	v := verify.Verifier{
 		Pool: a.pool, Reader: a.opened.Reader, Ledger: effects, Rules: a.config.Rules(), Lag: a.config.LagOf(h.Name()),
@@ -121,81 +123,94 @@ func (a *app) verify(cmd *cobra.Command, h replay.Handler, scope replay.Scope, h
 	})
 }
 
-func (a *app) printVerify(cmd *cobra.Command, r verify.Report, took time.Duration) error {
-	out := a.sheet(cmd)
-	out.fact(labelArchive, text.Text{
-		"%s {event|events} read in %s, %s poison", "%s {evento lido|eventos lidos} em %s, %s com falha",
-	}, r.Events, took, r.Poison)
+// verified prints a proof together with how much was read, and with the head of the chain for an auditor to note.
+func (s sheet) verified(r verify.Report, h replay.Handler, took time.Duration) error {
+	s.fact(labelArchive, text.Text{"%s {event|events} read in %s", "%s {evento lido|eventos lidos} em %s"}, r.Events, took)
+	err := s.proof(r, h)
+	s.fact(text.Text{"decisions", "decisões"}, asIs, s.chain(r.Chain))
+	return err
+}
+
+// proof prints how state and ledger compare with the handler's results.
+func (s sheet) proof(r verify.Report, h replay.Handler) error {
+	if s.shows(r.Poison) {
+		s.fact(labelArchive, asIs, message.Poison(r.Poison))
+	}
 	for _, finding := range slices.Concat(describeDeletion(r.Deletion)) {
-		out.under(asIs, finding)
+		s.fact(labelArchive, asIs, finding)
 	}
 	if r.GapCount > 0 {
-		out.fact(text.LabelPositions, text.Text{"%s missing: %s", "faltam %s: %s"}, r.GapCount,
+		s.fact(text.LabelPositions, text.Text{"%s missing: %s", "faltam %s: %s"}, r.GapCount,
 			gapText(r.Gaps, r.GapCount))
 	}
 	if r.GapsFrom != nil {
-		out.fact(text.LabelPositions, text.AccountGapsFrom, digits(*r.GapsFrom))
+		s.fact(text.LabelPositions, text.AccountGapsFrom, digits(*r.GapsFrom))
 	}
-	out.fact(text.Text{"state", "estado"}, text.Text{
-		"%s {order differs from what its|orders differ from what their} newest event says", "%s {pedido difere|pedidos diferem} do que diz seu evento mais novo",
-	}, r.WrongN)
+	if h.State() != nil {
+		s.fact(text.Text{"state", "estado"}, text.Text{
+			"%s {order differs from what its|orders differ from what their} newest event says", "%s {pedido difere|pedidos diferem} do que diz seu evento mais novo",
+		}, r.WrongN)
+	}
 	if len(r.Wrong) > 0 { // before: the stored state; after: the correct one
-		if err := out.diff(r.Shape, r.Wrong); err != nil {
+		if err := s.diff(r.Shape, r.Wrong); err != nil {
 			return err
 		}
 	}
 	if r.SkippedN > 0 {
-		out.fact(text.Text{"skipped", "ignorados"}, text.Text{
+		s.fact(text.Text{"skipped", "ignorados"}, text.Text{
 			"%s {row keeps|rows keep} the values of an event that the handler now skips",
 			"%s {linha mantém|linhas mantêm} os valores de um evento que o manipulador agora ignora",
 		}, r.SkippedN)
-		if err := out.diff(r.Shape, r.Skipped); err != nil {
+		if err := s.diff(r.Shape, r.Skipped); err != nil {
 			return err
 		}
 	}
 	if r.IncompleteN > 0 {
-		out.fact(text.Text{"history", "histórico"}, text.Text{
+		s.fact(text.Text{"history", "histórico"}, text.Text{
 			"orders that cannot be checked: %s", "pedidos que não podem ser conferidos: %s",
 		}, r.IncompleteN)
 	}
 	for _, key := range r.Incomplete {
-		out.fact(text.Text{}, text.Text{"%s: %s", "%s: %s"}, key.OrderID, key.Reason)
+		s.fact(text.Text{}, text.Text{"%s: %s", "%s: %s"}, key.OrderID, key.Reason)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(r.Effects)) {
 		e := r.Effects[kind]
-		out.fact(text.Text{"effects", "efeitos"}, text.Text{
-			"%s: %s wanted = %s done%s + %s uncertain + %s in flight + %s not in the ledger%s; " +
-				"%s sent with another content",
-			"%s: %s desejados = %s feitos%s + %s {incerto|incertos} + %s em envio + %s fora do registro%s; " +
-				"%s saíram com outro conteúdo",
-		}, kind, e.Wanted, e.Done-e.Seeded-e.Discarded,
-			out.term(e.Seeded, text.Text{"%s seeded", "%s {semeado|semeados}"})+
-				out.term(e.Discarded, text.Text{"%s discarded", "%s {descartado|descartados}"}),
-			e.Uncertain, e.InFlight, e.Missing-e.Withdrawn-e.Superseded,
-			out.term(e.Refused, text.Text{"%s refused", "%s {recusado|recusados}"})+
-				out.term(e.Withdrawn, text.Text{"%s withdrawn", "%s {retirado|retirados}"})+
-				out.term(e.Superseded, text.Text{"%s superseded", "%s {superado|superados}"}),
-			e.Differs)
-		out.unknownContent(e.Unknown)
+		said := s.say(text.Text{"%s: %s wanted = %s", "%s: %s {desejado|desejados} = %s"}, kind, e.Wanted, s.addends([]namedCount{
+			{e.Done - e.Seeded - e.Discarded, text.Text{"%s done", "%s {feito|feitos}"}},
+			{e.Seeded, text.Text{"%s seeded", "%s {semeado|semeados}"}},
+			{e.Discarded, text.Text{"%s discarded", "%s {descartado|descartados}"}},
+			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
+			{e.InFlight, text.Text{"%s in flight", "%s em envio"}},
+			{e.Missing - e.Withdrawn - e.Superseded, text.Text{"%s not in the ledger", "%s fora do registro"}},
+			{e.Refused, text.Text{"%s refused", "%s {recusado|recusados}"}},
+			{e.Withdrawn, text.Text{"%s withdrawn", "%s {retirado|retirados}"}},
+			{e.Superseded, text.Text{"%s superseded", "%s {superado|superados}"}},
+		}))
+		if s.shows(e.Differs) {
+			said += s.say(text.Text{"; %s sent with another content", "; %s {saiu|saíram} com outro conteúdo"}, e.Differs)
+		}
+		s.fact(text.Text{"effects", "efeitos"}, asIs, said)
+		s.unknownContent(e.Unknown)
 	}
 	for _, restated := range r.Restated {
-		out.fact(text.Text{"statement", "comando"}, text.Text{
+		s.fact(text.Text{"statement", "comando"}, text.Text{
 			"%s: %s {effect|effects} of %s ran under another statement: %s",
 			"%s: %s {efeito|efeitos} de %s {foi executado|foram executados} por outro comando: %s",
 		}, restated.Kind, restated.Effects, restated.Apply, restated.Statement)
-		out.under(asIs, someKeys(restated.Keys, restated.Effects))
+		s.under(asIs, someKeys(restated.Keys, restated.Effects))
 	}
-	out.comparison(r.Comparison, r.Comparison.Timeline())
+	s.comparison(r.Comparison, r.Comparison.Timeline())
 	for _, run := range r.Runs {
-		out.fact(text.Text{"replay", "replay"}, asIs, run)
+		s.fact(text.Text{"replay", "replay"}, asIs, run)
 	}
-	out.fact(text.Text{"settled", "decididos"}, text.Text{
-		"%s {effect is|effects are} not as the decisions about {it|them} say", "%s {efeito não está|efeitos não estão} como dizem as decisões sobre {ele|eles}",
-	}, r.SettledN)
+	if s.shows(r.SettledN) {
+		s.fact(text.Text{"settled", "decididos"}, text.Text{
+			"%s {effect is|effects are} not as the decisions about {it|them} say", "%s {efeito não está|efeitos não estão} como dizem as decisões sobre {ele|eles}",
+		}, r.SettledN)
+	}
 	for _, u := range r.Settled {
-		out.fact(text.Text{}, text.Text{"%s: %s", "%s: %s"}, u.Key, u.Problem)
+		s.fact(text.Text{}, text.Text{"%s: %s", "%s: %s"}, u.Key, u.Problem)
 	}
-	out.fact(text.Text{"decisions", "decisões"}, asIs, out.chain(r.Chain))
 	return nil
 }
 

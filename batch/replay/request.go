@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"encoding/json"
 	"strings"
 	"time"
 
@@ -63,6 +64,9 @@ type ApprovalPreview struct {
 	LeftOut  Exclusion         `json:",omitzero"`
 	Sends    []KindToSend      `json:",omitempty"`
 	Warnings []message.Message `json:",omitempty"` // of what the approver may not expect
+
+	// Sums has the exact sum of each number at the top of the contents that would be sent, by kind and member.
+	Sums map[string]map[string]json.Number `json:",omitempty"`
 }
 
 // DefaultPartitions is much larger than the number of workers, so that uneven partitions balance out and every replay

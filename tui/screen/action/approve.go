@@ -197,7 +197,10 @@ func approvalBody(e *screen.Env, p replay.ApprovalPreview, limits replay.Limits,
 	}
 	f := e.Facts()
 	for _, k := range p.Sends {
-		f = f.Add(text.LabelOldest, e.S(text.OldestOfKind, text.Clean(k.Kind), e.Time(k.Oldest), e.Duration(k.Age)))
+		if sums := e.Sums(p.Sums[k.Kind]); sums != "" {
+			f = f.Add(text.Text{"sums", "somas"}, text.Clean(k.Kind)+": "+sums)
+		}
+		f = f.Add(text.LabelOldest, e.S(text.OldestOfKind, text.Clean(k.Kind), e.Time(k.Oldest), e.AgeInWords(k.Age)))
 	}
 	f = f.Add(text.LabelSending, when).
 		Add(text.LabelChanges, changes(e, p.Totals)).

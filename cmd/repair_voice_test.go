@@ -1,0 +1,47 @@
+package cmd
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/ledger"
+)
+
+const creditsConfig = `
+[handlers.credits]
+events = ["pedido.pago"]
+program = '{effects: [{kind: "credit", content: {account: .key, cents: 870, rate: 0.1}}]}'
+[effects.credit]
+mode = "apply"
+provider = "books"
+[providers.books]
+statement = "insert into credits values (@account, @cents)"
+`
+
+func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, creditsConfig)
+	s.keepSessionsWarm()
+	s.configure("[effects."+notify+"]\nmode = \"aplicar\"\non_failure = \"manter\"\nprovider = \"p\"\n", "")
+	s.exec(`create table credits (account text, cents bigint)`)
+	s.archive(7)
+	s.want(exitDone, "repair", "--positions", "1:2", "--nothing-sent", "--yes")
+
+	// The sum has neither what was sent before nor what an approval leaves out.
+	s.want(exitDone, "replay", "queue", "--id", "sim", "--positions", "1:7")
+	s.want(exitDone, "replay", "run", "sim")
+	s.prints("(sum to send: cents 3,480; rate 0.4)", exitDone,
+		"replay", "approve", "sim", "--dry-run", "--without-order", "P-7")
+
+	printed := s.want(exitDone, repairArgs("--yes")...).out
+	wantPhrases(t, printed, "2 are already done (sum to send: cents 4,350; rate 0.5)", "was sent: 1 row\n", "7 wanted = 7 done\n")
+	noise := regexp.MustCompile(`linhas|poison|orders|partitions|[0-9a-f]{64}| 0 `).FindString(printed)
+	if noise != "" || strings.Count(printed, "\n") > 25 {
+		t.Errorf("has %q, or more than 25 lines:\n%s", noise, printed)
+	}
+	if booked := s.int(`select sum(cents)::int from credits`); booked != 7*870 {
+		t.Errorf("%d cents are booked", booked)
+	}
+	wantPhrases(t, s.want(exitDone, repairArgs("--yes", "--verbose")...).out, "0 uncertain", "intact, head")
+}

@@ -1,0 +1,24 @@
+package text
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+)
+
+func TestPrinter_SumsAndAges(t *testing.T) {
+	english, portuguese := &Printer{Language: English}, &Printer{Language: Portuguese}
+	sums := map[string]json.Number{"tax": "-0.05", "cents": "92233720368547758080", "fee": "1234.50"}
+	for _, c := range [][2]string{
+		{english.Sums(sums), "cents 92,233,720,368,547,758,080; fee 1,234.50; tax -0.05"},
+		{portuguese.Sums(sums), "cents 92.233.720.368.547.758.080; fee 1.234,50; tax -0,05"},
+		{english.AgeInWords(17*24*time.Hour + 11*time.Hour), "17 days"},
+		{english.AgeInWords(47 * time.Hour), "47 hours"},
+		{portuguese.AgeInWords(90 * time.Second), "1 minuto"},
+		{english.AgeInWords(-time.Hour), "0 seconds"},
+	} {
+		if c[0] != c[1] {
+			t.Errorf("got %q, want %q", c[0], c[1])
+		}
+	}
+}
