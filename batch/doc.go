@@ -3,19 +3,20 @@
 //
 // # Packages by purpose
 //
-//	events come in     importer, source, sample, rowquery
-//	what they mean     handler, jq, commission, projection
-//	replays            replay, store, engine, pace, change, remedy
-//	state              state, write
-//	effects            send, provider, seed
+//	events come in     importer, source, sample, rowquery, internal/events
+//	what they mean     handler, jq, commission, projection, internal/teamcode
+//	replays            replay, store, engine, pace, internal/replays
+//	rows               state, write, internal/rows
+//	effects            send, provider, internal/effects
+//	what left before   seed, internal/seeding
+//	the judge          verify, change, remedy, internal/judge
 //	running            runner, schedule, process, clock, trace
 //	what people read   query, status, explain, compare, report, notify, export, message
-//	audit and privacy  verify, notary, purge
-//	set-up             config, secret, db
-//	tests              batchtest, faultprovider
+//	audit and privacy  notary, purge
+//	set-up             config, secret, db, internal/support
+//	tests              batchtest, faultprovider, internal/histories
 //
-// CONTRIBUTING.md says what each holds and where to begin reading; cmd/manual has the glossary. Imports
-// point one way:
+// CONTRIBUTING.md says where to begin reading, and cmd/manual has the glossary. Imports point one way:
 //
 //	replay ← query ← store ← engine ← runner
 //	         query ← projection ← write ← send ← engine

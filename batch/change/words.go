@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/trust"
+	"reprise.dev/reprise/batch/internal/judge/trust"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )

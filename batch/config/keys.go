@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/when"
+	"reprise.dev/reprise/batch/internal/support/when"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/schema/bilingual"
 )

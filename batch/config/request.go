@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/recipient"
+	"reprise.dev/reprise/batch/internal/effects/recipient"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/internal/sqlhandler"
-	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/schema/bilingual"

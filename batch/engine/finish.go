@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/debt"
-	"reprise.dev/reprise/batch/internal/teamrows"
+	"reprise.dev/reprise/batch/internal/effects/debt"
+	"reprise.dev/reprise/batch/internal/rows/teamrows"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

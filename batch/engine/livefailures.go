@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/kinds"
-	"reprise.dev/reprise/batch/internal/scopesql"
+	"reprise.dev/reprise/batch/internal/effects/kinds"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"

@@ -5,7 +5,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/events/archive"
 )
 
 // positionOf returns the position that an entry with a fault would have in the archive; 0 if it has none. Derived

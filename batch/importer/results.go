@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/importer/input"
-	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/events/archive"
 )
 
 // enter loads a parcel into the archive and updates the counters.

@@ -6,7 +6,7 @@ import (
 	"net"
 	"net/mail"
 
-	"reprise.dev/reprise/batch/internal/mailer"
+	"reprise.dev/reprise/batch/internal/effects/mailer"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/schema/bilingual"
 )

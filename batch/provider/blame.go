@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
 )

@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"reprise.dev/reprise/batch/internal/child"
+	"reprise.dev/reprise/batch/internal/teamcode/child"
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/secret"

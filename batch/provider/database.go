@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/deferral"
-	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
+	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/secret"

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"

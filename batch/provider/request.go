@@ -13,8 +13,8 @@ import (
 	webhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/internal/mailer"
-	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/internal/effects/mailer"
+	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"

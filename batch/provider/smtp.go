@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/deferral"
-	"reprise.dev/reprise/batch/internal/mailer"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
+	"reprise.dev/reprise/batch/internal/effects/mailer"
 	"reprise.dev/reprise/batch/secret"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"

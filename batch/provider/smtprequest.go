@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/mailer"
+	"reprise.dev/reprise/batch/internal/effects/mailer"
 	"reprise.dev/reprise/batch/message"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 )

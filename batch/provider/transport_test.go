@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
 )

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"reprise.dev/reprise/batch/internal/deferral"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/failpoint"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/jobqueue"
+	"reprise.dev/reprise/batch/internal/replays/jobqueue"
 )
 
 // The job queue is not in the schema of the functions that purge, so its errors are erased from here. A job keeps the

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/debt"
-	"reprise.dev/reprise/batch/internal/gapsearch"
+	"reprise.dev/reprise/batch/internal/effects/debt"
+	"reprise.dev/reprise/batch/internal/events/gapsearch"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )

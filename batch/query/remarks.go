@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/replayid"
+	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/replay"
 )
 

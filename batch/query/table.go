@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/roundtrip"
+	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"

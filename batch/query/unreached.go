@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/lag"
+	"reprise.dev/reprise/batch/internal/judge/lag"
 	"reprise.dev/reprise/batch/replay"
 )
 

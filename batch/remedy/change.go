@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/internal/shellword"
-	"reprise.dev/reprise/batch/internal/trust"
+	"reprise.dev/reprise/batch/internal/judge/trust"
+	"reprise.dev/reprise/batch/internal/support/shellword"
 	"reprise.dev/reprise/batch/message"
 )
 

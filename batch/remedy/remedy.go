@@ -8,7 +8,7 @@ package remedy
 import (
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/shellword"
+	"reprise.dev/reprise/batch/internal/support/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/schema/bilingual"
 )

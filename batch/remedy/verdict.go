@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/shellword"
+	"reprise.dev/reprise/batch/internal/support/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )

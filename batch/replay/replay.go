@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/logrange"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/schedule"
 )

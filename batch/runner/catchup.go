@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/ledger/sleep"
 )

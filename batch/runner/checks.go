@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/check"
-	"reprise.dev/reprise/batch/internal/retention"
+	"reprise.dev/reprise/batch/internal/judge/check"
+	"reprise.dev/reprise/batch/internal/replays/retention"
 	"reprise.dev/reprise/ledger/sleep"
 )
 

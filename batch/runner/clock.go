@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/clock"
-	"reprise.dev/reprise/batch/internal/jobqueue"
-	"reprise.dev/reprise/batch/internal/roundtrip"
+	"reprise.dev/reprise/batch/internal/replays/jobqueue"
+	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/store"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/deploy"
+	"reprise.dev/reprise/batch/internal/judge/deploy"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger/sleep"
 )

@@ -13,9 +13,9 @@ import (
 
 	"reprise.dev/reprise/batch/clock"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/jobqueue"
-	"reprise.dev/reprise/batch/internal/sqlhandler"
-	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/internal/replays/jobqueue"
+	"reprise.dev/reprise/batch/internal/rows/stepwise"
+	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/ledger"

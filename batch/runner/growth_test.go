@@ -13,7 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"reprise.dev/reprise/batch/batchtest"
-	"reprise.dev/reprise/batch/internal/deploy"
+	"reprise.dev/reprise/batch/internal/judge/deploy"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"

@@ -16,8 +16,8 @@ import (
 
 	"reprise.dev/reprise/batch/clock"
 	"reprise.dev/reprise/batch/engine"
-	"reprise.dev/reprise/batch/internal/deploy"
-	"reprise.dev/reprise/batch/internal/passes"
+	"reprise.dev/reprise/batch/internal/judge/deploy"
+	"reprise.dev/reprise/batch/internal/replays/passes"
 	"reprise.dev/reprise/batch/notify"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/batch/store"

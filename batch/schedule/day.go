@@ -3,7 +3,7 @@ package schedule
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/internal/when"
+	"reprise.dev/reprise/batch/internal/support/when"
 )
 
 // Day is a date in a zone. It lasts from the first instant of the date to the first instant of the next one, so

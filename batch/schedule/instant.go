@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/when"
+	"reprise.dev/reprise/batch/internal/support/when"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/robfig/cron/v3"
 
-	"reprise.dev/reprise/batch/internal/when"
+	"reprise.dev/reprise/batch/internal/support/when"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

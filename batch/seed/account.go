@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/coverage"
+	"reprise.dev/reprise/batch/internal/seeding/coverage"
 )
 
 // Account says how far a provider's log can be trusted where it has no message. It counts messages, not lines.

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/cell"
+	"reprise.dev/reprise/batch/internal/seeding/cell"
 )
 
 // Pair is an effect beside a line of a log, for a person to compare.

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/cell"
+	"reprise.dev/reprise/batch/internal/seeding/cell"
 )
 
 // A newer export also has the messages of effects that the ledger knows. A repair has sent those long after their

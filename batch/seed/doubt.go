@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/internal/effects/doubt"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/schema/failpoint"
 )

@@ -15,8 +15,8 @@ import (
 	"reprise.dev/reprise/batch/importer/copyin"
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/mapping"
-	"reprise.dev/reprise/batch/internal/cell"
-	"reprise.dev/reprise/batch/internal/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/cell"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
 )
 
 // The lines of logs wait in semeadura_linha until all files are read, since any line may make a match unclear.

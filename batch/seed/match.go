@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/doubt"
-	"reprise.dev/reprise/batch/internal/heading"
+	"reprise.dev/reprise/batch/internal/effects/doubt"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"

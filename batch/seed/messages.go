@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/importer/mapping"
-	"reprise.dev/reprise/batch/internal/outcome"
-	"reprise.dev/reprise/batch/internal/receipt"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/receipt"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

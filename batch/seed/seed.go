@@ -18,8 +18,8 @@ import (
 
 	"reprise.dev/reprise/batch/importer/mapping"
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/archive"
-	"reprise.dev/reprise/batch/internal/kinds"
+	"reprise.dev/reprise/batch/internal/effects/kinds"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"

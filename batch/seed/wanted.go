@@ -12,8 +12,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/importer/copyin"
-	"reprise.dev/reprise/batch/internal/cell"
-	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/internal/effects/doubt"
+	"reprise.dev/reprise/batch/internal/seeding/cell"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/binding"
-	"reprise.dev/reprise/batch/internal/kinds"
+	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/internal/effects/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"

@@ -8,9 +8,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/deferral"
-	"reprise.dev/reprise/batch/internal/statement"
-	"reprise.dev/reprise/batch/internal/throttle"
+	"reprise.dev/reprise/batch/internal/effects/deferral"
+	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/binding"
+	"reprise.dev/reprise/batch/internal/effects/binding"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

@@ -3,7 +3,7 @@ package send
 import (
 	"context"
 
-	"reprise.dev/reprise/batch/internal/statement"
+	"reprise.dev/reprise/batch/internal/effects/statement"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
 )

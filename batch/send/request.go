@@ -11,7 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 	"golang.org/x/sync/errgroup"
 
-	"reprise.dev/reprise/batch/internal/recipient"
+	"reprise.dev/reprise/batch/internal/effects/recipient"
 	"reprise.dev/reprise/batch/jq"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/kinds"
+	"reprise.dev/reprise/batch/internal/effects/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"

@@ -3,7 +3,7 @@ package send
 import (
 	"time"
 
-	"reprise.dev/reprise/batch/internal/throttle"
+	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/sleep"
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/debt"
-	"reprise.dev/reprise/batch/internal/kinds"
+	"reprise.dev/reprise/batch/internal/effects/debt"
+	"reprise.dev/reprise/batch/internal/effects/kinds"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"reprise.dev/reprise/batch/internal/debt"
+	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"

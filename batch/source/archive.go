@@ -10,7 +10,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )

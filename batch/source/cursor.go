@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/feed/table"
+	"reprise.dev/reprise/batch/internal/events/feed/table"
 )
 
 // CheckCursor returns an error if a source cannot use the given column as its cursor for reading a table or view.

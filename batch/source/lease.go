@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/feed"
+	"reprise.dev/reprise/batch/internal/events/feed"
 	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"

@@ -5,8 +5,8 @@ import (
 
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/decode"
-	"reprise.dev/reprise/batch/internal/feed"
-	"reprise.dev/reprise/batch/internal/merge"
+	"reprise.dev/reprise/batch/internal/events/feed"
+	"reprise.dev/reprise/batch/internal/events/merge"
 )
 
 // Together returns copies of the given sources that coordinate their writes to the archive. If several sources have

@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/decode"
-	"reprise.dev/reprise/batch/internal/feed"
+	"reprise.dev/reprise/batch/internal/events/feed"
 	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/schema/bilingual"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/message"
 )
 

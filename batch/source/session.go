@@ -8,7 +8,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/formats"
-	"reprise.dev/reprise/batch/internal/archive"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

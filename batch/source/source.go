@@ -11,7 +11,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/importer"
-	"reprise.dev/reprise/batch/internal/merge"
+	"reprise.dev/reprise/batch/internal/events/merge"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/process"
 )

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/teamsql"
+	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 )
 
 // Typed returns the values of a projected row, converted from their transport form.

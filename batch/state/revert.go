@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/teamsql"
+	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 )
 
 // reference is a foreign key that points to the table.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/logrange"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/message"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/logrange"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

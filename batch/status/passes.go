@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/passes"
+	"reprise.dev/reprise/batch/internal/replays/passes"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/roundtrip"
+	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/schema"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/shellword"
+	"reprise.dev/reprise/batch/internal/support/shellword"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"

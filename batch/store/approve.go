@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/internal/replayid"
+	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

@@ -8,9 +8,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/past"
-	"reprise.dev/reprise/batch/internal/replayid"
-	"reprise.dev/reprise/batch/internal/rerun"
+	"reprise.dev/reprise/batch/internal/judge/past"
+	"reprise.dev/reprise/batch/internal/replays/replayid"
+	"reprise.dev/reprise/batch/internal/replays/rerun"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/internal/effects/doubt"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/jobqueue"
-	"reprise.dev/reprise/batch/internal/retention"
+	"reprise.dev/reprise/batch/internal/replays/jobqueue"
+	"reprise.dev/reprise/batch/internal/replays/retention"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )

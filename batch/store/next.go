@@ -9,7 +9,7 @@ import (
 	"github.com/riverqueue/river"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/debt"
+	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

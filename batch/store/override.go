@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/check"
+	"reprise.dev/reprise/batch/internal/judge/check"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"

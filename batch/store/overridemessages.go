@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )

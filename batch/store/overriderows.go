@@ -11,8 +11,8 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/accepted"
-	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"

@@ -10,7 +10,7 @@ import (
 	"github.com/robfig/cron/v3"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/roundtrip"
+	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/schedule"
 )
 

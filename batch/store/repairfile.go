@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/binding"
-	"reprise.dev/reprise/batch/internal/doubt"
+	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/internal/effects/doubt"
 	"reprise.dev/reprise/batch/replay"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/giveway"
-	"reprise.dev/reprise/batch/internal/stepwise"
-	"reprise.dev/reprise/batch/internal/throttle"
+	"reprise.dev/reprise/batch/internal/rows/giveway"
+	"reprise.dev/reprise/batch/internal/rows/stepwise"
+	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/ledger/sleep"

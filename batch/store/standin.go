@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/doubt"
-	"reprise.dev/reprise/batch/internal/logrange"
+	"reprise.dev/reprise/batch/internal/effects/doubt"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"

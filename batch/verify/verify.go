@@ -15,9 +15,9 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/binding"
-	"reprise.dev/reprise/batch/internal/gapsearch"
-	"reprise.dev/reprise/batch/internal/past"
+	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/internal/events/gapsearch"
+	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

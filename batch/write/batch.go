@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/giveway"
-	"reprise.dev/reprise/batch/internal/stepwise"
-	"reprise.dev/reprise/batch/internal/teamsql"
+	"reprise.dev/reprise/batch/internal/rows/giveway"
+	"reprise.dev/reprise/batch/internal/rows/stepwise"
+	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/internal/rows/stepwise"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/write"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/internal/rows/stepwise"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/write"
 	"reprise.dev/reprise/schema/pgtest"

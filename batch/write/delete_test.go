@@ -3,7 +3,7 @@ package write_test
 import (
 	"testing"
 
-	"reprise.dev/reprise/batch/internal/stepwise"
+	"reprise.dev/reprise/batch/internal/rows/stepwise"
 	"reprise.dev/reprise/batch/projection"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/giveway"
-	"reprise.dev/reprise/batch/internal/stepwise"
-	"reprise.dev/reprise/batch/internal/teamrows"
+	"reprise.dev/reprise/batch/internal/rows/giveway"
+	"reprise.dev/reprise/batch/internal/rows/stepwise"
+	"reprise.dev/reprise/batch/internal/rows/teamrows"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/state"
 )

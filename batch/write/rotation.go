@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"reprise.dev/reprise/batch/internal/scopesql"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
 )
 
 // isOfRotationSQL reports whether a replay is a check of the rotation, or the repair of one.

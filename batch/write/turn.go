@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/giveway"
-	"reprise.dev/reprise/batch/internal/teamrows"
-	"reprise.dev/reprise/batch/internal/throttle"
+	"reprise.dev/reprise/batch/internal/rows/giveway"
+	"reprise.dev/reprise/batch/internal/rows/teamrows"
+	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger/sleep"

@@ -6,9 +6,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/accepted"
-	"reprise.dev/reprise/batch/internal/giveway"
-	"reprise.dev/reprise/batch/internal/throttle"
+	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/rows/giveway"
+	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"

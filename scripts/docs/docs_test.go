@@ -136,12 +136,40 @@ func TestContributing_Packages(t *testing.T) {
 		}
 		missing := map[string]bool{}
 		for _, file := range folders {
-			if name := layer + "/" + filepath.Base(filepath.Dir(file)); !strings.Contains(page, "`"+name+"`") {
-				missing[name] = true
+			name := filepath.Base(filepath.Dir(file))
+			if !regexp.MustCompile("(?m)^\\| `" + layer + "` .*`" + name + "`").MatchString(page) {
+				missing[layer+"/"+name] = true
 			}
 		}
 		for name := range missing {
 			t.Errorf("CONTRIBUTING.md does not say what %s is", name)
+		}
+	}
+}
+
+// TestContributing_AgreesWithBatch: both maps have the same subjects, and each internal folder lists its packages.
+func TestContributing_AgreesWithBatch(t *testing.T) {
+	t.Parallel()
+	page := strings.ReplaceAll(read(t, "CONTRIBUTING.md"), "`", "")
+	comment, _, _ := strings.Cut(read(t, "batch/doc.go"), "CONTRIBUTING.md")
+	subjects := regexp.MustCompile(`//\t(.*?)  +(.*)`).FindAllStringSubmatch(comment, -1)
+	if rows := strings.Count(page, "\n| batch |"); rows == 0 || rows != len(subjects) {
+		t.Errorf("CONTRIBUTING.md has %d subjects, and batch/doc.go has %d", rows, len(subjects))
+	}
+	for _, subject := range subjects {
+		if row := "| batch | " + subject[1] + " | " + subject[2] + " |"; !strings.Contains(page, row) {
+			t.Errorf("CONTRIBUTING.md lacks %s", row)
+		}
+	}
+	sources, err := filepath.Glob(filepath.Join(root, "batch/internal/*/*/*.go"))
+	if err != nil || len(sources) == 0 {
+		t.Fatal(sources, err)
+	}
+	for _, source := range sources {
+		above, name := filepath.Split(filepath.Dir(source))
+		group := "internal/" + filepath.Base(above)
+		if !strings.Contains(comment, group) || !strings.Contains(read(t, "batch/"+group+"/doc.go"), "- "+name+":") {
+			t.Fatalf("no map has batch/%s/%s", group, name)
 		}
 	}
 }

@@ -2,10 +2,10 @@ package main
 
 const (
 	changeTables    = "../schema/migrations/00074_mudanca.sql"
-	changeAccepts   = "../batch/internal/accepted/accepted.go"
-	changeConcludes = "../batch/internal/deploy/finding.go"
-	changeEvidence  = "../batch/internal/past/evidence.go"
-	changeLikeness  = "../batch/internal/past/versions.go"
+	changeAccepts   = "../batch/internal/judge/accepted/accepted.go"
+	changeConcludes = "../batch/internal/judge/deploy/finding.go"
+	changeEvidence  = "../batch/internal/judge/past/evidence.go"
+	changeLikeness  = "../batch/internal/judge/past/versions.go"
 	changeApproves  = "../batch/store/approve.go"
 	changeStore     = "../batch/store/change.go"
 	changeKeeps     = "../batch/store/accept.go"

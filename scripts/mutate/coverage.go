@@ -1,10 +1,10 @@
 package main
 
 const (
-	rotationHistory = "../batch/internal/rotation/history.go"
-	rotationTurns   = "../batch/internal/rotation/turn.go"
+	rotationHistory = "../batch/internal/judge/rotation/history.go"
+	rotationTurns   = "../batch/internal/judge/rotation/turn.go"
 	rotationQueues  = "../batch/store/checks.go"
-	silenceTraces   = "../batch/internal/silence/silence.go"
+	silenceTraces   = "../batch/internal/judge/silence/silence.go"
 	verdictRemarks  = "../batch/query/remarks.go"
 )
 

@@ -1,12 +1,12 @@
 package main
 
 const (
-	debtRecords   = "../batch/internal/debt/record.go"
+	debtRecords   = "../batch/internal/effects/debt/record.go"
 	debtIsOpen    = functionFolder + "debt/efeito_devido_aberto.sql"
 	debtsListed   = functionFolder + "debt/efeito_dividas.sql"
 	permissions   = "../batch/send/permission.go"
-	statementsRun = "../batch/internal/binding/statements.go"
-	skippedRows   = "../batch/internal/teamrows/skipped.go"
+	statementsRun = "../batch/internal/effects/binding/statements.go"
+	skippedRows   = "../batch/internal/rows/teamrows/skipped.go"
 	repairCopy    = "../cmd/internal/repair/copy.go"
 	repairOwed    = "../cmd/internal/repair/owed.go"
 	repairShown   = "../cmd/internal/repair/shown.go"

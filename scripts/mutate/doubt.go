@@ -1,9 +1,9 @@
 package main
 
 const (
-	doubtDecides = "../batch/internal/deploy/doubt.go"
-	doubtLineage = "../batch/internal/past/doubt.go"
-	doubtReverts = "../batch/internal/deploy/refer.go"
+	doubtDecides = "../batch/internal/judge/deploy/doubt.go"
+	doubtLineage = "../batch/internal/judge/past/doubt.go"
+	doubtReverts = "../batch/internal/judge/deploy/refer.go"
 )
 
 // doubtFiles are tested through the commands.

@@ -1,12 +1,12 @@
 package main
 
 const (
-	tableCleanUp = "../batch/internal/feed/table/cleanup.go"
-	tableRead    = "../batch/internal/feed/table/read.go"
+	tableCleanUp = "../batch/internal/events/feed/table/cleanup.go"
+	tableRead    = "../batch/internal/events/feed/table/read.go"
 	sourceHold   = "../batch/source/blockers.go"
 	sourcePlace  = "../batch/source/sequence.go"
 	sourceStore  = "../batch/source/archive.go"
-	sourceMerge  = "../batch/internal/merge/merge.go"
+	sourceMerge  = "../batch/internal/events/merge/merge.go"
 )
 
 var (

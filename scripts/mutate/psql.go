@@ -1,19 +1,19 @@
 package main
 
 const (
-	sessionSwitch  = "../batch/internal/teamsql/session.go"
-	sessionWrites  = "../batch/internal/teamsql/write.go"
-	sessionValues  = "../batch/internal/teamsql/values.go"
-	strictWrites   = "../batch/internal/giveway/strict.go"
+	sessionSwitch  = "../batch/internal/teamcode/teamsql/session.go"
+	sessionWrites  = "../batch/internal/teamcode/teamsql/write.go"
+	sessionValues  = "../batch/internal/teamcode/teamsql/values.go"
+	strictWrites   = "../batch/internal/rows/giveway/strict.go"
 	statementLanes = "../batch/send/throttle.go"
-	statementPacer = "../batch/internal/throttle/pacer.go"
-	ownJobs        = "../batch/internal/jobqueue/jobqueue.go"
+	statementPacer = "../batch/internal/rows/throttle/pacer.go"
+	ownJobs        = "../batch/internal/replays/jobqueue/jobqueue.go"
 	jobEngine      = "../batch/runner/workers.go"
 	erasedEffects  = "../batch/purge/unarchived.go"
-	valuesFirst    = "../batch/internal/accepted/beforewriting.go"
+	valuesFirst    = "../batch/internal/judge/accepted/beforewriting.go"
 
-	statementRouting = "../batch/internal/statement/routing.go"
-	statementSetting = "../batch/internal/statement/transaction.go"
+	statementRouting = "../batch/internal/effects/statement/routing.go"
+	statementSetting = "../batch/internal/effects/statement/transaction.go"
 )
 
 // psqlFiles are tested through the command line.

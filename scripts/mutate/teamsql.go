@@ -2,12 +2,12 @@ package main
 
 const (
 	transacts       = "transactonce.go"
-	statementRuns   = "../batch/internal/statement/run.go"
-	statementValues = "../batch/internal/statement/statement.go"
-	queryRuns       = "../batch/internal/sqlhandler/project.go"
-	queryRows       = "../batch/internal/sqlhandler/rows.go"
+	statementRuns   = "../batch/internal/effects/statement/run.go"
+	statementValues = "../batch/internal/effects/statement/statement.go"
+	queryRuns       = "../batch/internal/teamcode/sqlhandler/project.go"
+	queryRows       = "../batch/internal/teamcode/sqlhandler/rows.go"
 	seedAmends      = functionFolder + "seed/semeadura_emenda.sql"
-	queryShape      = "../batch/internal/sqlhandler/shape.go"
+	queryShape      = "../batch/internal/teamcode/sqlhandler/shape.go"
 )
 
 // teamSQLFiles are tested in their own packages.

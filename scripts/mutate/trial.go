@@ -68,7 +68,7 @@ func (t *trial) try(m mutant) (caught []string, err error) {
 		packages = append(packages, "./batch/engine")
 	}
 	if m.file == judgeRevisits { // Only a test inside the program can make two transactions overlap.
-		packages = append(packages, "./batch/internal/check")
+		packages = append(packages, "./batch/internal/judge/check")
 	}
 	var tests []test
 	for _, pkg := range packages {

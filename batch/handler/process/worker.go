@@ -8,7 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/internal/child"
+	"reprise.dev/reprise/batch/internal/teamcode/child"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 )

@@ -9,7 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/input"
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/heading"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

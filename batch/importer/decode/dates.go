@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/when"
+	"reprise.dev/reprise/batch/internal/support/when"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/heading"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
 )
 
 // header reports whether a record is the header of a table that was joined to the one before. Its columns may be in

@@ -8,7 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/importer/decode"
-	"reprise.dev/reprise/batch/internal/heading"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

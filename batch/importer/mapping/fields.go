@@ -9,7 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/heading"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
 )
 
 // proposeFields composes a payload of the columns that have no other use, if there are amounts among them.

@@ -10,7 +10,7 @@ import (
 
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/heading"
-	"reprise.dev/reprise/batch/internal/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
 )
 
 // Meanings are what a person says of statuses, each as COLUMN=VALUE. The value may be empty, or * for all others. The

@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/importer/decode"
-	"reprise.dev/reprise/batch/internal/heading"
-	"reprise.dev/reprise/batch/internal/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
 )
 
 // role is what a member is to a seed.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"reprise.dev/reprise/batch/internal/heading"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
 )
 
 // pattern matches a whole name without case, accents and separators. EVENT and THING stand for the words for an event

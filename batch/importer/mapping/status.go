@@ -10,8 +10,8 @@ import (
 
 	"reprise.dev/reprise/batch/importer/decode"
 	"reprise.dev/reprise/batch/importer/value"
-	"reprise.dev/reprise/batch/internal/heading"
-	"reprise.dev/reprise/batch/internal/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/heading"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
 	"reprise.dev/reprise/schema/bilingual"
 )
 

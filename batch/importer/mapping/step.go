@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"reprise.dev/reprise/batch/internal/outcome"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
 )
 
 // A provider's export often has a line for each step of a delivery. This file says which step a line is. Package seed

@@ -1,7 +1,7 @@
 package number
 
 import (
-	"reprise.dev/reprise/batch/internal/logrange"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/when"
+	"reprise.dev/reprise/batch/internal/support/when"
 )
 
 // Plausible years of an event; others indicate a wrong unit or format.

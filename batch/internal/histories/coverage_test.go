@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"reprise.dev/reprise/batch/internal/sqlhandler"
+	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
 )
 
 // features are counted where they take part in a history, not where they are merely configured.

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/sqlhandler"
+	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 	"reprise.dev/reprise/schema/roles"

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/handler"
-	"reprise.dev/reprise/batch/internal/sqlhandler"
+	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 )

@@ -1,0 +1,11 @@
+// Package effects is the folder of the packages that help to send effects. It has no code of its own.
+//
+//   - kinds: which kinds of effect belong to a handler.
+//   - binding: which configuration may finish an effect, and under which statement it ran.
+//   - debt: what an approval owes: records the approved effects that an apply has not sent.
+//   - doubt: the effects that a restore or a seed puts in doubt.
+//   - deferral: what sender and client share about effects that a provider puts off.
+//   - statement: a provider that is a statement; ledger/transact.go has its transaction.
+//   - recipient: a team's query for the row that a request needs.
+//   - mailer: SMTP, for effects and reports. Start at server.go.
+package effects

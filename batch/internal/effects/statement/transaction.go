@@ -1,0 +1,59 @@
+package statement
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
+	"reprise.dev/reprise/ledger"
+)
+
+// environment is what the database has said about running a statement. It is read again with each new session.
+type environment struct {
+	// renewing is held while the database is asked. A transaction never waits for it, because the asker may need that
+	// transaction's connection.
+	renewing sync.Mutex
+	session  atomic.Pointer[teamsql.Session]
+	options  ledger.TransactorOptions
+	// mayLeaveTraces says that the statement reaches code whose settings or tables may outlast its transaction.
+	mayLeaveTraces atomic.Bool
+}
+
+// Transactions says how the ledger must begin and fill the transactions of the statement. Call it before
+// [Statement.Run], and outside any transaction.
+func (s *Statement) Transactions(ctx context.Context, pool *pgxpool.Pool) (ledger.TransactorOptions, error) {
+	session, err := teamsql.SessionOf(ctx, pool)
+	if err != nil {
+		return ledger.TransactorOptions{}, err
+	}
+	known := &s.environment
+	known.renewing.Lock()
+	defer known.renewing.Unlock()
+	if known.session.Load() != session {
+		isAlone, err := s.needsOwnTransaction(ctx, pool)
+		if err != nil {
+			return ledger.TransactorOptions{}, err
+		}
+		known.options = ledger.TransactorOptions{Isolation: session.Isolation, OneAtATime: isAlone}
+		known.mayLeaveTraces.Store(isAlone)
+		known.session.Store(session)
+	}
+	return known.options, nil
+}
+
+type rowCountKey struct{}
+
+// CountRows returns a context under which a provider adds the rows of its statement to a number.
+func CountRows(ctx context.Context, rows *int64) context.Context {
+	return context.WithValue(ctx, rowCountKey{}, rows)
+}
+
+// AddRows adds to the number of [CountRows], if the context has one.
+func AddRows(ctx context.Context, rows int64) {
+	if count, ok := ctx.Value(rowCountKey{}).(*int64); ok {
+		*count += rows
+	}
+}

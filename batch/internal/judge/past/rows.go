@@ -1,0 +1,119 @@
+package past
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/judge/lag"
+	"reprise.dev/reprise/batch/internal/rows/teamrows"
+	"reprise.dev/reprise/batch/projection"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+)
+
+// DifferingRow is a row that is missing, or is not what its key's newest event gives.
+type DifferingRow struct {
+	replay.DiffRow
+	// Position and At are those of that event.
+	Position int64
+	At       time.Time
+	// IsLagging says that the live consumer has yet to reach the event. The row may be wrong as well.
+	IsLagging bool
+	// IsAhead says that no archived event has the row's version.
+	IsAhead bool
+}
+
+// CompareRows compares the rows of some keys with all of their events, and leaves the effects out. It serves the
+// rotation. It also counts the rows that exist and could be compared.
+func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time.Duration,
+) (differing []DifferingRow, compared int64, err error) {
+	keys = slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return c.Table.CheckKey(key) != nil })
+	err = db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) (err error) {
+		if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
+			return err
+		}
+		work := &rangeWork{Comparer: c, Query: Query{ListsKeys: true, Lag: lagLimit}, found: c.newResult(Query{})}
+		work.events = projection.NewReader(c.Handler, c.Table)
+		work.rows = teamrows.Rows{Events: work.events}
+		work.excuse, err = lag.Read(ctx, tx, c.Handler.Name(), lagLimit, "")
+		if err != nil {
+			return err
+		}
+		states, err := work.compareNewestStates(ctx, tx, keys)
+		if err != nil {
+			return err
+		}
+		versions, err := db.Pairs[string, int64](ctx, tx, c.Table.Versions, keys)
+		differing, compared = work.listDiffering(states, versions)
+		return err
+	})
+	return differing, compared, err
+}
+
+func (p *rangeWork) compareNewestStates(ctx context.Context, tx pgx.Tx, keys []string) ([]projection.Event, error) {
+	if p.isFold() {
+		threads := make([]*projection.Thread, len(keys))
+		for i, key := range keys {
+			threads[i] = projection.NewThread(key)
+		}
+		skipEffects := func(context.Context, pgx.Tx, []projection.Event) error { return nil }
+		return p.compareThreads(ctx, tx, threads, skipEffects)
+	}
+	anyVersion := make(map[string]int64, len(keys))
+	for _, key := range keys {
+		anyVersion[key] = math.MinInt64
+	}
+	newest, err := p.rows.NewestStates(ctx, tx, p.Scope, anyVersion)
+	if err != nil || len(newest) == 0 {
+		return nil, err
+	}
+	states := make([]projection.Event, 0, len(newest))
+	byPosition := func(a, b *projection.Event) int { return cmp.Compare(a.Position, b.Position) }
+	for _, event := range slices.SortedFunc(maps.Values(newest), byPosition) {
+		states = append(states, *event)
+	}
+	p.unrepaired, err = teamrows.ReadUnrepaired(ctx, tx, p.Handler.Name(), p.Scope, states[0].Position,
+		states[len(states)-1].Position)
+	if err != nil {
+		return nil, err
+	}
+	return states, p.compareStates(ctx, tx, states, nil)
+}
+
+func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[string]int64,
+) (differing []DifferingRow, compared int64) {
+	found := map[string]DifferingRow{}
+	for _, key := range p.found.Lagging {
+		found[key] = DifferingRow{DiffRow: replay.DiffRow{OrderID: key}, IsLagging: true}
+	}
+	for _, row := range p.found.Rows {
+		found[row.OrderID] = DifferingRow{DiffRow: row, IsLagging: found[row.OrderID].IsLagging}
+	}
+	for _, row := range p.found.ahead {
+		found[row.OrderID] = DifferingRow{DiffRow: row, IsAhead: true}
+	}
+	for i := range states {
+		event := &states[i]
+		stored, hasRow := storedVersions[event.Order]
+		// Nothing tells which events a lagging row of version 0 should hold.
+		isUnjudged := hasRow && stored == 0 && found[event.Order].IsLagging
+		if hasRow && !isUnjudged && !event.Delete && (stored <= event.Version || stored == state.MarkedVersion) {
+			compared++
+		}
+		if row, differs := found[event.Order]; differs {
+			row.Position = event.Position
+			row.At = event.At
+			row.IsLagging = row.IsLagging || (*row.AfterVersion < event.Version && p.isLag(event))
+			differing = append(differing, row)
+		}
+	}
+	return differing, compared
+}

@@ -1,0 +1,9 @@
+// Package rows is the folder of the packages that read and write a team's rows. It has no code of its own.
+//
+//   - teamrows: what the rows show of a team's own consumer: which ones it follows, has deleted, lags behind or has
+//     only raised. Start at followed.go.
+//   - giveway: keeps a batch short, and out of the way of the application's locks.
+//   - throttle: rows a second and replica lag.
+//   - stepwise: deletions, refused rows and reverts in a team's table. Start at write.go.
+//   - tablesql: fills the templates of statements that read a handler's table.
+package rows
