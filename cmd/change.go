@@ -104,9 +104,16 @@ func newChangeAccept(a *app) *cobra.Command {
 	accept := func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
 		line, out := newStatusLine(), sheet{Printer: a.printer()}
 		defer line.done()
-		return st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
+		err := st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
 			line.show(out.say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
 		}})
+		var lacksValues bool
+		if err == nil && a.pool.QueryRow(ctx, lacksValuesSQL).Scan(&lacksValues) == nil && lacksValues {
+			a.tell(bilingual.New(
+				"this host cannot store the accepted values; until the next pass does, edits of the rows are accepted too",
+				"esta máquina não pode guardar os valores aceitos; até a próxima passada, edições das linhas também são aceitas"))
+		}
+		return err
 	}
 	c := newChangeDecision(a, new(true), accept)
 	c.Use, c.Short = "accept [HANDLER]", "Record that a change is meant from now on; earlier results stay"

@@ -76,9 +76,14 @@ func TestP28_OneCause_RowsOfVersionZero(t *testing.T) {
 	m.archiveNext("P-1", 0)
 	m.exec(`update evento_arquivado set ocorrido_em = now() where posicao = 3`)
 	m.answers("change accept --note meant", exitRefused, `"P-1" has version 0`)
+	// The event may have been overtaken by a later one, and a checkpoint may trail the row.
+	m.exec(`update ao_vivo_rastro set ocorrido_em = now(), posicao = 4`)
+	m.answers("change accept --note meant", exitRefused, `"P-1" has version 0`)
 	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2)`)
+	m.answers("change accept --note meant", exitRefused, `"P-1" has version 0`)
+	m.exec(`update fees set version = case id when 'P-1' then 1 else 0 end`)
 	m.answer(found, remedy.Right)
-	if kept := m.int(`select versao::int from excecao_valor where chave = 'P-1'`); kept != 1 {
+	if kept := m.int(`select versao::int from excecao_valor where chave = 'P-2'`); kept != 1 {
 		t.Errorf("the row is kept as of version %d", kept)
 	}
 	m.quietNight()
@@ -196,12 +201,13 @@ func TestP28_Accept_ElsewhereGuessesNoVersion(t *testing.T) {
 	m.exec(`update evento_arquivado set ocorrido_em = now() where posicao = 3`)
 	m.exec(`update mudanca set nota = 'meant', aceito = '{"": ["fee"], "notificar-vendedor": ["fee"]}' where numero = 2`)
 	refused := m.run("run", "--once")
-	if guessed := m.int(`select count(*) from excecao_valor`); guessed > 0 || refused.code == exitDone {
+	if guessed := m.int(`select count(*) from excecao_valor`); guessed > 0 || refused.code != exitError {
 		t.Fatalf("%d rows are kept, although one may lack its newest event: %+v", guessed, refused)
 	}
 	wantPhrases(t, fmt.Sprint(refused), "has version 0")
+	wantPhrases(t, m.run("status").out, "are not stored yet")
 
-	m.exec(`insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2)`)
+	m.exec(`update fees set version = 1`)
 	m.run("run", "--once")
 	m.replay("rest", "3:3", "--apply")
 	m.wantFee("P-1", 500+20)

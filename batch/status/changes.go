@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
@@ -40,6 +42,20 @@ func (r *reader) changes(ctx context.Context) error {
 			Kind: Override, What: message.OverrideAwaits(o.Name(), o.DecidedBy), Count: o.Keys, Since: &o.DecidedAt,
 			Command: "reprise override show " + o.Name(),
 		})
+	}
+	return err
+}
+
+const unstoredValuesSQL = `select distinct manipulador from excecao where guardada_em is null and membros ? ''`
+
+// unstoredValues notes the acceptances of columns that were made without the handler's configuration.
+func (r *reader) unstoredValues(ctx context.Context) error {
+	handlers, err := db.Collect(ctx, r.from, pgx.RowTo[string], unstoredValuesSQL)
+	for _, handler := range handlers {
+		r.note(Finding{Kind: Override, Subject: handler, Command: "reprise run --once", What: inBothLanguages(
+			"the accepted values of %s are not stored yet; edits of its rows are accepted too until a pass stores them",
+			"os valores aceitos de %s ainda não foram guardados; até uma passada guardá-los, edições também são aceitas",
+			handler)})
 	}
 	return err
 }

@@ -86,7 +86,8 @@ func TestP21_NextState(t *testing.T) {
 }
 
 func TestP21_NeedOfDay(t *testing.T) {
-	compared, later := noon.Add(-2*time.Hour), noon.Add(-time.Hour)
+	compared := noon.Add(-2 * time.Hour)
+	later := noon.Add(-time.Hour)
 	for name, c := range map[string]struct {
 		happens func(*codeVersion, *storedDay)
 		want    dayNeed
@@ -103,10 +104,16 @@ func TestP21_NeedOfDay(t *testing.T) {
 			func(v *codeVersion, _ *storedDay) { v.MaybeMendedAt = &later }, needsNothing,
 		},
 		"an apply ends while it is open": {
-			func(v *codeVersion, _ *storedDay) { v.State, v.MaybeMendedAt = change.Open, &later }, needsComparison,
+			func(v *codeVersion, _ *storedDay) {
+				v.State = change.Open
+				v.MaybeMendedAt = &later
+			}, needsComparison,
 		},
 		"an override follows an acknowledgement": {
-			func(v *codeVersion, _ *storedDay) { v.State, v.ValuesDecidedAt = change.Acknowledged, &later }, needsNothing,
+			func(v *codeVersion, _ *storedDay) {
+				v.State = change.Acknowledged
+				v.ValuesDecidedAt = &later
+			}, needsNothing,
 		},
 	} {
 		v := codeVersion{

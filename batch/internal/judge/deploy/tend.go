@@ -18,6 +18,7 @@ import (
 	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/judge/silence"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -83,6 +84,7 @@ func (w *Watcher) tendHandler(ctx context.Context, round Round, watched *watched
 			return accepted.StoreValues(ctx, tx, watched.Handler, comparer.Handler.Types(), comparer.Table, nil)
 		})
 		if err != nil {
+			err = message.NewError(message.Of(err)) // For a pass this is a failure, and no refusal.
 			return false, errors.Join(err, silence.Listen(ctx, w.Pool, watched.Watch, round.Since, newComparer))
 		}
 		done, err := w.compareDays(ctx, round, v, comparer)
