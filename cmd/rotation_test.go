@@ -123,6 +123,23 @@ func spoilRowAndVersion(m *team) {
 	m.wantFee("P-1", 500)
 }
 
+func TestP28_Rotation_RowGetsItsVersionBackWhileItLags(t *testing.T) {
+	m := newFoldTeam(t)
+	m.trade(9, 2)
+	m.pass()
+	m.exec(`update fees set fee = 99, version = 77 where id = 'P-1'`)
+	m.quietNight()
+	m.exec(`update rodizio_linha set desde = desde - interval '2 days'`)
+	m.quietNight(status.Check)
+	m.archiveNext("P-1", 0)
+	m.exec(`update evento_arquivado set ocorrido_em = now() where posicao = 3; update fees set version = 1`)
+	m.pass(status.Check)
+	m.exec(`update fees set fee = fee + 10, version = 2 where id = 'P-1'`)
+	m.answer(m.pass(status.Check)[0], remedy.Repair)
+	m.pass()
+	m.wantFee("P-1", 510)
+}
+
 // The first row is older than the days that a deploy is compared with, so only the rotation could report it.
 func TestP28_Rotation_WaitsForTrust(t *testing.T) {
 	m := newTeam(t, "")

@@ -51,9 +51,11 @@ const countRowsAheadSQL = `
 		from verdict, jsonb_each_text(verdict.adiante) event(pedido_id, versao),
 			lateral (select * from %[1]s stored where %[2]s offset 0) stored
 		-- A row stops counting as ahead once its event is archived. The row may have changed since the check recorded
-		-- its version, so look for an event with either the recorded version or the current one.
+		-- its version, so look for an event with either the recorded version or the current one. The rotation renews
+		-- its own check of a changed row, whose values have yet to be compared.
 		where not exists (select from evento_arquivado later
-			where later.pedido_id = event.pedido_id and later.versao in (event.versao::bigint, stored.%[3]s) offset 0)
+			where later.pedido_id = event.pedido_id
+				and later.versao in (event.versao::bigint, case when not @of_rotation::boolean then stored.%[3]s end) offset 0)
 	), noted as (
 		update verificacao set adiante = (select jsonb_object_agg(pedido_id, versao) from ahead)
 		where numero = (select numero from verdict) and adiante is not null)
@@ -64,9 +66,10 @@ const countRowsAheadSQL = `
 // and is a fault.
 func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained, awaited int64, err error) {
 	names := []any{c.table.Name, c.table.MatchEvent("stored", "event.pedido_id"), c.table.Version}
+	isOfRotation := c.verdict.IsOfRotation() && c.Scope.From == nil
 	// A simulation omits a row from its diff if the row is newer than the simulated events. If the diff has a row for
 	// every computed state, nothing was omitted, and the search can be skipped.
-	mayHaveSkipped := c.Summary.Orders < c.Summary.Written || c.verdict.IsOfRotation()
+	mayHaveSkipped := c.Summary.Orders < c.Summary.Written || isOfRotation
 	if c.isFirstJudgement() && mayHaveSkipped {
 		_, err := tx.Exec(ctx, fmt.Sprintf(noteRowsAheadSQL, names...),
 			scopesql.Args(c.Scope, pgx.StrictNamedArgs{"check": c.ID, "types": c.handler.Types()}))
@@ -82,6 +85,7 @@ func (c *endedCheck) countRowsAhead(ctx context.Context, tx pgx.Tx) (unexplained
 		archiveLag = c.verdict.Tolerance.Lag
 	}
 	err = tx.QueryRow(ctx, fmt.Sprintf(countRowsAheadSQL, names...),
-		pgx.StrictNamedArgs{"check": c.ID, "archive_lag": archiveLag}).Scan(&unexplained, &awaited)
+		pgx.StrictNamedArgs{"check": c.ID, "archive_lag": archiveLag, "of_rotation": isOfRotation}).
+		Scan(&unexplained, &awaited)
 	return unexplained, awaited, err
 }

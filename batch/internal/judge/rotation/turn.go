@@ -77,7 +77,7 @@ const (
 		) checked
 		cross join lateral (
 			select array_agg(simulation.id) as open_checks,
-				array_agg(simulation.id) filter (where verdict.refazer or verdict.estado = 'reparada'
+				array_agg(simulation.id) filter (where verdict.refazer or verdict.achado ? 'Unexplained'
 					or (verdict.restante ? 'Unfinished' and checked.events is not null)
 					or greatest(version.vista_em, (
 						select max(greatest(vigente_em, suspensa_em)) from excecao where manipulador = @handler
@@ -85,7 +85,7 @@ const (
 			from (
 				select * from verificacao where vigiada and estado = 'aberta'
 				union all
-				-- A row that has got its version back has yet to be compared in its values.
+				-- A row whose event has arrived has yet to be compared in its values.
 				select * from verificacao
 				where agenda = (@schedules::text[])[1] || @suffix and estado = 'reparada' and achado ? 'Unexplained'
 					and removida_em is null) verdict
