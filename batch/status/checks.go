@@ -20,6 +20,10 @@ func (r *reader) checks(ctx context.Context) (err error) {
 	}
 	newest := slices.Clone(r.Verdicts)
 	slices.SortStableFunc(newest, func(a, b replay.Verdict) int { return b.Day.Compare(a.Day) })
+	newest, err = r.listUnderConsumers(ctx, newest)
+	if err != nil {
+		return err
+	}
 	carried, err := r.readCarriedFaults(ctx)
 	if err != nil {
 		return err
@@ -54,7 +58,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 	if more := open - mostChecks; more > 0 {
 		r.need(Finding{Kind: Check, Count: more, What: message.MoreFindings(more), Command: "reprise schedule checks"})
 	}
-	return r.listUnderConsumers(ctx)
+	return nil
 }
 
 // omissions notes the handlers and days that the checks of the period left out.

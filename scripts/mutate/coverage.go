@@ -5,14 +5,23 @@ const (
 	rotationTurns   = "../batch/internal/judge/rotation/turn.go"
 	rotationQueues  = "../batch/store/checks.go"
 	silenceTraces   = "../batch/internal/judge/silence/silence.go"
+	undoneWork      = "../batch/status/undone.go"
+	unversionedRows = "../batch/internal/judge/accepted/unversioned.go"
+	rowsAhead       = "../batch/internal/judge/check/ahead.go"
 	verdictRemarks  = "../batch/query/remarks.go"
 )
 
 // coverageFiles are tested through the commands.
-var coverageFiles = []string{rotationHistory, rotationTurns, rotationQueues, silenceTraces, verdictRemarks}
+var coverageFiles = []string{
+	rotationHistory, rotationTurns, rotationQueues, silenceTraces, verdictRemarks, undoneWork, unversionedRows, rowsAhead,
+}
 
 // "All is well" covers every row and the consumer, and one cause is one finding.
 var covering = []mutant{
+	{"unproven: an edit is no undone work", undoneWork, ", (antes_esperado->'Version')::bigint)", ")"},
+	{"unproven: an event may be overtaken", unversionedRows, "least(now()", "greatest(now()"},
+	{"unproven: no version is guessed", unversionedRows, "if version == 0 {", "if version < 0 {"},
+	{"unproven: a restored version mends no value", rowsAhead, `"of_rotation": isOfRotation`, `"of_rotation": false`},
 	{
 		"covers: a row that was right is a finding", rotationHistory,
 		"case known.WasChecked, known.WasInLap &&", "case false &&",
