@@ -7,7 +7,8 @@ import (
 )
 
 func TestPrinter_SumsAndAges(t *testing.T) {
-	english, portuguese := &Printer{Language: English}, &Printer{Language: Portuguese}
+	english := &Printer{Language: English}
+	portuguese := &Printer{Language: Portuguese}
 	sums := map[string]json.Number{"tax": "-0.05", "cents": "92233720368547758080", "fee": "1234.50"}
 	for _, c := range [][2]string{
 		{english.Sums(sums), "cents 92,233,720,368,547,758,080; fee 1,234.50; tax -0.05"},
