@@ -9,7 +9,7 @@
 //	rows               state, write, internal/rows
 //	effects            send, provider, internal/effects
 //	what left before   seed, internal/seeding
-//	the judge          verify, change, remedy, internal/judge
+//	the judge          verify, change, remedy, internal/judge, internal/accepted
 //	running            runner, schedule, process, clock, trace
 //	what people read   query, status, explain, compare, report, notify, export, message
 //	audit and privacy  notary, purge

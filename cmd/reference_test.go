@@ -37,12 +37,15 @@ func helpOf(c *cobra.Command) string {
 func TestHelp_Groups(t *testing.T) {
 	t.Parallel()
 	said := helpOf(explainedRoot())
-	want := []string{"to start", "to replay", "to review", "to operate", "to administer"}
+	want := []string{
+		"for a repair or a nightly check", "to set up", "to replay", "to review", "to operate", "to administer",
+	}
 	var got []string
 	for _, m := range regexp.MustCompile(`(?m)^Commands ?(.*):$`).FindAllStringSubmatch(said, -1) {
 		got = append(got, m[1])
 	}
-	if !slices.Equal(got, want) || !strings.Contains(said, "operate:\n  status ") {
+	firstScreen := strings.Join(strings.Split(said, "\n")[:24], "\n")
+	if !slices.Equal(got, want) || !strings.Contains(firstScreen, "\n  verify ") {
 		t.Errorf("every command needs its place in help/groups.go:\n%s", said)
 	}
 }

@@ -39,7 +39,7 @@ func TestResend_RefusedAfterTheFix(t *testing.T) {
 	s.answers("replay queue --id b --positions 1:4 --apply", exitDone, "")
 	s.answers("replay run b", exitDone, "4 refused by the provider")
 	s.answers("effects --replay b", exitDone, effectKey(4))
-	s.answers("verify", exitDone, "= 4 refused\n")
+	wantPhrases(t, s.want(exitDone, "verify").out, "= 4 refused\n")
 	s.answers("review resend --note n", exitUsage, "--all")
 	s.answers("review resend --all", exitUsage, "--note")
 	s.answers("review resend --all --dry-run", exitDone, "selected: 4")
@@ -48,7 +48,7 @@ func TestResend_RefusedAfterTheFix(t *testing.T) {
 	s.answers("review undo "+effectKey(1)+" --note n", exitDone, "refused again")
 	s.answers("review decide "+effectKey(2)+" resend --note n", exitDone, "computes now")
 	s.answers("review resend --all --replay b --note n", exitDone, "sent again: 3")
-	s.answers("verify", exitDone, "= 4 not in the ledger\n")
+	wantPhrases(t, s.want(exitDone, "verify").out, "= 4 not in the ledger\n")
 	s.answers("run --once", exitDone, "")
 	for i := 1; i <= 4; i++ {
 		sent := s.provider.Bodies(effectKey(i))
@@ -56,7 +56,7 @@ func TestResend_RefusedAfterTheFix(t *testing.T) {
 			t.Errorf("%s: requests %s", effectKey(i), sent)
 		}
 	}
-	s.answers("verify", exitDone, "= 4 done\n")
+	wantPhrases(t, s.want(exitDone, "verify").out, "= 4 done\n")
 	s.answers("review resend "+effectKey(1)+" --note n", exitRefused, "no refused effect")
 }
 

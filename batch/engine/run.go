@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"

@@ -11,7 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/teamcode/sqlhandler"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"

@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// undoneWorkSQL finds the open checks that have only found what a consumer leaves undone when it stops: rows and effects
-// of events after its last one.
+// undoneWorkSQL finds the open checks that have only found what a consumer leaves undone when it stops: rows and
+// effects of events after its last one.
 const undoneWorkSQL = `
 	select verdict.execucao_id from verificacao verdict
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
@@ -31,9 +31,9 @@ const undoneWorkSQL = `
 			where execucao_id = verdict.execucao_id and (antes, antes_estado) is distinct from (depois, depois_estado)
 				and antes_versao in (depois_versao, (antes_esperado->'Version')::bigint) offset 0)`
 
-// listUnderConsumers lists such checks behind the finding about their consumer, so that one cause counts once. They keep
-// their own answers, because a repair can do the consumer's work while it is down. The oldest stands first, because a
-// fold has to be repaired in that sequence. The function takes verdicts newest first, and returns the others.
+// listUnderConsumers lists such checks behind the finding about their consumer, so that one cause counts once. They
+// keep their own answers, because a repair can do the consumer's work while it is down. The oldest stands first,
+// because a fold has to be repaired in that sequence. The function takes verdicts newest first, and returns the others.
 func (r *reader) listUnderConsumers(ctx context.Context, verdicts []replay.Verdict) ([]replay.Verdict, error) {
 	for at := 0; at < len(r.Needs); at++ {
 		consumer := r.Needs[at]

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 )
 
 // StoreAcceptedValues stores the values of the acceptances that release 0.4.0 has recorded without them. Call it after

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/judge/check"
 	"reprise.dev/reprise/batch/internal/rows/stepwise"
 	"reprise.dev/reprise/batch/message"

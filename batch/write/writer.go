@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/rows/giveway"
 	"reprise.dev/reprise/batch/internal/rows/throttle"
 	"reprise.dev/reprise/batch/projection"

@@ -2,7 +2,7 @@ package main
 
 const (
 	changeTables    = "../schema/migrations/00074_mudanca.sql"
-	changeAccepts   = "../batch/internal/judge/accepted/accepted.go"
+	changeAccepts   = "../batch/internal/accepted/accepted.go"
 	changeConcludes = "../batch/internal/judge/deploy/finding.go"
 	changeEvidence  = "../batch/internal/judge/past/evidence.go"
 	changeLikeness  = "../batch/internal/judge/past/versions.go"

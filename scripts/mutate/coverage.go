@@ -6,14 +6,15 @@ const (
 	rotationQueues  = "../batch/store/checks.go"
 	silenceTraces   = "../batch/internal/judge/silence/silence.go"
 	undoneWork      = "../batch/status/undone.go"
-	unversionedRows = "../batch/internal/judge/accepted/unversioned.go"
+	unversionedRows = "../batch/internal/accepted/unversioned.go"
 	rowsAhead       = "../batch/internal/judge/check/ahead.go"
 	verdictRemarks  = "../batch/query/remarks.go"
 )
 
 // coverageFiles are tested through the commands.
 var coverageFiles = []string{
-	rotationHistory, rotationTurns, rotationQueues, silenceTraces, verdictRemarks, undoneWork, unversionedRows, rowsAhead,
+	rotationHistory, rotationTurns, rotationQueues, silenceTraces, verdictRemarks,
+	undoneWork, unversionedRows, rowsAhead,
 }
 
 // "All is well" covers every row and the consumer, and one cause is one finding.

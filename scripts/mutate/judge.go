@@ -22,7 +22,7 @@ const (
 	judgeBacking    = "../batch/change/change.go"
 	judgeExpects    = "../batch/projection/expected.go"
 	judgeCovers     = "../batch/projection/expectedeffects.go"
-	judgeContents   = "../batch/internal/judge/accepted/content.go"
+	judgeContents   = "../batch/internal/accepted/content.go"
 	judgeSweeps     = "../batch/send/doubtedcode.go"
 	judgeNotices    = "../batch/internal/judge/deploy/notice.go"
 	judgeResets     = "../batch/store/delete.go"

@@ -10,7 +10,7 @@ const (
 	ownJobs        = "../batch/internal/replays/jobqueue/jobqueue.go"
 	jobEngine      = "../batch/runner/workers.go"
 	erasedEffects  = "../batch/purge/unarchived.go"
-	valuesFirst    = "../batch/internal/judge/accepted/beforewriting.go"
+	valuesFirst    = "../batch/internal/accepted/beforewriting.go"
 
 	statementRouting = "../batch/internal/effects/statement/routing.go"
 	statementSetting = "../batch/internal/effects/statement/transaction.go"

@@ -6,7 +6,8 @@
 //   - deploy: notices new code, compares it day by day, and derives its finding.
 //   - past: compares a handler with ledger and state, and with the digests of earlier versions.
 //   - trust: the table that says whether code is in doubt; no database.
-//   - accepted: reads and stores the values of acceptances and overrides.
 //   - lag: the one rule for lag, which checks, verify and the comparison of a deploy share.
 //   - arrival: which hours of the archive have gained events since a day was counted.
+//
+// Package accepted, which stores what people have decided, lies outside this folder because released types name it.
 package judge

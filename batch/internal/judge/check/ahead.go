@@ -55,7 +55,8 @@ const countRowsAheadSQL = `
 		-- its own check of a changed row, whose values have yet to be compared.
 		where not exists (select from evento_arquivado later
 			where later.pedido_id = event.pedido_id
-				and later.versao in (event.versao::bigint, case when not @of_rotation::boolean then stored.%[3]s end) offset 0)
+				and later.versao in (event.versao::bigint,
+					case when not @of_rotation::boolean then stored.%[3]s end) offset 0)
 	), noted as (
 		update verificacao set adiante = (select jsonb_object_agg(pedido_id, versao) from ahead)
 		where numero = (select numero from verdict) and adiante is not null)

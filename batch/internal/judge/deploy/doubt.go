@@ -51,7 +51,8 @@ func (v codeVersion) isUnvouched() bool {
 // those of events that the earlier code has not digested, such as the first refund, which arrived this morning.
 func (v codeVersion) hasUnexplained(differences change.Tally) bool {
 	isUnproven := func(m change.Member) bool { return m.Unproven }
-	return differences.Count() > 0 && (!v.evidence.ShowsChanges() || slices.ContainsFunc(differences.Members, isUnproven))
+	return differences.Count() > 0 &&
+		(!v.evidence.ShowsChanges() || slices.ContainsFunc(differences.Members, isUnproven))
 }
 
 // lostEvidence stands for results that have spoken against some code, and that this version cannot be compared with.

@@ -18,7 +18,8 @@ var (
 func versionWith(evidence past.Evidence, undecided int64) codeVersion {
 	v := codeVersion{evidence: evidence, days: []storedDay{{Result: dayResult{Evidence: &evidence}}}}
 	for number := range undecided + 1 {
-		v.earlier = append(v.earlier, past.EarlierVersion{Version: change.Version{Number: number + 1}, Closed: number == 0})
+		v.earlier = append(v.earlier,
+			past.EarlierVersion{Version: change.Version{Number: number + 1}, Closed: number == 0})
 	}
 	return v
 }
@@ -53,7 +54,8 @@ func TestP22_MembersThatNeedNaming(t *testing.T) {
 		got := v.acceptableMembers([]change.Member{{Name: "fee"}})[0]
 		var unseen change.Tally
 		v.addChangedColumns(&unseen)
-		if got.Unproven != c.isUnproven || got.Inherited != c.isInherited || (len(unseen.Members) > 0) != c.isListedUnseen {
+		isListed := len(unseen.Members) > 0
+		if got.Unproven != c.isUnproven || got.Inherited != c.isInherited || isListed != c.isListedUnseen {
 			t.Errorf("%s: %+v, and without a differing row %+v", name, got, unseen.Members)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/judge/arrival"
 	"reprise.dev/reprise/batch/internal/judge/check"
 	"reprise.dev/reprise/batch/internal/judge/past"

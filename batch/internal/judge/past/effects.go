@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/internal/effects/kinds"
-	"reprise.dev/reprise/batch/internal/judge/accepted"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"

@@ -13,7 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/judge/lag"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"

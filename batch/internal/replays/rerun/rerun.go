@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/judge/accepted"
+	"reprise.dev/reprise/batch/internal/accepted"
 	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/query"

@@ -19,7 +19,8 @@ const unprovenKeysSQL = `
 		where posicao > (select ultima_posicao from reprocessamento_checkpoint where execucao_id = @consumer)
 			and not exists (select from reprocessamento_particao where execucao_id = @consumer)
 		union all
-		-- Without a checkpoint, an event may still wait although later ones have left traces. Older ones have had a check.
+		-- Without a checkpoint, an event may still wait although later ones have left traces.
+		-- Older ones have had their nightly check.
 		select * from evento_arquivado
 		where ocorrido_em > least(now() - interval '30 hours',
 				(select ocorrido_em from ao_vivo_rastro where execucao_id = @consumer and not esquecido))
