@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"time"
 
@@ -37,6 +38,7 @@ type app struct {
 	sends        bool             // the command sends effects, so the database must have the configured environment
 	handlers     []replay.Handler // from a custom main
 	log          *slog.Logger
+	stdout       io.Writer
 	tell         func(error) // reports notes beside the result
 
 	config   *config.Config
@@ -69,6 +71,7 @@ func (a *app) root() *cobra.Command {
 				a.translate(c.Root())
 				help.Unquote(c.Root())
 			}
+			a.stdout = c.OutOrStdout()
 			level := slog.LevelInfo
 			if a.verbose {
 				level = slog.LevelDebug

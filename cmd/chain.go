@@ -77,7 +77,7 @@ func newChainCheck(a *app) *cobra.Command {
 					report.NotedAt,
 				)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.line(text.Text{"the seal is good; %s", "o selo confere; %s"}, out.chain(report))
 			return nil
 		},
@@ -95,7 +95,7 @@ func (a *app) wholeChain(cmd *cobra.Command, head string) (chain.Report, error) 
 	}
 	report, err := l.VerifyChain(cmd.Context(), head)
 	if err == nil && !report.OK() {
-		out := a.sheet(cmd)
+		out := a.sheet()
 		fmt.Fprintln(cmd.ErrOrStderr(), out.say(text.Text{"decisions: %s", "decisões: %s"}, out.chain(report)))
 		return report, silent(exitPartial)
 	}

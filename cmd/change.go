@@ -64,7 +64,7 @@ func newChangeList(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet(cmd).line(text.Text{"no versions to list", "nenhuma versão a listar"})
+				a.sheet().line(text.Text{"no versions to list", "nenhuma versão a listar"})
 				return nil
 			}
 			heading := []text.Text{
@@ -81,7 +81,7 @@ func newChangeList(a *app) *cobra.Command {
 					rows[i] = append(rows[i], change.ShortVersion(c.StatedVersion))
 				}
 			}
-			return a.sheet(cmd).table(heading, rows)
+			return a.sheet().table(heading, rows)
 		},
 	}
 	c.Flags().IntVar(&limit, "limit", 20, "maximum `number` of versions")

@@ -21,7 +21,7 @@ func (a *app) printChange(cmd *cobra.Command, c change.Change) error {
 			Ways remedy.Ways `json:",omitempty"`
 		}{c, remedy.ForChange(c)})
 	}
-	out := a.sheet(cmd)
+	out := a.sheet()
 	out.line(text.Text{"%s: %s", "%s: %s"}, c.Name(), c.Headline())
 	out.indent = "  "
 	if c.Since != nil {

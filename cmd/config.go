@@ -2,6 +2,8 @@ package cmd
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,14 +55,14 @@ func newConfig(a *app) *cobra.Command {
 					"path": c.Path, "warnings": warnings, "database": database.Error(), "rules": c.Rules(), "next": next,
 				})
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if c.Path == "" {
 				out.line(text.Text{"no configuration file: defaults", "nenhum arquivo de configuração: valem os padrões"})
 			} else {
 				out.line(text.Text{"%s is fine", "%s está em ordem"}, c.Path)
 			}
 			out.line(text.Text{"database %s", "banco %s"}, database)
-			for _, name := range sortedNames(c.Handlers()) {
+			for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
 				v := viewOf(c.Handlers()[name])
 				out.line(text.Text{"handler %s: %s, by %s, state %s", "manipulador %s: %s, por %s, estado %s"}, v.Name,
 					strings.Join(v.Events, ", "), v.way(), v.table())
@@ -72,7 +74,7 @@ func newConfig(a *app) *cobra.Command {
 					"nenhum tipo de efeito está configurado: todos são suprimidos",
 				})
 			}
-			for _, kind := range sortedNames(rules) {
+			for _, kind := range slices.Sorted(maps.Keys(rules)) {
 				r := rules[kind]
 				if r.StoredAs != "" {
 					out.line(text.Text{

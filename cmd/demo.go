@@ -40,20 +40,25 @@ func newDemo(a *app) *cobra.Command {
 			"It never touches a configured database or provider, nor that of --database.",
 		Example: "  reprise demo\n  reprise demo | cat",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) (err error) {
-			outliveReaders()        // "| head" must not leave a server behind
-			a.tell = func(error) {} // of the user's configuration only the language counts
-			d := &demo{out: a.sheet(cmd), attended: a.attended(), began: time.Now().UTC()}
-			if a.json {
-				d.out.w = stderr()
-			}
-			defer func() { err = errors.Join(err, d.Close(cmd.Context())) }()
-			if err := d.play(cmd.Context()); err != nil || !a.json {
-				return err
-			}
-			return printJSON(cmd.OutOrStdout(), d.Provider.Totals())
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return runDemo(cmd.Context(), a)
 		},
 	}
+}
+
+// runDemo plays the story on a temporary database, and removes that afterwards.
+func runDemo(ctx context.Context, a *app) (err error) {
+	outliveReaders()        // "| head" must not leave a server behind
+	a.tell = func(error) {} // of the user's configuration only the language counts
+	d := &demo{out: a.sheet(), attended: a.attended(), began: time.Now().UTC()}
+	if a.json {
+		d.out.w = stderr()
+	}
+	defer func() { err = errors.Join(err, d.Close(ctx)) }()
+	if err := d.play(ctx); err != nil || !a.json {
+		return err
+	}
+	return printJSON(a.stdout, d.Provider.Totals())
 }
 
 func (d *demo) play(ctx context.Context) error {

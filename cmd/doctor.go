@@ -31,27 +31,31 @@ func newDoctor(a *app) *cobra.Command {
 		Use: "doctor", Short: "Check the environment and the database; print a remedy for each problem",
 		Example: "  reprise doctor", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			d := doctor{sheet: a.sheet(cmd)}
-			a.tell = func(what error) { d.warn(text.Text{"caution", "cuidado"}, what) }
-			ctx := cmd.Context()
-			c, err := a.settings()
-			if err != nil {
-				d.fail(configuration, err)
-			} else {
-				d.configuration(ctx, a, c)
-			}
-			pool, err := a.open(ctx, schema.Options{MaxConns: 4})
-			if err != nil {
-				d.fail(text.Text{"database", "banco"}, err)
-			} else {
-				d.database(ctx, a, pool)
-			}
-			if d.bad > 0 {
-				return silent(exitError)
-			}
-			return nil
+			return runDoctor(cmd.Context(), a)
 		},
 	}
+}
+
+// runDoctor prints a line for each check, and fails if one of them has found a fault.
+func runDoctor(ctx context.Context, a *app) error {
+	d := doctor{sheet: a.sheet()}
+	a.tell = func(what error) { d.warn(text.Text{"caution", "cuidado"}, what) }
+	c, err := a.settings()
+	if err != nil {
+		d.fail(configuration, err)
+	} else {
+		d.configuration(ctx, a, c)
+	}
+	pool, err := a.open(ctx, schema.Options{MaxConns: 4})
+	if err != nil {
+		d.fail(text.Text{"database", "banco"}, err)
+	} else {
+		d.database(ctx, a, pool)
+	}
+	if d.bad > 0 {
+		return silent(exitError)
+	}
+	return nil
 }
 
 var configuration = text.Text{"configuration", "configuração"}
@@ -94,7 +98,7 @@ func (d *doctor) configuration(ctx context.Context, a *app, c *config.Config) {
 	_, err := a.openProviders(ctx, c)
 	d.check(text.Text{"providers", "provedores"}, err, asIs, len(c.Providers))
 	d.check(text.Text{"handlers", "manipuladores"}, checkHandlers(ctx, c), asIs,
-		strings.Join(sortedNames(c.Handlers()), ", "))
+		strings.Join(slices.Sorted(maps.Keys(c.Handlers())), ", "))
 }
 
 func (d *doctor) database(ctx context.Context, a *app, pool *pgxpool.Pool) {

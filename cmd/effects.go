@@ -44,11 +44,11 @@ func newEffects(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet(cmd).line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)
+				a.sheet().line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)
 				return nil
 			}
 			if list[0].Wait != nil {
-				return a.sheet(cmd).waitingEffects(list)
+				return a.sheet().waitingEffects(list)
 			}
 			rows := make([][]any, len(list))
 			for i, e := range list {
@@ -58,10 +58,10 @@ func newEffects(a *app) *cobra.Command {
 				}
 				rows[i] = []any{
 					e.Key, e.Order, e.Execution, e.Reason, at, string(e.Content),
-					text.Truncate(a.sheet(cmd).providerAnswer(e.Answer), 80),
+					text.Truncate(a.sheet().providerAnswer(e.Answer), 80),
 				}
 			}
-			return a.sheet(cmd).table([]text.Text{
+			return a.sheet().table([]text.Text{
 				text.ColEffect, text.ColOrder, text.ColReplay, text.ColReason,
 				{"AT", "QUANDO"},
 				text.ColContent,

@@ -45,7 +45,7 @@ func newFourEyes(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), rules)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if len(rules) == 0 {
 				out.line(text.Text{"nothing needs two people", "nada precisa de duas pessoas"})
 			}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -34,7 +35,7 @@ func newHandlerList(a *app) *cobra.Command {
 			}
 			var rows [][]any
 			var all []handlerView
-			for _, name := range sortedNames(c.Handlers()) {
+			for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
 				v := viewOf(c.Handlers()[name])
 				all = append(all, v)
 				rows = append(rows, []any{v.Name, strings.Join(v.Events, ", "), v.table(), v.way()})
@@ -42,7 +43,7 @@ func newHandlerList(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), all)
 			}
-			return a.sheet(cmd).table([]text.Text{
+			return a.sheet().table([]text.Text{
 				{"HANDLER", "MANIPULADOR"}, text.ColEvents, text.ColState, {"BY", "POR"},
 			}, rows)
 		},
@@ -59,7 +60,7 @@ func newHandlerShow(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			v, out := viewOf(h), a.sheet(cmd)
+			v, out := viewOf(h), a.sheet()
 			if a.json {
 				return printJSON(out.w, v)
 			}
@@ -76,7 +77,7 @@ func newHandlerShow(a *app) *cobra.Command {
 				out.fact(text.LabelEffect, text.Text{"%s: %s, on failure %s", "%s: %s, em caso de falha %s"}, kind,
 					message.Word(rule.Mode), rule.OnFailure)
 			}
-			for _, key := range sortedNames(v.Meaning) {
+			for _, key := range slices.Sorted(maps.Keys(v.Meaning)) {
 				fmt.Fprintf(out.w, "  %s %s\n", text.Pad(printable(key), max(labelWidth, text.Width(key))), indented(v.Meaning[key]))
 			}
 			return nil
@@ -172,7 +173,7 @@ func newHandlerTest(a *app) *cobra.Command {
 			if tested == 0 {
 				return usageError{bilingual.Errorf("no case in %s", "nenhum caso em %s", strings.Join(args, ", "))}
 			}
-			a.sheet(cmd).line(text.Text{"%s of %s {case|cases} as expected", "%s de %s {caso|casos} com o resultado esperado"}, tested-failed, tested)
+			a.sheet().line(text.Text{"%s of %s {case|cases} as expected", "%s de %s {caso|casos} com o resultado esperado"}, tested-failed, tested)
 			if failed > 0 {
 				return silent(exitError)
 			}
@@ -228,15 +229,6 @@ func indented(s string) string {
 		lines[i] = printable(lines[i])
 	}
 	return strings.Join(lines, "\n"+strings.Repeat(" ", labelWidth+3))
-}
-
-func sortedNames[T any](m map[string]T) []string {
-	names := make([]string, 0, len(m))
-	for name := range m {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
 }
 
 // eventsToTry returns events from standard input or the archive. Events of a fold come with all earlier ones of their
@@ -310,7 +302,7 @@ func (a *app) eventsToTry(cmd *cobra.Command, h replay.Handler, ids []string) (e
 func (a *app) printTrial(cmd *cobra.Command, events []replay.Event, said []json.RawMessage,
 	asked map[string]bool,
 ) (unsendable int, err error) {
-	out := a.sheet(cmd)
+	out := a.sheet()
 	type trial struct {
 		Event    string
 		Result   json.RawMessage

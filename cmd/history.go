@@ -26,7 +26,7 @@ func newHistory(a *app) *cobra.Command {
 			if a.json {
 				return printHistoryJSON(cmd.Context(), cmd.OutOrStdout(), store.Reader, args[0])
 			}
-			return a.sheet(cmd).orderHistory(cmd.Context(), store.Reader, args[0])
+			return a.sheet().orderHistory(cmd.Context(), store.Reader, args[0])
 		},
 	}
 }

@@ -76,7 +76,7 @@ func newImport(a *app) *cobra.Command {
 					return err
 				}
 			}
-			line, out := newStatusLine(), a.sheet(cmd)
+			line, out := newStatusLine(), a.sheet()
 			began := time.Now()
 			o.Progress = func(p importer.Progress) { line.show(out.importLine(p, time.Since(began))) }
 			o.DryRun = o.DryRun || propose != ""

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -75,10 +76,10 @@ func (s sheet) imported(r importer.Report, took time.Duration) {
 	if r.Unexamined != "" {
 		s.line(text.Text{"  not looked at: %s", "  não examinado: %s"}, r.Unexamined)
 	}
-	for _, what := range sortedKeys(r.Ignored) {
+	for _, what := range slices.Sorted(maps.Keys(r.Ignored)) {
 		s.fact(text.Text{"ignored", "ignorados"}, text.Text{"%s: %s", "%s: %s"}, r.Ignored[what], r.Said[what])
 	}
-	for _, note := range sortedKeys(r.Notes) {
+	for _, note := range slices.Sorted(maps.Keys(r.Notes)) {
 		s.fact(text.Text{"note", "nota"}, text.Text{"%s: %s", "%s: %s"}, r.Notes[note], r.Said[note])
 	}
 	if r.CutTimes > 0 {
@@ -116,7 +117,7 @@ func (s sheet) contents(r importer.Report) {
 			"%s deles {começa|começam} depois da versão 1: seus primeiros eventos não estão em nenhum arquivo até agora",
 		}, r.Headless)
 	}
-	for _, t := range sortedKeys(r.Types) {
+	for _, t := range slices.Sorted(maps.Keys(r.Types)) {
 		s.fact(text.Text{"type", "tipo"}, text.Text{"%s: %s", "%s: %s"}, t, r.Types[t])
 	}
 }
@@ -172,7 +173,7 @@ func (s sheet) feeds(l importer.Live) {
 
 // rejected prints the rejected events with reason and place.
 func (s sheet) rejected(r importer.Report) {
-	for _, code := range sortedKeys(r.Rejected) {
+	for _, code := range slices.Sorted(maps.Keys(r.Rejected)) {
 		s.fact(text.Text{"rejected", "rejeição"}, text.Text{"%s: %s", "%s: %s"}, r.Rejected[code], code)
 	}
 	for _, j := range r.Rejects {
@@ -195,13 +196,4 @@ func (s sheet) rejected(r importer.Report) {
 			s.line(text.Text{"  rejects are in %s", "  as linhas rejeitadas estão em %s"}, f.Rejects)
 		}
 	}
-}
-
-func sortedKeys(m map[string]int64) []string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
 }

@@ -66,7 +66,7 @@ func newInit(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.config = new(config.Default()) // the file is yet to be written
-			n.out = a.sheet(cmd)
+			n.out = a.sheet()
 			return n.run(cmd.Context())
 		},
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -85,10 +86,10 @@ func newLedgerSeed(a *app) *cobra.Command {
 			}
 			o.Handlers, o.Rules, o.Logs = a.config.Handlers(), a.config.Rules(), a.config.SeedLogs()
 			if w := o.Unknown; w != nil && !a.json {
-				a.sheet(cmd).line(text.Text{"unknown window: %s to %s", "janela desconhecida: %s a %s"}, w.From, w.To)
+				a.sheet().line(text.Text{"unknown window: %s to %s", "janela desconhecida: %s a %s"}, w.From, w.To)
 			}
 			o.StopIfUnclear = a.attended()
-			out := a.sheet(cmd)
+			out := a.sheet()
 			report, err := out.seedAsking(cmd.Context(), &o, func() (seed.Report, error) {
 				return a.runSeed(cmd.Context(), out, o)
 			})
@@ -173,8 +174,8 @@ func (a *app) seeded(cmd *cobra.Command, r seed.Report, err error) error {
 			return err
 		}
 	} else {
-		a.sheet(cmd).seedLogs(r)
-		a.sheet(cmd).printSeed(r)
+		a.sheet().seedLogs(r)
+		a.sheet().printSeed(r)
 	}
 	switch {
 	case errors.Is(err, context.Canceled) && r.Applied:
@@ -232,10 +233,10 @@ func (s sheet) printSeed(r seed.Report) {
 		"of the unknown window are in no source: uncertain, for a person to decide",
 		"da janela desconhecida não estão em nenhuma fonte: incertos, para uma pessoa decidir",
 	})
-	for _, what := range sortedKeys(r.Ignored) {
+	for _, what := range slices.Sorted(maps.Keys(r.Ignored)) {
 		count(r.Ignored[what], text.Text{"lines were ignored: %s", "linhas foram ignoradas: %s"}, r.Said[what])
 	}
-	for _, code := range sortedKeys(r.Rejected) {
+	for _, code := range slices.Sorted(maps.Keys(r.Rejected)) {
 		count(r.Rejected[code], text.Text{"lines were rejected: %s", "linhas foram rejeitadas: %s"}, code)
 	}
 	for _, j := range r.Rejects {

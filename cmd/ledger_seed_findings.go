@@ -1,6 +1,9 @@
 package cmd
 
 import (
+	"maps"
+	"slices"
+
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/tui/text"
 )
@@ -26,10 +29,10 @@ var mismatchCauses = map[string]text.Text{
 // seedFindings prints what may lead to a duplicate after a seed.
 func (s sheet) seedFindings(r seed.Report) {
 	row := s.seedRow
-	for _, note := range sortedKeys(r.Notes) {
+	for _, note := range slices.Sorted(maps.Keys(r.Notes)) {
 		row(s.Int(r.Notes[note]), text.Text{"note: %s", "nota: %s"}, r.Said[note])
 	}
-	for _, cause := range sortedKeys(r.Unmatched) {
+	for _, cause := range slices.Sorted(maps.Keys(r.Unmatched)) {
 		row(s.Int(r.Unmatched[cause]), mismatchCauses[cause])
 		for _, m := range r.Mismatches {
 			switch {

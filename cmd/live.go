@@ -38,7 +38,7 @@ func newLive(a *app) *cobra.Command {
 			if cmd.Flags().Changed("from") {
 				begin = &from
 			}
-			line, out := newStatusLine(), a.sheet(cmd)
+			line, out := newStatusLine(), a.sheet()
 			a.log.Info("live consumer started", "host", eng.Host())
 			err = runner.Live(cmd.Context(), h, begin, func(p engine.LiveProgress) {
 				said := out.say(text.Text{"live: position %s, %s {event|events}", "ao vivo: posição %s, %s {evento|eventos}"},
@@ -85,13 +85,13 @@ func newLiveFailures(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet(cmd).line(text.Text{
+				a.sheet().line(text.Text{
 					"the live consumer has no open failure",
 					"o consumidor ao vivo não tem falha aberta",
 				})
 				return nil
 			}
-			if err := a.printFailures(cmd, list); err != nil {
+			if err := a.sheet().failures(list); err != nil {
 				return err
 			}
 			return a.printCount(cmd, len(list), limit,

@@ -42,7 +42,7 @@ func newLiveDismiss(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), struct{ Dismissed int64 }{n})
 			}
-			a.sheet(cmd).line(text.Text{"failures dismissed: %s", "falhas dispensadas: %s"}, n)
+			a.sheet().line(text.Text{"failures dismissed: %s", "falhas dispensadas: %s"}, n)
 			return nil
 		},
 	}
@@ -76,7 +76,7 @@ func newLiveForget(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), struct{ Position int64 }{position})
 			}
-			a.sheet(cmd).line(text.Text{
+			a.sheet().line(text.Text{
 				"the consumer is forgotten; it was at position %s", "o consumidor foi esquecido; estava na posição %s",
 			}, digits(position))
 			return nil

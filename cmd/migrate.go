@@ -52,7 +52,7 @@ func newMigrate(a *app) *cobra.Command {
 					Environment string `json:"environment,omitempty"`
 				}{report, environment})
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.migrated(report)
 			switch {
 			case environment == "" || was == environment:

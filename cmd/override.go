@@ -171,14 +171,14 @@ func (a *app) printOverrides(cmd *cobra.Command, list []change.Override) error {
 		return printJSON(cmd.OutOrStdout(), list)
 	}
 	if len(list) == 0 {
-		a.sheet(cmd).line(text.Text{"no overrides to list", "nenhuma exceção a listar"})
+		a.sheet().line(text.Text{"no overrides to list", "nenhuma exceção a listar"})
 		return nil
 	}
 	rows := make([][]any, len(list))
 	for i, o := range list {
 		rows[i] = []any{o.Name(), o.Handler, o.Keys, overrideStanding(o), o.DecidedBy, o.DecidedAt, o.Note}
 	}
-	return a.sheet(cmd).table([]text.Text{
+	return a.sheet().table([]text.Text{
 		{"OVERRIDE", "EXCEÇÃO"},
 		{"HANDLER", "MANIPULADOR"},
 		{"KEYS", "CHAVES"},
@@ -203,7 +203,7 @@ func (a *app) printOverride(cmd *cobra.Command, o change.Override) error {
 	if a.json {
 		return printJSON(cmd.OutOrStdout(), o)
 	}
-	a.sheet(cmd).override(o)
+	a.sheet().override(o)
 	return nil
 }
 

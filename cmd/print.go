@@ -43,7 +43,7 @@ func (a *app) printCount(cmd *cobra.Command, printed, limit int,
 	if all.More {
 		said = text.Text{"%s of %s or more", "%s de %s ou mais"}
 	}
-	a.sheet(cmd).line(said, printed, all.Rows)
+	a.sheet().line(said, printed, all.Rows)
 	return nil
 }
 

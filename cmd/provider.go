@@ -66,7 +66,7 @@ func newProvider(a *app) *cobra.Command {
 					return bilingual.Errorf("write the URL: %w", "gravar a URL: %w", err)
 				}
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.line(text.Text{"provider listening on %s", "provedor escutando em %s"}, server.URL)
 			err = server.Wait(cmd.Context())
 			out.totals(server.Totals())
@@ -121,7 +121,7 @@ func newProviderCounts(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), t)
 			}
-			a.sheet(cmd).totals(t)
+			a.sheet().totals(t)
 			return nil
 		},
 	}
@@ -144,7 +144,7 @@ func newProviderFaults(a *app) *cobra.Command {
 			if err := askProvider(cmd.Context(), http.MethodPut, args[0], "/_faults", body, &rules); err != nil {
 				return err
 			}
-			a.sheet(cmd).line(text.Text{"%s {fault|faults} in force", "%s {falha|falhas} em vigor"}, len(rules))
+			a.sheet().line(text.Text{"%s {fault|faults} in force", "%s {falha|falhas} em vigor"}, len(rules))
 			return nil
 		},
 	}
@@ -166,7 +166,7 @@ func newProviderDelivered(a *app) *cobra.Command {
 					return err
 				}
 			} else {
-				a.sheet(cmd).line(text.Text{"%s: %s {request|requests}, %s {delivery|deliveries}", "%s: %s {chamada|chamadas}, %s {entrega|entregas}"}, args[1],
+				a.sheet().line(text.Text{"%s: %s {request|requests}, %s {delivery|deliveries}", "%s: %s {chamada|chamadas}, %s {entrega|entregas}"}, args[1],
 					about.Requests, about.Delivered)
 			}
 			if about.Delivered == 0 {

@@ -71,7 +71,7 @@ func newPurge(a *app) *cobra.Command {
 			line := newStatusLine()
 			watch := func(doing text.Text) func(purge.Rows) {
 				return func(r purge.Rows) {
-					line.show(a.sheet(cmd).say(text.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
+					line.show(a.sheet().say(text.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
 				}
 			}
 			rows, err := p.Count(ctx, a.pool, watch(text.Text{"count", "conta"}))
@@ -103,7 +103,7 @@ func newPurge(a *app) *cobra.Command {
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), a.printer().Message(said))
 			if len(spared) > 0 {
-				a.sheet(cmd).line(text.Text{
+				a.sheet().line(text.Text{
 					"still needed, so their events and lists stay until they end, are cancelled or acknowledged: %s",
 					"ainda necessários, e por isso seus eventos e listas ficam até terminarem, serem cancelados ou reconhecidos: %s",
 				}, strings.Join(spared, ", "))

@@ -23,7 +23,7 @@ func (a *app) erase(cmd *cobra.Command, e purge.Erasure, apply bool) error {
 	if slices.Contains(e.Keys, "") || slices.Contains(e.Events, "") {
 		return usageError{bilingual.New("--key or --event is empty", "--key ou --event está vazio")}
 	}
-	ctx, out, line := cmd.Context(), a.sheet(cmd), newStatusLine()
+	ctx, out, line := cmd.Context(), a.sheet(), newStatusLine()
 	pool, err := a.migrated(ctx)
 	if err != nil {
 		return err

@@ -39,7 +39,7 @@ func (a *app) catchUpToErase(cmd *cobra.Command) (began time.Time, err error) {
 	isRead := func(s *source.Source) bool { return !slices.Contains(unread, s.Name) }
 	pulled := slices.DeleteFunc(a.config.OpenSources(a.pool, a.log), isRead)
 	var followed []string
-	_, failures := a.pullAll(cmd, pulled, (*source.Source).Pull)
+	_, failures := a.pullAll(cmd.Context(), pulled, (*source.Source).Pull)
 	for i, failure := range failures {
 		if errors.Is(failure, replay.ErrHeld) {
 			followed = append(followed, pulled[i].Name)

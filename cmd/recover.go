@@ -76,10 +76,10 @@ func newRecover(a *app) *cobra.Command {
 				return err
 			}
 			if known {
-				a.sheet(cmd).line(asIs, message.NothingInDoubt())
+				a.sheet().line(asIs, message.NothingInDoubt())
 				return nil
 			}
-			a.sheet(cmd).line(text.Text{
+			a.sheet().line(text.Text{
 				"%s\nlast sign of a runner that it knows: %s\nstate the time of the backup: reprise recover --backup TIME --note WHY",
 				"%s\núltimo sinal de um executor que ele conhece: %s\ninforme a hora do backup: reprise recover --backup HORA --note MOTIVO",
 			}, message.Interrupted(), seen)
@@ -160,7 +160,7 @@ func (a *app) replayedScope(typed string) (s replay.Scope, ok bool) {
 }
 
 func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
-	ctx, out := cmd.Context(), a.sheet(cmd)
+	ctx, out := cmd.Context(), a.sheet()
 	now, err := a.opened.Now(ctx)
 	if err != nil {
 		return err

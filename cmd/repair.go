@@ -19,14 +19,11 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// repairing is one run of "reprise repair".
-type repairing struct {
-	*app
-	cmd *cobra.Command
-	out sheet
-
+// repairOptions are what the command line says about a repair.
+type repairOptions struct {
 	request     replay.Request
-	finding     string
+	scope       scopeFlags
+	finding     string // It names a change, a check or a repair file.
 	sent        []string
 	sentZone    string
 	meanings    mapping.Meanings
@@ -35,8 +32,31 @@ type repairing struct {
 	yes         bool
 	canary      int64
 	throttle    throttleFlags
+	ofFile      fileFlags
 
 	isSentComplete bool // a person vouches for the files where they have no message
+}
+
+// runRepair does what is left of a repair, and prints each step.
+func runRepair(ctx context.Context, a *app, options repairOptions) error {
+	r := &repairing{app: a, repairOptions: options}
+	if r.ofFile.areMeant(r.finding) {
+		return r.runFile(ctx, r.ofFile, r.scope)
+	}
+	if err := r.scope.parse(&r.request.Scope, a.times()); err != nil {
+		return err
+	}
+	if err := r.checkFlags(r.scope); err != nil {
+		return err
+	}
+	return r.runAndReport(ctx, r.run)
+}
+
+// repairing is one run of "reprise repair".
+type repairing struct {
+	*app
+	repairOptions
+	out sheet
 
 	began     time.Time // by the database's clock
 	name      string    // of the repair; its simulations are named after it
@@ -68,9 +88,7 @@ type repairReport struct {
 }
 
 func newRepairCommand(a *app) *cobra.Command {
-	r := repairing{app: a}
-	var scope scopeFlags
-	var file fileFlags
+	var r repairOptions
 	c := &cobra.Command{
 		Use:   "repair [FILE.toml | FINDING]",
 		Short: "Repair a file's rows, a window or a finding, from plan to proof",
@@ -110,20 +128,13 @@ func newRepairCommand(a *app) *cobra.Command {
 			if len(args) > 0 {
 				r.finding = args[0]
 			}
-			r.cmd = cmd
-			if file.areMeant(r.finding) {
-				return r.runFile(file, scope)
-			}
-			if err := scope.parse(&r.request.Scope, a.times()); err != nil {
+			if err := r.throttle.read(cmd); err != nil {
 				return err
 			}
-			if err := r.checkFlags(scope); err != nil {
-				return err
-			}
-			return r.runAndReport(r.run)
+			return runRepair(cmd.Context(), a, r)
 		},
 	}
-	scope.define(c, &r.request)
+	r.scope.define(c, &r.request)
 	f := c.Flags()
 	f.StringArrayVar(&r.sent, "sent", nil,
 		"`file` with what has left already: a provider's export, or a log (repeat the flag for more)")
@@ -139,22 +150,21 @@ func newRepairCommand(a *app) *cobra.Command {
 	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
 	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
 	r.throttle.define(c)
-	file.define(c)
+	r.ofFile.define(c)
 	return c
 }
 
 // runAndReport runs a repair, and ends with what needs a person, or with its JSON.
-func (r *repairing) runAndReport(run func(context.Context) error) error {
-	cmd := r.cmd
-	if err := r.throttle.overrule(cmd, r.app); err != nil {
+func (r *repairing) runAndReport(ctx context.Context, run func(context.Context) error) error {
+	if err := r.throttle.overrule(r.app); err != nil {
 		return err
 	}
-	stdout := cmd.OutOrStdout()
+	stdout := r.stdout
 	if r.json {
-		cmd.SetOut(io.Discard)
+		r.stdout = io.Discard
 	}
-	r.out, r.report = r.sheet(cmd), repairReport{Outcome: "stopped", Needs: []need{}}
-	err := r.end(cmd.Context(), run(cmd.Context()))
+	r.out, r.report = r.sheet(), repairReport{Outcome: "stopped", Needs: []need{}}
+	err := r.end(ctx, run(ctx))
 	if _, isTold := errors.AsType[silent](err); r.json && (err == nil || isTold) {
 		if err := printJSON(stdout, r.report); err != nil {
 			return err

@@ -173,7 +173,7 @@ func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood
 	hasArrived := len(r.report.Answers) > 0 && r.report.Answers[0].Outcome == repair.Applied
 	if !hasArrived || failedEvents(apply) > failedEvents(simulation) {
 		r.out.undone(*apply.Summary)
-		return false, r.nameFailures(r.cmd, apply)
+		return false, r.nameFailures(ctx, apply)
 	}
 	return true, nil
 }

@@ -44,8 +44,8 @@ func (r *repairing) stop(kind string, count int64, next string, what text.Text, 
 }
 
 // endedEarly ends the run with a replay that has failed, or that somebody has paused or cancelled.
-func (r *repairing) endedEarly(one replay.Replay) error {
-	if err := r.printReplay(r.cmd, one, replay.Activity(one.State)); err != nil {
+func (r *repairing) endedEarly(ctx context.Context, one replay.Replay) error {
+	if err := r.printReplay(ctx, one, replay.Activity(one.State)); err != nil {
 		return err
 	}
 	r.need("replay", 0, "reprise replay show "+one.ID, text.Text{
@@ -65,7 +65,7 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 		return err
 	}
 	began := time.Now()
-	proof, err := r.verify(r.cmd, h, last.Scope, "")
+	proof, err := r.verify(ctx, h, last.Scope, "")
 	if err != nil {
 		return err
 	}

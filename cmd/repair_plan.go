@@ -274,7 +274,7 @@ func isEmptyPlan(simulation replay.Replay) bool {
 func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (plan replay.ApprovalPreview, err error) {
 	r.heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
 	if simulation.State != replay.Done && simulation.State != replay.Partial {
-		return plan, r.endedEarly(simulation)
+		return plan, r.endedEarly(ctx, simulation)
 	}
 	approval := replay.Approval{Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.canary}}
 	err = db.LongTx(ctx, r.pool, func(tx pgx.Tx) (err error) {
@@ -312,7 +312,7 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	if err := r.showRequests(ctx, plan); err != nil {
 		return plan, err
 	}
-	return plan, r.nameFailures(r.cmd, simulation)
+	return plan, r.nameFailures(ctx, simulation)
 }
 
 // showRecord prints the earlier approvals of the repair.

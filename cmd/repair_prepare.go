@@ -85,7 +85,7 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 	if r.began, err = r.opened.Now(ctx); err != nil {
 		return err
 	}
-	reports, errs := r.pullAll(r.cmd, r.config.OpenSources(r.pool, r.log), r.pullWhole)
+	reports, errs := r.pullAll(ctx, r.config.OpenSources(r.pool, r.log), r.pullWhole)
 	r.report.Sources = reports
 	for i, pulled := range reports {
 		if errs[i] != nil && !errors.Is(errs[i], replay.ErrHeld) {

@@ -62,7 +62,7 @@ func (r *repairing) goOn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.out.line(asIs, r.progressLine(progress))
+	r.out.line(asIs, r.out.progressLine(progress))
 	reserved, err := repair.ReservationsOf(ctx, r.pool, apply.ID)
 	if err != nil {
 		return err
@@ -143,12 +143,12 @@ func (r *repairing) showResult(ctx context.Context) error {
 	apply := *r.facts.Apply
 	r.heading(text.Text{"Result %s", "Resultado %s"}, apply.ID)
 	if apply.State != replay.Done && apply.State != replay.Partial {
-		return r.endedEarly(apply)
+		return r.endedEarly(ctx, apply)
 	}
-	if err := r.printApply(apply); err != nil {
+	if err := r.printApply(ctx, apply); err != nil {
 		return err
 	}
-	if err := r.nameFailures(r.cmd, apply); err != nil {
+	if err := r.nameFailures(ctx, apply); err != nil {
 		return err
 	}
 	r.report.Outcome = "done"
@@ -156,11 +156,11 @@ func (r *repairing) showResult(ctx context.Context) error {
 }
 
 // printApply does not repeat the plan's handler and scope for an apply that is done.
-func (r *repairing) printApply(apply replay.Replay) error {
+func (r *repairing) printApply(ctx context.Context, apply replay.Replay) error {
 	if apply.State != replay.Done || apply.Summary == nil || r.verbose || r.json {
-		return r.printReplay(r.cmd, apply, replay.Activity(apply.State))
+		return r.printReplay(ctx, apply, replay.Activity(apply.State))
 	}
-	return r.printSummary(r.cmd, r.out, apply)
+	return r.printSummary(ctx, r.out, apply)
 }
 
 // sendReleased sweeps if effects of an apply wait, and returns the apply as it is then.
@@ -209,7 +209,7 @@ func (r *repairing) work(ctx context.Context, one replay.Replay) (replay.Replay,
 	runner.Sources(r.config.OpenSources(r.pool, r.log))
 	line := r.newStatusLine()
 	defer line.done()
-	watch := func(p replay.Progress) { line.show(r.progressLine(p)) }
+	watch := func(p replay.Progress) { line.show(r.out.progressLine(p)) }
 	for {
 		ended, refusal := runner.Replay(ctx, one.ID, watch)
 		if refusal == nil {

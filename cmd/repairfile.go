@@ -79,8 +79,8 @@ type fileReport struct {
 	Survey  *repairplan.Survey      `json:",omitempty"`
 }
 
-func (r *repairing) runFile(flags fileFlags, scope scopeFlags) error {
-	f := &fileRepair{repairing: r, fileFlags: flags, undoneRows: r.request.Scope.Orders}
+func (r *repairing) runFile(ctx context.Context, jobs fileFlags, scope scopeFlags) error {
+	f := &fileRepair{repairing: r, fileFlags: jobs, undoneRows: r.request.Scope.Orders}
 	if err := f.checkFlags(scope); err != nil {
 		return err
 	}
@@ -91,12 +91,12 @@ func (r *repairing) runFile(flags fileFlags, scope scopeFlags) error {
 		return err
 	}
 	if f.export != "" {
-		return f.exportRows(r.cmd.Context())
+		return f.exportRows(ctx)
 	}
 	if err := f.checkExport(); err != nil {
 		return err
 	}
-	return r.runAndReport(f.run)
+	return r.runAndReport(ctx, f.run)
 }
 
 func (f *fileRepair) checkFlags(scope scopeFlags) error {
@@ -130,9 +130,9 @@ func (f *fileRepair) writeTemplate() error {
 		return usageError{err}
 	}
 	if f.json {
-		return printJSON(f.cmd.OutOrStdout(), struct{ Path string }{path})
+		return printJSON(f.stdout, struct{ Path string }{path})
 	}
-	out := f.sheet(f.cmd)
+	out := f.sheet()
 	out.way(text.Text{"The file is written. Edit it, then look at its plan:", "O arquivo foi gravado. Edite-o, e depois veja o plano:"},
 		"reprise repair "+shellWord(path)+" --nothing-sent")
 	return nil
@@ -383,7 +383,7 @@ func (f *fileRepair) exportRows(ctx context.Context) error {
 	if !planner.WasPlanned() {
 		return f.errNeverPlanned()
 	}
-	return planner.Export(ctx, f.export, f.cmd.OutOrStdout())
+	return planner.Export(ctx, f.export, f.stdout)
 }
 
 // withProgress shows how many rows a long reading has passed.

@@ -172,7 +172,7 @@ func (l *listRun) simulate(ctx context.Context, of repair.History, scope replay.
 	}
 	ended, err := l.work(ctx, queued)
 	if err == nil && ended.State != replay.Done && ended.State != replay.Partial {
-		return ended, l.endedEarly(ended)
+		return ended, l.endedEarly(ctx, ended)
 	}
 	return ended, err
 }

@@ -46,7 +46,7 @@ func (f *fileRepair) goOn(ctx context.Context, list repairplan.List, of historie
 	if err != nil {
 		return err
 	}
-	f.out.line(asIs, f.progressLine(progress))
+	f.out.line(asIs, f.out.progressLine(progress))
 	moved := f.opened.Differences(apply)
 	f.out.differences(text.Text{}, moved)
 	hasOtherFunctions := of.plans.HasOtherFunctions(apply.Simulation, f.functions) ||
@@ -109,7 +109,7 @@ func (f *fileRepair) carryOut(ctx context.Context, apply replay.Replay) (err err
 		return err
 	}
 	if apply.State != replay.Done && apply.State != replay.Partial {
-		return f.endedEarly(apply)
+		return f.endedEarly(ctx, apply)
 	}
 	for _, reason := range apply.Summary.Missing {
 		if reason.EndsRun() {

@@ -64,7 +64,7 @@ func newReplayQueue(a *app) *cobra.Command {
 			if simulate && apply {
 				return usageError{bilingual.Errorf("--simulate and --apply exclude each other", "--simulate e --apply se excluem")}
 			}
-			if err := throttle.overrule(cmd, a); err != nil {
+			if err := throttle.readInto(cmd, a); err != nil {
 				return err
 			}
 			if apply {
@@ -127,10 +127,10 @@ func newReplayQueue(a *app) *cobra.Command {
 				return err
 			}
 			if len(r.Mismatch(a.config.Meanings()[r.Handler])) > 0 {
-				a.sheet(cmd).queuedElsewhere(r, with)
+				a.sheet().queuedElsewhere(r, with)
 				return nil
 			}
-			a.sheet(cmd).queued(r)
+			a.sheet().queued(r)
 			return nil
 		},
 	}
@@ -246,7 +246,7 @@ func (a *app) printPreview(cmd *cobra.Command, p replay.Preview) error {
 	if a.json {
 		return printJSON(cmd.OutOrStdout(), p)
 	}
-	out := a.sheet(cmd)
+	out := a.sheet()
 	what := text.Text{
 		"%s (simulate: nothing is changed, no provider is called)",
 		"%s (simulação: nada muda, nenhum provedor é chamado)",
@@ -349,7 +349,7 @@ func newReplayList(a *app) *cobra.Command {
 				}
 				rows[i] = []any{r.ID, r.Handler, r.Mode, does, r.Events, r.CreatedAt, r.RequestedBy, r.Waiting}
 			}
-			if err := a.sheet(cmd).table([]text.Text{
+			if err := a.sheet().table([]text.Text{
 				{"ID", "ID"},
 				{"HANDLER", "MANIPULADOR"},
 				text.ColMode, text.ColState, text.ColEvents,

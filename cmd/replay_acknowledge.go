@@ -65,7 +65,7 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), r.Verdict)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if r.Verdict == nil {
 				out.line(text.Text{
 					"the effects that %s ran under another statement are acknowledged",

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -41,7 +42,7 @@ func newReplayApprove(a *app) *cobra.Command {
 			"  reprise replay approve simular-14 --without-order P-7 --without-kind welcome-mail\n" +
 			"  reprise replay approve fix-14 --again --limit-effects 0",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := throttle.overrule(cmd, a); err != nil {
+			if err := throttle.readInto(cmd, a); err != nil {
 				return err
 			}
 			if _, err := a.store(cmd.Context()); err != nil {
@@ -96,13 +97,13 @@ func (a *app) showApproval(cmd *cobra.Command, approval replay.Approval, mayAsk 
 	if a.json {
 		return printJSON(cmd.OutOrStdout(), p)
 	}
-	a.printApproval(a.sheet(cmd), p)
+	a.printApproval(a.sheet(), p)
 	return a.confirmWarnings(cmd, p.Warnings, mayAsk)
 }
 
 // confirmWarnings prints the warnings of an approval, and fails if a person declines.
 func (a *app) confirmWarnings(cmd *cobra.Command, warnings []message.Message, mayAsk bool) error {
-	out := a.sheet(cmd)
+	out := a.sheet()
 	for _, warning := range warnings {
 		out.fact(text.Text{"warning", "aviso"}, asIs, warning)
 	}
@@ -135,12 +136,12 @@ func (a *app) approve(cmd *cobra.Command, approval replay.Approval, throttle thr
 	if a.json {
 		return printJSON(cmd.OutOrStdout(), r)
 	}
-	a.sheet(cmd).queued(r)
+	a.sheet().queued(r)
 	return nil
 }
 
 func (a *app) approveAgain(cmd *cobra.Command, approval replay.Approval, throttle throttleFlags, mayAsk bool) error {
-	ctx, line, out := cmd.Context(), newStatusLine(), a.sheet(cmd)
+	ctx, line, out := cmd.Context(), newStatusLine(), a.sheet()
 	carry := store.Carry{
 		ID: approval.Simulation, NewID: approval.NewID, Limits: approval.Limits, Accepted: approval.Accepted,
 		Watch: func(n int64) {
@@ -185,7 +186,7 @@ func (s sheet) planned(p replay.ApprovalPreview, limit text.Text) {
 		s.fact(text.Text{"state", "estado"}, text.Text{"orders that change: %s; new ones: %s", "pedidos que mudam: %s; novos: %s"},
 			s.ChangedRows(p.Totals), p.Totals.New)
 	}
-	for _, kind := range sortedNames(p.Effects) {
+	for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
 		e := p.Effects[kind]
 		said := s.say(text.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"},
 			kind, e.Applied, p.Rules[kind].Provider)

@@ -29,7 +29,7 @@ func (a *app) replayCommand(verb, short string,
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), r)
 			}
-			a.sheet(cmd).line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			a.sheet().line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			return nil
 		},
 	}
@@ -66,7 +66,7 @@ func newReplayResume(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), r)
 			}
-			a.sheet(cmd).queued(r)
+			a.sheet().queued(r)
 			return nil
 		},
 	}
@@ -109,7 +109,7 @@ func newReplayCancel(a *app) *cobra.Command {
 					Unsent query.Unsent
 				}{r, unsent})
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			if r.Mode == replay.Apply {
 				out.unsent(r.ID, unsent)

@@ -19,7 +19,7 @@ func newReplayDelete(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, line := a.sheet(cmd), newStatusLine()
+			out, line := a.sheet(), newStatusLine()
 			rows, err := st.Delete(cmd.Context(), args[0], func(rows int64) {
 				line.show(out.say(text.Text{"%s: rows removed: %s", "%s: linhas removidas: %s"}, args[0], rows))
 			})

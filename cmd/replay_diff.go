@@ -64,18 +64,18 @@ func newReplayDiff(a *app) *cobra.Command {
 				}{t, page})
 			}
 			if r.EffectsOnly() && !r.Scope.IsOfRepairFile() {
-				a.sheet(cmd).line(text.Text{
+				a.sheet().line(text.Text{
 					"handler %s keeps no state; effects that were sent with another value: %s",
 					"o manipulador %s não guarda estado; efeitos enviados com outro valor: %s",
 				}, r.Handler, t.Told)
 				return nil
 			}
 			if !totals {
-				if err := a.sheet(cmd).diff(t.Shape, page); err != nil {
+				if err := a.sheet().diff(t.Shape, page); err != nil {
 					return err
 				}
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			changed, fresh := out.ChangedRows(t), out.value(t.New)
 			if m := t.Shape.Measure; m.Column != "" {
 				changed += out.say(text.Text{", from %s to %s", ", de %s para %s"}, out.Measured(m, t.ChangedBefore),
@@ -171,7 +171,7 @@ func (a *app) printDivergences(cmd *cobra.Command, store *store.Store, id string
 	if a.json {
 		return printJSON(cmd.OutOrStdout(), list)
 	}
-	out, rows := a.sheet(cmd), make([][]any, len(list))
+	out, rows := a.sheet(), make([][]any, len(list))
 	for i, d := range list {
 		by := cmp.Or(d.Correction, text.None)
 		if d.Unsure {

@@ -34,14 +34,14 @@ func newReplayEvents(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet(cmd).line(text.EventsEmpty)
+				a.sheet().line(text.EventsEmpty)
 				return nil
 			}
 			rows := make([][]any, len(list))
 			for i, e := range list {
 				rows[i] = []any{digits(e.Position), e.ID, e.OrderID, digits(e.Version), e.Type, e.OccurredAt}
 			}
-			err = a.sheet(cmd).table([]text.Text{
+			err = a.sheet().table([]text.Text{
 				text.ColPosition, text.ColEvent, text.ColOrder, text.ColVersion, text.ColType, {"AT", "QUANDO"},
 			}, rows)
 			if err != nil {

@@ -42,7 +42,7 @@ func newReplayRevert(a *app) *cobra.Command {
 				return err
 			}
 			if !warning.IsZero() {
-				out := a.sheet(cmd)
+				out := a.sheet()
 				out.w = cmd.ErrOrStderr()
 				out.fact(text.Text{"warning", "aviso"}, asIs, warning)
 			}
@@ -59,11 +59,11 @@ func newReplayRevert(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}
-			a.sheet(cmd).line(text.Text{
+			a.sheet().line(text.Text{
 				"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change, a trigger or a constraint",
 				"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por uma mudança posterior, um gatilho ou uma restrição",
 			}, reverted, args[0], left)
-			a.sheet(cmd).unsent(args[0], unsent)
+			a.sheet().unsent(args[0], unsent)
 			return nil
 		},
 	}
@@ -74,7 +74,7 @@ func newReplayRevert(a *app) *cobra.Command {
 
 // revert runs a revert with its progress. If it is interrupted, it says how to go on.
 func (a *app) revert(cmd *cobra.Command, st *store.Store, id string) (reverted, left int64, err error) {
-	line, out := newStatusLine(), a.sheet(cmd)
+	line, out := newStatusLine(), a.sheet()
 	began := false
 	reverted, left, err = st.RevertWatched(cmd.Context(), id, func(p store.RevertProgress) {
 		began = true
@@ -114,7 +114,7 @@ func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string, unse
 			"changed": t.Changed, "new": t.New, "sent": sent, "unsent": unsent,
 		})
 	}
-	out := a.sheet(cmd)
+	out := a.sheet()
 	out.fact(text.Text{"state", "estado"}, text.Text{
 		"%s {order gets its|orders get their} former values and %s only the former version; %s {is|are} deleted. " +
 			"What others have changed since, or refer to, stays",

@@ -1,6 +1,8 @@
 package cmd
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/replay"
@@ -31,15 +33,15 @@ func newReplayRun(a *app) *cobra.Command {
 			}
 			a.warnOfRevert(cmd.Context(), args[0])
 			line := newStatusLine()
-			r, err := runner.Replay(cmd.Context(), args[0], func(p replay.Progress) { line.show(a.progressLine(p)) })
+			r, err := runner.Replay(cmd.Context(), args[0], func(p replay.Progress) { line.show(a.sheet().progressLine(p)) })
 			line.done()
 			if err != nil {
 				return err
 			}
-			if err := a.printReplay(cmd, r, replay.Activity(r.State)); err != nil {
+			if err := a.printReplay(cmd.Context(), r, replay.Activity(r.State)); err != nil {
 				return err
 			}
-			if err := a.nameFailures(cmd, r); err != nil {
+			if err := a.nameFailures(cmd.Context(), r); err != nil {
 				return err
 			}
 			return replayExit(r)
@@ -48,19 +50,19 @@ func newReplayRun(a *app) *cobra.Command {
 }
 
 // nameFailures lists the first failed events of a partial replay. "replay show" lists more.
-func (a *app) nameFailures(cmd *cobra.Command, r replay.Replay) error {
+func (a *app) nameFailures(ctx context.Context, r replay.Replay) error {
 	const most = 10
 	if a.json || r.State != replay.Partial {
 		return nil
 	}
-	list, err := a.opened.Failures(cmd.Context(), r.ID, nil, most+1)
+	list, err := a.opened.Failures(ctx, r.ID, nil, most+1)
 	if err != nil || len(list) == 0 {
 		return err
 	}
-	if err := a.printFailures(cmd, list[:min(len(list), most)]); err != nil || len(list) <= most {
+	if err := a.sheet().failures(list[:min(len(list), most)]); err != nil || len(list) <= most {
 		return err
 	}
-	a.sheet(cmd).line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID)
+	a.sheet().line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID)
 	return nil
 }
 
@@ -84,8 +86,7 @@ var stages = map[replay.Stage]text.Text{
 	replay.Working:    {"effects", "efeitos"},
 }
 
-func (a *app) progressLine(p replay.Progress) string {
-	out := sheet{Printer: a.printer()}
+func (s sheet) progressLine(p replay.Progress) string {
 	done := 0
 	for _, part := range p.Partitions {
 		if part.Done {
@@ -93,38 +94,38 @@ func (a *app) progressLine(p replay.Progress) string {
 		}
 	}
 	d := replay.CompletionOf(p.Replay, &p)
-	line := out.say(text.Text{"%s %s", "%s %s"}, p.Replay.ID, replay.ActivityOf(p.Replay, p.Signs()))
+	line := s.say(text.Text{"%s %s", "%s %s"}, p.Replay.ID, replay.ActivityOf(p.Replay, p.Signs()))
 	if p.Replay.Staged && p.Replay.State == replay.Running {
 		stage := stages[p.Stage]
 		if p.Replay.Mode == replay.Simulate && p.Stage == replay.Writing {
 			stage = text.Text{"computing state", "calculando o estado"}
 		}
-		line += ", " + out.S(stage)
+		line += ", " + s.S(stage)
 	}
 	unit := text.Text{"%s of %s {event|events}", "%s de %s {evento|eventos}"}
 	if p.Stage == replay.Writing && p.StateEvents == 0 {
 		unit = text.Text{"%s of %s parts", "%s de %s partes"}
 	}
-	line += " " + out.Percent(d.Part, d.Whole) + "  " + out.say(unit, d.Part, d.Whole)
-	if rate := out.Rate(d, p.Speed); rate != "" {
+	line += " " + s.Percent(d.Part, d.Whole) + "  " + s.say(unit, d.Part, d.Whole)
+	if rate := s.Rate(d, p.Speed); rate != "" {
 		line += "  " + rate
 	}
 	if p.Speed.Left > 0 {
-		line += "  " + out.S(text.StatusLeft, out.Duration(p.Speed.Left))
+		line += "  " + s.S(text.StatusLeft, s.Duration(p.Speed.Left))
 	}
-	if a.verbose {
-		line += out.say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
+	if s.isVerbose {
+		line += s.say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
 	}
 	for _, kind := range kinds(p.Total) {
 		e := p.Total.Effects[kind]
-		line += "  " + printable(kind) + ": " + out.addends([]namedCount{
+		line += "  " + printable(kind) + ": " + s.addends([]namedCount{
 			{e.Applied, text.Text{"%s applied", "%s {aplicado|aplicados}"}},
 			{e.Registered, text.Text{"%s already done", "%s já {feito|feitos}"}},
 			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
 		})
 	}
 	if !p.Replay.Waiting.IsZero() {
-		line += out.say(text.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)
+		line += s.say(text.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)
 	}
 	return line
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -51,11 +53,11 @@ func newReplayShow(a *app) *cobra.Command {
 					Ways     remedy.Ways     `json:",omitempty"`
 				}{p, does, list, when, remedy.ForVerdict(*cmp.Or(p.Replay.Verdict, &replay.Verdict{}))})
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if p.Replay.Summary == nil {
-				fmt.Fprintln(out.w, printable(a.progressLine(p)))
+				fmt.Fprintln(out.w, printable(a.sheet().progressLine(p)))
 			}
-			if err := a.printReplay(cmd, p.Replay, does); err != nil {
+			if err := a.printReplay(cmd.Context(), p.Replay, does); err != nil {
 				return err
 			}
 			out.indent = "  "
@@ -76,7 +78,7 @@ func newReplayShow(a *app) *cobra.Command {
 			if len(list) == 0 {
 				return nil
 			}
-			if err := a.printFailures(cmd, list); err != nil {
+			if err := a.sheet().failures(list); err != nil {
 				return err
 			}
 			return a.printCount(cmd, len(list), failures,
@@ -87,13 +89,13 @@ func newReplayShow(a *app) *cobra.Command {
 	return c
 }
 
-// printFailures lists events that could not be processed.
-func (a *app) printFailures(cmd *cobra.Command, list []replay.Failure) error {
+// failures lists events that could not be processed.
+func (s sheet) failures(list []replay.Failure) error {
 	rows := make([][]any, len(list))
 	for i, f := range list {
 		rows[i] = []any{digits(f.Position), f.EventID, f.OrderID, f.Reason}
 	}
-	return a.sheet(cmd).table([]text.Text{
+	return s.table([]text.Text{
 		text.ColPosition, text.ColEvent, text.ColOrder,
 		{"COULD NOT BE PROCESSED BECAUSE", "NÃO PÔDE SER PROCESSADO PORQUE"},
 	}, rows)
@@ -107,11 +109,11 @@ func (s sheet) differences(label text.Text, moved []replay.Difference) {
 }
 
 // printReplay prints a replay with its summary.
-func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activity) error {
+func (a *app) printReplay(ctx context.Context, r replay.Replay, does replay.Activity) error {
 	if a.json {
-		return printJSON(cmd.OutOrStdout(), r)
+		return printJSON(a.stdout, r)
 	}
-	out := a.sheet(cmd)
+	out := a.sheet()
 	head := out.say(text.Text{"%s: %s, %s", "%s: %s, %s"}, r.ID, r.Mode, does)
 	if r.Simulation != "" {
 		head += out.say(text.Text{", from simulation %s", ", da simulação %s"}, r.Simulation)
@@ -145,7 +147,7 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 		out.fact(text.Text{"error", "erro"}, asIs, r.Error)
 	}
 	if r.Summary != nil {
-		if err := a.printSummary(cmd, out, r); err != nil {
+		if err := a.printSummary(ctx, out, r); err != nil {
 			return err
 		}
 	}
@@ -154,17 +156,17 @@ func (a *app) printReplay(cmd *cobra.Command, r replay.Replay, does replay.Activ
 }
 
 // printSummary prints what a replay that has ended did with its events.
-func (a *app) printSummary(cmd *cobra.Command, out sheet, r replay.Replay) error {
+func (a *app) printSummary(ctx context.Context, out sheet, r replay.Replay) error {
 	out.account(r, *r.Summary)
-	when, err := a.opened.Timeline(cmd.Context(), r)
+	when, err := a.opened.Timeline(ctx, r)
 	if err != nil {
 		return err
 	}
 	out.timeline(when)
-	if err := a.printLag(cmd, out, r); err != nil {
+	if err := a.printLag(ctx, out, r); err != nil {
 		return err
 	}
-	kept, err := a.opened.Accepted(cmd.Context(), r.ID)
+	kept, err := a.opened.Accepted(ctx, r.ID)
 	if err == nil && !kept.IsZero() {
 		out.fact(text.Text{"accepted", "aceitos"}, asIs, kept)
 	}
@@ -172,8 +174,8 @@ func (a *app) printSummary(cmd *cobra.Command, out sheet, r replay.Replay) error
 }
 
 // printLag explains why a simulation would do more than a check or verify finds wrong.
-func (a *app) printLag(cmd *cobra.Command, out sheet, r replay.Replay) error {
-	events, err := a.opened.Unreached(cmd.Context(), r, a.config.LagOf(r.Handler))
+func (a *app) printLag(ctx context.Context, out sheet, r replay.Replay) error {
+	events, err := a.opened.Unreached(ctx, r, a.config.LagOf(r.Handler))
 	if events > 0 {
 		out.fact(text.Text{"lag", "atraso"}, text.Text{
 			"these counts include %s {event|events} that the live consumer had not reached, which is no fault yet",
@@ -296,7 +298,7 @@ func (s sheet) counters(r replay.Replay, c replay.Counters) {
 	for _, warning := range c.OrderWarnings() {
 		s.fact(text.Text{"warning", "aviso"}, asIs, warning)
 	}
-	for _, kind := range sortedNames(c.Orphans) {
+	for _, kind := range slices.Sorted(maps.Keys(c.Orphans)) {
 		s.fact(text.Text{"warning", "aviso"}, asIs, message.Orphans(kind, c.Orphans[kind]))
 	}
 }

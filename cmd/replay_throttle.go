@@ -45,7 +45,7 @@ func newReplayThrottle(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), r)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			out.fact(text.LabelThrottle, asIs, out.Throttle(r.Throttle))
 			return nil
@@ -87,12 +87,17 @@ func (f *throttleFlags) read(cmd *cobra.Command) error {
 
 func (f *throttleFlags) given() bool { return f.rows != nil || f.lag != nil }
 
-// overrule puts the flags in the place of the configuration's throttle, so that a new apply has them from its first
-// row. Call it before the store is opened.
-func (f *throttleFlags) overrule(cmd *cobra.Command, a *app) error {
+// readInto reads the flags, and has them overrule the configuration.
+func (f *throttleFlags) readInto(cmd *cobra.Command, a *app) error {
 	if err := f.read(cmd); err != nil {
 		return err
 	}
+	return f.overrule(a)
+}
+
+// overrule puts the flags in the place of the configuration's throttle, so that a new apply has them from its first
+// row. Call it before the store is opened.
+func (f *throttleFlags) overrule(a *app) error {
 	if !f.given() {
 		return nil
 	}

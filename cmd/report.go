@@ -101,7 +101,7 @@ func (a *app) sendReport(cmd *cobra.Command, night bool, args []string) error {
 			failed = errors.Join(failed, err)
 			continue
 		}
-		a.sheet(cmd).line(text.Text{"sent to %s", "enviado a %s"}, strings.TrimPrefix(target, "mail to "))
+		a.sheet().line(text.Text{"sent to %s", "enviado a %s"}, strings.TrimPrefix(target, "mail to "))
 	}
 	return failed
 }

@@ -56,7 +56,7 @@ func newReviewList(a *app) *cobra.Command {
 				return err
 			}
 			defer a.tellLimit(len(list), q.Limit)
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if len(list) == 0 && !a.json {
 				out.line(text.Text{"the review queue is empty", "a fila de revisão está vazia"})
 				return nil
@@ -119,7 +119,7 @@ func (a *app) printCounts(cmd *cobra.Command, l *ledger.Ledger, q ledger.Uncerta
 	for i, c := range list {
 		rows[i] = []any{c.Kind, message.Word(c.Reason), c.Effects, c.Oldest}
 	}
-	return a.sheet(cmd).table([]text.Text{
+	return a.sheet().table([]text.Text{
 		text.ColKind, text.ColReason, {"EFFECTS", "EFEITOS"}, {"OLDEST", "MAIS ANTIGO"},
 	}, rows)
 }
@@ -180,7 +180,7 @@ func newReviewShow(a *app) *cobra.Command {
 					"standing": standing, "log": unclear,
 				})
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if found {
 				out.uncertain(e)
 			} else {

@@ -29,7 +29,7 @@ func newReviewAsk(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), map[string]int64{"requested": asked})
 			}
-			a.sheet(cmd).line(text.Text{
+			a.sheet().line(text.Text{
 				"%s of %s requested; the others are not uncertain, or their provider has no look-up",
 				"%s de %s pedidas; os outros não estão incertos, ou o provedor não tem consulta",
 			}, digits(asked), digits(int64(len(args))))

@@ -90,7 +90,7 @@ func newReviewDecide(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), rec)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, digits(rec.ID), rec.Reviewer,
 				rec.Verdict, rec.Key)
 			if rec.Requested {

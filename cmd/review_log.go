@@ -24,7 +24,7 @@ func newReviewLog(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), list)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if len(list) == 0 {
 				out.line(text.DecisionsEmpty)
 				return nil

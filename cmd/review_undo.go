@@ -51,7 +51,7 @@ func newReviewUndo(a *app) *cobra.Command {
 					"decision %s is undone: %s is refused again", "decisão %s desfeita: %s está recusado de novo",
 				}
 			}
-			a.sheet(cmd).line(said, digits(rec.Undoes), rec.Key)
+			a.sheet().line(said, digits(rec.Undoes), rec.Key)
 			return err
 		},
 	}

@@ -81,7 +81,7 @@ func newRoles(a *app) *cobra.Command {
 				return err
 			}
 			for _, r := range list {
-				a.sheet(cmd).line(text.Text{"%s%s: %s", "%s%s: %s"}, prefix, r.Name, text.Text(r.Does))
+				a.sheet().line(text.Text{"%s%s: %s", "%s%s: %s"}, prefix, r.Name, text.Text(r.Does))
 				if err := a.tellUnreadable(cmd.Context(), pool, prefix+r.Name, r.Reads(place)); err != nil {
 					return err
 				}

@@ -37,7 +37,7 @@ func newRun(a *app) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !once {
-				return a.daemon(cmd)
+				return a.daemon(cmd.Context())
 			}
 			runner, _, schedules, err := a.batchRunner(cmd.Context())
 			if err != nil {
@@ -117,7 +117,7 @@ func (a *app) printOnce(cmd *cobra.Command, report runner.OnceReport) error {
 			return err
 		}
 	} else {
-		out := a.sheet(cmd)
+		out := a.sheet()
 		out.line(text.Text{"sweep: %s", "varredura: %s"}, report.Sweep.Message())
 		out.sweepDetails(report.Sweep)
 		for _, r := range report.Sources {
@@ -130,7 +130,7 @@ func (a *app) printOnce(cmd *cobra.Command, report runner.OnceReport) error {
 			out.line(text.Text{"replays: nothing was queued", "replays: nada estava na fila"})
 		}
 		for _, r := range append(report.Replays, report.Waiting...) {
-			if err := a.printReplay(cmd, r, replay.Activity(r.State)); err != nil {
+			if err := a.printReplay(cmd.Context(), r, replay.Activity(r.State)); err != nil {
 				return err
 			}
 		}
@@ -145,7 +145,7 @@ func (a *app) printOnce(cmd *cobra.Command, report runner.OnceReport) error {
 		}
 		if len(needs) > 0 {
 			fmt.Fprintf(out.w, "\n%s\n", out.N(text.StatusNeeds, int64(len(needs))))
-			a.printFindings(out.w, night, needs)
+			out.printFindings(night, needs)
 		}
 	}
 	if partial && unread == nil {
@@ -176,7 +176,7 @@ func newSweep(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), report)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.line(asIs, report.Message())
 			out.sweepDetails(report)
 			return nil

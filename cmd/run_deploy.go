@@ -12,8 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/runner"
@@ -21,9 +19,9 @@ import (
 )
 
 // daemon runs daemons one after the other, each with the code that was deployed last.
-func (a *app) daemon(cmd *cobra.Command) error {
+func (a *app) daemon(ctx context.Context) error {
 	for {
-		r, host, schedules, err := a.batchRunner(cmd.Context())
+		r, host, schedules, err := a.batchRunner(ctx)
 		if err != nil {
 			return err
 		}
@@ -31,20 +29,20 @@ func (a *app) daemon(cmd *cobra.Command) error {
 		if err != nil {
 			return err
 		}
-		ctx, end := context.WithCancelCause(cmd.Context())
+		untilDeploy, end := context.WithCancelCause(ctx)
 		d := &deploys{app: a, codes: a.config.Codes()}
 		var watching sync.WaitGroup
 		if file, err := os.Stat(a.config.Path); len(d.codes) > 0 && err == nil && file.Mode().IsRegular() {
 			r.Replaced(func(context.Context) bool { return d.look() })
-			watching.Go(func() { d.watch(ctx, end) })
+			watching.Go(func() { d.watch(untilDeploy, end) })
 		}
 		a.log.Info("runner started", "database", a.database.name(), "host", host, "schedules", len(schedules))
-		err = r.Daemon(ctx, schedules)
+		err = r.Daemon(untilDeploy, schedules)
 		end(nil)
 		watching.Wait()
 		stop()
 		a.log.Info("runner stopped")
-		if err != nil || cmd.Context().Err() != nil || !errors.Is(context.Cause(ctx), runner.ErrRedeployed) {
+		if err != nil || ctx.Err() != nil || !errors.Is(context.Cause(untilDeploy), runner.ErrRedeployed) {
 			return err
 		}
 		a.config.Close()

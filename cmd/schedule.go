@@ -44,7 +44,7 @@ func newScheduleList(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"next": next, "hosts": hosts, "slots": slots})
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			for _, n := range next {
 				out.fact(text.Text{"next", "próximo"}, text.Text{"%s  %s (%s)", "%s  %s (%s)"}, n.Next, n.Task, n.Spec)
 			}
@@ -117,9 +117,9 @@ func newScheduleRun(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), f)
 			}
 			if f.State == schedule.Done && !f.Detail.IsZero() { // its replay is not done yet
-				a.sheet(cmd).line(text.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
+				a.sheet().line(text.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
 			} else {
-				a.sheet(cmd).line(text.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)
+				a.sheet().line(text.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)
 			}
 			return nil
 		},

@@ -31,7 +31,7 @@ func newScheduleChecks(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), list)
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if len(list) == 0 {
 				out.line(text.Text{"no verdicts to list", "nenhum veredito a listar"})
 				return nil

@@ -8,8 +8,6 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
@@ -27,8 +25,9 @@ type sheet struct {
 	isVerbose bool
 }
 
-func (a *app) sheet(cmd *cobra.Command) sheet {
-	return sheet{Printer: a.printer(), w: cmd.OutOrStdout(), isVerbose: a.verbose}
+// sheet returns the sheet on which a command prints its result.
+func (a *app) sheet() sheet {
+	return sheet{Printer: a.printer(), w: a.stdout, isVerbose: a.verbose}
 }
 
 // line prints a line.

@@ -95,7 +95,7 @@ func newSourceList(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			if a.json {
 				return printJSON(out.w, all.Sources)
 			}
@@ -117,7 +117,7 @@ func newSourceList(a *app) *cobra.Command {
 				{"LAG", "ATRASO"},
 				{"PROCESS", "PROCESSO"},
 			}, rows)
-			a.printFindings(out.w, all, slices.DeleteFunc(slices.Concat(all.Needs, all.Notes),
+			out.printFindings(all, slices.DeleteFunc(slices.Concat(all.Needs, all.Notes),
 				func(f status.Finding) bool { return f.Kind != status.Source }))
 			return err
 		},
@@ -151,24 +151,24 @@ func (a *app) pull(cmd *cobra.Command, names []string,
 	if err != nil {
 		return err
 	}
-	reports, errs := a.pullAll(cmd, list, do)
+	reports, errs := a.pullAll(cmd.Context(), list, do)
 	partial := slices.ContainsFunc(reports, func(r source.Report) bool {
 		return r.Rejected+r.Muted > 0 || !r.Waiting.IsZero()
 	})
 	return a.endSources(cmd, reports, partial, errs)
 }
 
-func (a *app) pullAll(cmd *cobra.Command, list []*source.Source,
+func (a *app) pullAll(ctx context.Context, list []*source.Source,
 	do func(*source.Source, context.Context, func(source.Report)) (source.Report, error),
 ) ([]source.Report, []error) {
 	tuneMemory(100) // batches of megabytes are in memory
-	out, line := a.sheet(cmd), newStatusLine()
+	out, line := a.sheet(), newStatusLine()
 	reports, errs := make([]source.Report, len(list)), make([]error, len(list))
 	var all sync.WaitGroup
 	var showing sync.Mutex
 	for i, s := range source.Together(list) {
 		all.Go(func() {
-			reports[i], errs[i] = do(s, cmd.Context(), func(r source.Report) {
+			reports[i], errs[i] = do(s, ctx, func(r source.Report) {
 				showing.Lock()
 				defer showing.Unlock()
 				out.showReading(line, s.Name, r.Read, r.Behind)
@@ -245,7 +245,7 @@ func newSourceVerify(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, partial, results := a.sheet(cmd), false, []source.Verification{}
+			out, partial, results := a.sheet(), false, []source.Verification{}
 			var errs []error
 			for _, s := range list {
 				line := newStatusLine()

@@ -47,7 +47,7 @@ func newSourceRejects(a *app) *cobra.Command {
 			for _, r := range rejects {
 				rows = append(rows, []any{r.Offset, r.Code, r.Reason})
 			}
-			return a.sheet(cmd).table([]text.Text{{"OFFSET", "OFFSET"}, {"CODE", "CÓDIGO"}, {"REASON", "MOTIVO"}}, rows)
+			return a.sheet().table([]text.Text{{"OFFSET", "OFFSET"}, {"CODE", "CÓDIGO"}, {"REASON", "MOTIVO"}}, rows)
 		}),
 	}
 	c.Flags().Uint16Var(&limit, "limit", 100, "list at most this `number` of messages")
@@ -102,9 +102,9 @@ func newSourceDismiss(a *app) *cobra.Command {
 					Released  *source.Report `json:",omitempty"`
 				}{n, released}))
 			}
-			a.sheet(cmd).line(text.Text{"messages dismissed: %s", "mensagens dispensadas: %s"}, n)
+			a.sheet().line(text.Text{"messages dismissed: %s", "mensagens dispensadas: %s"}, n)
 			if released != nil && err == nil {
-				a.sheet(cmd).pulled(*released)
+				a.sheet().pulled(*released)
 			}
 			return err
 		}),
@@ -130,7 +130,7 @@ func newSourceAccept(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), struct{ Accepted message.Message }{what})
 			}
-			a.sheet(cmd).line(text.Text{"accepted: %s", "aceito: %s"}, what)
+			a.sheet().line(text.Text{"accepted: %s", "aceito: %s"}, what)
 			return nil
 		}),
 	}
@@ -158,7 +158,7 @@ func newSourceForget(a *app) *cobra.Command {
 			if a.json {
 				return printJSON(cmd.OutOrStdout(), struct{ Forgotten string }{args[0]})
 			}
-			a.sheet(cmd).line(text.Text{"source %s is forgotten; its events stay", "a fonte %s foi esquecida; os eventos ficam"},
+			a.sheet().line(text.Text{"source %s is forgotten; its events stay", "a fonte %s foi esquecida; os eventos ficam"},
 				args[0])
 			return nil
 		},

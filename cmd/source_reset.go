@@ -26,7 +26,7 @@ func newSourceReset(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, line := a.sheet(cmd), newStatusLine()
+			out, line := a.sheet(), newStatusLine()
 			var simulations []string
 			how.Watch = func(read, left int64) { out.showReading(line, s.Name, read, left) }
 			how.Results = func(ctx context.Context, tx pgx.Tx, positions string, types []string) (err error) {

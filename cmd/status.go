@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -59,7 +58,7 @@ func newStatus(a *app) *cobra.Command {
 			if a.json {
 				err = printJSON(cmd.OutOrStdout(), s)
 			} else {
-				a.printStatus(cmd.OutOrStdout(), s)
+				a.sheet().printStatus(s)
 			}
 			if err == nil && !s.Well() {
 				return silent(exitPartial)
@@ -118,127 +117,123 @@ const (
 )
 
 // printStatus prints the status in 80 columns, with the items for a person first.
-func (a *app) printStatus(w io.Writer, s status.Status) {
-	p := a.printer()
-	head := p.S(text.StatusWell)
-	if !s.Well() {
-		head = p.N(text.StatusNeeds, s.Causes())
+func (s sheet) printStatus(night status.Status) {
+	head := s.S(text.StatusWell)
+	if !night.Well() {
+		head = s.N(text.StatusNeeds, night.Causes())
 	}
-	from := p.Short(s.Since.Truncate(time.Minute))
-	if s.At.Sub(s.Since) > 300*24*time.Hour { // without its year it would be read as this year's
-		from = p.Time(s.Since.Truncate(time.Minute))
+	from := s.Short(night.Since.Truncate(time.Minute))
+	if night.At.Sub(night.Since) > 300*24*time.Hour { // without its year it would be read as this year's
+		from = s.Time(night.Since.Truncate(time.Minute))
 	}
-	span := p.S(text.StatusSince, p.ShortClock(s.At), from)
-	fmt.Fprintln(w, text.Pad(head, max(text.Width(head)+2, statusWidth-text.Width(span)))+span)
-	a.printFindings(w, s, s.Needs)
-	if len(s.Notes) > 0 {
-		fmt.Fprintf(w, "\n%s\n", p.S(text.StatusNotes))
-		a.printFindings(w, s, s.Notes)
+	span := s.S(text.StatusSince, s.ShortClock(night.At), from)
+	fmt.Fprintln(s.w, text.Pad(head, max(text.Width(head)+2, statusWidth-text.Width(span)))+span)
+	s.printFindings(night, night.Needs)
+	if len(night.Notes) > 0 {
+		fmt.Fprintf(s.w, "\n%s\n", s.S(text.StatusNotes))
+		s.printFindings(night, night.Notes)
 	}
-	a.printActive(w, s)
-	a.printEnded(w, s)
-	if len(s.Next) == 0 && s.Passes == nil {
+	s.printActive(night)
+	s.printEnded(night)
+	if len(night.Next) == 0 && night.Passes == nil {
 		return
 	}
-	fmt.Fprintf(w, "\n%s\n", p.S(text.SectionNext))
-	if s.Still() {
-		fmt.Fprintf(w, "  %s\n", p.S(text.OverviewPlanned))
-	} else if s.Passes != nil {
-		fmt.Fprintf(w, "  %s\n", p.S(text.Text{
+	fmt.Fprintf(s.w, "\n%s\n", s.S(text.SectionNext))
+	if night.Still() {
+		fmt.Fprintf(s.w, "  %s\n", s.S(text.OverviewPlanned))
+	} else if night.Passes != nil {
+		fmt.Fprintf(s.w, "  %s\n", s.S(text.Text{
 			"by passes: the last at %s, the next by %s", "por passadas: a última em %s, a próxima até %s",
-		}, p.Short(s.Passes.Last.Truncate(time.Minute)), p.Short(s.Passes.Next.Truncate(time.Minute))))
+		}, s.Short(night.Passes.Last.Truncate(time.Minute)), s.Short(night.Passes.Next.Truncate(time.Minute))))
 	}
-	next := slices.SortedFunc(slices.Values(s.Next), func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) })
+	next := slices.SortedFunc(slices.Values(night.Next), func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) })
 	for _, n := range next[:min(len(next), mostLines)] {
-		when := p.S(text.StatusIn, p.Until(n.Next, s.At))
+		when := s.S(text.StatusIn, s.Until(n.Next, night.At))
 		fmt.Fprintf(
-			w,
+			s.w,
 			"  %s  %s  %s\n",
-			p.Short(n.Next),
+			s.Short(n.Next),
 			text.Pad(when, ageWidth),
 			text.Truncate(text.Clean(n.Task), 40),
 		)
 	}
-	a.printMore(w, len(next))
+	s.printMore(len(next))
 }
 
 // printFindings prints each finding with its age, and below it the command for details.
-func (a *app) printFindings(w io.Writer, s status.Status, list []status.Finding) {
-	p := a.printer()
+func (s sheet) printFindings(night status.Status, list []status.Finding) {
 	for _, f := range list[:min(len(list), mostLines)] {
-		a.printWrapped(w, text.PadLeft(overview.Since(p, f, s.At), ageWidth), p.Message(f.What))
+		s.printWrapped(text.PadLeft(overview.Since(s.Printer, f, night.At), ageWidth), s.Message(f.What))
 		if len(f.Details) > 0 {
 			details := make([]string, len(f.Details))
 			for i, d := range f.Details {
-				details[i] = p.Message(d)
+				details[i] = s.Message(d)
 			}
-			a.printWrapped(w, "", strings.Join(details, ", "))
+			s.printWrapped("", strings.Join(details, ", "))
 		}
-		fmt.Fprintf(w, "%s  $ %s\n", strings.Repeat(" ", ageWidth), text.CleanLine(f.Command))
+		fmt.Fprintf(s.w, "%s  $ %s\n", strings.Repeat(" ", ageWidth), text.CleanLine(f.Command))
 		if f.Kind == status.LiveLag { // It has no page of its own that could show them.
 			for _, way := range f.Ways {
-				said := p.Message(message.About(way.Answer.Message(), way.What))
-				a.printWrapped(w, "", strings.TrimSuffix(said+": "+text.CleanLine(way.Command), ": "))
+				said := s.Message(message.About(way.Answer.Message(), way.What))
+				s.printWrapped("", strings.TrimSuffix(said+": "+text.CleanLine(way.Command), ": "))
 			}
 		}
 	}
-	a.printMore(w, len(list))
+	s.printMore(len(list))
 }
 
 // printWrapped prints wrapped text beside a margin.
-func (a *app) printWrapped(w io.Writer, margin, said string) {
+func (s sheet) printWrapped(margin, said string) {
 	for line := range strings.Lines(ansi.Wrap(said, statusWidth-ageWidth-2, "")) {
-		fmt.Fprintf(w, "%s  %s\n", text.Pad(margin, ageWidth), strings.TrimRight(line, " \n"))
+		fmt.Fprintf(s.w, "%s  %s\n", text.Pad(margin, ageWidth), strings.TrimRight(line, " \n"))
 		margin = ""
 	}
 }
 
-func (a *app) printMore(w io.Writer, all int) {
+func (s sheet) printMore(all int) {
 	if all > mostLines {
-		fmt.Fprintf(w, "  %s\n", a.printer().S(text.StatusMore, a.printer().Int(int64(all-mostLines))))
+		fmt.Fprintf(s.w, "  %s\n", s.S(text.StatusMore, s.Int(int64(all-mostLines))))
 	}
 }
 
 // printActive prints the unfinished replays with progress, speed and time left, or the reason for waiting.
-func (a *app) printActive(w io.Writer, s status.Status) {
-	if len(s.Active) == 0 {
+func (s sheet) printActive(night status.Status) {
+	if len(night.Active) == 0 {
 		return
 	}
-	p := a.printer()
-	fmt.Fprintf(w, "\n%s\n", p.S(text.StatusActive))
-	for _, one := range s.Active[:min(len(s.Active), mostLines)] {
+	fmt.Fprintf(s.w, "\n%s\n", s.S(text.StatusActive))
+	for _, one := range night.Active[:min(len(night.Active), mostLines)] {
 		r := one.Replay
-		pace := p.Rate(one.Completion, one.Speed)
+		pace := s.Rate(one.Completion, one.Speed)
 		if one.Speed.Left > 0 {
-			pace += "  " + p.S(text.StatusLeft, p.Duration(one.Speed.Left))
+			pace += "  " + s.S(text.StatusLeft, s.Duration(one.Speed.Left))
 		}
 		line := fmt.Sprintf(
 			"  %s  %s  %s  %s  %s",
 			text.Pad(text.Ends(r.ID, 26), 26),
-			text.Pad(p.Word(string(r.Mode)), 8),
-			text.Pad(p.Activity(one.Does), 10),
-			text.PadLeft(p.Completion(one.Completion), 7),
+			text.Pad(s.Word(string(r.Mode)), 8),
+			text.Pad(s.Activity(one.Does), 10),
+			text.PadLeft(s.Completion(one.Completion), 7),
 			pace,
 		)
-		fmt.Fprintln(w, strings.TrimRight(line, " "))
-		if !r.Waiting.IsZero() && !overview.Explains(s.Needs[:min(len(s.Needs), mostLines)], r.ID) {
-			a.printWrapped(w, "", p.Message(r.Waiting))
+		fmt.Fprintln(s.w, strings.TrimRight(line, " "))
+		if !r.Waiting.IsZero() && !overview.Explains(night.Needs[:min(len(night.Needs), mostLines)], r.ID) {
+			s.printWrapped("", s.Message(r.Waiting))
 		}
 	}
-	a.printMore(w, len(s.Active))
+	s.printMore(len(night.Active))
 }
 
 // printEnded prints the results of schedules and replays.
-func (a *app) printEnded(w io.Writer, s status.Status) {
-	p := a.printer()
+func (s sheet) printEnded(night status.Status) {
 	const room = statusWidth - 2
-	if len(s.Fired)+len(s.Newest) > 0 {
-		fmt.Fprintf(w, "\n%s\n", p.S(text.StatusEnded))
+	if len(night.Fired)+len(night.Newest) > 0 {
+		fmt.Fprintf(s.w, "\n%s\n", s.S(text.StatusEnded))
 	}
-	if len(s.Fired) > 0 {
-		fmt.Fprintf(w, "  %s\n", text.Truncate(overview.Fired(p, s, room), room))
+	if len(night.Fired) > 0 {
+		fmt.Fprintf(s.w, "  %s\n", text.Truncate(overview.Fired(s.Printer, night, room), room))
 	}
-	if len(s.Newest) > 0 {
-		fmt.Fprintf(w, "  %s\n", text.Truncate(overview.Ended(p, s, room), room))
+	if len(night.Newest) > 0 {
+		fmt.Fprintf(s.w, "  %s\n", text.Truncate(overview.Ended(s.Printer, night, room), room))
 	}
 }

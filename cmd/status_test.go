@@ -52,12 +52,12 @@ func TestStatus_ExitCode(t *testing.T) {
 // TestStatus_ReasonOnce: a replay's reason for waiting is among the tasks for a person, and is not repeated below.
 func TestStatus_ReasonOnce(t *testing.T) {
 	t.Parallel()
-	a := &app{words: text.NewPrinter(text.English, time.UTC)}
 	r := replay.Replay{ID: "fix-14", State: replay.Running, Waiting: message.NoHostMeans(nil)}
 	waits := status.Finding{Kind: status.Waits, Subject: r.ID, What: message.About(message.Text(r.ID), r.Waiting)}
 	for _, needs := range [][]status.Finding{nil, {waits}} {
 		var out strings.Builder
-		a.printStatus(&out, status.Status{Needs: needs, Active: []status.Activity{{Replay: r}}})
+		sheet{Printer: text.NewPrinter(text.English, time.UTC), w: &out}.
+			printStatus(status.Status{Needs: needs, Active: []status.Activity{{Replay: r}}})
 		if strings.Count(out.String(), "no running host") != 1 {
 			t.Errorf("\n%s", &out)
 		}

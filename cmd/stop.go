@@ -125,7 +125,7 @@ func (a *app) printStops(cmd *cobra.Command, r stopResult, said ...text.Text) (e
 	if a.json {
 		return printJSON(cmd.OutOrStdout(), r)
 	}
-	out := a.sheet(cmd)
+	out := a.sheet()
 	out.line(said[0], cmp.Or(r.Kind, out.S(text.StopAll)))
 	for _, sentence := range said[1:] {
 		out.line(sentence)

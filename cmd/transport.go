@@ -16,7 +16,10 @@ var transports = map[string]provider.Transport{}
 
 // RegisterTransport adds a transport for providers with transport = "NAME". Call it before [Main]. It panics if the
 // name is empty or taken.
-func RegisterTransport(name string, t provider.Transport) {
+func RegisterTransport(name string, t provider.Transport) { addTransport(name, t) }
+
+// addTransport makes a transport known to every configuration that is loaded afterwards.
+func addTransport(name string, t provider.Transport) {
 	if name == "" || t == nil || transports[name] != nil {
 		panic(fmt.Sprintf("RegisterTransport(%q): it needs a function and a name of its own", name))
 	}

@@ -56,7 +56,7 @@ func newUp(a *app) *cobra.Command {
 				return printJSON(cmd.OutOrStdout(),
 					map[string]any{"url": server.URL(name), "dir": server.Dir(), "pid": pid, "migrations": report})
 			}
-			out := a.sheet(cmd)
+			out := a.sheet()
 			out.line(text.Text{
 				"development server is up (process %s, files in %s)",
 				"servidor de desenvolvimento no ar (processo %s, arquivos em %s)",
@@ -99,13 +99,13 @@ func newDown(a *app) *cobra.Command {
 			}
 			err = server.Stop(cmd.Context())
 			if errors.Is(err, devserver.ErrNotRunning) {
-				a.sheet(cmd).line(text.Text{"development server is not running", "o servidor de desenvolvimento não está no ar"})
+				a.sheet().line(text.Text{"development server is not running", "o servidor de desenvolvimento não está no ar"})
 				return nil
 			}
 			if err != nil {
 				return err
 			}
-			a.sheet(cmd).line(text.Text{
+			a.sheet().line(text.Text{
 				"development server stopped; its data stays in %s", "servidor de desenvolvimento parado; os dados dele ficam em %s",
 			}, server.Dir())
 			return nil

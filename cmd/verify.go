@@ -73,7 +73,7 @@ func newVerify(a *app) *cobra.Command {
 				return err
 			}
 			began := time.Now()
-			report, err := a.verify(cmd, h, scope, head)
+			report, err := a.verify(cmd.Context(), h, scope, head)
 			if err != nil {
 				return err
 			}
@@ -81,7 +81,7 @@ func newVerify(a *app) *cobra.Command {
 				if err := printJSON(cmd.OutOrStdout(), report); err != nil {
 					return err
 				}
-			} else if err := a.sheet(cmd).verified(report, h, time.Since(began)); err != nil {
+			} else if err := a.sheet().verified(report, h, time.Since(began)); err != nil {
 				return err
 			}
 			if !report.OK() || strict && report.Differs() {
@@ -107,18 +107,18 @@ func newVerify(a *app) *cobra.Command {
 }
 
 // verify compares a scope with state and ledger, with progress.
-func (a *app) verify(cmd *cobra.Command, h replay.Handler, scope replay.Scope, head string) (verify.Report, error) {
-	effects, err := a.ledger(cmd.Context())
+func (a *app) verify(ctx context.Context, h replay.Handler, scope replay.Scope, head string) (verify.Report, error) {
+	effects, err := a.ledger(ctx)
 	if err != nil {
 		return verify.Report{}, err
 	}
-	line, out := newStatusLine(), a.sheet(cmd)
+	line, out := newStatusLine(), a.sheet()
 	line.last = time.Now() // A short comparison shows no progress.
 	defer line.done()
 	v := verify.Verifier{
 		Pool: a.pool, Reader: a.opened.Reader, Ledger: effects, Rules: a.config.Rules(), Lag: a.config.LagOf(h.Name()),
 	}
-	return v.Run(cmd.Context(), h, scope, head, func(n int64) {
+	return v.Run(ctx, h, scope, head, func(n int64) {
 		line.show(out.say(text.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
 	})
 }
@@ -243,7 +243,7 @@ func (a *app) verifyChain(cmd *cobra.Command, head string) error {
 	if a.json {
 		err = printJSON(cmd.OutOrStdout(), report)
 	} else {
-		out := a.sheet(cmd)
+		out := a.sheet()
 		out.fact(text.Text{"decisions", "decisões"}, asIs, out.chain(report))
 	}
 	if err == nil && !report.OK() {

@@ -47,7 +47,7 @@ func (a *app) verifyProvider(cmd *cobra.Command, name string, q verify.Sample) e
 			q.Kinds = append(q.Kinds, kind)
 		}
 	}
-	out, line := a.sheet(cmd), newStatusLine()
+	out, line := a.sheet(), newStatusLine()
 	if q.Scope.From == nil && q.Scope.FirstPos == nil {
 		now, err := store.Now(cmd.Context())
 		if err != nil {

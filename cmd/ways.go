@@ -45,7 +45,7 @@ func (a *app) confirmFinal(cmd *cobra.Command, c change.Change) error {
 	if !isAtTerminal || findCommandOrigin() != typedByPerson || leadsSession() {
 		return nil
 	}
-	out := a.sheet(cmd)
+	out := a.sheet()
 	out.w = os.Stderr // The output may go into a pipe.
 	out.line(text.Text{"%s: %s", "%s: %s"}, c.Name(), c.Headline())
 	for _, member := range c.Differences.Members {
