@@ -3,17 +3,18 @@ package cmd
 import (
 	"encoding/json"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/ledger/chain"
 	"reprise.dev/reprise/ledger/seal"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newChain(a *app) *cobra.Command {
+func newChain(a *app.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "chain", Short: "Seal the chain of decisions with a key outside the database; check a seal",
 	}
@@ -21,7 +22,7 @@ func newChain(a *app) *cobra.Command {
 	return c
 }
 
-func newChainSign(a *app) *cobra.Command {
+func newChainSign(a *app.App) *cobra.Command {
 	var keyFile string
 	c := &cobra.Command{
 		Use: "sign", Short: "Verify the chain, and print its head with a signature",
@@ -32,9 +33,9 @@ func newChainSign(a *app) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			key, err := seal.PrivateKey(keyFile)
 			if err != nil {
-				return usageError{err}
+				return exit.AsUsage(err)
 			}
-			report, err := a.wholeChain(cmd, "")
+			report, err := wholeChain(a, cmd, "")
 			if err != nil {
 				return err
 			}
@@ -46,7 +47,7 @@ func newChainSign(a *app) *cobra.Command {
 	return c
 }
 
-func newChainCheck(a *app) *cobra.Command {
+func newChainCheck(a *app.App) *cobra.Command {
 	var keyFile string
 	c := &cobra.Command{
 		Use: "check SEAL", Short: "Check a seal, and that the chain still contains its head",
@@ -56,16 +57,16 @@ func newChainCheck(a *app) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			key, err := seal.PublicKey(keyFile)
 			if err != nil {
-				return usageError{err}
+				return exit.AsUsage(err)
 			}
 			s, err := seal.Read(args[0])
 			if err != nil {
-				return usageError{err}
+				return exit.AsUsage(err)
 			}
 			if err := s.Check(key); err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
-			report, err := a.wholeChain(cmd, s.Head)
+			report, err := wholeChain(a, cmd, s.Head)
 			if err != nil {
 				return err
 			}
@@ -77,8 +78,8 @@ func newChainCheck(a *app) *cobra.Command {
 					report.NotedAt,
 				)
 			}
-			out := a.sheet()
-			out.line(text.Text{"the seal is good; %s", "o selo confere; %s"}, out.chain(report))
+			out := a.Sheet()
+			out.Line(text.Text{"the seal is good; %s", "o selo confere; %s"}, out.Chain(report))
 			return nil
 		},
 	}
@@ -88,40 +89,16 @@ func newChainCheck(a *app) *cobra.Command {
 }
 
 // wholeChain verifies the chain, and returns an error if it is invalid.
-func (a *app) wholeChain(cmd *cobra.Command, head string) (chain.Report, error) {
-	l, err := a.chain(cmd.Context())
+func wholeChain(a *app.App, cmd *cobra.Command, head string) (chain.Report, error) {
+	l, err := a.Chain(cmd.Context())
 	if err != nil {
 		return chain.Report{}, err
 	}
 	report, err := l.VerifyChain(cmd.Context(), head)
 	if err == nil && !report.OK() {
-		out := a.sheet()
-		fmt.Fprintln(cmd.ErrOrStderr(), out.say(text.Text{"decisions: %s", "decisões: %s"}, out.chain(report)))
-		return report, silent(exitPartial)
+		out := a.Sheet()
+		fmt.Fprintln(cmd.ErrOrStderr(), out.Say(text.Text{"decisions: %s", "decisões: %s"}, out.Chain(report)))
+		return report, exit.Silent(exit.Partial)
 	}
 	return report, err
-}
-
-// chain describes the result of checking the chain of decisions.
-func (s sheet) chain(r chain.Report) string {
-	switch {
-	case r.BadID != 0:
-		return s.say(text.Text{
-			"record %s (%s) is not as it was written: %s; the %s before it are intact",
-			"o registro %s (%s) não está como foi escrito: %s; os %s anteriores estão em ordem",
-		}, digits(r.BadID), r.BadKey, r.Problem, r.Decisions)
-	case !r.OK():
-		return s.say(text.Text{
-			"%s intact, but the noted head %s is not among them: records were cut off, or all were rewritten",
-			"%s em ordem, mas a ponta anotada %s não está entre elas: registros foram cortados, ou todos reescritos",
-		}, r.Decisions, r.Noted)
-	case r.Decisions == 0:
-		return s.S(text.Text{"none recorded", "nenhuma registrada"})
-	}
-	found := s.say(text.Text{"%s intact, head %s of %s", "%s em ordem, ponta %s de %s"}, r.Decisions, r.Head,
-		r.HeadAt.UTC().Format(time.RFC3339))
-	if r.Noted != "" {
-		found += s.say(text.Text{"; the noted head is record %s", "; a ponta anotada é o registro %s"}, r.NotedAt)
-	}
-	return found
 }

@@ -11,11 +11,16 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newChange(a *app) *cobra.Command {
+func newChange(a *app.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "change", Short: "See what a deploy does to the past, and decide about it",
 		Long: "When the code of a handler with a scheduled check changes, a runner compares the events of the last 30 " +
@@ -26,32 +31,32 @@ func newChange(a *app) *cobra.Command {
 	return c
 }
 
-func newChangeShow(a *app) *cobra.Command {
+func newChangeShow(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "show [HANDLER]", Short: "Show what differs under a handler's newest code, and the ways out",
 		Long: "Shows when the code changed, which results differ, and with which earlier versions the new one agrees. " +
 			"In place of a handler you can name an earlier change from \"reprise change list\".",
 		Example: "  reprise change show\n  reprise change show change-12 --json", Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := a.change(cmd.Context(), args)
+			c, err := findChange(cmd.Context(), a, args)
 			if err != nil {
 				return err
 			}
-			return a.printChange(cmd, c)
+			return printChange(a, cmd, c)
 		},
 	}
 }
 
-func newChangeList(a *app) *cobra.Command {
+func newChangeList(a *app.App) *cobra.Command {
 	var limit int
 	c := &cobra.Command{
 		Use: "list", Short: "List the versions of the handlers' code that runners have seen",
 		Example: "  reprise change list --limit 50", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if limit < 0 {
-				return usageError{bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit)}
+				return exit.AsUsage(bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit))
 			}
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -59,12 +64,12 @@ func newChangeList(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer a.tellLimit(len(list), limit)
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), list)
+			defer tellLimit(a, len(list), limit)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet().line(text.Text{"no versions to list", "nenhuma versão a listar"})
+				a.Sheet().Line(text.Text{"no versions to list", "nenhuma versão a listar"})
 				return nil
 			}
 			heading := []text.Text{
@@ -81,7 +86,7 @@ func newChangeList(a *app) *cobra.Command {
 					rows[i] = append(rows[i], change.ShortVersion(c.StatedVersion))
 				}
 			}
-			return a.sheet().table(heading, rows)
+			return a.Sheet().Table(heading, rows)
 		},
 	}
 	c.Flags().IntVar(&limit, "limit", 20, "maximum `number` of versions")
@@ -99,17 +104,17 @@ func standing(c change.Change) any {
 	return message.Word(c.State)
 }
 
-func newChangeAccept(a *app) *cobra.Command {
+func newChangeAccept(a *app.App) *cobra.Command {
 	var members []string
 	accept := func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
-		line, out := newStatusLine(), sheet{Printer: a.printer()}
-		defer line.done()
+		line, out := console.NewStatusLine(), sheet.Sheet{Printer: a.Printer()}
+		defer line.Done()
 		err := st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
-			line.show(out.say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
+			line.Show(out.Say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))
 		}})
 		var lacksValues bool
-		if err == nil && a.pool.QueryRow(ctx, lacksValuesSQL).Scan(&lacksValues) == nil && lacksValues {
-			a.tell(bilingual.New(
+		if err == nil && a.Pool.QueryRow(ctx, service.LacksValuesSQL).Scan(&lacksValues) == nil && lacksValues {
+			a.Tell(bilingual.New(
 				"this host cannot store the accepted values; until the next pass does, edits of the rows are accepted too",
 				"esta máquina não pode guardar os valores aceitos; até a próxima passada, edições das linhas também são aceitas"))
 		}
@@ -129,7 +134,7 @@ func newChangeAccept(a *app) *cobra.Command {
 	return c
 }
 
-func newChangeAcknowledge(a *app) *cobra.Command {
+func newChangeAcknowledge(a *app.App) *cobra.Command {
 	var trusts bool
 	acknowledge := func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
 		if trusts {
@@ -150,20 +155,20 @@ func newChangeAcknowledge(a *app) *cobra.Command {
 
 type changeDecision func(st *store.Store, ctx context.Context, seen change.Change, note string) error
 
-func newChangeDecision(a *app, isFinal *bool, decide changeDecision) *cobra.Command {
+func newChangeDecision(a *app.App, isFinal *bool, decide changeDecision) *cobra.Command {
 	var note string
 	var isConfirmed bool
 	c := &cobra.Command{
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := a.change(cmd.Context(), args)
+			c, err := findChange(cmd.Context(), a, args)
 			if err == nil && *isFinal && !isConfirmed && note != "" {
-				err = a.confirmFinal(cmd, c)
+				err = confirmFinal(a, cmd, c)
 			}
 			if err != nil {
 				return err
 			}
-			return a.decideChange(cmd, c, note, decide)
+			return decideChange(a, cmd, c, note, decide)
 		},
 	}
 	c.Flags().StringVar(&note, "note", "", "`text` that says why; required")
@@ -171,28 +176,28 @@ func newChangeDecision(a *app, isFinal *bool, decide changeDecision) *cobra.Comm
 	return c
 }
 
-func (a *app) decideChange(cmd *cobra.Command, c change.Change, note string, decide changeDecision) error {
+func decideChange(a *app.App, cmd *cobra.Command, c change.Change, note string, decide changeDecision) error {
 	ctx := cmd.Context()
-	if err := a.noted(ctx, func() error { return decide(a.opened, ctx, c, note) }); err != nil {
+	if err := a.Noted(ctx, func() error { return decide(a.Opened, ctx, c, note) }); err != nil {
 		return adviseRole(err, "operator")
 	}
-	c, err := a.opened.Change(ctx, c.Name())
+	c, err := a.Opened.Change(ctx, c.Name())
 	if err != nil {
 		return err
 	}
-	return a.printChange(cmd, c)
+	return printChange(a, cmd, c)
 }
 
-// change returns the change that a command names: without a name the only one, or the only finding.
-func (a *app) change(ctx context.Context, args []string) (change.Change, error) {
-	st, err := a.store(ctx)
+// findChange returns the change that a command names: without a name the only one, or the only finding.
+func findChange(ctx context.Context, a *app.App, args []string) (change.Change, error) {
+	st, err := a.Store(ctx)
 	if err != nil {
 		return change.Change{}, err
 	}
 	if len(args) > 0 {
 		return st.Change(ctx, args[0])
 	}
-	all, err := query.CurrentChanges(ctx, a.pool)
+	all, err := query.CurrentChanges(ctx, a.Pool)
 	if err != nil {
 		return change.Change{}, err
 	}
@@ -211,21 +216,5 @@ func (a *app) change(ctx context.Context, args []string) (change.Change, error) 
 	for i, c := range all {
 		names[i] = c.Handler
 	}
-	return change.Change{}, usageError{message.NewError(message.SeveralFit(names))}
-}
-
-func (d dashboardData) AcceptChange(ctx context.Context, seen change.Change, note string) error {
-	return d.app.noted(ctx, func() error { return d.Store.AcceptChange(ctx, seen, note) })
-}
-
-func (d dashboardData) AcceptMembers(ctx context.Context, seen change.Change, members []string, note string) error {
-	return d.app.noted(ctx, func() error { return d.Accept(ctx, seen, store.Acceptance{Members: members, Note: note}) })
-}
-
-func (d dashboardData) TrustChange(ctx context.Context, seen change.Change, note string) error {
-	return d.app.noted(ctx, func() error { return d.Store.TrustChange(ctx, seen, note) })
-}
-
-func (d dashboardData) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
-	return d.app.noted(ctx, func() error { return d.Store.AcknowledgeChange(ctx, seen, note) })
+	return change.Change{}, exit.AsUsage(message.NewError(message.SeveralFit(names)))
 }

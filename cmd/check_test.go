@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen/overview"
 	"reprise.dev/reprise/tui/screen/schedule"
@@ -12,8 +13,8 @@ import (
 
 // The dashboard asks for these at run time.
 var (
-	_ overview.Closer  = dashboardData{}
-	_ schedule.History = dashboardData{}
+	_ overview.Closer  = service.Service{}
+	_ schedule.History = service.Service{}
 )
 
 const checkSchedule = `

@@ -29,7 +29,7 @@
 // Its go.mod requires reprise.dev/reprise; a replace directive names a local copy. The program reads the same
 // configuration. See [replay.Handler] for a handler with a state, and [RegisterTransport] for a provider in Go.
 //
-// The package is large because it follows the command line: each command has a file with its name, and so has each
-// command of a group (replay.go, replay_diff.go). Commands share app.go (resources), sheet.go (translated results) and
-// exit.go. They contain no business rules, but call packages below, which have tests of their own.
+// The package follows the command line: each command has a file with its name, and so has each command of a group
+// (replay.go, replay_diff.go). A command parses its flags, calls a package below, and prints the result. The packages
+// under internal hold what commands share, and the doctor, the daemon and the repair.
 package cmd

@@ -5,10 +5,13 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newEffects(a *app) *cobra.Command {
+func newEffects(a *app.App) *cobra.Command {
 	var q query.Effects
 	var since string
 	c := &cobra.Command{
@@ -25,12 +28,12 @@ func newEffects(a *app) *cobra.Command {
 		Example: "  reprise effects --outcome refused --since 8h --json\n  reprise effects --outcome applied --replay sim-14",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
 			if since != "" {
-				if q.Since, err = a.since(cmd.Context(), "--since", since); err != nil {
+				if q.Since, err = service.Since(cmd.Context(), a, "--since", since); err != nil {
 					return err
 				}
 			}
@@ -39,16 +42,16 @@ func newEffects(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer a.tellLimit(len(list), q.Limit)
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), list)
+			defer tellLimit(a, len(list), q.Limit)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet().line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)
+				a.Sheet().Line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)
 				return nil
 			}
 			if list[0].Wait != nil {
-				return a.sheet().waitingEffects(list)
+				return a.Sheet().WaitingEffects(list)
 			}
 			rows := make([][]any, len(list))
 			for i, e := range list {
@@ -58,10 +61,10 @@ func newEffects(a *app) *cobra.Command {
 				}
 				rows[i] = []any{
 					e.Key, e.Order, e.Execution, e.Reason, at, string(e.Content),
-					text.Truncate(a.sheet().providerAnswer(e.Answer), 80),
+					text.Truncate(a.Sheet().ProviderAnswer(e.Answer), 80),
 				}
 			}
-			return a.sheet().table([]text.Text{
+			return a.Sheet().Table([]text.Text{
 				text.ColEffect, text.ColOrder, text.ColReplay, text.ColReason,
 				{"AT", "QUANDO"},
 				text.ColContent,
@@ -78,14 +81,4 @@ func newEffects(a *app) *cobra.Command {
 	f.StringVar(&since, "since", "", "only what changed since this `time`: a duration such as 8h, a date, or a time")
 	f.IntVar(&q.Limit, "limit", 100, "maximum `number` of effects")
 	return c
-}
-
-func (s sheet) waitingEffects(list []query.Effect) error {
-	rows := make([][]any, len(list))
-	for i, e := range list {
-		rows[i] = []any{e.Key, e.Order, e.Execution, e.Reason, e.At, e.Wait.For()}
-	}
-	return s.table([]text.Text{
-		text.ColEffect, text.ColOrder, text.ColReplay, text.ColReason, {"SINCE", "DESDE"}, text.ColBehind,
-	}, rows)
 }

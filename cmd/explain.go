@@ -8,11 +8,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/explain"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/tui/screen"
 	account "reprise.dev/reprise/tui/screen/explain"
 )
 
-func newExplain(a *app) *cobra.Command {
+func newExplain(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "explain ORDER", Short: "Explain the state of an order: its events, their results in each replay, its effects",
 		Long: "Explains the state of an order in one sentence. Then it lists the evidence: each event with its " +
@@ -20,18 +22,18 @@ func newExplain(a *app) *cobra.Command {
 			"the order you may name one of its events, or the key of an effect.",
 		Example: "  reprise explain P-1042\n  reprise explain ev-17:notificar-vendedor --json", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
-			order, err := explain.Read(cmd.Context(), a.pool, store, args[0])
+			order, err := explain.Read(cmd.Context(), a.Pool, store, args[0])
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), order)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), order)
 			}
-			printLines(cmd.OutOrStdout(), account.Lines(a.printer(), order))
+			printLines(cmd.OutOrStdout(), account.Lines(a.Printer(), order))
 			return nil
 		},
 	}

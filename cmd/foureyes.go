@@ -3,13 +3,15 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/roles"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newFourEyes(a *app) *cobra.Command {
+func newFourEyes(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "four-eyes [on|off apply|resend|force]",
 		Short: "Show or set which actions need two people; the database enforces it",
@@ -22,7 +24,7 @@ func newFourEyes(a *app) *cobra.Command {
 		Example: "  reprise four-eyes\n  reprise four-eyes on apply",
 		Args:    cobra.MatchAll(cobra.RangeArgs(0, 2), oneOrAll),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			pool, err := a.open(cmd.Context(), schema.Options{MaxConns: 2})
+			pool, err := a.Open(cmd.Context(), schema.Options{MaxConns: 2})
 			if err != nil {
 				return err
 			}
@@ -30,9 +32,9 @@ func newFourEyes(a *app) *cobra.Command {
 				return err
 			}
 			if len(args) == 2 {
-				err := a.noted(cmd.Context(), func() error {
+				err := a.Noted(cmd.Context(), func() error {
 					return roles.SetRule(cmd.Context(), pool, roles.Actions[args[1]], args[0] == "on",
-						origin(a.version))
+						app.Origin(a.Version))
 				})
 				if err != nil {
 					return err
@@ -42,15 +44,15 @@ func newFourEyes(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), rules)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), rules)
 			}
-			out := a.sheet()
+			out := a.Sheet()
 			if len(rules) == 0 {
-				out.line(text.Text{"nothing needs two people", "nada precisa de duas pessoas"})
+				out.Line(text.Text{"nothing needs two people", "nada precisa de duas pessoas"})
 			}
 			for _, r := range rules {
-				out.fact(text.Text{r.Action, r.Action}, text.Text{
+				out.Fact(text.Text{r.Action, r.Action}, text.Text{
 					"needs two people, set by %s %s", "precisa de duas pessoas, definido por %s %s",
 				}, r.SetBy, r.SetAt)
 			}

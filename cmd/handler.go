@@ -14,22 +14,27 @@ import (
 	"reprise.dev/reprise/batch/handler"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newHandler(a *app) *cobra.Command {
+func newHandler(a *app.App) *cobra.Command {
 	c := &cobra.Command{Use: "handler", Short: "List handlers, try them on events, and test them"}
 	c.AddCommand(newHandlerList(a), newHandlerShow(a), newHandlerTry(a), newHandlerTest(a))
 	return c
 }
 
-func newHandlerList(a *app) *cobra.Command {
+func newHandlerList(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List the handlers with their event types and state tables",
 		Example: "  reprise handler list", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := a.settings()
+			c, err := a.Settings()
 			if err != nil {
 				return err
 			}
@@ -40,52 +45,52 @@ func newHandlerList(a *app) *cobra.Command {
 				all = append(all, v)
 				rows = append(rows, []any{v.Name, strings.Join(v.Events, ", "), v.table(), v.way()})
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), all)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), all)
 			}
-			return a.sheet().table([]text.Text{
+			return a.Sheet().Table([]text.Text{
 				{"HANDLER", "MANIPULADOR"}, text.ColEvents, text.ColState, {"BY", "POR"},
 			}, rows)
 		},
 	}
 }
 
-func newHandlerShow(a *app) *cobra.Command {
+func newHandlerShow(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "show [NAME]", Short: "Show a handler and the settings that determine its results",
 		Example: "  reprise handler show order-mails",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := a.handler(strings.Join(args, ""))
+			h, err := a.Handler(strings.Join(args, ""))
 			if err != nil {
 				return err
 			}
-			v, out := viewOf(h), a.sheet()
-			if a.json {
-				return printJSON(out.w, v)
+			v, out := viewOf(h), a.Sheet()
+			if a.JSON {
+				return console.PrintJSON(out.Writer, v)
 			}
-			out.line(text.Text{"%s takes %s", "%s aceita %s"}, v.Name, strings.Join(v.Events, ", "))
-			out.indent = "  "
-			out.fact(text.Text{"state", "estado"}, asIs, v.table())
-			rules := a.config.Rules()
+			out.Line(text.Text{"%s takes %s", "%s aceita %s"}, v.Name, strings.Join(v.Events, ", "))
+			out.Indent = "  "
+			out.Fact(text.Text{"state", "estado"}, sheet.AsIs, v.table())
+			rules := a.Config.Rules()
 			for _, kind := range v.Effects {
 				rule, known := replay.RuleOf(rules, kind)
 				if !known {
-					out.fact(text.LabelEffect, text.Text{"%s: no policy, suppressed", "%s: sem política, suprimido"}, kind)
+					out.Fact(text.LabelEffect, text.Text{"%s: no policy, suppressed", "%s: sem política, suprimido"}, kind)
 					continue
 				}
-				out.fact(text.LabelEffect, text.Text{"%s: %s, on failure %s", "%s: %s, em caso de falha %s"}, kind,
+				out.Fact(text.LabelEffect, text.Text{"%s: %s, on failure %s", "%s: %s, em caso de falha %s"}, kind,
 					message.Word(rule.Mode), rule.OnFailure)
 			}
 			for _, key := range slices.Sorted(maps.Keys(v.Meaning)) {
-				fmt.Fprintf(out.w, "  %s %s\n", text.Pad(printable(key), max(labelWidth, text.Width(key))), indented(v.Meaning[key]))
+				fmt.Fprintf(out.Writer, "  %s %s\n", text.Pad(console.Printable(key), max(sheet.LabelWidth, text.Width(key))), indented(v.Meaning[key]))
 			}
 			return nil
 		},
 	}
 }
 
-func newHandlerTry(a *app) *cobra.Command {
+func newHandlerTry(a *app.App) *cobra.Command {
 	var name string
 	c := &cobra.Command{
 		Use: "try EVENT… | -", Short: "Print a handler's results for events; nothing is written or sent",
@@ -98,11 +103,11 @@ func newHandlerTry(a *app) *cobra.Command {
 		Example: "  reprise handler try ev-1001 ev-1002\n  head -3 day.ndjson | reprise handler try -",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := a.handler(name)
+			h, err := a.Handler(name)
 			if err != nil {
 				return err
 			}
-			events, asked, fits, err := a.eventsToTry(cmd, h, args)
+			events, asked, fits, err := eventsToTry(a, cmd, h, args)
 			if err != nil {
 				return err
 			}
@@ -110,7 +115,7 @@ func newHandlerTry(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			unsendable, err := a.printTrial(cmd, events, said, asked)
+			unsendable, err := printTrial(a, cmd, events, said, asked)
 			if err != nil {
 				return err
 			}
@@ -120,7 +125,7 @@ func newHandlerTry(a *app) *cobra.Command {
 						"the results depend on more than the event",
 					"%d de %d eventos levaram a outra coisa quando tentados de novo em ordem inversa, o primeiro %s: os resultados dependem de mais do que o evento",
 					len(unstable), len(events),
-					printable(events[unstable[0]].ID),
+					console.Printable(events[unstable[0]].ID),
 				)
 			}
 			if unsendable > 0 {
@@ -134,7 +139,7 @@ func newHandlerTry(a *app) *cobra.Command {
 	return c
 }
 
-func newHandlerTest(a *app) *cobra.Command {
+func newHandlerTest(a *app.App) *cobra.Command {
 	var name string
 	c := &cobra.Command{
 		Use: "test CASES…", Short: "Test a handler with events and their expected results",
@@ -144,7 +149,7 @@ func newHandlerTest(a *app) *cobra.Command {
 			`   "expect": {"effects": [{"kind": "order-mail", "content": {"to": "a@b.example"}}]}}`,
 		Example: "  reprise handler test cases.ndjson", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := a.handler(name)
+			h, err := a.Handler(name)
 			if err != nil {
 				return err
 			}
@@ -164,18 +169,18 @@ func newHandlerTest(a *app) *cobra.Command {
 						continue
 					}
 					failed++
-					fmt.Fprintf(cmd.OutOrStdout(), "✗ %s: %s\n", printable(path), printable(c.Name))
+					fmt.Fprintf(cmd.OutOrStdout(), "✗ %s: %s\n", console.Printable(path), console.Printable(c.Name))
 					for _, d := range differences {
-						fmt.Fprintf(cmd.OutOrStdout(), "    %s\n", a.printer().Error(d))
+						fmt.Fprintf(cmd.OutOrStdout(), "    %s\n", a.Printer().Error(d))
 					}
 				}
 			}
 			if tested == 0 {
-				return usageError{bilingual.Errorf("no case in %s", "nenhum caso em %s", strings.Join(args, ", "))}
+				return exit.AsUsage(bilingual.Errorf("no case in %s", "nenhum caso em %s", strings.Join(args, ", ")))
 			}
-			a.sheet().line(text.Text{"%s of %s {case|cases} as expected", "%s de %s {caso|casos} com o resultado esperado"}, tested-failed, tested)
+			a.Sheet().Line(text.Text{"%s of %s {case|cases} as expected", "%s de %s {caso|casos} com o resultado esperado"}, tested-failed, tested)
 			if failed > 0 {
-				return silent(exitError)
+				return exit.Silent(exit.Error)
 			}
 			return nil
 		},
@@ -226,31 +231,31 @@ func (v handlerView) way() any {
 func indented(s string) string {
 	lines := strings.Split(strings.Trim(s, "\n"), "\n")
 	for i := range lines {
-		lines[i] = printable(lines[i])
+		lines[i] = console.Printable(lines[i])
 	}
-	return strings.Join(lines, "\n"+strings.Repeat(" ", labelWidth+3))
+	return strings.Join(lines, "\n"+strings.Repeat(" ", sheet.LabelWidth+3))
 }
 
 // eventsToTry returns events from standard input or the archive. Events of a fold come with all earlier ones of their
 // key; asked marks those to show. fits returns why the handler's table cannot store a state; nil: it is not known.
-func (a *app) eventsToTry(cmd *cobra.Command, h replay.Handler, ids []string) (events []replay.Event,
+func eventsToTry(a *app.App, cmd *cobra.Command, h replay.Handler, ids []string) (events []replay.Event,
 	asked map[string]bool, fits func(key string, state any) error, err error,
 ) {
 	asked = map[string]bool{}
 	if slices.Equal(ids, []string{"-"}) {
 		events, err = handler.ReadEvents(cmd.InOrStdin())
 		if err != nil {
-			return nil, nil, nil, usageError{bilingual.Errorf("standard input: %w", "entrada padrão: %w", err)}
+			return nil, nil, nil, exit.AsUsage(bilingual.Errorf("standard input: %w", "entrada padrão: %w", err))
 		}
 		if len(events) == 0 {
-			return nil, nil, nil, usageError{bilingual.Errorf("no event on standard input", "nenhum evento na entrada padrão")}
+			return nil, nil, nil, exit.AsUsage(bilingual.Errorf("no event on standard input", "nenhum evento na entrada padrão"))
 		}
 		for _, e := range events {
 			asked[e.ID] = true
 		}
 		return events, asked, nil, nil
 	}
-	store, err := a.store(cmd.Context())
+	store, err := a.Store(cmd.Context())
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -299,37 +304,37 @@ func (a *app) eventsToTry(cmd *cobra.Command, h replay.Handler, ids []string) (e
 }
 
 // printTrial prints the results, and counts the effects for which no request can be made.
-func (a *app) printTrial(cmd *cobra.Command, events []replay.Event, said []json.RawMessage,
+func printTrial(a *app.App, cmd *cobra.Command, events []replay.Event, said []json.RawMessage,
 	asked map[string]bool,
 ) (unsendable int, err error) {
-	out := a.sheet()
+	out := a.Sheet()
 	type trial struct {
 		Event    string
 		Result   json.RawMessage
-		Requests []tried `json:",omitempty"`
+		Requests []service.TriedRequest `json:",omitempty"`
 	}
 	var all []trial
 	for i, e := range events {
 		if !asked[e.ID] {
 			continue
 		}
-		requests := a.requestsOf(cmd.Context(), e.ID, said[i])
+		requests := service.RequestsOf(cmd.Context(), a, e.ID, said[i])
 		all = append(all, trial{e.ID, said[i], requests})
 		for _, r := range requests {
-			if r.barred {
+			if r.Barred {
 				unsendable++
 			}
 		}
-		if !a.json {
-			out.line(text.Text{"%s  %s of %s, version %s", "%s  %s de %s, versão %s"}, e.ID, e.Type, e.OrderID, digits(e.Version))
-			out.line(text.Text{"    %s", "    %s"}, string(said[i]))
+		if !a.JSON {
+			out.Line(text.Text{"%s  %s of %s, version %s", "%s  %s de %s, versão %s"}, e.ID, e.Type, e.OrderID, sheet.Digits(e.Version))
+			out.Line(text.Text{"    %s", "    %s"}, string(said[i]))
 			for _, r := range requests {
-				r.print(out)
+				r.Print(out)
 			}
 		}
 	}
-	if a.json {
-		err = printJSON(out.w, all)
+	if a.JSON {
+		err = console.PrintJSON(out.Writer, all)
 	}
 	return unsendable, err
 }
@@ -344,7 +349,7 @@ func readFile[T any](path string, read func(io.Reader) (T, error)) (all T, err e
 		defer in.Close()
 	}
 	if all, err = read(in); err != nil {
-		return all, usageError{fmt.Errorf("%s: %w", path, err)}
+		return all, exit.AsUsage(fmt.Errorf("%s: %w", path, err))
 	}
 	return all, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"reprise.dev/reprise/cmd/help"
+	"reprise.dev/reprise/cmd/internal/app"
 )
 
 // TestHelp_Portuguese: the help of every command and flag exists in both languages, with the same flags, commands,
@@ -22,9 +23,9 @@ func TestHelp_Portuguese(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := &app{version: version()}
-	root := a.root()
-	a.explain(root)
+	a := &app.App{Version: version()}
+	root := newRootOf(a)
+	explainUsage(a, root)
 	comparePages(t, root, pages)
 	for path := range pages {
 		t.Errorf("there is no command %s", path)

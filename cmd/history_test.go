@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -18,7 +19,7 @@ func TestHistory_PrintsAllEvents(t *testing.T) {
 		printed := s.want(exitDone, "history", order, "--json").out
 		events := decode[[]replay.Event](t, printed)
 		var atOnce strings.Builder
-		s.must(printJSON(&atOnce, events))
+		s.must(console.PrintJSON(&atOnce, events))
 		if events == nil || len(events) != want || printed != atOnce.String() {
 			t.Errorf("%s: got %d events, want %d in one indented array", order, len(events), want)
 		}

@@ -12,13 +12,16 @@ import (
 
 	"reprise.dev/reprise/batch/importer"
 	"reprise.dev/reprise/batch/importer/formats"
-	"reprise.dev/reprise/batch/importer/value"
 	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newImport(a *app) *cobra.Command {
+func newImport(a *app.App) *cobra.Command {
 	var (
 		o     importer.Options
 		types []string
@@ -42,56 +45,56 @@ func newImport(a *app) *cobra.Command {
 		Example:     "  reprise import day.ndjson.gz --dry-run\n  reprise import day.ndjson.gz\n  zcat *.gz | reprise import - --type-map OrderPaid=pedido.pago",
 		Args:        cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			tuneMemory(100) // batches of megabytes are in memory
-			o.Files, o.Origin = args, origin(a.version)
+			app.TuneMemory(100) // batches of megabytes are in memory
+			o.Files, o.Origin = args, app.Origin(a.Version)
 			if zone != "" {
 				loc, err := schedule.Zone(zone)
 				if err != nil {
-					return usageError{bilingual.Errorf("--zone %q is not a time zone, such as America/Sao_Paulo",
-						"--zone %q não é um fuso horário, como America/Sao_Paulo", zone)}
+					return exit.AsUsage(bilingual.Errorf("--zone %q is not a time zone, such as America/Sao_Paulo",
+						"--zone %q não é um fuso horário, como America/Sao_Paulo", zone))
 				}
 				o.Zone = loc
 			}
 			if header != "" {
 				columns, err := csv.NewReader(strings.NewReader(header)).Read()
 				if err != nil {
-					return usageError{bilingual.Errorf(
+					return exit.AsUsage(bilingual.Errorf(
 						"--columns %q is no line of CSV: %w",
 						"--columns %q não é uma linha de CSV: %w",
 						header, err,
-					)}
+					))
 				}
 				o.Columns = columns
 			}
 			var err error
-			if o.Types, err = parseTypeMap(types); err != nil {
-				return usageError{err}
+			if o.Types, err = flags.ParseTypeMap(types); err != nil {
+				return exit.AsUsage(err)
 			}
-			pool, err := a.migrated(cmd.Context())
+			pool, err := a.Migrated(cmd.Context())
 			if err != nil {
 				return err
 			}
 			if like != "" {
-				if err := a.likeSource(cmd, like, &o); err != nil {
+				if err := likeSource(a, cmd, like, &o); err != nil {
 					return err
 				}
 			}
-			line, out := newStatusLine(), a.sheet()
+			line, out := console.NewStatusLine(), a.Sheet()
 			began := time.Now()
-			o.Progress = func(p importer.Progress) { line.show(out.importLine(p, time.Since(began))) }
+			o.Progress = func(p importer.Progress) { line.Show(out.ImportLine(p, time.Since(began))) }
 			o.DryRun = o.DryRun || propose != ""
 			if i := slices.IndexFunc(args, func(name string) bool { return strings.HasSuffix(name, ".toml") }); propose != "" && i >= 0 {
-				return usageError{bilingual.Errorf("write --propose=%s", "escreva --propose=%s", args[i])}
+				return exit.AsUsage(bilingual.Errorf("write --propose=%s", "escreva --propose=%s", args[i]))
 			}
 			report, err := importer.Import(cmd.Context(), pool, o)
-			line.done()
+			line.Done()
 			if unknown := (*formats.UnknownError)(nil); errors.As(err, &unknown) {
-				out.w = cmd.ErrOrStderr()
-				return out.proposeMapping(unknown, propose, err)
+				out.Writer = cmd.ErrOrStderr()
+				return out.ProposeMapping(unknown, propose, err)
 			}
 			if err == nil && propose != "" {
 				for _, f := range report.Files {
-					out.line(text.Text{
+					out.Line(text.Text{
 						"%s is of format %s and needs no mapping; nothing was imported",
 						"%s é do formato %s e não precisa de mapeamento; nada foi importado",
 					}, f.Name, f.Format)
@@ -99,24 +102,24 @@ func newImport(a *app) *cobra.Command {
 				return nil
 			}
 			if err != nil {
-				if report.Read > 0 && !a.json {
-					out.imported(report, time.Since(began))
+				if report.Read > 0 && !a.JSON {
+					out.Imported(report, time.Since(began))
 				}
 				if !o.DryRun && cmd.Context().Err() != nil {
-					fmt.Fprintln(cmd.ErrOrStderr(), out.say(text.Text{
+					fmt.Fprintln(cmd.ErrOrStderr(), out.Say(text.Text{
 						"interrupted after %s {event was|events were} imported; the same command imports the rest",
 						"interrompido após importar %s {evento|eventos}; o mesmo comando importa o resto",
 					}, report.Read))
 				}
 				return err
 			}
-			if a.json {
-				err = printJSON(cmd.OutOrStdout(), report)
+			if a.JSON {
+				err = console.PrintJSON(cmd.OutOrStdout(), report)
 			} else {
-				out.imported(report, time.Since(began))
+				out.Imported(report, time.Since(began))
 			}
 			if err == nil && report.Partial() {
-				return silent(exitPartial)
+				return exit.Silent(exit.Partial)
 			}
 			return err
 		},
@@ -136,7 +139,7 @@ func newImport(a *app) *cobra.Command {
 			"a message's key as written (default: as usual for the format)")
 	f.StringVar((*string)(&o.OrderBy), "order-by", "",
 		"`rule` for which event of an order came first, if only times tell: time, id or file")
-	textFlags(c, &o.Dates, &o.Encoding)
+	flags.DefineText(c, &o.Dates, &o.Encoding)
 	f.BoolVar(&o.FeedLive, "feed-live", false,
 		"have the live consumer process the events and send their effects (default: history, for replays alone)")
 	f.StringVar(&propose, "propose", "",
@@ -150,12 +153,4 @@ func newImport(a *app) *cobra.Command {
 	f.StringVar(&like, "source", "", "read the files as exports of this `source`, with its settings")
 	f.StringVar(&o.IDPrefix, "id-prefix", "", "`text` before each id, to keep the serial numbers or offsets of two logs apart")
 	return c
-}
-
-// textFlags adds the flags for what a file may leave open.
-func textFlags(c *cobra.Command, dates *value.Dates, encoding *string) {
-	c.Flags().StringVar((*string)(dates), "dates", "",
-		"`form` of dates like 03/10/2026: day-first or month-first (default: as the file shows it, else reject them)")
-	c.Flags().StringVar(encoding, "encoding", "",
-		"code `page` of lines that are not UTF-8, or utf-8 to reject them (default: windows-1252, if a table looks like it)")
 }

@@ -20,7 +20,11 @@ import (
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/secret"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -28,8 +32,8 @@ import (
 
 // initializer collects a first configuration from flags, answers and the database.
 type initializer struct {
-	*app
-	out           sheet
+	*app.App
+	out           sheet.Sheet
 	choice        setup.Choice
 	plan          setup.Plan
 	path          string
@@ -45,8 +49,8 @@ type initializer struct {
 	declined      []string        // places that a person has not chosen when asked, as PART=PATH
 }
 
-func newInit(a *app) *cobra.Command {
-	n := &initializer{app: a}
+func newInit(a *app.App) *cobra.Command {
+	n := &initializer{App: a}
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Look at a database, and write a first configuration",
@@ -65,8 +69,8 @@ func newInit(a *app) *cobra.Command {
 			"  reprise init --state orders --column key=order_id\n  reprise init --repair --table bills",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			a.config = new(config.Default()) // the file is yet to be written
-			n.out = a.sheet()
+			a.Config = new(config.Default()) // the file is yet to be written
+			n.out = a.Sheet()
 			return n.run(cmd.Context())
 		},
 	}
@@ -92,7 +96,7 @@ func newInit(a *app) *cobra.Command {
 
 func (n *initializer) run(ctx context.Context) error {
 	if err := errors.Join(n.readFlags(), n.findPath()); err != nil {
-		return usageError{err}
+		return exit.AsUsage(err)
 	}
 	defer func() {
 		if n.events != nil && n.choice.Elsewhere {
@@ -114,7 +118,7 @@ func (n *initializer) run(ctx context.Context) error {
 	}
 	files, err := n.plan.Write(n.path)
 	if err != nil {
-		return usageError{bilingual.Errorf("nothing was written: %w", "nada foi gravado: %w", err)}
+		return exit.AsUsage(bilingual.Errorf("nothing was written: %w", "nada foi gravado: %w", err))
 	}
 	return n.report(files)
 }
@@ -124,7 +128,7 @@ func (n *initializer) readFlags() (err error) {
 		return bilingual.New("--repair and --state exclude each other: a query has no state",
 			"--repair e --state se excluem: uma consulta não tem estado")
 	}
-	if n.schema != "" && !n.plan.Repair {
+	if n.Schema != "" && !n.plan.Repair {
 		return bilingual.New("a configuration cannot keep --schema: add search_path=NAME to the database's URL",
 			"uma configuração não guarda --schema: acrescente search_path=NOME à URL do banco")
 	}
@@ -158,7 +162,7 @@ func (n *initializer) findPath() (err error) {
 			slices.Reverse(places)
 		}
 	}
-	if named := cmp.Or(n.configPath, os.Getenv("REPRISE_CONFIG")); named != "" {
+	if named := cmp.Or(n.ConfigPath, os.Getenv("REPRISE_CONFIG")); named != "" {
 		places = []string{named}
 	}
 	for _, place := range places {
@@ -171,17 +175,17 @@ func (n *initializer) findPath() (err error) {
 }
 
 func (n *initializer) askDatabase(ctx context.Context) (err error) {
-	if n.database, err = n.namedDatabase(); err != nil || n.database.url != "" || !n.attended() {
+	if n.Database, err = n.NamedDatabase(); err != nil || n.Database.URL != "" || !n.Attended() {
 		return err
 	}
-	typed, err := n.out.ask(ctx, text.Text{
+	typed, err := n.out.Ask(ctx, text.Text{
 		"Database, as postgres://user@host/name", "Banco, como postgres://usuário@máquina/nome",
 	}, "")
 	if err != nil {
 		return err
 	}
 	if u, wrong := url.Parse(typed); wrong == nil && u.User != nil && !schema.HasPassword(typed) {
-		password, err := n.out.askHidden(ctx, text.Text{"Password, if it needs one", "Senha, se precisar"})
+		password, err := n.out.AskHidden(ctx, text.Text{"Password, if it needs one", "Senha, se precisar"})
 		if err != nil {
 			return err
 		}
@@ -190,16 +194,16 @@ func (n *initializer) askDatabase(ctx context.Context) (err error) {
 			typed = u.String()
 		}
 	}
-	n.database = database{url: typed, from: bilingual.New("as typed", "como digitado")}
+	n.Database = app.Database{URL: typed, From: bilingual.New("as typed", "como digitado")}
 	return nil
 }
 
 func (n *initializer) connect(ctx context.Context) error {
-	pool, err := n.open(ctx, schema.Options{MaxConns: 2})
+	pool, err := n.Open(ctx, schema.Options{MaxConns: 2})
 	if err != nil {
 		return n.unreached(err, "--database")
 	}
-	n.plan.Database = n.database.url
+	n.plan.Database = n.Database.URL
 	err = schema.CheckTables(ctx, pool)
 	if n.upToDate = err == nil; err != nil && !errors.Is(err, schema.ErrNotMigrated) {
 		return err
@@ -223,7 +227,7 @@ func (n *initializer) unreached(err error, flag string) error {
 }
 
 func (n *initializer) findEvents(ctx context.Context) (err error) {
-	n.events = n.pool
+	n.events = n.Pool
 	if n.choice.Elsewhere {
 		n.events, err = schema.Open(ctx, n.plan.Source, schema.Options{ApplicationName: "reprise", MaxConns: 1})
 		if err != nil {
@@ -235,29 +239,29 @@ func (n *initializer) findEvents(ctx context.Context) (err error) {
 
 // survey finds the table of events, with the columns that are chosen so far.
 func (n *initializer) survey(ctx context.Context) error {
-	d := n.database
+	d := n.Database
 	if n.choice.Elsewhere {
-		d = database{url: n.plan.Source, from: errors.New("--source-url")}
+		d = app.Database{URL: n.plan.Source, From: errors.New("--source-url")}
 	}
 	if n.plan.Repair {
 		return n.surveyForRepair(ctx, d)
 	}
-	line := newStatusLine()
+	line := console.NewStatusLine()
 	tables, others, err := setup.Survey(ctx, n.events, n.choice, func(name string) {
 		if n.plan.Name == "" { // else it reads the same table again
-			line.show(n.out.say(text.Text{"reading %s", "lendo %s"}, name))
+			line.Show(n.out.Say(text.Text{"reading %s", "lendo %s"}, name))
 		}
 	})
-	if line.done(); err != nil {
+	if line.Done(); err != nil {
 		return err
 	}
 	fit := slices.DeleteFunc(slices.Clone(tables), func(t setup.Table) bool { return t.Unfit != nil })
 	if len(fit) == 0 {
-		return usageError{n.noEvents(d, tables, others)}
+		return exit.AsUsage(n.noEvents(d, tables, others))
 	}
 	for _, t := range tables {
 		if t.Unfit != nil && !t.Archive {
-			n.tell(bilingual.Errorf("%s is left out: %w", "%s fica de fora: %w", t.Name, t.Unfit))
+			n.Tell(bilingual.Errorf("%s is left out: %w", "%s fica de fora: %w", t.Name, t.Unfit))
 		}
 	}
 	n.plan.Table, err = n.choose(ctx, n.preferKnown(fit))
@@ -275,9 +279,9 @@ func (n *initializer) preferKnown(tables []setup.Table) (preferred []setup.Table
 			preferred = append(preferred, t)
 			continue
 		}
-		n.tell(bilingual.Errorf("%s may have events too, but a table of a known format comes first; to take it: --table %s",
+		n.Tell(bilingual.Errorf("%s may have events too, but a table of a known format comes first; to take it: --table %s",
 			"%s também pode ter eventos, mas uma tabela de formato conhecido vem antes; para usá-la: --table %s",
-			t.Name, shellWord(t.Name)))
+			t.Name, console.ShellWord(t.Name)))
 	}
 	return preferred
 }
@@ -286,16 +290,16 @@ func (n *initializer) choose(ctx context.Context, tables []setup.Table) (setup.T
 	if len(tables) == 1 {
 		return tables[0], nil
 	}
-	if !n.attended() {
+	if !n.Attended() {
 		said := []error{bilingual.New("several tables have events; run it again with one of:",
 			"várias tabelas têm eventos; execute de novo com uma destas:")}
 		for _, t := range tables {
-			said = append(said, errors.New("--table "+shellWord(t.Name)))
+			said = append(said, errors.New("--table "+console.ShellWord(t.Name)))
 		}
-		return setup.Table{}, usageError{errors.Join(said...)}
+		return setup.Table{}, exit.AsUsage(errors.Join(said...))
 	}
 	for i, t := range tables {
-		n.out.line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, t.Name, n.types(t))
+		n.out.Line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, t.Name, n.types(t))
 	}
 	i, err := n.askNumber(ctx, text.Text{"Number of the table", "Número da tabela"}, "1", len(tables))
 	return tables[i], err
@@ -304,42 +308,42 @@ func (n *initializer) choose(ctx context.Context, tables []setup.Table) (setup.T
 // askNumber asks until it gets a number from 1 to most, and returns its index.
 func (n *initializer) askNumber(ctx context.Context, question text.Text, proposal string, most int) (int, error) {
 	for {
-		answer, err := n.out.ask(ctx, question, proposal)
+		answer, err := n.out.Ask(ctx, question, proposal)
 		if err != nil {
 			return 0, err
 		}
 		if i, err := strconv.Atoi(answer); err == nil && i >= 1 && i <= most {
 			return i - 1, nil
 		}
-		n.out.line(text.Text{"Type a number from 1 to %s.", "Digite um número de 1 a %s."}, most)
+		n.out.Line(text.Text{"Type a number from 1 to %s.", "Digite um número de 1 a %s."}, most)
 	}
 }
 
 func (n *initializer) findZone(ctx context.Context) (err error) {
-	if n.plan.Zone != "" || !n.attended() {
+	if n.plan.Zone != "" || !n.Attended() {
 		n.plan.Zone = cmp.Or(n.plan.Zone, machineZone())
 		if _, err := schedule.Zone(n.plan.Zone); err != nil {
-			return usageError{fmt.Errorf("--zone: %w", err)}
+			return exit.AsUsage(fmt.Errorf("--zone: %w", err))
 		}
 		return nil
 	}
 	for {
-		n.plan.Zone, err = n.out.ask(ctx, text.Text{"Time zone of your days", "Fuso horário dos seus dias"}, machineZone())
+		n.plan.Zone, err = n.out.Ask(ctx, text.Text{"Time zone of your days", "Fuso horário dos seus dias"}, machineZone())
 		if err != nil {
 			return err
 		}
 		if _, err = schedule.Zone(n.plan.Zone); err == nil {
 			return nil
 		}
-		n.out.line(asIs, err)
+		n.out.Line(sheet.AsIs, err)
 	}
 }
 
 // askEnvironment asks for the name of a database that has none. Without one, a copy that was started from a base backup
 // looks like the original, and would send its effects again.
 func (n *initializer) askEnvironment(ctx context.Context) error {
-	for n.attended() && n.plan.Environment == "" {
-		name, err := n.out.ask(ctx, text.Text{
+	for n.Attended() && n.plan.Environment == "" {
+		name, err := n.out.Ask(ctx, text.Text{
 			"Name of this environment, so that no copy of it sends",
 			"Nome deste ambiente, para que nenhuma cópia dele envie",
 		}, "production")
@@ -349,7 +353,7 @@ func (n *initializer) askEnvironment(ctx context.Context) error {
 		if config.IsEnvironmentName(name) {
 			n.plan.Environment, n.namesDatabase = name, true
 		} else {
-			n.out.line(text.Text{
+			n.out.Line(text.Text{
 				"Type up to 63 letters, digits, dots, hyphens and underscores.",
 				"Digite até 63 letras, dígitos, pontos, hífens e sublinhados.",
 			})

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -42,16 +44,16 @@ func (n *initializer) readColumn(flag string) error {
 // settleColumns has a person decide where several columns fit. One answer may settle another question.
 func (n *initializer) settleColumns(ctx context.Context) error {
 	for doubts := n.plan.Doubts(); len(doubts) > 0; doubts = n.plan.Doubts() {
-		if !n.attended() {
-			return usageError{n.undecided(doubts)}
+		if !n.Attended() {
+			return exit.AsUsage(n.undecided(doubts))
 		}
 		places := append([]mapping.Guess{doubts[0]}, doubts[0].Rivals...)
 		part := setup.Part(doubts[0].Column)
-		n.out.line(text.Text{
+		n.out.Line(text.Text{
 			"In %s, each of these could be an event's %s:", "Em %s, cada uma destas pode ser o %s de um evento:",
 		}, n.plan.Name, part)
 		for i, g := range places {
-			n.out.line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, g.From, strings.Join(g.Samples, ", "))
+			n.out.Line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, g.From, strings.Join(g.Samples, ", "))
 		}
 		i, err := n.askNumber(ctx, text.Text{"Number of the column", "Número da coluna"}, "", len(places))
 		if err != nil {
@@ -75,7 +77,7 @@ func (n *initializer) undecided(doubts []mapping.Guess) error {
 		part := setup.Part(doubt.Column)
 		said = append(said, bilingual.Errorf("for the %s, add one of:", "para %s, acrescente uma destas:", part))
 		for _, g := range append([]mapping.Guess{doubt}, doubt.Rivals...) {
-			said = append(said, fmt.Errorf("  --column %s=%s   (%s)", part, shellWord(g.From), strings.Join(g.Samples, ", ")))
+			said = append(said, fmt.Errorf("  --column %s=%s   (%s)", part, console.ShellWord(g.From), strings.Join(g.Samples, ", ")))
 		}
 	}
 	return errors.Join(said...)
@@ -87,7 +89,7 @@ func (n *initializer) findState(ctx context.Context) (err error) {
 		return nil
 	}
 	n.plan.Commission = false
-	n.plan.State, err = n.plan.DescribeState(ctx, n.pool, n.state)
+	n.plan.State, err = n.plan.DescribeState(ctx, n.Pool, n.state)
 	if parts, needed := errors.AsType[setup.PartsError](err); needed && n.choice.Columns["pedido_id"] != parts.Key {
 		n.choice.Columns["pedido_id"] = parts.Key
 		if err := n.survey(ctx); err != nil {
@@ -99,7 +101,7 @@ func (n *initializer) findState(ctx context.Context) (err error) {
 		return n.findState(ctx)
 	}
 	if err != nil {
-		return usageError{bilingual.Errorf("--state: %w; nothing was written", "--state: %w; nada foi gravado", err)}
+		return exit.AsUsage(bilingual.Errorf("--state: %w; nothing was written", "--state: %w; nada foi gravado", err))
 	}
 	// A consumer cannot know what the archive counts, but it knows the number of the row that it has read.
 	_, chosen := n.choice.Columns["versao"]
@@ -115,7 +117,7 @@ func (n *initializer) findState(ctx context.Context) (err error) {
 	} else if changed {
 		return n.findState(ctx)
 	}
-	ahead, err := n.plan.State.Ahead(ctx, n.pool, &n.plan.Table)
+	ahead, err := n.plan.State.Ahead(ctx, n.Pool, &n.plan.Table)
 	if ahead > 0 {
 		n.plan.State.Notes = append(n.plan.State.Notes, bilingual.Errorf(
 			"in %d rows of %s, %s is beyond the versions of their events, and Reprise would take them for newer. "+

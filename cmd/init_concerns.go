@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -36,15 +39,15 @@ func (n *initializer) askConcerns(ctx context.Context, concerns []setup.Concern)
 		if c.Remedies != nil && !slices.ContainsFunc(c.Remedies, isNew) {
 			n.kept[c.Topic] = true
 		}
-		if !n.attended() || n.kept[c.Topic] || n.flagged[c.Topic] {
+		if !n.Attended() || n.kept[c.Topic] || n.flagged[c.Topic] {
 			continue
 		}
-		n.out.line(asIs, c.Reason)
+		n.out.Line(sheet.AsIs, c.Reason)
 		for i, r := range c.Remedies {
-			n.out.line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, flagOf(r), r.Evidence)
+			n.out.Line(text.Text{"  %s  %s: %s", "  %s  %s: %s"}, i+1, flagOf(r), r.Evidence)
 		}
 		keep := len(c.Remedies)
-		n.out.line(text.Text{"  %s  keep it as it is\n  %s  stop", "  %s  manter como está\n  %s  parar"}, keep+1, keep+2)
+		n.out.Line(text.Text{"  %s  keep it as it is\n  %s  stop", "  %s  manter como está\n  %s  parar"}, keep+1, keep+2)
 		i, err := n.askNumber(ctx, text.Text{"Number of your choice", "Número da sua escolha"}, "", keep+2)
 		switch {
 		case err != nil:
@@ -52,7 +55,7 @@ func (n *initializer) askConcerns(ctx context.Context, concerns []setup.Concern)
 		case i < keep:
 			return true, n.take(c.Remedies[i])
 		case i > keep:
-			return false, usageError{bilingual.New("nothing was written", "nada foi gravado")}
+			return false, exit.AsUsage(bilingual.New("nothing was written", "nada foi gravado"))
 		}
 		n.kept[c.Topic] = true
 	}
@@ -74,9 +77,9 @@ func (n *initializer) take(r setup.Remedy) error {
 
 func flagOf(r setup.Remedy) string {
 	if part, path, _ := strings.Cut(r.Value, "="); r.Flag == "--column" {
-		return r.Flag + " " + part + "=" + shellWord(path)
+		return r.Flag + " " + part + "=" + console.ShellWord(path)
 	}
-	return r.Flag + " " + shellWord(r.Value)
+	return r.Flag + " " + console.ShellWord(r.Value)
 }
 
 // warnOfConcerns prints those that nobody has decided on, each with its flags.
@@ -90,13 +93,13 @@ func (n *initializer) warnOfConcerns(concerns []setup.Concern) {
 		for _, r := range c.Remedies {
 			said = append(said, fmt.Errorf("  %s   (%w)", flagOf(r), r.Evidence))
 		}
-		n.tell(errors.Join(said...))
+		n.Tell(errors.Join(said...))
 	}
 }
 
 // reportEvidence says what the rows showed for the guesses that passed.
 func (n *initializer) reportEvidence() {
 	for _, evidence := range n.findings.Evidence {
-		n.out.fact(text.Text{"tested", "testado"}, asIs, evidence)
+		n.out.Fact(text.Text{"tested", "testado"}, sheet.AsIs, evidence)
 	}
 }

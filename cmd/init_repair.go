@@ -8,7 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/setup"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -17,30 +21,30 @@ import (
 // placeTables chooses the schema of Reprise's tables. Those that exist stay, because a second ledger would not know
 // what was sent. The next step connects as the new configuration will.
 func (n *initializer) placeTables(ctx context.Context) error {
-	asked := n.schema
-	n.schema = ""
-	pool, err := n.open(ctx, schema.Options{MaxConns: 1})
+	asked := n.Schema
+	n.Schema = ""
+	pool, err := n.Open(ctx, schema.Options{MaxConns: 1})
 	if err != nil {
 		return n.unreached(err, "--database")
 	}
 	defer pool.Close()
-	n.pool = nil
+	n.Pool = nil
 	installed, err := schema.Installed(ctx, pool)
 	if err != nil {
 		return err
 	}
 	if installed != "" && asked != "" && asked != installed {
-		return usageError{bilingual.Errorf(
+		return exit.AsUsage(bilingual.Errorf(
 			"this database has its ledger in schema %s, and holds only one: leave --schema out; nothing was written",
-			"este banco tem seu registro de efeitos no schema %s, e só cabe um: omita --schema; nada foi gravado", installed)}
+			"este banco tem seu registro de efeitos no schema %s, e só cabe um: omita --schema; nada foi gravado", installed))
 	}
 	n.plan.Schema, n.installed = cmp.Or(installed, asked, schema.UsualOwnSchema), installed != ""
-	n.config.Schema = n.plan.Schema
+	n.Config.Schema = n.plan.Schema
 	return nil
 }
 
 // surveyForRepair describes the table of a repair, with the columns that are chosen so far.
-func (n *initializer) surveyForRepair(ctx context.Context, d database) error {
+func (n *initializer) surveyForRepair(ctx context.Context, d app.Database) error {
 	all, err := setup.Relations(ctx, n.events, n.plan.Schema)
 	if err != nil {
 		return err
@@ -53,10 +57,10 @@ func (n *initializer) surveyForRepair(ctx context.Context, d database) error {
 	if n.plan.Table, err = setup.ForRepair(ctx, n.events, *r, n.choice); err != nil || n.plan.Unfit == nil {
 		return err
 	}
-	return usageError{n.noEvents(d, []setup.Table{n.plan.Table}, nil)}
+	return exit.AsUsage(n.noEvents(d, []setup.Table{n.plan.Table}, nil))
 }
 
-func (n *initializer) chooseRelation(ctx context.Context, d database, all []setup.Relation) (*setup.Relation, error) {
+func (n *initializer) chooseRelation(ctx context.Context, d app.Database, all []setup.Relation) (*setup.Relation, error) {
 	if n.choice.Table != "" {
 		meant, similar := setup.Named(all, n.choice.Table)
 		if meant == nil {
@@ -67,17 +71,17 @@ func (n *initializer) chooseRelation(ctx context.Context, d database, all []setu
 	offered := slices.DeleteFunc(all, func(r setup.Relation) bool { return !r.Offered })
 	switch {
 	case len(offered) == 0:
-		return nil, usageError{bilingual.Errorf("%w has no table with a column of type timestamp or date; nothing was written",
-			"%w não tem tabela com uma coluna do tipo timestamp ou date; nada foi gravado", d.name())}
+		return nil, exit.AsUsage(bilingual.Errorf("%w has no table with a column of type timestamp or date; nothing was written",
+			"%w não tem tabela com uma coluna do tipo timestamp ou date; nada foi gravado", d.Name()))
 	case len(offered) == 1:
 		return &offered[0], nil
-	case !n.attended():
+	case !n.Attended():
 		return nil, withTables(bilingual.New(
 			"which table has a row for each thing to repair? Run it again with one of:",
 			"qual tabela tem uma linha para cada coisa a reparar? Execute de novo com uma destas:"), offered)
 	}
 	for i, r := range offered {
-		n.out.line(text.Text{"  %s  %s", "  %s  %s"}, i+1, r.Name)
+		n.out.Line(text.Text{"  %s  %s", "  %s  %s"}, i+1, r.Name)
 	}
 	i, err := n.askNumber(ctx, text.Text{
 		"Number of the table with a row for each thing to repair", "Número da tabela com uma linha para cada coisa a reparar",
@@ -89,28 +93,28 @@ func (n *initializer) chooseRelation(ctx context.Context, d database, all []setu
 func withTables(err error, tables []setup.Relation) error {
 	said := []error{err}
 	for _, r := range tables {
-		said = append(said, errors.New("--table "+shellWord(r.Name)))
+		said = append(said, errors.New("--table "+console.ShellWord(r.Name)))
 	}
-	return usageError{errors.Join(said...)}
+	return exit.AsUsage(errors.Join(said...))
 }
 
 // reportRepair prints what was found and written for a repair, and what to do next.
 func (n *initializer) reportRepair(files []string) error {
-	stderr().Flush(lastWords)
+	console.Stderr().Flush(console.LastWords)
 	t, out, next := n.plan.Table, n.out, n.call()+"repair --from FIRST-DAY --to DAY-AFTER"
-	if n.json {
-		return printJSON(out.w, map[string]any{"table": t, "schema": n.plan.Schema, "files": files, "next": []string{next}})
+	if n.JSON {
+		return console.PrintJSON(out.Writer, map[string]any{"table": t, "schema": n.plan.Schema, "files": files, "next": []string{next}})
 	}
 	events := text.Text{"events", "eventos"}
 	if rows := t.Rows; rows != nil {
-		out.fact(events, text.Text{
+		out.Fact(events, text.Text{
 			"the rows of %s, sorted by %s; each is copied whole into the archive",
 			"as linhas de %s, na ordem de %s; cada uma é copiada inteira para o arquivo de eventos",
 		}, t.Name, t.Cursor)
 		n.reportChosen("id", rows.ID, rows.OtherIDs)
 		n.reportChosen("time", rows.Time, rows.OtherTimes)
 	} else {
-		out.fact(events, text.Text{"%s, sorted by %s: %s", "%s, na ordem de %s: %s"}, t.Name, t.Cursor, n.types(t))
+		out.Fact(events, text.Text{"%s, sorted by %s: %s", "%s, na ordem de %s: %s"}, t.Name, t.Cursor, n.types(t))
 		n.reportColumns()
 	}
 	place := text.Text{
@@ -119,26 +123,26 @@ func (n *initializer) reportRepair(files []string) error {
 	if n.installed {
 		place = text.Text{"%s has Reprise's tables already", "%s já tem as tabelas do Reprise"}
 	}
-	out.fact(text.Text{"schema", "schema"}, place, n.plan.Schema)
-	out.fact(text.Text{"written", "gravados"}, asIs, strings.Join(files, ", "))
-	out.line(text.Text{
+	out.Fact(text.Text{"schema", "schema"}, place, n.plan.Schema)
+	out.Fact(text.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
+	out.Line(text.Text{
 		"\nThe query will find events like this one in reprise_events:\n  %s",
 		"\nA consulta achará eventos como este em reprise_events:\n  %s",
 	}, text.Truncate(t.Event, mostOfEvent))
-	out.line(text.Text{
+	out.Line(text.Text{
 		"\nNext, edit the query in %s, and give its effect a provider.\n" +
 			"Then repair the days of the bug. It shows the plan, and asks before it sends anything:",
 		"\nAgora edite a consulta em %s, e dê um provedor ao efeito dela.\n" +
 			"Depois repare os dias do defeito. Ele mostra o plano, e pergunta antes de enviar algo:",
 	}, n.path)
-	fmt.Fprintln(out.w, "  "+printable(next))
+	fmt.Fprintln(out.Writer, "  "+console.Printable(next))
 	return nil
 }
 
 // reportChosen names the column that was taken for a part of the events, and the flag for each other one that fits.
 func (n *initializer) reportChosen(part, column string, others []string) {
-	n.out.fact(text.Text{part, part}, asIs, column)
+	n.out.Fact(text.Text{part, part}, sheet.AsIs, column)
 	for _, other := range others {
-		n.out.under(text.Text{"or --column %s", "ou --column %s"}, part+"="+shellWord(other))
+		n.out.Under(text.Text{"or --column %s", "ou --column %s"}, part+"="+console.ShellWord(other))
 	}
 }

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/setup"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -17,18 +19,18 @@ import (
 func (n *initializer) report(files []string) error {
 	t, out := n.plan.Table, n.out
 	for _, note := range t.Notes {
-		n.tell(fmt.Errorf("%s: %w", t.Name, note))
+		n.Tell(fmt.Errorf("%s: %w", t.Name, note))
 	}
 	for _, g := range t.Columns {
 		if g.ByValues {
-			n.tell(bilingual.Errorf("%s: only its values suggest that %s is the %s; --column %[3]s=NAME names another",
+			n.Tell(bilingual.Errorf("%s: only its values suggest that %s is the %s; --column %[3]s=NAME names another",
 				"%s: só os valores sugerem que %s é o %s; --column %[3]s=NOME indica outra", t.Name, g.From, setup.Part(g.Column)))
 		}
 	}
 	n.warnOfConcerns(n.findings.Concerns)
 	if s := n.plan.State; s != nil {
 		for _, note := range s.Notes {
-			n.tell(note)
+			n.Tell(note)
 		}
 		n.warnOfConcerns(s.Concerns)
 	}
@@ -37,11 +39,11 @@ func (n *initializer) report(files []string) error {
 	}
 	for _, name := range []string{"PGHOST", "PGPORT", "PGDATABASE", "PGUSER", "PGPASSWORD", "PGPASSFILE", "PGSERVICE"} {
 		if os.Getenv(name) != "" {
-			n.tell(bilingual.Errorf("cron will not have $%s: see that the URL in credentials/database is complete",
+			n.Tell(bilingual.Errorf("cron will not have $%s: see that the URL in credentials/database is complete",
 				"o cron não terá $%s: confira se a URL em credentials/database está completa", name))
 		}
 	}
-	stderr().Flush(lastWords)
+	console.Stderr().Flush(console.LastWords)
 	program, err := os.Executable()
 	if err != nil {
 		return err
@@ -50,7 +52,7 @@ func (n *initializer) report(files []string) error {
 	if setup.ForService(n.path) {
 		crontab, user = "/etc/cron.d/reprise", "reprise "
 	}
-	pass := shellWord(program) + " run --once --config " + shellWord(n.path)
+	pass := console.ShellWord(program) + " run --once --config " + console.ShellWord(n.path)
 	cron := "*/10 * * * * " + user + strings.ReplaceAll(pass, "%", `\%`) // cron takes % for the end of a line
 	next := []string{call + "migrate", call + "run --once", call + "schedule checks"}
 	if n.namesDatabase {
@@ -58,46 +60,46 @@ func (n *initializer) report(files []string) error {
 	} else if n.upToDate {
 		next = next[1:]
 	}
-	if n.json {
+	if n.JSON {
 		result := map[string]any{"table": t, "files": files, "next": next, "cron": cron}
 		if n.plan.State != nil {
 			result["state"] = n.plan.State
 		}
-		return printJSON(out.w, result)
+		return console.PrintJSON(out.Writer, result)
 	}
-	out.fact(text.Text{"events", "eventos"}, text.Text{"%s, sorted by %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
-	out.fact(text.Text{"types", "tipos"}, text.Text{"%s, in a sample of %s {row|rows}", "%s, em uma amostra de %s {linha|linhas}"},
+	out.Fact(text.Text{"events", "eventos"}, text.Text{"%s, sorted by %s", "%s, na ordem de %s"}, t.Name, t.Cursor)
+	out.Fact(text.Text{"types", "tipos"}, text.Text{"%s, in a sample of %s {row|rows}", "%s, em uma amostra de %s {linha|linhas}"},
 		n.types(t), t.Sampled)
 	n.reportColumns()
 	n.reportState()
-	out.fact(text.Text{"written", "gravados"}, asIs, strings.Join(files, ", "))
-	out.line(text.Text{
+	out.Fact(text.Text{"written", "gravados"}, sheet.AsIs, strings.Join(files, ", "))
+	out.Line(text.Text{
 		"\nA handler will get events like this one, whose key is %s:\n  %s",
 		"\nUm manipulador receberá eventos como este, cuja chave é %s:\n  %s",
 	}, t.Key, text.Truncate(t.Event, mostOfEvent))
 	if !t.Archive {
-		out.line(text.Text{
+		out.Line(text.Text{
 			"The first pull pins ids and keys. Until an effect or an apply uses them, \"reprise source reset\" takes it back.",
 			"A primeira leitura fixa ids e chaves. Até um efeito ou uma aplicação usá-los, \"reprise source reset\" a desfaz.",
 		})
 	}
 	n.reportVersion()
-	out.line(text.Text{
+	out.Line(text.Text{
 		"\nNext, check last night. No effect is sent:", "\nAgora verifique a última noite. Nenhum efeito é enviado:",
 	})
 	for _, command := range next {
-		fmt.Fprintln(out.w, "  "+printable(command))
+		fmt.Fprintln(out.Writer, "  "+console.Printable(command))
 	}
-	out.line(text.Text{"\nFor every night (%s):\n  %s", "\nPara todas as noites (%s):\n  %s"}, crontab, cron)
+	out.Line(text.Text{"\nFor every night (%s):\n  %s", "\nPara todas as noites (%s):\n  %s"}, crontab, cron)
 	if !t.Commission {
-		out.line(text.Text{
+		out.Line(text.Text{
 			"\nThe handler is a skeleton: so far a verdict says only that events arrive and can\n" +
 				"be read. Give it your rules, best before the first pass: later ones count as a\n" +
 				"deploy. To try it:\n  %[1]ssource pull\n  %[1]shandler try %s",
 			"\nO manipulador é um esqueleto: por ora o veredito só diz que os eventos chegam e\n" +
 				"podem ser lidos. Dê a ele suas regras, de preferência antes da primeira passada: depois\n" +
 				"elas contam como um deploy. Para experimentar:\n  %[1]ssource pull\n  %[1]shandler try %s",
-		}, call, shellWord(t.Handled[0].Example))
+		}, call, console.ShellWord(t.Handled[0].Example))
 	}
 	return nil
 }
@@ -107,8 +109,8 @@ func (n *initializer) call() string {
 	switch {
 	case setup.ForService(n.path):
 		return "sudo -u reprise reprise "
-	case n.configPath != "":
-		return "reprise --config " + shellWord(n.path) + " "
+	case n.ConfigPath != "":
+		return "reprise --config " + console.ShellWord(n.path) + " "
 	}
 	return "reprise "
 }
@@ -123,15 +125,15 @@ func (n *initializer) reportColumns() {
 		switch {
 		case g.Column == "":
 		case g.Value != "":
-			n.out.fact(label, text.Text{"always %s", "sempre %s"}, g.Value)
+			n.out.Fact(label, text.Text{"always %s", "sempre %s"}, g.Value)
 		case g.Parts != nil:
-			n.out.fact(label, text.Text{"%s, joined by /", "%s, unidas por /"}, strings.Join(g.Parts, ", "))
+			n.out.Fact(label, text.Text{"%s, joined by /", "%s, unidas por /"}, strings.Join(g.Parts, ", "))
 		case g.From == "":
-			n.out.fact(label, text.Text{"counted for each key, from 1", "contada por chave, a partir de 1"})
+			n.out.Fact(label, text.Text{"counted for each key, from 1", "contada por chave, a partir de 1"})
 		case g.More != "":
-			n.out.fact(label, text.Text{"%s, with %s", "%s, com %s"}, g.From, g.More)
+			n.out.Fact(label, text.Text{"%s, with %s", "%s, com %s"}, g.From, g.More)
 		default:
-			n.out.fact(label, asIs, g.From)
+			n.out.Fact(label, sheet.AsIs, g.From)
 		}
 	}
 	n.reportEvidence()
@@ -142,17 +144,17 @@ func (n *initializer) reportState() {
 	if s == nil {
 		return
 	}
-	n.out.fact(text.Text{"state", "estado"}, text.Text{"%s: %s", "%s: %s"}, s.Table, strings.Join(s.Columns, ", "))
-	n.out.under(text.Text{
+	n.out.Fact(text.Text{"state", "estado"}, text.Text{"%s: %s", "%s: %s"}, s.Table, strings.Join(s.Columns, ", "))
+	n.out.Under(text.Text{
 		"key %sX is the row whose %s is X; %s of %s sampled {key has|keys have} one",
 		"a chave %sX é a linha cujo %s é X; %s de %s {chave da amostra tem|chaves da amostra têm} uma",
 	}, s.KeyPrefix, s.Key+strings.Join(s.KeyColumns, cmp.Or(s.KeySeparator, "/")), s.Rows, s.Keys)
 	for _, c := range s.Children {
-		n.out.under(text.Text{"list %s in %s, by %s: %s", "lista %s em %s, por %s: %s"},
+		n.out.Under(text.Text{"list %s in %s, by %s: %s", "lista %s em %s, por %s: %s"},
 			c.Name, c.Table, c.Parent+strings.Join(c.ParentColumns, " + "), strings.Join(c.Columns, ", "))
 	}
 	for _, evidence := range s.Evidence {
-		n.out.under(asIs, evidence)
+		n.out.Under(sheet.AsIs, evidence)
 	}
 }
 
@@ -164,10 +166,10 @@ func (n *initializer) reportVersion() {
 	}
 	statement := func(sql string) {
 		for line := range strings.SplitSeq(sql, "\n") {
-			fmt.Fprintln(out.w, "  "+printable(line))
+			fmt.Fprintln(out.Writer, "  "+console.Printable(line))
 		}
 	}
-	out.line(text.Text{
+	out.Line(text.Text{
 		"\n%s needs a version in each row, so that no older event overwrites a row. Run this first:",
 		"\n%s precisa de uma versão em cada linha, para que nenhum evento mais antigo sobrescreva uma linha. Execute antes:",
 	}, s.Table)
@@ -178,13 +180,13 @@ func (n *initializer) reportVersion() {
 	} else if n.plan.Counted() {
 		version = out.S(text.Text{"the number of the key's events so far", "o número de eventos da chave até ali"})
 	}
-	out.line(text.Text{
+	out.Line(text.Text{
 		"Your consumer then writes a row like this, with %s as %s:",
 		"Seu consumidor passa a gravar uma linha assim, com %s como %s:",
 	}, version, s.Version)
 	statement(s.Upsert)
 	if len(s.Children) > 0 {
-		out.line(text.Text{
+		out.Line(text.Text{
 			"It writes the child rows in the same transaction, and only if that statement has changed a row.",
 			"Ele grava as linhas filhas na mesma transação, e só se esse comando alterou uma linha.",
 		})
@@ -204,11 +206,11 @@ func firstNames(names []string) string {
 	if len(names) > most {
 		names = append(names[:most:most], fmt.Sprintf("+%d", len(names)-most))
 	}
-	return printable(strings.Join(names, ", "))
+	return console.Printable(strings.Join(names, ", "))
 }
 
 // noEvents says what a database has in place of events, and what to do about it.
-func (n *initializer) noEvents(d database, unfit []setup.Table, others []string) error {
+func (n *initializer) noEvents(d app.Database, unfit []setup.Table, others []string) error {
 	elsewhere := bilingual.New(
 		"Events in another database:  reprise init --source-url URL\n"+
 			"Events in files:             reprise migrate; reprise import FILE; reprise init\n"+
@@ -220,15 +222,15 @@ func (n *initializer) noEvents(d database, unfit []setup.Table, others []string)
 	case len(unfit) == 0 && n.choice.Table != "":
 		return bilingual.Errorf("%w has no table or view %s: name its schema too, or leave --table out to see what it has",
 			"%w não tem tabela nem view %s: indique também o schema, ou omita --table para ver o que há",
-			d.name(), n.choice.Table)
+			d.Name(), n.choice.Table)
 	case n.choice.Table != "":
 		return bilingual.Errorf("%s: %w\nNothing was written.", "%s: %w\nNada foi gravado.", unfit[0].Name, unfit[0].Unfit)
 	case len(unfit)+len(others) == 0:
 		return bilingual.Errorf("%w has no tables; nothing was written\n%w", "%w não tem tabelas; nada foi gravado\n%w",
-			d.name(), elsewhere)
+			d.Name(), elsewhere)
 	}
 	said := []error{bilingual.Errorf("no events are recognised in %w; nothing was written",
-		"nenhum evento é reconhecido em %w; nada foi gravado", d.name())}
+		"nenhum evento é reconhecido em %w; nada foi gravado", d.Name())}
 	for _, t := range unfit {
 		said = append(said, fmt.Errorf("  %s: %w", t.Name, t.Unfit))
 	}
@@ -241,14 +243,4 @@ func (n *initializer) noEvents(d database, unfit []setup.Table, others []string)
 			"Rows that need a repair:     reprise init --repair",
 		"Eventos em uma destas:   reprise init --table NOME, e --column para o que ele não achar\n"+
 			"Linhas a reparar:        reprise init --repair"), elsewhere)...)
-}
-
-var plainWord = regexp.MustCompile(`^[\w./:@+,-]+$`)
-
-// shellWord quotes an argument of a command that the user may copy.
-func shellWord(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/cmd/internal/sheet"
 )
 
 // dispatchLog has the first effect as sent, and the second one as not sent.
@@ -56,7 +57,7 @@ func TestSeed_AdviceForErrorOrReceipt(t *testing.T) {
 	column := mapping.UnclearColumn{
 		Column: "ref", Values: []mapping.UnclearValue{{Value: "*", Lines: 6}, {Lines: 2}}, Suspects: []string{"*"},
 	}
-	wantPhrases(t, unclearAdvice(column, "").Error(), "'ref=*' if a value is an error", "ref=", "if it is a receipt")
+	wantPhrases(t, sheet.UnclearAdvice(column, "").Error(), "'ref=*' if a value is an error", "ref=", "if it is a receipt")
 }
 
 func TestP1_Repair_UnclearColumn(t *testing.T) {

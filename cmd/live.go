@@ -7,11 +7,14 @@ import (
 
 	"reprise.dev/reprise/batch/engine"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newLive(a *app) *cobra.Command {
+func newLive(a *app.App) *cobra.Command {
 	var from int64
 	var handler string
 	c := &cobra.Command{
@@ -26,11 +29,11 @@ func newLive(a *app) *cobra.Command {
 		Example: "  reprise live\n  reprise live --from 0",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			runner, eng, err := a.runner(cmd.Context())
+			runner, eng, err := a.Runner(cmd.Context())
 			if err != nil {
 				return err
 			}
-			h, err := a.handler(handler)
+			h, err := a.Handler(handler)
 			if err != nil {
 				return err
 			}
@@ -38,23 +41,23 @@ func newLive(a *app) *cobra.Command {
 			if cmd.Flags().Changed("from") {
 				begin = &from
 			}
-			line, out := newStatusLine(), a.sheet()
-			a.log.Info("live consumer started", "host", eng.Host())
+			line, out := console.NewStatusLine(), a.Sheet()
+			a.Log.Info("live consumer started", "host", eng.Host())
 			err = runner.Live(cmd.Context(), h, begin, func(p engine.LiveProgress) {
-				said := out.say(text.Text{"live: position %s, %s {event|events}", "ao vivo: posição %s, %s {evento|eventos}"},
-					digits(p.Position), p.Counters.Read)
-				for _, kind := range kinds(p.Counters) {
+				said := out.Say(text.Text{"live: position %s, %s {event|events}", "ao vivo: posição %s, %s {evento|eventos}"},
+					sheet.Digits(p.Position), p.Counters.Read)
+				for _, kind := range sheet.Kinds(p.Counters) {
 					e := p.Counters.Effects[kind]
-					said += out.say(text.Text{", %s %s applied, %s uncertain", ", %s %s {aplicado|aplicados}, %s {incerto|incertos}"}, e.Applied,
+					said += out.Say(text.Text{", %s %s applied, %s uncertain", ", %s %s {aplicado|aplicados}, %s {incerto|incertos}"}, e.Applied,
 						kind, e.Uncertain)
 				}
 				if !p.Waiting.IsZero() {
-					said += out.say(text.Text{", waits: %s", ", espera: %s"}, p.Waiting)
+					said += out.Say(text.Text{", waits: %s", ", espera: %s"}, p.Waiting)
 				}
-				line.show(said)
+				line.Show(said)
 			})
-			line.done()
-			a.log.Info("live consumer stopped")
+			line.Done()
+			a.Log.Info("live consumer stopped")
 			return err
 		},
 	}
@@ -64,7 +67,7 @@ func newLive(a *app) *cobra.Command {
 	return c
 }
 
-func newLiveFailures(a *app) *cobra.Command {
+func newLiveFailures(a *app.App) *cobra.Command {
 	var limit int
 	c := &cobra.Command{
 		Use: "failures", Short: "List the events that the live consumer could not process, from the last position on",
@@ -73,7 +76,7 @@ func newLiveFailures(a *app) *cobra.Command {
 			"event, or \"reprise live dismiss\" has closed it.",
 		Example: "  reprise live failures --limit 20", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -81,20 +84,20 @@ func newLiveFailures(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), list)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet().line(text.Text{
+				a.Sheet().Line(text.Text{
 					"the live consumer has no open failure",
 					"o consumidor ao vivo não tem falha aberta",
 				})
 				return nil
 			}
-			if err := a.sheet().failures(list); err != nil {
+			if err := a.Sheet().Failures(list); err != nil {
 				return err
 			}
-			return a.printCount(cmd, len(list), limit,
+			return printCount(a, cmd, len(list), limit,
 				func(ctx context.Context) (query.Count, error) { return st.FailureCount(ctx, ledger.Live) })
 		},
 	}

@@ -4,11 +4,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newLiveDismiss(a *app) *cobra.Command {
+func newLiveDismiss(a *app.App) *cobra.Command {
 	var handler, positions, note string
 	c := &cobra.Command{
 		Use: "dismiss", Short: "Close failures of the live consumer that no replay will repair",
@@ -17,19 +22,19 @@ func newLiveDismiss(a *app) *cobra.Command {
 		Example: "  reprise live dismiss --positions 812:812 --note \"a test order\"", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if positions == "" {
-				return usageError{bilingual.New("say which failures: --positions A:B",
-					"diga quais falhas: --positions A:B")}
+				return exit.AsUsage(bilingual.New("say which failures: --positions A:B",
+					"diga quais falhas: --positions A:B"))
 			}
 			var scope replay.Scope
-			if err := parseScope(&scope, "", "", positions, "", a.times()); err != nil {
-				return usageError{err}
+			if err := flags.ParseScope(&scope, "", "", positions, "", a.Times()); err != nil {
+				return exit.AsUsage(err)
 			}
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
 			if handler == "" { // a named one may have left the configuration
-				h, err := a.handler("")
+				h, err := a.Handler("")
 				if err != nil {
 					return err
 				}
@@ -39,10 +44,10 @@ func newLiveDismiss(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), struct{ Dismissed int64 }{n})
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), struct{ Dismissed int64 }{n})
 			}
-			a.sheet().line(text.Text{"failures dismissed: %s", "falhas dispensadas: %s"}, n)
+			a.Sheet().Line(text.Text{"failures dismissed: %s", "falhas dispensadas: %s"}, n)
 			return nil
 		},
 	}
@@ -52,7 +57,7 @@ func newLiveDismiss(a *app) *cobra.Command {
 	return c
 }
 
-func newLiveForget(a *app) *cobra.Command {
+func newLiveForget(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "forget HANDLER", Short: "Remove the checkpoint of a live consumer that has stopped for good",
 		Long: "Removes the checkpoint of a handler's live consumer, so that \"reprise status\" no longer reports its " +
@@ -61,24 +66,24 @@ func newLiveForget(a *app) *cobra.Command {
 			"A consumer without a checkpoint is no longer reported as silent, until it has worked again.",
 		Example: "  reprise live forget comissao", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
 			var position int64
-			err = a.noted(cmd.Context(), func() (err error) {
+			err = a.Noted(cmd.Context(), func() (err error) {
 				position, err = st.ForgetLive(cmd.Context(), args[0])
 				return err
 			})
 			if err != nil {
 				return adviseRole(err, "reviewer", "consumer")
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), struct{ Position int64 }{position})
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), struct{ Position int64 }{position})
 			}
-			a.sheet().line(text.Text{
+			a.Sheet().Line(text.Text{
 				"the consumer is forgotten; it was at position %s", "o consumidor foi esquecido; estava na posição %s",
-			}, digits(position))
+			}, sheet.Digits(position))
 			return nil
 		},
 	}

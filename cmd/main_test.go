@@ -386,3 +386,13 @@ func TestP8_RunOnce_DrainsQueue(t *testing.T) {
 		}
 	}
 }
+
+// The exit codes are promised to users' scripts, so the tests spell them out.
+const (
+	exitDone        = 0
+	exitError       = 1
+	exitUsage       = 2
+	exitPartial     = 3
+	exitRefused     = 4
+	exitInterrupted = 130
+)

@@ -7,25 +7,26 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/cmd/help"
+	"reprise.dev/reprise/cmd/internal/app"
 )
 
 // newMan writes the man pages for a package, in the reader's language.
-func newMan(a *app) *cobra.Command {
+func newMan(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "__man FOLDER", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			a.translate(cmd.Root())
-			return a.writeMan(cmd.Root(), args[0])
+			translate(a, cmd.Root())
+			return writeMan(a, cmd.Root(), args[0])
 		},
 	}
 }
 
-func (a *app) writeMan(c *cobra.Command, folder string) error {
-	name, page := help.Man(a.printer(), c)
+func writeMan(a *app.App, c *cobra.Command, folder string) error {
+	name, page := help.Man(a.Printer(), c)
 	err := os.WriteFile(filepath.Join(folder, name+".1"), []byte(page), 0o644)
 	for _, sub := range c.Commands() {
 		if err == nil && sub.IsAvailableCommand() {
-			err = a.writeMan(sub, folder)
+			err = writeMan(a, sub, folder)
 		}
 	}
 	return err

@@ -2,22 +2,22 @@ package cmd
 
 import (
 	"context"
-	"maps"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newOverride(a *app) *cobra.Command {
+func newOverride(a *app.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "override", Short: "Say that a row is right as it is, whatever the handler gives",
 		Long: "When support edits a row, the handler knows nothing of it: checks report the row, and a repair takes the " +
@@ -28,7 +28,7 @@ func newOverride(a *app) *cobra.Command {
 	return c
 }
 
-func newOverrideAdd(a *app) *cobra.Command {
+func newOverrideAdd(a *app.App) *cobra.Command {
 	var request change.OverrideRequest
 	c := &cobra.Command{
 		Use: "add KEY...", Short: "Keep the rows of some keys as they are now",
@@ -40,8 +40,8 @@ func newOverrideAdd(a *app) *cobra.Command {
 			"  reprise override add P-3 --member payout.cents --note \"goodwill, paid out\"",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, keys []string) error {
-			return a.decideOverride(cmd, func(ctx context.Context, st *store.Store) (change.Override, error) {
-				h, err := a.handler(request.Handler)
+			return decideOverride(a, cmd, func(ctx context.Context, st *store.Store) (change.Override, error) {
+				h, err := a.Handler(request.Handler)
 				if err != nil {
 					return change.Override{}, err
 				}
@@ -57,14 +57,14 @@ func newOverrideAdd(a *app) *cobra.Command {
 	return c
 }
 
-func newOverrideApprove(a *app) *cobra.Command {
+func newOverrideApprove(a *app.App) *cobra.Command {
 	c := newOverrideDecision(a, (*store.Store).ApproveOverride, "`text` to record (default: that of the request)")
 	c.Use, c.Short = "approve NAME", "Put an override in force that another person has asked for"
 	c.Example = "  reprise override approve override-3"
 	return c
 }
 
-func newOverrideLift(a *app) *cobra.Command {
+func newOverrideLift(a *app.App) *cobra.Command {
 	c := newOverrideDecision(a, (*store.Store).LiftOverride, "`text` that says why; required")
 	c.Use, c.Short = "lift NAME", "End an override, so that the handler's values are expected again"
 	c.Long = "It changes no row. The next pass repeats the checks of its keys' days, and a repair then writes the " +
@@ -75,12 +75,12 @@ func newOverrideLift(a *app) *cobra.Command {
 
 type overrideDecision func(st *store.Store, ctx context.Context, name, note string) (change.Override, error)
 
-func newOverrideDecision(a *app, decide overrideDecision, noteUsage string) *cobra.Command {
+func newOverrideDecision(a *app.App, decide overrideDecision, noteUsage string) *cobra.Command {
 	var note string
 	c := &cobra.Command{
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.decideOverride(cmd, func(ctx context.Context, st *store.Store) (change.Override, error) {
+			return decideOverride(a, cmd, func(ctx context.Context, st *store.Store) (change.Override, error) {
 				return decide(st, ctx, args[0], note)
 			})
 		},
@@ -89,23 +89,23 @@ func newOverrideDecision(a *app, decide overrideDecision, noteUsage string) *cob
 	return c
 }
 
-func (a *app) decideOverride(cmd *cobra.Command,
+func decideOverride(a *app.App, cmd *cobra.Command,
 	decide func(context.Context, *store.Store) (change.Override, error),
 ) error {
-	st, err := a.store(cmd.Context())
+	st, err := a.Store(cmd.Context())
 	if err != nil {
 		return err
 	}
-	o, err := a.notedOverride(cmd.Context(), func() (change.Override, error) { return decide(cmd.Context(), st) })
+	o, err := service.NotedOverride(cmd.Context(), a, func() (change.Override, error) { return decide(cmd.Context(), st) })
 	if err != nil {
 		return adviseRole(err, "operator")
 	}
-	if err := a.printOverride(cmd, o); err != nil || o.LiftedAt == nil {
+	if err := printOverride(a, cmd, o); err != nil || o.LiftedAt == nil {
 		return err
 	}
 	kept, err := st.AcceptedSinceOverride(cmd.Context(), o.Number)
 	if kept > 0 {
-		sheet{Printer: a.printer(), w: cmd.ErrOrStderr()}.line(text.Text{
+		sheet.Sheet{Printer: a.Printer(), Writer: cmd.ErrOrStderr()}.Line(text.Text{
 			"A later acceptance still keeps the values of %s {key|keys}. Set the right ones by hand, and override those.",
 			"Um aceite posterior ainda mantém os valores de %s {chave|chaves}. Grave os certos à mão, e fixe-os.",
 		}, kept)
@@ -113,44 +113,33 @@ func (a *app) decideOverride(cmd *cobra.Command,
 	return err
 }
 
-// notedOverride is [app.noted] for a decision that returns an override.
-func (a *app) notedOverride(ctx context.Context, decide func() (change.Override, error)) (
-	o change.Override, err error,
-) {
-	err = a.noted(ctx, func() (err error) {
-		o, err = decide()
-		return err
-	})
-	return o, err
-}
-
-func newOverrideShow(a *app) *cobra.Command {
+func newOverrideShow(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "show NAME", Short: "Show the keys and values of an override, and who decided it",
 		Example: "  reprise override show override-3", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if _, err := a.store(cmd.Context()); err != nil {
+			if _, err := a.Store(cmd.Context()); err != nil {
 				return err
 			}
-			o, err := query.ReadOverride(cmd.Context(), a.pool, args[0])
+			o, err := query.ReadOverride(cmd.Context(), a.Pool, args[0])
 			if err != nil {
 				return err
 			}
-			return a.printOverride(cmd, o)
+			return printOverride(a, cmd, o)
 		},
 	}
 }
 
-func newOverrideList(a *app) *cobra.Command {
+func newOverrideList(a *app.App) *cobra.Command {
 	var limit int
 	c := &cobra.Command{
 		Use: "list", Short: "List the overrides, newest first",
 		Example: "  reprise override list --limit 50", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if limit < 0 {
-				return usageError{bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit)}
+				return exit.AsUsage(bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit))
 			}
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -158,27 +147,27 @@ func newOverrideList(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer a.tellLimit(len(list), limit)
-			return a.printOverrides(cmd, list)
+			defer tellLimit(a, len(list), limit)
+			return printOverrides(a, cmd, list)
 		},
 	}
 	c.Flags().IntVar(&limit, "limit", 20, "maximum `number` of overrides")
 	return c
 }
 
-func (a *app) printOverrides(cmd *cobra.Command, list []change.Override) error {
-	if a.json {
-		return printJSON(cmd.OutOrStdout(), list)
+func printOverrides(a *app.App, cmd *cobra.Command, list []change.Override) error {
+	if a.JSON {
+		return console.PrintJSON(cmd.OutOrStdout(), list)
 	}
 	if len(list) == 0 {
-		a.sheet().line(text.Text{"no overrides to list", "nenhuma exceção a listar"})
+		a.Sheet().Line(text.Text{"no overrides to list", "nenhuma exceção a listar"})
 		return nil
 	}
 	rows := make([][]any, len(list))
 	for i, o := range list {
-		rows[i] = []any{o.Name(), o.Handler, o.Keys, overrideStanding(o), o.DecidedBy, o.DecidedAt, o.Note}
+		rows[i] = []any{o.Name(), o.Handler, o.Keys, sheet.OverrideStanding(o), o.DecidedBy, o.DecidedAt, o.Note}
 	}
-	return a.sheet().table([]text.Text{
+	return a.Sheet().Table([]text.Text{
 		{"OVERRIDE", "EXCEÇÃO"},
 		{"HANDLER", "MANIPULADOR"},
 		{"KEYS", "CHAVES"},
@@ -189,73 +178,10 @@ func (a *app) printOverrides(cmd *cobra.Command, list []change.Override) error {
 	}, rows)
 }
 
-func overrideStanding(o change.Override) text.Text {
-	switch {
-	case o.LiftedAt != nil:
-		return text.Text{"lifted", "suspensa"}
-	case o.AwaitsApproval():
-		return text.Text{"awaits a second person", "aguarda uma segunda pessoa"}
+func printOverride(a *app.App, cmd *cobra.Command, o change.Override) error {
+	if a.JSON {
+		return console.PrintJSON(cmd.OutOrStdout(), o)
 	}
-	return text.Text{"in force", "em vigor"}
-}
-
-func (a *app) printOverride(cmd *cobra.Command, o change.Override) error {
-	if a.json {
-		return printJSON(cmd.OutOrStdout(), o)
-	}
-	a.sheet().override(o)
+	a.Sheet().Override(o)
 	return nil
-}
-
-func (s sheet) override(o change.Override) {
-	s.line(text.Text{"%s of %s: %s", "%s de %s: %s"}, o.Name(), o.Handler, overrideStanding(o))
-	s.indent = "  "
-	s.fact(text.Text{"decided", "decidida"}, text.Text{"by %s at %s: %s", "por %s em %s: %s"}, o.DecidedBy, o.DecidedAt, o.Note)
-	if o.ApprovedBy != "" {
-		s.fact(text.Text{"approved", "aprovada"}, text.Text{"by %s at %s", "por %s em %s"}, o.ApprovedBy, o.InForceAt)
-	}
-	if o.LiftedAt != nil {
-		s.fact(text.Text{"lifted", "suspensa"}, text.Text{"by %s at %s", "por %s em %s"}, o.LiftedBy, o.LiftedAt)
-	}
-	var rows []message.Message
-	for _, row := range o.Rows {
-		rows = append(rows, row.Message())
-		if len(row.Effects) > 0 {
-			rows = append(rows, message.StayAsTold(strings.Join(slices.Sorted(maps.Keys(row.Effects)), ", ")))
-		}
-	}
-	label := text.Text{"keeps", "mantém"}
-	if o.LiftedAt != nil {
-		label = text.Text{"kept", "mantinha"}
-	}
-	s.facts(label, rows)
-	if more := o.Keys - int64(len(o.Rows)); more > 0 {
-		s.under(text.StatusMore, more)
-	}
-	if o.AwaitsApproval() {
-		s.line(text.Text{
-			"Another person puts it in force with: reprise override approve %s",
-			"Outra pessoa a põe em vigor com: reprise override approve %s",
-		}, o.Name())
-	}
-}
-
-func (d dashboardData) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
-	return d.app.notedOverride(ctx, func() (change.Override, error) { return d.Store.Override(ctx, request) })
-}
-
-func (d dashboardData) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
-	change.Override, error,
-) {
-	return d.app.notedOverride(ctx, func() (change.Override, error) {
-		return d.Store.AcknowledgeKeepingRows(ctx, id, note, seen)
-	})
-}
-
-func (d dashboardData) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
-	rows, messages bool,
-) (change.Override, error) {
-	return d.app.notedOverride(ctx, func() (change.Override, error) {
-		return d.Store.AcknowledgeKeeping(ctx, id, note, seen, rows, messages)
-	})
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 	"io"
 	"net/http"
 	"net/url"
@@ -15,11 +14,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newProvider(a *app) *cobra.Command {
+func newProvider(a *app.App) *cobra.Command {
 	var (
 		o        faultprovider.Options
 		listen   string
@@ -40,16 +43,16 @@ func newProvider(a *app) *cobra.Command {
 		Args:        cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Window < 0 || o.Delay < 0 {
-				return usageError{bilingual.Errorf(
+				return exit.AsUsage(bilingual.Errorf(
 					"--window and --delay are not negative",
 					"--window e --delay não podem ser negativos",
-				)}
+				))
 			}
 			if o.Window > 0 && !o.Dedup && !o.CacheErrors {
-				return usageError{bilingual.Errorf(
+				return exit.AsUsage(bilingual.Errorf(
 					"--window says when a provider that deduplicates forgets: it needs --dedup or --cache-errors",
 					"--window diz quando um provedor que deduplica esquece: precisa de --dedup ou --cache-errors",
-				)}
+				))
 			}
 			var err error
 			if o.Rules, err = parseRules(faults); err != nil {
@@ -57,7 +60,7 @@ func newProvider(a *app) *cobra.Command {
 			}
 			server, err := faultprovider.Listen(listen, o)
 			if err != nil {
-				return usageError{err}
+				return exit.AsUsage(err)
 			}
 			if portFile != "" {
 				// Written atomically, for scripts that wait for the file.
@@ -66,10 +69,10 @@ func newProvider(a *app) *cobra.Command {
 					return bilingual.Errorf("write the URL: %w", "gravar a URL: %w", err)
 				}
 			}
-			out := a.sheet()
-			out.line(text.Text{"provider listening on %s", "provedor escutando em %s"}, server.URL)
+			out := a.Sheet()
+			out.Line(text.Text{"provider listening on %s", "provedor escutando em %s"}, server.URL)
 			err = server.Wait(cmd.Context())
-			out.totals(server.Totals())
+			out.Totals(server.Totals())
 			return err
 		},
 	}
@@ -77,12 +80,12 @@ func newProvider(a *app) *cobra.Command {
 	f.StringVar(&listen, "listen", "127.0.0.1:0", "loopback `address` to listen on")
 	f.StringVar(&portFile, "port-file", "", "write the URL to this `file`, for scripts")
 	f.BoolVar(&o.Dedup, "dedup", false, "ignore a second request with the same key")
-	durationVar(f, &o.Window, "window", 0,
+	flags.DurationVar(f, &o.Window, "window", 0,
 		"with --dedup or --cache-errors: forget keys after this `time`, such as 10m (0: never)")
 	f.BoolVar(&o.CacheErrors, "cache-errors", false, "repeat the first answer for a key, errors included")
 	f.StringVar(&o.KeyHeader, "key-header", "Idempotency-Key", "`header` that carries the key")
 	f.BoolVar(&o.KeepBodies, "keep-bodies", false, "remember the bodies of each key")
-	durationVar(f, &o.Delay, "delay", 0, "`time` before every answer, such as 200ms")
+	flags.DurationVar(f, &o.Delay, "delay", 0, "`time` before every answer, such as 200ms")
 	f.Uint64Var(&o.Seed, "seed", 0, "`seed` of the random shares")
 	f.StringArrayVar(&faults, "fault", nil, "`NAME[:SHARE[:MATCH]]` (repeat the flag for more; the first that applies counts)")
 	c.AddCommand(newProviderCounts(a), newProviderFaults(a), newProviderDelivered(a))
@@ -102,14 +105,14 @@ func parseRules(texts []string) ([]faultprovider.Rule, error) {
 	for _, text := range texts {
 		r, err := faultprovider.ParseRule(text)
 		if err != nil {
-			return nil, usageError{err}
+			return nil, exit.AsUsage(err)
 		}
 		rules = append(rules, r)
 	}
 	return rules, nil
 }
 
-func newProviderCounts(a *app) *cobra.Command {
+func newProviderCounts(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "counts URL", Short: "Print what the provider counted",
 		Example: "  reprise provider counts http://127.0.0.1:8080 --json", Args: cobra.ExactArgs(1),
@@ -118,16 +121,16 @@ func newProviderCounts(a *app) *cobra.Command {
 			if err := askProvider(cmd.Context(), http.MethodGet, args[0], "/_counts", nil, &t); err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), t)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), t)
 			}
-			a.sheet().totals(t)
+			a.Sheet().Totals(t)
 			return nil
 		},
 	}
 }
 
-func newProviderFaults(a *app) *cobra.Command {
+func newProviderFaults(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "faults URL [NAME[:SHARE[:MATCH]]…]",
 		Short: "Replace the faults of a running provider; without any, it stops failing", Args: cobra.MinimumNArgs(1),
@@ -144,13 +147,13 @@ func newProviderFaults(a *app) *cobra.Command {
 			if err := askProvider(cmd.Context(), http.MethodPut, args[0], "/_faults", body, &rules); err != nil {
 				return err
 			}
-			a.sheet().line(text.Text{"%s {fault|faults} in force", "%s {falha|falhas} em vigor"}, len(rules))
+			a.Sheet().Line(text.Text{"%s {fault|faults} in force", "%s {falha|falhas} em vigor"}, len(rules))
 			return nil
 		},
 	}
 }
 
-func newProviderDelivered(a *app) *cobra.Command {
+func newProviderDelivered(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "delivered URL KEY", Short: "Ask whether the provider delivered a key: exit 0 if so, 3 if not",
 		Args:    cobra.ExactArgs(2),
@@ -161,16 +164,16 @@ func newProviderDelivered(a *app) *cobra.Command {
 				&about); err != nil {
 				return err
 			}
-			if a.json {
-				if err := printJSON(cmd.OutOrStdout(), about); err != nil {
+			if a.JSON {
+				if err := console.PrintJSON(cmd.OutOrStdout(), about); err != nil {
 					return err
 				}
 			} else {
-				a.sheet().line(text.Text{"%s: %s {request|requests}, %s {delivery|deliveries}", "%s: %s {chamada|chamadas}, %s {entrega|entregas}"}, args[1],
+				a.Sheet().Line(text.Text{"%s: %s {request|requests}, %s {delivery|deliveries}", "%s: %s {chamada|chamadas}, %s {entrega|entregas}"}, args[1],
 					about.Requests, about.Delivered)
 			}
 			if about.Delivered == 0 {
-				return silent(exitPartial)
+				return exit.Silent(exit.Partial)
 			}
 			return nil
 		},
@@ -183,15 +186,15 @@ func askProvider(ctx context.Context, method, base, path string, body []byte, in
 	defer cancel()
 	u, err := url.Parse(base)
 	if err != nil || u.Scheme != "http" || u.Host == "" {
-		return usageError{bilingual.Errorf(
+		return exit.AsUsage(bilingual.Errorf(
 			"%q is not the URL of a provider: give what it printed, e.g. http://127.0.0.1:8080",
 			"%q não é a URL de um provedor: dê a que ele mostrou, como http://127.0.0.1:8080",
 			base,
-		)}
+		))
 	}
 	r, err := http.NewRequestWithContext(ctx, method, strings.TrimRight(base, "/")+path, bytes.NewReader(body))
 	if err != nil {
-		return usageError{err}
+		return exit.AsUsage(err)
 	}
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
@@ -203,16 +206,4 @@ func askProvider(ctx context.Context, method, base, path string, body []byte, in
 		return bilingual.Errorf("provider answered %s: %s", "o provedor respondeu %s: %s", answer.Status, text)
 	}
 	return json.NewDecoder(answer.Body).Decode(into)
-}
-
-func (s sheet) totals(t faultprovider.Totals) {
-	s.line(text.Text{
-		"requests %s, keys %s, deliveries %s, keys delivered more than once %s",
-		"chamadas %s, chaves %s, entregas %s, chaves entregues mais de uma vez %s",
-	}, t.Requests, t.Keys, t.Deliveries, t.Twice)
-	for _, f := range faultprovider.Faults {
-		if n := t.Faults[f]; n > 0 && f != faultprovider.OK {
-			fmt.Fprintf(s.w, "  %-14s %s\n", f, s.Int(n))
-		}
-	}
 }

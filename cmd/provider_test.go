@@ -10,17 +10,20 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
 )
 
 // local runs a command in this process: those of the provider need no database.
 func local(ctx context.Context, args ...string) (string, int) {
-	a := &app{version: version()}
-	root, out := a.root(), new(bytes.Buffer)
-	a.explain(root)
+	a := &app.App{Version: version()}
+	root, out := newRootOf(a), new(bytes.Buffer)
+	explainUsage(a, root)
 	root.SetOut(out)
 	root.SetArgs(args)
 	if err := root.ExecuteContext(ctx); err != nil {
-		return out.String() + err.Error(), exitCode(err)
+		return out.String() + err.Error(), exit.CodeOf(err)
 	}
 	return out.String(), exitDone
 }

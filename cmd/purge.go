@@ -17,6 +17,10 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/purge"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -26,7 +30,7 @@ const sparedSQL = `
 	select id from reprocessamento
 	where id = any(expurgo_poupa()) and (janela_de is null or janela_de < $1 or terminado_em < $1) order by id`
 
-func newPurge(a *app) *cobra.Command {
+func newPurge(a *app.App) *cobra.Command {
 	var age string
 	var apply, everyEvent bool
 	var erasure purge.Erasure
@@ -54,56 +58,56 @@ func newPurge(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if len(erasure.Keys)+len(erasure.Events) > 0 {
-				return a.erase(cmd, erasure, apply)
+				return eraseKeys(a, cmd, erasure, apply)
 			}
 			ctx := cmd.Context()
-			before, err := a.ago(cmd, age)
+			before, err := instantAgo(a, cmd, age)
 			if err != nil {
 				return err
 			}
-			if err := a.confirmMinutes(cmd, age, apply); err != nil {
+			if err := confirmMinutes(a, cmd, age, apply); err != nil {
 				return err
 			}
 			p := purge.Purge{
-				Before: before, EveryEvent: everyEvent, Keep: purge.Folded(a.config.Handlers()),
-				Origin: origin(a.version),
+				Before: before, EveryEvent: everyEvent, Keep: purge.Folded(a.Config.Handlers()),
+				Origin: app.Origin(a.Version),
 			}
-			line := newStatusLine()
+			line := console.NewStatusLine()
 			watch := func(doing text.Text) func(purge.Rows) {
 				return func(r purge.Rows) {
-					line.show(a.sheet().say(text.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
+					line.Show(a.Sheet().Say(text.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
 				}
 			}
-			rows, err := p.Count(ctx, a.pool, watch(text.Text{"count", "conta"}))
+			rows, err := p.Count(ctx, a.Pool, watch(text.Text{"count", "conta"}))
 			if err == nil && apply && rows.Sum() > 0 {
-				err = a.noted(ctx, func() (err error) {
-					rows, err = p.Apply(ctx, a.pool, rows, watch(text.Text{"purge", "expurga"}))
+				err = a.Noted(ctx, func() (err error) {
+					rows, err = p.Apply(ctx, a.Pool, rows, watch(text.Text{"purge", "expurga"}))
 					return err
 				})
 			}
-			line.done()
+			line.Done()
 			if err != nil {
 				return err
 			}
-			spared, err := db.Collect(ctx, a.pool, pgx.RowTo[string], sparedSQL, before)
+			spared, err := db.Collect(ctx, a.Pool, pgx.RowTo[string], sparedSQL, before)
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), map[string]any{
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{
 					"before": before, "applied": apply, "rows": rows, "spared": spared,
 				})
 			}
 			for _, table := range slices.Sorted(maps.Keys(rows)) {
-				fmt.Fprintf(cmd.OutOrStdout(), "%12s  %s\n", a.printer().Int(rows[table]), table)
+				fmt.Fprintf(cmd.OutOrStdout(), "%12s  %s\n", a.Printer().Int(rows[table]), table)
 			}
 			said := message.WouldPurge(rows.Sum(), before)
 			if apply {
 				said = message.Purged(rows.Sum(), before)
 			}
-			fmt.Fprintln(cmd.OutOrStdout(), a.printer().Message(said))
+			fmt.Fprintln(cmd.OutOrStdout(), a.Printer().Message(said))
 			if len(spared) > 0 {
-				a.sheet().line(text.Text{
+				a.Sheet().Line(text.Text{
 					"still needed, so their events and lists stay until they end, are cancelled or acknowledged: %s",
 					"ainda necessários, e por isso seus eventos e listas ficam até terminarem, serem cancelados ou reconhecidos: %s",
 				}, strings.Join(spared, ", "))
@@ -120,15 +124,15 @@ func newPurge(a *app) *cobra.Command {
 	return c
 }
 
-// ago converts an age or a date to an instant, which must be past.
-func (a *app) ago(cmd *cobra.Command, age string) (time.Time, error) {
+// instantAgo converts an age or a date to an instant, which must be past.
+func instantAgo(a *app.App, cmd *cobra.Command, age string) (time.Time, error) {
 	if age == "" {
-		return time.Time{}, usageError{bilingual.Errorf(
+		return time.Time{}, exit.AsUsage(bilingual.Errorf(
 			"--older-than: give an age such as 180d, or a date; or else --key or --event",
 			"--older-than: informe uma idade como 180d, ou uma data; ou então --key ou --event",
-		)}
+		))
 	}
-	at, err := a.since(cmd.Context(), "--older-than", age)
+	at, err := service.Since(cmd.Context(), a, "--older-than", age)
 	return at.Truncate(time.Microsecond), err
 }
 
@@ -136,18 +140,18 @@ var minutesOrMonths = regexp.MustCompile(`^\s*[+-]?([0-9.]+) *m\s*$`)
 
 // confirmMinutes spells out an age such as 6m, which many type for months. It asks only a person: a script keeps its
 // meaning.
-func (a *app) confirmMinutes(cmd *cobra.Command, age string, apply bool) error {
+func confirmMinutes(a *app.App, cmd *cobra.Command, age string, apply bool) error {
 	m := minutesOrMonths.FindStringSubmatch(age)
 	if m == nil {
 		return nil
 	}
-	a.tell(bilingual.Errorf(
+	a.Tell(bilingual.Errorf(
 		"--older-than %[1]sm means %[1]s minutes, not months. Write %[1]smin for that, or days such as 180d",
 		"--older-than %[1]sm quer dizer %[1]s minutos, e não meses. Para isso escreva %[1]smin, ou dias como 180d", m[1]))
 	if !apply || !isatty.IsTerminal(os.Stdin.Fd()) || !isatty.IsTerminal(os.Stderr.Fd()) {
 		return nil
 	}
-	fmt.Fprint(cmd.ErrOrStderr(), a.printer().S(text.Text{
+	fmt.Fprint(cmd.ErrOrStderr(), a.Printer().S(text.Text{
 		"Remove for good what is older than %s minutes? [y/N] ", "Remover para sempre o que tem mais de %s minutos? [s/N] ",
 	}, m[1]))
 	answer := make(chan string, 1)
@@ -163,6 +167,6 @@ func (a *app) confirmMinutes(cmd *cobra.Command, age string, apply bool) error {
 			return nil
 		}
 	}
-	a.tell(bilingual.New("nothing was removed", "nada foi removido"))
-	return silent(exitRefused)
+	a.Tell(bilingual.New("nothing was removed", "nada foi removido"))
+	return exit.Silent(exit.Refused)
 }

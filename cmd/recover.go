@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -12,6 +11,11 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -23,7 +27,7 @@ type statement struct {
 	nothingLost         bool
 }
 
-func newRecover(a *app) *cobra.Command {
+func newRecover(a *app.App) *cobra.Command {
 	var said statement
 	var snapshot bool
 	c := &cobra.Command{
@@ -59,7 +63,7 @@ func newRecover(a *app) *cobra.Command {
 			"  reprise recover --nothing-lost --note \"planned switch to db2, replication had caught up\"",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s, err := a.store(cmd.Context())
+			s, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -69,21 +73,21 @@ func newRecover(a *app) *cobra.Command {
 				}
 			}
 			if said.backup != "" || said.since != "" || said.nothingLost || len(said.replayed) > 0 {
-				return adviseRole(a.recoverFrom(cmd, said), "reviewer")
+				return adviseRole(recoverFrom(a, cmd, said), "reviewer")
 			}
 			known, seen, err := s.Continuity(cmd.Context())
 			if err != nil {
 				return err
 			}
 			if known {
-				a.sheet().line(asIs, message.NothingInDoubt())
+				a.Sheet().Line(sheet.AsIs, message.NothingInDoubt())
 				return nil
 			}
-			a.sheet().line(text.Text{
+			a.Sheet().Line(text.Text{
 				"%s\nlast sign of a runner that it knows: %s\nstate the time of the backup: reprise recover --backup TIME --note WHY",
 				"%s\núltimo sinal de um executor que ele conhece: %s\ninforme a hora do backup: reprise recover --backup HORA --note MOTIVO",
 			}, message.Interrupted(), seen)
-			return silent(exitPartial)
+			return exit.Silent(exit.Partial)
 		},
 	}
 	f := c.Flags()
@@ -114,21 +118,21 @@ func (s statement) check() error {
 	return nil
 }
 
-// recovery reads a statement.
-func (a *app) recovery(said statement, now time.Time) (store.Recovery, error) {
+// recoveryOf reads a statement.
+func recoveryOf(a *app.App, said statement, now time.Time) (store.Recovery, error) {
 	r := store.Recovery{Note: said.note}
 	if err := said.check(); err != nil {
 		return r, err
 	}
 	if said.since != "" {
-		at, _, err := a.times().Instant(said.since)
+		at, _, err := a.Times().Instant(said.since)
 		if err != nil {
 			return r, fmt.Errorf("--since: %w", err)
 		}
 		r.Since = &at
 	}
 	if said.backup != "" {
-		at, _, err := a.times().Instant(said.backup)
+		at, _, err := a.Times().Instant(said.backup)
 		if err != nil {
 			return r, fmt.Errorf("--backup: %w", err)
 		}
@@ -138,7 +142,7 @@ func (a *app) recovery(said statement, now time.Time) (store.Recovery, error) {
 		r.Backup = &at
 	}
 	for _, typed := range said.replayed {
-		scope, ok := a.replayedScope(typed)
+		scope, ok := replayedScope(a, typed)
 		if !ok {
 			return r, bilingual.Errorf(
 				"--replayed %q: write two times as FROM..TO, or two positions as A:B, the earlier one first",
@@ -150,65 +154,65 @@ func (a *app) recovery(said statement, now time.Time) (store.Recovery, error) {
 }
 
 // replayedScope reads a window or a range of positions, with the bounds of "replay queue".
-func (a *app) replayedScope(typed string) (s replay.Scope, ok bool) {
+func replayedScope(a *app.App, typed string) (s replay.Scope, ok bool) {
 	if from, to, window := strings.Cut(typed, ".."); window {
-		err := parseScope(&s, from, to, "", "", a.times())
+		err := flags.ParseScope(&s, from, to, "", "", a.Times())
 		return s, err == nil && s.From != nil && s.To != nil && s.From.Before(*s.To)
 	}
-	err := parseScope(&s, "", "", typed, "", a.times())
+	err := flags.ParseScope(&s, "", "", typed, "", a.Times())
 	return s, err == nil && s.FirstPos != nil && *s.FirstPos <= *s.LastPos && *s.LastPos <= replay.MaxPosition
 }
 
-func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
-	ctx, out := cmd.Context(), a.sheet()
-	now, err := a.opened.Now(ctx)
+func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
+	ctx, out := cmd.Context(), a.Sheet()
+	now, err := a.Opened.Now(ctx)
 	if err != nil {
 		return err
 	}
-	r, err := a.recovery(said, now)
+	r, err := recoveryOf(a, said, now)
 	if err != nil {
-		return usageError{err}
+		return exit.AsUsage(err)
 	}
 	var covered store.Coverage
 	var scheduled []store.LostApply
 	if !said.nothingLost {
-		if covered, err = a.opened.Coverage(ctx); err != nil { // afterwards applies go on
+		if covered, err = a.Opened.Coverage(ctx); err != nil { // afterwards applies go on
 			return err
 		}
 	}
 	stated := r
 	if r.Backup != nil {
-		if scheduled, err = a.opened.LostApplies(ctx, a.config.OpenSchedules(a.opened), *r.Backup); err != nil {
+		if scheduled, err = a.Opened.LostApplies(ctx, a.Config.OpenSchedules(a.Opened), *r.Backup); err != nil {
 			return err
 		}
 	}
 	for _, lost := range scheduled {
 		r.Replayed = new(append(r.Scopes(), lost.Scope))
 	}
-	marked, err := a.markDoubts(ctx, out, r)
+	marked, err := markDoubts(ctx, a, out, r)
 	switch {
 	case err != nil:
 		return err
 	case r.Backup != nil:
-		out.line(text.Text{
+		out.Line(text.Text{
 			"in doubt now: %s {effect|effects} that may have left since the backup of %s; sending resumes for all others",
 			"em dúvida agora: %s {efeito que pode|efeitos que podem} ter saído desde o backup de %s; todos os outros voltam a ser enviados",
 		}, marked, r.Backup)
-		out.coverage(stated, covered, scheduled)
+		out.Coverage(stated, covered, scheduled)
 	case r.Since != nil:
-		out.line(text.Text{
+		out.Line(text.Text{
 			"in doubt now: %s {effect|effects} of events since %s; sending resumes for all others",
 			"em dúvida agora: %s {efeito|efeitos} de eventos desde %s; todos os outros voltam a ser enviados",
 		}, marked, r.Since)
 	default:
-		out.line(text.Text{
+		out.Line(text.Text{
 			"on record: nothing was lost; sending resumes",
 			"registrado: nada se perdeu; os efeitos voltam a ser enviados",
 		})
 	}
-	out.uncovered(r, covered)
+	out.Uncovered(r, covered)
 	if !said.nothingLost {
-		out.line(text.Text{
+		out.Line(text.Text{
 			"The restore has undone every erasure, stop, cancellation and decision of the lost time: repeat them.",
 			"A restauração desfez todo apagamento, parada, cancelamento e decisão do tempo perdido: repita-os.",
 		})
@@ -217,94 +221,23 @@ func (a *app) recoverFrom(cmd *cobra.Command, said statement) error {
 	case marked == 0 && len(covered.Unlisted) == 0:
 		return nil
 	case marked == 0:
-		return silent(exitPartial)
+		return exit.Silent(exit.Partial)
 	}
-	out.line(text.Text{
+	out.Line(text.Text{
 		"settle them with: reprise review list --reason restaurado",
 		"decida-os com: reprise review list --reason restaurado",
 	})
-	return silent(exitPartial)
+	return exit.Silent(exit.Partial)
 }
 
-func (a *app) markDoubts(ctx context.Context, out sheet, r store.Recovery) (marked int64, err error) {
-	line := newStatusLine()
-	defer line.done()
-	err = a.noted(ctx, func() (err error) {
-		marked, err = a.opened.Recover(ctx, r, func(n int64) {
-			line.show(out.say(text.Text{"%s {effect is|effects are} in doubt so far", "%s {efeito|efeitos} em dúvida até agora"}, n))
+func markDoubts(ctx context.Context, a *app.App, out sheet.Sheet, r store.Recovery) (marked int64, err error) {
+	line := console.NewStatusLine()
+	defer line.Done()
+	err = a.Noted(ctx, func() (err error) {
+		marked, err = a.Opened.Recover(ctx, r, func(n int64) {
+			line.Show(out.Say(text.Text{"%s {effect is|effects are} in doubt so far", "%s {efeito|efeitos} em dúvida até agora"}, n))
 		})
 		return err
 	})
 	return marked, err
-}
-
-// uncovered names the types of event for which a recovery has listed no effects.
-func (s sheet) uncovered(r store.Recovery, c store.Coverage) {
-	if len(c.Unlisted) > 0 {
-		from := r.Since
-		if r.Backup != nil && (from == nil || from.After(r.Backup.Add(-store.NightlyReach))) {
-			from = new(r.Backup.Add(-store.NightlyReach))
-		}
-		s.line(text.Text{
-			"More are in doubt: this host has no handler for %s. Each unsent effect of such an event since %s goes " +
-				"to review when something first tries to send it. If a schedule that had not run before the backup " +
-				"applies earlier events, add its days with --replayed.",
-			"Há mais em dúvida: esta máquina não tem manipulador para %s. Cada efeito não enviado de um evento " +
-				"desses desde %s vai para a revisão quando algo tenta enviá-lo pela primeira vez. Se um agendamento " +
-				"que não tinha rodado antes do backup aplica eventos anteriores, acrescente os dias com --replayed.",
-		}, strings.Join(c.Unlisted, ", "), from)
-	}
-	if c.AllTypes {
-		s.line(text.Text{
-			"The same holds for every other type, since a handler may have been added after the backup.",
-			"O mesmo vale para todo outro tipo, pois um manipulador pode ter sido acrescentado depois do backup.",
-		})
-	}
-	if len(c.Untaken) > 0 {
-		s.line(text.Text{
-			"No handler is known for %s, so none of their effects is in doubt. If the runners have one, stop them " +
-				"now, and run this command again with their configuration and --snapshot.",
-			"Não se conhece manipulador para %s, por isso nenhum efeito deles está em dúvida. Se os executores têm " +
-				"um, pare-os agora, e repita este comando com a configuração deles e --snapshot.",
-		}, strings.Join(c.Untaken, ", "))
-	}
-}
-
-// coverage says what a recovery from the time of a backup has covered, and what it cannot know.
-func (s sheet) coverage(r store.Recovery, c store.Coverage, scheduled []store.LostApply) {
-	s.indent = "  "
-	from, lag := r.Backup, text.Text{"lag", "atraso"}
-	if r.Since != nil && r.Since.Before(*from) {
-		from = r.Since
-	}
-	s.fact(text.LabelEvents, text.Text{"since %s", "desde %s"}, from)
-	for _, handler := range c.Followed {
-		s.fact(lag, text.Text{
-			"%s: the events that its live consumer had not read", "%s: os eventos que o consumidor ao vivo não tinha lido",
-		}, handler)
-	}
-	for _, handler := range c.Blind {
-		s.fact(lag, text.Text{
-			"%s: no checkpoint, so also the events of %s before the backup",
-			"%s: sem checkpoint, por isso também os eventos de %s antes do backup",
-		}, handler, store.BlindLag)
-	}
-	s.fact(text.Text{"queues", "filas"},
-		text.Text{"the effects that waited or were given back", "os efeitos que esperavam ou foram devolvidos"})
-	s.fact(text.Text{"applies", "abertas"}, asIs,
-		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
-	for _, lost := range scheduled {
-		s.fact(text.Text{"schedule", "agenda"}, text.Text{"%s: %s", "%s: %s"}, lost.Schedule, s.scope(lost.Scope))
-	}
-	for _, scope := range r.Scopes() {
-		s.fact(text.Text{"replayed", "refeito"}, asIs, s.scope(scope))
-	}
-	s.line(text.Text{
-		"Reprise cannot know of applies that a person queued after the backup. If one is missing above, run this " +
-			"command again with --snapshot and --replayed before you replay its events. Reprise cannot list the " +
-			"corrections of such an apply: look for them in the provider's records.",
-		"O Reprise não tem como saber de aplicações que uma pessoa pôs na fila depois do backup. Se falta alguma " +
-			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. " +
-			"O Reprise não pode listar as correções de uma aplicação dessas: procure-as nos registros do provedor.",
-	})
 }

@@ -18,13 +18,14 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/trace"
 	"reprise.dev/reprise/cmd/help"
+	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/tui/text"
 )
 
 func explainedRoot() *cobra.Command {
-	a := &app{version: version()}
-	root := a.root()
-	a.explain(root)
+	a := &app.App{Version: version()}
+	root := newRootOf(a)
+	explainUsage(a, root)
 	return root
 }
 

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema"
 )
@@ -147,7 +149,7 @@ func TestDashboard_StartsWhileTheServerRefuses(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			d := dashboardData{Store: replays, app: &app{pool: pool}}
+			d := service.Service{Store: replays, App: &app.App{Pool: pool}}
 			if _, err := d.Identity(t.Context()); err != nil && !away(err) {
 				t.Errorf("the dashboard ends: %v", err)
 			}

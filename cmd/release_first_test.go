@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -99,7 +100,7 @@ func TestParseTypeMap(t *testing.T) {
 		"Loja.Pago, Loja=x": "map[Loja.Pago, Loja:x]",
 		"A=x;B=y":           "map[]", "A=x,B=y,": "map[]", "A=x,B=": "map[]", "A": "map[]", "": "map[]",
 	} {
-		if got, err := parseTypeMap([]string{value}); fmt.Sprint(got) != want || (err != nil) != (want == "map[]") {
+		if got, err := flags.ParseTypeMap([]string{value}); fmt.Sprint(got) != want || (err != nil) != (want == "map[]") {
 			t.Errorf("%s: %v, %v, want %s", value, got, err, want)
 		}
 	}

@@ -1,94 +1,14 @@
 package cmd
 
 import (
-	"context"
-	"errors"
-	"io"
-	"time"
-
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/importer/mapping"
-	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/seed"
-	"reprise.dev/reprise/batch/source"
-	"reprise.dev/reprise/batch/verify"
-	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/repairrun"
 )
 
-// repairOptions are what the command line says about a repair.
-type repairOptions struct {
-	request     replay.Request
-	scope       scopeFlags
-	finding     string // It names a change, a check or a repair file.
-	sent        []string
-	sentZone    string
-	meanings    mapping.Meanings
-	reading     exportFlags
-	nothingSent bool
-	yes         bool
-	canary      int64
-	throttle    throttleFlags
-	ofFile      fileFlags
-
-	isSentComplete bool // a person vouches for the files where they have no message
-}
-
-// runRepair does what is left of a repair, and prints each step.
-func runRepair(ctx context.Context, a *app, options repairOptions) error {
-	r := &repairing{app: a, repairOptions: options}
-	if r.ofFile.areMeant(r.finding) {
-		return r.runFile(ctx, r.ofFile, r.scope)
-	}
-	if err := r.scope.parse(&r.request.Scope, a.times()); err != nil {
-		return err
-	}
-	if err := r.checkFlags(r.scope); err != nil {
-		return err
-	}
-	return r.runAndReport(ctx, r.run)
-}
-
-// repairing is one run of "reprise repair".
-type repairing struct {
-	*app
-	repairOptions
-	out sheet
-
-	began     time.Time // by the database's clock
-	name      string    // of the repair; its simulations are named after it
-	events    int64     // in the scope
-	isResumed bool      // an earlier run has begun the apply
-	role      repair.Role
-	history   repair.History
-	copyAge   repair.CopyAge
-	functions repair.Functions
-	facts     repair.Facts
-	report    repairReport
-}
-
-// repairReport is what a repair prints as JSON. It has the parts that the run has reached.
-type repairReport struct {
-	Outcome  string                  // "planned", "done", "nothing-to-do" or "stopped"
-	Sources  []source.Report         `json:",omitempty"`
-	Seed     *seed.Report            `json:",omitempty"`
-	Plan     *replay.ApprovalPreview `json:",omitempty"`
-	Requests []tried                 `json:",omitempty"`
-	Apply    *replay.Replay          `json:",omitempty"`
-	Answers  []repair.Answer         `json:",omitempty"` // to the canary
-	Proof    *verify.Report          `json:",omitempty"`
-	Warnings []string                `json:",omitempty"` // beside those of the plan
-	Record   []repair.Entry          `json:",omitempty"` // of the runs before this one
-	Needs    []need
-
-	*fileReport
-}
-
-func newRepairCommand(a *app) *cobra.Command {
-	var r repairOptions
+func newRepairCommand(a *app.App) *cobra.Command {
+	var r repairrun.Options
 	c := &cobra.Command{
 		Use:   "repair [FILE.toml | FINDING]",
 		Short: "Repair a file's rows, a window or a finding, from plan to proof",
@@ -126,148 +46,40 @@ func newRepairCommand(a *app) *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				r.finding = args[0]
+				r.Finding = args[0]
 			}
-			if err := r.throttle.read(cmd); err != nil {
+			if err := r.Throttle.Read(cmd); err != nil {
 				return err
 			}
-			return runRepair(cmd.Context(), a, r)
+			return repairrun.Run(cmd.Context(), a, r)
 		},
 	}
-	r.scope.define(c, &r.request)
+	r.Scope.Define(c, &r.Request)
 	f := c.Flags()
-	f.StringArrayVar(&r.sent, "sent", nil,
+	f.StringArrayVar(&r.Sent, "sent", nil,
 		"`file` with what has left already: a provider's export, or a log (repeat the flag for more)")
-	f.StringVar(&r.sentZone, "sent-zone", "", "time `zone` of the times in those files that have none")
-	f.StringArrayVar(&r.meanings.Sent, "sent-if", nil,
+	f.StringVar(&r.SentZone, "sent-zone", "", "time `zone` of the times in those files that have none")
+	f.StringArrayVar(&r.Meanings.Sent, "sent-if", nil,
 		"a `COLUMN=VALUE` in those files that means sent; COLUMN=* for a harmless column; may be repeated")
-	f.StringArrayVar(&r.meanings.NotSent, "not-sent", nil,
+	f.StringArrayVar(&r.Meanings.NotSent, "not-sent", nil,
 		"a `COLUMN=VALUE` in those files whose lines were not sent; may be repeated")
-	f.BoolVar(&r.isSentComplete, "sent-is-complete", false,
+	f.BoolVar(&r.IsSentComplete, "sent-is-complete", false,
 		"the effects without a message in those files never left, also where the files do not show that")
-	r.reading.define(c)
-	f.BoolVar(&r.nothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
-	f.BoolVar(&r.yes, "yes", false, "answer every question with yes")
-	f.Int64Var(&r.canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
-	r.throttle.define(c)
-	r.ofFile.define(c)
+	r.Reading.Define(c)
+	f.BoolVar(&r.NothingSent, "nothing-sent", false, "nothing has left but what the ledger and the files have")
+	f.BoolVar(&r.Yes, "yes", false, "answer every question with yes")
+	f.Int64Var(&r.Canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
+	r.Throttle.Define(c)
+	defineFileOptions(&r.OfFile, c)
 	return c
 }
 
-// runAndReport runs a repair, and ends with what needs a person, or with its JSON.
-func (r *repairing) runAndReport(ctx context.Context, run func(context.Context) error) error {
-	if err := r.throttle.overrule(r.app); err != nil {
-		return err
-	}
-	stdout := r.stdout
-	if r.json {
-		r.stdout = io.Discard
-	}
-	r.out, r.report = r.sheet(), repairReport{Outcome: "stopped", Needs: []need{}}
-	err := r.end(ctx, run(ctx))
-	if _, isTold := errors.AsType[silent](err); r.json && (err == nil || isTold) {
-		if err := printJSON(stdout, r.report); err != nil {
-			return err
-		}
-	}
-	return err
-}
-
-// checkFlags refuses a wrong command line before anything is migrated or pulled.
-func (r *repairing) checkFlags(scope scopeFlags) error {
-	q := r.request
-	hasScope := scope.from != "" || scope.to != "" || scope.positions != "" || len(q.Scope.Orders) > 0
-	switch {
-	case r.finding == "" && !hasScope:
-		return usageError{bilingual.New("say what to repair: a FILE.toml, --from and --to, --positions, --order, or a finding",
-			"diga o que reparar: um ARQUIVO.toml, --from e --to, --positions, --order, ou um achado")}
-	case r.finding != "" && (hasScope || q.Handler != "" || q.Rewrite || len(q.Scope.Types) > 0):
-		return usageError{bilingual.New("a finding has its own scope and handler: name it, or give those",
-			"um achado tem seu próprio escopo e manipulador: informe o achado, ou esses")}
-	case (scope.from == "") != (scope.to == ""):
-		return message.Refuse(message.HalfWindow(), replay.ErrUsage)
-	}
-	return r.checkCommonFlags()
-}
-
-func (r *repairing) checkCommonFlags() error {
-	switch {
-	case r.canary < 0:
-		return message.Refuse(message.BadLimit(r.canary), replay.ErrUsage)
-	case len(r.sent) == 0 && len(r.meanings.Sent)+len(r.meanings.NotSent) > 0:
-		return usageError{bilingual.New("--sent-if and --not-sent explain the files of --sent: name one",
-			"--sent-if e --not-sent explicam os arquivos de --sent: informe um")}
-	case len(r.sent) == 0 && (r.isSentComplete || r.reading != exportFlags{}):
-		return usageError{bilingual.New("flags such as --sent-is-complete, --kind and --dates are about the files of --sent: name one",
-			"opções como --sent-is-complete, --kind e --dates tratam dos arquivos de --sent: informe um")}
-	}
-	return checkMeanings(r.meanings, sentIfFlag)
-}
-
-// sentIfFlag is the seed's --sent, which in a repair names the files.
-const sentIfFlag = "--sent-if"
-
-// run does what is left of the repair. Package repair says which state it is in, and each state has a step.
-func (r *repairing) run(ctx context.Context) error {
-	preparation := []func(context.Context) error{
-		r.openDatabase, r.pullSources, r.findScope, r.seed, r.compareCopy, r.readRecord,
-	}
-	for _, step := range preparation {
-		if err := step(ctx); err != nil {
-			return err
-		}
-	}
-	// These steps change the facts, and so lead to another state.
-	advancing := map[repair.State]func(context.Context) error{
-		repair.Unplanned: r.plan, repair.Planned: r.approve, repair.Unfinished: r.goOn, repair.Sending: r.send,
-		repair.AtCanary: r.passCanary,
-	}
-	final := map[repair.State]func(context.Context) error{
-		repair.NothingToDo:    r.endWithoutApply,
-		repair.UnseenKinds:    r.stopAtUnseenKinds,
-		repair.Incomplete:     r.stopAtFailedEvents,
-		repair.DoubtedCode:    r.stopAtDoubtedCode,
-		repair.MayRepeat:      func(context.Context) error { return silent(exitPartial) }, // They are named already.
-		repair.StaleCopy:      r.stopAtStaleCopy,
-		repair.Replaced:       r.stopAtNewPlan,
-		repair.AwaitsApprover: r.stopForApprover,
-		repair.Reversal:       r.stopAtReversal,
-		repair.ShownOnly:      r.endAtPlan,
-		repair.AwaitsRunner:   r.stopForRunner,
-		repair.Ended:          r.showResult,
-	}
-	for {
-		state := repair.StateOf(r.facts)
-		if step, isFinal := final[state]; isFinal {
-			return step(ctx)
-		}
-		if err := advancing[state](ctx); err != nil {
-			return err
-		}
-	}
-}
-
-// mayAct reports whether questions get an answer.
-func (r *repairing) mayAct() bool { return r.yes || r.attended() }
-
-// confirm asks a question, and fails with an exit code unless the answer is yes.
-func (r *repairing) confirm(ctx context.Context, declined silent, question text.Text, args ...any) error {
-	if r.yes {
-		return nil
-	}
-	asked := r.out.say(question, args...)
-	agrees, err := r.out.agrees(ctx, text.Text{asked + " (y/n)", asked + " (s/n)"})
-	if err != nil || agrees {
-		return err
-	}
-	r.out.line(text.Text{
-		"Stopped. The same command goes on from here.", "Parado. O mesmo comando continua daqui.",
-	})
-	return declined
-}
-
-// heading begins a step.
-func (r *repairing) heading(title text.Text, args ...any) {
-	r.out.line(text.Text{})
-	r.out.line(text.Text{"== %s", "== %s"}, r.out.say(title, args...))
+func defineFileOptions(o *repairrun.FileOptions, c *cobra.Command) {
+	f := c.Flags()
+	f.StringVar(&o.NewName, "new", "", "write a commented repair file of this `name`")
+	f.BoolVar(&o.Undo, "undo", false, "run the undo of a file's steps, once; with --order ID, only for those rows")
+	f.StringVar(&o.Export, "export", "",
+		"list each row of a file with the outcome, receipt and time of each step, in this `format`: csv or excel-br")
+	f.StringArrayVar(&o.RightRows, "is-right", nil,
+		"the row with this `id` is right, although the proof names it; all for every one; may be repeated")
 }

@@ -1,21 +1,19 @@
 package cmd
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/change"
-	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
-	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReplayAcknowledge(a *app) *cobra.Command {
+func newReplayAcknowledge(a *app.App) *cobra.Command {
 	var note string
 	var keepsRows, keepsMessages bool
 	c := &cobra.Command{
@@ -30,7 +28,7 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 		Example: "  reprise replay acknowledge nightly-2026-10-14 --note \"test orders\"", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx := cmd.Context()
-			st, err := a.store(ctx)
+			st, err := a.Store(ctx)
 			if err != nil {
 				return err
 			}
@@ -40,17 +38,17 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			keeps := keepsRows || keepsMessages
 			switch {
 			case isOfChange && keeps:
-				return usageError{bilingual.New(
+				return exit.AsUsage(bilingual.New(
 					"--keep-rows is for a check; for a change use \"reprise change accept\" or \"reprise override add\"",
-					"--keep-rows é para uma verificação; para uma mudança use \"reprise change accept\" ou \"reprise override add\"")}
+					"--keep-rows é para uma verificação; para uma mudança use \"reprise change accept\" ou \"reprise override add\""))
 			case isOfChange:
-				return a.decideChange(cmd, c, note, (*store.Store).AcknowledgeChange)
+				return decideChange(a, cmd, c, note, (*store.Store).AcknowledgeChange)
 			case keeps:
-				kept, err = a.notedOverride(ctx, func() (change.Override, error) {
+				kept, err = service.NotedOverride(ctx, a, func() (change.Override, error) {
 					return st.AcknowledgeKeeping(ctx, args[0], note, nil, keepsRows, keepsMessages)
 				})
 			default:
-				err = a.noted(ctx, func() error { return st.Acknowledge(ctx, args[0], note, nil) })
+				err = a.Noted(ctx, func() error { return st.Acknowledge(ctx, args[0], note, nil) })
 			}
 			if err != nil {
 				return err
@@ -59,32 +57,32 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json && r.Verdict == nil {
-				return printJSON(cmd.OutOrStdout(), r)
+			if a.JSON && r.Verdict == nil {
+				return console.PrintJSON(cmd.OutOrStdout(), r)
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), r.Verdict)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), r.Verdict)
 			}
-			out := a.sheet()
+			out := a.Sheet()
 			if r.Verdict == nil {
-				out.line(text.Text{
+				out.Line(text.Text{
 					"the effects that %s ran under another statement are acknowledged",
 					"os efeitos que %s executou por outro comando estão reconhecidos",
 				}, r.ID)
 				return nil
 			}
-			out.verdict(r.Verdict)
+			out.Verdict(r.Verdict)
 			if keepsRows && r.Verdict.Left.Absent > 0 && !r.Verdict.IsOfRotation() {
-				out.under(text.Text{
+				out.Under(text.Text{
 					"orders without a row are not kept so; if one was deleted on purpose: reprise override add KEY --note TEXT",
 					"pedidos sem linha não ficam assim; se um foi apagado de propósito: reprise override add CHAVE --note TEXTO",
 				})
 			}
 			if keeps {
-				out.override(kept)
+				out.Override(kept)
 			}
 			if !keepsRows && r.Verdict.Left.Wrong > 0 {
-				out.under(text.Text{
+				out.Under(text.Text{
 					"a later repair still rewrites these rows; to keep one: reprise override add KEY --note TEXT",
 					"um reparo posterior ainda regrava estas linhas; para manter uma: reprise override add CHAVE --note TEXTO",
 				})
@@ -97,36 +95,4 @@ func newReplayAcknowledge(a *app) *cobra.Command {
 	c.Flags().BoolVar(&keepsMessages, "keep-messages", false,
 		"the effects with other values are right as they were sent: no repair corrects them")
 	return c
-}
-
-func (d dashboardData) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
-	return d.app.noted(ctx, func() error { return d.Store.Acknowledge(ctx, id, note, seen) })
-}
-
-// verdict prints the verdict of a check, if there is one, and the ways to close it.
-func (s sheet) verdict(v *replay.Verdict) {
-	if v == nil {
-		return
-	}
-	s.fact(text.Text{"verdict", "veredito"}, asIs, message.Word(v.State))
-	if v.Outdated {
-		s.under(asIs, status.OfVerdict(*v).What)
-	} else if v.State != replay.VerdictRepaired {
-		for _, m := range append(v.Left.Counts(), v.Left.Details(v.Measure)...) {
-			s.under(asIs, m)
-		}
-	}
-	if v.State == replay.VerdictRepaired || v.Found.Beyond(v.Left) {
-		s.under(text.Text{"at first: %s", "no início: %s"}, message.Join(v.Found.Counts()))
-	}
-	if v.State == replay.VerdictAcknowledged {
-		s.under(text.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
-	}
-	if omitted := v.Omits.Messages(); len(omitted) > 0 {
-		s.under(asIs, message.NotCompared(omitted))
-	}
-	if v.Doubted != "" {
-		s.under(asIs, message.CodeInDoubt(v.Doubted))
-	}
-	s.ways(remedy.ForVerdict(*v))
 }

@@ -12,12 +12,15 @@ import (
 	"reprise.dev/reprise/batch/export"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 	account "reprise.dev/reprise/tui/screen/compare"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReplayCompare(a *app) *cobra.Command {
+func newReplayCompare(a *app.App) *cobra.Command {
 	var most int
 	var format string
 	c := &cobra.Command{
@@ -29,24 +32,24 @@ func newReplayCompare(a *app) *cobra.Command {
 		Example: "  reprise replay compare before after\n  reprise replay compare sim-14 fix-14 --export csv > differences.csv",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
 			if format != "" {
-				return a.exportComparison(cmd, store, args[0], args[1], format)
+				return exportComparison(a, cmd, store, args[0], args[1], format)
 			}
-			r, err := compare.Read(cmd.Context(), a.pool, store.Reader, args[0], args[1], most)
+			r, err := compare.Read(cmd.Context(), a.Pool, store.Reader, args[0], args[1], most)
 			if err != nil {
 				return err
 			}
-			if a.json {
-				err = printJSON(cmd.OutOrStdout(), r)
+			if a.JSON {
+				err = console.PrintJSON(cmd.OutOrStdout(), r)
 			} else {
-				printLines(cmd.OutOrStdout(), account.Lines(a.printer(), r))
+				printLines(cmd.OutOrStdout(), account.Lines(a.Printer(), r))
 			}
 			if err == nil && !r.Same() {
-				return silent(exitPartial)
+				return exit.Silent(exit.Partial)
 			}
 			return err
 		},
@@ -58,23 +61,23 @@ func newReplayCompare(a *app) *cobra.Command {
 }
 
 // exportComparison writes the differing orders by id, and then the differing effects.
-func (a *app) exportComparison(cmd *cobra.Command, store *store.Store, first, second, format string) error {
+func exportComparison(a *app.App, cmd *cobra.Command, store *store.Store, first, second, format string) error {
 	order, effect, flush, err := comparisonWriter(cmd.OutOrStdout(), first, second, format)
 	if err != nil {
 		return err
 	}
 	rows := 0
-	unkept, err := compare.Each(cmd.Context(), a.pool, store.Reader, first, second,
+	unkept, err := compare.Each(cmd.Context(), a.Pool, store.Reader, first, second,
 		func(r compare.Row) error { rows++; return order(r) },
 		func(e compare.Effect) error { rows++; return effect(e) })
 	if len(unkept) > 0 {
-		fmt.Fprintln(cmd.ErrOrStderr(), a.printer().S(text.CompareUnkept, printable(strings.Join(unkept, ", "))))
+		fmt.Fprintln(cmd.ErrOrStderr(), a.Printer().S(text.CompareUnkept, console.Printable(strings.Join(unkept, ", "))))
 	}
 	if flushed := flush(); err == nil {
 		err = flushed
 	}
 	if err == nil && rows > 0 {
-		return silent(exitPartial)
+		return exit.Silent(exit.Partial)
 	}
 	return err
 }

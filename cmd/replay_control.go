@@ -8,17 +8,20 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func (a *app) replayCommand(verb, short string,
+func replayCommand(a *app.App, verb, short string,
 	do func(*store.Store, context.Context, string) (replay.Replay, error),
 ) *cobra.Command {
 	return &cobra.Command{
 		Use: verb + " ID", Short: short, Example: "  reprise replay " + verb + " fix-14", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.brakeStore(cmd.Context())
+			store, err := a.BrakeStore(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -26,16 +29,16 @@ func (a *app) replayCommand(verb, short string,
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), r)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), r)
 			}
-			a.sheet().line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			a.Sheet().Line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			return nil
 		},
 	}
 }
 
-func newReplayResume(a *app) *cobra.Command {
+func newReplayResume(a *app.App) *cobra.Command {
 	var limit int64
 	c := &cobra.Command{
 		Use: "resume ID", Short: "Resume a replay that was paused, or that ended partial or failed",
@@ -46,7 +49,7 @@ func newReplayResume(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		Example: "  reprise replay resume fix-14\n  reprise replay resume fix-14 --limit-effects 0",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -54,19 +57,19 @@ func newReplayResume(a *app) *cobra.Command {
 			if cmd.Flags().Changed("limit-effects") {
 				limits = &replay.Limits{Effects: limit}
 			}
-			a.warnOfRevert(cmd.Context(), args[0])
+			warnOfRevert(cmd.Context(), a, args[0])
 			var r replay.Replay
-			err = a.noted(cmd.Context(), func() (err error) {
+			err = a.Noted(cmd.Context(), func() (err error) {
 				r, err = store.Resume(cmd.Context(), args[0], limits)
 				return err
 			})
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), r)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), r)
 			}
-			a.sheet().queued(r)
+			a.Sheet().Queued(r)
 			return nil
 		},
 	}
@@ -75,23 +78,23 @@ func newReplayResume(a *app) *cobra.Command {
 }
 
 // warnOfRevert warns before a reverted apply goes on. If it cannot be read, the command itself reports that.
-func (a *app) warnOfRevert(ctx context.Context, id string) {
-	r, err := a.opened.Replay(ctx, id)
+func warnOfRevert(ctx context.Context, a *app.App, id string) {
+	r, err := a.Opened.Replay(ctx, id)
 	if err == nil && r.StaysReverted() && (r.State == replay.Partial || r.State == replay.Failed) {
-		a.tell(bilingual.Errorf(
+		a.Tell(bilingual.Errorf(
 			"warning: %s was reverted; going on with it writes its state again, and sends its effects",
 			"atenção: %s foi revertido; continuá-lo grava o estado de novo, e envia os seus efeitos", id))
 	}
 }
 
-func newReplayCancel(a *app) *cobra.Command {
+func newReplayCancel(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "cancel ID", Short: "End a replay for good, also a partial or failed one; what it did stays done",
 		Long: "Ends a replay after the calls in flight. Written state and sent effects stay. The effects that an " +
 			"apply has not sent are withdrawn, and a later replay may send them; those that may have left go to review.",
 		Example: "  reprise replay cancel fix-14", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			st, err := a.brakeStore(cmd.Context())
+			st, err := a.BrakeStore(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -103,39 +106,22 @@ func newReplayCancel(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), struct {
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), struct {
 					replay.Replay
 					Unsent query.Unsent
 				}{r, unsent})
 			}
-			out := a.sheet()
-			out.line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
+			out := a.Sheet()
+			out.Line(text.Text{"%s is %s", "%s está %s"}, r.ID, r.State)
 			if r.Mode == replay.Apply {
-				out.unsent(r.ID, unsent)
+				out.Unsent(r.ID, unsent)
 			}
 			passed, err := st.PassedConsumer(cmd.Context(), r)
 			if !passed.IsZero() {
-				out.fact(text.Text{"warning", "aviso"}, asIs, passed)
+				out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, passed)
 			}
 			return err
 		},
-	}
-}
-
-// unsent says what a cancellation or a revert makes of the effects that an apply has not sent.
-func (s sheet) unsent(id string, n query.Unsent) {
-	s.fact(text.Text{"unsent", "retirados"}, text.Text{
-		"%s waiting {effect is|effects are} withdrawn, and the apply begins no others",
-		"%s {efeito em espera é retirado|efeitos em espera são retirados}, e a aplicação não começa outros",
-	}, n.Withdrawn)
-	if n.ToReview > 0 {
-		s.under(text.Text{
-			"%s may have left, and {goes|go} to review: reprise review list --replay %s",
-			"%s {pode ter saído, e vai|podem ter saído, e vão} para a revisão: reprise review list --replay %s",
-		}, n.ToReview, id)
-	}
-	if n.InFlight > 0 {
-		s.under(text.Text{"%s {call in flight finishes|calls in flight finish}", "%s {chamada em curso termina|chamadas em curso terminam}"}, n.InFlight)
 	}
 }

@@ -3,10 +3,12 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReplayDelete(a *app) *cobra.Command {
+func newReplayDelete(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "delete ID", Short: "Remove a finished simulation with all its rows",
 		Long: "Removes a simulation that has ended, in short batches. The verdict of a check stays. It refuses, with " +
@@ -15,22 +17,22 @@ func newReplayDelete(a *app) *cobra.Command {
 			"simulations of a schedule regularly, set its key \"keep\".",
 		Example: "  reprise replay delete what-if", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
-			out, line := a.sheet(), newStatusLine()
+			out, line := a.Sheet(), console.NewStatusLine()
 			rows, err := st.Delete(cmd.Context(), args[0], func(rows int64) {
-				line.show(out.say(text.Text{"%s: rows removed: %s", "%s: linhas removidas: %s"}, args[0], rows))
+				line.Show(out.Say(text.Text{"%s: rows removed: %s", "%s: linhas removidas: %s"}, args[0], rows))
 			})
-			line.done()
+			line.Done()
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), map[string]any{"deleted": args[0], "rows": rows})
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"deleted": args[0], "rows": rows})
 			}
-			out.line(text.Text{"%s was removed, with %s {row|rows}", "%s foi removida, com %s {linha|linhas}"}, args[0], rows)
+			out.Line(text.Text{"%s was removed, with %s {row|rows}", "%s foi removida, com %s {linha|linhas}"}, args[0], rows)
 			return nil
 		},
 	}

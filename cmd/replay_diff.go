@@ -2,18 +2,18 @@ package cmd
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReplayDiff(a *app) *cobra.Command {
+func newReplayDiff(a *app.App) *cobra.Command {
 	var (
 		q            replay.DiffQuery
 		sort, export string
@@ -25,7 +25,7 @@ func newReplayDiff(a *app) *cobra.Command {
 		Example: "  reprise replay diff simular-14 --sort delta --desc --limit 20\n" +
 			"  reprise replay diff simular-14 --export csv > diff.csv\n  reprise replay diff simular-14 --mismatched",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -35,7 +35,7 @@ func newReplayDiff(a *app) *cobra.Command {
 				return err
 			}
 			if r.FinishedAt == nil {
-				a.tell(bilingual.Errorf("%s has not ended, so its diff is not complete: reprise replay run %[1]s",
+				a.Tell(bilingual.Errorf("%s has not ended, so its diff is not complete: reprise replay run %[1]s",
 					"%s não terminou, e as diferenças não estão completas: reprise replay run %[1]s", r.ID))
 			}
 			q.Execution, q.Sort = args[0], replay.DiffSort(sort)
@@ -45,7 +45,7 @@ func newReplayDiff(a *app) *cobra.Command {
 			case export != "":
 				return store.ExportDiff(ctx, q, export, w)
 			case mismatched:
-				return a.printDivergences(cmd, store, args[0], q.Limit)
+				return printDivergences(a, cmd, store, args[0], q.Limit)
 			}
 			t, err := store.DiffTotals(ctx, args[0])
 			if err != nil {
@@ -57,38 +57,38 @@ func newReplayDiff(a *app) *cobra.Command {
 					return err
 				}
 			}
-			if a.json {
-				return printJSON(w, struct {
+			if a.JSON {
+				return console.PrintJSON(w, struct {
 					Totals replay.DiffTotals
 					Rows   []replay.DiffRow
 				}{t, page})
 			}
 			if r.EffectsOnly() && !r.Scope.IsOfRepairFile() {
-				a.sheet().line(text.Text{
+				a.Sheet().Line(text.Text{
 					"handler %s keeps no state; effects that were sent with another value: %s",
 					"o manipulador %s não guarda estado; efeitos enviados com outro valor: %s",
 				}, r.Handler, t.Told)
 				return nil
 			}
 			if !totals {
-				if err := a.sheet().diff(t.Shape, page); err != nil {
+				if err := a.Sheet().Diff(t.Shape, page); err != nil {
 					return err
 				}
 			}
-			out := a.sheet()
-			changed, fresh := out.ChangedRows(t), out.value(t.New)
+			out := a.Sheet()
+			changed, fresh := out.ChangedRows(t), out.Value(t.New)
 			if m := t.Shape.Measure; m.Column != "" {
-				changed += out.say(text.Text{", from %s to %s", ", de %s para %s"}, out.Measured(m, t.ChangedBefore),
+				changed += out.Say(text.Text{", from %s to %s", ", de %s para %s"}, out.Measured(m, t.ChangedBefore),
 					out.Measured(m, t.ChangedAfter))
 				fresh += ", " + out.Measured(m, t.NewAfter)
 			}
-			told := out.value(t.Told)
+			told := out.Value(t.Told)
 			if t.Corrected > 0 && r.Mode == replay.Simulate {
-				told += out.say(text.Text{", %s would be corrected", ", %s {seria corrigido|seriam corrigidos}"}, t.Corrected)
+				told += out.Say(text.Text{", %s would be corrected", ", %s {seria corrigido|seriam corrigidos}"}, t.Corrected)
 			} else if t.Corrected > 0 {
-				told += out.say(text.Text{", %s with a correction", ", %s com correção"}, t.Corrected)
+				told += out.Say(text.Text{", %s with a correction", ", %s com correção"}, t.Corrected)
 			}
-			out.line(text.Text{
+			out.Line(text.Text{
 				"changed %s; new %s; unchanged %s; sent with another value %s",
 				"alterados %s; novos %s; iguais %s; enviados com outro valor %s",
 			}, changed, fresh, t.Same, told)
@@ -111,67 +111,15 @@ func newReplayDiff(a *app) *cobra.Command {
 	return c
 }
 
-// diff prints rows of a diff: the measure, and every other changed value.
-func (s sheet) diff(shape replay.Shape, page []replay.DiffRow) error {
-	titles := []text.Text{text.ColOrder}
-	if shape.Word != "" {
-		word := strings.ToUpper(shape.Word)
-		titles[0] = text.Text{word, word}
-	}
-	if shape.Measure.Column != "" {
-		titles = append(titles, text.ColBefore, text.ColAfter, text.ColDelta)
-	}
-	titles = append(titles, text.ColVersion, text.Text{"NEW VERSION", "VERSÃO NOVA"})
-	if len(shape.Columns) > 0 { // last, so that one long row widens no other
-		titles = append(titles, text.ColChanges)
-	}
-	rows := make([][]any, len(page))
-	for i, r := range page {
-		rows[i] = []any{r.OrderID}
-		if shape.Measure.Column != "" {
-			rows[i] = append(rows[i], s.MeasuredOr(shape.Measure, r.Before), s.MeasuredAfter(shape.Measure, r),
-				s.Gained(shape.Measure, r.Delta()))
-		}
-		rows[i] = append(rows[i], digitsOr(r.BeforeVersion), digitsOr(r.AfterVersion))
-		if len(shape.Columns) > 0 {
-			rows[i] = append(rows[i], changes(r, shape, s.S(text.DiffDeleted)))
-		}
-	}
-	return s.table(titles, rows)
-}
-
-// changes describes the old and new value of each changed column, as JSON.
-func changes(r replay.DiffRow, s replay.Shape, deleted string) string {
-	var said []string
-	for _, c := range r.Changes(s) {
-		said = append(said, fmt.Sprintf("%s %s → %s", c.Column, cmp.Or(c.Before, "—"), cmp.Or(c.After, deleted)))
-	}
-	return strings.Join(said, ", ")
-}
-
-// toldSums prints the total error of the effects that were sent with another value.
-func (s sheet) toldSums(sums []replay.ToldSum) {
-	for _, sum := range sums {
-		s.fact(text.LabelTold, text.ToldSum, sum.Path(), sum.Told, sum.True)
-	}
-}
-
-func digitsOr(n *int64) any {
-	if n == nil {
-		return text.None
-	}
-	return digits(*n)
-}
-
-func (a *app) printDivergences(cmd *cobra.Command, store *store.Store, id string, limit int) error {
+func printDivergences(a *app.App, cmd *cobra.Command, store *store.Store, id string, limit int) error {
 	list, err := store.Divergences(cmd.Context(), id, "", limit)
 	if err != nil {
 		return err
 	}
-	if a.json {
-		return printJSON(cmd.OutOrStdout(), list)
+	if a.JSON {
+		return console.PrintJSON(cmd.OutOrStdout(), list)
 	}
-	out, rows := a.sheet(), make([][]any, len(list))
+	out, rows := a.Sheet(), make([][]any, len(list))
 	for i, d := range list {
 		by := cmp.Or(d.Correction, text.None)
 		if d.Unsure {
@@ -179,7 +127,7 @@ func (a *app) printDivergences(cmd *cobra.Command, store *store.Store, id string
 		}
 		rows[i] = []any{d.Key, d.OrderID, d.Sent, cmp.Or(d.WouldSend, text.None), by}
 	}
-	if err := out.table([]text.Text{
+	if err := out.Table([]text.Text{
 		text.ColEffect, text.ColOrder,
 		{"WENT OUT", "FOI ENVIADO"},
 		{"WOULD GO OUT NOW", "SERIA ENVIADO AGORA"},
@@ -188,6 +136,6 @@ func (a *app) printDivergences(cmd *cobra.Command, store *store.Store, id string
 		return err
 	}
 	sums, err := store.ToldSums(cmd.Context(), id)
-	out.toldSums(sums)
+	out.ToldSums(sums)
 	return err
 }

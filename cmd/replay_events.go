@@ -7,10 +7,13 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReplayEvents(a *app) *cobra.Command {
+func newReplayEvents(a *app.App) *cobra.Command {
 	q := query.Events{}
 	c := &cobra.Command{
 		Use: "events ID", Short: "List the events that a replay counted and left as they were",
@@ -21,7 +24,7 @@ func newReplayEvents(a *app) *cobra.Command {
 			"Those that could not be processed are in \"reprise replay show\".",
 		Example: "  reprise replay events fix-14 --outcome newer", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -30,24 +33,24 @@ func newReplayEvents(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), list)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
 			if len(list) == 0 {
-				a.sheet().line(text.EventsEmpty)
+				a.Sheet().Line(text.EventsEmpty)
 				return nil
 			}
 			rows := make([][]any, len(list))
 			for i, e := range list {
-				rows[i] = []any{digits(e.Position), e.ID, e.OrderID, digits(e.Version), e.Type, e.OccurredAt}
+				rows[i] = []any{sheet.Digits(e.Position), e.ID, e.OrderID, sheet.Digits(e.Version), e.Type, e.OccurredAt}
 			}
-			err = a.sheet().table([]text.Text{
+			err = a.Sheet().Table([]text.Text{
 				text.ColPosition, text.ColEvent, text.ColOrder, text.ColVersion, text.ColType, {"AT", "QUANDO"},
 			}, rows)
 			if err != nil {
 				return err
 			}
-			return a.printCount(cmd, len(list), q.Limit, func(ctx context.Context) (query.Count, error) {
+			return printCount(a, cmd, len(list), q.Limit, func(ctx context.Context) (query.Count, error) {
 				p, err := st.Progress(ctx, q.Execution)
 				return query.Count{Rows: q.Outcome.Of(p.Counted())}, err
 			})

@@ -8,13 +8,17 @@ import (
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReplayRevert(a *app) *cobra.Command {
+func newReplayRevert(a *app.App) *cobra.Command {
 	var confirm string
-	var throttle throttleFlags
+	var throttle flags.Throttle
 	c := &cobra.Command{
 		Use: "revert ID", Short: "Restore the state from before an apply, where it is still current; effects cannot be undone", Args: cobra.ExactArgs(1),
 		Long: "Without --confirm it lists what would be restored, and the effects that were sent, which cannot " +
@@ -26,10 +30,10 @@ func newReplayRevert(a *app) *cobra.Command {
 			"free. If it is interrupted, run it again: it goes on with the rest.",
 		Example: "  reprise replay revert fix-14\n  reprise replay revert fix-14 --confirm fix-14",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := throttle.read(cmd); err != nil {
+			if err := throttle.Read(cmd); err != nil {
 				return err
 			}
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -42,52 +46,52 @@ func newReplayRevert(a *app) *cobra.Command {
 				return err
 			}
 			if !warning.IsZero() {
-				out := a.sheet()
-				out.w = cmd.ErrOrStderr()
-				out.fact(text.Text{"warning", "aviso"}, asIs, warning)
+				out := a.Sheet()
+				out.Writer = cmd.ErrOrStderr()
+				out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
 			}
 			if confirm != args[0] {
-				return a.previewRevert(cmd, store, args[0], unsent)
+				return previewRevert(a, cmd, store, args[0], unsent)
 			}
-			if _, err := throttle.applyTo(cmd.Context(), store, replay.Replay{ID: args[0]}); err != nil {
+			if _, err := throttle.ApplyTo(cmd.Context(), store, replay.Replay{ID: args[0]}); err != nil {
 				return err
 			}
-			reverted, left, err := a.revert(cmd, store, args[0])
+			reverted, left, err := revertApply(a, cmd, store, args[0])
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}
-			a.sheet().line(text.Text{
+			a.Sheet().Line(text.Text{
 				"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change, a trigger or a constraint",
 				"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por uma mudança posterior, um gatilho ou uma restrição",
 			}, reverted, args[0], left)
-			a.sheet().unsent(args[0], unsent)
+			a.Sheet().Unsent(args[0], unsent)
 			return nil
 		},
 	}
 	c.Flags().StringVar(&confirm, "confirm", "", "the replay's `id` again, as confirmation")
-	throttle.define(c)
+	throttle.Define(c)
 	return c
 }
 
-// revert runs a revert with its progress. If it is interrupted, it says how to go on.
-func (a *app) revert(cmd *cobra.Command, st *store.Store, id string) (reverted, left int64, err error) {
-	line, out := newStatusLine(), a.sheet()
+// revertApply runs a revert with its progress. If it is interrupted, it says how to go on.
+func revertApply(a *app.App, cmd *cobra.Command, st *store.Store, id string) (reverted, left int64, err error) {
+	line, out := console.NewStatusLine(), a.Sheet()
 	began := false
 	reverted, left, err = st.RevertWatched(cmd.Context(), id, func(p store.RevertProgress) {
 		began = true
-		said := out.say(text.Text{"%s: %s of %s {order|orders} restored", "%s: %s de %s {pedido restaurado|pedidos restaurados}"},
+		said := out.Say(text.Text{"%s: %s of %s {order|orders} restored", "%s: %s de %s {pedido restaurado|pedidos restaurados}"},
 			id, p.Restored, p.Orders)
 		if !p.Waiting.IsZero() {
-			said += out.say(text.Text{"  waits: %s", "  espera: %s"}, p.Waiting)
+			said += out.Say(text.Text{"  waits: %s", "  espera: %s"}, p.Waiting)
 		}
-		line.show(said)
+		line.Show(said)
 	})
-	line.done()
+	line.Done()
 	if err != nil && began && !errors.Is(err, replay.ErrHeld) {
-		a.tell(bilingual.Errorf(
+		a.Tell(bilingual.Errorf(
 			"the revert has not ended; to go on: reprise replay revert %[1]s --confirm %[1]s",
 			"a reversão não terminou; para continuar: reprise replay revert %[1]s --confirm %[1]s", id))
 	}
@@ -95,7 +99,7 @@ func (a *app) revert(cmd *cobra.Command, st *store.Store, id string) (reverted, 
 }
 
 // previewRevert describes the effects of a revert, and its limits.
-func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string, unsent query.Unsent) error {
+func previewRevert(a *app.App, cmd *cobra.Command, st *store.Store, id string, unsent query.Unsent) error {
 	p, err := st.Progress(cmd.Context(), id)
 	if err != nil {
 		return err
@@ -109,37 +113,37 @@ func (a *app) previewRevert(cmd *cobra.Command, st *store.Store, id string, unse
 		return err
 	}
 	sent := replay.SentBy(p.Replay, p.Total)
-	if a.json {
-		return printJSON(cmd.OutOrStdout(), map[string]any{
+	if a.JSON {
+		return console.PrintJSON(cmd.OutOrStdout(), map[string]any{
 			"changed": t.Changed, "new": t.New, "sent": sent, "unsent": unsent,
 		})
 	}
-	out := a.sheet()
-	out.fact(text.Text{"state", "estado"}, text.Text{
+	out := a.Sheet()
+	out.Fact(text.Text{"state", "estado"}, text.Text{
 		"%s {order gets its|orders get their} former values and %s only the former version; %s {is|are} deleted. " +
 			"What others have changed since, or refer to, stays",
 		"%s {pedido volta|pedidos voltam} aos valores de antes e %s só à versão de antes; %s {é apagado|são apagados}. " +
 			"O que outros mudaram desde então, ou a que se referem, fica",
 	}, t.Changed, t.Same, t.New)
 	if p.Replay.Reverting {
-		out.under(text.Text{
+		out.Under(text.Text{
 			"%s of these {is|are} restored already, by a revert that has not ended",
 			"%s destes já {foi restaurado|foram restaurados}, por uma reversão que não terminou",
 		}, p.Replay.Reverted)
 	}
 	for _, s := range sent {
-		out.fact(text.Text{"sent", "enviado"}, text.Text{
+		out.Fact(text.Text{"sent", "enviado"}, text.Text{
 			"%s: %s {was|were} sent and %s may have been; that cannot be undone",
 			"%s: %s {saiu|saíram} e %s {pode|podem} ter saído; isso não se desfaz",
 		}, s.Kind, s.Sent, s.Unsure)
 		if s.Correction != "" {
-			out.under(text.RevertCorrects, s.Kind, s.Correction)
+			out.Under(text.RevertCorrects, s.Kind, s.Correction)
 		} else {
-			out.under(text.RevertNothing, s.Kind)
+			out.Under(text.RevertNothing, s.Kind)
 		}
 	}
-	out.unsent(id, unsent)
-	out.line(text.Text{
+	out.Unsent(id, unsent)
+	out.Line(text.Text{
 		"nothing was changed; to do it: reprise replay revert %s --confirm %s",
 		"nada foi mudado; para fazê-lo: reprise replay revert %s --confirm %s",
 	}, id, id)

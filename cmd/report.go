@@ -11,11 +11,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/report"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReport(a *app) *cobra.Command {
+func newReport(a *app.App) *cobra.Command {
 	var night, send bool
 	var format, output string
 	c := &cobra.Command{
@@ -31,21 +33,21 @@ func newReport(a *app) *cobra.Command {
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && !night {
-				return usageError{bilingual.Errorf("name a replay, or say --night", "indique um replay, ou use --night")}
+				return exit.AsUsage(bilingual.Errorf("name a replay, or say --night", "indique um replay, ou use --night"))
 			}
 			if send {
-				return a.sendReport(cmd, night, args)
+				return sendReport(a, cmd, night, args)
 			}
-			r, err := a.makeReport(cmd.Context(), night, args)
+			r, err := makeReport(cmd.Context(), a, night, args)
 			if err != nil {
 				return err
 			}
-			if a.json {
+			if a.JSON {
 				format = string(report.JSON)
 			}
 			var text bytes.Buffer
 			if err := r.Write(&text, report.Format(format)); err != nil {
-				return usageError{err}
+				return exit.AsUsage(err)
 			}
 			if output == "" {
 				_, err = cmd.OutOrStdout().Write(text.Bytes())
@@ -66,19 +68,19 @@ func newReport(a *app) *cobra.Command {
 const noon = 12 * time.Hour
 
 // sendReport sends a report to each target, and prints the results.
-func (a *app) sendReport(cmd *cobra.Command, night bool, args []string) error {
-	st, err := a.store(cmd.Context())
+func sendReport(a *app.App, cmd *cobra.Command, night bool, args []string) error {
+	st, err := a.Store(cmd.Context())
 	if err != nil {
 		return err
 	}
-	courier := a.config.OpenCourier(a.pool, st)
+	courier := a.Config.OpenCourier(a.Pool, st)
 	if courier == nil {
-		return usageError{
+		return exit.AsUsage(
 			bilingual.Errorf(
 				"--send: the configuration names no target: set report.folder, mail.host or webhook.url",
 				"--send: a configuração não indica nenhum destino: defina report.folder, mail.host ou webhook.url",
 			),
-		}
+		)
 	}
 	until, err := st.Now(cmd.Context())
 	if err != nil {
@@ -86,9 +88,9 @@ func (a *app) sendReport(cmd *cobra.Command, night bool, args []string) error {
 	}
 	id := strings.Join(args, "")
 	if night && id != "" {
-		day, err := a.times().Day(id)
+		day, err := a.Times().Day(id)
 		if err != nil {
-			return usageError{err}
+			return exit.AsUsage(err)
 		}
 		until = day.At(noon)
 	}
@@ -101,13 +103,13 @@ func (a *app) sendReport(cmd *cobra.Command, night bool, args []string) error {
 			failed = errors.Join(failed, err)
 			continue
 		}
-		a.sheet().line(text.Text{"sent to %s", "enviado a %s"}, strings.TrimPrefix(target, "mail to "))
+		a.Sheet().Line(text.Text{"sent to %s", "enviado a %s"}, strings.TrimPrefix(target, "mail to "))
 	}
 	return failed
 }
 
-func (a *app) makeReport(ctx context.Context, night bool, args []string) (report.Report, error) {
-	st, err := a.store(ctx)
+func makeReport(ctx context.Context, a *app.App, night bool, args []string) (report.Report, error) {
+	st, err := a.Store(ctx)
 	if err != nil {
 		return report.Report{}, err
 	}
@@ -115,9 +117,9 @@ func (a *app) makeReport(ctx context.Context, night bool, args []string) (report
 	if night {
 		var from, until time.Time
 		if len(args) == 1 {
-			day, err := a.times().Day(args[0])
+			day, err := a.Times().Day(args[0])
 			if err != nil {
-				return r, usageError{err}
+				return r, exit.AsUsage(err)
 			}
 			from, until = day.Add(-1).At(noon), day.At(noon)
 			now, err := st.Now(ctx)
@@ -125,15 +127,15 @@ func (a *app) makeReport(ctx context.Context, night bool, args []string) (report
 				return r, err
 			}
 			if from.After(now) {
-				return r, usageError{bilingual.Errorf(
+				return r, exit.AsUsage(bilingual.Errorf(
 					"the night before %s has not begun", "a noite antes de %s ainda não começou", day,
-				)}
+				))
 			}
 		}
-		r, err = report.OfStatus(ctx, a.pool, a.config.StatusQuery(from), until)
+		r, err = report.OfStatus(ctx, a.Pool, a.Config.StatusQuery(from), until)
 	} else {
-		r, err = report.OfReplay(ctx, a.pool, st, args[0])
+		r, err = report.OfReplay(ctx, a.Pool, st, args[0])
 	}
-	r.Language, r.Zone = a.printer().Language, a.zone()
+	r.Language, r.Zone = a.Printer().Language, a.Zone()
 	return r, err
 }

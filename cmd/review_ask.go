@@ -3,10 +3,14 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReviewAsk(a *app) *cobra.Command {
+func newReviewAsk(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "ask EFFECT…", Short: "Look up uncertain effects at their provider now",
 		Long: "A runner makes the look-up at once instead of at its scheduled time: a running \"reprise run\", " +
@@ -14,11 +18,11 @@ func newReviewAsk(a *app) *cobra.Command {
 			"(review show).",
 		Example: "  reprise review ask ev-17:notificar-vendedor", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			l, err := a.ledger(cmd.Context())
+			l, err := a.Ledger(cmd.Context())
 			if err != nil {
 				return err
 			}
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -26,15 +30,15 @@ func newReviewAsk(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), map[string]int64{"requested": asked})
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), map[string]int64{"requested": asked})
 			}
-			a.sheet().line(text.Text{
+			a.Sheet().Line(text.Text{
 				"%s of %s requested; the others are not uncertain, or their provider has no look-up",
 				"%s de %s pedidas; os outros não estão incertos, ou o provedor não tem consulta",
-			}, digits(asked), digits(int64(len(args))))
+			}, sheet.Digits(asked), sheet.Digits(int64(len(args))))
 			if asked == 0 {
-				return silent(exitRefused)
+				return exit.Silent(exit.Refused)
 			}
 			return nil
 		},

@@ -11,6 +11,11 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -22,8 +27,8 @@ type bulk struct {
 	decided int64    // in a dry run: selected
 	caveats []string // each once
 
-	data    dashboardData
-	out     sheet
+	data    service.Service
+	out     sheet.Sheet
 	verdict ledger.Verdict
 
 	note, since        string
@@ -42,8 +47,8 @@ type notDecided struct {
 	Error message.Message
 }
 
-func newBulk(a *app, verdict ledger.Verdict) *bulk {
-	return &bulk{bulkResult: bulkResult{Failed: []notDecided{}}, data: dashboardData{app: a}, verdict: verdict}
+func newBulk(a *app.App, verdict ledger.Verdict) *bulk {
+	return &bulk{bulkResult: bulkResult{Failed: []notDecided{}}, data: service.Service{App: a}, verdict: verdict}
 }
 
 // command gives a command the selection flags and the work.
@@ -63,35 +68,35 @@ func (b *bulk) command(c *cobra.Command) *cobra.Command {
 }
 
 func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
-	ctx, a, q := cmd.Context(), b.data.app, b.filter
+	ctx, a, q := cmd.Context(), b.data.App, b.filter
 	if b.all == (len(keys) > 0) || !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since != "" {
-		return usageError{bilingual.Errorf("name effects, or use --all with any filters",
-			"indique os efeitos, ou use --all, com ou sem filtros")}
+		return exit.AsUsage(bilingual.Errorf("name effects, or use --all with any filters",
+			"indique os efeitos, ou use --all, com ou sem filtros"))
 	}
 	if strings.TrimSpace(b.note) == "" && !b.DryRun {
-		return usageError{bilingual.Errorf("--note: say why", "--note: diga por quê")}
+		return exit.AsUsage(bilingual.Errorf("--note: say why", "--note: diga por quê"))
 	}
-	if b.data.Ledger, err = a.ledger(ctx); err != nil {
+	if b.data.Ledger, err = a.Ledger(ctx); err != nil {
 		return err
 	}
-	if b.data.Store, err = a.store(ctx); err != nil {
+	if b.data.Store, err = a.Store(ctx); err != nil {
 		return err
 	}
 	if b.since != "" {
-		if q.Since, err = a.since(ctx, "--since", b.since); err != nil {
+		if q.Since, err = service.Since(ctx, a, "--since", b.since); err != nil {
 			return err
 		}
 	}
 	q.Outcome, q.Reason, q.Reasons = "refused", message.Reason(q.Reason), message.Reasons(q.Text)
 	switch {
 	case b.waiting && b.owed:
-		return usageError{bilingual.New("use --waiting or --owed, not both", "use --waiting ou --owed, não ambos")}
+		return exit.AsUsage(bilingual.New("use --waiting or --owed, not both", "use --waiting ou --owed, não ambos"))
 	case b.waiting:
 		q.Outcome = "waiting"
 	case b.owed:
 		q.Outcome = "owed"
 	}
-	b.out = a.sheet()
+	b.out = a.Sheet()
 	if b.all && b.owed && q.Reason == "" {
 		// The first of two people, or an undo, has moved these into the review queue.
 		inReview := q
@@ -99,7 +104,7 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 		err = b.matching(ctx, inReview)
 	}
 	// An effect that has failed later waits in review. Only an explicit reason selects those that may not have.
-	if reason := cmp.Or(q.Reason, failedLater); b.all && q.Outcome == "refused" && isLateFailure(reason) {
+	if reason := cmp.Or(q.Reason, sheet.FailedLater); b.all && q.Outcome == "refused" && sheet.IsLateFailure(reason) {
 		inReview := q
 		inReview.Outcome, inReview.Reason = "uncertain", reason
 		err = b.matching(ctx, inReview)
@@ -117,8 +122,8 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 // matching pages in the list's order. Refused effects come newest first, so one that is refused again meanwhile is not
 // met twice.
 func (b *bulk) matching(ctx context.Context, q query.Effects) error {
-	line := newStatusLine()
-	defer line.done()
+	line := console.NewStatusLine()
+	defer line.Done()
 	for {
 		page, err := b.data.Store.Effects(ctx, q)
 		if err != nil || len(page) == 0 {
@@ -137,7 +142,7 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			}
 			// A person has left it out, perhaps because it was paid by hand. Only an explicit reason selects it.
 			if b.verdict == ledger.Resend && e.Reason == message.LeftOutOfRepair && q.Reason == "" {
-				b.warn(b.out.say(text.Text{
+				b.warn(b.out.Say(text.Text{
 					"what an approval has left out is not sent; name it, or add --reason excluido",
 					"o que uma aprovação deixou de fora não é enviado; indique-o, ou acrescente --reason excluido",
 				}))
@@ -152,7 +157,7 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			}
 		}
 		q.After = &page[len(page)-1]
-		line.show(b.out.say(text.Text{"%s: %s {effect|effects}", "%s: %s {efeito|efeitos}"}, b.verdict, b.decided+b.Requested))
+		line.Show(b.out.Say(text.Text{"%s: %s {effect|effects}", "%s: %s {efeito|efeitos}"}, b.verdict, b.decided+b.Requested))
 	}
 }
 
@@ -165,12 +170,12 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		entry, refused, err := refusedEntry(ctx, b.data.Ledger, key)
 		var givenUpWith string
 		if isUnknown := standing == (query.Standing{}); err == nil && isUnknown && b.verdict == ledger.Discard {
-			givenUpWith, err = b.data.discardedPrerequisite(ctx, key)
+			givenUpWith, err = b.data.DiscardedPrerequisite(ctx, key)
 		}
 		switch {
 		case err != nil:
 		case givenUpWith != "":
-			b.warn(b.out.say(text.Text{
+			b.warn(b.out.Say(text.Text{
 				"%s was given up already, with %s", "%s já foi descartado, com %s",
 			}, key, givenUpWith))
 		case b.waiting && !standing.Waits():
@@ -179,10 +184,10 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 		case b.owed && !isOwed(standing):
 			b.fail(key, bilingual.New("no owed effect has this key; reprise effects --outcome owed lists them",
 				"nenhum efeito devido tem esta chave; reprise effects --outcome owed os lista"))
-		case standing.Reason == failedButCorrected:
+		case standing.Reason == sheet.FailedButCorrected:
 			b.fail(key, bilingual.New("a correction has followed it, and a resend would have the wrong content; use reprise review decide",
 				"houve uma correção, e um reenvio teria o conteúdo errado; use reprise review decide"))
-		case !b.waiting && !refused && !isOwed(standing) && !isLateFailure(string(standing.Reason)):
+		case !b.waiting && !refused && !isOwed(standing) && !sheet.IsLateFailure(string(standing.Reason)):
 			b.fail(key, bilingual.New("no refused effect has this key; reprise effects lists them",
 				"nenhum efeito recusado tem esta chave; reprise effects os lista"))
 		default:
@@ -198,7 +203,7 @@ func (b *bulk) named(ctx context.Context, keys []string) error {
 // decide decides about one effect. It returns only errors that would meet the next effect too.
 func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standing) error {
 	if b.verdict == ledger.Resend {
-		if err := b.data.app.refuseOwedCorrection(e.Key, standing); err != nil {
+		if err := refuseOwedCorrection(b.data.App, e.Key, standing); err != nil {
 			b.fail(e.Key, err)
 			return nil
 		}
@@ -207,7 +212,7 @@ func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standi
 			b.fail(e.Key, message.NewError(message.PurgedEvent()))
 			return nil
 		}
-		for _, caveat := range b.out.resendCaveats(standing) {
+		for _, caveat := range b.out.ResendCaveats(standing) {
 			b.warn(caveat)
 		}
 	}
@@ -216,7 +221,7 @@ func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standi
 		return nil
 	}
 	rec, err := b.data.Decide(ctx, ledger.Decision{
-		Key: e.Key, Verdict: b.verdict, Note: b.note, Seen: e.At, Origin: origin(b.data.app.version),
+		Key: e.Key, Verdict: b.verdict, Note: b.note, Seen: e.At, Origin: app.Origin(b.data.App.Version),
 	})
 	switch {
 	case ledger.DecisionRefused(err):
@@ -247,16 +252,16 @@ func (b *bulk) report() error {
 	if b.verdict == ledger.Discard {
 		result = discarding{b.decided, b.bulkResult}
 	}
-	if !b.data.app.json {
+	if !b.data.App.JSON {
 		b.print()
-	} else if err := printJSON(b.out.w, result); err != nil {
+	} else if err := console.PrintJSON(b.out.Writer, result); err != nil {
 		return err
 	}
 	switch {
 	case len(b.Failed) > 0 && b.decided+b.Requested == 0:
-		return silent(exitRefused)
+		return exit.Silent(exit.Refused)
 	case len(b.Failed) > 0 || b.Requested > 0:
-		return silent(exitPartial)
+		return exit.Silent(exit.Partial)
 	}
 	return nil
 }
@@ -264,10 +269,10 @@ func (b *bulk) report() error {
 func (b *bulk) print() {
 	out := b.out
 	for _, f := range b.Failed {
-		out.line(text.Text{"%s: %s", "%s: %s"}, f.Key, f.Error)
+		out.Line(text.Text{"%s: %s", "%s: %s"}, f.Key, f.Error)
 	}
 	for _, caveat := range b.caveats {
-		out.line(text.Text{"warning: %s", "atenção: %s"}, caveat)
+		out.Line(text.Text{"warning: %s", "atenção: %s"}, caveat)
 	}
 	done, follows := text.RefusedReleased, []text.Text{text.RefusedWhat, text.ResendSameKey}
 	switch {
@@ -286,13 +291,13 @@ func (b *bulk) print() {
 	case b.verdict == ledger.Discard:
 		done, follows = text.GiveUpDone, []text.Text{text.DiscardAll}
 	}
-	out.line(done, b.decided)
+	out.Line(done, b.decided)
 	if b.Requested > 0 {
-		out.line(text.RefusedRequested, b.Requested)
+		out.Line(text.RefusedRequested, b.Requested)
 	}
 	if b.decided > 0 && !b.DryRun {
 		for _, sentence := range follows {
-			out.line(sentence)
+			out.Line(sentence)
 		}
 	}
 }

@@ -5,13 +5,17 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/screen/review"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReviewDecide(a *app) *cobra.Command {
+func newReviewDecide(a *app.App) *cobra.Command {
 	var d ledger.Decision
 	var seen string
 	c := &cobra.Command{
@@ -36,23 +40,23 @@ func newReviewDecide(a *app) *cobra.Command {
 				string(ledger.Discard): ledger.Discard,
 			}[args[1]]
 			if !ok {
-				return usageError{bilingual.Errorf(
+				return exit.AsUsage(bilingual.Errorf(
 					"decision %q: confirm, resend or discard",
 					"decisão %q: confirm, resend ou discard",
 					args[1],
-				)}
+				))
 			}
-			d.Key, d.Verdict, d.Origin = args[0], verdict, origin(a.version)
-			l, err := a.ledger(cmd.Context())
+			d.Key, d.Verdict, d.Origin = args[0], verdict, app.Origin(a.Version)
+			l, err := a.Ledger(cmd.Context())
 			if err != nil {
 				return err
 			}
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
 			if cmd.Flags().Changed("receipt") {
-				if err := a.checkReceipt(cmd.Context(), l, d); err != nil {
+				if err := checkReceipt(cmd.Context(), a, l, d); err != nil {
 					return err
 				}
 			}
@@ -60,7 +64,7 @@ func newReviewDecide(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if refusal := a.refuseOwedCorrection(d.Key, standing); refusal != nil && verdict == ledger.Resend {
+			if refusal := refuseOwedCorrection(a, d.Key, standing); refusal != nil && verdict == ledger.Resend {
 				return refusal
 			}
 			if verdict == ledger.Discard || !standing.Waits() {
@@ -68,11 +72,11 @@ func newReviewDecide(a *app) *cobra.Command {
 			}
 			if seen != "" {
 				if d.Seen, err = time.Parse(time.RFC3339Nano, seen); err != nil {
-					return usageError{bilingual.Errorf(
+					return exit.AsUsage(bilingual.Errorf(
 						"--seen %q: the row version that review show prints",
 						"--seen %q: a versão da linha, como review show a mostra",
 						seen,
-					)}
+					))
 				}
 			}
 			about, err := store.About(cmd.Context(), []string{d.Key})
@@ -80,49 +84,49 @@ func newReviewDecide(a *app) *cobra.Command {
 				return err
 			}
 			var rec ledger.DecisionRecord
-			err = a.noted(cmd.Context(), func() (err error) {
+			err = a.Noted(cmd.Context(), func() (err error) {
 				rec, err = store.Decide(cmd.Context(), l, d)
 				return err
 			})
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), rec)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), rec)
 			}
-			out := a.sheet()
-			out.line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, digits(rec.ID), rec.Reviewer,
+			out := a.Sheet()
+			out.Line(text.Text{"decision %s by %s: %s %s", "decisão %s de %s: %s %s"}, sheet.Digits(rec.ID), rec.Reviewer,
 				rec.Verdict, rec.Key)
 			if rec.Requested {
-				out.line(text.Text{
+				out.Line(text.Text{
 					"nothing happens yet: a second person must decide the same",
 					"nada acontece ainda: uma segunda pessoa precisa decidir o mesmo",
 				})
 				if d.Receipt != "" {
-					out.line(text.Text{"that person must give the receipt", "essa pessoa precisa informar o recibo"})
+					out.Line(text.Text{"that person must give the receipt", "essa pessoa precisa informar o recibo"})
 				}
-				return silent(exitPartial)
+				return exit.Silent(exit.Partial)
 			}
 			_, warning := review.Follows(verdict, about[0].Instead(), about[0].Corrects)
 			if rec.Reason == string(ledger.Refused) && verdict == ledger.Resend {
 				warning = text.RefusedWhat
 			}
 			if warning != (text.Text{}) {
-				out.line(warning)
+				out.Line(warning)
 			}
 			if verdict == ledger.Resend {
-				for _, caveat := range out.resendCaveats(standing) {
-					out.line(text.Text{"warning: %s", "atenção: %s"}, caveat)
+				for _, caveat := range out.ResendCaveats(standing) {
+					out.Line(text.Text{"warning: %s", "atenção: %s"}, caveat)
 				}
 			}
 			if n := about[0].Behind; n > 0 {
-				out.line(goOn, n)
+				out.Line(goOn, n)
 			}
-			if verdict == ledger.Resend && a.contractOf(d.Key).Deduplicates {
-				out.line(text.ResendSameKey)
+			if verdict == ledger.Resend && a.ContractOf(d.Key).Deduplicates {
+				out.Line(text.ResendSameKey)
 			}
 			if verdict == ledger.Resend {
-				out.line(text.Text{
+				out.Line(text.Text{
 					"the runner takes it up: a running \"reprise run\", or the next \"reprise run --once\"",
 					"o executor o assume: um \"reprise run\" em execução, ou o próximo \"reprise run --once\"",
 				})

@@ -5,28 +5,31 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReviewLog(a *app) *cobra.Command {
+func newReviewLog(a *app.App) *cobra.Command {
 	var limit int
 	var stops bool
 	c := &cobra.Command{
 		Use: "log", Short: "List decisions with person and reason, newest first",
 		Example: "  reprise review log --limit 20", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			list, err := a.decisionLog(cmd.Context(), stops, limit)
+			list, err := decisionLog(cmd.Context(), a, stops, limit)
 			if err != nil {
 				return err
 			}
-			defer a.tellLimit(len(list), limit)
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), list)
+			defer tellLimit(a, len(list), limit)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
-			out := a.sheet()
+			out := a.Sheet()
 			if len(list) == 0 {
-				out.line(text.DecisionsEmpty)
+				out.Line(text.DecisionsEmpty)
 				return nil
 			}
 			rows := make([][]any, len(list))
@@ -34,19 +37,19 @@ func newReviewLog(a *app) *cobra.Command {
 				verdict := out.Word(string(d.Verdict))
 				switch {
 				case d.Undoes != 0:
-					verdict = out.say(text.UndoOf, digits(d.Undoes))
+					verdict = out.Say(text.UndoOf, sheet.Digits(d.Undoes))
 				case d.Undone:
 					verdict = out.S(text.TakenBack, verdict)
 				case d.Requested:
 					verdict = out.S(text.SecondAsked, verdict)
 				}
-				rows[i] = []any{digits(d.ID), d.At, verdict, d.Reviewer, d.Key, d.Note}
+				rows[i] = []any{sheet.Digits(d.ID), d.At, verdict, d.Reviewer, d.Key, d.Note}
 			}
 			subject := text.ColEffect
 			if stops {
 				subject = text.Text{"OF", "DE"}
 			}
-			return out.table([]text.Text{
+			return out.Table([]text.Text{
 				{"NUMBER", "NÚMERO"}, {"AT", "QUANDO"}, text.ColDecision, text.ColBy, subject, text.ColNote,
 			}, rows)
 		},
@@ -56,15 +59,15 @@ func newReviewLog(a *app) *cobra.Command {
 	return c
 }
 
-func (a *app) decisionLog(ctx context.Context, stops bool, limit int) ([]ledger.DecisionRecord, error) {
+func decisionLog(ctx context.Context, a *app.App, stops bool, limit int) ([]ledger.DecisionRecord, error) {
 	if stops {
-		st, err := a.store(ctx)
+		st, err := a.Store(ctx)
 		if err != nil {
 			return nil, err
 		}
 		return st.StopLog(ctx, limit)
 	}
-	l, err := a.ledger(ctx)
+	l, err := a.Ledger(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -21,7 +21,7 @@ type discarding struct {
 	bulkResult
 }
 
-func newReviewResend(a *app) *cobra.Command {
+func newReviewResend(a *app.App) *cobra.Command {
 	return newBulk(a, ledger.Resend).command(&cobra.Command{
 		Use: "resend [EFFECT…]", Short: "Send refused effects again, after the cause is fixed",
 		Long: "Resends effects that their provider refused: the named ones, or with --all those that " +
@@ -38,7 +38,7 @@ func newReviewResend(a *app) *cobra.Command {
 	})
 }
 
-func newReviewDiscard(a *app) *cobra.Command {
+func newReviewDiscard(a *app.App) *cobra.Command {
 	b := newBulk(a, ledger.Discard)
 	c := b.command(&cobra.Command{
 		Use: "discard [EFFECT…]", Short: "Give up refused or waiting effects, with a note",
@@ -64,10 +64,4 @@ func refusedEntry(ctx context.Context, l *ledger.Ledger, key string) (e ledger.E
 		}
 	}
 	return e, false, err
-}
-
-// contractOf returns the contract of an effect's provider; the zero value if this host has none.
-func (a *app) contractOf(key string) provider.Config {
-	_, kind, _ := ledger.SplitKey(key)
-	return a.config.Providers[a.config.Rules()[kind].Provider]
 }

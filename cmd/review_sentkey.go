@@ -2,23 +2,11 @@ package cmd
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/tui/text"
 )
-
-// About adds the key under which a reviewer finds each effect in its provider's log.
-func (d dashboardData) About(ctx context.Context, keys []string) ([]query.About, error) {
-	list, err := d.Store.About(ctx, keys)
-	for i, about := range list {
-		if sent := d.app.contractOf(about.Key).SentKey(about.Key); sent != about.Key {
-			list[i].SentKey = sent
-		}
-	}
-	return list, err
-}
 
 // withSentKeys adds those keys to a table as its last column, if any differs from the effect's own.
 func withSentKeys(about []query.About, titles []text.Text, rows [][]any) ([]text.Text, [][]any) {

@@ -7,12 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newReviewUndo(a *app) *cobra.Command {
+func newReviewUndo(a *app.App) *cobra.Command {
 	var note string
 	c := &cobra.Command{
 		Use: "undo DECISION|EFFECT", Short: "Undo a decision while it had no consequences",
@@ -23,7 +27,7 @@ func newReviewUndo(a *app) *cobra.Command {
 			"and discard are also final once an apply has processed the effect's event.",
 		Example: "  reprise review undo 41 --note \"wrong row\"", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			l, err := a.ledger(cmd.Context())
+			l, err := a.Ledger(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -32,15 +36,15 @@ func newReviewUndo(a *app) *cobra.Command {
 				return err
 			}
 			var rec ledger.DecisionRecord
-			err = a.noted(cmd.Context(), func() (err error) {
-				rec, err = l.Undo(cmd.Context(), id, note, origin(a.version))
+			err = a.Noted(cmd.Context(), func() (err error) {
+				rec, err = l.Undo(cmd.Context(), id, note, app.Origin(a.Version))
 				return err
 			})
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), rec)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), rec)
 			}
 			said := text.Text{
 				"decision %s is undone: %s is uncertain again", "decisão %s desfeita: %s está incerto de novo",
@@ -51,7 +55,7 @@ func newReviewUndo(a *app) *cobra.Command {
 					"decision %s is undone: %s is refused again", "decisão %s desfeita: %s está recusado de novo",
 				}
 			}
-			a.sheet().line(said, digits(rec.Undoes), rec.Key)
+			a.Sheet().Line(said, sheet.Digits(rec.Undoes), rec.Key)
 			return err
 		},
 	}
@@ -74,9 +78,9 @@ func decisionOf(ctx context.Context, l *ledger.Ledger, name string) (int64, erro
 			return d.ID, nil
 		}
 	}
-	return 0, usageError{bilingual.Errorf(
+	return 0, exit.AsUsage(bilingual.Errorf(
 		"nothing was decided about %q: name an effect, or the number that review log lists",
 		"nada foi decidido sobre %q: indique um efeito, ou o número que review log mostra",
 		name,
-	)}
+	))
 }

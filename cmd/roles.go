@@ -12,6 +12,7 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/upgrade"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
@@ -19,7 +20,7 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-func newRoles(a *app) *cobra.Command {
+func newRoles(a *app.App) *cobra.Command {
 	var apply bool
 	var prefix string
 	var names []string
@@ -51,7 +52,7 @@ func newRoles(a *app) *cobra.Command {
 					list = append(list, r)
 				}
 			}
-			pool, err := a.open(cmd.Context(), schema.Options{MaxConns: 2})
+			pool, err := a.Open(cmd.Context(), schema.Options{MaxConns: 2})
 			if err != nil {
 				return err
 			}
@@ -62,14 +63,14 @@ func newRoles(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if place.State, err = a.stateTables(cmd.Context(), pool); err != nil {
+			if place.State, err = stateTables(cmd.Context(), a, pool); err != nil {
 				return err
 			}
-			place.Sources, place.Recipients, err = a.config.Reads(cmd.Context(), pool)
-			if err = errors.Join(err, a.config.Uses(cmd.Context(), pool, &place)); err != nil {
-				a.tell(bilingual.Errorf("no right is granted for: %w", "nenhum direito é concedido para: %w", err))
+			place.Sources, place.Recipients, err = a.Config.Reads(cmd.Context(), pool)
+			if err = errors.Join(err, a.Config.Uses(cmd.Context(), pool, &place)); err != nil {
+				a.Tell(bilingual.Errorf("no right is granted for: %w", "nenhum direito é concedido para: %w", err))
 			}
-			if err := upgrade.WarnOfPrefix(cmd.Context(), pool, prefix, a.tell); err != nil {
+			if err := upgrade.WarnOfPrefix(cmd.Context(), pool, prefix, a.Tell); err != nil {
 				return err
 			}
 			statements := roles.SQL(place, prefix, list)
@@ -81,19 +82,19 @@ func newRoles(a *app) *cobra.Command {
 				return err
 			}
 			for _, r := range list {
-				a.sheet().line(text.Text{"%s%s: %s", "%s%s: %s"}, prefix, r.Name, text.Text(r.Does))
-				if err := a.tellUnreadable(cmd.Context(), pool, prefix+r.Name, r.Reads(place)); err != nil {
+				a.Sheet().Line(text.Text{"%s%s: %s", "%s%s: %s"}, prefix, r.Name, text.Text(r.Does))
+				if err := tellUnreadable(cmd.Context(), a, pool, prefix+r.Name, r.Reads(place)); err != nil {
 					return err
 				}
 				if r.Name == "owner" {
-					if err := a.tellOtherOwner(cmd.Context(), pool, prefix+r.Name); err != nil {
+					if err := tellOtherOwner(cmd.Context(), a, pool, prefix+r.Name); err != nil {
 						return err
 					}
 				}
 			}
 			switch err := roles.CheckEverybody(cmd.Context(), pool); {
 			case errors.Is(err, roles.ErrEverybody):
-				a.tell(err)
+				a.Tell(err)
 			case err != nil:
 				return err
 			}
@@ -106,12 +107,12 @@ func newRoles(a *app) *cobra.Command {
 }
 
 // tellOtherOwner warns if the tables could not be given to the role that should own them.
-func (a *app) tellOtherOwner(ctx context.Context, pool *pgxpool.Pool, role string) error {
+func tellOtherOwner(ctx context.Context, a *app.App, pool *pgxpool.Pool, role string) error {
 	var owner string
 	err := pool.QueryRow(ctx, `select pg_get_userbyid(relowner) from pg_class where oid = 'reprise_migracao'::regclass`).
 		Scan(&owner)
 	if err == nil && owner != role {
-		a.tell(bilingual.Errorf(
+		a.Tell(bilingual.Errorf(
 			"the tables keep their owner %s, so members of %s cannot migrate or purge: "+
 				"run this as that owner, with a --prefix that no other database of the server uses",
 			"as tabelas continuam com o dono %s, e os membros de %s não podem migrar nem expurgar: "+
@@ -125,14 +126,14 @@ const readableSQL = `
 	from pg_class where oid = $2::text::regclass`
 
 // tellUnreadable warns of the tables that a role needs, and that only their owner can grant.
-func (a *app) tellUnreadable(ctx context.Context, pool *pgxpool.Pool, role string, tables []roles.Table) error {
+func tellUnreadable(ctx context.Context, a *app.App, pool *pgxpool.Pool, role string, tables []roles.Table) error {
 	for _, t := range tables {
 		var readable bool
 		if err := pool.QueryRow(ctx, readableSQL, role, t.Name).Scan(&readable); err != nil {
 			return err
 		}
 		if !readable {
-			a.tell(bilingual.Errorf(
+			a.Tell(bilingual.Errorf(
 				"%s cannot read %s: have its owner grant select on it, and usage on schema %s",
 				"%s não pode ler %s: peça ao dono que conceda select nela, e usage no schema %s", role, t.Name, t.Schema))
 		}
@@ -141,8 +142,8 @@ func (a *app) tellUnreadable(ctx context.Context, pool *pgxpool.Pool, role strin
 }
 
 // stateTables returns the state tables of configured handlers, except the built-in one.
-func (a *app) stateTables(ctx context.Context, pool *pgxpool.Pool) ([]roles.Table, error) {
-	c, err := a.settings()
+func stateTables(ctx context.Context, a *app.App, pool *pgxpool.Pool) ([]roles.Table, error) {
+	c, err := a.Settings()
 	if err != nil {
 		return nil, err
 	}

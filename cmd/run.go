@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -11,13 +10,18 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/runner"
-	"reprise.dev/reprise/batch/send"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/daemon"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newRun(a *app) *cobra.Command {
+func newRun(a *app.App) *cobra.Command {
 	var once, parallel bool
 	var maxTime time.Duration
 	c := &cobra.Command{
@@ -37,13 +41,13 @@ func newRun(a *app) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !once {
-				return a.daemon(cmd.Context())
+				return daemon.Run(cmd.Context(), a)
 			}
-			runner, _, schedules, err := a.batchRunner(cmd.Context())
+			runner, _, schedules, err := daemon.NewRunner(cmd.Context(), a)
 			if err != nil {
 				return err
 			}
-			a.log.Info("one pass", "database", a.database.name())
+			a.Log.Info("one pass", "database", a.Database.Name())
 			if !parallel {
 				if err := runner.TakePass(cmd.Context()); err != nil {
 					return err
@@ -51,45 +55,19 @@ func newRun(a *app) *cobra.Command {
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), maxTime)
 			defer cancel()
-			report, err := runner.Pass(ctx, schedules, a.config.Run.PassEvery)
+			report, err := runner.Pass(ctx, schedules, a.Config.Run.PassEvery)
 			if err != nil {
 				return err
 			}
-			return a.printOnce(cmd, report)
+			return printOnce(a, cmd, report)
 		},
 	}
 	c.Flags().BoolVar(&once, "once", false, "one pass, then exit")
-	durationVar(c.Flags(), &maxTime, "max-time", 12*time.Hour,
+	flags.DurationVar(c.Flags(), &maxTime, "max-time", 12*time.Hour,
 		"with --once: end after this `time`, when the calls in flight have ended")
 	c.Flags().BoolVar(&parallel, "parallel", false, "with --once: work even if another pass is at work")
 	return c
 }
-
-// batchRunner returns the runner of "reprise run", the name of its process, and its schedules. If a handler does not
-// start, it leaves a finding: nobody may read the error of a cron job.
-func (a *app) batchRunner(ctx context.Context) (*runner.Runner, string, []store.Schedule, error) {
-	r, engine, err := a.runner(ctx)
-	var unstarted startError
-	if errors.As(err, &unstarted) {
-		err = errors.Join(err, runner.NoteBroken(ctx, a.pool, a.opened, a.config.OpenSchedules(a.opened),
-			brokenByDeploy(a.config, a.config.Broken(ctx)), a.log))
-	}
-	if err != nil {
-		return nil, "", nil, err
-	}
-	r.Watch(a.config.StatusQuery(time.Time{}))
-	if courier := a.config.OpenCourier(a.pool, a.opened); courier != nil {
-		r.SendReports(courier)
-	}
-	r.Pings(a.config.OpenPings(a.log))
-	r.Sources(a.config.OpenSources(a.pool, a.log))
-	return r, engine.Host(), a.config.OpenSchedules(a.opened), nil
-}
-
-// startError is the error of handlers whose processes fail.
-type startError struct{ error }
-
-func (e startError) Unwrap() error { return e.error }
 
 // passResult is the JSON of a pass.
 type passResult struct {
@@ -107,54 +85,54 @@ func leavesWork(report runner.OnceReport) bool {
 	return left
 }
 
-func (a *app) printOnce(cmd *cobra.Command, report runner.OnceReport) error {
+func printOnce(a *app.App, cmd *cobra.Command, report runner.OnceReport) error {
 	// The summary is printed even if the status cannot be read.
-	night, unread := status.Read(cmd.Context(), a.pool, a.config.StatusQuery(time.Time{}))
+	night, unread := status.Read(cmd.Context(), a.Pool, a.Config.StatusQuery(time.Time{}))
 	needs := night.RunnerNeeds()
 	partial := len(needs) > 0 || leavesWork(report)
-	if a.json {
-		if err := printJSON(cmd.OutOrStdout(), passResult{report, needs}); err != nil {
+	if a.JSON {
+		if err := console.PrintJSON(cmd.OutOrStdout(), passResult{report, needs}); err != nil {
 			return err
 		}
 	} else {
-		out := a.sheet()
-		out.line(text.Text{"sweep: %s", "varredura: %s"}, report.Sweep.Message())
-		out.sweepDetails(report.Sweep)
+		out := a.Sheet()
+		out.Line(text.Text{"sweep: %s", "varredura: %s"}, report.Sweep.Message())
+		out.SweepDetails(report.Sweep)
 		for _, r := range report.Sources {
-			out.pulled(r)
+			out.Pulled(r)
 		}
 		for _, f := range report.Slots {
-			out.line(text.Text{"schedule %s, slot %s: %s", "agendamento %s, disparo de %s: %s"}, f.Task, f.Slot, f.Detail)
+			out.Line(text.Text{"schedule %s, slot %s: %s", "agendamento %s, disparo de %s: %s"}, f.Task, f.Slot, f.Detail)
 		}
 		if len(report.Replays)+len(report.Waiting) == 0 {
-			out.line(text.Text{"replays: nothing was queued", "replays: nada estava na fila"})
+			out.Line(text.Text{"replays: nothing was queued", "replays: nada estava na fila"})
 		}
 		for _, r := range append(report.Replays, report.Waiting...) {
-			if err := a.printReplay(cmd.Context(), r, replay.Activity(r.State)); err != nil {
+			if err := service.PrintReplay(cmd.Context(), a, r, replay.Activity(r.State)); err != nil {
 				return err
 			}
 		}
 		if report.Interrupted {
-			out.line(asIs, message.Interrupted())
+			out.Line(sheet.AsIs, message.Interrupted())
 		}
 		if report.TimeUp {
-			out.line(text.Text{
+			out.Line(text.Text{
 				"the time of this pass is over; the next one carries on",
 				"o tempo desta passada acabou; a próxima continua",
 			})
 		}
 		if len(needs) > 0 {
-			fmt.Fprintf(out.w, "\n%s\n", out.N(text.StatusNeeds, int64(len(needs))))
-			out.printFindings(night, needs)
+			fmt.Fprintf(out.Writer, "\n%s\n", out.N(text.StatusNeeds, int64(len(needs))))
+			out.PrintFindings(night, needs)
 		}
 	}
 	if partial && unread == nil {
-		return silent(exitPartial)
+		return exit.Silent(exit.Partial)
 	}
 	return unread
 }
 
-func newSweep(a *app) *cobra.Command {
+func newSweep(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "sweep",
 		Short: "Sweep once: settle abandoned reservations, ask providers about uncertain effects",
@@ -165,7 +143,7 @@ func newSweep(a *app) *cobra.Command {
 		Example: "  reprise sweep --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			engine, err := a.engine(cmd.Context())
+			engine, err := a.Engine(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -173,45 +151,13 @@ func newSweep(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), report)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), report)
 			}
-			out := a.sheet()
-			out.line(asIs, report.Message())
-			out.sweepDetails(report)
+			out := a.Sheet()
+			out.Line(sheet.AsIs, report.Message())
+			out.SweepDetails(report)
 			return nil
 		},
-	}
-}
-
-func (s sheet) sweepDetails(r send.SweepReport) {
-	if r.Withdrawn > 0 {
-		s.line(text.Text{
-			"  %s withdrawn: they never left, and nothing wants them any more",
-			"  %s retirados: nunca saíram, e nada mais os pede",
-		}, r.Withdrawn)
-	}
-	for reason, n := range r.Uncertain {
-		s.line(text.Text{"  %s to review: %s", "  %s para revisão: %s"}, n, message.Word(reason))
-	}
-	for _, left := range r.Left {
-		said := text.Text{
-			"  %s of kind %s left alone, the oldest since %s", "  %s do tipo %s ficaram como estão, o mais antigo desde %s",
-		}
-		if r.Unknown[left.Kind] > 0 {
-			said = text.Text{
-				"  %s of kind %s left alone, the oldest since %s: this host has no policy for them",
-				"  %s do tipo %s ficaram como estão, o mais antigo desde %s: esta máquina não tem política para eles",
-			}
-		}
-		s.line(said, left.Effects, left.Kind, left.Since)
-	}
-	for key, why := range r.Stuck {
-		s.line(text.Text{
-			"  stays as it is, the database refuses to move %s: %s", "  fica como está, o banco se recusa a mover %s: %s",
-		}, key, why)
-	}
-	if !r.Waiting.IsZero() {
-		s.line(text.Text{"  deferred because: %s", "  adiado porque: %s"}, r.Waiting)
 	}
 }

@@ -1,9 +1,7 @@
 package cmd
 
 import (
-	"context"
 	"errors"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,24 +9,27 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
-	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newSchedule(a *app) *cobra.Command {
+func newSchedule(a *app.App) *cobra.Command {
 	c := &cobra.Command{Use: "schedule", Short: "List schedules and slots; run a task now"}
 	c.AddCommand(newScheduleList(a), newScheduleRun(a), newScheduleChecks(a))
 	return c
 }
 
-func newScheduleList(a *app) *cobra.Command {
+func newScheduleList(a *app.App) *cobra.Command {
 	var limit int
 	c := &cobra.Command{
 		Use: "list", Short: "List next firings, running processes, and the latest slots with their outcome",
 		Example: "  reprise schedule list --limit 20", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -40,32 +41,32 @@ func newScheduleList(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			next := a.config.NextFirings(time.Now())
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), map[string]any{"next": next, "hosts": hosts, "slots": slots})
+			next := a.Config.NextFirings(time.Now())
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"next": next, "hosts": hosts, "slots": slots})
 			}
-			out := a.sheet()
+			out := a.Sheet()
 			for _, n := range next {
-				out.fact(text.Text{"next", "próximo"}, text.Text{"%s  %s (%s)", "%s  %s (%s)"}, n.Next, n.Task, n.Spec)
+				out.Fact(text.Text{"next", "próximo"}, text.Text{"%s  %s (%s)", "%s  %s (%s)"}, n.Next, n.Task, n.Spec)
 			}
 			for _, h := range hosts {
-				out.fact(text.Text{"host", "máquina"}, text.Text{
+				out.Fact(text.Text{"host", "máquina"}, text.Text{
 					"%s, %s, process %s, version %s, seen %s", "%s, %s, processo %s, versão %s, vista em %s",
-				}, h.Machine, h.Role, digits(h.PID), h.Version, h.SeenAt)
-				out.differences(text.Text{"  differs", "  difere"}, h.Differs)
+				}, h.Machine, h.Role, sheet.Digits(h.PID), h.Version, h.SeenAt)
+				out.Differences(text.Text{"  differs", "  difere"}, h.Differs)
 				if h.Outdated {
-					out.line(asIs, message.OlderProcess(h.Role, h.Machine, h.PID, h.Version))
+					out.Line(sheet.AsIs, message.OlderProcess(h.Role, h.Machine, h.PID, h.Version))
 				}
 			}
 			if len(slots) == 0 {
-				out.line(text.Text{"no slot fired yet", "nenhum horário disparou ainda"})
+				out.Line(text.Text{"no slot fired yet", "nenhum horário disparou ainda"})
 				return nil
 			}
 			rows := make([][]any, len(slots))
 			for i, f := range slots {
 				rows[i] = []any{f.Slot, f.Task, f.State, f.Host, f.FinishedAt, f.Detail}
 			}
-			if err := out.table([]text.Text{
+			if err := out.Table([]text.Text{
 				text.ColSlot, text.ColTask, text.ColState,
 				{"BY", "POR"},
 				{"ENDED", "TERMINOU"},
@@ -73,14 +74,14 @@ func newScheduleList(a *app) *cobra.Command {
 			}, rows); err != nil {
 				return err
 			}
-			return a.printCount(cmd, len(slots), limit, store.FiringCount)
+			return printCount(a, cmd, len(slots), limit, store.FiringCount)
 		},
 	}
 	c.Flags().IntVar(&limit, "limit", 20, "maximum `number` of slots")
 	return c
 }
 
-func newScheduleRun(a *app) *cobra.Command {
+func newScheduleRun(a *app.App) *cobra.Command {
 	var existsOK bool
 	var day string
 	c := &cobra.Command{
@@ -91,17 +92,17 @@ func newScheduleRun(a *app) *cobra.Command {
 			"--day queues a schedule's check of any day with the present code, also if that day was checked before. Its " +
 			"verdict replaces the day's open one.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			store, err := a.store(cmd.Context())
+			store, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
 			f := replay.Firing{Task: args[0], Slot: time.Now()}
 			if cmd.Flags().Changed("day") {
 				var did schedule.Outcome
-				did, err = a.config.CheckDay(cmd.Context(), store, args[0], day)
+				did, err = a.Config.CheckDay(cmd.Context(), store, args[0], day)
 				f.State, f.Detail = did.State, did.Detail
 			} else {
-				f, err = a.runNow(cmd.Context(), store, args[0])
+				f, err = service.RunNow(cmd.Context(), a, store, args[0])
 			}
 			if existsOK && errors.Is(err, replay.ErrExists) {
 				f = replay.Firing{Task: args[0], Slot: time.Now(), State: schedule.Done, Detail: message.Of(err)}
@@ -113,13 +114,13 @@ func newScheduleRun(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), f)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), f)
 			}
 			if f.State == schedule.Done && !f.Detail.IsZero() { // its replay is not done yet
-				a.sheet().line(text.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
+				a.Sheet().Line(text.Text{"%s: %s", "%s: %s"}, f.Task, f.Detail)
 			} else {
-				a.sheet().line(text.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)
+				a.Sheet().Line(text.Text{"%s (%s) %s", "%s (%s) %s"}, f.Task, f.State, f.Detail)
 			}
 			return nil
 		},
@@ -127,34 +128,4 @@ func newScheduleRun(a *app) *cobra.Command {
 	c.Flags().BoolVar(&existsOK, "exists-ok", false, "exit with 0 instead of 4 if the task's replay was queued before")
 	c.Flags().StringVar(&day, "day", "", "check this `date`, such as 2026-10-14, in the schedule's zone")
 	return c
-}
-
-// runNow starts a configured schedule's task.
-func (a *app) runNow(ctx context.Context, store *store.Store, task string) (replay.Firing, error) {
-	for _, s := range a.config.OpenSchedules(store) {
-		if s.Name != a.config.StoredName("schedule", task) {
-			continue
-		}
-		by, err := a.person(ctx)
-		if err != nil {
-			return replay.Firing{}, err
-		}
-		return store.RunNow(ctx, s, by)
-	}
-	return replay.Firing{}, bilingual.Errorf(
-		"schedule %q is not in the configuration: %w",
-		"o agendamento %q não está na configuração: %w",
-		task, replay.ErrUsage,
-	)
-}
-
-// person identifies the caller in a slot's row: the database role, and this machine.
-func (a *app) person(ctx context.Context) (role string, err error) {
-	if err := a.pool.QueryRow(ctx, `select session_user`).Scan(&role); err != nil {
-		return "", err
-	}
-	if host, err := os.Hostname(); err == nil {
-		role += "@" + host
-	}
-	return role, nil
 }

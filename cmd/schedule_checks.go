@@ -5,11 +5,14 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-func newScheduleChecks(a *app) *cobra.Command {
+func newScheduleChecks(a *app.App) *cobra.Command {
 	var limit int
 	c := &cobra.Command{
 		Use: "checks", Short: "List the verdicts of scheduled simulations, night by night",
@@ -18,9 +21,9 @@ func newScheduleChecks(a *app) *cobra.Command {
 		Example: "  reprise schedule checks\n  reprise schedule checks --limit 365 --json", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if limit < 0 {
-				return usageError{bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit)}
+				return exit.AsUsage(bilingual.Errorf("--limit %d: not negative", "--limit %d: não pode ser negativo", limit))
 			}
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
@@ -28,12 +31,12 @@ func newScheduleChecks(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), list)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), list)
 			}
-			out := a.sheet()
+			out := a.Sheet()
 			if len(list) == 0 {
-				out.line(text.Text{"no verdicts to list", "nenhum veredito a listar"})
+				out.Line(text.Text{"no verdicts to list", "nenhum veredito a listar"})
 				return nil
 			}
 			rows := make([][]any, len(list))
@@ -44,7 +47,7 @@ func newScheduleChecks(a *app) *cobra.Command {
 				}
 				rows[i] = []any{v.Replay, message.Word(v.State), v.Events, message.Join(found)}
 			}
-			return out.table([]text.Text{
+			return out.Table([]text.Text{
 				{"SIMULATION", "SIMULAÇÃO"}, {"VERDICT", "VEREDITO"}, {"EVENTS", "EVENTOS"}, {"FOUND", "ACHADOS"},
 			}, rows)
 		},

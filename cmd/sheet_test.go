@@ -20,6 +20,8 @@ func TestSheet_BothLanguages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	below, _ := filepath.Glob("internal/*/*.go")
+	files = append(files, below...)
 	lines := 0
 	count := func(n ast.Node) bool {
 		words, ok := n.(*ast.CompositeLit)
@@ -75,7 +77,10 @@ func TestSheet_Portuguese(t *testing.T) {
 func TestErrors_BothLanguages(t *testing.T) {
 	t.Parallel()
 	sentence := regexp.MustCompile(`(?:errors\.New|fmt\.Errorf)\(\s*"[^"]*[a-z]{3,} [a-z]{2,}.*`)
-	for _, folder := range []string{".", "help", "../batch/config"} {
+	for _, folder := range []string{
+		".", "help", "../batch/config", "internal/app", "internal/daemon", "internal/demo", "internal/doctor",
+		"internal/flags", "internal/repairrun", "internal/service", "internal/sheet",
+	} {
 		files, err := filepath.Glob(filepath.Join(folder, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatal(folder, err)

@@ -8,59 +8,63 @@ import (
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
 // onSource runs a command whose first argument is a configured source.
-func (a *app) onSource(do func(*cobra.Command, *source.Source, []string) error) func(*cobra.Command, []string) error {
+func onSource(a *app.App, do func(*cobra.Command, *source.Source, []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		list, err := a.sources(cmd.Context(), args[0])
+		list, err := openSources(cmd.Context(), a, args[0])
 		if err != nil {
 			return err
 		}
-		return ofSource(args[0], do(cmd, list[0], args[1:]))
+		return service.OfSource(args[0], do(cmd, list[0], args[1:]))
 	}
 }
 
 const noteUsage = "`text` that says why, recorded with your database role"
 
-func newSourceRejects(a *app) *cobra.Command {
+func newSourceRejects(a *app.App) *cobra.Command {
 	var limit uint16
 	c := &cobra.Command{
 		Use: "rejects SOURCE", Short: "List the messages that could not be archived, with offset and reason",
 		Long:    "Lists the oldest rejected messages; --json has their contents. Each needs a retry or a dismissal.",
 		Example: "  reprise source rejects shop --json", Args: cobra.ExactArgs(1),
-		RunE: a.onSource(func(cmd *cobra.Command, s *source.Source, _ []string) error {
+		RunE: onSource(a, func(cmd *cobra.Command, s *source.Source, _ []string) error {
 			rejects, err := s.Rejects(cmd.Context(), int(limit)+1)
 			if err != nil {
 				return err
 			}
 			if len(rejects) > int(limit) {
 				rejects = rejects[:limit]
-				defer a.tell(bilingual.New("there are more: raise --limit", "há mais: aumente --limit"))
+				defer a.Tell(bilingual.New("there are more: raise --limit", "há mais: aumente --limit"))
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), rejects)
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), rejects)
 			}
 			var rows [][]any
 			for _, r := range rejects {
 				rows = append(rows, []any{r.Offset, r.Code, r.Reason})
 			}
-			return a.sheet().table([]text.Text{{"OFFSET", "OFFSET"}, {"CODE", "CÓDIGO"}, {"REASON", "MOTIVO"}}, rows)
+			return a.Sheet().Table([]text.Text{{"OFFSET", "OFFSET"}, {"CODE", "CÓDIGO"}, {"REASON", "MOTIVO"}}, rows)
 		}),
 	}
 	c.Flags().Uint16Var(&limit, "limit", 100, "list at most this `number` of messages")
 	return c
 }
 
-func newSourceRetry(a *app) *cobra.Command {
+func newSourceRetry(a *app.App) *cobra.Command {
 	var asNewest bool
 	c := &cobra.Command{
 		Use: "retry SOURCE", Short: "Decode the rejected messages again, and archive them as history",
 		Example: "  reprise source retry shop", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.pull(cmd, args,
+			return pullSources(a, cmd, args,
 				func(s *source.Source, ctx context.Context, w func(source.Report)) (source.Report, error) {
 					return s.Retry(ctx, asNewest, w)
 				})
@@ -71,7 +75,7 @@ func newSourceRetry(a *app) *cobra.Command {
 	return c
 }
 
-func newSourceDismiss(a *app) *cobra.Command {
+func newSourceDismiss(a *app.App) *cobra.Command {
 	var note string
 	var all bool
 	c := &cobra.Command{
@@ -79,9 +83,9 @@ func newSourceDismiss(a *app) *cobra.Command {
 		Long: "Gives up rejected messages. Later ones of their keys, which waited behind them, are then archived as history; " +
 			"--all does not dismiss those.",
 		Example: "  reprise source dismiss shop 812 --note \"a test order\"", Args: cobra.MinimumNArgs(1),
-		RunE: a.onSource(func(cmd *cobra.Command, s *source.Source, offsets []string) error {
+		RunE: onSource(a, func(cmd *cobra.Command, s *source.Source, offsets []string) error {
 			if all == (len(offsets) > 0) {
-				return usageError{bilingual.New("name either offsets or --all", "indique offsets, ou então --all")}
+				return exit.AsUsage(bilingual.New("name either offsets or --all", "indique offsets, ou então --all"))
 			}
 			if all {
 				offsets = nil
@@ -96,15 +100,15 @@ func newSourceDismiss(a *app) *cobra.Command {
 				released = new(source.Report)
 				*released, err = s.Retry(cmd.Context(), false, nil)
 			}
-			if a.json {
-				return errors.Join(err, printJSON(cmd.OutOrStdout(), struct {
+			if a.JSON {
+				return errors.Join(err, console.PrintJSON(cmd.OutOrStdout(), struct {
 					Dismissed int64
 					Released  *source.Report `json:",omitempty"`
 				}{n, released}))
 			}
-			a.sheet().line(text.Text{"messages dismissed: %s", "mensagens dispensadas: %s"}, n)
+			a.Sheet().Line(text.Text{"messages dismissed: %s", "mensagens dispensadas: %s"}, n)
 			if released != nil && err == nil {
-				a.sheet().pulled(*released)
+				a.Sheet().Pulled(*released)
 			}
 			return err
 		}),
@@ -114,7 +118,7 @@ func newSourceDismiss(a *app) *cobra.Command {
 	return c
 }
 
-func newSourceAccept(a *app) *cobra.Command {
+func newSourceAccept(a *app.App) *cobra.Command {
 	var note string
 	c := &cobra.Command{
 		Use: "accept SOURCE", Short: "Let a stopped source go on: accept a possible loss, or changed settings",
@@ -122,15 +126,15 @@ func newSourceAccept(a *app) *cobra.Command {
 			"configuration. If you have an export of the lost messages, import it first with --source. New settings " +
 			"apply from the cursor on. If they give an archived event another id, reading it again archives it twice.",
 		Example: "  reprise source accept shop --note \"moved to the new server\"", Args: cobra.ExactArgs(1),
-		RunE: a.onSource(func(cmd *cobra.Command, s *source.Source, _ []string) error {
+		RunE: onSource(a, func(cmd *cobra.Command, s *source.Source, _ []string) error {
 			what, err := s.Accept(cmd.Context(), note)
 			if err != nil {
 				return err
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), struct{ Accepted message.Message }{what})
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), struct{ Accepted message.Message }{what})
 			}
-			a.sheet().line(text.Text{"accepted: %s", "aceito: %s"}, what)
+			a.Sheet().Line(text.Text{"accepted: %s", "aceito: %s"}, what)
 			return nil
 		}),
 	}
@@ -138,27 +142,27 @@ func newSourceAccept(a *app) *cobra.Command {
 	return c
 }
 
-func newSourceForget(a *app) *cobra.Command {
+func newSourceForget(a *app.App) *cobra.Command {
 	var note string
 	c := &cobra.Command{
 		Use: "forget SOURCE", Short: "Remove cursor and rejects of a source that has left the configuration",
 		Example: "  reprise source forget shop --note \"the shop has closed\"", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			pool, err := a.migrated(cmd.Context())
+			pool, err := a.Migrated(cmd.Context())
 			if err != nil {
 				return err
 			}
-			if _, configured := a.config.Sources[args[0]]; configured {
-				return ofSource(args[0], usageError{bilingual.New("remove it from the configuration first",
-					"tire-a antes da configuração")})
+			if _, configured := a.Config.Sources[args[0]]; configured {
+				return service.OfSource(args[0], exit.AsUsage(bilingual.New("remove it from the configuration first",
+					"tire-a antes da configuração")))
 			}
-			if err := source.New(pool, args[0], source.Config{}, a.log).Forget(cmd.Context(), note); err != nil {
-				return ofSource(args[0], err)
+			if err := source.New(pool, args[0], source.Config{}, a.Log).Forget(cmd.Context(), note); err != nil {
+				return service.OfSource(args[0], err)
 			}
-			if a.json {
-				return printJSON(cmd.OutOrStdout(), struct{ Forgotten string }{args[0]})
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(), struct{ Forgotten string }{args[0]})
 			}
-			a.sheet().line(text.Text{"source %s is forgotten; its events stay", "a fonte %s foi esquecida; os eventos ficam"},
+			a.Sheet().Line(text.Text{"source %s is forgotten; its events stay", "a fonte %s foi esquecida; os eventos ficam"},
 				args[0])
 			return nil
 		},

@@ -8,11 +8,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
-	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
@@ -49,21 +47,6 @@ func TestStatus_ExitCode(t *testing.T) {
 	s.want(exitUsage, "effects", "--outcome", "lost")
 }
 
-// TestStatus_ReasonOnce: a replay's reason for waiting is among the tasks for a person, and is not repeated below.
-func TestStatus_ReasonOnce(t *testing.T) {
-	t.Parallel()
-	r := replay.Replay{ID: "fix-14", State: replay.Running, Waiting: message.NoHostMeans(nil)}
-	waits := status.Finding{Kind: status.Waits, Subject: r.ID, What: message.About(message.Text(r.ID), r.Waiting)}
-	for _, needs := range [][]status.Finding{nil, {waits}} {
-		var out strings.Builder
-		sheet{Printer: text.NewPrinter(text.English, time.UTC), w: &out}.
-			printStatus(status.Status{Needs: needs, Active: []status.Activity{{Replay: r}}})
-		if strings.Count(out.String(), "no running host") != 1 {
-			t.Errorf("\n%s", &out)
-		}
-	}
-}
-
 // TestStatus_DatabaseFallsSilent: the database stops answering during the command; one line reports it, within the time
 // limit.
 func TestStatus_DatabaseFallsSilent(t *testing.T) {
@@ -98,7 +81,7 @@ func TestStatus_FitsTheTerminal(t *testing.T) {
 		s.env = []string{"LANG=" + language}
 		for line := range strings.Lines(s.want(exitPartial, "status").out) {
 			line = strings.TrimRight(line, "\n")
-			if text.Width(line) > statusWidth && !strings.HasPrefix(strings.TrimSpace(line), "$ ") {
+			if text.Width(line) > sheet.StatusWidth && !strings.HasPrefix(strings.TrimSpace(line), "$ ") {
 				t.Errorf("%d columns: %s", text.Width(line), line)
 			}
 		}

@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"strings"
 	"sync"
@@ -136,33 +135,4 @@ func TestP1_BrokenOutput(t *testing.T) {
 			})
 		}
 	}
-}
-
-// TestLog_LostLinesCounted: when standard error works again, the log reports the number of lost lines.
-func TestLog_LostLinesCounted(t *testing.T) {
-	t.Parallel()
-	var out output
-	gate := make(chan struct{})
-	w := newLossyWriter(gated{&out, gate})
-	for i := range keptLines + 50 {
-		fmt.Fprintf(w, "line %d\n", i)
-	}
-	close(gate)
-	w.Flush(10 * time.Second)
-	fmt.Fprintln(w, "last")
-	w.Flush(10 * time.Second)
-	text := out.String()
-	if !strings.Contains(text, "lines of the log are missing here") || !strings.HasSuffix(text, "last\n") {
-		t.Errorf("wrote %d bytes, in the end %q", len(text), text[max(0, len(text)-200):])
-	}
-}
-
-type gated struct {
-	out  *output
-	gate chan struct{}
-}
-
-func (g gated) Write(b []byte) (int, error) {
-	<-g.gate
-	return g.out.Write(b)
 }

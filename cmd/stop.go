@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strings"
 
@@ -11,6 +10,10 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
@@ -22,7 +25,7 @@ type stopResult struct {
 	Stops   []query.Stop // in force now
 }
 
-func newStop(a *app) *cobra.Command {
+func newStop(a *app.App) *cobra.Command {
 	var kind, note string
 	c := &cobra.Command{
 		Use:   "stop",
@@ -37,11 +40,11 @@ func newStop(a *app) *cobra.Command {
 		Example: "  reprise stop\n  reprise stop --kind notificar-vendedor --note \"wrong amounts in the template\"",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			st, err := a.brakeStore(cmd.Context())
+			st, err := a.BrakeStore(cmd.Context())
 			if err != nil {
 				return err
 			}
-			stopped, err := dashboardData{Store: st, app: a}.StopSending(cmd.Context(), kind, note)
+			stopped, err := service.Service{Store: st, App: a}.StopSending(cmd.Context(), kind, note)
 			if err != nil {
 				return adviseRole(err, "operator", "reviewer")
 			}
@@ -49,12 +52,12 @@ func newStop(a *app) *cobra.Command {
 			if err != nil { // the stop is in force, and its report must not fail
 				known = st.Kinds()
 			}
-			a.warnOfKind(kind, known)
+			warnOfKind(a, kind, known)
 			said := []text.Text{text.StopDone, text.StopWhat, stopsClients}
 			if !stopped {
 				said[0] = text.StopAlready
 			}
-			return a.printStops(cmd, stopResult{Kind: kind, Changed: stopped}, said...)
+			return printStops(a, cmd, stopResult{Kind: kind, Changed: stopped}, said...)
 		},
 	}
 	c.Flags().StringVar(&kind, "kind", "", "only this `kind` of effect (default: all)")
@@ -68,9 +71,9 @@ var stopsClients = text.Text{
 }
 
 // warnOfKind warns of a mistyped kind, whose stop would hold nothing.
-func (a *app) warnOfKind(kind string, known []string) {
+func warnOfKind(a *app.App, kind string, known []string) {
 	if kind != "" && !slices.Contains(known, kind) {
-		a.tell(bilingual.Errorf(
+		a.Tell(bilingual.Errorf(
 			"warning: kind %q is not configured here, and no runner has recorded it, so this stop may hold nothing; "+
 				"\"reprise stop\" holds all kinds; the known ones: %s",
 			"atenção: o tipo %q não está configurado aqui, e nenhum executor o registrou, por isso esta parada pode "+
@@ -79,7 +82,7 @@ func (a *app) warnOfKind(kind string, known []string) {
 	}
 }
 
-func newLift(a *app) *cobra.Command {
+func newLift(a *app.App) *cobra.Command {
 	var kind, note string
 	c := &cobra.Command{
 		Use:   "lift",
@@ -92,24 +95,24 @@ func newLift(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if strings.TrimSpace(note) == "" {
-				return usageError{bilingual.New("--note must say why", "--note precisa dizer por quê")}
+				return exit.AsUsage(bilingual.New("--note must say why", "--note precisa dizer por quê"))
 			}
 			if kind == "" && cmd.Flags().Changed("kind") { // an unset variable must not release everything
-				return usageError{bilingual.New("--kind is empty: name a kind, or leave the flag out",
-					"--kind está vazio: indique um tipo, ou omita a opção")}
+				return exit.AsUsage(bilingual.New("--kind is empty: name a kind, or leave the flag out",
+					"--kind está vazio: indique um tipo, ou omita a opção"))
 			}
-			st, err := a.store(cmd.Context())
+			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
-			lifted, err := dashboardData{Store: st, app: a}.LiftStop(cmd.Context(), kind, note)
+			lifted, err := service.Service{Store: st, App: a}.LiftStop(cmd.Context(), kind, note)
 			if err != nil {
 				return adviseRole(err, "operator", "reviewer")
 			}
 			if !lifted {
-				return cmp.Or[error](a.printStops(cmd, stopResult{Kind: kind}, text.LiftNone), silent(exitRefused))
+				return cmp.Or[error](printStops(a, cmd, stopResult{Kind: kind}, text.LiftNone), exit.Silent(exit.Refused))
 			}
-			return a.printStops(cmd, stopResult{Kind: kind, Changed: true}, text.LiftDone, text.LiftWhat)
+			return printStops(a, cmd, stopResult{Kind: kind, Changed: true}, text.LiftDone, text.LiftWhat)
 		},
 	}
 	c.Flags().StringVar(&kind, "kind", "", "the stop of this `kind` of effect (default: the stop of all)")
@@ -118,56 +121,25 @@ func newLift(a *app) *cobra.Command {
 }
 
 // printStops prints some sentences, the first about the result's kind, and then the stops in force.
-func (a *app) printStops(cmd *cobra.Command, r stopResult, said ...text.Text) (err error) {
-	if r.Stops, err = a.opened.Stops(cmd.Context()); err != nil {
+func printStops(a *app.App, cmd *cobra.Command, r stopResult, said ...text.Text) (err error) {
+	if r.Stops, err = a.Opened.Stops(cmd.Context()); err != nil {
 		return err
 	}
-	if a.json {
-		return printJSON(cmd.OutOrStdout(), r)
+	if a.JSON {
+		return console.PrintJSON(cmd.OutOrStdout(), r)
 	}
-	out := a.sheet()
-	out.line(said[0], cmp.Or(r.Kind, out.S(text.StopAll)))
+	out := a.Sheet()
+	out.Line(said[0], cmp.Or(r.Kind, out.S(text.StopAll)))
 	for _, sentence := range said[1:] {
-		out.line(sentence)
+		out.Line(sentence)
 	}
 	if len(r.Stops) == 0 {
-		out.line(text.StopsNone)
+		out.Line(text.StopsNone)
 	}
 	for _, s := range r.Stops {
-		out.line(text.Text{"since %s: %s, %s", "desde %s: %s, %s"}, s.Since,
+		out.Line(text.Text{"since %s: %s, %s", "desde %s: %s, %s"}, s.Since,
 			message.EmergencyStop(s.Kind), message.StoppedBy(s.By, s.Note))
-		out.line(text.Text{"  $ %s", "  $ %s"}, status.OfStop(s).Command)
+		out.Line(text.Text{"  $ %s", "  $ %s"}, status.OfStop(s).Command)
 	}
 	return nil
-}
-
-// StopSending records an emergency stop. In an emergency nobody has to think of a note.
-func (d dashboardData) StopSending(ctx context.Context, kind, note string) (stopped bool, err error) {
-	err = d.app.noted(ctx, func() (err error) {
-		stopped, err = d.Store.StopSending(ctx, kind, cmp.Or(strings.TrimSpace(note), "emergency stop"))
-		return err
-	})
-	return stopped, err
-}
-
-func (d dashboardData) LiftStop(ctx context.Context, kind, note string) (lifted bool, err error) {
-	err = d.app.noted(ctx, func() (err error) {
-		lifted, err = d.Store.LiftStop(ctx, kind, note)
-		return err
-	})
-	return lifted, err
-}
-
-// stops fails for each emergency stop, as for the stop after a restore: nothing is sent, however well the rest is.
-func (d *doctor) stops(ctx context.Context, a *app) {
-	label := text.Text{"sending", "envio"}
-	stops, err := query.ReadStops(ctx, a.pool)
-	if len(stops) == 0 {
-		d.check(label, err, text.Text{"no emergency stop", "sem parada de emergência"})
-	}
-	for _, s := range stops {
-		f := status.OfStop(s)
-		d.fail(label, bilingual.Errorf("%w; to end it: %s", "%w; para encerrá-la: %s",
-			message.NewError(message.Join(slices.Insert(f.Details, 0, f.What))), f.Command))
-	}
 }

@@ -12,12 +12,15 @@ import (
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui"
 )
 
-func newTUI(a *app) *cobra.Command {
+func newTUI(a *app.App) *cobra.Command {
 	var replay string
 	var readOnly bool
 	c := &cobra.Command{
@@ -25,44 +28,44 @@ func newTUI(a *app) *cobra.Command {
 		Long:    "Opens the dashboard; ? shows the keys. It only watches and commands: closing it never stops work.",
 		Example: "  reprise tui\n  reprise tui --replay fix-14",
 		Args:    cobra.NoArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.dashboard(cmd, replay, readOnly) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return openDashboard(a, cmd, replay, readOnly) },
 	}
 	c.Flags().StringVar(&replay, "replay", "", "`replay` to open the screens with")
 	c.Flags().BoolVar(&readOnly, "read-only", false, "only watch: refuse every command and decision")
 	return c
 }
 
-func (a *app) dashboard(cmd *cobra.Command, replay string, readOnly bool) error {
+func openDashboard(a *app.App, cmd *cobra.Command, replay string, readOnly bool) error {
 	if !isatty.IsTerminal(os.Stdin.Fd()) || !isatty.IsTerminal(os.Stdout.Fd()) {
-		return usageError{bilingual.Errorf(
+		return exit.AsUsage(bilingual.Errorf(
 			"the dashboard needs a terminal; the commands do the same without one (reprise --help)",
 			"o painel precisa de um terminal; os comandos fazem o mesmo sem um (reprise --help)",
-		)}
+		))
 	}
 	ctx := cmd.Context()
-	c, err := a.settings()
+	c, err := a.Settings()
 	if err != nil {
 		return err
 	}
 	if err := tui.Check(c.Keys, c.Commands); err != nil {
-		return usageError{err}
+		return exit.AsUsage(err)
 	}
-	pool, err := a.open(ctx, schema.Options{MaxConns: c.PoolSize(), Lazy: true})
+	pool, err := a.Open(ctx, schema.Options{MaxConns: c.PoolSize(), Lazy: true})
 	if err != nil {
 		return err
 	}
 	// From here on log lines would damage the dashboard's screen.
-	a.log = slog.New(slog.NewTextHandler(io.Discard, nil))
-	store, err := a.newStore(pool)
+	a.Log = slog.New(slog.NewTextHandler(io.Discard, nil))
+	store, err := a.NewStore(pool)
 	if err != nil {
 		return err
 	}
-	a.effects = a.newLedger(pool)
-	d := dashboardData{Store: store, Ledger: a.effects, app: a}
+	a.Effects = a.NewLedger(pool)
+	d := service.Service{Store: store, Ledger: a.Effects, App: a}
 	o := tui.Options{
-		Data: d, Language: c.Language, Theme: c.Theme, Mouse: c.Mouse, Zone: c.Location(), Version: a.version,
+		Data: d, Language: c.Language, Theme: c.Theme, Mouse: c.Mouse, Zone: c.Location(), Version: a.Version,
 		Replay: replay, ReadOnly: readOnly, Keys: c.Keys, Commands: c.Commands,
-		Origin: origin(a.version),
+		Origin: app.Origin(a.Version),
 	}
 	o.Host, _ = os.Hostname()
 	// The dashboard waits for a database that is down. Errors that need a person end it here.
@@ -71,7 +74,7 @@ func (a *app) dashboard(cmd *cobra.Command, replay string, readOnly bool) error 
 	}
 	err = tui.Run(ctx, o)
 	if errors.Is(err, tui.ErrInterrupted) {
-		return silent(exitInterrupted)
+		return exit.Silent(exit.Interrupted)
 	}
 	return err
 }

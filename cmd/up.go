@@ -7,15 +7,17 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/schema/devserver"
 	"reprise.dev/reprise/tui/text"
 )
 
-const devDatabase = "reprise"
-
-func newUp(a *app) *cobra.Command {
+func newUp(a *app.App) *cobra.Command {
 	var name string
 	var fresh bool
 	c := &cobra.Command{
@@ -47,27 +49,27 @@ func newUp(a *app) *cobra.Command {
 				return err
 			}
 			defer pool.Close()
-			report, err := a.migrate(ctx, pool)
+			report, err := service.Migrate(ctx, a, pool)
 			if err != nil {
 				return err
 			}
 			pid, _ := server.Running(ctx)
-			if a.json {
-				return printJSON(cmd.OutOrStdout(),
+			if a.JSON {
+				return console.PrintJSON(cmd.OutOrStdout(),
 					map[string]any{"url": server.URL(name), "dir": server.Dir(), "pid": pid, "migrations": report})
 			}
-			out := a.sheet()
-			out.line(text.Text{
+			out := a.Sheet()
+			out.Line(text.Text{
 				"development server is up (process %s, files in %s)",
 				"servidor de desenvolvimento no ar (processo %s, arquivos em %s)",
-			}, digits(pid), server.Dir())
-			out.migrated(report)
-			out.line(text.Text{"REPRISE_DATABASE_URL=%s", "REPRISE_DATABASE_URL=%s"}, server.URL(name))
+			}, sheet.Digits(pid), server.Dir())
+			out.Migrated(report)
+			out.Line(text.Text{"REPRISE_DATABASE_URL=%s", "REPRISE_DATABASE_URL=%s"}, server.URL(name))
 			return nil
 		},
 	}
-	c.Flags().StringVar(&name, "name", devDatabase, "`name` of the database in the development server; other commands use "+
-		devDatabase+" by default")
+	c.Flags().StringVar(&name, "name", app.DevDatabase, "`name` of the database in the development server; other commands use "+
+		app.DevDatabase+" by default")
 	c.Flags().BoolVar(&fresh, "fresh", false, "drop that database first, with its data")
 	return c
 }
@@ -86,7 +88,7 @@ func dropDatabase(ctx context.Context, server *devserver.Server, name string) er
 	return nil
 }
 
-func newDown(a *app) *cobra.Command {
+func newDown(a *app.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "down",
 		Short:   "Stop the development server; its data stays",
@@ -99,13 +101,13 @@ func newDown(a *app) *cobra.Command {
 			}
 			err = server.Stop(cmd.Context())
 			if errors.Is(err, devserver.ErrNotRunning) {
-				a.sheet().line(text.Text{"development server is not running", "o servidor de desenvolvimento não está no ar"})
+				a.Sheet().Line(text.Text{"development server is not running", "o servidor de desenvolvimento não está no ar"})
 				return nil
 			}
 			if err != nil {
 				return err
 			}
-			a.sheet().line(text.Text{
+			a.Sheet().Line(text.Text{
 				"development server stopped; its data stays in %s", "servidor de desenvolvimento parado; os dados dele ficam em %s",
 			}, server.Dir())
 			return nil

@@ -9,22 +9,24 @@ import (
 	"github.com/spf13/pflag"
 
 	"reprise.dev/reprise/cmd/help"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
 
-// explain prints usage and usage errors in the reader's language.
-func (a *app) explain(root *cobra.Command) {
+// explainUsage prints usage and usage errors in the reader's language.
+func explainUsage(a *app.App, root *cobra.Command) {
 	root.PersistentFlags().BoolP("help", "h", false, "print this help")
 	root.Flags().Bool("version", false, "print the version")
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
 		// Cobra also prints help for an unknown command of a group.
 		if given := c.Flags().Args(); !c.Runnable() && len(given) > 0 {
-			a.misuse = usageOf(c, unknownCommand(c, given[0]))
+			a.Misuse = usageOf(c, unknownCommand(c, given[0]))
 			return
 		}
-		a.translate(root)
-		help.Print(c.OutOrStdout(), a.printer(), c)
+		translate(a, root)
+		help.Print(c.OutOrStdout(), a.Printer(), c)
 	})
 	root.InitDefaultCompletionCmd()
 	root.InitDefaultHelpCmd()
@@ -34,16 +36,16 @@ func (a *app) explain(root *cobra.Command) {
 		}
 	}
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return usageOf(c, flagError(c, err)) })
-	a.explainArgs(root)
+	explainArgs(a, root)
 }
 
 // translate translates the definitions of the commands. It ignores warnings of the configuration, which names the
 // language: the commands themselves print those.
-func (a *app) translate(root *cobra.Command) {
-	a.tell = func(error) {}
-	if a.printer().Language == text.Portuguese {
+func translate(a *app.App, root *cobra.Command) {
+	a.Tell = func(error) {}
+	if a.Printer().Language == text.Portuguese {
 		if err := help.Translate(root); err != nil {
-			a.log.Error("the Portuguese help cannot be read", "error", err)
+			a.Log.Error("the Portuguese help cannot be read", "error", err)
 		}
 	}
 }
@@ -58,7 +60,7 @@ func topic(c *cobra.Command, args []string) error {
 }
 
 // explainArgs turns wrong arguments into usage errors, for every command.
-func (a *app) explainArgs(c *cobra.Command) {
+func explainArgs(a *app.App, c *cobra.Command) {
 	if check := c.Args; check != nil {
 		c.Args = func(cmd *cobra.Command, args []string) error {
 			err := check(cmd, args)
@@ -69,20 +71,20 @@ func (a *app) explainArgs(c *cobra.Command) {
 				return nil
 			}
 			if _, said := err.(*bilingual.Error); !said { //nolint:errorlint // else it is cobra's, in English
-				a.translate(cmd.Root())
+				translate(a, cmd.Root())
 				err = argsError(cmd, args)
 			}
 			return usageOf(cmd, err)
 		}
 	}
 	for _, sub := range c.Commands() {
-		a.explainArgs(sub)
+		explainArgs(a, sub)
 	}
 }
 
 // usageOf adds the command that prints the usage.
 func usageOf(c *cobra.Command, err error) error {
-	return usageError{bilingual.Errorf("%w (see %s --help)", "%w (veja %s --help)", err, c.CommandPath())}
+	return exit.AsUsage(bilingual.Errorf("%w (see %s --help)", "%w (veja %s --help)", err, c.CommandPath()))
 }
 
 // missingFlag returns an error for a missing required flag.

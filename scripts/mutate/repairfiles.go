@@ -5,7 +5,7 @@ const (
 	fileGroups   = "../cmd/internal/repairplan/groups.go"
 	fileSurvey   = "../cmd/internal/repairplan/survey.go"
 	fileUndo     = "../cmd/internal/repairplan/undo.go"
-	fileExport   = "../cmd/repair_seed.go"
+	fileExport   = "../cmd/internal/repairrun/seed.go"
 	fileRewrites = functionFolder + "repair/reparo_regrava.sql"
 )
 

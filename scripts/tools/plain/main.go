@@ -19,7 +19,8 @@ import (
 	"strings"
 )
 
-// olderFiles has a line for each file that was written before the rules. A line may be removed, but none added.
+// olderFiles has a line for each file that was written before the rules. A line may be removed, or follow its code
+// to another file. New code gets none.
 //
 //go:embed older.txt
 var olderFiles string

@@ -1,0 +1,35 @@
+package app
+
+import (
+	"os"
+
+	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+func (a *App) ConfigOf(file *repairfile.File) (*config.Config, *repairplan.Handler, error) {
+	c := file.Config()
+	addTransports(c)
+	handler := &repairplan.Handler{File: file, Connect: a.QueryPool}
+	return c, handler, c.Add(handler)
+}
+
+// loadRepairFile serves any command whose --config names a repair file. The main configuration is in its usual place.
+func (a *App) loadRepairFile(path string) (*config.Config, error) {
+	main, err := config.Load("")
+	if repairfile.IsAt(os.Getenv("REPRISE_CONFIG")) {
+		err = bilingual.New("REPRISE_CONFIG is for the main configuration; name a repair file with --config",
+			"REPRISE_CONFIG é para a configuração principal; indique um arquivo de reparo com --config")
+	}
+	if err != nil {
+		return nil, err
+	}
+	file, err := repairfile.Load(path, &main)
+	if err != nil {
+		return nil, err
+	}
+	c, _, err := a.ConfigOf(file)
+	return c, err
+}

@@ -1,0 +1,32 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"reprise.dev/reprise/batch/runner"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+)
+
+// NewRunner returns the runner of "reprise run", the name of its process, and its schedules. If a handler does not
+// start, it leaves a finding: nobody may read the error of a cron job.
+func NewRunner(ctx context.Context, a *app.App) (*runner.Runner, string, []store.Schedule, error) {
+	r, engine, err := a.Runner(ctx)
+	var unstarted app.StartError
+	if errors.As(err, &unstarted) {
+		err = errors.Join(err, runner.NoteBroken(ctx, a.Pool, a.Opened, a.Config.OpenSchedules(a.Opened),
+			brokenByDeploy(a.Config, a.Config.Broken(ctx)), a.Log))
+	}
+	if err != nil {
+		return nil, "", nil, err
+	}
+	r.Watch(a.Config.StatusQuery(time.Time{}))
+	if courier := a.Config.OpenCourier(a.Pool, a.Opened); courier != nil {
+		r.SendReports(courier)
+	}
+	r.Pings(a.Config.OpenPings(a.Log))
+	r.Sources(a.Config.OpenSources(a.Pool, a.Log))
+	return r, engine.Host(), a.Config.OpenSchedules(a.Opened), nil
+}

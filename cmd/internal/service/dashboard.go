@@ -1,0 +1,188 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"reprise.dev/reprise/batch/compare"
+	"reprise.dev/reprise/batch/explain"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/tui"
+	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/screen/diff"
+	"reprise.dev/reprise/tui/screen/overview"
+	"reprise.dev/reprise/tui/screen/review"
+)
+
+// Service supplies the dashboard with the same functions that the command line uses.
+type Service struct {
+	*store.Store
+	*ledger.Ledger
+	App *app.App
+}
+
+var (
+	_ action.PartApprover     = Service{}
+	_ action.LimitApprover    = Service{}
+	_ action.Stopper          = Service{}
+	_ overview.ChangeCloser   = Service{}
+	_ overview.MemberAccepter = Service{}
+	_ overview.ChangeTruster  = Service{}
+	_ overview.RowKeeper      = Service{}
+	_ action.Overrider        = Service{}
+	_ diff.Dated              = Service{}
+)
+
+// Identity returns the database and role, or the reason why this program cannot use the database.
+func (d Service) Identity(ctx context.Context) (tui.Identity, error) {
+	var who tui.Identity
+	if err := schema.Check(ctx, d.App.Pool); err != nil {
+		return who, err
+	}
+	err := d.App.Pool.QueryRow(ctx, `
+		select format('%s.%s', current_database(), current_schema()), coalesce(host(inet_server_addr()), 'local'),
+			session_user, coalesce((select nome from ambiente), '')`).
+		Scan(&who.Database, &who.Server, &who.Role, &who.Environment)
+	if err != nil {
+		return who, err
+	}
+	known, _, err := d.Continuity(ctx)
+	who.Interrupted = !known
+	return who, err
+}
+
+// Status returns the data of "reprise status".
+func (d Service) Status(ctx context.Context) (status.Status, error) {
+	return status.Read(ctx, d.App.Pool, d.App.Config.StatusQuery(time.Time{}))
+}
+
+func (d Service) Pause(ctx context.Context, id string) error {
+	_, err := d.Store.Pause(ctx, id)
+	return err
+}
+
+func (d Service) Resume(ctx context.Context, id string, limits *replay.Limits) error {
+	return d.App.Noted(ctx, func() error {
+		_, err := d.Store.Resume(ctx, id, limits)
+		return err
+	})
+}
+
+func (d Service) Cancel(ctx context.Context, id string) error {
+	_, err := d.Store.Cancel(ctx, id)
+	return err
+}
+
+func (d Service) ApprovePreview(ctx context.Context, id, newID string) (replay.ApprovalPreview, error) {
+	return d.PreviewOf(ctx, replay.Approval{Simulation: id, NewID: newID})
+}
+
+func (d Service) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
+	return ApprovalPreview(ctx, d.App, d.Store, a)
+}
+
+func (d Service) Decide(ctx context.Context, decision ledger.Decision) (ledger.DecisionRecord, error) {
+	var rec ledger.DecisionRecord
+	err := d.App.Noted(ctx, func() (err error) {
+		rec, err = d.Store.Decide(ctx, d.Ledger, decision)
+		return err
+	})
+	return rec, err
+}
+
+func (d Service) Undo(ctx context.Context, id int64, note, origin string) (ledger.DecisionRecord, error) {
+	var rec ledger.DecisionRecord
+	err := d.App.Noted(ctx, func() (err error) {
+		rec, err = d.Ledger.Undo(ctx, id, note, origin)
+		return err
+	})
+	return rec, err
+}
+
+func (d Service) AskProviders(ctx context.Context, keys []string) (int64, error) {
+	return d.Store.AskProviders(ctx, d.Ledger, keys)
+}
+
+// Uncertain returns a page of the review queue. Amounts are the measure of the kind's handler.
+func (d Service) Uncertain(ctx context.Context, q ledger.UncertainQuery) ([]ledger.UncertainEffect, error) {
+	q.Measure = d.MeasureOf(ctx, q.Kind)
+	return d.Ledger.Uncertain(ctx, q)
+}
+
+func (d Service) Thread(ctx context.Context, key string) (query.Thread, error) {
+	return d.Store.Thread(ctx, d.Ledger, key)
+}
+
+func (d Service) Approve(ctx context.Context, id, newID string, accepted ...string) (replay.Replay, error) {
+	return d.ApproveLimited(ctx, id, newID, nil, accepted...)
+}
+
+func (d Service) ApproveLimited(ctx context.Context, id, newID string, limits *replay.Limits, accepted ...string,
+) (replay.Replay, error) {
+	return d.ApproveAs(ctx, replay.Approval{Simulation: id, NewID: newID, Limits: limits, Accepted: accepted})
+}
+
+func (d Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
+	var r replay.Replay
+	err := d.App.Noted(ctx, func() (err error) {
+		r, err = d.Store.ApproveAs(ctx, a)
+		return err
+	})
+	return r, err
+}
+
+func (d Service) Explain(ctx context.Context, order string) (explain.Order, error) {
+	return explain.Read(ctx, d.App.Pool, d.Store, order)
+}
+
+func (d Service) Compare(ctx context.Context, a, b string, most int) (compare.Report, error) {
+	return compare.Read(ctx, d.App.Pool, d.Store.Reader, a, b, most)
+}
+
+func (d Service) NextFirings() []replay.NextFiring { return d.App.Config.NextFirings(time.Now()) }
+
+func (d Service) RunNow(ctx context.Context, task string) (replay.Firing, error) {
+	return RunNow(ctx, d.App, d.Store, task)
+}
+
+func (d Service) Handlers() []string { return slices.Sorted(maps.Keys(d.App.Config.Handlers())) }
+
+// ApprovalPreview describes the apply that an approval would start, and its sending hours.
+func ApprovalPreview(ctx context.Context, a *app.App, store *store.Store, approval replay.Approval) (
+	replay.ApprovalPreview, error,
+) {
+	p, err := store.PreviewOf(ctx, approval)
+	if err == nil {
+		p.Hours = sendingHours(a, p.Rules)
+	}
+	return p, err
+}
+
+// sendingHours lists the providers with sending hours, and those hours; "" if there are none.
+func sendingHours(a *app.App, rules map[string]replay.Rule) string {
+	found := map[string]bool{}
+	for _, r := range rules {
+		p := a.Config.Providers[r.Provider]
+		if r.Mode != replay.ModeApply || p.Hours == "" {
+			continue
+		}
+		zone := p.Zone
+		if zone == "" {
+			zone = "UTC"
+		}
+		found[fmt.Sprintf("%s %s (%s)", p.Hours, zone, r.Provider)] = true
+	}
+	return strings.Join(slices.Sorted(maps.Keys(found)), ", ")
+}
+
+var _ review.Receipts = Service{}

@@ -1,0 +1,151 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"strings"
+
+	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+func (d Service) AcceptChange(ctx context.Context, seen change.Change, note string) error {
+	return d.App.Noted(ctx, func() error { return d.Store.AcceptChange(ctx, seen, note) })
+}
+
+func (d Service) AcceptMembers(ctx context.Context, seen change.Change, members []string, note string) error {
+	return d.App.Noted(ctx, func() error { return d.Accept(ctx, seen, store.Acceptance{Members: members, Note: note}) })
+}
+
+func (d Service) TrustChange(ctx context.Context, seen change.Change, note string) error {
+	return d.App.Noted(ctx, func() error { return d.Store.TrustChange(ctx, seen, note) })
+}
+
+func (d Service) AcknowledgeChange(ctx context.Context, seen change.Change, note string) error {
+	return d.App.Noted(ctx, func() error { return d.Store.AcknowledgeChange(ctx, seen, note) })
+}
+
+// NotedOverride is [app.noted] for a decision that returns an override.
+func NotedOverride(ctx context.Context, a *app.App, decide func() (change.Override, error)) (
+	o change.Override, err error,
+) {
+	err = a.Noted(ctx, func() (err error) {
+		o, err = decide()
+		return err
+	})
+	return o, err
+}
+
+func (d Service) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
+	return NotedOverride(ctx, d.App, func() (change.Override, error) { return d.Store.Override(ctx, request) })
+}
+
+func (d Service) AcknowledgeKeepingRows(ctx context.Context, id, note string, seen *replay.Findings) (
+	change.Override, error,
+) {
+	return NotedOverride(ctx, d.App, func() (change.Override, error) {
+		return d.Store.AcknowledgeKeepingRows(ctx, id, note, seen)
+	})
+}
+
+func (d Service) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
+	rows, messages bool,
+) (change.Override, error) {
+	return NotedOverride(ctx, d.App, func() (change.Override, error) {
+		return d.Store.AcknowledgeKeeping(ctx, id, note, seen, rows, messages)
+	})
+}
+
+func (d Service) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
+	return d.App.Noted(ctx, func() error { return d.Store.Acknowledge(ctx, id, note, seen) })
+}
+
+// About adds the key under which a reviewer finds each effect in its provider's log.
+func (d Service) About(ctx context.Context, keys []string) ([]query.About, error) {
+	list, err := d.Store.About(ctx, keys)
+	for i, about := range list {
+		if sent := d.App.ContractOf(about.Key).SentKey(about.Key); sent != about.Key {
+			list[i].SentKey = sent
+		}
+	}
+	return list, err
+}
+
+// DiscardedPrerequisite returns the discarded effect that comes before another in its chain, or "" if there is none.
+func (d Service) DiscardedPrerequisite(ctx context.Context, key string) (string, error) {
+	event, kind, _ := ledger.SplitKey(key)
+	rules := d.App.Config.Rules()
+	for range len(rules) {
+		kind = rules[kind].After
+		if kind == "" {
+			break
+		}
+		entries, err := d.Ledger.Entries(ctx, []string{event}, []string{kind})
+		if err != nil {
+			return "", err
+		}
+		for _, entry := range entries {
+			isOfItsPart := entry.Part == "" || entry.Part == ledger.PartOf(key)
+			if entry.Result == ledger.Discarded && isOfItsPart {
+				return entry.Key, nil
+			}
+		}
+	}
+	return "", nil
+}
+
+// RunNow starts a configured schedule's task.
+func RunNow(ctx context.Context, a *app.App, store *store.Store, task string) (replay.Firing, error) {
+	for _, s := range a.Config.OpenSchedules(store) {
+		if s.Name != a.Config.StoredName("schedule", task) {
+			continue
+		}
+		by, err := person(ctx, a)
+		if err != nil {
+			return replay.Firing{}, err
+		}
+		return store.RunNow(ctx, s, by)
+	}
+	return replay.Firing{}, bilingual.Errorf(
+		"schedule %q is not in the configuration: %w",
+		"o agendamento %q não está na configuração: %w",
+		task, replay.ErrUsage,
+	)
+}
+
+// person identifies the caller in a slot's row: the database role, and this machine.
+func person(ctx context.Context, a *app.App) (role string, err error) {
+	if err := a.Pool.QueryRow(ctx, `select session_user`).Scan(&role); err != nil {
+		return "", err
+	}
+	if host, err := os.Hostname(); err == nil {
+		role += "@" + host
+	}
+	return role, nil
+}
+
+// StopSending records an emergency stop. In an emergency nobody has to think of a note.
+func (d Service) StopSending(ctx context.Context, kind, note string) (stopped bool, err error) {
+	err = d.App.Noted(ctx, func() (err error) {
+		stopped, err = d.Store.StopSending(ctx, kind, cmp.Or(strings.TrimSpace(note), "emergency stop"))
+		return err
+	})
+	return stopped, err
+}
+
+func (d Service) LiftStop(ctx context.Context, kind, note string) (lifted bool, err error) {
+	err = d.App.Noted(ctx, func() (err error) {
+		lifted, err = d.Store.LiftStop(ctx, kind, note)
+		return err
+	})
+	return lifted, err
+}
+
+// NeedsReceipt implements [review.Receipts].
+func (d Service) NeedsReceipt(kind string) bool { return d.App.Config.NeedsReceipt(kind) }

@@ -1,0 +1,62 @@
+package sheet
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Diff prints rows of a diff: the measure, and every other changed value.
+func (s Sheet) Diff(shape replay.Shape, page []replay.DiffRow) error {
+	titles := []text.Text{text.ColOrder}
+	if shape.Word != "" {
+		word := strings.ToUpper(shape.Word)
+		titles[0] = text.Text{word, word}
+	}
+	if shape.Measure.Column != "" {
+		titles = append(titles, text.ColBefore, text.ColAfter, text.ColDelta)
+	}
+	titles = append(titles, text.ColVersion, text.Text{"NEW VERSION", "VERSÃO NOVA"})
+	if len(shape.Columns) > 0 { // last, so that one long row widens no other
+		titles = append(titles, text.ColChanges)
+	}
+	rows := make([][]any, len(page))
+	for i, r := range page {
+		rows[i] = []any{r.OrderID}
+		if shape.Measure.Column != "" {
+			rows[i] = append(rows[i], s.MeasuredOr(shape.Measure, r.Before), s.MeasuredAfter(shape.Measure, r),
+				s.Gained(shape.Measure, r.Delta()))
+		}
+		rows[i] = append(rows[i], digitsOr(r.BeforeVersion), digitsOr(r.AfterVersion))
+		if len(shape.Columns) > 0 {
+			rows[i] = append(rows[i], changes(r, shape, s.S(text.DiffDeleted)))
+		}
+	}
+	return s.Table(titles, rows)
+}
+
+// changes describes the old and new value of each changed column, as JSON.
+func changes(r replay.DiffRow, s replay.Shape, deleted string) string {
+	var said []string
+	for _, c := range r.Changes(s) {
+		said = append(said, fmt.Sprintf("%s %s → %s", c.Column, cmp.Or(c.Before, "—"), cmp.Or(c.After, deleted)))
+	}
+	return strings.Join(said, ", ")
+}
+
+// ToldSums prints the total error of the effects that were sent with another value.
+func (s Sheet) ToldSums(sums []replay.ToldSum) {
+	for _, sum := range sums {
+		s.Fact(text.LabelTold, text.ToldSum, sum.Path(), sum.Told, sum.True)
+	}
+}
+
+func digitsOr(n *int64) any {
+	if n == nil {
+		return text.None
+	}
+	return Digits(*n)
+}

@@ -1,0 +1,55 @@
+package sheet
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"unicode/utf8"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/text"
+)
+
+// OrderHistory prints the pages as one table.
+func (s Sheet) OrderHistory(ctx context.Context, archive *query.Reader, order string) error {
+	titles := []any{
+		text.ColVersion, text.ColEvent, text.ColType, text.ColOccurred, text.ColPosition,
+		text.Text{"PAYLOAD", "CONTEÚDO"},
+	}
+	widths, isEmpty := make([]int, len(titles)-1), true
+	err := archive.OrderHistoryPages(ctx, order, func(page []replay.Event) error {
+		var rows [][]any
+		if isEmpty {
+			rows, isEmpty = append(rows, titles), false
+		}
+		for _, ev := range page {
+			rows = append(rows, []any{
+				Digits(ev.Version), ev.ID, ev.Type, ev.OccurredAt, Digits(ev.Position), string(ev.Payload),
+			})
+		}
+		return s.tablePage(widths, rows)
+	})
+	if err == nil && isEmpty {
+		s.Line(text.Text{"the archive holds no event of order %s", "o arquivo não tem evento do pedido %s"}, order)
+	}
+	return err
+}
+
+// tablePage continues a table whose columns, all but the last, have these widths. It widens those that are too narrow.
+func (s Sheet) tablePage(widths []int, rows [][]any) error {
+	for _, row := range rows {
+		for i := range widths {
+			widths[i] = max(widths[i], utf8.RuneCountInString(s.Value(row[i])))
+		}
+	}
+	var page bytes.Buffer
+	for _, row := range rows {
+		for i, width := range widths {
+			fmt.Fprintf(&page, "%-*s  ", width, s.Value(row[i]))
+		}
+		fmt.Fprintln(&page, s.Value(row[len(widths)]))
+	}
+	_, err := page.WriteTo(s.Writer)
+	return err
+}

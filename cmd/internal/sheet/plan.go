@@ -1,0 +1,137 @@
+package sheet
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (s Sheet) PreviewWarnings(p replay.Preview) {
+	for _, warning := range p.Warnings {
+		s.Fact(text.Text{"warning", "atenção"}, AsIs, warning)
+	}
+}
+
+// Queued explains how a queued replay gets worked.
+func (s Sheet) Queued(r replay.Replay) {
+	if r.State == replay.Done || r.State == replay.Cancelled {
+		s.Line(text.Text{
+			"%s is %s, so nothing was queued; for a new replay give another --id",
+			"%s está %s, por isso nada foi posto na fila; para um novo replay dê outro --id",
+		}, r.ID, r.State)
+		return
+	}
+	s.PrintThrottle(r.Throttle)
+	s.Line(text.Text{
+		"%s is %s; a running \"reprise run\" takes it up, or work it here: reprise replay run %s",
+		"%s está %s; um \"reprise run\" em execução o assume, ou execute-o aqui: reprise replay run %s",
+	}, r.ID, r.State, r.ID)
+}
+
+// QueuedElsewhere explains which hosts work a simulation whose handler runners do not accept from a replay.
+func (s Sheet) QueuedElsewhere(r replay.Replay, with string) {
+	s.Line(text.Text{
+		"%s is %s; runners take no command and no table from a replay, so work it here: reprise --config %s replay run %s",
+		"%s está %s; executores não aceitam comando nem tabela de um replay, então execute-o aqui: reprise --config %s replay run %s",
+	}, r.ID, r.State, with, r.ID)
+}
+
+// Planned prints what an apply will write and send. limit is the label of its limit.
+func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
+	if !p.Simulation.EffectsOnly() {
+		s.Fact(text.Text{"state", "estado"}, text.Text{"orders that change: %s; new ones: %s", "pedidos que mudam: %s; novos: %s"},
+			s.ChangedRows(p.Totals), p.Totals.New)
+	}
+	for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
+		e := p.Effects[kind]
+		said := s.Say(text.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"},
+			kind, e.Applied, p.Rules[kind].Provider)
+		if s.shows(e.Registered) {
+			said += s.Say(text.Text{"; %s {is|are} already done", "; %s já {está feito|estão feitos}"}, e.Registered)
+		}
+		if sums := s.Sums(p.Sums[kind]); sums != "" {
+			said += s.Say(text.Text{" (sum to send: %s)", " (soma a enviar: %s)"}, sums)
+		}
+		s.Fact(text.Text{"effects", "efeitos"}, AsIs, said)
+		if e.Uncertain > 0 {
+			s.Under(text.Text{"%s {goes|go} to review instead", "%s {vai|vão} para a revisão"}, e.Uncertain)
+		}
+	}
+	for _, k := range p.Sends {
+		s.Fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, s.AgeInWords(k.Age))
+	}
+	if keys := p.LeftOut.Orders; len(keys) > 0 {
+		s.Fact(text.LabelLeftOut, text.LeftOutOrders, strings.Join(keys, ", "))
+	}
+	if kinds := p.LeftOut.Kinds; len(kinds) > 0 {
+		s.Fact(text.LabelLeftOut, text.LeftOutKinds, strings.Join(kinds, ", "))
+	}
+	s.Fact(limit, AsIs, s.Limit(p.Limits, p.Simulation))
+	if p.Totals.Told > 0 {
+		s.Fact(text.LabelTold, text.ApproveTold, p.Totals.Told, p.Totals.Corrected)
+		s.ToldSums(p.Told)
+	}
+	if p.Hours != "" {
+		s.Fact(text.Text{"sending", "envio"}, text.Text{
+			"only %s; outside these hours effects wait", "só %s; fora desse horário os efeitos esperam",
+		}, p.Hours)
+	}
+	if p.Simulation.Summary != nil {
+		s.Undone(*p.Simulation.Summary)
+	}
+	for _, d := range p.Drift {
+		s.Fact(text.Text{"drift", "mudou"}, AsIs, d)
+	}
+}
+
+// PrintLimit prints a replay's limit of effects and, if that has stopped it, the ways on.
+func (s Sheet) PrintLimit(r replay.Replay) {
+	if r.Limits.Effects == 0 {
+		return
+	}
+	s.Fact(text.LabelLimit, AsIs, s.N(text.LimitEffects, r.Limits.Effects))
+	if r.State == replay.Partial && r.Summary != nil && !r.Closed() && hasRest(*r.Summary) {
+		s.Under(text.Text{"send the rest: %s", "enviar o resto: %s"}, "reprise replay resume "+r.ID+" --limit-effects 0")
+		s.Under(text.Text{"or end it: %s", "ou encerrar: %s"}, "reprise replay cancel "+r.ID)
+	}
+}
+
+// hasRest reports whether a higher limit may send more. Effects that waited for a decision and then met the limit only
+// count as pending.
+func hasRest(sum replay.Summary) bool {
+	for _, e := range sum.Effects {
+		if e.Pending > e.Barred {
+			return true
+		}
+	}
+	return slices.ContainsFunc(sum.Missing, message.Message.IsLimit)
+}
+
+// Unsent says what a cancellation or a revert makes of the effects that an apply has not sent.
+func (s Sheet) Unsent(id string, n query.Unsent) {
+	s.Fact(text.Text{"unsent", "retirados"}, text.Text{
+		"%s waiting {effect is|effects are} withdrawn, and the apply begins no others",
+		"%s {efeito em espera é retirado|efeitos em espera são retirados}, e a aplicação não começa outros",
+	}, n.Withdrawn)
+	if n.ToReview > 0 {
+		s.Under(text.Text{
+			"%s may have left, and {goes|go} to review: reprise review list --replay %s",
+			"%s {pode ter saído, e vai|podem ter saído, e vão} para a revisão: reprise review list --replay %s",
+		}, n.ToReview, id)
+	}
+	if n.InFlight > 0 {
+		s.Under(text.Text{"%s {call in flight finishes|calls in flight finish}", "%s {chamada em curso termina|chamadas em curso terminam}"}, n.InFlight)
+	}
+}
+
+// PrintThrottle prints a throttle, if there is one.
+func (s Sheet) PrintThrottle(t replay.Throttle) {
+	if t != (replay.Throttle{}) {
+		s.Fact(text.LabelThrottle, AsIs, s.Throttle(t))
+	}
+}

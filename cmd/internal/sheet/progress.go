@@ -1,0 +1,69 @@
+package sheet
+
+import (
+	"sort"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/tui/text"
+)
+
+// stages describe the work of a running replay.
+var stages = map[replay.Stage]text.Text{
+	replay.Projecting: {"projecting", "projetando"},
+	replay.Writing:    {"writing state", "gravando o estado"},
+	replay.Working:    {"effects", "efeitos"},
+}
+
+func (s Sheet) ProgressLine(p replay.Progress) string {
+	done := 0
+	for _, part := range p.Partitions {
+		if part.Done {
+			done++
+		}
+	}
+	d := replay.CompletionOf(p.Replay, &p)
+	line := s.Say(text.Text{"%s %s", "%s %s"}, p.Replay.ID, replay.ActivityOf(p.Replay, p.Signs()))
+	if p.Replay.Staged && p.Replay.State == replay.Running {
+		stage := stages[p.Stage]
+		if p.Replay.Mode == replay.Simulate && p.Stage == replay.Writing {
+			stage = text.Text{"computing state", "calculando o estado"}
+		}
+		line += ", " + s.S(stage)
+	}
+	unit := text.Text{"%s of %s {event|events}", "%s de %s {evento|eventos}"}
+	if p.Stage == replay.Writing && p.StateEvents == 0 {
+		unit = text.Text{"%s of %s parts", "%s de %s partes"}
+	}
+	line += " " + s.Percent(d.Part, d.Whole) + "  " + s.Say(unit, d.Part, d.Whole)
+	if rate := s.Rate(d, p.Speed); rate != "" {
+		line += "  " + rate
+	}
+	if p.Speed.Left > 0 {
+		line += "  " + s.S(text.StatusLeft, s.Duration(p.Speed.Left))
+	}
+	if s.IsVerbose {
+		line += s.Say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
+	}
+	for _, kind := range Kinds(p.Total) {
+		e := p.Total.Effects[kind]
+		line += "  " + console.Printable(kind) + ": " + s.addends([]namedCount{
+			{e.Applied, text.Text{"%s applied", "%s {aplicado|aplicados}"}},
+			{e.Registered, text.Text{"%s already done", "%s já {feito|feitos}"}},
+			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
+		})
+	}
+	if !p.Replay.Waiting.IsZero() {
+		line += s.Say(text.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)
+	}
+	return line
+}
+
+func Kinds(c replay.Counters) []string {
+	names := make([]string, 0, len(c.Effects))
+	for k := range c.Effects {
+		names = append(names, k)
+	}
+	sort.Strings(names)
+	return names
+}

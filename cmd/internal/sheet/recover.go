@@ -1,0 +1,80 @@
+package sheet
+
+import (
+	"cmp"
+	"strings"
+
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Uncovered names the types of event for which a recovery has listed no effects.
+func (s Sheet) Uncovered(r store.Recovery, c store.Coverage) {
+	if len(c.Unlisted) > 0 {
+		from := r.Since
+		if r.Backup != nil && (from == nil || from.After(r.Backup.Add(-store.NightlyReach))) {
+			from = new(r.Backup.Add(-store.NightlyReach))
+		}
+		s.Line(text.Text{
+			"More are in doubt: this host has no handler for %s. Each unsent effect of such an event since %s goes " +
+				"to review when something first tries to send it. If a schedule that had not run before the backup " +
+				"applies earlier events, add its days with --replayed.",
+			"Há mais em dúvida: esta máquina não tem manipulador para %s. Cada efeito não enviado de um evento " +
+				"desses desde %s vai para a revisão quando algo tenta enviá-lo pela primeira vez. Se um agendamento " +
+				"que não tinha rodado antes do backup aplica eventos anteriores, acrescente os dias com --replayed.",
+		}, strings.Join(c.Unlisted, ", "), from)
+	}
+	if c.AllTypes {
+		s.Line(text.Text{
+			"The same holds for every other type, since a handler may have been added after the backup.",
+			"O mesmo vale para todo outro tipo, pois um manipulador pode ter sido acrescentado depois do backup.",
+		})
+	}
+	if len(c.Untaken) > 0 {
+		s.Line(text.Text{
+			"No handler is known for %s, so none of their effects is in doubt. If the runners have one, stop them " +
+				"now, and run this command again with their configuration and --snapshot.",
+			"Não se conhece manipulador para %s, por isso nenhum efeito deles está em dúvida. Se os executores têm " +
+				"um, pare-os agora, e repita este comando com a configuração deles e --snapshot.",
+		}, strings.Join(c.Untaken, ", "))
+	}
+}
+
+// Coverage says what a recovery from the time of a backup has covered, and what it cannot know.
+func (s Sheet) Coverage(r store.Recovery, c store.Coverage, scheduled []store.LostApply) {
+	s.Indent = "  "
+	from, lag := r.Backup, text.Text{"lag", "atraso"}
+	if r.Since != nil && r.Since.Before(*from) {
+		from = r.Since
+	}
+	s.Fact(text.LabelEvents, text.Text{"since %s", "desde %s"}, from)
+	for _, handler := range c.Followed {
+		s.Fact(lag, text.Text{
+			"%s: the events that its live consumer had not read", "%s: os eventos que o consumidor ao vivo não tinha lido",
+		}, handler)
+	}
+	for _, handler := range c.Blind {
+		s.Fact(lag, text.Text{
+			"%s: no checkpoint, so also the events of %s before the backup",
+			"%s: sem checkpoint, por isso também os eventos de %s antes do backup",
+		}, handler, store.BlindLag)
+	}
+	s.Fact(text.Text{"queues", "filas"},
+		text.Text{"the effects that waited or were given back", "os efeitos que esperavam ou foram devolvidos"})
+	s.Fact(text.Text{"applies", "abertas"}, AsIs,
+		cmp.Or(strings.Join(c.Applies, ", "), s.S(text.Text{"none was open", "nenhuma aplicação estava aberta"})))
+	for _, lost := range scheduled {
+		s.Fact(text.Text{"schedule", "agenda"}, text.Text{"%s: %s", "%s: %s"}, lost.Schedule, s.Scope(lost.Scope))
+	}
+	for _, scope := range r.Scopes() {
+		s.Fact(text.Text{"replayed", "refeito"}, AsIs, s.Scope(scope))
+	}
+	s.Line(text.Text{
+		"Reprise cannot know of applies that a person queued after the backup. If one is missing above, run this " +
+			"command again with --snapshot and --replayed before you replay its events. Reprise cannot list the " +
+			"corrections of such an apply: look for them in the provider's records.",
+		"O Reprise não tem como saber de aplicações que uma pessoa pôs na fila depois do backup. Se falta alguma " +
+			"acima, repita este comando com --snapshot e --replayed antes de reprocessar os eventos dela. " +
+			"O Reprise não pode listar as correções de uma aplicação dessas: procure-as nos registros do provedor.",
+	})
+}

@@ -1,0 +1,163 @@
+package sheet
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/screen/review"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (s Sheet) WaitingEffects(list []query.Effect) error {
+	rows := make([][]any, len(list))
+	for i, e := range list {
+		rows[i] = []any{e.Key, e.Order, e.Execution, e.Reason, e.At, e.Wait.For()}
+	}
+	return s.Table([]text.Text{
+		text.ColEffect, text.ColOrder, text.ColReplay, text.ColReason, {"SINCE", "DESDE"}, text.ColBehind,
+	}, rows)
+}
+
+func (s Sheet) Decidable(e ledger.UncertainEffect) string {
+	if e.QuarantineLeft > 0 {
+		return s.Say(text.StatusIn, e.QuarantineLeft.Round(time.Second))
+	}
+	return s.S(text.Text{"now", "agora"})
+}
+
+func (s *Sheet) Uncertain(e ledger.UncertainEffect) {
+	s.Line(text.Text{"%s is uncertain since %s: %s", "%s está incerto desde %s: %s"}, e.Key, e.Since,
+		message.Word(e.Reason))
+	s.Indent = "  "
+	s.version(e.Version)
+	s.Fact(text.Text{"decidable", "decidível"}, AsIs, s.Decidable(e))
+	s.Fact(text.Text{"replay", "replay"}, text.Text{
+		"%s, %s {attempt|attempts}, on failure: %s", "%s, %s {tentativa|tentativas}, em caso de falha: %s",
+	}, e.Execution, e.Attempts, e.OnFailure)
+	s.Fact(text.Text{"content", "conteúdo"}, AsIs, string(e.Content))
+}
+
+// Thread prints the correct content, if it differs from one that may have been sent, and the corrections of the effect.
+func (s Sheet) Thread(t query.Thread, content []byte) {
+	if now := t.Instead(content); now != nil && content != nil {
+		s.Fact(text.LabelTrueNow, text.Text{"%s, by %s", "%s, por %s"}, cmp.Or(string(now.Content), s.S(text.TrueNothing)),
+			now.Replay)
+	}
+	if len(t.Entries) < 2 {
+		return
+	}
+	for _, e := range t.Entries {
+		s.Fact(text.LabelTold, text.Text{"%s  %s, %s, by %s: %s", "%s  %s, %s, por %s: %s"}, e.Since, e.Key,
+			message.Word(cmp.Or(string(e.Result), string(e.State))), e.Execution, string(e.Content))
+	}
+}
+
+// Decisions prints what each decision would lead to.
+func (s Sheet) Decisions(instead *query.Outdated, corrects bool) {
+	for _, d := range []struct {
+		name    string
+		verdict ledger.Verdict
+	}{{"confirm", ledger.Confirm}, {"resend", ledger.Resend}, {"discard", ledger.Discard}} {
+		what, warning := review.Follows(d.verdict, instead, corrects)
+		s.Fact(text.Text{d.name, d.name}, AsIs, strings.TrimSpace(s.S(what)+" "+s.S(warning)))
+	}
+}
+
+func (s Sheet) Exchange(x ledger.Exchange) {
+	if x.Context != nil {
+		s.Fact(text.LabelSentWith, AsIs, string(x.Context))
+	}
+	if x.Answer != nil {
+		s.Fact(text.LabelAnswer, AsIs, s.ProviderAnswer(x.Answer))
+	}
+}
+
+// ProviderAnswer writes an answer as it is stored, except for the count of rows that Reprise stores for a statement.
+func (s Sheet) ProviderAnswer(stored []byte) string {
+	members := gjson.ParseBytes(stored).Map()
+	if rows := members["linhas"]; len(members) == 1 && rows.Type == gjson.Number {
+		return s.Say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, rows.Int())
+	}
+	return console.Printable(string(stored))
+}
+
+// Standing says that an effect was refused, waits, was given back or was withdrawn, and what a person can do.
+func (s Sheet) Standing(e query.Standing) {
+	withdrawn := text.Text{"withdrawn", "retirado"}
+	switch why := e.Withdrawn.Explain(s.Language); {
+	case e.Withdrawn != "" && e.State == ledger.Uncertain:
+		s.Fact(withdrawn, text.Text{"%s, but it may have left before", "%s, mas ele pode ter saído antes"}, why)
+	case e.Withdrawn != "":
+		s.Fact(withdrawn, AsIs, why)
+		if !e.Refused {
+			s.Under(text.Text{
+				"it never left, and there is nothing to decide; a replay that wants it sends it",
+				"nunca saiu, e não há o que decidir; um replay que o peça o envia",
+			})
+		}
+	case e.OwedSince != nil:
+		s.Fact(text.Text{"owed", "devido"}, text.Text{"by %s since %s: %s", "por %s desde %s: %s"},
+			e.Execution, e.OwedSince, e.Reason.Explain(s.Language))
+		s.Under(text.Text{
+			"reprise review decide resends it as it was approved, confirms that it was done by hand, or discards it",
+			"reprise review decide o reenvia como foi aprovado, confirma que foi feito à mão, ou o descarta",
+		})
+	case e.Refused:
+		s.Fact(text.Text{"refused", "recusado"}, text.Text{
+			"by its provider; after a fix, reprise review resend sends it, or reprise review discard gives it up",
+			"pelo provedor; depois da correção, reprise review resend o envia, ou reprise review discard desiste dele",
+		})
+	case e.State == ledger.Done:
+		s.Fact(text.Text{"done", "concluído"}, text.Text{
+			"at %s; it waits for nothing", "em %s; não espera mais nada",
+		}, e.Version)
+	case e.WaitsSince != nil:
+		s.Fact(text.Text{"waits", "espera"}, text.Text{"in the queue of %s since %s: %s", "na fila de %s desde %s: %s"},
+			e.Execution, e.WaitsSince, e.Reason.Explain(s.Language))
+	case e.GivenBack:
+		s.Fact(text.Text{"waits", "espera"}, text.Text{
+			"given back by %s at %s, for another attempt", "devolvido por %s em %s, para outra tentativa",
+		}, e.Execution, e.Version)
+	}
+	if e.Waits() {
+		s.Under(text.Text{
+			"it is sent when its wait is over; reprise review discard --waiting gives it up",
+			"é enviado quando nada mais o retiver; reprise review discard --waiting desiste dele",
+		})
+	}
+	if e.Waits() || e.Refused || e.OwedSince != nil {
+		s.version(e.Seen())
+	}
+}
+
+func (s Sheet) version(seen time.Time) {
+	s.Fact(text.Text{"row", "linha"}, text.Text{"version %s (for --seen)", "versão %s (para --seen)"},
+		seen.UTC().Format(time.RFC3339Nano))
+}
+
+// ResendCaveats lists why a resend does not simply leave.
+func (s Sheet) ResendCaveats(e query.Standing) (caveats []string) {
+	if e.ApplyEnded {
+		caveats = append(caveats, s.Say(text.Text{
+			"Its apply %s was cancelled or reverted. A resend leaves all the same, as the reviewer's own call.",
+			"A aplicação %s foi cancelada ou revertida. Um reenvio sai mesmo assim, por conta do revisor.",
+		}, e.Execution))
+	}
+	if e.ApplyPaused {
+		caveats = append(caveats, s.Say(text.Text{
+			"Its apply %s is paused. A resend waits until the apply is resumed.",
+			"A aplicação %s está pausada. Um reenvio espera até que ela seja retomada.",
+		}, e.Execution))
+	}
+	if caveat := review.Unwanted(e.Withdrawn); caveat != (text.Text{}) {
+		caveats = append(caveats, s.S(caveat))
+	}
+	return caveats
+}

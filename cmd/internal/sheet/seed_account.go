@@ -1,0 +1,179 @@
+package sheet
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"reprise.dev/reprise/batch/seed"
+	"reprise.dev/reprise/tui/text"
+)
+
+// seedRow prints a line of a seed's report, with a count or nothing in its margin.
+func (s Sheet) seedRow(margin string, what text.Text, args ...any) {
+	fmt.Fprintf(s.Writer, "%12s  %s\n", margin, s.Say(what, args...))
+}
+
+// printAccount prints what a log covers, and what is left over on either side.
+func (s Sheet) printAccount(kind string, account seed.Account) {
+	s.Line(text.Text{"the log of %s has messages from %s to %s:", "o log de %s tem mensagens de %s a %s:"},
+		kind, account.First, account.Last)
+	for _, gap := range account.Gaps {
+		s.seedRow("", text.Text{"none from %s to %s", "nenhuma de %s a %s"}, gap.From, gap.To)
+	}
+	s.seedRow(s.Int(account.Matched), text.Text{"matched", "com correspondência"})
+	if account.Failed > 0 {
+		s.seedRow(s.Int(account.Failed), text.Text{"failed, and count as not sent", "falharam, e contam como não enviadas"})
+	}
+	s.seedRow(s.Int(account.WithoutEffect), text.Text{"messages without an effect", "mensagens sem efeito"})
+	s.seedRow(s.Int(account.WithoutMessage), text.Text{"effects without a message", "efeitos sem mensagem"})
+	if len(account.Closest) > 0 {
+		s.seedRow("", text.Text{"the closest of those, effect beside message:", "os mais próximos, efeito ao lado da mensagem:"})
+		s.printPairs(account.Closest...)
+	}
+	if pair := account.OtherUnit; pair != nil {
+		s.seedRow("", text.Text{"an amount, as wanted and as told:", "um valor, como é desejado e como foi dito:"})
+		s.printPairs(*pair)
+	} else if pair := account.ToldOtherwise; pair != nil {
+		s.seedRow("", text.Text{"no message says what is wanted, for example:", "nenhuma mensagem diz o desejado, por exemplo:"})
+		s.printPairs(*pair)
+	}
+}
+
+// widthOfSide lets an effect and its message stand side by side in 80 columns.
+const widthOfSide = 34
+
+func (s Sheet) printPairs(pairs ...seed.Pair) {
+	beside := func(wanted, found string) {
+		fmt.Fprintf(s.Writer, "    %-*s | %s\n", widthOfSide+2, text.CleanLine(wanted), text.CleanLine(found))
+	}
+	for _, pair := range pairs {
+		s.Line(text.Text{})
+		beside(pair.Key, s.Say(text.Text{"%s line %s", "%s linha %s"}, pair.Line.File, Digits(pair.Line.Line)))
+		beside(s.Value(pair.At), s.Value(pair.Line.At))
+		for _, column := range slices.Sorted(maps.Keys(pair.Values)) {
+			beside(whereDifferent([]rune(pair.Values[column]), []rune(pair.Line.Values[column])))
+		}
+	}
+	s.Line(text.Text{})
+}
+
+// whereDifferent cuts two long texts to the place at which they part, such as a footer at the end of one.
+func whereDifferent(wanted, found []rune) (string, string) {
+	shared := 0
+	for shared < min(len(wanted), len(found)) && wanted[shared] == found[shared] {
+		shared++
+	}
+	start := 0
+	if max(len(wanted), len(found)) > widthOfSide && !slices.Equal(wanted, found) {
+		start = max(0, shared-widthOfSide/2)
+	}
+	excerpt := func(whole []rune) string {
+		part := string(whole[start:min(len(whole), start+widthOfSide)])
+		if start > 0 {
+			part = "…" + part
+		}
+		if len(whole) > start+widthOfSide {
+			part += "…"
+		}
+		return part
+	}
+	return excerpt(wanted), excerpt(found)
+}
+
+// ExportDoubts returns why some files may lack messages that have left. Only a person can say whether they do.
+func (s Sheet) ExportDoubts(report seed.Report) (doubts []string) {
+	add := func(isOpen bool, what text.Text, args ...any) {
+		if isOpen {
+			doubts = append(doubts, s.Say(what, args...))
+		}
+	}
+	add(report.Unended != "", text.Text{
+		"%s has a next page, and no file is the empty page with which such a list ends",
+		"%s tem uma próxima página, e nenhum arquivo é a página vazia com que uma lista dessas termina",
+	}, report.Unended)
+	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
+		account := report.Logs[kind].Account
+		add(account.Before > 0, text.Text{
+			"%s {effect|effects} without a message may have left before %s, where the log of %s begins",
+			"%s {efeito sem mensagem pode|efeitos sem mensagem podem} ter saído antes de %s, onde o log de %s começa",
+		}, account.Before, account.First, kind)
+		add(account.After > 0, text.Text{
+			"%s {effect|effects} without a message may have left after %s, where the log of %s ends",
+			"%s {efeito sem mensagem pode|efeitos sem mensagem podem} ter saído depois de %s, onde o log de %s termina",
+		}, account.After, account.Last, kind)
+		add(account.InGaps > 0, text.Text{
+			"%s {effect|effects} without a message {falls|fall} into gaps of the log of %s: an outage, or a missing page",
+			"%s {efeito sem mensagem cai|efeitos sem mensagem caem} em lacunas do log de %s: uma pane, ou uma página que falta",
+		}, account.InGaps, kind)
+		add(account.Released > 0, text.Text{
+			`%s {effect waits|effects wait} to be sent again, although the log of %s has a message that may be {its|their} ` +
+				`own; "reprise review undo" takes a resend back`,
+			`%s {efeito espera|efeitos esperam} um novo envio, embora o log de %s tenha uma mensagem que pode ser {dele|deles}; ` +
+				`"reprise review undo" desfaz um reenvio`,
+		}, account.Released, kind)
+		add(account.WithoutMessage > 0 && account.WithoutEffect > 0, text.Text{
+			"the log of %s leaves %s {effect|effects} without a message and %s {message|messages} without an effect, which " +
+				"may belong together",
+			"o log de %s deixa %s {efeito|efeitos} sem mensagem e %s {mensagem|mensagens} sem efeito, que podem se corresponder",
+		}, kind, account.WithoutMessage, account.WithoutEffect)
+	}
+	return doubts
+}
+
+// ToldWarnings returns why the corrections that follow from some logs may be needless.
+func (s Sheet) ToldWarnings(report seed.Report) (warnings []string) {
+	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
+		switch account := report.Logs[kind].Account; {
+		case account.OtherUnit != nil:
+			warnings = append(warnings, s.Say(text.Text{
+				"the log of %s may have its amounts in another unit, so that a correction would pay them again; if so, " +
+					"convert them with a mapping's program, or take them out of told",
+				"o log de %s pode ter os valores em outra unidade, e uma correção os pagaria de novo; nesse caso, " +
+					"converta-os com o programa de um mapeamento, ou tire-os de told",
+			}, kind))
+		case account.ToldOtherwise != nil:
+			warnings = append(warnings, s.Say(text.Text{
+				"every matched message of %s counts as wrong; if only the export has changed the texts, take them out of told",
+				"toda mensagem correspondente de %s conta como errada; se só a exportação mudou os textos, tire-os de told",
+			}, kind))
+		}
+	}
+	return warnings
+}
+
+// The reasons of the effects that were done until an export showed a failure.
+const (
+	FailedLater        = "falhou-depois"
+	mayHaveFailed      = "pode-ter-falhado"
+	FailedButCorrected = "falhou-corrigido"
+)
+
+func IsLateFailure(reason string) bool { return reason == FailedLater || reason == mayHaveFailed }
+
+const ResendFailedLater = `reprise review resend --all --reason "failed later" --note TEXT`
+
+// printLateFailures prints the effects that failed lines put in review.
+func (s Sheet) printLateFailures(report seed.Report) {
+	if report.Contradicted > 0 {
+		s.seedRow(s.Int(report.Contradicted), text.Text{
+			"effects have a failed line after a sent one: uncertain, for a person to decide",
+			"efeitos têm uma linha com falha depois de uma enviada: incertos, para uma pessoa decidir",
+		})
+	}
+	if report.MayHaveFailed > 0 {
+		s.seedRow(s.Int(report.MayHaveFailed), text.Text{
+			"effects may have failed, or were made up for since: for a reviewer, with reprise review list",
+			"efeitos podem ter falhado, ou já foram compensados: para um revisor, com reprise review list",
+		})
+	}
+	if report.FailedLater > 0 {
+		s.seedRow(s.Int(report.FailedLater), text.Text{
+			"effects were done, and have failed since: a reviewer can resend them",
+			"efeitos estavam concluídos, e falharam depois: um revisor pode reenviá-los",
+		})
+	}
+	if report.FailedLater > 0 && report.Applied {
+		s.seedRow("", AsIs, "$ "+ResendFailedLater)
+	}
+}

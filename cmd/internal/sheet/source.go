@@ -1,0 +1,59 @@
+package sheet
+
+import (
+	"reprise.dev/reprise/batch/source"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (s Sheet) ShowReading(line *console.StatusLine, name string, read, left int64) {
+	if left > 0 {
+		line.Show(s.Say(text.Text{
+			"source %s: %s%%, %s {message|messages} read, about %s left", "fonte %s: %s%%, %s {mensagem lida|mensagens lidas}, faltam cerca de %s",
+		}, name, 100*read/(read+left), read, left))
+	}
+}
+
+func (s Sheet) Pulled(r source.Report) {
+	s.Line(text.Text{
+		"source %s: %s read, %s imported, %s known already, %s ignored, %s rejected",
+		"fonte %s: %s lidas, %s importadas, %s já conhecidas, %s ignoradas, %s rejeitadas",
+	}, r.Source, r.Read, r.Imported, r.Known, r.Ignored, r.Rejected)
+	if r.Held > 0 {
+		s.Line(text.Text{
+			"  of the rejected, %s only {waits|wait} for an earlier message of the same key",
+			"  das rejeitadas, %s só {espera|esperam} por uma mensagem anterior da mesma chave",
+		}, r.Held)
+	}
+	if r.RejectedBefore > 0 {
+		s.Line(text.Text{
+			"  %s {was|were} rejected before, and still cannot be archived",
+			"  %s já {foi rejeitada|foram rejeitadas}, e ainda não {pode ser arquivada|podem ser arquivadas}",
+		}, r.RejectedBefore)
+	}
+	if r.Rejected+r.RejectedBefore > 0 {
+		s.Line(text.Text{"  see why: %s", "  veja por quê: %s"}, "reprise source rejects "+r.Source)
+	}
+	if r.Muted > 0 {
+		s.Line(text.Text{
+			"  archived as history, which live consumers skip: %s; replay them: %s",
+			"  arquivadas como histórico, que o consumidor ao vivo pula: %s; faça um replay: %s",
+		}, r.Muted, r.Replay())
+	}
+	if !r.Waiting.IsZero() {
+		s.Line(text.Text{"  %s", "  %s"}, r.Waiting)
+	}
+}
+
+func (s Sheet) VerifiedSource(v source.Verification) {
+	s.Line(text.Text{
+		"source %s: %s read, %s missing, %s archived with another content, %s rejected before",
+		"fonte %s: %s lidas, %s faltando, %s arquivadas com outro conteúdo, %s rejeitadas antes",
+	}, v.Source, v.Read, v.Missing, v.Different, v.Rejected)
+	for _, e := range v.Examples {
+		s.Line(text.Text{"  at %s: %s", "  em %s: %s"}, e.Offset, e.Reason)
+	}
+	if v.Missing > 0 {
+		s.Line(text.Text{"  archive them: %s", "  para arquivá-las: %s"}, "reprise source pull --again "+v.Source)
+	}
+}

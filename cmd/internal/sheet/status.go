@@ -1,0 +1,138 @@
+package sheet
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/tui/screen/overview"
+	"reprise.dev/reprise/tui/text"
+)
+
+// PrintStatus prints the status in 80 columns, with the items for a person first.
+func (s Sheet) PrintStatus(night status.Status) {
+	head := s.S(text.StatusWell)
+	if !night.Well() {
+		head = s.N(text.StatusNeeds, night.Causes())
+	}
+	from := s.Short(night.Since.Truncate(time.Minute))
+	if night.At.Sub(night.Since) > 300*24*time.Hour { // without its year it would be read as this year's
+		from = s.Time(night.Since.Truncate(time.Minute))
+	}
+	span := s.S(text.StatusSince, s.ShortClock(night.At), from)
+	fmt.Fprintln(s.Writer, text.Pad(head, max(text.Width(head)+2, StatusWidth-text.Width(span)))+span)
+	s.PrintFindings(night, night.Needs)
+	if len(night.Notes) > 0 {
+		fmt.Fprintf(s.Writer, "\n%s\n", s.S(text.StatusNotes))
+		s.PrintFindings(night, night.Notes)
+	}
+	s.printActive(night)
+	s.printEnded(night)
+	if len(night.Next) == 0 && night.Passes == nil {
+		return
+	}
+	fmt.Fprintf(s.Writer, "\n%s\n", s.S(text.SectionNext))
+	if night.Still() {
+		fmt.Fprintf(s.Writer, "  %s\n", s.S(text.OverviewPlanned))
+	} else if night.Passes != nil {
+		fmt.Fprintf(s.Writer, "  %s\n", s.S(text.Text{
+			"by passes: the last at %s, the next by %s", "por passadas: a última em %s, a próxima até %s",
+		}, s.Short(night.Passes.Last.Truncate(time.Minute)), s.Short(night.Passes.Next.Truncate(time.Minute))))
+	}
+	next := slices.SortedFunc(slices.Values(night.Next), func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) })
+	for _, n := range next[:min(len(next), mostLines)] {
+		when := s.S(text.StatusIn, s.Until(n.Next, night.At))
+		fmt.Fprintf(
+			s.Writer,
+			"  %s  %s  %s\n",
+			s.Short(n.Next),
+			text.Pad(when, ageWidth),
+			text.Truncate(text.Clean(n.Task), 40),
+		)
+	}
+	s.printMore(len(next))
+}
+
+// PrintFindings prints each finding with its age, and below it the command for details.
+func (s Sheet) PrintFindings(night status.Status, list []status.Finding) {
+	for _, f := range list[:min(len(list), mostLines)] {
+		s.printWrapped(text.PadLeft(overview.Since(s.Printer, f, night.At), ageWidth), s.Message(f.What))
+		if len(f.Details) > 0 {
+			details := make([]string, len(f.Details))
+			for i, d := range f.Details {
+				details[i] = s.Message(d)
+			}
+			s.printWrapped("", strings.Join(details, ", "))
+		}
+		fmt.Fprintf(s.Writer, "%s  $ %s\n", strings.Repeat(" ", ageWidth), text.CleanLine(f.Command))
+		if f.Kind == status.LiveLag { // It has no page of its own that could show them.
+			for _, way := range f.Ways {
+				said := s.Message(message.About(way.Answer.Message(), way.What))
+				s.printWrapped("", strings.TrimSuffix(said+": "+text.CleanLine(way.Command), ": "))
+			}
+		}
+	}
+	s.printMore(len(list))
+}
+
+// printWrapped prints wrapped text beside a margin.
+func (s Sheet) printWrapped(margin, said string) {
+	for line := range strings.Lines(ansi.Wrap(said, StatusWidth-ageWidth-2, "")) {
+		fmt.Fprintf(s.Writer, "%s  %s\n", text.Pad(margin, ageWidth), strings.TrimRight(line, " \n"))
+		margin = ""
+	}
+}
+
+func (s Sheet) printMore(all int) {
+	if all > mostLines {
+		fmt.Fprintf(s.Writer, "  %s\n", s.S(text.StatusMore, s.Int(int64(all-mostLines))))
+	}
+}
+
+// printActive prints the unfinished replays with progress, speed and time left, or the reason for waiting.
+func (s Sheet) printActive(night status.Status) {
+	if len(night.Active) == 0 {
+		return
+	}
+	fmt.Fprintf(s.Writer, "\n%s\n", s.S(text.StatusActive))
+	for _, one := range night.Active[:min(len(night.Active), mostLines)] {
+		r := one.Replay
+		pace := s.Rate(one.Completion, one.Speed)
+		if one.Speed.Left > 0 {
+			pace += "  " + s.S(text.StatusLeft, s.Duration(one.Speed.Left))
+		}
+		line := fmt.Sprintf(
+			"  %s  %s  %s  %s  %s",
+			text.Pad(text.Ends(r.ID, 26), 26),
+			text.Pad(s.Word(string(r.Mode)), 8),
+			text.Pad(s.Activity(one.Does), 10),
+			text.PadLeft(s.Completion(one.Completion), 7),
+			pace,
+		)
+		fmt.Fprintln(s.Writer, strings.TrimRight(line, " "))
+		if !r.Waiting.IsZero() && !overview.Explains(night.Needs[:min(len(night.Needs), mostLines)], r.ID) {
+			s.printWrapped("", s.Message(r.Waiting))
+		}
+	}
+	s.printMore(len(night.Active))
+}
+
+// printEnded prints the results of schedules and replays.
+func (s Sheet) printEnded(night status.Status) {
+	const room = StatusWidth - 2
+	if len(night.Fired)+len(night.Newest) > 0 {
+		fmt.Fprintf(s.Writer, "\n%s\n", s.S(text.StatusEnded))
+	}
+	if len(night.Fired) > 0 {
+		fmt.Fprintf(s.Writer, "  %s\n", text.Truncate(overview.Fired(s.Printer, night, room), room))
+	}
+	if len(night.Newest) > 0 {
+		fmt.Fprintf(s.Writer, "  %s\n", text.Truncate(overview.Ended(s.Printer, night, room), room))
+	}
+}

@@ -1,0 +1,27 @@
+package sheet
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/tui/text"
+)
+
+// TestStatus_ReasonOnce: a replay's reason for waiting is among the tasks for a person, and is not repeated below.
+func TestStatus_ReasonOnce(t *testing.T) {
+	t.Parallel()
+	r := replay.Replay{ID: "fix-14", State: replay.Running, Waiting: message.NoHostMeans(nil)}
+	waits := status.Finding{Kind: status.Waits, Subject: r.ID, What: message.About(message.Text(r.ID), r.Waiting)}
+	for _, needs := range [][]status.Finding{nil, {waits}} {
+		var out strings.Builder
+		Sheet{Printer: text.NewPrinter(text.English, time.UTC), Writer: &out}.
+			PrintStatus(status.Status{Needs: needs, Active: []status.Activity{{Replay: r}}})
+		if strings.Count(out.String(), "no running host") != 1 {
+			t.Errorf("\n%s", &out)
+		}
+	}
+}
