@@ -96,13 +96,15 @@ func newApp(ctx context.Context, o Options, th *theme.Theme) *app {
 // setLanguage restarts the screens in another language.
 func (a *app) setLanguage(ctx context.Context, l text.Language, th *theme.Theme) {
 	p := text.NewPrinter(l, a.opts.Zone)
+	p.Key = a.opts.KeyWord
 	bound := keys.New(p)
 	_ = bound.Rebind(a.opts.Keys) // checked at the start
 	a.env = &screen.Env{
 		Printer: p, Theme: th, Keys: bound, Ctx: ctx,
 		Local: a.opts.Local, Now: func() time.Time { return a.opts.Local().Add(a.clock.Value) },
 		After: func(d time.Duration, msg tea.Msg) tea.Cmd { return a.after(d, msg) },
-		Open:  a.openDialog, Await: a.await,
+		Open:  a.openDialog, Await: a.await, Statements: a.opts.Statements,
+		IsServedByPasses: func() bool { return a.night.Value.Passes != nil && !a.night.Value.Still() },
 	}
 	a.screens, a.history = map[screen.ID]screen.Screen{}, nil
 	if a.current == screen.Order { // an order must be chosen first

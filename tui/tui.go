@@ -19,6 +19,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/term"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/tui/noprobe"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
@@ -45,6 +46,11 @@ type Options struct {
 	// Keys are the keys of actions, Commands the programs to run about the selected row: see [Check].
 	Keys, Commands map[string][]string
 	Zone           *time.Location // for times on the screen and for windows; nil: the machine's
+
+	// KeyWord is the team's word for a key; without it the screens say "order".
+	KeyWord message.Words
+	// Statements names the providers that are statements in the database.
+	Statements []string
 
 	// Shown in the first line.
 	Version, Host string

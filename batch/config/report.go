@@ -40,7 +40,7 @@ func (c *Config) OpenCourier(pool *pgxpool.Pool, st *store.Store) *notify.Courie
 	}
 	courier := &notify.Courier{
 		Pool: pool, Store: st, Next: c.NextFirings, Limits: c.StatusLimits(), Zone: c.Location(), To: to,
-		Sources: slices.Collect(maps.Keys(c.Sources)),
+		Sources: slices.Collect(maps.Keys(c.Sources)), Handlers: c.Handlers(),
 	}
 	if c.Language == "pt" {
 		courier.Language = message.Portuguese

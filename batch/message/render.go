@@ -14,6 +14,8 @@ type reader struct {
 	zone     *time.Location
 	stored   bool                // for the column beside the code and for logs: numbers as Go writes them, times in UTC
 	clean    func(string) string // fits foreign text into a line; nil: unchanged
+	key      Words               // see [Voice]
+	isBrief  bool
 }
 
 var stored = reader{zone: time.UTC, stored: true}
@@ -80,7 +82,10 @@ func (m Message) written(r reader, depth int) (string, bool) {
 	if isOne(m.args["n"]) {
 		words = s.one
 	}
-	template := words[r.language]
+	if r.isBrief {
+		words = m.briefly(words)
+	}
+	template := withKeyNoun(words, r.language, r.key)
 	if r.stored && s.stored != "" {
 		template = s.stored
 	}
@@ -88,6 +93,9 @@ func (m Message) written(r reader, depth int) (string, bool) {
 	for {
 		before, rest, found := strings.Cut(template, "{")
 		b.WriteString(before)
+		if isAmount := m.code == wholeAmount || m.code == decimalAmount; !found && isAmount && !r.stored {
+			return placeUnit(b.String()), true
+		}
 		if !found {
 			return b.String(), true
 		}
@@ -139,12 +147,15 @@ func (r reader) value(v any, separator string, depth int) (string, bool) {
 		if r.stored {
 			return inHours(v), true
 		}
-		return Duration(v), true
+		return durationInWords(v, r.language), true
 	case time.Time:
 		return r.time(v, separator), true
 	case Message:
 		return v.written(r, depth)
 	case []Message:
+		if r.isBrief {
+			v = WithoutImplied(v)
+		}
 		items := make([]string, len(v))
 		for i, item := range v {
 			var ok bool

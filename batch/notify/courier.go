@@ -28,6 +28,7 @@ type Courier struct {
 	Sources  []string // the configured ones
 	Language message.Language
 	Zone     *time.Location
+	Handlers replay.Handlers // for the words of a report; may be nil
 
 	To     map[string]Target // by name
 	Ending []replay.State    // final states that are reported
@@ -62,6 +63,7 @@ func (c *Courier) Deliver(ctx context.Context, id string, until time.Time, targe
 		return err
 	}
 	r.Language, r.Zone = c.Language, c.Zone
+	r.Handlers = c.Handlers
 	l, err := letterOf(r)
 	if err != nil {
 		return err

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/status"
 )
 
@@ -58,7 +58,10 @@ type item struct {
 }
 
 func (r Report) document() document {
-	w := writer{r.Language, r.zone()}
+	w := writer{language: r.Language, zone: r.zone()}
+	if r.Handlers != nil {
+		w.key = facts.KeyWord(r.Handlers, cmp.Or(r.Replay, &Replay{}).Handler)
+	}
 	d := document{Language: "en", Well: r.Well(), Foot: w.say(madeAt) + " " + w.time(r.At)}
 	if r.Language == message.Portuguese {
 		d.Language = "pt-BR"
@@ -75,7 +78,8 @@ func (r Report) document() document {
 
 func (w writer) replay(d *document, r Replay) {
 	d.Title = w.say(titleReplay) + " " + clean(r.ID)
-	d.Verdict = w.word(string(r.State))
+	end, _, _ := facts.OfEnd(r.Replay)
+	d.Verdict = w.word(string(end))
 	switch needed := len(r.needs()) > 0; {
 	case needed && (r.State == replay.Done || r.Closed()), r.Verdict.Open() && !r.Verdict.Left.Unfinished:
 		d.Verdict = w.say(needsPerson) // the state alone would not say so
@@ -84,11 +88,7 @@ func (w writer) replay(d *document, r Replay) {
 	case r.Repaired:
 		d.Verdict = w.say(wasRepaired)
 	}
-	there := w // the day that was asked for is one in the scope's zone
-	if zone, err := schedule.Zone(r.Scope.Zone); err == nil && r.Scope.Zone != "" {
-		there.zone = zone
-	}
-	d.Facts = append(d.Facts, w.word(string(r.Mode)), there.scope(r.Scope))
+	d.Facts = append(d.Facts, w.word(string(r.Mode)), clean(strings.Join(facts.OfScope(r.Scope, w.voice()), "; ")))
 	by := w.say(requestedBy) + " " + clean(r.RequestedBy)
 	if r.ApprovedBy != "" {
 		by += ", " + w.say(approvedBy) + " " + clean(r.ApprovedBy)
@@ -97,30 +97,14 @@ func (w writer) replay(d *document, r Replay) {
 	if r.StartedAt != nil && r.FinishedAt != nil {
 		d.Facts = append(d.Facts, w.time(*r.StartedAt)+", "+w.say(took)+" "+message.Took(r.FinishedAt.Sub(*r.StartedAt)))
 	}
-	var all replay.EffectCounters
-	for _, e := range r.Account.Effects {
-		all = all.Plus(e)
-	}
-	done, sending, wrote := applied, sentEffects, written
-	if r.Mode == replay.Simulate {
-		done, sending, wrote = wouldApply, wouldSendAll, wouldWrite
-	}
-	d.Tiles = []tile{
-		{Value: w.number(r.Account.Read), Label: w.say(events)},
-		{Value: w.number(r.Account.Written), Label: w.say(wrote)},
-		{Value: w.number(r.Diff.Changed + r.Diff.New), Label: w.say(changed)},
-		{Value: w.number(all.Applied), Label: w.say(sending)},
-		{Value: w.number(all.Refused), Label: w.say(refused), Alert: r.Undecided.Refused > 0},
-		{Value: w.number(all.Uncertain), Label: w.say(uncertain), Alert: r.Undecided.Uncertain > 0},
-		{Value: w.number(r.Account.Poison), Label: w.say(poison), Alert: r.Account.Poison > 0 && !r.Closed()},
-	}
+	d.Tiles = w.tiles(r)
 	d.Chart, d.When = w.progressChart(r), w.whenChart(r.Timeline)
 	if d.When != nil {
 		d.Facts = append(d.Facts, d.When.Affected)
 	}
 	d.Sections = []section{
 		w.lacks(r),
-		w.effects(r.Account, done),
+		w.effects(r.Account, r.Mode == replay.Simulate),
 		w.changes(r),
 		w.mismatched(r),
 		w.failures(r),
@@ -128,20 +112,30 @@ func (w writer) replay(d *document, r Replay) {
 	}
 }
 
-func (w writer) scope(s replay.Scope) string {
-	if s.From != nil && s.To != nil {
-		return w.time(*s.From) + " " + w.say(until) + " " + w.time(*s.To)
+// tiles returns the headline numbers that are not zero.
+func (w writer) tiles(r Replay) []tile {
+	isSimulation := r.Mode == replay.Simulate
+	read, ofEvents := facts.OfEvents(r.Account, !isSimulation && !r.EffectsOnly())
+	_, _, erased := facts.OfEnd(r.Replay)
+	tiles := []tile{{Value: w.number(read), Label: w.say(events)}}
+	alerts := map[string]bool{
+		"written": false, "applied": false, "failures": !r.Closed() && erased == 0,
+		"refused": r.Undecided.Refused > 0, "uncertain": r.Undecided.Uncertain > 0,
 	}
-	if s.IsOfRepairFile() {
-		return strings.Join(s.Types, ", ")
+	add := func(counts []facts.Count, subject string) {
+		for _, count := range counts {
+			if alert, isHeadline := alerts[count.Outcome]; isHeadline && count.Number > 0 {
+				label := subject + w.say(count.Label)
+				tiles = append(tiles, tile{Value: w.number(count.Number), Label: label, Alert: alert})
+			}
+		}
 	}
-	if s.FirstPos != nil && s.LastPos != nil {
-		return w.say(position) + " " + w.number(*s.FirstPos) + " " + w.say(until) + " " + w.number(*s.LastPos)
+	add(ofEvents, "")
+	if rows := r.Diff.Changed + r.Diff.New; rows > 0 {
+		tiles = append(tiles, tile{Value: w.number(rows), Label: w.say(changed)})
 	}
-	if len(s.Orders) > 0 {
-		return w.say(chosenOrders) + ": " + w.number(int64(len(s.Orders)))
-	}
-	return ""
+	add(facts.OfEffects(r.Account.AllEffects(), isSimulation), strings.ToLower(w.say(effects))+" ")
+	return tiles
 }
 
 // lacks lists why a replay is not done, or what it waits for.
@@ -153,22 +147,23 @@ func (w writer) lacks(r Replay) section {
 	return w.findings(needsPerson, needs, true)
 }
 
-func (w writer) effects(c replay.Counters, done message.Words) section {
-	s := section{Title: w.say(effects), Left: 1, Head: []string{
-		w.say(
-			kind,
-		), w.say(done), w.say(registered), w.say(refused), w.say(uncertain), w.say(suppressed), w.say(pending),
-		w.say(otherValue),
-	}}
+// effects has a column for each outcome that some kind has.
+func (w writer) effects(c replay.Counters, isSimulation bool) section {
+	s := section{Title: w.say(effects), Left: 1, Head: []string{w.say(kind)}}
+	totals := facts.OfEffects(c.AllEffects(), isSimulation)
+	for _, total := range totals {
+		if total.Number > 0 {
+			s.Head = append(s.Head, w.say(total.Label))
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(c.Effects)) {
-		e := c.Effects[name]
-		s.Rows = append(s.Rows, []string{
-			clean(
-				name,
-			), w.some(e.Applied), w.some(e.Registered), w.some(e.Refused), w.some(e.Uncertain),
-			w.some(e.Suppressed + e.Superseded),
-			w.some(e.Pending), w.some(e.Differs),
-		})
+		row := []string{clean(name)}
+		for i, count := range facts.OfEffects(c.Effects[name], isSimulation) {
+			if totals[i].Number > 0 {
+				row = append(row, w.some(count.Number))
+			}
+		}
+		s.Rows = append(s.Rows, row)
 	}
 	return s
 }
@@ -230,11 +225,11 @@ func (w writer) mismatched(r Replay) section {
 func (w writer) failures(r Replay) section {
 	s := section{
 		Title: w.say(failures),
-		Left:  4,
-		Head:  []string{w.say(position), w.say(event), w.say(order), w.say(reason)},
+		Left:  3,
+		Head:  []string{w.say(event), w.say(order), w.say(reason)},
 	}
 	for _, f := range r.Failures {
-		s.Rows = append(s.Rows, []string{w.number(f.Position), clean(f.EventID), clean(f.OrderID), w.message(f.Reason)})
+		s.Rows = append(s.Rows, []string{clean(f.EventID), clean(f.OrderID), w.message(f.Reason)})
 	}
 	return s
 }
@@ -275,7 +270,8 @@ func (w writer) night(d *document, n Night) {
 		), w.say(mode), w.say(state), w.say(events), w.say(applied), w.say(refused), w.say(uncertain), w.say(took),
 	}}
 	for _, r := range n.Replays {
-		row := []string{clean(r.ID), w.word(string(r.Mode)), w.word(string(r.State)), "–", "–", "–", "–", "–"}
+		end, _, _ := facts.OfEnd(r)
+		row := []string{clean(r.ID), w.word(string(r.Mode)), w.word(string(end)), "–", "–", "–", "–", "–"}
 		if sum := r.Summary; sum != nil {
 			var all replay.EffectCounters // a simulation sent none
 			for _, e := range sum.Effects {

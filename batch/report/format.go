@@ -14,11 +14,16 @@ import (
 type writer struct {
 	language message.Language
 	zone     *time.Location
+	key      message.Words
 }
 
-func (w writer) say(words message.Words) string   { return words[w.language] }
+func (w writer) voice() message.Voice {
+	return message.Voice{Language: w.language, Zone: w.zone, Key: w.key}
+}
+
+func (w writer) say(words message.Words) string   { return w.voice().Words(words) }
 func (w writer) word(stored string) string        { return clean(message.Word(stored).In(w.language)) }
-func (w writer) message(m message.Message) string { return clean(m.In(w.language, w.zone)) }
+func (w writer) message(m message.Message) string { return clean(w.voice().Say(m)) }
 func (w writer) number(n int64) string            { return message.Group(strconv.FormatInt(n, 10), w.language) }
 
 // some returns a number, or "" for zero.

@@ -4,7 +4,9 @@ import (
 	"math/big"
 	"strings"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
@@ -13,30 +15,22 @@ import (
 // Counters describes the results of the events. The parts add up to the total.
 func (e *Env) Counters(c replay.Counters, simulation bool, w int) layout.Block {
 	t := e.Theme
-	written := text.CountWritten
-	if simulation {
-		written = text.CountWouldWrite
-	}
 	type part struct {
-		n      int64
-		label  string
-		style  theme.Style
-		always bool
+		n     int64
+		label string
+		style theme.Style
 	}
-	label := func(n int64, m text.Text) string { return e.Int(n) + " " + e.S(m) }
-	parts := []part{
-		{c.Read, label(c.Read, text.CountRead), t.Bold, true},
-		{c.Written, label(c.Written, written), t.Good, true},
-		{c.Unchanged, label(c.Unchanged, text.CountUnchanged), t.Text, !simulation},
-		{c.Newer, label(c.Newer, text.CountNewer), t.Text, false},
-		{c.Passed, label(c.Passed, text.CountPassed), t.Muted, false},
-		{c.Poison, e.N(text.CountPoison, c.Poison), t.Bad, false},
-		{c.OtherMode, e.N(text.CountOtherMode, c.OtherMode), t.Warn, false},
+	read, counts := facts.OfEvents(c, !simulation)
+	parts := []part{{read, e.Int(read) + " " + e.S(text.CountRead), t.Bold}}
+	for _, count := range counts {
+		_, style := outcome.Look(t, count)
+		parts = append(parts, part{count.Number, e.S(text.Text(count.Phrase), e.Int(count.Number)), style})
 	}
+	parts = append(parts, part{c.OtherMode, e.N(text.CountOtherMode, c.OtherMode), t.Warn})
 	var out layout.Block
 	line, used := "", 0
-	for _, p := range parts {
-		if p.n == 0 && !p.always {
+	for i, p := range parts {
+		if p.n == 0 && i > 0 {
 			continue
 		}
 		piece := p.label
@@ -63,7 +57,7 @@ func (e *Env) Counters(c replay.Counters, simulation bool, w int) layout.Block {
 func Account(e *Env, r replay.Replay, w int) layout.Block {
 	s, t := r.Summary, e.Theme
 	out := layout.Block{e.Section(e.S(text.SectionAccount), e.S(text.AccountEvents, e.Int(s.Events)), w)}
-	out = append(out, e.Counters(s.Counters, r.Mode == replay.Simulate, w)...)
+	out = append(out, e.Counters(s.Counters, r.Mode == replay.Simulate || r.EffectsOnly(), w)...)
 	var more []string
 	if s.Orders > 0 {
 		more = append(more, e.S(text.AccountOrders, e.Int(s.Orders), e.Int(s.Changed)))
@@ -100,8 +94,19 @@ func Attention(e *Env, r replay.Replay, w int) layout.Block {
 	if r.Summary == nil {
 		return out
 	}
-	for _, missing := range r.Summary.Missing {
-		say(t.Warning, e.Message(missing), t.Warn)
+	_, reasons, erased := facts.OfEnd(r)
+	for _, missing := range reasons {
+		said := e.Message(missing)
+		if missing.IsLimit() && r.State == replay.Partial && !r.Closed() {
+			said = e.S(text.Text{
+				"The canary has sent %s. %s lists its effects, and %s sends the rest.",
+				"O canário enviou %s. %s lista os efeitos dele, e %s envia o resto.",
+			}, e.Int(r.Summary.AllEffects().Applied), e.Keys.ToEffects.Help().Key, e.Keys.Resume.Help().Key)
+		}
+		say(t.Warning, said, t.Warn)
+	}
+	if erased > 0 {
+		say(t.Dot, e.S(text.ErasedLeftOut, e.Int(erased)), t.Text)
 	}
 	var refused int64
 	for _, c := range r.Summary.Effects {

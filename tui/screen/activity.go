@@ -3,6 +3,7 @@ package screen
 import (
 	"time"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/text"
@@ -16,6 +17,10 @@ const HostSilent = 20 * time.Second
 // ActivityOf returns the symbol, name and style of what a replay does, or why it is partial.
 func (e *Env) ActivityOf(r replay.Replay, does replay.Activity) (symbol, word string, style theme.Style) {
 	t := e.Theme
+	if does == replay.Stalled && e.IsServedByPasses != nil && e.IsServedByPasses() && !r.Scope.IsOfRepairFile() {
+		does = replay.Waiting
+	}
+	r.State, _, _ = facts.OfEnd(r)
 	switch does {
 	case replay.Stalled:
 		return t.Warning, e.Activity(does), t.Warn

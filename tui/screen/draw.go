@@ -1,11 +1,12 @@
 package screen
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/text"
@@ -156,40 +157,7 @@ func (e *Env) Verdict(v ledger.Verdict) string {
 
 // Scope describes the scope of a replay in one line.
 func (e *Env) Scope(s replay.Scope) string {
-	var parts []string
-	if s.From != nil && s.To != nil {
-		zone := e.Printer
-		if loc, err := time.LoadLocation(s.Zone); s.Zone != "" && err == nil {
-			zone = text.NewPrinter(e.Language, loc)
-		}
-		parts = append(parts, e.window(zone, *s.From, *s.To))
-	}
-	if s.FirstPos != nil && s.LastPos != nil && !s.IsOfRepairFile() {
-		parts = append(parts, e.S(text.ScopePositions, e.Int(*s.FirstPos), e.Int(*s.LastPos)))
-	}
-	if n := len(s.Orders); n > 0 {
-		parts = append(parts, e.N(text.ScopeOrders, int64(n)))
-	}
-	if len(s.Types) > 0 {
-		parts = append(parts, text.Clean(strings.Join(s.Types, ", ")))
-	}
-	if len(parts) == 0 {
-		return text.None
-	}
-	return strings.Join(parts, " "+e.Theme.Dot+" ")
-}
-
-// window describes a period; whole days are shown as days.
-func (e *Env) window(zone *text.Printer, from, to time.Time) string {
-	first, last := schedule.DayOf(from, zone.Zone), schedule.DayOf(to.Add(-1), zone.Zone)
-	if _, end := last.Window(); first.Start().Equal(from) && end.Equal(to) && from.Before(to) {
-		if first == last {
-			return e.S(text.ScopeDay, zone.Day(from))
-		}
-		date, _, _ := strings.Cut(zone.Day(from), " ")
-		return e.S(text.ScopeDays, date, zone.Day(last.Start()))
-	}
-	return zone.Minute(from) + " " + e.Theme.Right + " " + zone.Minute(to)
+	return cmp.Or(text.Clean(strings.Join(facts.OfScope(s, e.Voice()), " "+e.Theme.Dot+" ")), text.None)
 }
 
 // ScopeUTC returns the scope's window as UTC instants, or "".
@@ -207,6 +175,9 @@ func (e *Env) Ago(t time.Time) string { return e.Age(e.Now().Sub(t)) }
 func (e *Env) Run(execution string) string {
 	if execution == ledger.Live {
 		return e.S(text.RunLive)
+	}
+	if isOfSeed := strings.Contains(execution, "/"); isOfSeed {
+		return e.Word(execution)
 	}
 	return execution
 }
@@ -241,6 +212,11 @@ func (e *Env) JSON(raw []byte, w int) layout.Block {
 	t := e.Theme
 	if len(raw) == 0 {
 		return layout.Block{t.Muted.Render(text.None)}
+	}
+	if len(raw) <= text.Excerpt {
+		if said, isOwn := e.Stored(raw); isOwn {
+			return e.Paragraph(said, t.Text, w)
+		}
 	}
 	lines, cut := text.JSON(raw, text.Excerpt)
 	var out layout.Block

@@ -7,44 +7,29 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
 
-type outcome struct {
+type outcomeColumn struct {
 	label  text.Text
 	symbol string
 	style  theme.Style
 	count  func(replay.EffectCounters) int64
-	always bool // shown even if zero
 }
 
-func (e *Env) outcomes(simulation bool) []outcome {
-	t := e.Theme
-	applied := text.EffectApplied
-	if simulation {
-		applied = text.EffectWouldApply
+func (e *Env) outcomes(simulation bool) (columns []outcomeColumn) {
+	for i, count := range facts.OfEffects(replay.EffectCounters{}, simulation) {
+		symbol, style := outcome.Look(e.Theme, count)
+		number := func(c replay.EffectCounters) int64 { return facts.OfEffects(c, simulation)[i].Number }
+		columns = append(columns, outcomeColumn{text.Text(count.Label), symbol, style, number})
 	}
-	return []outcome{
-		{applied, t.Done, t.Good, func(c replay.EffectCounters) int64 { return c.Applied }, true},
-		{text.EffectRegistered, t.Dot, t.Text, func(c replay.EffectCounters) int64 { return c.Registered }, true},
-		{text.EffectUncertain, t.Warning, t.Warn, func(c replay.EffectCounters) int64 { return c.Uncertain }, true},
-		{text.EffectRefused, t.Failed, t.Bad, func(c replay.EffectCounters) int64 { return c.Refused }, false},
-		{
-			text.EffectPending, t.Queued, t.Info, func(c replay.EffectCounters) int64 { return c.Pending - c.Waiting },
-			false,
-		},
-		{text.EffectWaiting, t.Queued, t.Info, func(c replay.EffectCounters) int64 { return c.Waiting }, false},
-		{
-			text.EffectSuppressed, t.Cancelled, t.Muted, func(c replay.EffectCounters) int64 { return c.Suppressed },
-			false,
-		},
-		{text.EffectSuperseded, t.Dot, t.Muted, func(c replay.EffectCounters) int64 { return c.Superseded }, false},
-		{text.EffectDiffers, t.Partial, t.Warn, func(c replay.EffectCounters) int64 { return c.Differs }, false},
-	}
+	return columns
 }
 
 // Effects shows the counts of effects by kind: as a table if there is room, otherwise as text.
@@ -53,9 +38,9 @@ func (e *Env) Effects(effects map[string]replay.EffectCounters, simulation bool,
 	if len(kinds) == 0 {
 		return layout.Block{e.Theme.Muted.Render(text.Truncate(e.S(text.EffectsNone), w))}
 	}
-	var columns []outcome
-	for _, o := range e.outcomes(simulation) {
-		shown := o.always
+	var columns []outcomeColumn
+	for i, o := range e.outcomes(simulation) {
+		shown := i == 0
 		for _, kind := range kinds {
 			shown = shown || o.count(effects[kind]) != 0
 		}
@@ -101,8 +86,8 @@ func (e *Env) Effects(effects map[string]replay.EffectCounters, simulation bool,
 	return out
 }
 
-func (e *Env) effectsInWords(effects map[string]replay.EffectCounters, kinds []string, columns []outcome, names,
-	w int,
+func (e *Env) effectsInWords(effects map[string]replay.EffectCounters, kinds []string, columns []outcomeColumn,
+	names, w int,
 ) layout.Block {
 	names = min(names, w/3)
 	var out layout.Block
@@ -136,15 +121,19 @@ func (e *Env) effectsInWords(effects map[string]replay.EffectCounters, kinds []s
 	return out
 }
 
-// ToEffects opens the effects of a replay: the refused ones, or the uncertain ones if none was refused.
+// ToEffects opens the effects of a replay: the refused ones, else the uncertain ones, else those that it has sent.
 func ToEffects(r replay.Replay, counted map[string]replay.EffectCounters) tea.Cmd {
-	by := query.Effects{Outcome: "uncertain", Execution: r.ID}
+	by := query.Effects{Outcome: "applied", Execution: r.ID}
 	if r.Summary != nil {
 		counted = r.Summary.Effects
 	}
 	for _, c := range counted {
 		if c.Refused > 0 {
 			by.Outcome = "refused"
+			break
+		}
+		if c.Uncertain > 0 {
+			by.Outcome = "uncertain"
 		}
 	}
 	return Send(Go{Screen: Effects, Effects: by})

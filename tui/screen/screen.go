@@ -147,6 +147,10 @@ type Env struct {
 	Open func(m modal.Modal)
 	// Await runs a command that opens a dialog with [Show]; until then keys are dropped.
 	Await func(cmd tea.Cmd) tea.Cmd
+	// IsServedByPasses reports whether a pass will take up what is queued, although no runner is up. It may be nil.
+	IsServedByPasses func() bool
+	// Statements names the providers that are statements in the database, whose outcome is never uncertain.
+	Statements []string
 }
 
 // Identity is the database and the role that commands are recorded under.

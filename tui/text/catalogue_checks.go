@@ -24,3 +24,9 @@ var (
 	ChecksLegend   = Text{"%s open %s repaired %s closed", "%s aberta %s reparada %s fechada"}
 	ChecksOthers   = Text{"%s more: reprise schedule checks", "mais %s: reprise schedule checks"}
 )
+
+// ErasedLeftOut says why a check has compared fewer events than it has read.
+var ErasedLeftOut = Text{
+	"%s {event was|events were} left out, because of a purge or an erasure",
+	"%s {evento ficou|eventos ficaram} de fora, por causa de um expurgo",
+}

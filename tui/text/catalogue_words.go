@@ -28,5 +28,5 @@ var (
 // Reason returns the short name and the explanation of a reason; an unknown one is its own name, without explanation.
 func (p *Printer) Reason(code string) (name, means string) {
 	w := message.Word(code)
-	return Clean(w.In(p.Language)), Clean(w.Explain(p.Language))
+	return Clean(w.In(p.Language)), Clean(p.S(Text{w.Explain(English), w.Explain(Portuguese)}))
 }

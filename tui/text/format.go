@@ -70,10 +70,7 @@ func (p *Printer) Measured(m replay.Measure, units string) string {
 		}
 		return Clean(units)
 	}
-	if m.Unit != "" {
-		sign += Clean(m.Unit) + " "
-	}
-	return sign + message.Amount(digits, m.Places, p.Language)
+	return message.WithUnit(sign, Clean(m.Unit), message.Amount(digits, m.Places, p.Language))
 }
 
 // Gained is Measured with "+" for positive numbers.

@@ -48,6 +48,14 @@ type Text [2]string
 type Printer struct {
 	Language Language
 	Zone     *time.Location
+	// Key and IsVerbose are those of [message.Voice].
+	Key       message.Words
+	IsVerbose bool
+}
+
+// Voice returns how this printer words a text.
+func (p *Printer) Voice() message.Voice {
+	return message.Voice{Language: p.Language, Zone: p.Zone, Key: p.Key, IsVerbose: p.IsVerbose}
 }
 
 // NewPrinter returns a printer; the default zone is the machine's.
@@ -61,10 +69,11 @@ func NewPrinter(l Language, zone *time.Location) *Printer {
 // S returns a text with its arguments. Clean arguments from data first. "%s {call|calls}" takes the first form if the
 // argument before it is 1.
 func (p *Printer) S(m Text, args ...any) string {
+	format := p.Voice().Words(message.Words(m))
 	if len(args) == 0 {
-		return m[p.Language]
+		return format
 	}
-	return fmt.Sprintf(inflect(m[p.Language], args), args...)
+	return fmt.Sprintf(inflect(format, args), args...)
 }
 
 var verbOrForms = regexp.MustCompile(`%%|%(?:\[(\d+)\])?[-+#0-9.]*[a-z]|\{([^{}|%]*)\|([^{}|%]*)\}`)

@@ -7,14 +7,16 @@ import (
 )
 
 // Message returns a message in the reader's language, cleaned because it may contain foreign text.
-func (p *Printer) Message(m message.Message) string { return CleanLine(m.In(p.Language, p.Zone)) }
+func (p *Printer) Message(m message.Message) string { return CleanLine(p.Voice().Say(m)) }
 
 // Error returns an error in the reader's language, cleaned, as far as it is translated.
 func (p *Printer) Error(err error) string { return p.Message(message.Of(err)) }
 
 // Lines is Error for standard error, with one line for each of several errors.
 func (p *Printer) Lines(err error) string {
-	lines := message.Of(err).Lines(p.Language, p.Zone, CleanLine)
+	voice := p.Voice()
+	voice.Clean = CleanLine
+	lines := voice.Say(message.Of(err))
 	return strings.ReplaceAll(strings.TrimSpace(lines), "\n", "\n  ")
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tidwall/gjson"
+
 	"reprise.dev/reprise/batch/message"
 )
 
@@ -38,4 +40,26 @@ func (p *Printer) AgeInWords(age time.Duration) string {
 		return p.S(Text{"%s {minute|minutes}", "%s {minuto|minutos}"}, count(time.Minute))
 	}
 	return p.S(Text{"%s {second|seconds}", "%s {segundo|segundos}"}, count(time.Second))
+}
+
+// Stored words the JSON that Reprise itself stores in the place of an answer or a content, whose members have
+// Portuguese names. isOwn is false for any other JSON, which is returned as one clean line.
+func (p *Printer) Stored(value []byte) (said string, isOwn bool) {
+	members := gjson.ParseBytes(value).Map()
+	switch {
+	case len(members) == 1 && members["linhas"].Type == gjson.Number:
+		return p.S(Text{"%s {row|rows}", "%s {linha|linhas}"}, p.Int(members["linhas"].Int())), true
+	case len(members) == 1 && members["expurgado"].Str == "removed by reprise purge":
+		return p.S(Text{"removed by reprise purge", "removido por reprise purge"}), true
+	case members["recibo_informado"].Exists():
+		said = p.S(Text{"receipt %s", "recibo %s"}, CleanLine(members["recibo_informado"].Raw))
+		if reviewer := members["revisor"].Str; reviewer != "" {
+			said += p.S(Text{", recorded by %s", ", registrado por %s"}, CleanLine(reviewer))
+		}
+		if answer := members["resposta"]; answer.Type != gjson.Null {
+			said += "; " + CleanLine(answer.Raw)
+		}
+		return said, true
+	}
+	return CleanLine(string(value)), false
 }

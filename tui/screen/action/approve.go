@@ -243,6 +243,9 @@ func Rule(e *screen.Env, r replay.Rule) string {
 	case ledger.LookUp:
 		after = e.S(text.RuleLookUp)
 	}
+	if slices.Contains(e.Statements, r.Provider) {
+		after = e.S(text.Text{"a statement: it runs exactly once", "um comando: é executado exatamente uma vez"})
+	}
 	when := ""
 	if r.When == replay.WhenWritten {
 		when = e.S(text.RuleWhenWritten)

@@ -11,6 +11,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/compare"
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/screen"
@@ -89,35 +90,32 @@ func (a *account) run(r compare.Run) string {
 // counts describes the counts of both replays; nothing if they are zero.
 func (a *account) counts(what text.Text, c compare.Counts) {
 	if c != (compare.Counts{}) {
-		a.say(2, text.CompareCounts, a.S(what), a.Int(c.Same), a.Int(c.Other), a.Int(c.OnlyA), text.CleanLine(a.r.A.ID),
-			a.Int(c.OnlyB), text.CleanLine(a.r.B.ID))
+		var said []string
+		add := func(n int64, phrase text.Text, args ...any) {
+			if n > 0 || a.IsVerbose {
+				said = append(said, a.S(phrase, append([]any{a.Int(n)}, args...)...))
+			}
+		}
+		onlyIn := text.Text{"%s only in %s", "%s só em %s"}
+		add(c.Same, text.Text{"%s equal", "%s {igual|iguais}"})
+		add(c.Other, text.Text{"%s {differs|differ}", "%s {difere|diferem}"})
+		add(c.OnlyA, onlyIn, text.CleanLine(a.r.A.ID))
+		add(c.OnlyB, onlyIn, text.CleanLine(a.r.B.ID))
+		a.say(2, text.Text{"%s: %s", "%s: %s"}, a.S(what), strings.Join(said, ", "))
 	}
 }
 
 // effects describes a kind of effect with different counts.
 func (a *account) effects(e compare.Effects) {
-	said, applied := "", text.EffectApplied
-	if a.r.A.Mode == replay.Simulate && a.r.B.Mode == replay.Simulate {
-		applied = text.EffectWouldApply
-	}
-	for _, c := range []struct {
-		what text.Text
-		a, b int64
-	}{
-		{applied, e.A.Applied, e.B.Applied},
-		{text.EffectRegistered, e.A.Registered, e.B.Registered},
-		{text.EffectUncertain, e.A.Uncertain, e.B.Uncertain},
-		{text.EffectRefused, e.A.Refused, e.B.Refused},
-		{text.EffectPending, e.A.Pending, e.B.Pending},
-		{text.EffectSuppressed, e.A.Suppressed, e.B.Suppressed},
-		{text.EffectSuperseded, e.A.Superseded, e.B.Superseded},
-		{text.EffectDiffers, e.A.Differs, e.B.Differs},
-	} {
-		if c.a != c.b {
-			said += ", " + a.S(c.what) + " " + a.Int(c.a) + " → " + a.Int(c.b)
+	areSimulations := a.r.A.Mode == replay.Simulate && a.r.B.Mode == replay.Simulate
+	later := facts.OfEffects(e.B, areSimulations)
+	var said []string
+	for i, first := range facts.OfEffects(e.A, areSimulations) {
+		if first.Number != later[i].Number {
+			said = append(said, a.S(text.Text(first.Label))+" "+a.Int(first.Number)+" → "+a.Int(later[i].Number))
 		}
 	}
-	a.say(2, text.Text{"%s: %s", "%s: %s"}, text.CleanLine(e.Kind), said[len(", "):])
+	a.say(2, text.Text{"%s: %s", "%s: %s"}, text.CleanLine(e.Kind), strings.Join(said, ", "))
 }
 
 // row describes a differing order: the measure, or the differing values.

@@ -44,11 +44,11 @@ func Lines(p *text.Printer, o explain.Order) []screen.Line {
 	}
 	a.head(strings.Join(why, "; ") + ".")
 	for _, s := range o.States {
-		a.say(2, text.ExplainState, text.Clean(s.Table), short(s.Values))
+		a.say(2, text.ExplainState, text.Clean(s.Table), a.short(s.Values))
 	}
 	switch t := o.Told; {
 	case t != nil && len(t.Content) > 0:
-		a.say(2, text.ExplainToldLast, short(t.Content))
+		a.say(2, text.ExplainToldLast, a.short(t.Content))
 	case t != nil && t.Corrections > 0:
 		a.say(2, text.ExplainInVain)
 	}
@@ -157,16 +157,16 @@ func (a *account) effect(f explain.Effect) {
 		a.lines[len(a.lines)-1].Replay = f.Execution
 	}
 	if len(f.Content) > 0 {
-		a.say(4, text.Text{"%s", "%s"}, short(f.Content))
+		a.say(4, text.Text{"%s", "%s"}, a.short(f.Content))
 	}
 	if len(f.Answer) > 0 {
-		a.say(4, text.AnswerWas, short(f.Answer))
+		a.say(4, text.AnswerWas, a.short(f.Answer))
 	}
 	switch w := f.Would; {
 	case w != nil && len(w.Content) == 0:
 		a.say(4, text.ExplainWouldNot, text.CleanLine(w.Run))
 	case w != nil:
-		a.say(4, text.ExplainWouldSend, short(w.Content), text.CleanLine(w.Run))
+		a.say(4, text.ExplainWouldSend, a.short(w.Content), text.CleanLine(w.Run))
 	}
 	for _, l := range f.Log {
 		said := a.Word(l.What)
@@ -184,7 +184,8 @@ func (a *account) effect(f explain.Effect) {
 }
 
 // short returns JSON on one line, cut if it is long.
-func short(raw json.RawMessage) string {
+func (a *account) short(raw json.RawMessage) string {
 	const most = 300 // columns
-	return text.Truncate(text.CleanLine(string(raw)), most)
+	said, _ := a.Stored(raw)
+	return text.Truncate(said, most)
 }

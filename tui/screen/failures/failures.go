@@ -267,7 +267,7 @@ func (m *Model) why(e event) string {
 	if e.Reason.IsZero() {
 		return e.Type
 	}
-	return e.Reason.In(m.env.Language, m.env.Zone)
+	return m.env.Voice().Say(e.Reason)
 }
 
 type rows struct{ *Model }

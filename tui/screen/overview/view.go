@@ -212,7 +212,7 @@ func (m *Model) lay(id, symbol string, style theme.Style, body layout.Block) lay
 
 func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w int) entry {
 	e := m.env
-	const ages = 12
+	ages := max(12, text.Width(Since(e.Printer, f, e.Now()))+2)
 	id := symbol + string(f.Kind) + " " + f.Subject // a kind may appear both as a task and as a note
 	said := e.Theme.Text
 	if id == m.selected {

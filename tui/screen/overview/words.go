@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/text"
@@ -28,7 +30,11 @@ func Since(p *text.Printer, f status.Finding, now time.Time) string {
 		status.Abandoned, status.Paused, status.Waits, status.Stalled, status.Check, status.Pass,
 		status.Source, status.Archive, status.LiveLag, status.Stopped:
 	}
-	return p.S(said, p.Age(now.Sub(*f.Since)))
+	age := now.Sub(*f.Since)
+	if age >= 48*time.Hour {
+		return p.S(said, p.AgeInWords(age))
+	}
+	return p.S(said, p.Age(age))
 }
 
 // Explains reports whether a finding says why a replay waits.
@@ -42,7 +48,7 @@ func Explains(findings []status.Finding, replay string) bool {
 func Fired(p *text.Printer, s status.Status, w int) string {
 	said := make([]string, len(s.Fired))
 	for i, o := range s.Fired {
-		state := p.Word(string(o.State))
+		state := p.Word(string(outcomeOf(o, s.Verdicts)))
 		if schedule.State(o.State) == schedule.Missed {
 			state = p.S(text.OverviewNotRun)
 		}
@@ -59,7 +65,7 @@ func Fired(p *text.Printer, s status.Status, w int) string {
 func Ended(p *text.Printer, s status.Status, w int) string {
 	said := make([]string, len(s.Newest))
 	for i, o := range s.Newest {
-		said[i] = p.S(text.OverviewResult, text.Clean(o.Name), p.Word(string(o.State)))
+		said[i] = p.S(text.OverviewResult, text.Clean(o.Name), p.Word(string(outcomeOf(o, s.Verdicts))))
 	}
 	var all int64
 	for _, c := range s.Ended {
@@ -88,4 +94,20 @@ func fit(p *text.Printer, items []string, all int64, w int) string {
 		line += " · " + p.S(text.OverviewOthers, p.Int(left))
 	}
 	return line
+}
+
+// outcomeOf lets a clean verdict speak for a check, or for its slot, that is partial only by what nobody can mend.
+func outcomeOf(o status.Outcome, verdicts []replay.Verdict) message.Word {
+	state := o.State
+	for _, v := range verdicts {
+		isOfSlot := v.Schedule == o.Name && !v.JudgedAt.Before(o.At)
+		switch {
+		case v.Replay != o.Name && !isOfSlot:
+		case v.State != replay.VerdictClean || replay.State(o.State) != replay.Partial:
+			return o.State
+		default:
+			state = message.Word(v.State)
+		}
+	}
+	return state
 }

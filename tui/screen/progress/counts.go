@@ -7,10 +7,12 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/modal"
 	"reprise.dev/reprise/tui/component/table"
+	"reprise.dev/reprise/tui/internal/outcome"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
@@ -46,40 +48,37 @@ func openCounts(e *screen.Env, p replay.Progress) {
 // counted returns the counts that are not zero: events and effects, then the events that changed nothing.
 func counted(e *screen.Env, p replay.Progress) []count {
 	t, r, c := e.Theme, p.Replay, p.Counted()
-	written, applied := text.CountWritten, text.EffectApplied
-	if r.Mode == replay.Simulate {
-		written, applied = text.CountWouldWrite, text.EffectWouldApply
+	listOf := func(fact facts.Count, kind string) screen.Go {
+		switch {
+		case fact.Outcome == "written":
+			return screen.Go{Screen: screen.Diff, Replay: r.ID}
+		case fact.Outcome == "differs":
+			return screen.Go{Screen: screen.Diff, Replay: r.ID, Command: "told"}
+		case fact.Outcome == "failures" || kind == "":
+			return screen.Go{Screen: screen.Failures, Replay: r.ID, Command: fact.Outcome}
+		}
+		by := query.Effects{Outcome: fact.Outcome, Execution: r.ID, Kind: kind}
+		return screen.Go{Screen: screen.Effects, Effects: by}
 	}
-	diff := screen.Go{Screen: screen.Diff, Replay: r.ID}
-	told := screen.Go{Screen: screen.Diff, Replay: r.ID, Command: "told"}
-	events := func(o replay.Outcome) screen.Go {
-		return screen.Go{Screen: screen.Failures, Replay: r.ID, Command: string(o)}
-	}
-	all := []count{
-		{c.Written, e.S(written), t.Good, "", diff},
-		{c.Poison, e.S(text.KeyToFailures), t.Bad, "", events("failures")},
+	var all, unchanged []count
+	_, events := facts.OfEvents(c, r.Mode != replay.Simulate && !r.EffectsOnly())
+	for _, fact := range events {
+		_, style := outcome.Look(t, fact)
+		row := count{fact.Number, e.S(text.Text(fact.Label)), style, "", listOf(fact, "")}
+		if slices.Contains(replay.Outcomes, replay.Outcome(fact.Outcome)) {
+			unchanged = append(unchanged, row)
+		} else {
+			all = append(all, row)
+		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(c.Effects)) {
-		n := c.Effects[kind]
-		of := func(outcome string) screen.Go {
-			by := query.Effects{Outcome: outcome, Execution: r.ID, Kind: kind}
-			return screen.Go{Screen: screen.Effects, Effects: by}
+		for _, fact := range facts.OfEffects(c.Effects[kind], r.Mode == replay.Simulate) {
+			symbol, style := outcome.Look(t, fact)
+			label := symbol + " " + e.S(text.Text(fact.Label))
+			all = append(all, count{fact.Number, label, style, kind, listOf(fact, kind)})
 		}
-		all = append(all,
-			count{n.Applied, t.Done + " " + e.S(applied), t.Good, kind, of("applied")},
-			count{n.Registered, t.Dot + " " + e.S(text.EffectRegistered), t.Text, kind, of("registered")},
-			count{n.Uncertain, t.Warning + " " + e.S(text.EffectUncertain), t.Warn, kind, of("uncertain")},
-			count{n.Refused, t.Failed + " " + e.S(text.EffectRefused), t.Bad, kind, of("refused")},
-			count{n.Waiting, t.Queued + " " + e.S(text.EffectWaiting), t.Info, kind, of("waiting")},
-			count{n.Pending - n.Waiting, t.Queued + " " + e.S(text.EffectPending), t.Info, kind, of("reserved")},
-			count{n.Suppressed, t.Cancelled + " " + e.S(text.EffectSuppressed), t.Muted, kind, of("suppressed")},
-			count{n.Superseded, t.Dot + " " + e.S(text.EffectSuperseded), t.Muted, kind, of("superseded")},
-			count{n.Differs, t.Partial + " " + e.S(text.EffectDiffers), t.Warn, kind, told})
 	}
-	all = append(all,
-		count{c.Unchanged, e.S(text.CountUnchanged), t.Text, "", events(replay.Unchanged)},
-		count{c.Newer, e.S(text.CountNewer), t.Text, "", events(replay.Newer)},
-		count{c.Passed, e.S(text.CountPassed), t.Muted, "", events(replay.OtherType)})
+	all = append(all, unchanged...)
 	return slices.DeleteFunc(all, func(c count) bool { return c.n == 0 })
 }
 

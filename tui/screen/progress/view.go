@@ -29,6 +29,10 @@ func (m *Model) View(w, h int) layout.Block {
 		out = append(out, e.Section(e.S(text.SectionPartitions), m.legend(), w))
 		return layout.Fit(append(out, m.table.View(rows{m}, w, max(h-len(out), 2), true)...), w, h)
 	}
+	if r := m.feed.Value.Replay; r.Summary != nil && (r.State == replay.Done || r.State == replay.Partial) {
+		// Of a replay that has ended, a reader wants the result. Its partitions are a key away.
+		return layout.Fit(append(out, m.account(w)...), w, h)
+	}
 	effects := m.effects(w)
 	room := h - len(out) - len(effects)
 	s := m.feed.Value.Replay.State
@@ -321,6 +325,13 @@ func (m *Model) hosts(w int) layout.Block {
 		if part.Owner != "" {
 			held[part.Owner]++
 		}
+	}
+	if len(p.Hosts) == 0 && e.IsServedByPasses != nil && e.IsServedByPasses() && !p.Replay.Scope.IsOfRepairFile() {
+		said := text.Text{"Queued for the next pass.", "Na fila para a próxima passada."}
+		if p.Replay.State == replay.Paused {
+			said = text.Text{"Once it is resumed, the next pass goes on.", "Depois de retomado, a próxima passada continua."}
+		}
+		return append(out, t.Info.Render(text.Truncate(e.S(said), w)))
 	}
 	if len(p.Hosts) == 0 {
 		return append(out, t.Warn.Render(text.Truncate(t.Warning+" "+e.S(text.NoHosts), w)))

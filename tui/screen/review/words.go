@@ -18,11 +18,11 @@ func (m *Model) policy(p ledger.OnFailure) string {
 	return text.Clean(string(p))
 }
 
-// reason returns a reason's name, stored code and explanation.
+// reason returns a reason's name and explanation.
 func (m *Model) reason(code string) string {
 	name, means := m.env.Reason(code)
 	if means == "" {
 		return name
 	}
-	return name + " (" + text.Clean(code) + "): " + means
+	return name + ": " + means
 }

@@ -24,7 +24,7 @@ func (m *Model) narrow(s string) {
 	m.filter = s
 	screen.Keep(m.list, s, func(f replay.Firing) []string {
 		_, state, _ := m.state(f.State)
-		return []string{f.Task, state, f.Host, f.Detail.In(m.env.Language, m.env.Zone)}
+		return []string{f.Task, state, f.Host, m.env.Voice().Say(f.Detail)}
 	})
 	m.table.Jump(table.First)
 }

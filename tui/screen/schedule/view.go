@@ -40,7 +40,7 @@ func (r rows) Row(i int) table.Row {
 		{Text: took, Style: t.Text},
 		{Text: late, Style: lateStyle},
 		{Text: f.Host, Style: t.Muted},
-		{Text: f.Detail.In(e.Language, e.Zone), Style: t.Muted},
+		{Text: e.Voice().Say(f.Detail), Style: t.Muted},
 	}}
 }
 

@@ -1,0 +1,91 @@
+package facts
+
+import (
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// Count is a number of events or effects that have one outcome.
+type Count struct {
+	// Outcome names the list that has them, as the flag --outcome does.
+	Outcome string
+	Number  int64
+	// Label is a heading for such numbers.
+	Label message.Words
+	// Phrase has the number in a sentence, as a format with both of its forms.
+	Phrase message.Words
+	// IsSubset says that other counts have these too. All others add up to the whole.
+	IsSubset bool
+}
+
+// OfEvents returns how many events a replay has read, and what became of them. It returns zeros too.
+func OfEvents(c replay.Counters, writesState bool) (read int64, counts []Count) {
+	count := func(outcome replay.Outcome, number int64, label message.Words, english, portuguese string) {
+		counts = append(counts, Count{
+			Outcome: string(outcome), Number: number, Label: label, Phrase: message.Words{english, portuguese},
+		})
+		read += number
+	}
+	if writesState {
+		count("written", c.Written, message.Label("written"), "%s written", "%s {gravado|gravados}")
+		count(replay.Unchanged, c.Unchanged, message.Words{"already correct", "já corretos"},
+			"%s already correct", "%s já {correto|corretos}")
+	} else {
+		count("written", c.Written, message.Label("computed"), "%s computed", "%s {calculado|calculados}")
+		count(replay.Unchanged, c.Unchanged, message.Words{"without a state", "sem estado"},
+			"%s without a state", "%s sem estado")
+	}
+	count(replay.Newer, c.Newer, message.Words{"newer version kept", "com versão mais nova"},
+		"%s with a newer version kept", "%s com versão mais nova mantida")
+	count(replay.OtherType, c.Passed, message.Words{"other types", "outros tipos"},
+		"%s of other types", "%s de outros tipos")
+	count("failures", c.Poison, message.Label("failures"), "%s {failure|failures}", "%s {falha|falhas}")
+	// While the state is written, no partition has counted its events as read.
+	return max(read, c.Read), counts
+}
+
+// OfEffects returns what became of the effects of one kind. It always returns the same outcomes in the same sequence,
+// so that they can be the columns of a table.
+func OfEffects(c replay.EffectCounters, isSimulation bool) (counts []Count) {
+	count := func(outcome string, number int64, label message.Words, english, portuguese string) {
+		counts = append(counts, Count{
+			Outcome: outcome, Number: number, Label: label, Phrase: message.Words{english, portuguese},
+			IsSubset: outcome == "differs",
+		})
+	}
+	if isSimulation {
+		count("applied", c.Applied, message.Label("would apply"),
+			"%s would be applied", "%s {seria aplicado|seriam aplicados}")
+	} else {
+		count("applied", c.Applied, message.Label("applied"), "%s applied", "%s {aplicado|aplicados}")
+	}
+	count("registered", c.Registered, message.Words{"already done", "já feitos"},
+		"%s already done", "%s já {feito|feitos}")
+	count("uncertain", c.Uncertain, message.Label("uncertain"), "%s uncertain", "%s {incerto|incertos}")
+	count("refused", c.TooOld, message.Words{"too old", "antigos demais"}, "%s too old", "%s {antigo|antigos} demais")
+	count("refused", c.Refused-c.TooOld, message.Label("refused"),
+		"%s refused by the provider", "%s {recusado|recusados} pelo provedor")
+	count("waiting", c.Waiting, message.Words{"waiting", "em espera"}, "%s waiting", "%s em espera")
+	count("reserved", c.Pending-c.Held-c.Waiting, message.Label("pending"), "%s pending", "%s {pendente|pendentes}")
+	count("failures", c.Held, message.Words{"held", "retidos"}, "%s held", "%s {retido|retidos}")
+	count("suppressed", c.Suppressed, message.Label("suppressed"), "%s suppressed", "%s {suprimido|suprimidos}")
+	count("superseded", c.Superseded, message.Words{"superseded", "superados"},
+		"%s not wanted after a newer version", "%s {dispensado|dispensados} por versão mais nova")
+	count("differs", c.Differs, message.Words{"sent with another value", "enviados com outro valor"},
+		"%s of them {was|were} sent with another value", "%s deles {foi enviado|foram enviados} com outro valor")
+	return counts
+}
+
+// OfEnd returns how a replay has ended for its reader, and why it is partial. A check is done if it has only left out
+// erased events, because nobody can or needs to do anything about those; erased is their number.
+func OfEnd(r replay.Replay) (state replay.State, reasons []message.Message, erased int64) {
+	if r.Summary == nil {
+		return r.State, nil, 0
+	}
+	if r.State == replay.Partial && r.Verdict != nil && len(r.Lacks()) == 0 && r.Summary.Poison > 0 {
+		if found := r.Verdict.Found; found.Failures+found.Lag+r.Verdict.Left.Failures+r.Verdict.Left.Lag == 0 {
+			return replay.Done, nil, r.Summary.Poison
+		}
+	}
+	return r.State, message.WithoutImplied(r.Summary.Missing), 0
+}

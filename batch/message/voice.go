@@ -1,0 +1,99 @@
+package message
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+	"unicode"
+)
+
+// Voice says how a text is worded for one reader. What is stored, and what JSON has, never depends on it.
+type Voice struct {
+	Language Language
+	Zone     *time.Location
+	// Key is the team's word for what an event is about, such as "account". If it is empty, texts say "order".
+	Key Words
+	// IsVerbose keeps what only tells how the work was done, such as the digests of two versions of the code.
+	IsVerbose bool
+	// Clean makes a foreign text safe. Without it the result may contain any character.
+	Clean func(string) string
+}
+
+// Say renders a message.
+func (v Voice) Say(m Message) string {
+	return m.render(reader{language: v.Language, zone: v.Zone, clean: v.Clean, key: v.Key, isBrief: !v.IsVerbose})
+}
+
+// Words returns one of the program's own texts, with the team's word in the place of "order".
+func (v Voice) Words(words Words) string { return withKeyNoun(words, v.Language, v.Key) }
+
+// briefly returns the wording of a message without what only tells how the work was done.
+func (m Message) briefly(whole Words) Words {
+	switch {
+	case m.code == unfinished:
+		return Words{"not every event was reached", "nem todos os eventos foram alcançados"}
+	case m.code == raiseLimit:
+		return Words{
+			"it is a canary: resume it with --limit-effects 0 to send the rest, or cancel it",
+			"é um canário: retome com --limit-effects 0 para enviar o resto, ou cancele",
+		}
+	case m.code == otherValue && (isDigest(m.args["aqui"]) || isDigest(m.args["la"])):
+		return Words{"{chave} differs", "{chave} difere"}
+	case m.code == configMoved && (isDigest(m.args["antes"]) || isDigest(m.args["agora"])):
+		return Words{"{chave} has changed since the simulation", "{chave} mudou desde a simulação"}
+	}
+	return whole
+}
+
+// digestPattern finds a hash, and a long program that was cut and ends with one. Neither shows what has changed.
+var digestPattern = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[0-9a-f]{64}$|[^/]… \([0-9a-f]+\)$`)
+})
+
+func isDigest(argument any) bool {
+	value, isMessage := argument.(Message)
+	return isMessage && digestPattern().MatchString(value.text)
+}
+
+// WithoutImplied leaves out the reasons for a partial replay that follow from another one. An apply that stops at its
+// limit has, of course, not reached every event.
+func WithoutImplied(reasons []Message) []Message {
+	if !slices.ContainsFunc(reasons, Message.IsLimit) {
+		return reasons
+	}
+	return slices.DeleteFunc(slices.Clone(reasons), Unfinished().Equal)
+}
+
+// durationInWords writes days as a sentence has them. A setting such as 3d4h keeps its hours.
+func durationInWords(d time.Duration, l Language) string {
+	const day = 24 * time.Hour
+	isSettingWithHours := d%day != 0 && d%time.Hour == 0
+	if d < 2*day || isSettingWithHours {
+		return Duration(d)
+	}
+	return Group(strconv.FormatInt(int64(d/day), 10), l) + Words{" days", " dias"}[l]
+}
+
+// WithUnit puts a unit where readers expect it: "-R$ 5.00" and "USD 5.00", but "-500 cents".
+func WithUnit(sign, unit, number string) string {
+	switch {
+	case unit == "":
+		return sign + number
+	case unicode.IsLower([]rune(unit)[0]):
+		return sign + number + " " + unit
+	}
+	return sign + unit + " " + number
+}
+
+// placeUnit moves the unit of an amount, which is stored before its number.
+func placeUnit(amount string) string {
+	unsigned := strings.TrimLeft(amount, "+-")
+	space := strings.LastIndexByte(unsigned, ' ')
+	if space < 0 {
+		return amount
+	}
+	return WithUnit(strings.TrimSuffix(amount, unsigned), unsigned[:space], unsigned[space+1:])
+}
