@@ -107,7 +107,7 @@ func standing(c change.Change) any {
 func newChangeAccept(a *app.App) *cobra.Command {
 	var members []string
 	accept := func(st *store.Store, ctx context.Context, seen change.Change, note string) error {
-		line, out := console.NewStatusLine(), sheet.Sheet{Printer: a.Printer()}
+		line, out := a.StatusLine(), sheet.Sheet{Printer: a.Printer()}
 		defer line.Done()
 		err := st.Accept(ctx, seen, store.Acceptance{Members: members, Note: note, Watch: func(keys int64) {
 			line.Show(out.Say(text.Text{"keeping the values of %s keys", "guardando os valores de %s chaves"}, keys))

@@ -20,10 +20,11 @@ func printChange(a *app.App, cmd *cobra.Command, c change.Change) error {
 			Ways remedy.Ways `json:",omitempty"`
 		}{c, remedy.ForChange(c)})
 	}
-	out := a.Sheet()
+	out := a.SheetOf(c.Handler)
 	out.Line(text.Text{"%s: %s", "%s: %s"}, c.Name(), c.Headline())
 	out.Indent = "  "
-	if c.Since != nil {
+	isCompared := c.Since != nil && c.State != change.Comparing && c.Error == ""
+	if c.Since != nil && (a.Verbose || !isCompared) {
 		out.Fact(text.Text{"deployed", "implantou"}, text.Text{"between %s and %s", "entre %s e %s"}, c.Since, c.SeenAt)
 	}
 	if !c.NeedsPerson() && c.State != change.Comparing || c.ReplacedAt != nil {
@@ -32,11 +33,17 @@ func printChange(a *app.App, cmd *cobra.Command, c change.Change) error {
 	for line := range strings.Lines(c.Error) {
 		out.Fact(text.Text{"error", "erro"}, sheet.AsIs, strings.TrimRight(line, "\n"))
 	}
-	if c.Since != nil && c.State != change.Comparing && c.Error == "" {
-		out.Fact(text.Text{"compared", "comparou"}, text.Text{"%s {event|events} since %s", "%s {evento|eventos} desde %s"}, c.Events, c.From)
+	if isCompared {
+		out.Fact(text.Text{"compared", "comparou"}, text.Text{
+			"%s {event|events} since %s, by the code first seen at %s",
+			"%s {evento|eventos} desde %s, pelo código visto pela primeira vez em %s",
+		}, c.Events, c.From, c.SeenAt)
 		shown := c
 		if shown.Differences.Count() == 0 && !c.MayDifferEarlier() {
 			shown.Differences = c.Found
+		}
+		if c.Doubted && !a.Verbose {
+			shown.Versions = nil // The doubt sums them up.
 		}
 		out.Comparison(shown.Comparison, shown.MarkedTimeline())
 	}

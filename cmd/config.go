@@ -83,6 +83,11 @@ func newConfig(a *app.App) *cobra.Command {
 					}, kind, r.StoredAs)
 					continue
 				}
+				if c.Providers[r.Provider].Statement != "" {
+					out.Line(text.Text{"effects %s: %s, %s, provider %s, a statement", "efeitos %s: %s, %s, provedor %s, um comando"},
+						kind, message.Word(r.Mode), message.Word(r.When), r.Provider)
+					continue
+				}
 				out.Line(text.Text{
 					"effects %s: %s, %s, provider %s, on failure %s", "efeitos %s: %s, %s, provedor %s, em caso de falha %s",
 				}, kind, message.Word(r.Mode), message.Word(r.When), r.Provider, r.OnFailure)

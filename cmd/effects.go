@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -37,6 +38,10 @@ func newEffects(a *app.App) *cobra.Command {
 					return err
 				}
 			}
+			q.Execution, err = service.FindExecution(cmd.Context(), a, q.Execution)
+			if err != nil {
+				return err
+			}
 			q.Reason, q.Reasons = message.Reason(q.Reason), message.Reasons(q.Text)
 			list, err := st.Effects(cmd.Context(), q)
 			if err != nil {
@@ -50,6 +55,11 @@ func newEffects(a *app.App) *cobra.Command {
 				a.Sheet().Line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)
 				return nil
 			}
+			sums := sheet.EffectSums{}
+			for _, e := range list {
+				sums.Add(e.Key, e.Order, e.Content)
+			}
+			defer a.Sheet().PrintSums(sums)
 			if list[0].Wait != nil {
 				return a.Sheet().WaitingEffects(list)
 			}
@@ -57,11 +67,11 @@ func newEffects(a *app.App) *cobra.Command {
 			for i, e := range list {
 				var at any = e.At
 				if e.At.IsZero() {
-					at = text.None
+					at = ""
 				}
 				rows[i] = []any{
-					e.Key, e.Order, e.Execution, e.Reason, at, string(e.Content),
-					text.Truncate(a.Sheet().ProviderAnswer(e.Answer), 80),
+					e.Key, e.Order, sheet.Execution(e.Execution), e.Reason, at, e.Content,
+					text.Truncate(a.Sheet().Value(e.Answer), 80),
 				}
 			}
 			return a.Sheet().Table([]text.Text{
@@ -75,7 +85,7 @@ func newEffects(a *app.App) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&q.Outcome, "outcome", "refused", "`outcome`: refused, uncertain, reserved, waiting or owed; with --replay also applied, registered, suppressed or superseded")
 	f.StringVar(&q.Kind, "kind", "", "only this `kind` of effect")
-	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; ao-vivo is the live consumer")
+	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; live is the live consumer")
 	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
 	f.StringVar(&q.Text, "text", "", "only effects with this `text` in key, replay, reason or content, or whose order begins with it; !text: without it")
 	f.StringVar(&since, "since", "", "only what changed since this `time`: a duration such as 8h, a date, or a time")

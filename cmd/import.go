@@ -79,7 +79,7 @@ func newImport(a *app.App) *cobra.Command {
 					return err
 				}
 			}
-			line, out := console.NewStatusLine(), a.Sheet()
+			line, out := a.StatusLine(), a.Sheet()
 			began := time.Now()
 			o.Progress = func(p importer.Progress) { line.Show(out.ImportLine(p, time.Since(began))) }
 			o.DryRun = o.DryRun || propose != ""

@@ -246,7 +246,7 @@ func (n *initializer) survey(ctx context.Context) error {
 	if n.plan.Repair {
 		return n.surveyForRepair(ctx, d)
 	}
-	line := console.NewStatusLine()
+	line := n.StatusLine()
 	tables, others, err := setup.Survey(ctx, n.events, n.choice, func(name string) {
 		if n.plan.Name == "" { // else it reads the same table again
 			line.Show(n.out.Say(text.Text{"reading %s", "lendo %s"}, name))

@@ -22,7 +22,7 @@ func newLive(a *app.App) *cobra.Command {
 		Short: "The live consumer: follow the archive and process each event as it arrives",
 		Long: "Processes events as they arrive in the archive, with the same handler and ledger as a replay. It continues from its " +
 			"checkpoint; the first time, it starts at the end of the archive, or after --from. It skips events that were imported as " +
-			"history: replays process those. If you start two, one works and the other stands by. Lists call it ao-vivo.\n\n" +
+			"history: replays process those. If you start two, one works and the other stands by. Lists call it live.\n\n" +
 			"An event that arrives late, at a position that the consumer has passed, is processed too. \"reprise " +
 			"status\" reports events that wait longer than status.live_lag, with the reason; also for a program of " +
 			"your own that keeps this checkpoint.",
@@ -41,7 +41,7 @@ func newLive(a *app.App) *cobra.Command {
 			if cmd.Flags().Changed("from") {
 				begin = &from
 			}
-			line, out := console.NewStatusLine(), a.Sheet()
+			line, out := a.StatusLine(), a.Sheet()
 			a.Log.Info("live consumer started", "host", eng.Host())
 			err = runner.Live(cmd.Context(), h, begin, func(p engine.LiveProgress) {
 				said := out.Say(text.Text{"live: position %s, %s {event|events}", "ao vivo: posição %s, %s {evento|eventos}"},

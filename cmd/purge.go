@@ -3,7 +3,6 @@ package cmd
 import (
 	"bufio"
 	"fmt"
-	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -72,7 +71,7 @@ func newPurge(a *app.App) *cobra.Command {
 				Before: before, EveryEvent: everyEvent, Keep: purge.Folded(a.Config.Handlers()),
 				Origin: app.Origin(a.Version),
 			}
-			line := console.NewStatusLine()
+			line := a.StatusLine()
 			watch := func(doing text.Text) func(purge.Rows) {
 				return func(r purge.Rows) {
 					line.Show(a.Sheet().Say(text.Text{"%s: %s {row|rows}", "%s: %s {linha|linhas}"}, doing, r.Sum()))
@@ -98,9 +97,7 @@ func newPurge(a *app.App) *cobra.Command {
 					"before": before, "applied": apply, "rows": rows, "spared": spared,
 				})
 			}
-			for _, table := range slices.Sorted(maps.Keys(rows)) {
-				fmt.Fprintf(cmd.OutOrStdout(), "%12s  %s\n", a.Printer().Int(rows[table]), table)
-			}
+			a.Sheet().PurgedRows(rows)
 			said := message.WouldPurge(rows.Sum(), before)
 			if apply {
 				said = message.Purged(rows.Sum(), before)

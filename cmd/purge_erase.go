@@ -22,7 +22,7 @@ func eraseKeys(a *app.App, cmd *cobra.Command, e purge.Erasure, apply bool) erro
 	if slices.Contains(e.Keys, "") || slices.Contains(e.Events, "") {
 		return exit.AsUsage(bilingual.New("--key or --event is empty", "--key ou --event está vazio"))
 	}
-	ctx, out, line := cmd.Context(), a.Sheet(), console.NewStatusLine()
+	ctx, out, line := cmd.Context(), a.Sheet(), a.StatusLine()
 	pool, err := a.Migrated(ctx)
 	if err != nil {
 		return err

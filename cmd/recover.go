@@ -12,7 +12,6 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/app"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -231,7 +230,7 @@ func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
 }
 
 func markDoubts(ctx context.Context, a *app.App, out sheet.Sheet, r store.Recovery) (marked int64, err error) {
-	line := console.NewStatusLine()
+	line := a.StatusLine()
 	defer line.Done()
 	err = a.Noted(ctx, func() (err error) {
 		marked, err = a.Opened.Recover(ctx, r, func(n int64) {

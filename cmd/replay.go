@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -18,6 +19,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
@@ -181,7 +183,7 @@ func printPreview(a *app.App, cmd *cobra.Command, p replay.Preview) error {
 	if a.JSON {
 		return console.PrintJSON(cmd.OutOrStdout(), p)
 	}
-	out := a.Sheet()
+	out := a.SheetOf(p.Request.Handler)
 	what := text.Text{
 		"%s (simulate: nothing is changed, no provider is called)",
 		"%s (simulação: nada muda, nenhum provedor é chamado)",
@@ -207,15 +209,22 @@ func printPreview(a *app.App, cmd *cobra.Command, p replay.Preview) error {
 			p.UTCTo.Format(time.RFC3339Nano))
 	}
 	events := out.Say(text.Text{"%s, for %s {order|orders}", "%s, de %s {pedido|pedidos}"}, p.Events, p.Orders)
-	if p.Events > 0 {
+	if p.Events > 0 && a.Verbose {
 		events += out.Say(text.Text{", positions %s to %s", ", posições %s a %s"}, sheet.Digits(p.First), sheet.Digits(p.Last))
 	}
 	out.Fact(text.LabelEvents, sheet.AsIs, events)
 	for _, k := range p.Kinds {
-		out.Fact(text.Text{"effects", "efeitos"}, text.Text{
-			"%s: %s, at most %s, of which %s {is|are} in the ledger (%s uncertain); on failure: %s",
-			"%s: %s, no máximo %s, dos quais %s {está|estão} no registro (%s {incerto|incertos}); em caso de falha: %s",
-		}, k.Kind, message.Word(k.Rule.Mode), k.Wanted, k.Registered, k.Uncertain, k.Rule.OnFailure)
+		said := out.Say(text.Text{"%s: %s, at most %s", "%s: %s, no máximo %s"}, k.Kind, message.Word(k.Rule.Mode), k.Wanted)
+		if out.Shows(k.Registered) {
+			said += out.Say(text.Text{", of which %s {is|are} in the ledger", ", dos quais %s {está|estão} no registro"}, k.Registered)
+		}
+		if out.Shows(k.Uncertain) {
+			said += out.Say(text.Text{" (%s uncertain)", " (%s {incerto|incertos})"}, k.Uncertain)
+		}
+		if k.Rule.Mode == replay.ModeApply && a.Config.Providers[k.Rule.Provider].Statement == "" {
+			said += out.Say(text.Text{"; on failure: %s", "; em caso de falha: %s"}, k.Rule.OnFailure)
+		}
+		out.Fact(text.Text{"effects", "efeitos"}, sheet.AsIs, said)
 	}
 	for _, o := range p.Overlaps {
 		out.Fact(text.Text{"waits", "espera"},
@@ -244,13 +253,14 @@ func newReplayList(a *app.App) *cobra.Command {
 			}
 			rows := make([][]any, len(list))
 			for i, r := range list {
-				does := replay.Activity(r.State)
+				end, _, _ := facts.OfEnd(r)
+				does := replay.Activity(end)
 				if r.FinishedAt == nil {
 					p, err := st.Progress(cmd.Context(), r.ID)
 					if err != nil {
 						return err
 					}
-					does = replay.ActivityOf(r, p.Signs())
+					does = service.ActivityOf(cmd.Context(), a, p)
 				}
 				rows[i] = []any{r.ID, r.Handler, r.Mode, does, r.Events, r.CreatedAt, r.RequestedBy, r.Waiting}
 			}

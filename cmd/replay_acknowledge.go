@@ -63,7 +63,7 @@ func newReplayAcknowledge(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), r.Verdict)
 			}
-			out := a.Sheet()
+			out := a.SheetOf(r.Handler)
 			if r.Verdict == nil {
 				out.Line(text.Text{
 					"the effects that %s ran under another statement are acknowledged",

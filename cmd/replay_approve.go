@@ -99,7 +99,7 @@ func showApproval(a *app.App, cmd *cobra.Command, approval replay.Approval, mayA
 	if a.JSON {
 		return console.PrintJSON(cmd.OutOrStdout(), p)
 	}
-	printApproval(a, a.Sheet(), p)
+	printApproval(a, a.SheetOf(p.Simulation.Handler), p)
 	return confirmWarnings(a, cmd, p.Warnings, mayAsk)
 }
 
@@ -143,7 +143,7 @@ func approveSimulation(a *app.App, cmd *cobra.Command, approval replay.Approval,
 }
 
 func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, throttle flags.Throttle, mayAsk bool) error {
-	ctx, line, out := cmd.Context(), console.NewStatusLine(), a.Sheet()
+	ctx, line, out := cmd.Context(), a.StatusLine(), a.Sheet()
 	carry := store.Carry{
 		ID: approval.Simulation, NewID: approval.NewID, Limits: approval.Limits, Accepted: approval.Accepted,
 		Watch: func(n int64) {

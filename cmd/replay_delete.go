@@ -21,7 +21,7 @@ func newReplayDelete(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, line := a.Sheet(), console.NewStatusLine()
+			out, line := a.Sheet(), a.StatusLine()
 			rows, err := st.Delete(cmd.Context(), args[0], func(rows int64) {
 				line.Show(out.Say(text.Text{"%s: rows removed: %s", "%s: linhas removidas: %s"}, args[0], rows))
 			})

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -9,9 +10,16 @@ import (
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
+
+// diffSorts has the English names of the columns. The Portuguese ones are their stored values.
+var diffSorts = map[string]replay.DiffSort{
+	"key": replay.ByOrder, "change": replay.ByChange, "percent": replay.ByPercent, "before": replay.ByBefore,
+	"after": replay.ByAfter, "version": replay.ByVersion,
+}
 
 func newReplayDiff(a *app.App) *cobra.Command {
 	var (
@@ -38,7 +46,7 @@ func newReplayDiff(a *app.App) *cobra.Command {
 				a.Tell(bilingual.Errorf("%s has not ended, so its diff is not complete: reprise replay run %[1]s",
 					"%s não terminou, e as diferenças não estão completas: reprise replay run %[1]s", r.ID))
 			}
-			q.Execution, q.Sort = args[0], replay.DiffSort(sort)
+			q.Execution, q.Sort = args[0], cmp.Or(diffSorts[sort], replay.DiffSort(sort))
 			switch {
 			case export != "" && mismatched:
 				return store.ExportDivergences(ctx, args[0], export, w)
@@ -71,7 +79,7 @@ func newReplayDiff(a *app.App) *cobra.Command {
 				return nil
 			}
 			if !totals {
-				if err := a.Sheet().Diff(t.Shape, page); err != nil {
+				if err := a.SheetOf(r.Handler).Diff(t.Shape, page); err != nil {
 					return err
 				}
 			}
@@ -88,15 +96,22 @@ func newReplayDiff(a *app.App) *cobra.Command {
 			} else if t.Corrected > 0 {
 				told += out.Say(text.Text{", %s with a correction", ", %s com correção"}, t.Corrected)
 			}
-			out.Line(text.Text{
-				"changed %s; new %s; unchanged %s; sent with another value %s",
-				"alterados %s; novos %s; iguais %s; enviados com outro valor %s",
-			}, changed, fresh, t.Same, told)
+			var said []string
+			add := func(count int64, what text.Text, value any) {
+				if out.Shows(count) {
+					said = append(said, out.Say(what, value))
+				}
+			}
+			add(t.Changed, text.Text{"changed %s", "alterados %s"}, changed)
+			add(t.New, text.Text{"new %s", "novos %s"}, fresh)
+			add(t.Same, text.Text{"unchanged %s", "iguais %s"}, t.Same)
+			add(t.Told, text.Text{"sent with another value %s", "enviados com outro valor %s"}, told)
+			out.Line(sheet.AsIs, cmp.Or(strings.Join(said, "; "), out.S(text.Text{"the diff is empty", "não há diferenças"})))
 			return nil
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&sort, "sort", string(replay.ByOrder), "`column` to sort by: pedido, mudanca (the size of the change), delta, percentual, antes, depois or versao")
+	f.StringVar(&sort, "sort", "key", "`column` to sort by: key, change (its size), delta, percent, before, after or version")
 	f.BoolVar(&q.Descending, "desc", false, "descending order")
 	f.StringVar(&q.Prefix, "prefix", "", "only orders whose id begins with this `text`")
 	f.BoolVar(&q.NewOnly, "new", false, "only orders without a value before")

@@ -63,10 +63,16 @@ func newReplayRevert(a *app.App) *cobra.Command {
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), map[string]any{"reverted": reverted, "left": left, "unsent": unsent})
 			}
-			a.Sheet().Line(text.Text{
-				"%s {order is|orders are} as before %s; %s {stays|stay}, because of a later change, a trigger or a constraint",
-				"%s {pedido está|pedidos estão} como antes de %s; %s {fica|ficam}, por uma mudança posterior, um gatilho ou uma restrição",
-			}, reverted, args[0], left)
+			out := a.Sheet()
+			said := out.Say(text.Text{"%s {order is|orders are} as before %s", "%s {pedido está|pedidos estão} como antes de %s"},
+				reverted, args[0])
+			if out.Shows(left) {
+				said += out.Say(text.Text{
+					"; %s {stays|stay}, because of a later change, a trigger or a constraint",
+					"; %s {fica|ficam}, por uma mudança posterior, um gatilho ou uma restrição",
+				}, left)
+			}
+			out.Line(sheet.AsIs, said)
 			a.Sheet().Unsent(args[0], unsent)
 			return nil
 		},
@@ -78,7 +84,7 @@ func newReplayRevert(a *app.App) *cobra.Command {
 
 // revertApply runs a revert with its progress. If it is interrupted, it says how to go on.
 func revertApply(a *app.App, cmd *cobra.Command, st *store.Store, id string) (reverted, left int64, err error) {
-	line, out := console.NewStatusLine(), a.Sheet()
+	line, out := a.StatusLine(), a.Sheet()
 	began := false
 	reverted, left, err = st.RevertWatched(cmd.Context(), id, func(p store.RevertProgress) {
 		began = true
@@ -118,13 +124,17 @@ func previewRevert(a *app.App, cmd *cobra.Command, st *store.Store, id string, u
 			"changed": t.Changed, "new": t.New, "sent": sent, "unsent": unsent,
 		})
 	}
-	out := a.Sheet()
-	out.Fact(text.Text{"state", "estado"}, text.Text{
-		"%s {order gets its|orders get their} former values and %s only the former version; %s {is|are} deleted. " +
-			"What others have changed since, or refer to, stays",
-		"%s {pedido volta|pedidos voltam} aos valores de antes e %s só à versão de antes; %s {é apagado|são apagados}. " +
-			"O que outros mudaram desde então, ou a que se referem, fica",
-	}, t.Changed, t.Same, t.New)
+	out := a.SheetOf(p.Replay.Handler)
+	restored := out.Counted(
+		sheet.CountOf(t.Changed, "%s {order gets its|orders get their} former values", "%s {pedido volta|pedidos voltam} aos valores de antes"),
+		sheet.CountOf(t.Same, "%s {order gets|orders get} only the former version", "%s {pedido volta|pedidos voltam} só à versão de antes"),
+		sheet.CountOf(t.New, "%s {order is|orders are} deleted", "%s {pedido é apagado|pedidos são apagados}"))
+	if restored != "" {
+		out.Fact(text.Text{"state", "estado"}, text.Text{
+			"%s. What others have changed since, or refer to, stays",
+			"%s. O que outros mudaram desde então, ou a que se referem, fica",
+		}, restored)
+	}
 	if p.Replay.Reverting {
 		out.Under(text.Text{
 			"%s of these {is|are} restored already, by a revert that has not ended",
@@ -132,10 +142,9 @@ func previewRevert(a *app.App, cmd *cobra.Command, st *store.Store, id string, u
 		}, p.Replay.Reverted)
 	}
 	for _, s := range sent {
-		out.Fact(text.Text{"sent", "enviado"}, text.Text{
-			"%s: %s {was|were} sent and %s may have been; that cannot be undone",
-			"%s: %s {saiu|saíram} e %s {pode|podem} ter saído; isso não se desfaz",
-		}, s.Kind, s.Sent, s.Unsure)
+		out.Fact(text.Text{"sent", "enviado"}, text.Text{"%s: %s; that cannot be undone", "%s: %s; isso não se desfaz"}, s.Kind,
+			out.Counted(sheet.CountOf(s.Sent, "%s {was|were} sent", "%s {saiu|saíram}"),
+				sheet.CountOf(s.Unsure, "%s may have been sent", "%s {pode|podem} ter saído")))
 		if s.Correction != "" {
 			out.Under(text.RevertCorrects, s.Kind, s.Correction)
 		} else {

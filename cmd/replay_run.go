@@ -5,7 +5,6 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/schema/bilingual"
@@ -33,7 +32,7 @@ func newReplayRun(a *app.App) *cobra.Command {
 				}
 			}
 			warnOfRevert(cmd.Context(), a, args[0])
-			line := console.NewStatusLine()
+			line := a.StatusLine()
 			r, err := runner.Replay(cmd.Context(), args[0], func(p replay.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
 			line.Done()
 			if err != nil {

@@ -50,15 +50,20 @@ func newReplayShow(a *app.App) *cobra.Command {
 					Ways     remedy.Ways     `json:",omitempty"`
 				}{p, does, list, when, remedy.ForVerdict(*cmp.Or(p.Replay.Verdict, &replay.Verdict{}))})
 			}
-			out := a.Sheet()
-			if p.Replay.Summary == nil {
+			hasVerdict := p.Replay.Verdict != nil && p.Replay.Summary != nil && !p.Replay.Verdict.Left.Unfinished
+			if hasVerdict && !a.Verbose && !cmd.Flags().Changed("failures") {
+				return service.PrintCheck(cmd.Context(), a, p, list)
+			}
+			does = service.ActivityOf(cmd.Context(), a, p)
+			out := a.SheetOf(p.Replay.Handler)
+			if p.Replay.Summary == nil && p.Replay.State != replay.Queued && does == replay.ActivityOf(p.Replay, p.Signs()) {
 				fmt.Fprintln(out.Writer, console.Printable(a.Sheet().ProgressLine(p)))
 			}
 			if err := service.PrintReplay(cmd.Context(), a, p.Replay, does); err != nil {
 				return err
 			}
 			out.Indent = "  "
-			out.Differences(text.Text{"differs", "difere"}, st.Differences(p.Replay))
+			out.Differences(text.Text{"setting", "definição"}, st.Differences(p.Replay))
 			for _, h := range p.Hosts {
 				if moved := p.Replay.Meaning.Differences(h.Meanings[p.Replay.Handler]); len(moved) > 0 &&
 					p.Replay.FinishedAt == nil {
@@ -75,7 +80,7 @@ func newReplayShow(a *app.App) *cobra.Command {
 			if len(list) == 0 {
 				return nil
 			}
-			if err := a.Sheet().Failures(list); err != nil {
+			if err := out.Failures(list); err != nil {
 				return err
 			}
 			return printCount(a, cmd, len(list), failures,

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"cmp"
+	"encoding/json"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -33,9 +34,13 @@ func newReviewList(a *app.App) *cobra.Command {
 	var sort string
 	c := &cobra.Command{
 		Use: "list", Short: "List uncertain effects",
-		Example: "  reprise review list --kind notificar-vendedor --reason sem-resposta", Args: cobra.NoArgs,
+		Example: "  reprise review list --kind mail --reason \"no answer\"", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			l, err := a.Ledger(cmd.Context())
+			if err != nil {
+				return err
+			}
+			q.Execution, err = service.FindExecution(cmd.Context(), a, q.Execution)
 			if err != nil {
 				return err
 			}
@@ -75,14 +80,16 @@ func newReviewList(a *app.App) *cobra.Command {
 				return console.PrintJSON(cmd.OutOrStdout(), withBehind(list, about))
 			}
 			rows := make([][]any, len(list))
+			sums := sheet.EffectSums{}
 			for i, e := range list {
+				sums.Add(e.Key, about[i].Order, e.Content)
 				now := ""
 				if n := about[i].Instead(); n != nil {
 					now = cmp.Or(string(n.Content), text.None)
 				}
 				rows[i] = []any{
-					e.Key, about[i].Order, message.Word(e.Reason), e.Execution, e.Attempts, e.Since, out.Decidable(e),
-					string(e.Content), now,
+					e.Key, about[i].Order, message.Word(e.Reason), sheet.Execution(e.Execution), e.Attempts, e.Since, out.Decidable(e),
+					e.Content, now,
 				}
 			}
 			titles, rows := withHolds(about, []text.Text{
@@ -93,7 +100,13 @@ func newReviewList(a *app.App) *cobra.Command {
 				text.ColContent,
 				text.ColTrueNow,
 			}, rows)
-			return out.Table(withSentKeys(about, titles, rows))
+			err = out.Table(withSentKeys(about, titles, rows))
+			out.PrintSums(sums)
+			out.Line(text.Text{
+				"Ask the provider, then: reprise review decide EFFECT confirm|resend|discard --note TEXT",
+				"Pergunte ao provedor, e então: reprise review decide EFEITO confirm|resend|discard --note TEXTO",
+			})
+			return err
 		},
 	}
 	f := c.Flags()
@@ -207,16 +220,16 @@ func newReviewShow(a *app.App) *cobra.Command {
 			}
 			if eventErr == nil {
 				out.Fact(text.Text{"event", "evento"}, text.Text{
-					"position %s, %s, order %s version %s, %s", "posição %s, %s, pedido %s versão %s, %s",
-				}, sheet.Digits(event.Position), event.Type, event.OrderID, sheet.Digits(event.Version), event.OccurredAt)
-				out.Fact(text.Text{"payload", "conteúdo"}, sheet.AsIs, string(event.Payload))
+					"%s, %s, order %s version %s, %s", "%s, %s, pedido %s versão %s, %s",
+				}, event.ID, event.Type, event.OrderID, sheet.Digits(event.Version), event.OccurredAt)
+				out.Fact(text.Text{"payload", "conteúdo"}, sheet.AsIs, event.Payload)
 			} else {
 				out.Fact(text.Text{"event", "evento"}, sheet.AsIs, message.Of(eventErr))
 			}
 			for _, o := range occurrences {
 				reason, detail, _ := strings.Cut(strings.TrimPrefix(o.Text, "not sent: "), ": ") // its kind says that
 				out.Line(text.Text{"  %s  %s %s %s", "  %s  %s %s %s"}, o.At, message.Word(o.Kind),
-					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "), string(o.Answer))
+					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "), json.RawMessage(o.Answer))
 			}
 			for _, d := range decisions {
 				if d.Undoes != 0 {

@@ -60,7 +60,7 @@ func (b *bulk) command(c *cobra.Command) *cobra.Command {
 	f.BoolVar(&b.DryRun, "dry-run", false, "only count them")
 	f.BoolVar(&b.owed, "owed", false, "approved effects that were never sent, instead of refused ones")
 	f.StringVar(&q.Kind, "kind", "", "only this `kind` of effect")
-	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; ao-vivo is the live consumer")
+	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`; live is the live consumer")
 	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
 	f.StringVar(&q.Text, "text", "", "only effects with this `text`, as in reprise effects")
 	f.StringVar(&b.since, "since", "", "only what changed since this `time`: a duration such as 8h, a date, or a time")
@@ -86,6 +86,10 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 		if q.Since, err = service.Since(ctx, a, "--since", b.since); err != nil {
 			return err
 		}
+	}
+	q.Execution, err = service.FindExecution(ctx, a, q.Execution)
+	if err != nil {
+		return err
 	}
 	q.Outcome, q.Reason, q.Reasons = "refused", message.Reason(q.Reason), message.Reasons(q.Text)
 	switch {
@@ -122,7 +126,7 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 // matching pages in the list's order. Refused effects come newest first, so one that is refused again meanwhile is not
 // met twice.
 func (b *bulk) matching(ctx context.Context, q query.Effects) error {
-	line := console.NewStatusLine()
+	line := b.data.App.StatusLine()
 	defer line.Done()
 	for {
 		page, err := b.data.Store.Effects(ctx, q)
@@ -143,7 +147,7 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 			// A person has left it out, perhaps because it was paid by hand. Only an explicit reason selects it.
 			if b.verdict == ledger.Resend && e.Reason == message.LeftOutOfRepair && q.Reason == "" {
 				b.warn(b.out.Say(text.Text{
-					"what an approval has left out is not sent; name it, or add --reason excluido",
+					`what an approval has left out is not sent; name it, or add --reason "left out"`,
 					"o que uma aprovação deixou de fora não é enviado; indique-o, ou acrescente --reason excluido",
 				}))
 				continue

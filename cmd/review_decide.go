@@ -127,8 +127,8 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			}
 			if verdict == ledger.Resend {
 				out.Line(text.Text{
-					"the runner takes it up: a running \"reprise run\", or the next \"reprise run --once\"",
-					"o executor o assume: um \"reprise run\" em execução, ou o próximo \"reprise run --once\"",
+					"the runner takes it up: a running \"reprise run\", or the next \"reprise run --once\"; in a repair, run its command again",
+					"o executor o assume: um \"reprise run\" em execução, ou o próximo \"reprise run --once\"; num reparo, repita o comando dele",
 				})
 			}
 			return nil

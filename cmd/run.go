@@ -96,18 +96,8 @@ func printOnce(a *app.App, cmd *cobra.Command, report runner.OnceReport) error {
 		}
 	} else {
 		out := a.Sheet()
-		out.Line(text.Text{"sweep: %s", "varredura: %s"}, report.Sweep.Message())
-		out.SweepDetails(report.Sweep)
-		for _, r := range report.Sources {
-			out.Pulled(r)
-		}
-		for _, f := range report.Slots {
-			out.Line(text.Text{"schedule %s, slot %s: %s", "agendamento %s, disparo de %s: %s"}, f.Task, f.Slot, f.Detail)
-		}
-		if len(report.Replays)+len(report.Waiting) == 0 {
-			out.Line(text.Text{"replays: nothing was queued", "replays: nada estava na fila"})
-		}
-		for _, r := range append(report.Replays, report.Waiting...) {
+		out.PassIntake(report)
+		for _, r := range append(out.PassChecks(report.Replays, night.Changes), report.Waiting...) {
 			if err := service.PrintReplay(cmd.Context(), a, r, replay.Activity(r.State)); err != nil {
 				return err
 			}
@@ -122,8 +112,10 @@ func printOnce(a *app.App, cmd *cobra.Command, report runner.OnceReport) error {
 			})
 		}
 		if len(needs) > 0 {
-			fmt.Fprintf(out.Writer, "\n%s\n", out.N(text.StatusNeeds, int64(len(needs))))
+			fmt.Fprintf(out.Writer, "\n%s\n", out.N(text.StatusNeeds, status.Status{Needs: needs}.Causes()))
 			out.PrintFindings(night, needs)
+		} else if unread == nil {
+			out.Line(text.Text{"Nothing needs a person.", "Nada precisa de uma pessoa."})
 		}
 	}
 	if partial && unread == nil {

@@ -173,7 +173,7 @@ func newSourceVerify(a *app.App) *cobra.Command {
 			out, partial, results := a.Sheet(), false, []source.Verification{}
 			var errs []error
 			for _, s := range list {
-				line := console.NewStatusLine()
+				line := a.StatusLine()
 				v, err := s.Verify(cmd.Context(), func(v source.Verification) {
 					out.ShowReading(line, s.Name, v.Read, v.Behind)
 				})

@@ -28,7 +28,7 @@ func newSourceReset(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, line := a.Sheet(), console.NewStatusLine()
+			out, line := a.Sheet(), a.StatusLine()
 			var simulations []string
 			how.Watch = func(read, left int64) { out.ShowReading(line, s.Name, read, left) }
 			how.Results = func(ctx context.Context, tx pgx.Tx, positions string, types []string) (err error) {

@@ -67,6 +67,12 @@ func openDashboard(a *app.App, cmd *cobra.Command, replay string, readOnly bool)
 		Replay: replay, ReadOnly: readOnly, Keys: c.Keys, Commands: c.Commands,
 		Origin: app.Origin(a.Version),
 	}
+	o.KeyWord = a.Printer().Key
+	for name, contract := range c.Providers {
+		if contract.Statement != "" {
+			o.Statements = append(o.Statements, name)
+		}
+	}
 	o.Host, _ = os.Hostname()
 	// The dashboard waits for a database that is down. Errors that need a person end it here.
 	if o.Identity, err = d.Identity(ctx); err != nil && !away(err) {

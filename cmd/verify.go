@@ -80,8 +80,14 @@ func newVerify(a *app.App) *cobra.Command {
 				if err := console.PrintJSON(cmd.OutOrStdout(), report); err != nil {
 					return err
 				}
-			} else if err := a.Sheet().Verified(report, h, time.Since(began)); err != nil {
+			} else if err := a.SheetOf(h.Name()).Verified(report, h, time.Since(began)); err != nil {
 				return err
+			}
+			if !a.JSON && !strict && report.Comparison.Differences.Repairable(a.Config.Rules()) {
+				a.Sheet().Way(text.Text{
+					"If the handler is right, plan a repair of those days; if a row is, \"reprise override add\" keeps it.",
+					"Se o manipulador está certo, planeje o reparo desses dias; se uma linha está, \"reprise override add\" a mantém.",
+				}, "reprise repair --handler "+console.ShellWord(h.Name())+" --from DAY --to DAY")
 			}
 			if !report.OK() || strict && report.Differs() {
 				return exit.Silent(exit.Partial)

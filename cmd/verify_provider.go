@@ -50,7 +50,7 @@ func verifyProvider(a *app.App, cmd *cobra.Command, name string, q verify.Sample
 			q.Kinds = append(q.Kinds, kind)
 		}
 	}
-	out, line := a.Sheet(), console.NewStatusLine()
+	out, line := a.Sheet(), a.StatusLine()
 	if q.Scope.From == nil && q.Scope.FirstPos == nil {
 		now, err := store.Now(cmd.Context())
 		if err != nil {

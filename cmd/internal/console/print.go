@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/mattn/go-isatty"
@@ -24,30 +25,49 @@ func PrintJSON(w io.Writer, v any) error {
 	return export.NewIndented(w).Encode(v)
 }
 
-// StatusLine updates a line on a terminal, and elsewhere prints a line now and then.
+// StatusLine shows progress. On a terminal it updates one line. Elsewhere all steps of a command together print a line
+// every ten seconds at most, so a short command prints none.
 type StatusLine struct {
 	w        io.Writer
 	terminal bool
-	Last     time.Time
+	isEager  bool
+	last     time.Time
 	text     string
 	shown    bool
 }
 
-func NewStatusLine() *StatusLine { return &StatusLine{w: Stderr(), terminal: onTerminal(os.Stderr)} }
+const progressInterval = 10 * time.Second
 
+var (
+	processStart = time.Now()
+	// lastProgress is the age of the process at its last line of progress without a terminal.
+	lastProgress atomic.Int64
+)
+
+// NewStatusLine returns the line of one step. An eager one prints its first text at once, also without a terminal.
+func NewStatusLine(isEager bool) *StatusLine {
+	return &StatusLine{w: Stderr(), terminal: onTerminal(os.Stderr), isEager: isEager}
+}
+
+// Show prints the text if one is due.
 func (s *StatusLine) Show(line string) {
+	age := time.Since(processStart)
+	isDue := age-time.Duration(lastProgress.Load()) > progressInterval || (s.isEager && s.text == "")
 	switch {
-	case s.terminal && time.Since(s.Last) > 100*time.Millisecond:
+	case s.terminal && time.Since(s.last) > 100*time.Millisecond:
 		fmt.Fprintf(s.w, "\r\x1b[2K%s", Printable(line))
 		s.shown = true
-	case !s.terminal && line != s.text && time.Since(s.Last) > 10*time.Second:
+	case !s.terminal && line != s.text && isDue:
 		fmt.Fprintln(s.w, Printable(line))
+		lastProgress.Store(int64(age))
 	default:
 		return
 	}
-	s.Last, s.text = time.Now(), line
+	s.last = time.Now()
+	s.text = line
 }
 
+// Done erases the line from a terminal.
 func (s *StatusLine) Done() {
 	if s.shown {
 		fmt.Fprint(s.w, "\r\x1b[2K")

@@ -148,6 +148,7 @@ func (d *demo) tell(sums bool) {
 	out.Line(text.Text{"  %s", "  %s"}, c.Headline())
 	if sums {
 		out.Indent = "  "
+		out.Printer = &text.Printer{Language: out.Language, Zone: out.Zone, IsVerbose: true} // It draws the timeline.
 		out.Timeline(c.MarkedTimeline())
 	}
 	for _, m := range c.Differences.Members {

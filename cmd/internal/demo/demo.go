@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -35,6 +36,7 @@ func Run(ctx context.Context, a *app.App) (err error) {
 	console.OutliveReaders() // "| head" must not leave a server behind
 	a.Tell = func(error) {}  // of the user's configuration only the language counts
 	d := &demo{out: a.Sheet(), attended: a.Attended(), began: time.Now().UTC()}
+	d.out.Key = message.Words{} // The story is about orders, whatever the user's tables hold.
 	if a.JSON {
 		d.out.Writer = console.Stderr()
 	}

@@ -11,7 +11,6 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -39,7 +38,7 @@ func (r *repairing) passCanary(ctx context.Context) error {
 // settleCanary waits for the leases of a canary, and sweeps what an earlier run has left. An apply without a limit does
 // that itself, but one at its limit ends before. Calls that have failed in this run are not tried again.
 func (r *repairing) settleCanary(ctx context.Context, apply string) error {
-	line := console.NewStatusLine()
+	line := r.StatusLine()
 	reserved, err := repair.ReservationsOf(ctx, r.Pool, apply)
 	for err == nil && reserved.Leased > 0 && sleep.For(ctx, repairPoll) {
 		line.Show(r.out.Say(text.Text{
@@ -163,7 +162,7 @@ func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood
 			said += r.out.Say(text.Text{" (%s)", " (%s)"}, a.Reason)
 		}
 		if len(a.Answer) > 0 {
-			said += ": " + r.out.ProviderAnswer(a.Answer)
+			said += ": " + r.out.Value(a.Answer)
 		}
 		r.out.Line(text.Text{"    %s", "    %s"}, said)
 	}

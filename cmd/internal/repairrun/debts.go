@@ -154,7 +154,7 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 func (r *repairing) nameLeftOut() {
 	r.need("left-out", 0, "reprise effects --outcome owed --reason excluido", text.Text{
 		`The proof still finds differences, and an approval has left a part out. If that part needs nothing, close its ` +
-			`effects with "reprise review discard --owed --all --reason excluido", and keep its rows with "reprise ` +
+			`effects with "reprise review discard --owed --all --reason 'left out'", and keep its rows with "reprise ` +
 			`override add". To repair a key after all, run this command with --order KEY; for a kind, use ` +
 			`"reprise replay approve".`,
 		`A prova ainda encontra diferenças, e uma aprovação deixou uma parte de fora. Se essa parte não precisa de nada, ` +

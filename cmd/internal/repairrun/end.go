@@ -4,13 +4,16 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -73,11 +76,15 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 		return err
 	}
 	r.report.Proof = &proof
-	r.heading(text.Text{"Proof", "Prova"})
+	if r.Verbose || !proof.OK() || last.Mode != replay.Apply {
+		r.heading(text.Text{"Proof", "Prova"})
+	}
 	if r.Verbose || !proof.OK() {
 		err = r.out.Verified(proof, h, time.Since(began))
 	} else {
-		err = r.out.Proof(proof, h)
+		withoutVersions := proof
+		withoutVersions.Comparison.Versions = nil // A repair is not about deploys.
+		err = r.out.Proof(withoutVersions, h)
 	}
 	if err != nil {
 		return err
@@ -251,25 +258,42 @@ func (r *repairing) end(ctx context.Context, err error) error {
 	}
 	if len(r.report.Needs) == 0 {
 		if err == nil && r.report.Proof != nil {
-			r.out.Line(text.Text{})
 			if n := r.report.Proof.Comparison.Omitted.Unknown; n > 0 {
 				r.out.Line(text.Text{
 					"Nothing records what %s {effect|effects} said, so {it was|they were} neither checked nor corrected.",
 					"Nada registra o conteúdo de %s {efeito|efeitos}, por isso não houve conferência nem correção.",
 				}, n)
 			}
-			r.out.Line(text.Text{
-				"The repair is complete. Nothing in it needs a person.", "O reparo está completo. Nada nele precisa de uma pessoa.",
-			})
+			r.sayComplete(ctx)
 		}
 		return err
 	}
 	r.heading(text.Text{"Needs a person", "Precisa de uma pessoa"})
 	for _, n := range r.report.Needs {
-		r.out.Way(text.Text{n.said, n.said}, n.Next)
+		r.out.Way(text.Text{n.said, n.said}, r.inReadersWords(n.Next))
 	}
 	if err == nil {
 		return exit.Silent(exit.Partial)
 	}
 	return err
+}
+
+// inReadersWords names a reason in a command as lists do. The JSON keeps the stored one.
+func (r *repairing) inReadersWords(command string) string {
+	const stored = string(message.LeftOutOfRepair)
+	return strings.Replace(command, "--reason "+stored, "--reason "+console.ShellWord(r.out.Word(stored)), 1)
+}
+
+// sayComplete ends a repair. So that nobody takes that for an all-clear, it also says if the status has findings.
+func (r *repairing) sayComplete(ctx context.Context) {
+	said := r.out.S(text.Text{
+		"The repair is complete. Nothing in it needs a person.", "O reparo está completo. Nada nele precisa de uma pessoa.",
+	})
+	if r.JSON {
+		return
+	}
+	if overview, err := status.Read(ctx, r.Pool, status.Query{}); err == nil && len(overview.RunnerNeeds()) > 0 {
+		said += r.out.S(text.Text{" Findings are still open: reprise status", " Ainda há achados em aberto: reprise status"})
+	}
+	r.out.Line(sheet.AsIs, said)
 }

@@ -352,7 +352,7 @@ func (f *fileRepair) exportRows(ctx context.Context) error {
 
 // withProgress shows how many rows a long reading has passed.
 func (f *fileRepair) withProgress(read func() error) error {
-	line := f.newStatusLine()
+	line := f.StatusLine()
 	defer line.Done()
 	f.planner.Progress = func(rows int64) {
 		line.Show(f.out.Say(text.Text{"%s: %s {row|rows} read", "%s: %s {linha lida|linhas lidas}"}, f.file.Name, rows))

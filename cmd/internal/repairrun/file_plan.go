@@ -220,7 +220,7 @@ func (l *listRun) showAndJudge(ctx context.Context) (facts repair.Facts, err err
 
 // departs reports whether a new plan goes beyond the one that was shown last, by its file or by its rows.
 func (l *listRun) departs(ctx context.Context) (bool, error) {
-	if l.list == repairplan.Groups && l.hasAgreedToRows {
+	if l.isAgreedWithRows() {
 		return false, nil
 	}
 	var newest *repair.History
@@ -371,3 +371,6 @@ func (l *listRun) stopForOtherRole() error {
 		"Isto exige duas pessoas. Outro papel que não %s executa o mesmo comando, e aceita este plano.",
 	}, l.role.Name)
 }
+
+// isAgreedWithRows reports whether the list has the groups of rows that were agreed to in this run.
+func (l *listRun) isAgreedWithRows() bool { return l.list == repairplan.Groups && l.hasAgreedToRows }

@@ -43,6 +43,11 @@ func (l *listRun) counted(n int64) string {
 
 func (l *listRun) showPlan(ctx context.Context) error {
 	l.report.Planned = l.tally.Steps
+	// The plan of the rows has shown the steps for groups, and nobody is asked again.
+	isAsShown := len(l.Sent) == 0 && l.simulation.State == replay.Done && l.simulation.Summary.AllEffects().Differs == 0
+	if l.isAgreedWithRows() && isAsShown && !l.Verbose && !l.JSON {
+		return nil
+	}
 	l.heading(text.Text{"Plan %s", "Plano %s"}, l.simulation.ID)
 	isFirstPlan := !l.hasAgreedToRows
 	if isFirstPlan {
@@ -132,10 +137,13 @@ func (l *listRun) showRowCounts() {
 	case changes == nil:
 		l.out.Fact(labelRows, text.Text{"%s to go, of the plan that was shown", "%s a fazer, do plano que foi mostrado"}, work)
 	default:
-		l.out.Fact(labelRows, text.Text{
-			"%s found, %s new and %s changed since the last plan; %s to go",
-			"%s {encontrada|encontradas}, %s {nova|novas} e %s {alterada|alteradas} desde o último plano; %s a fazer",
-		}, changes.Found, changes.New, changes.Changed, work)
+		said := l.out.Say(text.Text{"%s found", "%s {encontrada|encontradas}"}, changes.Found)
+		since := l.out.Counted(sheet.CountOf(changes.New, "%s new", "%s {nova|novas}"),
+			sheet.CountOf(changes.Changed, "%s changed", "%s {alterada|alteradas}"))
+		if since != "" && (len(l.plans.Record) > 0 || l.Verbose) {
+			said += l.out.Say(text.Text{", %s since the last plan", ", %s desde o último plano"}, since)
+		}
+		l.out.Fact(labelRows, text.Text{"%s; %s to go", "%s; %s a fazer"}, said, work)
 	}
 }
 
@@ -163,22 +171,7 @@ func (l *listRun) showStepsToDo() error {
 		delete(before, repairplan.Unsent)
 		rows = append(rows, []any{l.titleOf(count.Step), count.Work(), l.sums(count.ToDo), way, l.outcomes(before)})
 	}
-	return l.table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
-}
-
-// table prints a table between blank lines, without the columns that are empty.
-func (f *fileRepair) table(titles []text.Text, rows [][]any) error {
-	for column := len(titles) - 1; column >= 0; column-- {
-		if slices.ContainsFunc(rows, func(row []any) bool { return row[column] != "" }) {
-			continue
-		}
-		titles = slices.Delete(titles, column, column+1)
-		for i := range rows {
-			rows[i] = slices.Delete(rows[i], column, column+1)
-		}
-	}
-	f.out.Line(text.Text{})
-	return f.out.Table(titles, rows)
+	return l.out.Table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
 }
 
 func (f *fileRepair) titleOf(step *repairfile.Step) string {
@@ -224,7 +217,6 @@ func (f *fileRepair) outcomes(counts map[repairplan.Outcome]int64) string {
 
 func (l *listRun) showExampleRows() error {
 	if len(l.tally.Examples) == 0 {
-		l.out.Line(text.Text{})
 		return nil
 	}
 	var titles []text.Text
@@ -237,11 +229,10 @@ func (l *listRun) showExampleRows() error {
 			rows[i] = append(rows[i], asCell(gjson.GetBytes(values, gjson.Escape(column.Name))))
 		}
 	}
-	err := l.table(titles, rows)
+	err := l.out.Table(titles, rows)
 	if more := l.tally.Work - int64(len(rows)); more > 0 {
 		l.out.Line(text.Text{"and %s more; all are in: %s", "e mais %s; todas estão em: %s"}, more, l.command("--export", "csv"))
 	}
-	l.out.Line(text.Text{})
 	return err
 }
 
@@ -298,8 +289,16 @@ func (l *listRun) showLastingSteps() {
 
 func (l *listRun) showCanary(results []repairplan.Result) {
 	l.report.Canary = append(l.report.Canary, results...)
-	l.heading(text.Text{"Canary", "Canário"})
+	isUnusual := func(result repairplan.Result) bool { return result.Outcome != repairplan.Done }
+	// A person who is asked reads every answer. Otherwise the first row stands for a canary that went well.
+	isBrief := !l.Verbose && (l.Yes || l.isAgreedWithRows()) && !slices.ContainsFunc(results, isUnusual)
+	if !isBrief || !l.isAgreedWithRows() {
+		l.heading(text.Text{"Canary", "Canário"})
+	}
 	for _, result := range results {
+		if isBrief && result.Row != results[0].Row {
+			continue
+		}
 		said := result.Row + " " + result.Step + ": "
 		for _, known := range stepOutcomes {
 			if known.outcome == result.Outcome {
@@ -311,7 +310,7 @@ func (l *listRun) showCanary(results []repairplan.Result) {
 		case result.Receipt != nil && result.Outcome == repairplan.Done:
 			said += l.out.Say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
 		case len(result.Answer) > 0 && (!isStatement || result.Outcome != repairplan.Done):
-			said += ", " + text.Truncate(string(result.Answer), widestRequest)
+			said += ", " + text.Truncate(l.out.Value(result.Answer), widestRequest)
 		}
 		l.out.Line(sheet.AsIs, said)
 		l.showChangedRows(result.Changes)

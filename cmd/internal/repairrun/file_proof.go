@@ -128,8 +128,7 @@ func (f *fileRepair) showResult() error {
 		}
 		rows = append(rows, []any{f.titleOf(count.Step), outcomes, f.sums(count.Done)})
 	}
-	err := f.table([]text.Text{labelStep, {"outcome", "resultado"}, {"sums of what is done", "somas do que foi feito"}}, rows)
-	f.out.Line(text.Text{})
+	err := f.out.Table([]text.Text{labelStep, {"outcome", "resultado"}, {"sums of what is done", "somas do que foi feito"}}, rows)
 	if survey := f.report.Survey; survey != nil && survey.StillFound > 0 {
 		f.out.Line(text.Text{
 			"The query still finds %s repaired {row|rows}, with the planned values. {It is|They are} not repaired again.",
@@ -140,7 +139,7 @@ func (f *fileRepair) showResult() error {
 		f.out.Line(text.Text{"Recorded as right: %s.", "Registrado como certo: %s."},
 			sheet.SomeKeys(survey.Accepted.First, survey.Accepted.Count))
 	}
-	f.out.Way(text.Text{"Who got what:", "Quem recebeu o quê:"}, f.command("--export", "csv"))
+	f.out.Line(text.Text{"Who got what: %s", "Quem recebeu o quê: %s"}, f.command("--export", "csv"))
 	return err
 }
 
@@ -361,7 +360,6 @@ func (f *fileRepair) conclude(ctx context.Context, tallies []*repairplan.Tally) 
 	if len(f.report.Needs) > 0 {
 		return nil
 	}
-	f.out.Line(text.Text{})
 	for _, tally := range tallies {
 		if givenUp := tally.GivenUp; givenUp.Count > 0 && f.Undo {
 			f.warn(text.Text{
@@ -378,9 +376,7 @@ func (f *fileRepair) conclude(ctx context.Context, tallies []*repairplan.Tally) 
 			"The undo is complete. Nothing in it needs a person.", "O undo está completo. Nada nele precisa de uma pessoa.",
 		})
 	} else {
-		f.out.Line(text.Text{
-			"The repair is complete. Nothing in it needs a person.", "O reparo está completo. Nada nele precisa de uma pessoa.",
-		})
+		defer f.sayComplete(ctx) // The status must first know that this repair is at rest.
 	}
 	return f.planner.SetAtRest(ctx, !f.leavesRestOpen && !slices.ContainsFunc(tallies, (*repairplan.Tally).IsOpen))
 }

@@ -142,7 +142,7 @@ func (l *listRun) approve(ctx context.Context, simulation replay.Replay, leftOut
 
 // ask asks a question about the list. The groups of rows that were agreed to in this run need none.
 func (l *listRun) ask(ctx context.Context, declined exit.Silent, question text.Text, args ...any) error {
-	if l.list == repairplan.Groups && l.hasAgreedToRows {
+	if l.isAgreedWithRows() {
 		return nil
 	}
 	return l.confirm(ctx, declined, question, args...)

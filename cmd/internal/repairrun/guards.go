@@ -199,7 +199,7 @@ func (r *repairing) compareCopy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	line := console.NewStatusLine()
+	line := r.StatusLine()
 	defer line.Done()
 	check := repair.CopyCheck{Database: r.Pool, Handler: h, Rules: r.Config.Rules(), Scope: r.Request.Scope}
 	for _, table := range r.copiedTables(h) {

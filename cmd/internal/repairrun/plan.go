@@ -22,7 +22,7 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// A plan shows this many rows, and requests of each kind.
+// A plan has this many rows, and requests of each kind. Without --verbose it prints one of those requests.
 const planExamples = 3
 
 // readRecord finds out what earlier runs have left. An unfinished apply whose plan no longer holds stays as it is,
@@ -302,15 +302,17 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	}
 	if plan.Totals.New+plan.Totals.Changed > 0 {
 		rows, err := r.Opened.Diff(ctx, replay.DiffQuery{
-			Execution: simulation.ID, ChangedOnly: plan.Totals.Changed > 0, Limit: planExamples,
+			Execution: simulation.ID, ChangedOnly: plan.Totals.Changed > 0,
+			Limit: planExamples + len(plan.LeftOut.Orders),
 		})
 		if err != nil {
 			return plan, err
 		}
-		r.out.Line(text.Text{"Rows, of all in %s:", "Linhas, de todas em %s:"}, "reprise replay diff "+simulation.ID)
-		if err := r.out.Diff(plan.Totals.Shape, rows); err != nil {
-			return plan, err
-		}
+		isLeftOut := func(row replay.DiffRow) bool { return slices.Contains(plan.LeftOut.Orders, row.OrderID) }
+		rows = slices.DeleteFunc(rows, isLeftOut)
+		rows = rows[:min(len(rows), planExamples)]
+		r.out.Fact(labelRows, text.Text{"%s; all: %s", "%s; todas: %s"}, r.out.SomeRows(plan.Totals.Shape, rows),
+			"reprise replay diff "+simulation.ID)
 	}
 	if err := r.showRequests(ctx, plan); err != nil {
 		return plan, err
@@ -347,6 +349,7 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 		if err != nil {
 			return err
 		}
+		isKindShown := false
 		for _, e := range effects {
 			if slices.Contains(plan.LeftOut.Orders, e.Order) {
 				continue
@@ -366,6 +369,10 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 				request = built[0]
 			}
 			r.report.Requests = append(r.report.Requests, request)
+			if isKindShown && !r.Verbose && request.Error.IsZero() {
+				continue
+			}
+			isKindShown = true
 			if request.Needs == "" {
 				request.Print(r.out)
 				continue

@@ -148,6 +148,7 @@ func (r *repairing) findScope(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	r.out = r.SheetOf(h.Name())
 	r.out.Fact(text.LabelScope, text.Text{"%s: %s {event|events}, handler %s", "%s: %s {evento|eventos}, manipulador %s"},
 		r.out.Scope(p.Request.Scope), p.Events, h.Name())
 	// A mistyped scope must not end with "nothing to do".

@@ -100,7 +100,7 @@ func (r *repairing) runAndReport(ctx context.Context, run func(context.Context) 
 	if r.JSON {
 		r.Stdout = io.Discard
 	}
-	r.out, r.report = r.Sheet(), repairReport{Outcome: "stopped", Needs: []Need{}}
+	r.out, r.report = r.SheetOf(""), repairReport{Outcome: "stopped", Needs: []Need{}}
 	err := r.end(ctx, run(ctx))
 	if _, isTold := errors.AsType[exit.Silent](err); r.JSON && (err == nil || isTold) {
 		if err := console.PrintJSON(stdout, r.report); err != nil {
@@ -205,6 +205,8 @@ func (r *repairing) confirm(ctx context.Context, declined exit.Silent, question 
 
 // heading begins a step.
 func (r *repairing) heading(title text.Text, args ...any) {
-	r.out.Line(text.Text{})
+	if r.Verbose {
+		r.out.Line(text.Text{})
+	}
 	r.out.Line(text.Text{"== %s", "== %s"}, r.out.Say(title, args...))
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -164,6 +163,9 @@ func (r *repairing) printApply(ctx context.Context, apply replay.Replay) error {
 	if apply.State != replay.Done || apply.Summary == nil || r.Verbose || r.JSON {
 		return service.PrintReplay(ctx, r.App, apply, replay.Activity(apply.State))
 	}
+	if r.out.Done(apply) {
+		return nil
+	}
 	return service.PrintSummary(ctx, r.App, r.out, apply)
 }
 
@@ -211,7 +213,7 @@ func (r *repairing) work(ctx context.Context, one replay.Replay) (replay.Replay,
 		return one, err
 	}
 	runner.Sources(r.Config.OpenSources(r.Pool, r.Log))
-	line := r.newStatusLine()
+	line := r.StatusLine()
 	defer line.Done()
 	watch := func(p replay.Progress) { line.Show(r.out.ProgressLine(p)) }
 	for {
@@ -249,13 +251,4 @@ func (r *repairing) stopForSecondPerson(command string) error {
 		"This needs two people. Another role than %s runs the following, then you run this command again.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o seguinte, e depois você repete este comando.",
 	}, r.role.Name)
-}
-
-// newStatusLine returns a line on which a short step shows no progress without a terminal.
-func (r *repairing) newStatusLine() *console.StatusLine {
-	line := console.NewStatusLine()
-	if !r.Verbose {
-		line.Last = time.Now()
-	}
-	return line
 }

@@ -9,14 +9,13 @@ import (
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/cmd/internal/app"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
 // RunSeed counts or records, and shows the progress.
 func RunSeed(ctx context.Context, a *app.App, out sheet.Sheet, o seed.Options) (report seed.Report, err error) {
-	line := console.NewStatusLine()
+	line := a.StatusLine()
 	defer line.Done()
 	o.Progress = func(p seed.Progress) { line.Show(out.SeedLine(p)) }
 	if !o.Apply {
@@ -42,7 +41,7 @@ func PullAll(ctx context.Context, a *app.App, list []*source.Source,
 	do func(*source.Source, context.Context, func(source.Report)) (source.Report, error),
 ) ([]source.Report, []error) {
 	app.TuneMemory(100) // batches of megabytes are in memory
-	out, line := a.Sheet(), console.NewStatusLine()
+	out, line := a.Sheet(), a.StatusLine()
 	reports, errs := make([]source.Report, len(list)), make([]error, len(list))
 	var all sync.WaitGroup
 	var showing sync.Mutex

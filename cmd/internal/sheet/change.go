@@ -9,8 +9,6 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/remedy"
-	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
@@ -18,24 +16,43 @@ import (
 
 // Comparison prints what a version of the code does to the past.
 func (s Sheet) Comparison(c change.Comparison, when change.Timeline) {
-	const mostMembers = 8
 	d := c.Differences
-	s.facts(text.Text{"differ", "diferem"}, d.Counts())
+	s.brief(text.Text{"differ", "diferem"}, d.Counts())
 	s.Timeline(when)
+	// Members and examples share a few lines. Every member is named, because a decision about the deploy covers it.
+	room := 3
+	if s.IsVerbose {
+		room = len(d.Members) + len(d.Examples)
+	}
 	var members, examples []message.Message
-	for _, m := range d.Members[:min(len(d.Members), mostMembers)] {
-		members = append(members, m.Message())
+	var otherNames []string
+	for i, member := range d.Members {
+		if i < room-1 || len(d.Members) <= room {
+			members = append(members, member.Message())
+		} else {
+			otherNames = append(otherNames, member.Path())
+		}
 	}
 	s.facts(text.Text{"members", "membros"}, members)
-	if more := len(d.Members) - mostMembers; more > 0 {
-		s.Under(text.StatusMore, more)
+	if len(otherNames) > 0 {
+		const mostNames = 12
+		s.Under(text.Text{"also %s; --verbose has their sums", "também %s; --verbose mostra as somas"},
+			SomeKeys(otherNames[:min(len(otherNames), mostNames)], int64(len(otherNames))))
 	}
-	for _, e := range d.Examples {
-		examples = append(examples, e.Message())
+	for _, example := range d.Examples[:min(len(d.Examples), max(room-len(d.Members), 0))] {
+		examples = append(examples, example.Message())
 	}
 	s.facts(text.Text{"examples", "exemplos"}, examples)
-	s.facts(text.Text{"versions", "versões"}, c.Stances())
-	s.facts(text.Text{"left out", "de fora"}, c.Omitted.Counts())
+	s.brief(text.Text{"versions", "versões"}, c.Stances())
+	s.brief(text.Text{"left out", "de fora"}, c.Omitted.Counts())
+}
+
+// brief prints messages in one line, or under --verbose one below the other.
+func (s Sheet) brief(label text.Text, said []message.Message) {
+	if len(said) > 0 && !s.IsVerbose {
+		said = []message.Message{message.Join(said)}
+	}
+	s.facts(label, said)
 }
 
 // facts prints messages under one label.
@@ -46,12 +63,15 @@ func (s Sheet) facts(label text.Text, said []message.Message) {
 	}
 }
 
-// Timeline prints when the affected events occurred.
+// Timeline prints when the affected events occurred, and under --verbose draws that.
 func (s Sheet) Timeline(when change.Timeline) {
 	if when.Counts == nil {
 		return
 	}
 	s.Fact(text.Text{"when", "quando"}, AsIs, message.Affected(when.First, when.Last))
+	if !s.IsVerbose {
+		return
+	}
 	margin := s.Indent + strings.Repeat(" ", LabelWidth+1)
 	for _, line := range chart.When(theme.New(s.Writer, theme.Plain), s.Printer, when, StatusWidth-len(margin)) {
 		fmt.Fprintln(s.Writer, margin+line)
@@ -109,55 +129,27 @@ func (s Sheet) Override(o change.Override) {
 	}
 }
 
-// Verdict prints the verdict of a check, if there is one, and the ways to close it.
-func (s Sheet) Verdict(v *replay.Verdict) {
-	if v == nil {
-		return
-	}
-	s.Fact(text.Text{"verdict", "veredito"}, AsIs, message.Word(v.State))
-	if v.Outdated {
-		s.Under(AsIs, status.OfVerdict(*v).What)
-	} else if v.State != replay.VerdictRepaired {
-		for _, m := range append(v.Left.Counts(), v.Left.Details(v.Measure)...) {
-			s.Under(AsIs, m)
-		}
-	}
-	if v.State == replay.VerdictRepaired || v.Found.Beyond(v.Left) {
-		s.Under(text.Text{"at first: %s", "no início: %s"}, message.Join(v.Found.Counts()))
-	}
-	if v.State == replay.VerdictAcknowledged {
-		s.Under(text.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
-	}
-	if omitted := v.Omits.Messages(); len(omitted) > 0 {
-		s.Under(AsIs, message.NotCompared(omitted))
-	}
-	if v.Doubted != "" {
-		s.Under(AsIs, message.CodeInDoubt(v.Doubted))
-	}
-	s.Ways(remedy.ForVerdict(*v))
-}
-
-const (
-	StatusWidth = 80
-	ageWidth    = 10
-	mostLines   = 12 // findings, replays or firings in a list
-)
-
 // Ways prints the answers to a finding, each with the command that gives it.
 func (s Sheet) Ways(ways remedy.Ways) {
 	const answerWidth = 15
 	var last remedy.Answer
-	for _, way := range ways {
+	var advice string
+	for i, way := range ways {
+		advice += s.Message(way.What)
+		if way.IsFinal {
+			advice += s.S(text.Text{" (cannot be undone)", " (não pode ser desfeito)"})
+		}
+		if sharesLine := way.Command == "" && i+1 < len(ways) && ways[i+1].Answer == way.Answer; sharesLine {
+			advice += "; "
+			continue
+		}
 		answer := ""
 		if way.Answer != last {
 			answer = s.Message(way.Answer.Message()) + ":"
 		}
 		last = way.Answer
-		what := s.Message(way.What)
-		if way.IsFinal {
-			what += s.S(text.Text{" (cannot be undone)", " (não pode ser desfeito)"})
-		}
-		fmt.Fprintln(s.Writer, text.Pad(answer, answerWidth)+what)
+		fmt.Fprintln(s.Writer, text.Pad(answer, answerWidth)+advice)
+		advice = ""
 		command, needsNote := strings.CutSuffix(text.CleanLine(way.Command), " TEXT")
 		if needsNote {
 			command += s.S(text.Text{" TEXT", " TEXTO"})

@@ -4,25 +4,60 @@ import (
 	"cmp"
 	"strings"
 
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/text"
 )
 
-// namedCount is a number with the text that says what it counts.
-type namedCount struct {
-	count int64
-	said  text.Text
+// Count is a number with the text that says what it counts.
+type Count struct {
+	number int64
+	said   text.Text
 }
 
-// shows reports whether a count is worth printing.
-func (s Sheet) shows(count int64) bool { return count != 0 || s.IsVerbose }
+// CountOf returns a count. Its texts take the number as their only argument.
+func CountOf(number int64, english, portuguese string) Count {
+	return Count{number, text.Text{english, portuguese}}
+}
+
+// Shows reports whether a count is worth printing.
+func (s Sheet) Shows(count int64) bool { return count != 0 || s.IsVerbose }
+
+// Counted lists the counts that are not zero. It returns "" if all are.
+func (s Sheet) Counted(counts ...Count) string { return s.joinCounts(counts, ", ") }
 
 // addends writes the counts that make up a whole. It leaves zeros out, but never returns an empty sum.
-func (s Sheet) addends(counts []namedCount) string {
+func (s Sheet) addends(counts []Count) string {
+	return cmp.Or(s.joinCounts(counts, " + "), s.Say(counts[0].said, 0))
+}
+
+func (s Sheet) joinCounts(counts []Count, separator string) string {
 	var said []string
-	for _, addend := range counts {
-		if s.shows(addend.count) {
-			said = append(said, s.Say(addend.said, addend.count))
+	for _, count := range counts {
+		if s.Shows(count.number) {
+			said = append(said, s.Say(count.said, count.number))
 		}
 	}
-	return cmp.Or(strings.Join(said, " + "), s.Say(counts[0].said, 0))
+	return strings.Join(said, separator)
+}
+
+// inSentences words the counts of a report.
+func inSentences(counts []facts.Count) (worded []Count) {
+	for _, count := range counts {
+		worded = append(worded, Count{count.Number, text.Text(count.Phrase)})
+	}
+	return worded
+}
+
+// effectOutcomes lists what became of the effects of one kind.
+func (s Sheet) effectOutcomes(r replay.Replay, c replay.EffectCounters) string {
+	var parts, subsets []facts.Count
+	for _, count := range facts.OfEffects(c, r.Mode == replay.Simulate) {
+		if count.IsSubset {
+			subsets = append(subsets, count)
+		} else {
+			parts = append(parts, count)
+		}
+	}
+	return strings.Trim(s.Counted(inSentences(parts)...)+"; "+s.Counted(inSentences(subsets)...), "; ")
 }

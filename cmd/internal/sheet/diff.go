@@ -3,8 +3,10 @@ package sheet
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/text"
 )
@@ -19,7 +21,14 @@ func (s Sheet) Diff(shape replay.Shape, page []replay.DiffRow) error {
 	if shape.Measure.Column != "" {
 		titles = append(titles, text.ColBefore, text.ColAfter, text.ColDelta)
 	}
-	titles = append(titles, text.ColVersion, text.Text{"NEW VERSION", "VERSÃO NOVA"})
+	// A version tells the reader something only where no value explains why the row is listed.
+	showsVersions := s.IsVerbose || slices.ContainsFunc(page, func(r replay.DiffRow) bool {
+		hasOtherVersion := digitsOr(r.BeforeVersion) != digitsOr(r.AfterVersion)
+		return hasOtherVersion && r.Before != nil && r.Delta() == "0" && len(r.Changes(shape)) == 0
+	})
+	if showsVersions {
+		titles = append(titles, text.ColVersion, text.Text{"NEW VERSION", "VERSÃO NOVA"})
+	}
 	if len(shape.Columns) > 0 { // last, so that one long row widens no other
 		titles = append(titles, text.ColChanges)
 	}
@@ -30,7 +39,9 @@ func (s Sheet) Diff(shape replay.Shape, page []replay.DiffRow) error {
 			rows[i] = append(rows[i], s.MeasuredOr(shape.Measure, r.Before), s.MeasuredAfter(shape.Measure, r),
 				s.Gained(shape.Measure, r.Delta()))
 		}
-		rows[i] = append(rows[i], digitsOr(r.BeforeVersion), digitsOr(r.AfterVersion))
+		if showsVersions {
+			rows[i] = append(rows[i], digitsOr(r.BeforeVersion), digitsOr(r.AfterVersion))
+		}
 		if len(shape.Columns) > 0 {
 			rows[i] = append(rows[i], changes(r, shape, s.S(text.DiffDeleted)))
 		}
@@ -50,7 +61,7 @@ func changes(r replay.DiffRow, s replay.Shape, deleted string) string {
 // ToldSums prints the total error of the effects that were sent with another value.
 func (s Sheet) ToldSums(sums []replay.ToldSum) {
 	for _, sum := range sums {
-		s.Fact(text.LabelTold, text.ToldSum, sum.Path(), sum.Told, sum.True)
+		s.Fact(text.LabelTold, text.ToldSum, sum.Path(), s.number(sum.Told), s.number(sum.True))
 	}
 }
 
@@ -59,4 +70,24 @@ func digitsOr(n *int64) any {
 		return text.None
 	}
 	return Digits(*n)
+}
+
+// number writes a decimal number of any size with the reader's separators.
+func (s Sheet) number(decimal string) string {
+	whole, fraction, _ := strings.Cut(decimal, ".")
+	return message.Amount(whole+fraction, len(fraction), s.Language)
+}
+
+// SomeRows describes a few rows of a diff in one line.
+func (s Sheet) SomeRows(shape replay.Shape, rows []replay.DiffRow) string {
+	const widestRow = 120
+	var said []string
+	for _, row := range rows {
+		change := changes(row, shape, s.S(text.DiffDeleted))
+		if change == "" && shape.Measure.Column != "" {
+			change = s.MeasuredOr(shape.Measure, row.Before) + " → " + s.MeasuredAfter(shape.Measure, row)
+		}
+		said = append(said, text.Truncate(text.CleanLine(row.OrderID+" "+change), widestRow))
+	}
+	return strings.Join(said, "; ")
 }

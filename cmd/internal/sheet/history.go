@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"unicode/utf8"
 
 	"reprise.dev/reprise/batch/query"
@@ -17,6 +18,14 @@ func (s Sheet) OrderHistory(ctx context.Context, archive *query.Reader, order st
 		text.ColVersion, text.ColEvent, text.ColType, text.ColOccurred, text.ColPosition,
 		text.Text{"PAYLOAD", "CONTEÚDO"},
 	}
+	shown := func(row []any) []any {
+		const positionColumn = 4
+		if s.IsVerbose {
+			return row
+		}
+		return slices.Delete(row, positionColumn, positionColumn+1)
+	}
+	titles = shown(titles)
 	widths, isEmpty := make([]int, len(titles)-1), true
 	err := archive.OrderHistoryPages(ctx, order, func(page []replay.Event) error {
 		var rows [][]any
@@ -24,9 +33,9 @@ func (s Sheet) OrderHistory(ctx context.Context, archive *query.Reader, order st
 			rows, isEmpty = append(rows, titles), false
 		}
 		for _, ev := range page {
-			rows = append(rows, []any{
-				Digits(ev.Version), ev.ID, ev.Type, ev.OccurredAt, Digits(ev.Position), string(ev.Payload),
-			})
+			rows = append(rows, shown([]any{
+				Digits(ev.Version), ev.ID, ev.Type, ev.OccurredAt, Digits(ev.Position), ev.Payload,
+			}))
 		}
 		return s.tablePage(widths, rows)
 	})

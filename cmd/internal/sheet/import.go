@@ -63,16 +63,17 @@ func (s Sheet) ImportLine(p importer.Progress, elapsed time.Duration) string {
 // Imported prints the result of an import.
 func (s Sheet) Imported(r importer.Report, took time.Duration) {
 	verb := text.Text{
-		"%s {event|events} read in %s: %s imported, %s known already, %s rejected",
-		"%s {evento lido|eventos lidos} em %s: %s {importado|importados}, %s já {conhecido|conhecidos}, %s {rejeitado|rejeitados}",
+		"%s {event|events} read in %s: %s imported", "%s {evento lido|eventos lidos} em %s: %s {importado|importados}",
 	}
 	if r.DryRun {
 		verb = text.Text{
-			"%s {event|events} read in %s: %s would be imported (dry run: nothing was written), %s known already, %s rejected",
-			"%s {evento lido|eventos lidos} em %s: %s {seria importado|seriam importados} (ensaio: nada foi gravado), %s já {conhecido|conhecidos}, %s {rejeitado|rejeitados}",
+			"%s {event|events} read in %s: %s would be imported (dry run: nothing was written)",
+			"%s {evento lido|eventos lidos} em %s: %s {seria importado|seriam importados} (ensaio: nada foi gravado)",
 		}
 	}
-	s.Line(verb, r.Read, took, r.Imported, r.Repeated, r.RejectedTotal())
+	others := s.Counted(CountOf(r.Repeated, "%s known already", "%s já {conhecido|conhecidos}"),
+		CountOf(r.RejectedTotal(), "%s rejected", "%s {rejeitado|rejeitados}"))
+	s.Line(AsIs, strings.TrimSuffix(s.Say(verb, r.Read, took, r.Imported)+", "+others, ", "))
 	s.Indent = "  "
 	if len(r.Types) > 0 {
 		s.contents(r)
@@ -116,10 +117,12 @@ func (s Sheet) contents(r importer.Report) {
 	if r.Gaps > 0 {
 		positions += ": " + gapText(r.FirstGaps, r.Gaps)
 	}
-	s.Fact(text.LabelPositions, AsIs, positions)
+	if s.Shows(r.Gaps) {
+		s.Fact(text.LabelPositions, AsIs, positions)
+	}
 	s.Fact(text.Text{"time", "horário"}, text.Text{"%s to %s", "%s a %s"}, r.From, r.To)
-	s.Fact(text.Text{"orders", "pedidos"}, text.Text{"%s, %s {version|versions} missing", "%s, faltam %s {versão|versões}"}, r.Orders,
-		r.VersionGaps)
+	s.Fact(text.Text{"orders", "pedidos"}, AsIs, s.Counted(CountOf(r.Orders, "%s", "%s"),
+		CountOf(r.VersionGaps, "%s {version|versions} missing", "%s {versão faltando|versões faltando}")))
 	if r.Headless > 0 {
 		s.Under(text.Text{
 			"%s of them {begins|begin} after version 1: their first events are in no file so far",

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -28,8 +29,8 @@ func (s Sheet) Queued(r replay.Replay) {
 	}
 	s.PrintThrottle(r.Throttle)
 	s.Line(text.Text{
-		"%s is %s; a running \"reprise run\" takes it up, or work it here: reprise replay run %s",
-		"%s está %s; um \"reprise run\" em execução o assume, ou execute-o aqui: reprise replay run %s",
+		"%s is %s; a runner or the next pass takes it up, or work it here: reprise replay run %s",
+		"%s está %s; um executor ou a próxima passada o assume, ou execute-o aqui: reprise replay run %s",
 	}, r.ID, r.State, r.ID)
 }
 
@@ -44,14 +45,16 @@ func (s Sheet) QueuedElsewhere(r replay.Replay, with string) {
 // Planned prints what an apply will write and send. limit is the label of its limit.
 func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 	if !p.Simulation.EffectsOnly() {
-		s.Fact(text.Text{"state", "estado"}, text.Text{"orders that change: %s; new ones: %s", "pedidos que mudam: %s; novos: %s"},
-			s.ChangedRows(p.Totals), p.Totals.New)
+		s.plannedRows(p.Totals)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
 		e := p.Effects[kind]
+		if !s.Shows(e.Applied + e.Uncertain) {
+			continue
+		}
 		said := s.Say(text.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"},
 			kind, e.Applied, p.Rules[kind].Provider)
-		if s.shows(e.Registered) {
+		if s.Shows(e.Registered) {
 			said += s.Say(text.Text{"; %s {is|are} already done", "; %s já {está feito|estão feitos}"}, e.Registered)
 		}
 		if sums := s.Sums(p.Sums[kind]); sums != "" {
@@ -62,7 +65,13 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 			s.Under(text.Text{"%s {goes|go} to review instead", "%s {vai|vão} para a revisão"}, e.Uncertain)
 		}
 	}
-	for _, k := range p.Sends {
+	sends := p.Sends
+	if len(sends) == 0 {
+		s.Fact(text.Text{"effects", "efeitos"}, text.Text{"none will be sent", "nenhum será enviado"})
+	} else if !s.IsVerbose {
+		sends = []replay.KindToSend{slices.MaxFunc(sends, func(a, b replay.KindToSend) int { return cmp.Compare(a.Age, b.Age) })}
+	}
+	for _, k := range sends {
 		s.Fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, s.AgeInWords(k.Age))
 	}
 	if keys := p.LeftOut.Orders; len(keys) > 0 {
@@ -71,7 +80,13 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 	if kinds := p.LeftOut.Kinds; len(kinds) > 0 {
 		s.Fact(text.LabelLeftOut, text.LeftOutKinds, strings.Join(kinds, ", "))
 	}
-	s.Fact(limit, AsIs, s.Limit(p.Limits, p.Simulation))
+	var toSend int64
+	for _, k := range p.Sends {
+		toSend += k.Effects
+	}
+	if isLimited := p.Limits.Effects > 0 && p.Limits.Effects < toSend; isLimited || s.IsVerbose {
+		s.Fact(limit, AsIs, s.Limit(p.Limits, p.Simulation))
+	}
 	if p.Totals.Told > 0 {
 		s.Fact(text.LabelTold, text.ApproveTold, p.Totals.Told, p.Totals.Corrected)
 		s.ToldSums(p.Told)
@@ -86,6 +101,30 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 	}
 	for _, d := range p.Drift {
 		s.Fact(text.Text{"drift", "mudou"}, AsIs, d)
+	}
+}
+
+// plannedRows prints how many rows an apply will write, and what that does to the sum of their measure.
+func (s Sheet) plannedRows(t replay.DiffTotals) {
+	measure := t.Shape.Measure
+	var said []string
+	if s.Shows(t.Changed) {
+		changed := s.Say(text.Text{"orders that change: %s", "pedidos que mudam: %s"}, s.ChangedRows(t))
+		if measure.Column != "" {
+			changed += s.Say(text.Text{", from %s to %s in all", ", de %s para %s ao todo"},
+				s.Measured(measure, t.ChangedBefore), s.Measured(measure, t.ChangedAfter))
+		}
+		said = append(said, changed)
+	}
+	if s.Shows(t.New) {
+		created := s.Say(text.Text{"new orders: %s", "pedidos novos: %s"}, t.New)
+		if measure.Column != "" {
+			created += s.Say(text.Text{", with %s in all", ", com %s ao todo"}, s.Measured(measure, t.NewAfter))
+		}
+		said = append(said, created)
+	}
+	if len(said) > 0 {
+		s.Fact(labelState, AsIs, strings.Join(said, "; "))
 	}
 }
 
@@ -114,6 +153,9 @@ func hasRest(sum replay.Summary) bool {
 
 // Unsent says what a cancellation or a revert makes of the effects that an apply has not sent.
 func (s Sheet) Unsent(id string, n query.Unsent) {
+	if !s.Shows(n.Withdrawn + n.ToReview + n.InFlight) {
+		return
+	}
 	s.Fact(text.Text{"unsent", "retirados"}, text.Text{
 		"%s waiting {effect is|effects are} withdrawn, and the apply begins no others",
 		"%s {efeito em espera é retirado|efeitos em espera são retirados}, e a aplicação não começa outros",

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"sort"
 
 	"reprise.dev/reprise/batch/replay"
@@ -10,7 +11,7 @@ import (
 
 // stages describe the work of a running replay.
 var stages = map[replay.Stage]text.Text{
-	replay.Projecting: {"projecting", "projetando"},
+	replay.Projecting: {"reading events", "lendo eventos"},
 	replay.Writing:    {"writing state", "gravando o estado"},
 	replay.Working:    {"effects", "efeitos"},
 }
@@ -46,12 +47,7 @@ func (s Sheet) ProgressLine(p replay.Progress) string {
 		line += s.Say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))
 	}
 	for _, kind := range Kinds(p.Total) {
-		e := p.Total.Effects[kind]
-		line += "  " + console.Printable(kind) + ": " + s.addends([]namedCount{
-			{e.Applied, text.Text{"%s applied", "%s {aplicado|aplicados}"}},
-			{e.Registered, text.Text{"%s already done", "%s já {feito|feitos}"}},
-			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
-		})
+		line += "  " + console.Printable(kind) + ": " + cmp.Or(s.effectOutcomes(p.Replay, p.Total.Effects[kind]), text.None)
 	}
 	if !p.Replay.Waiting.IsZero() {
 		line += s.Say(text.Text{"  waits: %s", "  espera: %s"}, p.Replay.Waiting)

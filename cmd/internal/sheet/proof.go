@@ -89,17 +89,22 @@ func (s Sheet) Totals(t faultprovider.Totals) {
 	}
 }
 
-// Verified prints a proof together with how much was read, and with the head of the chain for an auditor to note.
+// Verified prints a proof together with how much was read, and with the state of the chain of decisions.
 func (s Sheet) Verified(r verify.Report, h replay.Handler, took time.Duration) error {
 	s.Fact(LabelArchive, text.Text{"%s {event|events} read in %s", "%s {evento lido|eventos lidos} em %s"}, r.Events, took)
 	err := s.Proof(r, h)
-	s.Fact(text.Text{"decisions", "decisões"}, AsIs, s.Chain(r.Chain))
+	switch label := (text.Text{"decisions", "decisões"}); {
+	case s.IsVerbose || !r.Chain.OK() || r.Chain.Noted != "":
+		s.Fact(label, AsIs, s.Chain(r.Chain))
+	case r.Chain.Decisions > 0:
+		s.Fact(label, text.Text{"%s intact", "%s em ordem"}, r.Chain.Decisions)
+	}
 	return err
 }
 
 // Proof prints how state and ledger compare with the handler's results.
 func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
-	if s.shows(r.Poison) {
+	if s.Shows(r.Poison) {
 		s.Fact(LabelArchive, AsIs, message.Poison(r.Poison))
 	}
 	for _, finding := range slices.Concat(DescribeDeletion(r.Deletion)) {
@@ -112,7 +117,9 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 	if r.GapsFrom != nil {
 		s.Fact(text.LabelPositions, text.AccountGapsFrom, Digits(*r.GapsFrom))
 	}
-	if h.State() != nil {
+	if h.State() != nil && !s.Shows(r.WrongN) {
+		s.Fact(labelState, text.Text{"no order differs from what its events give", "nenhum pedido difere do que seus eventos dão"})
+	} else if h.State() != nil {
 		s.Fact(text.Text{"state", "estado"}, text.Text{
 			"%s {order differs from what its|orders differ from what their} newest event says", "%s {pedido difere|pedidos diferem} do que diz seu evento mais novo",
 		}, r.WrongN)
@@ -141,9 +148,9 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 	}
 	for _, kind := range slices.Sorted(maps.Keys(r.Effects)) {
 		e := r.Effects[kind]
-		said := s.Say(text.Text{"%s: %s wanted = %s", "%s: %s {desejado|desejados} = %s"}, kind, e.Wanted, s.addends([]namedCount{
+		said := s.Say(text.Text{"%s: %s wanted = %s", "%s: %s {desejado|desejados} = %s"}, kind, e.Wanted, s.addends([]Count{
 			{e.Done - e.Seeded - e.Discarded, text.Text{"%s done", "%s {feito|feitos}"}},
-			{e.Seeded, text.Text{"%s seeded", "%s {semeado|semeados}"}},
+			{e.Seeded, text.Text{"%s sent before", "%s {enviado|enviados} antes"}},
 			{e.Discarded, text.Text{"%s discarded", "%s {descartado|descartados}"}},
 			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
 			{e.InFlight, text.Text{"%s in flight", "%s em envio"}},
@@ -152,7 +159,7 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 			{e.Withdrawn, text.Text{"%s withdrawn", "%s {retirado|retirados}"}},
 			{e.Superseded, text.Text{"%s superseded", "%s {superado|superados}"}},
 		}))
-		if s.shows(e.Differs) {
+		if s.Shows(e.Differs) {
 			said += s.Say(text.Text{"; %s sent with another content", "; %s {saiu|saíram} com outro conteúdo"}, e.Differs)
 		}
 		s.Fact(text.Text{"effects", "efeitos"}, AsIs, said)
@@ -169,7 +176,7 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 	for _, run := range r.Runs {
 		s.Fact(text.Text{"replay", "replay"}, AsIs, run)
 	}
-	if s.shows(r.SettledN) {
+	if s.Shows(r.SettledN) {
 		s.Fact(text.Text{"settled", "decididos"}, text.Text{
 			"%s {effect is|effects are} not as the decisions about {it|them} say", "%s {efeito não está|efeitos não estão} como dizem as decisões sobre {ele|eles}",
 		}, r.SettledN)
@@ -178,14 +185,6 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 		s.Fact(text.Text{}, text.Text{"%s: %s", "%s: %s"}, u.Key, u.Problem)
 	}
 	return nil
-}
-
-// term returns a count as a further term of a sum, or "" if it is zero.
-func (s Sheet) term(count int64, said text.Text) string {
-	if count == 0 {
-		return ""
-	}
-	return " + " + s.Say(said, count)
 }
 
 // SomeKeys lists the first keys of a greater number.

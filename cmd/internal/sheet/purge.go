@@ -1,7 +1,6 @@
 package sheet
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -12,11 +11,7 @@ import (
 )
 
 func (s Sheet) Erased(r purge.Erased, applied bool, tables []string) {
-	for _, table := range slices.Sorted(maps.Keys(r.Rows)) {
-		if n := r.Rows[table]; n > 0 {
-			fmt.Fprintf(s.Writer, "%12s  %s\n", s.Int(n), table)
-		}
-	}
+	s.PurgedRows(r.Rows)
 	if applied {
 		s.Line(text.Text{
 			"rows erased: %s. Keys and ids stay, so that nothing is sent twice",
@@ -98,5 +93,36 @@ func (s Sheet) leftByErasure(r purge.Erased) {
 	}
 	if max(len(r.Left), len(r.Unread)) > most {
 		s.Line(text.Text{"  there are more; --json lists all", "  há mais; --json lista tudo"})
+	}
+}
+
+// contentsOfTables says what each table with personal data holds.
+var contentsOfTables = map[string]text.Text{
+	"agenda_disparo":              {"results of schedules", "resultados de agendamentos"},
+	"ao_vivo":                     {"notes of live consumers", "notas de consumidores ao vivo"},
+	"efeito_aplicado":             {"contents and answers of effects", "conteúdos e respostas de efeitos"},
+	"efeito_ocorrencia":           {"log entries of effects", "ocorrências de efeitos"},
+	"estado_herdado":              {"inherited states", "estados herdados"},
+	"evento_arquivado":            {"payloads of events", "payloads de eventos"},
+	"excecao_valor":               {"values that a person has kept", "valores que uma pessoa manteve"},
+	"fonte_mensagem":              {"messages kept from sources", "mensagens guardadas de fontes"},
+	"mudanca":                     {"examples in findings of deploys", "exemplos em achados de implantações"},
+	"mudanca_dia":                 {"examples in compared days", "exemplos em dias comparados"},
+	"reprocessamento_diff":        {"rows of diffs", "linhas de diferenças"},
+	"reprocessamento_divergencia": {"effects that were sent with another value", "efeitos enviados com outro valor"},
+	"reprocessamento_efeito":      {"lists of effects in replays", "listas de efeitos em replays"},
+	"reprocessamento_falha":       {"reasons of failed events", "motivos de eventos com falha"},
+}
+
+// PurgedRows counts the rows of a purge by what they hold. Under --verbose it names their tables.
+func (s Sheet) PurgedRows(rows purge.Rows) {
+	for _, table := range slices.Sorted(maps.Keys(rows)) {
+		contents := s.S(contentsOfTables[table])
+		if contents == "" || s.IsVerbose {
+			contents = strings.TrimSpace(table + " " + contents)
+		}
+		if s.Shows(rows[table]) {
+			s.seedRow(s.Int(rows[table]), AsIs, contents)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -38,7 +39,9 @@ func (s Sheet) Account(r replay.Replay, sum replay.Summary) {
 		s.Fact(text.LabelLeftOut, text.LeftOutCounted, strings.Join(r.LeftOut, ", "))
 	}
 	s.unmet(sum.Unmet)
-	if !r.EffectsOnly() {
+	if !r.EffectsOnly() && !s.IsVerbose {
+		s.changedRows(r, sum)
+	} else if !r.EffectsOnly() {
 		s.Fact(text.Text{"orders", "pedidos"}, text.Text{
 			"%s in the diff, %s with another value", "%s nas diferenças, %s com outro valor",
 		}, sum.Orders, sum.Changed)
@@ -49,24 +52,38 @@ func (s Sheet) Account(r replay.Replay, sum replay.Summary) {
 			"%s {evento apareceu|eventos apareceram} atrás de um checkpoint e {foi processado|foram processados}",
 		}, sum.Late)
 	}
-	if sum.Elapsed >= time.Minute || (s.IsVerbose && sum.Elapsed > 0) {
+	if s.IsVerbose && sum.Elapsed > 0 {
 		s.Fact(text.Text{"took", "durou"}, text.Text{"%s (%s events/s)", "%s (%s eventos/s)"}, sum.Elapsed,
 			int64(float64(sum.Read)/sum.Elapsed.Seconds()))
 	}
 	s.Undone(sum)
 }
 
+func (s Sheet) changedRows(r replay.Replay, sum replay.Summary) {
+	said := text.Text{"%s {order has|orders have} changed", "%s {pedido mudou|pedidos mudaram}"}
+	if r.Mode == replay.Simulate {
+		said = text.Text{"%s {order|orders} would change", "%s {pedido mudaria|pedidos mudariam}"}
+	}
+	if sum.Changed > 0 {
+		s.Fact(labelState, text.Text{"%s: %s", "%s: %s"}, s.Say(said, sum.Changed), "reprise replay diff "+r.ID)
+	}
+}
+
+var labelState = text.Text{"state", "estado"}
+
 // unmet says what became of the approved effects that an apply has not met.
 func (s Sheet) unmet(unmet replay.Unmet) {
-	terms := s.term(unmet.Owed, text.Text{"%s unsent", "%s sem envio"}) +
-		s.term(unmet.SentBefore, text.Text{"%s in the ledger from before", "%s no registro desde antes"}) +
-		s.term(unmet.Erased, text.Text{"%s erased", "%s {apagado|apagados}"}) +
-		s.term(unmet.Superseded, text.Text{"%s superseded", "%s {superado|superados}"}) +
-		s.term(unmet.Discarded, text.Text{"%s discarded", "%s {descartado|descartados}"})
-	if terms != "" {
+	terms := s.joinCounts([]Count{
+		CountOf(unmet.Owed, "%s unsent", "%s sem envio"),
+		CountOf(unmet.SentBefore, "%s in the ledger from before", "%s no registro desde antes"),
+		CountOf(unmet.Erased, "%s erased", "%s {apagado|apagados}"),
+		CountOf(unmet.Superseded, "%s superseded", "%s {superado|superados}"),
+		CountOf(unmet.Discarded, "%s discarded", "%s {descartado|descartados}"),
+	}, " + ")
+	if terms != "" && unmet != (replay.Unmet{}) {
 		s.Fact(text.Text{"approved", "aprovados"}, text.Text{
 			"beside those, the plan had %s", "além desses, o plano tinha %s",
-		}, strings.TrimPrefix(terms, " + "))
+		}, terms)
 	}
 }
 
@@ -80,58 +97,30 @@ func (s Sheet) Undone(sum replay.Summary) {
 	if sum.GapsFrom != nil {
 		s.Fact(text.LabelPositions, text.AccountGapsFrom, Digits(*sum.GapsFrom))
 	}
-	for _, m := range sum.Missing {
+	for _, m := range message.WithoutImplied(sum.Missing) {
 		s.Fact(text.Text{"missing", "falta"}, AsIs, m)
 	}
 }
 
+// Counters prints what became of the events and effects of a replay.
 func (s Sheet) Counters(r replay.Replay, c replay.Counters) {
-	// Events count as unchanged if their handler has no state.
-	fates := []namedCount{{c.Written + c.Unchanged, text.Text{"%s projected", "%s {projetado|projetados}"}}}
-	if r.Mode != replay.Simulate && !r.EffectsOnly() {
-		// While the state is written, no partition has counted its events as read.
-		c.Read = max(c.Read, c.Written+c.Unchanged+c.Newer+c.Passed+c.Poison)
-		fates = []namedCount{
-			{c.Written, text.Text{"%s written", "%s {gravado|gravados}"}},
-			{c.Unchanged, text.Text{"%s already correct", "%s já {correto|corretos}"}},
-			{c.Newer, text.Text{"%s with a newer version kept", "%s com versão mais nova mantida"}},
-		}
+	writesState := r.Mode != replay.Simulate && !r.EffectsOnly()
+	read, fates := facts.OfEvents(c, writesState)
+	if isPlain := read == 0 || (!writesState && read == c.Written+c.Unchanged); isPlain && !s.IsVerbose {
+		s.Fact(text.LabelEvents, text.Text{"%s read", "%s {lido|lidos}"}, read)
+	} else {
+		s.Fact(text.LabelEvents, text.Text{"%s read = %s", "%s {lido|lidos} = %s"}, read, s.addends(inSentences(fates)))
 	}
-	fates = append(fates, namedCount{c.Passed, text.Text{"%s of other types", "%s de outros tipos"}},
-		namedCount{c.Poison, text.Text{"%s poison", "%s com falha"}})
-	s.Fact(text.LabelEvents, text.Text{"%s read = %s", "%s {lido|lidos} = %s"}, c.Read, s.addends(fates))
 	if c.OtherMode > 0 {
 		s.Fact(text.Text{"cents", "centavos"}, text.Text{
 			"%s {event gives|events give} another value in the other arithmetic (IEEE against exact)",
 			"%s {evento dá|eventos dão} outro valor na outra aritmética (IEEE contra exata)",
 		}, c.OtherMode)
 	}
-	applied := text.Text{"%s applied", "%s {aplicado|aplicados}"}
-	if r.Mode == replay.Simulate {
-		applied = text.Text{"%s would be applied", "%s {seria aplicado|seriam aplicados}"}
-	}
 	for _, kind := range Kinds(c) {
 		e := c.Effects[kind]
-		parts := []string{s.Say(applied, e.Applied)}
-		for _, p := range []namedCount{
-			{e.Registered, text.Text{"%s already done", "%s já {feito|feitos}"}},
-			{e.Uncertain, text.Text{"%s uncertain", "%s {incerto|incertos}"}},
-			{e.TooOld, text.Text{"%s too old", "%s {antigo|antigos} demais"}},
-			{e.Refused - e.TooOld, text.Text{"%s refused by the provider", "%s {recusado|recusados} pelo provedor"}},
-			{e.Suppressed, text.Text{"%s suppressed", "%s {suprimido|suprimidos}"}},
-			{e.Superseded, text.Text{"%s not wanted after a newer version", "%s {dispensado|dispensados} por versão mais nova"}},
-			{e.Waiting, text.Text{"%s waiting", "%s em espera"}},
-			{e.Pending - e.Held - e.Waiting, text.Text{"%s pending", "%s {pendente|pendentes}"}},
-			{e.Held, text.Text{"%s held", "%s {retido|retidos}"}},
-		} {
-			if p.count > 0 {
-				parts = append(parts, s.Say(p.said, p.count))
-			}
-		}
-		s.Fact(text.Text{"effects", "efeitos"}, text.Text{"%s: %s", "%s: %s"}, kind, strings.Join(parts, ", "))
-		if e.Differs > 0 {
-			s.Under(text.Text{"%s of them {was|were} sent with another value", "%s deles {foi enviado|foram enviados} com outro valor"},
-				e.Differs)
+		if outcomes := s.effectOutcomes(r, e); outcomes != "" {
+			s.Fact(text.Text{"effects", "efeitos"}, text.Text{"%s: %s", "%s: %s"}, kind, outcomes)
 		}
 		if e.Unsure > 0 {
 			s.Under(text.Text{
@@ -140,6 +129,10 @@ func (s Sheet) Counters(r replay.Replay, c replay.Counters) {
 		}
 		s.unknownContent(e.Unknown)
 	}
+	s.counterWarnings(c)
+}
+
+func (s Sheet) counterWarnings(c replay.Counters) {
 	for _, warning := range c.OrderWarnings() {
 		s.Fact(text.Text{"warning", "aviso"}, AsIs, warning)
 	}
@@ -157,34 +150,37 @@ func (s Sheet) unknownContent(n int64) {
 	}
 }
 
+// Scope describes the events of a replay. Under --verbose its window is also given in UTC.
 func (s Sheet) Scope(scope replay.Scope) string {
-	var parts []string
-	if scope.From != nil {
-		at := s
-		if zone, err := time.LoadLocation(scope.Zone); err == nil && scope.Zone != "" {
-			at = s.In(zone)
+	conditions := facts.OfScope(scope, s.Voice())
+	if s.IsVerbose && scope.From != nil && scope.To != nil {
+		conditions[0] += s.Say(text.Text{" (UTC %s to %s)", " (UTC %s a %s)"}, scope.From.UTC().Format(time.RFC3339),
+			scope.To.UTC().Format(time.RFC3339))
+	}
+	return text.CleanLine(strings.Join(conditions, "; "))
+}
+
+// Done prints in one line what an apply has written and sent. It reports false, and prints nothing, if that would not
+// be the whole result.
+func (s Sheet) Done(apply replay.Replay) bool {
+	sum := apply.Summary
+	all := sum.AllEffects()
+	isPlain := all == replay.EffectCounters{Applied: all.Applied, Registered: all.Registered, Differs: all.Differs}
+	if !isPlain || sum.Unmet != (replay.Unmet{}) || sum.Late+sum.OtherMode > 0 || len(apply.LeftOut) > 0 {
+		return false
+	}
+	var said []string
+	if sum.Changed > 0 {
+		said = append(said, s.Say(text.Text{"%s {order has|orders have} changed", "%s {pedido mudou|pedidos mudaram}"}, sum.Changed))
+	}
+	for _, kind := range Kinds(sum.Counters) {
+		if applied := sum.Effects[kind].Applied; applied > 0 {
+			said = append(said, kind+": "+s.effectOutcomes(apply, replay.EffectCounters{Applied: applied}))
 		}
-		window := at.Say(text.Text{"%s to %s", "%s a %s"}, scope.From, scope.To)
-		if !strings.HasSuffix(window, " UTC") {
-			window += at.Say(text.Text{" (UTC %s to %s)", " (UTC %s a %s)"}, scope.From.UTC().Format(time.RFC3339),
-				scope.To.UTC().Format(time.RFC3339))
-		}
-		parts = append(parts, window)
 	}
-	if scope.FirstPos != nil && !scope.IsOfRepairFile() {
-		parts = append(parts, s.Say(text.Text{"positions %s to %s", "posições %s a %s"}, Digits(*scope.FirstPos),
-			Digits(*scope.LastPos)))
+	if len(said) > 0 {
+		s.Fact(text.Text{"done", "feito"}, AsIs, strings.Join(said, "; "))
+		s.counterWarnings(sum.Counters)
 	}
-	if len(scope.Types) > 0 {
-		parts = append(parts, s.Say(text.Text{"types %s", "tipos %s"}, strings.Join(scope.Types, ", ")))
-	}
-	if len(scope.Orders) > 0 {
-		const mostOrders = 50
-		orders := strings.Join(scope.Orders[:min(len(scope.Orders), mostOrders)], ", ")
-		if more := len(scope.Orders) - mostOrders; more > 0 {
-			orders += " " + s.Say(text.StatusMore, more)
-		}
-		parts = append(parts, s.Say(text.Text{"orders %s", "pedidos %s"}, orders))
-	}
-	return strings.Join(parts, "; ")
+	return len(said) > 0
 }

@@ -5,11 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tidwall/gjson"
-
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen/review"
 	"reprise.dev/reprise/tui/text"
@@ -18,7 +15,7 @@ import (
 func (s Sheet) WaitingEffects(list []query.Effect) error {
 	rows := make([][]any, len(list))
 	for i, e := range list {
-		rows[i] = []any{e.Key, e.Order, e.Execution, e.Reason, e.At, e.Wait.For()}
+		rows[i] = []any{e.Key, e.Order, Execution(e.Execution), e.Reason, e.At, e.Wait.For()}
 	}
 	return s.Table([]text.Text{
 		text.ColEffect, text.ColOrder, text.ColReplay, text.ColReason, {"SINCE", "DESDE"}, text.ColBehind,
@@ -40,8 +37,8 @@ func (s *Sheet) Uncertain(e ledger.UncertainEffect) {
 	s.Fact(text.Text{"decidable", "decidível"}, AsIs, s.Decidable(e))
 	s.Fact(text.Text{"replay", "replay"}, text.Text{
 		"%s, %s {attempt|attempts}, on failure: %s", "%s, %s {tentativa|tentativas}, em caso de falha: %s",
-	}, e.Execution, e.Attempts, e.OnFailure)
-	s.Fact(text.Text{"content", "conteúdo"}, AsIs, string(e.Content))
+	}, Execution(e.Execution), e.Attempts, e.OnFailure)
+	s.Fact(text.Text{"content", "conteúdo"}, AsIs, e.Content)
 }
 
 // Thread prints the correct content, if it differs from one that may have been sent, and the corrections of the effect.
@@ -55,7 +52,7 @@ func (s Sheet) Thread(t query.Thread, content []byte) {
 	}
 	for _, e := range t.Entries {
 		s.Fact(text.LabelTold, text.Text{"%s  %s, %s, by %s: %s", "%s  %s, %s, por %s: %s"}, e.Since, e.Key,
-			message.Word(cmp.Or(string(e.Result), string(e.State))), e.Execution, string(e.Content))
+			message.Word(cmp.Or(string(e.Result), string(e.State))), Execution(e.Execution), e.Content)
 	}
 }
 
@@ -75,17 +72,8 @@ func (s Sheet) Exchange(x ledger.Exchange) {
 		s.Fact(text.LabelSentWith, AsIs, string(x.Context))
 	}
 	if x.Answer != nil {
-		s.Fact(text.LabelAnswer, AsIs, s.ProviderAnswer(x.Answer))
+		s.Fact(text.LabelAnswer, AsIs, x.Answer)
 	}
-}
-
-// ProviderAnswer writes an answer as it is stored, except for the count of rows that Reprise stores for a statement.
-func (s Sheet) ProviderAnswer(stored []byte) string {
-	members := gjson.ParseBytes(stored).Map()
-	if rows := members["linhas"]; len(members) == 1 && rows.Type == gjson.Number {
-		return s.Say(text.Text{"%s {row|rows}", "%s {linha|linhas}"}, rows.Int())
-	}
-	return console.Printable(string(stored))
 }
 
 // Standing says that an effect was refused, waits, was given back or was withdrawn, and what a person can do.
@@ -104,7 +92,7 @@ func (s Sheet) Standing(e query.Standing) {
 		}
 	case e.OwedSince != nil:
 		s.Fact(text.Text{"owed", "devido"}, text.Text{"by %s since %s: %s", "por %s desde %s: %s"},
-			e.Execution, e.OwedSince, e.Reason.Explain(s.Language))
+			Execution(e.Execution), e.OwedSince, e.Reason.Explain(s.Language))
 		s.Under(text.Text{
 			"reprise review decide resends it as it was approved, confirms that it was done by hand, or discards it",
 			"reprise review decide o reenvia como foi aprovado, confirma que foi feito à mão, ou o descarta",
@@ -120,11 +108,11 @@ func (s Sheet) Standing(e query.Standing) {
 		}, e.Version)
 	case e.WaitsSince != nil:
 		s.Fact(text.Text{"waits", "espera"}, text.Text{"in the queue of %s since %s: %s", "na fila de %s desde %s: %s"},
-			e.Execution, e.WaitsSince, e.Reason.Explain(s.Language))
+			Execution(e.Execution), e.WaitsSince, e.Reason.Explain(s.Language))
 	case e.GivenBack:
 		s.Fact(text.Text{"waits", "espera"}, text.Text{
 			"given back by %s at %s, for another attempt", "devolvido por %s em %s, para outra tentativa",
-		}, e.Execution, e.Version)
+		}, Execution(e.Execution), e.Version)
 	}
 	if e.Waits() {
 		s.Under(text.Text{
@@ -148,13 +136,13 @@ func (s Sheet) ResendCaveats(e query.Standing) (caveats []string) {
 		caveats = append(caveats, s.Say(text.Text{
 			"Its apply %s was cancelled or reverted. A resend leaves all the same, as the reviewer's own call.",
 			"A aplicação %s foi cancelada ou revertida. Um reenvio sai mesmo assim, por conta do revisor.",
-		}, e.Execution))
+		}, Execution(e.Execution)))
 	}
 	if e.ApplyPaused {
 		caveats = append(caveats, s.Say(text.Text{
 			"Its apply %s is paused. A resend waits until the apply is resumed.",
 			"A aplicação %s está pausada. Um reenvio espera até que ela seja retomada.",
-		}, e.Execution))
+		}, Execution(e.Execution)))
 	}
 	if caveat := review.Unwanted(e.Withdrawn); caveat != (text.Text{}) {
 		caveats = append(caveats, s.S(caveat))

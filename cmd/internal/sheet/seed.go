@@ -86,7 +86,7 @@ func (s Sheet) PrintSeed(r seed.Report) {
 	s.printLateFailures(r)
 	if r.Doubted+r.Reviews() > r.FailedLater+r.MayHaveFailed && r.Applied {
 		s.Line(text.Text{
-			"settle them with: reprise review list --reason sem-registro",
+			`settle them with: reprise review list --reason "in no source"`,
 			"decida-os com: reprise review list --reason sem-registro",
 		})
 	}

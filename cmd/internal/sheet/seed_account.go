@@ -25,8 +25,12 @@ func (s Sheet) printAccount(kind string, account seed.Account) {
 	if account.Failed > 0 {
 		s.seedRow(s.Int(account.Failed), text.Text{"failed, and count as not sent", "falharam, e contam como não enviadas"})
 	}
-	s.seedRow(s.Int(account.WithoutEffect), text.Text{"messages without an effect", "mensagens sem efeito"})
-	s.seedRow(s.Int(account.WithoutMessage), text.Text{"effects without a message", "efeitos sem mensagem"})
+	if s.Shows(account.WithoutEffect) {
+		s.seedRow(s.Int(account.WithoutEffect), text.Text{"messages without an effect", "mensagens sem efeito"})
+	}
+	if s.Shows(account.WithoutMessage) {
+		s.seedRow(s.Int(account.WithoutMessage), text.Text{"effects without a message", "efeitos sem mensagem"})
+	}
 	if len(account.Closest) > 0 {
 		s.seedRow("", text.Text{"the closest of those, effect beside message:", "os mais próximos, efeito ao lado da mensagem:"})
 		s.printPairs(account.Closest...)

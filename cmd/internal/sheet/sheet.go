@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"strconv"
@@ -21,8 +22,6 @@ type Sheet struct {
 	*text.Printer
 	Writer io.Writer
 	Indent string // before each fact
-	// IsVerbose also asks for counts of zero, and for what only tells how the work was done.
-	IsVerbose bool
 }
 
 // Line prints a line.
@@ -60,12 +59,23 @@ func (s Sheet) Say(format text.Text, args ...any) string {
 // Digits is a number without separators, for copying: a position, a version, a process id.
 type Digits int64
 
+// Execution names who has sent an effect: a replay, the live consumer, or the decision that has seeded it.
+type Execution string
+
 // Value formats an argument for the reader.
 func (s Sheet) Value(v any) string {
 	switch v := v.(type) {
 	case string:
 		return text.CleanLine(v)
 	case []byte:
+		return text.CleanLine(string(v))
+	case json.RawMessage:
+		said, _ := s.Stored(v)
+		return said
+	case Execution:
+		if v == ledger.Live || strings.Contains(string(v), "/") {
+			return s.Word(string(v))
+		}
 		return text.CleanLine(string(v))
 	case text.Text:
 		return s.S(v)
@@ -85,6 +95,9 @@ func (s Sheet) Value(v any) string {
 	case *time.Time:
 		return s.TimeOr(v)
 	case time.Duration:
+		if v >= 48*time.Hour {
+			return s.AgeInWords(v)
+		}
 		return message.Took(v)
 	case message.Message:
 		return s.Message(v)
@@ -110,20 +123,25 @@ func (s Sheet) Value(v any) string {
 	return text.CleanLine(fmt.Sprint(v))
 }
 
-// Table prints aligned columns with titles.
+// Table prints aligned columns with titles. Positions, and columns without any value, appear only under --verbose.
 func (s Sheet) Table(titles []text.Text, rows [][]any) error {
-	t := tabwriter.NewWriter(s.Writer, 0, 4, 2, ' ', 0)
-	head := make([]string, len(titles))
-	for i, title := range titles {
-		head[i] = s.S(title)
-	}
-	fmt.Fprintln(t, strings.Join(head, "\t"))
-	for _, row := range rows {
-		cells := make([]string, len(row))
-		for i, cell := range row {
-			cells[i] = s.Value(cell)
+	lines := make([][]string, len(rows)+1)
+	for column, title := range titles {
+		cells := []string{s.S(title)}
+		hasValue := len(rows) == 0
+		for _, row := range rows {
+			cells = append(cells, s.Value(row[column]))
+			hasValue = hasValue || cells[len(cells)-1] != ""
 		}
-		fmt.Fprintln(t, strings.Join(cells, "\t"))
+		if s.IsVerbose || (hasValue && title != text.ColPosition) {
+			for i, cell := range cells {
+				lines[i] = append(lines[i], cell)
+			}
+		}
 	}
-	return t.Flush()
+	aligned := tabwriter.NewWriter(s.Writer, 0, 4, 2, ' ', 0)
+	for _, cells := range lines {
+		fmt.Fprintln(aligned, strings.Join(cells, "\t"))
+	}
+	return aligned.Flush()
 }

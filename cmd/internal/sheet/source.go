@@ -1,6 +1,8 @@
 package sheet
 
 import (
+	"cmp"
+
 	"reprise.dev/reprise/batch/source"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/tui/text"
@@ -15,10 +17,12 @@ func (s Sheet) ShowReading(line *console.StatusLine, name string, read, left int
 }
 
 func (s Sheet) Pulled(r source.Report) {
-	s.Line(text.Text{
-		"source %s: %s read, %s imported, %s known already, %s ignored, %s rejected",
-		"fonte %s: %s lidas, %s importadas, %s já conhecidas, %s ignoradas, %s rejeitadas",
-	}, r.Source, r.Read, r.Imported, r.Known, r.Ignored, r.Rejected)
+	counts := s.Counted(CountOf(r.Read, "%s read", "%s {lida|lidas}"),
+		CountOf(r.Imported, "%s imported", "%s {importada|importadas}"),
+		CountOf(r.Known, "%s known already", "%s já {conhecida|conhecidas}"),
+		CountOf(r.Ignored, "%s ignored", "%s {ignorada|ignoradas}"),
+		CountOf(r.Rejected, "%s rejected", "%s {rejeitada|rejeitadas}"))
+	s.Line(text.Text{"source %s: %s", "fonte %s: %s"}, r.Source, cmp.Or(counts, s.S(text.Text{"nothing new", "nada de novo"})))
 	if r.Held > 0 {
 		s.Line(text.Text{
 			"  of the rejected, %s only {waits|wait} for an earlier message of the same key",
@@ -46,10 +50,11 @@ func (s Sheet) Pulled(r source.Report) {
 }
 
 func (s Sheet) VerifiedSource(v source.Verification) {
-	s.Line(text.Text{
-		"source %s: %s read, %s missing, %s archived with another content, %s rejected before",
-		"fonte %s: %s lidas, %s faltando, %s arquivadas com outro conteúdo, %s rejeitadas antes",
-	}, v.Source, v.Read, v.Missing, v.Different, v.Rejected)
+	counts := s.Counted(CountOf(v.Missing, "%s missing", "%s faltando"),
+		CountOf(v.Different, "%s archived with another content", "%s {arquivada|arquivadas} com outro conteúdo"),
+		CountOf(v.Rejected, "%s rejected before", "%s {rejeitada|rejeitadas} antes"))
+	s.Line(text.Text{"source %s: %s read, %s", "fonte %s: %s {lida|lidas}, %s"}, v.Source, v.Read,
+		cmp.Or(counts, s.S(text.Text{"and the archive agrees", "e o arquivo confere"})))
 	for _, e := range v.Examples {
 		s.Line(text.Text{"  at %s: %s", "  em %s: %s"}, e.Offset, e.Reason)
 	}

@@ -15,6 +15,12 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
+const (
+	StatusWidth = 80
+	ageWidth    = 12
+	mostLines   = 12 // findings, replays or firings in a list
+)
+
 // PrintStatus prints the status in 80 columns, with the items for a person first.
 func (s Sheet) PrintStatus(night status.Status) {
 	head := s.S(text.StatusWell)

@@ -1,0 +1,64 @@
+package sheet
+
+import (
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Check prints a scheduled check by what it has found. wrongRows describes some of its rows, and may be empty.
+func (s Sheet) Check(r replay.Replay, wrongRows string) {
+	s.Line(text.Text{"%s: check of %s, %s, %s {event|events}", "%s: verificação de %s, %s, %s {evento|eventos}"},
+		r.ID, r.Handler, s.Scope(r.Scope), r.Summary.Events)
+	s.Indent = "  "
+	s.findings(r.Verdict)
+	if wrongRows != "" {
+		s.Fact(text.Text{"rows", "linhas"}, AsIs, wrongRows)
+	}
+	if _, _, erased := facts.OfEnd(r); erased > 0 {
+		s.Under(text.ErasedLeftOut, erased)
+	}
+	s.unknownContent(r.Summary.AllEffects().Unknown)
+	s.counterWarnings(r.Summary.Counters)
+	withoutFailures := *r.Summary
+	withoutFailures.Missing = r.Lacks()
+	s.Undone(withoutFailures)
+}
+
+// Verdict prints the verdict of a check, if there is one, and the ways to close it.
+func (s Sheet) Verdict(v *replay.Verdict) {
+	if v != nil {
+		s.findings(v)
+		s.Ways(remedy.ForVerdict(*v))
+	}
+}
+
+func (s Sheet) findings(v *replay.Verdict) {
+	s.Fact(text.Text{"verdict", "veredito"}, AsIs, message.Word(v.State))
+	if v.Outdated {
+		s.Under(AsIs, status.OfVerdict(*v).What)
+	} else if v.State == replay.VerdictReplaced && !s.IsVerbose {
+		s.Under(text.Text{
+			"a newer comparison has taken its place: reprise status", "uma comparação mais nova tomou o lugar desta: reprise status",
+		})
+		return
+	} else if v.State != replay.VerdictRepaired {
+		s.brief(text.Text{}, v.Left.Counts())
+		s.brief(text.Text{}, v.Left.Details(v.Measure))
+	}
+	if v.State == replay.VerdictRepaired || v.Found.Beyond(v.Left) {
+		s.Under(text.Text{"at first: %s", "no início: %s"}, message.Join(v.Found.Counts()))
+	}
+	if v.State == replay.VerdictAcknowledged {
+		s.Under(text.Text{"by %s at %s: %s", "por %s em %s: %s"}, v.AcknowledgedBy, v.ClosedAt, v.Note)
+	}
+	if omitted := v.Omits.Messages(); len(omitted) > 0 {
+		s.Under(AsIs, message.NotCompared(omitted))
+	}
+	if v.Doubted != "" {
+		s.Under(AsIs, message.CodeInDoubt(v.Doubted))
+	}
+}

@@ -1,0 +1,62 @@
+package sheet
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"math/big"
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+// EffectSums adds up the numbers in the contents of the listed effects, by their kinds.
+type EffectSums map[string]map[string]*memberSum
+
+type memberSum struct {
+	total  big.Rat
+	places int
+	// isAmount is false for a member that only repeats the key or the id of its event.
+	isAmount bool
+}
+
+// Add takes the numbers at the top of an effect's content.
+func (sums EffectSums) Add(effectKey, eventKey string, content json.RawMessage) {
+	event, kind, _ := ledger.SplitKey(effectKey)
+	for name, value := range gjson.ParseBytes(content).Map() {
+		if value.Type != gjson.Number {
+			continue
+		}
+		number, isExact := new(big.Rat).SetString(value.Raw)
+		if !isExact {
+			continue
+		}
+		if sums[kind] == nil {
+			sums[kind] = map[string]*memberSum{}
+		}
+		sum := cmp.Or(sums[kind][name], new(memberSum))
+		places, _ := number.FloatPrec()
+		sum.total.Add(&sum.total, number)
+		sum.places = max(sum.places, places)
+		sum.isAmount = sum.isAmount || (value.Raw != event && value.Raw != eventKey)
+		sums[kind][name] = sum
+	}
+}
+
+// PrintSums prints a line for each kind that has amounts.
+func (s Sheet) PrintSums(sums EffectSums) {
+	for _, kind := range slices.Sorted(maps.Keys(sums)) {
+		totals := map[string]json.Number{}
+		for name, sum := range sums[kind] {
+			if sum.isAmount {
+				totals[name] = json.Number(sum.total.FloatString(sum.places))
+			}
+		}
+		if len(totals) > 0 {
+			s.Line(text.Text{"sum of the listed %s: %s", "soma dos %s listados: %s"}, kind, s.Sums(totals))
+		}
+	}
+}
