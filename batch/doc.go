@@ -35,4 +35,17 @@
 //	finish       engine.Finish           counts the archive again, takes late events, lists gaps
 //	account      query.Summarize         every event in exactly one counter
 //	end          store.End               done, or partial with what is missing
+//
+// # Terms
+//
+// The glossary has the words that users meet. The code also uses these, and packages engine, send and judge have more.
+//
+//   - A meaning is the configuration that determines a replay's result. It is stored when the replay is queued.
+//   - A rule is the settings of one kind of effect, such as its mode, provider and correction.
+//   - A run is a replay or a live consumer, in whose name effects are sent.
+//   - A decision is the record of what a person has decided. Hashes chain each to the one before.
+//   - A gap is a range of positions without events. A late event fills one after a checkpoint has passed it.
+//   - A cursor is the place in a table or topic up to which a source has been read.
+//   - A measure is the column of a state whose changes a diff sums up.
+//   - A key or a kind is left out if an approval has excluded it from its apply.
 package batch

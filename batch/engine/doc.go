@@ -39,4 +39,21 @@
 // The lease expires, and another host leases the partition with epoch 8. That host reads from position 257. The ledger
 // shows the 40 effects as sent by this same replay, so they are counted and not sent again. When the first host wakes
 // up, its checkpoint statement names epoch 7 and matches no row, so nothing is counted twice.
+//
+// # Terms
+//
+//   - A partition is a contiguous range of positions with its own checkpoint and counters.
+//   - A slice is some seconds of work on one partition, as one job.
+//   - A chunk is the events that a slice reads, projects and settles together.
+//   - A shard is a group of keys whose states one job writes, and a batch is those that one transaction writes.
+//   - A lease is one process's right to work on a partition. Each new lease raises the epoch, so that the former holder
+//     can write no more.
+//
+// # Gaps
+//
+//   - A position is waited for only as long as a transaction is open that could still fill it, and at most
+//     "run.gap_wait".
+//   - The live consumer passes a missing position only after its source has appended a later one. Imported events do
+//     not count for that. It keeps each gap that it passes, and looks into the newest 32 at once, and into 1,000 older
+//     ones at each poll.
 package engine

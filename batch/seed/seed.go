@@ -1,6 +1,3 @@
-// Package seed records effects in the ledger that were sent before it existed, from a provider's export or a log. A
-// replay then sends only the missing ones. A period without a source can be marked as uncertain, so that a person
-// decides.
 package seed
 
 import (

@@ -46,4 +46,35 @@
 //
 // The next morning a reviewer confirms the transfer. Resume finds that the blocker is settled, computes the event
 // again, and sends the mail. If the reviewer had discarded the transfer, the mail would have been withdrawn.
+//
+// # Terms
+//
+//   - A reservation is an attempt's right to send an effect. It counts as abandoned after the sweep age. One that was
+//     given back has no owner, so another attempt may take it.
+//   - An effect is settled once it is sent, confirmed or discarded.
+//   - An effect is put off if its provider certainly has not acted, as after a 429.
+//   - An effect is barred if it is wanted but listed among the failures, because it is held or no request can be made.
+//   - A provider is closed while it takes no calls, because of its sending hours or because it keeps failing.
+//   - In a chain, a follower is sent only once its prerequisite was, even if that has been retracted since.
+//   - An orphan is an effect in the ledger that no handler returns any more.
+//
+// # Rare cases
+//
+// Content that may have left never changes: a retry or resend repeats it, and a correction follows. Only if a reviewer
+// has resent it after its quarantine, and the provider has refused that resend, does the next one have the present
+// content.
+//
+// A restore can lose that content. Suppose that a bug made Reprise retract a mail, and a restore left the retraction in
+// doubt. The bug is fixed, so the mail is wanted again. If a reviewer now resends the retraction, it has nothing true
+// to say, and is withdrawn. The same happens to the correction of a mail that is not wanted any more.
+//
+// No handler can tell whether an event outside the archive still wants an effect. If a team's consumer dies during the
+// call for such an event, its effect counts as wanted as long as the "mode" of its kind is apply. A resend needs no
+// approval, and one that a reviewer decides after a cancellation or revert is sent as the reviewer's own.
+//
+// A refused effect that was resent and is then withdrawn stays refused, and needs nobody until a replay wants it again.
+// But if its apply is cancelled or reverted before the call, it needs a person again.
+//
+// After a purge only the hash of a content can be compared. The comparison still allows for 19.9 against 19.90, in up
+// to four numbers of a content and with up to four decimal places.
 package send

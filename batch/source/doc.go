@@ -36,4 +36,19 @@
 //
 // The team corrects the mapping, accepts the new settings, and retries. The two rejects are decoded in their original
 // sequence, and become versions 2 and 3.
+//
+// # Rejects without a key, and several sources
+//
+// If the key of a reject is illegible, those messages of its source wait that have one of its values as their key. That
+// holds for the oldest 1,000 such rejects. A Kafka record that is no JSON blocks nothing, because no mapping can read
+// it.
+//
+// Sources that one process pulls together are merged by time where they share keys. The merge does not wait for a
+// source that has failed, nor for one in its first backfill once the other is past its own.
+//
+// # The same event in another form
+//
+// A message with an id is known also at another offset, or without the header that had its id. A CloudEvent is the same
+// in binary mode, as ID, and structured, as SOURCE#ID. An event with a source's id_prefix is the same as one without,
+// if key, payload and time agree. After a purge, an event is known with any payload.
 package source

@@ -1,4 +1,17 @@
 // Package setup finds the events in a database, and writes a first configuration for them. It only reads the database.
+//
+// # How guesses are tested
+//
+// A key may lack a part if its first type or its version starts again under another value of some column, or if a
+// unique index has a further column beside it. A column that merely differs within a key, such as the user who acted,
+// is no such sign. Where no type marks a beginning and there are no versions, the rows may be unable to show a wrong
+// key.
+//
+// A time in the JSON may be the event's if it lies up to three days before the row's, or rises with each event of a
+// key. A date, a time that lies ahead, and one that is the same in a key's events get no warning.
+//
+// The key of a state is the unique index under which most keys of the events have a row. In a tie the table's own
+// serial number loses, unless the events are named after the table. A state is a fold if a key has several events.
 package setup
 
 import (

@@ -1,6 +1,13 @@
 // Package doubt lists the effects that may have been sent without a record: after a restore, or before there was a
 // ledger. It asks the handlers, so that nobody has to decide about an effect that no event wants. The database keeps
 // the range too, and makes any other effect in it uncertain when something first tries to send it.
+//
+// # Without the configuration
+//
+// A host that lacks a handler has to doubt every kind of effect of that handler's events, because a deploy of the lost
+// time may have added one. The types of those events come from the replays and processes of the last two days, or else
+// from the effects of the newest events. If the host's own configuration sends nothing, all other types are in doubt
+// too. The recovery is refused if the database knows only the name of a live consumer's handler, or no handler at all.
 package doubt
 
 import (

@@ -26,4 +26,21 @@
 // apply sends two mails, and the provider puts off the third. When the apply ends, the check is judged again, and stays
 // open with one missing mail. A later pass sends that mail, the next comparison finds nothing, and the verdict becomes
 // repaired.
+//
+// # Rows that move on
+//
+// If an open verdict counts a fold's row as missing or behind, and that row moves on, the consumer may have skipped an
+// event. The day is then checked again as soon as the archive has the row's last event and no deploy is undecided. A
+// verdict follows up to 10,000 rows in this way.
+//
+// A check finds a fee of 99 that should be 500, and a note without a state then raises the row's version. The row
+// counts for as long as the fee is 99 and that check's simulation is kept. Only an approved apply repairs it. The row
+// is no longer compared if the fee changes again, or after an event of a type that the handler has never taken, because
+// the application may have set the fee on purpose. If the handler fails on the note, the row goes on counting, and no
+// approval repairs it.
+//
+// If somebody sets a balance from 20 to 99 while its next event waits, the 99 is a finding. So is a row that somebody
+// deletes in that time, or that lacks an event which the consumer has passed. Lag excuses only the events that wait, so
+// the row is compared with what it should be without them. Unless the row is missing, that needs a consumer which
+// writes versions. A row of version 0 whose events all wait is judged when the lag ends.
 package check

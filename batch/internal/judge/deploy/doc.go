@@ -29,4 +29,17 @@
 // differ only in the mail's text, so the deploy's finding has only the texts. The deploy did not cause the wrong total,
 // so a new check of Monday is queued to report it. A person accepts "mail.text". The next pass compares the days with
 // the accepted values, and the change becomes accepted. Monday's verdict stays open for the total.
+//
+// # Checks beside a deploy
+//
+// A verdict from before the deploy stays a finding of its own until the deploy is decided, because the new code may be
+// skipping its event. If the new code gives other results, that verdict advises no repair until its day is checked
+// again. A later check stands under the deploy, unless it has a sort of fault that the deploy has not caused.
+//
+// # When the evidence is gone
+//
+// Once the events that showed a bug are erased or too old, the bug is known only by its members and by the code that
+// was in doubt. A fix must then show other values in those members, or be the very code from before the bug. So the
+// doubt can end too early in two ways. A later deploy may change the same members for other events, and be accepted or
+// fix another bug. Or the bug may come back after a rollback, in code that was never deployed before.
 package deploy

@@ -2,6 +2,15 @@
 // keys that the database refuses, and follows the order of events where rows depend on each other.
 //
 // Start reading at write.go.
+//
+// # Contested values
+//
+// A refused key keeps its row, unless another key depends on one of its earlier states. For example, A gives up a user
+// name, B takes it, and the database refuses the next event of A. A cannot keep its old name, so it ends at its last
+// state that the database took.
+//
+// Keys that meet a constraint between rows are written last and together, up to 250,000 events. Under a deferrable
+// constraint, the sequence of the events decides who gets a contested value only up to 20,000 events.
 package stepwise
 
 import (

@@ -1,6 +1,20 @@
 // Package kafka reads the committed records of a topic. It joins no consumer group and commits no offset: the cursor is
 // stored with the events. It fetches by offset itself, because a client's consumer would hide where a partition ends
 // after aborted records, and would recover from losses that a person has to see.
+//
+// # Unusual records
+//
+// A schema registry's five bytes before JSON are dropped, and a JSON string that holds an object counts as that object.
+// A key or header that is no UTF-8 text is read in hexadecimal, and a repeated header has its last value.
+//
+// Offsets repeat after a topic was created anew or a partition lost records. Ids that are made of offsets then get the
+// prefix "g2-", and the next time "g3-".
+//
+// # Tests
+//
+// The tests use franz-go's "kfake". Against librdkafka's mocks (2.14.1 and 2.0.2) all passes but transactions, because
+// those serve uncommitted records. "go test ./batch/internal/events/feed/kafka -run Broker -broker HOST:PORT" tries a
+// broker of yours, without TLS or login, and leaves topics "reprise-test-…" there.
 package kafka
 
 import (
