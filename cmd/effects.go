@@ -59,7 +59,7 @@ func newEffects(a *app.App) *cobra.Command {
 			for _, e := range list {
 				sums.Add(e.Key, e.Order, e.Content)
 			}
-			defer a.Sheet().PrintSums(sums)
+			defer a.Sheet().PrintSums(sums, a.Config.Rules())
 			if list[0].Wait != nil {
 				return a.Sheet().WaitingEffects(list)
 			}

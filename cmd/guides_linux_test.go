@@ -28,8 +28,8 @@ var (
 	guideWord  = regexp.MustCompile(`"([^"]*)"|(\S+)`)
 )
 
-// TestGuides plays the page Operation from top to bottom: its files, its SQL, and its commands with their exit codes
-// and the lines of output that it shows. The database has a publication for all tables, as Debezium makes one.
+// TestGuides plays the nightly check and then the page Operation: their files, their SQL, and their commands with exit
+// codes and the output that they show. The database has a publication for all tables, as Debezium makes one.
 func TestGuides(t *testing.T) {
 	t.Parallel()
 	now := time.Now().UTC()
@@ -46,8 +46,9 @@ func TestGuides(t *testing.T) {
 	r.exec(`create publication dbz_publication for all tables`)
 	r.folder = filepath.Dir(r.config)
 	r.must(os.MkdirAll(r.folder, 0o700))
+	pages := textOfFile(t, "manual/03a-nightly.md") + textOfFile(t, "manual/04-operation.md")
 	page := strings.NewReplacer("/etc/reprise/", r.folder+"/", "http://127.0.0.1:8025", provider.URL,
-		"2026-10-14", now.AddDate(0, 0, -1).Format(time.DateOnly)).Replace(textOfFile(t, "manual/04-operation.md"))
+		"2026-10-14", now.AddDate(0, 0, -1).Format(time.DateOnly)).Replace(pages)
 	guides := 0
 	for _, m := range guideBlock.FindAllStringSubmatch(page, -1) {
 		switch guide, language, text := m[1], m[2], m[3]; language {
@@ -59,6 +60,7 @@ func TestGuides(t *testing.T) {
 			case "Upgrade PostgreSQL":
 				r.upgradeWhileTheShopSells()
 			}
+		case "sh", "js", "text": // These examples are no part of the shop's story.
 		case "sql":
 			r.psql(text)
 		case "console":
@@ -76,7 +78,7 @@ func TestGuides(t *testing.T) {
 		want = append(want, odd+":correction~1")
 	}
 	slices.Sort(want)
-	if got := slices.Sorted(slices.Values(provider.Keys())); !slices.Equal(got, want) || guides != 12 {
+	if got := slices.Sorted(slices.Values(provider.Keys())); !slices.Equal(got, want) || guides != 14 {
 		t.Errorf("%d guides; the provider got %v, want %v", guides, got, want)
 	}
 	for _, key := range want {

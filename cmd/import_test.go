@@ -12,13 +12,13 @@ import (
 
 const importerDir = "../batch/importer/"
 
-// tableRow is a row of the importer's page: the source, the command and the first event.
+// tableRow is a row of the importer's shapes.md: the source, the command and the first event.
 var tableRow = regexp.MustCompile("(?m)^\\| [^|]+ \\| `reprise import ([^`]+)` \\| (?:`([^`]+)`|exit 2: (.+)) \\|$")
 
-// TestImport_EveryRowOfThePage runs the commands of the importer's page with the named files.
+// TestImport_EveryRowOfThePage runs the commands of the importer's shapes.md with the named files.
 func TestImport_EveryRowOfThePage(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("manual/07-import.md")
+	page, err := os.ReadFile(importerDir + "testdata/shapes.md")
 	if err != nil {
 		t.Fatal(err)
 	}

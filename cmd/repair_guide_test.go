@@ -127,7 +127,9 @@ func TestP1_RepairGuide(t *testing.T) {
 	if len(g.texts) > 0 || g.int(`select count(*) from reprise.efeito_aplicado where tipo_efeito <> 'sms'`) > 0 {
 		t.Error("the plan has sent something")
 	}
-	g.prints("The repair is complete", exitDone, g.send...)
+	sent := g.want(exitDone, g.send...).out
+	wantPhrases(t, sent, "The repair is complete")
+	wantAtMostLines(t, sent, 25)
 	g.wantRepaired()
 	g.prints("nothing to write or send", exitDone, g.send...)
 	g.wantRepaired()

@@ -45,3 +45,19 @@ func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
 	}
 	wantPhrases(t, s.want(exitDone, repairArgs("--yes", "--verbose")...).out, "0 uncertain", "intact, head")
 }
+
+func wantAtMostLines(t *testing.T, printed string, most int) {
+	t.Helper()
+	t.Log("\n" + printed)
+	if lines := strings.Count(printed, "\n"); lines > most {
+		t.Errorf("got %d lines, want at most %d", lines, most)
+	}
+}
+
+func TestRepairFile_FitsAScreen(t *testing.T) {
+	s := newWinterShop(t, textOfFile(t, "manual/02-repair.md"))
+	s.want(exitDone, "repair", s.path, "--nothing-sent")
+	printed := s.want(exitDone, "repair", s.path, "--nothing-sent", "--yes")
+	wantPhrases(t, printed.out, "cents 32,200", "The repair is complete. Nothing in it needs a person.\n")
+	wantAtMostLines(t, printed.out+printed.errout, 25)
+}

@@ -101,7 +101,7 @@ func newReviewList(a *app.App) *cobra.Command {
 				text.ColTrueNow,
 			}, rows)
 			err = out.Table(withSentKeys(about, titles, rows))
-			out.PrintSums(sums)
+			out.PrintSums(sums, a.Config.Rules())
 			out.Line(text.Text{
 				"Ask the provider, then: reprise review decide EFFECT confirm|resend|discard --note TEXT",
 				"Pergunte ao provedor, e então: reprise review decide EFEITO confirm|resend|discard --note TEXTO",

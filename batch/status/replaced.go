@@ -46,6 +46,10 @@ type consumedHandler struct {
 }
 
 // ReplacedCode returns the finding or note which says that a process is a live consumer with replaced code.
+//
+// A process does not record which handler it consumes, so consumers that share a configuration are named together. A
+// new build with handlers in Go is told by time: runners still had the earlier build ten minutes after the consumer's
+// start.
 func (s Status) ReplacedCode(process replay.Host) (Finding, bool) {
 	for _, f := range slices.Concat(s.Needs, s.Notes) {
 		if f.Kind == Settings && f.Subject == process.ID {

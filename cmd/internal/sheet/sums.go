@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
@@ -46,8 +47,9 @@ func (sums EffectSums) Add(effectKey, eventKey string, content json.RawMessage) 
 	}
 }
 
-// PrintSums prints a line for each kind that has amounts.
-func (s Sheet) PrintSums(sums EffectSums) {
+// PrintSums prints a line for each kind that has amounts. As in a plan, corrections have no sum: their contents are the
+// right values, and not what moves.
+func (s Sheet) PrintSums(sums EffectSums, rules map[string]replay.Rule) {
 	for _, kind := range slices.Sorted(maps.Keys(sums)) {
 		totals := map[string]json.Number{}
 		for name, sum := range sums[kind] {
@@ -55,7 +57,7 @@ func (s Sheet) PrintSums(sums EffectSums) {
 				totals[name] = json.Number(sum.total.FloatString(sum.places))
 			}
 		}
-		if len(totals) > 0 {
+		if len(totals) > 0 && replay.Corrections(rules)[kind] == "" {
 			s.Line(text.Text{"sum of the listed %s: %s", "soma dos %s listados: %s"}, kind, s.Sums(totals))
 		}
 	}
