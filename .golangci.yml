@@ -136,12 +136,14 @@ linters:
             - {pkg: reprise.dev/reprise/batch/secret, desc: the dashboard holds no secret}
         # Test helpers stay out of the program.
         program:
-          files: ["!$test", "!**/pgtest/**", "!**/seedsql/**", "!**/tuitest/**", "!**/batchtest/**", "!**/storydb/**"]
+          files: ["!$test", "!**/pgtest/**", "!**/seedsql/**", "!**/tuitest/**", "!**/batchtest/**", "!**/storydb/**",
+            "!**/apptest/**"]
           deny:
             - {pkg: testing, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/schema/pgtest, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/tui/tuitest, desc: test helpers stay out of the program}
             - {pkg: reprise.dev/reprise/batch/batchtest, desc: test helpers stay out of the program}
+            - {pkg: reprise.dev/reprise/cmd/internal/app/apptest, desc: test helpers stay out of the program}
   exclusions:
     presets: [std-error-handling]
     rules:

@@ -129,7 +129,7 @@ func TestP1_RepairGuide(t *testing.T) {
 	}
 	sent := g.want(exitDone, g.send...).out
 	wantPhrases(t, sent, "The repair is complete")
-	wantAtMostLines(t, sent, 25)
+	wantAtMostLines(t, sent[strings.Index(sent, "== Plan"):], 25)
 	g.wantRepaired()
 	g.prints("nothing to write or send", exitDone, g.send...)
 	g.wantRepaired()

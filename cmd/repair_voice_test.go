@@ -56,7 +56,6 @@ func wantAtMostLines(t *testing.T, printed string, most int) {
 
 func TestRepairFile_FitsAScreen(t *testing.T) {
 	s := newWinterShop(t, textOfFile(t, "manual/02-repair.md"))
-	s.want(exitDone, "repair", s.path, "--nothing-sent")
 	printed := s.want(exitDone, "repair", s.path, "--nothing-sent", "--yes")
 	wantPhrases(t, printed.out, "cents 32,200", "The repair is complete. Nothing in it needs a person.\n")
 	wantAtMostLines(t, printed.out+printed.errout, 25)

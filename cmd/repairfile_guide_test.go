@@ -46,7 +46,6 @@ func TestP1_RepairFileGuide(t *testing.T) {
 		}
 	}
 	shown := s.repairsAtTerminal(exitDone, "yyy", commands[0]...)
-	t.Log(shown)
 	wantPhrases(t, shown, strings.Split(strings.TrimSpace(blocksOf(page, "text")[0]), "\n")...)
 	wantPhrases(t, shown, "The repair is complete", "--export csv")
 	refunds := strings.Fields(s.got("/v1/refunds"))

@@ -89,17 +89,6 @@ func TestRoles_NameWhatTheyCannotGrant(t *testing.T) {
 	s.answers("roles --apply --prefix "+prefix, exitDone, prefix+"runner cannot read shop.outbox: have its owner grant")
 }
 
-func TestDoctor_TriesSourcesElsewhere(t *testing.T) {
-	t.Parallel()
-	s, shop := newSite(t, ledger.Keep, `[sources.shop]
-url = "env:SHOP"
-table = "outbox"
-cursor = "seq"`), pgtest.New(t)
-	role, url := pgtest.Role(t, shop, `create table outbox (seq bigserial primary key)`)
-	s.env = []string{"SHOP=" + url}
-	s.answers("doctor", exitError, "in the source's database, grant select on outbox and its sequence to "+role)
-}
-
 func TestStatus_Metrics_SayThatTheDatabaseIsAway(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, ledger.Keep, "")

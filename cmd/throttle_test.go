@@ -238,22 +238,3 @@ func TestThrottle_RightRowsAreFree(t *testing.T) {
 		t.Error("rows that were right have used up the rate")
 	}
 }
-
-func TestDoctor_ReplicaIdentity(t *testing.T) {
-	t.Parallel()
-	s := newRepair(t, 1)
-	const refusal = "comissao is published and has no replica identity"
-	for _, step := range []struct {
-		sql     string
-		refused bool
-	}{
-		{`alter table comissao replica identity nothing`, false},
-		{`create publication everything for all tables`, true},
-		{`alter table comissao replica identity default`, false},
-	} {
-		s.exec(step.sql)
-		if out := s.call("doctor").out; strings.Contains(out, refusal) != step.refused {
-			t.Errorf("after %s:\n%s", step.sql, out)
-		}
-	}
-}

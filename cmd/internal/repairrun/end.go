@@ -76,9 +76,7 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 		return err
 	}
 	r.report.Proof = &proof
-	if r.Verbose || !proof.OK() || last.Mode != replay.Apply {
-		r.heading(text.Text{"Proof", "Prova"})
-	}
+	r.heading(text.Text{"Proof", "Prova"})
 	if r.Verbose || !proof.OK() {
 		err = r.out.Verified(proof, h, time.Since(began))
 	} else {

@@ -216,7 +216,8 @@ func (f *fileRepair) outcomes(counts map[repairplan.Outcome]int64) string {
 }
 
 func (l *listRun) showExampleRows() error {
-	if len(l.tally.Examples) == 0 {
+	// Under --yes nobody reads the rows before they leave, and the requests below show one of them.
+	if len(l.tally.Examples) == 0 || (l.Yes && !l.Verbose) {
 		return nil
 	}
 	var titles []text.Text

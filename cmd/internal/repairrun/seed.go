@@ -63,12 +63,20 @@ func (r *repairing) seedScope(ctx context.Context, scope replay.Scope) error {
 		return err
 	}
 	r.heading(text.Text{"Sent before", "Enviado antes"})
-	r.out.SeedLogs(*found)
+	hasNews := found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts+found.Doubted > 0
+	// An earlier run has shown these files. Their account is repeated only for a person who must answer a doubt.
+	isRepeated := !hasNews && found.Known > 0 && r.Yes && !r.Verbose
+	if !isRepeated {
+		r.out.SeedLogs(*found)
+	}
 	if err := r.settleExportDoubts(ctx, *found, scope); err != nil {
+		if isRepeated {
+			r.out.SeedLogs(*found)
+		}
 		r.out.SeedFindings(*found)
 		return err
 	}
-	o.Apply = found.New+found.Settled+found.Amended+found.Reviews()+found.Receipts+found.Doubted > 0
+	o.Apply = hasNews
 	if o.Apply {
 		*found, err = run()
 	}

@@ -1,0 +1,72 @@
+package message
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestVoice_KeyNoun(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		word       string
+		text, want Words
+	}{
+		{"policy", Words{"Orders of an order", "Pedidos de um pedido"}, Words{"Policies of a policy", "Policys de um policy"}},
+		{"account", Words{"an order (--order)", "um pedido (--order)"}, Words{"an account (--order)", "um account (--order)"}},
+		{"user", Words{"an order", "um pedido"}, Words{"a user", "um user"}},
+		{"conta", Words{"No order is selected", "Nenhum pedido selecionado"}, Words{"No conta is selected", "Nenhuma conta selecionada"}},
+		{"comissão", Words{"ORDERS", "PEDIDOS"}, Words{"COMISSÕES", "COMISSÕES"}},
+		{"box", Words{"%s {order|orders}", "%s {pedido|pedidos}"}, Words{"%s {box|boxes}", "%s {box|boxs}"}},
+		{"%s{n}\x1b", Words{"order", "pedido"}, Words{"sn", "sn"}},
+		{"fee", Words{"in archive order", "na ordem do arquivo"}, Words{"in archive order", "na ordem do arquivo"}},
+		{"fee", Words{"pedido=order? (y/n)", "pedido=order? (s/n)"}, Words{"pedido=order? (y/n)", "pedido=order? (s/n)"}},
+	} {
+		for l := range languages {
+			if got := (Voice{Language: l, Key: Words{c.word, c.word}}).Words(c.text); got != c.want[l] {
+				t.Errorf("%q: got %q, want %q", c.word, got, c.want[l])
+			}
+		}
+	}
+}
+
+func TestVoice_NoSentenceKeepsOrder(t *testing.T) {
+	t.Parallel()
+	voice := Voice{Key: Words{"account", "conta"}}
+	for code, sentence := range all {
+		for _, words := range []Words{sentence.one, sentence.more} {
+			if said := voice.Words(words); hasEnglishNoun(said) {
+				t.Errorf("%s: %s", code, said)
+			}
+		}
+	}
+}
+
+func TestVoice_LeavesDataAndJSONAlone(t *testing.T) {
+	t.Parallel()
+	hash := strings.Repeat("e9", 32)
+	const age = 17*24*time.Hour + 11*time.Hour + 38*time.Second
+	for _, c := range []struct {
+		message      Message
+		said, stored string
+	}{
+		{Text("order pedido"), "order pedido", "order pedido"},
+		{ConfigMoved("h.files", hash, "1"), "h.files has changed since the simulation", hash},
+		{OtherValue("divisor", "100", "1000"), "divisor is 1000 instead of 100", "1000 instead of 100"},
+		{OffBy("-1500", "1500", "cents", 0), "by -1,500 cents", "by -cents 1500"},
+		{OffBy("1500", "1500", "R$", 2), "by +R$ 15.00", "by +R$ 15.00"},
+		{Join([]Message{Unfinished(), Limit(3), Text("x")}), "^the limit of 3 effects is reached, x", "partition"},
+		{ClocksDiffer(age), "17 days", "419h0m38s"},
+		{ClocksDiffer(76 * time.Hour), "3d4h", "76h"},
+	} {
+		if said := "^" + (Voice{Key: Words{"fee", "taxa"}}).Say(c.message); !strings.Contains(said, c.said) {
+			t.Errorf("got %q, want %q", said, c.said)
+		}
+		if stored := c.message.String(); !strings.Contains(stored, c.stored) {
+			t.Errorf("stored as %q, want %q", stored, c.stored)
+		}
+	}
+	if said := (Voice{IsVerbose: true}).Say(OtherValue("h.files", hash, "1")); !strings.Contains(said, hash) {
+		t.Errorf("--verbose lacks the hash: %s", said)
+	}
+}

@@ -1,0 +1,49 @@
+package cmd
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// engineTalk finds what a team with the word "customer" should not have to read.
+var engineTalk = regexp.MustCompile(`(?i) orders?\b|poison|partition|stalled|ao-vivo|efeito_|reprocessamento|[0-9a-f]{32}| 0 [a-z]`)
+
+// reads runs a command as a person would, and checks its words and its length.
+func (m *team) reads(line string, code, mostLines int, phrases ...string) {
+	m.t.Helper()
+	printed := m.want(code, strings.Fields(line)...)
+	whole := printed.errout + printed.out
+	wantPhrases(m.t, strings.Join(strings.Fields(whole), " "), phrases...)
+	wantAtMostLines(m.t, whole, mostLines)
+	if found := engineTalk.FindString(strings.ReplaceAll(whole, "--limit-effects 0", "")); found != "" {
+		m.t.Errorf("%s says %q", line, found)
+	}
+}
+
+func TestNightly_SpeaksTheTeamsWords(t *testing.T) {
+	m := newTeam(t, "")
+	m.configure(`measure = "fee"`, `measure = "fee", word = "customer", unit = "cents"`)
+	m.trade(3, 2)
+	m.trade(2, 4)
+	m.reads("effects --outcome applied --replay live-6", exitDone, 6, "CUSTOMER", "sum of the listed "+notify+": fee 2,000")
+	m.reads("purge --key P-1 --apply", exitDone, 10, "1 payloads of events")
+	erased := m.check(3)
+	m.reads("run --once", exitDone, 5, erased+": clean, 2 events, 1 event was left out", "Nothing needs a person.")
+	m.reads("status", exitDone, 15, erased+": clean")
+
+	m.exec(`update fees set fee = fee + 70 where id = 'P-3'`)
+	day := m.check(2)
+	m.reads("run --once", exitPartial, 15, "1 customer has a wrong state", "-70 cents")
+	m.reads("replay show "+day, exitDone, 15, "P-3 fee 570 → 500", "reprise replay approve "+day)
+	m.reads("report "+day, exitDone, 45, "1 customer has a wrong state")
+	m.reads("repair --order P-4 --yes", exitDone, 25, "customer P-4", "Findings are still open")
+	wantPhrases(t, m.want(exitPartial, "status", "--json").out, "1 order has a wrong state")
+	m.reads("replay approve "+day+" --id fix", exitDone, 15, "customers that change: 1, from 570 cents to 500 cents")
+	m.reads("replay show fix", exitDone, 5, "fix: apply, waiting")
+	m.pass()
+
+	m.deploy(feeBug + feeResult)
+	m.reads("run --once", exitPartial, 15, "reprise change show")
+	m.reads("change show", exitDone, 15, "5 customers have another state")
+}
