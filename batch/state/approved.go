@@ -11,7 +11,7 @@ import "text/template"
 func (t *Table) Approved() (*Table, error) {
 	bound := *t
 	bound.isApproved = true
-	return &bound, bound.generate()
+	return &bound, bound.generateStatements()
 }
 
 // approvedFuncs are the functions of the templates below.
@@ -20,55 +20,63 @@ var approvedFuncs = template.FuncMap{
 	"asLocked":      (*Table).asLocked,
 	"asOverwritten": (*Table).asOverwritten,
 	"asSimulated":   (*Table).asSimulated,
-	"touchedNow":    func(t interface{ touchedNow() string }) string { return t.touchedNow() },
 }
 
-// rowAsFound is the value of the templates that compare a row with a diff. Its fields are SQL.
+// rowAsFound is the value of the templates that compare a row with a diff. Its fields are expressions of SQL.
 type rowAsFound struct {
 	*Table
-	Simulation             string // its id
-	Event, At, Has, Wanted string // the event's key; the row's version and values, or nulls; the values to write
-	MayHaveWritten         string // false for an "apply" of the simulation that cannot have written the row yet
+	// Simulation is the id of the approved simulation.
+	Simulation string
+	// Event is the event's key. At and Has are the row's version and values, which are null for a missing row. Wanted
+	// has the values to write.
+	Event, At, Has, Wanted string
+	// MayHaveWritten is false for an "apply" of the simulation that cannot have written the row yet.
+	MayHaveWritten string
 }
 
-const simulationOfApply = `(select simulacao_id from reprocessamento where id = $4::text)`
+var simulationOfApply = statementParameters.In(`(select simulacao_id from reprocessamento where id = @apply::text)`)
 
-// asLocked describes the row "c" that is to get the values of "n".
+// asLocked describes the row "stored" that is to get the values of "wanted".
 func (t *Table) asLocked() rowAsFound {
 	row := rowAsFound{
-		Table: t, Simulation: simulationOfApply, Event: "n.pedido", At: "c." + t.Version.Quoted,
-		Has: t.ImageStored("c"), Wanted: t.ImageOf("n"), MayHaveWritten: "true",
+		Table: t, Simulation: simulationOfApply, Event: "wanted.pedido", At: "stored." + t.Version.Quoted,
+		Has: t.ImageStored("stored"), Wanted: t.ImageOf("wanted"), MayHaveWritten: "true",
 	}
 	if t.Integer() {
-		row.Has, row.Wanted = t.Stored("c"), "n.v1"
+		row.Has = t.Stored("stored")
+		row.Wanted = "wanted.v1"
 	}
 	return row
 }
 
-// asOverwritten describes the image from before that Write has in "v".
+// asOverwritten describes the image from before that Write has in "seen".
 func (t *Table) asOverwritten() rowAsFound {
 	row := rowAsFound{
-		Table: t, Simulation: simulationOfApply, Event: "v.pedido", At: "v.antes_versao",
-		Has: "v.antes_estado", Wanted: t.ImageOf("v"), MayHaveWritten: "(apply.id <> $4::text or $5::boolean)",
+		Table: t, Simulation: simulationOfApply, Event: "seen.pedido", At: "seen.antes_versao",
+		Has: "seen.antes_estado", Wanted: t.ImageOf("seen"),
+		MayHaveWritten: statementParameters.In("(apply.id <> @apply::text or @again::boolean)"),
 	}
 	if t.Integer() {
-		row.Has, row.Wanted = "v.antes", "v.v1"
+		row.Has = "seen.antes"
+		row.Wanted = "seen.v1"
 	}
 	return row
 }
 
-// asSimulated describes the row "c" of the key that the simulation $1 has as "shown".
+// asSimulated describes the row "stored" of the key that a simulation has as "shown".
 func (t *Table) asSimulated() rowAsFound {
 	row := t.asLocked()
-	row.Simulation, row.Event, row.Wanted = "$1", "shown.pedido_id", ""
+	row.Simulation = statementParameters.In("@simulation")
+	row.Event = "shown.pedido_id"
+	row.Wanted = ""
 	return row
 }
 
 const approvedSQL = `
-{{- /* The row has the values with which the row "d" of a diff ends. */ -}}
+{{- /* The row has the values with which the row "diff" of a diff ends. */ -}}
 {{define "ends so"}}
-	(case when d.depois_estado = 'null' then {{.At}} is null
-		else {{.Has}} = d.depois{{if not .Integer}}_estado{{end}} end) is true
+	(case when diff.depois_estado = 'null' then {{.At}} is null
+		else {{.Has}} = diff.depois{{if not .Integer}}_estado{{end}} end) is true
 {{- end}}
 
 {{define "standing applies"}}
@@ -92,26 +100,26 @@ archived event which the row has reached since, nor the write of this or another
 removed the row. Values that a revert has restored count as an edit, because they may be a person's. */ -}}
 {{define "edited"}}
 	case when exists (
-		select from reprocessamento_diff d
-		where d.execucao_id = {{.Simulation}} and d.pedido_id = {{.Event}}
-			and case when {{.Has}} is distinct from d.antes{{if not .Integer}}_estado{{end}}
+		select from reprocessamento_diff diff
+		where diff.execucao_id = {{.Simulation}} and diff.pedido_id = {{.Event}}
+			and case when {{.Has}} is distinct from diff.antes{{if not .Integer}}_estado{{end}}
 			then not {{template "ends so" .}} and not exists (
-				select from evento_arquivado e
-				where e.pedido_id = {{.Event}} and e.versao = coalesce({{.At}}, {{.Tombstone .Event}})
-					and (e.versao <= d.antes_versao) is not true
+				select from evento_arquivado event
+				where event.pedido_id = {{.Event}} and event.versao = coalesce({{.At}}, {{.Tombstone .Event}})
+					and (event.versao <= diff.antes_versao) is not true
 				offset 0)
 			else {{template "written already" .}} and not {{template "ends so" .}} end
 		offset 0)
 	-- Only the few rows that differ may cost a look at the other applies.
 	then not exists (
 		select from reprocessamento simulation, reprocessamento other, lateral (
-			select * from reprocessamento_diff where execucao_id = other.id and pedido_id = {{.Event}} offset 0) d
+			select * from reprocessamento_diff where execucao_id = other.id and pedido_id = {{.Event}} offset 0) diff
 		where simulation.id = {{.Simulation}}
 			and other.manipulador = simulation.manipulador and other.modo = 'aplicar'
 			and (greatest(other.terminado_em, other.revertido_em) > simulation.planejado_em
 				or other.terminado_em is null)
 			and ({{template "ends so" .}}
-				or other.revertido_em is not null and {{.At}} is null and d.antes_versao is null)
+				or other.revertido_em is not null and {{.At}} is null and diff.antes_versao is null)
 		offset 0)
 	else false end
 {{- end}}
@@ -126,9 +134,9 @@ removed the row. Values that a revert has restored count as an edit, because the
 finds them at a third of the cost of a look-up for each. Its limit bounds the cost where they are not, and a key beyond
 it is looked up. A full join is never planned as a nested loop. */ -}}
 {{define "overwrites an edit"}}
-	select bool_or(case when v.grava and (shown.pedido_id is null or {{template "may be edited" .}})
+	select bool_or(case when seen.grava and (shown.pedido_id is null or {{template "may be edited" .}})
 		then {{template "edited" .}} and {{.Has}} is distinct from {{.Wanted}} end)
-	from (select * from visto where grava) v
+	from (select * from visto where grava) seen
 	full join (
 		select near.*
 		from (select min(pedido) as first, max(pedido) as last, count(*) as keys from visto where grava) batch,
@@ -136,18 +144,19 @@ it is looked up. A full join is never planned as a nested loop. */ -}}
 			select pedido_id, antes, antes_estado from reprocessamento_diff
 			where execucao_id = {{.Simulation}} and pedido_id between batch.first and batch.last
 			order by pedido_id limit 3 * batch.keys) near
-	) shown on shown.pedido_id = v.pedido
+	) shown on shown.pedido_id = seen.pedido
 {{- end}}
 
-{{- /* The number of rows that an apply of the simulation $1 would leave as edited, and the first $2 of their keys. It
-leaves out the keys $3, and those that a person has overridden since. */ -}}
+{{- /* Edited counts the rows that an apply of a simulation would leave as edited, and returns the first @most of their
+keys. It leaves out the keys @without, and those that a person has overridden since. */ -}}
 {{define "Edited"}}
 	{{- with asSimulated .}}
-	select count(*), coalesce((array_agg(shown.pedido_id order by shown.pedido_id))[:$2], '{}')
+	select count(*), coalesce((array_agg(shown.pedido_id order by shown.pedido_id))[:@most], '{}')
 	from reprocessamento_diff shown
-	left join lateral (select * from {{.Name}} c where {{.MatchEvent "c" "shown.pedido_id"}} offset 0) c on true
-	where shown.execucao_id = $1 and (shown.pedido_id = any($3::text[])) is not true
-		and case when {{template "may be edited" .}} and (c.{{.Version}} > shown.depois_versao) is not true
+	left join lateral (
+		select * from {{.Name}} stored where {{.MatchEvent "stored" "shown.pedido_id"}} offset 0) stored on true
+	where shown.execucao_id = @simulation and (shown.pedido_id = any(@without::text[])) is not true
+		and case when {{template "may be edited" .}} and (stored.{{.Version}} > shown.depois_versao) is not true
 			then {{template "edited" .}} and not {{template "decided since" .}}
 				and not ({{.At}} is null and {{template "may be deleted" .}}) end
 	{{- end}}
@@ -168,42 +177,47 @@ leaves out the keys $3, and those that a person has overridden since. */ -}}
 		offset 0)
 {{- end}}
 
-{{define "in range"}}($3::text is null or d.pedido_id >= $3) and ($4::text is null or d.pedido_id < $4){{end}}
+{{define "in range"}}(@first_key::text is null or diff.pedido_id >= @first_key)
+	and (@end_key::text is null or diff.pedido_id < @end_key){{end}}
 
-{{- /* The events of the rows that the apply $2 has not left as its simulation $1 showed. A row that the apply
+{{- /* Astray returns the events of the rows that an apply has not left as its simulation showed. A row that the apply
 has taken on to a later event must have the values that the apply gave it. So must the row of a key that is new since
 the simulation, which there can be only if the apply has read other events. */ -}}
 {{define "Astray"}}
 	with shown as materialized (
-		select d.pedido_id, d.depois_versao, c.{{.Version}} is null as is_gone
-		from reprocessamento_diff d
-		left join {{.Name}} c on {{.MatchEvent "c" "d.pedido_id"}}
-		where d.execucao_id = $1 and {{template "in range"}} and case when c.{{.Version}} > d.depois_versao
+		select diff.pedido_id, diff.depois_versao, stored.{{.Version}} is null as is_gone
+		from reprocessamento_diff diff
+		left join {{.Name}} stored on {{.MatchEvent "stored" "diff.pedido_id"}}
+		where diff.execucao_id = @simulation and {{template "in range"}}
+			and case when stored.{{.Version}} > diff.depois_versao
 			then exists (
 				select from (
-					select * from reprocessamento_diff where execucao_id = $2 and pedido_id = d.pedido_id offset 0) d
-				where d.depois_versao = c.{{.Version}} and not {{template "ends so" (asLocked .)}}
+					select * from reprocessamento_diff
+					where execucao_id = @approved_apply and pedido_id = diff.pedido_id offset 0) diff
+				where diff.depois_versao = stored.{{.Version}} and not {{template "ends so" (asLocked .)}}
 				offset 0)
 			else not {{template "ends so" (asLocked .)}} end
 		union all
-		select d.pedido_id, d.depois_versao, c.{{.Version}} is null
-		from reprocessamento_diff d
-		left join {{.Name}} c on {{.MatchEvent "c" "d.pedido_id"}}
-		where d.execucao_id = $2 and {{template "in range"}} and (
-				(select count(distinct eventos) > 1 from reprocessamento where id in ($1, $2))
-				or exists (select from reprocessamento_particao where execucao_id = $2 and passagens > 1))
-			and case when (c.{{.Version}} > d.depois_versao) is not true and not {{template "ends so" (asLocked .)}}
+		select diff.pedido_id, diff.depois_versao, stored.{{.Version}} is null
+		from reprocessamento_diff diff
+		left join {{.Name}} stored on {{.MatchEvent "stored" "diff.pedido_id"}}
+		where diff.execucao_id = @approved_apply and {{template "in range"}} and (
+				(select count(distinct eventos) > 1 from reprocessamento where id in (@simulation, @approved_apply))
+				or exists (select from reprocessamento_particao where execucao_id = @approved_apply and passagens > 1))
+			and case when (stored.{{.Version}} > diff.depois_versao) is not true
+			and not {{template "ends so" (asLocked .)}}
 				then not exists (
-					select from reprocessamento_diff where execucao_id = $1 and pedido_id = d.pedido_id offset 0) end)
+					select from reprocessamento_diff
+					where execucao_id = @simulation and pedido_id = diff.pedido_id offset 0) end)
 	select event.posicao as position, event.id, event.pedido_id as order
 	from shown, lateral (
 		select * from evento_arquivado
 		where pedido_id = shown.pedido_id and versao <= shown.depois_versao order by versao desc limit 1) event
 	-- The approval has left these keys out, or the apply names them already.
 	where shown.pedido_id not in (
-			select unnest(pedidos_excluidos) from reprocessamento where id = $2
+			select unnest(pedidos_excluidos) from reprocessamento where id = @approved_apply
 			union all
-			select pedido_id from reprocessamento_falha where execucao_id = $2 and pedido_id is not null)
+			select pedido_id from reprocessamento_falha where execucao_id = @approved_apply and pedido_id is not null)
 		and not (shown.is_gone and {{template "may be deleted" .}})
 		and not {{template "decided since" (asSimulated .)}}
 {{- end}}`

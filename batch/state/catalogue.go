@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
@@ -16,44 +15,62 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// attribute is a column in the database's catalogue.
-type attribute struct {
-	Name      string
-	Quoted    string // quoted for SQL
-	Type      string // with its modifier
-	Base      string // the same beneath all domains and arrays
-	Arrays    int    // levels of those
-	Enum      uint32 // oid of Base if it is an enum, else 0
-	NotNull   bool
-	Default   bool
-	Initial   string // the default, as SQL
-	Derived   bool   // computed from other columns
-	Generated bool   // computed by the database
-	Unique    bool   // has a unique index of its own, usable by "on conflict"
-	InUnique  bool   // part of a unique index to which a foreign key could point
-	Indexed   bool   // an index begins with it
-	Checked   bool   // a check constraint reads it
-	Lacks     string // missing permissions of this database role
+// catalogueColumn is a column in the database's catalogue.
+type catalogueColumn struct {
+	Name string
+	// Quoted is the name, quoted for SQL.
+	Quoted string
+	// Type includes its modifier, as in numeric(12,2).
+	Type string
+	// Base is the type beneath all domains and arrays.
+	Base string
+	// Arrays counts the levels of arrays above Base.
+	Arrays int
+	// Enum is the oid of Base if that is an enum, and otherwise 0.
+	Enum    uint32
+	NotNull bool
+	Default bool
+	// Initial is the column's default, as SQL.
+	Initial string
+	// Derived says that the value is computed from other columns.
+	Derived bool
+	// Generated says that only the database may set the value.
+	Generated bool
+	// Unique says that the column has a unique index of its own, which "on conflict" can use.
+	Unique bool
+	// InUnique says that it is part of a unique index to which a foreign key could point.
+	InUnique bool
+	// Indexed says that an index begins with it.
+	Indexed bool
+	// Checked says that a check constraint reads it.
+	Checked bool
+	// Lacks lists the permissions that this database role does not have on it.
+	Lacks string
 
-	NotValidated     bool // it is not null by a constraint that is not validated, so old rows may hold nulls
-	Nondeterministic bool // its collation takes different texts for equal
+	// NotValidated says that its not-null constraint is not validated, so old rows may hold nulls.
+	NotValidated bool
+	// Nondeterministic says that its collation takes different texts for equal.
+	Nondeterministic bool
 }
 
-type relation struct {
+// catalogueTable is a table in the database's catalogue.
+type catalogueTable struct {
 	Name, Schema, Kind string
 	MayDelete          bool
 	IsAddressable      bool
 	HasHeirs           bool
-	HidesRows          bool // row-level security applies, and this connection would not be told
+	// HidesRows says that row-level security applies, and that this connection would not be told.
+	HidesRows bool
 }
 
 // relationSQL finds a table by its SQL name.
 const relationSQL = `
-	select c.oid::regclass::text as name, c.relnamespace::regnamespace::text as schema, c.relkind::text as kind,
-		has_table_privilege(c.oid, 'delete') as may_delete, ` + isAddressableSQL + ` as is_addressable,
-		c.relkind = 'r' and exists (select from pg_inherits where inhparent = c.oid) as has_heirs,
-		row_security_active(c.oid) and current_setting('row_security') = 'on' as hides_rows
-	from pg_class c where c.oid = to_regclass($1)`
+	select relation.oid::regclass::text as name, relation.relnamespace::regnamespace::text as schema,
+		relation.relkind::text as kind,
+		has_table_privilege(relation.oid, 'delete') as may_delete, ` + isAddressableSQL + ` as is_addressable,
+		relation.relkind = 'r' and exists (select from pg_inherits where inhparent = relation.oid) as has_heirs,
+		row_security_active(relation.oid) and current_setting('row_security') = 'on' as hides_rows
+	from pg_class relation where relation.oid = to_regclass(@table)`
 
 // alikeSQL returns, as SQL writes them, the tables whose name differs only in schema, case or quotes.
 const alikeSQL = `
@@ -61,105 +78,123 @@ const alikeSQL = `
 	where c.relkind in ('r', 'p') and lower(c.relname) = lower(regexp_replace(replace($1, '"', ''), '^.*\.', ''))
 	order by 1 limit 5`
 
+// attributesSQL describes each column of a table as a [catalogueColumn]. Its recursion unwraps domains and arrays.
 const attributesSQL = `
-	select a.attname::text as name, quote_ident(a.attname) as quoted, format_type(a.atttypid, a.atttypmod) as type,
-		case when y.typname = 'citext' then 'citext' else format_type(b.type, b.modifier) end as base, b.arrays,
-		case when y.typtype = 'e' then y.oid else 0 end as enum, a.attnotnull or b.not_null as not_null,
-		exists (select from pg_constraint k
-			where k.conrelid = a.attrelid and k.contype = 'n' and k.conkey[1] = a.attnum
-				and not k.convalidated) as not_validated,
-		exists (select from pg_collation o
-			where o.oid = a.attcollation and not o.collisdeterministic) as nondeterministic,
-		a.atthasdef or a.attidentity <> '' or b.has_default as default,
-		a.attgenerated <> '' or a.attidentity = 'a' as generated, a.attgenerated <> '' as derived,
-		coalesce((select pg_get_expr(d.adbin, d.adrelid) from pg_attrdef d
-			where d.adrelid = a.attrelid and d.adnum = a.attnum), '') as initial,
-		exists (select from pg_index i
-			where i.indrelid = a.attrelid and i.indisunique and i.indimmediate and i.indisvalid and i.indpred is null
-				and i.indexprs is null and i.indnkeyatts = 1 and i.indkey[0] = a.attnum) as unique,
-		exists (select from pg_index i
-			where i.indrelid = a.attrelid and i.indisunique and i.indpred is null and i.indexprs is null
-				and a.attnum = any((i.indkey::int2[])[0:i.indnkeyatts - 1])) as in_unique,
-		exists (select from pg_index i
-			where i.indrelid = a.attrelid and i.indisvalid and i.indpred is null and i.indkey[0] = a.attnum) as indexed,
-		exists (select from pg_constraint k
-			where k.conrelid = a.attrelid and k.contype = 'c' and a.attnum = any(k.conkey)) as checked,
-		concat_ws(', ', case when not has_column_privilege(a.attrelid, a.attnum, 'select') then 'select' end,
-			case when not has_column_privilege(a.attrelid, a.attnum, 'insert') then 'insert' end,
-			case when not has_column_privilege(a.attrelid, a.attnum, 'update') then 'update' end) as lacks
-	from pg_attribute a
+	select field.attname::text as name, quote_ident(field.attname) as quoted,
+		format_type(field.atttypid, field.atttypmod) as type,
+		case when datatype.typname = 'citext' then 'citext'
+			else format_type(unwrapped.type, unwrapped.modifier) end as base, unwrapped.arrays,
+		case when datatype.typtype = 'e' then datatype.oid else 0 end as enum,
+		field.attnotnull or unwrapped.not_null as not_null,
+		exists (select from pg_constraint restriction
+			where restriction.conrelid = field.attrelid and restriction.contype = 'n'
+				and restriction.conkey[1] = field.attnum and not restriction.convalidated) as not_validated,
+		exists (select from pg_collation collator
+			where collator.oid = field.attcollation and not collator.collisdeterministic) as nondeterministic,
+		field.atthasdef or field.attidentity <> '' or unwrapped.has_default as default,
+		field.attgenerated <> '' or field.attidentity = 'a' as generated, field.attgenerated <> '' as derived,
+		coalesce((select pg_get_expr(initializer.adbin, initializer.adrelid) from pg_attrdef initializer
+			where initializer.adrelid = field.attrelid and initializer.adnum = field.attnum), '') as initial,
+		exists (select from pg_index table_index
+			where table_index.indrelid = field.attrelid and table_index.indisunique and table_index.indimmediate
+				and table_index.indisvalid and table_index.indpred is null
+				and table_index.indexprs is null and table_index.indnkeyatts = 1
+				and table_index.indkey[0] = field.attnum) as unique,
+		exists (select from pg_index table_index
+			where table_index.indrelid = field.attrelid and table_index.indisunique and table_index.indpred is null
+				and table_index.indexprs is null
+				and field.attnum = any((table_index.indkey::int2[])[0:table_index.indnkeyatts - 1])) as in_unique,
+		exists (select from pg_index table_index
+			where table_index.indrelid = field.attrelid and table_index.indisvalid and table_index.indpred is null
+				and table_index.indkey[0] = field.attnum) as indexed,
+		exists (select from pg_constraint restriction
+			where restriction.conrelid = field.attrelid and restriction.contype = 'c'
+				and field.attnum = any(restriction.conkey)) as checked,
+		concat_ws(', ', case when not has_column_privilege(field.attrelid, field.attnum, 'select') then 'select' end,
+			case when not has_column_privilege(field.attrelid, field.attnum, 'insert') then 'insert' end,
+			case when not has_column_privilege(field.attrelid, field.attnum, 'update') then 'update' end) as lacks
+	from pg_attribute field
 	cross join lateral (
-		with recursive b(type, modifier, arrays, not_null, has_default, depth) as (
-			select a.atttypid, a.atttypmod, 0, false, false, 0
+		with recursive unwrapped(type, modifier, arrays, not_null, has_default, depth) as (
+			select field.atttypid, field.atttypmod, 0, false, false, 0
 			union all
-			select case when y.typtype = 'd' then y.typbasetype else y.typelem end,
-				case when y.typtype = 'd' then y.typtypmod else b.modifier end, b.arrays + (y.typtype <> 'd')::int,
-				b.not_null or b.arrays = 0 and y.typnotnull, b.has_default or b.arrays = 0 and y.typdefault is not null,
-				b.depth + 1
-			from b join pg_type y on y.oid = b.type where y.typtype = 'd' or y.typcategory = 'A')
-		select * from b order by depth desc limit 1) b
-	join pg_type y on y.oid = b.type
-	where a.attrelid = to_regclass($1) and a.attnum > 0 and not a.attisdropped order by a.attnum`
+			select case when datatype.typtype = 'd' then datatype.typbasetype else datatype.typelem end,
+				case when datatype.typtype = 'd' then datatype.typtypmod else unwrapped.modifier end,
+				unwrapped.arrays + (datatype.typtype <> 'd')::int,
+				unwrapped.not_null or unwrapped.arrays = 0 and datatype.typnotnull,
+				unwrapped.has_default or unwrapped.arrays = 0 and datatype.typdefault is not null,
+				unwrapped.depth + 1
+			from unwrapped join pg_type datatype on datatype.oid = unwrapped.type
+			where datatype.typtype = 'd' or datatype.typcategory = 'A')
+		select * from unwrapped order by depth desc limit 1) unwrapped
+	join pg_type datatype on datatype.oid = unwrapped.type
+	where field.attrelid = to_regclass(@table) and field.attnum > 0 and not field.attisdropped order by field.attnum`
 
 // Read compares the description of a handler's table with the database, and generates its statements. All mismatches
 // are returned as one error with both sides of each.
 func Read(ctx context.Context, q db.Querier, handler string, described replay.Table) (*Table, error) {
-	t := Table{described: described, measure: -1}
-	if err := t.readDefinition(ctx, q); err != nil {
+	table := Table{described: described, measure: -1}
+	if err := table.readDefinition(ctx, q); err != nil {
 		return nil, err
 	}
 	found, attributes, err := findTable(ctx, q, handler, described.Name)
 	if err != nil {
 		return nil, err
 	}
-	if t.indexes, err = readIndexes(ctx, q, found.Name); err != nil {
+	table.indexes, err = readIndexes(ctx, q, found.Name)
+	if err != nil {
 		return nil, err
 	}
-	t.Name, t.Schema, t.isAddressable = found.Name, found.Schema, found.IsAddressable
-	t.hasHeirs = found.HasHeirs
-	if wrong := t.fit(described, attributes); len(wrong) > 0 {
-		return nil, misfit(handler, described.Name, wrong...)
+	table.Name = found.Name
+	table.Schema = found.Schema
+	table.isAddressable = found.IsAddressable
+	table.hasHeirs = found.HasHeirs
+	if wrong := table.fitDescription(described, attributes); len(wrong) > 0 {
+		return nil, misfitError(handler, described.Name, wrong...)
 	}
-	if err := t.readChildren(ctx, q, handler); err != nil {
+	if err := table.readChildren(ctx, q, handler); err != nil {
 		return nil, err
 	}
-	if t.Integer() {
-		t.measure = 0
+	if table.Integer() {
+		table.measure = 0
 	}
 	if described.Snapshot != nil {
-		if t.Snapshot, err = t.readSnapshot(ctx, q, handler, *described.Snapshot); err != nil {
+		table.Snapshot, err = table.readSnapshot(ctx, q, handler, *described.Snapshot)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if err := t.readReferences(ctx, q); err != nil {
+	if err := table.readReferences(ctx, q); err != nil {
 		return nil, err
 	}
-	if err := t.ReadLabels(ctx, q); err != nil {
+	if err := table.ReadLabels(ctx, q); err != nil {
 		return nil, err
 	}
-	return &t, t.generate()
+	return &table, table.generateStatements()
 }
 
 // findTable finds a handler's table and its columns.
-func findTable(ctx context.Context, q db.Querier, handler, name string) (found relation, columns []attribute,
+func findTable(ctx context.Context, q db.Querier, handler, name string) (found catalogueTable,
+	columns []catalogueColumn,
 	err error,
 ) {
-	found, err = db.One[relation](ctx, q, relationSQL, name)
+	found, err = db.One[catalogueTable](ctx, q, relationSQL, pgx.StrictNamedArgs{"table": name})
 	switch {
 	case db.IsNoRows(err) || isBadName(err):
 		alike, err := db.Collect(ctx, q, pgx.RowTo[string], alikeSQL, name)
 		if err != nil {
 			return found, nil, fmt.Errorf("tables like %s: %w", name, err)
 		}
-		return found, nil, misfit(handler, name, message.NoTable(alike))
+		return found, nil, misfitError(handler, name, message.NoTable(alike))
 	case err != nil:
 		return found, nil, fmt.Errorf("state of handler %s in table %s: %w", handler, name, err)
 	case found.Kind != "r" && found.Kind != "p":
-		return found, nil, misfit(handler, name, message.NotTable())
+		return found, nil, misfitError(handler, name, message.NotTable())
 	case found.HidesRows:
-		return found, nil, misfit(handler, name, message.Of(teamsql.ErrHiddenRows))
+		return found, nil, misfitError(handler, name, message.Of(teamsql.ErrHiddenRows))
 	}
-	columns, err = db.Collect(ctx, q, pgx.RowToStructByName[attribute], attributesSQL, name)
+	columns, err = db.Collect(ctx, q, pgx.RowToStructByName[catalogueColumn], attributesSQL,
+		pgx.StrictNamedArgs{"table": name})
 	if err != nil {
 		return found, nil, fmt.Errorf("columns of %s: %w", name, err)
 	}
@@ -172,7 +207,8 @@ func isBadName(err error) bool {
 	return errors.As(err, &e) && e.Code == pgerrcode.InvalidName
 }
 
-func misfit(handler, table string, wrong ...message.Message) error {
+// misfitError refuses a table that does not fit its handler's description, with all the reasons.
+func misfitError(handler, table string, wrong ...message.Message) error {
 	return message.Refuse(message.StateMisfit(handler, table, wrong), replay.ErrUsage)
 }
 
@@ -190,57 +226,4 @@ func refuseLacks(handler, table string, lacks []message.Message) error {
 		return nil
 	}
 	return message.Refuse(message.StateMisfit(handler, table, lacks), replay.ErrNotAllowed)
-}
-
-// mostColumns is the number of values from which SQL can build an object.
-const mostColumns = 50
-
-// column is a described column with its type in the database.
-type column struct {
-	attribute
-	kind   kind
-	source string // path in the handler's result
-	child  *Child // it is no column, but the list of these rows
-}
-
-// holdsNoNull reports whether no stored row has a null in the column.
-func (c column) holdsNoNull() bool { return c.NotNull && !c.NotValidated }
-
-// read returns the value of a stored row, in the type in which it is compared.
-func (c column) read(row string) string {
-	switch {
-	case c.child != nil:
-		return c.child.storedList(row)
-	case c.Nondeterministic:
-		return "(" + row + "." + c.Quoted + "::" + c.kind.whole + ` collate "C")`
-	case c.Type != c.kind.whole:
-		return row + "." + c.Quoted + "::" + c.kind.whole
-	}
-	return row + "." + c.Quoted
-}
-
-// cast reads the value from a JSON array, or from an object if member is quoted.
-func (c column) cast(json, member string) string {
-	if c.child != nil {
-		return c.child.givenList(json + " -> " + member)
-	}
-	return c.kind.cast(json, member)
-}
-
-func (c column) String() string { return c.Quoted }
-
-// list joins a text for each value of a state.
-func (t *Table) list(say func(i int, c column) string) string { return join(t.Columns, say) }
-
-// own is [Table.list] without the lists of child rows, which come last.
-func (t *Table) own(say func(i int, c column) string) string {
-	return join(t.Columns[:len(t.Columns)-len(t.Children)], say)
-}
-
-func join(columns []column, say func(i int, c column) string) string {
-	parts := make([]string, len(columns))
-	for i, c := range columns {
-		parts[i] = say(i, c)
-	}
-	return strings.Join(parts, ", ")
 }

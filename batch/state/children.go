@@ -22,41 +22,44 @@ func (t *Table) WithRests(rest string) string {
 		rest, restsMember)
 }
 
-// Former returns an image with the lists that the parent of a diff's row "n" had before the apply.
-func (t reverting) Former() string {
+// Former returns an image with the lists that the parent of a diff's row "wanted" had before the apply.
+func (t revertTemplate) Former() string {
 	lists := make([]string, len(t.Children))
 	for i, c := range t.Children {
-		lists[i] = fmt.Sprintf("%s, to_jsonb(array(select e -> 'linha' from %s))", literal(c.name), c.entries("n", "orfa"))
+		lists[i] = fmt.Sprintf("%s, to_jsonb(array(select e -> 'linha' from %s))", quoteLiteral(c.name),
+			c.restEntries("wanted", "orfa"))
 	}
-	return "coalesce(n.antes_estado, jsonb_build_object(" + strings.Join(lists, ", ") + "))"
+	return "coalesce(wanted.antes_estado, jsonb_build_object(" + strings.Join(lists, ", ") + "))"
 }
 
-// entries returns the from and where of the entries "e" of one kind, in the "resto" of a row.
-func (c *Child) entries(row, end string) string {
+// restEntries returns the from and where of the entries "e" of one kind, in the "resto" of a row.
+func (c *Child) restEntries(row, end string) string {
 	return fmt.Sprintf("jsonb_array_elements(%s.resto -> %s) with ordinality x(e, ordem) "+
-		"where e ->> 'lista' = %s and e ->> 'fim' = '%s'", row, restsMember, literal(c.name), end)
+		"where e ->> 'lista' = %s and e ->> 'fim' = '%s'", row, restsMember, quoteLiteral(c.name), end)
 }
 
 // childRows is the value of the templates of one child table.
 type childRows struct {
-	reverting
+	revertTemplate
 	child *Child
 	N     int
-	List  string // its name, as a literal
-	Back  bool   // in a revert
+	// List is the name of the list, as a literal of SQL.
+	List string
+	// Back says that the statement is a revert.
+	Back bool
 }
 
 // EachChild returns the values for the templates of child tables.
 func (t *Table) EachChild(back bool) []childRows { //nolint:revive // only templates call it
 	all := make([]childRows, len(t.Children))
 	for i, c := range t.Children {
-		all[i] = childRows{reverting{Table: c.Table}, c, c.number, literal(c.name), back}
+		all[i] = childRows{revertTemplate{Table: c.Table}, c, c.number, quoteLiteral(c.name), back}
 	}
 	return all
 }
 
-func (r childRows) Image(row string) string        { return r.image(row) }
-func (r childRows) Entries(row, end string) string { return r.child.entries(row, end) }
+func (r childRows) Image(row string) string        { return r.imageOfRow(row) }
+func (r childRows) Entries(row, end string) string { return r.child.restEntries(row, end) }
 
 // Guarded reports whether somebody can add to a child row without changing its list.
 func (r childRows) Guarded() bool { return len(r.unmapped)+len(r.references) > 0 }
@@ -64,12 +67,13 @@ func (r childRows) Guarded() bool { return len(r.unmapped)+len(r.references) > 0
 // Referenced reports whether a foreign key points to the child table.
 func (r childRows) Referenced() bool { return len(r.references) > 0 }
 
-// Surplus selects the child rows "c" of a parent "n" that an image lacks, each with its identity in "i".
+// Surplus selects the child rows "stored" of a parent "wanted" that an image lacks, each with its identity in
+// "computed".
 func (r childRows) Surplus(image string) string {
-	return fmt.Sprintf(`select from %s c, lateral (select %s as identidade offset 0) i
+	return fmt.Sprintf(`select from %s stored, lateral (select %s as identidade offset 0) computed
 		where %s
-			and not exists (select from jsonb_array_elements(%s -> %s) l(linha) where %s = i.identidade)`,
-		r.Name, r.Identity(r.Image("c")), r.Match("c", "n.chave"), image, r.List, r.Identity("l.linha"))
+			and not exists (select from jsonb_array_elements(%s -> %s) l(linha) where %s = computed.identidade)`,
+		r.Name, r.Identity(r.Image("stored")), r.Match("stored", "wanted.chave"), image, r.List, r.Identity("l.linha"))
 }
 
 // Identity returns what tells the image of a row from those of the same parent.
@@ -77,7 +81,7 @@ func (r childRows) Identity(image string) string {
 	if len(r.child.identity) == 0 {
 		return image
 	}
-	return "jsonb_build_array(" + r.child.members(image) + ")"
+	return "jsonb_build_array(" + r.child.identityMembers(image) + ")"
 }
 
 // Child rows change in the statement that writes their parent, so that constraints between the two see both. The table
@@ -90,43 +94,49 @@ const childrenSQL = `
 {{define "children back"}}{{range .EachChild true}}{{template "child" .}}{{end}}{{template "whole" .}}{{end}}
 
 {{define "child"}}, tem{{.N}} as materialized (
-		select p.chave, p.antes is null as orfa, c.* from pais p, lateral (
-			select c.tableoid as tabela, c.ctid as lugar, {{.Image "c"}} as linha, {{.Rest "c"}} as resto
-			from {{.Name}} c where {{.Match "c" "p.chave"}} offset 0) c
-		where p.antes -> {{.List}} is distinct from p.depois -> {{.List}}
+		select parent.chave, parent.antes is null as orfa, stored.* from pais parent, lateral (
+			select stored.tableoid as tabela, stored.ctid as lugar, {{.Image "stored"}} as linha,
+				{{.Rest "stored"}} as resto
+			from {{.Name}} stored where {{.Match "stored" "parent.chave"}} offset 0) stored
+		where parent.antes -> {{.List}} is distinct from parent.depois -> {{.List}}
 	), par{{.N}} as materialized (
-		select chave, identidade, vez, q.linha, t.tabela, t.lugar, t.resto{{if .Back}}, q.resto as guardado{{end}}
+		select chave, identidade, vez, wanted_child.linha, stored_child.tabela, stored_child.lugar,
+			stored_child.resto{{if .Back}}, wanted_child.resto as guardado{{end}}
 		from (
-			select p.chave, linha, {{.Identity "linha"}} as identidade,{{if .Back}} p.resto,{{end}}
-				row_number() over (partition by p.chave, {{.Identity "linha"}} order by linha) as vez
-			from pais p, jsonb_array_elements(p.depois -> {{.List}}) l(linha)
-			where p.antes -> {{.List}} is distinct from p.depois -> {{.List}}) q
+			select parent.chave, linha, {{.Identity "linha"}} as identidade,{{if .Back}} parent.resto,{{end}}
+				row_number() over (partition by parent.chave, {{.Identity "linha"}} order by linha) as vez
+			from pais parent, jsonb_array_elements(parent.depois -> {{.List}}) element(linha)
+			where parent.antes -> {{.List}} is distinct from parent.depois -> {{.List}}) wanted_child
 		full join (
 			select *, {{.Identity "linha"}} as identidade,
 				row_number() over (partition by chave, {{.Identity "linha"}} order by linha, resto) as vez
-			from tem{{.N}}) t using (chave, identidade, vez)
-		where q.linha is distinct from t.linha
+			from tem{{.N}}) stored_child using (chave, identidade, vez)
+		where wanted_child.linha is distinct from stored_child.linha
 	), tirou{{.N}} as (
-		delete from {{.Name}} c using par{{.N}} n where n.linha is null and c.ctid = n.lugar and c.tableoid = n.tabela
+		delete from {{.Name}} stored using par{{.N}} wanted
+		where wanted.linha is null and stored.ctid = wanted.lugar and stored.tableoid = wanted.tabela
 		returning 1
 	), mudou{{.N}} as (
-		update {{.Name}} c set {{.Restore "n"}}
-		from (select tabela, lugar, {{.FromImage "linha"}} from par{{.N}} where linha is not null and lugar is not null) n
-		where c.ctid = n.lugar and c.tableoid = n.tabela and (select count(*) from tirou{{.N}}) >= 0
+		update {{.Name}} stored set {{.Restore "wanted"}}
+		from (select tabela, lugar, {{.FromImage "linha"}} from par{{.N}}
+			where linha is not null and lugar is not null) wanted
+		where stored.ctid = wanted.lugar and stored.tableoid = wanted.tabela and (select count(*) from tirou{{.N}}) >= 0
 		returning 1
 	), pos{{.N}} as (
-		insert into {{.Name}} as c ({{.KeyNames}}, {{.Names}}{{if .Back}}{{.Unmapped ""}}) overriding system value{{else}}){{end}}
-		select {{.KeyValues "chave"}}, {{.Own "n"}}{{if .Back}}{{.Kept}}{{end}}
+		insert into {{.Name}} as stored ({{.KeyNames}},
+			{{.Names}}{{if .Back}}{{.Unmapped ""}}) overriding system value{{else}}){{end}}
+		select {{.KeyValues "chave"}}, {{.Own "wanted"}}{{if .Back}}{{.Kept}}{{end}}
 		from (
 			select chave, {{.FromImage "linha"}}
 			{{- if .Back}}, (
-				select e -> 'resto' from (select p.guardado as resto) g, {{.Entries "g" "tirada"}}
-					and e -> 'identidade' = p.identidade order by (e -> 'vez')::bigint <> p.vez, ordem limit 1) as resto
+				select e -> 'resto' from (select pair.guardado as resto) kept, {{.Entries "kept" "tirada"}}
+					and e -> 'identidade' = pair.identidade
+					order by (e -> 'vez')::bigint <> pair.vez, ordem limit 1) as resto
 			{{- end}}
-			from par{{.N}} p where lugar is null and (select count(*) from mudou{{.N}}) >= 0
-			order by chave, identidade offset 0) n
-		returning {{.KeyOf "c"}} as chave
-			{{- if .Unmapped ""}}, {{.Identity (.Image "c")}} as identidade, {{.Rest "c"}} as resto{{end}}
+			from par{{.N}} pair where lugar is null and (select count(*) from mudou{{.N}}) >= 0
+			order by chave, identidade offset 0) wanted
+		returning {{.KeyOf "stored"}} as chave
+			{{- if .Unmapped ""}}, {{.Identity (.Image "stored")}} as identidade, {{.Rest "stored"}} as resto{{end}}
 	)
 {{- end}}
 
@@ -153,16 +163,17 @@ const childrenSQL = `
 			select chave, jsonb_build_object('lista', {{.List}}, 'fim', 'posta', 'identidade', identidade, 'resto', resto)
 			from pos{{.N}}
 			{{- end}}
-		{{- end}}) r(chave, e)
+		{{- end}}) entries(chave, e)
 		group by chave
 	)
 {{- end}}
 
-{{- /* The "resto" of a key that an apply writes once more. */ -}}
+{{- /* This is the "resto" of a key that an apply writes once more. */ -}}
 {{define "both rests"}}
-	{{- if .Children}}coalesce(d.resto, '{}') || coalesce(excluded.resto, '{}') || jsonb_build_object(` + restsMember + `,
-		coalesce(d.resto -> ` + restsMember + `, '[]') || coalesce(excluded.resto -> ` + restsMember + `, '[]'))
-	{{- else}}coalesce(excluded.resto, d.resto){{end}}
+	{{- if .Children}}coalesce(diff.resto, '{}') || coalesce(excluded.resto, '{}')
+		|| jsonb_build_object(` + restsMember + `,
+		coalesce(diff.resto -> ` + restsMember + `, '[]') || coalesce(excluded.resto -> ` + restsMember + `, '[]'))
+	{{- else}}coalesce(excluded.resto, diff.resto){{end}}
 {{- end}}
 
 {{- /* A key is not reverted if that would delete a child row to which somebody has added, or refers. */ -}}
@@ -173,28 +184,33 @@ const childrenSQL = `
 			{{.Surplus $former}}
 				and not exists (
 					select from (
-						select g.resto from (select) o left join (
-							select e -> 'resto' from {{.Entries "n" "posta"}} and e -> 'identidade' = i.identidade
-						) g(resto) on true) n
+						select kept.resto from (select) one_row left join (
+							select e -> 'resto'
+							from {{.Entries "wanted" "posta"}} and e -> 'identidade' = computed.identidade
+						) kept(resto) on true) wanted
 					where true {{.Deletable}})
 			offset 0)
 	{{- end}}{{end}}
 {{- end}}
 
-{{- /* As in Write, but the child rows are read only once, without a lock. So their image is true only if the parent is
-"parado": nobody changed it before it was locked. */ -}}
+{{- /* This reads rows as Write does, but it reads the child rows only once, without a lock. So their image is true only
+if the parent is "parado", which says that nobody changed it before it was locked. */ -}}
 {{define "seen with children"}}
-	select n.*, {{.MeasureStored "a"}} as antes, a.{{.Version}} as antes_versao, i.antes as antes_estado,
-		i.depois as depois_estado, {{template "is written" .}} as grava,
-		(i.antes, c.{{.Version}}) = (i.depois, n.versao) as igual, a."reprise:xmin" = c."reprise:xmin" as parado
-		{{- with .KeepsUnique "a" "n"}}, ({{.}}) is true as firme{{end}}
-	from n
+	select wanted.*, {{.MeasureStored "locked"}} as antes, locked.{{.Version}} as antes_versao,
+		computed.antes as antes_estado,
+		computed.depois as depois_estado, {{template "is written" .}} as grava,
+		(computed.antes, stored.{{.Version}}) = (computed.depois, wanted.versao) as igual,
+		locked."reprise:xmin" = stored."reprise:xmin" as parado
+		{{- with .KeepsUnique "locked" "wanted"}}, ({{.}}) is true as firme{{end}}
+	from n wanted
 	left join lateral (
-		select *, xmin as "reprise:xmin" from {{.Name}} c where {{.Match "c" "n.chave"}} offset 0) c on true
-	cross join lateral (select {{.ImageStored "c"}} as antes, {{.ImageOf "n"}} as depois offset 0) i
+		select *, xmin as "reprise:xmin" from {{.Name}} stored
+		where {{.Match "stored" "wanted.chave"}} offset 0) stored on true
+	cross join lateral (select {{.ImageStored "stored"}} as antes, {{.ImageOf "wanted"}} as depois offset 0) computed
 	left join lateral (
-		select *, xmin as "reprise:xmin" from {{.Name}} a
-		where c.{{.Version}} <= n.versao and (i.antes, c.{{.Version}}) <> (i.depois, n.versao)
-			and {{.Match "a" "n.chave"}} and a.{{.Version}} <= n.versao
-		offset 0 ` + lockToUpdate + `) a on true
+		select *, xmin as "reprise:xmin" from {{.Name}} locked
+		where stored.{{.Version}} <= wanted.versao
+			and (computed.antes, stored.{{.Version}}) <> (computed.depois, wanted.versao)
+			and {{.Match "locked" "wanted.chave"}} and locked.{{.Version}} <= wanted.versao
+		offset 0 ` + lockToUpdate + `) locked on true
 {{- end}}`

@@ -7,34 +7,34 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// fitting matches described columns with those of a table, and collects the mismatches.
-type fitting struct {
-	attributes []attribute
+// columnMatcher matches described columns with those of a table, and collects the mismatches.
+type columnMatcher struct {
+	attributes []catalogueColumn
 	used       []string
 	wrong      []message.Message
 }
 
-// find returns a column, which must have one of some types.
-func (f *fitting) find(name string, known []string) (c column, found bool) {
-	i := slices.IndexFunc(f.attributes, func(a attribute) bool { return a.Name == name })
+// findColumn returns a column, which must have one of some types.
+func (f *columnMatcher) findColumn(name string, known []string) (column stateColumn, found bool) {
+	i := slices.IndexFunc(f.attributes, func(a catalogueColumn) bool { return a.Name == name })
 	switch {
 	case i < 0:
 		f.wrong = append(f.wrong, message.NoColumn(name, namesOf(f.attributes)))
-		return c, false
+		return column, false
 	case slices.Contains(f.used, name):
 		f.wrong = append(f.wrong, message.ColumnTwice(name))
-		return c, false
+		return column, false
 	}
 	f.used = append(f.used, name)
-	a := f.attributes[i]
-	if a.Generated {
+	attribute := f.attributes[i]
+	if attribute.Generated {
 		f.wrong = append(f.wrong, message.GeneratedColumn(name))
 	}
-	k, ok := kindOf(a)
-	if !ok || !slices.Contains(known, k.name) {
-		f.wrong = append(f.wrong, message.WrongType(a.Name, a.Type, known))
+	kind, ok := kindOf(attribute)
+	if !ok || !slices.Contains(known, kind.name) {
+		f.wrong = append(f.wrong, message.WrongType(attribute.Name, attribute.Type, known))
 	}
-	return column{attribute: a, kind: k}, true
+	return stateColumn{catalogueColumn: attribute, kind: kind}, true
 }
 
 // oneOrSeveral returns the columns of a key, which a description names in one of two fields.
@@ -46,87 +46,94 @@ func oneOrSeveral(one string, several []string) []string {
 }
 
 // findKey gives a table the columns of its key, each of one of some types. It reports whether all are there.
-func (f *fitting) findKey(t *Table, names []string, kindsAt func(place int) []string) (found bool) {
-	columns, found := make([]column, len(names)), true
+func (f *columnMatcher) findKey(table *Table, names []string, kindsAt func(place int) []string) (found bool) {
+	columns := make([]stateColumn, len(names))
+	found = true
 	for place, name := range names {
-		c, exists := f.find(name, kindsAt(place))
+		c, exists := f.findColumn(name, kindsAt(place))
 		c.source = sourceOf(replay.Column{Name: name})
-		columns[place], found = c, found && exists
+		columns[place] = c
+		found = found && exists
 	}
 	last := len(columns) - 1
-	t.keyStart, t.Key = columns[:last], columns[last]
+	table.keyStart = columns[:last]
+	table.Key = columns[last]
 	return found
 }
 
-// values gives a table its value columns, and those that are left to the team. lists is the number of its other values.
-func (f *fitting) values(t *Table, described []replay.Column, lists int) {
-	for _, d := range described {
-		if c, ok := f.find(d.Name, kinds); ok {
-			c.source = sourceOf(d)
-			if d.Rounds && !c.kind.setRounding() {
-				f.wrong = append(f.wrong, message.WrongType(c.Name, c.Type, numberKinds))
+// findValues gives a table its value columns, and those that are left to the team. lists is the number of its other
+// values.
+func (f *columnMatcher) findValues(table *Table, described []replay.Column, lists int) {
+	for _, wanted := range described {
+		if column, ok := f.findColumn(wanted.Name, valueKinds); ok {
+			column.source = sourceOf(wanted)
+			if wanted.Rounds && !column.kind.setRounding() {
+				f.wrong = append(f.wrong, message.WrongType(column.Name, column.Type, numberKinds))
 			}
-			t.Columns = append(t.Columns, c)
+			table.Columns = append(table.Columns, column)
 		}
 	}
 	if n := len(described); n == 0 || n+lists > mostColumns {
 		f.wrong = append(f.wrong, message.ColumnCount(n, mostColumns-lists))
 	}
-	for _, a := range f.attributes {
-		switch used := slices.Contains(f.used, a.Name); {
-		case !used && !a.Derived:
-			t.unmapped = append(t.unmapped, a)
-		case used && a.Lacks != "":
-			t.lacks = append(t.lacks, message.NoRight(a.Lacks, a.Name))
+	for _, attribute := range f.attributes {
+		switch used := slices.Contains(f.used, attribute.Name); {
+		case !used && !attribute.Derived:
+			table.unmapped = append(table.unmapped, attribute)
+		case used && attribute.Lacks != "":
+			table.lacks = append(table.lacks, message.NoRight(attribute.Lacks, attribute.Name))
 		}
 	}
 }
 
-// fit matches the described columns with the table's, and returns the mismatches.
-func (t *Table) fit(described replay.Table, attributes []attribute) []message.Message {
-	f := fitting{attributes: attributes}
-	hasKey := f.findKey(t, oneOrSeveral(described.Key, described.KeyColumns), func(int) []string { return keyKinds })
-	if c, ok := f.find(described.Version, []string{"bigint", "integer", "smallint"}); ok {
-		t.Version = c
-		if !c.NotNull {
-			f.wrong = append(f.wrong, message.VersionNull(c.Name, t.Name, c.Quoted))
+// fitDescription matches the described columns with the table's, and returns the mismatches.
+func (t *Table) fitDescription(described replay.Table, attributes []catalogueColumn) []message.Message {
+	matcher := columnMatcher{attributes: attributes}
+	hasKey := matcher.findKey(t, oneOrSeveral(described.Key, described.KeyColumns), func(int) []string {
+		return keyKinds
+	})
+	if column, ok := matcher.findColumn(described.Version, []string{"bigint", "integer", "smallint"}); ok {
+		t.Version = column
+		if !column.NotNull {
+			matcher.wrong = append(matcher.wrong, message.VersionNull(column.Name, t.Name, column.Quoted))
 		}
 	}
 	if described.Touched != "" {
-		c, _ := f.find(described.Touched, []string{zoned, zoneless})
+		c, _ := matcher.findColumn(described.Touched, []string{zonedTimestamp, zonelessTimestamp})
 		t.Touched = c.Quoted
-		t.isTouchedInUTC = c.kind.name == zoneless
+		t.isTouchedInUTC = c.kind.name == zonelessTimestamp
 	}
-	f.values(t, described.Columns, len(described.Children))
+	matcher.findValues(t, described.Columns, len(described.Children))
 	if described.Deleted != "" {
-		f.findMark(t, described.Deleted)
+		matcher.findMark(t, described.Deleted)
 	}
 	if hasKey {
-		f.wrong = append(f.wrong, t.checkUnique()...)
+		matcher.wrong = append(matcher.wrong, t.checkUnique()...)
 	}
-	for i, c := range t.Columns {
-		if c.source == t.Key.source { // a value, although it has the key's name
+	for i, column := range t.Columns {
+		// The handler's result has a value under the key's name, so that member does not name the key.
+		if column.source == t.Key.source {
 			t.Key.source = ""
 		}
 		for n := range t.keyStart {
-			if c.source == t.keyStart[n].source {
+			if column.source == t.keyStart[n].source {
 				t.keyStart[n].source = ""
 			}
 		}
-		if c.Name == described.Measure {
+		if column.Name == described.Measure {
 			t.measure = i
-			if c.kind.places() < 0 {
-				f.wrong = append(f.wrong, message.WrongMeasure(c.Name, c.Type))
+			if column.kind.measurePlaces() < 0 {
+				matcher.wrong = append(matcher.wrong, message.WrongMeasure(column.Name, column.Type))
 			}
 		}
 	}
 	if described.Measure != "" && t.measure < 0 && len(t.Columns) > 0 {
-		f.wrong = append(f.wrong, message.NoColumn(described.Measure, columnNames(described)))
+		matcher.wrong = append(matcher.wrong, message.NoColumn(described.Measure, columnNames(described)))
 	}
-	return f.wrong
+	return matcher.wrong
 }
 
-func namesOf(attributes []attribute) []string {
+func namesOf(attributes []catalogueColumn) []string {
 	names := make([]string, len(attributes))
 	for i, a := range attributes {
 		names[i] = a.Name

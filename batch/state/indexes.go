@@ -11,25 +11,32 @@ import (
 	"reprise.dev/reprise/batch/message"
 )
 
-// index is a valid index of a table.
-type index struct {
-	Columns   []string // of its key; "" for an expression
-	IsUnique  bool     // and checked at once, so that "on conflict" can use it
-	Condition string   // of a partial index
+// tableIndex is a valid index of a table.
+type tableIndex struct {
+	// Columns names the columns of the index's key, with "" for an expression.
+	Columns []string
+	// IsUnique is set only if uniqueness is checked at once, because "on conflict" cannot use a deferred index.
+	IsUnique bool
+	// Condition is empty unless the index is partial.
+	Condition string
 }
 
 const indexesSQL = `
-	select i.indisunique and i.indimmediate as is_unique, coalesce(pg_get_expr(i.indpred, i.indrelid), '') as condition,
+	select table_index.indisunique
+		and table_index.indimmediate as is_unique,
+		coalesce(pg_get_expr(table_index.indpred, table_index.indrelid), '') as condition,
 		array(
-			select coalesce(a.attname::text, '')
-			from unnest((i.indkey::int2[])[0:i.indnkeyatts - 1]) with ordinality k(number, place)
-			left join pg_attribute a on a.attrelid = i.indrelid and a.attnum = k.number
-			order by k.place) as columns
-	from pg_index i where i.indrelid = to_regclass($1) and i.indisvalid
-	order by i.indpred is not null, i.indexrelid`
+			select coalesce(field.attname::text, '')
+			from unnest((table_index.indkey::int2[])[0:table_index.indnkeyatts - 1]) with ordinality indexed(number,
+				place)
+			left join pg_attribute field on field.attrelid = table_index.indrelid and field.attnum = indexed.number
+			order by indexed.place) as columns
+	from pg_index table_index where table_index.indrelid = to_regclass(@table) and table_index.indisvalid
+	order by table_index.indpred is not null, table_index.indexrelid`
 
-func readIndexes(ctx context.Context, q db.Querier, table string) ([]index, error) {
-	indexes, err := db.Collect(ctx, q, pgx.RowToStructByName[index], indexesSQL, table)
+func readIndexes(ctx context.Context, q db.Querier, table string) ([]tableIndex, error) {
+	indexes, err := db.Collect(ctx, q, pgx.RowToStructByName[tableIndex], indexesSQL,
+		pgx.StrictNamedArgs{"table": table})
 	if err != nil {
 		return nil, fmt.Errorf("indexes of %s: %w", table, err)
 	}
@@ -45,11 +52,11 @@ func (t *Table) keyColumnNames() (names []string) {
 }
 
 // isUniqueOn reports whether an index is unique on just these columns, in any order.
-func (i index) isUniqueOn(names []string) bool {
+func (i tableIndex) isUniqueOn(names []string) bool {
 	return i.IsUnique && slices.Equal(slices.Sorted(slices.Values(i.Columns)), slices.Sorted(slices.Values(names)))
 }
 
-// checkUnique returns why a key could have two states; nil if an index rules that out.
+// checkUnique returns why a key could have two states, or nil if an index rules that out.
 func (t *Table) checkUnique() []message.Message {
 	names := t.keyColumnNames()
 	var partial []message.Message
@@ -57,7 +64,7 @@ func (t *Table) checkUnique() []message.Message {
 		if !i.isUniqueOn(names) {
 			continue
 		}
-		coversStates := i.Condition == "" || (t.MarksDeletions() && t.mark.adopt(i.Condition))
+		coversStates := i.Condition == "" || (t.MarksDeletions() && t.mark.adoptCondition(i.Condition))
 		if coversStates {
 			return nil
 		}
@@ -82,7 +89,7 @@ func (t *Table) checkUnique() []message.Message {
 func (t *Table) IsKeyIndexed() bool {
 	names := t.keyColumnNames()
 	isForeign := func(name string) bool { return !slices.Contains(names, name) }
-	return slices.ContainsFunc(t.indexes, func(i index) bool {
+	return slices.ContainsFunc(t.indexes, func(i tableIndex) bool {
 		place := slices.Index(i.Columns, t.Key.Name)
 		return i.Condition == "" && place >= 0 && !slices.ContainsFunc(i.Columns[:place], isForeign)
 	})

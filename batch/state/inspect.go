@@ -10,22 +10,29 @@ import (
 
 // Found is a table as the database has it, before anybody has described it.
 type Found struct {
-	Name    string // quoted for SQL
+	// Name is quoted for SQL.
+	Name    string
 	Columns []FoundColumn
 }
 
 // FoundColumn says for what a column can serve.
 type FoundColumn struct {
 	Name, Quoted, Type string
-	Kind               string // the type without modifier and domain; "" if a state cannot have it
-	NotNull, Indexed   bool
-	Key                bool // it can be the key of a state
-	Measure            bool // its changes can be summed
-	Automatic          bool // the database fills it, with another value each time
-	Needed             bool // a new row cannot be without it
-	Generated          bool // nobody can write it
+	// Kind is the type without modifier and domain. It is empty if a state cannot have that type.
+	Kind             string
+	NotNull, Indexed bool
+	// Key says that the column can be the key of a state.
+	Key bool
+	// Measure says that its changes can be summed.
+	Measure bool
+	// Automatic says that the database fills it, with another value each time.
+	Automatic bool
+	// Needed says that a new row cannot be without it.
+	Needed bool
+	// Generated says that nobody can write it.
+	Generated bool
 
-	mark attribute
+	mark catalogueColumn
 }
 
 // Undeleted returns the conditions for rows that the column does not mark as deleted, in the words of an index; none if
@@ -40,18 +47,21 @@ func (c FoundColumn) Undeleted() (conditions []string) {
 // Inspect reads the columns of a table. Errors name the handler that is to use it.
 func Inspect(ctx context.Context, q db.Querier, handler, table string) (Found, error) {
 	found, attributes, err := findTable(ctx, q, handler, table)
-	f := Found{Name: found.Name}
-	for _, a := range attributes {
-		k, known := kindOf(a)
+	inspected := Found{Name: found.Name}
+	for _, attribute := range attributes {
+		kind, known := kindOf(attribute)
 		if !known {
-			k = kind{}
+			kind = columnType{}
 		}
-		f.Columns = append(f.Columns, FoundColumn{
-			Name: a.Name, Quoted: a.Quoted, Type: a.Type, Kind: k.name, NotNull: a.NotNull, Indexed: a.Indexed,
-			Key: a.Unique && !a.Generated && slices.Contains(keyKinds, k.name), Measure: k.places() >= 0,
-			Automatic: a.Generated || a.Default && !constant.MatchString(a.Initial), Needed: a.NotNull && !a.Default,
-			Generated: a.Generated, mark: a,
+		hasVaryingDefault := attribute.Default && !literalDefault.MatchString(attribute.Initial)
+		inspected.Columns = append(inspected.Columns, FoundColumn{
+			Name: attribute.Name, Quoted: attribute.Quoted, Type: attribute.Type, Kind: kind.name,
+			NotNull: attribute.NotNull, Indexed: attribute.Indexed,
+			Key:       attribute.Unique && !attribute.Generated && slices.Contains(keyKinds, kind.name),
+			Measure:   kind.measurePlaces() >= 0,
+			Automatic: attribute.Generated || hasVaryingDefault, Needed: attribute.NotNull && !attribute.Default,
+			Generated: attribute.Generated, mark: attribute,
 		})
 	}
-	return f, err
+	return inspected, err
 }

@@ -24,7 +24,7 @@ func (t *Table) ParsesKeys() bool { return t.Prefix() != "" || t.hasCompositeKey
 // Cast converts the key of an event, which [Table.CheckKey] accepts, to that of its row.
 func (t *Table) Cast(text string) string {
 	if t.Prefix() != "" {
-		text = "substr(" + text + ", length(" + literal(t.Prefix()) + ") + 1)"
+		text = "substr(" + text + ", length(" + quoteLiteral(t.Prefix()) + ") + 1)"
 	}
 	if t.hasCompositeKey() {
 		return text
@@ -35,14 +35,14 @@ func (t *Table) Cast(text string) string {
 // CheckKey refuses an event's key that has no row of its own in the table.
 func (t *Table) CheckKey(key string) error {
 	if prefix := t.Prefix(); prefix != "" && (!strings.HasPrefix(key, prefix) || key == prefix) {
-		return message.NewError(message.LacksPrefix(excerpt(key), prefix))
+		return message.NewError(message.LacksPrefix(shortExcerpt(key), prefix))
 	}
 	if !t.hasCompositeKey() {
 		return t.checkPart(&t.Key, key, strings.TrimPrefix(key, t.Prefix()))
 	}
 	parts, ok := t.splitKey(strings.TrimPrefix(key, t.Prefix()))
 	if !ok {
-		return message.NewError(message.KeyLacksParts(excerpt(key), t.keyColumnNames(), t.separator()))
+		return message.NewError(message.KeyLacksParts(shortExcerpt(key), t.keyColumnNames(), t.keySeparator()))
 	}
 	for i := range t.keyStart {
 		if err := t.checkPart(&t.keyStart[i], key, parts[i]); err != nil {
@@ -52,9 +52,10 @@ func (t *Table) CheckKey(key string) error {
 	return t.checkPart(&t.Key, key, parts[len(t.keyStart)])
 }
 
-func (t *Table) checkPart(c *column, key, part string) error {
+// checkPart refuses a key of which one part does not fit its column.
+func (t *Table) checkPart(c *stateColumn, key, part string) error {
 	if _, ok := t.storedForm(c.kind, part); !ok {
-		return message.NewError(message.BadValue("key", excerpt(key), c.Name, c.Type))
+		return message.NewError(message.BadValue("key", shortExcerpt(key), c.Name, c.Type))
 	}
 	return nil
 }
@@ -67,11 +68,11 @@ func (t *Table) allowsSpellings() bool { return t.Prefix() != "" && !t.hasCompos
 const mostDigits = 20
 
 // storedForm returns a part of a key as the database writes it.
-func (t *Table) storedForm(k kind, part string) (row string, ok bool) {
+func (t *Table) storedForm(kind columnType, part string) (row string, ok bool) {
 	row = part
-	switch loose := t.allowsSpellings(); k.name {
+	switch loose := t.allowsSpellings(); kind.name {
 	case "text", "character varying":
-		return row, k.size < 0 || utf8.RuneCountInString(row) <= k.size
+		return row, kind.size < 0 || utf8.RuneCountInString(row) <= kind.size
 	case "uuid":
 		if loose && row == strings.ToUpper(row) {
 			row = strings.ToLower(row)
@@ -81,13 +82,13 @@ func (t *Table) storedForm(k kind, part string) (row string, ok bool) {
 		if n, err := strconv.ParseUint(row, 10, 63); loose && err == nil && len(row) <= mostDigits {
 			row = strconv.FormatUint(n, 10)
 		}
-		text, ok := k.integer(row)
+		text, ok := kind.encodeInteger(row)
 		return row, ok && text == row
 	}
 }
 
-// These statements find another archived spelling of each row's key. $1: keys; $2: their rows; $3: the prefix; $4: the
-// handler's types; $5: [mostDigits]. Numbers are only looked at if the archive has a padded one.
+// These statements find another archived spelling of each row's key. They take the keys $1, the keys of their rows $2,
+// the prefix $3, the handler's types $4, and [mostDigits] as $5. They try padded numbers only if the archive has one.
 const (
 	twinsSQL = `
 		select u.chave, u.linha, o.chave from unnest($1::text[], $2::text[]) u(chave, linha), lateral (%s) o(chave)
@@ -109,9 +110,11 @@ func (t *Table) Twins(ctx context.Context, q db.Querier, keys, types []string) (
 	for i, key := range keys {
 		rows[i], _ = t.storedForm(t.Key.kind, strings.TrimPrefix(key, t.Prefix()))
 	}
-	spellings, args := capitalsSQL, []any{keys, rows, t.Prefix(), types}
+	spellings := capitalsSQL
+	args := []any{keys, rows, t.Prefix(), types}
 	if t.Key.kind.name != "uuid" {
-		spellings, args = paddingsSQL, append(args, mostDigits)
+		spellings = paddingsSQL
+		args = append(args, mostDigits)
 	}
 	found, err := q.Query(ctx, fmt.Sprintf(twinsSQL, spellings), args...)
 	if err != nil {

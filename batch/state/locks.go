@@ -7,31 +7,36 @@ import (
 
 // The statements of a table lock a row as an ordinary update or deletion would.
 const (
-	lockToUpdate = "for no key update " + waits
-	lockToDelete = "for update " + waits
+	lockToUpdate = "for no key update " + waitMarker
+	lockToDelete = "for update " + waitMarker
 
-	waits = "/* reprise: waits for the row */"
+	// waitMarker marks the places at which [WithoutWaiting] inserts "nowait".
+	waitMarker = "/* reprise: waits for the row */"
 )
 
 // WithoutWaiting returns one of a table's statements in the form that fails at once if another transaction holds a row.
 // The statement holds other rows by then, and the application would queue up behind those.
-func WithoutWaiting(statement string) string { return strings.ReplaceAll(statement, waits, "nowait") }
+func WithoutWaiting(statement string) string {
+	return strings.ReplaceAll(statement, waitMarker, "nowait")
+}
 
 // locksSQL finds out which rows are in use. A row is busy if the statement sees it, but cannot lock it.
 const locksSQL = `
 {{define "Claim"}}
-	select u.pedido
-	from unnest($1::text[]) u(pedido), lateral (select {{.Cast "u.pedido"}} as chave) n
+	select listed.pedido
+	from unnest(@keys::text[]) listed(pedido), lateral (select {{.Cast "listed.pedido"}} as chave) wanted
 	where {{template "busy" .}}{{range .Children}} or {{template "busy" .Table}}{{end}}
 {{- end}}
 
 {{define "busy"}}
-	(select count(*) from {{.Name}} c where {{.Match "c" "n.chave"}}) >
-		(select count(*) from (select from {{.Name}} c where {{.Match "c" "n.chave"}} for no key update skip locked) c)
+	(select count(*) from {{.Name}} stored where {{.Match "stored" "wanted.chave"}}) >
+		(select count(*)
+			from (select from {{.Name}} stored
+				where {{.Match "stored" "wanted.chave"}} for no key update skip locked) stored)
 {{- end}}
 
 {{define "Await"}}
-	select from {{.Name}} c where {{.MatchEvent "c" "$1::text"}} for no key update
+	select from {{.Name}} stored where {{.MatchEvent "stored" "@key::text"}} for no key update
 {{- end}}`
 
 // LockChildren returns a statement that locks the rows of some keys and their child rows; "" without children. It must
@@ -70,10 +75,10 @@ func (t *Table) KeepsUnique(stored, projected string) string {
 		return ""
 	}
 	var same []string
-	for i, c := range t.Columns {
-		if c.InUnique {
+	for i, column := range t.Columns {
+		if column.InUnique {
 			same = append(same, fmt.Sprintf(`%s::text collate "C" is not distinct from %s.v%d::text`,
-				c.read(stored), projected, i+1))
+				column.storedValue(stored), projected, i+1))
 		}
 	}
 	if t.Version.InUnique {
@@ -93,7 +98,8 @@ func (t *Table) SetOthers() string {
 			set = append(set, c.Quoted+" = excluded."+c.Quoted)
 		}
 	}
-	if !t.Version.InUnique || len(set) == 0 { // an upsert must assign something
+	// An upsert must assign something, so the version is assigned if nothing else is.
+	if !t.Version.InUnique || len(set) == 0 {
 		set = append(set, t.Version.Quoted+" = excluded."+t.Version.Quoted)
 	}
 	if t.Touched != "" {

@@ -17,32 +17,34 @@ const MarkedVersion = math.MaxInt64
 
 // deletionMark is the column that marks a deleted row.
 type deletionMark struct {
-	attribute
-	test string // true for a row without the mark; %s stands for the column
+	catalogueColumn
+	// test is a condition that is true for a row without the mark. %s stands for the column.
+	test string
 }
 
-func (m *deletionMark) undeleted(row string) string { return fmt.Sprintf(m.test, row+"."+m.Quoted) }
+// isUnmarked returns the condition under which a row does not have the mark.
+func (m *deletionMark) isUnmarked(row string) string { return fmt.Sprintf(m.test, row+"."+m.Quoted) }
 
 // MarksDeletions reports whether the table has a column that marks deleted rows.
 func (t *Table) MarksDeletions() bool { return t.mark != nil }
 
 // testsOfUndeleted returns the ways to say that a column does not mark its row, in the words in which PostgreSQL prints
 // the condition of an index. The first serves where no index chooses.
-func testsOfUndeleted(a attribute) []string {
+func testsOfUndeleted(attribute catalogueColumn) []string {
 	switch {
-	case a.Base == "boolean":
+	case attribute.Base == "boolean":
 		return []string{"(%s IS NOT TRUE)", "(NOT %s)", "(%s = false)", "(%s IS FALSE)", "(%s <> true)", "(%s IS NULL)"}
-	case slices.Contains(wholeKinds, a.Base):
+	case slices.Contains(wholeKinds, attribute.Base):
 		return []string{"(COALESCE(%s, 0) = 0)", "(%s = 0)", "(%s IS NULL)"}
-	case !a.NotNull:
+	case !attribute.NotNull:
 		return []string{"(%s IS NULL)"}
 	}
 	return nil
 }
 
 // findMark gives a table the column that marks its deleted rows. The column stays among the team's.
-func (f *fitting) findMark(t *Table, name string) {
-	i := slices.IndexFunc(f.attributes, func(a attribute) bool { return a.Name == name })
+func (f *columnMatcher) findMark(table *Table, name string) {
+	i := slices.IndexFunc(f.attributes, func(a catalogueColumn) bool { return a.Name == name })
 	switch {
 	case i < 0:
 		f.wrong = append(f.wrong, message.NoColumn(name, namesOf(f.attributes)))
@@ -51,14 +53,14 @@ func (f *fitting) findMark(t *Table, name string) {
 	case len(testsOfUndeleted(f.attributes[i])) == 0:
 		f.wrong = append(f.wrong, message.WrongMark(name, f.attributes[i].Type))
 	default:
-		t.mark = &deletionMark{f.attributes[i], testsOfUndeleted(f.attributes[i])[0]}
+		table.mark = &deletionMark{f.attributes[i], testsOfUndeleted(f.attributes[i])[0]}
 	}
 }
 
-// adopt reports whether the condition of an index leaves out just the marked rows. The statements then use the same
-// words, so that the planner takes that index.
-func (m *deletionMark) adopt(condition string) bool {
-	for _, test := range testsOfUndeleted(m.attribute) {
+// adoptCondition reports whether the condition of an index leaves out just the marked rows. The statements then use the
+// same words, so that the planner takes that index.
+func (m *deletionMark) adoptCondition(condition string) bool {
+	for _, test := range testsOfUndeleted(m.catalogueColumn) {
 		if fmt.Sprintf(test, m.Quoted) == condition {
 			m.test = test
 			return true
@@ -70,7 +72,7 @@ func (m *deletionMark) adopt(condition string) bool {
 // CountMarked returns a statement that reads some rows, and returns how many it has read and how many are marked.
 func (t *Table) CountMarked() string {
 	return fmt.Sprintf("select count(*), count(*) filter (where %s is not true) from (select %s from %s limit 10000) m",
-		t.mark.undeleted("m"), t.mark.Quoted, t.Name)
+		t.mark.isUnmarked("m"), t.mark.Quoted, t.Name)
 }
 
 // IsMarked returns the condition under which an event's key has only rows that are marked as deleted.
@@ -81,6 +83,7 @@ func (t *Table) IsMarked(key string) string {
 	return fmt.Sprintf("(not %s and %s)", t.hasState(key), t.hasAnyRow(key))
 }
 
+// hasState returns the condition under which an event's key has a row without the mark.
 func (t *Table) hasState(key string) string {
 	return fmt.Sprintf("exists (select from %s m where %s offset 0)", t.Name, t.MatchEvent("m", key))
 }
@@ -93,5 +96,5 @@ func (t *Table) hasAnyRow(key string) string {
 		return fmt.Sprintf("exists (select from %s m where (%s) = (%s) offset 0)", t.Name, t.keyOfRow("m"), values)
 	}
 	return fmt.Sprintf("(%s or ((%s) in (select %s from %s m where %s is not true)) is true)",
-		t.hasState(key), values, t.keyOfRow("m"), t.Name, t.mark.undeleted("m"))
+		t.hasState(key), values, t.keyOfRow("m"), t.Name, t.mark.isUnmarked("m"))
 }

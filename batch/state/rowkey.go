@@ -18,20 +18,20 @@ const defaultSeparator = "/"
 const uuidLength = 36
 
 // keyColumns returns all columns of the key. [Table.Key] is the last.
-func (t *Table) keyColumns() []column { return append(slices.Clip(t.keyStart), t.Key) }
+func (t *Table) keyColumns() []stateColumn { return append(slices.Clip(t.keyStart), t.Key) }
 
 func (t *Table) hasCompositeKey() bool { return len(t.keyStart) > 0 }
 
-func (t *Table) separator() string { return cmp.Or(t.described.KeySeparator, defaultSeparator) }
+func (t *Table) keySeparator() string { return cmp.Or(t.described.KeySeparator, defaultSeparator) }
 
 // KeyNames returns the columns of the key, quoted for SQL.
 func (t *Table) KeyNames() string {
-	return join(t.keyColumns(), func(_ int, c column) string { return c.Quoted })
+	return joinColumns(t.keyColumns(), func(_ int, c stateColumn) string { return c.Quoted })
 }
 
 // keyOfRow returns the columns of a row's key.
 func (t *Table) keyOfRow(row string) string {
-	return join(t.keyColumns(), func(_ int, c column) string { return row + "." + c.Quoted })
+	return joinColumns(t.keyColumns(), func(_ int, c stateColumn) string { return row + "." + c.Quoted })
 }
 
 // KeyOf returns the key of a row as one value.
@@ -43,7 +43,7 @@ func (t *Table) KeyOf(row string) string {
 	for _, c := range t.keyColumns() {
 		parts = append(parts, row+"."+c.Quoted+`::text collate "default"`)
 	}
-	return "(" + strings.Join(parts, " || "+literal(t.separator())+" || ") + ")"
+	return "(" + strings.Join(parts, " || "+quoteLiteral(t.keySeparator())+" || ") + ")"
 }
 
 // KeyValues returns the value of each column of a key. The last column takes the rest, separators included.
@@ -51,12 +51,16 @@ func (t *Table) KeyValues(key string) string {
 	if !t.hasCompositeKey() {
 		return key
 	}
-	separator, rest, place := literal(t.separator()), key, 1 // the next value is at that place of the rest
+	// The next value is the part of rest that has the number place.
+	separator := quoteLiteral(t.keySeparator())
+	rest := key
+	place := 1
 	var values []string
-	for i, c := range t.keyColumns() {
+	for i, column := range t.keyColumns() {
 		isLast := i == len(t.keyStart)
-		if !t.mayHoldSeparator(c, isLast) { // split_part is faster than the steps below
-			values = append(values, c.fromText(fmt.Sprintf("split_part(%s, %s, %d)", rest, separator, place)))
+		// Where it gives the right value, split_part is faster than the steps below.
+		if !t.mayHoldSeparator(column, isLast) {
+			values = append(values, column.fromText(fmt.Sprintf("split_part(%s, %s, %d)", rest, separator, place)))
 			place++
 			continue
 		}
@@ -64,43 +68,44 @@ func (t *Table) KeyValues(key string) string {
 			rest = fmt.Sprintf("substr(%s, strpos(%[1]s, %s) + 1)", rest, separator)
 		}
 		if isLast {
-			values = append(values, c.fromText(rest))
+			values = append(values, column.fromText(rest))
 			break
 		}
-		values = append(values, c.fromText(fmt.Sprintf("left(%s, %d)", rest, uuidLength)))
+		values = append(values, column.fromText(fmt.Sprintf("left(%s, %d)", rest, uuidLength)))
 		rest = fmt.Sprintf("substr(%s, %d)", rest, uuidLength+2)
 	}
 	return strings.Join(values, ", ")
 }
 
 // mayHoldSeparator reports whether the separator can be a part of a column's value in a key.
-func (t *Table) mayHoldSeparator(c column, isLast bool) bool {
-	occursInNumbers := strings.Contains("-0123456789abcdef", t.separator())
+func (t *Table) mayHoldSeparator(column stateColumn, isLast bool) bool {
+	occursInNumbers := strings.Contains("-0123456789abcdef", t.keySeparator())
 	if isLast {
-		return occursInNumbers || slices.Contains(textKinds, c.kind.name)
+		return occursInNumbers || slices.Contains(textKinds, column.kind.name)
 	}
-	return occursInNumbers && c.kind.name == "uuid"
+	return occursInNumbers && column.kind.name == "uuid"
 }
 
 // splitKey is [Table.KeyValues] in Go. It fails if a part is missing.
 func (t *Table) splitKey(key string) (parts []string, ok bool) {
 	parts = make([]string, 0, len(t.keyStart)+1)
 	for i := range t.keyStart {
-		part, rest, found := strings.Cut(key, t.separator())
+		part, rest, found := strings.Cut(key, t.keySeparator())
 		if t.keyStart[i].kind.name == "uuid" && len(key) >= uuidLength {
 			part = key[:uuidLength]
-			rest, found = strings.CutPrefix(key[uuidLength:], t.separator())
+			rest, found = strings.CutPrefix(key[uuidLength:], t.keySeparator())
 		}
 		if !found || part == "" || rest == "" {
 			return nil, false
 		}
-		parts, key = append(parts, part), rest
+		parts = append(parts, part)
+		key = rest
 	}
 	return append(parts, key), true
 }
 
 // fromText converts a part of an event's key.
-func (c column) fromText(text string) string {
+func (c stateColumn) fromText(text string) string {
 	if c.kind.whole == "text" {
 		return text
 	}
@@ -111,7 +116,7 @@ func (c column) fromText(text string) string {
 func (t *Table) Match(row, key string) string {
 	same := fmt.Sprintf("(%s) = (%s)", t.keyOfRow(row), t.KeyValues(key))
 	if t.MarksDeletions() {
-		return same + " and " + t.mark.undeleted(row)
+		return same + " and " + t.mark.isUnmarked(row)
 	}
 	return same
 }
@@ -128,9 +133,12 @@ func (t *Table) MatchAny(row, relation string) string {
 }
 
 // Conflict returns the target of "on conflict" that finds the state of a key.
-func (t *Table) Conflict() string {
+func (t *Table) Conflict() string { return t.conflictOf("c") }
+
+// conflictOf is [Table.Conflict] for an insert that gives the table any alias.
+func (t *Table) conflictOf(row string) string {
 	if t.MarksDeletions() {
-		return fmt.Sprintf("(%s) where %s", t.KeyNames(), t.mark.undeleted("c"))
+		return fmt.Sprintf("(%s) where %s", t.KeyNames(), t.mark.isUnmarked(row))
 	}
 	return "(" + t.KeyNames() + ")"
 }

@@ -14,14 +14,17 @@ import (
 
 // Snapshot is the table from which a fold starts.
 type Snapshot struct {
-	Name, Schema string // quoted for SQL
+	// Name and Schema are quoted for SQL.
+	Name, Schema string
 	// States reads the snapshot state of each key ($1 keys): [Stored].
 	States string
 	// Drift ($1 execution id) counts the keys of a simulation's diff whose snapshot has changed since.
 	Drift string
 	// Row is the version and state of the key n.chave as JSON, for Drift.
-	Row   string
-	lacks []message.Message
+	Row string
+	// rowOfWanted is Row for the key wanted.chave, which [Table.Diff] stores.
+	rowOfWanted string
+	lacks       []message.Message
 }
 
 // readSnapshot compares the description of a snapshot with the database. Its columns need the types of the state's
@@ -33,31 +36,35 @@ func (t *Table) readSnapshot(ctx context.Context, q db.Querier, handler string,
 	if err != nil {
 		return nil, err
 	}
-	s := &Snapshot{Name: found.Name, Schema: found.Schema}
+	snapshot := &Snapshot{Name: found.Name, Schema: found.Schema}
 	var wrong []message.Message
-	look := func(name string, to column) (a attribute, ok bool) {
-		i := slices.IndexFunc(attributes, func(a attribute) bool { return a.Name == name })
+	look := func(name string, to stateColumn) (attribute catalogueColumn, ok bool) {
+		i := slices.IndexFunc(attributes, func(a catalogueColumn) bool { return a.Name == name })
 		if i < 0 {
 			wrong = append(wrong, message.NoColumn(name, namesOf(attributes)))
-			return a, false
+			return attribute, false
 		}
-		a = attributes[i]
-		if a.Type != to.Type {
-			wrong = append(wrong, message.WrongType(name, a.Type, []string{to.Type}))
+		attribute = attributes[i]
+		if attribute.Type != to.Type {
+			wrong = append(wrong, message.WrongType(name, attribute.Type, []string{to.Type}))
 		}
-		if strings.Contains(a.Lacks, "select") {
-			s.lacks = append(s.lacks, message.NoRight("select", name))
+		if strings.Contains(attribute.Lacks, "select") {
+			snapshot.lacks = append(snapshot.lacks, message.NoRight("select", name))
 		}
-		return a, true
+		return attribute, true
 	}
-	rows := Table{Name: s.Name, described: replay.Table{KeyPrefix: t.Prefix(), KeySeparator: t.described.KeySeparator}}
+	rows := Table{
+		Name:      snapshot.Name,
+		described: replay.Table{KeyPrefix: t.Prefix(), KeySeparator: t.described.KeySeparator},
+	}
 	for _, c := range t.keyStart {
 		a, _ := look(c.Name, c)
-		rows.keyStart = append(rows.keyStart, column{attribute: a, kind: c.kind})
+		rows.keyStart = append(rows.keyStart, stateColumn{catalogueColumn: a, kind: c.kind})
 	}
 	key, ok := look(cmp.Or(described.Key, t.Key.Name), t.Key)
-	rows.Key = column{attribute: key, kind: t.Key.kind}
-	if rows.indexes, err = readIndexes(ctx, q, s.Name); err != nil {
+	rows.Key = stateColumn{catalogueColumn: key, kind: t.Key.kind}
+	rows.indexes, err = readIndexes(ctx, q, snapshot.Name)
+	if err != nil {
 		return nil, err
 	}
 	if ok {
@@ -65,26 +72,30 @@ func (t *Table) readSnapshot(ctx context.Context, q db.Querier, handler string,
 	}
 	version, ok := look(cmp.Or(described.Version, t.Version.Name), t.Version)
 	if ok && !version.NotNull {
-		wrong = append(wrong, message.VersionNull(version.Name, s.Name, version.Quoted))
+		wrong = append(wrong, message.VersionNull(version.Name, snapshot.Name, version.Quoted))
 	}
-	image := t.list(func(_ int, c column) string {
+	image := t.joinValues(func(_ int, c stateColumn) string {
 		a, _ := look(cmp.Or(described.Columns[c.Name], c.Name), c)
-		return literal(c.Name) + ", " + column{attribute: a, kind: c.kind}.read("c")
+		return quoteLiteral(c.Name) + ", " + stateColumn{catalogueColumn: a, kind: c.kind}.storedValue("c")
 	})
 	if len(wrong) > 0 {
-		return nil, misfit(handler, described.Table, wrong...)
+		return nil, misfitError(handler, described.Table, wrong...)
 	}
-	s.States = fmt.Sprintf(`
+	snapshot.States = fmt.Sprintf(`
 	select u.chave as key, c.%s as version, jsonb_build_object(%s) as image
 	from unnest($1::text[]) u(chave)
 	cross join lateral (select * from %s c where %s offset 0) c`,
-		version.Quoted, image, s.Name, rows.MatchEvent("c", "u.chave"))
-	s.Row = fmt.Sprintf(`coalesce((select jsonb_build_array(c.%s, jsonb_build_object(%s))
-		from %s c where %s), 'null')`, version.Quoted, image, s.Name, rows.Match("c", "n.chave"))
-	s.Drift = fmt.Sprintf(`
+		version.Quoted, image, snapshot.Name, rows.MatchEvent("c", "u.chave"))
+	rowOf := func(key string) string {
+		return fmt.Sprintf(`coalesce((select jsonb_build_array(c.%s, jsonb_build_object(%s))
+		from %s c where %s), 'null')`, version.Quoted, image, snapshot.Name, rows.Match("c", key))
+	}
+	snapshot.Row = rowOf("n.chave")
+	snapshot.rowOfWanted = rowOf("wanted.chave")
+	snapshot.Drift = fmt.Sprintf(`
 	select count(*) from (select %s as chave, abertura from reprocessamento_diff where execucao_id = $1) n
-	where n.abertura <> %s`, t.Cast("pedido_id"), s.Row)
-	return s, nil
+	where n.abertura <> %s`, t.Cast("pedido_id"), snapshot.Row)
+	return snapshot, nil
 }
 
 // CheckSnapshot refuses a role that cannot read the snapshot.

@@ -3,7 +3,7 @@ package state
 import "fmt"
 
 // Regclass returns the table's identity in estado_apagado and estado_herdado.
-func (t *Table) Regclass() string { return literal(t.Name) + "::regclass" }
+func (t *Table) Regclass() string { return quoteLiteral(t.Name) + "::regclass" }
 
 // Tombstone returns the version at which a key was deleted, or null. It counts only while the key has no row.
 func (t *Table) Tombstone(key string) string {
@@ -17,32 +17,34 @@ func (t *Table) Tombstone(key string) string {
 
 // stepwiseSQL has the statements that know of deletions, and that report on each key.
 const stepwiseSQL = `
-{{- /* The caller locks the row "c", ends the join, and adds "reasons to leave". */ -}}
+{{- /* The caller locks the row "stored", ends the join, and adds "reasons to leave". */ -}}
 {{define "seen"}}
-	select n.*, {{.MeasureStored "c"}} as antes, c.{{.Version}} as antes_versao,
-		{{if .Integer}}null::jsonb{{else}}{{.ImageStored "c"}}{{end}} as antes_estado,
-		case when n.apaga then {{.Rest "c"}} end as resto,
+	select wanted.*, {{.MeasureStored "stored"}} as antes, stored.{{.Version}} as antes_versao,
+		{{if .Integer}}null::jsonb{{else}}{{.ImageStored "stored"}}{{end}} as antes_estado,
+		case when wanted.apaga then {{.Rest "stored"}} end as resto,
 		motivo.mais_novo, motivo.editado, motivo.mais_novo or motivo.editado
-			{{- if .Required}} or (c.{{.Version}} is null and not n.apaga){{end}} as superado,
-		case when n.apaga then c.{{.Version}} is null
-			else ({{.Stored "c"}}, c.{{.Version}}) is not distinct from ({{.Values "n"}}, n.versao) end as igual
-		{{- with .KeepsUnique "c" "n"}},
-		(c.{{$.Version}} <= n.versao and not motivo.editado and {{.}}
-			and ({{$.Stored "c"}}, c.{{$.Version}}) is distinct from ({{$.Values "n"}}, n.versao)) is true as firme
+			{{- if .Required}} or (stored.{{.Version}} is null and not wanted.apaga){{end}} as superado,
+		case when wanted.apaga then stored.{{.Version}} is null
+			else ({{.Stored "stored"}}, stored.{{.Version}})
+				is not distinct from ({{.Values "wanted"}}, wanted.versao) end as igual
+		{{- with .KeepsUnique "stored" "wanted"}},
+		(stored.{{$.Version}} <= wanted.versao and not motivo.editado and {{.}}
+			and ({{$.Stored "stored"}}, stored.{{$.Version}})
+				is distinct from ({{$.Values "wanted"}}, wanted.versao)) is true as firme
 		{{- end}}
 	from (
 		{{- template "given" .}}
-	) n
+	) wanted
 	left join lateral (
-		select * from {{.Name}} c where {{.Match "c" "n.chave"}} offset 0
+		select * from {{.Name}} stored where {{.Match "stored" "wanted.chave"}} offset 0
 {{- end}}
 
 {{- /* A write that changes no value loses no edit. */ -}}
 {{define "reasons to leave"}}
 	cross join lateral (
-		select (coalesce(c.{{.Version}}, {{.Tombstone "n.pedido"}}) > n.versao) is true as mais_novo,
+		select (coalesce(stored.{{.Version}}, {{.Tombstone "wanted.pedido"}}) > wanted.versao) is true as mais_novo,
 			{{if isApproved .}}{{with asLocked .}}
-			case when n.apaga then {{.At}} is not null else {{.Has}} is distinct from {{.Wanted}} end
+			case when wanted.apaga then {{.At}} is not null else {{.Has}} is distinct from {{.Wanted}} end
 				and {{template "edited" .}}
 			{{- end}}{{else}}false{{end}} as editado
 		offset 0) motivo
@@ -50,58 +52,59 @@ const stepwiseSQL = `
 
 {{- /* What an earlier pass of the same apply wrote counts as written. */ -}}
 {{define "outcome"}}
-	select v.pedido, case
+	select seen.pedido, case
 		{{- if .Children}}
 		when not (table inteiro) then 'dropped'
 		{{- end}}
-		when v.mais_novo then 'newer'
-		when v.editado then 'edited'
-		when v.superado then 'rowless'
-		when v.chave in (select chave from feito) then 'written'
-		when not v.igual then 'dropped'
-		when v.versao = (select d.depois_versao from reprocessamento_diff d
-			where d.execucao_id = $4::text and d.pedido_id = v.pedido) then 'written'
+		when seen.mais_novo then 'newer'
+		when seen.editado then 'edited'
+		when seen.superado then 'rowless'
+		when seen.chave in (select chave from feito) then 'written'
+		when not seen.igual then 'dropped'
+		when seen.versao = (select diff.depois_versao from reprocessamento_diff diff
+			where diff.execucao_id = @apply::text and diff.pedido_id = seen.pedido) then 'written'
 		else 'same' end
-	from visto v
+	from visto seen
 {{- end}}
 
 {{- /* Only locked rows are updated: one that another program has just created has no image from before. A full join
 is never planned as a nested loop. */ -}}
 {{define "Put"}}
 	with visto as materialized (
-		{{- template "seen" .}} ` + lockToUpdate + `) c on true{{template "reasons to leave" .}}
+		{{- template "seen" .}} ` + lockToUpdate + `) stored on true{{template "reasons to leave" .}}
 	){{template "unique values stay" .}}, gravou as (
 		{{- if .AvoidsUpserts}}{{template "update" .}}
-		where {{.Match "c" "v.chave"}} and v.antes_versao is not null and not v.superado and not v.igual
-		returning v.chave, null::jsonb as resto
+		where {{.Match "stored" "seen.chave"}} and seen.antes_versao is not null and not seen.superado
+			and not seen.igual
+		returning seen.chave, null::jsonb as resto
 	), criou as (
 		{{- /* The count makes the updates come first, which may free a unique value. */ -}}
 		{{template "insert" .}}
 		where antes_versao is null and not superado and (select count(*) from gravou) >= 0 order by ordem
-		on conflict {{.Conflict}} do nothing
+		on conflict {{conflictOf . "stored"}} do nothing
 		{{- else}}
 		{{- template "insert" .}} where not superado and not igual{{if .SetsUnique}} and not firme{{end}} order by ordem
-		on conflict {{.Conflict}} do update
+		on conflict {{conflictOf . "stored"}} do update
 		set {{.Set}}, {{.Version}} = excluded.{{.Version}}{{if .Touched}}, {{.Touched}} = excluded.{{.Touched}}{{end}}
-		where {{.KeyOf "c"}} in (select v.chave from visto v where v.antes_versao is not null)
+		where {{.KeyOf "stored"}} in (select seen.chave from visto seen where seen.antes_versao is not null)
 		{{- end}}
-		returning {{.KeyOf "c"}} as chave, {{.Rest "c"}} as resto
+		returning {{.KeyOf "stored"}} as chave, {{.Rest "stored"}} as resto
 	), feito as materialized (
 		table gravou{{if .SetsUnique}} union all table manteve{{end}}{{if .AvoidsUpserts}} union all table criou{{end}}
 	)
 	{{- if .Children}}, pais as materialized (
-		select chave, antes_estado as antes, {{.ImageOf "v"}} as depois from visto v
+		select chave, antes_estado as antes, {{.ImageOf "seen"}} as depois from visto seen
 		where not superado and not igual and (select count(*) from feito) >= 0
 	){{template "children" .}}{{template "rests" .}}
 	{{- end}}, guardou as (
-		insert into reprocessamento_diff as d
+		insert into reprocessamento_diff as diff
 			(execucao_id, pedido_id, antes, antes_versao, antes_estado, depois, depois_versao, depois_estado, resto)
-		select $4::text, pedido, antes, antes_versao, antes_estado, {{.MeasureOf "v"}}, versao,
-			{{if .Integer}}null::jsonb{{else}}{{.ImageOf "v"}}{{end}},
-			{{.WithRests "case when antes_versao is null then f.resto end"}}
-		from (select * from visto where not superado and not igual) v full join feito f using (chave)
+		select @apply::text, pedido, antes, antes_versao, antes_estado, {{.MeasureOf "seen"}}, versao,
+			{{if .Integer}}null::jsonb{{else}}{{.ImageOf "seen"}}{{end}},
+			{{.WithRests "case when antes_versao is null then done.resto end"}}
+		from (select * from visto where not superado and not igual) seen full join feito done using (chave)
 			{{- if .Children}} full join restos using (chave){{end}}
-		where $4::text is not null
+		where @apply::text is not null
 		on conflict (execucao_id, pedido_id) do update
 		set depois = excluded.depois, depois_versao = excluded.depois_versao, depois_estado = excluded.depois_estado,
 			resto = {{template "both rests" .}}
@@ -112,7 +115,7 @@ is never planned as a nested loop. */ -}}
 {{- /* A row that one apply both created and deleted is no part of its diff. */ -}}
 {{define "Remove"}}
 	with visto as materialized (
-		{{- template "seen" .}} ` + lockToDelete + `) c on true{{template "reasons to leave" .}}
+		{{- template "seen" .}} ` + lockToDelete + `) stored on true{{template "reasons to leave" .}}
 	), alvo as materialized (
 		select * from visto where not superado and not igual
 	)
@@ -120,31 +123,32 @@ is never planned as a nested loop. */ -}}
 		select chave, antes_estado as antes, null::jsonb as depois from alvo
 	){{template "children" .}}{{template "rests" .}}
 	{{- end}}, feito as (
-		delete from {{.Name}} c
-		where {{.MatchAny "c" "alvo"}}{{if .Children}} and (table inteiro){{end}}
-		returning {{.KeyOf "c"}} as chave
+		delete from {{.Name}} stored
+		where {{.MatchAny "stored" "alvo"}}{{if .Children}} and (table inteiro){{end}}
+		returning {{.KeyOf "stored"}} as chave
 	), lembrou as (
-		insert into estado_apagado as x (tabela, chave, versao, execucao_id)
-		select {{.Regclass}}, pedido, versao, $4::text from visto where not superado
+		insert into estado_apagado as tombstone (tabela, chave, versao, execucao_id)
+		select {{.Regclass}}, pedido, versao, @apply::text from visto where not superado
 		on conflict (tabela, chave) do update
 		set versao = excluded.versao, execucao_id = excluded.execucao_id,
-			antes_versao = case when x.execucao_id = excluded.execucao_id then x.antes_versao else x.versao end
-		where x.versao <> excluded.versao
+			antes_versao = case when tombstone.execucao_id = excluded.execucao_id then tombstone.antes_versao
+			else tombstone.versao end
+		where tombstone.versao <> excluded.versao
 	), esqueceu as (
 		delete from reprocessamento_diff
-		where execucao_id = $4::text and pedido_id = any(array(select pedido from alvo)) and antes_versao is null
+		where execucao_id = @apply::text and pedido_id = any(array(select pedido from alvo)) and antes_versao is null
 		returning pedido_id
 	), avancou as (
-		update reprocessamento_diff d
-		set depois_versao = (select v.versao from visto v where v.pedido = d.pedido_id)
-		where d.execucao_id = $4::text and d.depois_estado = 'null' and d.pedido_id = any(array(
-			select v.pedido from visto v where v.igual and v.versao > {{.Tombstone "v.pedido"}}))
+		update reprocessamento_diff diff
+		set depois_versao = (select seen.versao from visto seen where seen.pedido = diff.pedido_id)
+		where diff.execucao_id = @apply::text and diff.depois_estado = 'null' and diff.pedido_id = any(array(
+			select seen.pedido from visto seen where seen.igual and seen.versao > {{.Tombstone "seen.pedido"}}))
 	), guardou as (
-		insert into reprocessamento_diff as d
+		insert into reprocessamento_diff as diff
 			(execucao_id, pedido_id, antes, antes_versao, antes_estado, depois, depois_versao, depois_estado, resto)
-		select $4::text, pedido, antes, antes_versao, antes_estado, 0, versao, 'null'::jsonb, {{.WithRests "resto"}}
+		select @apply::text, pedido, antes, antes_versao, antes_estado, 0, versao, 'null'::jsonb, {{.WithRests "resto"}}
 		from alvo{{if .Children}} full join restos using (chave){{end}}
-		where $4::text is not null and pedido not in (select pedido_id from esqueceu)
+		where @apply::text is not null and pedido not in (select pedido_id from esqueceu)
 		on conflict (execucao_id, pedido_id) do update
 		set depois = 0, depois_versao = excluded.depois_versao, depois_estado = 'null',
 			resto = {{if .Children}}{{template "both rests" .}}{{else}}excluded.resto{{end}}

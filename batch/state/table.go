@@ -14,27 +14,39 @@ import (
 // "antes" and "depois" hold the measure in its smallest unit, and, if there are more values, the images hold all of
 // them.
 type Table struct {
-	Name, Schema string // quoted for SQL
-	Key, Version column
-	Touched      string // quoted for SQL, or ""
-	Columns      []column
-	Children     []*Child // each is also one of the last Columns
-	measure      int      // index in Columns, or -1
-	described    replay.Table
-	lacks        []message.Message
-	unmapped     []attribute // columns that belong to the team
-	references   []reference
-	keyStart     []column      // the columns of the key before Key
-	mark         *deletionMark // nil: a deleted row is gone
-	indexes      []index
-	definition   *definition
+	// Name and Schema are quoted for SQL.
+	Name, Schema string
+	Key, Version stateColumn
+	// Touched is the column that gets the time of each write, quoted for SQL. It is empty if there is none.
+	Touched string
+	Columns []stateColumn
+	// Children are the tables of the state's lists. Each is also one of the last Columns.
+	Children []*Child
+	// measure is the index of the measure in Columns, or -1.
+	measure   int
+	described replay.Table
+	lacks     []message.Message
+	// unmapped has the columns that the handler does not write, which belong to the team.
+	unmapped   []catalogueColumn
+	references []foreignKey
+	// keyStart has the columns of a composite key that come before Key.
+	keyStart []stateColumn
+	// mark is nil unless the application keeps its deleted rows.
+	mark       *deletionMark
+	indexes    []tableIndex
+	definition *tableDefinition
 
-	isApproved     bool // see [Table.Approved]
-	isAddressable  bool // see [isAddressableSQL]
-	hasHeirs       bool // other tables inherit from it, and may hold some of its rows
-	isTouchedInUTC bool // the column Touched has no zone
+	// isApproved is set by [Table.Approved].
+	isApproved bool
+	// isAddressable is the result of [isAddressableSQL].
+	isAddressable bool
+	// hasHeirs says that other tables inherit from this one, and may hold some of its rows.
+	hasHeirs bool
+	// isTouchedInUTC says that the column Touched has no time zone.
+	isTouchedInUTC bool
 
-	Snapshot *Snapshot // start of a fold; nil: before the first event of each key
+	// Snapshot is where a fold starts. If it is nil, a fold starts before the first event of each key.
+	Snapshot *Snapshot
 
 	// Diff ($1 execution id, $2 part) fills reprocessamento_diff from the projected and the stored states. It skips
 	// keys whose stored state is newer.
@@ -91,19 +103,24 @@ type Table struct {
 
 // Written is the result of [Table.Write] for one part.
 type Written struct {
-	Events int64 // events of the part
-	Wrote  int64 // keys
-	Same   int64 // keys with the right state already
-	// Positions of the newest events of these keys, where known.
+	// Events counts the events of the shard.
+	Events int64
+	// Wrote counts the keys whose rows were written.
+	Wrote int64
+	// Same counts the keys that had the right state already.
+	Same int64
+	// WroteAt and SameAt have the positions of the newest events of these keys, where known.
 	WroteAt, SameAt []int64
-	Sure            bool // no other writer interfered
+	// Sure says that no other writer has interfered.
+	Sure bool
 }
 
 // Stored is a row of a handler's table.
 type Stored struct {
 	Key     string
 	Version int64
-	Image   []byte // all values, as an object
+	// Image has all values of the row, as a JSON object.
+	Image []byte
 }
 
 // Integer reports whether the table has a single value, a bigint.
@@ -122,7 +139,7 @@ func (t *Table) Tables() []string {
 
 // HasColumn reports whether the handler's state has a column or a list of child rows with this name.
 func (t *Table) HasColumn(name string) bool {
-	return slices.ContainsFunc(t.Columns, func(c column) bool { return c.Name == name })
+	return slices.ContainsFunc(t.Columns, func(c stateColumn) bool { return c.Name == name })
 }
 
 // Required returns the columns that a new row needs, and the handler does not have. With any, Reprise creates no row.
@@ -139,7 +156,7 @@ func (t *Table) Required() (names []string) {
 // without the team's values, which their constraints may refuse, and it knows nothing of marked rows. Nor
 // does it find a row in a table that inherits from this one.
 func (t *Table) AvoidsUpserts() bool {
-	isChecked := func(a attribute) bool { return a.Checked }
+	isChecked := func(a catalogueColumn) bool { return a.Checked }
 	return len(t.Required()) > 0 || t.MarksDeletions() || t.hasHeirs || slices.ContainsFunc(t.unmapped, isChecked)
 }
 
@@ -148,19 +165,20 @@ func (t *Table) Folds() bool { return t.described.Fold }
 
 // Shape describes the columns of a diff.
 func (t *Table) Shape() replay.Shape {
-	s := replay.Shape{Word: t.described.Word}
+	shape := replay.Shape{Word: t.described.Word}
 	if t.measure >= 0 {
 		m := t.Columns[t.measure]
-		s.Measure = replay.Measure{Column: m.Name, Unit: t.described.Unit, Places: t.described.Places + m.kind.places()}
+		shape.Measure = replay.Measure{
+			Column: m.Name, Unit: t.described.Unit,
+			Places: t.described.Places + m.kind.measurePlaces(),
+		}
 	}
 	if !t.Integer() {
-		s.Columns = columnNames(t.described)
+		shape.Columns = columnNames(t.described)
 	}
 	for _, c := range t.described.Children {
-		s.Columns, s.Lists = append(s.Columns, c.Name), append(s.Lists, replay.List{Name: c.Name, Key: c.Key})
+		shape.Columns = append(shape.Columns, c.Name)
+		shape.Lists = append(shape.Lists, replay.List{Name: c.Name, Key: c.Key})
 	}
-	return s
+	return shape
 }
-
-// In the statements "c" is a row of the table, and "n" a projected one: the event's key pedido, the row's key chave,
-// versao, and the values v1, v2, …

@@ -22,7 +22,7 @@ func (t *Table) Encode(state any) (integer int64, values string, err error) {
 	if err != nil {
 		return 0, "", err
 	}
-	return t.encode(object, false)
+	return t.encodeObject(object, false)
 }
 
 // EncodeFor is [Table.Encode] for the state of a key. It refuses a state that names another key, which it would not
@@ -42,40 +42,40 @@ func (t *Table) EncodeFor(key string, state any) (integer int64, values string, 
 	if err != nil {
 		return 0, "", err
 	}
-	return t.encode(object, false)
+	return t.encodeObject(object, false)
 }
 
 // checkNamedKey refuses a state that has another value for a column of the key than its event's key has at that place.
-func (t *Table) checkNamedKey(c *column, place int, object []byte, key string) error {
-	if c.source == "" {
+func (t *Table) checkNamedKey(column *stateColumn, place int, object []byte, key string) error {
+	if column.source == "" {
 		return nil
 	}
-	v := gjson.GetBytes(object, c.source)
-	isNamed := v.Type == gjson.String || v.Type == gjson.Number
-	if !isNamed || numberOf(v) == key {
+	value := gjson.GetBytes(object, column.source)
+	isNamed := value.Type == gjson.String || value.Type == gjson.Number
+	if !isNamed || numberOf(value) == key {
 		return nil
 	}
 	parts, hasParts := t.splitKey(strings.TrimPrefix(key, t.Prefix()))
 	if !hasParts {
 		return t.CheckKey(key)
 	}
-	row, _ := t.storedForm(c.kind, parts[place])
-	text, fits := c.kind.encode(v)
-	if numberOf(v) == row || (fits && numberOf(gjson.Parse(text)) == row) {
+	row, _ := t.storedForm(column.kind, parts[place])
+	text, fits := column.kind.encodeValue(value)
+	if numberOf(value) == row || (fits && numberOf(gjson.Parse(text)) == row) {
 		return nil
 	}
-	return message.NewError(message.OtherKey(c.Name, excerpt(v.Raw), excerpt(key)))
+	return message.NewError(message.OtherKey(column.Name, shortExcerpt(value.Raw), shortExcerpt(key)))
 }
 
-// FromStored does the same for an object from [Table.States].
+// FromStored is [Table.Encode] for an object from [Table.States].
 func (t *Table) FromStored(object []byte) (integer int64, values string, err error) {
-	return t.encode(object, true)
+	return t.encodeObject(object, true)
 }
 
 // Overlay returns an encoded state with the values of an object that has the names of some columns. It ignores names
 // that the table does not have any more.
 func (t *Table) Overlay(integer int64, values string, object []byte) (int64, string, error) {
-	if t.Integer() && !gjson.GetBytes(object, t.Columns[0].path(true)).Exists() {
+	if t.Integer() && !gjson.GetBytes(object, t.Columns[0].valuePath(true)).Exists() {
 		return integer, values, nil
 	}
 	if t.Integer() {
@@ -83,13 +83,13 @@ func (t *Table) Overlay(integer int64, values string, object []byte) (int64, str
 	}
 	texts := make([]string, len(t.Columns))
 	for i, own := range gjson.Parse(values).Array() {
-		c := &t.Columns[i]
+		column := &t.Columns[i]
 		texts[i] = own.Raw
-		decided := gjson.GetBytes(object, c.path(true))
+		decided := gjson.GetBytes(object, column.valuePath(true))
 		if !decided.Exists() {
 			continue
 		}
-		text, err := c.encode(c.Name, decided, true)
+		text, err := column.encodeField(column.Name, decided, true)
 		if err != nil {
 			return 0, "", err
 		}
@@ -98,75 +98,80 @@ func (t *Table) Overlay(integer int64, values string, object []byte) (int64, str
 	return 0, "[" + strings.Join(texts, ",") + "]", nil
 }
 
-// encode converts a handler's state, or with stored an object that has the names of the columns.
-func (t *Table) encode(object []byte, stored bool) (integer int64, values string, err error) {
-	b := make([]byte, 0, 16*len(t.Columns))
+// encodeObject converts a handler's state, or with stored an object that has the names of the columns.
+func (t *Table) encodeObject(object []byte, stored bool) (integer int64, values string, err error) {
+	encoded := make([]byte, 0, 16*len(t.Columns))
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		source := c.path(stored)
-		text, err := c.encode(source, gjson.GetBytes(object, source), stored)
+		source := c.valuePath(stored)
+		text, err := c.encodeField(source, gjson.GetBytes(object, source), stored)
 		if err != nil {
 			return 0, "", err
 		}
 		if i > 0 {
-			b = append(b, ',')
+			encoded = append(encoded, ',')
 		}
-		b = append(b, text...)
+		encoded = append(encoded, text...)
 	}
 	if t.Integer() {
-		integer, err = strconv.ParseInt(string(b), 10, 64)
+		integer, err = strconv.ParseInt(string(encoded), 10, 64)
 		return integer, "", err
 	}
-	return 0, "[" + string(b) + "]", nil
+	return 0, "[" + string(encoded) + "]", nil
 }
 
-func (c *column) path(stored bool) string {
+// valuePath returns where an object has the column's value. A stored row has it under the column's name.
+func (c *stateColumn) valuePath(stored bool) string {
 	if stored {
 		return gjson.Escape(c.Name)
 	}
 	return c.source
 }
 
-// encode converts one value, which the handler calls field.
-func (c *column) encode(field string, v gjson.Result, stored bool) (text string, err error) {
-	if !v.Exists() {
+// encodeField converts one value, which the handler calls field.
+func (c *stateColumn) encodeField(field string, value gjson.Result, stored bool) (text string, err error) {
+	if !value.Exists() {
 		return "", message.NewError(message.Absent(field))
 	}
 	if c.child != nil {
-		return c.child.encodeRows(field, v, stored)
+		return c.child.encodeRows(field, value, stored)
 	}
-	text, ok := "null", !c.NotNull
-	if v.Type != gjson.Null {
-		text, ok = c.kind.encode(v)
+	text = "null"
+	ok := !c.NotNull
+	if value.Type != gjson.Null {
+		text, ok = c.kind.encodeValue(value)
 	}
 	if !ok {
-		return "", message.NewError(c.misfit(field, v))
+		return "", message.NewError(c.explainMisfit(field, value))
 	}
 	return text, nil
 }
 
-// misfit says why the column cannot hold a value, which the handler calls field.
-func (c *column) misfit(field string, v gjson.Result) message.Message {
-	if v.Type == gjson.Null {
+// explainMisfit says why the column cannot hold a value, which the handler calls field.
+func (c *stateColumn) explainMisfit(field string, value gjson.Result) message.Message {
+	if value.Type == gjson.Null {
 		return message.BadValue(field, "null", c.Name, c.Type+" not null")
 	}
-	if labels := c.kind.scalar().labels; labels != nil {
-		return message.BadValue(field, excerpt(v.Raw), c.Name, c.Type+" ("+excerpt(strings.Join(*labels.Load(), ", "))+")")
+	if labels := c.kind.scalarType().labels; labels != nil {
+		return message.BadValue(field, shortExcerpt(value.Raw), c.Name,
+			c.Type+" ("+shortExcerpt(strings.Join(*labels.Load(), ", "))+")")
 	}
 	if rounding := c.kind; rounding.setRounding() {
-		if _, fitsRounded := rounding.encode(v); fitsRounded {
-			return message.ManyPlaces(field, excerpt(v.Raw), c.Name, c.Type)
+		if _, fitsRounded := rounding.encodeValue(value); fitsRounded {
+			return message.ManyPlaces(field, shortExcerpt(value.Raw), c.Name, c.Type)
 		}
 	}
-	return message.BadValue(field, excerpt(v.Raw), c.Name, c.Type)
+	return message.BadValue(field, shortExcerpt(value.Raw), c.Name, c.Type)
 }
 
+// objectOf returns a handler's state as JSON, and refuses anything but an object.
 func objectOf(state any) (object []byte, err error) {
 	switch s := state.(type) {
 	case json.RawMessage:
 		object = s
 	case map[string]any:
-		if object, err = json.Marshal(s); err != nil {
+		object, err = json.Marshal(s)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -182,29 +187,30 @@ func (t *Table) Object(integer int64, values string) json.RawMessage {
 		values = "[" + strconv.FormatInt(integer, 10) + "]"
 	}
 	list := gjson.Parse(values).Array()
-	b := []byte{'{'}
-	for i, c := range t.Columns {
+	encoded := []byte{'{'}
+	for i, column := range t.Columns {
 		if i > 0 {
-			b = append(b, ',')
+			encoded = append(encoded, ',')
 		}
-		b = append(gjson.AppendJSONString(b, c.Name), ':')
-		b = append(b, list[i].Raw...)
+		encoded = append(gjson.AppendJSONString(encoded, column.Name), ':')
+		encoded = append(encoded, list[i].Raw...)
 	}
-	return append(b, '}')
+	return append(encoded, '}')
 }
 
 // sourceOf returns the path of a column's value in the handler's result.
-func sourceOf(c replay.Column) string {
-	if c.Source != "" {
-		return c.Source
+func sourceOf(wanted replay.Column) string {
+	if wanted.Source != "" {
+		return wanted.Source
 	}
-	return gjson.Escape(c.Name)
+	return gjson.Escape(wanted.Name)
 }
 
-func excerpt(s string) string {
+// shortExcerpt cuts a value to a length that fits in a message.
+func shortExcerpt(text string) string {
 	const most = 60
-	if len(s) > most {
-		return strings.ToValidUTF8(s[:most], "") + "…"
+	if len(text) > most {
+		return strings.ToValidUTF8(text[:most], "") + "…"
 	}
-	return s
+	return text
 }

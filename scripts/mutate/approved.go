@@ -4,7 +4,7 @@ const (
 	approvedRows     = "../batch/state/approved.go"
 	approvedWrites   = "../batch/engine/state.go"
 	approvedProof    = "../batch/engine/proof.go"
-	approvedColumns  = "../batch/state/catalogue.go"
+	approvedColumns  = "../batch/state/column.go"
 	approvedStops    = "../batch/send/stop.go"
 	approvedRecovery = "../batch/store/standin.go"
 	approvedDoubts   = "../batch/store/doubts.go"
@@ -29,11 +29,20 @@ var approvedFiles = []string{
 // A repair does what was approved, and an emergency command does not rely on its own host's configuration.
 var approving = []mutant{
 	{"approved: an edited row stays", approvedWrites, `if run.Simulation != "" {`, "if false {"},
-	{"approved: progress is no edit", approvedRows, "and (e.versao <= d.antes_versao) is not true", "and false"},
-	{"approved: an old version is no progress", approvedRows, "and (e.versao <= d.antes_versao) is not true", ""},
+	{
+		"approved: progress is no edit", approvedRows,
+		"and (event.versao <= diff.antes_versao) is not true", "and false",
+	},
+	{
+		"approved: an old version is no progress", approvedRows,
+		"and (event.versao <= diff.antes_versao) is not true", "",
+	},
 	{"approved: old values are an edit", approvedRows, `else {{template "written already" .}} and`, "else false and"},
 	{"approved: a revert is no edit", approvedRows, "and revertido_em is null and {{", "and {{"},
-	{"approved: a later write is proved", approvedRows, "where d.depois_versao = c.{{.Version}}", "where false"},
+	{
+		"approved: a later write is proved", approvedRows,
+		"where diff.depois_versao = stored.{{.Version}}", "where false",
+	},
 	{"approved: a new key is proved", approvedRows, "count(distinct eventos) > 1", "count(*) < 0"},
 	{"approved: a far key is looked up", approvedRows, "shown.pedido_id is null or ", ""},
 	{"approved: the rows end as shown", approvedProof, `if r.Simulation == "" {`, "if true {"},

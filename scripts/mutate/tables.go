@@ -15,7 +15,7 @@ var tableFiles = []string{tableMarks, tableKeys, tableWrites, tableAltered, tabl
 
 // A handler may own a part of the application's table, and its code may be elsewhere.
 var tables = []mutant{
-	{"table: a marked row is no state", tableKeys, `return same + " and " + t.mark.undeleted(row)`, "return same"},
+	{"table: a marked row is no state", tableKeys, `return same + " and " + t.mark.isUnmarked(row)`, "return same"},
 	{"table: a marked row gets no effect", tableMarkedKey, "== state.MarkedVersion", "== -1"},
 	{"table: a marked key is not created again", tableMarks, "m where %s is not true))", "m where %s and false))"},
 	{"table: a row with required columns is updated", tableWrites, "len(t.Required()) > 0 || ", ""},
