@@ -12,30 +12,32 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// set stores a handler's result for an event.
-func (p *Event) set(r replay.Result, t *state.Table, kinds []string) {
-	err := r.Err
+// setResult stores a handler's result for an event.
+func (e *Event) setResult(result replay.Result, table *state.Table, kinds []string) {
+	err := result.Err
 	if err == nil {
-		err = checkEffects(kinds, r.Effects)
+		err = checkEffects(kinds, result.Effects)
 	}
 	switch {
 	case err != nil:
-	case r.Delete && (r.State != nil || r.Skip != ""):
+	case result.Delete && (result.State != nil || result.Skip != ""):
 		err = message.NewError(message.DeletesAndKeeps())
-	case r.Delete && t != nil && t.MarksDeletions():
-		err = message.NewError(message.DeletesMarked(t.Name))
-	case r.Delete && t != nil:
-		p.Delete = true
-	case r.State == nil || t == nil:
-		p.Fate = Stateless
+	case result.Delete && table != nil && table.MarksDeletions():
+		err = message.NewError(message.DeletesMarked(table.Name))
+	case result.Delete && table != nil:
+		e.Delete = true
+	case result.State == nil || table == nil:
+		e.Fate = Stateless
 	default:
-		p.Value, p.Values, err = t.EncodeFor(p.Order, r.State)
+		e.Value, e.Values, err = table.EncodeFor(e.Order, result.State)
 	}
 	if err != nil {
-		p.Fate, p.Reason = Poison, message.Of(err)
+		e.Fate = Poison
+		e.Reason = message.Of(err)
 		return
 	}
-	p.Effects, p.Differs = r.Effects, r.Differs
+	e.Effects = result.Effects
+	e.Differs = result.Differs
 }
 
 // checkEffects refuses effects whose keys would clash. kinds are those that the handler declared.
@@ -44,13 +46,13 @@ func checkEffects(kinds []string, effects []replay.Wanted) error {
 		return nil
 	}
 	seen := map[[2]string]bool{}
-	for _, w := range effects {
-		if err := errors.Join(ledger.ValidKind(w.Kind), ledger.ValidPart(w.Kind, w.Part)); err != nil {
+	for _, wanted := range effects {
+		if err := errors.Join(ledger.ValidKind(wanted.Kind), ledger.ValidPart(wanted.Kind, wanted.Part)); err != nil {
 			return err
 		}
-		key := [2]string{w.Kind, w.Part}
+		key := [2]string{wanted.Kind, wanted.Part}
 		if seen[key] {
-			return message.NewError(message.SameEffect(w.Kind, w.Part))
+			return message.NewError(message.SameEffect(wanted.Kind, wanted.Part))
 		}
 		seen[key] = true
 	}
@@ -58,28 +60,29 @@ func checkEffects(kinds []string, effects []replay.Wanted) error {
 }
 
 // Ask passes events to a handler. If the handler fails, Ask halves the batch until it finds the event that causes it.
-func Ask(ctx context.Context, h replay.Handler, events []replay.Event) ([]replay.Result, error) {
-	results, failure, err := attempt(ctx, h, events)
+func Ask(ctx context.Context, handler replay.Handler, events []replay.Event) ([]replay.Result, error) {
+	results, failure, err := callHandler(ctx, handler, events)
 	if err != nil {
-		return nil, fmt.Errorf("handler %s: %w", h.Name(), err)
+		return nil, fmt.Errorf("handler %s: %w", handler.Name(), err)
 	}
 	if failure == "" {
 		return results, nil
 	}
 	if len(events) == 1 {
-		return []replay.Result{{Err: message.NewError(message.Panicked(h.Name(), failure))}}, nil
+		return []replay.Result{{Err: message.NewError(message.Panicked(handler.Name(), failure))}}, nil
 	}
 	half := len(events) / 2
-	first, err := Ask(ctx, h, events[:half])
+	first, err := Ask(ctx, handler, events[:half])
 	if err != nil {
 		return nil, err
 	}
-	second, err := Ask(ctx, h, events[half:])
+	second, err := Ask(ctx, handler, events[half:])
 	return append(first, second...), err
 }
 
-// attempt calls a handler once. failure is its panic.
-func attempt(ctx context.Context, h replay.Handler, events []replay.Event) (results []replay.Result, failure string,
+// callHandler calls a handler once. failure is its panic.
+func callHandler(ctx context.Context, handler replay.Handler, events []replay.Event) (results []replay.Result,
+	failure string,
 	err error,
 ) {
 	defer func() {
@@ -87,7 +90,7 @@ func attempt(ctx context.Context, h replay.Handler, events []replay.Event) (resu
 			failure = fmt.Sprint("panic: ", r)
 		}
 	}()
-	results, err = h.Project(ctx, events)
+	results, err = handler.Project(ctx, events)
 	if err == nil && len(results) != len(events) {
 		failure = fmt.Sprintf("%d results for %d events", len(results), len(events))
 	}

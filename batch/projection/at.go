@@ -12,7 +12,8 @@ const readAtSQL = `
 
 // ReadAt reads and projects the events at some positions, in archive order.
 func (p *Reader) ReadAt(ctx context.Context, q db.Querier, positions []int64) ([]Event, error) {
-	p.reset() // left over from a failed read
+	// A read that failed may have left events behind.
+	p.resetBatch()
 	chunk, _, err := p.ReadSome(ctx, q, readAtSQL, []any{positions})
 	return chunk, err
 }

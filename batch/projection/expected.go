@@ -13,10 +13,12 @@ import (
 	"reprise.dev/reprise/batch/state"
 )
 
-// decided says what the decisions of people changed in an event's results.
-type decided struct {
-	own    *encodedState // the handler's state; nil if it is the expected one
-	byHand bool          // an override of this very key has changed the state
+// decidedResults says what the decisions of people changed in an event's results.
+type decidedResults struct {
+	// own is the handler's state. It is nil if that is the expected one.
+	own *encodedState
+	// byHand says that an override of this very key has changed the state.
+	byHand bool
 
 	effectsDone bool
 	effects     map[effectName]Expectation
@@ -26,50 +28,51 @@ type decided struct {
 type encodedState struct {
 	integer int64
 	values  string
-	absent  bool // the key has no row
+	// absent says that the key has no row.
+	absent bool
 }
 
 // OwnState returns the state that the handler gave, whatever was decided about it.
-func (p *Event) OwnState() (integer int64, values string, deletes bool) {
-	if p.decided == nil || p.decided.own == nil {
-		return p.Value, p.Values, p.Delete
+func (e *Event) OwnState() (integer int64, values string, deletes bool) {
+	if e.decided == nil || e.decided.own == nil {
+		return e.Value, e.Values, e.Delete
 	}
-	return p.decided.own.integer, p.decided.own.values, p.decided.own.absent
+	return e.decided.own.integer, e.decided.own.values, e.decided.own.absent
 }
 
 // StateDecided reports whether a decision has changed the handler's state, and whether that was an override of the key.
-func (p *Event) StateDecided() (is, byHand bool) {
-	if p.decided == nil {
+func (e *Event) StateDecided() (is, byHand bool) {
+	if e.decided == nil {
 		return false, false
 	}
-	return p.decided.own != nil, p.decided.byHand
+	return e.decided.own != nil, e.decided.byHand
 }
 
-// with returns a state with the values of an override.
-func (s encodedState) with(table *state.Table, o accepted.Override) (_ encodedState, err error) {
+// withOverride returns a state with the values of an override.
+func (s encodedState) withOverride(table *state.Table, override accepted.Override) (_ encodedState, err error) {
 	switch {
-	case string(o.Values) == "null":
+	case string(override.Values) == "null":
 		return encodedState{absent: true}, nil
 	case !s.absent:
-		s.integer, s.values, err = table.Overlay(s.integer, s.values, o.Values)
-	case o.ByHand:
+		s.integer, s.values, err = table.Overlay(s.integer, s.values, override.Values)
+	case override.ByHand:
 		// An override of some columns cannot make a whole row, and then the handler's deletion holds.
-		if integer, values, partial := table.FromStored(o.Values); partial == nil {
+		if integer, values, partial := table.FromStored(override.Values); partial == nil {
 			s = encodedState{integer: integer, values: values}
 		}
 	}
 	return s, err
 }
 
-// note records that an override has turned one state into another.
-func (d *decided) note(before, after encodedState, o accepted.Override) *decided {
+// noteOverride records that an override has turned one state into another.
+func (d *decidedResults) noteOverride(before, after encodedState, override accepted.Override) *decidedResults {
 	if before == after {
 		return d
 	}
 	if d == nil {
-		d = &decided{own: &before}
+		d = &decidedResults{own: &before}
 	}
-	d.byHand = d.byHand || o.ByHand
+	d.byHand = d.byHand || override.ByHand
 	return d
 }
 
@@ -85,7 +88,7 @@ func (p *Reader) expectStates(ctx context.Context, q db.Querier, chunk []Event) 
 	}
 	for i := range chunk {
 		e := &chunk[i]
-		e.override(p.Table, decisions.Overrides[e.Order], e.Version)
+		e.applyOverrides(p.Table, decisions.Overrides[e.Order], e.Version)
 	}
 	return nil
 }
@@ -102,31 +105,36 @@ func (p *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]in
 		}
 		return keys
 	})
-	for e, version := range versions {
-		firstUndecided := e.Version + 1
-		e.Version = version
-		e.override(p.Table, decisions.Overrides[e.Order], firstUndecided)
+	for event, version := range versions {
+		firstUndecided := event.Version + 1
+		event.Version = version
+		event.applyOverrides(p.Table, decisions.Overrides[event.Order], firstUndecided)
 	}
 	return err
 }
 
-// override lays the values that were decided from one version up to the event's own over its state.
-func (p *Event) override(table *state.Table, overrides []accepted.Override, from int64) {
-	for _, o := range overrides {
-		if !p.Leads() || o.Version < from || o.Version > p.Version || o.KeepsNoColumn() {
+// applyOverrides lays the values that were decided from one version up to the event's own over its state.
+func (e *Event) applyOverrides(table *state.Table, overrides []accepted.Override, from int64) {
+	for _, override := range overrides {
+		if !e.Leads() || override.Version < from || override.Version > e.Version || override.KeepsNoColumn() {
 			continue
 		}
-		before := encodedState{p.Value, p.Values, p.Delete}
-		after, err := before.with(table, o)
+		before := encodedState{e.Value, e.Values, e.Delete}
+		after, err := before.withOverride(table, override)
 		if err != nil {
-			p.Fate, p.Reason, p.Effects = Poison, message.DecidedMisfit(message.Of(err)), nil
+			e.Fate = Poison
+			e.Reason = message.DecidedMisfit(message.Of(err))
+			e.Effects = nil
 			continue
 		}
-		p.Value, p.Values, p.Delete = after.integer, after.values, after.absent
-		p.decided = p.decided.note(before, after, o)
+		e.Value = after.integer
+		e.Values = after.values
+		e.Delete = after.absent
+		e.decided = e.decided.noteOverride(before, after, override)
 	}
 }
 
+// keysOf returns the key of each event that has a result. A key may occur several times.
 func keysOf(chunk []Event) []string {
 	keys := make([]string, 0, len(chunk))
 	for i := range chunk {
@@ -146,46 +154,48 @@ func (f *Folder) readOverrides(ctx context.Context, q db.Querier, group []*Threa
 		}
 		return keys
 	})
-	for _, t := range group {
-		t.overrides = decisions.Overrides[t.Order]
-		if continuesFromRow := t.version > t.opening; continuesFromRow {
+	for _, thread := range group {
+		thread.overrides = decisions.Overrides[thread.Order]
+		if continuesFromRow := thread.version > thread.opening; continuesFromRow {
 			// The row has the decided values, or a later edit that only a person may take back.
-			isInRow := func(o accepted.Override) bool { return o.Version <= t.version }
-			t.overrides = slices.DeleteFunc(t.overrides, isInRow)
+			isInRow := func(o accepted.Override) bool { return o.Version <= thread.version }
+			thread.overrides = slices.DeleteFunc(thread.overrides, isInRow)
 		}
 	}
 	return err
 }
 
-// override gives a thread the decided values of the versions up to one, from which it then goes on. The values of an
-// earlier version than its own are part of its state already.
-func (t *Thread) override(table *state.Table, upTo int64) {
+// applyOverrides gives a thread the decided values of the versions up to one, from which it then goes on. The values of
+// an earlier version than its own are part of its state already.
+func (t *Thread) applyOverrides(table *state.Table, upTo int64) {
 	passed := slices.IndexFunc(t.overrides, func(o accepted.Override) bool { return o.Version > upTo })
 	if passed < 0 {
 		passed = len(t.overrides)
 	}
-	for _, o := range t.overrides[:passed] {
-		if o.Version < t.version || !t.lost.IsZero() || o.KeepsNoColumn() {
+	for _, override := range t.overrides[:passed] {
+		if override.Version < t.version || !t.lost.IsZero() || override.KeepsNoColumn() {
 			continue
 		}
 		before := encodedState{t.integer, t.values, !t.found}
-		after, err := before.with(table, o)
+		after, err := before.withOverride(table, override)
 		if err != nil {
 			t.lost = message.DecidedMisfit(message.Of(err))
 			t.incomplete = true
 			continue
 		}
-		t.integer, t.values, t.found = after.integer, after.values, !after.absent
+		t.integer = after.integer
+		t.values = after.values
+		t.found = !after.absent
 		t.deleted = after.absent && (t.deleted || !before.absent)
 		t.written = t.version
-		t.decided = t.decided.note(before, after, o)
-		t.inputs = mix(t.inputs, xxhash.Sum64(o.Values))
+		t.decided = t.decided.noteOverride(before, after, override)
+		t.inputs = mixDigest(t.inputs, xxhash.Sum64(override.Values))
 	}
 	t.overrides = t.overrides[passed:]
 }
 
-// mix adds a number to a digest, so that the order counts. Digests are stored, so it never changes.
-func mix(digest, number uint64) uint64 {
+// mixDigest adds a number to a digest, so that the order counts. Digests are stored, so it never changes.
+func mixDigest(digest, number uint64) uint64 {
 	const odd = 0x9e3779b97f4a7c15
 	return (bits.RotateLeft64(digest, 27) ^ number + 1) * odd
 }

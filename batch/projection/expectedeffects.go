@@ -16,11 +16,14 @@ import (
 
 // Expectation is what decisions say about an effect, beyond its expected content. Most effects have the zero value.
 type Expectation struct {
-	// Stays: it is right as it was told, although the handler gives another content now, or no such effect.
+	// Stays says that the effect is right as it was sent, although the handler now gives another content, or no such
+	// effect.
 	Stays bool
-	// Held: it needs a correction that only a person can word, because today's text would contradict accepted numbers.
+	// Held says that the effect needs a correction that only a person can word, because today's text would contradict
+	// accepted numbers.
 	Held bool
-	// Untold: it has not been sent, and its row keeps accepted numbers which the present code cannot give.
+	// Untold says that the effect has not been sent, and that its row keeps accepted numbers which the present code
+	// cannot give.
 	Untold bool
 	// Reworded are the members that differ from what was told only because a correction has today's wording.
 	Reworded []string
@@ -30,35 +33,36 @@ type Expectation struct {
 type effectName struct{ kind, part string }
 
 // Expectation returns what was decided about one of the event's effects. kind is its stored name.
-func (p *Event) Expectation(kind, part string) Expectation {
-	if p.decided == nil {
+func (e *Event) Expectation(kind, part string) Expectation {
+	if e.decided == nil {
 		return Expectation{}
 	}
-	return p.decided.effects[effectName{kind, part}]
+	return e.decided.effects[effectName{kind, part}]
 }
 
 // StayingEffects counts the effects of the event that stay as they were told.
-func (p *Event) StayingEffects() (n int64) {
-	if p.decided == nil {
+func (e *Event) StayingEffects() (count int64) {
+	if e.decided == nil {
 		return 0
 	}
-	for _, expectation := range p.decided.effects {
+	for _, expectation := range e.decided.effects {
 		if expectation.Stays {
-			n++
+			count++
 		}
 	}
-	return n
+	return count
 }
 
-func (p *Event) expect(name effectName, expectation Expectation) {
-	if p.decided.effects == nil {
-		p.decided.effects = map[effectName]Expectation{}
+func (e *Event) setExpectation(name effectName, expectation Expectation) {
+	if e.decided.effects == nil {
+		e.decided.effects = map[effectName]Expectation{}
 	}
-	p.decided.effects[name] = expectation
+	e.decided.effects[name] = expectation
 }
 
-// record is where the decided values of a handler's effects are: the ledger has what was told.
-type record struct {
+// toldReader reads the decided values of a handler's effects. A decision stores only the names of members, because the
+// ledger has the values that were sent.
+type toldReader struct {
 	*Reader
 	Ledger *ledger.Ledger
 	Rules  map[string]replay.Rule
@@ -67,10 +71,13 @@ type record struct {
 // coveredEvent is an event from before some decision, with what the decisions cover.
 type coveredEvent struct {
 	*Event
-	members  accepted.Members // by stored kind
-	byKey    accepted.Members // by effect key
+	// members has the accepted members, by the stored name of their kind.
+	members accepted.Members
+	// byKey has the overridden members, by the key of their effect.
+	byKey    accepted.Members
 	newKinds []string
-	rowStays bool // its key has accepted values from this event or a later one
+	// rowStays says that the event's key has accepted values from this event or a later one.
+	rowStays bool
 	// acceptances are the acceptances that cover the event. The field members is the union of theirs.
 	acceptances []coveringAcceptance
 }
@@ -78,7 +85,8 @@ type coveredEvent struct {
 // coveringAcceptance is an acceptance that came after an event.
 type coveringAcceptance struct {
 	*accepted.Acceptance
-	keepsRow bool // the acceptance has stored the key's row at the event's version or a later one
+	// keepsRow says that the acceptance has stored the key's row at the event's version or a later one.
+	keepsRow bool
 }
 
 // membersFor returns the accepted members of an effect that the ledger has. An effect that was first reserved after an
@@ -87,7 +95,7 @@ type coveringAcceptance struct {
 func (c coveredEvent) membersFor(entry ledger.Entry) (members accepted.Members) {
 	for _, a := range c.acceptances {
 		if a.keepsRow || !entry.FirstAttempt.After(a.InForceSince) {
-			members = joined(members, a.Members)
+			members = joinMembers(members, a.Members)
 		}
 	}
 	return members
@@ -95,70 +103,71 @@ func (c coveredEvent) membersFor(entry ledger.Entry) (members accepted.Members) 
 
 // ExpectEffects turns the effects that the handler gave for a chunk into the expected ones, under their stored names.
 // The reader is nil for events that no handler takes, about which nothing can have been decided.
-func (p *Reader) ExpectEffects(ctx context.Context, q db.Querier, l *ledger.Ledger, rules map[string]replay.Rule,
+func (p *Reader) ExpectEffects(ctx context.Context, q db.Querier, effects *ledger.Ledger, rules map[string]replay.Rule,
 	chunk []Event,
 ) error {
-	if err := UseStoredKinds(ctx, l, rules, chunk); err != nil || len(chunk) == 0 || p == nil {
+	if err := UseStoredKinds(ctx, effects, rules, chunk); err != nil || len(chunk) == 0 || p == nil {
 		return err
 	}
-	r := record{Reader: p, Ledger: l, Rules: rules}
+	reader := toldReader{Reader: p, Ledger: effects, Rules: rules}
 	decisions, err := p.Accepted.Read(ctx, q, p.Handler.Name(), p.Table, func() []string { return keysOf(chunk) })
 	if err != nil || decisions.None() {
 		return err
 	}
 	var covered []coveredEvent
 	for i := range chunk {
-		if c, is := r.cover(&chunk[i], decisions); is {
+		if c, is := reader.coverEvent(&chunk[i], decisions); is {
 			covered = append(covered, c)
 		}
 	}
-	told, err := r.readTold(ctx, q, covered)
+	told, err := reader.readTold(ctx, q, covered)
 	if err != nil {
 		return fmt.Errorf("what accepted effects told: %w", err)
 	}
 	for _, c := range covered {
-		r.expectOf(c, told)
+		reader.expectOf(c, told)
 	}
 	return nil
 }
 
-// cover returns what the decisions say about an event's effects, if they say anything.
-func (r record) cover(e *Event, decisions accepted.Decisions) (c coveredEvent, is bool) {
-	if e.Fate == Passed || e.Fate == Poison || (e.decided != nil && e.decided.effectsDone) {
-		return c, false
+// coverEvent returns what the decisions say about an event's effects, if they say anything.
+func (r toldReader) coverEvent(event *Event, decisions accepted.Decisions) (covered coveredEvent, is bool) {
+	if event.Fate == Passed || event.Fate == Poison || (event.decided != nil && event.decided.effectsDone) {
+		return covered, false
 	}
-	c.Event = e
-	overrides := decisions.Overrides[e.Order]
-	for i, a := range decisions.Acceptances {
+	covered.Event = event
+	overrides := decisions.Overrides[event.Order]
+	for i, acceptance := range decisions.Acceptances {
 		// A row may have been ahead of the archive, and then its events are from before the acceptance too.
-		inRow := decisions.KeepsRow(a, e.Order, e.Version)
+		inRow := decisions.KeepsRow(acceptance, event.Order, event.Version)
 		// A later step may have kept a fold's row with this event in it. Its message has told that row's numbers.
 		if !inRow && r.Table != nil && r.Table.Folds() {
-			inRow = decisions.SomeStepKeepsRow(a.Change, e.Order, e.Version)
+			inRow = decisions.SomeStepKeepsRow(acceptance.Change, event.Order, event.Version)
 		}
 		// An event whose row the new code has yet to write counts as a later one, so that its messages agree with it.
-		rowComesLater := e.Leads() && !e.Delete && decisions.RowComesLater(a.Change, e.Order, e.Version, e.Position)
-		isLater := e.Position > a.UpTo || rowComesLater
+		rowComesLater := event.Leads() && !event.Delete &&
+			decisions.RowComesLater(acceptance.Change, event.Order, event.Version, event.Position)
+		isLater := event.Position > acceptance.UpTo || rowComesLater
 		if isLater && !inRow {
 			continue
 		}
-		c.members = joined(c.members, a.Members)
-		c.acceptances = append(c.acceptances, coveringAcceptance{&decisions.Acceptances[i], inRow})
-		c.rowStays = c.rowStays || inRow
-		for kind, members := range a.Members {
-			if e.Position <= a.Reached && slices.Contains(members, change.New) {
-				c.newKinds = append(c.newKinds, kind)
+		covered.members = joinMembers(covered.members, acceptance.Members)
+		covered.acceptances = append(covered.acceptances, coveringAcceptance{&decisions.Acceptances[i], inRow})
+		covered.rowStays = covered.rowStays || inRow
+		for kind, members := range acceptance.Members {
+			if event.Position <= acceptance.Reached && slices.Contains(members, change.New) {
+				covered.newKinds = append(covered.newKinds, kind)
 			}
 		}
 	}
 	for _, o := range overrides {
-		c.byKey = joined(c.byKey, o.Effects)
+		covered.byKey = joinMembers(covered.byKey, o.Effects)
 	}
-	return c, len(r.kindsOf(c)) > 0
+	return covered, len(r.kindsOf(covered)) > 0
 }
 
-// joined returns the members of both. It changes neither, because many events share them.
-func joined(some, more accepted.Members) accepted.Members {
+// joinMembers returns the members of both. It changes neither, because many events share them.
+func joinMembers(some, more accepted.Members) accepted.Members {
 	if len(some) == 0 {
 		return more
 	}
@@ -170,50 +179,55 @@ func joined(some, more accepted.Members) accepted.Members {
 }
 
 // kindsOf returns the stored kinds of effect that decisions cover for an event.
-func (r record) kindsOf(c coveredEvent) (kinds []string) {
-	for kind := range c.members {
+func (r toldReader) kindsOf(covered coveredEvent) (kinds []string) {
+	for kind := range covered.members {
 		if kind != "" {
 			kinds = append(kinds, replay.StoredKind(r.Rules, kind))
 		}
 	}
-	for key := range c.byKey {
+	for key := range covered.byKey {
 		event, kind, _ := ledger.SplitKey(key)
 		kind = replay.StoredKind(r.Rules, kind)
-		if event == c.ID && !slices.Contains(kinds, kind) {
+		if event == covered.ID && !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
 	}
 	return kinds
 }
 
-// toldEffects is what the record has of the covered effects of a chunk.
+// toldEffects is what the ledger and the live consumer's queue have of the covered effects of a chunk.
 type toldEffects struct {
-	byEvent map[string][]ledger.Entry // without corrections
-	later   map[string][]ledger.Entry // corrections, by the key of the effect that they correct
-	waiting map[string]bool           // keys of effects that the live consumer has put in its queue
+	// byEvent has the effects of each event, without their corrections.
+	byEvent map[string][]ledger.Entry
+	// later has the corrections, by the key of the effect that they correct.
+	later map[string][]ledger.Entry
+	// waiting has the keys of the effects that the live consumer has put in its queue.
+	waiting map[string]bool
 }
 
 const waitingSQL = `
 	select chave, true from efeito_espera where execucao_id = $1 and posicao = any($2::bigint[])`
 
-func (r record) readTold(ctx context.Context, q db.Querier, covered []coveredEvent) (told toldEffects, err error) {
+// readTold reads what was sent for the covered events, under every name that their kinds have had.
+func (r toldReader) readTold(ctx context.Context, q db.Querier, covered []coveredEvent) (told toldEffects, err error) {
 	if len(covered) == 0 {
 		return told, nil
 	}
 	var events, kinds []string
 	var withNewKinds []int64
 	namesOf := map[string][]string{}
-	for _, c := range covered {
-		for _, kind := range r.kindsOf(c) {
+	for _, event := range covered {
+		for _, kind := range r.kindsOf(event) {
 			if namesOf[kind] == nil {
 				namesOf[kind] = replay.KindNames(r.Rules, kind, r.Rules[kind].Correction, r.Rules[kind].Retraction)
 			}
 			for _, name := range namesOf[kind] {
-				events, kinds = append(events, c.ID), append(kinds, name)
+				events = append(events, event.ID)
+				kinds = append(kinds, name)
 			}
 		}
-		if len(c.newKinds) > 0 {
-			withNewKinds = append(withNewKinds, c.Position)
+		if len(event.newKinds) > 0 {
+			withNewKinds = append(withNewKinds, event.Position)
 		}
 	}
 	entries, err := r.Ledger.Entries(ctx, events, kinds)
@@ -236,60 +250,62 @@ func (r record) readTold(ctx context.Context, q db.Querier, covered []coveredEve
 }
 
 // expectOf replaces the effects of one event by the expected ones.
-func (r record) expectOf(c coveredEvent, told toldEffects) {
-	stateDecided, _ := c.StateDecided()
-	own := decided{effectsDone: true}
-	if c.decided != nil {
-		own.own, own.byHand = c.decided.own, c.decided.byHand
+func (r toldReader) expectOf(covered coveredEvent, told toldEffects) {
+	stateDecided, _ := covered.StateDecided()
+	own := decidedResults{effectsDone: true}
+	if covered.decided != nil {
+		own.own = covered.decided.own
+		own.byHand = covered.decided.byHand
 	}
-	c.decided = &own
-	entries := told.byEvent[c.ID]
-	expected := make([]replay.Wanted, 0, len(c.Effects))
-	for _, w := range c.Effects {
-		name, key := effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}, ledger.PartKey(c.ID, w.Kind, w.Part)
+	covered.decided = &own
+	entries := told.byEvent[covered.ID]
+	expected := make([]replay.Wanted, 0, len(covered.Effects))
+	for _, wanted := range covered.Effects {
+		name := effectName{replay.StoredKind(r.Rules, wanted.Kind), wanted.Part}
+		key := ledger.PartKey(covered.ID, wanted.Kind, wanted.Part)
 		at := slices.IndexFunc(entries, func(entry ledger.Entry) bool { return entry.Key == key })
-		byKind := c.members
+		byKind := covered.members
 		if at >= 0 {
-			byKind = c.membersFor(entries[at])
+			byKind = covered.membersFor(entries[at])
 		}
-		members := valueMembers(slices.Concat(r.membersOf(byKind, name.kind), c.byKey[key]))
+		members := valueMembers(slices.Concat(r.membersOf(byKind, name.kind), covered.byKey[key]))
 		switch {
-		case at < 0 && slices.Contains(c.newKinds, name.kind) && !told.waiting[key]:
+		case at < 0 && slices.Contains(covered.newKinds, name.kind) && !told.waiting[key]:
 			continue
 		case len(members) == 0:
-		case at >= 0 && hasAcceptedValues(entries[at], w):
-			w = r.expectTold(c.Event, w, entries[at], told, members)
-		case c.rowStays && accepted.HasNumbers(w.Content, members):
+		case at >= 0 && hasAcceptedValues(entries[at], wanted):
+			wanted = r.expectTold(covered.Event, wanted, entries[at], told, members)
+		case covered.rowStays && accepted.HasNumbers(wanted.Content, members):
 			// Without a fold, a row that the present code gives as well shows that its numbers are the right ones.
-			c.expect(name, Expectation{Untold: r.Table.Folds() || stateDecided})
+			covered.setExpectation(name, Expectation{Untold: r.Table.Folds() || stateDecided})
 		}
-		expected = append(expected, w)
+		expected = append(expected, wanted)
 	}
 	for _, entry := range entries {
 		name := effectName{replay.StoredKind(r.Rules, entry.Kind), entry.Part}
 		isWanted := slices.ContainsFunc(expected, func(w replay.Wanted) bool {
 			return name == effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}
 		})
-		kept := slices.Concat(r.membersOf(c.membersFor(entry), name.kind), c.byKey[entry.Key])
+		kept := slices.Concat(r.membersOf(covered.membersFor(entry), name.kind), covered.byKey[entry.Key])
 		if !isWanted && entry.WasSent() && slices.Contains(kept, change.Whole) {
-			c.expect(name, Expectation{Stays: true})
+			covered.setExpectation(name, Expectation{Stays: true})
 		}
 	}
-	c.Effects = expected
+	covered.Effects = expected
 }
 
 // hasAcceptedValues reports whether a row of the ledger has an effect's values from before the acceptance. An unsent
 // one with just the content of the present code may have got it from a retry since the deploy.
-func hasAcceptedValues(entry ledger.Entry, w replay.Wanted) bool {
+func hasAcceptedValues(entry ledger.Entry, wanted replay.Wanted) bool {
 	if entry.State != ledger.Reserved || (entry.MayHaveLeft && !entry.ContentUnknown()) {
 		return true
 	}
-	computed, err := canonical.JSON(w.Content)
+	computed, err := canonical.JSON(wanted.Content)
 	return err == nil && !entry.HasContent(computed)
 }
 
 // membersOf returns the accepted members of a kind, under whichever of its names they were accepted.
-func (r record) membersOf(byKind accepted.Members, kind string) (members []string) {
+func (r toldReader) membersOf(byKind accepted.Members, kind string) (members []string) {
 	for name, list := range byKind {
 		if name != "" && replay.StoredKind(r.Rules, name) == kind {
 			members = append(members, list...)
@@ -298,34 +314,37 @@ func (r record) membersOf(byKind accepted.Members, kind string) (members []strin
 	return members
 }
 
+// valueMembers drops the names that stand for a whole effect, and not for a member of its content.
 func valueMembers(members []string) []string {
 	return slices.DeleteFunc(members, func(name string) bool { return name == change.Whole || name == change.New })
 }
 
 // expectTold returns an effect with the accepted members of its last message.
-func (r record) expectTold(e *Event, w replay.Wanted, first ledger.Entry, told toldEffects, members []string,
+func (r toldReader) expectTold(event *Event, wanted replay.Wanted, first ledger.Entry, told toldEffects,
+	members []string,
 ) replay.Wanted {
-	name := effectName{replay.StoredKind(r.Rules, w.Kind), w.Part}
+	name := effectName{replay.StoredKind(r.Rules, wanted.Kind), wanted.Part}
 	last := first
-	for _, correction := range told.later[ledger.PartKey(e.ID, name.kind, name.part)] {
+	for _, correction := range told.later[ledger.PartKey(event.ID, name.kind, name.part)] {
 		if correction.WasSent() || (correction.State != ledger.Done && correction.MayHaveLeft) {
 			last = correction
 		}
 	}
 	isRetracted := replay.StoredKind(r.Rules, last.Kind) == r.Rules[name.kind].Retraction
-	computed, err := canonical.JSON(w.Content)
+	computed, err := canonical.JSON(wanted.Content)
 	if err != nil || isRetracted || last.HasContent(computed) {
-		return w
+		return wanted
 	}
 	if len(last.Content) == 0 || canonical.IsPurged(last.Content) {
-		e.expect(name, Expectation{Stays: true}) // a hash cannot tell in which members it differs
-		return w
+		// The ledger has at most a hash, which cannot tell in which members the content differs.
+		event.setExpectation(name, Expectation{Stays: true})
+		return wanted
 	}
 	content := accepted.ExpectContent(last.Content, computed, members)
 	isUnsent := first.State == ledger.Reserved && !first.MayHaveLeft
-	e.expect(name, Expectation{
+	event.setExpectation(name, Expectation{
 		Stays: content.Stays, Held: content.Held, Untold: content.Held && isUnsent, Reworded: content.Reworded,
 	})
-	w.Content = content.JSON
-	return w
+	wanted.Content = content.JSON
+	return wanted
 }

@@ -19,8 +19,8 @@ import (
 // A fold over part of a key's events would overwrite a right row and send wrong effects. So a key fails if events are
 // missing between its start and its row, unless the archived ones lead to that very row.
 
-// suspect is a key of which the archive may lack events.
-type suspect struct {
+// suspectKey is a key of which the archive may lack events.
+type suspectKey struct {
 	state.History
 	thread *Thread
 	why    message.Message
@@ -28,68 +28,74 @@ type suspect struct {
 
 // checkHistory fails the threads whose history is incomplete.
 func (f *Folder) checkHistory(ctx context.Context, q db.Querier, group []*Thread) error {
-	suspects, err := f.suspects(ctx, q, group)
+	suspects, err := f.findSuspects(ctx, q, group)
 	if err != nil || len(suspects) == 0 {
 		return err
 	}
-	if err := f.acquit(ctx, q, suspects, func(s suspect) (Thread, bool) {
+	if err := f.acquitSuspects(ctx, q, suspects, func(s suspectKey) (Thread, bool) {
 		return *s.thread, !s.Unarchived && s.Stored != nil
 	}); err != nil {
 		return err
 	}
 	if f.Live {
-		if err := f.acquit(ctx, q, suspects, f.inherited); err != nil {
+		if err := f.acquitSuspects(ctx, q, suspects, f.startFromInherited); err != nil {
 			return err
 		}
 	}
 	for _, s := range suspects {
-		s.thread.lost, s.thread.incomplete = s.why, true
+		s.thread.lost = s.why
+		s.thread.incomplete = true
 	}
 	return nil
 }
 
 // checkTwins fails the threads whose row is another key's too.
 func (f *Folder) checkTwins(ctx context.Context, q db.Querier, group []*Thread) error {
-	t := f.events.Table
-	if !t.ParsesKeys() {
+	table := f.events.Table
+	if !table.ParsesKeys() {
 		return nil
 	}
 	var keys []string
 	for _, thread := range group {
-		if err := t.CheckKey(thread.Order); err != nil {
-			thread.lost, thread.incomplete = message.Of(err), true
+		if err := table.CheckKey(thread.Order); err != nil {
+			thread.lost = message.Of(err)
+			thread.incomplete = true
 		} else {
 			keys = append(keys, thread.Order)
 		}
 	}
-	twins, err := t.Twins(ctx, q, keys, f.events.Types)
+	twins, err := table.Twins(ctx, q, keys, f.events.Types)
 	for _, thread := range group {
 		if why, met := twins[thread.Order]; met {
-			thread.lost, thread.incomplete = why, true
+			thread.lost = why
+			thread.incomplete = true
 		}
 	}
 	return err
 }
 
-// inherited starts a key from the row from which the live consumer once continued.
-func (f *Folder) inherited(s suspect) (Thread, bool) {
-	t := *s.thread
-	if s.Inherited == nil || *s.Inherited >= t.Since {
-		return t, false
+// startFromInherited starts a key from the row from which the live consumer once continued.
+func (f *Folder) startFromInherited(suspect suspectKey) (Thread, bool) {
+	thread := *suspect.thread
+	if suspect.Inherited == nil || *suspect.Inherited >= thread.Since {
+		return thread, false
 	}
-	integer, values, err := f.events.Table.FromStored(s.Image)
-	t.Resume(*s.Inherited, integer, values)
-	return t, err == nil // the columns may have changed since
+	integer, values, err := f.events.Table.FromStored(suspect.Image)
+	thread.Resume(*suspect.Inherited, integer, values)
+	// The row may not fit any more, because the columns may have changed since.
+	return thread, err == nil
 }
 
-// suspects looks for missing events of the threads that do not continue from their rows.
-func (f *Folder) suspects(ctx context.Context, q db.Querier, group []*Thread) (map[string]suspect, error) {
+// findSuspects looks for missing events of the threads that do not continue from their rows.
+func (f *Folder) findSuspects(ctx context.Context, q db.Querier, group []*Thread) (map[string]suspectKey, error) {
 	var keys []string
 	var bases []int64
-	of := map[string]*Thread{}
-	for _, t := range group {
-		if t.version == t.opening && t.lost.IsZero() && f.events.Table.CheckKey(t.Order) == nil {
-			keys, bases, of[t.Order] = append(keys, t.Order), append(bases, max(t.opening, 0)), t
+	byKey := map[string]*Thread{}
+	for _, thread := range group {
+		if thread.version == thread.opening && thread.lost.IsZero() && f.events.Table.CheckKey(thread.Order) == nil {
+			keys = append(keys, thread.Order)
+			bases = append(bases, max(thread.opening, 0))
+			byKey[thread.Order] = thread
 		}
 	}
 	if len(keys) == 0 {
@@ -99,58 +105,61 @@ func (f *Folder) suspects(ctx context.Context, q db.Querier, group []*Thread) (m
 	if err != nil {
 		return nil, fmt.Errorf("history of keys: %w", err)
 	}
-	suspects := map[string]suspect{}
-	for _, h := range all {
-		s := suspect{History: h, thread: of[h.Key]}
-		base := max(s.thread.opening, 0)
-		anchored := s.thread.found || f.events.Table.Numbering() == replay.Consecutive
+	suspects := map[string]suspectKey{}
+	for _, history := range all {
+		suspect := suspectKey{History: history, thread: byKey[history.Key]}
+		base := max(suspect.thread.opening, 0)
+		anchored := suspect.thread.found || f.events.Table.Numbering() == replay.Consecutive
 		switch {
-		case h.Purged && f.Live:
-			if resumed, ok := f.inherited(s); ok {
-				*s.thread = resumed
+		case history.Purged && f.Live:
+			if resumed, ok := f.startFromInherited(suspect); ok {
+				*suspect.thread = resumed
 			}
-		case h.Unarchived:
-			s.why = message.HistoryMissing(*h.Inherited)
-		case h.Stored != nil && h.Newest < *h.Stored && h.Next != nil: // else the row is merely ahead of the archive
-			s.why = message.HistoryMissing(*h.Stored)
-		case h.Events < h.Newest-base:
-			s.why, err = f.hole(ctx, q, h.Newest)
-		case h.Stored == nil && anchored && h.Next != nil && *h.Next-1 > base:
-			s.why, err = f.hole(ctx, q, *h.Next)
+		case history.Unarchived:
+			suspect.why = message.HistoryMissing(*history.Inherited)
+		case history.Stored != nil && history.Newest < *history.Stored && history.Next != nil:
+			// Without a next event, the row would merely be ahead of the archive.
+			suspect.why = message.HistoryMissing(*history.Stored)
+		case history.Events < history.Newest-base:
+			suspect.why, err = f.explainHole(ctx, q, history.Newest)
+		case history.Stored == nil && anchored && history.Next != nil && *history.Next-1 > base:
+			suspect.why, err = f.explainHole(ctx, q, *history.Next)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if !s.why.IsZero() {
-			suspects[h.Key] = s
+		if !suspect.why.IsZero() {
+			suspects[history.Key] = suspect
 		}
 	}
 	return suspects, nil
 }
 
-// sparseSQL tells from both ends of the archive whether the source of the types $1 skips versions: a quarter of the
+// sparseSQL tells from both ends of the archive whether the source of some types skips versions: a quarter of the
 // steps between a key's events do, and not just one among others.
 const sparseSQL = `
 	select saltos > 0 and saltos >= least(passos, 2) and 4 * saltos >= passos
 	from (
-		select count(anterior) as passos, count(*) filter (where anterior + 1 < e.versao) as saltos
+		select count(anterior) as passos, count(*) filter (where anterior + 1 < event.versao) as saltos
 		from (
-			(select * from (select pedido_id, versao, tipo from evento_arquivado order by posicao limit 10000) e
-				where tipo = any($1::text[]) limit 500)
+			(select * from (select pedido_id, versao, tipo from evento_arquivado order by posicao limit 10000) event
+				where tipo = any(@types::text[]) limit 500)
 			union
-			(select * from (select pedido_id, versao, tipo from evento_arquivado order by posicao desc limit 10000) e
-				where tipo = any($1::text[]) limit 500)) e
+			(select * from (
+				select pedido_id, versao, tipo from evento_arquivado order by posicao desc limit 10000) event
+				where tipo = any(@types::text[]) limit 500)) event
 		cross join lateral (
-			select max(a.versao) as anterior from evento_arquivado a
-			where a.pedido_id = e.pedido_id and a.versao < e.versao) a) s`
+			select max(earlier.versao) as anterior from evento_arquivado earlier
+			where earlier.pedido_id = event.pedido_id and earlier.versao < event.versao) earlier) counted`
 
-// hole returns the reason for skipped versions below one; it is empty if the source skips versions.
-func (f *Folder) hole(ctx context.Context, q db.Querier, below int64) (why message.Message, err error) {
+// explainHole returns the reason for skipped versions below one; it is empty if the source skips versions.
+func (f *Folder) explainHole(ctx context.Context, q db.Querier, below int64) (why message.Message, err error) {
 	if f.sparse == nil {
 		numbering := f.events.Table.Numbering()
 		sparse := numbering == replay.Sparse
 		if numbering == "" {
-			if err := q.QueryRow(ctx, sparseSQL, f.events.Types).Scan(&sparse); err != nil {
+			if err := q.QueryRow(ctx, sparseSQL,
+				pgx.StrictNamedArgs{"types": f.events.Types}).Scan(&sparse); err != nil {
 				return why, fmt.Errorf("versions of the archive: %w", err)
 			}
 		}
@@ -162,10 +171,10 @@ func (f *Folder) hole(ctx context.Context, q db.Querier, below int64) (why messa
 	return why, nil
 }
 
-// acquit removes the suspects whose archived events lead from start to their rows, and has them begin there. The row
-// of a live consumer may lack the events of its chunk, which can be older.
-func (f *Folder) acquit(ctx context.Context, q db.Querier, suspects map[string]suspect,
-	start func(suspect) (Thread, bool),
+// acquitSuspects removes the suspects whose archived events lead from start to their rows, and has them begin there.
+// The row of a live consumer may lack the events of its chunk, which can be older.
+func (f *Folder) acquitSuspects(ctx context.Context, q db.Querier, suspects map[string]suspectKey,
+	start func(suspectKey) (Thread, bool),
 ) error {
 	lasts := []int64{math.MaxInt64}
 	if first, _ := query.Bounds(f.scope); f.Live {
@@ -174,12 +183,13 @@ func (f *Folder) acquit(ctx context.Context, q db.Querier, suspects map[string]s
 	for _, last := range lasts {
 		var probes []*Thread
 		var right []string
-		for key, s := range suspects {
-			if t, ok := start(s); ok && s.Stored == nil { // deleted since
+		for key, suspect := range suspects {
+			// A key whose row was deleted since has nothing to be compared with.
+			if thread, ok := start(suspect); ok && suspect.Stored == nil {
 				right = append(right, key)
 			} else if ok {
-				t.Until = *s.Stored
-				probes = append(probes, &t)
+				thread.Until = *suspect.Stored
+				probes = append(probes, &thread)
 			}
 		}
 		reached, err := f.reachRows(ctx, q, probes, last)
@@ -201,14 +211,17 @@ func (f *Folder) reachRows(ctx context.Context, q db.Querier, probes []*Thread, 
 	}
 	quiet := f.Retrace(nil)
 	quiet.Last = last
-	if err := quiet.fold(ctx, q, probes); err != nil {
+	if err := quiet.foldGroup(ctx, q, probes); err != nil {
 		return nil, err
 	}
 	reached := map[string]*Event{}
-	for _, t := range probes {
-		if t.found && t.lost.IsZero() {
+	for _, thread := range probes {
+		if thread.found && thread.lost.IsZero() {
 			// No stored version is newer than this one, so the values alone are compared.
-			reached[t.Order] = &Event{Order: t.Order, Version: math.MaxInt64, Value: t.integer, Values: t.values}
+			reached[thread.Order] = &Event{
+				Order: thread.Order, Version: math.MaxInt64, Value: thread.integer,
+				Values: thread.values,
+			}
 		}
 	}
 	_, given := GivenBy(f.events.Table, reached)

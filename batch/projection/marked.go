@@ -11,8 +11,8 @@ import (
 
 // FindMarked notes the events whose rows the application has marked as deleted. They get no effects, and nothing is
 // missed for them. They keep the handler's results, because versions of the code are compared by those.
-func FindMarked(ctx context.Context, q db.Querier, t *state.Table, chunk []Event) error {
-	if t == nil || !t.MarksDeletions() {
+func FindMarked(ctx context.Context, q db.Querier, table *state.Table, chunk []Event) error {
+	if table == nil || !table.MarksDeletions() {
 		return nil
 	}
 	keys := keysOf(chunk)
@@ -20,10 +20,10 @@ func FindMarked(ctx context.Context, q db.Querier, t *state.Table, chunk []Event
 		return nil
 	}
 	slices.Sort(keys)
-	keys = slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return t.CheckKey(key) != nil })
-	versions, err := db.Pairs[string, int64](ctx, q, t.Versions, keys)
+	keys = slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return table.CheckKey(key) != nil })
+	versions, err := db.Pairs[string, int64](ctx, q, table.Versions, keys)
 	if err != nil {
-		return fmt.Errorf("deleted rows of %s: %w", t.Name, err)
+		return fmt.Errorf("deleted rows of %s: %w", table.Name, err)
 	}
 	for i := range chunk {
 		e := &chunk[i]

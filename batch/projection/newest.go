@@ -9,7 +9,8 @@ import (
 	"reprise.dev/reprise/batch/state"
 )
 
-// NewestSQL finds the newest version of each order within a scope. $7: orders; $8: types that the handler takes.
+// NewestSQL finds the newest version of each of the orders $7 within a scope, among the events of the types $8. $1 to
+// $6 are those of [query.InScope].
 const NewestSQL = `
 	select u.pedido_id, n.versao
 	from unnest($7::text[]) u(pedido_id)
@@ -19,46 +20,49 @@ const NewestSQL = `
 		order by e.versao desc limit 1) n`
 
 // GivenBy returns the arguments of a statement that takes keys and their new states.
-func GivenBy(t *state.Table, newest map[string]*Event) (orders []string, args []any) {
+func GivenBy(table *state.Table, newest map[string]*Event) (orders []string, args []any) {
 	events := make([]*Event, 0, len(newest))
 	var deletions []*Event
-	for order, p := range newest {
-		if p.Order != order {
-			named := *p
-			named.Order, p = order, &named
+	for order, event := range newest {
+		if event.Order != order {
+			named := *event
+			named.Order = order
+			event = &named
 		}
-		if p.Delete {
-			deletions = append(deletions, p)
+		if event.Delete {
+			deletions = append(deletions, event)
 		} else {
-			events = append(events, p)
+			events = append(events, event)
 		}
 	}
-	return Given(t, append(events, deletions...))
+	return Given(table, append(events, deletions...))
 }
 
 // Given is [GivenBy] in a certain order. Deletions have no values, so they must come last.
-func Given(t *state.Table, events []*Event) (orders []string, args []any) {
-	orders, versions := make([]string, 0, len(events)), make([]int64, 0, len(events))
+func Given(table *state.Table, events []*Event) (orders []string, args []any) {
+	orders = make([]string, 0, len(events))
+	versions := make([]int64, 0, len(events))
 	var integers []int64
 	var values []string
-	for _, p := range events {
-		orders, versions = append(orders, p.Order), append(versions, p.Version)
-		if p.Delete {
+	for _, event := range events {
+		orders = append(orders, event.Order)
+		versions = append(versions, event.Version)
+		if event.Delete {
 			continue
 		}
 		// A stored result has the other form if the only column has become a bigint since, or was one.
-		switch hasInteger := p.Values == ""; {
-		case t.Integer() && hasInteger:
-			integers = append(integers, p.Value)
-		case t.Integer():
-			integers = append(integers, gjson.Get(p.Values, "0").Int())
+		switch hasInteger := event.Values == ""; {
+		case table.Integer() && hasInteger:
+			integers = append(integers, event.Value)
+		case table.Integer():
+			integers = append(integers, gjson.Get(event.Values, "0").Int())
 		case hasInteger:
-			values = append(values, "["+strconv.FormatInt(p.Value, 10)+"]")
+			values = append(values, "["+strconv.FormatInt(event.Value, 10)+"]")
 		default:
-			values = append(values, p.Values)
+			values = append(values, event.Values)
 		}
 	}
-	if t.Integer() {
+	if table.Integer() {
 		return orders, []any{orders, integers, versions}
 	}
 	return orders, []any{orders, values, versions}

@@ -31,38 +31,50 @@ const (
 // Reader reads events, passes them to a handler, and encodes the results for the handler's table.
 type Reader struct {
 	Handler replay.Handler
-	Table   *state.Table // nil: the handler has effects only
-	Types   []string
-	kinds   []string
+	// Table is nil if the handler has only effects.
+	Table *state.Table
+	Types []string
+	kinds []string
 
-	Accepted accepted.Changes // those whose values are expected; by default all
-	LeftOut  map[string]bool  // keys whose events are passed over, because an approval has left them out
+	// Accepted selects the accepted changes whose values are expected. By default that is all of them.
+	Accepted accepted.Changes
+	// LeftOut has the keys whose events are passed over, because an approval has left them out.
+	LeftOut map[string]bool
 
-	// Scan targets for the columns of an archive row.
+	// columns points to the fields below, into which each row of the archive is scanned.
 	columns []any
 	event   replay.Event
 	payload pgtype.DriverBytes
 	at      pgtype.Timestamptz
-	history bool // imported as history
+	history bool
 
-	byQuery  bool // the handler reads the archive itself, so it takes many events at once, without their payloads
-	batch    int  // number of events in the next batch
-	unseen   []replay.Event
-	places   []int  // positions of those events in their chunk
-	payloads []byte // of those events
+	// byQuery says that the handler reads the archive itself, so it takes many events at once, without their payloads.
+	byQuery bool
+	// batch is the number of events in the handler's next batch.
+	batch int
+	// unseen has the events that the handler has yet to get.
+	unseen []replay.Event
+	// places has the index of each unseen event in its chunk.
+	places []int
+	// payloads holds the payloads of the unseen events, because the driver reuses its buffer for the next row.
+	payloads []byte
 }
 
-// NewReader returns a reader. t is the handler's table; nil: it has effects only.
+// NewReader returns a reader for a handler and its table. The table is nil if the handler has only effects.
 func NewReader(h replay.Handler, t *state.Table) *Reader {
-	p := &Reader{Handler: h, Table: t, Types: h.Types(), kinds: h.Kinds(), batch: 16, byQuery: sqlhandler.Of(h) != nil}
-	e := &p.event
-	p.columns = []any{
-		&e.Position, &e.ID, &e.Type, &e.OrderID, &e.Version, &p.payload, &p.at, &p.history, (*[]byte)(&e.Metadata),
+	reader := &Reader{
+		Handler: h, Table: t, Types: h.Types(), kinds: h.Kinds(), batch: 16,
+		byQuery: sqlhandler.Of(h) != nil,
 	}
-	return p
+	e := &reader.event
+	reader.columns = []any{
+		&e.Position, &e.ID, &e.Type, &e.OrderID, &e.Version, &reader.payload, &reader.at, &reader.history,
+		(*[]byte)(&e.Metadata),
+	}
+	return reader
 }
 
-// ReadSQL reads the events of a scope: $1 to $6 as in [query.InScope], $7: how many.
+// ReadSQL reads at most $7 events of a scope. $1 to $6 are those of [query.InScope].
 const ReadSQL = selectEvents + fromScope
 
 const (
@@ -88,11 +100,11 @@ const (
 
 // ReadChunk reads and projects the next events of a partition. bytes is the size of their payloads; more reports that
 // further events may follow up to last.
-func (p *Reader) ReadChunk(ctx context.Context, q db.Querier, s replay.Scope, after, last int64,
+func (p *Reader) ReadChunk(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64,
 	limit int,
 ) (chunk []Event, bytes int, more bool, err error) {
 	began := time.Now()
-	chunk, bytes, early, err := p.Read(ctx, q, s, after, last, limit, func(bytes int) bool {
+	chunk, bytes, early, err := p.Read(ctx, q, scope, after, last, limit, func(bytes int) bool {
 		return bytes >= ChunkBytes || time.Since(began) >= chunkTime
 	})
 	if n := len(chunk); n > 0 {
@@ -103,12 +115,13 @@ func (p *Reader) ReadChunk(ctx context.Context, q db.Querier, s replay.Scope, af
 
 // Read reads and projects events up to the limit, or until a chunk's size or time is reached: then early is true, and
 // it closes the connection to drop the remaining rows.
-func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, last int64, limit int,
+func (p *Reader) Read(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64, limit int,
 	enough func(bytes int) bool,
 ) (chunk []Event, bytes int, early bool, err error) {
 	reading, giveUp := context.WithCancel(ctx)
 	defer giveUp()
-	p.reset() // left over from a failed read
+	// A read that failed may have left events behind.
+	p.resetBatch()
 	if err := p.readLabels(ctx, q); err != nil {
 		return nil, 0, false, err
 	}
@@ -116,7 +129,7 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 	if p.byQuery {
 		sql = readForQuerySQL
 	}
-	rows, err := q.Query(reading, sql, append(query.ScopeArgs(s, after+1, last), limit)...)
+	rows, err := q.Query(reading, sql, append(query.ScopeArgs(scope, after+1, last), limit)...)
 	if err != nil {
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 	}
@@ -127,7 +140,8 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 			return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 		}
 		bytes += len(p.payload) + len(p.event.Metadata)
-		if chunk, err = p.take(ctx, chunk); err != nil {
+		chunk, err = p.takeEvent(ctx, chunk)
+		if err != nil {
 			return nil, 0, false, err
 		}
 		early = enough(bytes)
@@ -138,7 +152,7 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, s replay.Scope, after, 
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 	}
 	rows.Close()
-	return chunk, bytes, early, p.finish(ctx, q, chunk)
+	return chunk, bytes, early, p.finishChunk(ctx, q, chunk)
 }
 
 // ReadSome reads and projects the events of a statement whose first column identifies the purpose of each event. The
@@ -153,20 +167,21 @@ func (p *Reader) ReadSome(ctx context.Context, q db.Querier, sql string, args []
 	if err != nil {
 		return nil, nil, err
 	}
-	var n int
-	columns := append([]any{&n}, p.columns...)
+	var purpose int
+	columns := append([]any{&purpose}, p.columns...)
 	if last := len(columns) - 1; len(rows.FieldDescriptions()) == last {
-		columns, p.event.Metadata = columns[:last], nil
+		columns = columns[:last]
+		p.event.Metadata = nil
 	}
 	_, err = pgx.ForEachRow(rows, columns, func() (err error) {
-		whatFor = append(whatFor, n)
-		chunk, err = p.take(ctx, chunk)
+		whatFor = append(whatFor, purpose)
+		chunk, err = p.takeEvent(ctx, chunk)
 		return err
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	return chunk, whatFor, p.finish(ctx, q, chunk)
+	return chunk, whatFor, p.finishChunk(ctx, q, chunk)
 }
 
 func (p *Reader) readLabels(ctx context.Context, q db.Querier) error {
@@ -176,9 +191,9 @@ func (p *Reader) readLabels(ctx context.Context, q db.Querier) error {
 	return p.Table.ReadLabels(ctx, q)
 }
 
-// finish projects the rest of a chunk, and lays the decided values over its states.
-func (p *Reader) finish(ctx context.Context, q db.Querier, chunk []Event) error {
-	if err := p.project(ctx, chunk); err != nil || p.Table == nil {
+// finishChunk projects the rest of a chunk, and lays the decided values over its states.
+func (p *Reader) finishChunk(ctx context.Context, q db.Querier, chunk []Event) error {
+	if err := p.projectBatch(ctx, chunk); err != nil || p.Table == nil {
 		return err
 	}
 	if err := p.failTwins(ctx, q, chunk); err != nil {
@@ -213,90 +228,108 @@ func (p *Reader) failTwins(ctx context.Context, q db.Querier, chunk []Event) err
 	twins, err := p.Table.Twins(ctx, q, keys, p.Types)
 	for i := range chunk {
 		if reason, met := twins[chunk[i].Order]; met && chunk[i].Fate != Passed {
-			chunk[i].Fate, chunk[i].Reason, chunk[i].Effects = Poison, reason, nil
+			chunk[i].Fate = Poison
+			chunk[i].Reason = reason
+			chunk[i].Effects = nil
 		}
 	}
 	return err
 }
 
-// take adds the current event to a chunk. The handler receives events in batches; the last batch waits for
-// [Reader.project].
-func (p *Reader) take(ctx context.Context, chunk []Event) ([]Event, error) {
-	e := p.event
-	out := Event{
-		Position: e.Position, ID: e.ID, Order: e.OrderID, Version: e.Version, At: p.at.Time, History: p.history,
+// takeEvent adds the current event to a chunk. The handler receives events in batches; the last batch waits for
+// [Reader.projectBatch].
+func (p *Reader) takeEvent(ctx context.Context, chunk []Event) ([]Event, error) {
+	event := p.event
+	result := Event{
+		Position: event.Position, ID: event.ID, Order: event.OrderID, Version: event.Version, At: p.at.Time,
+		History: p.history,
 	}
-	if !slices.Contains(p.Types, e.Type) || p.LeftOut[e.OrderID] {
-		out.Fate = Passed
-		return append(chunk, out), nil
+	if !slices.Contains(p.Types, event.Type) || p.LeftOut[event.OrderID] {
+		result.Fate = Passed
+		return append(chunk, result), nil
 	}
-	if reason := p.refuse(e); !reason.IsZero() {
-		out.Fate, out.Reason = Poison, reason
-		out.Unasked = out.Purged() || p.Table == nil || !p.Table.ParsesKeys() || p.Table.CheckKey(e.OrderID) == nil
-		if out.Purged() && isErased(e.Metadata) && (p.Table == nil || !p.Table.Folds()) {
-			out.Fate = Passed // nobody can or should repair it
+	if reason := p.reasonToRefuse(event); !reason.IsZero() {
+		result.Fate = Poison
+		result.Reason = reason
+		result.Unasked = result.Purged() || p.Table == nil || !p.Table.ParsesKeys() ||
+			p.Table.CheckKey(event.OrderID) == nil
+		if result.Purged() && isErased(event.Metadata) && (p.Table == nil || !p.Table.Folds()) {
+			// The event is no failure, because nobody can or should repair an erased key.
+			result.Fate = Passed
 		}
-		return append(chunk, out), nil
+		return append(chunk, result), nil
 	}
 	if p.Table != nil && p.Table.Folds() {
-		return append(chunk, out), nil // the handler processes it with the other events of its key
+		// The handler gets the event later, with the other events of its key.
+		return append(chunk, result), nil
 	}
-	if e.OccurredAt = p.at.Time; p.byQuery {
-		p.unseen, p.places = append(p.unseen, e), append(p.places, len(chunk))
-		if chunk = append(chunk, out); len(p.unseen) < sqlhandler.LargestBatch {
+	event.OccurredAt = p.at.Time
+	if p.byQuery {
+		p.unseen = append(p.unseen, event)
+		p.places = append(p.places, len(chunk))
+		chunk = append(chunk, result)
+		if len(p.unseen) < sqlhandler.LargestBatch {
 			return chunk, nil
 		}
-		return chunk, p.project(ctx, chunk)
+		return chunk, p.projectBatch(ctx, chunk)
 	}
-	payload, begin := jsonOf(p.payload), len(p.payloads)
-	if len(payload) >= batchBytes { // processed alone and without a copy
-		if err := p.project(ctx, chunk); err != nil {
+	payload := jsonOf(p.payload)
+	begin := len(p.payloads)
+	// A large payload is processed alone, so that it need not be copied.
+	if len(payload) >= batchBytes {
+		if err := p.projectBatch(ctx, chunk); err != nil {
 			return nil, err
 		}
-		e.Payload = payload
-		p.unseen, p.places = append(p.unseen, e), append(p.places, len(chunk))
-		chunk = append(chunk, out)
-		return chunk, p.project(ctx, chunk)
+		event.Payload = payload
+		p.unseen = append(p.unseen, event)
+		p.places = append(p.places, len(chunk))
+		chunk = append(chunk, result)
+		return chunk, p.projectBatch(ctx, chunk)
 	}
 	p.payloads = append(p.payloads, payload...)
-	e.Payload = p.payloads[begin:len(p.payloads):len(p.payloads)]
-	p.unseen, p.places = append(p.unseen, e), append(p.places, len(chunk))
-	chunk = append(chunk, out)
+	event.Payload = p.payloads[begin:len(p.payloads):len(p.payloads)]
+	p.unseen = append(p.unseen, event)
+	p.places = append(p.places, len(chunk))
+	chunk = append(chunk, result)
 	if len(p.unseen) < p.batch && len(p.payloads) < batchBytes {
 		return chunk, nil
 	}
-	return chunk, p.project(ctx, chunk)
+	return chunk, p.projectBatch(ctx, chunk)
 }
 
 // isErased reports whether the metadata of a purged event has the mark of an erasure: see expurgo_metadados.
 func isErased(metadata []byte) bool { return gjson.GetBytes(metadata, "apagado").Bool() }
 
-// refuse returns the reason why no handler can process the current event; or an empty message.
-func (p *Reader) refuse(e replay.Event) message.Message {
+// reasonToRefuse returns the reason why no handler can process the current event, or an empty message.
+func (p *Reader) reasonToRefuse(event replay.Event) message.Message {
 	if p.at.InfinityModifier != pgtype.Finite {
 		return message.InfiniteTime()
 	}
-	for _, name := range [...]struct{ what, text string }{{"id", e.ID}, {"tipo", e.Type}, {"pedido_id", e.OrderID}} {
+	for _, name := range [...]struct{ what, text string }{
+		{"id", event.ID},
+		{"tipo", event.Type},
+		{"pedido_id", event.OrderID},
+	} {
 		if len(name.text) > ledger.MaxName {
 			return message.LongName(name.what, len(name.text), ledger.MaxName)
 		}
 	}
-	if e.ID == "" {
+	if event.ID == "" {
 		return message.NoName("id")
 	}
 	if replay.IsPurged(jsonOf(p.payload)) {
 		return message.PurgedEvent()
 	}
 	if p.Table != nil {
-		if err := p.Table.CheckKey(e.OrderID); err != nil {
+		if err := p.Table.CheckKey(event.OrderID); err != nil {
 			return message.Of(err)
 		}
 	}
 	return message.Message{}
 }
 
-// project passes the remaining events of a chunk to the handler.
-func (p *Reader) project(ctx context.Context, chunk []Event) error {
+// projectBatch passes the remaining events of a chunk to the handler.
+func (p *Reader) projectBatch(ctx context.Context, chunk []Event) error {
 	if len(p.unseen) == 0 {
 		return nil
 	}
@@ -309,16 +342,20 @@ func (p *Reader) project(ctx context.Context, chunk []Event) error {
 	}
 	if err == nil {
 		for i, place := range p.places {
-			chunk[place].set(results[i], p.Table, p.kinds)
+			chunk[place].setResult(results[i], p.Table, p.kinds)
 		}
 	}
-	p.reset()
+	p.resetBatch()
 	return err
 }
 
-func (p *Reader) reset() {
-	clear(p.unseen) // do not keep a large payload
-	p.unseen, p.places, p.payloads = p.unseen[:0], p.places[:0], p.payloads[:0]
+// resetBatch empties the handler's batch, and keeps its memory for the next one.
+func (p *Reader) resetBatch() {
+	// Otherwise the array would keep a large payload alive.
+	clear(p.unseen)
+	p.unseen = p.unseen[:0]
+	p.places = p.places[:0]
+	p.payloads = p.payloads[:0]
 }
 
 // jsonOf strips the version byte of the binary form of jsonb, when the connection uses it.

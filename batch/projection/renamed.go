@@ -11,7 +11,7 @@ import (
 
 // UseStoredKinds gives the wanted effects of renamed kinds the name that their keys have. That is the first name,
 // unless the ledger has the effect under a later one, from a time when the rename was not declared.
-func UseStoredKinds(ctx context.Context, l *ledger.Ledger, rules map[string]replay.Rule, chunk []Event) error {
+func UseStoredKinds(ctx context.Context, effects *ledger.Ledger, rules map[string]replay.Rule, chunk []Event) error {
 	names := map[string][]string{}
 	for kind := range rules {
 		if all := replay.KindNames(rules, kind); len(all) > 1 {
@@ -27,33 +27,37 @@ func UseStoredKinds(ctx context.Context, l *ledger.Ledger, rules map[string]repl
 		for _, w := range chunk[i].Effects {
 			for _, name := range names[w.Kind] {
 				if !slices.Contains(kinds[begin:], name) {
-					events, kinds = append(events, chunk[i].ID), append(kinds, name)
+					events = append(events, chunk[i].ID)
+					kinds = append(kinds, name)
 				}
 			}
 		}
 	}
-	entries, err := l.Entries(ctx, events, kinds)
+	entries, err := effects.Entries(ctx, events, kinds)
 	if err != nil {
 		return fmt.Errorf("effects of renamed kinds: %w", err)
 	}
-	reached := make(map[string]int, len(entries)) // of several rows, the one that got furthest counts
-	for _, e := range entries {
+	// If the ledger has an effect under several names, the row that got furthest counts.
+	reached := make(map[string]int, len(entries))
+	for _, entry := range entries {
 		switch {
-		case e.WasSent():
-			reached[e.Key] = 3
-		case e.State != ledger.Reserved || e.MayHaveLeft:
-			reached[e.Key] = 2
+		case entry.WasSent():
+			reached[entry.Key] = 3
+		case entry.State != ledger.Reserved || entry.MayHaveLeft:
+			reached[entry.Key] = 2
 		default:
-			reached[e.Key] = 1
+			reached[entry.Key] = 1
 		}
 	}
 	for i := range chunk {
-		p := &chunk[i]
-		p.Effects = slices.Clone(p.Effects) // a handler may share them between events
-		for j, w := range p.Effects {
-			if all := names[w.Kind]; all != nil {
-				p.Effects[j].Kind = slices.MaxFunc(all, func(a, b string) int {
-					return reached[ledger.PartKey(p.ID, a, w.Part)] - reached[ledger.PartKey(p.ID, b, w.Part)]
+		event := &chunk[i]
+		// The effects are copied, because a handler may share them between events.
+		event.Effects = slices.Clone(event.Effects)
+		for j, wanted := range event.Effects {
+			if all := names[wanted.Kind]; all != nil {
+				event.Effects[j].Kind = slices.MaxFunc(all, func(a, b string) int {
+					return reached[ledger.PartKey(event.ID, a, wanted.Part)] - reached[ledger.PartKey(event.ID, b,
+						wanted.Part)]
 				})
 			}
 		}

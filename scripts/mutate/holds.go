@@ -28,5 +28,5 @@ var holds = []mutant{
 	{"hold: an impure handler", holdImpure, "if second.Err == nil &&", "if false &&"},
 	{"hold: a renamed kind", holdOrphans, "return wasOwnKind\n", "return wasOwnKind && false\n"},
 	{"hold: an approved repeat is sent", holdOrphans, ` && r.Simulation == "" {`, " {"},
-	{"hold: a row under a later name counts", holdRenamed, "reached[e.Key] = 3", "reached[e.Key] = 0"},
+	{"hold: a row under a later name counts", holdRenamed, "reached[entry.Key] = 3", "reached[entry.Key] = 0"},
 }

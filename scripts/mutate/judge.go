@@ -123,11 +123,11 @@ var judging = []mutant{
 
 	{
 		"judge: a fold goes on from a decision", judgeExpects,
-		"t.overrides = decisions.Overrides[t.Order]", "_ = decisions",
+		"thread.overrides = decisions.Overrides[thread.Order]", "_ = decisions",
 	},
 	{
 		"judge: a row keeps its decided values", judgeExpects,
-		"p.Value, p.Values, p.Delete = after.integer, after.values, after.absent", "_ = after",
+		"e.Value = after.integer\n\t\te.Values = after.values\n\t\te.Delete = after.absent", "_ = after",
 	},
 	{"judge: a correction keeps accepted values", judgeContents, "kept = append(kept, d.Member)", "_ = kept"},
 	{"judge: a text quotes no other number", judgeContents, "quotesOtherNumber ||", "(quotesOtherNumber && false) ||"},
@@ -137,7 +137,10 @@ var judging = []mutant{
 	{"judge: a waiting override holds nothing", changeAccepts, " and decision.vigente_em is not null", ""},
 
 	{"judge: a later fault is a check's", judgeCauses, "group.differsOnlyIn(accepted):", "false:"},
-	{"judge: an unreached event is a later one", judgeCovers, "a.UpTo || rowComesLater", "a.UpTo; _ = rowComesLater"},
+	{
+		"judge: an unreached event is a later one", judgeCovers,
+		"acceptance.UpTo || rowComesLater", "acceptance.UpTo; _ = rowComesLater",
+	},
 	{
 		"judge: lag keeps no void verdict", judgeOutdates,
 		"and version.aceito is not null", "and version.aceito is null",

@@ -20,7 +20,10 @@ var raising = []mutant{
 	{"raised: another type may have set it", raisedRows, " || row.HasOtherType", ""},
 	{"raised: a revert brings it back", raisedEvidence, " or revertido_em is not null", ""},
 	{"raised: a lift brings it back", raisedEvidence, "lifted.suspensa_em is not null", "false"},
-	{"raised: decided values count", judgeExpects, "firstUndecided := e.Version + 1", "firstUndecided := version + 1"},
+	{
+		"raised: decided values count", judgeExpects,
+		"firstUndecided := event.Version + 1", "firstUndecided := version + 1",
+	},
 	{"raised: lag does not hide it", raisedCompares, " && !p.isLag(later[key])", ""},
 	{"raised: an apply waits for the archive", raisedWrites, " && row.IsRepairable", ""},
 	{"raised: a failed event mends nothing", raisedRows, "&& !e.Purged() {", "&& false {"},

@@ -38,7 +38,7 @@ var rows = []mutant{
 		"rows: a revert spares a later deletion", rowRevert,
 		` and diff.depois_versao = {{.Tombstone "diff.pedido_id"}}`, "",
 	},
-	{"rows: an inherited row is remembered", rowHistory, "case h.Unarchived:", "case false:"},
+	{"rows: an inherited row is remembered", rowHistory, "case history.Unarchived:", "case false:"},
 	{"rows: a fold does not go on from version 0", rowFold, " || included[s.Key]", " || included[s.Key] && false"},
 	{"rows: keys that meet fail", rowKeys, "where o.chave <> u.chave", "where false"},
 	{
@@ -54,7 +54,7 @@ var rows = []mutant{
 	{"rows: children are locked before they are read", rowOrder, `; lock != ""`, `; lock == "-"`},
 	{"rows: a revert spares a child row that others added to", rowChildren, "where true {{.Deletable}}", ""},
 	{"rows: a revert restores orphans", rowChildren, "from tem{{.N}} where orfa", "from tem{{.N}} where false"},
-	{"rows: a hole fails its key", rowHistory, "case h.Events < h.Newest-base:", "case false:"},
+	{"rows: a hole fails its key", rowHistory, "case history.Events < history.Newest-base:", "case false:"},
 	{"rows: a statement does not wait for a row", rowClaims, `waitMarker, "nowait")`, `waitMarker, "")`},
 	{"rows: an update lets others refer to its row", rowClaims, "lockToUpdate = \"for no key update \"", "lockToUpdate = \"for update \""},
 	{"rows: a unique value that stays is not assigned", rowClaims, "c.child == nil && !c.InUnique", "c.child == nil"},
