@@ -69,7 +69,10 @@ var approving = []mutant{
 		"where antes_versao is distinct from depois_versao and", "where false and",
 	},
 	{"overtake: other rows show a consumer", approvedFollowed, "= hasConsumer ||", "= hasConsumer && false ||"},
-	{"overtake: the ledger shows a consumer", approvedFollowed, "and entry.execucao_id = $3", "and $3::text is null"},
+	{
+		"overtake: the ledger shows a consumer", approvedFollowed,
+		"and entry.execucao_id = @consumer", "and @consumer::text is null",
+	},
 	{"overtake: a touched row may hold more", approvedFollowed, "written.depois_estado = stored.image", "true"},
 	{"overtake: a kind that is left out is owed", approvedFolds, "rule := simulated.Rules[", "rule := r.Rules["},
 	{"overtake: an event that nobody was shown", approvedFolds, "or $10::text <> '' and", "or $10::text <> '' and false and"},

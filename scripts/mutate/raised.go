@@ -26,7 +26,7 @@ var raising = []mutant{
 	},
 	{"raised: lag does not hide it", raisedCompares, " && !p.isLag(later[key])", ""},
 	{"raised: an apply waits for the archive", raisedWrites, " && row.IsRepairable", ""},
-	{"raised: a failed event mends nothing", raisedRows, "&& !e.Purged() {", "&& false {"},
+	{"raised: a failed event mends nothing", raisedRows, "&& !event.Purged() {", "&& false {"},
 	{"raised: an apply waits for a failed event", raisedRows, "&& !hasFailure[row.Key]", "&& hasFailure != nil"},
 	{"raised: a lost type mends nothing", raisedRows, "bool_or(not was_taken)", "bool_or(true)"},
 	{"raised: an apply waits for a lost type", raisedRows, "bool_or(was_taken)", "bool_or(false)"},

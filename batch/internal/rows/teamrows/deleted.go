@@ -7,9 +7,11 @@ import (
 	"math"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
 	"reprise.dev/reprise/batch/projection"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -72,17 +74,19 @@ func (r *Rows) MayBeDeleted(ctx context.Context, q db.Querier) (bool, error) {
 	return r.HasConsumer(ctx, q)
 }
 
-// betweenSQL finds the newest event of each order that is newer than one version and older than another, in scope. $7
-// orders, $8 and $9: versions; $10: types that the handler takes.
-const betweenSQL = `
-	select u.i, e.posicao, e.id, e.tipo, e.pedido_id, e.versao, e.payload, e.ocorrido_em, e.historico is true,
-		e.metadados_origem
-	from unnest($7::text[], $8::bigint[], $9::bigint[]) with ordinality as u(pedido_id, acima, abaixo, i)
+// betweenSQL finds, for each key, the newest event in scope that is above one version and below another.
+var betweenSQL = `
+	select span.place, event.posicao, event.id, event.tipo, event.pedido_id, event.versao, event.payload,
+		event.ocorrido_em, event.historico is true,
+		event.metadados_origem
+	from unnest(@keys::text[], @above::bigint[], @below::bigint[]) with ordinality as span(pedido_id, acima, abaixo,
+		place)
 	cross join lateral (
-		select * from evento_arquivado e
-		where e.pedido_id = u.pedido_id and e.versao > u.acima and e.versao < u.abaixo and e.tipo = any($10::text[]) and` +
-	query.InScope + `
-		order by e.versao desc limit 1) e`
+		select * from evento_arquivado event
+		where event.pedido_id = span.pedido_id and event.versao > span.acima and event.versao < span.abaixo
+			and event.tipo = any(@types::text[]) and` +
+	scopesql.HasEvent + `
+		order by event.versao desc limit 1) event`
 
 // NewestStates returns the newest event in a scope that sets the state of each key, if that is after the key's version.
 func (r *Rows) NewestStates(ctx context.Context, q db.Querier, scope replay.Scope, versions map[string]int64) (
@@ -106,7 +110,6 @@ func spansAfter(versions map[string]int64) map[string]versionSpan {
 func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope, spans map[string]versionSpan, most int,
 	matches func(*projection.Event) bool,
 ) (map[string]*projection.Event, error) {
-	first, last := query.Bounds(scope)
 	newest := map[string]*projection.Event{}
 	keys := slices.Sorted(maps.Keys(spans))
 	var below []int64
@@ -118,17 +121,21 @@ func (r *Rows) findNewest(ctx context.Context, q db.Querier, scope replay.Scope,
 		for i, key := range keys {
 			above[i] = spans[key].above
 		}
-		args := append(query.ScopeArgs(scope, first, last), keys, above, below, r.Events.Types)
-		events, _, err := r.Events.ReadSome(ctx, q, betweenSQL, args)
+		args := scopesql.Args(scope, pgx.StrictNamedArgs{
+			"keys": keys, "above": above, "below": below, "types": r.Events.Types,
+		})
+		events, _, err := r.Events.ReadSome(ctx, q, betweenSQL, []any{args})
 		if err != nil {
 			return nil, fmt.Errorf("newer events: %w", err)
 		}
-		keys, below = nil, nil
+		keys = nil
+		below = nil
 		for i := range events {
-			if e := &events[i]; matches(e) {
-				newest[e.Order] = e
+			if event := &events[i]; matches(event) {
+				newest[event.Order] = event
 			} else {
-				keys, below = append(keys, e.Order), append(below, e.Version)
+				keys = append(keys, event.Order)
+				below = append(below, event.Version)
 			}
 		}
 	}

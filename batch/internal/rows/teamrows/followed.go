@@ -1,8 +1,3 @@
-// Package teamrows reads from a handler's table what the team's own consumer has done there. That consumer leaves no
-// record but the rows.
-//
-// A row is followed if the consumer goes on from it by its version. Only then does the version say which events the row
-// holds. Beside a consumer that writes no versions a row may hold later ones, which a fold must not leave out.
 package teamrows
 
 import (
@@ -13,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/rows/numbered"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/ledger"
 )
@@ -21,46 +17,52 @@ import (
 type Rows struct {
 	Events *projection.Reader
 
-	hasConsumer *bool // nil until [Rows.HasConsumer] has found out
+	// hasConsumer is nil until [Rows.HasConsumer] has found out.
+	hasConsumer *bool
 }
 
-// followedSQL finds the keys whose row has had the version of an archived event to which no apply of the handler $2
-// has moved it. That shows a consumer which writes versions. It takes a query for keys and versions.
-const followedSQL = `
-	select u.pedido_id, true from (%s) u(pedido_id, versao)
+// followedParameters continues the parameters of a table's statement, which takes the keys as $1.
+var followedParameters = numbered.Parameters{"handler": 2, "consumer": 3, "kinds": 4}
+
+// followedSQL finds the keys whose row has had the version of an archived event to which no apply of the handler has
+// moved it. That shows a consumer which writes versions. It takes a query for keys and versions.
+var followedSQL = followedParameters.In(`
+	select team_row.pedido_id, true from (%s) team_row(pedido_id, versao)
 	where exists (
 		with written as materialized (
-			select d.antes_versao, d.depois_versao, apply.revertido_em from reprocessamento apply, lateral (
-				select * from reprocessamento_diff where execucao_id = apply.id and pedido_id = u.pedido_id offset 0) d
-			where apply.manipulador = $2 and apply.modo = 'aplicar')
+			select diff.antes_versao, diff.depois_versao, apply.revertido_em from reprocessamento apply, lateral (
+				select * from reprocessamento_diff
+				where execucao_id = apply.id and pedido_id = team_row.pedido_id offset 0) diff
+			where apply.manipulador = @handler and apply.modo = 'aplicar')
 		select from (
-			select u.versao union select antes_versao from written
+			select team_row.versao union select antes_versao from written
 			except select depois_versao from written
 			where antes_versao is distinct from depois_versao and revertido_em is null) had
-		where exists (select from evento_arquivado where pedido_id = u.pedido_id and versao = had.versao offset 0))`
+		where exists (select from evento_arquivado
+			where pedido_id = team_row.pedido_id and versao = had.versao offset 0))`)
 
-// untouchedSQL finds those of the keys $1 whose rows are just as an apply of the handler $2 wrote them, so that they
-// hold nothing beyond their versions. It takes [state.Table.States]. The diff of a single integer has no image.
+// untouchedSQL finds the keys whose rows are just as an apply of the handler wrote them, so that they hold nothing
+// beyond their versions. It takes [state.Table.States]. The diff of a single integer has no image.
 //
-// It also returns whether the consumer $3 has reserved an effect of the row's event: one of the kinds $4, or one with a
+// It also returns whether the consumer has reserved an effect of the row's event: one of the given kinds, or one with a
 // part. An apply that writes a row twice keeps one image from before, which hides the consumer's write in between.
-const untouchedSQL = `
+var untouchedSQL = followedParameters.In(`
 	select stored.key, exists (
 		select from evento_arquivado event, lateral (
 			(select execucao_id from efeito_aplicado
-				where chave = any(array(select event.id || ':' || unnest($4::text[]))) offset 0)
+				where chave = any(array(select event.id || ':' || unnest(@kinds::text[]))) offset 0)
 			union all
 			(select execucao_id from efeito_aplicado
 				where evento_id = event.id and chave <> evento_id || ':' || tipo_efeito offset 0)) entry
-		where event.pedido_id = stored.key and event.versao = stored.version and entry.execucao_id = $3
+		where event.pedido_id = stored.key and event.versao = stored.version and entry.execucao_id = @consumer
 		offset 0)
 	from (%s) stored
 	where exists (
 		select from reprocessamento apply, lateral (
 			select * from reprocessamento_diff where execucao_id = apply.id and pedido_id = stored.key offset 0) written
-		where apply.manipulador = $2 and apply.modo = 'aplicar' and written.depois_versao = stored.version
+		where apply.manipulador = @handler and apply.modo = 'aplicar' and written.depois_versao = stored.version
 			and coalesce(written.depois_estado = stored.image,
-				to_jsonb(written.depois) = jsonb_path_query_first(stored.image, '$.*')))`
+				to_jsonb(written.depois) = jsonb_path_query_first(stored.image, '$.*')))`)
 
 // recentKeysSQL returns the keys of the newest events, as far as these have one of the types $1.
 const recentKeysSQL = `
@@ -76,7 +78,8 @@ const sampleSQL = `select key, version from (%s) stored limit 200`
 // one that a repair has filled in. It is followed if it is untouched, and the ledger or other rows show a consumer.
 // kinds are the stored kinds of the handler's effects.
 func (r *Rows) Find(ctx context.Context, q db.Querier, keys, kinds []string) (map[string]bool, error) {
-	table, handler := r.Events.Table, r.Events.Handler.Name()
+	table := r.Events.Table
+	handler := r.Events.Handler.Name()
 	followed, err := db.Pairs[string, bool](ctx, q, fmt.Sprintf(followedSQL, table.Versions), keys, handler)
 	if err != nil || len(followed) == len(keys) {
 		return followed, err

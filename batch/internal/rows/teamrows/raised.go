@@ -225,12 +225,12 @@ func (r *Rows) lastStates(ctx context.Context, q db.Querier, moved map[string]mo
 	hasFailure = map[string]bool{}
 	// A purged event may have given a state, and nobody can find out. A failed event is passed over, so that the row
 	// counts until a fix of the handler shows what that event gives.
-	mayGiveState := func(e *projection.Event) bool {
-		if e.Fate == projection.Poison && !e.Purged() {
-			hasFailure[e.Order] = true
+	mayGiveState := func(event *projection.Event) bool {
+		if event.Fate == projection.Poison && !event.Purged() {
+			hasFailure[event.Order] = true
 			return false
 		}
-		return e.Leads() || e.Fate == projection.Poison
+		return event.Leads() || event.Fate == projection.Poison
 	}
 	states, err = r.findNewest(ctx, q, replay.Scope{}, spans, math.MaxInt, mayGiveState)
 	return states, hasFailure, err
