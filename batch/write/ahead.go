@@ -20,8 +20,10 @@ import (
 
 // sourceGaps say why the archive may lack events of a key.
 type sourceGaps struct {
-	unread   string            // a source that could not be read; it may have events of any key
-	rejected map[string]string // the source that has a rejected message of a key
+	// unread names a source that could not be read, and may have events of any key.
+	unread string
+	// rejected names, by key, a source that has a rejected message of that key.
+	rejected map[string]string
 }
 
 const rejectedKeysSQL = `
@@ -40,14 +42,15 @@ func readSourceGaps(ctx context.Context, q db.Querier, apply string) (gaps sourc
 	return gaps, err
 }
 
+// unarchivedSQL returns those keys whose given version is that of no archived event.
 const unarchivedSQL = `
 	select u.pedido_id, true from unnest($1::text[], $2::bigint[]) u(pedido_id, versao)
 	where not exists (select from evento_arquivado where pedido_id = u.pedido_id and versao = u.versao offset 0)`
 
 // leaveUnaccounted fails the keys of a batch whose rows may hold events that are still in a source.
-func (t *turn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, b *batch) error {
+func (t *writerTurn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
 	var suspects []string
-	for _, p := range b.states {
+	for _, p := range batch.states {
 		if p != nil && (t.gaps.unread != "" || t.gaps.rejected[p.Order] != "") {
 			suspects = append(suspects, p.Order)
 		}
@@ -60,16 +63,17 @@ func (t *turn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, b *batch) error 
 	if err != nil {
 		return fmt.Errorf("rows that may hold more than the archive: %w", err)
 	}
-	for _, p := range b.states {
-		if p == nil || !unarchived[p.Order] {
+	for _, event := range batch.states {
+		if event == nil || !unarchived[event.Order] {
 			continue
 		}
-		if version, hasRow := rowVersions[p.Order]; !hasRow || version > p.Version {
+		if version, hasRow := rowVersions[event.Order]; !hasRow || version > event.Version {
 			continue
 		}
-		p.Fate, p.Reason = projection.Poison, message.SourceUnread(t.gaps.unread)
-		if source := t.gaps.rejected[p.Order]; source != "" {
-			p.Reason = message.SourceRejectedKey(source)
+		event.Fate = projection.Poison
+		event.Reason = message.SourceUnread(t.gaps.unread)
+		if source := t.gaps.rejected[event.Order]; source != "" {
+			event.Reason = message.SourceRejectedKey(source)
 		}
 	}
 	return nil
@@ -98,13 +102,13 @@ const unrepairedKeysSQL = `
 
 // failOutrun fails the keys of a fold that were to be repaired, and whose rows have moved on beyond the folded events.
 // The consumer has built on the wrong value, so the later version repairs nothing.
-func (t *turn) failOutrun(ctx context.Context, tx pgx.Tx, b *batch) error {
+func (t *writerTurn) failOutrun(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
 	var newer []string
 	var foldedVersions []int64
-	for _, p := range b.states {
-		if p != nil && p.Fate == projection.Newer {
-			newer = append(newer, p.Order)
-			foldedVersions = append(foldedVersions, p.Version)
+	for _, event := range batch.states {
+		if event != nil && event.Fate == projection.Newer {
+			newer = append(newer, event.Order)
+			foldedVersions = append(foldedVersions, event.Version)
 		}
 	}
 	if len(newer) == 0 || !t.target.Table.Folds() {
@@ -119,10 +123,11 @@ func (t *turn) failOutrun(ctx context.Context, tx pgx.Tx, b *batch) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range b.states {
+	for _, event := range batch.states {
 		// A row that is marked as deleted needs no repair.
-		if p != nil && outrun[p.Order] && versions[p.Order] != state.MarkedVersion {
-			p.Fate, p.Reason = projection.Poison, message.RowOutran()
+		if event != nil && outrun[event.Order] && versions[event.Order] != state.MarkedVersion {
+			event.Fate = projection.Poison
+			event.Reason = message.RowOutran()
 		}
 	}
 	return nil

@@ -19,35 +19,42 @@ import (
 	"reprise.dev/reprise/schema/failpoint"
 )
 
-// batch is some keys of a shard, which one transaction writes and counts.
-type batch struct {
-	keys     []*keyResults
-	way      giveway.Way
-	together bool // no key may be left out
+// keyBatch is some keys of a shard, which one transaction writes and counts.
+type keyBatch struct {
+	keys []*keyResults
+	way  giveway.Way
+	// together says that no key may be left out.
+	together bool
 
 	// states has the final state of each of the keys, whose fate the write sets. It is nil for a key that is left out,
 	// whose fold has no state, or whose row the consumer has deleted.
-	states  []*projection.Event
-	events  []outcome // those in scope
+	states []*projection.Event
+	// events has the keys' events that are in scope.
+	events  []countedEvent
 	history stepwise.History
 	guard   giveway.Guard
 
-	busy    []string        // keys that are left out because of a lock
-	leftOut map[string]bool // these, and the keys that are left to the last shard
-	refused int             // keys
+	// busy has the keys that are left out because of a lock.
+	busy []string
+	// leftOut has the busy keys, and those that are left to the last shard.
+	leftOut map[string]bool
+	// refused counts the keys whose state the database has refused.
+	refused int
 	locked  time.Time
-	counts  counts
+	counts  batchCounts
 }
 
-// outcome is an event that a batch has to count.
-type outcome struct {
-	key      int // its index in the batch
+// countedEvent is an event that a batch has to count.
+type countedEvent struct {
+	// key is the index of the event's key in the batch.
+	key      int
 	position int64
-	failed   bool // the fold could not process it
+	// failed says that the fold could not process the event.
+	failed bool
 }
 
-// counts has the events of a batch by what became of them. Some can be listed later, so their positions are kept.
-type counts struct {
+// batchCounts has the events of a batch by what became of them. Some can be listed later, so their positions are kept.
+type batchCounts struct {
 	written, failed  int64
 	unchanged, newer []int64
 }
@@ -71,36 +78,39 @@ func busyKeysOf(err error, offered []string) ([]string, error) {
 }
 
 // writeBatch writes a batch with one statement if it can, and otherwise stepwise. It moves the shard past the batch.
-func (t *turn) writeBatch(ctx context.Context, s *shard, offered batch, retried bool) (*batch, error) {
-	var b batch
-	var next shard
-	transaction := func(write func(context.Context, pgx.Tx, *shard, *batch) error) error {
+func (t *writerTurn) writeBatch(ctx context.Context, shard *heldShard, offered keyBatch, retried bool) (
+	*keyBatch, error,
+) {
+	var batch keyBatch
+	var next heldShard
+	transaction := func(write func(context.Context, pgx.Tx, *heldShard, *keyBatch) error) error {
 		return giveway.InTx(ctx, t.pool, t.target.Table, offered.way, func(tx pgx.Tx, guard giveway.Guard) error {
-			b = offered
-			b.guard = guard
-			if err := t.hold(ctx, tx, s); err != nil {
+			batch = offered
+			batch.guard = guard
+			if err := t.holdShard(ctx, tx, shard); err != nil {
 				return err
 			}
 			if err := db.DisableSeqScan(ctx, tx); err != nil {
 				return err
 			}
-			if err := write(ctx, tx, s, &b); err != nil {
+			if err := write(ctx, tx, shard, &batch); err != nil {
 				return err
 			}
-			if err := t.failOutrun(ctx, tx, &b); err != nil {
+			if err := t.failOutrun(ctx, tx, &batch); err != nil {
 				return err
 			}
-			if err := t.account(ctx, tx, &b); err != nil {
+			if err := t.countEvents(ctx, tx, &batch); err != nil {
 				return err
 			}
-			if next = s.after(&b, retried); next.done() {
+			next = shard.afterBatch(&batch, retried)
+			if next.isDone() {
 				failpoint.Hit(failpoint.BeforeState)
 			}
-			return t.advance(ctx, tx, &next, b.counts)
+			return t.advanceShard(ctx, tx, &next, batch.counts)
 		})
 	}
 	err := stepwise.ErrNeeded
-	if !t.steps && !offered.together {
+	if !t.needsSteps && !offered.together {
 		err = transaction(t.writeAtOnce)
 	}
 	if needsSteps(err) {
@@ -110,37 +120,37 @@ func (t *turn) writeBatch(ctx context.Context, s *shard, offered batch, retried 
 		return nil, err
 	}
 	failpoint.Hit(failpoint.AfterBatch)
-	*s = next
-	if !b.locked.IsZero() {
-		t.sizer.Observe(len(b.keys)-len(b.busy), time.Since(b.locked))
+	*shard = next
+	if !batch.locked.IsZero() {
+		t.sizer.Observe(len(batch.keys)-len(batch.busy), time.Since(batch.locked))
 	}
-	return &b, nil
+	return &batch, nil
 }
 
 // needsSteps reports whether a write of all keys at once must be repeated stepwise.
 func needsSteps(err error) bool { return errors.Is(err, stepwise.ErrNeeded) || stepwise.Refused(err) }
 
-// prepare computes the final states of a batch. A fold calls the handler for that, so no row is locked yet.
-func (t *turn) prepare(ctx context.Context, tx pgx.Tx, b *batch) error {
-	b.states = make([]*projection.Event, len(b.keys))
+// prepareStates computes the final states of a batch. A fold calls the handler for that, so no row is locked yet.
+func (t *writerTurn) prepareStates(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
+	batch.states = make([]*projection.Event, len(batch.keys))
 	if !t.target.Table.Folds() {
-		b.takeNewest()
-	} else if err := t.foldBatch(ctx, tx, b); err != nil {
+		batch.takeNewest()
+	} else if err := t.foldBatch(ctx, tx, batch); err != nil {
 		return err
 	}
-	return t.leaveUnaccounted(ctx, tx, b)
+	return t.leaveUnaccounted(ctx, tx, batch)
 }
 
 // takeNewest makes the newest result of each key its final state.
-func (b *batch) takeNewest() {
+func (b *keyBatch) takeNewest() {
 	newest := make([]projection.Event, len(b.keys))
-	b.events = make([]outcome, 0, len(b.keys))
+	b.events = make([]countedEvent, 0, len(b.keys))
 	for i, results := range b.keys {
-		newest[i] = results.event(results.newest)
+		newest[i] = results.toEvent(results.newest)
 		b.states[i] = &newest[i]
-		b.events = append(b.events, outcome{key: i, position: results.newest.position})
+		b.events = append(b.events, countedEvent{key: i, position: results.newest.position})
 		for _, r := range results.older {
-			b.events = append(b.events, outcome{key: i, position: r.position})
+			b.events = append(b.events, countedEvent{key: i, position: r.position})
 		}
 	}
 	b.history = func(keys map[string]bool, see func(projection.Event)) error {
@@ -149,10 +159,10 @@ func (b *batch) takeNewest() {
 }
 
 // eventsOf returns the stored results of some of a batch's keys.
-func (b *batch) eventsOf(keys map[string]bool) (events []projection.Event) {
+func (b *keyBatch) eventsOf(keys map[string]bool) (events []projection.Event) {
 	for _, results := range b.keys {
 		if keys[results.key] {
-			events = append(events, results.events()...)
+			events = append(events, results.allEvents()...)
 		}
 	}
 	return events
@@ -160,7 +170,7 @@ func (b *batch) eventsOf(keys map[string]bool) (events []projection.Event) {
 
 // freeStates returns the final states of the keys that the guard does not leave out. From here on the transaction holds
 // rows of the team.
-func (b *batch) freeStates(table *state.Table) (free []*projection.Event, err error) {
+func (b *keyBatch) freeStates(table *state.Table) (free []*projection.Event, err error) {
 	free = slices.DeleteFunc(slices.Clone(b.states), func(p *projection.Event) bool {
 		return p == nil || p.Fate == projection.Poison
 	})
@@ -169,7 +179,8 @@ func (b *batch) freeStates(table *state.Table) (free []*projection.Event, err er
 		keys[i] = p.Order
 	}
 	b.locked = time.Now()
-	if b.busy, err = b.guard(table, keys); err != nil {
+	b.busy, err = b.guard(table, keys)
+	if err != nil {
 		return nil, err
 	}
 	if b.together && len(b.busy) > 0 {
@@ -179,17 +190,18 @@ func (b *batch) freeStates(table *state.Table) (free []*projection.Event, err er
 	return slices.DeleteFunc(free, func(p *projection.Event) bool { return b.leftOut[p.Order] }), nil
 }
 
-// writeAtOnce writes a batch with one statement.
-func (t *turn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *shard, b *batch) error {
+// writeAtOnce writes a batch with one statement, which is the fast and usual way. It returns [stepwise.ErrNeeded]
+// whenever it cannot be sure of the result, so that the transaction rolls back.
+func (t *writerTurn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *heldShard, batch *keyBatch) error {
 	table := t.target.Table
 	if err := stepwise.Bypass(ctx, tx, table); err != nil {
-		t.steps = errors.Is(err, stepwise.ErrNeeded)
+		t.needsSteps = errors.Is(err, stepwise.ErrNeeded)
 		return err
 	}
-	if err := t.prepare(ctx, tx, b); err != nil {
+	if err := t.prepareStates(ctx, tx, batch); err != nil {
 		return err
 	}
-	states, err := b.freeStates(table)
+	states, err := batch.freeStates(table)
 	if err != nil || len(states) == 0 {
 		return err
 	}
@@ -198,11 +210,12 @@ func (t *turn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *shard, b *batch) e
 	}
 	_, given := projection.Given(table, states)
 	statement := state.WithoutWaiting(table.WriteSome)
-	type written struct {
+	type writeResult struct {
 		state.Written
 		CreatedAt []int64
 	}
-	did, err := db.One[written](ctx, teamsql.Writer(tx), statement, append(given, t.target.Execution, t.Pass > 1)...)
+	did, err := db.One[writeResult](ctx, teamsql.Writer(tx), statement,
+		append(given, t.target.Execution, t.Pass > 1)...)
 	if err != nil {
 		return err
 	}
@@ -212,6 +225,7 @@ func (t *turn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *shard, b *batch) e
 	if err := t.doubtCreated(ctx, tx, states, did.CreatedAt); err != nil {
 		return err
 	}
+	// The statement names the keys that it has written or found right. All others have a newer row.
 	for _, p := range states {
 		p.Fate = projection.Newer
 	}
@@ -224,30 +238,30 @@ func (t *turn) writeAtOnce(ctx context.Context, tx pgx.Tx, _ *shard, b *batch) e
 	return t.requireNoRaised(ctx, tx, states)
 }
 
-// account counts the events of the keys that a batch has settled. Those that changed no state are kept, so that they
-// can be listed, and those of refused keys are recorded as poison.
-func (t *turn) account(ctx context.Context, tx pgx.Tx, b *batch) error {
+// countEvents counts the events of the keys that a batch has settled. Those that changed no state are kept, so that
+// they can be listed, and those of refused keys are recorded as poison.
+func (t *writerTurn) countEvents(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
 	refused := map[int64]*projection.Event{}
-	for _, e := range b.events {
-		switch final := b.states[e.key]; {
-		case b.leftOut[b.keys[e.key].key]:
-		case e.failed:
-			b.counts.failed++
+	for _, event := range batch.events {
+		switch final := batch.states[event.key]; {
+		case batch.leftOut[batch.keys[event.key].key]:
+		case event.failed:
+			batch.counts.failed++
 		case final != nil && final.Fate == projection.Poison:
-			refused[e.position] = final
-		case final == nil || final.Position != e.position || final.Fate == projection.Newer:
-			b.counts.newer = append(b.counts.newer, e.position)
+			refused[event.position] = final
+		case final == nil || final.Position != event.position || final.Fate == projection.Newer:
+			batch.counts.newer = append(batch.counts.newer, event.position)
 		case final.Fate == projection.Written:
-			b.counts.written++
+			batch.counts.written++
 		default:
-			b.counts.unchanged = append(b.counts.unchanged, e.position)
+			batch.counts.unchanged = append(batch.counts.unchanged, event.position)
 		}
 	}
-	if err := t.recordRefused(ctx, tx, b, refused); err != nil {
+	if err := t.recordRefused(ctx, tx, batch, refused); err != nil {
 		return err
 	}
-	if err := keepUnwritten(ctx, tx, t.target.Execution, replay.Newer, nil, b.counts.newer); err != nil {
+	if err := keepUnwritten(ctx, tx, t.target.Execution, replay.Newer, nil, batch.counts.newer); err != nil {
 		return err
 	}
-	return keepUnwritten(ctx, tx, t.target.Execution, replay.Unchanged, nil, b.counts.unchanged)
+	return keepUnwritten(ctx, tx, t.target.Execution, replay.Unchanged, nil, batch.counts.unchanged)
 }

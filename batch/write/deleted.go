@@ -21,16 +21,18 @@ const hasLaterEventSQL = `
 
 // doubtCreated returns [stepwise.ErrNeeded] if the consumer may have deleted one of the rows that a write has created.
 // numbers are those of their states, from 1.
-func (t *turn) doubtCreated(ctx context.Context, tx pgx.Tx, states []*projection.Event, numbers []int64) error {
+func (t *writerTurn) doubtCreated(ctx context.Context, tx pgx.Tx, states []*projection.Event, numbers []int64) error {
 	if len(numbers) == 0 {
 		return nil
 	}
 	if may, err := t.rows.MayBeDeleted(ctx, tx); err != nil || !may {
 		return err
 	}
-	keys, versions := make([]string, len(numbers)), make([]int64, len(numbers))
+	keys := make([]string, len(numbers))
+	versions := make([]int64, len(numbers))
 	for i, number := range numbers {
-		keys[i], versions[i] = states[number-1].Order, states[number-1].Version
+		keys[i] = states[number-1].Order
+		versions[i] = states[number-1].Version
 	}
 	var hasLaterEvent bool
 	err := tx.QueryRow(ctx, hasLaterEventSQL, keys, versions, t.target.Events.Types).Scan(&hasLaterEvent)
@@ -42,26 +44,26 @@ func (t *turn) doubtCreated(ctx context.Context, tx pgx.Tx, states []*projection
 
 // skipDeleted takes the state from each key of a batch whose row the consumer has deleted. Its events then count as
 // superseded.
-func (t *turn) skipDeleted(ctx context.Context, tx pgx.Tx, b *batch) error {
+func (t *writerTurn) skipDeleted(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
 	if may, err := t.rows.MayBeDeleted(ctx, tx); err != nil || !may {
 		return err
 	}
 	// A tombstone is no row: the consumer may have created and deleted the key since.
 	hasRow, err := db.Pairs[string, bool](ctx, tx, `select key, true from (`+t.target.Table.States+`) stored`,
-		keysOf(b.keys))
+		keysOf(batch.keys))
 	if err != nil {
 		return err
 	}
 	missing := map[string]int64{}
-	for _, p := range b.states {
+	for _, p := range batch.states {
 		if !hasRow[p.Order] && !p.Delete {
 			missing[p.Order] = p.Version
 		}
 	}
 	deleted, err := t.rows.Deleted(ctx, tx, missing)
-	for i, p := range b.states {
+	for i, p := range batch.states {
 		if deleted[p.Order] {
-			b.states[i] = nil
+			batch.states[i] = nil
 		}
 	}
 	return err

@@ -19,13 +19,13 @@ const lockPartitionsSQL = `
 // Diff computes the diff of a simulation shard by shard, on separate connections with one snapshot. It replaces the
 // results of an earlier attempt; concurrent attempts take turns by locking the rows of the partitions, which no other
 // statement needs by now. The replay's own row stays free for heartbeats and commands.
-func (w *Writer) Diff(ctx context.Context, tx pgx.Tx, r replay.Replay, table *state.Table) error {
-	tag, err := tx.Exec(ctx, lockPartitionsSQL, r.ID, r.Generation)
+func (w *Writer) Diff(ctx context.Context, tx pgx.Tx, run replay.Replay, table *state.Table) error {
+	tag, err := tx.Exec(ctx, lockPartitionsSQL, run.ID, run.Generation)
 	if err != nil || tag.RowsAffected() == 0 {
 		return err
 	}
 	err = db.LongTx(ctx, w.pool, func(other pgx.Tx) error {
-		_, err := other.Exec(ctx, forgetDiffSQL, r.ID)
+		_, err := other.Exec(ctx, forgetDiffSQL, run.ID)
 		return err
 	})
 	if err != nil {
@@ -35,11 +35,11 @@ func (w *Writer) Diff(ctx context.Context, tx pgx.Tx, r replay.Replay, table *st
 	if err := tx.QueryRow(ctx, `select pg_export_snapshot()`).Scan(&snapshot); err != nil {
 		return err
 	}
-	b, err := ReadBorders(ctx, tx, r.ID)
+	borders, err := ReadBorders(ctx, tx, run.ID)
 	if err != nil {
 		return err
 	}
-	return w.inParts(ctx, b.parts(), func(part pgx.Tx, n int) error {
+	return w.inParts(ctx, borders.shardCount(), func(part pgx.Tx, shard int) error {
 		if _, err := part.Exec(ctx, "set transaction snapshot '"+snapshot+"'"); err != nil {
 			return err
 		}
@@ -49,7 +49,7 @@ func (w *Writer) Diff(ctx context.Context, tx pgx.Tx, r replay.Replay, table *st
 		if err := db.DisableSeqScan(ctx, part); err != nil {
 			return err
 		}
-		_, err := part.Exec(ctx, table.Diff, r.ID, n)
+		_, err := part.Exec(ctx, table.Diff, run.ID, shard)
 		return err
 	})
 }
@@ -60,13 +60,13 @@ const forgetDiffSQL = `delete from reprocessamento_diff where execucao_id = $1`
 const partsAtOnce = 2
 
 // inParts runs fn for every shard, each in a transaction of its own that can import a snapshot.
-func (w *Writer) inParts(ctx context.Context, parts int, fn func(tx pgx.Tx, part int) error) error {
+func (w *Writer) inParts(ctx context.Context, parts int, compute func(tx pgx.Tx, part int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(partsAtOnce)
 	for n := range parts {
 		group.Go(func() error {
 			return pgx.BeginTxFunc(ctx, w.pool, pgx.TxOptions{IsoLevel: pgx.RepeatableRead},
-				func(tx pgx.Tx) error { return fn(tx, n) })
+				func(tx pgx.Tx) error { return compute(tx, n) })
 		})
 	}
 	return group.Wait()

@@ -1,15 +1,31 @@
-// Package write writes the new states into the tables of their handlers. It guards each row by its version, and gives
-// way to the application that shares the table. An apply also keeps the previous values. For a simulation the package
-// computes the diff instead.
+// Package write writes the new states into the tables of their handlers, for applies and for the live consumer. For a
+// simulation it computes the diff instead. The statements come from package state, and effects belong to package send.
 //
-// The first stage of an apply stores the results of its events by shard (state.go). In the second stage a job takes a
-// shard (shard.go), and passes over its keys in short batches (turn.go). Each batch is one transaction, which writes
-// its rows, counts their events and moves the shard on (batch.go). It leaves out a key whose row is locked, which is
-// tried again later, and a key whose row depends on other rows, which moves to a last shard (stepwise.go). The live
-// consumer writes chunk by chunk (live.go).
+// Start reading at batch.go, which has the transaction that writes rows.
 //
-// An apply never overtakes what it has not seen. It leaves a row that may hold more than the archive (ahead.go), and
-// moves none past an event that a team's consumer has yet to process (unreached.go). Nor does it bring back a row that
-// this consumer has deleted (deleted.go). An approved apply does repair a wrong row whose version only events without a
-// state have raised (raised.go).
+// # The stages of an apply
+//
+// The first stage stores the results of the events by shard (state.go). In the second stage a job takes a shard
+// (shard.go), and passes over its keys in short batches (turn.go). Each batch is one transaction, which writes its
+// rows, keeps their previous values, counts their events and moves the shard on (batch.go). The live consumer has no
+// stages, and writes chunk by chunk (live.go).
+//
+// # Rules
+//
+//   - Each row is guarded by its version, so an older state never replaces a newer one.
+//   - A write gives way to the application that shares the table. A key whose row is locked is *busy*: the batch leaves
+//     it out, and it is tried again later.
+//   - A batch is written with one statement if possible, and otherwise *stepwise*, with several. A key whose row
+//     depends on other rows then moves to a last shard (stepwise.go).
+//   - An apply leaves a row that may hold more than the archive (ahead.go).
+//   - It moves no row of a fold past an event that a team's consumer has yet to process (unreached.go).
+//   - It does not bring back a row that this consumer has deleted (deleted.go).
+//   - An approved apply does repair a wrong row whose version only events without a state have raised (raised.go).
+//
+// # An example
+//
+// A batch has the orders A, B and C. The row of A has a wrong fee, that of B has a newer version, and the application
+// has locked that of C. The batch writes A, counts the event of B as superseded, and stores C among the shard's busy
+// keys. If the process dies now, the next job goes on after this batch, and still knows of C. The shard is done once a
+// later batch has settled C.
 package write

@@ -15,8 +15,8 @@ type rowKeeper interface {
 }
 
 // findLeftRows treats such events as it treats those of a deleted row: their effects are superseded.
-func findLeftRows(ctx context.Context, r *Target, chunk []projection.Event) error {
-	keeper, keepsRows := r.Handler.(rowKeeper)
+func findLeftRows(ctx context.Context, target *Target, chunk []projection.Event) error {
+	keeper, keepsRows := target.Handler.(rowKeeper)
 	if !keepsRows {
 		return nil
 	}
@@ -29,9 +29,9 @@ func findLeftRows(ctx context.Context, r *Target, chunk []projection.Event) erro
 	if len(positions) == 0 {
 		return nil
 	}
-	isLeft, err := keeper.FindLeft(ctx, positions, r.Mode == replay.Apply)
+	isLeft, err := keeper.FindLeft(ctx, positions, target.Mode == replay.Apply)
 	if err != nil {
-		return fmt.Errorf("ask for the rows of %s again: %w", r.Handler.Name(), err)
+		return fmt.Errorf("ask for the rows of %s again: %w", target.Handler.Name(), err)
 	}
 	for i := range chunk {
 		chunk[i].RowMarked = isLeft[chunk[i].Position]

@@ -27,7 +27,8 @@ func (w *Writer) Follow(ctx context.Context, r *Target, chunk []projection.Event
 		if err != nil {
 			return err
 		}
-		if chunk = chunk[written:]; len(busy) > 0 {
+		chunk = chunk[written:]
+		if len(busy) > 0 {
 			sleep.For(ctx, time.Second)
 		}
 	}
@@ -39,12 +40,13 @@ var errNeedsLater = errors.New("a state depends on later events")
 
 // FollowFree is [Writer.Follow] for one short transaction, which ends before the first event whose row is busy. It
 // returns how many events it has written. If that is none, busy has the keys that are in the way.
-func (w *Writer) FollowFree(ctx context.Context, r *Target, chunk []projection.Event) (
+func (w *Writer) FollowFree(ctx context.Context, target *Target, chunk []projection.Event) (
 	written int, busy []string, err error,
 ) {
-	sizer := w.sizerOf(r.Table)
+	sizer := w.sizerOf(target.Table)
 	write := func(n int, way giveway.Way) error {
-		return w.followBatch(ctx, r, chunk[:n], &liveBatch{batch{way: way, together: true}, n < len(chunk)}, sizer)
+		return w.followBatch(ctx, target, chunk[:n], &liveBatch{keyBatch{way: way, together: true}, n < len(chunk)},
+			sizer)
 	}
 	for size := eventsOfKeys(chunk, sizer.Size()); ; {
 		written, err = giveway.TryClaiming(size, write)
@@ -55,7 +57,8 @@ func (w *Writer) FollowFree(ctx context.Context, r *Target, chunk []projection.E
 			}
 			return len(chunk), nil, err
 		}
-		if busy, err = busyKeysOf(err, nil); len(busy) == 0 {
+		busy, err = busyKeysOf(err, nil)
+		if len(busy) == 0 {
 			return written, nil, err
 		}
 		if written == 1 {
@@ -70,8 +73,9 @@ func (w *Writer) FollowFree(ctx context.Context, r *Target, chunk []projection.E
 
 // liveBatch is the beginning of a live consumer's chunk, or all of it.
 type liveBatch struct {
-	batch
-	partial bool // more events of the chunk follow
+	keyBatch
+	// partial says that more events of the chunk follow.
+	partial bool
 }
 
 // eventsOfKeys returns how many events at the start of a chunk write no more than so many keys.
@@ -79,7 +83,8 @@ func eventsOfKeys(chunk []projection.Event, most int) int {
 	keys := map[string]bool{}
 	for i := range chunk {
 		if p := &chunk[i]; p.Leads() {
-			if keys[p.Order] = true; len(keys) > most {
+			keys[p.Order] = true
+			if len(keys) > most {
 				return i
 			}
 		}
@@ -88,84 +93,97 @@ func eventsOfKeys(chunk []projection.Event, most int) int {
 }
 
 // followBatch writes events with one statement if it can, and otherwise stepwise. It sets their fates if it succeeds.
-func (w *Writer) followBatch(ctx context.Context, r *Target, chunk []projection.Event, b *liveBatch,
+func (w *Writer) followBatch(ctx context.Context, target *Target, chunk []projection.Event, batch *liveBatch,
 	sizer *giveway.Sizer,
 ) error {
-	led := slices.Clone(chunk)
+	attempted := slices.Clone(chunk)
 	write := func(steps bool) error {
-		return giveway.InTx(ctx, w.pool, r.Table, b.way, func(tx pgx.Tx, guard giveway.Guard) error {
-			copy(led, chunk)
-			b.guard = guard
-			return w.follow(ctx, tx, r, led, b, steps)
+		return giveway.InTx(ctx, w.pool, target.Table, batch.way, func(tx pgx.Tx, guard giveway.Guard) error {
+			copy(attempted, chunk)
+			batch.guard = guard
+			return w.followInTx(ctx, tx, target, attempted, batch, steps)
 		})
 	}
 	err := stepwise.ErrNeeded
-	if r.Table.Follow != "" && !r.Table.SetsUnique() {
+	if target.Table.Follow != "" && !target.Table.SetsUnique() {
 		err = write(false)
 	}
 	if needsSteps(err) {
 		err = write(true)
 	}
 	if err == nil {
-		copy(chunk, led)
-		sizer.Observe(len(b.states), time.Since(b.locked))
+		copy(chunk, attempted)
+		sizer.Observe(len(batch.states), time.Since(batch.locked))
 	}
 	return err
 }
 
-func (w *Writer) follow(ctx context.Context, tx pgx.Tx, r *Target, chunk []projection.Event, b *liveBatch, steps bool) (
+// followInTx writes the final state of each key in the caller's transaction, and gives every event its fate.
+func (w *Writer) followInTx(ctx context.Context, tx pgx.Tx, target *Target, chunk []projection.Event, batch *liveBatch,
+	steps bool) (
 	err error,
 ) {
 	if !steps {
-		if err := stepwise.Bypass(ctx, tx, r.Table); err != nil {
+		if err := stepwise.Bypass(ctx, tx, target.Table); err != nil {
 			return err
 		}
 	}
-	states, history := chunk, historyOf(chunk)
-	if r.Table.Folds() {
-		if states, history, err = w.followFold(ctx, tx, r, chunk); err != nil {
+	states := chunk
+	history := historyOf(chunk)
+	if target.Table.Folds() {
+		states, history, err = w.followFold(ctx, tx, target, chunk)
+		if err != nil {
 			return err
 		}
 	}
 	final := newestOf(states)
-	if b.states, b.history = slices.Collect(maps.Values(final)), history; len(final) > 0 {
-		if err := writeFollowed(ctx, tx, r.Table, b, final, steps); err != nil {
+	batch.states = slices.Collect(maps.Values(final))
+	batch.history = history
+	if len(final) > 0 {
+		if err := writeFollowed(ctx, tx, target.Table, batch, final, steps); err != nil {
 			return fmt.Errorf("write state: %w", err)
 		}
 	}
 	for i := range chunk {
-		p := &chunk[i]
-		switch last := final[p.Order]; {
-		case last != nil && last.Fate == projection.Poison &&
-			(p == last || p.Leads() || p.Fate == projection.Stateless && r.Table.Folds()):
-			p.Fate, p.Reason, p.Effects = projection.Poison, last.Reason, nil
-		case !p.Leads() || p == last:
-		case !r.Table.Folds():
-			p.Fate = projection.Newer
+		event := &chunk[i]
+		last := final[event.Order]
+		isKeyRefused := last != nil && last.Fate == projection.Poison
+		isStatelessInFold := event.Fate == projection.Stateless && target.Table.Folds()
+		sharesFateOfKey := event == last || event.Leads() || isStatelessInFold
+		switch {
+		case isKeyRefused && sharesFateOfKey:
+			event.Fate = projection.Poison
+			event.Reason = last.Reason
+			event.Effects = nil
+		case !event.Leads() || event == last:
+		case !target.Table.Folds():
+			event.Fate = projection.Newer
 		case last != nil && last.Fate == projection.Written:
-			p.Fate = projection.Written
+			event.Fate = projection.Written
 		default:
-			p.Fate = projection.Unchanged
+			event.Fate = projection.Unchanged
 		}
 	}
 	return nil
 }
 
-func writeFollowed(ctx context.Context, tx pgx.Tx, t *state.Table, b *liveBatch, final map[string]*projection.Event,
+// writeFollowed writes final states, stepwise or with one statement. It fails if one of their rows is busy.
+func writeFollowed(ctx context.Context, tx pgx.Tx, table *state.Table, batch *liveBatch,
+	final map[string]*projection.Event,
 	steps bool,
 ) error {
 	if steps {
-		if err := stepwise.Begin(ctx, tx, t); err != nil {
+		if err := stepwise.Begin(ctx, tx, table); err != nil {
 			return err
 		}
 	}
-	if _, err := b.freeStates(t); err != nil {
+	if _, err := batch.freeStates(table); err != nil {
 		return err
 	}
 	if !steps {
-		return followAtOnce(ctx, tx, t, final)
+		return followAtOnce(ctx, tx, table, final)
 	}
-	writer := stepwise.Writer{Tx: tx, Table: t, History: b.history, Partial: b.partial}
+	writer := stepwise.Writer{Tx: tx, Table: table, History: batch.history, Partial: batch.partial}
 	if err := writer.Write(ctx, final); err != nil || len(writer.Dependent) == 0 {
 		return err
 	}
@@ -173,20 +191,21 @@ func writeFollowed(ctx context.Context, tx pgx.Tx, t *state.Table, b *liveBatch,
 }
 
 // followAtOnce writes final states with one statement, and sets their fates.
-func followAtOnce(ctx context.Context, tx pgx.Tx, t *state.Table, final map[string]*projection.Event) error {
+func followAtOnce(ctx context.Context, tx pgx.Tx, table *state.Table, final map[string]*projection.Event) error {
 	for _, p := range final {
 		if p.Delete {
 			return stepwise.ErrNeeded
 		}
 	}
-	_, given := projection.GivenBy(t, final)
-	wrote, err := db.Collect(ctx, teamsql.Writer(tx), pgx.RowTo[string], t.Follow, given...)
+	_, given := projection.GivenBy(table, final)
+	wrote, err := db.Collect(ctx, teamsql.Writer(tx), pgx.RowTo[string], table.Follow, given...)
 	if err != nil {
 		return err
 	}
 	rest := maps.Clone(final)
 	for _, key := range wrote {
-		if p := rest[key]; p != nil { // a trigger may have changed the key
+		// A trigger may have changed the key, so the statement may return one that it was not given.
+		if p := rest[key]; p != nil {
 			p.Fate = projection.Written
 			delete(rest, key)
 		}
@@ -195,22 +214,22 @@ func followAtOnce(ctx context.Context, tx pgx.Tx, t *state.Table, final map[stri
 		return nil
 	}
 	// The others are right already or superseded, unless a trigger skipped them.
-	keys, given := projection.GivenBy(t, rest)
-	stored, err := readVersions(ctx, tx, t, keys)
+	keys, given := projection.GivenBy(table, rest)
+	stored, err := readVersions(ctx, tx, table, keys)
 	if err != nil {
 		return err
 	}
-	for key, p := range rest {
+	for key, event := range rest {
 		switch {
-		case stored[key] < p.Version:
+		case stored[key] < event.Version:
 			return stepwise.ErrNeeded
-		case stored[key] > p.Version:
-			p.Fate = projection.Newer
+		case stored[key] > event.Version:
+			event.Fate = projection.Newer
 		default:
-			p.Fate = projection.Unchanged
+			event.Fate = projection.Unchanged
 		}
 	}
-	wrong, err := tx.Exec(ctx, t.Wrong, given...)
+	wrong, err := tx.Exec(ctx, table.Wrong, given...)
 	if err == nil && wrong.RowsAffected() > 0 {
 		return stepwise.ErrNeeded
 	}

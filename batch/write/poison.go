@@ -11,11 +11,12 @@ import (
 	"reprise.dev/reprise/batch/projection"
 )
 
+// recordPoisonSQL opens a failure again that a person had dismissed, because its event has failed anew.
 const recordPoisonSQL = `
 	insert into reprocessamento_falha (execucao_id, posicao, evento_id, pedido_id, motivo, motivo_msg)
-	select $1, posicao, evento_id, pedido_id, motivo, motivo_msg::jsonb
-	from unnest($2::bigint[], $3::text[], $4::text[], $5::text[], $6::text[])
-		as u(posicao, evento_id, pedido_id, motivo, motivo_msg)
+	select @run, posicao, evento_id, pedido_id, motivo, motivo_msg::jsonb
+	from unnest(@positions::bigint[], @ids::text[], @keys::text[], @reasons::text[], @codes::text[])
+		as failed(posicao, evento_id, pedido_id, motivo, motivo_msg)
 	on conflict (execucao_id, posicao) do update set motivo = excluded.motivo, motivo_msg = excluded.motivo_msg,
 		encerrada_em = null, encerrada_por = null, nota = null`
 
@@ -25,16 +26,21 @@ func RecordPoison(ctx context.Context, tx pgx.Tx, execution string, chunk []proj
 	var ids, orders []string
 	var reasons, coded []*string
 	for i := range chunk {
-		if p := &chunk[i]; p.Fate == projection.Poison {
-			positions, ids = append(positions, p.Position), append(ids, p.ID)
-			text, code := p.Reason.Columns()
-			orders, reasons, coded = append(orders, p.Order), append(reasons, text), append(coded, code)
+		if event := &chunk[i]; event.Fate == projection.Poison {
+			positions = append(positions, event.Position)
+			ids = append(ids, event.ID)
+			text, code := event.Reason.Columns()
+			orders = append(orders, event.Order)
+			reasons = append(reasons, text)
+			coded = append(coded, code)
 		}
 	}
 	if len(positions) == 0 {
 		return nil
 	}
-	if _, err := tx.Exec(ctx, recordPoisonSQL, execution, positions, ids, orders, reasons, coded); err != nil {
+	if _, err := tx.Exec(ctx, recordPoisonSQL, pgx.StrictNamedArgs{
+		"run": execution, "positions": positions, "ids": ids, "keys": orders, "reasons": reasons, "codes": coded,
+	}); err != nil {
 		return fmt.Errorf("record poison events: %w", err)
 	}
 	return nil
@@ -50,12 +56,13 @@ func SkipPoison(ctx context.Context, q db.Querier, execution string, chunk []pro
 	if len(chunk) == 0 {
 		return nil
 	}
-	type failure struct {
+	type storedFailure struct {
 		Position int64
 		Reason   string
 		Code     []byte
 	}
-	failures, err := db.Collect(ctx, q, pgx.RowToStructByName[failure], readPoisonSQL, execution, chunk[0].Position,
+	failures, err := db.Collect(ctx, q, pgx.RowToStructByName[storedFailure], readPoisonSQL, execution,
+		chunk[0].Position,
 		chunk[len(chunk)-1].Position)
 	if err != nil {
 		return fmt.Errorf("poison events: %w", err)
@@ -66,7 +73,9 @@ func SkipPoison(ctx context.Context, q db.Querier, execution string, chunk []pro
 	}
 	for i := range chunk {
 		if reason, ok := reasons[chunk[i].Position]; ok && !reason.OfEffect() {
-			chunk[i].Fate, chunk[i].Reason, chunk[i].Effects = projection.Poison, reason, nil
+			chunk[i].Fate = projection.Poison
+			chunk[i].Reason = reason
+			chunk[i].Effects = nil
 		}
 	}
 	return nil

@@ -20,7 +20,7 @@ import (
 const simulationSQL = `select coalesce((select simulacao_id from reprocessamento where id = $1), '')`
 
 // approvedSimulations returns the simulation from which the apply was approved, if there is one.
-func (t *turn) approvedSimulations() []string {
+func (t *writerTurn) approvedSimulations() []string {
 	if t.simulation == "" {
 		return nil
 	}
@@ -28,7 +28,7 @@ func (t *turn) approvedSimulations() []string {
 }
 
 // requireNoRaised returns [stepwise.ErrNeeded] if a write may have passed over a raised row.
-func (t *turn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*projection.Event) error {
+func (t *writerTurn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*projection.Event) error {
 	newer := []string{}
 	for _, final := range states {
 		if final.Fate == projection.Newer {
@@ -44,27 +44,28 @@ func (t *turn) requireNoRaised(ctx context.Context, tx pgx.Tx, states []*project
 
 // raiseStates gives the states of a batch's raised rows the versions of those rows. It leaves a row that may hold an
 // event which the archive lacks.
-func (t *turn) raiseStates(ctx context.Context, tx pgx.Tx, b *batch) error {
-	raised, err := t.rows.Raised(ctx, tx, t.approvedSimulations(), keysOf(b.keys))
+func (t *writerTurn) raiseStates(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
+	raised, err := t.rows.Raised(ctx, tx, t.approvedSimulations(), keysOf(batch.keys))
 	if err != nil || len(raised) == 0 {
 		return err
 	}
-	for i, final := range b.states {
+	for i, final := range batch.states {
 		if final == nil || !final.Leads() {
 			continue
 		}
 		row, isRaised := raised[final.Order]
 		if isRaised && row.StateVersion == final.Version && row.IsRepairable {
-			b.states[i] = row.State
+			batch.states[i] = row.State
 		}
 	}
-	b.guard = t.guardRaised(ctx, tx, b.guard, raised)
+	batch.guard = t.guardRaised(ctx, tx, batch.guard, raised)
 	return nil
 }
 
 // guardRaised extends a guard to the raised rows. Their states were made from their values before they were locked,
 // so writing one would undo an edit that somebody has made since. Such a row counts as busy, and is read anew later.
-func (t *turn) guardRaised(ctx context.Context, tx pgx.Tx, guard giveway.Guard, raised map[string]teamrows.RaisedRow,
+func (t *writerTurn) guardRaised(ctx context.Context, tx pgx.Tx, guard giveway.Guard,
+	raised map[string]teamrows.RaisedRow,
 ) giveway.Guard {
 	return func(table *state.Table, keys []string) ([]string, error) {
 		busy, err := guard(table, keys)

@@ -15,7 +15,7 @@ const isOfRotationSQL = `
 
 // stopRotationAtRows keeps a replay of the rotation from taking rows past later events. It suppresses effects only
 // because its own events are old. The consumer still owes those of later events, and would skip them.
-func (t *turn) stopRotationAtRows(ctx context.Context, tx pgx.Tx, threads []scopedThread) error {
+func (t *writerTurn) stopRotationAtRows(ctx context.Context, tx pgx.Tx, threads []scopedThread) error {
 	if len(t.target.Scope.Orders) == 0 {
 		return nil
 	}

@@ -19,9 +19,11 @@ import (
 type Borders []string
 
 const (
-	partEvents   = 16_384 // minimum of events for one shard, roughly
-	mostParts    = 1024
-	SampledEvery = 1024 // events
+	// partEvents is roughly the smallest number of events that is worth a shard.
+	partEvents = 16_384
+	mostParts  = 1024
+	// SampledEvery says that one in so many events goes into the sample for [BordersFor].
+	SampledEvery = 1024
 )
 
 // partsFor returns the number of shards for so many events. Each shard costs a statement, and each chunk of events a
@@ -35,19 +37,19 @@ func partsFor(events int64) int {
 func BordersFor(events int64, sample []string) Borders {
 	parts := partsFor(events)
 	slices.Sort(sample)
-	b := make(Borders, 0, parts-1)
+	borders := make(Borders, 0, parts-1)
 	for i := 1; i < parts && len(sample) > 0; i++ {
-		b = append(b, sample[i*len(sample)/parts])
+		borders = append(borders, sample[i*len(sample)/parts])
 	}
-	return slices.Compact(b)
+	return slices.Compact(borders)
 }
 
-// part returns the number of an order's shard.
-func (b Borders) part(order string) int {
+// shardOf returns the number of an order's shard.
+func (b Borders) shardOf(order string) int {
 	return sort.Search(len(b), func(i int) bool { return b[i] > order })
 }
 
-func (b Borders) parts() int { return len(b) + 1 }
+func (b Borders) shardCount() int { return len(b) + 1 }
 
 // InsertParts stores the borders of a replay. Shard 0 begins with the empty id, before all others.
 func InsertParts(ctx context.Context, tx pgx.Tx, execution string, b Borders) error {
@@ -62,11 +64,11 @@ func InsertParts(ctx context.Context, tx pgx.Tx, execution string, b Borders) er
 
 // ReadBorders reads the borders that InsertParts stored.
 func ReadBorders(ctx context.Context, q db.Querier, execution string) (Borders, error) {
-	b, err := db.Collect(ctx, q, pgx.RowTo[string], `
+	borders, err := db.Collect(ctx, q, pgx.RowTo[string], `
 		select pedido_de from reprocessamento_parte where execucao_id = $1 and parte > 0 and parte < $2
 		order by parte`, execution, lastPart)
 	if err != nil {
 		return nil, fmt.Errorf("parts of %s: %w", execution, err)
 	}
-	return b, nil
+	return borders, nil
 }

@@ -15,8 +15,10 @@ import (
 // A batch is written stepwise if its table has deletions, or if the database refuses its one statement. Keys whose rows
 // depend on other rows move to the last shard, so that a value can pass from one batch to another.
 const (
-	mostMerged  = 250_000 // events: the last shard must fit in memory and in one transaction
-	mostRefused = 1000    // keys of a shard; with more, the cause is not the keys
+	// mostMerged bounds the events of the last shard, which must fit in memory and in one transaction.
+	mostMerged = 250_000
+	// mostRefused bounds the refused keys of a shard. With more, the cause is the table and not the keys.
+	mostRefused = 1000
 )
 
 const (
@@ -31,29 +33,30 @@ const (
 		cross join lateral (select * from evento_arquivado where posicao = u.posicao offset 0) e`
 )
 
-// writeSteps writes a batch stepwise.
-func (t *turn) writeSteps(ctx context.Context, tx pgx.Tx, s *shard, b *batch) error {
-	r := t.target
+// writeSteps writes a batch in several statements, which find out what becomes of each key. Everything that calls the
+// handler for the batch's states comes before the first row is locked.
+func (t *writerTurn) writeSteps(ctx context.Context, tx pgx.Tx, shard *heldShard, batch *keyBatch) error {
+	target := t.target
 	if err := db.RaiseLimits(ctx, tx); err != nil {
 		return err
 	}
 	var merged int64
-	if err := tx.QueryRow(ctx, sizeSQL, r.Execution, lastPart).Scan(&merged); err != nil {
+	if err := tx.QueryRow(ctx, sizeSQL, target.Execution, lastPart).Scan(&merged); err != nil {
 		return err
 	}
-	if err := t.prepare(ctx, tx, b); err != nil {
+	if err := t.prepareStates(ctx, tx, batch); err != nil {
 		return err
 	}
-	if err := t.skipDeleted(ctx, tx, b); err != nil {
+	if err := t.skipDeleted(ctx, tx, batch); err != nil {
 		return err
 	}
-	if err := t.raiseStates(ctx, tx, b); err != nil {
+	if err := t.raiseStates(ctx, tx, batch); err != nil {
 		return err
 	}
-	if err := stepwise.Begin(ctx, tx, r.Table); err != nil {
+	if err := stepwise.Begin(ctx, tx, target.Table); err != nil {
 		return err
 	}
-	states, err := b.freeStates(r.Table)
+	states, err := batch.freeStates(target.Table)
 	if err != nil {
 		return err
 	}
@@ -62,32 +65,36 @@ func (t *turn) writeSteps(ctx context.Context, tx pgx.Tx, s *shard, b *batch) er
 		final[p.Order] = p
 	}
 	steps := stepwise.Writer{
-		Tx: tx, Table: r.Table, Execution: &r.Execution, History: b.history, Most: mostRefused, Refused: s.Refused,
+		Tx: tx, Table: target.Table, Execution: &target.Execution, History: batch.history, Most: mostRefused,
+		Refused: shard.Refused,
 	}
-	if s.Part == lastPart {
+	if shard.Part == lastPart {
 		steps.Most *= 1 + int(merged/partEvents)
 	} else {
-		hasAllKeys := len(r.Borders) == 0 && len(b.keys) == len(s.keys) && len(b.busy) == 0
+		hasAllKeys := len(target.Borders) == 0 && len(batch.keys) == len(shard.keys) && len(batch.busy) == 0
 		steps.Partial = !hasAllKeys && merged <= mostMerged
 	}
 	if err := steps.Write(ctx, final); err != nil || len(steps.Dependent) == 0 {
 		return err
 	}
 	dependent := setOf(steps.Dependent)
-	maps.Copy(b.leftOut, dependent)
-	return t.addToLastShard(ctx, tx, b.eventsOf(dependent))
+	maps.Copy(batch.leftOut, dependent)
+	return t.addToLastShard(ctx, tx, batch.eventsOf(dependent))
 }
 
-func (t *turn) addToLastShard(ctx context.Context, tx pgx.Tx, events []projection.Event) error {
+// addToLastShard moves the results of some keys to the last shard, and creates that shard if it is missing.
+func (t *writerTurn) addToLastShard(ctx context.Context, tx pgx.Tx, events []projection.Event) error {
 	if _, err := tx.Exec(ctx, addLastShardSQL, t.target.Execution, lastPart); err != nil {
 		return err
 	}
-	return keep(ctx, tx, t.target, 0, events, nil, lastPart)
+	return keepInShards(ctx, tx, t.target, 0, events, nil, lastPart)
 }
 
 // recordRefused records the events of a batch's refused and left keys as poison. refused has the final state of each
 // event's key, by the event's position.
-func (t *turn) recordRefused(ctx context.Context, tx pgx.Tx, b *batch, refused map[int64]*projection.Event) error {
+func (t *writerTurn) recordRefused(ctx context.Context, tx pgx.Tx, batch *keyBatch,
+	refused map[int64]*projection.Event,
+) error {
 	if len(refused) == 0 {
 		return nil
 	}
@@ -98,13 +105,17 @@ func (t *turn) recordRefused(ctx context.Context, tx pgx.Tx, b *batch, refused m
 	}
 	keys := map[string]bool{}
 	for i := range events {
-		p := &events[i]
-		p.Fate, p.Reason = projection.Poison, refused[p.Position].Reason
-		if !p.Reason.LeavesRow() { // many rows that are left are no sign of a fault in the table
-			keys[p.Order] = true
+		event := &events[i]
+		event.Fate = projection.Poison
+		event.Reason = refused[event.Position].Reason
+		// A row that is left on purpose does not count as refused, because many of those are no sign of a fault in the
+		// table.
+		if !event.Reason.LeavesRow() {
+			keys[event.Order] = true
 		}
 	}
-	b.refused, b.counts.failed = len(keys), b.counts.failed+int64(len(events))
+	batch.refused = len(keys)
+	batch.counts.failed = batch.counts.failed + int64(len(events))
 	if len(keys) > 0 {
 		first := events[slices.IndexFunc(events, func(p projection.Event) bool { return keys[p.Order] })]
 		t.log.Warn("the database refuses the state of some keys: their events are left out",

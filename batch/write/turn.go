@@ -22,9 +22,12 @@ import (
 
 // Turn is one go of a job at the shards of a replay.
 type Turn struct {
-	Generation, Pass, Writer int // of the job; generation 0: there is none, and the state of the replay is ignored
+	// Generation, Pass and Writer identify the job. Generation 0 says that there is no job, and the state of the replay
+	// is then ignored.
+	Generation, Pass, Writer int
 
-	Over func() bool // reports that the turn must end after the current batch
+	// Over reports that the turn must end after the current batch.
+	Over func() bool
 	// Tell receives the reason why the writes wait, and an empty one after each batch that got on.
 	Tell func(why message.Message) error
 }
@@ -32,63 +35,73 @@ type Turn struct {
 // TurnEnd is the way in which a [Turn] ended.
 type TurnEnd int
 
-// The ends of a turn.
+// A turn ends in one of these ways.
 const (
-	NoShardLeft TurnEnd = iota // all are written, or belong to other jobs
-	TimeUp                     // there is more to write now
-	Held                       // the rest waits for locks or replicas
+	// NoShardLeft says that all shards are written, or belong to other jobs.
+	NoShardLeft TurnEnd = iota
+	// TimeUp says that there is more to write now.
+	TimeUp
+	// Held says that the rest waits for locks or replicas.
+	Held
 )
 
-// turn is a [Turn] in progress.
-type turn struct {
+// writerTurn is a [Turn] in progress.
+type writerTurn struct {
 	*Writer
 	Turn
 	target *Target
 	sizer  *giveway.Sizer
 	gaps   sourceGaps
 	rows   teamrows.Rows
-	tried  []int // shards in which only busy keys are left
-	wrote  bool  // a batch has committed
-	steps  bool  // the table has deletions, so no batch can be written at once
+	// tried has the shards in which only busy keys are left.
+	tried []int
+	// hasWritten says that a batch has committed.
+	hasWritten bool
+	// needsSteps says that the table has deletions, so that no batch can be written at once.
+	needsSteps bool
 
-	simulation string // from which the apply was approved; or ""
+	// simulation is the one from which the apply was approved, or "".
+	simulation string
 }
 
-// writers returns the beginning of the names of all valid jobs.
-func (t *turn) writers() string { return fmt.Sprintf("%d/%d/", t.Generation, t.Pass) }
-func (t *turn) writer() string  { return t.writers() + strconv.Itoa(t.Turn.Writer) }
+// validNamePrefix returns the beginning of the names of all valid jobs.
+func (t *writerTurn) validNamePrefix() string { return fmt.Sprintf("%d/%d/", t.Generation, t.Pass) }
 
-// Ends of a turn that its inner loops pass up.
+// writerName returns the name under which this job holds its shards.
+func (t *writerTurn) writerName() string { return t.validNamePrefix() + strconv.Itoa(t.Turn.Writer) }
+
+// The inner loops of a turn end it with these errors.
 var (
 	errTimeUp = errors.New("the turn is over")
 	errHeld   = errors.New("replicas or locks hold the writes")
 )
 
 // WriteShards writes the states of an apply in short batches, or folds the keys of a simulation.
-func (w *Writer) WriteShards(ctx context.Context, r *Target, job Turn) (TurnEnd, error) {
-	t := &turn{Writer: w, Turn: job, target: r, sizer: w.sizerOf(r.Table), tried: []int{}}
-	t.rows.Events = r.Events
-	next := t.foldShard
-	if r.Mode != replay.Simulate {
+func (w *Writer) WriteShards(ctx context.Context, target *Target, job Turn) (TurnEnd, error) {
+	turn := &writerTurn{Writer: w, Turn: job, target: target, sizer: w.sizerOf(target.Table), tried: []int{}}
+	turn.rows.Events = target.Events
+	next := turn.foldShard
+	if target.Mode != replay.Simulate {
 		var err error
-		if t.gaps, err = readSourceGaps(ctx, w.pool, r.Execution); err == nil {
-			err = w.pool.QueryRow(ctx, simulationSQL, r.Execution).Scan(&t.simulation)
+		turn.gaps, err = readSourceGaps(ctx, w.pool, target.Execution)
+		if err == nil {
+			err = w.pool.QueryRow(ctx, simulationSQL, target.Execution).Scan(&turn.simulation)
 		}
 		if err != nil {
-			return Held, fmt.Errorf("write the state of %s: %w", r.Execution, err)
+			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)
 		}
-		next = t.writeShard
+		next = turn.writeShard
 	}
-	for !t.Over() {
+	for !turn.Over() {
 		switch found, err := next(ctx); {
 		case errors.Is(err, errTimeUp), errors.Is(err, errTaken):
 			return TimeUp, nil
 		case errors.Is(err, errHeld):
 			return Held, nil
 		case err != nil:
-			return Held, fmt.Errorf("write the state of %s: %w", r.Execution, err)
-		case !found && len(t.tried) > 0:
-			return Held, t.tellBusy(ctx)
+			return Held, fmt.Errorf("write the state of %s: %w", target.Execution, err)
+		case !found && len(turn.tried) > 0:
+			return Held, turn.tellBusy(ctx)
 		case !found:
 			return NoShardLeft, nil
 		}
@@ -97,7 +110,7 @@ func (w *Writer) WriteShards(ctx context.Context, r *Target, job Turn) (TurnEnd,
 }
 
 // WritePart writes states of an apply for about a second; found is false if no shard is left.
-func (w *Writer) WritePart(ctx context.Context, r *Target, again bool) (found bool, err error) {
+func (w *Writer) WritePart(ctx context.Context, target *Target, again bool) (found bool, err error) {
 	deadline := time.Now().Add(time.Second)
 	job := Turn{
 		Over: func() bool { return time.Now().After(deadline) },
@@ -106,7 +119,7 @@ func (w *Writer) WritePart(ctx context.Context, r *Target, again bool) (found bo
 	if again {
 		job.Pass = 2
 	}
-	end, err := w.WriteShards(ctx, r, job)
+	end, err := w.WriteShards(ctx, target, job)
 	if err == nil && end == Held {
 		sleep.For(ctx, time.Until(deadline))
 	}
@@ -114,42 +127,45 @@ func (w *Writer) WritePart(ctx context.Context, r *Target, again bool) (found bo
 }
 
 // writeShard passes over the keys of one shard, and then tries those once more that were busy.
-func (t *turn) writeShard(ctx context.Context) (found bool, err error) {
-	s, err := t.takeShard(ctx)
+func (t *writerTurn) writeShard(ctx context.Context) (found bool, err error) {
+	shard, err := t.takeShard(ctx)
 	if db.IsNoRows(err) {
 		return false, nil
 	} else if err != nil {
 		return false, err
 	}
-	if _, err := t.awaitPermit(ctx); err != nil { // a shard that has to wait is not read every second
+	// The throttle is asked first, so that a shard that has to wait is not read every second.
+	if _, err := t.awaitPermit(ctx); err != nil {
 		return true, err
 	}
-	if s.keys, err = readResults(ctx, t.pool, t.target.Execution, s.Part); err != nil {
+	shard.keys, err = readResults(ctx, t.pool, t.target.Execution, shard.Part)
+	if err != nil {
 		return true, err
 	}
-	if len(s.keys) < s.Passed { // a cancellation has deleted the results
+	// Keys are missing only if a cancellation has deleted the results.
+	if len(shard.keys) < shard.Passed {
 		return true, errTaken
 	}
-	if s.Part == lastPart || len(s.keys) == 0 {
-		err = t.writeTogether(ctx, s)
+	if shard.Part == lastPart || len(shard.keys) == 0 {
+		err = t.writeTogether(ctx, shard)
 	} else {
-		err = t.writeKeys(ctx, s, s.keys[s.Passed:], false)
-		if err == nil && len(s.Busy) > 0 {
-			err = t.writeKeys(ctx, s, s.busyKeys(), true)
+		err = t.writeKeys(ctx, shard, shard.keys[shard.Passed:], false)
+		if err == nil && len(shard.Busy) > 0 {
+			err = t.writeKeys(ctx, shard, shard.busyKeys(), true)
 		}
 	}
 	switch {
 	case err != nil:
-	case s.done():
+	case shard.isDone():
 		failpoint.Hit(failpoint.AfterState)
 	default:
-		t.tried = append(t.tried, s.Part)
+		t.tried = append(t.tried, shard.Part)
 	}
 	return true, err
 }
 
-// writeKeys offers some keys of a shard to the database, batch by batch. retried: they have been busy before.
-func (t *turn) writeKeys(ctx context.Context, s *shard, keys []*keyResults, retried bool) error {
+// writeKeys offers some keys of a shard to the database, batch by batch. retried says that they have been busy before.
+func (t *writerTurn) writeKeys(ctx context.Context, shard *heldShard, keys []*keyResults, retried bool) error {
 	for most := len(keys); len(keys) > 0; {
 		permit, err := t.awaitPermit(ctx)
 		if err != nil {
@@ -157,50 +173,51 @@ func (t *turn) writeKeys(ctx context.Context, s *shard, keys []*keyResults, retr
 		}
 		size := min(permit.Rows(t.sizer.Size()), len(keys), most)
 		if retried {
-			size = min(size, giveway.RetrySize(len(s.Busy)))
+			size = min(size, giveway.RetrySize(len(shard.Busy)))
 		}
-		var written *batch
+		var written *keyBatch
 		taken, err := giveway.Try(size, func(n int, way giveway.Way) (err error) {
-			written, err = t.writeBatch(ctx, s, batch{keys: keys[:n], way: way}, retried)
+			written, err = t.writeBatch(ctx, shard, keyBatch{keys: keys[:n], way: way}, retried)
 			return err
 		})
 		if err == nil {
-			err = t.report(ctx, permit, written)
+			err = t.reportBatch(ctx, permit, written)
 		}
 		if err != nil {
 			return err
 		}
 		// After a batch had to be halved, the lock is probably among the next few keys.
-		keys, most = keys[taken:], 2*taken
+		keys = keys[taken:]
+		most = 2 * taken
 	}
 	return nil
 }
 
 // writeTogether writes a shard as one batch, or not at all: a key whose partner was left out would be refused.
-func (t *turn) writeTogether(ctx context.Context, s *shard) error {
+func (t *writerTurn) writeTogether(ctx context.Context, shard *heldShard) error {
 	permit, err := t.awaitPermit(ctx)
 	if err != nil {
 		return err
 	}
-	whole := batch{keys: s.keys, way: giveway.Claim, together: true}
-	written, err := t.writeBatch(ctx, s, whole, false)
+	whole := keyBatch{keys: shard.keys, way: giveway.Claim, together: true}
+	written, err := t.writeBatch(ctx, shard, whole, false)
 	if err == nil {
-		return t.report(ctx, permit, written)
+		return t.reportBatch(ctx, permit, written)
 	}
-	busy, err := busyKeysOf(err, keysOf(s.keys))
+	busy, err := busyKeysOf(err, keysOf(shard.keys))
 	if err != nil {
 		return err
 	}
 	return cmp.Or(t.Tell(message.RowsBusy(t.target.Table.Name, busy)), errHeld)
 }
 
-// report tells the throttle and the job of a batch.
-func (t *turn) report(ctx context.Context, permit throttle.Permit, b *batch) error {
-	t.wrote = true
-	if err := t.gate.Charge(ctx, permit, b.counts.written); err != nil {
+// reportBatch tells the throttle and the job of a batch.
+func (t *writerTurn) reportBatch(ctx context.Context, permit throttle.Permit, batch *keyBatch) error {
+	t.hasWritten = true
+	if err := t.gate.Charge(ctx, permit, batch.counts.written); err != nil {
 		return err
 	}
-	if len(b.busy) > 0 && len(b.busy) == len(b.keys) {
+	if len(batch.busy) > 0 && len(batch.busy) == len(batch.keys) {
 		return t.tellBusy(ctx)
 	}
 	return t.Tell(message.Message{})
@@ -210,9 +227,9 @@ func (t *turn) report(ctx context.Context, permit throttle.Permit, b *batch) err
 const pollThrottle = 250 * time.Millisecond
 
 // awaitPermit waits for the rate. It ends the turn if the replicas hold the writes, which may take long.
-func (t *turn) awaitPermit(ctx context.Context) (throttle.Permit, error) {
+func (t *writerTurn) awaitPermit(ctx context.Context) (throttle.Permit, error) {
 	// Reading a large shard may use up a short turn, which must still get on by one batch.
-	for owesBatch := !t.wrote; owesBatch || !t.Over(); owesBatch = false {
+	for owesBatch := !t.hasWritten; owesBatch || !t.Over(); owesBatch = false {
 		permit, err := t.gate.Ask(ctx, t.target.Execution)
 		if err != nil || permit.Held.IsZero() {
 			return permit, err
@@ -233,7 +250,7 @@ const busyKeysSQL = `
 	where execucao_id = $1 and not concluida order by key`
 
 // tellBusy names the busy keys of all shards, so that all jobs give the same reason.
-func (t *turn) tellBusy(ctx context.Context) error {
+func (t *writerTurn) tellBusy(ctx context.Context) error {
 	keys, err := db.Collect(ctx, t.pool, pgx.RowTo[string], busyKeysSQL, t.target.Execution)
 	if err != nil || len(keys) == 0 {
 		return err

@@ -12,9 +12,9 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/judge/lag"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/projection"
-	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
@@ -29,21 +29,22 @@ import (
 // unreachedPage is the number of events whose effects are computed at a time.
 const unreachedPage = 2048
 
-// unreachedSQL finds the events outside a scope that the rows of some keys have not reached. $1 to $6 as in
-// [query.InScope]; $7: the keys; $8: the versions of their rows; $9: the handler's types. If $10 names a
-// simulation, the statement also finds the events in scope that came after it. $11: the version of a missing row.
-const unreachedSQL = `
-	select e.posicao as position, e.pedido_id as order, e.versao as version, e.ocorrido_em as at, e.is_in_scope,
-		u.versao <> $11::bigint as has_row
-	from unnest($7::text[], $8::bigint[]) u(pedido_id, versao), lateral (
-		select *, (` + query.InScope + `) as is_in_scope from evento_arquivado e
-		where e.pedido_id = u.pedido_id and e.versao > u.versao and e.tipo = any($9::text[])
-			and isfinite(e.ocorrido_em)
-		offset 0) e
-	where not e.is_in_scope or $10::text <> '' and not exists (
+// unreachedSQL finds the events outside a scope that the rows of some keys have not reached. Unless @simulation is
+// empty, it also finds the events in scope that came after that simulation.
+var unreachedSQL = `
+	select event.posicao as position, event.pedido_id as order, event.versao as version, event.ocorrido_em as at,
+		event.is_in_scope,
+		team_row.versao <> @no_version::bigint as has_row
+	from unnest(@keys::text[], @row_versions::bigint[]) team_row(pedido_id, versao), lateral (
+		select *, (` + scopesql.HasEvent + `) as is_in_scope from evento_arquivado event
+		where event.pedido_id = team_row.pedido_id and event.versao > team_row.versao
+			and event.tipo = any(@types::text[])
+			and isfinite(event.ocorrido_em)
+		offset 0) event
+	where not event.is_in_scope or @simulation::text <> '' and not exists (
 		select from reprocessamento_diff
-		where execucao_id = $10 and pedido_id = e.pedido_id and depois_versao >= e.versao offset 0)
-	order by e.pedido_id, e.versao`
+		where execucao_id = @simulation and pedido_id = event.pedido_id and depois_versao >= event.versao offset 0)
+	order by event.pedido_id, event.versao`
 
 // unreachedEvent is a row of [unreachedSQL].
 type unreachedEvent struct {
@@ -60,21 +61,22 @@ const simulatedSQL = `
 
 // simulatedRules are the rules of a replay before an approval left kinds out. The consumer sends those kinds too.
 type simulatedRules struct {
-	ID    string // of the simulation; "": no kind is left out
+	// ID names the simulation. It is empty if no kind is left out.
+	ID    string
 	Rules map[string]replay.Rule
 }
 
-func readSimulatedRules(ctx context.Context, tx pgx.Tx, r *Target) (simulatedRules, error) {
-	simulated, err := db.One[simulatedRules](ctx, tx, simulatedSQL, r.Execution)
+func readSimulatedRules(ctx context.Context, tx pgx.Tx, target *Target) (simulatedRules, error) {
+	simulated, err := db.One[simulatedRules](ctx, tx, simulatedSQL, target.Execution)
 	if err != nil && !db.IsNoRows(err) {
 		return simulated, fmt.Errorf("rules of the simulation: %w", err)
 	}
 	for kind, rule := range simulated.Rules {
-		if rule.Mode != r.Rules[kind].Mode {
+		if rule.Mode != target.Rules[kind].Mode {
 			return simulated, nil
 		}
 	}
-	return simulatedRules{Rules: r.Rules}, nil
+	return simulatedRules{Rules: target.Rules}, nil
 }
 
 // unsentSQL finds the positions of those effects, by event, kind and part, that the ledger lacks.
@@ -91,7 +93,7 @@ type scopedThread struct {
 
 // stopBeforeConsumer ends each thread before the first event after its scope whose effects a consumer still owes. It
 // returns the keys that have such an event before their last one in scope, with the reason for leaving them.
-func (t *turn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads []scopedThread) (
+func (t *writerTurn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads []scopedThread) (
 	map[string]message.Message, error,
 ) {
 	simulated, err := readSimulatedRules(ctx, tx, t.target)
@@ -116,11 +118,11 @@ func (t *turn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads []scop
 		if err != nil {
 			return nil, fmt.Errorf("effects that the consumer owes: %w", err)
 		}
-		for _, e := range owing {
-			if thread := byKey[e.Order]; e.Version > thread.lastInScope {
-				thread.Until = min(thread.Until, e.Version-1)
-			} else if overtaking[e.Order].IsZero() {
-				overtaking[e.Order] = message.WouldOvertake(e.ID, e.Position)
+		for _, event := range owing {
+			if thread := byKey[event.Order]; event.Version > thread.lastInScope {
+				thread.Until = min(thread.Until, event.Version-1)
+			} else if overtaking[event.Order].IsZero() {
+				overtaking[event.Order] = message.WouldOvertake(event.ID, event.Position)
 			}
 		}
 	}
@@ -128,25 +130,27 @@ func (t *turn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads []scop
 }
 
 // findUnreached returns the events of [unreachedSQL] that a team's own consumer may still come to.
-func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]scopedThread, simulated simulatedRules) (
+func (t *writerTurn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]scopedThread,
+	simulated simulatedRules) (
 	[]unreachedEvent, error,
 ) {
-	r := t.target
-	excuse, err := lag.Read(ctx, tx, r.Handler.Name(), 0, "")
+	target := t.target
+	excuse, err := lag.Read(ctx, tx, target.Handler.Name(), 0, "")
 	if isOwnConsumer := excuse.SkipsHistory; err != nil || isOwnConsumer {
 		return nil, err
 	}
 	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(byKey)), func(key string) bool {
-		return r.Table.CheckKey(key) != nil
+		return target.Table.CheckKey(key) != nil
 	})
-	rowVersions, err := readVersions(ctx, tx, r.Table, keys)
+	rowVersions, err := readVersions(ctx, tx, target.Table, keys)
 	if err != nil {
 		return nil, err
 	}
-	first, last := query.Bounds(r.Scope)
-	scope := query.ScopeArgs(r.Scope, first, last)
-	unreached, err := db.Collect(ctx, tx, pgx.RowToStructByName[unreachedEvent], unreachedSQL,
-		append(scope, keys, versionsOf(keys, rowVersions), r.Events.Types, simulated.ID, int64(math.MinInt64))...)
+	args := scopesql.Args(target.Scope, pgx.StrictNamedArgs{
+		"keys": keys, "row_versions": versionsOf(keys, rowVersions), "types": target.Events.Types,
+		"simulation": simulated.ID, "no_version": int64(math.MinInt64),
+	})
+	unreached, err := db.Collect(ctx, tx, pgx.RowToStructByName[unreachedEvent], unreachedSQL, args)
 	if err != nil || len(unreached) == 0 {
 		return nil, err
 	}
@@ -155,15 +159,15 @@ func (t *turn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]sc
 		behind = append(behind, e.Order)
 	}
 	var kinds []string
-	for kind := range r.Rules {
-		kinds = append(kinds, replay.StoredKind(r.Rules, kind))
+	for kind := range target.Rules {
+		kinds = append(kinds, replay.StoredKind(target.Rules, kind))
 	}
 	followed, err := t.rows.Find(ctx, tx, slices.Compact(behind), kinds)
-	return slices.DeleteFunc(unreached, func(e unreachedEvent) bool {
+	return slices.DeleteFunc(unreached, func(event unreachedEvent) bool {
 		// A missing row shows no consumer, so only its recent events are spared, and none from before the scope.
-		precedesScope := !e.IsInScope && e.Version < byKey[e.Order].lastInScope
-		isLagOfNewKey := !e.HasRow && !precedesScope && excuse.Covers(e.Position, e.At, false)
-		return !followed[e.Order] && !isLagOfNewKey
+		precedesScope := !event.IsInScope && event.Version < byKey[event.Order].lastInScope
+		isLagOfNewKey := !event.HasRow && !precedesScope && excuse.Covers(event.Position, event.At, false)
+		return !followed[event.Order] && !isLagOfNewKey
 	}), err
 }
 
@@ -172,7 +176,8 @@ func versionsOf(keys []string, rowVersions map[string]int64) []int64 {
 	versions := make([]int64, len(keys))
 	for i, key := range keys {
 		version, hasRow := rowVersions[key]
-		if versions[i] = version; !hasRow {
+		versions[i] = version
+		if !hasRow {
 			versions[i] = math.MinInt64
 		}
 	}
@@ -180,17 +185,18 @@ func versionsOf(keys []string, rowVersions map[string]int64) []int64 {
 }
 
 // findOwing returns those events that want an effect which the ledger lacks, and which the replay will not send.
-func (t *turn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unreachedEvent, byKey map[string]scopedThread,
+func (t *writerTurn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unreachedEvent,
+	byKey map[string]scopedThread,
 	simulated simulatedRules,
 ) ([]projection.Event, error) {
-	r := t.target
+	target := t.target
 	var positions []int64
 	facts := map[int64]unreachedEvent{}
 	for _, e := range unreached {
 		positions = append(positions, e.Position)
 		facts[e.Position] = e
 	}
-	events, err := t.wantedAt(ctx, tx, r, positions, true)
+	events, err := t.wantedAt(ctx, tx, target, positions, true)
 	if err != nil {
 		return nil, err
 	}
@@ -208,14 +214,16 @@ func (t *turn) findOwing(ctx context.Context, tx pgx.Tx, unreached []unreachedEv
 	})
 	var wantedAt []int64
 	var ids, kinds, parts []string
-	for _, e := range events {
-		for _, effect := range e.Effects {
+	for _, event := range events {
+		for _, effect := range event.Effects {
 			rule := simulated.Rules[effect.Kind]
-			isSentByReplay := facts[e.Position].IsInScope && r.Rules[effect.Kind].Mode == replay.ModeApply
-			isSuperseded := rule.When == replay.WhenWritten && e.Version < byKey[e.Order].lastInScope
+			isSentByReplay := facts[event.Position].IsInScope && target.Rules[effect.Kind].Mode == replay.ModeApply
+			isSuperseded := rule.When == replay.WhenWritten && event.Version < byKey[event.Order].lastInScope
 			if rule.Mode == replay.ModeApply && !isSuperseded && !isSentByReplay {
-				wantedAt, ids = append(wantedAt, e.Position), append(ids, e.ID)
-				kinds, parts = append(kinds, replay.StoredKind(r.Rules, effect.Kind)), append(parts, effect.Part)
+				wantedAt = append(wantedAt, event.Position)
+				ids = append(ids, event.ID)
+				kinds = append(kinds, replay.StoredKind(target.Rules, effect.Kind))
+				parts = append(parts, effect.Part)
 			}
 		}
 	}

@@ -11,22 +11,22 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// What a replay counts of the events that changed no state can be listed: their positions are kept, in the transaction
-// that counts them.
+// A person can list the events that a replay has counted as changing no state. For that, their positions are kept in
+// the transaction that counts them.
 
 const keepUnwrittenSQL = `
 	insert into reprocessamento_evento (execucao_id, destino, primeira, particao, posicoes)
 	values ($1, $2, $3, $4, $5)`
 
-func keepUnwritten(ctx context.Context, tx pgx.Tx, execution string, o replay.Outcome, partition *int,
+func keepUnwritten(ctx context.Context, tx pgx.Tx, execution string, outcome replay.Outcome, partition *int,
 	positions []int64,
 ) error {
 	if len(positions) == 0 {
 		return nil
 	}
 	slices.Sort(positions)
-	if _, err := tx.Exec(ctx, keepUnwrittenSQL, execution, o, positions[0], partition, positions); err != nil {
-		return fmt.Errorf("keep which events are %s: %w", o, err)
+	if _, err := tx.Exec(ctx, keepUnwrittenSQL, execution, outcome, positions[0], partition, positions); err != nil {
+		return fmt.Errorf("keep which events are %s: %w", outcome, err)
 	}
 	return nil
 }
@@ -36,11 +36,11 @@ func keepUnwritten(ctx context.Context, tx pgx.Tx, execution string, o replay.Ou
 func KeepStateless(ctx context.Context, tx pgx.Tx, execution string, partition int, chunk []projection.Event) error {
 	var other, unchanged []int64
 	for i := range chunk {
-		switch p := &chunk[i]; p.Fate {
+		switch event := &chunk[i]; event.Fate {
 		case projection.Passed:
-			other = append(other, p.Position)
+			other = append(other, event.Position)
 		case projection.Stateless:
-			unchanged = append(unchanged, p.Position)
+			unchanged = append(unchanged, event.Position)
 		}
 	}
 	if err := keepUnwritten(ctx, tx, execution, replay.OtherType, &partition, other); err != nil {

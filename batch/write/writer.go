@@ -20,11 +20,15 @@ type Target struct {
 	Mode      replay.Mode
 	Scope     replay.Scope
 	Handler   replay.Handler
-	Table     *state.Table // nil: the handler has effects only
-	Events    *projection.Reader
-	Rules     map[string]replay.Rule
-	Borders   Borders // shards of the stored results
-	Reached   int64   // checkpoint of a live consumer: the fold of a late event includes those that overtook it
+	// Table is nil if the handler has only effects.
+	Table  *state.Table
+	Events *projection.Reader
+	Rules  map[string]replay.Rule
+	// Borders divide the stored results into shards.
+	Borders Borders
+	// Reached is the checkpoint of a live consumer. The fold of a late event includes the events up to there, which
+	// have overtaken it.
+	Reached int64
 
 	// Deprecated: Events selects the accepted changes. No other module could ever give this field a value.
 	Accepted accepted.Changes
@@ -32,12 +36,14 @@ type Target struct {
 
 // Writer writes states.
 type Writer struct {
-	pool  *pgxpool.Pool
-	chunk int // events per read, at most
+	pool *pgxpool.Pool
+	// chunk is the largest number of events in one read.
+	chunk int
 	log   *slog.Logger
 
-	gate   *throttle.Gate
-	sizers *sync.Map // a [giveway.Sizer] for each table, by name
+	gate *throttle.Gate
+	// sizers has a [giveway.Sizer] for each table, by name.
+	sizers *sync.Map
 }
 
 // New returns a writer.
@@ -45,6 +51,8 @@ func New(pool *pgxpool.Pool, chunk int, log *slog.Logger) *Writer {
 	return &Writer{pool: pool, chunk: chunk, log: log, gate: throttle.New(pool), sizers: new(sync.Map)}
 }
 
+// sizerOf returns the sizer of a table. All runs share it, so that a new one starts with a batch size that has proved
+// right.
 func (w *Writer) sizerOf(t *state.Table) *giveway.Sizer {
 	stored, _ := w.sizers.LoadOrStore(t.Name, new(giveway.Sizer))
 	sizer, _ := stored.(*giveway.Sizer)

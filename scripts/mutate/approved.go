@@ -56,14 +56,17 @@ var approving = []mutant{
 	{"overtake: sources before the plan", approvedJobs, "r.catchUpToPlan(ctx);", "ctx.Err();"},
 	{"overtake: sources before the write", approvedJobs, "r.catchUpToWrite(ctx, job.Args.Execution);", "ctx.Err();"},
 	{"overtake: an unread source leaves rows", approvedAhead, "gaps.unread = unread[0].Name", ""},
-	{"overtake: an outrun row is named", approvedAhead, "p != nil && outrun[p.Order]", "p != nil && outrun == nil"},
+	{
+		"overtake: an outrun row is named", approvedAhead,
+		"event != nil && outrun[event.Order]", "event != nil && outrun == nil",
+	},
 	{"overtake: another apply repairs a row", approvedAhead, " or depois_versao > folded.version", ""},
 	{
 		"overtake: another apply has the same code", approvedAhead,
 		" and other.significado is not distinct from apply.significado", "",
 	},
-	{"overtake: a fold stops", approvedFolds, "thread.Until = min(thread.Until, e.Version-1)", ""},
-	{"overtake: a fold leaves", approvedFolds, "overtaking[e.Order].IsZero()", "false"},
+	{"overtake: a fold stops", approvedFolds, "thread.Until = min(thread.Until, event.Version-1)", ""},
+	{"overtake: a fold leaves", approvedFolds, "overtaking[event.Order].IsZero()", "false"},
 	{
 		"overtake: only a consumer's rows", approvedFollowed,
 		"where antes_versao is distinct from depois_versao and", "where false and",
@@ -75,7 +78,10 @@ var approving = []mutant{
 	},
 	{"overtake: a touched row may hold more", approvedFollowed, "written.depois_estado = stored.image", "true"},
 	{"overtake: a kind that is left out is owed", approvedFolds, "rule := simulated.Rules[", "rule := r.Rules["},
-	{"overtake: an event that nobody was shown", approvedFolds, "or $10::text <> '' and", "or $10::text <> '' and false and"},
+	{
+		"overtake: an event that nobody was shown", approvedFolds,
+		"or @simulation::text <> '' and", "or @simulation::text <> '' and false and",
+	},
 	{"deleted: a created row is doubted", approvedCreated, "if hasLaterEvent {", "if false {"},
 	{"deleted: it is in no diff", approvedDiff, "err == nil && len(deleted) > 0", "false"},
 	{"deleted: only by a deletion", approvedDeleted, "e.Leads() && e.Delete", "e.Leads()"},

@@ -5,7 +5,7 @@ const (
 	rowRevert     = "../batch/state/revert.go"
 	rowChildren   = "../batch/state/children.go"
 	rowKeys       = "../batch/state/key.go"
-	rowFold       = "../batch/write/fold.go"
+	rowFold       = "../batch/write/livefold.go"
 	rowLocks      = "../batch/internal/rows/stepwise/refusal.go"
 	rowOrder      = "../batch/internal/rows/stepwise/write.go"
 	rowHistory    = "../batch/projection/history.go"
@@ -39,7 +39,7 @@ var rows = []mutant{
 		` and diff.depois_versao = {{.Tombstone "diff.pedido_id"}}`, "",
 	},
 	{"rows: an inherited row is remembered", rowHistory, "case history.Unarchived:", "case false:"},
-	{"rows: a fold does not go on from version 0", rowFold, " || included[s.Key]", " || included[s.Key] && false"},
+	{"rows: a fold does not go on from version 0", rowFold, " || included[row.Key]", " || included[row.Key] && false"},
 	{"rows: keys that meet fail", rowKeys, "where o.chave <> u.chave", "where false"},
 	{
 		"rows: an unchanged child row is not written", rowChildren,
@@ -65,13 +65,16 @@ var rows = []mutant{
 	{"rows: a lock ends a batch", rowGiveWay, "pg.Code == pgerrcode.LockNotAvailable", "pg.Code == pgerrcode.Warning"},
 	{"rows: a trigger cannot catch the end of a wait", rowGiveWay, "if g.reachesTrigger {", "if false {"},
 	{"rows: a cancelled transaction rolls back", rowGiveWay, "cmp.Or(g.watch.stop(), err)", "cmp.Or(err, []error{g.watch.stop(), nil}[1])"},
-	{"rows: a busy key is remembered", rowShard, "slices.Concat(next.Busy, b.busy)", "slices.Concat(next.Busy)"},
+	{"rows: a busy key is remembered", rowShard, "slices.Concat(next.Busy, batch.busy)", "slices.Concat(next.Busy)"},
 	{"rows: a batch is counted once", rowShard, "and lotes = $4", "and $4::bigint >= 0"},
-	{"rows: a shard stays with its job", rowShard, "starts_with(escritor, $3) is not true", "$3::text <> ''"},
+	{
+		"rows: a shard stays with its job", rowShard,
+		"starts_with(escritor, @valid_prefix) is not true", "@valid_prefix::text <> ''",
+	},
 	{"rows: refusals add up over batches", rowOrder, "w.Refused+refused > w.Most", "refused > w.Most"},
-	{"rows: a key waits for its busy partner", rowSteps, " && len(b.busy) == 0", ""},
+	{"rows: a key waits for its busy partner", rowSteps, " && len(batch.busy) == 0", ""},
 	{"rows: dependent keys are written together", rowBatch, "b.together && len(b.busy) > 0", "b.together && len(b.busy) < 0"},
-	{"rows: a live chunk is not cut between partners", rowLive, "Partial: b.partial", "Partial: false"},
+	{"rows: a live chunk is not cut between partners", rowLive, "Partial: batch.partial", "Partial: false"},
 	{"rows: a deletion waits for rows that move away", rowOrder, "w.Partial && w.Table.CascadesWithin()", "false"},
 	{"rows: a revert trades values between batches", rowRestore, "len(last.refused) > 1 &&", "len(last.refused) < 0 &&"},
 }
