@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// notApproved is the SQLSTATE of an apply that lacks a second person's approval.
-const notApproved = "RP001"
+// notApprovedCode is the SQLSTATE of an apply that lacks a second person's approval.
+const notApprovedCode = "RP001"
 
 // nameOriginSQL stores the approver's host and user for the database, which adds the connected role itself.
 const nameOriginSQL = `select set_config('reprise.origem', $1, true)`
@@ -25,19 +25,20 @@ const (
 // MaySend reports whether a replay may send effects: either no rule requires a second person, or a second person
 // approved exactly this scope, policy and limits.
 func (s *Store) MaySend(ctx context.Context, id string) (may bool, err error) {
-	if err = s.pool.QueryRow(ctx, maySendSQL, id).Scan(&may); err != nil {
+	err = s.pool.QueryRow(ctx, maySendSQL, id).Scan(&may)
+	if err != nil {
 		return false, fmt.Errorf("approval of %s: %w", id, err)
 	}
 	return may, nil
 }
 
-// unapproved converts the database's refusal of an apply to [replay.ErrNotAllowed], and records it.
-func (s *Store) unapproved(ctx context.Context, id, what string, err error) error {
+// recordIfUnapproved converts the database's refusal of an apply to [replay.ErrNotAllowed], and records it.
+func (s *Store) recordIfUnapproved(ctx context.Context, id, what string, err error) error {
 	if errors.As(err, new(ownLimitError)) {
 		return s.recordRefusal(ctx, id, what, err)
 	}
 	var said *pgconn.PgError
-	if !errors.As(err, &said) || said.Code != notApproved {
+	if !errors.As(err, &said) || said.Code != notApprovedCode {
 		return err
 	}
 	return s.recordRefusal(ctx, id, what, fmt.Errorf("%s; %s: %w", said.Message, said.Hint, replay.ErrNotAllowed))
@@ -53,8 +54,8 @@ func (s *Store) recordRefusal(ctx context.Context, id, what string, refusal erro
 	return refusal
 }
 
-// ruleMoved compares a stored rule with the configured one. Values that the program derives, and that the storing
-// version did not, are no change of the configuration.
+// ruleMoved reports whether the configured rule differs from a stored one. A value that this version of the program
+// derives, and that the storing version left empty, does not count as a difference.
 func ruleMoved(then, now replay.Rule) bool {
 	then.Deduplicator = cmp.Or(then.Deduplicator, now.Deduplicator)
 	then.Quarantine = cmp.Or(then.Quarantine, now.Quarantine)

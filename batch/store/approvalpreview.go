@@ -23,95 +23,106 @@ func (s *Store) ApprovalPreview(ctx context.Context, id, newID string) (replay.A
 
 // PreviewOf is [Store.ApprovalPreview] for an approval with limits, or one that leaves a part out. Its figures are
 // without that part, and without the rows that the apply leaves as edited.
-func (s *Store) PreviewOf(ctx context.Context, a replay.Approval) (replay.ApprovalPreview, error) {
-	p, err := s.outline(ctx, a)
+func (s *Store) PreviewOf(ctx context.Context, approved replay.Approval) (replay.ApprovalPreview, error) {
+	preview, err := s.outlineApproval(ctx, approved)
 	if err != nil {
-		return p, err
+		return preview, err
 	}
-	edited, err := s.warnOfRows(ctx, &p)
+	edited, err := s.warnOfRows(ctx, &preview)
 	if err != nil {
-		return p, err
+		return preview, err
 	}
-	spared := replay.Exclusion{Orders: slices.Concat(p.LeftOut.Orders, edited), Kinds: p.LeftOut.Kinds}
-	if p.Totals, p.Told, err = s.TotalsWithout(ctx, a.Simulation, spared); err != nil {
-		return p, err
+	spared := replay.Exclusion{Orders: slices.Concat(preview.LeftOut.Orders, edited), Kinds: preview.LeftOut.Kinds}
+	preview.Totals, preview.Told, err = s.TotalsWithout(ctx, approved.Simulation, spared)
+	if err != nil {
+		return preview, err
 	}
-	if err := s.DescribeSending(ctx, &p, spared.Orders); err != nil {
-		return p, err
+	if err := s.DescribeSending(ctx, &preview, spared.Orders); err != nil {
+		return preview, err
 	}
-	countSends(&p, spared)
-	mayNotSendAll := p.Limits.Effects > 0 || len(spared.Kinds) > 0
-	if mayNotSendAll && replay.Sends(p.Simulation.Rules) {
-		advanced, err := s.advancedRows(ctx, p.Simulation, spared.Orders)
+	countSends(&preview, spared)
+	mayNotSendAll := preview.Limits.Effects > 0 || len(spared.Kinds) > 0
+	if mayNotSendAll && replay.Sends(preview.Simulation.Rules) {
+		advanced, err := s.advancedRows(ctx, preview.Simulation, spared.Orders)
 		if err != nil {
-			return p, err
+			return preview, err
 		}
 		if advanced.Count > 0 {
-			p.Warnings = append(p.Warnings, message.WillPassConsumer(advanced.Count, advanced.Keys))
+			preview.Warnings = append(preview.Warnings, message.WillPassConsumer(advanced.Count, advanced.Keys))
 		}
 	}
-	drift, err := s.drift(ctx, p.Simulation)
-	p.Drift = append(p.Drift, drift...)
-	return p, err
+	drift, err := s.listDrift(ctx, preview.Simulation)
+	preview.Drift = append(preview.Drift, drift...)
+	return preview, err
 }
 
-// outline returns the part of a preview that decides whether an approval is allowed. It reads neither the diff nor the
-// effects.
-func (s *Store) outline(ctx context.Context, a replay.Approval) (p replay.ApprovalPreview, err error) {
-	r, err := s.Replay(ctx, a.Simulation)
+// outlineApproval returns the part of a preview that decides whether an approval is allowed. It reads neither the diff
+// nor the effects.
+func (s *Store) outlineApproval(ctx context.Context, approved replay.Approval) (
+	preview replay.ApprovalPreview, err error,
+) {
+	simulation, err := s.Replay(ctx, approved.Simulation)
 	if err != nil {
-		return p, err
+		return preview, err
 	}
-	hasEnded := r.State == replay.Done || r.State == replay.Partial
-	if r.Mode != replay.Simulate || !hasEnded {
-		return p, message.Wrap(message.Approving(r.ID),
-			message.Wrap(message.NotSimulation(message.Word(r.Mode), message.Word(r.State)), replay.ErrState))
+	hasEnded := simulation.State == replay.Done || simulation.State == replay.Partial
+	if simulation.Mode != replay.Simulate || !hasEnded {
+		return preview, message.Wrap(message.Approving(simulation.ID),
+			message.Wrap(message.NotSimulation(message.Word(simulation.Mode), message.Word(simulation.State)),
+				replay.ErrState))
 	}
-	leftOut, err := s.checkExclusion(ctx, r, a.LeftOut)
+	leftOut, err := s.checkExclusion(ctx, simulation, approved.LeftOut)
 	if err != nil {
-		return p, message.Wrap(message.Approving(r.ID), err)
+		return preview, message.Wrap(message.Approving(simulation.ID), err)
 	}
-	p = replay.ApprovalPreview{
-		Simulation: r, NewID: cmp.Or(a.NewID, replay.NameOfApply(r.ID, "apply")), RequestedBy: r.RequestedBy,
-		Rules: suppressing(r.Rules, leftOut.Kinds), Limits: *cmp.Or(a.Limits, &r.Limits), LeftOut: leftOut,
-		Moved: s.Differences(r), Drift: []message.Message{},
+	preview = replay.ApprovalPreview{
+		Simulation: simulation, NewID: cmp.Or(approved.NewID, replay.NameOfApply(simulation.ID, "apply")),
+		RequestedBy: simulation.RequestedBy,
+		Rules:       suppressKinds(simulation.Rules, leftOut.Kinds),
+		Limits:      *cmp.Or(approved.Limits, &simulation.Limits),
+		LeftOut:     leftOut,
+		Moved:       s.Differences(simulation), Drift: []message.Message{},
 	}
-	if r.Summary != nil {
-		p.Effects = maps.Clone(r.Summary.Effects)
+	if simulation.Summary != nil {
+		preview.Effects = maps.Clone(simulation.Summary.Effects)
 	}
-	doubted, binds, err := s.doubt(ctx, r.ID)
-	if p.Doubted = binds; doubted {
-		p.Drift = append(p.Drift, message.CodeInDoubt(r.Handler))
+	doubted, binds, err := s.readDoubt(ctx, simulation.ID)
+	preview.Doubted = binds
+	if doubted {
+		preview.Drift = append(preview.Drift, message.CodeInDoubt(simulation.Handler))
 	}
-	return p, err
+	return preview, err
 }
 
 // countSends takes what an approval spares out of the simulation's counts of effects to send.
-func countSends(p *replay.ApprovalPreview, spared replay.Exclusion) {
+func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
 	var corrections int64
-	for kind, counted := range p.Effects {
-		isSent := slices.ContainsFunc(p.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
+	for kind, counted := range preview.Effects {
+		isSent := slices.ContainsFunc(preview.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
 		switch {
 		case isSent:
 		case slices.Contains(spared.Kinds, kind):
-			counted.Applied, counted.Suppressed = 0, counted.Suppressed+counted.Applied
+			counted.Suppressed += counted.Applied
+			counted.Applied = 0
 		case len(spared.Orders) > 0:
 			counted.Applied = 0
 		}
-		if p.Effects[kind] = counted; replay.Corrections(p.Rules)[kind] != "" {
+		preview.Effects[kind] = counted
+		if replay.Corrections(preview.Rules)[kind] != "" {
 			corrections += counted.Applied
 		}
 	}
-	p.Totals.Corrected = min(p.Totals.Corrected, corrections) // the others have left already, or are uncertain
+	// The simulation's other corrections have been sent already, or are uncertain.
+	preview.Totals.Corrected = min(preview.Totals.Corrected, corrections)
 }
 
-// tableOf returns the state table of a replay's handler; nil if it has none.
+// tableOf returns the state table of a replay's handler, or nil if the handler has none.
 func (s *Store) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
-	h, err := s.handlers.Get(r.Handler)
+	handler, err := s.handlers.Get(r.Handler)
 	if err != nil {
 		return nil, err
 	}
-	return s.Table(ctx, h)
+	return s.Table(ctx, handler)
 }
 
 const appliedAsSQL = `select id, estado from reprocessamento where simulacao_id = $1 order by criado_em, id`
@@ -134,22 +145,22 @@ func (s *Store) AppliedAs(ctx context.Context, id string) ([]message.Message, er
 	return list, nil
 }
 
-// drift lists the changes since a simulation: applies of it, states under its diff, events in its scope, the
-// configuration.
-func (s *Store) drift(ctx context.Context, r replay.Replay) ([]message.Message, error) {
-	h, err := s.handlers.Get(r.Handler)
+// listDrift lists what has changed since a simulation, so that the approver knows how far its figures still hold. It
+// looks at earlier applies of it, the rows of its diff, the events in its scope, and the configuration.
+func (s *Store) listDrift(ctx context.Context, simulation replay.Replay) ([]message.Message, error) {
+	handler, err := s.handlers.Get(simulation.Handler)
 	if err != nil {
 		return nil, err
 	}
-	drift, err := s.AppliedAs(ctx, r.ID)
+	drift, err := s.AppliedAs(ctx, simulation.ID)
 	if err != nil {
 		return nil, err
 	}
-	table, err := s.Table(ctx, h)
+	table, err := s.Table(ctx, handler)
 	if err != nil {
 		return nil, err
 	}
-	caveats, err := s.caveats(ctx, r, h)
+	caveats, err := s.listCaveats(ctx, simulation, handler)
 	if err != nil {
 		return nil, err
 	}
@@ -158,14 +169,14 @@ func (s *Store) drift(ctx context.Context, r replay.Replay) ([]message.Message, 
 	if table != nil {
 		if err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
 			if table.Snapshot != nil {
-				if err := tx.QueryRow(ctx, table.Snapshot.Drift, r.ID).Scan(&reopened); err != nil {
+				if err := tx.QueryRow(ctx, table.Snapshot.Drift, simulation.ID).Scan(&reopened); err != nil {
 					return err
 				}
 			}
 			return tx.QueryRow(ctx, table.Drift,
-				r.ID).Scan(&moved)
+				simulation.ID).Scan(&moved)
 		}); err != nil {
-			return nil, fmt.Errorf("drift of %s: %w", r.ID, err)
+			return nil, fmt.Errorf("drift of %s: %w", simulation.ID, err)
 		}
 	}
 	if reopened > 0 {
@@ -174,31 +185,33 @@ func (s *Store) drift(ctx context.Context, r replay.Replay) ([]message.Message, 
 	if moved > 0 {
 		drift = append(drift, message.StateMoved(moved))
 	}
-	first, last := query.Bounds(r.Scope)
+	first, last := query.Bounds(simulation.Scope)
 	var events int64
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
 		return tx.QueryRow(ctx, `select count(*) from evento_arquivado e where`+query.InScope,
-			query.ScopeArgs(r.Scope, first, last)...).Scan(&events)
+			query.ScopeArgs(simulation.Scope, first, last)...).Scan(&events)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("drift of %s: %w", r.ID, err)
+		return nil, fmt.Errorf("drift of %s: %w", simulation.ID, err)
 	}
-	if r.Summary != nil && events != r.Summary.Events {
-		drift = append(drift, message.ScopeMoved(events, r.Summary.Events))
+	if simulation.Summary != nil && events != simulation.Summary.Events {
+		drift = append(drift, message.ScopeMoved(events, simulation.Summary.Events))
 	}
-	for _, d := range s.Differences(r) {
+	for _, d := range s.Differences(simulation) {
 		drift = append(drift, message.ConfigMoved(d.Key, d.Want, d.Have))
 	}
 	for kind, now := range s.rules {
-		if then, ok := r.Rules[kind]; r.Meaning == nil && (!ok || ruleMoved(then, now)) {
+		then, wasKnown := simulation.Rules[kind]
+		hasMoved := !wasKnown || ruleMoved(then, now)
+		if simulation.Meaning == nil && hasMoved {
 			drift = append(drift, message.PolicyMoved(kind))
 		}
 	}
-	if warning := s.UnknownMeaning(r); warning != nil {
+	if warning := s.UnknownMeaning(simulation); warning != nil {
 		drift = append(drift, message.Of(warning))
 	}
-	if r.CodeVersion != s.version {
-		drift = append(drift, message.ProgramMoved(r.CodeVersion, s.version))
+	if simulation.CodeVersion != s.version {
+		drift = append(drift, message.ProgramMoved(simulation.CodeVersion, s.version))
 	}
 	slices.SortFunc(drift, func(a, b message.Message) int { return cmp.Compare(a.String(), b.String()) })
 	return drift, nil

@@ -26,73 +26,82 @@ func (s *Store) ApproveLimited(ctx context.Context, id, newID string, limits *re
 
 // ApproveAs is [Store.Approve] for an approval with limits, or one that leaves a part out.
 func (s *Store) ApproveAs(ctx context.Context, a replay.Approval) (replay.Replay, error) {
-	q, apply, err := s.approval(ctx, a, false)
+	request, apply, err := s.prepareApply(ctx, a, false)
 	if err != nil {
 		return replay.Replay{}, err
 	}
-	return s.insert(ctx, s.pool, q, apply)
+	return s.insertReplay(ctx, s.pool, request, apply)
 }
 
 // NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or
-// reverted; otherwise "". An approval under that name would only return the old apply.
+// reverted. An approval under the default name would only return that old apply. Otherwise the result is "".
 func (s *Store) NextApplyID(ctx context.Context, simulation string) (string, error) {
 	return replayid.OfNextApply(ctx, s.pool, simulation)
 }
 
-// approval returns the apply of a simulation, or refuses it. again: it is for this process's code, whatever the
-// simulation's was.
-func (s *Store) approval(ctx context.Context, a replay.Approval, again bool) (
-	q replay.Request, apply replay.Replay, err error,
+// prepareApply checks that an approval is allowed, and returns the apply that is to be queued. With again, the apply is
+// for this process's code, even if the simulation ran with other code.
+func (s *Store) prepareApply(ctx context.Context, approved replay.Approval, again bool) (
+	request replay.Request, apply replay.Replay, err error,
 ) {
-	id, accepted := a.Simulation, a.Accepted
-	p, err := s.outline(ctx, a)
+	id := approved.Simulation
+	accepted := approved.Accepted
+	preview, err := s.outlineApproval(ctx, approved)
 	if err != nil {
-		return q, apply, err
+		return request, apply, err
 	}
 	var approver string
 	if err := s.pool.QueryRow(ctx, `select session_user`).Scan(&approver); err != nil {
-		return q, apply, message.Wrap(message.Approving(id), err)
+		return request, apply, message.Wrap(message.Approving(id), err)
 	}
-	if s.fourEyes && approver == p.RequestedBy {
-		return q, apply, s.recordRefusal(ctx, id, "aprovar",
+	if s.fourEyes && approver == preview.RequestedBy {
+		return request, apply, s.recordRefusal(ctx, id, "aprovar",
 			message.Wrap(message.Approving(id), message.Wrap(message.FourEyes(approver), replay.ErrNotAllowed)))
 	}
-	if err := s.deployed(ctx, p); err != nil {
-		return q, apply, message.Wrap(message.Approving(id), err)
+	if err := s.requireDeployed(ctx, preview); err != nil {
+		return request, apply, message.Wrap(message.Approving(id), err)
 	}
-	if err := s.beforeAcceptance(ctx, id); err != nil {
-		return q, apply, message.Wrap(message.Approving(id), err)
+	if err := s.refuseBeforeAcceptance(ctx, id); err != nil {
+		return request, apply, message.Wrap(message.Approving(id), err)
 	}
-	sim, meaning := p.Simulation, p.Simulation.Meaning
-	if again && replay.OnlyCode(p.Moved) {
-		p.Moved, meaning = nil, meaning.WithCodeOf(s.meanings[sim.Handler])
+	simulation := preview.Simulation
+	meaning := preview.Simulation.Meaning
+	if again && replay.OnlyCode(preview.Moved) {
+		preview.Moved = nil
+		meaning = meaning.WithCodeOf(s.meanings[simulation.Handler])
 	}
-	p.Moved = slices.DeleteFunc(p.Moved, func(d replay.Difference) bool { return slices.Contains(accepted, d.Key) })
-	if len(p.Moved) > 0 {
-		refusal := message.NotAccepted(query.OtherValues(p.Moved))
-		if replay.OnlyCode(s.Differences(sim)) {
+	preview.Moved = slices.DeleteFunc(preview.Moved, func(d replay.Difference) bool {
+		return slices.Contains(accepted, d.Key)
+	})
+	if len(preview.Moved) > 0 {
+		refusal := message.NotAccepted(query.OtherValues(preview.Moved))
+		if replay.OnlyCode(s.Differences(simulation)) {
 			refusal = message.Lines([]message.Message{refusal, message.CarryOver(id)})
 		}
-		return q, apply, message.Wrap(message.Approving(id), message.Refuse(refusal, replay.ErrNotAllowed))
+		return request, apply, message.Wrap(message.Approving(id), message.Refuse(refusal, replay.ErrNotAllowed))
 	}
-	if p.Doubted && !slices.Contains(accepted, change.Key) {
-		return q, apply, message.Wrap(message.Approving(id),
-			message.Refuse(message.DoubtNotAccepted(sim.Handler), replay.ErrNotAllowed))
+	if preview.Doubted && !slices.Contains(accepted, change.Key) {
+		return request, apply, message.Wrap(message.Approving(id),
+			message.Refuse(message.DoubtNotAccepted(simulation.Handler), replay.ErrNotAllowed))
 	}
-	q, err = s.complete(replay.Request{
-		ID: p.NewID, Handler: sim.Handler, Mode: replay.Apply, Scope: sim.Scope, Partitions: sim.Partitions,
-		Limits: p.Limits, Priority: sim.Priority,
+	request, err = s.completeRequest(replay.Request{
+		ID: preview.NewID, Handler: simulation.Handler, Mode: replay.Apply, Scope: simulation.Scope,
+		Partitions: simulation.Partitions,
+		Limits:     preview.Limits, Priority: simulation.Priority,
 	})
-	return q, replay.Replay{
-		Rules: p.Rules, Meaning: meaning, Simulation: id, RequestedBy: sim.RequestedBy, ApprovedBy: approver,
-		LeftOut: p.LeftOut.Orders,
+	return request, replay.Replay{
+		Rules: preview.Rules, Meaning: meaning, Simulation: id, RequestedBy: simulation.RequestedBy,
+		ApprovedBy: approver,
+		LeftOut:    preview.LeftOut.Orders,
 	}, err
 }
 
-// deployed refuses simulations of a configuration that the runners do not have yet. Its keys cannot be accepted.
-func (s *Store) deployed(ctx context.Context, p replay.ApprovalPreview) error {
-	sim, moved := p.Simulation, p.Moved
-	if sim.Experiment == nil {
+// requireDeployed refuses a simulation of a configuration that the runners do not have yet. The approver cannot accept
+// such differences, because no runner would take the apply.
+func (s *Store) requireDeployed(ctx context.Context, p replay.ApprovalPreview) error {
+	simulation := p.Simulation
+	moved := p.Moved
+	if simulation.Experiment == nil {
 		return nil
 	}
 	hosts, err := s.Hosts(ctx)
@@ -101,7 +110,7 @@ func (s *Store) deployed(ctx context.Context, p replay.ApprovalPreview) error {
 	}
 	for _, h := range hosts {
 		if h.Role == "run" && !h.Outdated && h.Meanings != nil && len(moved) == 0 {
-			moved = sim.Meaning.Differences(h.Meanings[sim.Handler])
+			moved = simulation.Meaning.Differences(h.Meanings[simulation.Handler])
 		}
 	}
 	if len(moved) > 0 {

@@ -11,20 +11,22 @@ import (
 	"reprise.dev/reprise/ledger"
 )
 
-// AskProviders requests look-ups for uncertain effects, which a runner makes soon, and returns about how many: some
-// providers have no look-up. The reviewer's own process calls no provider and needs no provider secret.
-func (s *Store) AskProviders(ctx context.Context, l *ledger.Ledger, keys []string) (int64, error) {
+// AskProviders requests look-ups for uncertain effects, which a runner makes soon. It returns the number of effects
+// that will be looked up, which leaves out those whose provider has no look-up. The reviewer's own process calls no
+// provider and needs no provider secret.
+func (s *Store) AskProviders(ctx context.Context, effects *ledger.Ledger, keys []string) (int64, error) {
 	var kinds []string
 	for kind, rule := range s.rules {
 		if rule.Mode == replay.ModeApply && rule.Policy.OnFailure == ledger.LookUp {
 			kinds = append(kinds, kind)
 		}
 	}
-	asked, err := l.RequestLookUps(ctx, keys, kinds)
+	asked, err := effects.RequestLookUps(ctx, keys, kinds)
 	if err != nil || asked == 0 {
 		return 0, err
 	}
-	err = pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error { // without the job a later sweep would look them up
+	// The job only saves time. Without it, a later sweep would look the effects up.
+	err = pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		_, err := s.jobs.InsertTx(ctx, tx, LookUpArgs{Requested: time.Now()}, insertOpts(ControlQueue, 1))
 		return err
 	})

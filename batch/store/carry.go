@@ -17,16 +17,21 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
+// strandedSQL finds the unfinished applies of a simulation, which cannot go on once their code is gone.
 const strandedSQL = query.SelectReplaysSQL + `
 	where simulacao_id = $1 and estado not in ('concluido', 'cancelado') and revertido_em is null order by criado_em`
 
 // Carry is a request to take an approval over a deploy.
 type Carry struct {
-	ID       string         // of the simulation, or of its apply
-	NewID    string         // "": that of the earlier apply, with a number
-	Limits   *replay.Limits // nil: those of the simulation
+	// ID names the simulation, or its apply.
+	ID string
+	// NewID names the new apply. If it is empty, the apply gets the id of the earlier one, with a number.
+	NewID string
+	// Limits replaces the limits of the simulation, unless it is nil.
+	Limits   *replay.Limits
 	Accepted []string
-	Watch    func(events int64) // may be nil
+	// Watch, unless it is nil, is told how many events have been compared.
+	Watch func(events int64)
 	// Warn, unless nil, gets the warnings of the approval before anything is queued. Its error ends the approval.
 	Warn func([]message.Message) error
 }
@@ -34,43 +39,46 @@ type Carry struct {
 // ApproveAgain approves a simulation for the handler's present code, if that gives the same results. It cancels the
 // unfinished applies of the simulation, which it returns; the new one sends what they have not, and leaves out
 // what they left out.
-func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, ended []string, err error) {
-	simulation, err := s.Replay(ctx, c.ID)
+func (s *Store) ApproveAgain(ctx context.Context, carry Carry) (run replay.Replay, ended []string, err error) {
+	simulation, err := s.Replay(ctx, carry.ID)
 	if err == nil && simulation.Simulation != "" {
 		simulation, err = s.Replay(ctx, simulation.Simulation)
 	}
 	if err != nil {
-		return r, nil, err
+		return run, nil, err
 	}
 	earlier, err := query.SelectReplays(ctx, s.pool, strandedSQL, simulation.ID)
 	if err != nil {
-		return r, nil, err
+		return run, nil, err
 	}
-	c.NewID, err = s.nameAgain(ctx, c, simulation, earlier)
+	carry.NewID, err = s.nameAgain(ctx, carry, simulation, earlier)
 	if err != nil {
-		return r, nil, err
+		return run, nil, err
 	}
-	again := replay.Approval{Simulation: simulation.ID, NewID: c.NewID, Limits: c.Limits, Accepted: c.Accepted}
+	again := replay.Approval{
+		Simulation: simulation.ID, NewID: carry.NewID, Limits: carry.Limits,
+		Accepted: carry.Accepted,
+	}
 	for _, old := range earlier {
 		leftOut := old.LeftOutOf(simulation)
 		again.LeftOut.Orders = append(again.LeftOut.Orders, leftOut.Orders...)
 		again.LeftOut.Kinds = append(again.LeftOut.Kinds, leftOut.Kinds...)
 	}
-	q, apply, err := s.approval(ctx, again, true)
+	request, apply, err := s.prepareApply(ctx, again, true)
 	if err != nil {
-		return r, nil, err
+		return run, nil, err
 	}
-	if c.Warn != nil {
+	if carry.Warn != nil {
 		p, err := s.PreviewOf(ctx, again)
 		if err == nil {
-			err = c.Warn(p.Warnings)
+			err = carry.Warn(p.Warnings)
 		}
 		if err != nil {
-			return r, nil, err
+			return run, nil, err
 		}
 	}
-	if err := s.sameResults(ctx, simulation, c.Watch); err != nil {
-		return r, nil, message.Wrap(message.Approving(simulation.ID), err)
+	if err := s.requireSameResults(ctx, simulation, carry.Watch); err != nil {
+		return run, nil, message.Wrap(message.Approving(simulation.ID), err)
 	}
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
 		ended = nil
@@ -80,50 +88,53 @@ func (s *Store) ApproveAgain(ctx context.Context, c Carry) (r replay.Replay, end
 				return err
 			}
 			if now.State != replay.Done && now.State != replay.Cancelled {
-				if err := cancel(ctx, tx, now); err != nil {
+				if err := cancelLocked(ctx, tx, now); err != nil {
 					return err
 				}
-				ended, apply.Throttle = append(ended, old.ID), now.Throttle
+				ended = append(ended, old.ID)
+				apply.Throttle = now.Throttle
 			}
 		}
-		r, err = s.insertNew(ctx, tx, q, apply)
-		return errors.Join(err, Notify(ctx, tx, q.ID))
+		run, err = s.insertNew(ctx, tx, request, apply)
+		return errors.Join(err, Notify(ctx, tx, request.ID))
 	})
-	return r, ended, err
+	return run, ended, err
 }
 
 // nameAgain returns the id of the new apply. It refuses to lift the limit of a canary unasked.
-func (s *Store) nameAgain(ctx context.Context, c Carry, simulation replay.Replay, earlier []replay.Replay) (
+func (s *Store) nameAgain(ctx context.Context, carry Carry, simulation replay.Replay, earlier []replay.Replay) (
 	string, error,
 ) {
 	name := replay.NameOfApply(simulation.ID, "apply")
 	for _, old := range earlier {
 		name = old.ID
-		if old.Limits.Effects > 0 && c.Limits == nil {
+		if old.Limits.Effects > 0 && carry.Limits == nil {
 			return "", bilingual.Errorf(
 				"%s is a canary: say with --limit-effects how many more effects may be sent, or 0 for all: %w",
 				"%s é um canário: diga com --limit-effects quantos efeitos mais podem sair, ou 0 para todos: %w",
 				old.ID, replay.ErrUsage)
 		}
 	}
-	if c.NewID != "" {
-		return c.NewID, nil
+	if carry.NewID != "" {
+		return carry.NewID, nil
 	}
 	return replayid.Free(ctx, s.pool, name)
 }
 
-func (s *Store) sameResults(ctx context.Context, simulation replay.Replay, watch func(int64)) error {
-	h, err := s.handlers.Get(simulation.Handler)
+// requireSameResults computes a simulation again with the present code, and refuses if any result differs. The approver
+// has seen only the earlier results.
+func (s *Store) requireSameResults(ctx context.Context, simulation replay.Replay, watch func(int64)) error {
+	handler, err := s.handlers.Get(simulation.Handler)
 	if err != nil {
 		return err
 	}
-	table, err := s.Table(ctx, h)
+	table, err := s.Table(ctx, handler)
 	if err != nil {
 		return err
 	}
 	effects := past.NewLedger(s.pool, simulation.Rules, nil)
 	defer effects.Close()
-	c := past.Comparer{Pool: s.pool, Ledger: effects, Handler: h, Table: table, Rules: simulation.Rules}
+	c := past.Comparer{Pool: s.pool, Ledger: effects, Handler: handler, Table: table, Rules: simulation.Rules}
 	other, err := rerun.Unlike(ctx, &c, simulation, watch)
 	if err != nil {
 		return fmt.Errorf("compare with %s: %w", simulation.ID, err)

@@ -26,18 +26,18 @@ func CheckEffects(handlers replay.Handlers, rules map[string]replay.Rule) error 
 	var wrong []error
 	names := slices.Sorted(maps.Keys(handlers))
 	for i, name := range names {
-		h := handlers[name]
-		for _, kind := range h.Kinds() {
+		handler := handlers[name]
+		for _, kind := range handler.Kinds() {
 			for _, follows := range []string{kind, rules[kind].Correction, rules[kind].Retraction} {
-				if h.State() == nil && rules[follows].When == replay.WhenWritten {
+				if handler.State() == nil && rules[follows].When == replay.WhenWritten {
 					wrong = append(wrong, message.Refuse(message.NothingToFollow(name, follows), replay.ErrUsage))
 				}
 			}
 			for _, other := range names[:i] {
-				o := handlers[other]
-				sharesType := slices.ContainsFunc(h.Types(),
-					func(t string) bool { return slices.Contains(o.Types(), t) })
-				if sharesType && slices.Contains(o.Kinds(), kind) {
+				otherHandler := handlers[other]
+				sharesType := slices.ContainsFunc(handler.Types(),
+					func(t string) bool { return slices.Contains(otherHandler.Types(), t) })
+				if sharesType && slices.Contains(otherHandler.Kinds(), kind) {
 					wrong = append(wrong, message.Refuse(message.SharedEffect(other, name, kind), replay.ErrUsage))
 				}
 			}

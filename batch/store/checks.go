@@ -24,16 +24,20 @@ import (
 type Checks struct {
 	Schedule  string
 	Tolerance replay.Tolerance
-	Omits     *replay.Omissions // nil: nothing
-	Keep      int               // slots whose simulations stay; 0: all
+	// Omits says what the checks leave out. It is nil if they leave out nothing.
+	Omits *replay.Omissions
+	// Keep is the number of slots whose simulations stay. With 0, all stay.
+	Keep int
 }
 
 // Watch is a handler that a schedule checks. Runners compare each new version of its code with the past.
 type Watch struct {
 	Handler string
-	Code    string // a digest of this process's version
-	Days    int    // how far back
-	Lag     time.Duration
+	// Code is a digest of this process's version of the handler.
+	Code string
+	// Days says how far back a new version is compared.
+	Days int
+	Lag  time.Duration
 	// RotateEvents is how many events a night the rotation of rows may read. 0 is the default, and -1 turns it off.
 	RotateEvents int64
 }
@@ -46,23 +50,26 @@ func (s *Store) CheckEach(c Checks, requests func(slot time.Time) []replay.Reque
 }
 
 // CheckAgain queues checks beside any earlier ones of their days; an id that is taken gets a number.
-func (s *Store) CheckAgain(ctx context.Context, c Checks, requests []replay.Request) (did schedule.Outcome, err error) {
+func (s *Store) CheckAgain(ctx context.Context, checks Checks, requests []replay.Request) (
+	did schedule.Outcome, err error,
+) {
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
-		c.Keep = 0 // the night's own checks stay
-		did, err = s.queueChecks(ctx, tx, c, requests, s.queueAgain)
+		// A check out of turn must not push out those that the schedule has queued.
+		checks.Keep = 0
+		did, err = s.queueChecks(ctx, tx, checks, requests, s.queueAgain)
 		return err
 	})
 	return did, err
 }
 
 // CheckDay returns the [DayCheck] of a schedule. Its ids always have a number, since the day's slot may still come.
-func (s *Store) CheckDay(c Checks, requests func(schedule.Day) []replay.Request) DayCheck {
+func (s *Store) CheckDay(checks Checks, requests func(schedule.Day) []replay.Request) DayCheck {
 	return func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error {
-		for _, q := range requests(day) {
-			h, err := s.handlers.Get(q.Handler)
+		for _, request := range requests(day) {
+			h, err := s.handlers.Get(request.Handler)
 			if err == nil && h.Name() == handler {
-				q.ID = replayid.WithNumber(q.ID, 2)
-				_, err = s.queueAgain(ctx, tx, c, q)
+				request.ID = replayid.WithNumber(request.ID, 2)
+				_, err = s.queueAgain(ctx, tx, checks, request)
 			}
 			if err != nil {
 				return err
@@ -72,19 +79,20 @@ func (s *Store) CheckDay(c Checks, requests func(schedule.Day) []replay.Request)
 	}
 }
 
-func (s *Store) queueChecks(ctx context.Context, tx pgx.Tx, c Checks, requests []replay.Request,
+// queueChecks queues each request with the given function, and then removes the schedule's oldest simulations.
+func (s *Store) queueChecks(ctx context.Context, tx pgx.Tx, checks Checks, requests []replay.Request,
 	queue func(context.Context, pgx.Tx, Checks, replay.Request) (string, error),
 ) (schedule.Outcome, error) {
 	said := make([]message.Message, len(requests))
 	for i, q := range requests {
-		id, err := queue(ctx, tx, c, q)
+		id, err := queue(ctx, tx, checks, q)
 		if err != nil {
 			return schedule.Outcome{}, err
 		}
 		said[i] = message.Queued(id)
 	}
-	if c.Keep > 0 {
-		if err := keepNewest(ctx, tx, c.Schedule, c.Keep*len(requests)); err != nil {
+	if checks.Keep > 0 {
+		if err := keepNewest(ctx, tx, checks.Schedule, checks.Keep*len(requests)); err != nil {
 			return schedule.Outcome{}, err
 		}
 	}
@@ -96,38 +104,39 @@ const (
 	omitsSQL      = `update verificacao set omitido = $2::jsonb where execucao_id = $1 and removida_em is null`
 )
 
-func (s *Store) queueCheck(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (string, error) {
-	q, err := s.complete(q)
+// queueCheck queues one replay in the name of a schedule. It fails if the id is taken.
+func (s *Store) queueCheck(ctx context.Context, tx pgx.Tx, checks Checks, request replay.Request) (string, error) {
+	request, err := s.completeRequest(request)
 	if err != nil {
 		return "", err
 	}
 	rules := s.rules
-	if strings.HasSuffix(c.Schedule, replay.RotationSuffix) && q.Scope.From == nil {
-		rules = suppressing(rules, s.Kinds())
+	if strings.HasSuffix(checks.Schedule, replay.RotationSuffix) && request.Scope.From == nil {
+		rules = suppressKinds(rules, s.Kinds())
 	}
-	_, err = s.insertNew(ctx, tx, q, replay.Replay{Rules: rules, Meaning: s.meanings[q.Handler]})
+	_, err = s.insertNew(ctx, tx, request, replay.Replay{Rules: rules, Meaning: s.meanings[request.Handler]})
 	if errors.Is(err, replay.ErrExists) {
-		return "", message.Refuse(message.QueuedBefore(q.ID), replay.ErrExists)
+		return "", message.Refuse(message.QueuedBefore(request.ID), replay.ErrExists)
 	}
 	if err == nil {
-		_, err = tx.Exec(ctx, ofScheduleSQL, q.ID, c.Schedule)
+		_, err = tx.Exec(ctx, ofScheduleSQL, request.ID, checks.Schedule)
 	}
 	if err == nil {
-		err = check.Expect(ctx, tx, q.ID, c.Tolerance)
+		err = check.Expect(ctx, tx, request.ID, checks.Tolerance)
 	}
-	if err == nil && c.Omits != nil {
-		_, err = tx.Exec(ctx, omitsSQL, q.ID, db.JSON(c.Omits))
+	if err == nil && checks.Omits != nil {
+		_, err = tx.Exec(ctx, omitsSQL, request.ID, db.JSON(checks.Omits))
 	}
-	return q.ID, err
+	return request.ID, err
 }
 
-// outOfTurnSQL reports whether the replay $1 is a check of the schedule $2 that none of its slots has queued.
+// outOfTurnSQL reports whether a replay is a check of a schedule that none of the schedule's slots has queued.
 const outOfTurnSQL = `
 	select exists (
 		select from reprocessamento checked
-		where id = $1 and agenda = $2 and modo = 'simular' and not exists (
+		where id = @replay and agenda = @schedule and modo = 'simular' and not exists (
 			select from agenda_disparo slot
-			where tarefa = $2 and estado = 'concluido'
+			where tarefa = @schedule and estado = 'concluido'
 				and checked.criado_em between slot.reivindicado_em - interval '1 second' and slot.terminado_em))`
 
 // askedNow marks the context of a task that a person runs, and who can be told that its day was checked already.
@@ -135,23 +144,27 @@ type askedNow struct{}
 
 // queueForSlot queues the replay of a slot. If a person has had its day checked before, the slot checks it again
 // instead of failing unattended.
-func (s *Store) queueForSlot(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (string, error) {
+func (s *Store) queueForSlot(ctx context.Context, tx pgx.Tx, checks Checks, request replay.Request) (string, error) {
 	var wasOutOfTurn bool
-	if err := tx.QueryRow(ctx, outOfTurnSQL, q.ID, c.Schedule).Scan(&wasOutOfTurn); err != nil {
-		return "", fmt.Errorf("earlier check %s: %w", q.ID, err)
+	if err := tx.QueryRow(ctx, outOfTurnSQL,
+		pgx.StrictNamedArgs{"replay": request.ID, "schedule": checks.Schedule}).Scan(&wasOutOfTurn); err != nil {
+		return "", fmt.Errorf("earlier check %s: %w", request.ID, err)
 	}
 	if wasOutOfTurn && ctx.Value(askedNow{}) == nil {
-		return s.queueAgain(ctx, tx, c, q)
+		return s.queueAgain(ctx, tx, checks, request)
 	}
-	return s.queueCheck(ctx, tx, c, q)
+	return s.queueCheck(ctx, tx, checks, request)
 }
 
-func (s *Store) queueAgain(ctx context.Context, tx pgx.Tx, c Checks, q replay.Request) (_ string, err error) {
-	q.ID, err = replayid.Free(ctx, tx, q.ID)
+// queueAgain queues a check under the next free id, beside the earlier checks of its day.
+func (s *Store) queueAgain(ctx context.Context, tx pgx.Tx, checks Checks, request replay.Request) (
+	_ string, err error,
+) {
+	request.ID, err = replayid.Free(ctx, tx, request.ID)
 	if err != nil {
 		return "", err
 	}
-	return s.queueCheck(ctx, tx, c, q)
+	return s.queueCheck(ctx, tx, checks, request)
 }
 
 const claimOutdatedSQL = `
@@ -166,18 +179,19 @@ func (s *Store) Recheck(ctx context.Context, id string) (queued bool, err error)
 // RecheckUnder is [Store.Recheck] with the tolerance that the schedule has now. nil keeps that of the earlier check.
 func (s *Store) RecheckUnder(ctx context.Context, id string, tolerance *replay.Tolerance) (queued bool, err error) {
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
-		r, err := LockReplay(ctx, tx, id)
+		run, err := LockReplay(ctx, tx, id)
 		if err != nil {
 			return err
 		}
-		var c Checks
-		if err := tx.QueryRow(ctx, claimOutdatedSQL, id).Scan(&c.Schedule, &c.Tolerance, &c.Omits); err != nil {
+		var checks Checks
+		if err := tx.QueryRow(ctx, claimOutdatedSQL, id).Scan(&checks.Schedule, &checks.Tolerance,
+			&checks.Omits); err != nil {
 			return err
 		}
 		if tolerance != nil {
-			c.Tolerance = *tolerance
+			checks.Tolerance = *tolerance
 		}
-		_, err = s.queueAgain(ctx, tx, c, replay.Request{ID: id, Handler: r.Handler, Scope: r.Scope})
+		_, err = s.queueAgain(ctx, tx, checks, replay.Request{ID: id, Handler: run.Handler, Scope: run.Scope})
 		return err
 	})
 	if db.IsNoRows(err) || errors.Is(err, replay.ErrNotFound) {
@@ -194,67 +208,73 @@ const (
 		where estado in ('enfileirado', 'executando', 'pausado') and agenda is not null and simulacao_id is null
 			and manipulador = $1 and criado_em < $2`
 	renewSQL = `
-		update reprocessamento simulation set significado = $2::jsonb,
-			politica = case when modo = 'simular' and not ` + scopesql.IsOfRotation + ` then $3::jsonb
+		update reprocessamento simulation set significado = @meaning::jsonb,
+			politica = case when modo = 'simular' and not ` + scopesql.IsOfRotation + ` then @rules::jsonb
 				else politica end,
 			espera = null, espera_msg = null, atualizado_em = clock_timestamp()
-		where id = $1 and planejado_em is null`
+		where id = @replay and planejado_em is null`
 	redoSQL = `update verificacao set refazer = true where execucao_id = $1 and removida_em is null`
 )
 
 // Redeploy deals with a handler's scheduled replays that were queued before an instant, with code that no runner has
-// any more. One that has not begun takes this process's code. A check that has begun is cancelled, and is then outdated.
+// any more. One that has not begun takes this process's code. A check that has begun is cancelled, and is then
+// outdated.
 func (s *Store) Redeploy(ctx context.Context, handler string, before time.Time) (changed bool, err error) {
 	list, err := query.SelectReplays(ctx, s.pool, scheduledSQL, handler, before)
 	if err != nil {
 		return false, err
 	}
-	for _, r := range list {
-		moved := s.Mismatch(r)
-		follows := replay.OnlyCode(moved) && r.PlannedAt == nil // an apply keeps its rules, and what it has begun
-		if r.Mode == replay.Simulate {
-			follows = slices.ContainsFunc(moved, replay.Difference.OfCode) &&
-				(r.PlannedAt == nil || r.State != replay.Paused)
+	for _, run := range list {
+		moved := s.Mismatch(run)
+		// An apply keeps its rules, and finishes what it has begun with the code that it had.
+		follows := replay.OnlyCode(moved) && run.PlannedAt == nil
+		if run.Mode == replay.Simulate {
+			mayStartAnew := run.PlannedAt == nil || run.State != replay.Paused
+			follows = slices.ContainsFunc(moved, replay.Difference.OfCode) && mayStartAnew
 		}
 		if !follows {
 			continue
 		}
-		if served, err := s.served(ctx, r); err != nil {
+		if served, err := s.hasRunner(ctx, run); err != nil {
 			return changed, err
 		} else if served {
 			continue
 		}
-		if err := s.redeploy(ctx, r); err != nil {
-			return changed, fmt.Errorf("give %s the new code: %w", r.ID, err)
+		if err := s.redeployReplay(ctx, run); err != nil {
+			return changed, fmt.Errorf("give %s the new code: %w", run.ID, err)
 		}
 		changed = true
 	}
 	return changed, nil
 }
 
-func (s *Store) redeploy(ctx context.Context, r replay.Replay) error {
-	if r.PlannedAt == nil {
-		_, err := s.pool.Exec(ctx, renewSQL, r.ID, db.JSON(s.meanings[r.Handler]), db.JSON(s.rules))
+// redeployReplay gives this process's code to a replay that is not planned yet. It cancels any other, and marks its day
+// to be checked again.
+func (s *Store) redeployReplay(ctx context.Context, run replay.Replay) error {
+	if run.PlannedAt == nil {
+		_, err := s.pool.Exec(ctx, renewSQL, pgx.StrictNamedArgs{
+			"replay": run.ID, "meaning": db.JSON(s.meanings[run.Handler]), "rules": db.JSON(s.rules),
+		})
 		return err
 	}
-	if _, err := s.pool.Exec(ctx, redoSQL, r.ID); err != nil {
+	if _, err := s.pool.Exec(ctx, redoSQL, run.ID); err != nil {
 		return err
 	}
-	if _, err := s.Cancel(ctx, r.ID); err != nil {
+	if _, err := s.Cancel(ctx, run.ID); err != nil {
 		return err
 	}
-	return db.InTx(ctx, s.pool, func(tx pgx.Tx) error { return check.Judge(ctx, tx, s.Reader, r.ID) })
+	return db.InTx(ctx, s.pool, func(tx pgx.Tx) error { return check.Judge(ctx, tx, s.Reader, run.ID) })
 }
 
 // QueueIn queues a simulation in the caller's transaction, under an id that is free.
-func (s *Store) QueueIn(ctx context.Context, tx pgx.Tx, q replay.Request) (_ replay.Replay, err error) {
-	q.ID, err = replayid.Free(ctx, tx, q.ID)
+func (s *Store) QueueIn(ctx context.Context, tx pgx.Tx, request replay.Request) (_ replay.Replay, err error) {
+	request.ID, err = replayid.Free(ctx, tx, request.ID)
 	if err != nil {
 		return replay.Replay{}, err
 	}
-	q, err = s.complete(q)
+	request, err = s.completeRequest(request)
 	if err != nil {
 		return replay.Replay{}, err
 	}
-	return s.insertNew(ctx, tx, q, replay.Replay{Rules: s.rules, Meaning: s.meanings[q.Handler]})
+	return s.insertNew(ctx, tx, request, replay.Replay{Rules: s.rules, Meaning: s.meanings[request.Handler]})
 }

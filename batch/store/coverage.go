@@ -14,46 +14,54 @@ import (
 
 // Coverage is what a recovery learns from the database, beside the person's statement.
 type Coverage struct {
-	Followed []string // handlers whose live consumer keeps a checkpoint
-	Blind    []string // the others; see [BlindLag]
-	Applies  []string // that were open
+	// Followed names the handlers whose live consumer keeps a checkpoint.
+	Followed []string
+	// Blind names the other handlers; see [BlindLag].
+	Blind []string
+	// Applies names the applies that were open.
+	Applies []string
 	// Unlisted are the types of event whose handlers this host lacks. Their effects become uncertain only when
 	// something tries to send them.
 	Unlisted []string
-	AllTypes bool     // the same holds for every other type, since this host has no configuration
-	Untaken  []string // types of the newest events for which no handler is known
+	// AllTypes says that the same holds for every other type, since this host has no configuration.
+	AllTypes bool
+	// Untaken has the types of the newest events for which no handler is known.
+	Untaken []string
 }
 
 // Coverage returns what [Store.Recover] would take into account now.
-func (s *Store) Coverage(ctx context.Context) (c Coverage, err error) {
+func (s *Store) Coverage(ctx context.Context) (coverage Coverage, err error) {
 	handlers, err := s.handlersInDoubt(ctx)
 	if err != nil {
-		return c, err
+		return coverage, err
 	}
 	for _, events := range handlers {
 		name := events.Handler.Name()
 		if slices.Contains(events.Handler.Types(), doubt.Any) {
-			c.AllTypes = true
+			coverage.AllTypes = true
 		} else if isStandIn(events.Handler) {
-			c.Unlisted = append(c.Unlisted, events.Handler.Types()...)
+			coverage.Unlisted = append(coverage.Unlisted, events.Handler.Types()...)
 		}
 		var checkpoint bool
-		if err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(name)).Scan(nil, &checkpoint); err != nil {
-			return c, fmt.Errorf("lag of the live consumer: %w", err)
+		args := pgx.StrictNamedArgs{"consumer": replay.LiveCheckpoint(name)}
+		if err := s.pool.QueryRow(ctx, unreadSQL, args).Scan(nil, &checkpoint); err != nil {
+			return coverage, fmt.Errorf("lag of the live consumer: %w", err)
 		}
 		// The built-in handler of a host without a configuration is nobody's consumer.
 		isUnused := name == replay.Original && !replay.Sends(s.rules)
 		if checkpoint && name != "" {
-			c.Followed = append(c.Followed, name)
+			coverage.Followed = append(coverage.Followed, name)
 		} else if !isStandIn(events.Handler) && !isUnused {
-			c.Blind = append(c.Blind, name)
+			coverage.Blind = append(coverage.Blind, name)
 		}
 	}
-	if c.Untaken, err = s.untakenTypes(ctx, handlers); err != nil {
-		return c, err
+	coverage.Untaken, err = s.untakenTypes(ctx, handlers)
+	if err != nil {
+		return coverage, err
 	}
-	if c.Applies, err = db.Collect(ctx, s.pool, pgx.RowTo[string], openAppliesSQL); err != nil {
-		return c, fmt.Errorf("open applies: %w", err)
+	coverage.Applies, err = db.Collect(ctx, s.pool, pgx.RowTo[string], openAppliesSQL)
+	if err != nil {
+		return coverage, fmt.Errorf("open applies: %w", err)
 	}
-	return c, nil
+	return coverage, nil
 }

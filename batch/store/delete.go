@@ -30,35 +30,37 @@ var keptBecause = map[string]error{
 
 const (
 	keptSQL = `select coalesce(reprocessamento_retido(r), '') from reprocessamento r where id = $1`
-	// Its jobs go too: a new replay with the same id would take them for its own. $2: its queue.
+	// releaseSQL deletes a simulation's jobs too, because a new replay with the same id would take them for its own.
 	releaseSQL = `
 		with gone as (
-			delete from reprocessamento r where id = $1 and reprocessamento_retido(r) is null returning id
+			delete from reprocessamento simulation
+			where id = @simulation and reprocessamento_retido(simulation) is null returning id
 		), jobs as (
 			delete from ` + jobqueue.Jobs + `
 			where state = any(enum_range(null::` + jobqueue.Schema + `.river_job_state)) and state <> 'running'
-				and queue in ($2, '` + ReportQueue + `') and args->>'execucao' = (select id from gone)
+				and queue in (@queue, '` + ReportQueue + `') and args->>'execucao' = (select id from gone)
 				and` + jobqueue.IsOwn + `
 		), queues as (
-			delete from ` + jobqueue.Queues + ` where name = $2 and exists (select from gone))
+			delete from ` + jobqueue.Queues + ` where name = @queue and exists (select from gone))
 		insert into reprocessamento_remocao select id from gone on conflict do nothing`
 	releasedSQL = `select exists (select from reprocessamento_remocao where execucao_id = $1)`
-	// A slot does not wait for a simulation that is in use; the next one takes it. $2: how many to keep.
+	// beyondKeepSQL skips a simulation that is in use, so that a slot never waits for it. The next slot removes it.
 	beyondKeepSQL = `
-		select r.id from reprocessamento r
-		where r.id = any(array(
-				select id from reprocessamento where agenda = $1 and modo = 'simular' order by criado_em desc offset $2))
-			and reprocessamento_retido(r) is null
-		order by r.criado_em limit 500 for update skip locked`
+		select simulation.id from reprocessamento simulation
+		where simulation.id = any(array(
+				select id from reprocessamento where agenda = @schedule and modo = 'simular'
+				order by criado_em desc offset @keep))
+			and reprocessamento_retido(simulation) is null
+		order by simulation.criado_em limit 500 for update skip locked`
 )
 
-// release removes a simulation and its jobs, unless it has to stay. A runner clears its other rows.
-func release(ctx context.Context, tx pgx.Tx, id string) (isReleased bool, err error) {
+// releaseSimulation removes a simulation and its jobs, unless it has to stay. A runner clears its other rows.
+func releaseSimulation(ctx context.Context, tx pgx.Tx, id string) (isReleased bool, err error) {
 	sql, err := jobqueue.Locate(ctx, tx, releaseSQL)
 	if err != nil {
 		return false, err
 	}
-	tag, err := tx.Exec(ctx, sql, id, ReplayQueue(id))
+	tag, err := tx.Exec(ctx, sql, pgx.StrictNamedArgs{"simulation": id, "queue": ReplayQueue(id)})
 	return tag.RowsAffected() > 0, err
 }
 
@@ -83,7 +85,7 @@ func (s *Store) Delete(ctx context.Context, id string, progress func(rows int64)
 		if why != "" {
 			return bilingual.Errorf("%s is kept: %w: %w", "%s fica: %w: %w", id, keptBecause[why], replay.ErrNotAllowed)
 		}
-		_, err = release(ctx, tx, id)
+		_, err = releaseSimulation(ctx, tx, id)
 		return err
 	})
 	if err != nil {
@@ -93,10 +95,10 @@ func (s *Store) Delete(ctx context.Context, id string, progress func(rows int64)
 }
 
 const (
-	// A person's acknowledgement stays, as the record of a verdict whose simulation is gone. $1: positions.
+	// voidVerdictsSQL keeps a person's acknowledgement, as the record of a verdict whose simulation is gone.
 	voidVerdictsSQL = `
 		with void as (
-			select id from reprocessamento where modo = 'simular' and faixa && $1::text::int8multirange
+			select id from reprocessamento where modo = 'simular' and faixa && @positions::text::int8multirange
 		), verdicts as (
 			delete from verificacao where execucao_id in (table void) and removida_em is null and estado <> 'reconhecida'
 		), acknowledged as (
@@ -104,23 +106,24 @@ const (
 			where execucao_id in (table void) and removida_em is null and estado = 'reconhecida')
 		table void`
 	// Other events may come at these positions, so no digest that reaches them holds any more. The findings stay, and
-	// the next pass compares their days again with what is left. $2: the positions.
+	// the next pass compares their days again with what is left.
 	voidChangesSQL = `
 		with digests as (
 			update mudanca_dia
-			set eventos = case when posicao < lower($2::text::int8multirange) then eventos else 0 end, lidos = -1
-			where mudanca in (select numero from mudanca where manipulador = any($1::text[])))
+			set eventos = case when posicao < lower(@positions::text::int8multirange) then eventos else 0 end,
+				lidos = -1
+			where mudanca in (select numero from mudanca where manipulador = any(@handlers::text[])))
 		update mudanca set posicao = least(posicao, coalesce((
-			select max(posicao) from evento_arquivado where not posicao <@ $2::text::int8multirange), 0))
-		where manipulador = any($1) and substituida_em is null`
+			select max(posicao) from evento_arquivado where not posicao <@ @positions::text::int8multirange), 0))
+		where manipulador = any(@handlers) and substituida_em is null`
 	// Such a verdict may be about the events that stay, and would go with its simulation.
 	sharedFindingSQL = `
 		select simulation.id
 			from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
-		where verdict.vigiada and verdict.estado = 'aberta' and simulation.faixa && $1::text::int8multirange
+		where verdict.vigiada and verdict.estado = 'aberta' and simulation.faixa && @positions::text::int8multirange
 			and exists (select from evento_arquivado event
 				where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate
-					and not event.posicao <@ $1::text::int8multirange)
+					and not event.posicao <@ @positions::text::int8multirange)
 		order by 1 limit 1`
 )
 
@@ -134,7 +137,7 @@ func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []s
 			handlers = append(handlers, name)
 		}
 	}
-	shared, err := db.Collect(ctx, tx, pgx.RowTo[string], sharedFindingSQL, positions)
+	shared, err := db.Collect(ctx, tx, pgx.RowTo[string], sharedFindingSQL, pgx.StrictNamedArgs{"positions": positions})
 	if err != nil {
 		return nil, fmt.Errorf("open verdicts: %w", err)
 	}
@@ -144,15 +147,16 @@ func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []s
 			"a verificação %s tem um achado em aberto, e seu dia tem outros eventos; repare-o ou reconheça-o antes",
 			shared[0]).Because(replay.ErrState)
 	}
-	if _, err := tx.Exec(ctx, voidChangesSQL, handlers, positions); err != nil {
+	if _, err := tx.Exec(ctx, voidChangesSQL,
+		pgx.StrictNamedArgs{"handlers": handlers, "positions": positions}); err != nil {
 		return nil, fmt.Errorf("forget the digests of the code: %w", err)
 	}
-	ids, err := db.Collect(ctx, tx, pgx.RowTo[string], voidVerdictsSQL, positions)
+	ids, err := db.Collect(ctx, tx, pgx.RowTo[string], voidVerdictsSQL, pgx.StrictNamedArgs{"positions": positions})
 	if err != nil {
 		return nil, fmt.Errorf("remove verdicts: %w", err)
 	}
 	for _, id := range ids {
-		isReleased, err := release(ctx, tx, id)
+		isReleased, err := releaseSimulation(ctx, tx, id)
 		if err != nil {
 			return nil, fmt.Errorf("remove %s: %w", id, err)
 		}
@@ -167,12 +171,13 @@ func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []s
 
 // keepNewest removes the older simulations of a schedule, where that is allowed. A runner clears their rows.
 func keepNewest(ctx context.Context, tx pgx.Tx, schedule string, keep int) error {
-	old, err := db.Collect(ctx, tx, pgx.RowTo[string], beyondKeepSQL, schedule, keep)
+	old, err := db.Collect(ctx, tx, pgx.RowTo[string], beyondKeepSQL,
+		pgx.StrictNamedArgs{"schedule": schedule, "keep": keep})
 	if err != nil {
 		return fmt.Errorf("old simulations of %s: %w", schedule, err)
 	}
 	for _, id := range old {
-		if _, err := release(ctx, tx, id); err != nil {
+		if _, err := releaseSimulation(ctx, tx, id); err != nil {
 			return fmt.Errorf("remove %s: %w", id, err)
 		}
 	}

@@ -27,11 +27,12 @@ const (
 	// unreadSQL returns the positions that a live consumer had not read, and whether it keeps a checkpoint. Without
 	// one, only those beyond the archive are known to be unread.
 	unreadSQL = `
-		select (int8multirange(int8range(coalesce(c.ultima_posicao,
+		select (int8multirange(int8range(coalesce(progress.ultima_posicao,
 				(select max(posicao) from evento_arquivado where` + logrange.HasSQL + `)), null, '()'))
-			+ coalesce((select range_agg(int8range(de, ate, '[]')) from ao_vivo_lacuna where execucao_id = $1), '{}'))::text,
-			c.ultima_posicao is not null
-		from (select) x left join reprocessamento_checkpoint c on c.execucao_id = $1`
+			+ coalesce((select range_agg(int8range(de, ate, '[]')) from ao_vivo_lacuna where execucao_id = @consumer),
+				'{}'))::text,
+			progress.ultima_posicao is not null
+		from (select) one_row left join reprocessamento_checkpoint progress on progress.execucao_id = @consumer`
 	openAppliesSQL = `
 		select id from reprocessamento r
 		where modo = 'aplicar' and estado <> 'concluido' and reprocessamento_duvidoso(r) order by id`
@@ -39,7 +40,7 @@ const (
 
 // rangesInDoubt works out the events whose effects may have left in the time that a restore has lost. The database adds
 // the effects that waited or were given back.
-func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.Range, err error) {
+func (s *Store) rangesInDoubt(ctx context.Context, loss Recovery) (ranges []doubt.Range, err error) {
 	handlers, err := s.handlersInDoubt(ctx)
 	if err != nil {
 		return nil, err
@@ -49,11 +50,13 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 	}
 	for _, events := range handlers {
 		period := events
-		period.From = r.Since
-		if r.Backup != nil {
-			unread, from := events, *r.Backup
+		period.From = loss.Since
+		if loss.Backup != nil {
+			unread := events
+			from := *loss.Backup
 			var checkpoint bool
-			err := s.pool.QueryRow(ctx, unreadSQL, replay.LiveCheckpoint(events.Handler.Name())).
+			err := s.pool.QueryRow(ctx, unreadSQL,
+				pgx.StrictNamedArgs{"consumer": replay.LiveCheckpoint(events.Handler.Name())}).
 				Scan(&unread.Positions, &checkpoint)
 			if err != nil {
 				return nil, fmt.Errorf("lag of the live consumer: %w", err)
@@ -63,14 +66,15 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 			} else if !checkpoint {
 				from = from.Add(-BlindLag)
 			}
-			if r.Since == nil || from.Before(*r.Since) {
+			if loss.Since == nil || from.Before(*loss.Since) {
 				period.From = &from
 			}
-			ranges = append(ranges, unread) // history too: a lost event may come back by an import
+			// The range includes history, because a lost event may come back by an import.
+			ranges = append(ranges, unread)
 		}
 		ranges = append(ranges, period)
-		for _, scope := range r.Scopes() {
-			ranges = append(ranges, within(events, scope))
+		for _, scope := range loss.Scopes() {
+			ranges = append(ranges, narrowToScope(events, scope))
 		}
 	}
 	ofRepairs, err := s.repairsInDoubt(ctx)
@@ -91,12 +95,13 @@ func (s *Store) rangesInDoubt(ctx context.Context, r Recovery) (ranges []doubt.R
 			continue
 		}
 		name := apply.Handler
-		if h, err := s.handlers.Get(name); err == nil { // it may have been renamed
+		// The handler may have been renamed since the apply was queued.
+		if h, err := s.handlers.Get(name); err == nil {
 			name = h.Name()
 		}
 		for _, events := range handlers {
 			if events.Handler.Name() == name {
-				ranges = append(ranges, within(events, apply.Scope))
+				ranges = append(ranges, narrowToScope(events, apply.Scope))
 			}
 		}
 	}
@@ -116,14 +121,17 @@ func (s *Store) handlersInDoubt(ctx context.Context) (ranges []doubt.Range, err 
 	return ranges, err
 }
 
-// within narrows a range to the scope of a replay.
-func within(r doubt.Range, scope replay.Scope) doubt.Range {
-	r.From, r.To, r.Types, r.Orders = scope.From, scope.To, scope.Types, scope.Orders
+// narrowToScope narrows a range to the scope of a replay.
+func narrowToScope(events doubt.Range, scope replay.Scope) doubt.Range {
+	events.From = scope.From
+	events.To = scope.To
+	events.Types = scope.Types
+	events.Orders = scope.Orders
 	if scope.FirstPos != nil {
 		first, last := query.Bounds(scope)
-		r.Positions = new(fmt.Sprintf("{[%d,%d]}", first, last))
+		events.Positions = new(fmt.Sprintf("{[%d,%d]}", first, last))
 	}
-	return r
+	return events
 }
 
 const openDoubtSQL = `
@@ -131,8 +139,8 @@ const openDoubtSQL = `
 		$5::text::int8multirange, nullif($6::text[], '{}'))`
 
 // markDoubts stores the ranges in doubt, and makes the effects uncertain that their events want.
-func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) error {
-	ranges, err := s.rangesInDoubt(ctx, r)
+func (s *Store) markDoubts(ctx context.Context, loss Recovery, watch func(int64)) error {
+	ranges, err := s.rangesInDoubt(ctx, loss)
 	if err != nil {
 		return err
 	}
@@ -142,21 +150,23 @@ func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) e
 	}
 	var marked int64
 	lister := doubt.Lister{Pool: s.pool, Reader: s.Reader, Rules: s.rules}
-	for _, in := range ranges {
-		types, kinds := in.Pairs()
+	for _, doubted := range ranges {
+		types, kinds := doubted.Pairs()
 		if len(types) == 0 {
 			continue
 		}
-		if in.To == nil || in.To.After(now) { // no event that has yet to occur is in doubt
-			in.To = &now
+		// An event that has yet to occur is not in doubt.
+		if doubted.To == nil || doubted.To.After(now) {
+			doubted.To = &now
 		}
-		if _, err := s.pool.Exec(ctx, openDoubtSQL, in.From, in.To, types, kinds, in.Positions, in.Orders); err != nil {
+		if _, err := s.pool.Exec(ctx, openDoubtSQL, doubted.From, doubted.To, types, kinds, doubted.Positions,
+			doubted.Orders); err != nil {
 			return err
 		}
-		if isStandIn(in.Handler) {
+		if isStandIn(doubted.Handler) {
 			continue
 		}
-		err := lister.Each(ctx, in, func(p doubt.Page) error {
+		err := lister.Each(ctx, doubted, func(p doubt.Page) error {
 			n, err := p.Mark(ctx, s.pool, nil)
 			marked += n
 			if watch != nil {
@@ -168,7 +178,7 @@ func (s *Store) markDoubts(ctx context.Context, r Recovery, watch func(int64)) e
 			return err
 		}
 	}
-	return s.markApproved(ctx, r)
+	return s.markApproved(ctx, loss)
 }
 
 // markApproved makes the effects uncertain that open applies were approved to send. They get the approved contents

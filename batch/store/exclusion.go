@@ -15,43 +15,43 @@ import (
 	"reprise.dev/reprise/ledger/canonical"
 )
 
-// outsideScopeSQL returns those of the keys $7 that have no event in a scope. $1 to $6 as in [query.InScope].
+// outsideScopeSQL returns those of the keys $7 that have no event in a scope. $1 to $6 are those of [query.InScope].
 const outsideScopeSQL = `
 	select key from unnest($7::text[]) key
 	where not exists (select from evento_arquivado e where e.pedido_id = key and` + query.InScope + ` offset 0)`
 
 // checkExclusion returns what an approval leaves out in its stored form: sorted, and each kind with its corrections.
 // It refuses a name that the simulation lacks, because the apply would then change what the approver meant to spare.
-func (s *Store) checkExclusion(ctx context.Context, simulation replay.Replay, x replay.Exclusion) (
+func (s *Store) checkExclusion(ctx context.Context, simulation replay.Replay, leftOut replay.Exclusion) (
 	replay.Exclusion, error,
 ) {
-	for _, kind := range x.Kinds {
+	for _, kind := range leftOut.Kinds {
 		if simulation.Rules[kind].Mode != replay.ModeApply {
-			return x, message.Refuse(message.KindNotSent(kind), replay.ErrUsage)
+			return leftOut, message.Refuse(message.KindNotSent(kind), replay.ErrUsage)
 		}
 	}
-	x.Kinds = replay.WithCorrections(simulation.Rules, x.Kinds)
-	x.Orders = slices.Compact(slices.Sorted(slices.Values(x.Orders)))
-	for i, key := range x.Orders {
-		x.Orders[i] = canonical.Text(key)
+	leftOut.Kinds = replay.WithCorrections(simulation.Rules, leftOut.Kinds)
+	leftOut.Orders = slices.Compact(slices.Sorted(slices.Values(leftOut.Orders)))
+	for i, key := range leftOut.Orders {
+		leftOut.Orders[i] = canonical.Text(key)
 	}
-	if len(x.Orders) == 0 {
-		return x, nil
+	if len(leftOut.Orders) == 0 {
+		return leftOut, nil
 	}
 	first, last := query.Bounds(simulation.Scope)
 	outside, err := db.Collect(ctx, s.pool, pgx.RowTo[string], outsideScopeSQL,
-		append(query.ScopeArgs(simulation.Scope, first, last), x.Orders)...)
+		append(query.ScopeArgs(simulation.Scope, first, last), leftOut.Orders)...)
 	if err != nil {
-		return x, fmt.Errorf("keys to leave out of %s: %w", simulation.ID, err)
+		return leftOut, fmt.Errorf("keys to leave out of %s: %w", simulation.ID, err)
 	}
 	if len(outside) > 0 {
-		return x, message.Refuse(message.KeyNotSimulated(outside[0]), replay.ErrUsage)
+		return leftOut, message.Refuse(message.KeyNotSimulated(outside[0]), replay.ErrUsage)
 	}
-	return x, nil
+	return leftOut, nil
 }
 
-// suppressing returns the rules with some kinds suppressed.
-func suppressing(rules map[string]replay.Rule, kinds []string) map[string]replay.Rule {
+// suppressKinds returns the rules with some kinds suppressed.
+func suppressKinds(rules map[string]replay.Rule, kinds []string) map[string]replay.Rule {
 	narrowed := maps.Clone(rules)
 	for _, kind := range kinds {
 		rule := narrowed[kind]

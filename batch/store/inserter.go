@@ -16,20 +16,22 @@ import (
 	"reprise.dev/reprise/schema"
 )
 
-// inserter stamps immediate jobs with the database's time. River would use the host's clock, and a job from a host
+// jobInserter stamps immediate jobs with the database's time. River would use the host's clock, and a job from a host
 // whose clock is ahead would wait.
-type inserter struct {
-	pool    *pgxpool.Pool
-	clock   *clock.Clock
-	clients *sync.Map // by the schema of the queue, which a migration may move while a dashboard runs
+type jobInserter struct {
+	pool  *pgxpool.Pool
+	clock *clock.Clock
+	// clients has a client for each schema of the queue, which a migration may move while a dashboard runs.
+	clients *sync.Map
 }
 
-func newInserter(pool *pgxpool.Pool) inserter {
-	return inserter{pool: pool, clock: new(clock.Clock), clients: new(sync.Map)}
+// newInserter returns an inserter that has not yet looked for the queue.
+func newInserter(pool *pgxpool.Pool) jobInserter {
+	return jobInserter{pool: pool, clock: new(clock.Clock), clients: new(sync.Map)}
 }
 
-// prepare reads the database's clock, and returns the client for the queue where it is now.
-func (i inserter) prepare(ctx context.Context, tx pgx.Tx) (*river.Client[pgx.Tx], error) {
+// prepareClient reads the database's clock, and returns the client for the queue where it is now.
+func (i jobInserter) prepareClient(ctx context.Context, tx pgx.Tx) (*river.Client[pgx.Tx], error) {
 	if _, err := i.clock.Read(ctx, tx); err != nil {
 		return nil, err
 	}
@@ -41,7 +43,7 @@ func (i inserter) prepare(ctx context.Context, tx pgx.Tx) (*river.Client[pgx.Tx]
 		return known.(*river.Client[pgx.Tx]), nil
 	}
 	client, err := river.NewClient(riverpgxv5.New(i.pool), &river.Config{
-		Schema: place, Test: river.TestConfig{Time: stamp{i.clock}},
+		Schema: place, Test: river.TestConfig{Time: databaseTime{i.clock}},
 		// River announces new jobs at most this often. Those after a shorter stage would wait for the next poll.
 		FetchCooldown: river.FetchCooldownMin,
 	})
@@ -53,10 +55,10 @@ func (i inserter) prepare(ctx context.Context, tx pgx.Tx) (*river.Client[pgx.Tx]
 }
 
 // InsertTx inserts a job.
-func (i inserter) InsertTx(ctx context.Context, tx pgx.Tx, args river.JobArgs,
+func (i jobInserter) InsertTx(ctx context.Context, tx pgx.Tx, args river.JobArgs,
 	opts *river.InsertOpts,
 ) (*rivertype.JobInsertResult, error) {
-	client, err := i.prepare(ctx, tx)
+	client, err := i.prepareClient(ctx, tx)
 	if err != nil {
 		return nil, err
 	}
@@ -64,21 +66,21 @@ func (i inserter) InsertTx(ctx context.Context, tx pgx.Tx, args river.JobArgs,
 }
 
 // InsertManyTx inserts jobs.
-func (i inserter) InsertManyTx(ctx context.Context, tx pgx.Tx,
+func (i jobInserter) InsertManyTx(ctx context.Context, tx pgx.Tx,
 	jobs []river.InsertManyParams,
 ) ([]*rivertype.JobInsertResult, error) {
-	client, err := i.prepare(ctx, tx)
+	client, err := i.prepareClient(ctx, tx)
 	if err != nil {
 		return nil, err
 	}
 	return client.InsertManyTx(ctx, tx, jobs)
 }
 
-// stamp replaces the host's time in River.
-type stamp struct{ *clock.Clock }
+// databaseTime replaces the host's time in River.
+type databaseTime struct{ *clock.Clock }
 
 // NowOrNil implements [rivertype.TimeGenerator].
-func (s stamp) NowOrNil() *time.Time {
+func (s databaseTime) NowOrNil() *time.Time {
 	now := s.Now()
 	return &now
 }

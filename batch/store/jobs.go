@@ -11,8 +11,6 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// Jobs are distributed by River.
-
 // ControlQueue holds jobs without a replay: sweeps and re-sends.
 const ControlQueue = "control"
 
@@ -89,25 +87,28 @@ const ReportQueue = "reports"
 
 // ReportArgs sends one report to one target.
 type ReportArgs struct {
-	Replay string `json:"execucao" river:"unique"` // or "", for the night before Until
-	Until  string `json:"ate" river:"unique"`      // end of the replay or of the night
+	// Replay is empty for the report of the night before Until.
+	Replay string `json:"execucao" river:"unique"`
+	// Until is the end of the replay or of the night.
+	Until  string `json:"ate" river:"unique"`
 	Target string `json:"destino" river:"unique"`
 }
 
 func (ReportArgs) Kind() string { return "relatar" }
 
-// unfinished are the job states in which a second job with the same arguments is rejected.
-var unfinished = []rivertype.JobState{
+// unfinishedStates are the job states in which a second job with the same arguments is rejected.
+var unfinishedStates = []rivertype.JobState{
 	rivertype.JobStateAvailable, rivertype.JobStatePending, rivertype.JobStateRunning,
 	rivertype.JobStateRetryable, rivertype.JobStateScheduled,
 }
 
-// JobIsOpen selects unfinished jobs j.
+// JobIsOpen is the SQL condition that the job with the alias "j" is unfinished.
 const JobIsOpen = ` j.state in ('available', 'pending', 'running', 'retryable', 'scheduled')`
 
+// insertOpts returns the options of a job that is queued only once while it is unfinished.
 func insertOpts(queue string, priority int) *river.InsertOpts {
 	return &river.InsertOpts{
 		Queue: queue, Priority: priority, MaxAttempts: 1000,
-		UniqueOpts: river.UniqueOpts{ByArgs: true, ByState: unfinished},
+		UniqueOpts: river.UniqueOpts{ByArgs: true, ByState: unfinishedStates},
 	}
 }

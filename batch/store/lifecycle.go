@@ -13,7 +13,7 @@ import (
 
 // Pause stops a replay after the calls in flight. Its partitions keep their checkpoints.
 func (s *Store) Pause(ctx context.Context, id string) (replay.Replay, error) {
-	return s.transition(ctx, id, message.Pausing(id), []replay.State{replay.Queued, replay.Running},
+	return s.changeState(ctx, id, message.Pausing(id), []replay.State{replay.Queued, replay.Running},
 		func(tx pgx.Tx, _ replay.Replay) error {
 			return SetState(ctx, tx, id, replay.Paused)
 		})
@@ -22,49 +22,52 @@ func (s *Store) Pause(ctx context.Context, id string) (replay.Replay, error) {
 // Resume continues a paused, partial or failed replay from its checkpoints. limits, if not nil, replaces its limits;
 // with four-eyes on, that takes another database role than the requester's.
 func (s *Store) Resume(ctx context.Context, id string, limits *replay.Limits) (replay.Replay, error) {
-	r, err := s.transition(ctx, id, message.Resuming(id), []replay.State{replay.Paused, replay.Partial, replay.Failed},
-		func(tx pgx.Tx, r replay.Replay) error {
+	run, err := s.changeState(ctx, id, message.Resuming(id),
+		[]replay.State{replay.Paused, replay.Partial, replay.Failed},
+		func(tx pgx.Tx, run replay.Replay) error {
 			if err := keepApproved(ctx, tx, id); err != nil {
 				return err
 			}
 			if limits != nil {
-				if err := s.changeLimits(ctx, tx, r, *limits); err != nil {
+				if err := s.changeLimits(ctx, tx, run, *limits); err != nil {
 					return err
 				}
 			}
 			to := replay.Running
-			if r.PlannedAt == nil {
+			if run.PlannedAt == nil {
 				to = replay.Queued
 			}
-			if r.State != replay.Paused && r.PlannedAt != nil {
-				if err := s.ReopenIncomplete(ctx, tx, r); err != nil {
+			if run.State != replay.Paused && run.PlannedAt != nil {
+				if err := s.ReopenIncomplete(ctx, tx, run); err != nil {
 					return err
 				}
 			}
 			if err := SetState(ctx, tx, id, to); err != nil {
 				return err
 			}
-			return s.EnqueueJobs(ctx, tx, r)
+			return s.EnqueueJobs(ctx, tx, run)
 		})
-	return r, s.unapproved(ctx, id, "retomar", err)
+	return run, s.recordIfUnapproved(ctx, id, "retomar", err)
 }
 
 const (
+	// rivalsSQL names the other applies of the same handler that hold positions of an apply.
 	rivalsSQL = `
-		select string_agg(o.id, ', ' order by o.id) from reprocessamento r join reprocessamento o
-			on o.id <> r.id and o.manipulador = r.manipulador and o.faixa && r.faixa
-		where r.id = $1 and r.modo = 'aplicar' and o.modo = 'aplicar' and o.estado in ('executando', 'pausado')`
+		select string_agg(other.id, ', ' order by other.id) from reprocessamento apply join reprocessamento other
+			on other.id <> apply.id and other.manipulador = apply.manipulador and other.faixa && apply.faixa
+		where apply.id = @replay and apply.modo = 'aplicar' and other.modo = 'aplicar'
+			and other.estado in ('executando', 'pausado')`
 	forgetEndSQL = `
 		with adiante as (` + forgetAheadSQL + `)
 		update reprocessamento set resumo = null, resumo_msg = null, erro = null, erro_msg = null, revertendo = false
 		where id = $1`
 )
 
-// reactivate deletes the account of a replay's earlier end, and ends its revert. It refuses if another apply has taken
-// its positions since.
-func reactivate(ctx context.Context, tx pgx.Tx, id string) error {
+// reactivateReplay deletes the account of a replay's earlier end, and ends its revert. It refuses if another apply has
+// taken its positions since.
+func reactivateReplay(ctx context.Context, tx pgx.Tx, id string) error {
 	var rivals *string
-	if err := tx.QueryRow(ctx, rivalsSQL, id).Scan(&rivals); err != nil {
+	if err := tx.QueryRow(ctx, rivalsSQL, pgx.StrictNamedArgs{"replay": id}).Scan(&rivals); err != nil {
 		return err
 	}
 	if rivals != nil {
@@ -78,26 +81,28 @@ func reactivate(ctx context.Context, tx pgx.Tx, id string) error {
 // effects that it has not sent are withdrawn.
 func (s *Store) Cancel(ctx context.Context, id string) (replay.Replay, error) {
 	from := []replay.State{replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed}
-	return s.transition(ctx, id, message.Cancelling(id), from,
-		func(tx pgx.Tx, r replay.Replay) error { return cancel(ctx, tx, r) })
+	return s.changeState(ctx, id, message.Cancelling(id), from,
+		func(tx pgx.Tx, r replay.Replay) error { return cancelLocked(ctx, tx, r) })
 }
 
-// cancel cancels a replay whose row the caller has locked.
-func cancel(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
-	if err := db.RaiseLimits(ctx, tx); err != nil { // each effect that waits gets a record
+// cancelLocked cancels a replay whose row the caller has locked.
+func cancelLocked(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+	// This may take long, because each waiting effect gets a record.
+	if err := db.RaiseLimits(ctx, tx); err != nil {
 		return err
 	}
-	if r.PlannedAt != nil && r.State != replay.Partial { // a partial one has its summary
-		sum, err := SummarizeStopped(ctx, tx, r)
+	// A partial replay has its summary already.
+	if run.PlannedAt != nil && run.State != replay.Partial {
+		sum, err := SummarizeStopped(ctx, tx, run)
 		if err != nil {
 			return err
 		}
-		if err := AmendSummary(ctx, tx, r.ID, sum); err != nil {
+		if err := AmendSummary(ctx, tx, run.ID, sum); err != nil {
 			return err
 		}
 	}
-	if err := SetState(ctx, tx, r.ID, replay.Cancelled); err != nil {
+	if err := SetState(ctx, tx, run.ID, replay.Cancelled); err != nil {
 		return err
 	}
-	return debt.AtCancel(ctx, tx, r)
+	return debt.AtCancel(ctx, tx, run)
 }

@@ -22,27 +22,28 @@ type ownLimitError struct{ error }
 func (e ownLimitError) Unwrap() error { return e.error }
 
 // changeLimits replaces the limits of an apply whose row the caller has locked.
-func (s *Store) changeLimits(ctx context.Context, tx pgx.Tx, r replay.Replay, to replay.Limits) error {
+func (s *Store) changeLimits(ctx context.Context, tx pgx.Tx, apply replay.Replay, to replay.Limits) error {
 	switch {
-	case r.Mode == replay.Simulate:
+	case apply.Mode == replay.Simulate:
 		return message.Refuse(message.FixedLimits(), replay.ErrNotAllowed)
 	case to.Effects < 0:
 		return message.Refuse(message.BadLimit(to.Effects), replay.ErrUsage)
-	case to == r.Limits:
+	case to == apply.Limits:
 		return nil
 	}
 	var who string
-	var rule bool
-	if err := tx.QueryRow(ctx, whoLimitsSQL).Scan(&who, &rule); err != nil {
+	var hasDatabaseRule bool
+	if err := tx.QueryRow(ctx, whoLimitsSQL).Scan(&who, &hasDatabaseRule); err != nil {
 		return err
 	}
-	raises := r.Limits.Effects > 0 && (to.Effects == 0 || to.Effects > r.Limits.Effects)
-	if (rule || s.fourEyes && raises) && r.Simulation != "" && who == r.RequestedBy {
+	raises := apply.Limits.Effects > 0 && (to.Effects == 0 || to.Effects > apply.Limits.Effects)
+	needsSecondPerson := hasDatabaseRule || (s.fourEyes && raises)
+	if needsSecondPerson && apply.Simulation != "" && who == apply.RequestedBy {
 		return ownLimitError{message.Refuse(message.OwnLimit(who), replay.ErrNotAllowed)}
 	}
 	if _, err := tx.Exec(ctx, nameOriginSQL, s.origin); err != nil {
 		return err
 	}
-	_, err := tx.Exec(ctx, setLimitsSQL, r.ID, db.JSON(to))
+	_, err := tx.Exec(ctx, setLimitsSQL, apply.ID, db.JSON(to))
 	return err
 }

@@ -23,7 +23,8 @@ func (s *Store) DismissFailures(ctx context.Context, handler string, first, last
 		return 0, message.Refuse(message.DismissNeedsNote(), replay.ErrUsage)
 	}
 	consumers := []string{replay.LiveCheckpoint(handler)}
-	if h, err := s.handlers.Get(handler); err == nil { // it may have been renamed
+	// The handler may have been renamed.
+	if h, err := s.handlers.Get(handler); err == nil {
 		consumers = append(consumers, replay.LiveCheckpoint(h.Name()))
 	}
 	tag, err := s.pool.Exec(ctx, dismissSQL, consumers, first, last, note)
@@ -43,20 +44,23 @@ const LiveIsUp = ` (
 	or coalesce((select p.ocupada_ate > clock_timestamp() from reprocessamento_particao p
 		where p.execucao_id = c.execucao_id and p.particao = 0), false))`
 
+// liveToForgetSQL returns the position of a live consumer, and whether that consumer is still up.
 const liveToForgetSQL = `
-	select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = $1
+	select ultima_posicao,` + LiveIsUp + ` from reprocessamento_checkpoint c where execucao_id = @consumer
 	union all
-	select posicao, false from ao_vivo_rastro where execucao_id = $1 and posicao is not null and not esquecido
-		and not exists (select from reprocessamento_checkpoint where execucao_id = $1)`
+	select posicao, false from ao_vivo_rastro where execucao_id = @consumer and posicao is not null and not esquecido
+		and not exists (select from reprocessamento_checkpoint where execucao_id = @consumer)`
 
 // ForgetLive removes the checkpoint of a handler's live consumer that has stopped for good, and returns its position.
 // The effects that wait for it are withdrawn.
 func (s *Store) ForgetLive(ctx context.Context, handler string) (position int64, err error) {
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
 		var up bool
-		err := tx.QueryRow(ctx, liveToForgetSQL, replay.LiveCheckpoint(handler)).Scan(&position, &up)
+		err := tx.QueryRow(ctx, liveToForgetSQL,
+			pgx.StrictNamedArgs{"consumer": replay.LiveCheckpoint(handler)}).Scan(&position, &up)
 		absent := db.IsNoRows(err)
-		if absent || err == nil && !up {
+		hasStopped := err == nil && !up
+		if absent || hasStopped {
 			// A role that may not forget is told so, whether or not there is a checkpoint.
 			_, err = tx.Exec(ctx, `select ao_vivo_esquece($1, $2)`, replay.LiveCheckpoint(handler), s.origin)
 		}

@@ -16,7 +16,7 @@ import (
 // was deleted or River gave it up.
 
 const (
-	// $1: replays; $2: their queues.
+	// withoutJobSQL returns those of the replays $1 whose queues, $2, have no unfinished job.
 	withoutJobSQL = `
 		select r.id from unnest($1::text[], $2::text[]) r(id, fila)
 		where not exists (select from ` + jobqueue.Jobs + ` j where j.queue = r.fila and` + JobIsOpen + `)`
@@ -35,8 +35,9 @@ func (s *Store) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []s
 	for _, id := range lost {
 		again := false
 		err := db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
-			r, err := LockReplay(ctx, tx, id)
-			if err != nil || r.State != replay.Queued && r.State != replay.Running {
+			run, err := LockReplay(ctx, tx, id)
+			isActive := run.State == replay.Queued || run.State == replay.Running
+			if err != nil || !isActive {
 				return err
 			}
 			// The replay may have moved on between the query and the lock.
@@ -48,14 +49,15 @@ func (s *Store) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []s
 				return err
 			}
 			var reason string
-			err = tx.QueryRow(ctx, sql, ReplayQueue(id), r.Generation).Scan(&reason)
-			if again = db.IsNoRows(err); again {
-				return s.EnqueueJobs(ctx, tx, r)
+			err = tx.QueryRow(ctx, sql, ReplayQueue(id), run.Generation).Scan(&reason)
+			again = db.IsNoRows(err)
+			if again {
+				return s.EnqueueJobs(ctx, tx, run)
 			}
 			if err != nil {
 				return err
 			}
-			return fail(ctx, tx, id, message.GivenUp(message.Text(reason)))
+			return failLocked(ctx, tx, id, message.GivenUp(message.Text(reason)))
 		})
 		if err != nil {
 			return replaced, fmt.Errorf("lost jobs of %s: %w", id, err)
@@ -67,6 +69,7 @@ func (s *Store) ReplaceLostJobs(ctx context.Context, ids []string) (replaced []s
 	return replaced, nil
 }
 
+// withoutJob returns those of some replays that have no unfinished job.
 func (s *Store) withoutJob(ctx context.Context, q db.Querier, ids []string) ([]string, error) {
 	if len(ids) == 0 {
 		return nil, nil

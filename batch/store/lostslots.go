@@ -20,13 +20,13 @@ type LostApply struct {
 	Scope    replay.Scope
 }
 
-// lastScheduledSQL returns the newest apply of each schedule beyond $1 that has queued one in the five weeks before
-// the backup $2. Later slots cover the same day again, or later ones.
+// lastScheduledSQL returns the newest apply of each schedule that this host lacks, and that has queued one in the five
+// weeks before the backup. Later slots cover the same day again, or later days.
 const lastScheduledSQL = `
 	select distinct on (agenda) agenda as schedule, tipos as types, janela_de as since
 	from reprocessamento
-	where modo = 'aplicar' and simulacao_id is null and agenda is not null and agenda <> all($1::text[])
-		and janela_de is not null and criado_em > $2::timestamptz - interval '35 days'
+	where modo = 'aplicar' and simulacao_id is null and agenda is not null and agenda <> all(@configured::text[])
+		and janela_de is not null and criado_em > @backup::timestamptz - interval '35 days'
 	order by agenda, criado_em desc`
 
 // LostApplies returns the applies that schedules may have queued since a backup, for [Recovery.Replayed]. For the
@@ -48,12 +48,13 @@ func (s *Store) LostApplies(ctx context.Context, schedules []Schedule, backup ti
 			lost = append(lost, ofSlots...)
 		}
 	}
-	type scheduled struct {
+	type scheduledApply struct {
 		Schedule string
 		Types    []string
 		Since    time.Time
 	}
-	others, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[scheduled], lastScheduledSQL, configured, backup)
+	others, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[scheduledApply], lastScheduledSQL,
+		pgx.StrictNamedArgs{"configured": configured, "backup": backup})
 	if err != nil {
 		return nil, fmt.Errorf("applies of schedules: %w", err)
 	}

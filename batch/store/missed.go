@@ -50,12 +50,13 @@ const missedAtOnce = 1000
 // NewestDue marks all due slots but the newest as missed, each with a row, and returns the newest (zero if none is due)
 // and the number of missed ones.
 func NewestDue(
-	ctx context.Context, db Execer, s Schedule, due iter.Seq[time.Time], host string,
+	ctx context.Context, db Execer, entry Schedule, due iter.Seq[time.Time], host string,
 ) (newest time.Time, missed int64, err error) {
 	var page []time.Time
 	write := func() error {
-		n, err := MissSlots(ctx, db, s, page, host)
-		page, missed = page[:0], missed+n
+		n, err := MissSlots(ctx, db, entry, page, host)
+		page = page[:0]
+		missed = missed + n
 		return err
 	}
 	for slot := range due {
@@ -73,14 +74,14 @@ func NewestDue(
 }
 
 // MissSlots marks slots that no host claimed as missed, and returns their number.
-func MissSlots(ctx context.Context, db Execer, s Schedule, slots []time.Time, host string) (int64, error) {
+func MissSlots(ctx context.Context, db Execer, entry Schedule, slots []time.Time, host string) (int64, error) {
 	if len(slots) == 0 {
 		return 0, nil
 	}
 	text, coded := message.Missed().Columns()
-	tag, err := db.Exec(ctx, missSlotsSQL, s.Name, slots, host, text, coded)
+	tag, err := db.Exec(ctx, missSlotsSQL, entry.Name, slots, host, text, coded)
 	if err != nil {
-		return 0, fmt.Errorf("missed slots of %s: %w", s.Name, err)
+		return 0, fmt.Errorf("missed slots of %s: %w", entry.Name, err)
 	}
 	return tag.RowsAffected(), nil
 }

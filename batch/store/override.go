@@ -19,7 +19,7 @@ const (
 	recordOverrideSQL = `select excecao_registra($1, $2::jsonb, $3, $4, $5)`
 	decideOverrideSQL = `select excecao_decide($1, $2, $3, $4)`
 
-	// Such an apply may have computed its states already, and would still write them.
+	// writingApplySQL finds an apply that may have computed its states already, and would still write them.
 	writingApplySQL = `
 		select id from reprocessamento
 		where manipulador = $1 and modo = 'aplicar' and estado in ('enfileirado', 'executando', 'pausado')
@@ -33,23 +33,23 @@ const (
 
 // Override records that the rows of some keys are right as they are now. Checks then expect these values, repairs keep
 // them, and a fold goes on from them. Where an apply needs a second person, the override waits for one.
-func (s *Store) Override(ctx context.Context, q change.OverrideRequest) (change.Override, error) {
-	if !isNote(q.Note) {
+func (s *Store) Override(ctx context.Context, request change.OverrideRequest) (change.Override, error) {
+	if !isNote(request.Note) {
 		return change.Override{}, bilingual.Errorf("write a note that says why the rows are right: %w",
 			"escreva uma nota que diga por que as linhas estão certas: %w", replay.ErrUsage)
 	}
-	h, err := s.handlers.Get(q.Handler)
+	handler, err := s.handlers.Get(request.Handler)
 	if err != nil {
 		return change.Override{}, err
 	}
-	rows, refusals, err := s.membersToOverride(ctx, h, q.Keys, q.Members)
+	rows, refusals, err := s.membersToOverride(ctx, handler, request.Keys, request.Members)
 	if err != nil {
 		return change.Override{}, err
 	}
 	if len(refusals) > 0 {
 		return change.Override{}, fmt.Errorf("%w: %w", bilingual.List(refusals[:min(len(refusals), 10)]), replay.ErrState)
 	}
-	return s.recordOverride(ctx, h.Name(), rows, q.Note, func(pgx.Tx) error { return nil })
+	return s.recordOverride(ctx, handler.Name(), rows, request.Note, func(pgx.Tx) error { return nil })
 }
 
 // AcknowledgeKeepingRows is [Store.Acknowledge], and also overrides the rows in which the check found other values.
@@ -64,18 +64,18 @@ func (s *Store) AcknowledgeKeepingRows(ctx context.Context, id, note string, see
 func (s *Store) AcknowledgeKeeping(ctx context.Context, id, note string, seen *replay.Findings,
 	keepsRows, keepsMessages bool,
 ) (change.Override, error) {
-	r, err := s.Replay(ctx, id)
+	run, err := s.Replay(ctx, id)
 	if err == nil {
-		err = mayAcknowledge(r, note, seen)
+		err = mayAcknowledge(run, note, seen)
 	}
 	if err != nil {
 		return change.Override{}, err
 	}
-	h, err := s.handlers.Get(r.Handler)
+	handler, err := s.handlers.Get(run.Handler)
 	if err != nil {
 		return change.Override{}, err
 	}
-	keepsDeletions := r.Verdict.IsOfRotation()
+	keepsDeletions := run.Verdict.IsOfRotation()
 	keys, err := db.Collect(ctx, s.pool, pgx.RowTo[string], changedKeysSQL, id, keepsDeletions)
 	if err != nil {
 		return change.Override{}, fmt.Errorf("wrong rows of %s: %w", id, err)
@@ -83,15 +83,16 @@ func (s *Store) AcknowledgeKeeping(ctx context.Context, id, note string, seen *r
 	var rows []change.OverriddenRow
 	var refusals []error
 	if keepsRows && len(keys) > 0 {
-		rows, refusals, err = s.rowsToOverride(ctx, h, keys, nil)
+		rows, refusals, err = s.rowsToOverride(ctx, handler, keys, nil)
 	}
 	if keepsMessages && err == nil {
-		rows, err = s.addMessagesOfCheck(ctx, h, id, rows)
+		rows, err = s.addMessagesOfCheck(ctx, handler, id, rows)
 	}
 	if err != nil {
 		return change.Override{}, err
 	}
-	refusals = slices.DeleteFunc(refusals, isAgreement) // mended since the check
+	// A row that was mended since the check needs no override.
+	refusals = slices.DeleteFunc(refusals, isAgreement)
 	if len(refusals) > 0 {
 		return change.Override{}, fmt.Errorf("%w: %w", bilingual.List(refusals[:min(len(refusals), 10)]), replay.ErrState)
 	}
@@ -103,44 +104,45 @@ func (s *Store) AcknowledgeKeeping(ctx context.Context, id, note string, seen *r
 		return change.Override{}, bilingual.Errorf("%s has no row with other values to keep: %w",
 			"%s não tem linha com outros valores a manter: %w", id, replay.ErrState)
 	}
-	return s.recordOverride(ctx, h.Name(), rows, note, func(tx pgx.Tx) error {
-		return s.acknowledge(ctx, tx, id, note, seen)
+	return s.recordOverride(ctx, handler.Name(), rows, note, func(tx pgx.Tx) error {
+		return s.acknowledgeIn(ctx, tx, id, note, seen)
 	})
 }
 
 // recordOverride stores an override, after another decision in the same transaction.
 func (s *Store) recordOverride(ctx context.Context, handler string, rows []change.OverriddenRow, note string,
 	before func(pgx.Tx) error,
-) (o change.Override, err error) {
+) (override change.Override, err error) {
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
 		if err := before(tx); err != nil {
 			return err
 		}
-		err := tx.QueryRow(ctx, recordOverrideSQL, handler, db.JSON(rows), note, s.origin, s.fourEyes).Scan(&o.Number)
+		err := tx.QueryRow(ctx, recordOverrideSQL, handler, db.JSON(rows), note, s.origin,
+			s.fourEyes).Scan(&override.Number)
 		if err != nil {
 			return fmt.Errorf("record the override: %w", err)
 		}
-		o, err = afterOverride(ctx, tx, o.Name())
+		override, err = afterOverride(ctx, tx, override.Name())
 		return err
 	})
-	return o, err
+	return override, err
 }
 
 // afterOverride reads an override that has just changed, and has the days of its keys checked again.
 func afterOverride(ctx context.Context, tx pgx.Tx, name string) (change.Override, error) {
-	o, err := query.ReadOverride(ctx, tx, name)
-	if err != nil || o.InForceAt == nil {
-		return o, err
+	override, err := query.ReadOverride(ctx, tx, name)
+	if err != nil || override.InForceAt == nil {
+		return override, err
 	}
-	writing, err := db.Collect(ctx, tx, pgx.RowTo[string], writingApplySQL, o.Handler)
+	writing, err := db.Collect(ctx, tx, pgx.RowTo[string], writingApplySQL, override.Handler)
 	if err != nil {
-		return o, err
+		return override, err
 	}
-	if len(writing) > 0 && o.LiftedAt == nil {
-		return o, bilingual.Errorf("the apply %s may still write these rows; finish or cancel it first: %w",
+	if len(writing) > 0 && override.LiftedAt == nil {
+		return override, bilingual.Errorf("the apply %s may still write these rows; finish or cancel it first: %w",
 			"a aplicação %s ainda pode gravar estas linhas; termine-a ou cancele-a antes: %w", writing[0], replay.ErrState)
 	}
-	return o, check.AfterOverride(ctx, tx, o.Number)
+	return override, check.AfterOverride(ctx, tx, override.Number)
 }
 
 // ApproveOverride puts an override in force that another role has asked for. The note may be empty.
@@ -157,29 +159,32 @@ func (s *Store) LiftOverride(ctx context.Context, name, note string) (change.Ove
 	return s.decideOverride(ctx, name, false, note)
 }
 
+// decideOverride approves or lifts an override. The database decides whether this role may do so.
 func (s *Store) decideOverride(ctx context.Context, name string, approves bool, note string) (
-	o change.Override, err error,
+	override change.Override, err error,
 ) {
 	err = db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
-		o, err = query.ReadOverride(ctx, tx, name)
+		override, err = query.ReadOverride(ctx, tx, name)
 		if err != nil {
 			return err
 		}
 		var outcome string
-		if err := tx.QueryRow(ctx, decideOverrideSQL, o.Number, approves, note, s.origin).Scan(&outcome); err != nil {
+		if err := tx.QueryRow(ctx, decideOverrideSQL, override.Number, approves, note,
+			s.origin).Scan(&outcome); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		switch outcome {
 		case "feito":
-			o, err = afterOverride(ctx, tx, name)
+			override, err = afterOverride(ctx, tx, name)
 			return err
 		case "mesma-pessoa":
 			return bilingual.Errorf("%s: %s has asked for it, so another role has to approve it: %w",
-				"%s: %s o pediu, então outro usuário do banco tem de aprová-lo: %w", name, o.DecidedBy, replay.ErrNotAllowed)
+				"%s: %s o pediu, então outro usuário do banco tem de aprová-lo: %w", name, override.DecidedBy,
+				replay.ErrNotAllowed)
 		case "vigente":
 			return bilingual.Errorf("%s is in force already: %w", "%s já está em vigor: %w", name, replay.ErrState)
 		}
 		return bilingual.Errorf("%s was lifted: %w", "%s foi suspenso: %w", name, replay.ErrState)
 	})
-	return o, err
+	return override, err
 }

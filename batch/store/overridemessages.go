@@ -20,9 +20,9 @@ import (
 
 // membersToOverride is [Store.rowsToOverride] for members that may also be those of messages: "payout.cents" is one
 // member, and "payout" is all in which a payout differs.
-func (s *Store) membersToOverride(ctx context.Context, h replay.Handler, keys, members []string,
+func (s *Store) membersToOverride(ctx context.Context, handler replay.Handler, keys, members []string,
 ) (rows []change.OverriddenRow, refusals []error, err error) {
-	table, err := s.Table(ctx, h)
+	table, err := s.Table(ctx, handler)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -36,13 +36,13 @@ func (s *Store) membersToOverride(ctx context.Context, h replay.Handler, keys, m
 		}
 	}
 	if len(paths) == 0 || len(columns) > 0 || len(keys) == 0 {
-		rows, refusals, err = s.rowsToOverride(ctx, h, keys, columns)
+		rows, refusals, err = s.rowsToOverride(ctx, handler, keys, columns)
 	}
 	if err != nil || len(paths) == 0 {
 		return rows, refusals, err
 	}
 	isFound := map[[2]string]bool{}
-	rows, err = s.addMessages(ctx, h, keys, rows, func(told past.ToldOtherwise, member string) (isNamed bool) {
+	rows, err = s.addMessages(ctx, handler, keys, rows, func(told past.ToldOtherwise, member string) (isNamed bool) {
 		for _, kind := range replay.KindNames(s.rules, told.Kind) {
 			for _, path := range paths {
 				if isInPath(change.Member{Kind: kind, Name: member}.Path(), path) {
@@ -73,18 +73,18 @@ const differingMessagesSQL = `
 	where listed.execucao_id = $1`
 
 // addMessagesOfCheck adds the messages that a check has listed, and no others of their keys.
-func (s *Store) addMessagesOfCheck(ctx context.Context, h replay.Handler, id string, rows []change.OverriddenRow,
+func (s *Store) addMessagesOfCheck(ctx context.Context, handler replay.Handler, id string, rows []change.OverriddenRow,
 ) ([]change.OverriddenRow, error) {
 	keyOfEffect, err := db.Pairs[string, string](ctx, s.pool, differingMessagesSQL, id)
 	if err != nil {
 		return nil, fmt.Errorf("differing messages of %s: %w", id, err)
 	}
 	isListed := func(told past.ToldOtherwise, _ string) bool { return keyOfEffect[told.Effect] == told.Key }
-	return s.addMessages(ctx, h, slices.Collect(maps.Values(keyOfEffect)), rows, isListed)
+	return s.addMessages(ctx, handler, slices.Collect(maps.Values(keyOfEffect)), rows, isListed)
 }
 
 // addMessages adds to an override the selected members in which the messages of some keys differ.
-func (s *Store) addMessages(ctx context.Context, h replay.Handler, keys []string, rows []change.OverriddenRow,
+func (s *Store) addMessages(ctx context.Context, handler replay.Handler, keys []string, rows []change.OverriddenRow,
 	selects func(told past.ToldOtherwise, member string) bool,
 ) ([]change.OverriddenRow, error) {
 	const keysAtOnce = 1000
@@ -93,7 +93,7 @@ func (s *Store) addMessages(ctx context.Context, h replay.Handler, keys []string
 		byKey[row.Key] = row
 	}
 	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(keys))), keysAtOnce) {
-		found, err := s.compareKeys(ctx, h, some)
+		found, err := s.compareKeys(ctx, handler, some)
 		if err != nil {
 			return nil, err
 		}
@@ -108,6 +108,7 @@ func (s *Store) addMessages(ctx context.Context, h replay.Handler, keys []string
 	return slices.Collect(maps.Values(byKey)), nil
 }
 
+// withMessage returns the override of a key with some members of one more message.
 func withMessage(row change.OverriddenRow, told past.ToldOtherwise, members []string) change.OverriddenRow {
 	const noColumns = "{}"
 	if row.Values == nil || string(row.Values) == noColumns {

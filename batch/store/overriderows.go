@@ -21,18 +21,18 @@ import (
 
 // rowsToOverride returns the values that an override of some keys would store, and why it cannot take the others.
 // columns are those to keep; without any, those in which each row differs.
-func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, columns []string) (
+func (s *Store) rowsToOverride(ctx context.Context, handler replay.Handler, keys, columns []string) (
 	rows []change.OverriddenRow, refusals []error, err error,
 ) {
-	table, err := s.Table(ctx, h)
+	table, err := s.Table(ctx, handler)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := checkOverride(h, table, keys, columns); err != nil {
+	if err := checkOverride(handler, table, keys, columns); err != nil {
 		return nil, nil, err
 	}
 	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(keys))), 1000) {
-		found, err := s.compareKeys(ctx, h, some)
+		found, err := s.compareKeys(ctx, handler, some)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -45,7 +45,7 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 			return nil, nil, fmt.Errorf("read the rows: %w", err)
 		}
 		for _, key := range some {
-			row, refusal := keyFactsOf(key, table, &found, stored).override(columns)
+			row, refusal := keyFactsOf(key, table, &found, stored).toOverride(columns)
 			if versions[key] == state.MarkedVersion {
 				why := message.About(message.Text(key), message.StateMarked(table.Name))
 				refusal = agreementError{message.NewError(why)}
@@ -61,23 +61,24 @@ func (s *Store) rowsToOverride(ctx context.Context, h replay.Handler, keys, colu
 }
 
 // compareKeys lists all in which the rows and messages of some keys differ from the expected ones.
-func (s *Store) compareKeys(ctx context.Context, h replay.Handler, keys []string) (past.Result, error) {
-	table, err := s.Table(ctx, h)
+func (s *Store) compareKeys(ctx context.Context, handler replay.Handler, keys []string) (past.Result, error) {
+	table, err := s.Table(ctx, handler)
 	if err != nil {
 		return past.Result{}, err
 	}
 	effects := past.NewLedger(s.pool, s.rules, nil)
 	defer effects.Close()
 	comparer := past.Comparer{
-		Pool: s.pool, Ledger: effects, Handler: h, Handlers: s.handlers, Table: table, Rules: s.rules,
+		Pool: s.pool, Ledger: effects, Handler: handler, Handlers: s.handlers, Table: table, Rules: s.rules,
 	}
 	return comparer.Run(ctx, past.Query{Scope: replay.Scope{Orders: keys}, ListsKeys: true})
 }
 
-func checkOverride(h replay.Handler, table *state.Table, keys, columns []string) error {
+// checkOverride refuses keys and columns that the handler's table cannot have.
+func checkOverride(handler replay.Handler, table *state.Table, keys, columns []string) error {
 	if table == nil {
 		return bilingual.Errorf("the handler %s has no state, so it has no row to override: %w",
-			"o manipulador %s não tem estado, logo não tem linha a fixar: %w", h.Name(), replay.ErrUsage)
+			"o manipulador %s não tem estado, logo não tem linha a fixar: %w", handler.Name(), replay.ErrUsage)
 	}
 	if len(keys) == 0 {
 		return bilingual.Errorf("name the keys to override: %w", "indique as chaves a fixar: %w", replay.ErrUsage)
@@ -90,7 +91,7 @@ func checkOverride(h replay.Handler, table *state.Table, keys, columns []string)
 	for _, column := range columns {
 		if !table.HasColumn(column) {
 			return bilingual.Errorf("%q is no column of the state of %s: %w", "%q não é coluna do estado de %s: %w",
-				column, h.Name(), replay.ErrUsage)
+				column, handler.Name(), replay.ErrUsage)
 		}
 	}
 	return nil
@@ -98,16 +99,21 @@ func checkOverride(h replay.Handler, table *state.Table, keys, columns []string)
 
 // keyFacts is what is known of a key that a person wants to override.
 type keyFacts struct {
-	key    string
-	table  *state.Table
-	stored *state.Stored   // nil: it has no row
-	diff   *replay.DiffRow // nil: its row is the expected one, is lag, or cannot be compared
-	lags   bool
-	told   map[string][]string // the members in which its effects were told otherwise, by effect
+	key   string
+	table *state.Table
+	// stored is nil if the key has no row.
+	stored *state.Stored
+	// diff is nil if the row is the expected one, lags, or cannot be compared.
+	diff *replay.DiffRow
+	lags bool
+	// told has, by effect, the members that were sent with other values.
+	told map[string][]string
 
-	lastTold *past.ToldOtherwise // nil: all its effects are as expected
+	// lastTold is nil if all of the key's effects are as expected.
+	lastTold *past.ToldOtherwise
 }
 
+// keyFactsOf picks the facts about one key from the comparison of many.
 func keyFactsOf(key string, table *state.Table, found *past.Result, stored []state.Stored) keyFacts {
 	facts := keyFacts{key: key, table: table, lags: slices.Contains(found.Lagging, key), told: map[string][]string{}}
 	if at := slices.IndexFunc(stored, func(s state.Stored) bool { return s.Key == key }); at >= 0 {
@@ -136,8 +142,8 @@ func (e agreementError) Unwrap() error { return e.error }
 
 func isAgreement(err error) bool { return errors.As(err, new(agreementError)) }
 
-// override returns the values to store for the key, or why there are none.
-func (f keyFacts) override(columns []string) (row change.OverriddenRow, err error) {
+// toOverride returns the values to store for the key, or why there are none.
+func (f keyFacts) toOverride(columns []string) (row change.OverriddenRow, err error) {
 	// A row of version 0 is from before its consumer wrote versions. The person says that it holds all archived events.
 	holdsNewestEvent := f.diff != nil &&
 		(f.stored == nil || f.stored.Version == *f.diff.AfterVersion || f.stored.Version == 0)
@@ -175,7 +181,8 @@ func (f keyFacts) override(columns []string) (row change.OverriddenRow, err erro
 	}
 	keepsAll := !slices.ContainsFunc(differing, func(column string) bool { return !slices.Contains(columns, column) })
 	if f.table.Folds() && holdsNewestEvent && keepsAll {
-		row.Effects = f.told // a consumer that went on from the edited row has told its values
+		// A consumer that went on from the edited row has sent that row's values.
+		row.Effects = f.told
 	}
 	if f.stored == nil {
 		row.Values = json.RawMessage("null")
@@ -185,6 +192,7 @@ func (f keyFacts) override(columns []string) (row change.OverriddenRow, err erro
 	return row, err
 }
 
+// differingColumns returns the columns in which the key's row differs from the expected state.
 func (f keyFacts) differingColumns() (columns []string) {
 	if f.diff == nil || f.stored == nil {
 		return nil

@@ -25,13 +25,13 @@ const (
 // PassSlots returns the slots that a pass has to deal with, oldest first. last is the newest recorded slot, or nil.
 // Slots up to since were due before passes knew the schedule: the first takes only the newest inside the deadline.
 func (s *Store) PassSlots(
-	ctx context.Context, sched Schedule, last *time.Time, now time.Time,
+	ctx context.Context, entry Schedule, last *time.Time, now time.Time,
 ) (due iter.Seq[time.Time], since time.Time, err error) {
-	spec, err := schedule.Parse(sched.Spec)
+	spec, err := schedule.Parse(entry.Spec)
 	if err != nil {
 		return nil, since, err
 	}
-	known, err := passesSince(ctx, roundtrip.Unprepared(s.pool), sched)
+	known, err := passesSince(ctx, roundtrip.Unprepared(s.pool), entry)
 	if err != nil {
 		return nil, since, err
 	}
@@ -39,20 +39,22 @@ func (s *Store) PassSlots(
 	if known != nil && !known.After(now) {
 		since = *known
 	} else {
-		since = now.Add(-cmp.Or(sched.Deadline, time.Hour))
+		since = now.Add(-cmp.Or(entry.Deadline, time.Hour))
 		newest := since
-		for slot := range schedule.Due(spec, sched.Zone, since, now) {
-			since, newest = newest, slot
+		for slot := range schedule.Due(spec, entry.Zone, since, now) {
+			since = newest
+			newest = slot
 		}
 	}
 	if known == nil {
-		if err := s.pool.QueryRow(ctx, firstPassSQL, sched.Name, since).Scan(&since); err != nil {
-			return nil, since, fmt.Errorf("first pass of %s: %w", sched.Name, err)
+		if err := s.pool.QueryRow(ctx, firstPassSQL, entry.Name, since).Scan(&since); err != nil {
+			return nil, since, fmt.Errorf("first pass of %s: %w", entry.Name, err)
 		}
 	}
-	return sched.distinct(spec, schedule.Due(spec, sched.Zone, *cmp.Or(last, &since), now)), since, nil
+	return entry.distinctSlots(spec, schedule.Due(spec, entry.Zone, *cmp.Or(last, &since), now)), since, nil
 }
 
+// passesSince returns the time since which passes have run a schedule, or nil if none has.
 func passesSince(ctx context.Context, q db.Querier, s Schedule) (since *time.Time, err error) {
 	if err := q.QueryRow(ctx, passesSinceSQL, s.Name).Scan(&since); err != nil {
 		return nil, fmt.Errorf("passes of %s: %w", s.Name, err)
@@ -60,9 +62,10 @@ func passesSince(ctx context.Context, q db.Querier, s Schedule) (since *time.Tim
 	return since, nil
 }
 
-// distinct leaves out each slot whose work the next one does too: one sweep or report stands for all, and the slots of
-// one day replay the same events. Between two passes those are not missed, since nothing was meant to run them.
-func (s Schedule) distinct(spec cron.Schedule, due iter.Seq[time.Time]) iter.Seq[time.Time] {
+// distinctSlots leaves out each slot whose work the next one does too: one sweep or report stands for all, and the
+// slots of one day replay the same events. Between two passes those are not missed, since nothing was meant to run
+// them.
+func (s Schedule) distinctSlots(spec cron.Schedule, due iter.Seq[time.Time]) iter.Seq[time.Time] {
 	day := func(slot time.Time) string { return schedule.DayOfSlot(spec, s.Zone, slot).String() }
 	return func(yield func(time.Time) bool) {
 		var held time.Time

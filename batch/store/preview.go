@@ -9,112 +9,120 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 )
 
-const previewSQL = `
-	select count(*) as events, count(distinct e.pedido_id) as orders, coalesce(min(e.posicao), 0) as first,
-		coalesce(max(e.posicao), 0) as last, min(e.ocorrido_em) as first_at, max(e.ocorrido_em) as last_at,
-		count(*) filter (where e.tipo = any($7)) as wanted
-	from evento_arquivado e where` + query.InScope
+var previewSQL = `
+	select count(*) as events, count(distinct event.pedido_id) as orders, coalesce(min(event.posicao), 0) as first,
+		coalesce(max(event.posicao), 0) as last, min(event.ocorrido_em) as first_at, max(event.ocorrido_em) as last_at,
+		count(*) filter (where event.tipo = any(@types)) as wanted
+	from evento_arquivado event where` + scopesql.HasEvent
 
 // registeredSQL counts the known effects of a kind: those with the event's own key, and those with parts, which have an
 // index.
-const registeredSQL = `
+var registeredSQL = `
 	select count(*), count(*) filter (where estado = 'incerto') from (
-		select f.estado from evento_arquivado e join efeito_aplicado f on f.chave = e.id || ':' || $7
-		where` + query.InScope + `
+		select entry.estado
+		from evento_arquivado event join efeito_aplicado entry on entry.chave = event.id || ':' || @kind
+		where` + scopesql.HasEvent + `
 		union all
-		select f.estado from efeito_aplicado f join evento_arquivado e on e.id = f.evento_id
-		where f.tipo_efeito = $7 and f.chave <> f.evento_id || ':' || f.tipo_efeito and` + query.InScope + `) r`
+		select entry.estado from efeito_aplicado entry join evento_arquivado event on event.id = entry.evento_id
+		where entry.tipo_efeito = @kind
+			and entry.chave <> entry.evento_id || ':' || entry.tipo_efeito and` + scopesql.HasEvent + `) known`
 
-// extent describes the events of a scope.
-type extent struct {
+// scopeExtent describes the events of a scope.
+type scopeExtent struct {
 	Events, Orders, First, Last int64
 	FirstAt, LastAt             *time.Time
-	Wanted                      int64 // events that the handler takes
+	// Wanted counts the events that the handler takes.
+	Wanted int64
 }
 
 // Preview describes a replay before it is queued.
-func (s *Store) Preview(ctx context.Context, q replay.Request) (replay.Preview, error) {
-	q, err := s.complete(q)
+func (s *Store) Preview(ctx context.Context, request replay.Request) (replay.Preview, error) {
+	request, err := s.completeRequest(request)
 	if err != nil {
 		return replay.Preview{}, err
 	}
-	h, err := s.handlers.Get(q.Handler)
+	handler, err := s.handlers.Get(request.Handler)
 	if err != nil {
 		return replay.Preview{}, err
 	}
-	first, last := query.Bounds(q.Scope)
-	var found extent
+	var found scopeExtent
 	err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) (err error) {
-		found, err = db.One[extent](ctx, tx, previewSQL, append(query.ScopeArgs(q.Scope, first, last), h.Types())...)
+		found, err = db.One[scopeExtent](ctx, tx, previewSQL,
+			scopesql.Args(request.Scope, pgx.StrictNamedArgs{"types": handler.Types()}))
 		return err
 	})
 	if err != nil {
 		return replay.Preview{}, fmt.Errorf("preview: %w", err)
 	}
-	q.Partitions = cmp.Or(q.Partitions, replay.DefaultPartitions)
-	p := replay.Preview{
-		Request: q, Events: found.Events, Orders: found.Orders, First: found.First, Last: found.Last,
+	request.Partitions = cmp.Or(request.Partitions, replay.DefaultPartitions)
+	preview := replay.Preview{
+		Request: request, Events: found.Events, Orders: found.Orders, First: found.First, Last: found.Last,
 		FirstAt: found.FirstAt, LastAt: found.LastAt,
-		UTCFrom: query.InUTC(q.Scope).From, UTCTo: query.InUTC(q.Scope).To,
+		UTCFrom: query.InUTC(request.Scope).From, UTCTo: query.InUTC(request.Scope).To,
 	}
-	for _, kind := range h.Kinds() {
+	for _, kind := range handler.Kinds() {
 		rule, known := replay.RuleOf(s.rules, kind)
-		k := replay.KindPreview{Kind: kind, Rule: rule, Wanted: found.Wanted}
+		ofKind := replay.KindPreview{Kind: kind, Rule: rule, Wanted: found.Wanted}
 		err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-			return tx.QueryRow(ctx, registeredSQL, append(query.ScopeArgs(q.Scope, first, last), kind)...).
-				Scan(&k.Registered, &k.Uncertain)
+			return tx.QueryRow(ctx, registeredSQL, scopesql.Args(request.Scope, pgx.StrictNamedArgs{"kind": kind})).
+				Scan(&ofKind.Registered, &ofKind.Uncertain)
 		})
 		if err != nil {
 			return replay.Preview{}, fmt.Errorf("preview: effects %s: %w", kind, err)
 		}
 		if !known {
-			p.Warnings = append(p.Warnings, message.UnknownKind(kind))
+			preview.Warnings = append(preview.Warnings, message.UnknownKind(kind))
 		}
-		p.Kinds = append(p.Kinds, k)
+		preview.Kinds = append(preview.Kinds, ofKind)
 	}
 	switch {
-	case p.Events == 0:
-		p.Warnings = append(p.Warnings, message.NoEvents())
+	case preview.Events == 0:
+		preview.Warnings = append(preview.Warnings, message.NoEvents())
 	case found.Wanted == 0:
-		p.Warnings = append(p.Warnings, message.NoneTaken(h.Name(), h.Types()))
+		preview.Warnings = append(preview.Warnings, message.NoneTaken(handler.Name(), handler.Types()))
 	}
-	if former, _, err := s.FormerConsumer(ctx, h); err != nil {
+	if former, _, err := s.FormerConsumer(ctx, handler); err != nil {
 		return replay.Preview{}, err
 	} else if !former.IsZero() {
-		p.Warnings = append(p.Warnings, former)
+		preview.Warnings = append(preview.Warnings, former)
 	}
-	if q.Mode == replay.Apply {
-		if p.Overlaps, err = s.overlaps(ctx, q.Handler, p.First, p.Last); err != nil {
-			return replay.Preview{}, err
-		}
-		again, err := s.suppressedBefore(ctx, p.First, p.Last)
+	if request.Mode == replay.Apply {
+		preview.Overlaps, err = s.overlappingApplies(ctx, request.Handler, preview.First, preview.Last)
 		if err != nil {
 			return replay.Preview{}, err
 		}
-		p.Warnings = append(p.Warnings, again...)
-		standing, err := s.codeStanding(ctx, s.pool, h.Name())
+		again, err := s.suppressedBefore(ctx, preview.First, preview.Last)
+		if err != nil {
+			return replay.Preview{}, err
+		}
+		preview.Warnings = append(preview.Warnings, again...)
+		standing, err := s.readCodeStanding(ctx, s.pool, handler.Name())
 		if err != nil {
 			return replay.Preview{}, fmt.Errorf("preview: %w", err)
 		}
 		if standing.Doubted {
-			p.Warnings = append(p.Warnings, message.CodeInDoubt(h.Name()))
+			preview.Warnings = append(preview.Warnings, message.CodeInDoubt(handler.Name()))
 		}
 	}
-	return p, nil
+	return preview, nil
 }
 
-// overlaps lists a handler's unfinished applies on positions of this range.
-func (s *Store) overlaps(ctx context.Context, handler string, first, last int64) ([]string, error) {
-	rows, err := s.pool.Query(ctx, `
+const overlappingSQL = `
 		select id from reprocessamento
-		where modo = 'aplicar' and estado in ('executando', 'pausado') and faixa && int8range($1, $2, '[]')
-			and manipulador = $3
-		order by id`, first, last, handler)
+		where modo = 'aplicar' and estado in ('executando', 'pausado') and faixa && int8range(@first, @last, '[]')
+			and manipulador = @handler
+		order by id`
+
+// overlappingApplies lists a handler's unfinished applies on positions of this range.
+func (s *Store) overlappingApplies(ctx context.Context, handler string, first, last int64) ([]string, error) {
+	rows, err := s.pool.Query(ctx, overlappingSQL,
+		pgx.StrictNamedArgs{"first": first, "last": last, "handler": handler})
 	if err != nil {
 		return nil, fmt.Errorf("overlapping applies: %w", err)
 	}
@@ -128,20 +136,21 @@ const earlierSQL = `
 
 // suppressedBefore warns if an earlier apply over these positions suppressed a kind that would now be sent.
 func (s *Store) suppressedBefore(ctx context.Context, first, last int64) ([]message.Message, error) {
-	type apply struct {
+	type earlierApply struct {
 		ID     string
 		Policy map[string]replay.Rule
 	}
-	earlier, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[apply], earlierSQL, first, last)
+	earlier, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[earlierApply], earlierSQL, first, last)
 	if err != nil {
 		return nil, fmt.Errorf("earlier applies: %w", err)
 	}
 	var warnings []message.Message
-	for _, a := range earlier {
+	for _, other := range earlier {
 		for kind, now := range s.rules {
-			before, ok := a.Policy[kind]
-			if now.Mode == replay.ModeApply && now.StoredAs == "" && (!ok || before.Mode == replay.ModeSuppress) {
-				warnings = append(warnings, message.SuppressedBefore(a.ID, kind))
+			before, ok := other.Policy[kind]
+			wasSuppressed := !ok || before.Mode == replay.ModeSuppress
+			if now.Mode == replay.ModeApply && now.StoredAs == "" && wasSuppressed {
+				warnings = append(warnings, message.SuppressedBefore(other.ID, kind))
 			}
 		}
 	}

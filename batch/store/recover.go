@@ -26,7 +26,8 @@ const ContinuitySQL = `
 
 // Continuity reports whether the ledger knows all effects that were sent. If not, everything after seen is uncertain.
 func (s *Store) Continuity(ctx context.Context) (known bool, seen time.Time, err error) {
-	if err = roundtrip.Unprepared(s.pool).QueryRow(ctx, ContinuitySQL).Scan(&known, &seen); err != nil {
+	err = roundtrip.Unprepared(s.pool).QueryRow(ctx, ContinuitySQL).Scan(&known, &seen)
+	if err != nil {
 		return false, seen, fmt.Errorf("continuity of the ledger: %w", err)
 	}
 	return known, seen, nil
@@ -43,7 +44,8 @@ func (s *Store) Interrupt(ctx context.Context) error {
 
 // Recovery is a person's statement after a restore or a fail-over. Without Since and Backup nothing was lost.
 type Recovery struct {
-	Since *time.Time // effects of events from this time on are in doubt
+	// Since puts the effects of all events from this time on in doubt.
+	Since *time.Time
 	Note  string
 	// Backup is the time up to which the database knows everything. The effects that may have left since are in doubt:
 	// those of later events, and of earlier ones that a live consumer had not read.
@@ -53,7 +55,7 @@ type Recovery struct {
 	Replayed *[]replay.Scope
 }
 
-// Scopes returns those of Replayed.
+// Scopes returns the scopes of Replayed, or nil if there are none.
 func (r Recovery) Scopes() []replay.Scope {
 	if r.Replayed == nil {
 		return nil
@@ -77,25 +79,25 @@ const (
 //
 // It fails with [replay.ErrState] if nothing is in doubt, or if Since alone is given
 // and a running apply covers earlier events.
-func (s *Store) Recover(ctx context.Context, r Recovery, watch func(marked int64)) (marked int64, err error) {
-	from := cmp.Or(r.Backup, r.Since)
-	if from == nil && len(r.Scopes()) > 0 {
+func (s *Store) Recover(ctx context.Context, loss Recovery, watch func(marked int64)) (marked int64, err error) {
+	from := cmp.Or(loss.Backup, loss.Since)
+	if from == nil && len(loss.Scopes()) > 0 {
 		return 0, bilingual.Errorf("recover: replays in the lost time need the time of the backup: %w",
 			"recuperar: replays no tempo perdido pedem a hora do backup: %w", replay.ErrUsage)
 	}
-	if r.Backup == nil && r.Since != nil {
-		if err := s.coversUnfinished(ctx, *r.Since); err != nil {
+	if loss.Backup == nil && loss.Since != nil {
+		if err := s.coversUnfinished(ctx, *loss.Since); err != nil {
 			return 0, err
 		}
 	}
 	var before, after int64
 	err = s.pool.QueryRow(ctx, inDoubtSQL).Scan(&before)
 	if err == nil && from != nil {
-		err = s.markDoubts(ctx, r, watch)
+		err = s.markDoubts(ctx, loss, watch)
 	}
 	if err == nil {
 		err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-			if _, err := tx.Exec(ctx, recoverSQL, from, r.Note, s.origin); err != nil {
+			if _, err := tx.Exec(ctx, recoverSQL, from, loss.Note, s.origin); err != nil {
 				return err
 			}
 			return tx.QueryRow(ctx, inDoubtSQL).Scan(&after)
@@ -112,14 +114,14 @@ func (s *Store) coversUnfinished(ctx context.Context, since time.Time) error {
 		return fmt.Errorf("unfinished applies: %w", err)
 	}
 	for _, id := range slices.Sorted(slices.Values(ids)) {
-		r, err := s.Replay(ctx, id)
+		run, err := s.Replay(ctx, id)
 		if err != nil {
 			return err
 		}
-		first, last := query.Bounds(r.Scope)
+		first, last := query.Bounds(run.Scope)
 		var earliest *time.Time
 		err = db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-			return tx.QueryRow(ctx, firstUnfinishedSQL, query.ScopeArgs(r.Scope, first, last)...).Scan(&earliest)
+			return tx.QueryRow(ctx, firstUnfinishedSQL, query.ScopeArgs(run.Scope, first, last)...).Scan(&earliest)
 		})
 		if err != nil {
 			return fmt.Errorf("first event of %s: %w", id, err)
@@ -131,6 +133,7 @@ func (s *Store) coversUnfinished(ctx context.Context, since time.Time) error {
 	return nil
 }
 
+// refusedRecovery explains the database's refusal to recover a ledger that is not in doubt.
 func refusedRecovery(err error) error {
 	var said *pgconn.PgError
 	if errors.As(err, &said) && said.Code == knownServerCode {

@@ -13,50 +13,54 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// formerConsumerSQL finds a live consumer of Reprise that is none of $2, if $1 has no checkpoint. skips: no process has
-// its handler, and events of the types $3 wait for it.
+// formerConsumerSQL finds a live consumer of Reprise that is not configured, if @consumer has no checkpoint. The column
+// skips says that no process has its handler, and that events of the given types wait for it.
 const formerConsumerSQL = `
-	select c.execucao_id, c.ultima_posicao, not exists (
+	select progress.execucao_id, progress.ultima_posicao, not exists (
 			select from executor where papel = 'live' and visto_em > clock_timestamp() - interval '30 seconds'
-				and significado -> coalesce(nullif(substr(c.execucao_id, 9), ''), 'comissao') is not null)
+				and significado -> coalesce(nullif(substr(progress.execucao_id, 9), ''), 'comissao') is not null)
 		and exists (
-			select from (select tipo, historico from evento_arquivado where posicao > c.ultima_posicao
-				order by posicao desc limit 100000) e
-			where tipo = any($3::text[]) and historico is not true) as skips
-	from reprocessamento_checkpoint c
-	where split_part(c.execucao_id, '/', 1) = 'ao-vivo' and c.execucao_id <> all($2::text[])
-		and exists (select from reprocessamento_particao p where p.execucao_id = c.execucao_id)
-		and not exists (select from reprocessamento_checkpoint where execucao_id = $1)
-	order by skips desc, c.atualizado_em desc limit 1`
+			select from (select tipo, historico from evento_arquivado where posicao > progress.ultima_posicao
+				order by posicao desc limit 100000) event
+			where tipo = any(@types::text[]) and historico is not true) as skips
+	from reprocessamento_checkpoint progress
+	where split_part(progress.execucao_id, '/', 1) = 'ao-vivo' and progress.execucao_id <> all(@configured::text[])
+		and exists (select from reprocessamento_particao leased where leased.execucao_id = progress.execucao_id)
+		and not exists (select from reprocessamento_checkpoint where execucao_id = @consumer)
+	order by skips desc, progress.atualizado_em desc limit 1`
 
-// FormerConsumer names a live checkpoint that may be the handler's own from before a rename; the message is empty if
-// there is none. skips: a start at the end of the archive would leave events out.
-func (s *Store) FormerConsumer(ctx context.Context, h replay.Handler) (m message.Message, skips bool, err error) {
+// FormerConsumer names a live checkpoint that may be the handler's own from before a rename. The message is empty if
+// there is none. skips reports that a start at the end of the archive would leave events out.
+func (s *Store) FormerConsumer(ctx context.Context, handler replay.Handler) (
+	warning message.Message, skips bool, err error,
+) {
 	configured := []string{}
 	for name := range s.handlers {
 		configured = append(configured, replay.LiveCheckpoint(name))
 	}
 	var id string
 	var position int64
-	err = s.pool.QueryRow(ctx, formerConsumerSQL, replay.LiveCheckpoint(h.Name()), configured, h.Types()).
+	err = s.pool.QueryRow(ctx, formerConsumerSQL, pgx.StrictNamedArgs{
+		"consumer": replay.LiveCheckpoint(handler.Name()), "configured": configured, "types": handler.Types(),
+	}).
 		Scan(&id, &position, &skips)
 	if db.IsNoRows(err) {
-		return m, false, nil
+		return warning, false, nil
 	}
 	if err != nil {
-		return m, false, fmt.Errorf("earlier live consumers: %w", err)
+		return warning, false, fmt.Errorf("earlier live consumers: %w", err)
 	}
 	_, name, _ := strings.Cut(id, "/")
-	return message.HandlerGone(h.Name(), cmp.Or(name, replay.Original), position), skips, nil
+	return message.HandlerGone(handler.Name(), cmp.Or(name, replay.Original), position), skips, nil
 }
 
 // tasksSQL lists the schedules that have slots, with one index look-up for each.
 const tasksSQL = `
-	with recursive t as (
+	with recursive task as (
 		select min(tarefa) as nome from agenda_disparo
 		union all
-		select (select min(tarefa) from agenda_disparo where tarefa > t.nome) from t where nome is not null)
-	select nome from t where nome is not null`
+		select (select min(tarefa) from agenda_disparo where tarefa > task.nome) from task where nome is not null)
+	select nome from task where nome is not null`
 
 // FormerSchedules names the schedules that may be former names of one without slots.
 func (s *Store) FormerSchedules(ctx context.Context, task string) (list []message.Message, err error) {

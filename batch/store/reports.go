@@ -20,7 +20,7 @@ const takeEndedSQL = `
 	with ended as (
 		update reprocessamento set relatado_em = terminado_em
 		where terminado_em > statement_timestamp() - interval '1 day' and relatado_em is distinct from terminado_em
-			and (estado = any($1) or estado = 'concluido' and id in (
+			and (estado = any(@states) or estado = 'concluido' and id in (
 				select execucao_id from mudanca where substituida_em is null and estado = 'aberta'))
 		returning id, terminado_em
 	), opened as (
@@ -34,16 +34,18 @@ const takeEndedSQL = `
 // ReportEnded inserts report jobs for replays that ended in one of these states and were not reported yet, and for
 // checks whose finding has opened.
 func (s *Store) ReportEnded(ctx context.Context, states []replay.State, targets []string) error {
-	names := make([]string, len(states)) // without prepared statements pgx cannot send a list of a named type
+	// Without prepared statements, pgx cannot send a list of a named type.
+	names := make([]string, len(states))
 	for i, state := range states {
 		names[i] = string(state)
 	}
 	err := db.InTx(ctx, s.pool, func(tx pgx.Tx) error {
-		type end struct {
+		type endedReplay struct {
 			Replay string
 			At     time.Time
 		}
-		ended, err := db.Collect(ctx, tx, pgx.RowToStructByName[end], takeEndedSQL, names)
+		ended, err := db.Collect(ctx, tx, pgx.RowToStructByName[endedReplay], takeEndedSQL,
+			pgx.StrictNamedArgs{"states": names})
 		if err != nil {
 			return err
 		}
@@ -63,6 +65,7 @@ func (s *Store) ReportEnded(ctx context.Context, states []replay.State, targets 
 // reportAttempts covers about eight hours of retries.
 const reportAttempts = 12
 
+// insertReports inserts one job for each target, so that a target that fails holds up no other.
 func (s *Store) insertReports(ctx context.Context, tx pgx.Tx, id string, until time.Time, targets []string) error {
 	for _, target := range targets {
 		opts := insertOpts(ReportQueue, 4)

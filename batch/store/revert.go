@@ -19,8 +19,10 @@ import (
 
 // RevertProgress says how far a revert is.
 type RevertProgress struct {
-	Restored, Orders int64           // of the orders that the apply changed
-	Waiting          message.Message // why it waits; may be empty
+	// Orders counts the orders that the apply changed, and Restored those of them that are restored.
+	Restored, Orders int64
+	// Waiting says why the revert waits. It is empty otherwise.
+	Waiting message.Message
 }
 
 // Revert restores the state from before an apply, for orders that still have the applied state and to which nobody
@@ -37,34 +39,34 @@ func (s *Store) Revert(ctx context.Context, id string) (reverted, left int64, er
 func (s *Store) RevertWatched(ctx context.Context, id string, watch func(RevertProgress)) (
 	reverted, left int64, err error,
 ) {
-	r, err := s.Replay(ctx, id)
+	run, err := s.Replay(ctx, id)
 	if err != nil {
 		return 0, 0, err
 	}
-	h, err := s.handlers.Get(r.Handler)
+	handler, err := s.handlers.Get(run.Handler)
 	if err != nil {
 		return 0, 0, err
 	}
-	v := &revert{Store: s, id: id, watch: watch}
+	reverting := &revertRun{Store: s, id: id, watch: watch}
 	finished := []replay.State{replay.Done, replay.Partial, replay.Failed, replay.Cancelled, replay.Paused}
-	_, err = s.transition(ctx, id, message.Reverting(id), finished, func(tx pgx.Tx, r replay.Replay) error {
-		return v.begin(ctx, tx, r, h)
+	_, err = s.changeState(ctx, id, message.Reverting(id), finished, func(tx pgx.Tx, r replay.Replay) error {
+		return reverting.beginRevert(ctx, tx, r, handler)
 	})
 	if err != nil {
 		return 0, 0, err
 	}
-	watch(v.progress)
-	if err := accepted.StoreBeforeWriting(ctx, s.pool, h, v.table); err != nil {
+	watch(reverting.progress)
+	if err := accepted.StoreBeforeWriting(ctx, s.pool, handler, reverting.table); err != nil {
 		return 0, 0, err
 	}
-	stay, err := v.restoreRows(ctx)
+	stay, err := reverting.restoreRows(ctx)
 	if err == nil {
-		err = v.end(ctx, stay)
+		err = reverting.endRevert(ctx, stay)
 	}
 	if err != nil {
-		return v.progress.Restored, 0, message.Wrap(message.Reverting(id), cmp.Or(ctx.Err(), err))
+		return reverting.progress.Restored, 0, message.Wrap(message.Reverting(id), cmp.Or(ctx.Err(), err))
 	}
-	return v.progress.Restored, max(v.progress.Orders-v.progress.Restored, 0), nil
+	return reverting.progress.Restored, max(reverting.progress.Orders-reverting.progress.Restored, 0), nil
 }
 
 const (
@@ -79,46 +81,50 @@ const (
 		set revertido_em = clock_timestamp(), revertido_por = session_user, atualizado_em = clock_timestamp(),
 			revertendo = true, revertidos = case when revertendo then revertidos else 0 end,
 			espera = null, espera_msg = null
-		where id = $1 returning revertido_em, revertidos`
+		where id = @apply returning revertido_em, revertidos`
 	endRevertSQL = `
 		update reprocessamento
 		set revertido_em = clock_timestamp(), revertendo = false, espera = null, espera_msg = null,
 			atualizado_em = clock_timestamp()
-		where id = $1`
+		where id = @apply`
 
-	// The keys $2 could not be restored, and keep their tombstones.
+	// unburySQL takes back an apply's tombstones. The keys @stay could not be restored, and keep theirs.
 	unburySQL = `
 		with anteriores as (
 			update estado_apagado set versao = antes_versao, antes_versao = null, execucao_id = null
-			where execucao_id = $1 and antes_versao is not null and chave not in (select unnest($2::text[]))
+			where execucao_id = @apply and antes_versao is not null and chave not in (select unnest(@stay::text[]))
 		)
 		delete from estado_apagado
-		where execucao_id = $1 and antes_versao is null and chave not in (select unnest($2::text[]))`
+		where execucao_id = @apply and antes_versao is null and chave not in (select unnest(@stay::text[]))`
 )
 
-// revert is one run of a revert.
-type revert struct {
+// revertRun is one run of a revert. An interrupted revert takes several.
+type revertRun struct {
 	*Store
-	id       string
-	table    *state.Table
-	began    time.Time // tells this run from a later one, which takes over
+	id    string
+	table *state.Table
+	// began tells this run from a later one, which takes over.
+	began    time.Time
 	progress RevertProgress
 	watch    func(RevertProgress)
 }
 
-// begin ends the apply and withdraws its effects, before any row is restored. The caller holds the replay's row lock.
-func (v *revert) begin(ctx context.Context, tx pgx.Tx, r replay.Replay, h replay.Handler) (err error) {
-	if r.Mode != replay.Apply {
+// beginRevert ends the apply and withdraws its effects, before any row is restored. The caller holds the replay's row
+// lock.
+func (v *revertRun) beginRevert(ctx context.Context, tx pgx.Tx, apply replay.Replay, handler replay.Handler) (
+	err error,
+) {
+	if apply.Mode != replay.Apply {
 		return message.Wrap(message.ChangedNothing(), replay.ErrState)
 	}
-	if h.State() == nil {
-		return message.Wrap(message.NoState(h.Name()), replay.ErrState)
+	if handler.State() == nil {
+		return message.Wrap(message.NoState(handler.Name()), replay.ErrState)
 	}
 	if err := db.RaiseLimits(ctx, tx); err != nil {
 		return err
 	}
-	if r.State == replay.Paused && r.PlannedAt != nil {
-		sum, err := SummarizeStopped(ctx, tx, r)
+	if apply.State == replay.Paused && apply.PlannedAt != nil {
+		sum, err := SummarizeStopped(ctx, tx, apply)
 		if err != nil {
 			return err
 		}
@@ -130,7 +136,9 @@ func (v *revert) begin(ctx context.Context, tx pgx.Tx, r replay.Replay, h replay
 	if err := StartOver(ctx, tx, v.id); err != nil {
 		return err
 	}
-	if v.table, err = state.Read(ctx, tx, h.Name(), *h.State()); err != nil { // with today's columns and foreign keys
+	// The table is read anew, because the revert must respect today's columns and foreign keys.
+	v.table, err = state.Read(ctx, tx, handler.Name(), *handler.State())
+	if err != nil {
 		return err
 	}
 	// Planning checks the role's rights, so that a revert which cannot write does not begin.
@@ -147,29 +155,30 @@ func (v *revert) begin(ctx context.Context, tx pgx.Tx, r replay.Replay, h replay
 	if _, err := tx.Exec(ctx, nameOriginSQL, v.origin); err != nil {
 		return err
 	}
-	if err := tx.QueryRow(ctx, beginRevertSQL, v.id).Scan(&v.began, &v.progress.Restored); err != nil {
+	if err := tx.QueryRow(ctx, beginRevertSQL, pgx.StrictNamedArgs{"apply": v.id}).Scan(&v.began,
+		&v.progress.Restored); err != nil {
 		return err
 	}
 	return check.AfterApply(ctx, tx, v.Reader, v.id)
 }
 
-// end takes back the apply's tombstones, and records the revert with its count. stay are the keys that were not
+// endRevert takes back the apply's tombstones, and records the revert with its count. stay are the keys that were not
 // restored.
-func (v *revert) end(ctx context.Context, stay []string) error {
+func (v *revertRun) endRevert(ctx context.Context, stay []string) error {
 	return db.InTx(ctx, v.pool, func(tx pgx.Tx) error {
-		if err := v.hold(ctx, tx); err != nil {
+		if err := v.holdReplay(ctx, tx); err != nil {
 			return err
 		}
 		if err := stepwise.Begin(ctx, tx, v.table); err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, unburySQL, v.id, stay); err != nil {
+		if _, err := tx.Exec(ctx, unburySQL, pgx.StrictNamedArgs{"apply": v.id, "stay": stay}); err != nil {
 			return err
 		}
 		if _, err := tx.Exec(ctx, nameOriginSQL, v.origin); err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, endRevertSQL, v.id); err != nil {
+		if _, err := tx.Exec(ctx, endRevertSQL, pgx.StrictNamedArgs{"apply": v.id}); err != nil {
 			return err
 		}
 		return errors.Join(check.AfterApply(ctx, tx, v.Reader, v.id), Notify(ctx, tx, v.id))
@@ -178,8 +187,9 @@ func (v *revert) end(ctx context.Context, stay []string) error {
 
 const holdRevertSQL = `select from reprocessamento where id = $1 and revertendo and revertido_em = $2 for no key update`
 
-// hold locks the replay's row for a transaction of this run. It fails if the apply was resumed, or reverted again.
-func (v *revert) hold(ctx context.Context, tx pgx.Tx) error {
+// holdReplay locks the replay's row for a transaction of this run. It fails if the apply was resumed, or reverted
+// again.
+func (v *revertRun) holdReplay(ctx context.Context, tx pgx.Tx) error {
 	tag, err := tx.Exec(ctx, holdRevertSQL, v.id, v.began)
 	if err == nil && tag.RowsAffected() == 0 {
 		return message.Refuse(message.RevertOvertaken(), replay.ErrHeld)

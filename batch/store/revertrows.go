@@ -21,11 +21,13 @@ import (
 // A revert stores no position. A restored row is no longer as the apply left it, so a later run passes over it.
 
 const (
-	revertPage = 20_000 // keys that are read at a time
+	// revertPage is the number of keys that are read at a time.
+	revertPage = 20_000
 	// mostTraded bounds the one transaction in which refused keys may trade their values.
 	mostTraded = 250_000
 
-	revertPause = 500 * time.Millisecond // before locks or replicas are asked again
+	// revertPause is the time after which a revert asks for locks or replicas again.
+	revertPause = 500 * time.Millisecond
 )
 
 // revertPageSQL reads the keys from $2 on. No key is before the empty one.
@@ -34,36 +36,43 @@ const revertPageSQL = `
 
 // revertPass is one pass over some keys, and what it left.
 type revertPass struct {
-	*revert
+	*revertRun
 	gate  *throttle.Gate
 	sizer *giveway.Sizer
 
-	backwards     bool // it goes from the newest event to the oldest
-	restored      int64
-	busy          []string
-	stay, refused []string // see [stepwise.Restored]
+	// backwards says that the pass goes from the newest event to the oldest.
+	backwards bool
+	restored  int64
+	busy      []string
+	// stay and refused collect the keys that [stepwise.Restored] reports under these names.
+	stay, refused []string
 }
 
 // restoreRows passes over all keys, and then over those that are left, while rows are busy or a pass restores any. It
 // returns the keys that stay.
-func (v *revert) restoreRows(ctx context.Context) (stay []string, err error) {
-	p := revertPass{revert: v, gate: throttle.New(v.pool), sizer: new(giveway.Sizer)}
-	if err := p.overAllKeys(ctx); err != nil {
+func (v *revertRun) restoreRows(ctx context.Context) (stay []string, err error) {
+	pass := revertPass{revertRun: v, gate: throttle.New(v.pool), sizer: new(giveway.Sizer)}
+	if err := pass.restoreAllKeys(ctx); err != nil {
 		return nil, err
 	}
 	for traded := false; ; {
-		last := p
-		p.busy = nil
+		last := pass
+		pass.busy = nil
 		mayTrade := len(last.refused) > 1 && len(last.refused) <= mostTraded
 		switch {
 		case len(last.busy) > 0:
-			err = p.overBusyKeys(ctx, last.busy)
+			err = pass.retryBusyKeys(ctx, last.busy)
 		case mayTrade && !traded:
-			traded, err = p.trade(ctx)
-		case last.restored > 0 && len(last.stay) > 0: // a restored row may have freed a value or a parent
-			p.stay, p.refused, p.restored, traded = nil, nil, 0, false
-			p.backwards = !p.backwards // a chain may run either way
-			err = p.overInEventOrder(ctx, last.stay)
+			traded, err = pass.tradeValues(ctx)
+		case last.restored > 0 && len(last.stay) > 0:
+			// A restored row may have freed a unique value or a parent that another row needs.
+			pass.stay = nil
+			pass.refused = nil
+			pass.restored = 0
+			traded = false
+			// Rows that depend on each other may do so in either direction.
+			pass.backwards = !pass.backwards
+			err = pass.restoreInEventOrder(ctx, last.stay)
 		default:
 			return last.stay, nil
 		}
@@ -73,7 +82,8 @@ func (v *revert) restoreRows(ctx context.Context) (stay []string, err error) {
 	}
 }
 
-func (p *revertPass) overAllKeys(ctx context.Context) error {
+// restoreAllKeys passes over the apply's diff page by page, so that a diff of any size fits in memory.
+func (p *revertPass) restoreAllKeys(ctx context.Context) error {
 	for from := ""; ; {
 		var keys []string
 		err := db.InTx(ctx, p.pool, func(tx pgx.Tx) (err error) {
@@ -88,9 +98,9 @@ func (p *revertPass) overAllKeys(ctx context.Context) error {
 			return err
 		}
 		if len(keys) <= revertPage {
-			return p.over(ctx, keys, len(keys))
+			return p.restoreKeys(ctx, keys, len(keys))
 		}
-		if err := p.over(ctx, keys[:revertPage], revertPage); err != nil {
+		if err := p.restoreKeys(ctx, keys[:revertPage], revertPage); err != nil {
 			return err
 		}
 		from = keys[revertPage]
@@ -98,16 +108,17 @@ func (p *revertPass) overAllKeys(ctx context.Context) error {
 }
 
 const eventOrderSQL = `
-	select u.pedido from unnest($2::text[]) u(pedido)
+	select given.pedido from unnest(@keys::text[]) given(pedido)
 	order by (
-		select e.posicao from reprocessamento_diff d
-		join evento_arquivado e on e.pedido_id = d.pedido_id and e.versao = d.depois_versao
-		where d.execucao_id = $1 and d.pedido_id = u.pedido), u.pedido`
+		select event.posicao from reprocessamento_diff diff
+		join evento_arquivado event on event.pedido_id = diff.pedido_id and event.versao = diff.depois_versao
+		where diff.execucao_id = @apply and diff.pedido_id = given.pedido), given.pedido`
 
-// overInEventOrder restores keys in the order of their events, in which values have passed from one row to the next.
-func (p *revertPass) overInEventOrder(ctx context.Context, keys []string) error {
+// restoreInEventOrder restores keys in the order of their events, in which values have passed from one row to the next.
+func (p *revertPass) restoreInEventOrder(ctx context.Context, keys []string) error {
 	err := db.LongTx(ctx, p.pool, func(tx pgx.Tx) (err error) {
-		keys, err = db.Collect(ctx, tx, pgx.RowTo[string], eventOrderSQL, p.id, keys)
+		keys, err = db.Collect(ctx, tx, pgx.RowTo[string], eventOrderSQL,
+			pgx.StrictNamedArgs{"apply": p.id, "keys": keys})
 		return err
 	})
 	if err != nil {
@@ -116,19 +127,19 @@ func (p *revertPass) overInEventOrder(ctx context.Context, keys []string) error 
 	if p.backwards {
 		slices.Reverse(keys)
 	}
-	return p.over(ctx, keys, len(keys))
+	return p.restoreKeys(ctx, keys, len(keys))
 }
 
-// overBusyKeys tries keys again that were busy, and names those that still are.
-func (p *revertPass) overBusyKeys(ctx context.Context, keys []string) error {
-	if err := p.over(ctx, keys, giveway.RetrySize(len(keys))); err != nil || len(p.busy) == 0 {
+// retryBusyKeys tries keys again that were busy, and names those that still are.
+func (p *revertPass) retryBusyKeys(ctx context.Context, keys []string) error {
+	if err := p.restoreKeys(ctx, keys, giveway.RetrySize(len(keys))); err != nil || len(p.busy) == 0 {
 		return err
 	}
-	return p.wait(ctx, message.RowsBusy(p.table.Name, slices.Sorted(slices.Values(p.busy))), revertPause)
+	return p.reportAndPause(ctx, message.RowsBusy(p.table.Name, slices.Sorted(slices.Values(p.busy))), revertPause)
 }
 
-// over restores keys in batches of no more than most.
-func (p *revertPass) over(ctx context.Context, keys []string, most int) error {
+// restoreKeys restores keys in batches of no more than most.
+func (p *revertPass) restoreKeys(ctx context.Context, keys []string, most int) error {
 	for next := most; len(keys) > 0; {
 		permit, err := p.awaitPermit(ctx)
 		if err != nil {
@@ -136,7 +147,7 @@ func (p *revertPass) over(ctx context.Context, keys []string, most int) error {
 		}
 		size := min(permit.Rows(p.sizer.Size()), len(keys), next)
 		taken, err := giveway.Try(size, func(n int, way giveway.Way) error {
-			return p.restore(ctx, permit, keys[:n], way, restoreBatch)
+			return p.commitBatch(ctx, permit, keys[:n], way, restoreBatch)
 		})
 		if errors.Is(err, errSplit) {
 			next = taken / 2
@@ -146,38 +157,43 @@ func (p *revertPass) over(ctx context.Context, keys []string, most int) error {
 			return err
 		}
 		// After a batch had to be halved, the cause is probably among the next few keys.
-		keys, next = keys[taken:], min(2*taken, most)
+		keys = keys[taken:]
+		next = min(2*taken, most)
 	}
 	return nil
 }
 
-// trade offers the refused keys to the database together: those of different batches may have swapped their values. It
-// reports whether the database has answered, and not met a lock.
-func (p *revertPass) trade(ctx context.Context) (answered bool, err error) {
+// tradeValues offers the refused keys to the database together: those of different batches may have swapped their
+// values. It reports whether the database has answered, and not met a lock.
+func (p *revertPass) tradeValues(ctx context.Context) (answered bool, err error) {
 	permit, err := p.awaitPermit(ctx)
 	if err != nil {
 		return false, err
 	}
-	stay, refused := p.stay, slices.Sorted(slices.Values(p.refused))
-	p.stay, p.refused = without(stay, refused), nil // the batch adds those of them that are still left
-	err = p.restore(ctx, permit, refused, giveway.Hope, stepwise.RevertAtOnce)
+	stay := p.stay
+	refused := slices.Sorted(slices.Values(p.refused))
+	// The batch adds those of the refused keys again that it cannot restore.
+	p.stay = withoutKeys(stay, refused)
+	p.refused = nil
+	err = p.commitBatch(ctx, permit, refused, giveway.Hope, stepwise.RevertAtOnce)
 	if giveway.Met(err) {
-		p.stay, p.refused = stay, refused
-		return false, p.wait(ctx, message.RowsBusy(p.table.Name, refused), revertPause)
+		p.stay = stay
+		p.refused = refused
+		return false, p.reportAndPause(ctx, message.RowsBusy(p.table.Name, refused), revertPause)
 	}
 	return true, err
 }
 
-// without returns the keys that a sorted list lacks.
-func without(keys, sorted []string) []string {
+// withoutKeys returns the keys that a sorted list lacks.
+func withoutKeys(keys, sorted []string) []string {
 	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
 		_, found := slices.BinarySearch(sorted, key)
 		return found
 	})
 }
 
-// restorer restores the rows of some keys within a transaction.
-type restorer func(context.Context, pgx.Tx, *state.Table, string, []string) (stepwise.Restored, error)
+// rowRestorer restores the rows of some keys within a transaction.
+type rowRestorer func(context.Context, pgx.Tx, *state.Table, string, []string) (stepwise.Restored, error)
 
 // mostBisected bounds a batch that searches for its refused keys. That takes up to two statements for each, with all
 // its rows locked.
@@ -186,11 +202,14 @@ const mostBisected = 16
 // errSplit rolls back a larger batch of which the database refuses a key.
 var errSplit = errors.New("the batch must be split")
 
-func restoreBatch(ctx context.Context, tx pgx.Tx, t *state.Table, id string, keys []string) (stepwise.Restored, error) {
+// restoreBatch is the usual [rowRestorer]. It searches only a small batch for refused keys, and has a larger one split.
+func restoreBatch(ctx context.Context, tx pgx.Tx, table *state.Table, id string, keys []string) (
+	stepwise.Restored, error,
+) {
 	if len(keys) <= mostBisected {
-		return stepwise.Revert(ctx, tx, t, id, keys)
+		return stepwise.Revert(ctx, tx, table, id, keys)
 	}
-	did, err := stepwise.RevertAtOnce(ctx, tx, t, id, keys)
+	did, err := stepwise.RevertAtOnce(ctx, tx, table, id, keys)
 	if err == nil && len(did.Refused) > 0 {
 		err = errSplit
 	}
@@ -200,27 +219,30 @@ func restoreBatch(ctx context.Context, tx pgx.Tx, t *state.Table, id string, key
 const countRestoredSQL = `
 	update reprocessamento set revertidos = revertidos + $2, atualizado_em = clock_timestamp() where id = $1`
 
-// restore restores and counts one batch, in one transaction.
-func (p *revertPass) restore(ctx context.Context, permit throttle.Permit, keys []string, way giveway.Way,
-	restoreRows restorer,
+// commitBatch restores and counts one batch, in one transaction.
+func (p *revertPass) commitBatch(ctx context.Context, permit throttle.Permit, keys []string, way giveway.Way,
+	restoreRows rowRestorer,
 ) error {
 	var busy []string
 	var did stepwise.Restored
 	var locked time.Time
 	err := giveway.InTx(ctx, p.pool, p.table, way, func(tx pgx.Tx, guard giveway.Guard) (err error) {
-		if err := p.hold(ctx, tx); err != nil {
+		if err := p.holdReplay(ctx, tx); err != nil {
 			return err
 		}
 		if err := stepwise.Begin(ctx, tx, p.table); err != nil {
 			return err
 		}
-		locked, did = time.Now(), stepwise.Restored{}
-		if busy, err = guard(p.table, keys); err != nil {
+		locked = time.Now()
+		did = stepwise.Restored{}
+		busy, err = guard(p.table, keys)
+		if err != nil {
 			return err
 		}
 		slices.Sort(busy)
-		if free := without(keys, busy); len(free) > 0 {
-			if did, err = restoreRows(ctx, tx, p.table, p.id, free); err != nil {
+		if free := withoutKeys(keys, busy); len(free) > 0 {
+			did, err = restoreRows(ctx, tx, p.table, p.id, free)
+			if err != nil {
 				return err
 			}
 		}
@@ -232,7 +254,9 @@ func (p *revertPass) restore(ctx context.Context, permit throttle.Permit, keys [
 	}
 	failpoint.Hit(failpoint.AfterBatch)
 	p.sizer.Observe(len(keys)-len(busy), time.Since(locked))
-	p.busy, p.stay, p.refused = append(p.busy, busy...), append(p.stay, did.Stay...), append(p.refused, did.Refused...)
+	p.busy = append(p.busy, busy...)
+	p.stay = append(p.stay, did.Stay...)
+	p.refused = append(p.refused, did.Refused...)
 	p.restored += did.Reverted
 	p.progress.Restored += did.Reverted
 	if err := p.gate.Charge(ctx, permit, did.Reverted); err != nil {
@@ -240,14 +264,15 @@ func (p *revertPass) restore(ctx context.Context, permit throttle.Permit, keys [
 	}
 	switch {
 	case len(busy) == len(keys) && p.progress.Waiting.IsZero():
-		return p.wait(ctx, message.RowsBusy(p.table.Name, busy), 0)
+		return p.reportAndPause(ctx, message.RowsBusy(p.table.Name, busy), 0)
 	case len(busy) < len(keys) && !permit.Paced() && !p.progress.Waiting.IsZero():
-		return p.wait(ctx, message.Message{}, 0)
+		return p.reportAndPause(ctx, message.Message{}, 0)
 	}
 	p.watch(p.progress)
 	return nil
 }
 
+// awaitPermit waits until the apply's throttle allows the next batch.
 func (p *revertPass) awaitPermit(ctx context.Context) (throttle.Permit, error) {
 	for {
 		permit, err := p.gate.Ask(ctx, p.id)
@@ -258,7 +283,7 @@ func (p *revertPass) awaitPermit(ctx context.Context) (throttle.Permit, error) {
 		if permit.Wait > 0 {
 			pause = min(permit.Wait, pause)
 		}
-		if err := p.wait(ctx, permit.Held, pause); err != nil {
+		if err := p.reportAndPause(ctx, permit.Held, pause); err != nil {
 			return permit, err
 		}
 	}
@@ -268,10 +293,10 @@ func (p *revertPass) awaitPermit(ctx context.Context) (throttle.Permit, error) {
 const revertWaitsSQL = `
 	update reprocessamento set espera = $2::text, espera_msg = $3::jsonb, atualizado_em = clock_timestamp() where id = $1`
 
-// wait stores and shows why the revert waits, and pauses.
-func (v *revert) wait(ctx context.Context, why message.Message, pause time.Duration) error {
+// reportAndPause stores and shows why the revert waits, and pauses.
+func (v *revertRun) reportAndPause(ctx context.Context, why message.Message, pause time.Duration) error {
 	err := db.InTx(ctx, v.pool, func(tx pgx.Tx) error {
-		if err := v.hold(ctx, tx); err != nil {
+		if err := v.holdReplay(ctx, tx); err != nil {
 			return err
 		}
 		text, coded := why.Columns()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -15,7 +16,7 @@ import (
 	"reprise.dev/reprise/batch/schedule"
 )
 
-// ErrAtWork: the slot has to wait, because its task still runs.
+// ErrAtWork says that a slot has to wait, because its task still runs.
 var ErrAtWork = errors.New("at work")
 
 // JobIsAlive selects a running job j whose process sent a heartbeat lately, or has just started the job.
@@ -27,17 +28,20 @@ const JobIsAlive = ` (
 
 // atWorkSQL finds the newest other slot of a task with an unfinished job: either not started, or worked by a process
 // with a recent heartbeat. A dead or frozen process must not block the next sweep. It starts from the jobs, because few
-// are unfinished while slots are kept for ever. $2: the slot to ignore.
-const atWorkSQL = `
-	select a.executor, a.reivindicado_em
-	from ` + jobqueue.Jobs + ` j
+// are unfinished while slots are kept for ever.
+var atWorkSQL = `
+	select claimed.executor, claimed.reivindicado_em
+	from ` + jobqueue.Jobs + ` job
 	cross join lateral (
 		select executor, previsto_para, reivindicado_em, estado from agenda_disparo
-		where tarefa = $1 and previsto_para = (j.args->>'previsto_para')::timestamptz limit 1) a
-	where j.kind = $3 and` + JobIsOpen + `
-	  and j.args->>'tarefa' = $1 and a.previsto_para <> $2 and a.estado = 'executando'
-	  and (j.state <> 'running' or` + JobIsAlive + `)
-	order by a.previsto_para desc limit 1`
+		where tarefa = @task and previsto_para = (job.args->>'previsto_para')::timestamptz limit 1) claimed
+	where job.kind = @kind and` + withJobAlias(JobIsOpen) + `
+	  and job.args->>'tarefa' = @task and claimed.previsto_para <> @own_slot and claimed.estado = 'executando'
+	  and (job.state <> 'running' or` + withJobAlias(JobIsAlive) + `)
+	order by claimed.previsto_para desc limit 1`
+
+// withJobAlias adapts a released condition on the job "j" to the alias "job".
+func withJobAlias(condition string) string { return strings.ReplaceAll(condition, "j.", "job.") }
 
 // TaskAtWork reports whether a task still runs for another slot, with its host and start. The caller must hold the
 // claim of its own slot or the table lock, so that one of two concurrent callers sees the other.
@@ -48,7 +52,10 @@ func TaskAtWork(ctx context.Context, tx pgx.Tx, task string, slot time.Time) (by
 	if err != nil {
 		return "", since, false, err
 	}
-	err = tx.QueryRow(ctx, sql, task, slot, SweepArgs{}.Kind()).Scan(&by, &since)
+	err = tx.QueryRow(ctx, sql, pgx.StrictNamedArgs{
+		"task": task, "own_slot": slot,
+		"kind": SweepArgs{}.Kind(),
+	}).Scan(&by, &since)
 	if db.IsNoRows(err) {
 		return "", since, false, nil
 	}
@@ -76,81 +83,91 @@ func (s *Store) EndSlot(ctx context.Context, task string, slot time.Time, state 
 }
 
 // RunNow starts a schedule's task at once. It uses the slot that is due and did not run, or creates one. While the task
-// runs it fails with [ErrHeld], naming who started it. by is the caller's name.
-func (s *Store) RunNow(ctx context.Context, sched Schedule, by string) (replay.Firing, error) {
-	spec, err := schedule.Parse(sched.Spec)
+// runs it fails with [replay.ErrHeld], naming who started it. by is the caller's name.
+func (s *Store) RunNow(ctx context.Context, entry Schedule, by string) (replay.Firing, error) {
+	spec, err := schedule.Parse(entry.Spec)
 	if err != nil {
-		return replay.Firing{}, message.Wrap(message.RunningNow(sched.Name), fmt.Errorf("%w: %w", replay.ErrUsage, err))
+		return replay.Firing{}, message.Wrap(message.RunningNow(entry.Name), fmt.Errorf("%w: %w", replay.ErrUsage, err))
 	}
-	f := replay.Firing{Task: sched.Name, State: schedule.Running, Host: by}
+	firing := replay.Firing{Task: entry.Name, State: schedule.Running, Host: by}
 	err = pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		// This waits for a concurrent claim of a slot, and then sees it.
 		if _, err := tx.Exec(ctx, `lock table agenda_disparo in share row exclusive mode`); err != nil {
 			return err
 		}
-		holder, since, busy, err := TaskAtWork(ctx, tx, f.Task, time.Time{})
+		holder, since, busy, err := TaskAtWork(ctx, tx, firing.Task, time.Time{})
 		if err != nil {
 			return err
 		}
 		if busy {
 			return message.Wrap(message.AtWork(holder, since), replay.ErrHeld)
 		}
-		if err := tx.QueryRow(ctx, `select clock_timestamp()`).Scan(&f.Slot); err != nil {
+		if err := tx.QueryRow(ctx, `select clock_timestamp()`).Scan(&firing.Slot); err != nil {
 			return err
 		}
-		last, _, err := LastSlot(ctx, tx, f.Task, f.Slot)
+		last, _, err := LastSlot(ctx, tx, firing.Task, firing.Slot)
 		if err != nil {
 			return err
 		}
 		if last != nil {
-			due := schedule.Due(spec, sched.Zone, *last, f.Slot)
-			if since, err := passesSince(ctx, tx, sched); err != nil {
+			due := schedule.Due(spec, entry.Zone, *last, firing.Slot)
+			if since, err := passesSince(ctx, tx, entry); err != nil {
 				return err
 			} else if since != nil {
-				due = sched.distinct(spec, due)
+				due = entry.distinctSlots(spec, due)
 			}
-			newest, _, err := NewestDue(ctx, tx, sched, due, by)
+			newest, _, err := NewestDue(ctx, tx, entry, due, by)
 			if err != nil {
 				return err
 			}
 			if !newest.IsZero() {
-				f.Slot = newest
+				firing.Slot = newest
 			}
 		}
-		if _, err := tx.Exec(ctx, ClaimSlotSQL, f.Task, f.Slot, by, f.State, nil, nil); err != nil {
+		if _, err := tx.Exec(ctx, ClaimSlotSQL, firing.Task, firing.Slot, by, firing.State, nil, nil); err != nil {
 			return err
 		}
-		did, err := RunTask(context.WithValue(ctx, askedNow{}, true), sched.Task, tx, f.Slot)
+		did, err := RunTask(context.WithValue(ctx, askedNow{}, true), entry.Task, tx, firing.Slot)
 		if err != nil {
 			return err
 		}
-		f.State, f.Detail = did.State, did.Detail
-		if f.State == schedule.Running {
+		firing.State = did.State
+		firing.Detail = did.Detail
+		if firing.State == schedule.Running {
 			return nil
 		}
-		text, coded := f.Detail.Columns()
-		_, err = tx.Exec(ctx, TakeOutcomeSQL, f.Task, f.Slot, f.State, text, coded)
+		text, coded := firing.Detail.Columns()
+		_, err = tx.Exec(ctx, TakeOutcomeSQL, firing.Task, firing.Slot, firing.State, text, coded)
 		return err
 	})
 	if err != nil {
-		return replay.Firing{}, message.Wrap(message.RunningNow(sched.Name), err)
+		return replay.Firing{}, message.Wrap(message.RunningNow(entry.Name), err)
 	}
-	return f, nil
+	return firing, nil
 }
 
 // Schedule is one entry of the configuration.
 type Schedule struct {
-	Name     string
-	Spec     string         // five cron fields, or a descriptor such as @every 5m
-	Zone     *time.Location // time zone of the fields
-	Deadline time.Duration  // how late a missed slot is still run; 0: an hour
+	Name string
+	// Spec has five cron fields, or a descriptor such as @every 5m.
+	Spec string
+	// Zone is the time zone of those fields.
+	Zone *time.Location
+	// Deadline says how late a missed slot is still run. 0 stands for an hour.
+	Deadline time.Duration
 	Task     Task
-	Queues   bool     // the task queues a replay, and the slot ends with it
-	Applies  bool     // that replay is an apply
-	Sweeps   bool     // the task sweeps
-	Reports  bool     // the task reports the night
-	Watches  []Watch  // the handlers that its replays check
-	CheckDay DayCheck // nil unless it checks
+	// Queues says that the task queues a replay, and that the slot ends with it.
+	Queues bool
+	// Applies says that this replay is an apply.
+	Applies bool
+	// Sweeps says that the task sweeps.
+	Sweeps bool
+	// Reports says that the task reports the night.
+	Reports bool
+	// Watches has the handlers that the schedule's replays check.
+	Watches []Watch
+	// CheckDay is nil unless the schedule checks.
+	CheckDay DayCheck
 	// Tolerance is that of its checks. It is nil unless the task queues replays.
 	Tolerance *replay.Tolerance
 	// ScopeOf returns the scope of the replays that a slot queues. It is nil unless the task queues some.
@@ -171,7 +188,7 @@ const TakeOutcomeSQL = `
 		terminado_em = case when $3::text <> 'executando' then clock_timestamp() end
 	where tarefa = $1 and previsto_para = $2`
 
-// ClaimSlotSQL claims a slot: $1 its task, $2 the slot, $3 the host. The host that inserts the row runs the slot.
+// ClaimSlotSQL claims the slot $2 of the task $1 for the host $3. The host that inserts the row runs the slot.
 const ClaimSlotSQL = `
 	insert into agenda_disparo (tarefa, previsto_para, executor, estado, detalhe, detalhe_msg, terminado_em)
 	values ($1, $2, $3, $4::text, $5::text, $6::jsonb, case when $4 <> 'executando' then clock_timestamp() end)

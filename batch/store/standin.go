@@ -24,7 +24,8 @@ import (
 
 // standIn has the types of a handler that this host cannot run.
 type standIn struct {
-	name  string // "": the database does not know it
+	// name is empty if the database does not know it.
+	name  string
 	types []string
 }
 
@@ -40,7 +41,7 @@ func (standIn) Project(context.Context, []replay.Event) ([]replay.Result, error)
 
 const (
 	// recordedSQL returns the newest settings of each handler that was at work: it has a live checkpoint or an open
-	// apply, or a process or a replay had it in the last two days that the database knows of. $1 begins a checkpoint.
+	// apply, or a process or a replay had it in the last two days that the database knows of.
 	recordedSQL = `
 		with recorded as (
 			select handler, meaning, visto_em as at
@@ -48,8 +49,8 @@ const (
 			union all
 			select manipulador, significado, criado_em from reprocessamento where experimento is null
 		), at_work as (
-			select substr(execucao_id, length($1) + 1) as handler from reprocessamento_checkpoint
-			where starts_with(execucao_id, $1)
+			select substr(execucao_id, length(@checkpoint_prefix) + 1) as handler from reprocessamento_checkpoint
+			where starts_with(execucao_id, @checkpoint_prefix)
 			union
 			select manipulador from reprocessamento where id in (` + openAppliesSQL + `)
 			union
@@ -59,14 +60,14 @@ const (
 			order by at desc limit 1) as meaning
 		from at_work order by handler`
 
-	// sampledSQL returns the types beyond $1 of the newest events for which the execution $2 has sent effects. A
+	// sampledSQL returns the types, other than @taken, of the newest events for which @consumer has sent effects. A
 	// collation that ignores punctuation puts the keys of other events into the range; the limit bounds that cost.
 	sampledSQL = `
 		select event.tipo
 		from (select id, tipo from evento_arquivado order by posicao desc limit 10000) event, lateral (
 			select * from efeito_aplicado where chave > event.id || ':' and chave < event.id || ':zzzz'
 			order by chave limit 64) entry
-		where entry.evento_id = event.id and entry.execucao_id = $2 and event.tipo <> all($1::text[])
+		where entry.evento_id = event.id and entry.execucao_id = @consumer and event.tipo <> all(@taken::text[])
 		group by 1 order by 1`
 )
 
@@ -74,11 +75,12 @@ const (
 // none takes although a live consumer has sent for them. It refuses if the database knows only the name of a handler: a
 // recovery without it would let its consumer send effects again.
 func (s *Store) standIns(ctx context.Context) (list []standIn, err error) {
-	type recorded struct {
+	type recordedHandler struct {
 		Handler string
 		Meaning replay.Meaning
 	}
-	atWork, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[recorded], recordedSQL, ledger.Live+"/")
+	atWork, err := db.Collect(ctx, s.pool, pgx.RowToStructByName[recordedHandler], recordedSQL,
+		pgx.StrictNamedArgs{"checkpoint_prefix": ledger.Live + "/"})
 	if err != nil {
 		return nil, fmt.Errorf("handlers that were at work: %w", err)
 	}
@@ -86,17 +88,19 @@ func (s *Store) standIns(ctx context.Context) (list []standIn, err error) {
 	for _, h := range s.handlers {
 		taken = append(taken, h.Types()...)
 	}
-	for _, r := range atWork {
-		if _, err := s.handlers.Get(r.Handler); err == nil || replay.IsSchedule(r.Handler) {
+	for _, settings := range atWork {
+		if _, err := s.handlers.Get(settings.Handler); err == nil || replay.IsSchedule(settings.Handler) {
 			continue
 		}
-		h, isKnown := standInFor(r.Handler, r.Meaning)
+		handler, isKnown := standInFor(settings.Handler, settings.Meaning)
 		if !isKnown {
-			return nil, unknownHandler(r.Handler)
+			return nil, unknownHandler(settings.Handler)
 		}
-		list, taken = append(list, h), append(taken, h.types...)
+		list = append(list, handler)
+		taken = append(taken, handler.types...)
 	}
-	others, err := db.Collect(ctx, s.pool, pgx.RowTo[string], sampledSQL, taken, ledger.Live)
+	others, err := db.Collect(ctx, s.pool, pgx.RowTo[string], sampledSQL,
+		pgx.StrictNamedArgs{"taken": taken, "consumer": ledger.Live})
 	if err != nil {
 		return nil, fmt.Errorf("effects of the newest events: %w", err)
 	}
@@ -111,12 +115,12 @@ func (s *Store) standIns(ctx context.Context) (list []standIn, err error) {
 }
 
 // standInFor reads the types from the stored settings of a handler.
-func standInFor(name string, meaning replay.Meaning) (h standIn, isKnown bool) {
-	h.name = name
+func standInFor(name string, meaning replay.Meaning) (handler standIn, isKnown bool) {
+	handler.name = name
 	for _, section := range []string{"handlers." + name, "commission"} {
-		isKnown = isKnown || json.Unmarshal([]byte(meaning[section+".events"]), &h.types) == nil
+		isKnown = isKnown || json.Unmarshal([]byte(meaning[section+".events"]), &handler.types) == nil
 	}
-	return h, isKnown
+	return handler, isKnown
 }
 
 func isStandIn(h replay.Handler) bool {

@@ -23,18 +23,22 @@ type Store struct {
 	fourEyes bool
 	origin   string
 	version  string
-	jobs     inserter
+	jobs     jobInserter
 }
 
 // Options configure a [Store].
 type Options struct {
 	Handlers replay.Handlers
-	Rules    map[string]replay.Rule    // by kind of effect; copied into each new replay
-	Meanings map[string]replay.Meaning // by handler; copied too. nil: unknown, and not compared
-	Throttle replay.Throttle           // of each new apply
-	// forbid approval by the requester of the simulation; the database may enforce this itself
-	FourEyes    bool
-	Origin      string // host and user of approvals, for the record
+	// Rules has the rule of each kind of effect. Each new replay gets a copy.
+	Rules map[string]replay.Rule
+	// Meanings has the meaning of each handler, which is copied too. If it is nil, meanings are not compared.
+	Meanings map[string]replay.Meaning
+	// Throttle is that of each new apply.
+	Throttle replay.Throttle
+	// FourEyes forbids the requester of a simulation to approve it. The database may enforce this itself.
+	FourEyes bool
+	// Origin names the host and user that are recorded with decisions.
+	Origin      string
 	CodeVersion string
 	// Codes returns the digests of this process's code, for the handlers that a schedule checks. It may be nil.
 	Codes func() map[string]string
@@ -44,10 +48,12 @@ type Options struct {
 func (s *Store) Rules() map[string]replay.Rule { return s.rules }
 
 // New returns a store on a migrated database.
-func New(pool *pgxpool.Pool, o Options) (*Store, error) {
+func New(pool *pgxpool.Pool, options Options) (*Store, error) {
 	return &Store{
-		Reader: query.NewReader(pool, o.Handlers, o.Meanings),
-		pool:   pool, handlers: o.Handlers, rules: o.Rules, meanings: o.Meanings, fourEyes: o.FourEyes,
-		origin: o.Origin, version: o.CodeVersion, jobs: newInserter(pool), throttle: o.Throttle, codes: o.Codes,
+		Reader: query.NewReader(pool, options.Handlers, options.Meanings),
+		pool:   pool, handlers: options.Handlers, rules: options.Rules, meanings: options.Meanings,
+		fourEyes: options.FourEyes,
+		origin:   options.Origin, version: options.CodeVersion, jobs: newInserter(pool), throttle: options.Throttle,
+		codes: options.Codes,
 	}, nil
 }

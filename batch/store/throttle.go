@@ -15,10 +15,10 @@ import (
 // Forgetting grava_apos lets a higher rate act at once.
 const setThrottleSQL = `
 	update reprocessamento
-	set linhas_por_segundo = coalesce($2::bigint, linhas_por_segundo),
-		atraso_maximo = coalesce($3::bigint * interval '1 microsecond', atraso_maximo),
-		grava_apos = case when $2::bigint <> linhas_por_segundo then null else grava_apos end
-	where id = $1`
+	set linhas_por_segundo = coalesce(@rows_per_second::bigint, linhas_por_segundo),
+		atraso_maximo = coalesce(@max_lag::bigint * interval '1 microsecond', atraso_maximo),
+		grava_apos = case when @rows_per_second::bigint <> linhas_por_segundo then null else grava_apos end
+	where id = @apply`
 
 // Throttle changes the throttle of an apply, also while it runs or is reverted. A nil limit stays, and 0 lifts one.
 func (s *Store) Throttle(ctx context.Context, id string, rowsPerSecond *int64, maxReplicaLag *time.Duration) (
@@ -31,22 +31,24 @@ func (s *Store) Throttle(ctx context.Context, id string, rowsPerSecond *int64, m
 	}
 	var lag *int64
 	if maxReplicaLag != nil {
-		lag = new(microseconds(*maxReplicaLag))
+		lag = new(lagInMicroseconds(*maxReplicaLag))
 	}
 	anyState := []replay.State{
 		replay.Queued, replay.Running, replay.Paused, replay.Done, replay.Partial, replay.Failed, replay.Cancelled,
 	}
-	return s.transition(ctx, id, message.Text(id), anyState, func(tx pgx.Tx, r replay.Replay) error {
+	return s.changeState(ctx, id, message.Text(id), anyState, func(tx pgx.Tx, r replay.Replay) error {
 		if r.Mode != replay.Apply {
 			return message.Refuse(message.ThrottleUnused(), replay.ErrUsage)
 		}
-		_, err := tx.Exec(ctx, setThrottleSQL, id, rowsPerSecond, lag)
+		_, err := tx.Exec(ctx, setThrottleSQL, pgx.StrictNamedArgs{
+			"apply": id, "rows_per_second": rowsPerSecond, "max_lag": lag,
+		})
 		return err
 	})
 }
 
-// microseconds rounds up, because 0 would lift the limit.
-func microseconds(lag time.Duration) int64 {
+// lagInMicroseconds never rounds a lag down to 0, because that would lift the limit.
+func lagInMicroseconds(lag time.Duration) int64 {
 	if lag > 0 {
 		return max(lag.Microseconds(), 1)
 	}

@@ -11,18 +11,19 @@ import (
 	"reprise.dev/reprise/schema/bilingual"
 )
 
-// judge records the verdicts that follow from the end of a replay. It runs in the transaction that ends it, so nobody
-// sees an ended check without its verdict.
-func (s *Store) judge(ctx context.Context, tx pgx.Tx, r replay.Replay) error {
-	if r.Mode == replay.Apply {
+// judgeEnded records the verdicts that follow from the end of a replay. It runs in the transaction that ends it, so
+// nobody sees an ended check without its verdict.
+func (s *Store) judgeEnded(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
+	if run.Mode == replay.Apply {
 		// A verdict must not keep an apply from ending. It stays open, and a runner repeats this and logs the error.
-		_ = pgx.BeginFunc(ctx, tx, func(tx pgx.Tx) error { return check.AfterApply(ctx, tx, s.Reader, r.ID) })
+		_ = pgx.BeginFunc(ctx, tx, func(tx pgx.Tx) error { return check.AfterApply(ctx, tx, s.Reader, run.ID) })
 		return nil
 	}
-	if err := check.Expect(ctx, tx, r.ID, replay.Tolerance{}); err != nil { // an earlier version may have queued it
+	// An earlier version of the program may have queued the check without a row for its verdict.
+	if err := check.Expect(ctx, tx, run.ID, replay.Tolerance{}); err != nil {
 		return err
 	}
-	return check.Judge(ctx, tx, s.Reader, r.ID)
+	return check.Judge(ctx, tx, s.Reader, run.ID)
 }
 
 // The database adds the role and the time, and writes the chain of decisions.
@@ -33,20 +34,21 @@ const acknowledgeSQL = `
 // Acknowledge closes the open finding of a check without a repair. seen, unless nil, is what the person was shown: it
 // refuses if more was found since.
 func (s *Store) Acknowledge(ctx context.Context, id, note string, seen *replay.Findings) error {
-	return db.InTx(ctx, s.pool, func(tx pgx.Tx) error { return s.acknowledge(ctx, tx, id, note, seen) })
+	return db.InTx(ctx, s.pool, func(tx pgx.Tx) error { return s.acknowledgeIn(ctx, tx, id, note, seen) })
 }
 
-func (s *Store) acknowledge(ctx context.Context, tx pgx.Tx, id, note string, seen *replay.Findings) error {
-	r, err := LockReplay(ctx, tx, id)
+// acknowledgeIn is [Store.Acknowledge] in the caller's transaction.
+func (s *Store) acknowledgeIn(ctx context.Context, tx pgx.Tx, id, note string, seen *replay.Findings) error {
+	run, err := LockReplay(ctx, tx, id)
 	if err != nil {
 		return err
 	}
-	if r.Mode == replay.Apply {
-		if wasRestated, err := s.acknowledgeRestated(ctx, tx, r, note); err != nil || wasRestated {
+	if run.Mode == replay.Apply {
+		if wasRestated, err := s.acknowledgeRestated(ctx, tx, run, note); err != nil || wasRestated {
 			return err
 		}
 	}
-	if err := mayAcknowledge(r, note, seen); err != nil {
+	if err := mayAcknowledge(run, note, seen); err != nil {
 		return err
 	}
 	if _, err := tx.Exec(ctx, nameOriginSQL, s.origin); err != nil {
@@ -56,20 +58,21 @@ func (s *Store) acknowledge(ctx context.Context, tx pgx.Tx, id, note string, see
 	return err
 }
 
-func mayAcknowledge(r replay.Replay, note string, seen *replay.Findings) error {
+// mayAcknowledge refuses an acknowledgement that has no note, or that is not about the finding which the person saw.
+func mayAcknowledge(run replay.Replay, note string, seen *replay.Findings) error {
 	switch {
 	case !isNote(note):
 		return bilingual.Errorf(
 			"acknowledge %s: write a note that says why it needs no repair: %w",
-			"reconhecer %s: escreva uma nota que diga por que não precisa de reparo: %w", r.ID, replay.ErrUsage)
-	case !r.Verdict.Open():
+			"reconhecer %s: escreva uma nota que diga por que não precisa de reparo: %w", run.ID, replay.ErrUsage)
+	case !run.Verdict.Open():
 		return bilingual.Errorf(
 			"acknowledge %s: it has no open finding: %w",
-			"reconhecer %s: não há achado em aberto: %w", r.ID, replay.ErrState)
-	case seen != nil && r.Verdict.Left.Beyond(*seen):
+			"reconhecer %s: não há achado em aberto: %w", run.ID, replay.ErrState)
+	case seen != nil && run.Verdict.Left.Beyond(*seen):
 		return bilingual.Errorf(
 			"acknowledge %s: more was found since it was shown; look again: %w",
-			"reconhecer %s: há mais achados do que os mostrados; olhe de novo: %w", r.ID, replay.ErrState)
+			"reconhecer %s: há mais achados do que os mostrados; olhe de novo: %w", run.ID, replay.ErrState)
 	}
 	return nil
 }

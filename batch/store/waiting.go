@@ -39,11 +39,11 @@ func (s *Store) WaitWhileRunning(ctx context.Context, id string, why message.Mes
 
 // WaitForOverlap records the applies that a queued one waits for.
 func (s *Store) WaitForOverlap(ctx context.Context, id string) error {
-	r, err := s.Replay(ctx, id)
+	run, err := s.Replay(ctx, id)
 	if err != nil {
 		return err
 	}
-	others, err := s.Holders(ctx, r)
+	others, err := s.Holders(ctx, run)
 	if err != nil {
 		return err
 	}
@@ -58,19 +58,20 @@ const spanSQL = `select min(e.posicao), max(e.posicao)` + fromScope
 
 // Holders lists the other applies of its handler that hold positions of a replay's scope. A queued apply waits for
 // them.
-func (s *Store) Holders(ctx context.Context, r replay.Replay) ([]string, error) {
-	first, last := r.Scope.FirstPos, r.Scope.LastPos
+func (s *Store) Holders(ctx context.Context, run replay.Replay) ([]string, error) {
+	first := run.Scope.FirstPos
+	last := run.Scope.LastPos
 	if first == nil || last == nil {
-		from, to := query.Bounds(r.Scope)
+		from, to := query.Bounds(run.Scope)
 		err := db.LongTx(ctx, s.pool, func(tx pgx.Tx) error {
-			return tx.QueryRow(ctx, spanSQL, query.ScopeArgs(r.Scope, from, to)...).Scan(&first, &last)
+			return tx.QueryRow(ctx, spanSQL, query.ScopeArgs(run.Scope, from, to)...).Scan(&first, &last)
 		})
 		if err != nil || first == nil {
 			return nil, err
 		}
 	}
-	others, err := s.overlaps(ctx, r.Handler, *first, *last)
-	return slices.DeleteFunc(others, func(id string) bool { return id == r.ID }), err
+	others, err := s.overlappingApplies(ctx, run.Handler, *first, *last)
+	return slices.DeleteFunc(others, func(id string) bool { return id == run.ID }), err
 }
 
 const waitForHostSQL = `
@@ -78,26 +79,26 @@ const waitForHostSQL = `
 	where id = $1 and estado in ('enfileirado', 'executando') and espera is distinct from $2::text`
 
 // WaitForHost records that no runner has the replay's configuration, unless one does.
-func (s *Store) WaitForHost(ctx context.Context, r replay.Replay) error {
-	if served, err := s.served(ctx, r); err != nil || served {
+func (s *Store) WaitForHost(ctx context.Context, run replay.Replay) error {
+	if served, err := s.hasRunner(ctx, run); err != nil || served {
 		return err
 	}
-	differences := query.OtherValues(s.Mismatch(r))
-	if r.Simulation != "" && replay.OnlyCode(s.Mismatch(r)) {
-		differences = append(differences, message.CarryOver(r.ID))
+	differences := query.OtherValues(s.Mismatch(run))
+	if run.Simulation != "" && replay.OnlyCode(s.Mismatch(run)) {
+		differences = append(differences, message.CarryOver(run.ID))
 	}
 	text, coded := message.NoHostMeans(differences).Columns()
-	if _, err := s.pool.Exec(ctx, waitForHostSQL, r.ID, text, coded); err != nil {
-		return fmt.Errorf("replay %s: %w", r.ID, err)
+	if _, err := s.pool.Exec(ctx, waitForHostSQL, run.ID, text, coded); err != nil {
+		return fmt.Errorf("replay %s: %w", run.ID, err)
 	}
 	return nil
 }
 
-// served reports whether a runner with a replay's configuration is up.
-func (s *Store) served(ctx context.Context, r replay.Replay) (bool, error) {
+// hasRunner reports whether a runner with a replay's configuration is up.
+func (s *Store) hasRunner(ctx context.Context, run replay.Replay) (bool, error) {
 	hosts, err := s.Hosts(ctx)
 	return slices.ContainsFunc(hosts, func(h replay.Host) bool {
-		return h.Role != "live" && !h.Outdated && h.Meanings != nil && len(r.Mismatch(h.Meanings[r.Handler])) == 0
+		return h.Role != "live" && !h.Outdated && h.Meanings != nil && len(run.Mismatch(h.Meanings[run.Handler])) == 0
 	}), err
 }
 

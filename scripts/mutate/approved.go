@@ -52,7 +52,7 @@ var approving = []mutant{
 	{"desk: a recovery needs some handler", approvedRecovery, "len(untaken) > 0 && !takesSome", "false"},
 	{"desk: the ledger shows a consumer", approvedRecovery, "where entry.evento_id = event.id", "where false"},
 	{"desk: unknown handlers are in doubt", approvedRecovery, "len(list) > 0 && !replay.Sends(s.rules)", "false"},
-	{"recovery: approved corrections", approvedDoubts, "return s.markApproved(ctx, r)", "return nil"},
+	{"recovery: approved corrections", approvedDoubts, "return s.markApproved(ctx, loss)", "return nil"},
 	{"overtake: sources before the plan", approvedJobs, "r.catchUpToPlan(ctx);", "ctx.Err();"},
 	{"overtake: sources before the write", approvedJobs, "r.catchUpToWrite(ctx, job.Args.Execution);", "ctx.Err();"},
 	{"overtake: an unread source leaves rows", approvedAhead, "gaps.unread = unread[0].Name", ""},

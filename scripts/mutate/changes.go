@@ -41,7 +41,7 @@ var changes = []mutant{
 	},
 	{"change: unproven is no agreement", doubtDecides, "\t\tfinding.Prove()\n", ""},
 	{"change: no results are no agreement", changeLikeness, "\t\treturn NoResults\n", "\t\treturn Equal\n"},
-	{"change: doubt needs accepting", changeApproves, "if p.Doubted && ", "if false && p.Doubted && "},
+	{"change: doubt needs accepting", changeApproves, "if preview.Doubted && ", "if false && preview.Doubted && "},
 	{"change: no acceptance beside a repair", changeKeeps, "if len(repairing) > 0 {", "if len(repairing) > 9 {"},
 	{"change: no approval from before an acceptance", changeStore, "len(since) == 0 {", "len(since) < 9 {"},
 }

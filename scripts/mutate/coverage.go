@@ -27,10 +27,7 @@ var covering = []mutant{
 		"covers: a row that was right is a finding", rotationHistory,
 		"case known.WasChecked, known.WasInLap &&", "case false &&",
 	},
-	{
-		"covers: its repair sends nothing", rotationQueues,
-		"rules = suppressing(rules, s.Kinds())", "",
-	},
+	{"covers: its repair sends nothing", rotationQueues, "rules = suppressKinds(rules, s.Kinds())", ""},
 	{
 		"covers: a lift takes back what was said", rotationHistory,
 		"decision.suspensa_em > finding.criado_em", "false",

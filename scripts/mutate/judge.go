@@ -146,7 +146,7 @@ var judging = []mutant{
 		"and version.aceito is not null", "and version.aceito is null",
 	},
 	{"judge: a rewrite ends what is right", judgeRewrites, "new.estado in ('concluido', 'parcial')", "false"},
-	{"judge: accept takes the last deploy alone", changeKeeps, "&& !m.NeedsNaming())", ")"},
+	{"judge: accept takes the last deploy alone", changeKeeps, " && !member.NeedsNaming()", ""},
 	{"judge: accept keeps no fault of a verdict", judgeEarlier, "lifted, checked,", "lifted, checked[:0],"},
 	{"judge: accept keeps no fault of a fix", judgeEarlier, "met, fixed)", "met)"},
 	{"judge: a waiver excuses no whole day", judgeEarlier, "placed.Tally.Count() <= placed.Waived", "0 < placed.Waived"},
