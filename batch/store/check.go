@@ -17,7 +17,7 @@ func (s *Store) CheckState(ctx context.Context) error {
 	for name, t := range all {
 		err = errors.Join(err, t.CheckRights(name))
 	}
-	return errors.Join(err, CheckEffects(s.handlers, s.rules))
+	return errors.Join(err, CheckEffects(s.env.Handlers, s.env.Rules))
 }
 
 // CheckEffects refuses effects that would silently never be sent: a kind that two handlers share, and a kind that

@@ -1,24 +1,22 @@
 package store
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"time"
 
-	"github.com/riverqueue/river"
-	"github.com/riverqueue/river/rivertype"
-
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store/internal/job"
 )
 
+// This file has the jobs as their workers read them. Package internal/job inserts them through types of the same form,
+// and a test keeps the two alike.
+
 // ControlQueue holds jobs without a replay: sweeps and re-sends.
-const ControlQueue = "control"
+const ControlQueue = job.ControlQueue
 
 // ReplayQueue is the queue of one replay. With separate queues a slow provider of one replay never blocks workers of
 // another, and a foreground process can work its replay only.
 func ReplayQueue(id string) string {
-	sum := sha256.Sum256([]byte(id))
-	return "replay-" + hex.EncodeToString(sum[:8])
+	return job.ReplayQueue(id)
 }
 
 // PlanArgs plans a replay: it fixes the scope and cuts it into partitions.
@@ -83,7 +81,7 @@ type LookUpArgs struct {
 func (LookUpArgs) Kind() string { return "consultar" }
 
 // ReportQueue holds reports to send. Only runners with a configured target read it.
-const ReportQueue = "reports"
+const ReportQueue = job.ReportQueue
 
 // ReportArgs sends one report to one target.
 type ReportArgs struct {
@@ -96,19 +94,5 @@ type ReportArgs struct {
 
 func (ReportArgs) Kind() string { return "relatar" }
 
-// unfinishedStates are the job states in which a second job with the same arguments is rejected.
-var unfinishedStates = []rivertype.JobState{
-	rivertype.JobStateAvailable, rivertype.JobStatePending, rivertype.JobStateRunning,
-	rivertype.JobStateRetryable, rivertype.JobStateScheduled,
-}
-
 // JobIsOpen is the SQL condition that the job with the alias "j" is unfinished.
-const JobIsOpen = ` j.state in ('available', 'pending', 'running', 'retryable', 'scheduled')`
-
-// insertOpts returns the options of a job that is queued only once while it is unfinished.
-func insertOpts(queue string, priority int) *river.InsertOpts {
-	return &river.InsertOpts{
-		Queue: queue, Priority: priority, MaxAttempts: 1000,
-		UniqueOpts: river.UniqueOpts{ByArgs: true, ByState: unfinishedStates},
-	}
-}
+const JobIsOpen = job.JobIsOpen

@@ -2,107 +2,87 @@ package store
 
 import (
 	"context"
+	"encoding/json"
+	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/effects/debt"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store/internal/lifecycle"
 )
+
+// This file forwards the commands that people give about replays to package internal/lifecycle.
 
 // Pause stops a replay after the calls in flight. Its partitions keep their checkpoints.
 func (s *Store) Pause(ctx context.Context, id string) (replay.Replay, error) {
-	return s.changeState(ctx, id, message.Pausing(id), []replay.State{replay.Queued, replay.Running},
-		func(tx pgx.Tx, _ replay.Replay) error {
-			return SetState(ctx, tx, id, replay.Paused)
-		})
+	return s.lifecycleService().Pause(ctx, id)
 }
 
 // Resume continues a paused, partial or failed replay from its checkpoints. limits, if not nil, replaces its limits;
 // with four-eyes on, that takes another database role than the requester's.
 func (s *Store) Resume(ctx context.Context, id string, limits *replay.Limits) (replay.Replay, error) {
-	run, err := s.changeState(ctx, id, message.Resuming(id),
-		[]replay.State{replay.Paused, replay.Partial, replay.Failed},
-		func(tx pgx.Tx, run replay.Replay) error {
-			if err := keepApproved(ctx, tx, id); err != nil {
-				return err
-			}
-			if limits != nil {
-				if err := s.changeLimits(ctx, tx, run, *limits); err != nil {
-					return err
-				}
-			}
-			to := replay.Running
-			if run.PlannedAt == nil {
-				to = replay.Queued
-			}
-			if run.State != replay.Paused && run.PlannedAt != nil {
-				if err := s.ReopenIncomplete(ctx, tx, run); err != nil {
-					return err
-				}
-			}
-			if err := SetState(ctx, tx, id, to); err != nil {
-				return err
-			}
-			return s.EnqueueJobs(ctx, tx, run)
-		})
-	return run, s.recordIfUnapproved(ctx, id, "retomar", err)
-}
-
-const (
-	// rivalsSQL names the other applies of the same handler that hold positions of an apply.
-	rivalsSQL = `
-		select string_agg(other.id, ', ' order by other.id) from reprocessamento apply join reprocessamento other
-			on other.id <> apply.id and other.manipulador = apply.manipulador and other.faixa && apply.faixa
-		where apply.id = @replay and apply.modo = 'aplicar' and other.modo = 'aplicar'
-			and other.estado in ('executando', 'pausado')`
-	forgetEndSQL = `
-		with adiante as (` + forgetAheadSQL + `)
-		update reprocessamento set resumo = null, resumo_msg = null, erro = null, erro_msg = null, revertendo = false
-		where id = $1`
-)
-
-// reactivateReplay deletes the account of a replay's earlier end, and ends its revert. It refuses if another apply has
-// taken its positions since.
-func reactivateReplay(ctx context.Context, tx pgx.Tx, id string) error {
-	var rivals *string
-	if err := tx.QueryRow(ctx, rivalsSQL, pgx.StrictNamedArgs{"replay": id}).Scan(&rivals); err != nil {
-		return err
-	}
-	if rivals != nil {
-		return message.Refuse(message.Overlap(*rivals), replay.ErrHeld)
-	}
-	_, err := tx.Exec(ctx, forgetEndSQL, id)
-	return err
+	return s.lifecycleService().Resume(ctx, id, limits)
 }
 
 // Cancel ends a replay that is not done for good, after the calls in flight. Its results stay, and the
 // effects that it has not sent are withdrawn.
 func (s *Store) Cancel(ctx context.Context, id string) (replay.Replay, error) {
-	from := []replay.State{replay.Queued, replay.Running, replay.Paused, replay.Partial, replay.Failed}
-	return s.changeState(ctx, id, message.Cancelling(id), from,
-		func(tx pgx.Tx, r replay.Replay) error { return cancelLocked(ctx, tx, r) })
+	return s.lifecycleService().Cancel(ctx, id)
 }
 
-// cancelLocked cancels a replay whose row the caller has locked.
-func cancelLocked(ctx context.Context, tx pgx.Tx, run replay.Replay) error {
-	// This may take long, because each waiting effect gets a record.
-	if err := db.RaiseLimits(ctx, tx); err != nil {
-		return err
-	}
-	// A partial replay has its summary already.
-	if run.PlannedAt != nil && run.State != replay.Partial {
-		sum, err := SummarizeStopped(ctx, tx, run)
-		if err != nil {
-			return err
-		}
-		if err := AmendSummary(ctx, tx, run.ID, sum); err != nil {
-			return err
-		}
-	}
-	if err := SetState(ctx, tx, run.ID, replay.Cancelled); err != nil {
-		return err
-	}
-	return debt.AtCancel(ctx, tx, run)
+// Preview describes a replay before it is queued.
+func (s *Store) Preview(ctx context.Context, request replay.Request) (replay.Preview, error) {
+	return s.lifecycleService().Preview(ctx, request)
+}
+
+// Queue stores a replay and its first job in one transaction. Queueing the same request twice gives one replay; a
+// different request or configuration with an existing id fails with [replay.ErrExists].
+func (s *Store) Queue(ctx context.Context, q replay.Request) (replay.Replay, error) {
+	return s.Try(ctx, q, nil)
+}
+
+// Try queues a simulation with this store's configuration for runners that have another one. experiment is that
+// configuration; nil is [Store.Queue].
+func (s *Store) Try(ctx context.Context, request replay.Request, experiment json.RawMessage) (replay.Replay, error) {
+	return s.lifecycleService().Try(ctx, request, experiment)
+}
+
+// Throttle changes the throttle of an apply, also while it runs or is reverted. A nil limit stays, and 0 lifts one.
+func (s *Store) Throttle(ctx context.Context, id string, rowsPerSecond *int64, maxReplicaLag *time.Duration) (
+	replay.Replay, error,
+) {
+	return s.lifecycleService().Throttle(ctx, id, rowsPerSecond, maxReplicaLag)
+}
+
+// ReplicasHold returns why an apply with a greatest lag would wait now; it is empty if it would not.
+func ReplicasHold(ctx context.Context, pool *pgxpool.Pool, maxReplicaLag time.Duration) (message.Message, error) {
+	return lifecycle.ReplicasHold(ctx, pool, maxReplicaLag)
+}
+
+// Delete removes a finished simulation with all its rows, in batches, and returns their number. progress, unless nil,
+// gets the number so far. Its verdict stays. After an interruption, another call or a runner removes the rest.
+func (s *Store) Delete(ctx context.Context, id string, progress func(rows int64)) (int64, error) {
+	return s.lifecycleService().Delete(ctx, id, progress)
+}
+
+// Void removes what was computed from events that leave the archive: the simulations over some positions, an
+// int8multirange, with their verdicts, and the digests of the handlers of some types. It returns the
+// simulations, whose rows [Store.Delete] or a runner clears after the commit.
+func (s *Store) Void(ctx context.Context, tx pgx.Tx, positions string, types []string) ([]string, error) {
+	return s.lifecycleService().Void(ctx, tx, positions, types)
+}
+
+// FormerConsumer names a live checkpoint that may be the handler's own from before a rename. The message is empty if
+// there is none. skips reports that a start at the end of the archive would leave events out.
+func (s *Store) FormerConsumer(ctx context.Context, handler replay.Handler) (
+	warning message.Message, skips bool, err error,
+) {
+	return s.lifecycleService().FormerConsumer(ctx, handler)
+}
+
+// QueueIn queues a simulation in the caller's transaction, under an id that is free.
+func (s *Store) QueueIn(ctx context.Context, tx pgx.Tx, request replay.Request) (_ replay.Replay, err error) {
+	return s.lifecycleService().QueueIn(ctx, tx, request)
 }

@@ -5,6 +5,15 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store/internal/approval"
+	"reprise.dev/reprise/batch/store/internal/base"
+	"reprise.dev/reprise/batch/store/internal/finding"
+	"reprise.dev/reprise/batch/store/internal/job"
+	"reprise.dev/reprise/batch/store/internal/lifecycle"
+	"reprise.dev/reprise/batch/store/internal/recovery"
+	"reprise.dev/reprise/batch/store/internal/revert"
+	"reprise.dev/reprise/batch/store/internal/sending"
+	"reprise.dev/reprise/batch/store/internal/slots"
 )
 
 // RiverSchema is the usual schema of River's tables. [schema.FindQueue] returns the one that a database has.
@@ -14,16 +23,7 @@ const RiverSchema = "river"
 // command line and dashboard use it directly. Package engine executes the replays.
 type Store struct {
 	*query.Reader
-	pool     *pgxpool.Pool
-	codes    func() map[string]string
-	handlers replay.Handlers
-	rules    map[string]replay.Rule
-	meanings map[string]replay.Meaning
-	throttle replay.Throttle
-	fourEyes bool
-	origin   string
-	version  string
-	jobs     jobInserter
+	env base.Env
 }
 
 // Options configure a [Store].
@@ -45,15 +45,32 @@ type Options struct {
 }
 
 // Rules returns the rules that new replays get, by kind of effect.
-func (s *Store) Rules() map[string]replay.Rule { return s.rules }
+func (s *Store) Rules() map[string]replay.Rule { return s.env.Rules }
 
 // New returns a store on a migrated database.
 func New(pool *pgxpool.Pool, options Options) (*Store, error) {
 	return &Store{
 		Reader: query.NewReader(pool, options.Handlers, options.Meanings),
-		pool:   pool, handlers: options.Handlers, rules: options.Rules, meanings: options.Meanings,
-		fourEyes: options.FourEyes,
-		origin:   options.Origin, version: options.CodeVersion, jobs: newInserter(pool), throttle: options.Throttle,
-		codes: options.Codes,
+		env: base.Env{
+			Pool: pool, Jobs: job.NewInserter(pool), Handlers: options.Handlers, Rules: options.Rules,
+			Meanings: options.Meanings, DefaultThrottle: options.Throttle, FourEyes: options.FourEyes,
+			Origin: options.Origin, CodeVersion: options.CodeVersion, Codes: options.Codes,
+		},
 	}, nil
 }
+
+// sharedEnv returns what the services work with. It takes the reader anew each time, because a program may replace that
+// exported field.
+func (s *Store) sharedEnv() *base.Env {
+	env := s.env
+	env.Reader = s.Reader
+	return &env
+}
+
+func (s *Store) lifecycleService() lifecycle.Service { return lifecycle.New(s.sharedEnv()) }
+func (s *Store) approvalService() approval.Service   { return approval.New(s.sharedEnv()) }
+func (s *Store) findingService() finding.Service     { return finding.New(s.sharedEnv()) }
+func (s *Store) slotService() slots.Service          { return slots.New(s.sharedEnv()) }
+func (s *Store) revertService() revert.Service       { return revert.New(s.sharedEnv()) }
+func (s *Store) recoveryService() recovery.Service   { return recovery.New(s.sharedEnv()) }
+func (s *Store) sendingService() sending.Service     { return sending.New(s.sharedEnv()) }

@@ -6,9 +6,9 @@ const (
 	changeConcludes = "../batch/internal/judge/deploy/finding.go"
 	changeEvidence  = "../batch/internal/judge/past/evidence.go"
 	changeLikeness  = "../batch/internal/judge/past/versions.go"
-	changeApproves  = "../batch/store/approve.go"
-	changeStore     = "../batch/store/change.go"
-	changeKeeps     = "../batch/store/accept.go"
+	changeApproves  = "../batch/store/internal/approval/approve.go"
+	changeStore     = "../batch/store/internal/approval/change.go"
+	changeKeeps     = "../batch/store/internal/finding/accept.go"
 )
 
 var changeDecides = function("replay/mudanca_decide")

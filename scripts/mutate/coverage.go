@@ -3,7 +3,7 @@ package main
 const (
 	rotationHistory = "../batch/internal/judge/rotation/history.go"
 	rotationTurns   = "../batch/internal/judge/rotation/turn.go"
-	rotationQueues  = "../batch/store/checks.go"
+	rotationQueues  = "../batch/store/internal/slots/checks.go"
 	silenceTraces   = "../batch/internal/judge/silence/silence.go"
 	undoneWork      = "../batch/status/undone.go"
 	unversionedRows = "../batch/internal/accepted/unversioned.go"
@@ -27,7 +27,10 @@ var covering = []mutant{
 		"covers: a row that was right is a finding", rotationHistory,
 		"case known.WasChecked, known.WasInLap &&", "case false &&",
 	},
-	{"covers: its repair sends nothing", rotationQueues, "rules = suppressKinds(rules, s.Kinds())", ""},
+	{
+		"covers: its repair sends nothing", rotationQueues,
+		"rules = base.SuppressKinds(rules, s.Kinds())", "_ = base.SuppressKinds",
+	},
 	{
 		"covers: a lift takes back what was said", rotationHistory,
 		"decision.suspensa_em > finding.criado_em", "false",

@@ -4,7 +4,7 @@ const (
 	holdApproved = "../batch/send/approval.go"
 	holdOrphans  = "../batch/send/orphans.go"
 	holdImpure   = "../batch/engine/purity.go"
-	holdResumed  = "../batch/store/binding.go"
+	holdResumed  = "../batch/store/internal/lifecycle/commands.go"
 	holdRenamed  = "../batch/projection/renamed.go"
 )
 

@@ -25,7 +25,7 @@ const (
 	judgeContents   = "../batch/internal/accepted/content.go"
 	judgeSweeps     = "../batch/send/doubtedcode.go"
 	judgeNotices    = "../batch/internal/judge/deploy/notice.go"
-	judgeResets     = "../batch/store/delete.go"
+	judgeResets     = "../batch/store/internal/lifecycle/delete.go"
 )
 
 var (

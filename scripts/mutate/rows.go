@@ -15,7 +15,7 @@ const (
 	rowBatch      = "../batch/write/batch.go"
 	rowSteps      = "../batch/write/stepwise.go"
 	rowLive       = "../batch/write/live.go"
-	rowRestore    = "../batch/store/revertrows.go"
+	rowRestore    = "../batch/store/internal/revert/rows.go"
 )
 
 // rowFiles are tested in batch/write.

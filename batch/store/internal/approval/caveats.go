@@ -1,0 +1,52 @@
+package approval
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// listCaveats lists what an approver must know beyond the numbers of a simulation: signs of a rename,
+// and that the apply cannot be held to its effects.
+func (s Service) listCaveats(ctx context.Context, simulation replay.Replay, h replay.Handler) (
+	list []message.Message, err error,
+) {
+	former, _, err := s.replays.FormerConsumer(ctx, h)
+	if err != nil || simulation.Summary == nil {
+		return nil, err
+	}
+	if !former.IsZero() {
+		list = append(list, former)
+	}
+	for kind, n := range simulation.Summary.Orphans {
+		list = append(list, message.Orphans(kind, n))
+	}
+	list = append(list, simulation.Summary.OrderWarnings()...)
+	if kept, err := s.Accepted(ctx, simulation.ID); err != nil {
+		return nil, err
+	} else if !kept.IsZero() {
+		list = append(list, kept)
+	}
+	if overridden, err := s.OverriddenSince(ctx, simulation.ID); err != nil {
+		return nil, err
+	} else if !overridden.IsZero() {
+		list = append(list, overridden)
+	}
+	var binding query.Binding
+	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) (err error) {
+		binding, err = query.BindingOf(ctx, tx, simulation)
+		return err
+	})
+	switch binding {
+	case query.NeverListed:
+		list = append(list, message.Unbound(simulation.ID))
+	case query.ListGone:
+		list = append(list, message.ListGone(simulation.ID))
+	}
+	return list, err
+}

@@ -1,0 +1,115 @@
+package approval
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+)
+
+// ruleMoved reports whether the configured rule differs from a stored one. A value that this version of the program
+// derives, and that the storing version left empty, does not count as a difference.
+func ruleMoved(then, now replay.Rule) bool {
+	then.Deduplicator = cmp.Or(then.Deduplicator, now.Deduplicator)
+	then.Quarantine = cmp.Or(then.Quarantine, now.Quarantine)
+	return then != now
+}
+
+const appliedAsSQL = `select id, estado from reprocessamento where simulacao_id = $1 order by criado_em, id`
+
+// AppliedAs lists the applies that were approved from a simulation.
+func (s Service) AppliedAs(ctx context.Context, id string) ([]message.Message, error) {
+	rows, err := s.Pool.Query(ctx, appliedAsSQL, id)
+	if err != nil {
+		return nil, fmt.Errorf("applies of %s: %w", id, err)
+	}
+	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (message.Message, error) {
+		var apply string
+		var state message.Word
+		err := row.Scan(&apply, &state)
+		return message.ApprovedAs(apply, state), err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("applies of %s: %w", id, err)
+	}
+	return list, nil
+}
+
+// listDrift lists what has changed since a simulation, so that the approver knows how far its figures still hold. It
+// looks at earlier applies of it, the rows of its diff, the events in its scope, and the configuration.
+func (s Service) listDrift(ctx context.Context, simulation replay.Replay) ([]message.Message, error) {
+	handler, err := s.Handlers.Get(simulation.Handler)
+	if err != nil {
+		return nil, err
+	}
+	drift, err := s.AppliedAs(ctx, simulation.ID)
+	if err != nil {
+		return nil, err
+	}
+	table, err := s.Table(ctx, handler)
+	if err != nil {
+		return nil, err
+	}
+	caveats, err := s.listCaveats(ctx, simulation, handler)
+	if err != nil {
+		return nil, err
+	}
+	drift = append(drift, caveats...)
+	var moved, reopened int64
+	if table != nil {
+		if err := db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
+			if table.Snapshot != nil {
+				if err := tx.QueryRow(ctx, table.Snapshot.Drift, simulation.ID).Scan(&reopened); err != nil {
+					return err
+				}
+			}
+			return tx.QueryRow(ctx, table.Drift,
+				simulation.ID).Scan(&moved)
+		}); err != nil {
+			return nil, fmt.Errorf("drift of %s: %w", simulation.ID, err)
+		}
+	}
+	if reopened > 0 {
+		drift = append(drift, message.SnapshotMoved(table.Snapshot.Name, reopened))
+	}
+	if moved > 0 {
+		drift = append(drift, message.StateMoved(moved))
+	}
+	first, last := query.Bounds(simulation.Scope)
+	var events int64
+	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
+		return tx.QueryRow(ctx, `select count(*) from evento_arquivado e where`+query.InScope,
+			query.ScopeArgs(simulation.Scope, first, last)...).Scan(&events)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("drift of %s: %w", simulation.ID, err)
+	}
+	if simulation.Summary != nil && events != simulation.Summary.Events {
+		drift = append(drift, message.ScopeMoved(events, simulation.Summary.Events))
+	}
+	for _, d := range s.Differences(simulation) {
+		drift = append(drift, message.ConfigMoved(d.Key, d.Want, d.Have))
+	}
+	for kind, now := range s.Rules {
+		then, wasKnown := simulation.Rules[kind]
+		hasMoved := !wasKnown || ruleMoved(then, now)
+		if simulation.Meaning == nil && hasMoved {
+			drift = append(drift, message.PolicyMoved(kind))
+		}
+	}
+	if warning := s.UnknownMeaning(simulation); warning != nil {
+		drift = append(drift, message.Of(warning))
+	}
+	if simulation.CodeVersion != s.CodeVersion {
+		drift = append(drift, message.ProgramMoved(simulation.CodeVersion, s.CodeVersion))
+	}
+	slices.SortFunc(drift, func(a, b message.Message) int { return cmp.Compare(a.String(), b.String()) })
+	return drift, nil
+}

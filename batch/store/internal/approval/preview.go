@@ -1,0 +1,117 @@
+package approval
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/batch/store/internal/base"
+)
+
+// PreviewOf describes the apply that an approval would start, and what has changed since its simulation. Its figures
+// are without the part that is left out, and without the rows that the apply leaves as edited.
+func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (replay.ApprovalPreview, error) {
+	preview, err := s.outlineApproval(ctx, approved)
+	if err != nil {
+		return preview, err
+	}
+	edited, err := s.warnOfRows(ctx, &preview)
+	if err != nil {
+		return preview, err
+	}
+	spared := replay.Exclusion{Orders: slices.Concat(preview.LeftOut.Orders, edited), Kinds: preview.LeftOut.Kinds}
+	preview.Totals, preview.Told, err = s.TotalsWithout(ctx, approved.Simulation, spared)
+	if err != nil {
+		return preview, err
+	}
+	if err := s.DescribeSending(ctx, &preview, spared.Orders); err != nil {
+		return preview, err
+	}
+	countSends(&preview, spared)
+	mayNotSendAll := preview.Limits.Effects > 0 || len(spared.Kinds) > 0
+	if mayNotSendAll && replay.Sends(preview.Simulation.Rules) {
+		advanced, err := s.advancedRows(ctx, preview.Simulation, spared.Orders)
+		if err != nil {
+			return preview, err
+		}
+		if advanced.Count > 0 {
+			preview.Warnings = append(preview.Warnings, message.WillPassConsumer(advanced.Count, advanced.Keys))
+		}
+	}
+	drift, err := s.listDrift(ctx, preview.Simulation)
+	preview.Drift = append(preview.Drift, drift...)
+	return preview, err
+}
+
+// outlineApproval returns the part of a preview that decides whether an approval is allowed. It reads neither the diff
+// nor the effects.
+func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) (
+	preview replay.ApprovalPreview, err error,
+) {
+	simulation, err := s.Replay(ctx, approved.Simulation)
+	if err != nil {
+		return preview, err
+	}
+	hasEnded := simulation.State == replay.Done || simulation.State == replay.Partial
+	if simulation.Mode != replay.Simulate || !hasEnded {
+		return preview, message.Wrap(message.Approving(simulation.ID),
+			message.Wrap(message.NotSimulation(message.Word(simulation.Mode), message.Word(simulation.State)),
+				replay.ErrState))
+	}
+	leftOut, err := s.checkExclusion(ctx, simulation, approved.LeftOut)
+	if err != nil {
+		return preview, message.Wrap(message.Approving(simulation.ID), err)
+	}
+	preview = replay.ApprovalPreview{
+		Simulation: simulation, NewID: cmp.Or(approved.NewID, replay.NameOfApply(simulation.ID, "apply")),
+		RequestedBy: simulation.RequestedBy,
+		Rules:       base.SuppressKinds(simulation.Rules, leftOut.Kinds),
+		Limits:      *cmp.Or(approved.Limits, &simulation.Limits),
+		LeftOut:     leftOut,
+		Moved:       s.Differences(simulation), Drift: []message.Message{},
+	}
+	if simulation.Summary != nil {
+		preview.Effects = maps.Clone(simulation.Summary.Effects)
+	}
+	doubted, binds, err := s.readDoubt(ctx, simulation.ID)
+	preview.Doubted = binds
+	if doubted {
+		preview.Drift = append(preview.Drift, message.CodeInDoubt(simulation.Handler))
+	}
+	return preview, err
+}
+
+// countSends takes what an approval spares out of the simulation's counts of effects to send.
+func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
+	var corrections int64
+	for kind, counted := range preview.Effects {
+		isSent := slices.ContainsFunc(preview.Sends, func(k replay.KindToSend) bool { return k.Kind == kind })
+		switch {
+		case isSent:
+		case slices.Contains(spared.Kinds, kind):
+			counted.Suppressed += counted.Applied
+			counted.Applied = 0
+		case len(spared.Orders) > 0:
+			counted.Applied = 0
+		}
+		preview.Effects[kind] = counted
+		if replay.Corrections(preview.Rules)[kind] != "" {
+			corrections += counted.Applied
+		}
+	}
+	// The simulation's other corrections have been sent already, or are uncertain.
+	preview.Totals.Corrected = min(preview.Totals.Corrected, corrections)
+}
+
+// tableOf returns the state table of a replay's handler, or nil if the handler has none.
+func (s Service) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
+	handler, err := s.Handlers.Get(r.Handler)
+	if err != nil {
+		return nil, err
+	}
+	return s.Table(ctx, handler)
+}

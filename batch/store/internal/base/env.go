@@ -1,0 +1,25 @@
+package base
+
+import (
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store/internal/job"
+)
+
+// Env is the database and the configuration of a store. The settings are documented at store.Options.
+type Env struct {
+	*query.Reader
+	Pool *pgxpool.Pool
+	Jobs job.Inserter
+
+	Handlers        replay.Handlers
+	Rules           map[string]replay.Rule
+	Meanings        map[string]replay.Meaning
+	DefaultThrottle replay.Throttle
+	FourEyes        bool
+	Origin          string
+	CodeVersion     string
+	Codes           func() map[string]string
+}

@@ -1,0 +1,81 @@
+package sending
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store/internal/job"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/ledger/canonical"
+	"reprise.dev/reprise/schema/failpoint"
+)
+
+// Decide records a reviewer's decision. For a re-send, or if effects wait for it, it inserts a job in the same
+// transaction. The reviewer's own process sends nothing and needs no provider secret. Refused decisions are
+// recorded too.
+func (s Service) Decide(ctx context.Context, effects *ledger.Ledger, decision ledger.Decision) (
+	ledger.DecisionRecord, error,
+) {
+	var record ledger.DecisionRecord
+	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) (err error) {
+		var behind int64
+		if err := tx.QueryRow(ctx, `select efeito_espera_atras($1)`,
+			canonical.Text(decision.Key)).Scan(&behind); err != nil {
+			return fmt.Errorf("effects behind %s: %w", decision.Key, err)
+		}
+		record, err = effects.DecideTx(ctx, tx, decision)
+		if err != nil || record.Requested {
+			return err
+		}
+		if decision.Verdict == ledger.Resend {
+			if err := binding.BindResend(ctx, tx, canonical.Text(decision.Key), record.ID,
+				s.StoredMeanings()); err != nil {
+				return err
+			}
+		}
+		if decision.Verdict != ledger.Resend && behind == 0 {
+			return nil
+		}
+		_, err = s.Jobs.InsertTx(ctx, tx, job.ResendArgs{Key: decision.Key, Decision: record.ID},
+			job.InsertOpts(job.ControlQueue, 1))
+		if err != nil {
+			return fmt.Errorf("hand out the re-send of %s: %w", decision.Key, err)
+		}
+		return nil
+	})
+	if err != nil {
+		return record, effects.RecordRefusal(ctx, decision, err)
+	}
+	failpoint.Hit(failpoint.AfterDecision)
+	return record, nil
+}
+
+// AskProviders requests look-ups for uncertain effects, which a runner makes soon. It returns the number of effects
+// that will be looked up, which leaves out those whose provider has no look-up. The reviewer's own process calls no
+// provider and needs no provider secret.
+func (s Service) AskProviders(ctx context.Context, effects *ledger.Ledger, keys []string) (int64, error) {
+	var kinds []string
+	for kind, rule := range s.Rules {
+		if rule.Mode == replay.ModeApply && rule.Policy.OnFailure == ledger.LookUp {
+			kinds = append(kinds, kind)
+		}
+	}
+	asked, err := effects.RequestLookUps(ctx, keys, kinds)
+	if err != nil || asked == 0 {
+		return 0, err
+	}
+	// The job only saves time. Without it, a later sweep would look the effects up.
+	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
+		_, err := s.Jobs.InsertTx(ctx, tx, job.LookUpArgs{Requested: time.Now()}, job.InsertOpts(job.ControlQueue, 1))
+		return err
+	})
+	if err != nil {
+		return 0, fmt.Errorf("hand out the look-ups: %w", err)
+	}
+	return asked, nil
+}

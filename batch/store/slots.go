@@ -1,0 +1,220 @@
+package store
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/batch/store/internal/base"
+	"reprise.dev/reprise/batch/store/internal/slots"
+)
+
+// This file forwards to package internal/slots.
+
+// FormerSchedules names the schedules that may be former names of one without slots.
+func (s *Store) FormerSchedules(ctx context.Context, task string) (list []message.Message, err error) {
+	return s.slotService().FormerSchedules(ctx, task)
+}
+
+// ErrAtWork says that a slot has to wait, because its task still runs.
+var ErrAtWork = slots.ErrAtWork
+
+// JobIsAlive selects a running job j whose process sent a heartbeat lately, or has just started the job.
+const JobIsAlive = base.JobIsAlive
+
+// TaskAtWork reports whether a task still runs for another slot, with its host and start. The caller must hold the
+// claim of its own slot or the table lock, so that one of two concurrent callers sees the other.
+func TaskAtWork(ctx context.Context, tx pgx.Tx, task string, slot time.Time) (by string, since time.Time, yes bool,
+	err error,
+) {
+	return slots.TaskAtWork(ctx, tx, task, slot)
+}
+
+// EndSlot records the result of a slot.
+func (s *Store) EndSlot(ctx context.Context, task string, slot time.Time, state schedule.State, detail message.Message,
+	summary any,
+) error {
+	return s.slotService().EndSlot(ctx, task, slot, state, detail, summary)
+}
+
+// RunNow starts a schedule's task at once. It uses the slot that is due and did not run, or creates one. While the task
+// runs it fails with [replay.ErrHeld], naming who started it. by is the caller's name.
+func (s *Store) RunNow(ctx context.Context, entry Schedule, by string) (replay.Firing, error) {
+	return s.slotService().RunNow(ctx, entry.forSlots(), by)
+}
+
+// Schedule is one entry of the configuration.
+type Schedule struct {
+	Name string
+	// Spec has five cron fields, or a descriptor such as @every 5m.
+	Spec string
+	// Zone is the time zone of those fields.
+	Zone *time.Location
+	// Deadline says how late a missed slot is still run. 0 stands for an hour.
+	Deadline time.Duration
+	Task     Task
+	// Queues says that the task queues a replay, and that the slot ends with it.
+	Queues bool
+	// Applies says that this replay is an apply.
+	Applies bool
+	// Sweeps says that the task sweeps.
+	Sweeps bool
+	// Reports says that the task reports the night.
+	Reports bool
+	// Watches has the handlers that the schedule's replays check.
+	Watches []Watch
+	// CheckDay is nil unless the schedule checks.
+	CheckDay DayCheck
+	// Tolerance is that of its checks. It is nil unless the task queues replays.
+	Tolerance *replay.Tolerance
+	// ScopeOf returns the scope of the replays that a slot queues. It is nil unless the task queues some.
+	ScopeOf func(slot time.Time) replay.Scope
+}
+
+// forSlots returns the part of a schedule that decides about its slots.
+func (s Schedule) forSlots() slots.Schedule {
+	return slots.Schedule{
+		Name: s.Name, Spec: s.Spec, Zone: s.Zone, Deadline: s.Deadline, Task: s.Task, Queues: s.Queues,
+		Applies: s.Applies, ScopeOf: s.ScopeOf,
+	}
+}
+
+// DayCheck queues a schedule's check of one handler and day, out of turn.
+type DayCheck func(ctx context.Context, tx pgx.Tx, handler string, day schedule.Day) error
+
+// Task is a schedule's action for a slot. It runs inside the transaction that claims the slot, and only writes the work
+// to be done (a job, a queued replay).
+type Task func(ctx context.Context, tx pgx.Tx, slot time.Time) (schedule.Outcome, error)
+
+// TakeOutcomeSQL stores a task's result in the transaction that claims its slot.
+const TakeOutcomeSQL = base.TakeOutcomeSQL
+
+// ClaimSlotSQL claims the slot $2 of the task $1 for the host $3. The host that inserts the row runs the slot.
+const ClaimSlotSQL = slots.ClaimSlotSQL
+
+// Checks describes the replays of a schedule.
+type Checks struct {
+	Schedule  string
+	Tolerance replay.Tolerance
+	// Omits says what the checks leave out. It is nil if they leave out nothing.
+	Omits *replay.Omissions
+	// Keep is the number of slots whose simulations stay. With 0, all stay.
+	Keep int
+}
+
+// Watch is a handler that a schedule checks. Runners compare each new version of its code with the past.
+type Watch struct {
+	Handler string
+	// Code is a digest of this process's version of the handler.
+	Code string
+	// Days says how far back a new version is compared.
+	Days int
+	Lag  time.Duration
+	// RotateEvents is how many events a night the rotation of rows may read. 0 is the default, and -1 turns it off.
+	RotateEvents int64
+}
+
+// CheckEach returns the task that queues the replays of a slot, one for each handler.
+func (s *Store) CheckEach(c Checks, requests func(slot time.Time) []replay.Request) Task {
+	return s.slotService().CheckEach(slots.Checks(c), requests)
+}
+
+// CheckAgain queues checks beside any earlier ones of their days; an id that is taken gets a number.
+func (s *Store) CheckAgain(ctx context.Context, checks Checks, requests []replay.Request) (
+	did schedule.Outcome, err error,
+) {
+	return s.slotService().CheckAgain(ctx, slots.Checks(checks), requests)
+}
+
+// CheckDay returns the [DayCheck] of a schedule. Its ids always have a number, since the day's slot may still come.
+func (s *Store) CheckDay(checks Checks, requests func(schedule.Day) []replay.Request) DayCheck {
+	return s.slotService().CheckDay(slots.Checks(checks), requests)
+}
+
+// Recheck queues the day of an outdated check again, unless another runner has. It reports whether it did.
+func (s *Store) Recheck(ctx context.Context, id string) (queued bool, err error) {
+	return s.RecheckUnder(ctx, id, nil)
+}
+
+// RecheckUnder is [Store.Recheck] with the tolerance that the schedule has now. nil keeps that of the earlier check.
+func (s *Store) RecheckUnder(ctx context.Context, id string, tolerance *replay.Tolerance) (queued bool, err error) {
+	return s.slotService().RecheckUnder(ctx, id, tolerance)
+}
+
+// Redeploy deals with a handler's scheduled replays that were queued before an instant, with code that no runner has
+// any more. One that has not begun takes this process's code. A check that has begun is cancelled, and is then
+// outdated.
+func (s *Store) Redeploy(ctx context.Context, handler string, before time.Time) (changed bool, err error) {
+	return s.slotService().Redeploy(ctx, handler, before)
+}
+
+// LastSlot returns the newest recorded slot that is due; nil if there is none. ahead is the newest recorded slot that
+// is not due yet, written while the database's clock was ahead. Such a slot is ignored until its time.
+func LastSlot(ctx context.Context, db db.Querier, task string, now time.Time) (last, ahead *time.Time, err error) {
+	return slots.LastSlot(ctx, db, task, now)
+}
+
+// Execer is a pool or a transaction.
+type Execer interface {
+	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
+}
+
+// NewestDue marks all due slots but the newest as missed, each with a row, and returns the newest (zero if none is due)
+// and the number of missed ones.
+func NewestDue(
+	ctx context.Context, db Execer, entry Schedule, due iter.Seq[time.Time], host string,
+) (newest time.Time, missed int64, err error) {
+	return slots.NewestDue(ctx, db, entry.forSlots(), due, host)
+}
+
+// MissSlots marks slots that no host claimed as missed, and returns their number.
+func MissSlots(ctx context.Context, db Execer, entry Schedule, missed []time.Time, host string) (int64, error) {
+	return slots.MissSlots(ctx, db, entry.forSlots(), missed, host)
+}
+
+// UnmissSlots deletes the marks of slots that were marked missed while the database's clock was ahead.
+func UnmissSlots(ctx context.Context, db Execer, s Schedule, now time.Time) error {
+	return slots.UnmissSlots(ctx, db, s.forSlots(), now)
+}
+
+// PassSlots returns the slots that a pass has to deal with, oldest first. last is the newest recorded slot, or nil.
+// Slots up to since were due before passes knew the schedule: the first takes only the newest inside the deadline.
+func (s *Store) PassSlots(
+	ctx context.Context, entry Schedule, last *time.Time, now time.Time,
+) (due iter.Seq[time.Time], since time.Time, err error) {
+	return s.slotService().PassSlots(ctx, entry.forSlots(), last, now)
+}
+
+// RunTask converts a panic of a task to a failure of its slot.
+func RunTask(ctx context.Context, task Task, tx pgx.Tx, slot time.Time) (did schedule.Outcome, err error) {
+	return slots.RunTask(ctx, task, tx, slot)
+}
+
+// SweepSchedule returns the task that sweeps.
+func (s *Store) SweepSchedule(name string) Task {
+	return s.slotService().SweepSchedule(name)
+}
+
+// QueueSchedule returns the task that queues a replay for each slot. A slot fails if the replay's id is taken.
+func (s *Store) QueueSchedule(name string, request func(slot time.Time) replay.Request) Task {
+	return s.CheckSchedule(name, request, replay.Tolerance{}, 0)
+}
+
+// CheckSchedule is [Store.QueueSchedule] with a tolerance for the verdicts of its simulations. Each slot removes the
+// simulations before the newest keep, where [Store.Delete] would; 0 keeps all.
+func (s *Store) CheckSchedule(name string, request func(time.Time) replay.Request, t replay.Tolerance, keep int) Task {
+	return s.CheckEach(Checks{Schedule: name, Tolerance: t, Keep: keep},
+		func(slot time.Time) []replay.Request { return []replay.Request{request(slot)} })
+}
+
+// ReportSchedule returns the task that reports the 24 hours before a slot to each target.
+func (s *Store) ReportSchedule(targets []string) Task {
+	return s.slotService().ReportSchedule(targets)
+}
