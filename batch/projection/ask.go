@@ -18,9 +18,10 @@ func (e *Event) setResult(result replay.Result, table *state.Table, kinds []stri
 	if err == nil {
 		err = checkEffects(kinds, result.Effects)
 	}
+	keepsRow := result.State != nil || result.Skip != ""
 	switch {
 	case err != nil:
-	case result.Delete && (result.State != nil || result.Skip != ""):
+	case result.Delete && keepsRow:
 		err = message.NewError(message.DeletesAndKeeps())
 	case result.Delete && table != nil && table.MarksDeletions():
 		err = message.NewError(message.DeletesMarked(table.Name))

@@ -11,9 +11,9 @@ const readAtSQL = `
 	from evento_arquivado where posicao = any($1::bigint[]) order by posicao`
 
 // ReadAt reads and projects the events at some positions, in archive order.
-func (p *Reader) ReadAt(ctx context.Context, q db.Querier, positions []int64) ([]Event, error) {
+func (r *Reader) ReadAt(ctx context.Context, q db.Querier, positions []int64) ([]Event, error) {
 	// A read that failed may have left events behind.
-	p.resetBatch()
-	chunk, _, err := p.ReadSome(ctx, q, readAtSQL, []any{positions})
+	r.resetBatch()
+	chunk, _, err := r.ReadSome(ctx, q, readAtSQL, []any{positions})
 	return chunk, err
 }

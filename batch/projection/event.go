@@ -50,8 +50,8 @@ type Event struct {
 type stateFate byte
 
 const (
-	// hasNewState says that the event has a state, which nobody has written or compared yet.
-	hasNewState stateFate = iota
+	// The zero value says that the event has a state, which nobody has written or compared yet.
+	_ stateFate = iota
 	// Passed says that the event is passed over, for example because the handler does not take its type.
 	Passed
 	// Poison says that the event has failed, for the reason in [Event.Reason].

@@ -78,28 +78,28 @@ func (d *decidedResults) noteOverride(before, after encodedState, override accep
 
 // expectStates lays the decided values over the states of a handler that does not fold. An override stands until the
 // key's next event.
-func (p *Reader) expectStates(ctx context.Context, q db.Querier, chunk []Event) error {
+func (r *Reader) expectStates(ctx context.Context, q db.Querier, chunk []Event) error {
 	if len(chunk) == 0 {
 		return nil
 	}
-	decisions, err := p.Accepted.Read(ctx, q, p.Handler.Name(), p.Table, func() []string { return keysOf(chunk) })
+	decisions, err := r.Accepted.Read(ctx, q, r.Handler.Name(), r.Table, func() []string { return keysOf(chunk) })
 	if err != nil || len(decisions.Overrides) == 0 {
 		return err
 	}
 	for i := range chunk {
 		e := &chunk[i]
-		e.applyOverrides(p.Table, decisions.Overrides[e.Order], e.Version)
+		e.applyOverrides(r.Table, decisions.Overrides[e.Order], e.Version)
 	}
 	return nil
 }
 
 // Raise gives states of a handler that does not fold a later version each, with the values that people have decided up
 // to that version. The events in between must give no state.
-func (p *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]int64) error {
+func (r *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]int64) error {
 	if len(versions) == 0 {
 		return nil
 	}
-	decisions, err := p.Accepted.Read(ctx, q, p.Handler.Name(), p.Table, func() (keys []string) {
+	decisions, err := r.Accepted.Read(ctx, q, r.Handler.Name(), r.Table, func() (keys []string) {
 		for e := range versions {
 			keys = append(keys, e.Order)
 		}
@@ -108,7 +108,7 @@ func (p *Reader) Raise(ctx context.Context, q db.Querier, versions map[*Event]in
 	for event, version := range versions {
 		firstUndecided := event.Version + 1
 		event.Version = version
-		event.applyOverrides(p.Table, decisions.Overrides[event.Order], firstUndecided)
+		event.applyOverrides(r.Table, decisions.Overrides[event.Order], firstUndecided)
 	}
 	return err
 }

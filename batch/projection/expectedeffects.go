@@ -103,14 +103,14 @@ func (c coveredEvent) membersFor(entry ledger.Entry) (members accepted.Members) 
 
 // ExpectEffects turns the effects that the handler gave for a chunk into the expected ones, under their stored names.
 // The reader is nil for events that no handler takes, about which nothing can have been decided.
-func (p *Reader) ExpectEffects(ctx context.Context, q db.Querier, effects *ledger.Ledger, rules map[string]replay.Rule,
+func (r *Reader) ExpectEffects(ctx context.Context, q db.Querier, effects *ledger.Ledger, rules map[string]replay.Rule,
 	chunk []Event,
 ) error {
-	if err := UseStoredKinds(ctx, effects, rules, chunk); err != nil || len(chunk) == 0 || p == nil {
+	if err := UseStoredKinds(ctx, effects, rules, chunk); err != nil || len(chunk) == 0 || r == nil {
 		return err
 	}
-	reader := toldReader{Reader: p, Ledger: effects, Rules: rules}
-	decisions, err := p.Accepted.Read(ctx, q, p.Handler.Name(), p.Table, func() []string { return keysOf(chunk) })
+	reader := toldReader{Reader: r, Ledger: effects, Rules: rules}
+	decisions, err := r.Accepted.Read(ctx, q, r.Handler.Name(), r.Table, func() []string { return keysOf(chunk) })
 	if err != nil || decisions.None() {
 		return err
 	}
@@ -132,7 +132,8 @@ func (p *Reader) ExpectEffects(ctx context.Context, q db.Querier, effects *ledge
 
 // coverEvent returns what the decisions say about an event's effects, if they say anything.
 func (r toldReader) coverEvent(event *Event, decisions accepted.Decisions) (covered coveredEvent, is bool) {
-	if event.Fate == Passed || event.Fate == Poison || (event.decided != nil && event.decided.effectsDone) {
+	isDoneAlready := event.decided != nil && event.decided.effectsDone
+	if event.Fate == Passed || event.Fate == Poison || isDoneAlready {
 		return covered, false
 	}
 	covered.Event = event
@@ -297,7 +298,8 @@ func (r toldReader) expectOf(covered coveredEvent, told toldEffects) {
 // hasAcceptedValues reports whether a row of the ledger has an effect's values from before the acceptance. An unsent
 // one with just the content of the present code may have got it from a retry since the deploy.
 func hasAcceptedValues(entry ledger.Entry, wanted replay.Wanted) bool {
-	if entry.State != ledger.Reserved || (entry.MayHaveLeft && !entry.ContentUnknown()) {
+	mayHaveLeftAsStored := entry.MayHaveLeft && !entry.ContentUnknown()
+	if entry.State != ledger.Reserved || mayHaveLeftAsStored {
 		return true
 	}
 	computed, err := canonical.JSON(wanted.Content)
@@ -326,7 +328,8 @@ func (r toldReader) expectTold(event *Event, wanted replay.Wanted, first ledger.
 	name := effectName{replay.StoredKind(r.Rules, wanted.Kind), wanted.Part}
 	last := first
 	for _, correction := range told.later[ledger.PartKey(event.ID, name.kind, name.part)] {
-		if correction.WasSent() || (correction.State != ledger.Done && correction.MayHaveLeft) {
+		mayHaveBeenSent := correction.State != ledger.Done && correction.MayHaveLeft
+		if correction.WasSent() || mayHaveBeenSent {
 			last = correction
 		}
 	}

@@ -29,8 +29,7 @@ const (
 // key's snapshot, it returns only events in scope.
 var nextSQL = `
 	select thread.place, event.posicao, event.id, event.tipo, event.pedido_id, event.versao, event.payload,
-		event.ocorrido_em, event.historico is true,
-		event.metadados_origem, (` + scopesql.HasEvent + `)
+		event.ocorrido_em, event.historico is true, event.metadados_origem, (` + scopesql.HasEvent + `)
 	from unnest(@keys::text[], @above::bigint[], @until::bigint[], @openings::bigint[]) with ordinality
 		as thread(pedido_id, acima, ate, snapshot, place)
 	cross join lateral (
@@ -73,9 +72,9 @@ func NewFolder(handler replay.Handler, table *state.Table, scope replay.Scope, m
 }
 
 // NewFolder returns a Folder of the reader's handler, which expects the values of the same accepted changes.
-func (p *Reader) NewFolder(s replay.Scope, most int, keep func(context.Context, []Event) error) *Folder {
-	f := NewFolder(p.Handler, p.Table, s, most, keep)
-	f.events.Accepted = p.Accepted
+func (r *Reader) NewFolder(s replay.Scope, most int, keep func(context.Context, []Event) error) *Folder {
+	f := NewFolder(r.Handler, r.Table, s, most, keep)
+	f.events.Accepted = r.Accepted
 	return f
 }
 
@@ -136,8 +135,8 @@ func (f *Folder) StatesAt(ctx context.Context, q db.Querier, versions map[string
 	}
 	states := map[string]*Event{}
 	for _, thread := range threads {
-		thread.applyOverrides(f.events.Table,
-			thread.Until) // No event has applied an override of the snapshot's version.
+		// No event has applied an override of the snapshot's version.
+		thread.applyOverrides(f.events.Table, thread.Until)
 		if thread.isKnown() && thread.version <= thread.Until {
 			state := thread.stateAsEvent(thread.at)
 			states[thread.Order] = &state

@@ -100,11 +100,11 @@ const (
 
 // ReadChunk reads and projects the next events of a partition. bytes is the size of their payloads; more reports that
 // further events may follow up to last.
-func (p *Reader) ReadChunk(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64,
+func (r *Reader) ReadChunk(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64,
 	limit int,
 ) (chunk []Event, bytes int, more bool, err error) {
 	began := time.Now()
-	chunk, bytes, early, err := p.Read(ctx, q, scope, after, last, limit, func(bytes int) bool {
+	chunk, bytes, early, err := r.Read(ctx, q, scope, after, last, limit, func(bytes int) bool {
 		return bytes >= ChunkBytes || time.Since(began) >= chunkTime
 	})
 	if n := len(chunk); n > 0 {
@@ -115,18 +115,18 @@ func (p *Reader) ReadChunk(ctx context.Context, q db.Querier, scope replay.Scope
 
 // Read reads and projects events up to the limit, or until a chunk's size or time is reached: then early is true, and
 // it closes the connection to drop the remaining rows.
-func (p *Reader) Read(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64, limit int,
+func (r *Reader) Read(ctx context.Context, q db.Querier, scope replay.Scope, after, last int64, limit int,
 	enough func(bytes int) bool,
 ) (chunk []Event, bytes int, early bool, err error) {
 	reading, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	// A read that failed may have left events behind.
-	p.resetBatch()
-	if err := p.readLabels(ctx, q); err != nil {
+	r.resetBatch()
+	if err := r.readLabels(ctx, q); err != nil {
 		return nil, 0, false, err
 	}
 	sql := readWithMetadataSQL
-	if p.byQuery {
+	if r.byQuery {
 		sql = readForQuerySQL
 	}
 	rows, err := q.Query(reading, sql, append(query.ScopeArgs(scope, after+1, last), limit)...)
@@ -136,11 +136,11 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, scope replay.Scope, aft
 	defer rows.Close()
 	chunk = make([]Event, 0, min(uint64(limit), uint64(last-after)))
 	for !early && rows.Next() {
-		if err := rows.Scan(p.columns...); err != nil {
+		if err := rows.Scan(r.columns...); err != nil {
 			return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 		}
-		bytes += len(p.payload) + len(p.event.Metadata)
-		chunk, err = p.takeEvent(ctx, chunk)
+		bytes += len(r.payload) + len(r.event.Metadata)
+		chunk, err = r.takeEvent(ctx, chunk)
 		if err != nil {
 			return nil, 0, false, err
 		}
@@ -152,15 +152,15 @@ func (p *Reader) Read(ctx context.Context, q db.Querier, scope replay.Scope, aft
 		return nil, 0, false, fmt.Errorf("read archive after %d: %w", after, err)
 	}
 	rows.Close()
-	return chunk, bytes, early, p.finishChunk(ctx, q, chunk)
+	return chunk, bytes, early, r.finishChunk(ctx, q, chunk)
 }
 
 // ReadSome reads and projects the events of a statement whose first column identifies the purpose of each event. The
 // columns of [ReadSQL] follow, and then the metadata, which may be left out.
-func (p *Reader) ReadSome(ctx context.Context, q db.Querier, sql string, args []any) (chunk []Event,
+func (r *Reader) ReadSome(ctx context.Context, q db.Querier, sql string, args []any) (chunk []Event,
 	whatFor []int, err error,
 ) {
-	if err := p.readLabels(ctx, q); err != nil {
+	if err := r.readLabels(ctx, q); err != nil {
 		return nil, nil, err
 	}
 	rows, err := q.Query(ctx, sql, args...)
@@ -168,44 +168,44 @@ func (p *Reader) ReadSome(ctx context.Context, q db.Querier, sql string, args []
 		return nil, nil, err
 	}
 	var purpose int
-	columns := append([]any{&purpose}, p.columns...)
+	columns := append([]any{&purpose}, r.columns...)
 	if last := len(columns) - 1; len(rows.FieldDescriptions()) == last {
 		columns = columns[:last]
-		p.event.Metadata = nil
+		r.event.Metadata = nil
 	}
 	_, err = pgx.ForEachRow(rows, columns, func() (err error) {
 		whatFor = append(whatFor, purpose)
-		chunk, err = p.takeEvent(ctx, chunk)
+		chunk, err = r.takeEvent(ctx, chunk)
 		return err
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	return chunk, whatFor, p.finishChunk(ctx, q, chunk)
+	return chunk, whatFor, r.finishChunk(ctx, q, chunk)
 }
 
-func (p *Reader) readLabels(ctx context.Context, q db.Querier) error {
-	if p.Table == nil {
+func (r *Reader) readLabels(ctx context.Context, q db.Querier) error {
+	if r.Table == nil {
 		return nil
 	}
-	return p.Table.ReadLabels(ctx, q)
+	return r.Table.ReadLabels(ctx, q)
 }
 
 // finishChunk projects the rest of a chunk, and lays the decided values over its states.
-func (p *Reader) finishChunk(ctx context.Context, q db.Querier, chunk []Event) error {
-	if err := p.projectBatch(ctx, chunk); err != nil || p.Table == nil {
+func (r *Reader) finishChunk(ctx context.Context, q db.Querier, chunk []Event) error {
+	if err := r.projectBatch(ctx, chunk); err != nil || r.Table == nil {
 		return err
 	}
-	if err := p.failTwins(ctx, q, chunk); err != nil {
+	if err := r.failTwins(ctx, q, chunk); err != nil {
 		return err
 	}
-	if !p.Table.Folds() {
-		if err := p.expectStates(ctx, q, chunk); err != nil {
+	if !r.Table.Folds() {
+		if err := r.expectStates(ctx, q, chunk); err != nil {
 			return err
 		}
 	}
 	if slices.ContainsFunc(chunk, mayHaveMisfit) {
-		return p.Table.CheckUnaltered(ctx, q)
+		return r.Table.CheckUnaltered(ctx, q)
 	}
 	return nil
 }
@@ -215,8 +215,8 @@ func (p *Reader) finishChunk(ctx context.Context, q db.Querier, chunk []Event) e
 func mayHaveMisfit(e Event) bool { return e.Fate == Poison && !e.Purged() }
 
 // failTwins fails the events of keys that share a row.
-func (p *Reader) failTwins(ctx context.Context, q db.Querier, chunk []Event) error {
-	if p.Table.Prefix() == "" {
+func (r *Reader) failTwins(ctx context.Context, q db.Querier, chunk []Event) error {
+	if r.Table.Prefix() == "" {
 		return nil
 	}
 	var keys []string
@@ -225,7 +225,7 @@ func (p *Reader) failTwins(ctx context.Context, q db.Querier, chunk []Event) err
 			keys = append(keys, e.Order)
 		}
 	}
-	twins, err := p.Table.Twins(ctx, q, keys, p.Types)
+	twins, err := r.Table.Twins(ctx, q, keys, r.Types)
 	for i := range chunk {
 		if reason, met := twins[chunk[i].Order]; met && chunk[i].Fate != Passed {
 			chunk[i].Fate = Poison
@@ -238,71 +238,72 @@ func (p *Reader) failTwins(ctx context.Context, q db.Querier, chunk []Event) err
 
 // takeEvent adds the current event to a chunk. The handler receives events in batches; the last batch waits for
 // [Reader.projectBatch].
-func (p *Reader) takeEvent(ctx context.Context, chunk []Event) ([]Event, error) {
-	event := p.event
+func (r *Reader) takeEvent(ctx context.Context, chunk []Event) ([]Event, error) {
+	event := r.event
 	result := Event{
-		Position: event.Position, ID: event.ID, Order: event.OrderID, Version: event.Version, At: p.at.Time,
-		History: p.history,
+		Position: event.Position, ID: event.ID, Order: event.OrderID, Version: event.Version, At: r.at.Time,
+		History: r.history,
 	}
-	if !slices.Contains(p.Types, event.Type) || p.LeftOut[event.OrderID] {
+	if !slices.Contains(r.Types, event.Type) || r.LeftOut[event.OrderID] {
 		result.Fate = Passed
 		return append(chunk, result), nil
 	}
-	if reason := p.reasonToRefuse(event); !reason.IsZero() {
+	if reason := r.reasonToRefuse(event); !reason.IsZero() {
 		result.Fate = Poison
 		result.Reason = reason
-		result.Unasked = result.Purged() || p.Table == nil || !p.Table.ParsesKeys() ||
-			p.Table.CheckKey(event.OrderID) == nil
-		if result.Purged() && isErased(event.Metadata) && (p.Table == nil || !p.Table.Folds()) {
+		result.Unasked = result.Purged() || r.Table == nil || !r.Table.ParsesKeys() ||
+			r.Table.CheckKey(event.OrderID) == nil
+		isFold := r.Table != nil && r.Table.Folds()
+		if result.Purged() && isErased(event.Metadata) && !isFold {
 			// The event is no failure, because nobody can or should repair an erased key.
 			result.Fate = Passed
 		}
 		return append(chunk, result), nil
 	}
-	if p.Table != nil && p.Table.Folds() {
+	if r.Table != nil && r.Table.Folds() {
 		// The handler gets the event later, with the other events of its key.
 		return append(chunk, result), nil
 	}
-	event.OccurredAt = p.at.Time
-	if p.byQuery {
-		p.unseen = append(p.unseen, event)
-		p.places = append(p.places, len(chunk))
+	event.OccurredAt = r.at.Time
+	if r.byQuery {
+		r.unseen = append(r.unseen, event)
+		r.places = append(r.places, len(chunk))
 		chunk = append(chunk, result)
-		if len(p.unseen) < sqlhandler.LargestBatch {
+		if len(r.unseen) < sqlhandler.LargestBatch {
 			return chunk, nil
 		}
-		return chunk, p.projectBatch(ctx, chunk)
+		return chunk, r.projectBatch(ctx, chunk)
 	}
-	payload := jsonOf(p.payload)
-	begin := len(p.payloads)
+	payload := jsonOf(r.payload)
+	begin := len(r.payloads)
 	// A large payload is processed alone, so that it need not be copied.
 	if len(payload) >= batchBytes {
-		if err := p.projectBatch(ctx, chunk); err != nil {
+		if err := r.projectBatch(ctx, chunk); err != nil {
 			return nil, err
 		}
 		event.Payload = payload
-		p.unseen = append(p.unseen, event)
-		p.places = append(p.places, len(chunk))
+		r.unseen = append(r.unseen, event)
+		r.places = append(r.places, len(chunk))
 		chunk = append(chunk, result)
-		return chunk, p.projectBatch(ctx, chunk)
+		return chunk, r.projectBatch(ctx, chunk)
 	}
-	p.payloads = append(p.payloads, payload...)
-	event.Payload = p.payloads[begin:len(p.payloads):len(p.payloads)]
-	p.unseen = append(p.unseen, event)
-	p.places = append(p.places, len(chunk))
+	r.payloads = append(r.payloads, payload...)
+	event.Payload = r.payloads[begin:len(r.payloads):len(r.payloads)]
+	r.unseen = append(r.unseen, event)
+	r.places = append(r.places, len(chunk))
 	chunk = append(chunk, result)
-	if len(p.unseen) < p.batch && len(p.payloads) < batchBytes {
+	if len(r.unseen) < r.batch && len(r.payloads) < batchBytes {
 		return chunk, nil
 	}
-	return chunk, p.projectBatch(ctx, chunk)
+	return chunk, r.projectBatch(ctx, chunk)
 }
 
 // isErased reports whether the metadata of a purged event has the mark of an erasure: see expurgo_metadados.
 func isErased(metadata []byte) bool { return gjson.GetBytes(metadata, "apagado").Bool() }
 
 // reasonToRefuse returns the reason why no handler can process the current event, or an empty message.
-func (p *Reader) reasonToRefuse(event replay.Event) message.Message {
-	if p.at.InfinityModifier != pgtype.Finite {
+func (r *Reader) reasonToRefuse(event replay.Event) message.Message {
+	if r.at.InfinityModifier != pgtype.Finite {
 		return message.InfiniteTime()
 	}
 	for _, name := range [...]struct{ what, text string }{
@@ -317,11 +318,11 @@ func (p *Reader) reasonToRefuse(event replay.Event) message.Message {
 	if event.ID == "" {
 		return message.NoName("id")
 	}
-	if replay.IsPurged(jsonOf(p.payload)) {
+	if replay.IsPurged(jsonOf(r.payload)) {
 		return message.PurgedEvent()
 	}
-	if p.Table != nil {
-		if err := p.Table.CheckKey(event.OrderID); err != nil {
+	if r.Table != nil {
+		if err := r.Table.CheckKey(event.OrderID); err != nil {
 			return message.Of(err)
 		}
 	}
@@ -329,33 +330,33 @@ func (p *Reader) reasonToRefuse(event replay.Event) message.Message {
 }
 
 // projectBatch passes the remaining events of a chunk to the handler.
-func (p *Reader) projectBatch(ctx context.Context, chunk []Event) error {
-	if len(p.unseen) == 0 {
+func (r *Reader) projectBatch(ctx context.Context, chunk []Event) error {
+	if len(r.unseen) == 0 {
 		return nil
 	}
 	began := time.Now()
-	results, err := Ask(sqlhandler.FromArchive(ctx), p.Handler, p.unseen)
+	results, err := Ask(sqlhandler.FromArchive(ctx), r.Handler, r.unseen)
 	if took := time.Since(began); took < batchTime/2 {
-		p.batch = min(2*p.batch, batchEvents)
+		r.batch = min(2*r.batch, batchEvents)
 	} else if took > batchTime {
-		p.batch = max(p.batch/2, 1)
+		r.batch = max(r.batch/2, 1)
 	}
 	if err == nil {
-		for i, place := range p.places {
-			chunk[place].setResult(results[i], p.Table, p.kinds)
+		for i, place := range r.places {
+			chunk[place].setResult(results[i], r.Table, r.kinds)
 		}
 	}
-	p.resetBatch()
+	r.resetBatch()
 	return err
 }
 
 // resetBatch empties the handler's batch, and keeps its memory for the next one.
-func (p *Reader) resetBatch() {
+func (r *Reader) resetBatch() {
 	// Otherwise the array would keep a large payload alive.
-	clear(p.unseen)
-	p.unseen = p.unseen[:0]
-	p.places = p.places[:0]
-	p.payloads = p.payloads[:0]
+	clear(r.unseen)
+	r.unseen = r.unseen[:0]
+	r.places = r.places[:0]
+	r.payloads = r.payloads[:0]
 }
 
 // jsonOf strips the version byte of the binary form of jsonb, when the connection uses it.

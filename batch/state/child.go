@@ -197,8 +197,8 @@ func (c *Child) givenList(json string) string {
 	members := c.joinValues(func(_ int, one stateColumn) string {
 		return one.objectMember(one.fromJSON("item", quoteLiteral(one.Name)))
 	})
-	return c.sortedList(fmt.Sprintf("select jsonb_build_object(%s) from jsonb_array_elements(%s) i(item)", members,
-		json))
+	rows := fmt.Sprintf("select jsonb_build_object(%s) from jsonb_array_elements(%s) i(item)", members, json)
+	return c.sortedList(rows)
 }
 
 // sortedList turns a query for rows into a list in a fixed sequence, so that equal lists have equal JSON.

@@ -27,8 +27,8 @@ const indexesSQL = `
 		coalesce(pg_get_expr(table_index.indpred, table_index.indrelid), '') as condition,
 		array(
 			select coalesce(field.attname::text, '')
-			from unnest((table_index.indkey::int2[])[0:table_index.indnkeyatts - 1]) with ordinality indexed(number,
-				place)
+			from unnest((table_index.indkey::int2[])[0:table_index.indnkeyatts - 1])
+				with ordinality indexed(number, place)
 			left join pg_attribute field on field.attrelid = table_index.indrelid and field.attnum = indexed.number
 			order by indexed.place) as columns
 	from pg_index table_index where table_index.indrelid = to_regclass(@table) and table_index.indisvalid

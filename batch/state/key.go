@@ -34,7 +34,9 @@ func (t *Table) Cast(text string) string {
 
 // CheckKey refuses an event's key that has no row of its own in the table.
 func (t *Table) CheckKey(key string) error {
-	if prefix := t.Prefix(); prefix != "" && (!strings.HasPrefix(key, prefix) || key == prefix) {
+	prefix := t.Prefix()
+	lacksPrefixOrRest := !strings.HasPrefix(key, prefix) || key == prefix
+	if prefix != "" && lacksPrefixOrRest {
 		return message.NewError(message.LacksPrefix(shortExcerpt(key), prefix))
 	}
 	if !t.hasCompositeKey() {

@@ -39,9 +39,9 @@ const locksSQL = `
 	select from {{.Name}} stored where {{.MatchEvent "stored" "@key::text"}} for no key update
 {{- end}}`
 
-// LockChildren returns a statement that locks the rows of some keys and their child rows; "" without children. It must
-// precede Put and Revert: a statement sees the child rows as they were before it locked their parent. keys is a query
-// for keys of events.
+// LockChildren returns a statement that locks the rows of some keys and their child rows, or "" if the table has no
+// children. It must precede Put and Revert: a statement sees the child rows as they were before it locked their parent.
+// keys is a query for keys of events.
 func (t *Table) LockChildren(keys string) string { return t.lockChildren(keys, lockToUpdate) }
 
 // LockChildrenToDelete is [Table.LockChildren] for Remove. It also keeps others from adding child rows.

@@ -86,7 +86,8 @@ func (t *Table) HiddenReferrer(deletes bool) string {
 	}
 	for _, reference := range t.references {
 		isCascaded := deletes && reference.Cascades
-		if !reference.Readable && (isCascaded || t.detachCondition(reference) != "") {
+		mayBeChanged := isCascaded || t.detachCondition(reference) != ""
+		if !reference.Readable && mayBeChanged {
 			return reference.Table
 		}
 	}

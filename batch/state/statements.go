@@ -15,6 +15,10 @@ import (
 //	        row's key "chave", "versao", the values v1, v2 and so on, and "apaga" for a deletion.
 //	seen    A wanted row together with what the statement has found in the table.
 //	diff    A row of reprocessamento_diff.
+//
+// Their own columns are Portuguese, like the stored ones. "antes" and "depois" are before and after. "grava" says that
+// a row is to be written, "igual" that it is right already, and "superado" that it must be left alone. "resto" has the
+// columns that the handler does not write.
 var statementTemplates = template.Must(template.New("").Funcs(fragmentFuncs).Funcs(approvedFuncs).Parse(
 	statementParameters.In(wantedSQL + compareSQL + writeSQL + stepwiseSQL + revertSQL + historySQL + childrenSQL +
 		locksSQL + approvedSQL + addressSQL)))

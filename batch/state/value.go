@@ -61,7 +61,8 @@ func (t *Table) checkNamedKey(column *stateColumn, place int, object []byte, key
 	}
 	row, _ := t.storedForm(column.kind, parts[place])
 	text, fits := column.kind.encodeValue(value)
-	if numberOf(value) == row || (fits && numberOf(gjson.Parse(text)) == row) {
+	isSameOnceStored := fits && numberOf(gjson.Parse(text)) == row
+	if numberOf(value) == row || isSameOnceStored {
 		return nil
 	}
 	return message.NewError(message.OtherKey(column.Name, shortExcerpt(value.Raw), shortExcerpt(key)))

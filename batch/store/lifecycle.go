@@ -44,7 +44,7 @@ func (s *Store) Queue(ctx context.Context, q replay.Request) (replay.Replay, err
 }
 
 // Try queues a simulation with this store's configuration for runners that have another one. experiment is that
-// configuration; nil is [Store.Queue].
+// configuration. If it is nil, Try does what [Store.Queue] does.
 func (s *Store) Try(ctx context.Context, request replay.Request, experiment json.RawMessage) (replay.Replay, error) {
 	return s.lifecycleService().Try(ctx, request, experiment)
 }

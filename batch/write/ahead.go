@@ -26,6 +26,9 @@ type sourceGaps struct {
 	rejected map[string]string
 }
 
+// mayHideEventsOf reports whether a source may have events of a key that the archive lacks.
+func (g sourceGaps) mayHideEventsOf(key string) bool { return g.unread != "" || g.rejected[key] != "" }
+
 const rejectedKeysSQL = `
 	select pedido_id, min(fonte) from fonte_mensagem
 	where documento is not null and pedido_id is not null group by pedido_id`
@@ -51,7 +54,7 @@ const unarchivedSQL = `
 func (t *writerTurn) leaveUnaccounted(ctx context.Context, tx pgx.Tx, batch *keyBatch) error {
 	var suspects []string
 	for _, p := range batch.states {
-		if p != nil && (t.gaps.unread != "" || t.gaps.rejected[p.Order] != "") {
+		if p != nil && t.gaps.mayHideEventsOf(p.Order) {
 			suspects = append(suspects, p.Order)
 		}
 	}

@@ -151,9 +151,8 @@ func (t *writerTurn) foldKeys(ctx context.Context, tx pgx.Tx, scoped []scopedThr
 // foldThreads returns the final states of threads. Their history folds them again: it is rarely needed, and may be
 // long.
 func foldThreads(ctx context.Context, tx pgx.Tx, folder *projection.Folder,
-	threads []*projection.Thread) ([]projection.Event,
-	stepwise.History, error,
-) {
+	threads []*projection.Thread,
+) ([]projection.Event, stepwise.History, error) {
 	starts := make([]projection.Thread, len(threads))
 	for i, t := range threads {
 		starts[i] = *t
@@ -205,9 +204,8 @@ func Poisoned(chunk []projection.Event) []projection.Event {
 
 // ReadFolded reads the next events of a partition with their wanted effects.
 func (w *Writer) ReadFolded(ctx context.Context, target *Target, after, last int64,
-	limit int) (chunk []projection.Event,
-	bytes int, more bool, err error,
-) {
+	limit int,
+) (chunk []projection.Event, bytes int, more bool, err error) {
 	type foldedRow struct {
 		Position int64
 		ID       string

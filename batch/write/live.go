@@ -45,8 +45,8 @@ func (w *Writer) FollowFree(ctx context.Context, target *Target, chunk []project
 ) {
 	sizer := w.sizerOf(target.Table)
 	write := func(n int, way giveway.Way) error {
-		return w.followBatch(ctx, target, chunk[:n], &liveBatch{keyBatch{way: way, together: true}, n < len(chunk)},
-			sizer)
+		batch := &liveBatch{keyBatch{way: way, together: true}, n < len(chunk)}
+		return w.followBatch(ctx, target, chunk[:n], batch, sizer)
 	}
 	for size := eventsOfKeys(chunk, sizer.Size()); ; {
 		written, err = giveway.TryClaiming(size, write)
@@ -120,9 +120,8 @@ func (w *Writer) followBatch(ctx context.Context, target *Target, chunk []projec
 
 // followInTx writes the final state of each key in the caller's transaction, and gives every event its fate.
 func (w *Writer) followInTx(ctx context.Context, tx pgx.Tx, target *Target, chunk []projection.Event, batch *liveBatch,
-	steps bool) (
-	err error,
-) {
+	steps bool,
+) (err error) {
 	if !steps {
 		if err := stepwise.Bypass(ctx, tx, target.Table); err != nil {
 			return err

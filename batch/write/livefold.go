@@ -43,18 +43,18 @@ func (w *Writer) followFold(ctx context.Context, tx pgx.Tx, target *Target, chun
 	}
 	first := chunk[0].Position
 	last := chunk[len(chunk)-1].Position
-	folder := projection.NewFolder(target.Handler, target.Table, replay.Scope{FirstPos: &first, LastPos: &last},
-		w.chunk,
-		func(_ context.Context, scoped []projection.Event) error {
-			for _, event := range scoped {
-				if i, ok := places[event.Position]; ok {
-					chunk[i].Effects = event.Effects
-					chunk[i].Fate = event.Fate
-					chunk[i].Reason = event.Reason
-				}
+	keepInChunk := func(_ context.Context, scoped []projection.Event) error {
+		for _, event := range scoped {
+			if i, ok := places[event.Position]; ok {
+				chunk[i].Effects = event.Effects
+				chunk[i].Fate = event.Fate
+				chunk[i].Reason = event.Reason
 			}
-			return nil
-		})
+		}
+		return nil
+	}
+	scope := replay.Scope{FirstPos: &first, LastPos: &last}
+	folder := projection.NewFolder(target.Handler, target.Table, scope, w.chunk, keepInChunk)
 	folder.Last = max(last, target.Reached)
 	folder.Live = true
 	return foldThreads(ctx, tx, folder, threads)
@@ -83,7 +83,8 @@ func findUnversioned(ctx context.Context, tx pgx.Tx, stored []state.Stored, olde
 	return db.Pairs[string, bool](ctx, tx, earlierSQL, keys, versions)
 }
 
-// storedThreads start at the stored state of each key, unless one of its events is older than that.
+// storedThreads returns threads that start at the stored state of each key, unless one of its events is older than
+// that.
 func storedThreads(ctx context.Context, tx pgx.Tx, target *Target, orders []string,
 	oldest map[string]int64,
 ) ([]*projection.Thread, error) {

@@ -44,7 +44,8 @@ func (w *Writer) FindOvertaken(ctx context.Context, target *Target, chunk []proj
 	var orders []string
 	asked := map[string]int64{}
 	for i := range chunk {
-		if (corrects || dependsOnState(target.Rules, &chunk[i])) && target.Table.CheckKey(chunk[i].Order) == nil {
+		needsVersion := corrects || dependsOnState(target.Rules, &chunk[i])
+		if needsVersion && target.Table.CheckKey(chunk[i].Order) == nil {
 			orders = append(orders, chunk[i].Order)
 			asked[chunk[i].Order] = max(asked[chunk[i].Order], chunk[i].Version)
 		}

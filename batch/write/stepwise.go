@@ -131,8 +131,12 @@ func (t *writerTurn) recordRefused(ctx context.Context, tx pgx.Tx, batch *keyBat
 func newestOf(events []projection.Event) map[string]*projection.Event {
 	newest := make(map[string]*projection.Event, len(events))
 	for i := range events {
-		if p := &events[i]; p.Leads() && (newest[p.Order] == nil || newest[p.Order].Version <= p.Version) {
-			newest[p.Order] = p
+		event := &events[i]
+		if !event.Leads() {
+			continue
+		}
+		if known := newest[event.Order]; known == nil || known.Version <= event.Version {
+			newest[event.Order] = event
 		}
 	}
 	return newest

@@ -131,9 +131,8 @@ func (t *writerTurn) stopBeforeConsumer(ctx context.Context, tx pgx.Tx, threads 
 
 // findUnreached returns the events of [unreachedSQL] that a team's own consumer may still come to.
 func (t *writerTurn) findUnreached(ctx context.Context, tx pgx.Tx, byKey map[string]scopedThread,
-	simulated simulatedRules) (
-	[]unreachedEvent, error,
-) {
+	simulated simulatedRules,
+) ([]unreachedEvent, error) {
 	target := t.target
 	excuse, err := lag.Read(ctx, tx, target.Handler.Name(), 0, "")
 	if isOwnConsumer := excuse.SkipsHistory; err != nil || isOwnConsumer {

@@ -6,4 +6,5 @@
 //   - throttle: rows a second and replica lag.
 //   - stepwise: deletions, refused rows and reverts in a team's table. Start at write.go.
 //   - tablesql: fills the templates of statements that read a handler's table.
+//   - numbered: lets such statements name the parameters that they take by number.
 package rows

@@ -79,8 +79,8 @@ var betweenSQL = `
 	select span.place, event.posicao, event.id, event.tipo, event.pedido_id, event.versao, event.payload,
 		event.ocorrido_em, event.historico is true,
 		event.metadados_origem
-	from unnest(@keys::text[], @above::bigint[], @below::bigint[]) with ordinality as span(pedido_id, acima, abaixo,
-		place)
+	from unnest(@keys::text[], @above::bigint[], @below::bigint[]) with ordinality
+		as span(pedido_id, acima, abaixo, place)
 	cross join lateral (
 		select * from evento_arquivado event
 		where event.pedido_id = span.pedido_id and event.versao > span.acima and event.versao < span.abaixo

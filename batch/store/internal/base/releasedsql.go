@@ -2,7 +2,8 @@ package base
 
 // The texts in this file are part of a release, so they keep their numbered parameters and their short aliases.
 
-// JobIsAlive selects a running job j whose process sent a heartbeat lately, or has just started the job.
+// JobIsAlive is the SQL condition that the process of the running job "j" has sent a heartbeat lately, or has just
+// started the job.
 const JobIsAlive = ` (
 	j.attempted_at > clock_timestamp() - interval '30 seconds' or exists (
 		select from executor e
@@ -16,7 +17,7 @@ const TakeOutcomeSQL = `
 		terminado_em = case when $3::text <> 'executando' then clock_timestamp() end
 	where tarefa = $1 and previsto_para = $2`
 
-// LiveIsUp selects the checkpoint c of a live consumer that is in a slice, or has just ended one.
+// LiveIsUp is the SQL condition that the live consumer of the checkpoint "c" is in a slice, or has just ended one.
 const LiveIsUp = ` (
 	exists (select from ao_vivo v
 		where v.execucao_id = c.execucao_id and v.visto_em > clock_timestamp() - interval '30 seconds')

@@ -134,7 +134,8 @@ func (s Service) tableWith(ctx context.Context, name string, members []change.Me
 	}
 	for _, m := range members {
 		isColumn := m.Kind == "" && m.Name != change.Any
-		if isColumn && (table == nil || !table.HasColumn(m.Name)) {
+		tableLacksIt := table == nil || !table.HasColumn(m.Name)
+		if isColumn && tableLacksIt {
 			return nil, nil, nil
 		}
 	}

@@ -29,7 +29,8 @@ func (s Service) membersToOverride(ctx context.Context, handler replay.Handler, 
 	var columns, paths []string
 	for _, member := range members {
 		isOfKind := slices.ContainsFunc(s.Kinds(), func(kind string) bool { return isInPath(member, kind) })
-		if isOfKind && (table == nil || !table.HasColumn(member)) {
+		isNoColumn := table == nil || !table.HasColumn(member)
+		if isOfKind && isNoColumn {
 			paths = append(paths, member)
 		} else {
 			columns = append(columns, member)

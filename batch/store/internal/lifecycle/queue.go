@@ -52,10 +52,9 @@ func (s Service) Try(ctx context.Context, request replay.Request, experiment jso
 // have other fields, it would have another digest, and the database would refuse the approval.
 const insertReplaySQL = `
 	insert into reprocessamento (id, manipulador, modo, janela_de, janela_ate, fuso, posicao_de, posicao_ate, tipos,
-		pedidos,
-		particoes, politica, limites, prioridade, simulacao_id, pedido_por, aprovado_por, aprovado_em, versao_codigo,
-			significado, experimento, reescreve, linhas_por_segundo, atraso_maximo, pedidos_excluidos,
-			particoes_ajustaveis)
+		pedidos, particoes, politica, limites, prioridade, simulacao_id, pedido_por, aprovado_por, aprovado_em,
+		versao_codigo, significado, experimento, reescreve, linhas_por_segundo, atraso_maximo, pedidos_excluidos,
+		particoes_ajustaveis)
 	values (@id, @handler, @mode, @from, @to, nullif(@zone, ''), @first, @last, @types, @orders,
 		@partitions, coalesce((select reprocessamento_suprime(politica, @suppressed) from reprocessamento
 			where id = @simulation), @rules::jsonb),
@@ -77,11 +76,11 @@ func (s Service) InsertReplay(ctx context.Context, on db.Beginner, request repla
 	return out, err
 }
 
-// InsertNew stores a replay, or fails with [replay.ErrExists] if its id is taken.
+// InsertNew stores a replay, or fails with [replay.ErrExists] if its id is taken. settings has what a request does not
+// say, such as the rules and the approval.
 func (s Service) InsertNew(ctx context.Context, on db.Beginner, request replay.Request,
-	settings replay.Replay) (replay.Replay,
-	error,
-) {
+	settings replay.Replay,
+) (replay.Replay, error) {
 	if settings.Rules == nil {
 		settings.Rules = map[string]replay.Rule{}
 	}
@@ -102,7 +101,7 @@ func (s Service) InsertNew(ctx context.Context, on db.Beginner, request replay.R
 		if _, err := tx.Exec(ctx, base.NameOriginSQL, s.Origin); err != nil {
 			return err
 		}
-		_, err := tx.Exec(ctx, insertReplaySQL, pgx.NamedArgs{
+		_, err := tx.Exec(ctx, insertReplaySQL, pgx.StrictNamedArgs{
 			"id": request.ID, "handler": request.Handler, "mode": request.Mode, "from": scope.From, "to": scope.To,
 			"zone":  scope.Zone,
 			"first": scope.FirstPos, "last": scope.LastPos,

@@ -106,8 +106,8 @@ func (s Service) enqueueStage(ctx context.Context, tx pgx.Tx, run replay.Replay)
 }
 
 // insertSlices inserts a job for each partition with work in this stage.
-func (s Service) insertSlices(ctx context.Context, tx pgx.Tx, run replay.Replay, stage replay.Stage, sql string) (int,
-	error,
+func (s Service) insertSlices(ctx context.Context, tx pgx.Tx, run replay.Replay, stage replay.Stage, sql string) (
+	int, error,
 ) {
 	rows, err := tx.Query(ctx, sql, run.ID)
 	if err != nil {

@@ -17,8 +17,8 @@ const lastSlotSQL = `
 	select (select max(previsto_para) from agenda_disparo where tarefa = $1 and previsto_para <= $2),
 		(select max(previsto_para) from agenda_disparo where tarefa = $1 and previsto_para > $2)`
 
-// LastSlot returns the newest recorded slot that is due; nil if there is none. ahead is the newest recorded slot that
-// is not due yet, written while the database's clock was ahead. Such a slot is ignored until its time.
+// LastSlot returns the newest recorded slot that is due, or nil if there is none. ahead is the newest recorded slot
+// that is not due yet, which was written while the database's clock was ahead. Such a slot is ignored until its time.
 func LastSlot(ctx context.Context, db db.Querier, task string, now time.Time) (last, ahead *time.Time, err error) {
 	if err := db.QueryRow(ctx, lastSlotSQL, task, now).Scan(&last, &ahead); err != nil {
 		return nil, nil, fmt.Errorf("slots of %s: %w", task, err)
