@@ -48,7 +48,7 @@ provider = "p"
 events = ["paid"]
 effects = ["notificar-vendedor"]
 program_file = "fees.jq"
-state = { table = "fees", key = "id", version = "version", columns = { fee = "", text = "" }, measure = "fee" }
+state = { table = "fees", word = "order", key = "id", version = "version", columns = { fee = "", text = "" }, measure = "fee" }
 [[schedule]]
 name = "nightly"
 spec = "30 2 29 2 *"

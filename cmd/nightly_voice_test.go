@@ -23,7 +23,7 @@ func (m *team) reads(line string, code, mostLines int, phrases ...string) {
 
 func TestNightly_SpeaksTheTeamsWords(t *testing.T) {
 	m := newTeam(t, "")
-	m.configure(`measure = "fee"`, `measure = "fee", word = "customer", unit = "cents"`)
+	m.configure(`word = "order"`, `word = "customer", unit = "cents"`)
 	m.trade(3, 2)
 	m.trade(2, 4)
 	m.reads("effects --outcome applied --replay live-6", exitDone, 6, "CUSTOMER", "sum of the listed "+notify+": fee 2,000")

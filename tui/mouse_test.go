@@ -25,7 +25,7 @@ func TestMouse(t *testing.T) {
 	r.sees("▌ ○ queued")
 	click(20, 6)
 	click(20, 6)
-	r.sees("simular-2026-10-14", "─ Partitions")
+	r.sees("simular-2026-10-14", "─ Account")
 	click(45, 1)
 	r.sees("─ Uncertain effects")
 	click(4, 1)

@@ -23,7 +23,7 @@ func TestFormats(t *testing.T) {
 		{message.Took(1504 * time.Millisecond), "1.5s"},
 		{message.Took(90_400 * time.Millisecond), "1m30s"},
 		{message.Of(bilingual.Errorf("for %s", "por %s", 5*time.Minute)).In(pt, nil), "por 5m"},
-		{late.In(en, nil), strings.Replace(late.String(), "72h", "3d", 1)},
+		{late.In(en, nil), strings.Replace(late.String(), "72h", "3 days", 1)},
 		{message.Amount("-5", 2, en), "-0.05"},
 		{message.Amount("123456789012345678901", 2, pt), "1.234.567.890.123.456.789,01"},
 		{message.Amount("1000", 0, en), "1,000"},

@@ -5,6 +5,10 @@ import "text/template"
 // An approval binds state. The diff of a simulation has each row as the approver saw it, and as it was to end. So the
 // statements of an approved apply leave a row alone that somebody has edited since, and its end is compared with that
 // diff.
+//
+// Any change of a mapped value counts as an edit, also a deletion, or values that a revert has restored. It is no edit
+// if another apply wrote the row, if the row already has the simulated values, or if it has moved on to the version of
+// an archived event.
 
 // Approved returns the table with the statements of an approved apply. WriteSome is then not sure if it has met an
 // edited row, and Put and Remove leave such a row alone and return its key with "edited".

@@ -22,6 +22,11 @@
 //   - It does not bring back a row that this consumer has deleted (deleted.go).
 //   - An approved apply does repair a wrong row whose version only events without a state have raised (raised.go).
 //
+// For example, a fold's row stays if it is at version 3, the scope has version 5, and the mail of version 4 is unsent.
+// The same holds for an event that came after the simulation and owes a kind that the approval leaves out. An apply
+// also leaves a row that was approved for a repair and has moved on beyond the archive, because the consumer has built
+// on the wrong value.
+//
 // # An example
 //
 // A batch has the orders A, B and C. The row of A has a wrong fee, that of B has a newer version, and the application

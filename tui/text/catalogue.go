@@ -205,10 +205,6 @@ var (
 	SectionFirings     = Text{"Slots", "Disparos"}
 
 	// Scope.
-	ScopePositions = Text{"positions %s–%s", "posições %s–%s"}
-	ScopeDay       = Text{"day %s", "dia %s"}
-	ScopeDays      = Text{"days %s to %s", "dias %s a %s"}
-	ScopeOrders    = Plural{Text{"%s order", "%s pedido"}, Text{"%s orders", "%s pedidos"}}
 
 	// Warnings about deceptive identifiers.
 	WarnHidden = Text{
@@ -230,14 +226,9 @@ var (
 	}
 
 	// Counters.
-	CountRead       = Text{"read", "lidos"}
-	CountWritten    = label("written")
-	CountWouldWrite = label("computed")
-	CountUnchanged  = Text{"already correct", "já corretos"}
-	CountNewer      = Text{"newer version kept", "com versão mais nova"}
-	CountPassed     = Text{"other types", "outros tipos"}
-	CountPoison     = Plural{Text{"%s failure", "%s falha"}, Text{"%s failures", "%s falhas"}}
-	CountOtherMode  = Plural{
+	CountRead      = Text{"read", "lidos"}
+	CountPoison    = Plural{Text{"%s failure", "%s falha"}, Text{"%s failures", "%s falhas"}}
+	CountOtherMode = Plural{
 		Text{
 			"%s event rounds differently (IEEE vs. exact)",
 			"%s evento arredonda diferente (IEEE x exata)",
@@ -286,7 +277,6 @@ var (
 	EffectUncertain    = label("uncertain")
 	EffectRefused      = label("refused")
 	EffectRefusedMeans = Text{"its provider refused it, and did not deliver it", "o provedor o recusou, e não o entregou"}
-	EffectPending      = label("pending")
 	EffectReserved     = Text{"reserved", "reservados"}
 	EffectSuppressed   = label("suppressed")
 	EffectSuperseded   = Text{"superseded", "superados"}

@@ -2,13 +2,9 @@ package text
 
 // Comparison of two replays.
 var (
-	CompareSame   = Text{"%s and %s have the same result", "%s e %s têm o mesmo resultado"}
-	CompareDiffer = Text{"%s and %s differ", "%s e %s diferem"}
-	CompareEvents = Text{"%s {event|events}", "%s {evento|eventos}"}
-	CompareCounts = Text{
-		"%s: %s equal, %s differ, %s only in %s, %s only in %s",
-		"%s: %s iguais, %s diferem, %s só em %s, %s só em %s",
-	}
+	CompareSame    = Text{"%s and %s have the same result", "%s e %s têm o mesmo resultado"}
+	CompareDiffer  = Text{"%s and %s differ", "%s e %s diferem"}
+	CompareEvents  = Text{"%s {event|events}", "%s {evento|eventos}"}
 	CompareOrders  = Text{"orders", "pedidos"}
 	CompareEffects = Text{"effects, by content", "efeitos, por conteúdo"}
 	CompareEffect  = Text{"%s of %s: %s → %s", "%s de %s: %s → %s"}

@@ -37,3 +37,23 @@ var (
 	KeepRowsNo      = Text{"no", "não"}
 	KeepRowsYes     = Text{"yes: keep them in later repairs", "sim: mantê-las nos próximos reparos"}
 )
+
+// The former texts of a replay's scope and counts.
+//
+// Deprecated: package facts words them for every surface.
+var (
+	CountWouldWrite = label("computed")
+	ScopeOrders     = Plural{Text{"%s order", "%s pedido"}, Text{"%s orders", "%s pedidos"}}
+	ScopeDay        = Text{"day %s", "dia %s"}
+	CountWritten    = label("written")
+	ScopeDays       = Text{"days %s to %s", "dias %s a %s"}
+	CountUnchanged  = Text{"already correct", "já corretos"}
+	ScopePositions  = Text{"positions %s–%s", "posições %s–%s"}
+	CountNewer      = Text{"newer version kept", "com versão mais nova"}
+	EffectPending   = label("pending")
+	CountPassed     = Text{"other types", "outros tipos"}
+	CompareCounts   = Text{
+		"%s: %s equal, %s differ, %s only in %s, %s only in %s",
+		"%s: %s iguais, %s diferem, %s só em %s, %s só em %s",
+	}
+)

@@ -127,7 +127,10 @@ func (m Map) Move(g Grid, dx, dy int) int {
 	if n == 0 {
 		return 0
 	}
-	at := m.Cursor/max(g.PerCell, 1) + dx + dy*g.Columns
+	if g.PerCell == 0 { // The map has not been drawn.
+		return m.Cursor
+	}
+	at := m.Cursor/g.PerCell + dx + dy*g.Columns
 	cells := (n + g.PerCell - 1) / g.PerCell
 	if at < 0 || at >= cells {
 		return m.Cursor
