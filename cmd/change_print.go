@@ -42,9 +42,6 @@ func printChange(a *app.App, cmd *cobra.Command, c change.Change) error {
 		if shown.Differences.Count() == 0 && !c.MayDifferEarlier() {
 			shown.Differences = c.Found
 		}
-		if c.Doubted && !a.Verbose {
-			shown.Versions = nil // The doubt sums them up.
-		}
 		out.Comparison(shown.Comparison, shown.MarkedTimeline())
 	}
 	if len(c.AcceptedMembers) > 0 {

@@ -1,14 +1,18 @@
 package cmd
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -50,6 +54,16 @@ func newEffects(a *app.App) *cobra.Command {
 			defer tellLimit(a, len(list), q.Limit)
 			if a.JSON {
 				return console.PrintJSON(cmd.OutOrStdout(), list)
+			}
+			if !cmd.Flags().Changed("outcome") {
+				defer a.Sheet().Line(text.Text{
+					"This lists refused effects only. For others, add --outcome uncertain, waiting or owed.",
+					"Isto lista só os efeitos recusados. Para outros, acrescente --outcome uncertain, waiting ou owed.",
+				})
+			}
+			if _, err := st.Replay(cmd.Context(), q.Execution); len(list) == 0 && q.Execution != "" &&
+				q.Execution != ledger.Live && errors.Is(err, replay.ErrNotFound) {
+				a.Tell(err)
 			}
 			if len(list) == 0 {
 				a.Sheet().Line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)

@@ -43,7 +43,7 @@ func TestP21_Elsewhere_Deploy(t *testing.T) {
 	m.trade(2, 1)
 	found := m.pass(status.Change)
 	wantPhrases(t, found[0].What.String(), "fees (3f9c2e1d0b4a)")
-	wantPhrases(t, m.want(exitDone, "change", "show").out, "contradicts version v1", " 3f9c2e1d0b4a\n")
+	wantPhrases(t, m.want(exitDone, "change", "show", "--verbose").out, "contradicts version v1", " 3f9c2e1d0b4a\n")
 
 	release("v3 500")
 	m.pass(status.Change)

@@ -36,7 +36,7 @@ func everydayCommands(today time.Time) []everydayCommand {
 	order, check := fmt.Sprint("order-", orderID), "nightly-"+ago(3)+".2"
 	return []everydayCommand{
 		{name: "pass with a check", line: "run --once", says: "clean", polls: true},
-		{name: "idle pass", line: "run --once", says: "nothing was queued"},
+		{name: "idle pass", line: "run --once --verbose", says: "nothing was queued"},
 		{name: "next idle pass", line: "run --once", spares: "select count(*) from evento_arquivado"},
 		{line: "status"},
 		{line: "status --metrics"},

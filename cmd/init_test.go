@@ -65,7 +65,7 @@ func TestInit_ToAVerdict(t *testing.T) {
 		t.Error("it was overwritten")
 	}
 	s.url = "" // as under cron
-	wantPhrases(t, s.want(exitDone, "run", "--once").out, "18 suppressed")
+	wantPhrases(t, s.want(exitDone, "run", "--once", "--verbose").out, "18 suppressed")
 	verdicts := decode[[]replay.Verdict](t, s.want(exitDone, "schedule", "checks", "--json").out)
 	if len(verdicts) == 0 || verdicts[0].State != replay.VerdictClean || verdicts[0].Events != 24 {
 		t.Errorf("%+v", verdicts)

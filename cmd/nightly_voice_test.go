@@ -47,3 +47,32 @@ func TestNightly_SpeaksTheTeamsWords(t *testing.T) {
 	m.reads("run --once", exitPartial, 15, "reprise change show")
 	m.reads("change show", exitDone, 15, "5 customers have another state")
 }
+
+func TestNightly_EachHandlerHasItsWord(t *testing.T) {
+	m := newTeam(t, `[handlers.deposits]
+events = ["deposited"]
+effects = []
+program = '{state: {cents: 1}}'
+state = { table = "deposits", key = "id", version = "version", columns = { cents = "" } }`)
+	m.exec(`create table deposits (id text primary key, version bigint not null, cents bigint)`)
+	m.trade(2, 1)
+	m.exec(`update fees set fee = 1;
+		insert into evento_arquivado select 2, 'ev-2', 'deposited', 'D-1', 1, '{}', ocorrido_em from evento_arquivado`)
+	m.check(2)
+	for _, line := range []string{"run --once", "schedule checks", "report --night"} {
+		printed := strings.Join(strings.Fields(m.call(line).out), " ")
+		wantPhrases(t, printed, "1 order has a wrong state", "1 deposit has no state")
+	}
+}
+
+func TestPass_ThatCannotStartIsAFinding(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(2, 1)
+	m.pass()
+	m.exec(`alter table fees alter version drop not null`)
+	m.want(exitUsage, "run", "--once")
+	m.answers("status", exitPartial, "does not fit table fees")
+	m.exec(`alter table fees alter version set not null`)
+	m.pass()
+	m.want(exitDone, "status")
+}

@@ -18,7 +18,7 @@ func TestRepair_OrderAlone(t *testing.T) {
 		t.Errorf("got the rows %q and %d effects, want long555 and 2", rows, sent)
 	}
 	apply := s.text(`select id from reprocessamento where modo = 'aplicar'`)
-	wantPhrases(t, s.want(exitDone, "replay", "show", apply).out, "orders long", bounded)
+	wantPhrases(t, s.want(exitDone, "replay", "show", apply).out, "order long", bounded)
 
 	// A script may queue many in one second.
 	s.want(exitDone, "replay", "queue", "--order", "P-1")

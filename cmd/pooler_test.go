@@ -41,7 +41,7 @@ func TestPooler_EveryCommand(t *testing.T) {
 			s.provider.Script(effectKey(2), faultprovider.ActThenDrop)
 			s.want(exitPartial, "replay", "run", "a")
 			s.want(exitDone, "replay", "show", "a")
-			if out := s.want(exitDone, "review", "list").out; strings.Count(out, notify) != 2 {
+			if out := s.want(exitDone, "review", "list").out; strings.Count(out, ":"+notify) != 2 {
 				t.Error(out)
 			}
 			s.want(exitDone, "review", "show", effectKey(1))

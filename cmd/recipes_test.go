@@ -159,5 +159,5 @@ func TestRecipe_SDK(t *testing.T) {
 	s.prints("own receipt", exitRefused, decide("ev-1", "confirm")...)
 	s.prints("with confirm alone", exitUsage, decide("ev-3", "discard")...)
 	s.want(exitDone, decide("ev-3", "confirm")...)
-	s.prints(`"recibo_informado": "r-3"`, exitDone, "explain", "ev-3")
+	s.prints(`receipt "r-3", recorded by`, exitDone, "explain", "ev-3")
 }

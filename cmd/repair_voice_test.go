@@ -59,4 +59,20 @@ func TestRepairFile_FitsAScreen(t *testing.T) {
 	printed := s.want(exitDone, "repair", s.path, "--nothing-sent", "--yes")
 	wantPhrases(t, printed.out, "cents 32,200", "The repair is complete. Nothing in it needs a person.\n")
 	wantAtMostLines(t, printed.out+printed.errout, 25)
+
+	// Support looks a row up without having the file.
+	s.answers("explain coupon/7", exitDone, "coupon.refund: applied")
+	listed := s.want(exitDone, "effects", "--outcome", "registered", "--replay", "apply-coupon.rows-1").out
+	wantPhrases(t, listed, " KEY ", "sum of the listed coupon.refund: cents 2,420\n")
+	s.answers("review list --kind coupon.refund", exitDone, "no uncertain effect matches")
+	s.answers("effects --replay nobody", exitDone, "nobody")
+}
+
+func TestRepairFile_UndoNamesWhatStands(t *testing.T) {
+	s := newCouponShop(t, "select id,", "select placed_at as time, id,",
+		"refused_statuses = [422]", `log = { match = { id = "Order" }, receipt = "Refund" }
+		undo = "update orders set refund_id = null where id = @id"`)
+	export := seedFile(t, "refunds.csv", "Refund,Order,At", "re_2,2,2026-10-14T12:00:05Z")
+	s.repairs(exitDone, "", "--yes", "--sent", export, "--sent-is-complete")
+	wantPhrases(t, s.want(exitDone, s.args("--undo")...).out, "1 step was sent before the repair, and is not undone", ": 2 refund\n")
 }

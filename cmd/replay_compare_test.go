@@ -29,11 +29,11 @@ func TestCompare(t *testing.T) {
 	r := s.want(exitPartial, "replay", "compare", "before", "after")
 	for _, said := range []string{
 		"before (simulate, partial, 10 events) and after (simulate, partial, 11 events) differ",
-		"orders: 7 equal, 1 differ, 0 only in before, 2 only in after", "add up to R$ 0.50 → R$ 4.05  +R$ 3.55",
-		"would apply 8 → 10", "effects, by content: 7 equal, 1 differ, 0 only in before, 2 only in after",
+		"orders: 7 equal, 1 differs, 2 only in after", "add up to R$ 0.50 → R$ 4.05  +R$ 3.55",
+		"would apply 8 → 10", "effects, by content: 7 equal, 1 differs, 2 only in after",
 		`ev-2:notificar-vendedor of P-2: {"pedidoId":"P-2","valorCentavos":50} → {"pedidoId":"P-2","valorCentavos":200}`,
 		`ev-3:notificar-vendedor of P-3: — → {"pedidoId":"P-3","valorCentavos":200}`,
-		"could not be processed: 1 equal, 0 differ, 1 only in before, 0 only in after",
+		"could not be processed: 1 equal, 1 only in before\n",
 		"P-2  R$ 0.50 → R$ 2.00  +R$ 1.50", "P-3  — → R$ 2.00", "ev-3 of P-3: ", " → processed",
 	} {
 		if !strings.Contains(r.out, said) {

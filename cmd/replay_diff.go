@@ -78,6 +78,10 @@ func newReplayDiff(a *app.App) *cobra.Command {
 				}, r.Handler, t.Told)
 				return nil
 			}
+			if r.Scope.IsOfRepairFile() {
+				a.Tell(bilingual.New(`these are the rows of the plan; "reprise repair FILE --export csv" says what became of each`,
+					`estas são as linhas do plano; "reprise repair ARQUIVO --export csv" diz o que houve com cada uma`))
+			}
 			if !totals {
 				if err := a.SheetOf(r.Handler).Diff(t.Shape, page); err != nil {
 					return err
@@ -102,8 +106,8 @@ func newReplayDiff(a *app.App) *cobra.Command {
 					said = append(said, out.Say(what, value))
 				}
 			}
-			add(t.Changed, text.Text{"changed %s", "alterados %s"}, changed)
-			add(t.New, text.Text{"new %s", "novos %s"}, fresh)
+			add(t.Changed, text.Text{"changed %s", "com mudança %s"}, changed)
+			add(t.New, text.Text{"new %s", "sem valor anterior %s"}, fresh)
 			add(t.Same, text.Text{"unchanged %s", "iguais %s"}, t.Same)
 			add(t.Told, text.Text{"sent with another value %s", "enviados com outro valor %s"}, told)
 			out.Line(sheet.AsIs, cmp.Or(strings.Join(said, "; "), out.S(text.Text{"the diff is empty", "não há diferenças"})))

@@ -77,6 +77,7 @@ func newReplayShow(a *app.App) *cobra.Command {
 			if p.Replay.Summary == nil {
 				out.Counters(p.Replay, p.Total)
 			}
+			defer out.Remedies(p.Replay)
 			if len(list) == 0 {
 				return nil
 			}

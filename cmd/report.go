@@ -137,6 +137,6 @@ func makeReport(ctx context.Context, a *app.App, night bool, args []string) (rep
 		r, err = report.OfReplay(ctx, a.Pool, st, args[0])
 	}
 	r.Language, r.Zone = a.Printer().Language, a.Zone()
-	r.Handlers = a.Config.Handlers()
+	r.Handlers = a.Printer().Handlers
 	return r, err
 }

@@ -64,6 +64,13 @@ func newReviewList(a *app.App) *cobra.Command {
 			}
 			defer tellLimit(a, len(list), q.Limit)
 			out := a.Sheet()
+			if isFiltered := q.Kind+q.Reason+q.Execution+q.Text != ""; len(list) == 0 && !a.JSON && isFiltered {
+				out.Line(text.Text{
+					"no uncertain effect matches; the whole queue: reprise review list",
+					"nenhum efeito incerto corresponde; a fila inteira: reprise review list",
+				})
+				return nil
+			}
 			if len(list) == 0 && !a.JSON {
 				out.Line(text.Text{"the review queue is empty", "a fila de revisão está vazia"})
 				return nil

@@ -78,7 +78,7 @@ func TestP7_Rows_Commands(t *testing.T) {
 	says(exitDone, "explain A", "deleted as of version 2", "50 → deleted")
 	says(exitDone, "verify --positions 1:1")
 	says(exitPartial, "verify --positions 2:2")
-	says(exitDone, "replay revert a --confirm a", "2 orders are as before")
+	says(exitDone, "replay revert a --confirm a", "2 contas are as before")
 	s.wantAccounts("(A,1,50) (B,6,600)")
 	says(exitPartial, "replay run a")
 	s.wantAccounts("(B,6,600) (C,10,7010)")

@@ -42,10 +42,13 @@ func newScheduleChecks(a *app.App) *cobra.Command {
 			rows := make([][]any, len(list))
 			for i, v := range list {
 				found := v.Found.Counts()
+				if v.Open() {
+					found = v.Left.Counts() // A part may have been repaired.
+				}
 				if v.Left.Lag > 0 {
 					found = append(found, message.NotReached(v.Left.Lag))
 				}
-				rows[i] = []any{v.Replay, message.Word(v.State), v.Events, message.Join(found)}
+				rows[i] = []any{v.Replay, message.Word(v.State), v.Events, out.For(v.Handler).Message(message.Join(found))}
 			}
 			return out.Table([]text.Text{
 				{"SIMULATION", "SIMULAÇÃO"}, {"VERDICT", "VEREDITO"}, {"EVENTS", "EVENTOS"}, {"FOUND", "ACHADOS"},

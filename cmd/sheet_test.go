@@ -60,10 +60,10 @@ func TestSheet_Portuguese(t *testing.T) {
 		want string
 		args []string
 	}{
-		{"eventos   3, de 3 pedidos, posições 1 a 3", []string{"replay", "queue", "--id", "a", "--positions", "1:3", "--apply"}},
+		{"eventos   3, de 3 pedidos, posições 1 a 3", []string{"replay", "queue", "--id", "a", "--positions", "1:3", "--apply", "-v"}},
 		{"eventos   3 lidos = 3 gravados", []string{"replay", "run", "a"}},
 		{"aplicar  concluído", []string{"replay", "list"}},
-		{"replays: nada estava na fila", []string{"run", "--once"}},
+		{"Nada precisa de uma pessoa", []string{"run", "--once"}},
 		{"a fila de revisão está vazia", []string{"review", "list"}},
 		{"3 eventos lidos em", []string{"verify"}},
 	} {

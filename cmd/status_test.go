@@ -38,10 +38,10 @@ func TestStatus_ExitCode(t *testing.T) {
 		got.Needs[0].Kind != status.Refused {
 		t.Errorf("%+v", got)
 	}
-	if r := s.want(exitDone, "effects", "--limit", "2"); strings.Count(r.out, "ao-vivo") != 2 {
+	if r := s.want(exitDone, "effects", "--limit", "2"); strings.Count(r.out, " live ") != 2 {
 		t.Error(r.out)
 	}
-	if r := s.want(exitDone, "effects", "--text", "ev-123"); strings.Count(r.out, "ao-vivo") != 6 { // 123, 1230 to 1234
+	if r := s.want(exitDone, "effects", "--text", "ev-123"); strings.Count(r.out, " live ") != 6 { // 123, 1230 to 1234
 		t.Error(r.out)
 	}
 	s.want(exitUsage, "effects", "--outcome", "lost")

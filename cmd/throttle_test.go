@@ -160,7 +160,7 @@ func TestP7_P8_KilledBetweenBatches(t *testing.T) {
 	s.exec(`update reprocessamento set atualizado_em = now() - interval '2 minutes'`)
 	s.expect(exitPartial, "status", "the revert of fix has not ended; 20 orders", "reprise replay revert fix --confirm fix")
 	s.expect(exitDone, "replay revert fix", "20 of these are restored already")
-	s.expect(exitDone, "replay revert fix --confirm fix", "30 orders are as before fix; 0 stay")
+	s.expect(exitDone, "replay revert fix --confirm fix", "30 orders are as before fix\n")
 	if out := s.call("status").out; strings.Contains(out, "has not ended") || s.repaired() != 0 {
 		t.Errorf("%d orders are still repaired; the status:\n%s", s.repaired(), out)
 	}

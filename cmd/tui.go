@@ -67,7 +67,7 @@ func openDashboard(a *app.App, cmd *cobra.Command, replay string, readOnly bool)
 		Replay: replay, ReadOnly: readOnly, Keys: c.Keys, Commands: c.Commands,
 		Origin: app.Origin(a.Version),
 	}
-	o.KeyWord = a.Printer().Key
+	o.Handlers = a.OwnHandlers()
 	for name, contract := range c.Providers {
 		if contract.Statement != "" {
 			o.Statements = append(o.Statements, name)

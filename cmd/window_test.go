@@ -24,7 +24,7 @@ func TestQueue_PrintsTheWindow(t *testing.T) {
 	s.exec(`insert into comissao (pedido_id, valor_centavos, versao_evento) values ('P-3', 0, 1)`)
 	day := []string{
 		"replay", "queue", "--id", "day", "--from", "2026-10-14", "--to", "2026-10-15", "--zone",
-		"America/Sao_Paulo",
+		"America/Sao_Paulo", "--verbose",
 	}
 	for _, args := range [][]string{append(day, "--dry-run"), day} {
 		r := s.want(exitDone, args...)
@@ -51,7 +51,7 @@ func TestQueue_PrintsTheWindow(t *testing.T) {
 	}
 	s.want(exitDone, "replay", "run", "day")
 	var rows []string
-	for line := range strings.Lines(s.want(exitDone, "replay", "diff", "day").out) {
+	for line := range strings.Lines(s.want(exitDone, "replay", "diff", "day", "--verbose").out) {
 		rows = append(rows, strings.Join(strings.Fields(line), " "))
 	}
 	want := []string{
@@ -76,7 +76,7 @@ func TestFlags_ValueWithAComma(t *testing.T) {
 		"events    3, for 3 orders, positions 1 to 3\n": {"--order", "P,77", "--order", "P", "--order=77"},
 		"events    1, for 1 order, positions 4 to 4\n":  {"--handler", "comissao", "--type", "pedido,pago"},
 	} {
-		r := s.want(exitDone, append([]string{"replay", "queue", "--dry-run", "--positions", "1:9"}, args...)...)
+		r := s.want(exitDone, append([]string{"replay", "queue", "--dry-run", "-v", "--positions", "1:9"}, args...)...)
 		if !strings.Contains(r.out, want) {
 			t.Errorf("%q: no %q in\n%s", args, want, r.out)
 		}

@@ -102,7 +102,7 @@ func TestP16_ClosedApply_StopsAlarming(t *testing.T) {
 		s.answers("replay run "+id, exitPartial, "send the rest")
 		s.answers("report "+id, exitDone, "$ reprise replay show")
 	}
-	s.answers("replay revert reverted --confirm reverted", exitDone, "are withdrawn")
+	s.answers("replay revert reverted --confirm reverted", exitDone, "begins no more effects")
 	s.answers("replay queue --apply --id later --positions 5:8", exitDone, "")
 	s.answers("run --once", exitDone, "")
 	for id, why := range map[string]string{"reverted": "it was reverted", "repaired": "a later apply"} {

@@ -57,7 +57,7 @@ func TestReadme_YourEvents(t *testing.T) {
 	}
 	for _, want := range []string{
 		`{"effects":[{"content":{"order":"order-400","to":"customer400@shop.example"},"kind":"order-mail"}]}`,
-		"events    50, for 50 orders", "50 read = 50 projected", "order-mail: 50 applied", "the review queue is empty",
+		"events    50, for 50 keys", "50 read\n", "order-mail: 50 applied", "the review queue is empty",
 		"requests 50, keys 50, deliveries 50, keys delivered more than once 0",
 	} {
 		if !strings.Contains(string(out), want) {

@@ -96,7 +96,10 @@ func newApp(ctx context.Context, o Options, th *theme.Theme) *app {
 // setLanguage restarts the screens in another language.
 func (a *app) setLanguage(ctx context.Context, l text.Language, th *theme.Theme) {
 	p := text.NewPrinter(l, a.opts.Zone)
-	p.Key = a.opts.KeyWord
+	if a.opts.Handlers != nil {
+		p.Handlers = &a.opts.Handlers
+		p = p.For("")
+	}
 	bound := keys.New(p)
 	_ = bound.Rebind(a.opts.Keys) // checked at the start
 	a.env = &screen.Env{

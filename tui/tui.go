@@ -19,7 +19,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/term"
 
-	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/noprobe"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
@@ -47,8 +47,8 @@ type Options struct {
 	Keys, Commands map[string][]string
 	Zone           *time.Location // for times on the screen and for windows; nil: the machine's
 
-	// KeyWord is the team's word for a key; without it the screens say "order".
-	KeyWord message.Words
+	// Handlers have the team's words for a key; without them the screens say "order".
+	Handlers replay.Handlers
 	// Statements names the providers that are statements in the database.
 	Statements []string
 

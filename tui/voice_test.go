@@ -16,11 +16,15 @@ import (
 	"reprise.dev/reprise/tui/tuitest"
 )
 
+type accountsHandler struct{ replay.Handler }
+
+func (accountsHandler) State() *replay.Table { return &replay.Table{Name: "accounts"} }
+
 func TestScreens_UseTheTeamsWord(t *testing.T) {
 	t.Parallel()
 	builtInNoun := regexp.MustCompile(`(?i)[ │]orders?[ ,.:].{0,30}`)
 	for _, s := range scenes {
-		r := newRig(t, rigOptions{Options: Options{KeyWord: message.Words{"account", "conta"}}, w: 120, h: 40})
+		r := newRig(t, rigOptions{Options: Options{Handlers: replay.Handlers{"comissao": accountsHandler{}}}, w: 120, h: 40})
 		r.open(s.screen, s.replay)
 		for _, key := range s.keys {
 			r.press(key)

@@ -183,8 +183,16 @@ const effectsSQL = `
 		select * from efeito_aplicado where evento_id = any($1) and chave <> evento_id || ':' || tipo_efeito) e
 	order by e.criado_em, e.chave limit 1000`
 
+// kindsOfRunsSQL finds the kinds that this host's configuration may lack, such as the steps of a repair file.
+const kindsOfRunsSQL = `
+	select distinct jsonb_object_keys(politica) from reprocessamento where id = any($1) and jsonb_typeof(politica) = 'object'`
+
 func (r *reader) effects(ctx context.Context) error {
-	kinds, ids, at := []string{}, make([]string, len(r.Events)), map[string]int{}
+	kinds, err := db.Collect(ctx, r.tx, pgx.RowTo[string], kindsOfRunsSQL, r.runIDs())
+	if err != nil {
+		return err
+	}
+	ids, at := make([]string, len(r.Events)), map[string]int{}
 	for _, h := range r.handlers {
 		kinds = append(kinds, h.Kinds()...)
 	}

@@ -32,9 +32,22 @@ func KeyWord(handlers replay.Handlers, name string) message.Words {
 
 // singularEndings are tried from the first to the last.
 var singularEndings = []struct{ many, one string }{
-	{"ies", "y"}, {"sses", "ss"}, {"tuses", "tus"}, {"nuses", "nus"}, {"xes", "x"}, {"ches", "ch"}, {"shes", "sh"},
-	{"ões", "ão"}, {"coes", "cao"}, {"soes", "sao"}, {"gens", "gem"}, {"dores", "dor"},
-	{"ss", "ss"}, {"us", "us"}, {"sis", "sis"}, {"s", ""},
+	{"ies", "y"},
+	{"sses", "ss"},
+	{"tuses", "tus"},
+	{"nuses", "nus"},
+	{"xes", "x"},
+	{"ches", "ch"},
+	{"shes", "sh"},
+	{"ões", "ão"},
+	{"coes", "cao"},
+	{"soes", "sao"},
+	{"gens", "gem"},
+	{"dores", "dor"},
+	{"ss", "ss"},
+	{"us", "us"},
+	{"sis", "sis"},
+	{"s", ""},
 }
 
 func wordOfTable(table *replay.Table) message.Words {

@@ -89,12 +89,28 @@ func inCaseOf(model, noun string) string {
 // pluralEndings are tried from the first to the last. Any other noun takes an s.
 var pluralEndings = [languages][]struct{ one, many string }{
 	English: {
-		{"ay", "ays"}, {"ey", "eys"}, {"oy", "oys"}, {"uy", "uys"}, {"y", "ies"},
-		{"s", "ses"}, {"x", "xes"}, {"ch", "ches"}, {"sh", "shes"}, {"ão", "ões"},
+		{"ay", "ays"},
+		{"ey", "eys"},
+		{"oy", "oys"},
+		{"uy", "uys"},
+		{"y", "ies"},
+		{"s", "ses"},
+		{"x", "xes"},
+		{"ch", "ches"},
+		{"sh", "shes"},
+		{"ão", "ões"},
 	},
 	Portuguese: {
-		{"ão", "ões"}, {"ao", "oes"}, {"em", "ens"}, {"om", "ons"}, {"al", "ais"}, {"el", "eis"},
-		{"or", "ores"}, {"ar", "ares"}, {"z", "zes"}, {"s", "s"},
+		{"ão", "ões"},
+		{"ao", "oes"},
+		{"em", "ens"},
+		{"om", "ons"},
+		{"al", "ais"},
+		{"el", "eis"},
+		{"or", "ores"},
+		{"ar", "ares"},
+		{"z", "zes"},
+		{"s", "s"},
 	},
 }
 

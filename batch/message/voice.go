@@ -33,6 +33,8 @@ func (v Voice) Words(words Words) string { return withKeyNoun(words, v.Language,
 // briefly returns the wording of a message without what only tells how the work was done.
 func (m Message) briefly(whole Words) Words {
 	switch {
+	case m.code == affected && isSameSecond(m.args["de"], m.args["ate"]):
+		return Words{"at {de}", "em {de}"}
 	case m.code == unfinished:
 		return Words{"not every event was reached", "nem todos os eventos foram alcançados"}
 	case m.code == raiseLimit:
@@ -48,6 +50,12 @@ func (m Message) briefly(whole Words) Words {
 	return whole
 }
 
+func isSameSecond(first, last any) bool {
+	from, isTime := first.(time.Time)
+	to, _ := last.(time.Time)
+	return isTime && from.Unix() == to.Unix()
+}
+
 // digestPattern finds a hash, and a long program that was cut and ends with one. Neither shows what has changed.
 var digestPattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[0-9a-f]{64}$|[^/]… \([0-9a-f]+\)$`)
@@ -55,7 +63,8 @@ var digestPattern = sync.OnceValue(func() *regexp.Regexp {
 
 func isDigest(argument any) bool {
 	value, isMessage := argument.(Message)
-	return isMessage && digestPattern().MatchString(value.text)
+	const longestSetting = 200 // A table's whole description is as unreadable as its digest.
+	return isMessage && (len(value.text) > longestSetting || digestPattern().MatchString(value.text))
 }
 
 // WithoutImplied leaves out the reasons for a partial replay that follow from another one. An apply that stops at its

@@ -63,7 +63,9 @@ func (c *Courier) Deliver(ctx context.Context, id string, until time.Time, targe
 		return err
 	}
 	r.Language, r.Zone = c.Language, c.Zone
-	r.Handlers = c.Handlers
+	if c.Handlers != nil {
+		r.Handlers = &c.Handlers
+	}
 	l, err := letterOf(r)
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
 
 	"github.com/jackc/pgx/v5"
 
@@ -63,7 +64,7 @@ func (s *Reader) ofReplay(ctx context.Context, q Effects, count func(replay.Effe
 	if err != nil {
 		return nil, err
 	}
-	var after keptEffect
+	after := keptEffect{Position: math.MinInt64} // The rows of a repair file have positions below zero.
 	if q.After != nil {
 		event, kind, _ := ledger.SplitKey(q.After.Key)
 		e, err := s.Event(ctx, event)

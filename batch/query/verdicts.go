@@ -30,7 +30,9 @@ const verdictsSQL = `
 		select min(agenda) as name from verificacao
 		union all
 		select (select min(agenda) from verificacao where agenda > s.name) from schedules s where s.name is not null)
-	select` + verdictObject + `from (
+	select` + verdictObject + `|| jsonb_build_object('Handler',
+		(select checked.manipulador from reprocessamento checked where checked.id = v.execucao_id))
+	from (
 		select n.* from schedules s cross join lateral (
 			select * from verificacao where agenda = s.name and julgada_em <= coalesce($2::timestamptz, 'infinity')
 			order by dia desc, numero desc limit $1) n

@@ -38,6 +38,7 @@ type Verdict struct {
 	AcknowledgedBy string     `json:",omitempty"`
 	Note           string     `json:",omitempty"`
 	Removed        bool       `json:",omitempty"` // the simulation is gone
+	Handler        string     `json:",omitempty"` // only in lists of verdicts, and while the simulation is there
 
 	// Doubted names the handler while no earlier version of its code is known to agree with the present one. A repair
 	// is then not advised.

@@ -74,8 +74,12 @@ func barHeight(n, most int64) float64 {
 
 func (w writer) verdictRow(v replay.Verdict) []string {
 	found := "–"
-	if counts := v.Found.Counts(); len(counts) > 0 {
-		found = w.message(message.Join(counts))
+	counts := v.Found.Counts()
+	if v.Open() {
+		counts = v.Left.Counts() // A part may have been repaired.
+	}
+	if len(counts) > 0 {
+		found = w.about(v.Handler).message(message.Join(counts))
 	}
 	return []string{clean(v.Replay), w.word(string(v.State)), found, w.number(v.Events)}
 }

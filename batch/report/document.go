@@ -58,10 +58,7 @@ type item struct {
 }
 
 func (r Report) document() document {
-	w := writer{language: r.Language, zone: r.zone()}
-	if r.Handlers != nil {
-		w.key = facts.KeyWord(r.Handlers, cmp.Or(r.Replay, &Replay{}).Handler)
-	}
+	w := writer{language: r.Language, zone: r.zone(), handlers: r.Handlers}.about(cmp.Or(r.Replay, &Replay{}).Handler)
 	d := document{Language: "en", Well: r.Well(), Foot: w.say(madeAt) + " " + w.time(r.At)}
 	if r.Language == message.Portuguese {
 		d.Language = "pt-BR"
@@ -131,8 +128,13 @@ func (w writer) tiles(r Replay) []tile {
 		}
 	}
 	add(ofEvents, "")
-	if rows := r.Diff.Changed + r.Diff.New; rows > 0 {
-		tiles = append(tiles, tile{Value: w.number(rows), Label: w.say(changed)})
+	// The diff of a repair file is its plan, which also has the rows that this replay has not touched.
+	if rows := r.Diff.Changed + r.Diff.New; rows > 0 && !r.Scope.IsOfRepairFile() {
+		label := changed
+		if isSimulation {
+			label = message.Words{"orders would change", "pedidos mudariam"}
+		}
+		tiles = append(tiles, tile{Value: w.number(rows), Label: w.say(label)})
 	}
 	add(facts.OfEffects(r.Account.AllEffects(), isSimulation), strings.ToLower(w.say(effects))+" ")
 	return tiles
@@ -174,6 +176,9 @@ func (w writer) changes(r Replay) section {
 	s := section{Title: w.say(changes), Left: 1, Head: []string{w.say(order)}}
 	if shape.Word != "" {
 		s.Head[0] = clean(shape.Word)
+	}
+	if r.Scope.IsOfRepairFile() {
+		s.Title = w.say(message.Words{"Some rows of the plan", "Algumas linhas do plano"})
 	}
 	if m.Unit != "" {
 		s.Title += ", " + clean(m.Unit)
@@ -302,8 +307,11 @@ func (w writer) night(d *document, n Night) {
 			), w.word(string(a.Replay.Mode)), w.word(string(a.Replay.State)), w.some(a.Completion.Whole),
 		})
 	}
+	soonest := slices.SortedFunc(slices.Values(s.Next), func(a, b replay.NextFiring) int {
+		return a.Next.Compare(b.Next)
+	})
 	firings := section{Title: w.say(next), Left: 2, Head: []string{w.say(when), w.say(scheduled)}}
-	for _, f := range s.Next[:min(len(s.Next), rows)] {
+	for _, f := range soonest[:min(len(soonest), rows)] {
 		firings.Rows = append(firings.Rows, []string{w.time(f.Next), clean(f.Task)})
 	}
 	d.Sections = []section{
@@ -314,9 +322,9 @@ func (w writer) night(d *document, n Night) {
 func (w writer) findings(title message.Words, list []status.Finding, alert bool) section {
 	s := section{Title: w.say(title), Alert: alert}
 	for _, f := range list {
-		one := item{Text: w.message(f.What), Command: clean(f.Command)}
+		one := item{Text: w.about(f.Handler).message(f.What), Command: clean(f.Command)}
 		if len(f.Details) > 0 {
-			one.Detail = w.message(message.Join(f.Details))
+			one.Detail = w.about(f.Handler).message(message.Join(f.Details))
 		}
 		for _, way := range f.Ways {
 			said := w.message(message.About(way.Answer.Message(), way.What))

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"reprise.dev/reprise/batch/export"
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // writer formats values for a language.
@@ -15,6 +17,15 @@ type writer struct {
 	language message.Language
 	zone     *time.Location
 	key      message.Words
+	handlers *replay.Handlers
+}
+
+// about returns the writer with one handler's word for a key.
+func (w writer) about(handler string) writer {
+	if w.handlers != nil {
+		w.key = facts.KeyWord(*w.handlers, handler)
+	}
+	return w
 }
 
 func (w writer) voice() message.Voice {

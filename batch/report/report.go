@@ -30,7 +30,7 @@ type Report struct {
 	Night    *Night           `json:",omitempty"`
 	Language message.Language `json:"-"`
 	Zone     *time.Location   `json:"-"` // in which times are written
-	Handlers replay.Handlers  `json:"-"` // They give the word for a key; without them it is "order".
+	Handlers *replay.Handlers `json:"-"` // They give the word for a key; without them it is "order".
 }
 
 // Replay is a replay with the first rows of each of its lists.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/internal/replays/passes"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
@@ -214,4 +215,10 @@ func (p *pass) taskOf(s store.Schedule, now time.Time) store.Task {
 		}
 		return s.Task(ctx, tx, slot)
 	}
+}
+
+// NoteUnstartedPass makes the error of a pass that could not begin a finding of the status, until a pass does begin.
+// Nobody may read the error of a cron job.
+func NoteUnstartedPass(ctx context.Context, pool *pgxpool.Pool, failure error) error {
+	return passes.FailToStart(ctx, pool, failure)
 }

@@ -84,6 +84,6 @@ func OfChange(c change.Change) Finding {
 	return Finding{
 		Kind: Change, Subject: c.Name(), What: c.Headline(), Details: c.Details(), Count: c.Differences.Count(),
 		Since: cmp.Or(c.OpenedAt, &c.SeenAt), Command: "reprise change show " + ShellWord(c.Handler),
-		Ways: remedy.ForChange(c),
+		Ways: remedy.ForChange(c), Handler: c.Handler,
 	}
 }

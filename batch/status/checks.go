@@ -84,6 +84,7 @@ func (r *reader) needsFor(id string) bool {
 func OfVerdict(v replay.Verdict) Finding {
 	f := Finding{
 		Kind: Check, Subject: v.Replay, Since: &v.JudgedAt, Count: v.Left.Count(), Poison: v.Left.Failures > 0,
+		Handler: v.Handler,
 		What:    message.About(message.Text(v.Replay), message.Join(v.Left.Counts())),
 		Details: v.Left.Details(v.Measure), Command: "reprise replay show " + v.Replay, Ways: remedy.ForVerdict(v),
 	}

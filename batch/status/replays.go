@@ -163,7 +163,9 @@ func OfReplay(one replay.Replay, effects query.Undecided) (needs []Finding) {
 		needs = append(needs, f)
 	}
 	if v := one.Verdict; v.Open() && (!v.Left.Unfinished || len(needs) == 0) { // else the first has the reason
-		needs = append(needs, OfVerdict(*v))
+		found := OfVerdict(*v)
+		found.Handler = one.Handler
+		needs = append(needs, found)
 	}
 	if n := effects.Owed; n > 0 {
 		needs = append(needs, Finding{
@@ -211,6 +213,9 @@ func ofEnded(one replay.Replay) Finding {
 func remedyOf(apply replay.Replay) message.Message {
 	sum := apply.Summary
 	switch {
+	case apply.Scope.IsOfRepairFile():
+		return inBothLanguages("run its \"reprise repair\" again, which says what is left",
+			"repita o \"reprise repair\" dele, que diz o que falta")
 	case sum == nil || apply.State == replay.Failed:
 		return message.StillOwed()
 	case slices.ContainsFunc(sum.Missing, message.Message.IsLimit):

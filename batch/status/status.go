@@ -70,6 +70,7 @@ type Finding struct {
 	Details []message.Message `json:",omitempty"`
 	Subject string            `json:",omitempty"` // the replay or schedule, if it is about one
 	Poison  bool              `json:",omitempty"` // the replay could not process some events: its failures have the details
+	Handler string            `json:"-"`          // of a check or a deploy; its table has the word for a key
 	Command string            // shows the details, or settles it
 	// Follows says that the finding lists what the live consumer of the finding before it has left undone.
 	Follows bool        `json:",omitempty"`

@@ -60,7 +60,7 @@ func Account(e *Env, r replay.Replay, w int) layout.Block {
 	out = append(out, e.Counters(s.Counters, r.Mode == replay.Simulate || r.EffectsOnly(), w)...)
 	var more []string
 	if s.Orders > 0 {
-		more = append(more, e.S(text.AccountOrders, e.Int(s.Orders), e.Int(s.Changed)))
+		more = append(more, e.For(r.Handler).S(text.AccountOrders, e.Int(s.Orders), e.Int(s.Changed)))
 	}
 	if s.Late > 0 {
 		more = append(more, e.N(text.AccountLate, s.Late))

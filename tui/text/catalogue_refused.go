@@ -4,8 +4,8 @@ package text
 var (
 	RefusedTitle = Text{"Send again what was refused?", "Reenviar o que foi recusado?"}
 	RefusedWhat  = Text{
-		"A runner sends the content that its handler computes now.",
-		"Um executor envia o conteúdo que o manipulador dele calcula agora.",
+		"A runner sends the content that its handler computes now. In a repair, run its command again.",
+		"Um executor envia o conteúdo que o manipulador dele calcula agora. Num reparo, repita o comando dele.",
 	}
 	RefusedWhich     = Text{"which", "quais"}
 	RefusedThis      = Text{"this one", "este"}

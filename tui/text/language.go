@@ -10,7 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // Language is a language of the catalogue.
@@ -51,6 +53,18 @@ type Printer struct {
 	// Key and IsVerbose are those of [message.Voice].
 	Key       message.Words
 	IsVerbose bool
+	// Handlers have the words for [Printer.For]. It may be nil.
+	Handlers *replay.Handlers
+}
+
+// For returns a printer with one handler's word for a key.
+func (p *Printer) For(handler string) *Printer {
+	if p.Handlers == nil {
+		return p
+	}
+	own := *p
+	own.Key = facts.KeyWord(*p.Handlers, handler)
+	return &own
 }
 
 // Voice returns how this printer words a text.

@@ -51,6 +51,11 @@ func (p *Printer) Stored(value []byte) (said string, isOwn bool) {
 		return p.S(Text{"%s {row|rows}", "%s {linha|linhas}"}, p.Int(members["linhas"].Int())), true
 	case len(members) == 1 && members["expurgado"].Str == "removed by reprise purge":
 		return p.S(Text{"removed by reprise purge", "removido por reprise purge"}), true
+	case len(members) == 1 && message.Word(members["motivo"].Str).Known():
+		return p.Word(members["motivo"].Str), true
+	case len(members) == 2 && members["motivo"].Exists() && members["resposta"].Exists():
+		answer, _ := p.Stored([]byte(members["resposta"].Raw))
+		return p.Word(members["motivo"].String()) + ": " + answer, true
 	case members["recibo_informado"].Exists():
 		said = p.S(Text{"receipt %s", "recibo %s"}, CleanLine(members["recibo_informado"].Raw))
 		if reviewer := members["revisor"].Str; reviewer != "" {

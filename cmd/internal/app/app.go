@@ -103,7 +103,8 @@ func (a *App) Printer() *text.Printer {
 			language = text.ParseLanguage(c.Language)
 		}
 		a.words = text.NewPrinter(language, a.Zone())
-		a.words.Key = a.keyWord("")
+		a.words.Handlers = new(a.OwnHandlers())
+		a.words = a.words.For("")
 		a.words.IsVerbose = a.Verbose
 	}
 	return a.words

@@ -5,11 +5,9 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"reprise.dev/reprise/batch/facts"
-	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/cmd/internal/console"
-	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/cmd/internal/sheet"
 )
 
@@ -25,21 +23,20 @@ func (a *App) Sheet() sheet.Sheet {
 
 // SheetOf returns a sheet for a result about one handler, which has that handler's word for a key.
 func (a *App) SheetOf(handler string) sheet.Sheet {
-	printer := *a.Printer()
-	printer.Key = a.keyWord(handler)
-	return sheet.Sheet{Printer: &printer, Writer: a.Stdout}
+	return sheet.Sheet{Printer: a.Printer().For(handler), Writer: a.Stdout}
 }
 
-func (a *App) keyWord(handler string) message.Words {
+// OwnHandlers returns the handlers whose words the output uses. A configuration that says nothing of events, as
+// beside a repair file, has the built-in handler by default, but its reader has no orders.
+func (a *App) OwnHandlers() replay.Handlers {
 	if a.Config == nil {
-		return message.Words{}
+		return replay.Handlers{}
 	}
-	for _, h := range a.Config.Handlers() {
-		if _, isOfRepairFile := h.(*repairplan.Handler); isOfRepairFile {
-			return message.Words{"row", "linha"}
-		}
+	handlers := a.Config.Handlers()
+	if hasOnlyDefault := len(handlers) == 1 && handlers["comissao"] != nil; hasOnlyDefault && len(a.Config.Effects) == 0 {
+		return replay.Handlers{}
 	}
-	return facts.KeyWord(a.Config.Handlers(), handler)
+	return handlers
 }
 
 // StatusLine returns a line for the progress of one step.

@@ -18,6 +18,8 @@ func NewRunner(ctx context.Context, a *app.App) (*runner.Runner, string, []store
 	if errors.As(err, &unstarted) {
 		err = errors.Join(err, runner.NoteBroken(ctx, a.Pool, a.Opened, a.Config.OpenSchedules(a.Opened),
 			brokenByDeploy(a.Config, a.Config.Broken(ctx)), a.Log))
+	} else if err != nil && a.Opened != nil && ctx.Err() == nil {
+		_ = runner.NoteUnstartedPass(ctx, a.Pool, err) // A role that may not record a pass makes none.
 	}
 	if err != nil {
 		return nil, "", nil, err

@@ -17,6 +17,8 @@ type Obstacles struct {
 	UnsentStep string
 	// LackingReceipts are the keys of effects whose receipt or answer an undo needs.
 	LackingReceipts repair.Keys
+	// SentBefore are the steps with an undo that somebody else has done. They stand.
+	SentBefore repair.Keys
 }
 
 // PlanUndo makes a plan that takes back the steps of groups or of rows. ids selects rows; none are all.
@@ -64,6 +66,9 @@ func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload
 		found := e.entries[step.Kind]
 		if found.Outcome == Done {
 			undo.Done = append(undo.Done, step.Name)
+		}
+		if step.Undo != nil && found.Outcome == Seeded {
+			note(&held.SentBefore, e.label()+" "+step.Name)
 		}
 		isWanted = isWanted || (step.Undo != nil && found.Outcome == Done)
 		mayBeWanted = mayBeWanted || (step.Undo != nil && found.HasBegun && found.Outcome.isOpen())

@@ -163,6 +163,7 @@ func (f *fileRepair) withFile(command string) string {
 
 // run does what is left of the repair, or of its undo.
 func (f *fileRepair) run(ctx context.Context) error {
+	f.out = f.SheetOf(f.file.Name)
 	f.report.fileReport = new(fileReport)
 	if err := f.open(ctx); err != nil {
 		return err

@@ -81,6 +81,7 @@ func (l *listRun) showPlan(ctx context.Context) error {
 		}
 	}
 	l.warnOfNumbers()
+	l.warnOfStandingSteps()
 	if differing := l.simulation.Summary.AllEffects().Differs; differing > 0 {
 		l.warn(text.Text{
 			"%s {step was|steps were} done with other values than this plan has, and {is|are} not done again",
@@ -88,6 +89,22 @@ func (l *listRun) showPlan(ctx context.Context) error {
 		}, differing)
 	}
 	return l.nameFailedRows(ctx, l.simulation)
+}
+
+// warnOfStandingSteps names what an undo will not take back, although its step has an undo.
+func (l *listRun) warnOfStandingSteps() {
+	if standing := l.obstacles.SentBefore; standing.Count > 0 {
+		l.warn(text.Text{
+			"%s {step was|steps were} sent before the repair, and {is|are} not undone, unlike the other steps of those rows: %s",
+			"%s {passo foi enviado|passos foram enviados} antes do reparo, e não {é desfeito|são desfeitos}, ao contrário dos " +
+				"outros passos dessas linhas: %s",
+		}, standing.Count, sheet.SomeKeys(standing.First, standing.Count))
+	}
+	if unended := l.obstacles.Unended; unended.Count > 0 {
+		l.warn(text.Text{
+			"this plan lacks %s, for which a step is still open", "este plano não tem %s, com um passo ainda em aberto",
+		}, sheet.SomeKeys(unended.First, unended.Count))
+	}
 }
 
 // jqArithmetic finds most sums and products. The operator for a difference is too like a hyphen in a text.
@@ -169,7 +186,12 @@ func (l *listRun) showStepsToDo() error {
 		}
 		before := maps.Clone(count.Outcomes)
 		delete(before, repairplan.Unsent)
-		rows = append(rows, []any{l.titleOf(count.Step), count.Work(), l.sums(count.ToDo), way, l.outcomes(before)})
+		row := []any{l.titleOf(count.Step), count.Work(), l.sums(count.ToDo), way, l.outcomes(before)}
+		if !l.out.Shows(count.Work()) {
+			row[1] = text.None
+			row[2] = ""
+		}
+		rows = append(rows, row)
 	}
 	return l.out.Table([]text.Text{labelStep, {"to do", "a fazer"}, {"sums", "somas"}, {"by", "por"}, {"so far", "até agora"}}, rows)
 }
@@ -291,15 +313,24 @@ func (l *listRun) showLastingSteps() {
 func (l *listRun) showCanary(results []repairplan.Result) {
 	l.report.Canary = append(l.report.Canary, results...)
 	isUnusual := func(result repairplan.Result) bool { return result.Outcome != repairplan.Done }
-	// A person who is asked reads every answer. Otherwise the first row stands for a canary that went well.
+	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
 	isBrief := !l.Verbose && (l.Yes || l.isAgreedWithRows()) && !slices.ContainsFunc(results, isUnusual)
-	if !isBrief || !l.isAgreedWithRows() {
-		l.heading(text.Text{"Canary", "Canário"})
+	title := l.out.S(text.Text{"Canary", "Canário"})
+	if l.Undo {
+		title += l.out.S(text.Text{" of the undo", " do undo"})
 	}
+	if isBrief {
+		title += l.out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
+	}
+	if !isBrief || !l.isAgreedWithRows() {
+		l.heading(sheet.AsIs, title)
+	}
+	shownSteps := map[string]bool{}
 	for _, result := range results {
-		if isBrief && result.Row != results[0].Row {
+		if isBrief && shownSteps[result.Step] {
 			continue
 		}
+		shownSteps[result.Step] = true
 		said := result.Row + " " + result.Step + ": "
 		for _, known := range stepOutcomes {
 			if known.outcome == result.Outcome {

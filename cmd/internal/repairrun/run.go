@@ -100,7 +100,7 @@ func (r *repairing) runAndReport(ctx context.Context, run func(context.Context) 
 	if r.JSON {
 		r.Stdout = io.Discard
 	}
-	r.out, r.report = r.SheetOf(""), repairReport{Outcome: "stopped", Needs: []Need{}}
+	r.out, r.report = r.Sheet(), repairReport{Outcome: "stopped", Needs: []Need{}}
 	err := r.end(ctx, run(ctx))
 	if _, isTold := errors.AsType[exit.Silent](err); r.JSON && (err == nil || isTold) {
 		if err := console.PrintJSON(stdout, r.report); err != nil {

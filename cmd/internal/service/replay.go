@@ -78,9 +78,21 @@ func PrintReplay(ctx context.Context, a *app.App, r replay.Replay, does replay.A
 			return err
 		}
 	}
-	out.PrintLimit(r)
+	out.PrintLimit(r, plannedEffects(ctx, a, r))
 	out.Verdict(r.Verdict)
 	return nil
+}
+
+// plannedEffects returns how many effects were approved for a canary; 0 if its simulation cannot tell.
+func plannedEffects(ctx context.Context, a *app.App, apply replay.Replay) (planned int64) {
+	if apply.Limits.Effects == 0 || apply.Simulation == "" {
+		return 0
+	}
+	simulation, err := a.Opened.Replay(ctx, apply.Simulation)
+	if err != nil || simulation.Summary == nil || !apply.LeftOutOf(simulation).IsZero() {
+		return 0
+	}
+	return simulation.Summary.AllEffects().Applied
 }
 
 // PrintCheck prints a scheduled check that has a verdict: what it has found, some of that, and the ways to answer it.

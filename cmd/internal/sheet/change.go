@@ -20,7 +20,7 @@ func (s Sheet) Comparison(c change.Comparison, when change.Timeline) {
 	s.brief(text.Text{"differ", "diferem"}, d.Counts())
 	s.Timeline(when)
 	// Members and examples share a few lines. Every member is named, because a decision about the deploy covers it.
-	room := 3
+	room := 3 - min(len(c.Omitted.Counts()), 1)
 	if s.IsVerbose {
 		room = len(d.Members) + len(d.Examples)
 	}

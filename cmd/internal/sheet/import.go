@@ -136,11 +136,16 @@ func (s Sheet) contents(r importer.Report) {
 
 // derived describes the derived numbers.
 func (s Sheet) derived(d importer.Derived, rule error) {
+	// The rule is also in the JSON, where it names the archive's columns.
+	said := s.Error(rule)
+	if s.Language == text.English {
+		said = strings.NewReplacer("posicao", "position", "versao", "version", "per order", "per key").Replace(said)
+	}
 	if d.Positions+d.Versions+d.Backwards == 0 && !d.Taken {
 		return
 	}
 	s.Fact(text.Text{"derived", "derivados"}, text.Text{"%s {position|positions}, %s {version|versions}: %s", "%s {posição|posições}, %s {versão|versões}: %s"},
-		d.Positions, d.Versions, rule)
+		d.Positions, d.Versions, said)
 	if d.Taken {
 		s.Under(text.Text{
 			"the source's positions belong to other events of the archive: new ones were derived, after its last",

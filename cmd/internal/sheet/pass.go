@@ -65,6 +65,7 @@ func (s Sheet) PassChecks(replays []replay.Replay, changes []change.Change) (oth
 
 func (s Sheet) checkInBrief(r replay.Replay) string {
 	v := r.Verdict
+	s.Printer = s.For(r.Handler)
 	said := []string{s.Say(text.Text{"%s: %s, %s {event|events}", "%s: %s, %s {evento|eventos}"},
 		r.ID, message.Word(v.State), r.Summary.Events)}
 	if v.State != replay.VerdictClean {

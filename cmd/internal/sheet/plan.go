@@ -49,7 +49,10 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 	}
 	for _, kind := range slices.Sorted(maps.Keys(p.Effects)) {
 		e := p.Effects[kind]
-		if !s.Shows(e.Applied + e.Uncertain) {
+		if !s.Shows(e.Applied) {
+			if e.Uncertain > 0 {
+				s.Fact(text.Text{"effects", "efeitos"}, text.Text{"%s: %s {is|are} left to review", "%s: %s {fica|ficam} para a revisão"}, kind, e.Uncertain)
+			}
 			continue
 		}
 		said := s.Say(text.Text{"%s: %s will go to provider %s", "%s: %s {irá|irão} para o provedor %s"},
@@ -128,13 +131,17 @@ func (s Sheet) plannedRows(t replay.DiffTotals) {
 	}
 }
 
-// PrintLimit prints a replay's limit of effects and, if that has stopped it, the ways on.
-func (s Sheet) PrintLimit(r replay.Replay) {
+// PrintLimit prints a replay's limit of effects and, if that has stopped it, the ways on. planned is the number of
+// effects in its approval, or 0 if that is not known.
+func (s Sheet) PrintLimit(r replay.Replay, planned int64) {
 	if r.Limits.Effects == 0 {
 		return
 	}
 	s.Fact(text.LabelLimit, AsIs, s.N(text.LimitEffects, r.Limits.Effects))
 	if r.State == replay.Partial && r.Summary != nil && !r.Closed() && hasRest(*r.Summary) {
+		if sent := r.Summary.AllEffects().Applied; planned > sent {
+			s.Under(text.Text{"the canary has sent %s of the %s in its plan", "o canário enviou %s dos %s do plano"}, sent, planned)
+		}
 		s.Under(text.Text{"send the rest: %s", "enviar o resto: %s"}, "reprise replay resume "+r.ID+" --limit-effects 0")
 		s.Under(text.Text{"or end it: %s", "ou encerrar: %s"}, "reprise replay cancel "+r.ID)
 	}
@@ -153,13 +160,15 @@ func hasRest(sum replay.Summary) bool {
 
 // Unsent says what a cancellation or a revert makes of the effects that an apply has not sent.
 func (s Sheet) Unsent(id string, n query.Unsent) {
-	if !s.Shows(n.Withdrawn + n.ToReview + n.InFlight) {
-		return
+	label := text.Text{"unsent", "retirados"}
+	if s.Shows(n.Withdrawn) {
+		s.Fact(label, text.Text{
+			"%s waiting {effect is|effects are} withdrawn, and the apply begins no others",
+			"%s {efeito em espera é retirado|efeitos em espera são retirados}, e a aplicação não começa outros",
+		}, n.Withdrawn)
+	} else {
+		s.Fact(label, text.Text{"the apply begins no more effects", "a aplicação não começa mais efeitos"})
 	}
-	s.Fact(text.Text{"unsent", "retirados"}, text.Text{
-		"%s waiting {effect is|effects are} withdrawn, and the apply begins no others",
-		"%s {efeito em espera é retirado|efeitos em espera são retirados}, e a aplicação não começa outros",
-	}, n.Withdrawn)
 	if n.ToReview > 0 {
 		s.Under(text.Text{
 			"%s may have left, and {goes|go} to review: reprise review list --replay %s",

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -183,4 +184,14 @@ func (s Sheet) Done(apply replay.Replay) bool {
 		s.counterWarnings(sum.Counters)
 	}
 	return len(said) > 0
+}
+
+// Remedies prints what the status advises for an apply that has ended early. A canary has its ways beside its limit.
+func (s Sheet) Remedies(r replay.Replay) {
+	if r.Mode != replay.Apply || r.State == replay.Cancelled || slices.ContainsFunc(r.Lacks(), message.Message.IsLimit) {
+		return
+	}
+	for _, finding := range status.OfReplay(r, query.Undecided{}) {
+		s.facts(text.Text{"next", "a seguir"}, finding.Details)
+	}
 }

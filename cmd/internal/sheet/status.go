@@ -68,11 +68,11 @@ func (s Sheet) PrintStatus(night status.Status) {
 // PrintFindings prints each finding with its age, and below it the command for details.
 func (s Sheet) PrintFindings(night status.Status, list []status.Finding) {
 	for _, f := range list[:min(len(list), mostLines)] {
-		s.printWrapped(text.PadLeft(overview.Since(s.Printer, f, night.At), ageWidth), s.Message(f.What))
+		s.printWrapped(text.PadLeft(overview.Since(s.Printer, f, night.At), ageWidth), s.For(f.Handler).Message(f.What))
 		if len(f.Details) > 0 {
 			details := make([]string, len(f.Details))
 			for i, d := range f.Details {
-				details[i] = s.Message(d)
+				details[i] = s.For(f.Handler).Message(d)
 			}
 			s.printWrapped("", strings.Join(details, ", "))
 		}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/big"
 	"slices"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -20,7 +21,7 @@ type EffectSums map[string]map[string]*memberSum
 type memberSum struct {
 	total  big.Rat
 	places int
-	// isAmount is false for a member that only repeats the key or the id of its event.
+	// isAmount is false for a member that only repeats a part of the key, or the id of its event.
 	isAmount bool
 }
 
@@ -42,7 +43,7 @@ func (sums EffectSums) Add(effectKey, eventKey string, content json.RawMessage) 
 		places, _ := number.FloatPrec()
 		sum.total.Add(&sum.total, number)
 		sum.places = max(sum.places, places)
-		sum.isAmount = sum.isAmount || (value.Raw != event && value.Raw != eventKey)
+		sum.isAmount = sum.isAmount || (value.Raw != event && !slices.Contains(strings.Split(eventKey, "/"), value.Raw))
 		sums[kind][name] = sum
 	}
 }

@@ -13,7 +13,7 @@ func TestEffectSums(t *testing.T) {
 	t.Parallel()
 	sums := EffectSums{}
 	sums.Add("a:refund", "7", []byte(`{"account": 7, "cents": 9007199254740993, "tax": 0.1, "to": "1"}`))
-	sums.Add("b:refund~part", "8", []byte(`{"account": 8, "cents": -1, "tax": 2e-1}`))
+	sums.Add("b:refund~part", "coupon/8", []byte(`{"account": 8, "cents": -1, "tax": 2e-1}`))
 	sums.Add("b:fix~1", "8", []byte(`{"cents": 5}`))
 	sums.Add("c:mail", "9", []byte(`[1, 2]`))
 	var out strings.Builder

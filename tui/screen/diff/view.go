@@ -175,11 +175,20 @@ func (m *Model) totalLines(w int) layout.Block {
 		fresh += t.Info.Render(e.Measured(measure, s.NewAfter))
 	}
 	same := t.Muted.Render(e.Int(s.Same) + " " + e.S(text.DiffSameWord))
+	if s.Same == 0 {
+		same = ""
+	}
 	if s.Deleted > 0 {
 		same = t.Warn.Render(e.Int(s.Deleted)+" "+e.S(text.DiffDeletedWord)) + "  " + same
 	}
 	if s.Told > 0 {
 		same = t.Warn.Render(t.Partial+" "+e.Int(s.Told)+" "+e.S(text.EffectDiffers)) + "  " + same
+	}
+	if s.New == 0 {
+		fresh = ""
+	}
+	if s.Changed == 0 && s.New > 0 {
+		changed = ""
 	}
 	if w < 70 {
 		return layout.Block{text.Truncate(changed, w), text.Truncate(fresh, w), text.Truncate(same, w)}
@@ -243,19 +252,28 @@ func (m *Model) panel(w, h int) layout.Block {
 		told = t.Warn
 	}
 	measure := s.Shape.Measure
-	facts := e.Facts().Add(text.DiffChangedWord, e.ChangedRows(s), t.Bold)
-	if measure.Column != "" {
+	facts := e.Facts()
+	if s.Changed > 0 {
+		facts.Add(text.DiffChangedWord, e.ChangedRows(s), t.Bold)
+	}
+	if s.Changed > 0 && measure.Column != "" {
 		facts.Add(text.ColBefore, e.Measured(measure, s.ChangedBefore)).
 			Add(text.ColAfter, e.Measured(measure, s.ChangedAfter)).
 			Add(text.ColDelta, delta, style)
 	}
-	facts.Add(text.DiffNewWord, e.Int(s.New), t.Bold)
-	if measure.Column != "" {
+	if s.New > 0 {
+		facts.Add(text.DiffNewWord, e.Int(s.New), t.Bold)
+	}
+	if s.New > 0 && measure.Column != "" {
 		facts.Add(text.DiffNewTotal, e.Measured(measure, s.NewAfter), t.Info)
 	}
-	out = append(out, facts.
-		Add(text.DiffSameWord, e.Int(s.Same), t.Muted).
-		Add(text.EffectDiffers, e.Int(s.Told), told).Block(w)...)
+	if s.Same > 0 {
+		facts.Add(text.DiffSameWord, e.Int(s.Same), t.Muted)
+	}
+	if s.Told > 0 {
+		facts.Add(text.EffectDiffers, e.Int(s.Told), told)
+	}
+	out = append(out, facts.Block(w)...)
 	if s.Changed == 0 || measure.Column == "" {
 		return out
 	}

@@ -116,7 +116,7 @@ func acknowledge(e *screen.Env, closer Closer, v replay.Verdict) tea.Cmd {
 	return e.Form(form.Spec{
 		Title: e.S(text.AcknowledgeTitle, text.Clean(v.Replay)),
 		Body: func(values form.Values, w int) layout.Block {
-			body := e.Paragraph(e.Message(message.Join(v.Left.Counts())), e.Theme.Bold, w)
+			body := e.Paragraph(e.For(v.Handler).Message(message.Join(v.Left.Counts())), e.Theme.Bold, w)
 			for _, way := range remedy.ForVerdict(v) {
 				if way.Action == remedy.Keep && values[keepField] == yes {
 					return append(body, e.Paragraph(e.S(keepsWhat, e.Message(way.What)), e.Theme.Text, w)...)

@@ -51,6 +51,7 @@ func (m *Model) evidenceOf(selected entry, w int, airy bool) evidence {
 
 // addChange appends the facts of a change, the most telling first: a low window shows only those without scrolling.
 func (s *sheet) addChange(c change.Change, details []message.Message) {
+	s.speakOf(c.Handler)
 	e, t := s.env, s.env.Theme
 	if c.State == change.Broken {
 		s.add(text.EvidenceError, s.listed(details, t.Bad))
@@ -72,8 +73,16 @@ func (s *sheet) addChange(c change.Change, details []message.Message) {
 	s.add(text.EvidenceOmitted, s.packed(c.Omitted.Counts(), t.Text))
 }
 
+// speakOf gives the sheet a handler's word for a key.
+func (s *sheet) speakOf(handler string) {
+	own := *s.env
+	own.Printer = own.For(handler)
+	s.env = &own
+}
+
 // addVerdict appends the facts of a check.
 func (s *sheet) addVerdict(v replay.Verdict, details []message.Message) {
+	s.speakOf(v.Handler)
 	t, left := s.env.Theme, v.Left
 	amount := replay.Findings{Amount: left.Amount, Absolute: left.Absolute}.Details(v.Measure)
 	if v.Outdated {

@@ -218,7 +218,7 @@ func (m *Model) finding(f status.Finding, symbol string, style theme.Style, w in
 	if id == m.selected {
 		said = e.Theme.Bold
 	}
-	body := e.Paragraph(e.Message(f.What), said, w-margin-ages)
+	body := e.Paragraph(e.For(f.Handler).Message(f.What), said, w-margin-ages)
 	body[0] = layout.Ends(body[0], e.Theme.Muted.Render(Since(e.Printer, f, e.Now())+" "), w-margin)
 	out := entry{
 		id: id, command: f.Command, details: f.Details,

@@ -122,6 +122,15 @@ func End(ctx context.Context, pool *pgxpool.Pool, host string, failure error) er
 	return nil
 }
 
+// FailToStart records why the pass after the newest could not begin. It leaves the times alone, so that the missing
+// passes still become overdue.
+func FailToStart(ctx context.Context, pool *pgxpool.Pool, failure error) error {
+	const failSQL = `update passada set erro = $1::text, erro_msg = $2::jsonb where unica`
+	text, coded := message.Of(failure).Columns()
+	_, err := pool.Exec(ctx, failSQL, pgx.QueryExecModeExec, text, coded)
+	return err
+}
+
 // Forget ends the expectation of passes, until the next one: a daemon takes their place.
 func Forget(ctx context.Context, pool *pgxpool.Pool) error {
 	_, err := pool.Exec(ctx, forgetSQL)
