@@ -60,7 +60,7 @@ state = { table = "deposits", key = "id", version = "version", columns = { cents
 		insert into evento_arquivado select 2, 'ev-2', 'deposited', 'D-1', 1, '{}', ocorrido_em from evento_arquivado`)
 	m.check(2)
 	for _, line := range []string{"run --once", "schedule checks", "report --night"} {
-		printed := strings.Join(strings.Fields(m.call(line).out), " ")
+		printed := strings.Join(strings.Fields(m.run(strings.Fields(line)...).out), " ")
 		wantPhrases(t, printed, "1 order has a wrong state", "1 deposit has no state")
 	}
 }

@@ -3,19 +3,11 @@ package service
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
-	"reprise.dev/reprise/batch/facts"
-	"reprise.dev/reprise/batch/message"
-	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/verify"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
 )
@@ -95,87 +87,6 @@ func plannedEffects(ctx context.Context, a *app.App, apply replay.Replay) (plann
 	return simulation.Summary.AllEffects().Applied
 }
 
-// PrintCheck prints a scheduled check that has a verdict: what it has found, some of that, and the ways to answer it.
-func PrintCheck(ctx context.Context, a *app.App, p replay.Progress, failures []replay.Failure) error {
-	const examples = 3
-	r := p.Replay
-	left := r.Verdict.Left
-	out := a.SheetOf(r.Handler)
-	var wrongRows string
-	if r.Verdict.Open() && !r.Verdict.Outdated && left.Wrong+left.Absent > 0 {
-		wrongRows = "reprise replay diff " + r.ID
-	}
-	// The diff also has rows that were lag, or were mended since. Only without those is each of its rows a wrong one.
-	if wrongRows != "" && left.Wrong > 0 && left.Wrong+left.Absent == r.Summary.Changed {
-		rows, err := a.Opened.Diff(ctx, replay.DiffQuery{Execution: r.ID, ChangedOnly: true, Limit: examples})
-		if err != nil {
-			return err
-		}
-		if int64(len(rows)) < r.Summary.Changed {
-			wrongRows = out.Say(text.Text{"%s; all: %s", "%s; todas: %s"}, out.SomeRows(p.Shape, rows), wrongRows)
-		} else {
-			wrongRows = out.SomeRows(p.Shape, rows)
-		}
-	}
-	out.Check(r, wrongRows)
-	out.Indent = "  "
-	var lists []string
-	if left.Missing+left.Unwanted > 0 {
-		lists = append(lists, "reprise effects --outcome applied --replay "+r.ID)
-	}
-	if left.OtherValue+left.Unwanted > 0 {
-		lists = append(lists, "reprise replay diff "+r.ID+" --mismatched")
-	}
-	if len(lists) > 0 && r.Verdict.Open() && !r.Verdict.Outdated {
-		out.Fact(text.Text{"effects", "efeitos"}, sheet.AsIs, strings.Join(lists, "; "))
-	}
-	if err := printAccepted(ctx, a, out, r); err != nil {
-		return err
-	}
-	out.Differences(text.Text{"setting", "definição"}, a.Opened.Differences(r))
-	if _, _, erased := facts.OfEnd(r); erased == 0 && len(failures) > 0 {
-		if err := out.Failures(failures[:min(len(failures), examples)]); err != nil {
-			return err
-		}
-		if len(failures) > examples {
-			out.Line(text.Text{"there are more: %s", "há mais: %s"}, "reprise replay show "+r.ID+" --verbose")
-		}
-	}
-	out.Ways(remedy.ForVerdict(*r.Verdict))
-	return nil
-}
-
-// ActivityOf returns what a replay does in the eyes of the status, which knows that a pass will come for it.
-func ActivityOf(ctx context.Context, a *app.App, p replay.Progress) replay.Activity {
-	does := replay.ActivityOf(p.Replay, p.Signs())
-	if does != replay.Stalled {
-		return does
-	}
-	overview, _ := status.Read(ctx, a.Pool, status.Query{}) // A role that may not read it sees the replay as stalled.
-	for _, active := range overview.Active {
-		if active.Replay.ID == p.Replay.ID && active.Does == replay.Waiting {
-			return replay.Waiting
-		}
-	}
-	return does
-}
-
-// FindExecution returns the stored name of the live consumer or of a seed for the name that lists give them. A replay
-// of that name comes first.
-func FindExecution(ctx context.Context, a *app.App, name string) (string, error) {
-	_, number, _ := strings.Cut(name, " ")
-	for _, stored := range []message.Word{ledger.Live, message.Word("semeadura/" + number)} {
-		if names := stored.Words(); slices.Contains(names[:], name) {
-			var isReplay bool
-			err := a.Pool.QueryRow(ctx, `select exists (select from reprocessamento where id = $1)`, name).Scan(&isReplay)
-			if err != nil || !isReplay {
-				return string(stored), err
-			}
-		}
-	}
-	return name, nil
-}
-
 // PrintSummary prints what a replay that has ended did with its events.
 func PrintSummary(ctx context.Context, a *app.App, out sheet.Sheet, r replay.Replay) error {
 	out.Account(r, *r.Summary)
@@ -209,20 +120,4 @@ func printLag(ctx context.Context, a *app.App, out sheet.Sheet, r replay.Replay)
 		}, events)
 	}
 	return err
-}
-
-// Verify compares a scope with state and ledger, with progress.
-func Verify(ctx context.Context, a *app.App, h replay.Handler, scope replay.Scope, head string) (verify.Report, error) {
-	effects, err := a.Ledger(ctx)
-	if err != nil {
-		return verify.Report{}, err
-	}
-	line, out := a.StatusLine(), a.Sheet()
-	defer line.Done()
-	v := verify.Verifier{
-		Pool: a.Pool, Reader: a.Opened.Reader, Ledger: effects, Rules: a.Config.Rules(), Lag: a.Config.LagOf(h.Name()),
-	}
-	return v.Run(ctx, h, scope, head, func(n int64) {
-		line.Show(out.Say(text.Text{"verify: %s {event|events}", "conferindo: %s {evento|eventos}"}, n))
-	})
 }

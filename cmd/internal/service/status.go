@@ -6,25 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	"reprise.dev/reprise/batch/config"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/schema/bilingual"
 )
-
-// CheckHandlers refuses handlers that share effects, that a schedule cannot find, or whose processes do not start.
-func CheckHandlers(ctx context.Context, c *config.Config) error {
-	if err := store.CheckEffects(c.Handlers(), c.Rules()); err != nil {
-		return err
-	}
-	if err := c.CheckSchedules(); err != nil {
-		return err
-	}
-	return c.CheckHandlers(ctx)
-}
 
 func Status(ctx context.Context, a *app.App, since string) (status.Status, error) {
 	from, err := Since(ctx, a, "--since", since)
@@ -61,4 +49,19 @@ func Since(ctx context.Context, a *app.App, flag, said string) (time.Time, error
 		err = exit.AsUsage(bilingual.Errorf("%s: %s has not come yet", "%s: %s ainda não chegou", flag, said))
 	}
 	return at, err
+}
+
+// ActivityOf returns what a replay does in the eyes of the status, which knows that a pass will come for it.
+func ActivityOf(ctx context.Context, a *app.App, p replay.Progress) replay.Activity {
+	does := replay.ActivityOf(p.Replay, p.Signs())
+	if does != replay.Stalled {
+		return does
+	}
+	overview, _ := status.Read(ctx, a.Pool, status.Query{}) // A role that may not read it sees the replay as stalled.
+	for _, active := range overview.Active {
+		if active.Replay.ID == p.Replay.ID && active.Does == replay.Waiting {
+			return replay.Waiting
+		}
+	}
+	return does
 }
