@@ -60,7 +60,8 @@ func (n *initializer) surveyForRepair(ctx context.Context, d app.Database) error
 	return exit.AsUsage(n.noEvents(d, []setup.Table{n.plan.Table}, nil))
 }
 
-func (n *initializer) chooseRelation(ctx context.Context, d app.Database, all []setup.Relation) (*setup.Relation, error) {
+func (n *initializer) chooseRelation(ctx context.Context, d app.Database, all []setup.Relation,
+) (*setup.Relation, error) {
 	if n.choice.Table != "" {
 		meant, similar := setup.Named(all, n.choice.Table)
 		if meant == nil {

@@ -29,8 +29,7 @@ func TestNightly_SpeaksTheTeamsWords(t *testing.T) {
 	m.reads("effects --outcome applied --replay live-6", exitDone, 6, "CUSTOMER", "sum of the listed "+notify+": fee 2,000")
 	m.reads("purge --key P-1 --apply", exitDone, 10, "1 payloads of events")
 	erased := m.check(3)
-	m.reads("run --once", exitDone, 5, erased+": clean, 2 events, 1 event was left out", "Nothing needs a person.")
-	m.reads("status", exitDone, 15, erased+": clean")
+	m.reads("run --once", exitDone, 5, erased+": clean, 1 event, 1 erased or of other types", "Nothing needs a person.")
 
 	m.exec(`update fees set fee = fee + 70 where id = 'P-3'`)
 	day := m.check(2)
@@ -40,7 +39,7 @@ func TestNightly_SpeaksTheTeamsWords(t *testing.T) {
 	m.reads("repair --order P-4 --yes", exitDone, 25, "customer P-4", "Findings are still open")
 	wantPhrases(t, m.want(exitPartial, "status", "--json").out, "1 order has a wrong state")
 	m.reads("replay approve "+day+" --id fix", exitDone, 15, "customers that change: 1, from 570 cents to 500 cents")
-	m.reads("replay show fix", exitDone, 5, "fix: apply, waiting")
+	m.reads("replay show fix", exitDone, 5, "fix: apply, waiting", "Queued for the next pass.")
 	m.pass()
 
 	m.deploy(feeBug + feeResult)

@@ -96,7 +96,8 @@ func decideOverride(a *app.App, cmd *cobra.Command,
 	if err != nil {
 		return err
 	}
-	o, err := service.NotedOverride(cmd.Context(), a, func() (change.Override, error) { return decide(cmd.Context(), st) })
+	o, err := service.NotedOverride(cmd.Context(), a,
+		func() (change.Override, error) { return decide(cmd.Context(), st) })
 	if err != nil {
 		return adviseRole(err, "operator")
 	}

@@ -142,7 +142,8 @@ func approveSimulation(a *app.App, cmd *cobra.Command, approval replay.Approval,
 	return nil
 }
 
-func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, throttle flags.Throttle, mayAsk bool) error {
+func approveAgain(a *app.App, cmd *cobra.Command, approval replay.Approval, throttle flags.Throttle, mayAsk bool,
+) error {
 	ctx, line, out := cmd.Context(), a.StatusLine(), a.Sheet()
 	carry := store.Carry{
 		ID: approval.Simulation, NewID: approval.NewID, Limits: approval.Limits, Accepted: approval.Accepted,

@@ -42,7 +42,9 @@ func newReplayEvents(a *app.App) *cobra.Command {
 			}
 			rows := make([][]any, len(list))
 			for i, e := range list {
-				rows[i] = []any{sheet.Digits(e.Position), e.ID, e.OrderID, sheet.Digits(e.Version), e.Type, e.OccurredAt}
+				rows[i] = []any{
+					sheet.Digits(e.Position), e.ID, e.OrderID, sheet.Digits(e.Version), e.Type, e.OccurredAt,
+				}
 			}
 			err = a.Sheet().Table([]text.Text{
 				text.ColPosition, text.ColEvent, text.ColOrder, text.ColVersion, text.ColType, {"AT", "QUANDO"},

@@ -33,7 +33,8 @@ func newReplayRun(a *app.App) *cobra.Command {
 			}
 			warnOfRevert(cmd.Context(), a, args[0])
 			line := a.StatusLine()
-			r, err := runner.Replay(cmd.Context(), args[0], func(p replay.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
+			r, err := runner.Replay(cmd.Context(), args[0],
+				func(p replay.Progress) { line.Show(a.Sheet().ProgressLine(p)) })
 			line.Done()
 			if err != nil {
 				return err

@@ -54,9 +54,13 @@ func newReplayShow(a *app.App) *cobra.Command {
 			if hasVerdict && !a.Verbose && !cmd.Flags().Changed("failures") {
 				return service.PrintCheck(cmd.Context(), a, p, list)
 			}
-			does = service.ActivityOf(cmd.Context(), a, p)
+			awaitsPass := service.ActivityOf(cmd.Context(), a, p) != does
+			if awaitsPass {
+				does = replay.Waiting
+			}
+			isUnderWay := p.Replay.Summary == nil && p.Replay.State != replay.Queued
 			out := a.SheetOf(p.Replay.Handler)
-			if p.Replay.Summary == nil && p.Replay.State != replay.Queued && does == replay.ActivityOf(p.Replay, p.Signs()) {
+			if isUnderWay && !awaitsPass {
 				fmt.Fprintln(out.Writer, console.Printable(a.Sheet().ProgressLine(p)))
 			}
 			if err := service.PrintReplay(cmd.Context(), a, p.Replay, does); err != nil {
@@ -74,8 +78,11 @@ func newReplayShow(a *app.App) *cobra.Command {
 					out.Differences(text.Text{}, moved)
 				}
 			}
-			if p.Replay.Summary == nil {
+			if isUnderWay {
 				out.Counters(p.Replay, p.Total)
+			}
+			if awaitsPass {
+				out.Line(text.Text{"Queued for the next pass.", "Na fila para a próxima passada."})
 			}
 			defer out.Remedies(p.Replay)
 			if len(list) == 0 {

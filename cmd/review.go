@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"cmp"
-	"encoding/json"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -95,8 +94,8 @@ func newReviewList(a *app.App) *cobra.Command {
 					now = cmp.Or(string(n.Content), text.None)
 				}
 				rows[i] = []any{
-					e.Key, about[i].Order, message.Word(e.Reason), sheet.Execution(e.Execution), e.Attempts, e.Since, out.Decidable(e),
-					e.Content, now,
+					e.Key, about[i].Order, message.Word(e.Reason), sheet.Execution(e.Execution), e.Attempts,
+					e.Since, out.Decidable(e), e.Content, now,
 				}
 			}
 			titles, rows := withHolds(about, []text.Text{
@@ -236,7 +235,7 @@ func newReviewShow(a *app.App) *cobra.Command {
 			for _, o := range occurrences {
 				reason, detail, _ := strings.Cut(strings.TrimPrefix(o.Text, "not sent: "), ": ") // its kind says that
 				out.Line(text.Text{"  %s  %s %s %s", "  %s  %s %s %s"}, o.At, message.Word(o.Kind),
-					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "), json.RawMessage(o.Answer))
+					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "), o.Answer)
 			}
 			for _, d := range decisions {
 				if d.Undoes != 0 {

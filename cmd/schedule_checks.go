@@ -48,7 +48,8 @@ func newScheduleChecks(a *app.App) *cobra.Command {
 				if v.Left.Lag > 0 {
 					found = append(found, message.NotReached(v.Left.Lag))
 				}
-				rows[i] = []any{v.Replay, message.Word(v.State), v.Events, out.For(v.Handler).Message(message.Join(found))}
+				said := out.For(v.Handler).Message(message.Join(found))
+				rows[i] = []any{v.Replay, message.Word(v.State), v.Events, said}
 			}
 			return out.Table([]text.Text{
 				{"SIMULATION", "SIMULAÇÃO"}, {"VERDICT", "VEREDITO"}, {"EVENTS", "EVENTOS"}, {"FOUND", "ACHADOS"},

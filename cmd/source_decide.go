@@ -17,7 +17,8 @@ import (
 )
 
 // onSource runs a command whose first argument is a configured source.
-func onSource(a *app.App, do func(*cobra.Command, *source.Source, []string) error) func(*cobra.Command, []string) error {
+func onSource(a *app.App, do func(*cobra.Command, *source.Source, []string) error,
+) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		list, err := openSources(cmd.Context(), a, args[0])
 		if err != nil {

@@ -110,7 +110,8 @@ func newLift(a *app.App) *cobra.Command {
 				return adviseRole(err, "operator", "reviewer")
 			}
 			if !lifted {
-				return cmp.Or[error](printStops(a, cmd, stopResult{Kind: kind}, text.LiftNone), exit.Silent(exit.Refused))
+				return cmp.Or[error](printStops(a, cmd, stopResult{Kind: kind}, text.LiftNone),
+					exit.Silent(exit.Refused))
 			}
 			return printStops(a, cmd, stopResult{Kind: kind, Changed: true}, text.LiftDone, text.LiftWhat)
 		},

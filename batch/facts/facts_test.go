@@ -12,7 +12,8 @@ import (
 func TestOfEffects_AddsUp(t *testing.T) {
 	t.Parallel()
 	counters := replay.EffectCounters{
-		Applied: 1, Registered: 2, Uncertain: 4, Refused: 24, TooOld: 8, Pending: 224, Waiting: 32, Held: 64, Barred: 64,
+		Applied: 1, Registered: 2, Uncertain: 4, Refused: 24, TooOld: 8,
+		Pending: 224, Waiting: 32, Held: 64, Barred: 64,
 		Suppressed: 256, Superseded: 512, Differs: 2,
 	}
 	var sum, seen int64

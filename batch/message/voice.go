@@ -34,7 +34,7 @@ func (v Voice) Words(words Words) string { return withKeyNoun(words, v.Language,
 func (m Message) briefly(whole Words) Words {
 	switch {
 	case m.code == affected && isSameSecond(m.args["de"], m.args["ate"]):
-		return Words{"at {de}", "em {de}"}
+		return Words{"events at {de}", "eventos em {de}"}
 	case m.code == unfinished:
 		return Words{"not every event was reached", "nem todos os eventos foram alcançados"}
 	case m.code == raiseLimit:

@@ -26,7 +26,7 @@ type UsageError struct{ error }
 func (e UsageError) Unwrap() error { return e.error }
 
 // Silent is an exit code whose reason is printed already.
-type Silent int
+type Silent int //nolint:errname // It is read as exit.Silent(code).
 
 func (Silent) Error() string { return "" }
 

@@ -69,7 +69,7 @@ func (l *listRun) run(ctx context.Context) error {
 		return err
 	}
 	stops := map[repair.State]func(context.Context) error{
-		repair.MayRepeat:      func(context.Context) error { return exit.Silent(exit.Partial) }, // They are named already.
+		repair.MayRepeat:      func(context.Context) error { return exit.Silent(exit.Partial) }, // They are named.
 		repair.UnseenKinds:    l.stopAtUnseenSteps,
 		repair.Incomplete:     l.stopAtFailedRows,
 		repair.Replaced:       l.stopAtNewPlan,

@@ -364,7 +364,8 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 			if err != nil {
 				return err
 			}
-			request := service.TriedRequest{Effect: e.Key, Request: e.Content} // A provider without a program gets the content.
+			// A provider without a program gets the content.
+			request := service.TriedRequest{Effect: e.Key, Request: e.Content}
 			if built := service.RequestsOf(ctx, r.App, event, result); len(built) > 0 {
 				request = built[0]
 			}

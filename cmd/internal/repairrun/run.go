@@ -164,7 +164,7 @@ func (r *repairing) run(ctx context.Context) error {
 		repair.UnseenKinds:    r.stopAtUnseenKinds,
 		repair.Incomplete:     r.stopAtFailedEvents,
 		repair.DoubtedCode:    r.stopAtDoubtedCode,
-		repair.MayRepeat:      func(context.Context) error { return exit.Silent(exit.Partial) }, // They are named already.
+		repair.MayRepeat:      func(context.Context) error { return exit.Silent(exit.Partial) }, // They are named.
 		repair.StaleCopy:      r.stopAtStaleCopy,
 		repair.Replaced:       r.stopAtNewPlan,
 		repair.AwaitsApprover: r.stopForApprover,

@@ -48,7 +48,8 @@ func TestService_NotesTheHeadOfEachDecision(t *testing.T) {
 	}
 	dashboard := Service{Store: replays, Ledger: a.NewLedger(a.Pool), App: a}
 	defer dashboard.Close()
-	for _, decide := range []func(context.Context, string, string) (bool, error){dashboard.StopSending, dashboard.LiftStop} {
+	type decision func(ctx context.Context, kind, note string) (bool, error)
+	for _, decide := range []decision{dashboard.StopSending, dashboard.LiftStop} {
 		if isDone, err := decide(t.Context(), "", "a test"); !isDone || err != nil {
 			t.Fatal(isDone, err)
 		}

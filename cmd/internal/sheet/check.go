@@ -1,6 +1,8 @@
 package sheet
 
 import (
+	"cmp"
+
 	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/remedy"
@@ -11,8 +13,8 @@ import (
 
 // Check prints a scheduled check by what it has found. wrongRows describes some of its rows, and may be empty.
 func (s Sheet) Check(r replay.Replay, wrongRows string) {
-	s.Line(text.Text{"%s: check of %s, %s, %s {event|events}", "%s: verificação de %s, %s, %s {evento|eventos}"},
-		r.ID, r.Handler, s.Scope(r.Scope), r.Summary.Events)
+	s.Line(text.Text{"%s: check of %s, %s, %s", "%s: verificação de %s, %s, %s"},
+		r.ID, r.Handler, s.Scope(r.Scope), s.checkedEvents(r.Summary))
 	s.Indent = "  "
 	s.findings(r.Verdict)
 	if wrongRows != "" {
@@ -26,6 +28,13 @@ func (s Sheet) Check(r replay.Replay, wrongRows string) {
 	withoutFailures := *r.Summary
 	withoutFailures.Missing = r.Lacks()
 	s.Undone(withoutFailures)
+}
+
+// checkedEvents counts the events that a check has looked at apart from those that its handler has passed over.
+func (s Sheet) checkedEvents(sum *replay.Summary) string {
+	said := s.Counted(CountOf(sum.Events-sum.Passed, "%s {event|events}", "%s {evento|eventos}"),
+		CountOf(sum.Passed, "%s erased or of other types", "%s {apagado|apagados} ou de outros tipos"))
+	return cmp.Or(said, s.S(text.Text{"no events", "nenhum evento"}))
 }
 
 // Verdict prints the verdict of a check, if there is one, and the ways to close it.

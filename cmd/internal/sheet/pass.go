@@ -66,8 +66,8 @@ func (s Sheet) PassChecks(replays []replay.Replay, changes []change.Change) (oth
 func (s Sheet) checkInBrief(r replay.Replay) string {
 	v := r.Verdict
 	s.Printer = s.For(r.Handler)
-	said := []string{s.Say(text.Text{"%s: %s, %s {event|events}", "%s: %s, %s {evento|eventos}"},
-		r.ID, message.Word(v.State), r.Summary.Events)}
+	said := []string{s.Say(text.Text{"%s: %s, %s", "%s: %s, %s"},
+		r.ID, message.Word(v.State), s.checkedEvents(r.Summary))}
 	if v.State != replay.VerdictClean {
 		return said[0]
 	}

@@ -72,7 +72,8 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 	if len(sends) == 0 {
 		s.Fact(text.Text{"effects", "efeitos"}, text.Text{"none will be sent", "nenhum será enviado"})
 	} else if !s.IsVerbose {
-		sends = []replay.KindToSend{slices.MaxFunc(sends, func(a, b replay.KindToSend) int { return cmp.Compare(a.Age, b.Age) })}
+		oldest := slices.MaxFunc(sends, func(a, b replay.KindToSend) int { return cmp.Compare(a.Age, b.Age) })
+		sends = []replay.KindToSend{oldest}
 	}
 	for _, k := range sends {
 		s.Fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, s.AgeInWords(k.Age))

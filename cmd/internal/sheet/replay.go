@@ -188,7 +188,8 @@ func (s Sheet) Done(apply replay.Replay) bool {
 
 // Remedies prints what the status advises for an apply that has ended early. A canary has its ways beside its limit.
 func (s Sheet) Remedies(r replay.Replay) {
-	if r.Mode != replay.Apply || r.State == replay.Cancelled || slices.ContainsFunc(r.Lacks(), message.Message.IsLimit) {
+	isCanary := slices.ContainsFunc(r.Lacks(), message.Message.IsLimit)
+	if r.Mode != replay.Apply || r.State == replay.Cancelled || isCanary {
 		return
 	}
 	for _, finding := range status.OfReplay(r, query.Undecided{}) {

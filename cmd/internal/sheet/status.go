@@ -51,9 +51,13 @@ func (s Sheet) PrintStatus(night status.Status) {
 			"by passes: the last at %s, the next by %s", "por passadas: a última em %s, a próxima até %s",
 		}, s.Short(night.Passes.Last.Truncate(time.Minute)), s.Short(night.Passes.Next.Truncate(time.Minute))))
 	}
-	next := slices.SortedFunc(slices.Values(night.Next), func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) })
+	next := slices.SortedFunc(slices.Values(night.Next),
+		func(a, b replay.NextFiring) int { return a.Next.Compare(b.Next) })
 	for _, n := range next[:min(len(next), mostLines)] {
 		when := s.S(text.StatusIn, s.Until(n.Next, night.At))
+		if wait := n.Next.Sub(night.At); wait >= 48*time.Hour {
+			when = s.Say(text.StatusIn, wait)
+		}
 		fmt.Fprintf(
 			s.Writer,
 			"  %s  %s  %s\n",
