@@ -57,8 +57,8 @@ func newEffects(a *app.App) *cobra.Command {
 			}
 			if !cmd.Flags().Changed("outcome") {
 				defer a.Sheet().Line(text.Text{
-					"This lists refused effects only. For others, add --outcome uncertain, waiting or owed.",
-					"Isto lista só os efeitos recusados. Para outros, acrescente --outcome uncertain, waiting ou owed.",
+					"This lists refused effects only. For others, add --outcome uncertain, waiting or owed, or with --replay, applied.",
+					"Isto lista só os efeitos recusados. Para outros, acrescente --outcome uncertain, waiting ou owed, ou com --replay, applied.",
 				})
 			}
 			if _, err := st.Replay(cmd.Context(), q.Execution); len(list) == 0 && q.Execution != "" &&

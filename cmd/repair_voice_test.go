@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"reprise.dev/reprise/batch/faultprovider"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -75,4 +76,15 @@ func TestRepairFile_UndoNamesWhatStands(t *testing.T) {
 	export := seedFile(t, "refunds.csv", "Refund,Order,At", "re_2,2,2026-10-14T12:00:05Z")
 	s.repairs(exitDone, "", "--yes", "--sent", export, "--sent-is-complete")
 	wantPhrases(t, s.want(exitDone, s.args("--undo")...).out, "1 step was sent before the repair, and is not undone", ": 2 refund\n")
+}
+
+func TestExplain_AnUncertainEffectMayHaveBeenSent(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, "")
+	s.archive(1)
+	s.provider.Script(effectKey(1), faultprovider.ActThenDrop)
+	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:1", "--apply")
+	s.answers("explain P-1", exitDone, "nothing was sent")
+	s.want(exitPartial, "replay", "run", "a")
+	s.answers("explain P-1", exitDone, "nothing is known to have arrived; 1 effect is uncertain")
 }

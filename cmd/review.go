@@ -235,7 +235,8 @@ func newReviewShow(a *app.App) *cobra.Command {
 			for _, o := range occurrences {
 				reason, detail, _ := strings.Cut(strings.TrimPrefix(o.Text, "not sent: "), ": ") // its kind says that
 				out.Line(text.Text{"  %s  %s %s %s", "  %s  %s %s %s"}, o.At, message.Word(o.Kind),
-					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "), o.Answer)
+					strings.TrimSuffix(out.Word(reason)+": "+detail, ": "),
+					strings.TrimPrefix(strings.TrimPrefix(out.Value(o.Answer), out.Word(reason)), ": "))
 			}
 			for _, d := range decisions {
 				if d.Undoes != 0 {

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // Told is the last message sent about an order.
@@ -89,6 +90,11 @@ func (r *reader) told(all []thread) message.Message {
 		}
 	}
 	if last == nil {
+		for _, effect := range r.each() {
+			if effect.State != ledger.Done {
+				return message.Of(bilingual.New("nothing is known to have arrived", "não se sabe de nada que tenha chegado"))
+			}
+		}
 		return message.NothingWentOut()
 	}
 	n := int64(len(of.later))

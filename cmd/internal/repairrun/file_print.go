@@ -102,8 +102,8 @@ func (l *listRun) warnOfStandingSteps() {
 	}
 	if unended := l.obstacles.Unended; unended.Count > 0 {
 		l.warn(text.Text{
-			"this plan lacks %s, for which a step is still open", "este plano não tem %s, com um passo ainda em aberto",
-		}, sheet.SomeKeys(unended.First, unended.Count))
+			"this plan lacks %s with a step that is still open: %s", "este plano não tem %s com um passo ainda em aberto: %s",
+		}, l.counted(unended.Count), sheet.SomeKeys(unended.First, unended.Count))
 	}
 }
 
