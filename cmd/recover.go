@@ -223,7 +223,7 @@ func recoverFrom(a *app.App, cmd *cobra.Command, said statement) error {
 		return exit.Silent(exit.Partial)
 	}
 	out.Line(text.Text{
-		"settle them with: reprise review list --reason restaurado",
+		`settle them with: reprise review list --reason "database restored"`,
 		"decida-os com: reprise review list --reason restaurado",
 	})
 	return exit.Silent(exit.Partial)

@@ -4,16 +4,13 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
@@ -268,18 +265,12 @@ func (r *repairing) end(ctx context.Context, err error) error {
 	}
 	r.heading(text.Text{"Needs a person", "Precisa de uma pessoa"})
 	for _, n := range r.report.Needs {
-		r.out.Way(text.Text{n.said, n.said}, r.inReadersWords(n.Next))
+		r.out.Way(text.Text{n.said, n.said}, n.Next)
 	}
 	if err == nil {
 		return exit.Silent(exit.Partial)
 	}
 	return err
-}
-
-// inReadersWords names a reason in a command as lists do. The JSON keeps the stored one.
-func (r *repairing) inReadersWords(command string) string {
-	const stored = string(message.LeftOutOfRepair)
-	return strings.Replace(command, "--reason "+stored, "--reason "+console.ShellWord(r.out.Word(stored)), 1)
 }
 
 // sayComplete ends a repair. So that nobody takes that for an all-clear, it also says if the status has findings.

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/change"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/remedy"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
@@ -78,11 +79,22 @@ func (s Sheet) Timeline(when change.Timeline) {
 	}
 }
 
+// command words the stored reason in a suggested command as lists do. The JSON keeps the stored one.
+func (s Sheet) command(line string) string {
+	const flag = " --reason "
+	_, rest, _ := strings.Cut(line, flag)
+	stored, _, _ := strings.Cut(rest, " ")
+	if name := s.Word(stored); name != stored && message.Reason(name) == stored {
+		line = strings.Replace(line, flag+stored, flag+console.ShellWord(name), 1)
+	}
+	return text.CleanLine(line)
+}
+
 // Way prints one way out, with its command if it has one.
 func (s Sheet) Way(when text.Text, command string) {
 	s.Line(text.Text{"%s", "%s"}, when)
 	if command != "" {
-		fmt.Fprintln(s.Writer, "  $", text.CleanLine(command))
+		fmt.Fprintln(s.Writer, "  $", s.command(command))
 	}
 }
 

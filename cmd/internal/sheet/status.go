@@ -80,7 +80,7 @@ func (s Sheet) PrintFindings(night status.Status, list []status.Finding) {
 			}
 			s.printWrapped("", strings.Join(details, ", "))
 		}
-		fmt.Fprintf(s.Writer, "%s  $ %s\n", strings.Repeat(" ", ageWidth), text.CleanLine(f.Command))
+		fmt.Fprintf(s.Writer, "%s  $ %s\n", strings.Repeat(" ", ageWidth), s.command(f.Command))
 		if f.Kind == status.LiveLag { // It has no page of its own that could show them.
 			for _, way := range f.Ways {
 				said := s.Message(message.About(way.Answer.Message(), way.What))

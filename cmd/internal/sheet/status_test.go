@@ -25,3 +25,16 @@ func TestStatus_ReasonOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestCommand_NamesItsReasonAsListsDo(t *testing.T) {
+	t.Parallel()
+	out := Sheet{Printer: text.NewPrinter(text.English, time.UTC)}
+	for stored, want := range map[string]string{
+		"reprise effects --reason excluido --all": "reprise effects --reason 'left out' --all",
+		"reprise effects --reason no-such-seller": "reprise effects --reason no-such-seller",
+	} {
+		if got := out.command(stored); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

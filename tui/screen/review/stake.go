@@ -38,7 +38,6 @@ func (s *contentStake) add(name string, value gjson.Result) {
 			s.add(cmp.Or(member.Str, name), inner)
 			return true
 		})
-	case name == "id": // Each row of a repair file has one.
 	case value.Type == gjson.Number, decimalText.MatchString(value.Str):
 		s.numbers = append(s.numbers, strings.TrimSpace(cmp.Or(value.Str, value.Raw)+" "+name))
 	case address.MatchString(value.Str):
