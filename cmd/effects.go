@@ -61,9 +61,11 @@ func newEffects(a *app.App) *cobra.Command {
 					"Isto lista só os efeitos recusados. Para outros, acrescente --outcome uncertain, waiting ou owed, ou com --replay, applied.",
 				})
 			}
-			if _, err := st.Replay(cmd.Context(), q.Execution); len(list) == 0 && q.Execution != "" &&
-				q.Execution != ledger.Live && errors.Is(err, replay.ErrNotFound) {
-				a.Tell(err)
+			if namesReplay := q.Execution != "" && q.Execution != ledger.Live; namesReplay && len(list) == 0 {
+				// A mistyped name must not pass for a replay without such effects.
+				if _, err := st.Replay(cmd.Context(), q.Execution); errors.Is(err, replay.ErrNotFound) {
+					a.Tell(err)
+				}
 			}
 			if len(list) == 0 {
 				a.Sheet().Line(text.Text{"no effect is %s", "nenhum efeito está %s"}, q.Outcome)

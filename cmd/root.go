@@ -34,7 +34,8 @@ func newRootOf(a *app.App) *cobra.Command {
 				level = slog.LevelDebug
 			}
 			a.Log = console.NewLogger(console.Stderr(), level)
-			if c.Name() == "run" && c.Parent() == c.Root() || c.Name() == "live" { // these run unattended
+			isRunner := c.Name() == "run" && c.Parent() == c.Root()
+			if isUnattended := isRunner || c.Name() == "live"; isUnattended {
 				a.Tell = func(what error) { a.Log.Warn(what.Error()) }
 			}
 		},

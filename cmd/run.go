@@ -114,7 +114,7 @@ func printOnce(a *app.App, cmd *cobra.Command, report runner.OnceReport) error {
 		if len(needs) > 0 {
 			fmt.Fprintf(out.Writer, "\n%s\n", out.N(text.StatusNeeds, status.Status{Needs: needs}.Causes()))
 			out.PrintFindings(night, needs)
-		} else if unread == nil {
+		} else if unread == nil && !partial {
 			out.Line(text.Text{"Nothing needs a person.", "Nada precisa de uma pessoa."})
 		}
 	}
