@@ -24,6 +24,7 @@ mode = "apply"`
 
 // TestP22_Accept_PartThenFix: a fix is backed by what was accepted and by the code before, member by member.
 func TestP22_Accept_PartThenFix(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		fix    string
 		backed bool
@@ -71,6 +72,7 @@ func TestP16_Check_WrongAfterLagOfAnEqualRow(t *testing.T) {
 // TestP16_Check_WrongAfterLag: a day is checked again when its consumer catches up with a wrong value, so that the
 // finding can be repaired.
 func TestP16_Check_WrongAfterLag(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ row, told int }{"a row": {1, 500}, "an effect": {500, 1}} {
 		t.Run(name, func(t *testing.T) {
 			m := newTeam(t, "")
@@ -135,6 +137,7 @@ func (m *team) tradeAgain(key string, daysAgo int) {
 
 // TestP21_Change_OverruledCode: a decision for one version puts a rollback to the contradicted one in doubt.
 func TestP21_Change_OverruledCode(t *testing.T) {
+	t.Parallel()
 	for name, decide := range map[string]func(*team){
 		"trust": func(m *team) { m.want(exitDone, "change", "acknowledge", "--trust", "--note", "right") },
 		"a repair whose finding stays open": func(m *team) {
@@ -163,6 +166,7 @@ func TestP21_Change_OverruledCode(t *testing.T) {
 
 // TestP21_Change_DoubtHoldsTheSweep: a sweep gives an effect that was put off no content of code that is in doubt.
 func TestP21_Change_DoubtHoldsTheSweep(t *testing.T) {
+	t.Parallel()
 	for name, execution := range map[string]string{
 		"the live consumer": "ao-vivo", "another program": "billing", "an apply that had other code": "live-1",
 	} {
@@ -256,6 +260,7 @@ func (m *team) loseUsualType() {
 
 // The type's events have given no results, so the deploy that loses it is harmless and needs nobody's trust.
 func TestP16_Check_VanishedTypeAndAHarmlessDeploy(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		deployedDaysAgo int
 		isFinding       bool
@@ -376,6 +381,7 @@ func TestP22_Override_NoLongerFits(t *testing.T) {
 
 // TestP21_Change_DoubtOutlastsAnotherDeploy: a bug that was only acknowledged is not applied because of a later deploy.
 func TestP21_Change_DoubtOutlastsAnotherDeploy(t *testing.T) {
+	t.Parallel()
 	const buggyFee = `(.payload.cents / 100) as $fee`
 	for name, c := range map[string]struct{ bug, accept string }{
 		"a new wording is accepted": {feeBug, "change accept --note reworded"},
@@ -445,6 +451,7 @@ func TestP22_Accept_LaterFaultIsNotTheDeploys(t *testing.T) {
 // TestP22_Accept_ConsumerKeptTheOldCode: an event that the consumer had not reached is a later one, in its row, its
 // message and its new kind of effect.
 func TestP22_Accept_ConsumerKeptTheOldCode(t *testing.T) {
+	t.Parallel()
 	const all, column, message = "", " --member fee", " --member " + toldFee + " --member sms"
 	for name, steps := range map[string]struct{ before, after []string }{
 		"at once":               {before: []string{all}},

@@ -13,6 +13,7 @@ import (
 )
 
 func TestApproval_LeavesAKeyOut(t *testing.T) {
+	t.Parallel()
 	for name, newFixed := range map[string]func(*testing.T) *team{
 		"a state": func(t *testing.T) *team {
 			m := newTeam(t, "")

@@ -26,6 +26,7 @@ func (m *team) applyFix(exit int) {
 
 // TestP23_EditedRowStays: each way of writing leaves a row alone that was edited after the simulation.
 func TestP23_EditedRowStays(t *testing.T) {
+	t.Parallel()
 	const (
 		edit      = `update fees set fee = 7 where id = 'P-2'`
 		oneColumn = ` | {state: {$fee}, effects: [{kind: "notificar-vendedor", content: {$fee}}]}`
@@ -105,6 +106,7 @@ func TestP23_EditedRowIsNotDeleted(t *testing.T) {
 
 // TestP23_EditAfterACanary: an apply that is resumed writes its state again, but not over an edit since.
 func TestP23_EditAfterACanary(t *testing.T) {
+	t.Parallel()
 	const feeBefore = 50
 	afterCanary := func(t *testing.T) *team {
 		m := newTeam(t, "")
@@ -138,6 +140,7 @@ func TestP23_EditAfterACanary(t *testing.T) {
 
 // TestP23_NoEdit: these changes since the simulation lose nothing, so the apply is done.
 func TestP23_NoEdit(t *testing.T) {
+	t.Parallel()
 	const laterEvent = `
 		insert into evento_arquivado values (4, 'ev-4', 'paid', 'P-2', 2, '{"cents": 100}', now());
 		update fees set fee = fee + 10, version = 2 where id = 'P-2'`
@@ -195,6 +198,7 @@ func TestP23_RowDoesNotEndAsWritten_NewKey(t *testing.T) {
 
 // TestP23_KilledApply: wherever an approved apply dies, it still leaves the edited row and names the altered one.
 func TestP23_KilledApply(t *testing.T) {
+	t.Parallel()
 	for _, step := range []string{
 		failpoint.AfterCheckpoint, failpoint.BeforeState, failpoint.AfterBatch, failpoint.AfterState,
 		failpoint.BeforeConclude,
@@ -235,6 +239,7 @@ func TestP23_RowDoesNotEndAsShown(t *testing.T) {
 
 // TestP23_DifferenceThatTheColumnHides: the equality of a column must not decide whether its row is right.
 func TestP23_DifferenceThatTheColumnHides(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ supportedSQL, damage string }{
 		"a collation that ignores case": {`select count(*) from pg_collation where collprovider = 'i'`, `
 			create collation blind (provider = icu, locale = 'und-u-ks-level2', deterministic = false);

@@ -9,6 +9,7 @@ import (
 // TestP1_P7_ApplicationTable_Killed: after a kill at any step of writing, a table with a key of two columns, a required
 // column and soft deletes ends as it would have, each effect has left once, and a revert restores the rows.
 func TestP1_P7_ApplicationTable_Killed(t *testing.T) {
+	t.Parallel()
 	for _, step := range []string{
 		failpoint.BeforeState, failpoint.AfterBatch, failpoint.AfterState, failpoint.AfterCheckpoint,
 	} {

@@ -29,6 +29,7 @@ func (m *team) awaitLive(position int) {
 
 // TestP7_RequiredColumns: a handler that owns some columns checks and repairs the rows that exist.
 func TestP7_RequiredColumns(t *testing.T) {
+	t.Parallel()
 	for name, prepare := range map[string]string{
 		"a plain table": `select`,
 		"a table whose rows have no address": `
@@ -88,6 +89,7 @@ func newMarkingTeam(t *testing.T, result, mark, index string) *team {
 
 // TestP7_SoftDeletes: a row that is marked as deleted is not compared, written or created again, and gets no effects.
 func TestP7_SoftDeletes(t *testing.T) {
+	t.Parallel()
 	const partial = `create unique index on fees (id) where `
 	for name, c := range map[string]struct{ result, mark, deleted, index string }{
 		"a partial index":           {feeResult, "timestamptz", "now()", partial + `gone is null`},
@@ -118,6 +120,7 @@ func TestP7_SoftDeletes(t *testing.T) {
 }
 
 func TestP7_SoftDeletes_Lifecycle(t *testing.T) {
+	t.Parallel()
 	const index = `create unique index on fees (id) where gone is null`
 	t.Run("the undeleted row is the state of a key that was used again", func(t *testing.T) {
 		m := newMarkingTeam(t, feeResult, "timestamptz", index)
@@ -189,6 +192,7 @@ func TestP7_KeyOfSeveralColumns(t *testing.T) {
 
 // TestP7_AlteredUnderLive: a running consumer takes up a migration before an event fails for it.
 func TestP7_AlteredUnderLive(t *testing.T) {
+	t.Parallel()
 	for name, result := range map[string]string{"plain": feeResult, "a fold": feeFold} {
 		t.Run(name, func(t *testing.T) {
 			m := newTeam(t, "")

@@ -16,7 +16,7 @@ func TestP14_Canary(t *testing.T) {
 	for name, config := range map[string]string{"database": "", "configuration": "[review]\nfour_eyes = true"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, ledger.Keep, config)
+			s := newStorySite(t, ledger.Keep, config)
 			s.archive(20)
 			prefix := dropRolesAfter(t, s.pool)
 			s.want(exitDone, "roles", "--apply", "--prefix", prefix)
@@ -68,7 +68,7 @@ func TestP14_Canary(t *testing.T) {
 
 func TestHandlerTry_EffectCannotBeSent(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, `request = 'error("no address")'`)
+	s := newStorySite(t, ledger.Keep, `request = 'error("no address")'`)
 	s.archive(1)
 	for _, form := range []string{"--json=false", "--json"} {
 		if r := s.want(exitError, "handler", "try", "ev-1", form); !strings.Contains(r.out, "no address") {

@@ -47,6 +47,7 @@ func (m *team) buildOnRow(key string) {
 }
 
 func TestP16_Check_CarriedRowStaysWrong(t *testing.T) {
+	t.Parallel()
 	for name, end := range map[string]func(m *team, day string){
 		"an approval": func(m *team, day string) { m.want(exitDone, "replay", "approve", day) },
 		"an apply":    func(m *team, _ string) { m.replay("mend", "3:3", "--apply") },
@@ -146,6 +147,7 @@ func TestP16_Check_CarriedRowOfAnEarlierRelease(t *testing.T) {
 }
 
 func TestP16_Check_CarriedGapIsNotAccepted(t *testing.T) {
+	t.Parallel()
 	for name, consume := range map[string]func(*team){
 		"the event is skipped":      func(m *team) { m.buildOnRow("P-1") },
 		"the event gets wrong fees": func(m *team) { m.exec(`update fees set fee = 109, version = 2 where id = 'P-1'`) },
@@ -172,6 +174,7 @@ func TestP16_Check_CarriedGapIsNotAccepted(t *testing.T) {
 
 // TestP16_Check_CarriedGap: a row that was behind is wrong at a later version only if its consumer skipped the event.
 func TestP16_Check_CarriedGap(t *testing.T) {
+	t.Parallel()
 	for name, want := range map[string][]status.Kind{"skipped": {status.Check}, "caught up": nil} {
 		t.Run(name, func(t *testing.T) {
 			m := newSilentFoldTeam(t)

@@ -38,7 +38,7 @@ const (
 func newTeam(t *testing.T, more string) *team {
 	t.Helper()
 	t.Parallel()
-	m := &team{today: time.Now().UTC().Truncate(24 * time.Hour), site: newSite(t, ledger.Keep, `
+	m := &team{today: time.Now().UTC().Truncate(24 * time.Hour), site: newStorySite(t, ledger.Keep, `
 [status]
 archive_age = "1000h"
 [effects.corrigir]
@@ -54,7 +54,6 @@ name = "nightly"
 spec = "30 2 29 2 *"
 task = "queue"
 `+more)}
-	m.keepSessionsWarm()
 	m.configure(`on_failure = "manter"`, "on_failure = \"manter\"\ncorrection = \"corrigir\"")
 	m.exec(`create table fees (id text primary key, version bigint not null, fee bigint not null, text text not null)`)
 	m.deploy(feeRule + feeResult)
@@ -250,6 +249,7 @@ mode = "apply"`)
 }
 
 func TestP21_Change_Accepted(t *testing.T) {
+	t.Parallel()
 	for name, result := range map[string]string{"states": feeResult, "fold": feeFold} {
 		t.Run(name, func(t *testing.T) {
 			m := newTeam(t, "")
@@ -405,6 +405,7 @@ func TestP21_Change_Database(t *testing.T) {
 
 // TestP21_Change_Unproven: a record that cannot judge the new results does not clear them.
 func TestP21_Change_Unproven(t *testing.T) {
+	t.Parallel()
 	const effect = `effects: [{kind: "notificar-vendedor", content: {$fee, $text}}]`
 	for name, code := range map[string]string{
 		"an accepted member": `(.payload.cents / 10) as $fee | "undefined" as $text` + feeResult,

@@ -13,7 +13,7 @@ import (
 // correction is configured.
 func newToldWrong(t *testing.T, policy ledger.OnFailure, events int) *site {
 	t.Helper()
-	s := newSite(t, policy, fmt.Sprintf("[commission]\ndivisor = 1000\n[effects.corrigir]\nmode = \"aplicar\"\n"+
+	s := newStorySite(t, policy, fmt.Sprintf("[commission]\ndivisor = 1000\n[effects.corrigir]\nmode = \"aplicar\"\n"+
 		"on_failure = %q\nprovider = \"p\"\n", policy))
 	s.configure("[effects."+notify+"]\n", "[effects."+notify+"]\ncorrection = \"corrigir\"\n")
 	s.archive(events)

@@ -24,7 +24,7 @@ func TestP1_P8_Killed_AtEveryStep(t *testing.T) {
 			for _, hit := range hits(step) {
 				t.Run(fmt.Sprintf("%s/%s/%d", step, policy, hit), func(t *testing.T) {
 					wholeMatrixCase(t, step == failpoint.AfterCall && hit > 1)
-					s := newSite(t, policy, "")
+					s := newStorySite(t, policy, "")
 					s.archive(events)
 					s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprintf("1:%d", events),
 						"--apply", "--partitions", "4")

@@ -27,7 +27,7 @@ func TestP1_P7_P8_Fold_Killed(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%s/%d", kill.step, kill.hit), func(t *testing.T) {
 			wholeMatrixCase(t, kill.step == failpoint.BeforeState)
-			s := newSite(t, kill.policy, `
+			s := newStorySite(t, kill.policy, `
 [handlers.contas]
 events = ["pedido.pago"]
 program = '''(($before.saldo // 0) + .payload.valorCentavos) as $sum |

@@ -65,7 +65,7 @@ func TestP1_P7_P8_KilledBetweenShards(t *testing.T) {
 // newPartsSite is a site with an apply that waits to be run, with one writer of the state at a time.
 func newPartsSite(t *testing.T, policy ledger.OnFailure) *site {
 	t.Helper()
-	s := newSite(t, policy, "")
+	s := newStorySite(t, policy, "")
 	s.configure(`mode = "aplicar"`, "mode = \"aplicar\"\nwhen = \"se-gravado\"")
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select g, 'ev-' || g, 'pedido.pago', 'P-' || g % $2, g / $2 + 1,

@@ -34,6 +34,7 @@ func (m *team) wantRows(want int) {
 }
 
 func TestP23_DeletedRowStaysDeleted(t *testing.T) {
+	t.Parallel()
 	t.Run("no comparison misses it, and no apply writes it", func(t *testing.T) {
 		m := newDeletingTeam(t, 500)
 		m.consumeDeletion()

@@ -106,6 +106,7 @@ func TestP21_Deploy_ChecksTakeTheNewCode(t *testing.T) {
 }
 
 func TestP21_Deploy_ApprovalCarriesOver(t *testing.T) {
+	t.Parallel()
 	for name, result := range map[string]string{"states": feeResult, "fold": feeFold} {
 		t.Run(name, func(t *testing.T) {
 			m := newTeam(t, "")

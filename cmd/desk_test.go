@@ -77,6 +77,7 @@ func TestP1_Recover_DeskKnowsTooLittle(t *testing.T) {
 }
 
 func TestP1_Recover_FromADesk(t *testing.T) {
+	t.Parallel()
 	for name, showHandler := range map[string]func(*team){
 		"a replay shows the handler": func(m *team) {
 			m.trade(3, 1)
@@ -106,6 +107,7 @@ func TestP1_Recover_FromADesk(t *testing.T) {
 
 // TestP1_Recover_DeskMissesADeploy: the backup knows nothing of what a deploy of the lost time has added.
 func TestP1_Recover_DeskMissesADeploy(t *testing.T) {
+	t.Parallel()
 	for name, deploy := range map[string]func(*team){
 		"a kind": func(m *team) {
 			m.configure(`[handlers.fees]`, "[effects.sms]\nmode = \"aplicar\"\nprovider = \"p\"\n[handlers.fees]")
@@ -155,6 +157,7 @@ func TestP1_Recover_ApprovedCorrections(t *testing.T) {
 
 // TestP1_Recover_ScheduledApplies: the first pass fires the lost slot again.
 func TestP1_Recover_ScheduledApplies(t *testing.T) {
+	t.Parallel()
 	const schedule = `
 [[schedule]]
 name = "mend"

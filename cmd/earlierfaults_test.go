@@ -82,6 +82,7 @@ func TestP22_Accept_LagEndsUnderNewCode(t *testing.T) {
 
 // TestP22_Accept_KeepsNoMissingRow: a row that is missing or behind would get the new rate for its whole past.
 func TestP22_Accept_KeepsNoMissingRow(t *testing.T) {
+	t.Parallel()
 	const deletion = `delete from fees where id = 'P-2'`
 	for name, damage := range map[string]struct{ before, after string }{
 		"missing":                  {deletion, `select`},
@@ -142,6 +143,7 @@ func TestP21_Change_WaiverEndsWithItsDifferences(t *testing.T) {
 
 // TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne: an acknowledgement excuses its own differences, not their day.
 func TestP22_Accept_KeepsNoFaultBesideAnAcknowledgedOne(t *testing.T) {
+	t.Parallel()
 	const (
 		otherText = ` | (if .key == "P-1" then "other" else $text end) as $text`
 		otherFee  = ` | (if .key == "P-1" then 501 else $fee end) as $fee`
@@ -198,6 +200,7 @@ func TestP22_Accept_FaultBesideAnAcceptedText(t *testing.T) {
 
 // TestP21_Change_AcknowledgedRows: an acknowledgement hides the rows that its finding had, and no others.
 func TestP21_Change_AcknowledgedRows(t *testing.T) {
+	t.Parallel()
 	const (
 		mend  = `update fees set fee = 500 where id <> 'P-3';`
 		spoil = `update fees set fee = 490 where id = 'P-3'`

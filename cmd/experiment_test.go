@@ -39,7 +39,7 @@ func TestExperiment(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, ledger.Keep, c.before)
+			s := newStorySite(t, ledger.Keep, c.before)
 			s.archive(5)
 			text, err := os.ReadFile(s.config)
 			if err != nil {
@@ -103,7 +103,7 @@ func TestExperiment_HandlerThatRunnersDoNotTake(t *testing.T) {
 	for _, name := range []string{"command", "table"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, ledger.Keep, "")
+			s := newStorySite(t, ledger.Keep, "")
 			s.archive(5)
 			text, err := os.ReadFile(s.config)
 			s.must(err)
@@ -159,7 +159,7 @@ func TestExperiment_HandlerThatRunnersDoNotTake(t *testing.T) {
 // TestExperiment_OtherRules: if only the rules of effects differ, runners work the simulation with their own handler.
 func TestExperiment_OtherRules(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(5)
 	folder, _ := s.commands("handler", 5)
 	s.configure("[effects."+notify+"]\n", fmt.Sprintf("[handlers.sellers]\nevents = [\"pedido.pago\"]\nfolder = %q\n"+

@@ -17,7 +17,7 @@ import (
 // effects.
 func TestExplain(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em) values
 		(1, 'ev-1', 'pedido.pago', 'P-1', 1, '{"valorCentavos": 1000, "percentual": 5}', '2026-10-14T12:00:00Z'),
 		(2, 'ev-2', 'pedido.pago', 'P-1', 2, '{"valorCentavos": 2000, "percentual": 5}', '2026-10-14T12:01:00Z'),
@@ -73,7 +73,7 @@ func TestExplain(t *testing.T) {
 // second bug, and the correct one again. The explanation lists each with sender and time, and the current state.
 func TestExplain_Corrections(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep,
+	s := newStorySite(t, ledger.Keep,
 		"[commission]\ndivisor = 1000\n[effects.corrigir]\nmode = \"aplicar\"\non_failure = \"manter\"\nprovider = \"p\"\n")
 	s.configure("[effects."+notify+"]\n", "[effects."+notify+"]\ncorrection = \"corrigir\"\n")
 	live := s.background("live")

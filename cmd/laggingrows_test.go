@@ -32,6 +32,7 @@ func (m *team) wantVerified(wrongRows int64) {
 }
 
 func TestP16_OneAnswer_WrongRowThatLags(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		isFold  bool
 		daysAgo int
@@ -119,6 +120,7 @@ func TestP22_Accept_FaultOfARowThatLags(t *testing.T) {
 
 // The row lacked no event, so only its wrong column stands in the way of an acceptance.
 func TestP22_Accept_OtherMemberOfARowThatLagged(t *testing.T) {
+	t.Parallel()
 	for name, laterEvents := range map[string]int{"it has caught up": 0, "it has moved on": 1} {
 		t.Run(name, func(t *testing.T) {
 			m := newSilentFoldTeam(t)
@@ -188,6 +190,7 @@ func rowsOnly(program string) string {
 }
 
 func TestP16_OneAnswer_LagExcusesOnlyWaitingEvents(t *testing.T) {
+	t.Parallel()
 	deleteRow := `delete from fees where id = 'P-1'`
 	for name, c := range map[string]struct {
 		happen     func(m *team)
@@ -273,6 +276,7 @@ func TestP16_OneAnswer_RowAtItsSnapshotLags(t *testing.T) {
 }
 
 func TestP22_Accept_RowLacksMoreThanItsLag(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ isMissing, wasChecked bool }{
 		"a skipped event": {false, false}, "a skipped event that a check has found": {false, true},
 		"a missing row": {true, false}, "a missing row that a check has found": {true, true},
@@ -343,6 +347,7 @@ func TestP22_Accept_RowBehindWaitsOnALaterDay(t *testing.T) {
 
 // The consumer has passed an event that gives no state, and has left the row's version alone.
 func TestP22_Decisions_RowLacksOnlyIdleEvents(t *testing.T) {
+	t.Parallel()
 	deployRate := func(m *team) {
 		m.deploy(rowsOnly(`(.payload.cents / 5) as $fee | "fee" as $text` + feeFold))
 		m.run("run", "--once")

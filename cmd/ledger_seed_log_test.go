@@ -18,7 +18,7 @@ import (
 func TestP1_Seed_LogWithoutIDs(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("manual/13a-exports.md")
-	s := newSite(t, ledger.Keep, `
+	s := newStorySite(t, ledger.Keep, `
 [handlers.bills]
 events = ["billed"]
 program = '{effects: [{kind: "sms", content: {to: .payload.phone, text: "You owe \(.payload.owed)"}}]}'

@@ -24,7 +24,7 @@ func seedFile(t *testing.T, name string, lines ...string) string {
 // and the first replay sends the rest once.
 func TestP1_Seed_FirstReplay(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(20)
 	lines := []string{"idempotency_key;sent_at;status"}
 	for i := 1; i <= 10; i++ {
@@ -86,7 +86,7 @@ func TestP1_Seed_FirstReplay(t *testing.T) {
 // TestSeed_Refused: a seed with a mistake that would cause duplicate effects writes nothing.
 func TestSeed_Refused(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(3)
 	apply := []string{"--apply", "--note", "n"}
 	mapping := seedFile(t, "m.toml", `program = 'select(.status == "ok") | {evento_id: .ref, tipo_efeito: "`+notify+`"}'`)

@@ -64,6 +64,7 @@ func (m *team) wantBugHeld() {
 }
 
 func TestP21_Doubt_OutlastsItsEvidence(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		story func(m *team)
 		state change.State
@@ -174,6 +175,7 @@ func TestP21_Doubt_EndsWithAnEditedRow(t *testing.T) {
 }
 
 func TestP21_Doubt_EndsWithAFix(t *testing.T) {
+	t.Parallel()
 	for name, story := range map[string]func(*team){
 		"after an erasure of another key": func(m *team) {
 			m.deployAndPass(rareBug)

@@ -22,6 +22,7 @@ func (m *team) wantFeeAcceptance(isAccepted bool) {
 
 // The check finds a wrong fee in P-1, and wrong texts in P-1 and P-2. The text of P-2 keeps the verdict open.
 func TestP22_Accept_FaultsLeftInRows(t *testing.T) {
+	t.Parallel()
 	override := func(m *team, member string) {
 		m.want(exitDone, "override", "add", "P-1", "--member", member, "--handler", "fees", "--note", "goodwill")
 	}
@@ -65,6 +66,7 @@ func TestP22_Accept_FaultsLeftInRows(t *testing.T) {
 
 // The consumer has stored and told a wrong fee for P-1, and a wrong text for P-2.
 func TestP22_Accept_FaultsLeftInMessages(t *testing.T) {
+	t.Parallel()
 	const slips = ` | (if .key == "P-1" then 1 else $fee end) as $fee` +
 		` | (if .key == "P-2" then "wrong" else $text end) as $text`
 	for name, c := range map[string]struct {
@@ -119,6 +121,7 @@ func TestP22_Accept_FaultsLeftInIntegers(t *testing.T) {
 
 // No check of the earlier code has seen the row since its override was lifted.
 func TestP22_Accept_KeepsNoLiftedValue(t *testing.T) {
+	t.Parallel()
 	override := func(m *team) { m.want(exitDone, "override", "add", "P-1", "--handler", "fees", "--note", "goodwill") }
 	for name, c := range map[string]struct {
 		remedy func(*team)
@@ -161,6 +164,7 @@ func TestP22_Accept_KeepsNoLiftedValue(t *testing.T) {
 
 // The day of P-1 has had no check, so the lift repeats none. Only a check of that day can report the lifted value.
 func TestP22_Accept_KeepsNoLiftedValueOfAnUncheckedDay(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		story      func(*team)
 		isAccepted bool
@@ -226,6 +230,7 @@ func TestP22_Accept_KeepsNoLiftedMessage(t *testing.T) {
 
 // The lifted fee is in a fold's row and in its mail. No check follows their repair, and the fold goes on.
 func TestP22_Accept_KeepsNoLiftedValueUnlessRepaired(t *testing.T) {
+	t.Parallel()
 	for name, isReverted := range map[string]bool{"the repair stands": false, "the repair is reverted": true} {
 		t.Run(name, func(t *testing.T) {
 			m := newTeamWithOverriddenMail(t)

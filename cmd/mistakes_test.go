@@ -11,7 +11,7 @@ import (
 // TestHandler_Mistakes: errors of a handler are reported before a replay runs it.
 func TestHandler_Mistakes(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(3)
 	s.exec(`create table soma (id text primary key, versao bigint not null, total numeric(14,2) not null)`)
 	base, err := os.ReadFile(s.config)

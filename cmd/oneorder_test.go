@@ -8,7 +8,7 @@ import (
 
 func TestRepair_OrderAlone(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(10_100)
 	s.exec(`update evento_arquivado set pedido_id = 'long' where posicao in (1, 10100)`)
 	const bounded = "gaps before position 101 were not searched"
@@ -29,7 +29,7 @@ func TestRepair_OrderAlone(t *testing.T) {
 // TestRepair_OrderAlone_UnreadSource: the source may have more events of the order.
 func TestRepair_OrderAlone_UnreadSource(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "[sources.shop]\ntable = 'outbox'\ncursor = 'posicao'\n")
+	s := newStorySite(t, ledger.Keep, "[sources.shop]\ntable = 'outbox'\ncursor = 'posicao'\n")
 	s.archive(3)
 	s.exec(`create table outbox as
 		select posicao, id, tipo, pedido_id, versao, payload, ocorrido_em from evento_arquivado;

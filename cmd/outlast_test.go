@@ -34,6 +34,7 @@ func TestP16_Check_OutlastsDoubtedCode(t *testing.T) {
 // TestP16_Check_OutlastsANewKind: the finding of a deploy with a new kind of effect holds every missing effect of a day
 // that the earlier code has not seen. Those of other kinds go back to their check, however that finding ends.
 func TestP16_Check_OutlastsANewKind(t *testing.T) {
+	t.Parallel()
 	const withReceipt = feeRule + feeResult + ` | .effects += [{kind: "receipt", content: {}}]`
 	for name, end := range map[string]func(*team){
 		"accepted":    func(m *team) { m.want(exitDone, "change", "accept", "--note", "from now on") },
@@ -59,6 +60,7 @@ func TestP16_Check_OutlastsANewKind(t *testing.T) {
 
 // TestP16_Check_OutlastsARepairOfTheDeploy: the finding of a deploy has no event that was archived after it.
 func TestP16_Check_OutlastsARepairOfTheDeploy(t *testing.T) {
+	t.Parallel()
 	const editLateRow = `update fees set fee = 7 where id = 'P-2'`
 	start := func(t *testing.T) *team {
 		m := newTeam(t, "")
@@ -102,6 +104,7 @@ func TestP16_Check_OutlastsARepairOfTheDeploy(t *testing.T) {
 // TestP21_Change_LostTypeWithoutARecord: the only event of a type was skipped, so the record agrees with code that has
 // lost that type. The deploy is not harmless, and does not close the verdict.
 func TestP21_Change_LostTypeWithoutARecord(t *testing.T) {
+	t.Parallel()
 	for name, start := range map[string]func(*testing.T) *team{
 		"a fold": newFoldTeam, "no fold": func(t *testing.T) *team { return newTeam(t, "") },
 	} {

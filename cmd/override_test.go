@@ -118,6 +118,7 @@ func TestP22_Accept_KeepsNoEarlierFault(t *testing.T) {
 
 // TestP16_OneAnswer: check, verify, the comparison after a deploy and a simulation agree about the same facts.
 func TestP16_OneAnswer(t *testing.T) {
+	t.Parallel()
 	const sellThird = `insert into evento_arquivado
 		select 3, 'ev-3', tipo, 'P-3', 1, payload, ocorrido_em from evento_arquivado where posicao = 2;`
 	const checkpoint = `insert into reprocessamento_checkpoint values ('ao-vivo/fees', 2, now() - interval `
@@ -191,6 +192,7 @@ func TestP21_Change_HostMissedTheDeploy(t *testing.T) {
 
 // TestP22_Accept_PutOffEffect: a retry under the new code does not make its number the accepted one.
 func TestP22_Accept_PutOffEffect(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		content string
 		sent    int

@@ -41,6 +41,7 @@ func (m *team) bookPayment() {
 
 // TestP23_RepairReadsItsSources: a payment that no pull has seen yet outlasts the repair, whenever it is booked.
 func TestP23_RepairReadsItsSources(t *testing.T) {
+	t.Parallel()
 	t.Run("before the simulation", func(t *testing.T) {
 		m := newBillingTeam(t)
 		m.bookPayment()
@@ -164,6 +165,7 @@ func TestP23_FoldLeavesAKeyThatItWouldOvertake(t *testing.T) {
 
 // TestP23_FoldPassesWhatNobodyOwes: in these cases no effect is lost, so the fold takes all events.
 func TestP23_FoldPassesWhatNobodyOwes(t *testing.T) {
+	t.Parallel()
 	for name, setUp := range map[string]func(*team){
 		"a row without a version": func(m *team) { m.exec(`update fees set version = 0`) },
 		"a row that is missing":   func(m *team) { m.exec(`delete from fees`) },
@@ -226,6 +228,7 @@ func TestP23_CanaryOfAFoldWarns(t *testing.T) {
 
 // TestP23_FoldStopsAtARowThatARepairFilled: only the row of another key shows that a consumer writes versions.
 func TestP23_FoldStopsAtARowThatARepairFilled(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		isInteger     bool
 		added, wanted int
@@ -253,6 +256,7 @@ func TestP23_FoldStopsAtARowThatARepairFilled(t *testing.T) {
 
 // TestP23_FoldWithoutAKind: the consumer still owes the effects of a kind that an approval leaves out.
 func TestP23_FoldWithoutAKind(t *testing.T) {
+	t.Parallel()
 	const approval = "replay approve sim --id fix --without-kind " + notify
 	t.Run("events after the scope", func(t *testing.T) {
 		m := newLaggingTeam(t)
@@ -306,6 +310,7 @@ func TestP23_FoldStopsAfterTwoWrites(t *testing.T) {
 
 // TestP23_RowOutrunsThroughAnotherApply: a row that another apply has folded further with the same code is repaired.
 func TestP23_RowOutrunsThroughAnotherApply(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		rule      string
 		exit, fee int

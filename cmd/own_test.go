@@ -1,8 +1,10 @@
 package cmd
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -28,20 +30,16 @@ func TestOwnMain(t *testing.T) {
 		t.Fatal(err)
 	}
 	folder := t.TempDir()
-	// The requirements are the program's own, so that nothing has to be downloaded.
+	// In a workspace our packages have no version, so they are not compiled once more, and nothing is downloaded.
 	mod, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, needs, _ := strings.Cut(string(mod), "\n")
-	sums, err := os.ReadFile(filepath.Join(root, "go.sum"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	goVersion := string(regexp.MustCompile(`(?m)^go .*`).Find(mod))
 	for name, text := range map[string]string{
-		"go.mod": "module example.org/shop\n" + needs +
-			"\nrequire reprise.dev/reprise v0.0.0\n\nreplace reprise.dev/reprise => " + root + "\n",
-		"go.sum": string(sums), "main.go": own.String(), "reprise.toml": `providers.p.transport = "gateway"`,
+		"go.mod":  "module example.org/shop\n" + goVersion + "\n",
+		"go.work": fmt.Sprintf("%s\nuse .\nuse %q\n", goVersion, root),
+		"main.go": own.String(), "reprise.toml": `providers.p.transport = "gateway"`,
 		"gateway.go": `package main
 			import ("context"; "encoding/json"; "reprise.dev/reprise/cmd"; "reprise.dev/reprise/ledger")
 			var notify func(context.Context, string, json.RawMessage) (json.RawMessage, error)
@@ -51,7 +49,7 @@ func TestOwnMain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	build := pgtest.Command(t, "go", "build", "-mod=mod", "-o", "shop", ".") // with our flags, so from our cache
+	build := pgtest.Command(t, "go", "build", "-ldflags=-w", "-o", "shop", ".") // with our flags, so from our cache
 	build.Dir = folder
 	build.Env = append(os.Environ(), "GOPROXY=off")
 	if out, err := build.CombinedOutput(); err != nil {

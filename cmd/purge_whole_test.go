@@ -30,7 +30,7 @@ func TestErase_PullsFirst(t *testing.T) {
 // TestErase_BeforeAnImport: the second erasure is whole, although the consumer has gone on with other keys.
 func TestErase_BeforeAnImport(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(2)
 	s.consumeBeforeArchiving("ev-3", planted)
 	s.answers("purge --key P-1 --apply", exitPartial, "pull or import the events up to now")
@@ -94,7 +94,7 @@ func TestErase_QuotedByOtherEvents(t *testing.T) {
 // TestErase_QuotedByAProvider: an error loses a value in any case of letters, inside JSON, and if it is a long number.
 func TestErase_QuotedByAProvider(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(5)
 	s.exec(`update evento_arquivado set payload = payload || jsonb_build_object('to', upper($1::text),
 		'phone', 5511987654321, 'name', 'Ann "Nan" Lee') where posicao = 1`, planted)
@@ -135,7 +135,7 @@ func TestErase_BehindAWaitingSource(t *testing.T) {
 // TestErase_WithAGapInTheArchive: a later event does not show that all earlier ones have arrived.
 func TestErase_WithAGapInTheArchive(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(2)
 	s.consumeBeforeArchiving("ev-3", planted)
 	s.exec(`select evento_arquivado_acrescenta('ev-4', 'pedido.pago', 'P-4', '{}', now())`)

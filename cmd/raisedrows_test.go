@@ -50,6 +50,7 @@ func (m *team) wantVersion(key string, want int) {
 }
 
 func TestP16_Check_RaisedRowStaysWrong(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		end func(m *team, day string)
 		fee int
@@ -101,6 +102,7 @@ func TestP16_Check_RaisedRowStaysBehindAFailure(t *testing.T) {
 }
 
 func TestP16_Check_RaisedRowStaysUnderABug(t *testing.T) {
+	t.Parallel()
 	for name, bug := range map[string]string{"that fails": `error("broken")`, "that skips": `{skip: "broken"}`} {
 		t.Run(name, func(t *testing.T) {
 			m := newRaisingTeam(t)
@@ -201,6 +203,7 @@ func TestP23_Approval_LeavesARaisedRowAheadOfTheArchive(t *testing.T) {
 
 // The application may have changed the text for the event, so neither check has a reason to take that back.
 func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
+	t.Parallel()
 	for name, suffix := range map[string]string{"the first check": "", "a later check": ".2"} {
 		t.Run(name, func(t *testing.T) {
 			m := newRaisingTeam(t)
@@ -225,6 +228,7 @@ func TestP23_Approval_KeepsOtherColumnsOfARaisedRow(t *testing.T) {
 
 // The apply has read the row, and waits for another writer of the table, when somebody edits the row.
 func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
+	t.Parallel()
 	const shareTableSQL = `select pg_advisory_xact_lock_shared(1919250546, 'fees'::regclass::oid::int)`
 	for edit, want := range map[string]string{`text = 'noted'`: "500 noted", `fee = 0, text = 'waived'`: "0 waived"} {
 		t.Run(edit, func(t *testing.T) {
@@ -256,6 +260,7 @@ func TestP23_Approval_KeepsALateEditOfARaisedRow(t *testing.T) {
 }
 
 func TestP16_Check_NamesARaisedRowThatHasChanged(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		eventType string
 		fee       int
@@ -278,6 +283,7 @@ func TestP16_Check_NamesARaisedRowThatHasChanged(t *testing.T) {
 }
 
 func TestP16_Check_RaisedRowComesBack(t *testing.T) {
+	t.Parallel()
 	for name, closeAndUndo := range map[string]func(m *team, day string){
 		"an acknowledgement": func(m *team, day string) {
 			m.want(exitDone, "replay", "acknowledge", day, "--note", "later")
@@ -306,6 +312,7 @@ func TestP16_Check_RaisedRowComesBack(t *testing.T) {
 }
 
 func TestP21_Change_RaisedRowStaysInTheFinding(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		decide func(m *team)
 		fee    int

@@ -33,7 +33,7 @@ func recipe(t *testing.T, section, language string) string {
 // recipeSite has a recipe's configuration, and a handler that wants one effect of each of three events.
 func recipeSite(t *testing.T, section, kind, variable string) *site {
 	t.Helper()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.env = append(os.Environ(), variable)
 	s.must(os.WriteFile(s.config, fmt.Appendf(nil, `%s
 timeout = "1m"

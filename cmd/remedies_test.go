@@ -16,6 +16,7 @@ func (m *team) wantRemedy(want string) {
 }
 
 func TestRemedy_OfAPartialApply(t *testing.T) {
+	t.Parallel()
 	t.Run("an edited row", func(t *testing.T) {
 		m := newTeam(t, "")
 		m.simulateFix(feeResult)

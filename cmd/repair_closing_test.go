@@ -53,8 +53,7 @@ func TestP25_Vanished_OutlastsWhatIsAboutItsRow(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			script := filepath.Join(t.TempDir(), "handler")
-			s := newSite(t, ledger.Keep, fmt.Sprintf(forgetfulConfig, script))
-			s.keepSessionsWarm()
+			s := newStorySite(t, ledger.Keep, fmt.Sprintf(forgetfulConfig, script))
 			s.must(os.WriteFile(script, []byte(forgetfulHandler), 0o600))
 			s.exec(`create table numbers (id text primary key, version bigint not null, n bigint not null);
 				insert into numbers values ('A', 1, 0), ('B', 1, 7);

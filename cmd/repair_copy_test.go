@@ -26,8 +26,7 @@ provider = "p"
 func newCopied(t *testing.T) *site {
 	t.Helper()
 	t.Parallel()
-	s := newSite(t, ledger.Keep, copiedBillsConfig)
-	s.keepSessionsWarm()
+	s := newStorySite(t, ledger.Keep, copiedBillsConfig)
 	s.exec(`create table bills (id serial primary key, total int, memo text, created_at timestamptz);
 		insert into bills (total, created_at) values (1080, '2026-10-14T08:00Z'), (1080, '2026-10-14T09:00Z'),
 			(1000, '2026-10-14T10:00Z'), (1080, '2026-10-20T10:00Z')`)
@@ -36,6 +35,7 @@ func newCopied(t *testing.T) *site {
 }
 
 func TestRepair_Copy_AdmitsItsAge(t *testing.T) {
+	t.Parallel()
 	for name, edited := range map[string]struct{ sql, need, key string }{
 		"a second bug":     {`update bills set total = 1500 where id = 3`, "stale-rows", "bills-3:refund"},
 		"a time that came": {`update bills set created_at = '2026-10-14T11:00Z' where id = 4`, "stale-rows", "bills-4:refund"},
@@ -109,6 +109,7 @@ func TestP1_Repair_GroupedQuery(t *testing.T) {
 }
 
 func TestInitRepair_TestsTheTime(t *testing.T) {
+	t.Parallel()
 	for name, table := range map[string]struct{ times, warning string }{
 		"a default that jumps":     {`at, at + n % 8 * interval '9 hours'`, ""},
 		"one time in all rows":     {`at, '2020-01-01T00:00:01.5Z'`, ""},
@@ -161,6 +162,7 @@ func TestP1_Repair_GroupedQuery_WithParts(t *testing.T) {
 
 // TestRepair_Copy_GroupedQuery: the edited row is not the one on which the effect of its group hangs.
 func TestRepair_Copy_GroupedQuery(t *testing.T) {
+	t.Parallel()
 	for need, threshold := range map[string]string{"outdated-rows": "3000", "stale-rows": "3500"} {
 		t.Run(need, func(t *testing.T) {
 			s := newCopied(t)
@@ -178,6 +180,7 @@ func TestRepair_Copy_GroupedQuery(t *testing.T) {
 // TestP1_Repair_GroupedQuery_BesideADebt: the first row of a group drops out of a join, so the approved sum is owed,
 // and the next plan hangs a part of it on the second row.
 func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
+	t.Parallel()
 	for _, decision := range []string{"resend", "discard", "none"} {
 		t.Run(decision, func(t *testing.T) {
 			s := newCopied(t)

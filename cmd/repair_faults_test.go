@@ -23,6 +23,7 @@ func (s *site) killAt(step string, args ...string) {
 }
 
 func TestP25_Killed_WhileEffectsVanish(t *testing.T) {
+	t.Parallel()
 	for _, step := range []string{failpoint.BeforeCheckpoint, failpoint.AfterCheckpoint, failpoint.BeforeConclude} {
 		t.Run(step, func(t *testing.T) {
 			s := newRefunding(t)
@@ -38,6 +39,7 @@ func TestP25_Killed_WhileEffectsVanish(t *testing.T) {
 
 // TestP25_Killed_WhileEffectsAreWithdrawn: a resent refund and the text behind it vanish from the query.
 func TestP25_Killed_WhileEffectsAreWithdrawn(t *testing.T) {
+	t.Parallel()
 	for _, step := range []string{failpoint.BeforeWithdrawal, failpoint.AfterWithdrawal} {
 		for _, returns := range []bool{false, true} {
 			t.Run(fmt.Sprint(step, ", its row returns: ", returns), func(t *testing.T) {

@@ -39,8 +39,7 @@ after = "refund"
 func newRefunding(t *testing.T) *site {
 	t.Helper()
 	t.Parallel()
-	s := newSite(t, ledger.Keep, refundsConfig)
-	s.keepSessionsWarm()
+	s := newStorySite(t, ledger.Keep, refundsConfig)
 	s.exec(refundsSQL)
 	return s
 }
@@ -127,6 +126,7 @@ func TestP25_Vanished_StaysOwed(t *testing.T) {
 }
 
 func TestP25_Vanished_PaidLater(t *testing.T) {
+	t.Parallel()
 	for _, way := range []string{"resume", "new plan"} {
 		t.Run(way, func(t *testing.T) {
 			s := newRefunding(t)
@@ -256,6 +256,7 @@ func TestP25_WaitingEffect_Vanishes(t *testing.T) {
 
 // TestP25_ReplacedPlan: a narrower query gives the rest of a canary up, but the same query on other data does not.
 func TestP25_ReplacedPlan(t *testing.T) {
+	t.Parallel()
 	t.Run("narrower query", func(t *testing.T) {
 		s := newRefunding(t)
 		s.exec(`delete from taxes where id > 'K3'`)
@@ -293,7 +294,7 @@ after = "void"
 // TestP25_SoftDeletion_CutsNoChain: the first effect of the chain marks the row as deleted.
 func TestP25_SoftDeletion_CutsNoChain(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, softDeletingConfig)
+	s := newStorySite(t, ledger.Keep, softDeletingConfig)
 	s.exec(`create table invoices (id text primary key, version bigint not null, total bigint not null, deleted_at timestamptz);
 		insert into evento_arquivado values (1, 'e1', 't', 'K1', 1, '{}', '2026-10-14T12:00Z')`)
 	s.repairs(exitPartial, "owed", "--nothing-sent", "--yes", "--canary", "1")
@@ -320,6 +321,7 @@ func TestP25_LeftOut_Lasts(t *testing.T) {
 }
 
 func TestP25_Yes_GoesByTheRecord(t *testing.T) {
+	t.Parallel()
 	t.Run("a partial plan", func(t *testing.T) {
 		s := newRefunding(t)
 		s.exec(`update taxes set cents = null where id = 'K1'`)
@@ -379,6 +381,7 @@ func (s *site) withOtherConfig(pairs ...string) *site {
 }
 
 func TestP13_Resend_WaitsForItsConfiguration(t *testing.T) {
+	t.Parallel()
 	for name, edit := range map[string][]string{
 		"another handler":   {"handlers.h", "handlers.nightly", "join taxes t on", "join taxes t on false and"},
 		"another query":     {"t.cents)", "2320)"},

@@ -13,7 +13,7 @@ import (
 func newCounting(t *testing.T, program string, isFold bool, events string) *site {
 	t.Helper()
 	t.Parallel()
-	s := newSite(t, ledger.Keep, fmt.Sprintf(`
+	s := newStorySite(t, ledger.Keep, fmt.Sprintf(`
 [handlers.h]
 events = ["set", "note"]
 program = '%s'
@@ -22,7 +22,6 @@ state = { table = "numbers", key = "id", version = "version", fold = %t, columns
 mode = "apply"
 provider = "p"
 when = "if-written"`, program, isFold))
-	s.keepSessionsWarm()
 	s.exec(`create table numbers (id text primary key, version bigint not null, n bigint not null);
 		insert into evento_arquivado
 		select row_number() over (), key || version, type, key, version, jsonb_build_object('n', n), '2026-10-14T12:00Z'
@@ -31,6 +30,7 @@ when = "if-written"`, program, isFold))
 }
 
 func TestP16_SkippedEvents_AreDifferences(t *testing.T) {
+	t.Parallel()
 	const skipsWrongOnes = `if .payload.n == 999 then {skip: "cancelled"} else {state: {n: .payload.n}} end`
 	for isFold, want := range map[bool]int64{false: 2, true: 1} {
 		t.Run(fmt.Sprint("fold ", isFold), func(t *testing.T) {
@@ -57,6 +57,7 @@ func TestP16_StatelessType_IsNoDifference(t *testing.T) {
 }
 
 func TestP20_IfWritten_NotForADeletedRow(t *testing.T) {
+	t.Parallel()
 	const deletesAtZero = `if .payload.n == 0 then {delete: true} ` +
 		`else {state: {n: .payload.n}, effects: [{kind: "mail", content: .payload}]} end`
 	for _, isFold := range []bool{false, true} {
@@ -112,6 +113,7 @@ func TestP22_SkippedEvent_Overridden(t *testing.T) {
 // TestP20_IfWritten_ForAnEventWithoutARow: the provider puts the mails off. Meanwhile the row of one key is deleted,
 // while the other key has never had a row, because its event gives no state.
 func TestP20_IfWritten_ForAnEventWithoutARow(t *testing.T) {
+	t.Parallel()
 	const notesHaveNoState = `{effects: [{kind: "mail", content: .payload}]} + ` +
 		`if .type == "note" then {} else {state: {n: .payload.n}} end`
 	for _, isFold := range []bool{false, true} {

@@ -21,8 +21,7 @@ const owedEffects = 12
 func newOwing(t *testing.T, more string) *site {
 	t.Helper()
 	t.Parallel()
-	s := newSite(t, ledger.Keep, more)
-	s.keepSessionsWarm()
+	s := newStorySite(t, ledger.Keep, more)
 	s.archive(owedEffects)
 	return s
 }
@@ -142,6 +141,7 @@ func TestP1_Repair_FirstUse(t *testing.T) {
 }
 
 func TestP1_Repair_KilledBeforeSending(t *testing.T) {
+	t.Parallel()
 	for _, step := range []string{
 		failpoint.BeforeCursor, failpoint.MidSeed + ":2", failpoint.AfterPlan, failpoint.BeforeConclude,
 	} {
@@ -166,6 +166,7 @@ func (s *site) killedAt(step string, more ...string) {
 
 // TestP1_Repair_Killed kills the canary and the rest. A person decides by what the provider counted.
 func TestP1_Repair_Killed(t *testing.T) {
+	t.Parallel()
 	for _, step := range []string{
 		failpoint.AfterPlan + ":2", failpoint.BeforeState, failpoint.AfterState, failpoint.BeforeReserve,
 		failpoint.AfterReserve, failpoint.RequestWritten, failpoint.AfterCall, failpoint.AfterRecord,
@@ -253,6 +254,7 @@ func TestRepair_SeededSinceThePlan(t *testing.T) {
 }
 
 func TestP14_Repair_BadCanary(t *testing.T) {
+	t.Parallel()
 	for fault, needs := range map[faultprovider.Fault]string{
 		faultprovider.Refuse: "refused canary", faultprovider.ActThenDrop: "uncertain canary",
 	} {
@@ -294,6 +296,7 @@ func TestP14_Repair_FailedEvents(t *testing.T) {
 }
 
 func TestP14_Repair_FourEyes(t *testing.T) {
+	t.Parallel()
 	for name, config := range map[string]string{"database": "", "configuration": "[review]\nfour_eyes = true"} {
 		t.Run(name, func(t *testing.T) {
 			s := newOwing(t, config)

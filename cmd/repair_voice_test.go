@@ -22,8 +22,7 @@ statement = "insert into credits values (@account, @cents)"
 
 func TestRepair_SaysOnlyWhatApplies(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, creditsConfig)
-	s.keepSessionsWarm()
+	s := newStorySite(t, ledger.Keep, creditsConfig)
 	s.configure("[effects."+notify+"]\nmode = \"aplicar\"\non_failure = \"manter\"\nprovider = \"p\"\n", "")
 	s.exec(`create table credits (account text, cents bigint)`)
 	s.archive(7)
@@ -80,7 +79,7 @@ func TestRepairFile_UndoNamesWhatStands(t *testing.T) {
 
 func TestExplain_AnUncertainEffectMayHaveBeenSent(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(1)
 	s.provider.Script(effectKey(1), faultprovider.ActThenDrop)
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:1", "--apply")

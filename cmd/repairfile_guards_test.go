@@ -52,6 +52,7 @@ func TestRepairFile_BadInput(t *testing.T) {
 }
 
 func TestP1_RepairFile_OtherNames(t *testing.T) {
+	t.Parallel()
 	const stillFound = "where refund_id is null"
 	for name, c := range map[string]struct {
 		edits []string
@@ -184,6 +185,7 @@ func TestP1_RepairFile_GroupWasToldBefore(t *testing.T) {
 
 // TestP1_RepairFile_ExportIsNeededAgain: the ledger has nothing of a line until its row or group exists.
 func TestP1_RepairFile_ExportIsNeededAgain(t *testing.T) {
+	t.Parallel()
 	t.Run("groups", func(t *testing.T) {
 		s := newCouponShop(t, "select id,", "select placed_at as time, id,",
 			`per = "email"`, "per = \"email\"\nlog = { match = { email = \"To\" }, time = \"Date\" }")

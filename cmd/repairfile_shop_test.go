@@ -115,7 +115,7 @@ func newCashier(t *testing.T) *cashier {
 func newCouponShop(t *testing.T, edits ...string) *couponShop {
 	t.Helper()
 	t.Parallel()
-	return couponShopOn(newSite(t, ledger.Keep, ""), edits...)
+	return couponShopOn(newStorySite(t, ledger.Keep, ""), edits...)
 }
 
 func couponShopOn(s *site, edits ...string) *couponShop {

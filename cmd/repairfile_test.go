@@ -86,6 +86,7 @@ func TestP25_RepairFile_UndecidedRowHoldsItsGroup(t *testing.T) {
 
 // TestP25_RepairFile_ResendAsksForTheRow: support has refunded by hand what the provider had refused.
 func TestP25_RepairFile_ResendAsksForTheRow(t *testing.T) {
+	t.Parallel()
 	for name, sender := range map[string][]string{"a repair": nil, "a sweep": {"sweep"}} {
 		t.Run(name, func(t *testing.T) {
 			s := newCouponShop(t)
@@ -238,6 +239,7 @@ func TestP25_RepairFile_JoinedTableIsEmpty(t *testing.T) {
 
 // TestP1_P8_RepairFile_Killed kills the canary, the rest and the groups. A person decides by what the provider counted.
 func TestP1_P8_RepairFile_Killed(t *testing.T) {
+	t.Parallel()
 	for _, step := range []string{
 		failpoint.AfterPlan, failpoint.AfterPlan + ":3", failpoint.AfterPlan + ":4", failpoint.AfterPlan + ":7",
 		failpoint.BeforeReserve, failpoint.AfterReserve, failpoint.AfterReserve + ":9", failpoint.RequestWritten + ":5",
@@ -247,7 +249,7 @@ func TestP1_P8_RepairFile_Killed(t *testing.T) {
 	} {
 		t.Run(step, func(t *testing.T) {
 			matrixCase(t, step == failpoint.AfterCall+":9" || step == failpoint.RequestWritten+":10")
-			s := couponShopOn(newSite(t, ledger.Keep, ""))
+			s := couponShopOn(newStorySite(t, ledger.Keep, ""))
 			s.env = []string{"REPRISE_FAILPOINT=" + step}
 			s.want(-1, s.args("--yes")...)
 			s.env = nil

@@ -12,7 +12,7 @@ import (
 // simulation.
 func TestCompare(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(10)
 	s.exec(`update evento_arquivado set payload = '{"valorCentavos": "x"}' where posicao in (3, 4)`)
 	// Order 10 is right already, which an apply does not keep in its diff.

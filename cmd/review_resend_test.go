@@ -13,7 +13,7 @@ import (
 // refusedSite has applied events with a wrong divisor, the provider has refused them all, and the divisor is fixed.
 func refusedSite(t *testing.T, policy ledger.OnFailure, events int) *site {
 	t.Helper()
-	s := newSite(t, policy, "refused_statuses = [422]\n[commission]\ndivisor = 1000\n")
+	s := newStorySite(t, policy, "refused_statuses = [422]\n[commission]\ndivisor = 1000\n")
 	s.archive(events)
 	for i := 1; i <= events; i++ {
 		s.provider.Script(effectKey(i), faultprovider.Refuse)
@@ -62,7 +62,7 @@ func TestResend_RefusedAfterTheFix(t *testing.T) {
 
 func TestSimulation_ListsLongKeys(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, fmt.Sprintf("key_max_length = %d\n", len(effectKey(9))))
+	s := newStorySite(t, ledger.Keep, fmt.Sprintf("key_max_length = %d\n", len(effectKey(9))))
 	s.archive(10)
 	s.answers("replay queue --id s --positions 1:10", exitDone, "")
 	s.answers("replay run s", exitPartial, "")
@@ -99,7 +99,7 @@ func TestP1_Killed_ResendingRefused(t *testing.T) {
 // The provider acts, the process dies, and the retry is refused as a duplicate.
 func TestP8_Killed_ThenRefused(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Release, "refused_statuses = [422]\n")
+	s := newStorySite(t, ledger.Release, "refused_statuses = [422]\n")
 	s.archive(1)
 	s.provider.Script(effectKey(1), faultprovider.OK, faultprovider.Refuse)
 	s.answers("replay queue --id a --positions 1:1 --apply", exitDone, "")

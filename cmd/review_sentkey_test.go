@@ -10,7 +10,7 @@ import (
 
 func TestReview_ListsTheProvidersKey(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.configure("\nurl = ", "\nkey_digest = true\nurl = ")
 	s.archive(1)
 	s.exec(`insert into efeito_aplicado values ('ev-1:' || $1, 'ev-1', $1, 'incerto', 'other')`, notify)

@@ -12,7 +12,7 @@ import (
 // TestReview_AskAndUndo: a requested look-up is made for that effect only, and an undone release is not sent.
 func TestReview_AskAndUndo(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.LookUp, "")
+	s := newStorySite(t, ledger.LookUp, "")
 	s.configure("[providers.p]\n", "[providers.p]\nlook_up_url = \""+s.provider.URL+"/lookup/{key}\"\nlook_up_proof = \"*\"\n")
 	s.archive(3)
 	s.provider.Script(effectKey(1), faultprovider.ActThenDrop)

@@ -15,7 +15,7 @@ import (
 // reviewer sees the current content and the consequences of each decision.
 func TestReview_SaysWhatIsTrueNow(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, `
+	s := newStorySite(t, ledger.Keep, `
 [handlers.mails]
 events = ["OrderPlaced"]
 program = 'if .payload.test then {skip: "a test"} else {effects: [{kind: "mail", content: {order: .key}}]} end'

@@ -11,7 +11,7 @@ import (
 // newAccountsSite has a fold over four events: one deletes A, B lacks its history, C starts from a snapshot, and a
 // trigger refuses D.
 func newAccountsSite(t *testing.T) *site {
-	s := newSite(t, ledger.Keep, `
+	s := newStorySite(t, ledger.Keep, `
 [handlers.contas]
 events = ["pedido.pago"]
 program = '''(($before.saldo // 0) + .payload.add) as $sum | {effects: [{kind: "notificar-vendedor", content: {$sum}}]} +

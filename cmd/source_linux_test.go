@@ -16,6 +16,7 @@ var backfillRows = flag.Int("backfill-rows", 11_000, "rows that TestBackfill pul
 // TestBackfill pulls several pages within the memory limit, and logs its speed beside that of COPY, piped from the same
 // table into the same archive. COPY gets its positions and versions for free.
 func TestBackfill(t *testing.T) {
+	t.Parallel()
 	fullOnly(t, "volume")
 	for _, c := range []struct {
 		sourceTable

@@ -3,16 +3,34 @@ package cmd
 import (
 	"net/url"
 	"os"
+	"testing"
 
+	"reprise.dev/reprise/cmd/internal/storydb"
 	"reprise.dev/reprise/cmd/internal/warmsession"
+	"reprise.dev/reprise/ledger"
 )
 
-// keepSessionsWarm lets the site's commands share their sessions, for a story of many commands. A command
+var storyDatabases storydb.Shelf
+
+// newStorySite is a site whose commands share their sessions with each other and with earlier tests. A test of
+// connections, settings, costs or races uses [newSite].
+func newStorySite(t *testing.T, onFailure ledger.OnFailure, more string) *site {
+	t.Helper()
+	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
+		return newSite(t, onFailure, more) // That mode says how to connect.
+	}
+	directURL, warmURL := storyDatabases.Borrow(t)
+	s := newSiteOn(t, directURL, onFailure, more)
+	s.warm = map[string]string{directURL: warmURL}
+	return s
+}
+
+// keepSessionsWarm lets the site's commands share their sessions, for a story on a database of its own. A command
 // with another URL, such as that of a role, still connects directly.
 func (s *site) keepSessionsWarm() {
 	s.t.Helper()
-	if os.Getenv("REPRISE_PGTEST_MODE") != "" {
-		return // That mode says how to connect.
+	if os.Getenv("REPRISE_PGTEST_MODE") != "" || s.warm[s.url] != "" {
+		return
 	}
 	serverURL, err := url.Parse(s.url)
 	s.must(err)
@@ -27,5 +45,5 @@ func (s *site) keepSessionsWarm() {
 var earlyMemorySettings = []string{"GOGC=400", "GOMEMLIMIT=128MiB"}
 
 // oneThread spares a story's short commands the threads that look for work while other tests occupy the cores. The
-// tests of races and of crashes do not keep their sessions warm, so they run on every core.
+// tests of races do not keep their sessions warm, nor does a process that is to be killed, so they run on every core.
 const oneThread = "GOMAXPROCS=1"

@@ -16,7 +16,7 @@ import (
 // marks a new order as such.
 func TestQueue_PrintsTheWindow(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.env = []string{"TZ=Asia/Tokyo"}
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select n, 'ev-' || n, 'pedido.pago', 'P-' || n, 1, '{"valorCentavos":-5000,"percentual":5}', t
@@ -67,7 +67,7 @@ func TestQueue_PrintsTheWindow(t *testing.T) {
 // TestFlags_ValueWithAComma, in each flag that takes a list.
 func TestFlags_ValueWithAComma(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select n, 'ev-' || n, t, p, 1, '{"valorCentavos":5000,"percentual":5}', '2026-10-14T12:00:00Z'
 		from unnest('{"P,77",P,77,Q,R}'::text[], '{pedido.pago,pedido.pago,pedido.pago,"pedido,pago",pago}'::text[]) with ordinality x(p, t, n)`)
@@ -86,7 +86,7 @@ func TestFlags_ValueWithAComma(t *testing.T) {
 // TestFlags_LargestPosition: a range may end with it, and is worked.
 func TestFlags_LargestPosition(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(3)
 	s.want(exitDone, "replay", "queue", "--id", "all", "--positions", "1:9223372036854775807")
 	s.want(exitDone, "replay", "run", "all")

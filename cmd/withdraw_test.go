@@ -10,7 +10,7 @@ import (
 // givenBack has an apply "a" whose provider has answered that it did not act.
 func givenBack(t *testing.T, events int) *site {
 	t.Helper()
-	s := newSite(t, ledger.Keep, "not_sent_statuses = [503]\n")
+	s := newStorySite(t, ledger.Keep, "not_sent_statuses = [503]\n")
 	s.archive(events)
 	s.answers("replay queue --id a --positions 1:9 --apply", exitDone, "")
 	for i := 1; i <= events; i++ {
@@ -39,7 +39,7 @@ func TestP20_GivenBack_DiscardedOrWithdrawn(t *testing.T) {
 
 func TestP20_Suppressed_IsWithdrawn(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(2)
 	s.exec(`select efeito_falha(chave, dono, 'nao-enviado', 'nao-enviado') from efeito_reserva('ev-1', $1, '{}')`, notify)
 	s.exec(`select efeito_falha(chave, dono, 'falha-ambigua', 'sem-resposta') from efeito_reserva('ev-2', $1, '{}')`, notify)
@@ -55,7 +55,7 @@ func TestP20_Suppressed_IsWithdrawn(t *testing.T) {
 
 func TestP19_Waiting_IsDiscarded(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "[commission]\nordered = true\n")
+	s := newStorySite(t, ledger.Keep, "[commission]\nordered = true\n")
 	s.archive(61) // P-1 has 1, 21, 41 and 61
 	s.provider.Script(effectKey(1), faultprovider.ActThenFail)
 	s.answers("replay queue --id a --positions 1:61 --order P-1 --apply", exitDone, "")
@@ -82,7 +82,7 @@ func TestResend_LeavesOutWhatIsNotOwed(t *testing.T) {
 
 func TestResend_OfPausedApplyWaits(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(1)
 	s.answers("replay queue --id a --positions 1:1 --apply", exitDone, "")
 	s.exec(`select efeito_falha(chave, dono, 'falha-ambigua', 'sem-resposta')
@@ -95,7 +95,7 @@ func TestResend_OfPausedApplyWaits(t *testing.T) {
 
 func TestP16_ClosedApply_StopsAlarming(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(8)
 	for id, positions := range map[string]string{"reverted": "1:4", "repaired": "5:8"} {
 		s.answers("replay queue --apply --limit-effects 1 --id "+id+" --positions "+positions, exitDone, "")
@@ -117,7 +117,7 @@ func TestP16_ClosedApply_StopsAlarming(t *testing.T) {
 
 func TestP14_Canary_LimitAfterDecision(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "[commission]\nordered = true\n")
+	s := newStorySite(t, ledger.Keep, "[commission]\nordered = true\n")
 	s.archive(61)
 	s.provider.Script(effectKey(1), faultprovider.ActThenFail)
 	s.answers("replay queue --id a --positions 1:61 --order P-1 --apply --limit-effects 2", exitDone, "")

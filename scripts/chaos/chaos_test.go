@@ -31,7 +31,8 @@ func TestChaos(t *testing.T) {
 		t.Skip("chaos")
 	}
 	binary := filepath.Join(t.TempDir(), "reprise")
-	if out, err := pgtest.Command(t, "go", "build", "-o", binary, "../../cmd/reprise").CombinedOutput(); err != nil {
+	build := pgtest.Command(t, "go", "build", "-ldflags=-w", "-o", binary, "../../cmd/reprise")
+	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
 	}
 	plans, err := plansFor(plan{Seed: 14, Chaos: 6 * time.Second, Events: 1500, Binary: binary}, "", false)

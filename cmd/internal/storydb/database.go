@@ -12,40 +12,13 @@ import (
 	"reprise.dev/reprise/cmd/internal/warmsession"
 )
 
-// storiesPerCopy limits the dead rows that a kept database gathers. A vacuum would make its sessions plan anew.
-const storiesPerCopy = 50
-
-// rememberStartSQL stores the statements that put each table and sequence back as the template has it.
-const rememberStartSQL = `
-	create schema stories;
-	create table stories.reset_statement (statement text);
-	do $$
-	declare
-		relation regclass;
-		stored_rows json;
-	begin
-		for relation in
-			select oid from pg_class where relkind = 'r'
-				and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema', 'stories')
-		loop
-			execute format('select json_agg(stored) from %s stored', relation) into stored_rows;
-			insert into stories.reset_statement values (format('delete from %s;', relation) || case
-				when stored_rows is null then ''
-				else format('insert into %1$s overriding system value
-					select * from json_populate_recordset(null::%1$s, %2$L);', relation, stored_rows) end);
-		end loop;
-		insert into stories.reset_statement
-		select format('select setval(%L, %s, %L);', format('%I.%I', schemaname, sequencename),
-			coalesce(last_value, start_value), last_value is not null)
-		from pg_sequences;
-	end $$`
-
 // Database is the copy of the template on which one worker plays its stories.
 type Database struct {
 	program   *Program
 	serverURL url.URL
 	// keeper is nil unless sessions are kept. Each story then gets a new copy.
 	keeper        *warmsession.Keeper
+	resetScript   string
 	playedStories int
 }
 
@@ -83,22 +56,13 @@ func (d *Database) StartStory(t *testing.T) string {
 	}
 	if needsNewCopy {
 		d.keeper.CloseIdle()
-		execAt(t, d.serverURL, rememberStartSQL)
+		connection, err := pgx.Connect(t.Context(), d.serverURL.String())
+		must(t, err)
+		defer connection.Close(context.Background())
+		d.resetScript, err = resetScriptOf(t.Context(), connection)
+		must(t, err)
 	} else {
-		d.resetRows(t)
+		execAt(t, d.serverURL, "drop table if exists outbox; "+d.resetScript)
 	}
 	return d.keeper.URL()
-}
-
-func (d *Database) resetRows(t *testing.T) {
-	connection, err := pgx.Connect(t.Context(), d.serverURL.String())
-	must(t, err)
-	defer connection.Close(context.Background())
-	var statements string
-	const statementsSQL = `select string_agg(statement, ' ') from stories.reset_statement`
-	must(t, connection.QueryRow(t.Context(), statementsSQL).Scan(&statements))
-	// The triggers of the ledger and of the archive would refuse the deletions.
-	_, err = connection.Exec(t.Context(),
-		"set session_replication_role = replica; drop table if exists outbox; "+statements)
-	must(t, err)
 }

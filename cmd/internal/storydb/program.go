@@ -1,4 +1,7 @@
-// Package storydb gives the tests that draw stories a build of the program, and a migrated database for each story.
+// Package storydb gives a migrated database to each test that plays a story of many commands.
+//
+// A test that draws its stories builds a [Program], and has a [Database] for each of its workers. A story that is
+// written out borrows its database from a [Shelf].
 package storydb
 
 import (

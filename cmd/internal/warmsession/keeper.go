@@ -11,11 +11,13 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/jackc/pgx/v5"
@@ -108,6 +110,31 @@ func (k *Keeper) CloseIdle() {
 		_ = session.Conn.Close()
 	}
 	k.idle = nil
+}
+
+// IdleSessions returns the process ids of the sessions that have no client, in ascending order.
+func (k *Keeper) IdleSessions() []uint32 {
+	k.lock.Lock()
+	defer k.lock.Unlock()
+	var processIDs []uint32
+	for _, session := range k.idle {
+		processIDs = append(processIDs, session.PID)
+	}
+	slices.Sort(processIDs)
+	return processIDs
+}
+
+// ForgetStatementsOn has the idle sessions prepare anew each statement that may name one of the tables, whose names
+// are in lower case. The server fixes the types of a statement's parameters and results when it prepares it.
+func (k *Keeper) ForgetStatementsOn(tables []string) {
+	k.lock.Lock()
+	defer k.lock.Unlock()
+	for _, session := range k.idle {
+		maps.DeleteFunc(session.prepared, func(statement, _ string) bool {
+			lowerCase := strings.ToLower(statement)
+			return slices.ContainsFunc(tables, func(table string) bool { return strings.Contains(lowerCase, table) })
+		})
+	}
 }
 
 // serve reports no errors, because the program does so when it loses its connection.
