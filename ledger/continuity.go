@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -29,6 +30,8 @@ type place struct {
 	mu   sync.Mutex
 	mark int64 // bytes of the log that are on disk
 	turn int   // how often a person has confirmed a recovery
+
+	passedWitness atomic.Pointer[string] // see continuousIfChangedSQL
 }
 
 func (p *place) last() (mark int64, turn int) {
@@ -57,6 +60,38 @@ func (p *place) check(batch *pgx.Batch) {
 			return err
 		}
 		p.note(mark, turn)
+		return nil
+	})
+}
+
+// continuousIfChangedSQL is continuousSQL that calls the function only if its answer may have changed, because that
+// call takes a tenth of a group commit. The function judges the server, its timeline, the database, the stored row and
+// the place. A primary keeps its identity and timeline until it is started again, the path of a table has the id of its
+// database, and a changed row has a new transaction id. So these three are the witness of a check that has passed.
+const continuousIfChangedSQL = `
+	select case when witness = $3 and flushed >= $1::bigint then flushed else (efeito_continua($1, $2)).marca end, vez, witness
+	from (` + witnessSQL + `) present`
+
+// witnessSQL returns a row even if the table has none, so that the function is then asked.
+const witnessSQL = `
+	select concat_ws(' ', pg_postmaster_start_time(), pg_relation_filepath(stored.tableoid), stored.xmin) as witness,
+		(pg_current_wal_flush_lsn() - '0/0')::bigint as flushed, stored.vez
+	from (select) always left join efeito_continuidade stored on true`
+
+// checkIfChanged is [place.check] for a caller that falls back on that one after any error.
+func (p *place) checkIfChanged(batch *pgx.Batch) {
+	mark, turn := p.last()
+	if mayWithholdLog := mark == 0; mayWithholdLog {
+		p.check(batch)
+		return
+	}
+	batch.Queue(continuousIfChangedSQL, mark, turn, p.passedWitness.Load()).QueryRow(func(row pgx.Row) error {
+		var witness string
+		if err := row.Scan(&mark, &turn, &witness); err != nil {
+			return err
+		}
+		p.note(mark, turn)
+		p.passedWitness.Store(&witness)
 		return nil
 	})
 }

@@ -129,7 +129,7 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 	batch := &pgx.Batch{}
 	batch.Queue(relayingSQL)
 	if len(byPolicy) > 0 {
-		l.place.check(batch)
+		l.place.checkIfChanged(batch)
 	}
 	for policy, part := range byPolicy {
 		batch.Queue(reserveNewSQL, l.reservationArgs(policy, part)...).Query(read)
