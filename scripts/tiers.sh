@@ -5,7 +5,8 @@ first_tier=scripts/first-tier.txt
 
 prepare_test_runs() {
   # The program is released with these settings. So the tests, the program and a second clone share their compiled code.
-  GOFLAGS="$(go env GOFLAGS) -trimpath"
+  # Only the tag is new: the tests that kill need it, and would otherwise have nearly every package compiled twice.
+  GOFLAGS="$(go env GOFLAGS) -trimpath -tags=failpoint"
   export GOFLAGS CGO_ENABLED=0
   # The tests create and drop thousands of databases.
   if [ -z "${TMPDIR:-}" ] && has_room_in_memory; then
@@ -30,7 +31,7 @@ tests() { # FLAGS-AND-PACKAGES...
     go -C scripts/tools test ./results
     go -C scripts/tools build -buildvcs=false -o "$scratch/results" ./results
   fi
-  GOGC=400 "${scheduling[@]}" go test -json -exec 'env -u GOGC' -count=1 -vet=off -p 3 -parallel 4 -timeout 120m "$@" |
+  GOGC=400 "${scheduling[@]}" go test -json -exec 'env -u GOGC' -count=1 -vet=off -p 3 -parallel 6 -timeout 120m "$@" |
     "$scratch/results" "$omissions" "$durations"
 }
 
