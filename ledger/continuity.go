@@ -69,8 +69,8 @@ func (p *place) check(batch *pgx.Batch) {
 // the place. A primary keeps its identity and timeline until it is started again, the path of a table has the id of its
 // database, and a changed row has a new transaction id. So these three are the witness of a check that has passed.
 const continuousIfChangedSQL = `
-	select case when witness = $3 and flushed >= $1::bigint then flushed else (efeito_continua($1, $2)).marca end, vez, witness
-	from (` + witnessSQL + `) present`
+	select case when witness = $3 and flushed >= $1::bigint then flushed else (efeito_continua($1, $2)).marca end,
+		vez, witness from (` + witnessSQL + `) present`
 
 // witnessSQL returns a row even if the table has none, so that the function is then asked.
 const witnessSQL = `
