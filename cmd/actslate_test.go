@@ -14,7 +14,7 @@ import (
 // Until then decisions need force, even with a short sweep age.
 func TestP6_Provider_ActsAfterTimeout(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	queued, act := context.WithCancel(t.Context())
 	var delivered atomic.Int64
 	provider := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {

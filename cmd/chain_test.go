@@ -48,7 +48,7 @@ func newKey(t *testing.T) keyFiles {
 func TestP12_NotedHead_ShowsACutTail(t *testing.T) {
 	t.Parallel()
 	notes := filepath.Join(t.TempDir(), "decisions.log")
-	s := newSite(t, ledger.Keep, fmt.Sprintf("[audit]\nfile = %q\n", notes))
+	s := newStorySite(t, ledger.Keep, fmt.Sprintf("[audit]\nfile = %q\n", notes))
 	s.env = []string{"SUDO_USER=ana", "SSH_CONNECTION=192.0.2.7 50000 192.0.2.1 22"}
 	s.archive(2)
 	for i := 1; i <= 2; i++ {

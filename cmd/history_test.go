@@ -11,7 +11,7 @@ import (
 
 func TestHistory_PrintsAllEvents(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select n, 'ev-' || n, 'pedido.pago', case when n <= 2000 then 'even' else 'odd' end, n, '{}', now()
 		from generate_series(1, 3001) n`)
@@ -35,7 +35,7 @@ func TestHistory_PrintsAllEvents(t *testing.T) {
 
 func TestLists_TellOfTheirLimit(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.exec(`insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id)
 		select n || ':mail', n, 'mail', 'reservado', 'ao-vivo' from generate_series(1, 3) n`)
 	for limit, want := range map[string]bool{"2": true, "4": false} {

@@ -26,7 +26,7 @@ func TestImport_EveryRowOfThePage(t *testing.T) {
 	if n := strings.Count(string(page), "| `reprise import "); len(rows) != n || n < 30 {
 		t.Fatalf("%d of %d rows are understood", len(rows), n)
 	}
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	rejects := filepath.Join(t.TempDir(), "rejects")
 	used := map[string]bool{}
 	for _, row := range rows {
@@ -64,7 +64,7 @@ func TestImport_EveryRowOfThePage(t *testing.T) {
 // TestImport_Propose writes a mapping that works, imports nothing, and overwrites nothing.
 func TestImport_Propose(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	unknown, known, mapping := importerDir+"testdata/shapes/own.ndjson", importerDir+"testdata/shapes/kcat.ndjson", filepath.Join(t.TempDir(), "m.toml")
 	s.want(exitDone, "import", known, "--propose="+mapping)
 	s.want(exitDone, "import", unknown, "--propose="+mapping)
@@ -84,7 +84,7 @@ func TestImport_Propose(t *testing.T) {
 // TestImport_Empty: a file without events may be a quiet day or an export that failed, so the report names it.
 func TestImport_Empty(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	path := filepath.Join(t.TempDir(), "day.ndjson")
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func TestImport_Empty(t *testing.T) {
 // TestImport_Portuguese checks that the report also says in Portuguese what was derived and what was passed over.
 func TestImport_Portuguese(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.env = []string{"LANG=pt_BR.UTF-8"}
 	path := filepath.Join(t.TempDir(), "topic")
 	s.must(os.WriteFile(path, []byte(`{"op":"c","source":{"lsn":1,"ts_ms":1791981005120},"after":{"id":"e","type":"t","aggregatetype":"p","aggregateid":"1","payload":"{}"}}

@@ -34,7 +34,7 @@ const (
 // billingSite has those tables, and the configuration of a recipe.
 func billingSite(t *testing.T, section string) *site {
 	t.Helper()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.must(os.WriteFile(s.config, []byte(recipe(t, section, "toml")), 0o600))
 	s.exec(billing)
 	return s

@@ -11,7 +11,7 @@ import (
 // TestVerifyProvider: each way in which ledger and provider can differ is listed, and nothing else is.
 func TestVerifyProvider(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, ledger.Keep, "")
+	s := newStorySite(t, ledger.Keep, "")
 	s.archive(8)
 	if r := s.want(exitUsage, "verify", "--provider", "p"); !strings.Contains(r.errout, "look_up_url is missing") {
 		t.Errorf("a provider that cannot be asked: %s", r.errout)

@@ -40,6 +40,20 @@ func (s *site) keepSessionsWarm() {
 	s.warm = map[string]string{s.url: keeper.URL()}
 }
 
+// switchToWarmRole makes the commands connect as another role, and keeps that role's sessions too.
+func (s *site) switchToWarmRole(roleURL string) {
+	s.t.Helper()
+	if keeperURL, isWarm := s.warm[s.url]; isWarm {
+		warmURL, err := url.Parse(keeperURL)
+		s.must(err)
+		directURL, err := url.Parse(roleURL)
+		s.must(err)
+		warmURL.User = directURL.User
+		s.warm[roleURL] = warmURL.String()
+	}
+	s.url = roleURL
+}
+
 // earlyMemorySettings are the values that [Main] chooses. From the environment they hold while the packages are
 // initialised too, where collecting garbage takes a third of a short command's start.
 var earlyMemorySettings = []string{"GOGC=400", "GOMEMLIMIT=128MiB"}

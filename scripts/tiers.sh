@@ -8,6 +8,8 @@ prepare_test_runs() {
   # Only the tag is new: the tests that kill need it, and would otherwise have nearly every package compiled twice.
   GOFLAGS="$(go env GOFLAGS) -trimpath -tags=failpoint"
   export GOFLAGS CGO_ENABLED=0
+  # Compiler, linker and linters collect less garbage. Tests must not inherit that, and --long starts some by itself.
+  [ "$tier" = --long ] || export GOGC=400
   # The tests create and drop thousands of databases.
   if [ -z "${TMPDIR:-}" ] && has_room_in_memory; then
     export TMPDIR=/dev/shm
@@ -25,13 +27,13 @@ has_room_in_memory() {
 }
 
 # Many tests wait for a process or the database, so more of them run at once than there are cores. The limits keep a
-# large machine within the connections of the tests' server. Compiler and linker collect less garbage; tests do not.
+# large machine within the connections of the tests' server.
 tests() { # FLAGS-AND-PACKAGES...
   if [ ! -e "$scratch/results" ]; then
     go -C scripts/tools test ./results
     go -C scripts/tools build -buildvcs=false -o "$scratch/results" ./results
   fi
-  GOGC=400 "${scheduling[@]}" go test -json -exec 'env -u GOGC' -count=1 -vet=off -p 3 -parallel 6 -timeout 120m "$@" |
+  "${scheduling[@]}" go test -json -exec 'env -u GOGC' -count=1 -vet=off -p 3 -parallel 6 -timeout 120m "$@" |
     "$scratch/results" "$omissions" "$durations"
 }
 

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -37,6 +38,7 @@ func TestMain(m *testing.M) {
 	if task := os.Getenv(taskVariable); task != "" {
 		os.Exit(child(task))
 	}
+	debug.SetGCPercent(400) // The program does so too, and the tests draw thousands of frames.
 	os.Exit(m.Run())
 }
 

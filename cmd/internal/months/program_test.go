@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"reprise.dev/reprise/cmd/internal/storydb"
+	"reprise.dev/reprise/schema/pgtest"
 )
 
 const createAccountsSQL = `
@@ -33,7 +34,7 @@ type database struct {
 }
 
 func newDatabase(t *testing.T, program *program, worker int) *database {
-	return &database{storydb.NewDatabase(t, program.Program, worker, *keepsSessions), program}
+	return &database{storydb.NewDatabase(t, program.Program, worker, *keepsSessions || pgtest.IsSampled()), program}
 }
 
 func must(t *testing.T, err error) {

@@ -39,7 +39,7 @@ const (
 		select pid::oid from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid() order by pid`
 
 	largestTableSQL = `
-		select max(pg_relation_size(oid)) from pg_class where relkind = 'r' and relnamespace = 'public'::regnamespace`
+		select max(pg_relation_size(oid)) from pg_class where relkind = 'r' and relnamespace <> 'pg_catalog'::regnamespace`
 )
 
 // largestKeptTable is a size in bytes. The kept plans are made for small tables, and may read all their dead rows.
