@@ -3,16 +3,19 @@ package ledger
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 
+	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // After a restore or a fail-over the ledger may have lost rows of effects that were sent. The database stores its
 // server and timeline, and every reservation compares them in its own transaction. An older snapshot of the same disk
-// has the same identity; only a process that kept running can detect it, by the log position that it saw.
+// has the same identity; only a process that kept running can detect it, by the log position that it saw, and
+// only until other writers have taken the log beyond that position.
 
 // interruptedCode is the database's error for a reservation after an unconfirmed restore.
 const interruptedCode = "RP002"
@@ -31,7 +34,8 @@ type place struct {
 	mark int64 // bytes of the log that are on disk
 	turn int   // how often a person has confirmed a recovery
 
-	passedWitness atomic.Pointer[string] // see continuousIfChangedSQL
+	passedWitness     atomic.Pointer[string] // see continuousIfChangedSQL
+	witnessIsWithheld atomic.Bool
 }
 
 func (p *place) last() (mark int64, turn int) {
@@ -81,7 +85,7 @@ const witnessSQL = `
 // checkIfChanged is [place.check] for a caller that falls back on that one after any error.
 func (p *place) checkIfChanged(batch *pgx.Batch) {
 	mark, turn := p.last()
-	if mayWithholdLog := mark == 0; mayWithholdLog {
+	if mayWithholdLog := mark == 0; mayWithholdLog || p.witnessIsWithheld.Load() {
 		p.check(batch)
 		return
 	}
@@ -94,6 +98,15 @@ func (p *place) checkIfChanged(batch *pgx.Batch) {
 		p.passedWitness.Store(&witness)
 		return nil
 	})
+}
+
+// noteFailure does without a witness from now on if the server may withhold one of its functions. Every group would
+// otherwise fail once.
+func (p *place) noteFailure(err error) {
+	withheld := []string{pgerrcode.InsufficientPrivilege, pgerrcode.UndefinedFunction, pgerrcode.FeatureNotSupported}
+	if said, isAnswer := errors.AsType[*pgconn.PgError](err); isAnswer && slices.Contains(withheld, said.Code) {
+		p.witnessIsWithheld.Store(true)
+	}
 }
 
 // upsertIfContinuous is upsert for statements that lead to a call.

@@ -78,6 +78,7 @@ func (l *Ledger) relayGroup(legs []*leg) {
 	_, answered := errors.AsType[*pgconn.PgError](err)
 	outage, now := err != nil && !answered, time.Now()
 	if err != nil {
+		l.place.noteFailure(err)
 		l.Logger.Debug("answers and reservations are written apart", "effects", len(legs), "error", err)
 	}
 	var open []*recording

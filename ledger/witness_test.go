@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -109,5 +111,24 @@ func TestP1_Witness_LastsUntilTheServerStarts(t *testing.T) {
 	s.must(server.Stop(t.Context()))
 	s.must(server.Start(t.Context()))
 	pool.Reset()
+	s.wantInterrupted()
+}
+
+func TestP1_Witness_Withheld(t *testing.T) {
+	t.Parallel()
+	owner := pgtest.New(t)
+	limited, _ := pgtest.As(t, owner, `grant all on all tables in schema public to %s`,
+		`grant execute on all functions in schema public to %s`)
+	s := newWitnessingSender(t, limited)
+	var log strings.Builder
+	s.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	_, err := owner.Exec(t.Context(), `revoke execute on function pg_relation_filepath from public`)
+	s.must(err)
+
+	s.must(errors.Join(s.relay("third"), s.relay("fourth")))
+	if refusals := strings.Count(log.String(), "permission denied"); refusals != 1 || s.calls != 4 {
+		t.Errorf("%d refused groups and %d calls, want 1 and 4", refusals, s.calls)
+	}
+	s.execute(`select efeito_interrompe()`)
 	s.wantInterrupted()
 }

@@ -14,6 +14,7 @@ var relaying = []mutant{
 	{"witness: is of one database", "continuity.go", "pg_relation_filepath(stored.tableoid), ", ""},
 	{"witness: ends with the stored row", "continuity.go", ", stored.xmin)", ")"},
 	{"witness: a missing row is none", "continuity.go", "always left join", "always join"},
+	{"witness: is given up if withheld", "continuity.go", " || p.witnessIsWithheld.Load()", ""},
 	{"relay: no answer waits behind a reservation", "relay.go", "'100ms'", "'0'"},
 	{"relay: no scan", "relay.go", "'enable_seqscan', 'off'", "'enable_seqscan', 'on'"},
 	{"relay: no reservation before the answer", "relay.go", "<-q.done //", "_ = q //"},
