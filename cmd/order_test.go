@@ -74,7 +74,7 @@ func orderedSite(t *testing.T, keys int, faulty bool) (*site, *witness) {
 	w := &witness{t: t, faulty: faulty, last: map[int]int{}}
 	server := httptest.NewServer(w)
 	t.Cleanup(server.Close)
-	s := newStorySite(t, ledger.Keep, "not_sent_statuses = [429]\n[commission]\nordered = true")
+	s := newSite(t, ledger.Keep, "not_sent_statuses = [429]\n[commission]\nordered = true")
 	s.configure(s.provider.URL, server.URL, `"5s"`, `"40s"`, `"15s"`, `"50s"`)
 	s.exec(`insert into evento_arquivado (posicao, id, tipo, pedido_id, versao, payload, ocorrido_em)
 		select row_number() over (order by md5(k || '-' || v)), 'k' || k || '-' || v, 'pedido.pago', 'P-' || k, v,

@@ -11,7 +11,7 @@ import (
 // TestP8_Pass_OneAtATime: if cron starts a pass during another one, the second names the first.
 func TestP8_Pass_OneAtATime(t *testing.T) {
 	t.Parallel()
-	s := newStorySite(t, ledger.Keep, "")
+	s := newSite(t, ledger.Keep, "")
 	s.archive(20)
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:20", "--apply")
 	began, gate := make(chan struct{}), make(chan struct{})

@@ -235,7 +235,6 @@ task = "queue"
 			_, urls[r.Name] = pgtest.Role(t, s.pool, `grant `+prefix+r.Name+` to %s`)
 		}
 	}
-	s.keepSessionsWarm()
 	s.archive(20)
 	p.Script(effectKey(3), faultprovider.ActThenDrop)
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", "1:20", "--apply")
@@ -256,7 +255,7 @@ task = "queue"
 		s.want(exitDone, "replay", "queue", "--id", id, "--positions", "1:20")
 	}
 	s.want(exitDone, "replay", "pause", "paused")
-	s.switchToWarmRole(urls[role])
+	s.url = urls[role]
 	return s
 }
 

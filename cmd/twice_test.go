@@ -14,7 +14,7 @@ import (
 func TestP1_Replay_StartedThreeTimes(t *testing.T) {
 	t.Parallel()
 	const events = 40
-	s := newStorySite(t, ledger.Keep, "")
+	s := newSite(t, ledger.Keep, "")
 	s.configure(`timeout = "5s"`, `timeout = "1m"`, `sweep_age = "15s"`, `sweep_age = "2m"`)
 	s.archive(events)
 	s.want(exitDone, "replay", "queue", "--id", "a", "--positions", fmt.Sprintf("1:%d", events), "--apply",

@@ -40,24 +40,10 @@ func (s *site) keepSessionsWarm() {
 	s.warm = map[string]string{s.url: keeper.URL()}
 }
 
-// switchToWarmRole makes the commands connect as another role, and keeps that role's sessions too.
-func (s *site) switchToWarmRole(roleURL string) {
-	s.t.Helper()
-	if keeperURL, isWarm := s.warm[s.url]; isWarm {
-		warmURL, err := url.Parse(keeperURL)
-		s.must(err)
-		directURL, err := url.Parse(roleURL)
-		s.must(err)
-		warmURL.User = directURL.User
-		s.warm[roleURL] = warmURL.String()
-	}
-	s.url = roleURL
-}
-
 // earlyMemorySettings are the values that [Main] chooses. From the environment they hold while the packages are
 // initialised too, where collecting garbage takes a third of a short command's start.
 var earlyMemorySettings = []string{"GOGC=400", "GOMEMLIMIT=128MiB"}
 
 // oneThread spares a story's short commands the threads that look for work while other tests occupy the cores. The
-// tests of races do not keep their sessions warm, nor does a process that is to be killed, so they run on every core.
+// tests of races do not keep their sessions warm, nor does a process with a failpoint, so they run on every core.
 const oneThread = "GOMAXPROCS=1"

@@ -4,7 +4,8 @@
 // sessions of PostgreSQL, and into parsing and planning the same statements again. A [Keeper] stands between program
 // and server, and hands the session of an ended process on to the next one, with its prepared statements.
 //
-// A client gets the role that it names, without a password, so a test of connections must connect directly.
+// Every client gets the role of the server's URL, so a test of rights or of connections must connect directly. The kept
+// plans are generic too, and those need rights to tables that the program's own plans leave out.
 package warmsession
 
 import (
@@ -206,7 +207,6 @@ func (k *Keeper) takeSession(parameters map[string]string) (*keptSession, error)
 	k.lock.Unlock()
 
 	config := k.server.Copy()
-	config.User = parameters["user"]
 	config.RuntimeParams = parameters
 	connection, err := pgconn.ConnectConfig(context.Background(), config)
 	if err != nil {
