@@ -78,7 +78,6 @@ func (l *Ledger) relayGroup(legs []*leg) {
 	_, answered := errors.AsType[*pgconn.PgError](err)
 	outage, now := err != nil && !answered, time.Now()
 	if err != nil {
-		l.place.noteFailure(err)
 		l.Logger.Debug("answers and reservations are written apart", "effects", len(legs), "error", err)
 	}
 	var open []*recording
@@ -130,7 +129,7 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 	batch := &pgx.Batch{}
 	batch.Queue(relayingSQL)
 	if len(byPolicy) > 0 {
-		l.place.checkIfChanged(batch)
+		l.place.check(batch)
 	}
 	for policy, part := range byPolicy {
 		batch.Queue(reserveNewSQL, l.reservationArgs(policy, part)...).Query(read)
