@@ -5,7 +5,7 @@ first_tier=scripts/first-tier.txt
 
 prepare_test_runs() {
   # The program is released with these settings. So the tests, the program and a second clone share their compiled code.
-  # Only the tag is new: the tests that kill need it, and would otherwise have nearly every package compiled twice.
+  # A release lacks only the tag. The tests that kill need it, so without it here most packages would compile twice.
   GOFLAGS="$(go env GOFLAGS) -trimpath -tags=failpoint"
   export GOFLAGS CGO_ENABLED=0
   # Compiler, linker and linters collect less garbage. Tests must not inherit that, and --long starts some by itself.
