@@ -57,6 +57,20 @@ func TestShelf_NextStoryHasTheSessionAndNoRows(t *testing.T) {
 	}
 }
 
+func TestShelf_KeptSessionDoesNotHideANewSetting(t *testing.T) {
+	shelf := newShelf(t)
+	t.Run("a story leaves a session", func(t *testing.T) {
+		_, warmURL := shelf.Borrow(t)
+		connect(t, warmURL)
+	})
+	directURL, warmURL := shelf.Borrow(t)
+	execute(t, connect(t, directURL),
+		`do $$ begin execute format('alter database %I set timezone = %L', current_database(), 'Asia/Tokyo'); end $$`)
+	if zone := textOf(t, connect(t, warmURL), `show timezone`); zone != "Asia/Tokyo" {
+		t.Errorf("the session is in the zone %s", zone)
+	}
+}
+
 func TestShelf_DropsWhatItCannotReset(t *testing.T) {
 	for name, statements := range map[string]string{
 		"a disabled trigger": `alter table efeito_aplicado disable trigger user`,

@@ -193,18 +193,16 @@ func (k *Keeper) cancelStatement(greeting pgproto3.FrontendMessage) {
 	_ = sender.Flush()
 }
 
-// takeSession prefers the session that was used last, so that few sessions have to prepare each statement.
+// takeSession returns a session that behaves like a new one.
 func (k *Keeper) takeSession(parameters map[string]string) (*keptSession, error) {
 	settings := fmt.Sprint(parameters)
-	k.lock.Lock()
-	for i, session := range slices.Backward(k.idle) {
-		if session.settings == settings && k.sessions[session.PID] != nil {
-			k.idle = slices.Delete(k.idle, i, i+1)
-			k.lock.Unlock()
+	for session := k.takeIdle(settings); session != nil; session = k.takeIdle(settings) {
+		defaults, err := session.readDefaults()
+		if err == nil && defaults == session.defaults {
 			return session, nil
 		}
+		_ = session.Conn.Close()
 	}
-	k.lock.Unlock()
 
 	config := k.server.Copy()
 	config.RuntimeParams = parameters
@@ -220,8 +218,25 @@ func (k *Keeper) takeSession(parameters map[string]string) (*keptSession, error)
 		HijackedConn: hijacked, settings: settings, answers: bufio.NewReaderSize(hijacked.Conn, bufferSize),
 		prepared: map[string]string{},
 	}
+	if session.defaults, err = session.readDefaults(); err != nil {
+		_ = session.Conn.Close()
+		return nil, err
+	}
 	k.lock.Lock()
 	defer k.lock.Unlock()
 	k.sessions[session.PID] = session
 	return session, nil
+}
+
+// takeIdle prefers the session that was used last, so that few sessions have to prepare each statement.
+func (k *Keeper) takeIdle(settings string) *keptSession {
+	k.lock.Lock()
+	defer k.lock.Unlock()
+	for i, session := range slices.Backward(k.idle) {
+		if session.settings == settings && k.sessions[session.PID] != nil {
+			k.idle = slices.Delete(k.idle, i, i+1)
+			return session
+		}
+	}
+	return nil
 }

@@ -32,6 +32,7 @@ const (
 type keptSession struct {
 	*pgconn.HijackedConn
 	settings string
+	defaults string
 	answers  *bufio.Reader
 
 	lock sync.Mutex
