@@ -78,6 +78,7 @@ func (l *Ledger) relayGroup(legs []*leg) {
 	_, answered := errors.AsType[*pgconn.PgError](err)
 	outage, now := err != nil && !answered, time.Now()
 	if err != nil {
+		l.place.noteFailure(err)
 		l.Logger.Debug("answers and reservations are written apart", "effects", len(legs), "error", err)
 	}
 	var open []*recording
@@ -129,7 +130,7 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 	batch := &pgx.Batch{}
 	batch.Queue(relayingSQL)
 	if len(byPolicy) > 0 {
-		l.place.check(batch)
+		l.place.checkIfChanged(batch)
 	}
 	for policy, part := range byPolicy {
 		batch.Queue(reserveNewSQL, l.reservationArgs(policy, part)...).Query(read)
