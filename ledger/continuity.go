@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
@@ -14,8 +15,8 @@ import (
 
 // After a restore or a fail-over the ledger may have lost rows of effects that were sent. The database stores its
 // server and timeline, and every reservation compares them in its own transaction. An older snapshot of the same disk
-// has the same identity; only a process that kept running can detect it, by the log position that it saw, and
-// only until other writers have taken the log beyond that position.
+// has the same identity; only a process that kept running can detect it, by the log position that it saw. Other
+// writers soon take the log beyond that position, so after a restart it also looks for the last effect that it sent.
 
 // interruptedCode is the database's error for a reservation after an unconfirmed restore.
 const interruptedCode = "RP002"
@@ -34,6 +35,11 @@ type place struct {
 	mark int64 // bytes of the log that are on disk
 	turn int   // how often a person has confirmed a recovery
 
+	serverStart time.Time // of the server that passed the last check
+	// lastSent is the key of the effect that was reserved last, of those that have succeeded in this turn.
+	lastSent       string
+	lastReservedAt time.Time
+
 	passedWitness     atomic.Pointer[string] // see continuousIfChangedSQL
 	witnessIsWithheld atomic.Bool
 }
@@ -47,25 +53,62 @@ func (p *place) last() (mark int64, turn int) {
 func (p *place) note(mark int64, turn int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if turn != p.turn {
+		p.lastSent = "" // A person has said what may be lost.
+	}
 	if turn != p.turn || mark > p.mark {
 		p.mark, p.turn = mark, turn
 	}
 }
 
-// continuousSQL fails after an unconfirmed restore. $1 and $2: the last known place.
-const continuousSQL = `select marca, vez from efeito_continua($1, $2)`
+// noteSuccess remembers an effect whose row is never deleted. A retry says less, because its row is older.
+func (p *place) noteSuccess(r Reservation) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if r.Attempt == 1 && r.turn == p.turn && r.since.After(p.lastReservedAt) {
+		p.lastSent = r.Key()
+		p.lastReservedAt = r.since
+	}
+}
+
+// continuityCall fails after an unconfirmed restore. If a restarted server lacks the reservation of a sent effect, it
+// demands a position that no log has. A late answer inserts a row without the time of an attempt, which does not count.
+// $1 and $2: the last known place, with the position 0 if the server withholds its log; $3: the server's start; $4: the
+// last effect that was sent.
+const continuityCall = `efeito_continua(case
+	when $1::bigint = 0 or $3::timestamptz = pg_postmaster_start_time() or $4::text = '' then $1::bigint
+	when exists (select from efeito_aplicado where chave = $4::text and tentativa_em is not null) then $1::bigint
+	else 9223372036854775807 end, $2)`
+
+const continuousSQL = `select marca, vez, pg_postmaster_start_time(), null::text from ` + continuityCall
+
+// arguments returns those of continuityCall.
+func (p *place) arguments() []any {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return []any{p.mark, p.turn, p.serverStart, p.lastSent}
+}
 
 // check queues the check for a restore. It must follow the statement that has the transaction keep its plans, because
 // the server plans a statement before it runs any part of it.
 func (p *place) check(batch *pgx.Batch) {
-	mark, turn := p.last()
-	batch.Queue(continuousSQL, mark, turn).QueryRow(func(row pgx.Row) error {
-		if err := row.Scan(&mark, &turn); err != nil {
-			return err
-		}
-		p.note(mark, turn)
-		return nil
-	})
+	batch.Queue(continuousSQL, p.arguments()...).QueryRow(p.notePassedCheck)
+}
+
+func (p *place) notePassedCheck(row pgx.Row) error {
+	var mark int64
+	var turn int
+	var serverStart time.Time
+	var witness *string
+	if err := row.Scan(&mark, &turn, &serverStart, &witness); err != nil {
+		return err
+	}
+	p.note(mark, turn)
+	p.passedWitness.Store(witness)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.serverStart = serverStart
+	return nil
 }
 
 // continuousIfChangedSQL is continuousSQL that calls the function only if its answer may have changed, because that
@@ -73,8 +116,8 @@ func (p *place) check(batch *pgx.Batch) {
 // the place. A primary keeps its identity and timeline until it is started again, the path of a table has the id of its
 // database, and a changed row has a new transaction id. So these three are the witness of a check that has passed.
 const continuousIfChangedSQL = `
-	select case when witness = $3 and flushed >= $1::bigint then flushed else (efeito_continua($1, $2)).marca end,
-		vez, witness from (` + witnessSQL + `) present`
+	select case when witness = $5 and flushed >= $1::bigint then flushed else (` + continuityCall + `).marca end,
+		vez, pg_postmaster_start_time(), witness from (` + witnessSQL + `) present`
 
 // witnessSQL returns a row even if the table has none, so that the function is then asked.
 const witnessSQL = `
@@ -84,20 +127,12 @@ const witnessSQL = `
 
 // checkIfChanged is [place.check] for a caller that falls back on that one after any error.
 func (p *place) checkIfChanged(batch *pgx.Batch) {
-	mark, turn := p.last()
+	mark, _ := p.last()
 	if mayWithholdLog := mark == 0; mayWithholdLog || p.witnessIsWithheld.Load() {
 		p.check(batch)
 		return
 	}
-	batch.Queue(continuousIfChangedSQL, mark, turn, p.passedWitness.Load()).QueryRow(func(row pgx.Row) error {
-		var witness string
-		if err := row.Scan(&mark, &turn, &witness); err != nil {
-			return err
-		}
-		p.note(mark, turn)
-		p.passedWitness.Store(&witness)
-		return nil
-	})
+	batch.Queue(continuousIfChangedSQL, append(p.arguments(), p.passedWitness.Load())...).QueryRow(p.notePassedCheck)
 }
 
 // noteFailure does without a witness from now on if the server may withhold one of its functions. Every group would

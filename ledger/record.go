@@ -124,6 +124,9 @@ func (l *Ledger) record(ctx context.Context, q *recording) error {
 		return l.recordWithin(ctx, q)
 	}
 	q.ctx, q.l, q.done = ctx, l, make(chan struct{})
+	if q.log == logDone {
+		l.place.noteSuccess(q.r)
+	}
 	if q.log == logDone && q.r.handOver != nil {
 		l.queueSuccess(q)
 	} else if !l.records.Add(q) {

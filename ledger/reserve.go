@@ -29,6 +29,7 @@ type Reservation struct {
 	since         time.Time     // just before the reservation was requested: at least as old as the row
 	window        time.Duration // a retry must end within this of since, while the provider deduplicates; 0: no limit
 	handOver      func() bool   // see [Ledger.Relay]
+	turn          int           // of the [place] when it was granted
 	within        pgx.Tx        // the open transaction that made it; nil once it is committed
 }
 
@@ -147,6 +148,7 @@ func (l *Ledger) reserve(ctx context.Context, e Effect, relayed bool) (Reservati
 	if err != nil {
 		return Reservation{}, Status{}, fmt.Errorf("reserve %s: %w", e.Key(), l.explained(err))
 	}
+	_, q.r.turn = l.place.last()
 	return q.r, q.status, nil
 }
 
