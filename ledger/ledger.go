@@ -66,6 +66,7 @@ type Ledger struct {
 	reservations *group.Collector[*reserving]
 	records      *group.Collector[*recording]
 	relays       *group.Collector[*leg]
+	relayPacer   group.Pacer
 	linger       time.Duration // successorWait, except in tests
 	token        func() string
 	place        place

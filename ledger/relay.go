@@ -1,13 +1,16 @@
 package ledger
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/ledger/internal/group"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -25,10 +28,11 @@ const (
 	reserveNewSQL = insertReservations + `
 		on conflict (chave) do nothing returning e.dono, e.contexto::text`
 
-	// succeedSQL is concludeSQL for successes whose rows are there. $1: keys; $2: owner tokens; $3: answers.
+	// succeedSQL is concludeSQL for successes whose rows are there. $1: keys; $2: owner tokens; $3: answers, or "".
 	succeedSQL = `
 		update efeito_aplicado
-		set desfecho = 'aplicado', resultado = ($3::text[])[array_position($2::text[], dono)]::jsonb,` + concluded + `
+		set desfecho = 'aplicado',
+			resultado = nullif(($3::text[])[array_position($2::text[], dono)], '')::jsonb,` + concluded + `
 		where chave = any($1::text[]) and dono = any($2::text[])
 			and estado || '' = 'reservado' -- an expression, so that only the primary key can be used
 		returning dono, null::text`
@@ -69,11 +73,13 @@ func (l *Ledger) queueSuccess(q *recording) {
 	if !q.r.handOver() {
 		l.relays.Arrived()
 	}
+	q.r.wave.EndCall()
 }
 
 // relayGroup tries a group once. What that leaves open takes the way of [Ledger.Do], which retries, and recognises by
 // its token what was written although the reply was lost. One group runs at a time.
 func (l *Ledger) relayGroup(legs []*leg) {
+	began := time.Now()
 	err := l.relayOnce(legs)
 	_, answered := errors.AsType[*pgconn.PgError](err)
 	outage, now := err != nil && !answered, time.Now()
@@ -97,20 +103,44 @@ func (l *Ledger) relayGroup(legs []*leg) {
 	for _, q := range open {
 		<-q.done // their places are taken already
 	}
-	for _, g := range slices.DeleteFunc(legs, func(g *leg) bool { return g.reserving == nil }) {
+	reservations := slices.DeleteFunc(legs, func(g *leg) bool { return g.reserving == nil })
+	var wave *group.Wave
+	allAreGranted := err == nil && !slices.ContainsFunc(reservations, func(g *leg) bool { return !g.written })
+	if allAreGranted && len(reservations) > 0 {
+		wave = l.relayPacer.StartWave(len(reservations), now.Sub(began))
+	}
+	for _, g := range reservations {
+		g.reserving.r.wave = wave
 		g.written = g.written && err == nil
 		if outage && !g.reserving.Patient(now) {
 			g.err = err
 		}
 		close(g.done)
 	}
+	if wave != nil && l.relayPacer.ShouldWait() {
+		l.awaitQuickCalls(wave)
+	}
+}
+
+// awaitQuickCalls lets the answers of a quick provider share the next commit. Meanwhile it holds the connection that was
+// used last, because on another one the server would have to plan the statements anew. Without a free connection it
+// waits no longer than the calls may take.
+func (l *Ledger) awaitQuickCalls(wave *group.Wave) {
+	ctx, cancel := context.WithDeadline(context.Background(), wave.Deadline)
+	defer cancel()
+	_ = l.pool.AcquireFunc(ctx, func(*pgxpool.Conn) error {
+		select {
+		case <-wave.Ended():
+		case <-ctx.Done():
+		}
+		return nil
+	})
 }
 
 // relayOnce writes a group in one round trip and one transaction.
 func (l *Ledger) relayOnce(legs []*leg) error {
 	byToken, byPolicy := make(map[string]*leg, len(legs)), map[Policy][]*reserving{}
-	var keys, tokens []string
-	var answers []*string
+	var keys, tokens, answers []string
 	for _, g := range legs {
 		byToken[g.EffectKey()] = g
 		if q := g.reserving; q != nil {
@@ -118,7 +148,7 @@ func (l *Ledger) relayOnce(legs []*leg) error {
 			byPolicy[q.r.Policy] = append(byPolicy[q.r.Policy], q)
 		} else {
 			q := g.recording
-			keys, tokens, answers = append(keys, q.r.Key()), append(tokens, q.r.token), append(answers, q.answer)
+			keys, tokens, answers = append(keys, q.r.Key()), append(tokens, q.r.token), append(answers, value(q.answer))
 		}
 	}
 	read := eachToken(func(token string, context []byte) {

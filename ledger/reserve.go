@@ -30,6 +30,7 @@ type Reservation struct {
 	window        time.Duration // a retry must end within this of since, while the provider deduplicates; 0: no limit
 	handOver      func() bool   // see [Ledger.Relay]
 	turn          int           // of the [place] when it was granted
+	wave          *group.Wave   // of a relay
 	within        pgx.Tx        // the open transaction that made it; nil once it is committed
 }
 
