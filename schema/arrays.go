@@ -2,6 +2,7 @@ package schema
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5/pgtype"
@@ -11,6 +12,13 @@ import (
 func registerArrays(types *pgtype.Map) {
 	registerFlat(types, pgtype.TextArrayOID, func(buf []byte, text string) []byte {
 		return append(binary.BigEndian.AppendUint32(buf, uint32(len(text))), text...)
+	})
+	registerFlat(types, pgtype.ByteaArrayOID, func(buf, data []byte) []byte {
+		if data == nil {
+			const lengthOfNull = math.MaxUint32 // The server goes by this length, whatever the header says of nulls.
+			return binary.BigEndian.AppendUint32(buf, lengthOfNull)
+		}
+		return append(binary.BigEndian.AppendUint32(buf, uint32(len(data))), data...)
 	})
 	registerFlat(types, pgtype.Int8ArrayOID, func(buf []byte, n int64) []byte {
 		return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(buf, 8), uint64(n))
@@ -67,6 +75,10 @@ func encodedSize(array any) int {
 	switch elements := array.(type) {
 	case []int64:
 		size += (lengthPrefix + integer) * len(elements)
+	case [][]byte:
+		for _, data := range elements {
+			size += lengthPrefix + len(data)
+		}
 	case []string:
 		for _, text := range elements {
 			size += lengthPrefix + len(text)

@@ -36,3 +36,15 @@ func TestArrays_ArriveWhole(t *testing.T) {
 		}
 	}
 }
+
+func TestArrays_BytesKeepNullApartFromEmpty(t *testing.T) {
+	t.Parallel()
+	const want = `{"\\x00ff",NULL,"\\x"}`
+	var given string
+	var returned [][]byte
+	err := pgtest.New(t).QueryRow(t.Context(), `select $1::bytea[]::text, $1::bytea[]`, [][]byte{{0, 255}, nil, {}}).
+		Scan(&given, &returned)
+	if err != nil || given != want || len(returned) != 3 || returned[1] != nil {
+		t.Errorf("given %s, returned %v, want %s: %v", given, returned, want, err)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
 
@@ -161,6 +162,9 @@ func evidence(answer json.RawMessage, mask secret.Mask) json.RawMessage {
 func storable(raw []byte) json.RawMessage {
 	if len(raw) == 0 {
 		return nil
+	}
+	if utf8.Valid(raw) && !bytes.Contains(raw, []byte(`\u`)) && gjson.ValidBytes(raw) {
+		return raw
 	}
 	text := strings.ToValidUTF8(string(raw), "\uFFFD")
 	if gjson.Valid(text) {

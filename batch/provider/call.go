@@ -48,9 +48,13 @@ func (p *Provider) Call(ctx context.Context, kind string, a ledger.Attempt) (ans
 		return nil, &ledger.NotSentError{Err: err, Wait: true}
 	}
 	defer func() { done(err) }()
-	timed, cancel := context.WithTimeout(ctx, p.Timeout)
-	defer cancel()
-	answer, err = p.transport.send(timed, a, r)
+	// The ledger's deadline is usually as near, and then a second context would only cost time.
+	if deadline, hasDeadline := ctx.Deadline(); !hasDeadline || time.Until(deadline) > p.Timeout {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, p.Timeout)
+		defer cancel()
+	}
+	answer, err = p.transport.send(ctx, a, r)
 	if err != nil {
 		p.backOff(err, a.Number)
 		if blameOf(err) == ofEffect && !deferral.Of(ctx).Again {

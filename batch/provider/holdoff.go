@@ -34,8 +34,11 @@ const everybody = ""
 // that has failed before, else [everybody]. Such an effect waits alone, or it would pause the provider whenever its
 // turn comes. Once as many wait alone as open the breaker, the provider means all.
 func (w *web) holdOff(r reply, again string) bool {
+	if r.status < http.StatusBadRequest {
+		return false
+	}
 	wait := retryAfter(r.header)
-	if r.status < http.StatusBadRequest || wait <= 0 {
+	if wait <= 0 {
 		return false
 	}
 	asked := hold{until: time.Now().Add(min(wait, longestHoldOff)), status: r.status}

@@ -79,6 +79,9 @@ func (l *limits) openNow() error {
 }
 
 func (l *limits) waitForRate(ctx context.Context) error {
+	if l.Rate <= 0 {
+		return nil
+	}
 	turn, wait := l.takeTurn(longestWait)
 	if wait > longestWait {
 		why := message.RateUsedUp(l.Rate)
