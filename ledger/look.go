@@ -86,8 +86,20 @@ func scanRow(rows pgx.CollectableRow) (row, error) {
 	return r, err
 }
 
+// read has its statement planned each time, like [collect]. But the statement is prepared where the pool allows that,
+// because a chunk's keys and hashes take longer to write and parse as text than to look up.
 func (l *Ledger) read(ctx context.Context, keys []string, hashes [][]byte) ([]row, error) {
-	return collect(ctx, l, readSQL, scanRow, keys, hashes)
+	ctx, cancel := l.bounded(ctx)
+	defer cancel()
+	var found []row
+	batch := &pgx.Batch{}
+	batch.Queue(`select set_config('plan_cache_mode', 'force_custom_plan', true)`)
+	batch.Queue(readSQL, keys, hashes).Query(func(rows pgx.Rows) (err error) {
+		found, err = pgx.CollectRows(rows, scanRow)
+		return err
+	})
+	err := l.pool.SendBatch(ctx, batch).Close()
+	return found, l.explained(err)
 }
 
 // Look predicts for each effect, in order, what [Ledger.Do] would do. It never writes, and costs one round trip and one

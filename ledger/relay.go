@@ -22,7 +22,7 @@ const (
 	// should wait behind a reservation. Its plans are kept, so one made for a small ledger must not scan the table; the
 	// penalty for scanning would then have the server compile the continuity check.
 	relayingSQL = upsertingSQL + `, set_config('lock_timeout', '100ms', true),
-		set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
+		set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
 
 	// reserveNewSQL is reserveSQL without the retaking, which takes longer to set up than a small group to insert.
 	reserveNewSQL = insertReservations + `

@@ -43,21 +43,20 @@ const patience = time.Minute
 
 // insertReservations begins the statements that reserve. $1 to $7: arrays, one element an effect; $8: policy on
 // failure; $9: deduplication window; $10: who deduplicates, or null; $11: sweep age; $12: contexts, one element an
-// effect, or null; $13: quarantine. Durations in microseconds.
+// effect, or null; $13: quarantine. Durations in microseconds. The arrays advance side by side in the select list,
+// where the server need not copy each of them to a table first.
 const insertReservations = `
 insert into efeito_aplicado as e (
     chave, evento_id, tipo_efeito, estado, execucao_id, criado_em, atualizado_em,
     dono, tentativas, primeira_tentativa_em, tentativa_em, ao_falhar, pode_ter_saido,
     conteudo, conteudo_hash, deduplica_ate, reservada_ate, quarentena_ate, deduplicador, contexto)
-select n.chave, n.evento_id, n.tipo_efeito, 'reservado', n.execucao_id, t.agora, t.agora,
-    n.dono, 1, t.agora, t.agora, $8::text, true,
-    n.conteudo::jsonb, n.conteudo_hash, t.agora + $9::bigint * interval '1 microsecond',
-    t.agora + $11::bigint * interval '1 microsecond', t.agora + $13::bigint * interval '1 microsecond', $10::text,
-    n.contexto::jsonb
-from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::bytea[], $12::text[])
-         as n(chave, evento_id, tipo_efeito, execucao_id, dono, conteudo, conteudo_hash, contexto)
-    cross join (select clock_timestamp() as agora) t
-order by n.chave -- everybody locks rows in the same order
+select unnest($1::text[]) as chave, unnest($2::text[]), unnest($3::text[]), 'reservado', unnest($4::text[]), agora, agora,
+    unnest($5::text[]), 1, agora, agora, $8::text, true,
+    unnest($6::text[])::jsonb, unnest($7::bytea[]), agora + $9::bigint * interval '1 microsecond',
+    agora + $11::bigint * interval '1 microsecond', agora + $13::bigint * interval '1 microsecond', $10::text,
+    unnest($12::text[])::jsonb
+from clock_timestamp() agora
+order by chave -- everybody locks rows in the same order
 `
 
 // reserveSQL reserves new keys, and abandoned ones if a retry is safe. This statement alone decides that. $14: maximum
