@@ -1,14 +1,12 @@
 package ledger
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/ledger/internal/group"
 	"reprise.dev/reprise/schema/failpoint"
@@ -22,7 +20,7 @@ const (
 	// should wait behind a reservation. Its plans are kept, so one made for a small ledger must not scan the table; the
 	// penalty for scanning would then have the server compile the continuity check.
 	relayingSQL = upsertingSQL + `, set_config('lock_timeout', '100ms', true),
-		set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
+		set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
 
 	// reserveNewSQL is reserveSQL without the retaking, which takes longer to set up than a small group to insert.
 	reserveNewSQL = insertReservations + `
@@ -117,24 +115,9 @@ func (l *Ledger) relayGroup(legs []*leg) {
 		}
 		close(g.done)
 	}
-	if wave != nil && l.relayPacer.ShouldWait() {
-		l.awaitQuickCalls(wave)
+	if wave != nil {
+		l.relayPacer.AwaitWave()
 	}
-}
-
-// awaitQuickCalls lets the answers of a quick provider share the next commit. Meanwhile it holds the connection that was
-// used last, because on another one the server would have to plan the statements anew. Without a free connection it
-// waits no longer than the calls may take.
-func (l *Ledger) awaitQuickCalls(wave *group.Wave) {
-	ctx, cancel := context.WithDeadline(context.Background(), wave.Deadline)
-	defer cancel()
-	_ = l.pool.AcquireFunc(ctx, func(*pgxpool.Conn) error {
-		select {
-		case <-wave.Ended():
-		case <-ctx.Done():
-		}
-		return nil
-	})
 }
 
 // relayOnce writes a group in one round trip and one transaction.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/pgtest"
 )
 
@@ -98,19 +97,11 @@ func TestP1_Witness_RestoreIsStillNoticed(t *testing.T) {
 
 func TestP1_Witness_LastsUntilTheServerStarts(t *testing.T) {
 	t.Parallel()
-	server := pgtest.Server(t)
-	pool, err := schema.Open(t.Context(), server.URL(pgtest.Database), schema.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(pool.Close)
-	s := newWitnessingSender(t, pool)
+	s := newSnapshotSite(t)
 	s.execute(otherServerSQL)
 	s.must(s.relay("the function is not asked"))
 
-	s.must(server.Stop(t.Context()))
-	s.must(server.Start(t.Context()))
-	pool.Reset()
+	s.restart(func() error { return nil })
 	s.wantInterrupted()
 }
 

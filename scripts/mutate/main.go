@@ -288,7 +288,7 @@ var likely = map[string]string{
 	undoing:          "TestUndo_|TestP1_Undo_|TestP12_Undo_|TestLookUp_|TestP14_Definer_|TestDefiner_",
 	"undo.go":        "TestUndo_",
 	prepared:         "TestP14_|TestP1_Seed_|TestP4_",
-	"continuity.go":  "TestP1_Place|TestP1_Interrupted|TestP1_Witness_",
+	"continuity.go":  "TestP1_Place|TestP1_Interrupted|TestP1_Witness_|TestP1_Snapshot_",
 	retakes:          "TestConsumer_|TestP4_|TestP5_|TestP12_",
 	triggers:         "TestConsumer_|TestP4_|TestP5_|TestP12_",
 }

@@ -7,9 +7,7 @@ import (
 
 // Wave counts the calls that one group commit has allowed, until their answers are queued for a later group.
 type Wave struct {
-	// Deadline is the time by which a quick wave has ended.
-	Deadline time.Time
-
+	deadline  time.Time // A quick wave has ended by then.
 	openCalls atomic.Int64
 	wasQuick  atomic.Bool
 	ended     chan struct{}
@@ -18,13 +16,10 @@ type Wave struct {
 // EndCall says that a call's success is queued. A wave with a failed call counts as slow. A nil wave ignores it.
 func (w *Wave) EndCall() {
 	if w != nil && w.openCalls.Add(-1) == 0 {
-		w.wasQuick.Store(time.Now().Before(w.Deadline))
+		w.wasQuick.Store(time.Now().Before(w.deadline))
 		close(w.ended)
 	}
 }
-
-// Ended returns a channel that is closed after the last call.
-func (w *Wave) Ended() <-chan struct{} { return w.ended }
 
 // Pacer decides whether the next group waits for the answers to the last one.
 //
@@ -56,10 +51,18 @@ func (p *Pacer) StartWave(calls int, commitTime time.Duration) *Wave {
 		p.credit = max(p.credit-slowWaveCost, 0)
 	}
 	allowedTime := min(commitTime*3/2, longestWaveWait)
-	p.lastWave = &Wave{Deadline: time.Now().Add(allowedTime), ended: make(chan struct{})}
+	p.lastWave = &Wave{deadline: time.Now().Add(allowedTime), ended: make(chan struct{})}
 	p.lastWave.openCalls.Store(int64(calls))
 	return p.lastWave
 }
 
-// ShouldWait reports whether most recent waves were quick.
-func (p *Pacer) ShouldWait() bool { return p.credit > fullCredit/2 }
+// AwaitWave waits until the last wave has ended or its time is up, but only if most recent waves were quick.
+func (p *Pacer) AwaitWave() {
+	if p.credit <= fullCredit/2 {
+		return
+	}
+	select {
+	case <-p.lastWave.ended:
+	case <-time.After(time.Until(p.lastWave.deadline)):
+	}
+}
