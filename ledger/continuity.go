@@ -38,6 +38,7 @@ type place struct {
 	serverStart time.Time // of the server that passed the last check
 	// lastSent is the key of the effect that was reserved last, of those that have succeeded in this turn.
 	lastSent       string
+	lastAttempt    int
 	lastReservedAt time.Time
 
 	passedWitness     atomic.Pointer[string] // see continuousIfChangedSQL
@@ -61,23 +62,25 @@ func (p *place) note(mark int64, turn int) {
 	}
 }
 
-// noteSuccess remembers an effect whose row is never deleted. A retry says less, because its row is older.
+// noteSuccess remembers an effect whose row is never deleted.
 func (p *place) noteSuccess(r Reservation) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if r.Attempt == 1 && r.turn == p.turn && r.since.After(p.lastReservedAt) {
+	if r.turn == p.turn && r.since.After(p.lastReservedAt) {
 		p.lastSent = r.Key()
+		p.lastAttempt = r.Attempt
 		p.lastReservedAt = r.since
 	}
 }
 
 // continuityCall fails after an unconfirmed restore. If a restarted server lacks the reservation of a sent effect, it
 // demands a position that no log has. A late answer inserts a row without the time of an attempt, which does not count.
-// $1 and $2: the last known place, with the position 0 if the server withholds its log; $3: the server's start; $4: the
-// last effect that was sent.
+// $1 and $2: the last known place, with the position 0 if the server withholds its log; $3: the server's start; $4 and
+// $5: the key and the attempt that succeeded last.
 const continuityCall = `efeito_continua(case
 	when $1::bigint = 0 or $3::timestamptz = pg_postmaster_start_time() or $4::text = '' then $1::bigint
-	when exists (select from efeito_aplicado where chave = $4::text and tentativa_em is not null) then $1::bigint
+	when exists (select from efeito_aplicado where chave = $4::text and tentativas >= $5 and tentativa_em is not null)
+		then $1::bigint
 	else 9223372036854775807 end, $2)`
 
 const continuousSQL = `select marca, vez, pg_postmaster_start_time(), null::text from ` + continuityCall
@@ -86,7 +89,7 @@ const continuousSQL = `select marca, vez, pg_postmaster_start_time(), null::text
 func (p *place) arguments() []any {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return []any{p.mark, p.turn, p.serverStart, p.lastSent}
+	return []any{p.mark, p.turn, p.serverStart, p.lastSent, p.lastAttempt}
 }
 
 // check queues the check for a restore. It must follow the statement that has the transaction keep its plans, because
@@ -116,7 +119,7 @@ func (p *place) notePassedCheck(row pgx.Row) error {
 // the place. A primary keeps its identity and timeline until it is started again, the path of a table has the id of its
 // database, and a changed row has a new transaction id. So these three are the witness of a check that has passed.
 const continuousIfChangedSQL = `
-	select case when witness = $5 and flushed >= $1::bigint then flushed else (` + continuityCall + `).marca end,
+	select case when witness = $6 and flushed >= $1::bigint then flushed else (` + continuityCall + `).marca end,
 		vez, pg_postmaster_start_time(), witness from (` + witnessSQL + `) present`
 
 // witnessSQL returns a row even if the table has none, so that the function is then asked.

@@ -74,6 +74,18 @@ func TestP1_Snapshot_NoticedWhenTheLogHasGrown(t *testing.T) {
 	s.wantInterrupted()
 }
 
+func TestP1_Snapshot_RowOfAnEarlierAttempt(t *testing.T) {
+	t.Parallel()
+	s := newSnapshotSite(t)
+	reservation, err := s.tryReserve("put off")
+	s.must(err)
+	s.must(s.GiveBack(t.Context(), reservation, errors.New("the provider is busy")))
+	s.takeSnapshot()
+	s.must(s.relay("put off"))
+	s.restoreSnapshot()
+	s.wantInterrupted()
+}
+
 func TestP1_Snapshot_LateAnswerDoesNotHideIt(t *testing.T) {
 	t.Parallel()
 	s := newSnapshotSite(t)
