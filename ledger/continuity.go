@@ -75,12 +75,14 @@ func (p *place) noteSuccess(r Reservation) {
 
 // continuityCall fails after an unconfirmed restore. If a restarted server lacks the reservation of a sent effect, it
 // demands a position that no log has. A late answer inserts a row without the time of an attempt, which does not count.
+// A reopened effect counts its attempts anew, so its row is taken as it is.
+//
 // $1 and $2: the last known place, with the position 0 if the server withholds its log; $3: the server's start; $4 and
 // $5: the key and the attempt that succeeded last.
 const continuityCall = `efeito_continua(case
 	when $1::bigint = 0 or $3::timestamptz = pg_postmaster_start_time() or $4::text = '' then $1::bigint
-	when exists (select from efeito_aplicado where chave = $4::text and tentativas >= $5 and tentativa_em is not null)
-		then $1::bigint
+	when exists (select from efeito_aplicado
+		where chave = $4::text and (tentativas >= $5 or reaberto) and tentativa_em is not null) then $1::bigint
 	else 9223372036854775807 end, $2)`
 
 const continuousSQL = `select marca, vez, pg_postmaster_start_time(), null::text from ` + continuityCall

@@ -86,6 +86,15 @@ func TestP1_Snapshot_RowOfAnEarlierAttempt(t *testing.T) {
 	s.wantInterrupted()
 }
 
+func TestP1_Snapshot_ReopenedEffectIsNoLoss(t *testing.T) {
+	t.Parallel()
+	s := newSnapshotSite(t)
+	s.must(pgtest.Unguarded(t.Context(), s.pool, `
+		update efeito_aplicado set estado = 'incerto', motivo = 'falhou-depois', tentativas = 0, reaberto = true`))
+	s.restart(func() error { return nil })
+	s.must(s.relay("after a restart"))
+}
+
 func TestP1_Snapshot_LateAnswerDoesNotHideIt(t *testing.T) {
 	t.Parallel()
 	s := newSnapshotSite(t)

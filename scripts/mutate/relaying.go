@@ -19,6 +19,7 @@ var relaying = []mutant{
 	{"snapshot: the newest reservation counts", "continuity.go", " && r.since.After(p.lastReservedAt)", ""},
 	{"snapshot: a late answer is no reservation", "continuity.go", " and tentativa_em is not null", ""},
 	{"snapshot: an earlier attempt is not this one", "continuity.go", "tentativas >= $5", "$5::int >= 0"},
+	{"snapshot: a reopened effect is no loss", "continuity.go", " or reaberto", ""},
 	{"snapshot: a recovery ends the search", "continuity.go", `p.lastSent = ""`, ""},
 	{"snapshot: an answer counts in its turn", "continuity.go", "r.turn == p.turn && ", ""},
 	{"relay: no answer waits behind a reservation", "relay.go", "'100ms'", "'0'"},
