@@ -158,6 +158,23 @@ func (l *Ledger) upsertIfContinuous(sql string, args []any, read func(pgx.Rows) 
 	return l.send(batch)
 }
 
+// WatchRestore stops the sending of all processes if the database has lost what this one has sent. Every reservation
+// checks that too, but another process may send first. So a process that may stay idle calls this every few seconds.
+// A restore is no error here: the next reservation fails with [ErrInterrupted].
+func (l *Ledger) WatchRestore(ctx context.Context) error {
+	if mark, _ := l.place.last(); mark == 0 {
+		return nil // This process knows no more than any other.
+	}
+	ctx, cancel := l.bounded(ctx)
+	defer cancel()
+	err := l.place.notePassedCheck(l.pool.QueryRow(ctx, continuousSQL, l.place.arguments()...))
+	if !interrupted(err) {
+		return l.explained(err)
+	}
+	l.interrupt()
+	return nil
+}
+
 // interrupt stores a restore for all processes: only this one may have noticed it.
 func (l *Ledger) interrupt() {
 	ctx, cancel := l.bounded(context.Background())

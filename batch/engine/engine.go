@@ -133,6 +133,9 @@ func (e *Engine) Sweep(ctx context.Context) (send.SweepReport, error) {
 // as abandoned. See [ledger.Ledger.WatchClock].
 func (e *Engine) WatchClock(ctx context.Context) error { return e.sender.WatchClock(ctx) }
 
+// WatchRestore stops all sending if the database has lost what this process has sent. See [ledger.Ledger.WatchRestore].
+func (e *Engine) WatchRestore(ctx context.Context) error { return e.sender.Ledger.WatchRestore(ctx) }
+
 // Resend acts on a reviewer's decision about an effect. It sends the effect if the reviewer allowed that, and then
 // sends the effects that waited for it. It returns true if some of this has to be tried again later.
 func (e *Engine) Resend(ctx context.Context, key string) (wait bool, err error) {

@@ -76,6 +76,9 @@ func (r *Runner) beat(ctx context.Context, role string, isFirst bool) {
 	if err == nil {
 		err = r.engine.WatchClock(ctx)
 	}
+	if err == nil {
+		err = r.engine.WatchRestore(ctx)
+	}
 	var known bool
 	if err == nil {
 		err = roundtrip.Unprepared(r.pool).QueryRow(ctx, `select efeito_continuidade_vista()`).Scan(&known)

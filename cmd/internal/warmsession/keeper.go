@@ -218,7 +218,8 @@ func (k *Keeper) takeSession(parameters map[string]string) (*keptSession, error)
 		HijackedConn: hijacked, settings: settings, answers: bufio.NewReaderSize(hijacked.Conn, bufferSize),
 		prepared: map[string]string{},
 	}
-	if session.defaults, err = session.readDefaults(); err != nil {
+	session.defaults, err = session.readDefaults()
+	if err != nil {
 		_ = session.Conn.Close()
 		return nil, err
 	}

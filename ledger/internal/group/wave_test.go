@@ -21,7 +21,11 @@ func waitFor(pacer *Pacer, commitTime, callTime time.Duration) time.Duration {
 }
 
 func TestPacer_WaitsOnlyForQuickProviders(t *testing.T) {
-	const quick, commit, slow = time.Millisecond, 2 * time.Millisecond, 50 * time.Millisecond
+	const (
+		quick  = time.Millisecond
+		commit = 2 * time.Millisecond
+		slow   = 50 * time.Millisecond
+	)
 	often := func(callTimes ...time.Duration) []time.Duration { return slices.Repeat(callTimes, 40) }
 	for name, c := range map[string]struct {
 		commitTime time.Duration
