@@ -23,7 +23,9 @@ func TestP1_Recover_IdleRunnerNoticesASnapshot(t *testing.T) {
 
 	s.want(exitDone, "replay", "queue", "--id", "lost", "--positions", "1:3", "--apply")
 	runner := s.daemon()
-	s.waitUntil("the apply has ended", func() bool { return s.int(`select count(terminado_em) from reprocessamento`) == 1 })
+	s.waitUntil("the apply has ended", func() bool {
+		return s.int(`select count(terminado_em) from reprocessamento`) == 1
+	})
 	s.must(inTime(server.Stop))
 	s.must(os.RemoveAll(data))
 	s.must(os.Rename(data+".snapshot", data))
