@@ -29,8 +29,8 @@ type Reservation struct {
 	since         time.Time     // just before the reservation was requested: at least as old as the row
 	window        time.Duration // a retry must end within this of since, while the provider deduplicates; 0: no limit
 	handOver      func() bool   // see [Ledger.Relay]
-	turn          int           // of the [place] when it was granted
-	wave          *group.Wave   // of a relay
+	turn          int           // how many recoveries had been confirmed when it was granted
+	wave          *group.Wave   // the calls that were allowed by the same commit; nil outside a relay
 	within        pgx.Tx        // the open transaction that made it; nil once it is committed
 }
 
@@ -50,8 +50,8 @@ insert into efeito_aplicado as e (
     chave, evento_id, tipo_efeito, estado, execucao_id, criado_em, atualizado_em,
     dono, tentativas, primeira_tentativa_em, tentativa_em, ao_falhar, pode_ter_saido,
     conteudo, conteudo_hash, deduplica_ate, reservada_ate, quarentena_ate, deduplicador, contexto)
-select unnest($1::text[]) as chave, unnest($2::text[]), unnest($3::text[]), 'reservado', unnest($4::text[]), agora, agora,
-    unnest($5::text[]), 1, agora, agora, $8::text, true,
+select unnest($1::text[]) as chave, unnest($2::text[]), unnest($3::text[]), 'reservado', unnest($4::text[]),
+    agora, agora, unnest($5::text[]), 1, agora, agora, $8::text, true,
     unnest($6::text[])::jsonb, unnest($7::bytea[]), agora + $9::bigint * interval '1 microsecond',
     agora + $11::bigint * interval '1 microsecond', agora + $13::bigint * interval '1 microsecond', $10::text,
     unnest($12::text[])::jsonb
