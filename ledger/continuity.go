@@ -11,6 +11,8 @@ import (
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"reprise.dev/reprise/schema"
 )
 
 // After a restore or a fail-over the ledger may have lost rows of effects that were sent. The database stores its
@@ -143,6 +145,9 @@ func (p *place) checkIfChanged(batch *pgx.Batch) {
 // noteFailure does without a witness from now on if the server may withhold one of its functions. Every group would
 // otherwise fail once.
 func (p *place) noteFailure(err error) {
+	if schema.StalePlan(err) {
+		return // It has the code of an unsupported function, but does not last.
+	}
 	withheld := []string{pgerrcode.InsufficientPrivilege, pgerrcode.UndefinedFunction, pgerrcode.FeatureNotSupported}
 	if said, isAnswer := errors.AsType[*pgconn.PgError](err); isAnswer && slices.Contains(withheld, said.Code) {
 		p.witnessIsWithheld.Store(true)

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/ledger/canonical"
+	"reprise.dev/reprise/schema"
 )
 
 // Reasons that the ledger itself gives for an uncertain effect or one that needs review.
@@ -99,6 +100,10 @@ func (l *Ledger) read(ctx context.Context, keys []string, hashes [][]byte) ([]ro
 		return err
 	})
 	err := l.pool.SendBatch(ctx, batch).Close()
+	if schema.StalePlan(err) {
+		// Other connections may have the same obsolete plan, so the second try uses none.
+		return collect(ctx, l, readSQL, scanRow, keys, hashes)
+	}
 	return found, l.explained(err)
 }
 

@@ -15,6 +15,8 @@ var relaying = []mutant{
 	{"witness: ends with the stored row", "continuity.go", ", stored.xmin)", ")"},
 	{"witness: a missing row is none", "continuity.go", "always left join", "always join"},
 	{"witness: is given up if withheld", "continuity.go", " || p.witnessIsWithheld.Load()", ""},
+	{"witness: outlasts an obsolete plan", "continuity.go", "schema.StalePlan(err)", "schema.StalePlan(nil)"},
+	{"look: outlasts an obsolete plan", "look.go", "schema.StalePlan(err)", "schema.StalePlan(nil)"},
 	{"snapshot: a success is remembered", "record.go", "l.place.noteSuccess(q.r)", ""},
 	{"snapshot: the newest reservation counts", "continuity.go", " && r.since.After(p.lastReservedAt)", ""},
 	{"snapshot: a late answer is no reservation", "continuity.go", " and tentativa_em is not null", ""},
