@@ -38,6 +38,7 @@ func (r *modelRow) decide(v verdict, seen bool, without guard) (isDecided bool) 
 	r.quarantine, r.reopened = false, false
 	if v != resend {
 		r.state, r.settled, r.free, r.left = done, true, false, r.left || v == confirm
+		r.resend = false // A consumer without tokens leaves the permission on a row that it makes uncertain.
 		return true
 	}
 	r.state, r.owner, r.free, r.resend, r.ours, r.stale = reserved, 0, true, true, true, false
