@@ -131,8 +131,14 @@ func TestRequest(t *testing.T) {
 // P: one attempt, one request. The server closes the connection after it has read the request; on a connection
 // that was used before, net/http would send a request with an Idempotency-Key again.
 func TestAttempt_OneRequest(t *testing.T) {
-	var requests atomic.Int64
-	url := listen(t, func(c net.Conn) {
+	wantOneRequestPerCall(t, Config{})
+}
+
+// wantOneRequestPerCall calls a server that drops each connection at its second request.
+func wantOneRequestPerCall(t *testing.T, settings Config) {
+	t.Helper()
+	var requests, drops atomic.Int64
+	settings.URL = listen(t, func(c net.Conn) {
 		r := bufio.NewReader(c)
 		for n := 0; ; n++ {
 			q, err := http.ReadRequest(r)
@@ -142,20 +148,28 @@ func TestAttempt_OneRequest(t *testing.T) {
 			_, _ = io.Copy(io.Discard, q.Body)
 			requests.Add(1)
 			if n > 0 {
+				drops.Add(1)
 				return
 			}
 			_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
 		}
 	})
-	p := open(t, Config{URL: url})
-	for i := range 20 {
-		if _, err := p.Call(t.Context(), "k", attempt); err != nil {
-			t.Fatalf("call %d: %v", 2*i, err)
+	p := open(t, settings)
+	// On a busy machine net/http may give up a sound connection. So the server says which calls it has dropped.
+	const wantedDrops, mostCalls = 20, 60
+	for calls := int64(1); drops.Load() < wantedDrops; calls++ {
+		if calls > mostCalls {
+			t.Fatalf("only %d of %d calls reused a connection", drops.Load(), mostCalls)
 		}
+		earlierDrops := drops.Load()
 		_, err := p.Call(t.Context(), "k", attempt)
-		wantAmbiguous(t, err, ReasonDropped)
-		if n := requests.Load(); n != int64(2*i+2) {
-			t.Fatalf("%d requests after %d calls", n, 2*i+2)
+		if n := requests.Load(); n != calls {
+			t.Fatalf("%d requests after %d calls", n, calls)
+		}
+		if drops.Load() > earlierDrops {
+			wantAmbiguous(t, err, ReasonDropped)
+		} else if err != nil {
+			t.Fatalf("call %d: %v", calls, err)
 		}
 	}
 }

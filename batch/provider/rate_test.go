@@ -98,7 +98,8 @@ func oneEffect(t *testing.T, p *Provider, ask bool) error {
 		time.Sleep(100 * time.Millisecond) // closed: too many wait for their turn already
 	}
 	defer release()
-	for try := range 6 {
+	// Chance decides which effect gets a 429, and one of thousands may get many in a row.
+	for try := range 30 {
 		_, err = p.Call(t.Context(), "k", attempt)
 		var unsent *ledger.NotSentError
 		if !errors.As(err, &unsent) {

@@ -1,15 +1,12 @@
 package provider
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"reprise.dev/reprise/batch/message"
@@ -106,31 +103,7 @@ func TestRequest_WhatAProgramCannot(t *testing.T) {
 // TestRequest_WithoutBodyIsOne: net/http sends a request without a body that has an Idempotency-Key a second time if
 // the server closes the connection on which it was.
 func TestRequest_WithoutBodyIsOne(t *testing.T) {
-	var requests atomic.Int64
-	url := listen(t, func(c net.Conn) {
-		r := bufio.NewReader(c)
-		for n := 0; ; n++ {
-			if _, err := http.ReadRequest(r); err != nil {
-				return
-			}
-			requests.Add(1)
-			if n > 0 {
-				return
-			}
-			_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
-		}
-	})
-	p := open(t, Config{URL: url, Request: `{method: "DELETE"}`, BreakerAfter: 1 << 30})
-	for i := range 20 {
-		if _, err := p.Call(t.Context(), "k", attempt); err != nil {
-			t.Fatalf("call %d: %v", 2*i, err)
-		}
-		_, err := p.Call(t.Context(), "k", attempt)
-		wantAmbiguous(t, err, ReasonDropped)
-		if n := requests.Load(); n != int64(2*i+2) {
-			t.Fatalf("%d requests after %d calls", n, 2*i+2)
-		}
-	}
+	wantOneRequestPerCall(t, Config{Request: `{method: "DELETE"}`, BreakerAfter: 1 << 30})
 }
 
 // TestAnswer_ByProgram: XML, a text, and JSON that no sign describes.
