@@ -111,6 +111,8 @@ func (s *site) calm(ctx context.Context) error {
 			p.signal(syscall.SIGTERM)
 		}
 	}
+	// The pool tests only connections that were idle for a second, and the server may have died since then.
+	s.pool.Reset()
 	return s.server.Start(ctx)
 }
 
