@@ -32,6 +32,10 @@ func (s *story) record(folder string, shop *story) {
 	repairs.release = s.release
 	repairs.seen = s.seen
 	repairs.tellRepairs()
+	files := newFileStory(s.t)
+	files.release = s.release
+	files.seen = s.seen
+	files.tellFiles()
 	s.readHelp("")
 	example, err := os.ReadFile(filepath.Join(folder, "config.example.toml"))
 	s.must(err)
@@ -47,6 +51,7 @@ func (s *story) record(folder string, shop *story) {
 	shop.store(filepath.Join(s.dir, "shop"))
 	decided.store(filepath.Join(s.dir, "decided"))
 	repairs.store(filepath.Join(s.dir, "repairs"))
+	files.storeFiles(filepath.Join(s.dir, "files"))
 	s.write("surface.txt", strings.Join(slices.Sorted(maps.Keys(s.seen)), "\n")+"\n")
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"reprise.dev/reprise/batch/faultprovider"
+	"reprise.dev/reprise/batch/replay"
 )
 
 const shopConfig = `
@@ -208,11 +209,20 @@ func (s *story) moveSourceTable(table string) {
 // moveProviderOf gives the stored replays the address of this test's provider. Everything else in their
 // configuration must still mean the same, or no process works them.
 func (s *story) moveProviderOf(folder, configuration, handler string) {
-	var address string
+	then := s.meanings(fmt.Sprintf(configuration, s.providerOf(folder)))[handler]
+	now := s.meanings(fmt.Sprintf(configuration, s.provider.URL))[handler]
+	s.moveMeaning(then, now)
+}
+
+// providerOf returns the address that the provider had when a release's fixtures were made.
+func (s *story) providerOf(folder string) (address string) {
 	_, err := fmt.Sscan(textOfFile(s.t, filepath.Join(folder, "provider.txt")), &address)
 	s.must(err)
-	then := s.meanings(fmt.Sprintf(configuration, address))[handler]
-	now := s.meanings(fmt.Sprintf(configuration, s.provider.URL))[handler]
+	return address
+}
+
+// moveMeaning replaces each setting in which two meanings differ, in every replay that has stored its former value.
+func (s *story) moveMeaning(then, now replay.Meaning) {
 	for _, d := range then.Differences(now) {
 		s.exec(fmt.Sprintf(`begin; set local session_replication_role = replica;
 			update reprocessamento set significado = significado || '{%[1]q: %[3]q}' where significado @> '{%[1]q: %[2]q}';

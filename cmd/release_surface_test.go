@@ -184,6 +184,9 @@ func TestRelease_Surface(t *testing.T) {
 	repairs := newRepairStory(t)
 	repairs.seen = s.seen
 	repairs.tellRepairs()
+	files := newFileStory(t)
+	files.seen = s.seen
+	files.tellFiles()
 	s.seen.checkUnreleased(t)
 	root := newRoot()
 	root.InitDefaultHelpCmd()
