@@ -1,4 +1,4 @@
-// Package incidents holds two tests. Each draws an incident, and plays its repair through the command line. Between any
+// Package incidents holds tests that each draw an incident, and play its repair through the command line. Between any
 // two steps the team may edit rows or joined tables, change the query or the statement, leave keys out, refuse,
 // discard, purge, kill the process, or run a pass or a second repair with another configuration. A model knows what
 // each customer is owed, and shares no code with the program.
@@ -11,4 +11,10 @@
 // To add a step, give it a line in the table of steps_test.go. What must hold after each command is in model_test.go,
 // and what a person does about each need of a repair is in advice_test.go. The test of repair files, with groups and
 // undo, has the same three parts in file_test.go, filemodel_test.go and fileadvice_test.go.
+//
+// TestP29_AuthorIncidents gives the file a fallible author, who gets its request, its "when" or a column wrong, and who
+// narrows, respells, copies and renames it. Its query may read what the steps write in other rows, and rows may go
+// wrong again or be erased. The model goes by the bank's books. The steps are in authorsteps_test.go, the texts of the
+// file in authorfile_test.go, what the model knows in authormodel_test.go, what must hold in authorrules_test.go, and
+// the answers in authoradvice_test.go.
 package incidents

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // followAdvice repeats the repair or its undo, and does what each need says, until it is complete.
@@ -90,17 +89,4 @@ func (i *fileIncident) settleDoubt(key string) {
 		decision = []string{"discard"}
 	}
 	i.command(slices.Concat([]string{"review", "decide", key}, decision, []string{"--force", "--note", "counted"})...)
-}
-
-// outliveKilledProcess waits for the sessions of a killed process to end, and lets its reservations run out.
-func (i *fileIncident) outliveKilledProcess() {
-	const busySQL = `select exists (select from pg_stat_activity
-		where datname = current_database() and pid <> pg_backend_pid() and xact_start is not null
-			and backend_type = 'client backend')`
-	for isBusy := true; isBusy; time.Sleep(20 * time.Millisecond) {
-		must(i.t, i.database.QueryRow(i.t.Context(), busySQL).Scan(&isBusy))
-	}
-	i.exec(`update efeito_aplicado set atualizado_em = atualizado_em - interval '10 minutes',
-		tentativa_em = tentativa_em - interval '10 minutes', reservada_ate = reservada_ate - interval '10 minutes',
-		quarentena_ate = quarentena_ate - interval '10 minutes' where estado = 'reservado'`)
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -24,6 +25,7 @@ import (
 const (
 	exitDone    = 0
 	exitPartial = 3
+	exitRefused = 4
 	exitKilled  = -1
 )
 
@@ -84,6 +86,19 @@ func (s *site) exec(statement string, args ...any) {
 	if _, err := s.database.Exec(s.t.Context(), statement, args...); err != nil {
 		s.fail("SQL error", "%s: %v", statement, err)
 	}
+}
+
+// outliveKilledProcess waits for the sessions of a killed process to end, and lets its reservations run out.
+func (s *site) outliveKilledProcess() {
+	const busySQL = `select exists (select from pg_stat_activity
+		where datname = current_database() and pid <> pg_backend_pid() and xact_start is not null
+			and backend_type = 'client backend')`
+	for isBusy := true; isBusy; time.Sleep(20 * time.Millisecond) {
+		must(s.t, s.database.QueryRow(s.t.Context(), busySQL).Scan(&isBusy))
+	}
+	s.exec(`update efeito_aplicado set atualizado_em = atualizado_em - interval '10 minutes',
+		tentativa_em = tentativa_em - interval '10 minutes', reservada_ate = reservada_ate - interval '10 minutes',
+		quarentena_ate = quarentena_ate - interval '10 minutes' where estado = 'reservado'`)
 }
 
 func (s *site) say(format string, args ...any) {
