@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -57,17 +58,89 @@ func (r *reader) unprovenRepairs(ctx context.Context) error {
 		isNamed := slices.ContainsFunc(r.Needs, func(f Finding) bool {
 			return strings.HasPrefix(f.Subject, "apply-"+repair.Name+".")
 		})
-		if isActive || isNamed {
+		stored, err := account.Read(ctx, r.from, repair.Name)
+		if err != nil {
+			return err
+		}
+		// No apply answers for a named row, so one at work does not silence it.
+		if isNamed || (isActive && !hasNamedRows(stored)) {
 			continue
+		}
+		details, err := r.openRowsOfRepair(ctx, repair.Name, stored)
+		if err != nil {
+			return err
 		}
 		r.need(Finding{
 			Kind: Replay, Subject: repair.Name, Since: &repair.Since, Command: commandOfRepair(repair.Name),
 			What: inBothLanguages("repair %s has begun, and no run has found it complete",
 				"o reparo %s começou, e nenhuma execução o deu por completo", repair.Name),
-			Details: []message.Message{inBothLanguages(
-				"to end it where it stands, narrow its query to the rows that are done, and run it once more",
-				"para encerrá-lo como está, restrinja a consulta às linhas já feitas, e execute-o mais uma vez")},
+			Details: details,
 		})
 	}
 	return nil
+}
+
+func hasNamedRows(stored account.Account) bool {
+	for standing, rows := range stored.Rows {
+		if standing.IsNamed() && rows > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// openRowTexts has the standings of which a person should hear. Each text takes a number of rows.
+var openRowTexts = []struct {
+	standing            account.Standing
+	english, portuguese string
+}{
+	{account.EarlierFile, "rows that ran under an earlier file: %d", "linhas executadas com um arquivo anterior: %d"},
+	{account.OtherValues, "repaired rows that are found with other values: %d", "linhas reparadas encontradas com outros valores: %d"},
+	{account.Returned, "repaired rows that are back in the query: %d", "linhas reparadas que voltaram à consulta: %d"},
+	{account.Hidden, "rows that its own writes may have hidden: %d", "linhas que suas próprias escritas podem ter escondido: %d"},
+	{account.Erased, "rows that were erased before all their steps: %d", "linhas apagadas antes de todos os seus passos: %d"},
+	{account.PartlyUndone, "rows that are undone only in part: %d", "linhas desfeitas só em parte: %d"},
+	{account.Late, "rows whose group was told without them: %d", "linhas cujo grupo foi avisado sem elas: %d"},
+	{account.Uncertain, "rows with an uncertain step: %d", "linhas com um passo incerto: %d"},
+	{account.Refused, "rows with a refused step: %d", "linhas com um passo recusado: %d"},
+	{account.LeftOut, "rows that an approval has left out: %d", "linhas que uma aprovação deixou de fora: %d"},
+	{account.HalfDone, "rows that have begun and not ended: %d", "linhas que começaram e não terminaram: %d"},
+	{account.Unsent, "rows that have not begun: %d", "linhas que não começaram: %d"},
+	{account.Unplanned, "rows that no plan has yet: %d", "linhas que nenhum plano tem ainda: %d"},
+}
+
+// openRowsOfRepair says what a repair's account has open. It offers to end the repair by a narrower query only if no
+// row needs more than that.
+func (r *reader) openRowsOfRepair(ctx context.Context, name string, stored account.Account) (
+	details []message.Message, err error,
+) {
+	if stored.IsOutdated {
+		return nil, nil
+	}
+	needsOnlyRuns := true
+	for _, open := range openRowTexts {
+		rows := stored.Rows[open.standing]
+		if rows == 0 {
+			continue
+		}
+		detail := inBothLanguages(open.english, open.portuguese, rows)
+		if open.standing.IsNamed() {
+			lines, err := account.ReadLines(ctx, r.from, name, open.standing, 1)
+			if err != nil {
+				return nil, err
+			}
+			for _, line := range lines {
+				detail = inBothLanguages(open.english+", such as %s", open.portuguese+", como %s", rows, line.ID)
+			}
+		}
+		details = append(details, detail)
+		endedByRun := []account.Standing{account.HalfDone, account.Unsent, account.Unplanned}
+		needsOnlyRuns = needsOnlyRuns && slices.Contains(endedByRun, open.standing)
+	}
+	if needsOnlyRuns && stored.Rows[account.Unsent] > 0 {
+		details = append(details, inBothLanguages(
+			"to end it where it stands, narrow its query to the rows that have begun, and go on as its command says",
+			"para encerrá-lo como está, restrinja a consulta às linhas já começadas, e siga o que o comando disser"))
+	}
+	return details, nil
 }

@@ -55,6 +55,7 @@ var (
 		"reprocessamento_parte", "reprocessamento_falha", "reprocessamento_divergencia", "reprocessamento_ritmo",
 		"reprocessamento_efeito", "reprocessamento_evento", "reprocessamento_remocao",
 		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano", "reparo", "reparo_aceite",
+		"reparo_linha",
 	}
 	verdicts  = []string{"verificacao"}
 	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada", "rodizio", "rodizio_linha"}
@@ -74,6 +75,7 @@ var (
 		"efeito_desfaz(bigint, text, text)",
 		"efeito_recibo(text, jsonb, text, text)",
 		"efeito_consulta(text[], text[])",
+		"reparo_corrige(text, text, jsonb)",
 		"efeito_duvida_abre(timestamptz, timestamptz, text[], text[])",
 		"efeito_duvida_marca(timestamptz, bigint, timestamptz, text[], text[], int)",
 		"efeito_duvida_delimita(timestamptz, timestamptz, text[], text[], int8multirange, text[])",
@@ -103,8 +105,8 @@ var override = []string{
 	"excecao_guarda(bigint, text[], bigint[], jsonb[], boolean)",
 }
 
-// replan is the function that gives the rows of a repair file the values of a newer plan.
-var replan = []string{"reparo_regrava(text, bigint[], text[], timestamptz[])"}
+// replan are the functions that give the rows of a repair file the values and the sequence of a newer plan.
+var replan = []string{"reparo_regrava(text, bigint[], text[], timestamptz[])", "reparo_recomeca(text)"}
 
 // refuse is the function that records a refused approval.
 var refuse = []string{"reprocessamento_recusa(text, text, text, text)"}

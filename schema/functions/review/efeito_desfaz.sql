@@ -53,6 +53,9 @@ begin
                 where o.chave = linha.chave and o.tipo = 'recusado' order by o.id desc limit 1),
             atualizado_em = registro.criado_em
         where e.chave = desfeita.chave;
+        -- The values that a reviewer has given to the step of a repair file go with its resend.
+        perform ESQUEMA.reparo_emenda(a.posicao, a.tipo, (a.payload - 'set' - 'unset') || (a.payload -> 'unset' -> linha.chave))
+        from ESQUEMA.evento_arquivado a where a.id = linha.evento_id and a.posicao < 0 and a.payload -> 'unset' ? linha.chave;
         return;
     end if;
     update ESQUEMA.efeito_aplicado e
