@@ -67,17 +67,13 @@ func (q Query) Columns(ctx context.Context, pool *pgxpool.Pool) ([]Column, error
 		return nil, bilingual.New("write one select that only reads, without parameters",
 			"escreva um único select que só lê, sem parâmetros").Because(replay.ErrUsage)
 	}
-	var described *pgconn.StatementDescription
-	err := teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) (err error) {
-		described, err = teamsql.Describe(ctx, tx, "select *"+q.from())
-		return err
-	})
+	fields, err := q.describe(ctx, pool)
 	if err != nil {
-		return nil, explained(err)
+		return nil, err
 	}
 	var names []string
 	var types, relations, attributes []int64
-	for _, field := range described.Fields {
+	for _, field := range fields {
 		names = append(names, field.Name)
 		types = append(types, int64(field.DataTypeOID))
 		relations = append(relations, int64(field.TableOID))
@@ -85,6 +81,17 @@ func (q Query) Columns(ctx context.Context, pool *pgxpool.Pool) ([]Column, error
 	}
 	return db.Collect(ctx, pool, pgx.RowToStructByPos[Column], columnFactsSQL,
 		pgx.StrictNamedArgs{"names": names, "types": types, "relations": relations, "attributes": attributes})
+}
+
+func (q Query) describe(ctx context.Context, pool *pgxpool.Pool) (fields []pgconn.FieldDescription, err error) {
+	err = teamsql.Rehearse(ctx, pool, func(_ *teamsql.Session, tx pgx.Tx) error {
+		described, err := teamsql.Describe(ctx, tx, "select *"+q.from())
+		if err == nil {
+			fields = described.Fields
+		}
+		return err
+	})
+	return fields, explained(err)
 }
 
 // Each reads all rows in one snapshot, and hands them over in pages while the query still runs. columns are those of

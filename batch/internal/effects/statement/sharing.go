@@ -66,8 +66,17 @@ var (
 // needsOwnTransaction reports whether the statement can reach code with one of the [transactionWords], or code
 // that changes a setting.
 func (s *Statement) needsOwnTransaction(ctx context.Context, q db.Querier) (bool, error) {
+	code, err := s.reachedCode(ctx, q)
+	isTransactionWord := func(name string) bool { return slices.Contains(transactionWords, name) }
+	hasWord := slices.ContainsFunc(possibleNames(strings.Join(code, "\n")), isTransactionWord)
+	return hasWord || slices.ContainsFunc(code, hasSetCommand), err
+}
+
+// reachedCode returns the statement's own text, and those to which its names lead.
+func (s *Statement) reachedCode(ctx context.Context, q db.Querier) (code []string, err error) {
 	isSeen := map[string]bool{}
 	for texts := []string{s.sql}; len(texts) > 0; {
+		code = append(code, texts...)
 		var names []string
 		for _, name := range possibleNames(strings.Join(texts, "\n")) {
 			if !isSeen[name] {
@@ -75,20 +84,15 @@ func (s *Statement) needsOwnTransaction(ctx context.Context, q db.Querier) (bool
 				names = append(names, name)
 			}
 		}
-		hasWord := slices.ContainsFunc(transactionWords, func(word string) bool { return isSeen[word] })
-		if hasWord || slices.ContainsFunc(texts, hasSetCommand) {
-			return true, nil
-		}
 		if len(names) == 0 {
 			break
 		}
-		var err error
 		texts, err = db.Collect(ctx, q, pgx.RowTo[string], reachedCodeSQL, pgx.StrictNamedArgs{"names": names})
 		if err != nil {
-			return false, fmt.Errorf("read the code that the statement reaches: %w", err)
+			return nil, fmt.Errorf("read the code that the statement reaches: %w", err)
 		}
 	}
-	return false, nil
+	return code, nil
 }
 
 // hasSetCommand looks at the place of the word, because every update has it too.

@@ -38,6 +38,8 @@ func Describe(ctx context.Context, tx pgx.Tx, sql string) (*pgconn.StatementDesc
 
 // Step is a node of the database's plan for SQL.
 type Step struct {
+	Type      string `json:"Node Type"`
+	CTE       string `json:"CTE Name"`
 	Operation string // of a step that writes: Insert, Update, Delete or Merge
 	Schema    string
 	Relation  string `json:"Relation Name"`
