@@ -31,6 +31,12 @@ type Standing struct {
 
 	OwedSince *time.Time `json:",omitempty"` // it was approved, and no run is going to send it; Reason says why
 
+	// MayBeCoveredBy is a later apply whose plan was stopped because it might do the same for another event.
+	MayBeCoveredBy string `json:",omitempty"`
+
+	// IsOfRepairFile says that the effect is a step of a repair file.
+	IsOfRepairFile bool `json:",omitempty"`
+
 	ApplyPaused bool
 	ApplyEnded  bool // by a cancellation or a revert
 }
@@ -60,6 +66,13 @@ const standingSQL = `
 		(f.estado = 'reservado' and f.livre) is true as given_back, w.desde as waits_since,
 		case when starts_with(f.motivo, 'retirado') then f.motivo
 			when f.chave is null and w.desde is null and debt.desde is null then coalesce(o.detalhe, '') else '' end as withdrawn,
+		coalesce(case when debt.desde is not null or f.motivo = 'devido' then (
+			select max(later.id) from reprocessamento owing
+			join reprocessamento later on later.manipulador = owing.manipulador and later.criado_em > owing.criado_em
+			join reparo_plano plan on plan.simulacao_id = later.simulacao_id
+			where owing.id = x.execution and plan.paradas @> '[{"Kind": "moved-effects"}]'
+				and later.faixa @> (select posicao from evento_arquivado where id = $2)) end, '') as may_be_covered_by,
+		exists (select from reparo where nome = split_part(f.tipo_efeito, '.', 1) and passos ? f.tipo_efeito) as is_of_repair_file,
 		a.situacao = 'pausado' is true as apply_paused, a.situacao = 'retirado' is true as apply_ended
 	from (select) one
 	left join efeito_aplicado f on f.chave = $1

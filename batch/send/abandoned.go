@@ -39,6 +39,10 @@ type reservationFacts struct {
 	// ApprovedContent is set if a person has resent the effect as a debt. It is then sent as it was approved, whatever
 	// the handler returns.
 	ApprovedContent *string
+	// WasRefused says that a reviewer has resent the effect after a refusal, and that nothing of it has left since.
+	WasRefused bool
+	// HasNewValues says that a reviewer has given new values to the row of a repair file.
+	HasNewValues bool
 }
 
 var reservationFactsSQL = `
@@ -50,10 +54,13 @@ var reservationFactsSQL = `
 		` + binding.OfResendSQL("asked.key") + ` as resent_under,
 		(select conteudo::text from efeito_aplicado where chave = asked.key and exists (
 			select from efeito_revisao where chave = asked.key and decisao = 'reenviar' and motivo_antes = 'devido'))
-			as approved_content
+			as approved_content,
+		(select reaberto and not pode_ter_saido from efeito_aplicado where chave = asked.key) is true as was_refused,
+		case when event.posicao < 0 then event.payload ? 'set' else false end as has_new_values
 	from unnest(@keys::text[], @events::text[], @executions::text[])
 			with ordinality asked(key, event_id, execution, ordinal)
-		left join lateral (select posicao, tipo from evento_arquivado where id = asked.event_id offset 0) event on true
+		left join lateral (
+			select posicao, tipo, payload from evento_arquivado where id = asked.event_id offset 0) event on true
 	order by asked.ordinal`
 
 // reservationGroup identifies the abandoned reservations of one run and handler, which a sweep sends together.

@@ -50,6 +50,20 @@ func (w *chunkWork) isResumed() bool { return w.resumed != nil }
 
 func (w *chunkWork) isTimeUp() bool { return w.isStopped() || time.Now().After(w.lastCallAt) }
 
+// longestGrantWait is how long a provider lets a call wait for its rate. It is less than the margin of [Sender.Grace].
+const longestGrantWait = 5 * time.Second
+
+// isTooLateForGrantedCall is for a call that has waited for its provider. Under a low rate that wait can outlast the
+// turn of a queue, or a whole slice. If the call were dropped, its grant would be lost, and so would the next one, for
+// ever.
+func (w *chunkWork) isTooLateForGrantedCall(isFirstCall bool) bool {
+	mayStarve := w.Queue != nil && (isFirstCall || w.isResumed())
+	if mayStarve && time.Now().Before(w.Deadline.Add(longestGrantWait)) {
+		return w.isStopped()
+	}
+	return w.isTimeUp()
+}
+
 func (w *chunkWork) hasEnded() bool { return w.dispatchState != dispatchOpen }
 
 func (w *chunkWork) hasYielded() bool { return w.dispatchState == dispatchYielded }

@@ -137,7 +137,7 @@ func (d *callDispatcher) yieldIfSlow(ctx context.Context) bool {
 		lane.endedAtLastTick = lane.ended
 	}
 	d.mu.Unlock()
-	if anyIsFast || !anyIsIdle || work.Queue == nil || work.isStopped() {
+	if anyIsFast || !anyIsIdle || work.Queue == nil || work.isStopped() || work.keepsSequenceOfRows() {
 		return false
 	}
 	queueMayHaveMore := work.isResumed() && anyHasFinished

@@ -55,6 +55,8 @@ func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 		if err != nil {
 			return err
 		}
+		// Guard 10a: The rows of a repair file that keeps a sequence go one after the other.
+		ready = s.keepSequenceOfRows(work, ready)
 		nothingMoreToCall := round > 0 && len(ready) == 0
 		if work.hasEnded() || nothingMoreToCall {
 			return nil
@@ -89,6 +91,12 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 	// Guard 5: An effect is dropped or barred if the effect before it in its chain will never be sent. This comes
 	// before the approval, because a dropped effect needs none.
 	planChains(work.Rules, work.chunk, work.tasks)
+
+	// Guard 5a: A step of a repair file leaves only under the file of the newest plan, and a resend only where no plan
+	// would have stopped it.
+	if err := s.holdUnplannedSteps(ctx, work); err != nil {
+		return fmt.Errorf("compare with the newest plan: %w", err)
+	}
 
 	candidates := work.takeUnadmitted()
 	if len(candidates) == 0 {
@@ -186,12 +194,13 @@ func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 		d.closeLane(lane, err)
 		return
 	}
-	if isFirstCall := lane.inFlight+lane.ended == 0; isFirstCall {
+	isFirstCall := lane.inFlight+lane.ended == 0
+	if isFirstCall {
 		d.closures.Delete(lane.name)
 	}
 
 	// Guard 14: No call starts after the run was stopped or its time is up.
-	if work.hasEnded() || work.isTimeUp() {
+	if work.hasEnded() || work.isTooLateForGrantedCall(isFirstCall) {
 		release()
 		return
 	}

@@ -113,7 +113,8 @@ func (s *Sender) noteStatements(ctx context.Context, group reservationGroup, res
 	var keys, kinds []string
 	for _, reservation := range reservations {
 		provider, mayCommit := s.Providers[s.Rules[reservation.Kind].Provider].(statementProvider)
-		if mayCommit && provider.Commits() {
+		// The gate records the whole file for a step, once it knows that the step may leave.
+		if mayCommit && provider.Commits() && !s.Rules[reservation.Kind].IsStep {
 			keys = append(keys, reservation.Key)
 			kinds = append(kinds, reservation.Kind)
 		}

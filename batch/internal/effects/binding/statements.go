@@ -66,6 +66,7 @@ var restatedSQL = `
 	where` + scopesql.HasEvent + ` and entry.desfecho = 'aplicado' and ran.statement is not null
 		and ran.statement is distinct from efeito_comando(@meanings::jsonb -> @handler::text, kind)
 		and not exists (select from reprocessamento_comando where execucao_id = entry.execucao_id and nota is not null)
+		and (event.posicao >= 0 or not reparo_desfeito(event.id, kind))
 	group by 1, 2 order by 1, 2`
 
 // Restated returns the effects of a scope that ran under another statement than this host has for their kind, and that

@@ -2,10 +2,14 @@ package approval
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/change"
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/replays/replayid"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
@@ -19,7 +23,18 @@ func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 	if err != nil {
 		return replay.Replay{}, err
 	}
-	return s.replays.InsertReplay(ctx, s.Pool, request, apply)
+	var queued replay.Replay
+	err = db.LongTx(ctx, s.Pool, func(tx pgx.Tx) error {
+		if err := s.guardPlan(ctx, tx, request, apply); err != nil {
+			return err
+		}
+		queued, err = s.replays.InsertNew(ctx, tx, request, apply)
+		return err
+	})
+	if errors.Is(err, replay.ErrExists) {
+		return s.replays.InsertReplay(ctx, s.Pool, request, apply) // It returns an equal apply, and refuses another.
+	}
+	return queued, err
 }
 
 // NextApplyID returns a name for a further apply of a simulation, if the one with the default name is cancelled or

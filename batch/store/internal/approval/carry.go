@@ -91,6 +91,9 @@ func (s Service) ApproveAgain(ctx context.Context, carry Carry) (run replay.Repl
 				apply.Throttle = now.Throttle
 			}
 		}
+		if err := s.guardPlan(ctx, tx, request, apply); err != nil {
+			return err
+		}
 		run, err = s.replays.InsertNew(ctx, tx, request, apply)
 		return errors.Join(err, lifecycle.Notify(ctx, tx, request.ID))
 	})

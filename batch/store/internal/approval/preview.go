@@ -42,6 +42,9 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 			preview.Warnings = append(preview.Warnings, message.WillPassConsumer(advanced.Count, advanced.Keys))
 		}
 	}
+	if err := s.warnOfStops(ctx, &preview); err != nil {
+		return preview, err
+	}
 	drift, err := s.listDrift(ctx, preview.Simulation)
 	preview.Drift = append(preview.Drift, drift...)
 	return preview, err

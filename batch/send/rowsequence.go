@@ -1,0 +1,46 @@
+package send
+
+import (
+	"cmp"
+	"slices"
+
+	"reprise.dev/reprise/batch/replay"
+)
+
+// sequenceKeeper is the handler of a repair file. Its replays have one partition if its rows keep a sequence.
+type sequenceKeeper interface {
+	KeepsSequence(eventType string) bool
+}
+
+// keepsSequenceOfRows is false for effects that have waited for a person. Later rows have left long before those.
+func (w *chunkWork) keepsSequenceOfRows() bool {
+	keeper, isOfFile := w.Handler.(sequenceKeeper)
+	if !isOfFile || w.Mode != replay.Apply || w.isResumed() {
+		return false
+	}
+	return slices.ContainsFunc(w.Scope.Types, keeper.KeepsSequence)
+}
+
+// keepSequenceOfRows returns those ready tasks that belong to the first row with an open step. If that row has to wait,
+// the whole run does. Its steps then stay out of the queue, so that the next slice begins with them.
+func (s *Sender) keepSequenceOfRows(work *chunkWork, ready []*effectTask) []*effectTask {
+	if !work.keepsSequenceOfRows() {
+		return ready
+	}
+	first := slices.IndexFunc(work.tasks, func(task effectTask) bool {
+		return task.role == roleOwned && !task.outcome.isConcluded() && !task.hasStuckBlocker()
+	})
+	if first < 0 {
+		return nil
+	}
+	head := &work.tasks[first]
+	if head.isReady() {
+		return slices.DeleteFunc(ready, func(task *effectTask) bool { return task.eventIndex != head.eventIndex })
+	}
+	reason := Blocked{Why: waitingEffect{Key: head.effect.Key(), Reason: head.waitReason()}.describeWait(1)}
+	if closure, isClosed := s.closureOfKind(work.Run, head.effect.Kind); isClosed && head.stage == stageProviderClosed {
+		reason = closure.Blocked
+	}
+	work.blocked = cmp.Or(work.blocked, &reason)
+	return nil
+}

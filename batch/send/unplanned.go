@@ -1,0 +1,93 @@
+package send
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+var (
+	errResendAwaitsPlan = bilingual.New(
+		`its cause may have been mended in the repair file or the row, so only the next "reprise repair" of that file sends it`,
+		`a causa pode ter sido corrigida no arquivo do reparo ou na linha, por isso só o próximo "reprise repair" desse arquivo o envia`)
+	errResendMayRepeat = bilingual.New(
+		`an equal step may have run for the same id under another name; "reprise repair" with its file shows which`,
+		`um passo igual pode ter sido executado para o mesmo id com outro nome; "reprise repair" com o arquivo mostra qual`)
+)
+
+// holdUnplannedSteps bars the steps of a repair file that its newest plan does not stand for. They stay unsent, and the
+// file's next plan has them.
+func (s *Sender) holdUnplannedSteps(ctx context.Context, work *chunkWork) error {
+	var steps []*effectTask
+	for i := range work.tasks {
+		task := &work.tasks[i]
+		if task.rule.IsStep && task.outcome == outcomeUnsent && task.stage < stageAdmitted {
+			steps = append(steps, task)
+		}
+	}
+	if len(steps) == 0 || work.Mode != replay.Apply {
+		return nil
+	}
+	repair := work.Handler.Name()
+	newest, err := binding.NewestFile(ctx, s.Pool, repair)
+	if err != nil {
+		return err
+	}
+	refusal := binding.RefuseReplacedFile(repair, s.Reader.Differences(replay.Replay{Handler: repair, Meaning: newest}))
+	if refusal != nil {
+		for _, task := range steps {
+			task.bar(refusal)
+		}
+	} else if work.swept != nil {
+		return s.admitSweptSteps(ctx, work, steps)
+	}
+	return nil
+}
+
+const repeatedStepsSQL = `
+	select posicao, tipo from reparo_repetidos(@repair, @positions::bigint[], @kinds::text[]) where igual`
+
+// admitSweptSteps judges the resends among the steps of a sweep, because no approval has. It records the file of those
+// that may leave.
+func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*effectTask) error {
+	type stepOfRow struct {
+		Position int64
+		Kind     string
+	}
+	var positions []int64
+	var kinds []string
+	for _, task := range steps {
+		positions = append(positions, work.eventOf(task).Position)
+		kinds = append(kinds, task.effect.Kind)
+	}
+	repair := work.Handler.Name()
+	repeated, err := db.Collect(ctx, s.Pool, pgx.RowToStructByPos[stepOfRow], repeatedStepsSQL,
+		pgx.StrictNamedArgs{"repair": repair, "positions": positions, "kinds": kinds})
+	if err != nil {
+		return err
+	}
+	var admittedKeys []string
+	for i, task := range steps {
+		reservation := work.swept.byKey[task.effect.Key()]
+		// A reviewer who had no file at hand has not said under which one the step is to leave.
+		needsPlan := reservation.ResentUnder == nil || reservation.HasNewValues
+		switch {
+		case reservation.Resend && reservation.WasRefused && needsPlan:
+			task.bar(errResendAwaitsPlan)
+		case reservation.Resend && slices.Contains(repeated, stepOfRow{positions[i], kinds[i]}):
+			task.bar(errResendMayRepeat)
+		default:
+			admittedKeys = append(admittedKeys, task.effect.Key())
+		}
+	}
+	if len(admittedKeys) == 0 {
+		return nil
+	}
+	return binding.NoteFile(ctx, s.Pool, work.Execution, repair, admittedKeys, s.Reader.StoredMeanings())
+}
