@@ -271,6 +271,10 @@ func TestRelease_Files(t *testing.T) {
 			s.wantBody(key, fmt.Sprintf(`{"refund":%q}`, row[receipt]))
 		}
 		s.wantRequests(owed)
+
+		// The release has called this repair complete.
+		s.expect(exitPartial, editedFile+" --yes", "3 rows ran under an earlier file", "31, 32, 33")
+		s.wantRequests(owed)
 	})
 }
 
@@ -280,8 +284,24 @@ func (s *story) wantFinanceList(folder, name string) {
 	then := s.readCSV(textOfFile(s.t, filepath.Join(folder, name+".csv")))
 	now := s.readCSV(s.financeList(name))
 	for i, row := range now {
-		now[i] = row[:min(len(row), len(then[0]))]
+		// The release gave an undone step the time of its undo, which now has a column of its own.
+		for at, title := range then[0] {
+			step, isOutcome := strings.CutSuffix(title, " outcome")
+			if !isOutcome || row[at] != "undone" {
+				continue
+			}
+			timeAt := slices.Index(then[0], step+" time")
+			undoneAt := row[slices.Index(now[0], step+" undo time")]
+			if row[timeAt] >= undoneAt {
+				s.t.Errorf("step %s of row %s was sent at %s, and undone at %s", step, row[0], row[timeAt], undoneAt)
+			}
+			row[timeAt] = undoneAt
+		}
+		if i > 0 {
+			now[i] = row[:len(then[0])]
+		}
 	}
+	now[0] = now[0][:len(then[0])]
 	if diff := cmp.Diff(then, now); diff != "" {
 		s.t.Errorf("the list of %s after the upgrade:\n%s", name, diff)
 	}

@@ -1,21 +1,30 @@
 package cmd
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/filerun"
 	"reprise.dev/reprise/cmd/internal/repairrun"
+	"reprise.dev/reprise/cmd/internal/repairsession"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 func newRepairCommand(a *app.App) *cobra.Command {
-	var r repairrun.Options
+	var r repairsession.Options
+	var ofFile filerun.Options
 	c := &cobra.Command{
 		Use:   "repair [FILE.toml | FINDING]",
 		Short: "Repair a file's rows, a window or a finding, from plan to proof",
 		Long: "Does a whole repair here, in the foreground. A file has a query for the rows to repair, and the steps that " +
 			"happen for each; --new writes one. It needs only the database's URL. Each row is asked for again before " +
 			"its first step, and left if it has changed. The canary takes whole rows. --undo takes steps back, and " +
-			"--export lists who got what. Any other command works with the repair if --config names its file.\n\n" +
+			"--export lists who got what. The proof names the rows that ran under an earlier text of the file, that the " +
+			"repair may have hidden from its own query, or that have gone wrong again. Answer with --undo, --redo or " +
+			"--is-right. Any other command works with the repair if --config names its file.\n\n" +
 			"Without a file it replays archived events. It offers to migrate, pulls the sources, records what " +
 			"--sent has, simulates, and shows the plan. After a yes it writes the state, sends a canary, and shows the " +
 			"provider's answers. After a second yes it sends the rest. It ends with the proof of \"reprise verify\", " +
@@ -40,6 +49,7 @@ func newRepairCommand(a *app.App) *cobra.Command {
 		Example: "  reprise repair --new coupon\n" +
 			"  reprise repair coupon.toml --nothing-sent\n" +
 			"  reprise repair coupon.toml --export csv\n" +
+			"  reprise repair coupon.toml --undo --where \"cents > 10000\"\n" +
 			"  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv --yes\n" +
 			"  reprise repair --order P-1042\n" +
 			"  reprise repair change-12",
@@ -50,6 +60,13 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			}
 			if err := r.Throttle.Read(cmd); err != nil {
 				return err
+			}
+			if cmd.Flags().Changed("where") && strings.TrimSpace(ofFile.Condition) == "" {
+				// An empty variable in a script must not choose every row.
+				return exit.AsUsage(bilingual.New("--where needs a condition", "--where precisa de uma condição"))
+			}
+			if ofFile.AreMeant(r.Finding) {
+				return filerun.Run(cmd.Context(), a, r, ofFile)
 			}
 			return repairrun.Run(cmd.Context(), a, r)
 		},
@@ -70,14 +87,17 @@ func newRepairCommand(a *app.App) *cobra.Command {
 	f.BoolVar(&r.Yes, "yes", false, "answer every question with yes")
 	f.Int64Var(&r.Canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
 	r.Throttle.Define(c)
-	defineFileOptions(&r.OfFile, c)
+	defineFileOptions(&ofFile, c)
 	return c
 }
 
-func defineFileOptions(o *repairrun.FileOptions, c *cobra.Command) {
+func defineFileOptions(o *filerun.Options, c *cobra.Command) {
 	f := c.Flags()
 	f.StringVar(&o.NewName, "new", "", "write a commented repair file of this `name`")
-	f.BoolVar(&o.Undo, "undo", false, "run the undo of a file's steps, once; with --order ID, only for those rows")
+	f.BoolVar(&o.Undo, "undo", false, "run the undo of a file's steps, once; with --order ID or --where, only for those rows")
+	f.BoolVar(&o.Redo, "redo", false,
+		"take a file's hidden, erased and returned rows through its steps, once; with --order ID or --where, those named rows")
+	f.StringVar(&o.Condition, "where", "", "with --undo or --redo, only the rows whose planned columns meet this `SQL` condition")
 	f.StringVar(&o.Export, "export", "",
 		"list each row of a file with the outcome, receipt and time of each step, in this `format`: csv or excel-br")
 	f.StringArrayVar(&o.RightRows, "is-right", nil,

@@ -181,7 +181,7 @@ func TestRepair_Copy_GroupedQuery(t *testing.T) {
 // and the next plan hangs a part of it on the second row.
 func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
 	t.Parallel()
-	for _, decision := range []string{"resend", "discard", "none"} {
+	for _, decision := range []string{"resend", "discard", "none", "approve"} {
 		t.Run(decision, func(t *testing.T) {
 			s := newCopied(t)
 			s.exec(`create table open_bills as select id from bills where id <= 2`)
@@ -199,6 +199,15 @@ func TestP1_Repair_GroupedQuery_BesideADebt(t *testing.T) {
 				s.repairs(exitPartial, "new-plan", sends...)
 				s.repairs(exitDone, "", sends...)
 				s.wantText(`select string_agg(chave || conteudo::text, ' ') from efeito_aplicado`, `bills-1:refund{"cents": 160}`)
+				return
+			}
+			if decision == "approve" {
+				plan := s.text(`select simulacao_id from reparo_plano order by mostrado_em desc limit 1`)
+				s.prints("it may repeat effects", exitDone, "replay", "approve", plan, "--id", "part")
+				s.run("replay", "run", "part")
+				s.prints("part may have sent the same", exitRefused, "review", "resend", "--owed", "--all", "--note", "owed")
+				s.prints("A resend may pay twice", exitDone, "review", "resend", "bills-1:refund", "--dry-run")
+				s.wantDeliveries(1)
 				return
 			}
 			s.want(exitDone, "review", decision, "bills-1:refund", "--note", "checked")

@@ -44,6 +44,20 @@ func TestP27_Repair_OfEventsWarns(t *testing.T) {
 	s.wantBillsRepaired()
 }
 
+// TestP27_Repair_ExportStopsAnEarlierPlan: the export has messages that have left, and a status that nobody knows.
+func TestP27_Repair_ExportStopsAnEarlierPlan(t *testing.T) {
+	s, _ := newBilling(t)
+	s.want(exitDone, "migrate")
+	s.want(exitDone, repairArgs("--nothing-sent")...)
+	plan := s.text(`select simulacao_id from reparo_plano`)
+	log := seedFile(t, "log.csv", "To,Body,SentDate,Status", "+1555001,You owe 66,2026-10-14T12:00:05Z,delivered",
+		"+1555002,You owe 66,2026-10-14T12:00:05Z,wobbled")
+	if stopped := s.run(repairArgs("--sent", log, "--yes")...); stopped.code == exitDone {
+		t.Fatalf("the repair has taken the export:\n%s", stopped.out)
+	}
+	s.prints("a later export could not be recorded", exitRefused, "replay", "approve", plan)
+}
+
 func TestP27_Repair_ReadsAsASeedDoes(t *testing.T) {
 	s := newMailingShop(t)
 	s.exec(`update orders set email = 'ł1' where id = 1`)

@@ -41,7 +41,7 @@ func TestRepairFile_BadInput(t *testing.T) {
 	s.wantText(`select concat(count(*), (select sum(cents) from credits)) from evento_arquivado`, "00")
 	s.write(couponFile)
 	for said, flags := range map[string][]string{
-		"takes no scope": {"--from", "2026-10-14"}, "only --undo takes --order": {"--order", "1"},
+		"takes no scope": {"--from", "2026-10-14"}, "only --undo and --redo take --order": {"--order", "1"},
 		"use csv": {"--export", "pdf"}, "give only one": {"--undo", "--export", "csv"}, "no repair named": {"--undo"},
 	} {
 		s.prints(said, exitUsage, s.args(flags...)...)

@@ -63,6 +63,8 @@ type cashier struct {
 	lock     sync.Mutex
 	accepted map[string][]string // It has the bodies by path.
 	statuses map[string]int      // A status of 500 comes after the request was accepted.
+	// putOffs has how often a body is still answered with 429.
+	putOffs  map[string]int
 	onAccept func(body string)
 }
 
@@ -75,6 +77,11 @@ func (c *cashier) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.Unmarshal(raw, &body) // Any other body stays as it is.
 	c.lock.Lock()
 	defer c.lock.Unlock()
+	if c.putOffs[body] > 0 {
+		c.putOffs[body]--
+		w.WriteHeader(http.StatusTooManyRequests)
+		return
+	}
 	status := c.statuses[body]
 	if status != http.StatusUnprocessableEntity {
 		c.accepted[r.URL.Path] = append(c.accepted[r.URL.Path], body)
@@ -89,6 +96,12 @@ func (c *cashier) answer(body string, status int) {
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	c.statuses[body] = status
+}
+
+func (c *cashier) putOff(body string, times int) {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	c.putOffs = map[string]int{body: times}
 }
 
 func (c *cashier) whenAccepted(do func(body string)) {

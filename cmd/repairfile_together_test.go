@@ -106,6 +106,7 @@ func TestP1_RepairFile_AfterARestore(t *testing.T) {
 	s := newCouponShop(t, "select id,", "select placed_at as time, id,")
 	s.repairs(exitDone, "")
 	s.run("recover", "--since", time.Now().Add(-time.Hour).Format(time.RFC3339), "--snapshot", "--note", "restored")
+	s.copyAs("copy").repairs(exitPartial, "equal-step", "--yes")
 	s.want(exitPartial, s.args("--yes", "--canary", "0")...)
 	s.wantSent("", "")
 	s.wantText(`select concat(count(*), min(tipo_efeito), max(tipo_efeito)) from efeito_aplicado where estado = 'incerto'`,

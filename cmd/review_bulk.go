@@ -26,6 +26,8 @@ type bulk struct {
 	bulkResult
 	decided int64    // in a dry run: selected
 	caveats []string // each once
+	// hasStepOfFile says that a resent effect belongs to a repair file.
+	hasStepOfFile bool
 
 	data    service.Service
 	out     sheet.Sheet
@@ -34,6 +36,9 @@ type bulk struct {
 	note, since        string
 	all, waiting, owed bool
 	filter             query.Effects
+	// settings are new values for one step of a repair file, and settingsRow the row of its group that gets them.
+	settings    []string
+	settingsRow string
 }
 
 type bulkResult struct {
@@ -72,6 +77,9 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 	if b.all == (len(keys) > 0) || !b.all && q.Kind+q.Execution+q.Reason+q.Text+b.since != "" {
 		return exit.AsUsage(bilingual.Errorf("name effects, or use --all with any filters",
 			"indique os efeitos, ou use --all, com ou sem filtros"))
+	}
+	if err := b.checkSettings(keys); err != nil {
+		return err
 	}
 	if strings.TrimSpace(b.note) == "" && !b.DryRun {
 		return exit.AsUsage(bilingual.Errorf("--note: say why", "--note: diga por quê"))
@@ -115,6 +123,10 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 	}
 	switch {
 	case err != nil:
+	case len(b.settings) > 0:
+		if err := b.resendWithValues(ctx, keys[0]); err != nil {
+			return adviseRole(err, "reviewer")
+		}
 	case b.all:
 		err = b.matching(ctx, q)
 	default:
@@ -216,6 +228,14 @@ func (b *bulk) decide(ctx context.Context, e query.Effect, standing query.Standi
 			b.fail(e.Key, message.NewError(message.PurgedEvent()))
 			return nil
 		}
+		if b.all && standing.MayBeCoveredBy != "" {
+			b.fail(e.Key, bilingual.Errorf(
+				"%s may have sent the same for another event of its group; compare the two, then discard it or resend it by its key",
+				"%s pode ter enviado o mesmo por outro evento do grupo; compare os dois, e descarte-o ou reenvie-o pela chave",
+				standing.MayBeCoveredBy))
+			return nil
+		}
+		b.hasStepOfFile = b.hasStepOfFile || standing.IsOfRepairFile
 		for _, caveat := range b.out.ResendCaveats(standing) {
 			b.warn(caveat)
 		}
@@ -278,7 +298,7 @@ func (b *bulk) print() {
 	for _, caveat := range b.caveats {
 		out.Line(text.Text{"warning: %s", "atenção: %s"}, caveat)
 	}
-	done, follows := text.RefusedReleased, []text.Text{text.RefusedWhat, text.ResendSameKey}
+	done, follows := text.RefusedReleased, []text.Text{whatResendSends(b.hasStepOfFile), text.ResendSameKey}
 	switch {
 	case b.DryRun && b.waiting:
 		done = text.Text{"waiting effects selected: %s; nothing changed", "efeitos em espera selecionados: %s; nada mudou"}

@@ -109,7 +109,7 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			}
 			_, warning := review.Follows(verdict, about[0].Instead(), about[0].Corrects)
 			if rec.Reason == string(ledger.Refused) && verdict == ledger.Resend {
-				warning = text.RefusedWhat
+				warning = whatResendSends(standing.IsOfRepairFile)
 			}
 			if warning != (text.Text{}) {
 				out.Line(warning)

@@ -22,7 +22,8 @@ type discarding struct {
 }
 
 func newReviewResend(a *app.App) *cobra.Command {
-	return newBulk(a, ledger.Resend).command(&cobra.Command{
+	b := newBulk(a, ledger.Resend)
+	c := b.command(&cobra.Command{
 		Use: "resend [EFFECT…]", Short: "Send refused effects again, after the cause is fixed",
 		Long: "Resends effects that their provider refused: the named ones, or with --all those that " +
 			"\"reprise effects\" lists under the same filters. Each gets a recorded decision. A runner sends them " +
@@ -31,11 +32,18 @@ func newReviewResend(a *app.App) *cobra.Command {
 			"\"review undo\" takes a decision back. --all leaves out those that are no longer owed.\n\n" +
 			"It also takes the effects that an export has shown as \"failed later\". Those that \"may have failed\" " +
 			"need that --reason, or their keys.\n\n" +
+			"A step of a repair file is sent by the next run of that file. After a row's first step it has the row's " +
+			"planned values; --set gives another to that step and the later ones, and the next plan shows it.\n\n" +
 			"With --owed it sends approved effects that the handler no longer returns, as they were approved. " +
 			"For uncertain effects use \"review decide\".",
 		Example: "  reprise review resend ev-17:notificar-vendedor --note \"address corrected\"\n" +
-			"  reprise review resend --all --reason resposta-422 --since 8h --dry-run",
+			"  reprise review resend --all --reason resposta-422 --since 8h --dry-run\n" +
+			"  reprise review resend coupon/7:coupon.refund --set cents=80 --note \"amount corrected\"",
 	})
+	c.Flags().StringArrayVar(&b.settings, "set", nil,
+		"give a refused step of a repair file this `COLUMN=VALUE` in place of the planned one; may be repeated")
+	c.Flags().StringVar(&b.settingsRow, "order", "", "with --set, the `id` of the row in the step's group that gets the value")
+	return c
 }
 
 func newReviewDiscard(a *app.App) *cobra.Command {

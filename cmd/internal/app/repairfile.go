@@ -12,7 +12,7 @@ import (
 func (a *App) ConfigOf(file *repairfile.File) (*config.Config, *repairplan.Handler, error) {
 	c := file.Config()
 	addTransports(c)
-	handler := &repairplan.Handler{File: file, Connect: a.QueryPool}
+	handler := repairplan.NewHandler(file, a.QueryPool)
 	return c, handler, c.Add(handler)
 }
 

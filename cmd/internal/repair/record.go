@@ -69,10 +69,12 @@ func exclusionOf(apply replay.Replay, replays []replay.Replay) replay.Exclusion 
 	return apply.LeftOutOf(*cmp.Or(find(replays, apply.Simulation), &replay.Replay{}))
 }
 
-// A plan that is shown again keeps its functions, because it is shown again only while they are the same.
+// A plan that is shown again keeps its functions, because it is shown again only while they are the same. It loses
+// the reasons for which it was stopped, because this run judges it anew.
 const noteShownSQL = `
 	insert into reparo_plano (simulacao_id, reparo, linhas_mudadas, funcoes) values ($1, $2, $3, $4::jsonb)
-	on conflict (simulacao_id) do update set mostrado_em = excluded.mostrado_em, linhas_mudadas = excluded.linhas_mudadas`
+	on conflict (simulacao_id) do update set mostrado_em = excluded.mostrado_em,
+		linhas_mudadas = excluded.linhas_mudadas, paradas = excluded.paradas`
 
 // NoteShown records that a repair has shown the plan of a simulation. Call it once the plan is printed.
 func NoteShown(ctx context.Context, tx pgx.Tx, name, simulation string, age CopyAge, functions Functions) error {

@@ -135,6 +135,17 @@ func (f *File) AllSteps() (all []*Step) {
 	return all
 }
 
+// Statements returns the SQL of the steps and undos that have some, by their kinds.
+func (f *File) Statements() map[string]string {
+	statements := map[string]string{}
+	for _, step := range f.AllSteps() {
+		if step.IsStatement() {
+			statements[step.Kind] = step.Provider.Statement
+		}
+	}
+	return statements
+}
+
 // GroupColumns returns the columns that steps name in "per".
 func (f *File) GroupColumns() (columns []string) {
 	for _, step := range f.Steps {
@@ -143,6 +154,17 @@ func (f *File) GroupColumns() (columns []string) {
 		}
 	}
 	return columns
+}
+
+// UndoesGroups reports whether a step with "per" has an undo. Such a file is undone only as a whole.
+func (f *File) UndoesGroups() bool {
+	return slices.ContainsFunc(f.Steps, func(step *Step) bool { return step.Per != "" && step.Undo != nil })
+}
+
+// KeepsSequence reports whether the rows go one after the other, in the sequence of the query's "order by".
+func (f *File) KeepsSequence() bool {
+	sendsOneAtATime := func(step *Step) bool { return step.Per == "" && step.Provider.Concurrency == 1 }
+	return slices.ContainsFunc(f.Steps, sendsOneAtATime) && f.Rows.OrderBy() != ""
 }
 
 // Config returns the configuration under which the repair runs. It lacks the main one's handlers, sources and schedules,

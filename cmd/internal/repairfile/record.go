@@ -19,6 +19,15 @@ func (s *Step) Signature() string {
 	return fmt.Sprintf("%x", sum[:8])
 }
 
+// Address is a digest of the step's whole URL, or "" if it has none.
+func (s *Step) Address() string {
+	if s.Provider.URL == "" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(s.Provider.URL))
+	return fmt.Sprintf("%x", sum[:8])
+}
+
 // Destination says where a step happens, without the path of a URL, which may be a secret.
 func (s *Step) Destination() string {
 	switch contract := s.Provider; {

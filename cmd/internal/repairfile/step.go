@@ -32,6 +32,9 @@ type Step struct {
 // IsStatement reports whether the step happens in the database, so that no export could tell of it.
 func (s *Step) IsStatement() bool { return s.Provider.Statement != "" }
 
+// IsUndo reports whether the step takes another one back.
+func (s *Step) IsUndo() bool { return strings.HasSuffix(s.Kind, "."+s.Name+".undo") }
+
 // Mentions reports whether the step's SQL or program has a name as a word.
 func (s *Step) Mentions(name string) bool {
 	word := regexp.MustCompile(`(^|[^\pL\pN_])` + regexp.QuoteMeta(name) + `($|[^\pL\pN_])`)
@@ -117,6 +120,12 @@ func (f *File) readStep(path string, table map[string]any) (*Step, error) {
 	case step.Per == "rows":
 		refuse("per", `a group has its rows under "rows": give this column another name`,
 			`um grupo tem suas linhas em "rows": dê outro nome a esta coluna`)
+	}
+	if columns := f.GroupColumns(); slices.Contains(columns, step.Per) && step.Per != columns[len(columns)-1] {
+		f.Warnings = append(f.Warnings, f.errorAt(path+".per", bilingual.Errorf(
+			"step %s happens together with the other steps per %s, and so before those per %s: put it beside them",
+			"o passo %s acontece junto com os outros passos por %s, e portanto antes dos por %s: ponha-o ao lado deles",
+			step.Name, step.Per, columns[len(columns)-1])))
 	}
 	hasOtherLog := func(earlier *Step) bool {
 		return earlier.Effect.Log != nil && isOfGroup(earlier) != isOfGroup(step)

@@ -40,6 +40,7 @@ func (t *Tally) Candidates() (keys []string) {
 
 // ChooseCanary returns the keys of so many rows that are still as planned. Those that have begun come first, and then
 // those that add a step which the canary lacks. It returns none if all candidates have changed.
+// A file that keeps a sequence gets its first rows.
 func (t *Tally) ChooseCanary(ctx context.Context, h *Handler, rows int) ([]string, error) {
 	var positions []int64
 	for _, offered := range t.candidates {
@@ -53,10 +54,16 @@ func (t *Tally) ChooseCanary(ctx context.Context, h *Handler, rows int) ([]strin
 	addsStep := func(offered candidate) bool {
 		return slices.ContainsFunc(offered.kinds, func(kind string) bool { return !slices.Contains(kinds, kind) })
 	}
-	for _, isWanted := range []func(candidate) bool{
+	preferences := []func(candidate) bool{
 		func(offered candidate) bool { return offered.hasBegun }, addsStep, func(candidate) bool { return true },
-	} {
-		for _, offered := range t.candidates {
+	}
+	candidates := t.candidates
+	if h.keepsSequence {
+		preferences = preferences[2:]
+		candidates = candidates[:min(len(candidates), rows+spareCandidates)]
+	}
+	for _, isWanted := range preferences {
+		for _, offered := range candidates {
 			isFree := !isLeft[offered.position] && !slices.Contains(keys, offered.key)
 			if len(keys) < rows && isFree && isWanted(offered) {
 				keys = append(keys, offered.key)

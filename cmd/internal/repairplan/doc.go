@@ -1,7 +1,7 @@
 // Package repairplan turns the rows of a repair file into events, and says from the ledger how far each has come. It
-// sends nothing: ordinary replays over those events do. Package cmd asks the questions and prints.
+// sends nothing: ordinary replays over those events do. Package filerun asks the questions and prints.
 //
-// Start reading at event.go, then at store.go and handler.go.
+// Start reading at event.go, then at store.go and handler.go. The proof begins at survey.go, and ends at account.go.
 //
 // # The lists
 //

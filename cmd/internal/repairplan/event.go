@@ -35,40 +35,6 @@ func idOfEvent(repair, key string, version int64) string {
 	return fmt.Sprint(repair, "@", version, strings.TrimPrefix(key, repair))
 }
 
-// payload is that of any event of a repair. An event that the newest plan does not have is an empty object.
-type payload struct {
-	// Values are the columns of a row. A group has only its own column here.
-	Values json.RawMessage `json:"values,omitempty"`
-	// Per and Members belong to a group.
-	Per     string   `json:"per,omitempty"`
-	Members []member `json:"members,omitempty"`
-	// Done has the names of the steps that an undo takes back, and Answers what those have left in the ledger.
-	Done    []string `json:"done,omitempty"`
-	Answers answers  `json:"answers,omitempty"`
-}
-
-// answers has values of earlier steps, by names such as "refund_receipt".
-type answers map[string]json.RawMessage
-
-// member is a row of a group.
-type member struct {
-	Position int64           `json:"position"`
-	Values   json.RawMessage `json:"values"`
-	Answers  answers         `json:"answers,omitempty"`
-}
-
-const emptyPayload = "{}"
-
-// parsePayload takes a row's values as they stand, because decoding a million rows would take longer than reading them.
-func parsePayload(list List, text string) (parsed payload, err error) {
-	if list != Rows {
-		err = json.Unmarshal([]byte(text), &parsed)
-	} else if values := gjson.Get(text, "values"); values.Exists() {
-		parsed.Values = json.RawMessage(values.Raw)
-	}
-	return parsed, err
-}
-
 // event is a row, a group or an undo, with what the ledger has for it.
 type event struct {
 	list              List
@@ -80,6 +46,8 @@ type event struct {
 	payload
 	// entries has the effects of the row or group and those of its undo, by their kinds.
 	entries map[string]entry
+	// marks is what earlier runs have noted of a row.
+	marks rowMarks
 }
 
 // Outcome says what has become of a step for a row.
@@ -119,7 +87,15 @@ type entry struct {
 	// arrive.
 	TakesNewValues bool
 	Answer         json.RawMessage
-	At             time.Time
+	// At is when the effect left. If it has not, it is when its outcome last changed.
+	At time.Time
+
+	// Execution names the apply that has last tried the effect.
+	Execution string
+	// RetriedSince is the time of the first attempt, if a provider that deduplicates may have acted on that one.
+	RetriedSince *time.Time
+	// Content and Context are what its request was made of. They are read only once the file has been edited.
+	Content, Context json.RawMessage
 }
 
 func (e *event) hasEntry(matches func(entry) bool) bool {
@@ -134,6 +110,19 @@ func (e *event) hasEntry(matches func(entry) bool) bool {
 // hasBegun reports whether the event's values are fixed.
 func (e *event) hasBegun() bool {
 	return e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo == e.list.IsUndo() })
+}
+
+// isOwed reports whether a row gets its steps whatever the query says, because it has begun or a person has said so.
+func (e *event) isOwed() bool { return e.hasBegun() || e.marks.isPinned() }
+
+// isUntouched reports whether no step of the row is known to have happened, and none was given up.
+func (e *event) isUntouched() bool {
+	return !e.hasEntry(func(found entry) bool { return found.Outcome == Done || found.Outcome == Discarded })
+}
+
+// stands reports whether the repair has done a step for the event, and has not taken it back.
+func (e *event) stands(kind string) bool {
+	return e.entries[kind].Outcome == Done && e.entries[kind+".undo"].Outcome != Done
 }
 
 // mayHaveHappened is like hasBegun, but a reviewer who resends an effect has said that it did not happen.
@@ -179,10 +168,6 @@ func (e *event) label() string {
 	}
 	_, id, _ := strings.Cut(e.Key, "/")
 	return id
-}
-
-func cell(values []byte, column string) gjson.Result {
-	return gjson.GetBytes(values, gjson.Escape(column))
 }
 
 // StepState is a step that an event wants.

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -39,8 +41,8 @@ type exporter struct {
 	hasPurgedGroup bool
 }
 
-// Export writes a line for each row that a plan has had: its values, and the outcome, receipt and time of each step.
-// Times are in UTC. It needs only Reprise's tables.
+// Export writes a line for each row that a plan has had: its values, the outcome, receipt and time of each step,
+// its standing in the account, and the receipt and time of each undo. Times are in UTC. It needs only Reprise's tables.
 func (r *Repair) Export(ctx context.Context, format string, w io.Writer) error {
 	return withReader(ctx, r.Pool, r.record, func(events reader) error {
 		x := exporter{Repair: r, events: events, out: export.NewCSVAs(w, format), groupsOf: map[int64][]int64{}}
@@ -70,11 +72,7 @@ func (x *exporter) writeHead(ctx context.Context) error {
 		return err
 	}
 	x.columns = slices.DeleteFunc(stored, func(column string) bool { return column == "id" })
-	x.steps = slices.Clone(x.File.Steps)
-	for _, name := range x.FormerSteps() {
-		kind := x.File.Name + "." + name
-		x.steps = append(x.steps, &repairfile.Step{Name: name, Kind: kind, Per: x.events.Steps[kind].Per})
-	}
+	x.steps = x.stepsWithFormer()
 	x.out.Text("id")
 	x.out.Text(x.columns...)
 	for _, step := range x.steps {
@@ -83,7 +81,37 @@ func (x *exporter) writeHead(ctx context.Context) error {
 			x.out.Text(step.Name + " group")
 		}
 	}
+	// Later columns stand at the end, so that a program finds the earlier ones in their places.
+	x.out.Text("account", "new values")
+	for _, step := range x.steps {
+		if x.hasUndo(step) {
+			x.out.Text(step.Name+" undo outcome", step.Name+" undo receipt", step.Name+" undo time")
+		}
+	}
 	return x.out.End()
+}
+
+func (x *exporter) hasUndo(step *repairfile.Step) bool {
+	return step.Undo != nil || slices.Contains(x.begunKinds, step.Kind+".undo")
+}
+
+// writeUndo takes the row or group for which the step has happened, or nil.
+func (x *exporter) writeUndo(step *repairfile.Step, e *event) {
+	var undo entry
+	if e != nil {
+		undo = e.entries[step.Kind+".undo"]
+	}
+	x.out.Text(string(undo.Outcome))
+	if undo.Outcome != Done {
+		x.out.Text("", "")
+		return
+	}
+	var receipt []byte
+	if step.Undo != nil {
+		_, receipt = step.Undo.Provider.ReadStored(undo.Answer)
+	}
+	x.writeValue(gjson.ParseBytes(receipt))
+	x.out.Text(undo.At.UTC().Format(time.RFC3339))
 }
 
 func (x *exporter) writePage(ctx context.Context, rows []*event) error {
@@ -102,28 +130,78 @@ func (x *exporter) writePage(ctx context.Context, rows []*event) error {
 		statesAt[one.Position] = one.states(x.File)
 	}
 	for _, row := range rows {
-		x.out.Text(row.label())
-		for _, column := range x.columns {
-			x.writeValue(cell(row.Values, column))
-		}
-		for _, step := range x.steps {
+		// Each step has happened for the row itself, or for one of its groups.
+		subjects := make([]*event, len(x.steps))
+		for i, step := range x.steps {
 			if step.Per == "" {
-				x.writeStep(step, row, statesAt[row.Position])
-				continue
+				subjects[i] = row
 			}
-			var telling *event
 			for _, position := range x.groupsOf[row.Position] {
-				if groupAt[position].Per == step.Per {
-					telling = groupAt[position]
+				if groupAt[position].Per == step.Per && step.Per != "" {
+					subjects[i] = groupAt[position]
 				}
 			}
-			x.writeGroupStep(step, row, telling, statesAt)
 		}
-		if err := x.out.End(); err != nil {
+		if err := x.writeRow(row, subjects, statesAt); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (x *exporter) writeRow(row *event, subjects []*event, statesAt map[int64][]StepState) error {
+	x.out.Text(row.label())
+	given := answers{}
+	for _, subject := range slices.Concat([]*event{row}, subjects) {
+		if subject != nil && subject.Set != nil {
+			maps.Copy(given, subject.newValuesOf(member{Values: row.Values}))
+		}
+	}
+	var changes []string
+	for _, column := range x.columns {
+		value := cell(row.Values, column)
+		if given[column] != nil {
+			changes = append(changes, column+": "+value.Raw+" → "+string(given[column]))
+			value = x.sentValue(row, subjects, column, gjson.ParseBytes(given[column]))
+		}
+		x.writeValue(value)
+	}
+	for i, step := range x.steps {
+		if step.Per == "" {
+			x.writeStep(step, row, statesAt[row.Position])
+		} else {
+			x.writeGroupStep(step, row, subjects[i], statesAt)
+		}
+	}
+	x.out.Text(string(row.marks.Standing), strings.Join(changes, "; "))
+	for i, step := range x.steps {
+		if x.hasUndo(step) {
+			x.writeUndo(step, subjects[i])
+		}
+	}
+	return x.out.End()
+}
+
+// sentValue returns a column that a reviewer has changed, as the first request that uses it had it. Without such a
+// request it goes by the first statement.
+func (x *exporter) sentValue(row *event, subjects []*event, column string, given gjson.Result) gjson.Result {
+	for _, isStatement := range []bool{false, true} {
+		for i, step := range x.File.Steps {
+			subject := subjects[i]
+			hasBegun := subject != nil && subject.entries[step.Kind].HasBegun
+			if !hasBegun || step.IsStatement() != isStatement || !step.Uses(column) {
+				continue
+			}
+			content := contentOf(step, subject.withNewValues())
+			for _, told := range gjson.GetBytes(content, "rows").Array() {
+				if step.Per != "" && told.Get("id").Raw == cell(row.Values, "id").Raw {
+					content = []byte(told.Raw)
+				}
+			}
+			return cell(content, column)
+		}
+	}
+	return given
 }
 
 func (x *exporter) writeGroupStep(step *repairfile.Step, row, telling *event, statesAt map[int64][]StepState) {
@@ -152,9 +230,8 @@ func (x *exporter) writeStep(step *repairfile.Step, e *event, states []StepState
 	} else if !isKnown && e.isPurged() {
 		outcome = Purged
 	}
-	if undo := e.entries[step.Kind+".undo"]; undo.Outcome == Done {
+	if e.entries[step.Kind+".undo"].Outcome == Done {
 		outcome = Undone
-		found.At = undo.At
 	}
 	x.out.Text(string(outcome))
 	var receipt []byte

@@ -3,12 +3,14 @@ package repairplan
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 )
@@ -33,15 +35,18 @@ func (r *Repair) PlanGroups(ctx context.Context) (Changes, error) {
 type group struct {
 	key  string
 	rows []*event // These are the rows behind its members.
-	at   time.Time
+	// waiting has the positions of the rows that hold it.
+	waiting []int64
+	at      time.Time
 	payload
-	isHeld bool
+	// isHeld says that it waits for a row, and awaitsGroups that it waits for the groups of an earlier column.
+	isHeld, awaitsGroups bool
 }
 
 // byValueSQL lets the database sort, because a list may have more rows than this process should hold.
 const byValueSQL = `
 	select posicao from evento_arquivado where posicao between @first and @last and payload ? 'values'
-	order by (payload -> 'values' ->> @column::text) collate "C", posicao`
+	order by coalesce(payload -> 'set' -> '' ->> @column::text, payload -> 'values' ->> @column::text) collate "C", posicao`
 
 // eachEndedGroup visits the groups that can be told, in pages. It notes the others in the survey.
 func (r *Repair) eachEndedGroup(ctx context.Context, events reader, s *Survey, visit func([]wantedEvent) error) error {
@@ -83,11 +88,25 @@ func (r *Repair) stepsPer(column string) []*repairfile.Step {
 
 // asMember returns a row as its group would have it, and whether any of the group's steps would tell of it.
 func (r *Repair) asMember(row *event, states []StepState, steps []*repairfile.Step) (member, bool) {
-	joined := member{Position: row.Position, Values: row.Values}
+	joined := member{Position: row.Position, Values: row.withNewValues().Values}
 	// Nothing has happened for such a row, so no message may speak of it.
 	hasSkippedAll := r.File.Steps[0].Per == "" && len(states) == 0
 	isVoid := row.Values == nil || hasSkippedAll || row.isTakenBack() || hasOutcome(states, isDiscarded)
 	return joined, !isVoid && slices.ContainsFunc(steps, joined.isToldBy)
+}
+
+// awaitsEarlierGroups says how a row stands with the steps for other columns that come before those for this one.
+func (r *Repair) awaitsEarlierGroups(s *Survey, row *event, states []StepState, column string) (waits, isGivenUp bool) {
+	for _, earlier := range r.File.GroupColumns() {
+		if earlier == column {
+			break
+		}
+		if _, isMember := r.asMember(row, states, r.stepsPer(earlier)); isMember {
+			waits = waits || !s.groups.ended[earlier].has(row.Position)
+			isGivenUp = isGivenUp || s.groups.void[earlier].has(row.Position)
+		}
+	}
+	return waits, isGivenUp
 }
 
 // addToGroups adds a row to the last group, or begins a new one. Rows come sorted by their value.
@@ -97,9 +116,20 @@ func (r *Repair) addToGroups(
 	column := steps[0].Per
 	states := row.states(r.File)
 	joined, isTold := r.asMember(row, states, steps)
-	value := cell(row.Values, column)
-	isGone := s.isLeft(row) && !s.foundChanged.has(row.Position)
-	if !isTold || isGone || value.Type == gjson.Null {
+	value := cell(joined.Values, column)
+	if s.groups.toldBy[column].has(row.Position) {
+		return groups
+	}
+	if column != r.File.GroupColumns()[0] && s.groups.told.has(row.Position) {
+		// What a reviewer has given the row in an earlier group holds for the later ones.
+		given := maps.Clone(s.groups.newValues[row.Position])
+		delete(given, column)
+		joined.Values = replaced(joined.Values, given)
+		joined.IsOwed = true
+	}
+	isGone := s.isLeft(row) && !s.foundChanged.has(row.Position) && !s.holdsGroup(row)
+	waits, isGivenUp := r.awaitsEarlierGroups(s, row, states, column)
+	if !isTold || isGone || isGivenUp || row.marks.IsRedone || value.Type == gjson.Null {
 		return groups
 	}
 	if key := keyOfGroup(r.File.Name, column, value); len(groups) == 0 || groups[len(groups)-1].key != key {
@@ -107,8 +137,10 @@ func (r *Repair) addToGroups(
 		groups = append(groups, &group{key: key, at: row.At, payload: payload{Per: column, Values: values}})
 	}
 	current := groups[len(groups)-1]
-	if s.isLeft(row) || !row.hasEnded(states) {
-		current.isHeld = true
+	if isOpen := s.isLeft(row) || !row.hasEnded(states) || s.holdsGroup(row); isOpen || waits {
+		current.isHeld = current.isHeld || isOpen
+		current.awaitsGroups = current.awaitsGroups || waits
+		current.waiting = append(current.waiting, row.Position)
 		return groups
 	}
 	var lacking string
@@ -151,21 +183,38 @@ func (r *Repair) judgeGroups(ctx context.Context, events reader, s *Survey, grou
 			}
 			for _, row := range one.rows {
 				if !isMember[row.Position] {
-					s.doubt(&s.Late, row, "late", []byte(one.Per))
+					s.noteLate(row, one.Per)
 				}
 			}
-		case one.isHeld || s.openGroups[one.key]:
+		case one.isHeld || one.awaitsGroups || s.openGroups[one.key]:
+			s.hasGroupsHeldByRows = s.hasGroupsHeldByRows || one.isHeld || s.openGroups[one.key]
+			s.noteToTell(one)
 			note(&s.HeldGroups, label)
 		default:
-			text, err := json.Marshal(one.payload)
-			if err != nil {
-				return err
-			}
+			s.noteToTell(one)
 			if earlier == nil || !earlier.awaitsReview() {
 				note(&s.UntoldGroups, label)
 			}
-			page = append(page, wantedEvent{key: one.key, text: string(text), version: 1, at: one.at})
+			page = append(page, wantedEvent{key: one.key, payload: one.payload, version: 1, at: one.at})
 		}
 	}
 	return visit(page)
+}
+
+// noteLate names a row that its group's message lacked. Once it is called right, the steps for later columns go on.
+func (s *Survey) noteLate(row *event, column string) {
+	if s.isAnswered(row, verdictOn(row, "late", []byte(column))) {
+		s.groups.ended.add(column, row.Position)
+	} else {
+		s.name(&s.Late, account.Late, row)
+	}
+}
+
+func (s *Survey) noteToTell(untold *group) {
+	for _, position := range untold.waiting {
+		s.groups.toTell.add(position)
+	}
+	for _, row := range untold.rows {
+		s.groups.toTell.add(row.Position)
+	}
 }

@@ -18,6 +18,13 @@ type Handler struct {
 	File *repairfile.File
 	// Connect returns the pool for the file's query.
 	Connect func(context.Context) (*pgxpool.Pool, error)
+
+	keepsSequence bool
+}
+
+// NewHandler returns the handler of a file.
+func NewHandler(file *repairfile.File, connect func(context.Context) (*pgxpool.Pool, error)) *Handler {
+	return &Handler{File: file, Connect: connect, keepsSequence: file.KeepsSequence()}
 }
 
 // Name is the repair's.
@@ -57,6 +64,11 @@ func (h *Handler) Relations(ctx context.Context, pool *pgxpool.Pool) ([]uint32, 
 	return h.File.Rows.Relations(ctx, pool)
 }
 
+// KeepsSequence reports whether the engine has to take the events of a type one after the other.
+func (h *Handler) KeepsSequence(eventType string) bool {
+	return h.keepsSequence && eventType == h.File.Name+"."+string(Rows)
+}
+
 // Project returns the steps of each event as its effects.
 func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Result, error) {
 	return replay.Each(events, func(e replay.Event) (result replay.Result) {
@@ -74,6 +86,7 @@ func (h *Handler) Project(_ context.Context, events []replay.Event) ([]replay.Re
 
 // wantedSteps returns the steps for an event in their sequence, without outcomes.
 func wantedSteps(file *repairfile.File, list List, planned payload) (wanted []StepState) {
+	planned = planned.withNewValues()
 	for _, step := range file.Steps {
 		if planned.Values == nil || step.Per != planned.Per {
 			continue
@@ -91,6 +104,9 @@ func wantedSteps(file *repairfile.File, list List, planned payload) (wanted []St
 }
 
 func isMeantFor(step *repairfile.Step, planned payload) bool {
+	if planned.Kept[step.Kind] != nil {
+		return true
+	}
 	if step.Per != "" {
 		return slices.ContainsFunc(planned.Members, func(row member) bool { return row.isToldBy(step) })
 	}
@@ -102,7 +118,11 @@ func (m member) isToldBy(step *repairfile.Step) bool {
 	return step.When == "" || cell(m.Values, step.When).Bool()
 }
 
+// contentOf takes a payload that has its new values.
 func contentOf(step *repairfile.Step, planned payload) json.RawMessage {
+	if kept := planned.Kept[step.Kind]; kept != nil {
+		return kept
+	}
 	if step.Per == "" {
 		return planned.Values
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/rowquery"
 )
 
 // A page has at most so many events. Groups come in smaller pages, because each holds its rows.
@@ -20,16 +21,26 @@ const (
 const (
 	selectEventSQL = `
 		select event.posicao, event.versao, event.pedido_id, event.ocorrido_em, event.payload::text,
-			(event.metadados_origem ? 'apagado') is true`
+			(event.metadados_origem ? 'apagado') is true, coalesce(line.situacao, ''), line.saiu_de,
+			coalesce(line.ausencia, ''), coalesce(line.consulta, ''), line.refaz is true, line.refeita is true`
+	withMarksSQL = `
+		left join lateral (select * from reparo_linha where posicao = event.posicao offset 0) line on true`
 	atPositionsSQL = selectEventSQL + `
 		from unnest($1::bigint[]) with ordinality wanted(position, place),
-			lateral (select * from evento_arquivado where posicao = wanted.position offset 0) event
+			lateral (select * from evento_arquivado where posicao = wanted.position offset 0) event` + withMarksSQL + `
 		order by wanted.place`
+	withIDsSQL = selectEventSQL + `
+		from unnest($1::text[]) wanted(id), lateral (select * from evento_arquivado where id = wanted.id offset 0) event` +
+		withMarksSQL
 	// newestOfKeysSQL tests the position as a sum, so that the planner goes by the key.
 	newestOfKeysSQL = selectEventSQL + `
 		from unnest(@keys::text[]) wanted(key), lateral (
 			select * from evento_arquivado where pedido_id = wanted.key and posicao + 0 between @first and @last
-			order by versao desc limit 1) event`
+			order by versao desc limit 1) event` + withMarksSQL
+	roundsOfKeysSQL = selectEventSQL + `
+		from unnest(@keys::text[]) wanted(key), lateral (
+			select * from evento_arquivado where pedido_id = wanted.key and posicao + 0 between @first and @last
+			order by versao offset 0) event` + withMarksSQL
 
 	entriesSQL = `
 		select wanted.place, case
@@ -42,8 +53,13 @@ const (
 				else 'done' end,
 			has_begun, (entry.motivo = 'retirado') is true, entry.estado = 'reservado' and entry.livre and entry.reenvio,
 			entry.estado = 'incerto' and not entry.pode_ter_saido, entry.resultado::text,
-			coalesce(case when entry.tentativa_em is null and entry.desfecho = 'aplicado' then entry.primeira_tentativa_em end,
-				entry.atualizado_em)
+			coalesce(case when entry.desfecho in ('aplicado', 'confirmado') or entry.estado = 'incerto'
+				then coalesce(entry.tentativa_em, entry.primeira_tentativa_em) end, entry.atualizado_em),
+			entry.execucao_id,
+			case when entry.ao_falhar = 'liberar' and entry.tentativas > 1 and entry.reaberto is not true
+				then entry.primeira_tentativa_em end,
+			case when @with_contents then entry.conteudo::text end,
+			case when @with_contents then entry.contexto::text end
 		from unnest(@keys::text[]) with ordinality wanted(key, place), lateral (
 			select found.*, reparo_iniciou(execucao_id, estado, desfecho, livre, pode_ter_saido) as has_begun
 			from efeito_aplicado found where chave = wanted.key offset 0) entry`
@@ -56,6 +72,8 @@ const (
 type reader struct {
 	tx pgx.Tx
 	record
+	// readsContents gives each entry the content with which it was sent.
+	readsContents bool
 }
 
 // withReader lends a reader whose statements see what has been committed when each begins.
@@ -66,14 +84,16 @@ func withReader(ctx context.Context, pool *pgxpool.Pool, of record, read func(re
 		if err != nil {
 			return err
 		}
-		return read(reader{tx, of})
+		return read(reader{tx: tx, record: of})
 	})
 }
 
 func (r reader) read(ctx context.Context, sql string, args ...any) ([]*event, error) {
 	events, err := db.Collect(ctx, r.tx, func(row pgx.CollectableRow) (*event, error) {
 		e := new(event)
-		err := row.Scan(&e.Position, &e.Version, &e.Key, &e.At, &e.Text, &e.IsErased)
+		err := row.Scan(&e.Position, &e.Version, &e.Key, &e.At, &e.Text, &e.IsErased,
+			&e.marks.Standing, &e.marks.LeftQueries, &e.marks.Absence, &e.marks.Query,
+			&e.marks.IsOfRedo, &e.marks.IsRedone)
 		if err == nil {
 			e.list = r.listAt(e.Position)
 			e.payload, err = parsePayload(e.list, e.Text)
@@ -113,16 +133,16 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 	if len(keys) == 0 {
 		return nil
 	}
-	rows, err := r.tx.Query(ctx, entriesSQL, pgx.StrictNamedArgs{"keys": keys})
+	rows, err := r.tx.Query(ctx, entriesSQL, pgx.StrictNamedArgs{"keys": keys, "with_contents": r.readsContents})
 	if err != nil {
 		return err
 	}
 	var number int
 	var found entry
-	var answer []byte
+	var answer, content, requestContext []byte
 	cells := []any{
 		&number, &found.Outcome, &found.HasBegun, &found.IsWithdrawn, &found.IsResent, &found.TakesNewValues,
-		&answer, &found.At,
+		&answer, &found.At, &found.Execution, &found.RetriedSince, &content, &requestContext,
 	}
 	_, err = pgx.ForEachRow(rows, cells, func() error {
 		at := places[number-1]
@@ -131,6 +151,8 @@ func (r reader) addEntries(ctx context.Context, events []*event) error {
 		}
 		found.IsUndo = r.Steps[at.kind].IsUndo
 		found.Answer = answer
+		found.Content = content
+		found.Context = requestContext
 		at.event.entries[at.kind] = found
 		return nil
 	})
@@ -145,7 +167,8 @@ func (r reader) at(ctx context.Context, positions []int64) ([]*event, error) {
 	return r.read(ctx, atPositionsSQL, positions)
 }
 
-// newest returns, by key, the newest event that a list has for some keys.
+// newest returns, by key, the newest event that a list has for some keys. If that is a redo which was undone, and
+// something is left of an earlier round, it returns that round. Otherwise the row would pass for an untouched one.
 func (r reader) newest(ctx context.Context, list List, keys []string) (map[string]*event, error) {
 	byKey := make(map[string]*event, len(keys))
 	if r.Lists[list].Events == 0 || len(keys) == 0 {
@@ -153,10 +176,45 @@ func (r reader) newest(ctx context.Context, list List, keys []string) (map[strin
 	}
 	first := r.firstOf(list)
 	events, err := r.read(ctx, newestOfKeysSQL, pgx.StrictNamedArgs{"keys": keys, "first": first, "last": first + MostRows})
+	var undoneRedos []string
 	for _, e := range events {
 		byKey[e.Key] = e
+		if e.marks.IsOfRedo && e.isWhollyUndone() {
+			undoneRedos = append(undoneRedos, e.Key)
+		}
+	}
+	if err != nil || len(undoneRedos) == 0 {
+		return byKey, err
+	}
+	rounds, err := r.read(ctx, roundsOfKeysSQL, pgx.StrictNamedArgs{
+		"keys": undoneRedos, "first": first, "last": first + MostRows,
+	})
+	for _, round := range rounds {
+		if round.hasBegun() && !round.isWhollyUndone() {
+			byKey[round.Key] = round
+		}
 	}
 	return byKey, err
+}
+
+// eachFoundWithEvent visits the rows of the query in pages, each with its newest event or nil.
+func (r *Repair) eachFoundWithEvent(ctx context.Context, events reader, visit func([]rowquery.Row, []*event) error,
+) error {
+	return r.eachFound(ctx, func(found []rowquery.Row) error {
+		keys := make([]string, len(found))
+		for i, row := range found {
+			keys[i] = keyOfRow(events.Name, *row.ID)
+		}
+		known, err := events.newest(ctx, Rows, keys)
+		if err != nil {
+			return err
+		}
+		planned := make([]*event, len(found))
+		for i, key := range keys {
+			planned[i] = known[key]
+		}
+		return visit(found, planned)
+	})
 }
 
 // each visits the events of a list in pages. It spares those that skipped has, which may be nil.
@@ -219,9 +277,21 @@ func (s *positionSet) add(position int64) {
 }
 
 func (s *positionSet) has(position int64) bool {
-	if s == nil {
+	if s == nil || position < s.first {
 		return false
 	}
 	offset := int(position - s.first)
 	return offset/64 < len(s.words) && s.words[offset/64]&(1<<(offset%64)) != 0
+}
+
+// positionSets has a set for each of some names, such as standings. A name without positions needs no entry.
+type positionSets[Name comparable] map[Name]*positionSet
+
+func (sets positionSets[Name]) add(name Name, position int64) {
+	if sets[name] == nil {
+		// Each list begins at a multiple of its length, and positions are negative.
+		offset := (position%positionsOfList + positionsOfList) % positionsOfList
+		sets[name] = newPositionSet(position - offset)
+	}
+	sets[name].add(position)
 }

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-
-	"reprise.dev/reprise/ledger/canonical"
 )
 
 // FindLeft returns those of some events whose steps must not happen. The engine asks before it sends for them.
@@ -42,7 +40,7 @@ func (h *Handler) FindLeft(ctx context.Context, positions []int64, asksTables bo
 	}
 	differing := map[int64]bool{}
 	for _, asked := range questions {
-		if today[asked.id] == nil || !canonical.Equal(today[asked.id], asked.planned) {
+		if today[asked.id] == nil || !isSameText(today[asked.id], asked.planned) {
 			differing[asked.position] = true
 		}
 	}
@@ -62,7 +60,7 @@ func (h *Handler) FindLeft(ctx context.Context, positions []int64, asksTables bo
 // mayBeLeft reports whether the query is asked before the event goes on. A group is, only until it has begun.
 func (e *event) mayBeLeft() bool {
 	if e.list == Rows {
-		return !e.mayHaveHappened()
+		return !e.mayHaveHappened() && !e.marks.isPinned()
 	}
 	return e.list == Groups && !e.hasBegun()
 }
@@ -111,7 +109,7 @@ func (r reader) findQuestions(ctx context.Context, positions []int64, isLeft map
 			switch row := rowAt[planned.Position]; {
 			case row == nil || row.isTakenBack() || row.IsErased:
 				isLeft[group.Position] = true
-			case !row.hasBegun():
+			case !row.isOwed() && !planned.IsOwed:
 				questions = append(questions, question{group.Position, row.label(), planned.Values})
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -58,6 +59,10 @@ type recordedStep struct {
 	IsStatement, IsUndo bool
 	// Signatures has one for each form that the step has had.
 	Signatures []string
+	// Signature and Address are those of the newest form, and Addresses has each URL that the step has had.
+	Signature string   `json:",omitempty"`
+	Address   string   `json:",omitempty"`
+	Addresses []string `json:",omitempty"`
 	// MatchedAt is nil until somebody gives an export for the step's log. Then it is the GrownAt of the step's list as
 	// the export has met it, or zero while it has met none.
 	MatchedAt *time.Time `json:",omitempty"`
@@ -67,6 +72,14 @@ type recordedList struct {
 	Events int64
 	// GrownAt is like ChangedAt, but for the plans that have only lost events.
 	ChangedAt, GrownAt time.Time
+	// MendedAt is when a reviewer last gave one of its events new values.
+	MendedAt time.Time
+	// OrderBy is the clause by which the rows stand in the list. IsOutOfSequence says that the query wants another
+	// sequence by now.
+	OrderBy         *string
+	IsOutOfSequence bool
+	// ShownRedo is a digest of the redo that was shown last, until somebody agrees to one.
+	ShownRedo string
 }
 
 const recordsSQL = `
@@ -97,9 +110,14 @@ type Repair struct {
 	Pool, Tables *pgxpool.Pool
 	// Progress gets the number of rows that a long reading has passed.
 	Progress func(rows int64)
+	// Meaning is the file as a replay stores it, and Functions has what its statements call now.
+	Meaning   replay.Meaning
+	Functions repair.Functions
 
 	columns []rowquery.Column
-	record  record
+	// mayHideRows says that the file's statements may take a row out of the query which is not their own.
+	mayHideRows bool
+	record      record
 	// begunKinds has the kinds of which the ledger has any effect.
 	begunKinds []string
 }
@@ -146,6 +164,9 @@ func (r *Repair) ChangedAt(list List) time.Time { return r.record.Lists[list].Ch
 // GrownAt returns when a plan last added an event to a list, or gave one other values.
 func (r *Repair) GrownAt(list List) time.Time { return r.record.Lists[list].GrownAt }
 
+// MendedAt returns when a reviewer last gave new values to an event of a list.
+func (r *Repair) MendedAt(list List) time.Time { return r.record.Lists[list].MendedAt }
+
 // NameOf returns the type of a list's events, after which its replays are named.
 func (r *Repair) NameOf(list List) string { return r.File.Name + "." + string(list) }
 
@@ -169,7 +190,15 @@ func (r *Repair) CheckQuery(ctx context.Context) (err error) {
 	if err := r.File.CheckColumns(r.columns); err != nil {
 		return asUsage(err)
 	}
-	return nil
+	statements := slices.Collect(maps.Values(r.File.Statements()))
+	var withoutID []string
+	for _, step := range r.File.Steps {
+		if step.IsStatement() && step.Per == "" && !step.Uses("id") {
+			withoutID = append(withoutID, step.Provider.Statement)
+		}
+	}
+	r.mayHideRows, err = r.File.Rows.MayLoseRowsTo(ctx, r.Tables, statements, withoutID)
+	return r.blameRows(err)
 }
 
 func asUsage(err error) error { return bilingual.Errorf("%w", "%w", err).Because(replay.ErrUsage) }
@@ -212,39 +241,21 @@ func (r *Repair) recordedSteps() map[string]recordedStep {
 	all := map[string]recordedStep{}
 	maps.Copy(all, r.record.Steps)
 	for _, step := range r.File.AllSteps() {
-		signatures := all[step.Kind].Signatures
-		if !slices.Contains(signatures, step.Signature()) {
-			signatures = append(slices.Clip(signatures), step.Signature())
-		}
+		earlier := all[step.Kind]
 		all[step.Kind] = recordedStep{
-			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: !slices.Contains(r.File.Steps, step),
-			Signatures: signatures, MatchedAt: all[step.Kind].MatchedAt,
+			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: step.IsUndo(), MatchedAt: earlier.MatchedAt,
+			Signature: step.Signature(), Signatures: withText(earlier.Signatures, step.Signature()),
+			Address: step.Address(), Addresses: withText(earlier.Addresses, step.Address()),
 		}
 	}
 	return all
 }
 
-// restSQL keeps the time at which a repair came to rest, so that a run which only looks does not put a purge off.
-const restSQL = `
-	update reparo set repousa_desde = case when @is_at_rest then greatest(coalesce(repousa_desde, clock_timestamp()),
-		(select max(criado_em) from reprocessamento where manipulador = @name and modo = 'aplicar')) end
-	where nome = @name`
-
-const isAtRestSQL = `
-	select coalesce(repousa_desde >= all (
-		select criado_em from reprocessamento where manipulador = @name and modo = 'aplicar'), false)
-	from reparo where nome = @name`
-
-// IsAtRest reports whether a run has found the repair complete, and no apply has come since.
-func (r *Repair) IsAtRest(ctx context.Context) (isAtRest bool, err error) {
-	err = r.Pool.QueryRow(ctx, isAtRestSQL, pgx.StrictNamedArgs{"name": r.File.Name}).Scan(&isAtRest)
-	return isAtRest, err
-}
-
-// SetAtRest records whether the repair has nothing left to do. A purge by age spares the rows of any other.
-func (r *Repair) SetAtRest(ctx context.Context, isAtRest bool) error {
-	_, err := r.Pool.Exec(ctx, restSQL, pgx.StrictNamedArgs{"name": r.File.Name, "is_at_rest": isAtRest})
-	return err
+func withText(texts []string, added string) []string {
+	if added == "" || slices.Contains(texts, added) {
+		return texts
+	}
+	return append(slices.Clip(texts), added)
 }
 
 // NoteFile adds the file to the record of a plan.

@@ -3,7 +3,6 @@ package repairplan
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -11,72 +10,62 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repairfile"
 )
 
 // Repeat says that some rows of a plan have had an equal step, under a name that the ledger cannot connect with its
 // own.
 type Repeat struct {
 	Step, Earlier string // These are kinds of effect.
-	Rows          repair.Keys
+	// IsEqual is false if the two steps share only their URL.
+	IsEqual bool
+	Rows    repair.Keys
 }
 
-// FindRepeats compares the unsent steps of a list with the equal steps of all repairs, this one among them.
-func (r *Repair) FindRepeats(ctx context.Context, list List) (repeats []Repeat, err error) {
-	all, err := db.Collect(ctx, r.Pool, pgx.RowToStructByName[record], recordsSQL+` order by nome`)
+// repeatsSQL names a row by its id, and a group by its value.
+const repeatsSQL = `
+	select found.tipo, found.anterior, found.igual, count(*), (array_agg(
+		coalesce(event.payload -> 'values' ->> (event.payload ->> 'per'), substring(event.pedido_id from '/(.*)'))
+		order by found.posicao))[1:20]
+	from (
+		select array_agg(position) as positions, array_agg(tipo_efeito) as kinds
+		from reprocessamento_efeito, unnest(posicoes) position
+		where execucao_id = @simulation and destino = 'applied') planned,
+		reparo_repetidos(@repair, planned.positions, planned.kinds) found,
+		lateral (select * from evento_arquivado where posicao = found.posicao offset 0) event
+	group by 1, 2, 3 order by 1, 2`
+
+// FindRepeats compares what a simulation would send with the steps of all repairs, this one among them.
+func (r *Repair) FindRepeats(ctx context.Context, simulation string) (repeats []Repeat, err error) {
+	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
+		repeats, err = db.Collect(ctx, tx, func(row pgx.CollectableRow) (repeat Repeat, err error) {
+			err = row.Scan(&repeat.Step, &repeat.Earlier, &repeat.IsEqual, &repeat.Rows.Count, &repeat.Rows.First)
+			return repeat, err
+		}, repeatsSQL, pgx.StrictNamedArgs{"simulation": simulation, "repair": r.File.Name})
+		return err
+	})
 	if err != nil {
-		return nil, fmt.Errorf("read the other repairs: %w", err)
-	}
-	for _, step := range r.File.Steps {
-		if list.IsUndo() || (step.Per != "") != list.isOfGroups() {
-			continue
-		}
-		for _, other := range all {
-			for _, kind := range slices.Sorted(maps.Keys(other.Steps)) {
-				twin := other.Steps[kind]
-				if kind == step.Kind || twin.IsUndo || !slices.Contains(twin.Signatures, step.Signature()) {
-					continue
-				}
-				repeat := Repeat{Step: step.Kind, Earlier: kind}
-				if err := r.findRepeated(ctx, list, other, &repeat); err != nil {
-					return nil, err
-				}
-				if repeat.Rows.Count > 0 {
-					repeats = append(repeats, repeat)
-				}
-			}
-		}
+		return nil, fmt.Errorf("look for steps that have run under other names: %w", err)
 	}
 	return repeats, nil
 }
 
-func (r *Repair) findRepeated(ctx context.Context, list List, other record, repeat *Repeat) error {
-	isUnsent := func(state StepState) bool { return state.Step.Kind == repeat.Step && state.Outcome == Unsent }
-	return withReader(ctx, r.Pool, r.record, func(events reader) error {
-		return events.each(ctx, list, nil, func(page []*event) error {
-			page = slices.DeleteFunc(page, func(e *event) bool {
-				return !slices.ContainsFunc(e.states(r.File), isUnsent)
-			})
-			var keys []string
-			for _, e := range page {
-				keys = append(keys, other.Name+strings.TrimPrefix(e.Key, r.File.Name))
-			}
-			twins, err := reader{events.tx, other}.newest(ctx, list, keys)
-			for i, key := range keys {
-				if twin := twins[key]; twin != nil && twin.mayHave(repeat.Earlier) {
-					note(&repeat.Rows, page[i].label())
-				}
-			}
-			return err
-		})
-	})
-}
+const unfinishedTwinsSQL = `
+	select nome from reparo other
+	where nome <> @name and exists (select from jsonb_each(passos) where value -> 'Signatures' ?| @signatures::text[])
+		and exists (select from reprocessamento where manipulador = other.nome and modo = 'aplicar'
+			and criado_em > coalesce(other.repousa_desde, '-infinity'))
+	order by nome`
 
-// mayHave reports whether a step may have happened for the event, and was not undone.
-func (e *event) mayHave(kind string) bool {
-	found := e.entries[kind]
-	isUnderWay := found.HasBegun && found.Outcome.isWork()
-	mayHaveLeft := found.Outcome.hasHappened() || found.Outcome == Uncertain || isUnderWay
-	return mayHaveLeft && e.entries[kind+".undo"].Outcome != Done
+// UnfinishedTwins returns the names of the other repairs that have a step equal to one of the file, and are not at
+// rest.
+func (r *Repair) UnfinishedTwins(ctx context.Context) ([]string, error) {
+	var signatures []string
+	for _, step := range r.File.Steps {
+		signatures = append(signatures, step.Signature())
+	}
+	return db.Collect(ctx, r.Pool, pgx.RowTo[string], unfinishedTwinsSQL,
+		pgx.StrictNamedArgs{"name": r.File.Name, "signatures": signatures})
 }
 
 // FormerSteps returns the names of the steps that have run, and that the file no longer has.
@@ -88,4 +77,14 @@ func (r *Repair) FormerSteps() (names []string) {
 		}
 	}
 	return slices.Sorted(slices.Values(names))
+}
+
+// stepsWithFormer returns the file's steps, and then a stand-in for each of the [Repair.FormerSteps].
+func (r *Repair) stepsWithFormer() []*repairfile.Step {
+	steps := slices.Clone(r.File.Steps)
+	for _, name := range r.FormerSteps() {
+		kind := r.File.Name + "." + name
+		steps = append(steps, &repairfile.Step{Name: name, Kind: kind, Per: r.record.Steps[kind].Per})
+	}
+	return steps
 }

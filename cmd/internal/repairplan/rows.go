@@ -22,35 +22,76 @@ const longestID = 400
 
 // PlanRows reads the query in one snapshot, and makes its rows the plan. A faulty row leaves the last plan as it was.
 func (r *Repair) PlanRows(ctx context.Context) (Changes, error) {
-	changes, err := r.store(ctx, Rows, func(w *writer) error {
-		told, err := w.toldRows(ctx)
-		if err != nil {
-			return err
+	if err := r.NoteVanishedRows(ctx); err != nil {
+		return Changes{}, err
+	}
+	changes, err := r.store(ctx, Rows, func(w *writer) error { return r.putFoundRows(ctx, w) })
+	if err == nil && r.IsOutOfSequence() {
+		var isForgotten bool
+		err = r.Pool.QueryRow(ctx, `select reparo_recomeca($1)`, r.File.Name).Scan(&isForgotten)
+		if isForgotten {
+			_, err = r.store(ctx, Rows, func(w *writer) error { return r.putFoundRows(ctx, w) })
 		}
-		w.isFixed = func(e *event) bool { return e.hasBegun() || told.has(e.Position) }
-		return r.eachFound(ctx, func(found []rowquery.Row) error {
-			if w.changes.Found == 0 {
-				if err := r.checkSteady(ctx, found[:min(len(found), steadySample)]); err != nil {
-					return err
-				}
-			}
-			page := make([]wantedEvent, len(found))
-			for i, row := range found {
-				// A row without a time gets one that no later plan changes, and that lies before any later restore.
-				page[i] = wantedEvent{
-					key: keyOfRow(w.Name, *row.ID), text: `{"values": ` + string(row.Values) + `}`, version: 1,
-					at: cmp.Or(row.Time, w.CreatedAt),
-				}
-			}
-			return w.put(ctx, page)
-		})
-	})
+	}
 	if key, isRepeated := errors.AsType[repeatedKeyError](err); isRepeated {
 		return changes, r.refuseRows("the id %q is found twice: make the query return one line for each thing to repair",
 			"o id %q aparece duas vezes: faça a consulta devolver uma linha para cada coisa a reparar",
 			strings.TrimPrefix(string(key), r.File.Name+"/"))
 	}
 	return changes, err
+}
+
+func (r *Repair) putFoundRows(ctx context.Context, w *writer) error {
+	told, err := w.toldRows(ctx)
+	if err != nil {
+		return err
+	}
+	w.isFixed = func(e *event) bool { return e.isOwed() || e.isHidden() || told.has(e.Position) }
+	isAscending := true
+	lastPosition := w.firstOf(Rows)
+	w.visitPlaced = func(position int64) {
+		isAscending = isAscending && position >= lastPosition
+		lastPosition = position
+	}
+	err = r.eachFound(ctx, func(found []rowquery.Row) error {
+		if w.changes.Found == 0 {
+			if err := r.checkSteady(ctx, found[:min(len(found), steadySample)]); err != nil {
+				return err
+			}
+		}
+		page := make([]wantedEvent, len(found))
+		for i, row := range found {
+			page[i] = w.eventOfRow(row, 1)
+		}
+		return w.put(ctx, page)
+	})
+	if err != nil {
+		return err
+	}
+	orderBy := r.File.Rows.OrderBy()
+	if isAscending {
+		return w.noteOfList(ctx, map[string]any{"OrderBy": orderBy, "IsOutOfSequence": false})
+	}
+	// Rows with equal sort keys may come in another sequence at each reading. Those keep that of their first plan.
+	planned := w.Lists[Rows].OrderBy
+	hasOtherClause := planned != nil && *planned != orderBy
+	if hasOtherClause || w.changes.New > 0 {
+		return w.noteOfList(ctx, map[string]any{"IsOutOfSequence": true})
+	}
+	return nil
+}
+
+// eventOfRow gives a row without a time one that no later plan changes, and that lies before any later restore.
+func (r record) eventOfRow(row rowquery.Row, version int64) wantedEvent {
+	return wantedEvent{
+		key: keyOfRow(r.Name, *row.ID), version: version, at: cmp.Or(row.Time, r.CreatedAt),
+		payload: payload{Values: row.Values},
+	}
+}
+
+// IsOutOfSequence reports whether the file asks for a sequence that its planned rows do not have.
+func (r *Repair) IsOutOfSequence() bool {
+	return r.File.KeepsSequence() && r.record.Lists[Rows].IsOutOfSequence
 }
 
 // eachFound visits the rows of the query, once it has checked them.

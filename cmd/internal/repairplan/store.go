@@ -13,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/ledger/canonical"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -34,9 +33,10 @@ func note(keys *repair.Keys, name string) {
 
 // wantedEvent is an event that a plan should have.
 type wantedEvent struct {
-	key, text string
-	version   int64
-	at        time.Time
+	key     string
+	version int64
+	at      time.Time
+	payload payload
 }
 
 // writer brings a list into line with a plan, in one transaction.
@@ -47,6 +47,10 @@ type writer struct {
 	isFixed func(*event) bool
 	wanted  *positionSet
 	changes Changes
+	// visitPlaced gets the position of each event that is not fixed, in the sequence of the plan. It may be nil.
+	visitPlaced func(position int64)
+	// keepsOthers says that the plan only adds to the list.
+	keepsOthers bool
 }
 
 // repeatedKeyError says that a plan has a key twice.
@@ -56,12 +60,20 @@ func (e repeatedKeyError) Error() string { return "repeated key " + string(e) }
 
 const (
 	createRecordSQL = `insert into reparo (nome) select $1 where not exists (select from reparo where nome = $1) on conflict do nothing`
-	storeStepsSQL   = `update reparo set passos = $2::jsonb where nome = $1`
-	storeListSQL    = `
+	// storeFileSQL makes the file the only one under which steps may leave. It keeps the texts that a later edit is
+	// compared with, because a replay stores only their beginnings.
+	storeFileSQL = `
+		update reparo set passos = @steps::jsonb, significado = @meaning::jsonb,
+			textos = (select jsonb_agg(distinct text) from jsonb_array_elements(textos || @texts::jsonb) text)
+		where nome = @name`
+	noteOfListSQL = `
+		update reparo set listas = listas || jsonb_build_object(@list::text, coalesce(listas -> @list::text, '{}') || @note::jsonb)
+		where nome = @name`
+	storeListSQL = `
 		update reparo set repousa_desde = case when repousa_desde >= (
 				select coalesce(max(criado_em), '-infinity') from reprocessamento where manipulador = @name and modo = 'aplicar')
 				then clock_timestamp() end,
-			listas = listas || jsonb_build_object(@list::text,
+			listas = listas || jsonb_build_object(@list::text, coalesce(listas -> @list::text, '{}') ||
 				jsonb_build_object('Events', @events::bigint, 'ChangedAt', clock_timestamp(), 'GrownAt',
 					case when @has_grown::boolean then to_jsonb(clock_timestamp()) else listas -> @list::text -> 'GrownAt' end))
 		where nome = @name`
@@ -86,10 +98,13 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 			return err
 		}
 		r.record.Steps = r.recordedSteps()
-		if _, err := tx.Exec(ctx, storeStepsSQL, name, db.JSON(r.record.Steps)); err != nil {
+		_, err = tx.Exec(ctx, storeFileSQL, pgx.StrictNamedArgs{
+			"name": name, "steps": db.JSON(r.record.Steps), "meaning": db.JSON(r.Meaning), "texts": db.JSON(r.texts()),
+		})
+		if err != nil {
 			return err
 		}
-		w := &writer{reader: reader{tx, r.record}, list: list, isFixed: (*event).hasBegun}
+		w := &writer{reader: reader{tx: tx, record: r.record}, list: list, isFixed: (*event).hasBegun}
 		w.wanted = newPositionSet(w.firstOf(list))
 		if err := plan(w); err != nil {
 			return err
@@ -98,12 +113,12 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 			return err
 		}
 		changes = w.changes
-		if changes.New+changes.Changed+changes.Gone.Count == 0 {
-			return nil
+		if changes.New+changes.Changed+changes.Gone.Count > 0 {
+			_, err = tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{
+				"name": name, "list": string(list), "events": w.Lists[list].Events,
+				"has_grown": changes.New+changes.Changed > 0,
+			})
 		}
-		_, err = tx.Exec(ctx, storeListSQL, pgx.StrictNamedArgs{
-			"name": name, "list": string(list), "events": w.Lists[list].Events, "has_grown": changes.New+changes.Changed > 0,
-		})
 		if err == nil {
 			r.record, err = readRecord(ctx, tx, name, "")
 		}
@@ -116,35 +131,87 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 	return changes, err
 }
 
+// NoteNewestFile is for a run that sends stored rows without reading the query anew. Its file is the newest all the
+// same.
+func (r *Repair) NoteNewestFile(ctx context.Context) error {
+	_, err := r.store(ctx, Rows, func(w *writer) error {
+		w.keepsOthers = true
+		return nil
+	})
+	return err
+}
+
+// noteOfList stores some members of the list's [recordedList].
+func (w *writer) noteOfList(ctx context.Context, note map[string]any) error {
+	_, err := w.tx.Exec(ctx, noteOfListSQL,
+		pgx.StrictNamedArgs{"name": w.Name, "list": string(w.list), "note": db.JSON(note)})
+	return err
+}
+
+// readKnown returns the event that the list has for each of a page, or nil. An undo belongs to one version of its row,
+// and anything else to the newest.
+func (w *writer) readKnown(ctx context.Context, page []wantedEvent) ([]*event, error) {
+	names := make([]string, len(page))
+	for i, wanted := range page {
+		names[i] = wanted.key
+		if w.list.IsUndo() {
+			names[i] = idOfEvent(w.Name, wanted.key, wanted.version)
+		}
+	}
+	byName := map[string]*event{}
+	var err error
+	if w.list.IsUndo() {
+		var undos []*event
+		undos, err = w.read(ctx, withIDsSQL, names)
+		for _, undo := range undos {
+			byName[idOfEvent(w.Name, undo.Key, undo.Version)] = undo
+		}
+	} else {
+		byName, err = w.newest(ctx, w.list, names)
+	}
+	known := make([]*event, len(page))
+	for i, name := range names {
+		known[i] = byName[name]
+	}
+	return known, err
+}
+
 // put adds the events of a page that are new, and gives those that have not begun their present values.
 func (w *writer) put(ctx context.Context, page []wantedEvent) error {
-	keys := make([]string, len(page))
-	for i, wanted := range page {
-		keys[i] = wanted.key
-	}
-	known, err := w.newest(ctx, w.list, keys)
+	known, err := w.readKnown(ctx, page)
 	if err != nil {
 		return err
 	}
 	var added, changed []wantedEvent
 	var changedPositions []int64
 	isInPage := make(map[string]bool, len(page))
-	for _, wanted := range page {
-		e := known[wanted.key]
-		if isInPage[wanted.key] || (e != nil && w.wanted.has(e.Position)) {
+	for i, wanted := range page {
+		e := known[i]
+		isRepeated := isInPage[wanted.key] || (e != nil && w.wanted.has(e.Position))
+		if isRepeated && !w.list.IsUndo() {
 			return repeatedKeyError(wanted.key)
 		}
 		isInPage[wanted.key] = true
 		w.changes.Found++
-		if e != nil && e.isWhollyUndone() && !e.IsErased {
+		if e != nil && e.isWhollyUndone() && !e.IsErased && !w.list.IsUndo() {
 			wanted.version = e.Version + 2
 		}
 		if e == nil || e.Version < wanted.version {
+			w.place(w.firstOf(w.list) + w.Lists[w.list].Events + int64(len(added)))
 			added = append(added, wanted)
 			continue
 		}
 		w.wanted.add(e.Position)
-		if e.IsErased || w.isFixed(e) || canonical.Equal([]byte(e.Text), []byte(wanted.text)) {
+		if e.IsErased || w.isFixed(e) {
+			continue
+		}
+		w.place(e.Position)
+		if !w.list.IsUndo() {
+			// A reviewer's values outlast a new plan.
+			wanted.payload.Set = e.Set
+			wanted.payload.Unset = e.Unset
+		}
+		if isSameText([]byte(e.Text), []byte(wanted.payload.text())) {
 			continue
 		}
 		changed = append(changed, wanted)
@@ -159,6 +226,12 @@ func (w *writer) put(ctx context.Context, page []wantedEvent) error {
 		return err
 	}
 	return w.append(ctx, added)
+}
+
+func (w *writer) place(position int64) {
+	if w.visitPlaced != nil {
+		w.visitPlaced(position)
+	}
 }
 
 func (w *writer) append(ctx context.Context, added []wantedEvent) error {
@@ -183,7 +256,7 @@ func (w *writer) append(ctx context.Context, added []wantedEvent) error {
 		ids = append(ids, idOfEvent(w.Name, wanted.key, wanted.version))
 		keys = append(keys, wanted.key)
 		versions = append(versions, wanted.version)
-		payloads = append(payloads, wanted.text)
+		payloads = append(payloads, wanted.payload.text())
 		times = append(times, wanted.at)
 	}
 	_, err := w.tx.Exec(ctx, appendSQL, pgx.StrictNamedArgs{
@@ -203,7 +276,7 @@ func (w *writer) rewrite(ctx context.Context, positions []int64, changed []wante
 	var payloads []string
 	var times []time.Time
 	for _, wanted := range changed {
-		payloads = append(payloads, wanted.text)
+		payloads = append(payloads, wanted.payload.text())
 		times = append(times, wanted.at)
 	}
 	_, err := w.tx.Exec(ctx, `select reparo_regrava($1, $2::bigint[], $3::text[], $4::timestamptz[])`,
@@ -212,6 +285,9 @@ func (w *writer) rewrite(ctx context.Context, positions []int64, changed []wante
 }
 
 func (w *writer) emptyOthers(ctx context.Context) error {
+	if w.keepsOthers {
+		return nil
+	}
 	return w.each(ctx, w.list, w.wanted, func(events []*event) error {
 		var positions []int64
 		var emptied []wantedEvent
@@ -219,7 +295,7 @@ func (w *writer) emptyOthers(ctx context.Context) error {
 			if e.Text != emptyPayload && !e.IsErased && !w.isFixed(e) && !e.awaitsReview() {
 				note(&w.changes.Gone, e.label())
 				positions = append(positions, e.Position)
-				emptied = append(emptied, wantedEvent{text: emptyPayload, at: e.At})
+				emptied = append(emptied, wantedEvent{at: e.At})
 			}
 		}
 		return w.rewrite(ctx, positions, emptied)

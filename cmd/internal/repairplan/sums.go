@@ -3,6 +3,7 @@ package repairplan
 import (
 	"encoding/json"
 	"math/big"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -34,7 +35,11 @@ func (s *Sum) MarshalJSON() ([]byte, error) {
 }
 
 // sumsOf returns empty sums for the numbers that a step uses. Keys are numbers too, but their sums say nothing.
+// Of a step that the file no longer has, nothing says which they were.
 func (r *Repair) sumsOf(step *repairfile.Step) (sums []*Sum) {
+	if !slices.Contains(r.File.AllSteps(), step) {
+		return nil
+	}
 	for _, column := range r.columns {
 		isName := column.IsKey || column.Name == "id" || column.Name == step.Per
 		if column.IsNumber && !isName && step.Uses(column.Name) {

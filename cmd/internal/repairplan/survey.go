@@ -2,76 +2,115 @@ package repairplan
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
-	"encoding/json"
-	"fmt"
+	"slices"
 
-	"github.com/jackc/pgx/v5"
-	"github.com/tidwall/gjson"
-
-	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/ledger/canonical"
+	"reprise.dev/reprise/cmd/internal/repairfile"
 )
 
-// Survey is what the query finds now, compared with the plan. It is the proof's second source beside the ledger.
+// Survey compares the plan with what the query finds now, and what has happened with today's file. It is the proof's
+// second source beside the ledger, and names the rows that need a person's answer.
 type Survey struct {
 	// StillFound counts the repaired rows that the query finds as they were planned.
 	StillFound int64
 	// Unplanned are rows that no plan has.
 	Unplanned repair.Keys
-	// The rows of these three need a person, unless one has said that they are right.
-	OtherValues, PartlyUndone, Late repair.Keys
-	// Accepted are the rows of which this run has recorded that.
+	// These rows are named, each for the standing of the same name in package account.
+	OtherValues, PartlyUndone, Late       repair.Keys
+	EarlierFile, Returned, Hidden, Erased repair.Keys
+	// Restated has the effects that ran under another statement. Their rows are not among those of EarlierFile.
+	Restated []replay.Restated `json:"-"`
+	// Undoable has those named rows that an undo would take back whole, and Redoable those that a redo would take.
+	Undoable, Redoable map[account.Standing]*repair.Keys `json:"-"`
+	// Accepted are the rows of which this run has recorded that they are right.
 	Accepted repair.Keys
 	// HeldGroups wait for a row, and UntoldGroups only for a run.
 	HeldGroups, UntoldGroups repair.Keys
 	// LackingReceipts are the keys of effects whose receipt or answer a group needs.
 	LackingReceipts repair.Keys
 
-	foundAsPlanned, foundChanged, told *positionSet
+	// back has the repaired rows that had left the query, and are found again.
+	back    *positionSet
+	repair  *Repair
+	history *fileHistory
+	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
+	foundAsPlanned, foundChanged *positionSet
+	named                        positionSets[account.Standing]
+	calledRight, accepted        *positionSet
+	// unplannedEvents counts those of Unplanned that an earlier plan has had and lost.
+	unplannedEvents int64
+	// earlierSteps has, by kind, the events for which that step was something else than today's file says.
+	earlierSteps positionSets[string]
+	// isRestated has the keys of the effects in Restated, because each row of a group meets the same one.
+	isRestated map[string]bool
+	groups     toldGroups
 	// openGroups has the keys of groups for which the query has a row that the plan lacks.
-	openGroups map[string]bool
-	verdicts   verdicts
+	openGroups          map[string]bool
+	hasGroupsHeldByRows bool
+	verdicts            verdicts
 }
+
+// HasGroupsHeldByRows is false if the held groups wait only for other groups.
+func (s *Survey) HasGroupsHeldByRows() bool { return s.hasGroupsHeldByRows }
+
+func (s *Survey) isFound(row *event) bool {
+	return s.foundAsPlanned.has(row.Position) || s.foundChanged.has(row.Position)
+}
+
+// hasBegun reports whether a step of the row, or of a group that has it, may have left.
+func (s *Survey) hasBegun(row *event) bool { return row.hasBegun() || s.groups.told.has(row.Position) }
+
+// isFixed reports whether a row keeps its planned values.
+func (s *Survey) isFixed(row *event) bool { return s.hasBegun(row) || row.marks.isPinned() }
 
 // isLeft reports whether a row that has not begun is no longer what was planned.
 func (s *Survey) isLeft(row *event) bool {
-	return !row.hasBegun() && !s.told.has(row.Position) && !s.foundAsPlanned.has(row.Position)
+	return !s.isFixed(row) && !s.foundAsPlanned.has(row.Position)
+}
+
+// holdsGroup reports whether a named row may not be told of yet, because nobody knows what it has got or will get.
+func (s *Survey) holdsGroup(row *event) bool {
+	return s.named[account.EarlierFile].has(row.Position) || s.named[account.Hidden].has(row.Position)
 }
 
 // Survey reads the query once more. isRight says for which ids a person now settles what would need one; it may be nil.
 func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Survey, error) {
+	if err := r.NoteVanishedRows(ctx); err != nil {
+		return nil, err
+	}
+	history, err := r.readHistory(ctx)
+	if err != nil {
+		return nil, err
+	}
 	first := r.record.firstOf(Rows)
 	s := &Survey{
-		foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first), openGroups: map[string]bool{},
+		Undoable: map[account.Standing]*repair.Keys{}, Redoable: map[account.Standing]*repair.Keys{},
+		repair: r, history: history, foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first),
+		named: positionSets[account.Standing]{}, calledRight: newPositionSet(first), accepted: newPositionSet(first),
+		earlierSteps: positionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
+		back: newPositionSet(first),
 	}
+	judge := &pastJudge{repair: r, history: history, usersOfChanges: map[string]map[string][]*repairfile.Step{}}
 	return s, withReader(ctx, r.Pool, r.record, func(events reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)
 		if err != nil {
 			return err
 		}
-		s.told, err = events.toldRows(ctx)
-		if err != nil {
+		withContents := events
+		withContents.readsContents = history.isEdited
+		if err := s.readGroups(ctx, withContents, judge); err != nil {
 			return err
 		}
-		err = r.eachFound(ctx, func(found []rowquery.Row) error {
-			keys := make([]string, len(found))
-			for i, row := range found {
-				keys[i] = keyOfRow(events.Name, *row.ID)
-			}
-			known, err := events.newest(ctx, Rows, keys)
-			for i, row := range found {
-				r.compare(s, row, known[keys[i]])
-			}
-			return err
+		err = r.eachFoundWithEvent(ctx, events, func(found []rowquery.Row, planned []*event) error {
+			return s.compareWithQuery(ctx, events, found, planned)
 		})
 		if err != nil {
 			return err
 		}
-		if err := s.findPartlyUndone(ctx, events); err != nil {
+		if err := s.compareWithLedger(ctx, withContents, judge); err != nil {
 			return err
 		}
 		if err := r.eachEndedGroup(ctx, events, s, func([]wantedEvent) error { return nil }); err != nil {
@@ -81,115 +120,54 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 	})
 }
 
-// findPartlyUndone goes by the ledger alone. Such a row is neither repaired nor as it was, also while the query does
-// not find it.
-func (s *Survey) findPartlyUndone(ctx context.Context, events reader) error {
-	if events.Lists[UndoOfRows].Events == 0 {
-		return nil
-	}
-	return events.each(ctx, Rows, nil, func(rows []*event) error {
-		for _, row := range rows {
-			if row.isTakenBack() && !row.isWhollyUndone() && !row.IsErased {
-				s.doubt(&s.PartlyUndone, row, "undone", nil)
-			}
-		}
-		return nil
-	})
+// IsEdited reports whether anything may have happened under another file than today's.
+func (r *Repair) IsEdited(ctx context.Context) (bool, error) {
+	history, err := r.readHistory(ctx)
+	return err == nil && history.isEdited, err
 }
 
-// compare takes note of a found row. planned is its newest event, or nil.
-func (r *Repair) compare(s *Survey, row rowquery.Row, planned *event) {
-	isSame := planned != nil && planned.Values != nil && canonical.Equal(planned.Values, row.Values)
-	switch {
-	case planned != nil && planned.IsErased:
-		return
-	case planned == nil || planned.Values == nil || planned.isWhollyUndone():
-		note(&s.Unplanned, *row.ID)
-	case planned.isTakenBack():
-		return
-	case planned.hasBegun() || s.told.has(planned.Position):
-		if isSame {
-			s.foundAsPlanned.add(planned.Position)
-		} else {
-			s.foundChanged.add(planned.Position)
-		}
-		states := planned.states(r.File)
-		switch {
-		case !planned.hasEnded(states):
-		case !isSame && differInSharedColumn(planned.Values, row.Values):
-			s.doubt(&s.OtherValues, planned, "values", row.Values)
-		case !hasOutcome(states, isDiscarded):
-			s.StillFound++
-		}
-		return
-	case isSame:
-		s.foundAsPlanned.add(planned.Position)
-		return
-	default:
-		s.foundChanged.add(planned.Position)
+// isAnswered reports whether a person has given all of some verdicts on a row, or gives them now.
+func (s *Survey) isAnswered(row *event, reasons ...verdict) bool {
+	open := slices.DeleteFunc(reasons, func(reason verdict) bool { return s.verdicts.known[reason] })
+	if len(open) > 0 {
+		return s.accepts(row, open...)
 	}
-	for _, column := range r.File.GroupColumns() {
-		s.openGroups[keyOfGroup(r.File.Name, column, cell(row.Values, column))] = true
-	}
+	s.calledRight.add(row.Position)
+	return true
 }
 
-// differInSharedColumn lets a file select a further column without putting its repaired rows in doubt.
-func differInSharedColumn(planned, found json.RawMessage) bool {
-	today := gjson.ParseBytes(found).Map()
-	for column, value := range gjson.ParseBytes(planned).Map() {
-		if now, isShared := today[column]; isShared && !canonical.Equal([]byte(value.Raw), []byte(now.Raw)) {
-			return true
-		}
+// accepts records some verdicts on a row if this run calls it right. Earlier verdicts do not count here.
+func (s *Survey) accepts(row *event, reasons ...verdict) bool {
+	if s.verdicts.isRight == nil || !s.verdicts.isRight(row.label()) {
+		return false
 	}
-	return false
-}
-
-// verdict is a person's word that a row is right. It holds for one reason and one set of values.
-type verdict struct{ Position, Digest int64 }
-
-type verdicts struct {
-	known   map[verdict]bool
-	added   []verdict
-	isRight func(id string) bool
-}
-
-func readVerdicts(ctx context.Context, events reader, isRight func(string) bool) (verdicts, error) {
-	all := verdicts{known: map[verdict]bool{}, isRight: isRight}
-	stored, err := db.Collect(ctx, events.tx, pgx.RowToStructByPos[verdict],
-		`select posicao, resumo from reparo_aceite where posicao between $1 and $2`, events.First, events.First+MostRows)
-	for _, one := range stored {
-		all.known[one] = true
-	}
-	return all, err
-}
-
-// doubt names a row among some keys, unless a person has said that it is right, or says so now.
-func (s *Survey) doubt(keys *repair.Keys, row *event, reason string, values []byte) {
-	sum := sha256.Sum256(append([]byte(reason), values...))
-	given := verdict{row.Position, int64(binary.BigEndian.Uint64(sum[:]))}
-	switch {
-	case s.verdicts.known[given]:
-	case s.verdicts.isRight != nil && s.verdicts.isRight(row.label()):
-		s.verdicts.added = append(s.verdicts.added, given)
+	s.verdicts.added = append(s.verdicts.added, reasons...)
+	if !s.accepted.has(row.Position) {
 		note(&s.Accepted, row.label())
-	default:
-		note(keys, row.label())
 	}
+	s.accepted.add(row.Position)
+	s.calledRight.add(row.Position)
+	return true
 }
 
-func (v verdicts) store(ctx context.Context, tx pgx.Tx) error {
-	if len(v.added) == 0 {
-		return nil
+// name gives a row a standing that needs a person, and notes which answers could work for it. keys may be nil.
+func (s *Survey) name(keys *repair.Keys, standing account.Standing, row *event) {
+	s.named.add(standing, row.Position)
+	if keys == nil {
+		return
 	}
-	var positions, digests []int64
-	for _, one := range v.added {
-		positions = append(positions, one.Position)
-		digests = append(digests, one.Digest)
+	note(keys, row.label())
+	noteIn := func(byStanding map[account.Standing]*repair.Keys) {
+		if byStanding[standing] == nil {
+			byStanding[standing] = new(repair.Keys)
+		}
+		note(byStanding[standing], row.label())
 	}
-	_, err := tx.Exec(ctx, `insert into reparo_aceite (posicao, resumo) select * from unnest($1::bigint[], $2::bigint[])
-		on conflict do nothing`, positions, digests)
-	if err != nil {
-		return fmt.Errorf("record the rows that are right: %w", err)
+	// Somebody has reverted what the steps wrote in a row that is back, so an undo that checks for it would be refused.
+	if s.repair.canUndoAlone(row) && !s.back.has(row.Position) {
+		noteIn(s.Undoable)
 	}
-	return nil
+	if s.mayRedo(row, true) {
+		noteIn(s.Redoable)
+	}
 }

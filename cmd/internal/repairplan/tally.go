@@ -5,8 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/tidwall/gjson"
-
+	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
@@ -22,6 +21,12 @@ type StepCount struct {
 	Outcomes map[Outcome]int64
 	// ToDo sums up what an apply would send, and Done what the repair has done and not undone.
 	ToDo, Done []*Sum
+	// DoneEarlier counts those of the done steps that were something else than today's file says. Done lacks them, and
+	// Earlier has the sums of their planned values.
+	DoneEarlier int64  `json:",omitempty"`
+	Earlier     []*Sum `json:",omitempty"`
+	// DoneErased counts the done steps that no sum has, because their values are erased.
+	DoneErased int64 `json:",omitempty"`
 	// Example is the first effect to send.
 	Example *Example `json:"-"`
 }
@@ -48,11 +53,19 @@ type Tally struct {
 	// GivenUp are those with a discarded step.
 	GivenUp repair.Keys
 	// Overtaken are rows whose first step is uncertain, and that the query no longer finds as they were planned.
+	// They also have the rows with an uncertain step that the file no longer wants.
 	Overtaken repair.Keys
 	// Outdated are rows that began without a column which one of their unsent steps needs.
 	Outdated repair.Keys
 	// Examples has the values of the first rows with work.
 	Examples []json.RawMessage `json:"-"`
+	// Overdue are rows with work that stand before a row which has gone already.
+	Overdue repair.Keys
+	// KeysWithWork is set only if the selection leaves out other work, which a replay of the whole list would do.
+	KeysWithWork []string
+	Frozen       FrozenValues
+	// Standings counts the rows of the account. It is set only for the rows, and with a survey.
+	Standings map[account.Standing]int64
 
 	candidates []candidate
 }
@@ -70,16 +83,31 @@ type Counting struct {
 	// they will be if all of them are repaired.
 	Survey *Survey
 	Canary int
+	// Only has the rows or groups to count.
+	Only Selection
 }
 
-// Count reads a whole list.
+// Count reads a whole list. With a survey it also stores each row's line of the account.
 func (r *Repair) Count(ctx context.Context, list List, o Counting) (*Tally, error) {
+	c := r.newCounter(list, o)
+	return c.tally, withReader(ctx, r.Pool, r.record, func(events reader) error {
+		return c.count(ctx, events, func(visit func([]*event) error) error {
+			return events.each(ctx, list, nil, visit)
+		})
+	})
+}
+
+func (r *Repair) newCounter(list List, o Counting) *counter {
 	c := &counter{
-		Repair: r, Counting: o, tally: new(Tally), byKind: map[string]*StepCount{}, foreseen: map[string]bool{},
+		Repair: r, Counting: o, list: list, tally: new(Tally), byKind: map[string]*StepCount{},
+		foreseen: map[string]bool{}, foreseesGroups: list == Rows && o.Survey == nil && o.Only == nil,
 	}
-	foreseesGroups := list == Rows && o.Survey == nil
-	for _, step := range r.File.Steps {
-		isOfList := (step.Per != "") == list.isOfGroups() || foreseesGroups
+	steps := r.File.Steps
+	if o.Survey != nil {
+		steps = r.stepsWithFormer()
+	}
+	for _, step := range steps {
+		isOfList := (step.Per != "") == list.isOfGroups() || c.foreseesGroups
 		switch {
 		case isOfList && !list.IsUndo():
 			c.tally.Steps = append(c.tally.Steps, c.newCount(step))
@@ -87,35 +115,62 @@ func (r *Repair) Count(ctx context.Context, list List, o Counting) (*Tally, erro
 			c.tally.Steps = slices.Insert(c.tally.Steps, 0, c.newCount(step.Undo))
 		}
 	}
-	defer c.completeExamples()
-	return c.tally, withReader(ctx, r.Pool, r.record, func(events reader) (err error) {
-		if foreseesGroups {
-			err = c.readToldGroups(ctx, events)
+	return c
+}
+
+// count takes the events that eachPage hands over.
+func (c *counter) count(ctx context.Context, events reader, eachPage func(visit func([]*event) error) error,
+) (err error) {
+	c.history, err = c.readHistory(ctx)
+	if err == nil && c.foreseesGroups {
+		err = c.readToldGroups(ctx, events)
+	}
+	if err != nil {
+		return err
+	}
+	defer c.complete()
+	return eachPage(func(page []*event) error {
+		var lines []accountLine
+		var frozen []frozenStep
+		for _, e := range page {
+			states := e.states(c.File)
+			hasWork := hasOutcome(states, Outcome.isWork)
+			// The plan of an undo has always counted the earlier undos, and programs read that.
+			isEarlierUndo := c.list.IsUndo() && !hasWork
+			if !c.Only.has(e.Key) && !isEarlierUndo {
+				c.hasOtherWork = c.hasOtherWork || hasWork
+				continue
+			}
+			c.add(e, states)
+			switch {
+			case c.Counting.Survey == nil:
+				frozen = append(frozen, c.frozenSteps(e, states)...)
+			case c.list == Rows:
+				lines = append(lines, c.lineOf(e, states))
+			}
+			if c.foreseesGroups && !e.isHidden() && !e.marks.IsRedone {
+				c.foresee(e, states)
+			}
 		}
-		if err != nil {
+		c.read += int64(len(page))
+		c.Progress(c.read)
+		if err := c.compareFrozen(ctx, frozen); err != nil {
 			return err
 		}
-		return events.each(ctx, list, nil, func(page []*event) error {
-			for _, e := range page {
-				states := e.states(r.File)
-				c.add(e, states)
-				if foreseesGroups {
-					c.foresee(e, states)
-				}
-			}
-			c.read += int64(len(page))
-			r.Progress(c.read)
-			return nil
-		})
+		return c.storeLines(ctx, events, lines)
 	})
 }
 
 type counter struct {
 	*Repair
 	Counting
-	tally  *Tally
-	byKind map[string]*StepCount
-	read   int64
+	list    List
+	history *fileHistory
+	tally   *Tally
+	// foreseesGroups says that the rows are counted for the groups that will be told of them.
+	foreseesGroups, hasOtherWork bool
+	byKind                       map[string]*StepCount
+	read                         int64
 	// neededColumns has, by kind, the columns that a step needs.
 	neededColumns map[string][]string
 	// foreseen has the effects for groups that are counted, or that have happened already.
@@ -139,32 +194,39 @@ func (c *counter) newCount(step *repairfile.Step) *StepCount {
 	return count
 }
 
+// add counts an event. It gives its states the outcomes that only the survey and the approvals know.
 func (c *counter) add(e *event, states []StepState) {
-	isLeft := e.list == Rows && c.Counting.Survey != nil && c.Counting.Survey.isLeft(e)
+	survey := c.Counting.Survey
+	isHidden := e.isHidden()
+	isLeft := e.list == Rows && survey != nil && survey.isLeft(e)
 	isLeftOut := slices.Contains(c.LeftOut.Orders, e.Key)
 	var work []string
 	var wasLeft, wasLeftOut bool
-	for _, state := range states {
+	for i := range states {
+		state := &states[i]
 		count := c.byKind[state.Step.Kind]
 		isLeftOut = isLeftOut || (state.Outcome.isOpen() && slices.Contains(c.LeftOut.Kinds, state.Step.Kind))
 		switch {
+		case state.Outcome == Unsent && isHidden:
+			state.Outcome = Waiting
 		case state.Outcome == Unsent && isLeft:
 			state.Outcome = Left
-			wasLeft = true
+			wasLeft = !survey.wasReleased(e)
 		case state.Outcome == Unsent && isLeftOut:
 			state.Outcome = Waiting
 			wasLeftOut = true
 		case state.Outcome.isWork():
 			work = append(work, state.Step.Kind)
-			addContent(count.ToDo, state)
+			addContent(count.ToDo, *state)
 			if count.Example == nil {
 				count.Example = &Example{idOfEvent(c.File.Name, e.Key, e.Version), e.label(), state.Content}
 			}
 		case state.Outcome == Done:
-			addContent(count.Done, state)
+			c.addDone(e, *state)
 		}
 		count.Outcomes[state.Outcome]++
 	}
+	c.addUnwanted(e, states)
 	c.noteUndecided(e)
 	for _, found := range []struct {
 		keys *repair.Keys
@@ -175,7 +237,7 @@ func (c *counter) add(e *event, states []StepState) {
 		{&c.tally.Unsent, len(work) > 0},
 		{&c.tally.HalfDone, len(work) > 0 && e.hasBegun()},
 		{&c.tally.GivenUp, hasOutcome(states, isDiscarded)},
-		{&c.tally.Overtaken, c.isOvertaken(e, states)},
+		{&c.tally.Overtaken, c.isOvertaken(e, states) || e.hasUnwantedDoubt(states)},
 		{&c.tally.Outdated, c.isOutdated(e)},
 	} {
 		if found.has {
@@ -183,23 +245,79 @@ func (c *counter) add(e *event, states []StepState) {
 		}
 	}
 	if len(work) > 0 {
-		c.tally.Work++
-		c.tally.offer(candidate{e.Key, e.Position, e.hasBegun(), work}, c.Canary)
+		c.addWork(e, work)
+	} else if !e.isUntouched() {
+		c.tally.Overdue = c.tally.Unsent
 	}
-	if len(work) > 0 && len(c.tally.Examples) < examples && !e.list.isOfGroups() {
-		c.tally.Examples = append(c.tally.Examples, e.Values)
+}
+
+func (c *counter) addWork(e *event, kinds []string) {
+	c.tally.Work++
+	c.tally.offer(candidate{e.Key, e.Position, e.hasBegun(), kinds}, c.Canary)
+	if c.Only != nil {
+		c.tally.KeysWithWork = append(c.tally.KeysWithWork, e.Key)
+	}
+	if given := &c.tally.Frozen.Given; e.Set != nil && !e.list.IsUndo() && len(*given) < mostValueChanges {
+		*given = append(*given, e.givenValues()...)
+	}
+	if len(c.tally.Examples) < examples && !e.list.isOfGroups() {
+		c.tally.Examples = append(c.tally.Examples, e.withNewValues().Values)
+	}
+}
+
+func (c *counter) addDone(e *event, state StepState) {
+	count := c.byKind[state.Step.Kind]
+	if survey := c.Counting.Survey; survey == nil || !survey.earlierSteps[state.Step.Kind].has(e.Position) {
+		addContent(count.Done, state)
+		return
+	}
+	if count.DoneEarlier == 0 {
+		count.Earlier = c.sumsOf(state.Step)
+	}
+	count.DoneEarlier++
+	addContent(count.Earlier, state)
+}
+
+// addUnwanted counts what has happened although today's file does not want it, or although its values are erased.
+func (c *counter) addUnwanted(e *event, states []StepState) {
+	if c.Counting.Survey == nil || len(e.entries) == 0 {
+		return
+	}
+	for kind, count := range c.byKind {
+		isWanted := slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
+		if isWanted || !e.stands(kind) {
+			continue
+		}
+		count.Outcomes[Done]++
+		if e.Values == nil {
+			count.DoneErased++
+		} else {
+			c.addDone(e, StepState{Step: count.Step, Content: contentOf(count.Step, e.withNewValues())})
+		}
 	}
 }
 
 func (c *counter) isOvertaken(e *event, states []StepState) bool {
 	survey := c.Counting.Survey
-	if survey == nil || e.list != Rows || len(states) == 0 || states[0].Outcome != Uncertain {
+	isAsked := e.list == Rows && e.marks.Absence != mayBeHidden
+	if survey == nil || !isAsked || len(states) == 0 || states[0].Outcome != Uncertain {
 		return false
 	}
 	// A first step that has failed later may have followers that are done. Such a row is not asked for again.
 	hasGoneOn := hasOutcome(states, func(outcome Outcome) bool { return outcome == Done })
 	isPlannedAnew := e.entries[states[0].Step.Kind].TakesNewValues && survey.foundChanged.has(e.Position)
 	return !survey.foundAsPlanned.has(e.Position) && !hasGoneOn && !isPlannedAnew
+}
+
+// hasUnwantedDoubt reports whether a step is uncertain although the file no longer has it for this event.
+func (e *event) hasUnwantedDoubt(states []StepState) bool {
+	for kind, found := range e.entries {
+		isWanted := slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
+		if found.Outcome == Uncertain && found.IsUndo == e.list.IsUndo() && !isWanted {
+			return true
+		}
+	}
+	return false
 }
 
 // noteUndecided goes by the ledger, so it also finds the effects of steps that the file no longer has.
@@ -237,53 +355,10 @@ func (c *counter) isOutdated(e *event) bool {
 	return false
 }
 
-func (c *counter) readToldGroups(ctx context.Context, events reader) error {
-	c.exampleGroup = map[string]*payload{}
-	return events.each(ctx, Groups, nil, func(groups []*event) error {
-		for _, one := range groups {
-			if !one.wasTold() || one.isWhollyUndone() {
-				continue
-			}
-			c.foreseen[one.Key+":told"] = true
-			for _, state := range one.states(c.File) {
-				c.byKind[state.Step.Kind].Outcomes[state.Outcome]++
-			}
-		}
-		return nil
-	})
-}
-
-// foresee counts a row for the groups that will be told of it.
-func (c *counter) foresee(row *event, states []StepState) {
-	for _, step := range c.File.Steps {
-		if step.Per == "" {
-			continue
-		}
-		joined, isTold := c.asMember(row, states, []*repairfile.Step{step})
-		value := cell(row.Values, step.Per)
-		key := keyOfGroup(c.File.Name, step.Per, value)
-		if !isTold || value.Type == gjson.Null || c.foreseen[key+":told"] {
-			continue
-		}
-		count := c.byKind[step.Kind]
-		if effect := key[len(key)-16:] + step.Name; !c.foreseen[effect] {
-			c.foreseen[effect] = true
-			count.Outcomes[Unsent]++
-		}
-		addRow(count.ToDo, row.Values)
-		if count.Example == nil {
-			// The database has written the value, so it is valid JSON.
-			values, _ := json.Marshal(answers{step.Per: json.RawMessage(value.Raw)})
-			c.exampleGroup[step.Kind] = &payload{Per: step.Per, Values: values}
-			count.Example = &Example{EventID: key, Label: value.String()}
-		}
-		if example := c.exampleGroup[step.Kind]; count.Example.EventID == key {
-			example.Members = append(example.Members, joined)
-		}
+func (c *counter) complete() {
+	if !c.hasOtherWork {
+		c.tally.KeysWithWork = nil
 	}
-}
-
-func (c *counter) completeExamples() {
 	for kind, example := range c.exampleGroup {
 		count := c.byKind[kind]
 		count.Example.Content = contentOf(count.Step, *example)

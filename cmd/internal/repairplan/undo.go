@@ -2,7 +2,6 @@ package repairplan
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -21,8 +20,8 @@ type Obstacles struct {
 	SentBefore repair.Keys
 }
 
-// PlanUndo makes a plan that takes back the steps of groups or of rows. ids selects rows; none are all.
-func (r *Repair) PlanUndo(ctx context.Context, list List, ids []string) (changes Changes, held Obstacles, err error) {
+// PlanUndo makes a plan that takes back the steps of groups or of rows. only has the keys of the rows; nil are all.
+func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (changes Changes, held Obstacles, err error) {
 	done := Rows
 	if list == UndoOfGroups {
 		done = Groups
@@ -38,19 +37,14 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, ids []string) (changes
 		return w.each(ctx, done, nil, func(events []*event) error {
 			var page []wantedEvent
 			for _, e := range events {
-				if e.Values == nil || e.isWhollyUndone() || (len(ids) > 0 && !slices.Contains(ids, e.label())) {
+				if e.Values == nil || e.isWhollyUndone() || !only.has(e.Key) {
 					continue
 				}
 				undo, isWanted := r.undoOf(e, quoted, &held)
 				if !isWanted {
 					continue
 				}
-				text, err := json.Marshal(undo)
-				if err != nil {
-					return err
-				}
-				wanted := wantedEvent{key: e.Key, text: string(text), version: e.Version + 1, at: w.CreatedAt}
-				page = append(page, wanted)
+				page = append(page, wantedEvent{key: e.Key, payload: undo, version: e.Version + 1, at: w.CreatedAt})
 			}
 			return w.put(ctx, page)
 		})
@@ -61,6 +55,7 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, ids []string) (changes
 // undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.
 func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload, isWanted bool) {
 	undo = e.payload
+	undo.Unset = nil
 	mayBeWanted := false
 	for _, step := range r.File.Steps {
 		found := e.entries[step.Kind]
@@ -88,6 +83,24 @@ func (r *Repair) undoOf(e *event, quoted []quote, held *Obstacles) (undo payload
 		return undo, false
 	}
 	return undo, isWanted
+}
+
+// canUndoAlone reports whether "--undo --order" would take back all that has happened for a row.
+func (r *Repair) canUndoAlone(row *event) bool {
+	if r.File.UndoesGroups() || row.Values == nil {
+		return false
+	}
+	hasStanding := false
+	for kind, found := range row.entries {
+		hasUndo := func(step *repairfile.Step) bool { return step.Kind == kind && step.Undo != nil }
+		mayUndo := slices.ContainsFunc(r.File.Steps, hasUndo) && row.entries[kind+".undo"].Outcome != Discarded
+		isLasting := found.Outcome == Seeded || (row.stands(kind) && !mayUndo)
+		if !found.IsUndo && isLasting {
+			return false
+		}
+		hasStanding = hasStanding || (!found.IsUndo && row.stands(kind))
+	}
+	return hasStanding
 }
 
 // UnknownRows returns those of some ids that no plan of the repair has had.

@@ -13,6 +13,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repairsession"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/ledger/sleep"
@@ -40,8 +41,8 @@ func (r *repairing) passCanary(ctx context.Context) error {
 func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 	line := r.StatusLine()
 	reserved, err := repair.ReservationsOf(ctx, r.Pool, apply)
-	for err == nil && reserved.Leased > 0 && sleep.For(ctx, repairPoll) {
-		line.Show(r.out.Say(text.Text{
+	for err == nil && reserved.Leased > 0 && sleep.For(ctx, repairsession.Poll) {
+		line.Show(r.Out.Say(text.Text{
 			"%s {call is|calls are} reserved until %s", "%s {chamada está reservada|chamadas estão reservadas} até %s",
 		}, reserved.Leased, reserved.Until))
 		reserved, err = repair.ReservationsOf(ctx, r.Pool, apply)
@@ -52,7 +53,7 @@ func (r *repairing) settleCanary(ctx context.Context, apply string) error {
 		return err
 	}
 	if !r.facts.MaySend {
-		return r.stopUntilRunner("reprise sweep")
+		return r.StopUntilRunner("reprise sweep")
 	}
 	return r.sweepLedger(ctx)
 }
@@ -68,13 +69,13 @@ func (r *repairing) repeatLostCanary(ctx context.Context, apply replay.Replay) (
 		return false, err
 	}
 	limit := apply.Limits.Effects + r.Canary
-	if r.needsSecondPerson(apply) {
+	if r.NeedsSecondPerson(apply) {
 		return false, r.stopForSecondPerson(fmt.Sprintf("reprise replay resume %s --limit-effects %d", apply.ID, limit))
 	}
 	question := text.Text{
 		"The canary was interrupted before it left. Send it now?", "O canário foi interrompido antes de sair. Enviá-lo agora?",
 	}
-	if err := r.confirm(ctx, exit.Refused, question); err != nil {
+	if err := r.Confirm(ctx, exit.Refused, question); err != nil {
 		return false, err
 	}
 	r.isResumed = false // The new canary is this run's own.
@@ -109,17 +110,17 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 			return err
 		}
 		r.nameWithdrawnRefusals(apply)
-		return r.stop("canary", 0, "", text.Text{
+		return r.Stop("canary", 0, "", text.Text{
 			"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 				"--canary 0 to send the rest anyway.",
 			"O canário não foi bem, por isso o resto não foi enviado. Resolva isso e repita este comando, ou " +
 				"acrescente --canary 0 para enviar o resto mesmo assim.",
 		})
 	}
-	if r.needsSecondPerson(apply) {
+	if r.NeedsSecondPerson(apply) {
 		return r.stopForSecondPerson("reprise replay resume " + apply.ID + " --limit-effects 0")
 	}
-	if err := r.confirm(ctx, exit.Partial, text.Text{"Send the rest?", "Enviar o resto?"}); err != nil {
+	if err := r.Confirm(ctx, exit.Partial, text.Text{"Send the rest?", "Enviar o resto?"}); err != nil {
 		return err
 	}
 	return r.changeLimit(ctx, 0)
@@ -128,13 +129,13 @@ func (r *repairing) releaseRest(ctx context.Context, apply replay.Replay) error 
 // nameWithdrawnRefusals notes the refusals of a canary that a sweep has withdrawn, which no other count has.
 func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
 	var refused repair.Keys
-	for _, answer := range r.report.Answers {
-		if answer.Outcome == string(repair.Refused) && !r.hasNeed(answer.Outcome) {
+	for _, answer := range r.Report.Answers {
+		if answer.Outcome == string(repair.Refused) && !r.HasNeed(answer.Outcome) {
 			refused.Count++
 			refused.First = append(refused.First, answer.Key)
 		}
 	}
-	r.needKeys("refused", refused, "reprise effects --outcome refused --replay "+apply.ID, text.Text{
+	r.NeedKeys("refused", refused, "reprise effects --outcome refused --replay "+apply.ID, text.Text{
 		`%s {effect was|effects were} refused: %s. Name {it|them} to "reprise review resend" or "reprise review discard".`,
 		`%s {efeito foi recusado|efeitos foram recusados}: %s. {Informe-o|Informe-os} a "reprise review resend" ou ` +
 			`"reprise review discard".`,
@@ -145,7 +146,7 @@ func (r *repairing) nameWithdrawnRefusals(apply replay.Replay) {
 // events have failed than the plan showed.
 func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood bool, err error) {
 	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
-		r.report.Answers, err = repair.Answers(ctx, tx, apply.ID, canaryAnswers)
+		r.Report.Answers, err = repair.Answers(ctx, tx, apply.ID, canaryAnswers)
 		return err
 	})
 	if err != nil {
@@ -155,33 +156,33 @@ func (r *repairing) showCanary(ctx context.Context, apply replay.Replay) (isGood
 	if err != nil {
 		return false, err
 	}
-	r.heading(text.Text{"Canary %s", "Canário %s"}, apply.ID)
-	for _, a := range r.report.Answers {
-		said := r.out.Say(canaryOutcomes[a.Outcome], a.Key)
+	r.Heading(text.Text{"Canary %s", "Canário %s"}, apply.ID)
+	for _, a := range r.Report.Answers {
+		said := r.Out.Say(canaryOutcomes[a.Outcome], a.Key)
 		if a.Reason != "" {
-			said += r.out.Say(text.Text{" (%s)", " (%s)"}, a.Reason)
+			said += r.Out.Say(text.Text{" (%s)", " (%s)"}, a.Reason)
 		}
 		if len(a.Answer) > 0 {
-			said += ": " + r.out.Value(a.Answer)
+			said += ": " + r.Out.Value(a.Answer)
 		}
-		r.out.Line(text.Text{"    %s", "    %s"}, said)
+		r.Out.Line(text.Text{"    %s", "    %s"}, said)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(simulation.Summary.Effects)) {
-		hasAllAnswers := len(r.report.Answers) < canaryAnswers
+		hasAllAnswers := len(r.Report.Answers) < canaryAnswers
 		if hasAllAnswers && simulation.Summary.Effects[kind].Applied > 0 && !r.hasAnswerOf(kind) {
-			r.out.Line(text.Text{"    the canary has no %s", "    o canário não tem nenhum %s"}, kind)
+			r.Out.Line(text.Text{"    the canary has no %s", "    o canário não tem nenhum %s"}, kind)
 		}
 	}
-	hasArrived := len(r.report.Answers) > 0 && r.report.Answers[0].Outcome == repair.Applied
-	if !hasArrived || failedEvents(apply) > failedEvents(simulation) {
-		r.out.Undone(*apply.Summary)
+	hasArrived := len(r.Report.Answers) > 0 && r.Report.Answers[0].Outcome == repair.Applied
+	if !hasArrived || repairsession.FailedEvents(apply) > repairsession.FailedEvents(simulation) {
+		r.Out.Undone(*apply.Summary)
 		return false, service.NameFailures(ctx, r.App, apply)
 	}
 	return true, nil
 }
 
 func (r *repairing) hasAnswerOf(kind string) bool {
-	return slices.ContainsFunc(r.report.Answers, func(a repair.Answer) bool {
+	return slices.ContainsFunc(r.Report.Answers, func(a repair.Answer) bool {
 		_, its, _ := ledger.SplitKey(a.Key)
 		return its == kind
 	})

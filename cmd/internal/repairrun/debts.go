@@ -43,7 +43,7 @@ func (r *repairing) nameOwed(ctx context.Context, last replay.Replay) error {
 		advice[0] += " The query groups events, so check before a resend that no other effect has covered the same rows."
 		advice[1] += " A consulta agrupa eventos; antes de reenviar, confira se nenhum outro efeito cobriu as mesmas linhas."
 	}
-	r.needKeys("owed", owed, "reprise effects --outcome owed", advice)
+	r.NeedKeys("owed", owed, "reprise effects --outcome owed", advice)
 	return err
 }
 
@@ -57,7 +57,7 @@ func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
 		released, err = repair.Unsettled(ctx, r.Pool, last, repair.Free)
 	}
 	if !repair.IsUnfinished(last) {
-		r.needKeys("resend", released, "reprise sweep", text.Text{
+		r.NeedKeys("resend", released, "reprise sweep", text.Text{
 			"%s {effect was|effects were} resent or given back, and {has|have} not left yet: %s. A runner with the " +
 				"configuration that the status names sends {it|them}. Then run this command again.",
 			"%s {efeito reenviado ou devolvido ainda não saiu|efeitos reenviados ou devolvidos ainda não saíram}: %s. Um " +
@@ -71,14 +71,14 @@ func (r *repairing) sendResends(ctx context.Context, last replay.Replay) error {
 // last replay nor the proof has met them.
 func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error {
 	for _, outcome := range []repair.OpenOutcome{repair.Uncertain, repair.Refused} {
-		if r.hasNeed(string(outcome)) {
+		if r.HasNeed(string(outcome)) {
 			continue
 		}
 		undecided, err := repair.Unsettled(ctx, r.Pool, last, outcome)
 		if err != nil {
 			return err
 		}
-		r.needKeys(string(outcome), undecided, "reprise effects --outcome "+string(outcome), text.Text{
+		r.NeedKeys(string(outcome), undecided, "reprise effects --outcome "+string(outcome), text.Text{
 			`%s {effect|effects} of an earlier apply still {waits|wait} for a decision: %s. Decide with "reprise review ` +
 				`decide", then run this command again.`,
 			`%s {efeito de uma aplicação anterior ainda espera|efeitos de uma aplicação anterior ainda esperam} uma decisão: ` +
@@ -88,10 +88,6 @@ func (r *repairing) nameUndecided(ctx context.Context, last replay.Replay) error
 	return nil
 }
 
-func (r *repairing) hasNeed(kind string) bool {
-	return slices.ContainsFunc(r.report.Needs, func(n Need) bool { return n.Kind == kind })
-}
-
 // nameUnproven notes what the proof has found beside the differences that a replay could mend.
 func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last replay.Replay) error {
 	var refused int64
@@ -99,15 +95,15 @@ func (r *repairing) nameUnproven(ctx context.Context, proof verify.Report, last 
 		refused += counted.Refused
 	}
 	// Another host may have withdrawn a refusal, which no list then counts. The proof shows that it is wanted.
-	if refused > 0 && !r.hasNeed("refused") {
-		r.need("refused", refused, "reprise effects --outcome refused --replay "+last.ID, text.Text{
+	if refused > 0 && !r.HasNeed("refused") {
+		r.Need("refused", refused, "reprise effects --outcome refused --replay "+last.ID, text.Text{
 			`%s {effect was|effects were} refused; name {it|them} to "reprise review resend" or "reprise review discard".`,
 			`%s {efeito foi recusado|efeitos foram recusados}; {informe-o|informe-os} a "reprise review resend" ou ` +
 				`"reprise review discard".`,
 		}, refused)
 	}
 	if proof.SkippedN > 0 {
-		r.need("skipped-rows", proof.SkippedN, "", text.Text{
+		r.Need("skipped-rows", proof.SkippedN, "", text.Text{
 			"%s {row keeps|rows keep} the values of an event that the handler now skips, which no replay can mend. " +
 				"Have the handler return the right state or a deletion for that event, or edit the rows as the proof " +
 				`shows. "reprise override add KEY --member COLUMN" keeps a row as it is. Then run this command again.`,
@@ -133,26 +129,19 @@ func (r *repairing) nameRestated(ctx context.Context, byText []replay.Restated) 
 		})
 		all := slices.Concat(byText, byFunction)
 		for _, restated := range all {
-			r.needKeys("other-statement", repair.Keys{Count: restated.Effects, First: restated.Keys},
-				"reprise replay acknowledge "+restated.Apply+" --note TEXT", text.Text{
-					"%s {effect|effects} ran before the statement or its functions changed, and {does|do} not run again: %s. " +
-						"Check {its|their} rows, and mend them by hand if need be. Then say so, and run this command again.",
-					"%s {efeito foi executado|efeitos foram executados} antes de o comando ou suas funções mudarem, e não " +
-						"{roda|rodam} de novo: %s. Confira as linhas, e corrija-as à mão se preciso. Depois informe isso, e " +
-						"repita este comando.",
-				})
+			r.NeedOtherStatement(restated)
 		}
 		// A draft of the configuration must not raise an alarm. A function is no draft.
 		if !r.facts.MayAct() && len(byFunction) == 0 {
 			return nil
 		}
-		return repair.NoteRestated(ctx, tx, r.name, all)
+		return repair.NoteRestated(ctx, tx, r.Name, all)
 	})
 }
 
 // nameLeftOut notes that the proof finds differences while an approval has left a part out.
 func (r *repairing) nameLeftOut() {
-	r.need("left-out", 0, "reprise effects --outcome owed --reason excluido", text.Text{
+	r.Need("left-out", 0, "reprise effects --outcome owed --reason excluido", text.Text{
 		`The proof still finds differences, and an approval has left a part out. If that part needs nothing, close its ` +
 			`effects with "reprise review discard --owed --all --reason 'left out'", and keep its rows with "reprise ` +
 			`override add". To repair a key after all, run this command with --order KEY; for a kind, use ` +

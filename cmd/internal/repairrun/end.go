@@ -11,51 +11,11 @@ import (
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
-	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repairsession"
 	"reprise.dev/reprise/cmd/internal/service"
-	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
-
-// Need is something that a repair leaves to a person.
-type Need struct {
-	Kind  string
-	Count int64    `json:",omitempty"`
-	Keys  []string `json:",omitempty"` // of the first twenty effects
-	Next  string   `json:",omitempty"` // the command for it
-	said  string
-}
-
-func (r *repairing) need(kind string, count int64, next string, what text.Text, args ...any) {
-	r.report.Needs = append(r.report.Needs, Need{Kind: kind, Count: count, Next: next, said: r.out.Say(what, args...)})
-}
-
-// needKeys notes some effects, if there are any. what takes their number and a list of their keys.
-func (r *repairing) needKeys(kind string, effects repair.Keys, next string, what text.Text) {
-	if effects.Count > 0 {
-		r.need(kind, effects.Count, next, what, effects.Count, sheet.SomeKeys(effects.First, effects.Count))
-		r.report.Needs[len(r.report.Needs)-1].Keys = effects.First
-	}
-}
-
-// stop ends the run with a need.
-func (r *repairing) stop(kind string, count int64, next string, what text.Text, args ...any) error {
-	r.need(kind, count, next, what, args...)
-	return exit.Silent(exit.Partial)
-}
-
-// endedEarly ends the run with a replay that has failed, or that somebody has paused or cancelled.
-func (r *repairing) endedEarly(ctx context.Context, one replay.Replay) error {
-	if err := service.PrintReplay(ctx, r.App, one, replay.Activity(one.State)); err != nil {
-		return err
-	}
-	r.need("replay", 0, "reprise replay show "+one.ID, text.Text{
-		"%s has not reached its end: %s.", "%s não chegou ao fim: %s.",
-	}, one.ID, one.State)
-	return exit.OfReplay(one)
-}
 
 // prove compares the scope with state and ledger, and notes what is still open. last is the newest replay.
 func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
@@ -63,7 +23,7 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if err != nil {
 		return err
 	}
-	before := len(r.report.Needs)
+	before := len(r.Report.Needs)
 	if err := r.sendResends(ctx, last); err != nil {
 		return err
 	}
@@ -72,14 +32,14 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if err != nil {
 		return err
 	}
-	r.report.Proof = &proof
-	r.heading(text.Text{"Proof", "Prova"})
+	r.Report.Proof = &proof
+	r.Heading(text.Text{"Proof", "Prova"})
 	if r.Verbose || !proof.OK() {
-		err = r.out.Verified(proof, h, time.Since(began))
+		err = r.Out.Verified(proof, h, time.Since(began))
 	} else {
 		withoutVersions := proof
 		withoutVersions.Comparison.Versions = nil // A repair is not about deploys.
-		err = r.out.Proof(withoutVersions, h)
+		err = r.Out.Proof(withoutVersions, h)
 	}
 	if err != nil {
 		return err
@@ -96,26 +56,26 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 	if _, err := r.nameDrift(ctx, last); err != nil {
 		return err
 	}
-	isExplained, differences := len(r.report.Needs) > before, proof.Comparison.Differences
+	isExplained, differences := len(r.Report.Needs) > before, proof.Comparison.Differences
 	switch {
 	case repair.IsUnfinished(last) || last.State != replay.Done && !isExplained:
-		r.need("unfinished", 0, "reprise replay show "+last.ID, text.Text{
+		r.Need("unfinished", 0, "reprise replay show "+last.ID, text.Text{
 			"%s has not done everything. Once the cause is gone, run this command again.",
 			"%s não fez tudo. Quando a causa acabar, repita este comando.",
 		}, last.ID)
 	case !r.leftOut().IsZero() && (proof.WrongN > 0 || !isExplained && differences.Repairable(last.Rules)):
 		r.nameLeftOut()
 	case proof.OK() && !isExplained && differences.Repairable(last.Rules):
-		r.need("proof", 0, "", text.Text{
+		r.Need("proof", 0, "", text.Text{
 			"The proof above still finds differences. Run this command again to plan their repair.",
 			"A prova acima ainda encontra diferenças. Repita este comando para planejar o reparo delas.",
 		})
 	case !proof.OK():
-		r.need("proof", 0, "", text.Text{
+		r.Need("proof", 0, "", text.Text{
 			"The proof above still finds differences.", "A prova acima ainda encontra diferenças.",
 		})
 	case !isExplained && differences.OtherValue+differences.Unwanted > 0:
-		r.need("uncorrected", differences.OtherValue+differences.Unwanted, "", text.Text{
+		r.Need("uncorrected", differences.OtherValue+differences.Unwanted, "", text.Text{
 			"%s {effect was|effects were} sent with another value, or {is|are} not wanted. If the handler reads rows " +
 				"that were mended since, take those from the event's payload. If it is right, give the kind a " +
 				"correction or a retraction; for a statement, that needs a statement of its own. Then run this command again.",
@@ -136,8 +96,8 @@ func (r *repairing) prove(ctx context.Context, last replay.Replay) error {
 
 // leftOut returns what this run has left out of its scope.
 func (r *repairing) leftOut() replay.Exclusion {
-	if r.report.Plan != nil {
-		return r.report.Plan.LeftOut
+	if r.Report.Plan != nil {
+		return r.Report.Plan.LeftOut
 	}
 	return r.history.LeftOut
 }
@@ -148,13 +108,13 @@ const seededDoubtsSQL = `
 
 // nameSeededDoubts notes the effects outside the scope that the files have made uncertain.
 func (r *repairing) nameSeededDoubts(ctx context.Context) error {
-	if r.hasNeed("uncertain") || r.report.Seed == nil || r.report.Seed.Reviews() == 0 {
+	if r.HasNeed("uncertain") || r.Report.Seed == nil || r.Report.Seed.Reviews() == 0 {
 		return nil
 	}
 	var n int64
-	err := r.Pool.QueryRow(ctx, seededDoubtsSQL, r.report.Seed.Kinds).Scan(&n)
+	err := r.Pool.QueryRow(ctx, seededDoubtsSQL, r.Report.Seed.Kinds).Scan(&n)
 	if n > 0 {
-		r.need("uncertain", n, "reprise review list", text.Text{
+		r.Need("uncertain", n, "reprise review list", text.Text{
 			"By the files, %s {effect|effects} outside the scope may have been sent.",
 			"Pelos arquivos, %s {efeito fora do escopo pode ter sido enviado|efeitos fora do escopo podem ter sido enviados}.",
 		}, n)
@@ -169,7 +129,7 @@ func (r *repairing) nameUnread(ctx context.Context, scope replay.Scope) error {
 	}
 	unread, err := repair.UnreadSources(ctx, r.Pool, slices.Collect(maps.Keys(r.Config.Sources)), r.began)
 	for _, name := range unread {
-		r.need("unread-source", 0, "reprise source pull "+status.ShellWord(name), text.Text{
+		r.Need("unread-source", 0, "reprise source pull "+status.ShellWord(name), text.Text{
 			"Source %s could not be read to its end, so events may be missing. Once it can, run this command again.",
 			"A fonte %s não pôde ser lida até o fim, e podem faltar eventos. Quando puder, repita este comando.",
 		}, name)
@@ -185,7 +145,7 @@ func (r *repairing) nameDrift(ctx context.Context, apply replay.Replay) (hasDrif
 	}
 	key, err := r.drifted(ctx, apply)
 	if key != "" {
-		r.need("drifting-handler", 0, "", text.Text{
+		r.Need("drifting-handler", 0, "", text.Text{
 			"The handler no longer returns %s as it was sent, so it may also lose effects that are still owed. Does it " +
 				"read a value that the repair changes? Take that from the event's payload, or, if the row has changed " +
 				"since it was archived, from a table that the repair leaves alone. Then run this command again.",
@@ -216,19 +176,19 @@ func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
 		return err
 	}
 	if n := open.Uncertain; n > 0 {
-		r.need("uncertain", n, "reprise review list", text.Text{
+		r.Need("uncertain", n, "reprise review list", text.Text{
 			"%s {effect|effects} may have been sent. Decide, then run this command again.",
 			"%s {efeito pode ter sido enviado|efeitos podem ter sido enviados}. Decida, e depois repita este comando.",
 		}, n)
 	}
 	if n := open.Refused; n > 0 {
-		r.need("refused", n, "reprise effects --outcome refused --replay "+of.ID, text.Text{
+		r.Need("refused", n, "reprise effects --outcome refused --replay "+of.ID, text.Text{
 			`%s {effect was|effects were} refused; "reprise review" resends or discards {it|them}.`,
 			`%s {efeito foi recusado|efeitos foram recusados}; "reprise review" {o|os} reenvia ou descarta.`,
 		}, n)
 	}
-	if n := failedEvents(of); n > 0 {
-		r.need("failed-events", n, "reprise replay show "+of.ID, text.Text{
+	if n := repairsession.FailedEvents(of); n > 0 {
+		r.Need("failed-events", n, "reprise replay show "+of.ID, text.Text{
 			"%s {event or effect has|events or effects have} failed, or {differs|differ} from the plan. " +
 				"See why, then run this command again.",
 			"%s {evento ou efeito falhou|eventos ou efeitos falharam}, ou {difere|diferem} do plano. " +
@@ -236,53 +196,4 @@ func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
 		}, n)
 	}
 	return nil
-}
-
-// end prints what needs a person, and returns the exit of the run.
-func (r *repairing) end(ctx context.Context, err error) error {
-	if ctx.Err() != nil && r.report.Apply != nil && r.report.fileReport != nil {
-		r.Tell(bilingual.Errorf("the same command goes on with %s; to end it: reprise replay cancel %[1]s",
-			"o mesmo comando continua %s; para encerrar: reprise replay cancel %[1]s", r.report.Apply.ID))
-	} else if ctx.Err() != nil && r.report.Apply != nil {
-		r.Tell(bilingual.Errorf(
-			`the same command goes on with %s, and a "reprise run" finishes what was agreed to; to end it: `+
-				`reprise replay cancel %s`,
-			`o mesmo comando continua %s, e um "reprise run" termina o que foi aceito; para encerrar: `+
-				`reprise replay cancel %s`,
-			r.report.Apply.ID, r.report.Apply.ID))
-	}
-	if len(r.report.Needs) == 0 {
-		if err == nil && r.report.Proof != nil {
-			if n := r.report.Proof.Comparison.Omitted.Unknown; n > 0 {
-				r.out.Line(text.Text{
-					"Nothing records what %s {effect|effects} said, so {it was|they were} neither checked nor corrected.",
-					"Nada registra o conteúdo de %s {efeito|efeitos}, por isso não houve conferência nem correção.",
-				}, n)
-			}
-			r.sayComplete(ctx)
-		}
-		return err
-	}
-	r.heading(text.Text{"Needs a person", "Precisa de uma pessoa"})
-	for _, n := range r.report.Needs {
-		r.out.Way(text.Text{n.said, n.said}, n.Next)
-	}
-	if err == nil {
-		return exit.Silent(exit.Partial)
-	}
-	return err
-}
-
-// sayComplete ends a repair. So that nobody takes that for an all-clear, it also says if the status has findings.
-func (r *repairing) sayComplete(ctx context.Context) {
-	said := r.out.S(text.Text{
-		"The repair is complete. Nothing in it needs a person.", "O reparo está completo. Nada nele precisa de uma pessoa.",
-	})
-	if r.JSON {
-		return
-	}
-	if overview, err := status.Read(ctx, r.Pool, status.Query{}); err == nil && len(overview.RunnerNeeds()) > 0 {
-		said += r.out.S(text.Text{" Findings are still open: reprise status", " Ainda há achados em aberto: reprise status"})
-	}
-	r.out.Line(sheet.AsIs, said)
 }

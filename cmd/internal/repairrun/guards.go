@@ -15,6 +15,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repairsession"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/tui/text"
 )
@@ -27,7 +28,7 @@ func (r *repairing) judgePlan(ctx context.Context, plan replay.ApprovalPreview) 
 		IsIncomplete:      simulation.State != replay.Done,
 		IsDoubted:         slices.ContainsFunc(plan.Drift, message.CodeInDoubt(simulation.Handler).Equal),
 		IsStale:           r.copyAge.IsStale(),
-		NeedsSecondPerson: r.needsSecondPerson(simulation),
+		NeedsSecondPerson: r.NeedsSecondPerson(simulation),
 	}
 	r.warnOfCopy()
 	err := db.LongTx(ctx, r.Pool, func(tx pgx.Tx) error {
@@ -59,8 +60,6 @@ func hasWork(plan replay.ApprovalPreview) bool {
 	return len(plan.Sends) > 0 || plan.Totals.New+plan.Totals.Changed > 0 || slices.ContainsFunc(plan.Warnings, isOfAge)
 }
 
-var labelWarning = text.Text{"warning", "aviso"}
-
 // warnOfDropped names the effects that an unfinished apply has, and that the plan lacks. Under --yes it does the same
 // for the plan that was shown last.
 func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan replay.ApprovalPreview) (drops bool, err error) {
@@ -78,7 +77,7 @@ func (r *repairing) warnOfDropped(ctx context.Context, tx pgx.Tx, plan replay.Ap
 		}
 		if dropped.Count > 0 {
 			drops = true
-			r.out.Fact(labelWarning, text.Text{
+			r.Out.Fact(repairsession.LabelWarning, text.Text{
 				"this plan lacks %s unsent {effect|effects} that %s had: %s",
 				"este plano não tem %s {efeito não enviado|efeitos não enviados} que %s tinha: %s",
 			}, dropped.Count, earlier, sheet.SomeKeys(dropped.First, dropped.Count))
@@ -96,7 +95,7 @@ func (r *repairing) judgeReversal(ctx context.Context, tx pgx.Tx, simulation rep
 	if err != nil || len(reversed) == 0 {
 		return err
 	}
-	r.out.Fact(labelWarning, text.Text{
+	r.Out.Fact(repairsession.LabelWarning, text.Text{
 		"this plan changes or takes back what %s did. If the handler reads rows that were mended since, take those " +
 			"from the event's payload",
 		"este plano altera ou desfaz o que %s fez. Se o manipulador lê linhas que foram corrigidas depois, tire-as " +
@@ -130,7 +129,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 	if err == nil && groupsEvents {
 		moved, err = repair.MovedToOtherEvents(ctx, tx, plan.Simulation, plan.LeftOut)
 	}
-	r.needKeys("moved-effects", moved, r.approvalByHand(plan), text.Text{
+	r.NeedKeys("moved-effects", moved, r.approvalByHand(plan), text.Text{
 		"%s {effect|effects} may have left already, or be owed, for another event of the same group, which the query no " +
 			"longer returns: %s. Nothing was sent. Hang each effect on the event with the lowest position. If an owed " +
 			`effect covers the same rows, mend the query's tables, or give it up with "reprise review discard --owed". ` +
@@ -140,7 +139,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 			`devido cobre as mesmas linhas, corrija as tabelas da consulta, ou desista dele com "reprise review discard ` +
 			`--owed". Senão, aprove o plano, com --without-order para o que aconteceria duas vezes, e repita este comando.`,
 	})
-	r.needKeys("renamed-source", renamed, r.approvalByHand(plan), text.Text{
+	r.NeedKeys("renamed-source", renamed, r.approvalByHand(plan), text.Text{
 		"%s {effect seems|effects seem} to have left already, when a source read the same rows under another type: %s. " +
 			"Nothing was sent. Give the source its former rows.type and rows.id. If the rows are others, approve the plan " +
 			"and run this command again.",
@@ -148,7 +147,7 @@ func (r *repairing) nameRepeats(ctx context.Context, tx pgx.Tx, plan replay.Appr
 			"Nada foi enviado. Devolva à fonte o rows.type e o rows.id anteriores. Se as linhas são outras, aprove o " +
 			"plano e repita este comando.",
 	})
-	r.needKeys("purged-events", regrouped, r.approvalByHand(plan), text.Text{
+	r.NeedKeys("purged-events", regrouped, r.approvalByHand(plan), text.Text{
 		"%s {effect|effects} may have left already with an event that is purged now, because the query reads several " +
 			"events for one effect: %s. Nothing was sent. If none has left, approve the plan and run this command again; " +
 			"--without-order leaves out those that have.",
@@ -168,7 +167,7 @@ func (r *repairing) warnOfOtherEvents(ctx context.Context, tx pgx.Tx, h replay.H
 	}
 	seesMore, err := repair.HasEventsOutside(ctx, tx, r.Request.Scope, h.Types())
 	if seesMore {
-		r.warn(text.Text{
+		r.Warn(text.Text{
 			"the query groups or joins events, and sees those outside the scope too. So a sum may include other days, and " +
 				"an effect that hangs on an event outside is not sent. Repeat the scope in the query, as a condition on " +
 				"reprise_events",
@@ -178,12 +177,6 @@ func (r *repairing) warnOfOtherEvents(ctx context.Context, tx pgx.Tx, h replay.H
 		})
 	}
 	return true, err
-}
-
-// warn prints a warning of the plan, and adds it to the report.
-func (r *repairing) warn(what text.Text, args ...any) {
-	r.out.Fact(labelWarning, what, args...)
-	r.report.Warnings = append(r.report.Warnings, r.out.Say(what, args...))
 }
 
 // copiedTables returns the sources whose events are copies of ordinary rows, and are taken by a handler.
@@ -204,7 +197,7 @@ func (r *repairing) compareCopy(ctx context.Context) error {
 	check := repair.CopyCheck{Database: r.Pool, Handler: h, Rules: r.Config.Rules(), Scope: r.Request.Scope}
 	for _, table := range r.copiedTables(h) {
 		err := check.Compare(ctx, table, r.began, func(rows int64) {
-			line.Show(r.out.Say(text.Text{
+			line.Show(r.Out.Say(text.Text{
 				"%s: %s {row|rows} compared with the archive", "%s: %s {linha comparada|linhas comparadas} com o arquivo",
 			}, table.Name, rows))
 		})
@@ -218,26 +211,26 @@ func (r *repairing) compareCopy(ctx context.Context) error {
 
 func (r *repairing) warnOfCopy() {
 	if age := r.copyAge; age.Edited+age.Deleted > 0 {
-		r.warn(text.Text{
+		r.Warn(text.Text{
 			"since the rows were archived, %s {has|have} changed and %s {was|were} deleted; the plan goes by the archived ones",
 			"desde que as linhas foram arquivadas, %s {mudou|mudaram} e %s {foi apagada|foram apagadas}; o plano segue as arquivadas",
 		}, age.Edited, age.Deleted)
 	}
 	if outdated := r.copyAge.Outdated; outdated.Count > 0 {
-		r.warn(text.Text{
+		r.Warn(text.Text{
 			"today's rows give %s {effect|effects} another content: %s",
 			"as linhas de hoje dão outro conteúdo a %s {efeito|efeitos}: %s",
 		}, outdated.Count, sheet.SomeKeys(outdated.First, outdated.Count))
 	}
 	if unplanned := r.copyAge.Unplanned; unplanned.Count > 0 {
-		r.warn(text.Text{
+		r.Warn(text.Text{
 			"today's rows want %s {effect|effects} that the plan lacks: %s",
 			"as linhas de hoje pedem %s {efeito|efeitos} que o plano não tem: %s",
 		}, unplanned.Count, sheet.SomeKeys(unplanned.First, unplanned.Count))
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.copyAge.Unarchived)) {
 		rows := r.copyAge.Unarchived[name]
-		r.warn(text.Text{
+		r.Warn(text.Text{
 			"the plan lacks %s {row|rows} that the archive does not have: %s",
 			"o plano não tem %s {linha|linhas} que o arquivo não tem: %s",
 		}, rows.Count, sheet.SomeKeys(rows.First, rows.Count))
@@ -248,14 +241,14 @@ func (r *repairing) warnOfCopy() {
 func (r *repairing) nameUnplanned() {
 	for _, name := range slices.Sorted(maps.Keys(r.copyAge.Unarchived)) {
 		pull := "reprise source pull " + console.ShellWord(name) + " --again"
-		r.needKeys("unarchived-rows", r.copyAge.Unarchived[name], pull, text.Text{
+		r.NeedKeys("unarchived-rows", r.copyAge.Unarchived[name], pull, text.Text{
 			"%s {row|rows} of the scope came into the table after the source had read past {it|them}: %s. " +
 				"Archive {it|them}, and run this command again.",
 			"%s {linha do escopo entrou|linhas do escopo entraram} na tabela depois que a fonte passou por {ela|elas}: %s. " +
 				"{Arquive-a|Arquive-as}, e repita este comando.",
 		})
 	}
-	r.needKeys("stale-rows", r.copyAge.Unplanned, "", text.Text{
+	r.NeedKeys("stale-rows", r.copyAge.Unplanned, "", text.Text{
 		"Today's rows want %s {effect|effects} that their archived copies do not: %s. Have the query join the table by " +
 			"the row's id, in place of the payload. A row whose archived time lies outside the window needs a repair with " +
 			"--order. If nothing has left yet, a source with a new name and rows.type copies the table anew.",
@@ -267,7 +260,7 @@ func (r *repairing) nameUnplanned() {
 
 func (r *repairing) stopAtStaleCopy(context.Context) error {
 	r.nameUnplanned()
-	r.needKeys("outdated-rows", r.copyAge.Outdated, r.approvalByHand(*r.report.Plan), text.Text{
+	r.NeedKeys("outdated-rows", r.copyAge.Outdated, r.approvalByHand(*r.Report.Plan), text.Text{
 		"Today's rows give %s {effect|effects} another content than their archived copies: %s. Nothing was sent. If " +
 			"today's values are right, have the query join the table by the row's id. If the archived ones are, repair on " +
 			"a terminal, or approve the plan and run this command again.",
@@ -291,8 +284,8 @@ func (r *repairing) approvalByHand(plan replay.ApprovalPreview) string {
 }
 
 func (r *repairing) stopAtUnseenKinds(context.Context) error {
-	for _, k := range r.unseenKinds(*r.report.Plan) {
-		r.need("unseen-kind", k.Effects, "", text.Text{
+	for _, k := range r.unseenKinds(*r.Report.Plan) {
+		r.Need("unseen-kind", k.Effects, "", text.Text{
 			"For %s, the ledger cannot tell which of these %s left before. Give a log of that kind " +
 				"with --sent FILE, or say --nothing-sent.",
 			"De %s, o ledger não sabe quais destes %s já saíram. Informe um log desse tipo com " +
@@ -303,15 +296,15 @@ func (r *repairing) stopAtUnseenKinds(context.Context) error {
 }
 
 func (r *repairing) stopAtFailedEvents(context.Context) error {
-	simulation := r.report.Plan.Simulation
-	return r.stop("simulation", simulation.Summary.Poison, "reprise replay show "+simulation.ID, text.Text{
+	simulation := r.Report.Plan.Simulation
+	return r.Stop("simulation", simulation.Summary.Poison, "reprise replay show "+simulation.ID, text.Text{
 		"The simulation is incomplete, so nothing was sent. Mend the cause, or repair the rest on a terminal.",
 		"A simulação está incompleta, por isso nada foi enviado. Corrija a causa, ou repare o resto num terminal.",
 	})
 }
 
 func (r *repairing) stopAtDoubtedCode(context.Context) error {
-	return r.stop("doubted-code", 0, "reprise change show "+r.Request.Handler, text.Text{
+	return r.Stop("doubted-code", 0, "reprise change show "+r.Request.Handler, text.Text{
 		"The handler's new code may be a new bug, so nothing was sent. Check it, and repair without --yes.",
 		"O código novo do manipulador pode ser um novo erro, por isso nada foi enviado. Confira, e repare sem --yes.",
 	})
@@ -319,23 +312,23 @@ func (r *repairing) stopAtDoubtedCode(context.Context) error {
 
 func (r *repairing) stopAtNewPlan(context.Context) error {
 	if len(r.history.Record) == 0 {
-		return r.stop("new-plan", 0, "", text.Text{
+		return r.Stop("new-plan", 0, "", text.Text{
 			"This plan changes what an earlier repair showed or did, so nothing was sent. If it is right, run the same command again.",
 			"Este plano altera o que um reparo anterior mostrou ou fez, por isso nada foi enviado. Se estiver certo, repita o comando.",
 		})
 	}
-	return r.stop("new-plan", 0, "", text.Text{
+	return r.Stop("new-plan", 0, "", text.Text{
 		"This plan replaces the one that was shown, so nothing was sent. If it is right, run the same command again.",
 		"Este plano substitui o que foi mostrado, por isso nada foi enviado. Se estiver certo, repita o comando.",
 	})
 }
 
 func (r *repairing) stopForApprover(context.Context) error {
-	return r.stopForSecondPerson(r.approvalByHand(*r.report.Plan))
+	return r.stopForSecondPerson(r.approvalByHand(*r.Report.Plan))
 }
 
 func (r *repairing) stopAtReversal(context.Context) error {
-	return r.stop("reversal", 0, r.approvalByHand(*r.report.Plan), text.Text{
+	return r.Stop("reversal", 0, r.approvalByHand(*r.Report.Plan), text.Text{
 		"Changed data makes this plan take back an earlier repair, so nothing was sent. If the plan is right, " +
 			"repair on a terminal without --yes, or approve it and run this command again.",
 		"Dados alterados fazem este plano desfazer um reparo anterior, por isso nada foi enviado. Se o plano " +
@@ -346,7 +339,7 @@ func (r *repairing) stopAtReversal(context.Context) error {
 // unseenKinds returns the kinds of which the ledger knows nothing, and about which the command line says nothing.
 func (r *repairing) unseenKinds(plan replay.ApprovalPreview) (unseen []replay.KindToSend) {
 	for _, k := range plan.Sends {
-		isSeeded := r.report.Seed != nil && slices.Contains(r.report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
+		isSeeded := r.Report.Seed != nil && slices.Contains(r.Report.Seed.Kinds, replay.StoredKind(plan.Rules, k.Kind))
 		isSaid := r.NothingSent || isSeeded || (len(r.Sent) > 0 && r.isStatement(plan.Rules[k.Kind].Provider))
 		// A log is matched only to the effects that were wanted at the time, so an earlier seed says nothing of these.
 		hasLog := r.Config.Effects[replay.StoredKind(plan.Rules, k.Kind)].Log != nil

@@ -16,6 +16,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repairsession"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
@@ -28,11 +29,11 @@ const planExamples = 3
 // readRecord finds out what earlier runs have left. An unfinished apply whose plan no longer holds stays as it is,
 // until somebody agrees to the plan that replaces it.
 func (r *repairing) readRecord(ctx context.Context) (err error) {
-	r.facts = repair.Facts{SaysYes: r.Yes, IsAsked: r.Attended() && !r.Yes, MaySend: r.role.Sends}
-	if r.history, err = repair.Read(ctx, r.Pool, r.name); err != nil {
+	r.facts = repair.Facts{SaysYes: r.Yes, IsAsked: r.Attended() && !r.Yes, MaySend: r.Role.Sends}
+	if r.history, err = repair.Read(ctx, r.Pool, r.Name); err != nil {
 		return err
 	}
-	r.report.Record = r.history.Record
+	r.Report.Record = r.history.Record
 	statements := map[string]string{}
 	for kind, rule := range r.Config.Rules() {
 		if r.isStatement(rule.Provider) {
@@ -51,7 +52,7 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 	if !isOutdated {
 		r.setApply(apply)
 	} else if apply != nil {
-		r.out.Way(text.Text{
+		r.Out.Way(text.Text{
 			"That apply stays in force until somebody agrees to the new plan. To end it now:",
 			"Essa aplicação continua valendo até que alguém aceite o novo plano. Para encerrá-la agora:",
 		}, "reprise replay cancel "+apply.ID)
@@ -59,7 +60,7 @@ func (r *repairing) readRecord(ctx context.Context) (err error) {
 	return err
 }
 
-func (r *repairing) setApply(apply *replay.Replay) { r.facts.Apply, r.report.Apply = apply, apply }
+func (r *repairing) setApply(apply *replay.Replay) { r.facts.Apply, r.Report.Apply = apply, apply }
 
 // tellIfOutdated says why the plan of an earlier replay no longer holds. apply is that replay again, if it is an apply.
 func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.Replay) (isOutdated bool, err error) {
@@ -75,32 +76,33 @@ func (r *repairing) tellIfOutdated(ctx context.Context, earlier, apply *replay.R
 		return false, err
 	}
 	// The failure of an edited row stays with its apply, so such a canary would never become a good one.
-	hasFailedCanary := apply != nil && r.Canary > 0 && repair.IsAtCanary(*apply) && failedEvents(*apply) > 0
+	hasFailedCanary := apply != nil && r.Canary > 0 && repair.IsAtCanary(*apply) &&
+		repairsession.FailedEvents(*apply) > 0
 	warnedOfRows := func(entry repair.Entry) bool { return entry.Apply == earlier.ID && entry.HadOutdatedRows }
 	switch moved := r.Opened.Differences(*earlier); {
 	case len(moved) > 0:
-		r.out.Line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
-		r.out.Differences(text.Text{}, moved)
+		r.Out.Line(text.Text{"The configuration has changed since %s:", "A configuração mudou desde %s:"}, earlier.ID)
+		r.Out.Differences(text.Text{}, moved)
 	case r.history.HasOtherFunctions(cmp.Or(earlier.Simulation, earlier.ID), r.functions):
-		r.out.Line(text.Text{
+		r.Out.Line(text.Text{
 			"A function that a statement calls has changed since the plan of %s.",
 			"Uma função que um comando chama mudou desde o plano de %s.",
 		}, earlier.ID)
 	case earlier.State == replay.Partial && earlier.Summary != nil && earlier.Summary.AllEffects().Held > 0:
-		r.out.Line(text.Text{
+		r.Out.Line(text.Text{
 			"The handler now gives other effects than the plan of %s showed.",
 			"O manipulador agora dá outros efeitos que os do plano de %s.",
 		}, earlier.ID)
 	case apply != nil && r.copyAge.Outdated.Count > 0 && !slices.ContainsFunc(r.history.Record, warnedOfRows):
-		r.out.Line(text.Text{
+		r.Out.Line(text.Text{
 			"Rows have changed since the plan of %s.", "Linhas mudaram desde o plano de %s.",
 		}, earlier.ID)
 	case hasFailedCanary && decided.HasOverride:
-		r.out.Line(text.Text{
+		r.Out.Line(text.Text{
 			"Rows were overridden since the canary of %s.", "Linhas ganharam exceções desde o canário de %s.",
 		}, earlier.ID)
 	case hasUnplanned:
-		r.out.Line(text.Text{
+		r.Out.Line(text.Text{
 			"The scope has gained events since the plan of %s.", "O escopo ganhou eventos desde o plano de %s.",
 		}, earlier.ID)
 	default:
@@ -119,14 +121,14 @@ func (r *repairing) cancelReplaced(ctx context.Context, plan replay.Replay) erro
 			return repair.KeepDropped(ctx, tx, apply, plan, r.history.LeftOut)
 		})
 		if err == nil {
-			err = r.cancel(ctx, apply.ID)
+			err = r.Cancel(ctx, apply.ID)
 		}
 		switch {
 		case errors.Is(err, replay.ErrState): // It has ended by itself meanwhile.
 		case err != nil:
 			return err
 		default:
-			r.out.Line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, apply.ID)
+			r.Out.Line(text.Text{"%s is cancelled; what it did stays", "%s foi cancelado; o que ele fez permanece"}, apply.ID)
 		}
 	}
 	return nil
@@ -146,23 +148,13 @@ func (r *repairing) plan(ctx context.Context) error {
 		return err
 	}
 	return db.InTx(ctx, r.Pool, func(tx pgx.Tx) error {
-		return repair.NoteShown(ctx, tx, r.name, simulation.ID, r.copyAge, r.functions)
+		return r.NoteShown(ctx, tx, simulation.ID, r.copyAge, r.functions)
 	})
-}
-
-// endAtPlan ends a run that nobody can answer.
-func (r *repairing) endAtPlan(context.Context) error {
-	r.report.Outcome = "planned"
-	r.out.Line(text.Text{
-		"This is only the plan: nothing was sent. To carry it out, add --yes or use a terminal.",
-		"Isto é só o plano: nada foi enviado. Para executá-lo, acrescente --yes ou use um terminal.",
-	})
-	return nil
 }
 
 // endWithoutApply proves a scope whose plan is empty.
 func (r *repairing) endWithoutApply(ctx context.Context) error {
-	simulation := r.report.Plan.Simulation
+	simulation := r.Report.Plan.Simulation
 	if r.Finding == "" && r.history.Last == nil && r.wantsNothing(simulation) && !r.copyAge.LacksEffects() {
 		return r.refuseEmptyPlan(simulation)
 	}
@@ -172,13 +164,13 @@ func (r *repairing) endWithoutApply(ctx context.Context) error {
 		}
 	} else if len(r.history.Unfinished) > 0 {
 		apply := r.history.Unfinished[0]
-		r.need("unfinished", 0, "reprise replay cancel "+apply.ID, text.Text{
+		r.Need("unfinished", 0, "reprise replay cancel "+apply.ID, text.Text{
 			"%s is unfinished, and has another plan. If nobody goes on with it, cancel it.",
 			"%s está inacabado, e tem outro plano. Se ninguém vai continuá-lo, cancele.",
 		}, apply.ID)
 	}
-	r.report.Outcome = "nothing-to-do"
-	r.out.Line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
+	r.Report.Outcome = "nothing-to-do"
+	r.Out.Line(text.Text{"There is nothing to write or send.", "Não há nada a gravar nem a enviar."})
 	return r.prove(ctx, simulation)
 }
 
@@ -191,10 +183,6 @@ func (r *repairing) hasUnplannedEvents(ctx context.Context, apply *replay.Replay
 	return err == nil && plan.Summary != nil && r.events > plan.Summary.Events, err
 }
 
-func (r *repairing) cancel(ctx context.Context, id string) error {
-	return r.Noted(ctx, func() error { _, err := r.Opened.Cancel(ctx, id); return err })
-}
-
 // simulate returns an ended simulation: the earlier one if that serves, or else a new one.
 func (r *repairing) simulate(ctx context.Context, past repair.History) (replay.Replay, error) {
 	if earlier := past.Simulation; earlier != nil {
@@ -203,10 +191,10 @@ func (r *repairing) simulate(ctx context.Context, past repair.History) (replay.R
 		case err != nil:
 			return *earlier, err
 		case serves:
-			return r.work(ctx, *earlier)
+			return r.Work(ctx, *earlier)
 		case repair.IsAttended(*earlier): // A colleague is waiting for that plan.
 		case earlier.State != replay.Done: // It would stay in the queue, or among the problems of the status.
-			if err := r.cancel(ctx, earlier.ID); err != nil {
+			if err := r.Cancel(ctx, earlier.ID); err != nil {
 				return *earlier, err
 			}
 		}
@@ -217,7 +205,7 @@ func (r *repairing) simulate(ctx context.Context, past repair.History) (replay.R
 	if err != nil {
 		return queued, err
 	}
-	return r.work(ctx, queued)
+	return r.Work(ctx, queued)
 }
 
 // serves reports whether a run goes on with an earlier simulation. Whoever looks at a plan gets a new one, because a
@@ -226,7 +214,7 @@ func (r *repairing) serves(ctx context.Context, earlier replay.Replay) (bool, er
 	switch earlier.State {
 	case replay.Queued, replay.Running, replay.Paused:
 	case replay.Done:
-		isSecondPerson := r.Attended() && r.hasFourEyes() && earlier.RequestedBy != r.role.Name
+		isSecondPerson := r.Attended() && r.HasFourEyes() && earlier.RequestedBy != r.Role.Name
 		goesByShownPlan := r.Yes || isSecondPerson
 		// An empty plan was never approved, so it would serve for ever.
 		if !goesByShownPlan || isEmptyPlan(earlier) || earlier.Summary.Events != r.events {
@@ -275,9 +263,9 @@ func isEmptyPlan(simulation replay.Replay) bool {
 
 // showPlan prints what an approval of the simulation would do, with examples.
 func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (plan replay.ApprovalPreview, err error) {
-	r.heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
+	r.Heading(text.Text{"Plan %s", "Plano %s"}, simulation.ID)
 	if simulation.State != replay.Done && simulation.State != replay.Partial {
-		return plan, r.endedEarly(ctx, simulation)
+		return plan, r.EndedEarly(ctx, simulation)
 	}
 	approval := replay.Approval{Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary}}
 	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
@@ -290,14 +278,14 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	if plan, err = service.ApprovalPreview(ctx, r.App, r.Opened, approval); err != nil {
 		return plan, err
 	}
-	r.report.Plan = &plan
-	r.out.Fact(text.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
-	r.out.Planned(plan, text.Text{"canary", "canário"})
+	r.Report.Plan = &plan
+	r.Out.Fact(text.Text{"database", "banco"}, sheet.AsIs, r.Database.Name())
+	r.Out.Planned(plan, text.Text{"canary", "canário"})
 	r.showRecord()
 	for _, warning := range plan.Warnings {
 		// For a kind that the ledger has never seen, a repair has a rule instead of a warning.
 		if warning.Code() != message.KindUnseen("", 0).Code() {
-			r.out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
+			r.Out.Fact(text.Text{"warning", "aviso"}, sheet.AsIs, warning)
 		}
 	}
 	if plan.Totals.New+plan.Totals.Changed > 0 {
@@ -311,7 +299,7 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 		isLeftOut := func(row replay.DiffRow) bool { return slices.Contains(plan.LeftOut.Orders, row.OrderID) }
 		rows = slices.DeleteFunc(rows, isLeftOut)
 		rows = rows[:min(len(rows), planExamples)]
-		r.out.Fact(labelRows, text.Text{"%s; all: %s", "%s; todas: %s"}, r.out.SomeRows(plan.Totals.Shape, rows),
+		r.Out.Fact(text.Text{"rows", "linhas"}, text.Text{"%s; all: %s", "%s; todas: %s"}, r.Out.SomeRows(plan.Totals.Shape, rows),
 			"reprise replay diff "+simulation.ID)
 	}
 	if err := r.showRequests(ctx, plan); err != nil {
@@ -326,11 +314,11 @@ func (r *repairing) showRecord() {
 		if entry.Apply == "" {
 			continue
 		}
-		r.out.Fact(text.Text{"earlier", "antes"}, text.Text{
+		r.Out.Fact(text.Text{"earlier", "antes"}, text.Text{
 			"%s was shown to %s at %s, and %s agreed", "%s foi mostrado a %s em %s, e %s concordou",
 		}, entry.Plan, entry.ShownTo, entry.ShownAt, entry.AgreedBy)
 		if !entry.LeftOut.IsZero() {
-			r.out.Under(text.Text{"without %s", "sem %s"},
+			r.Out.Under(text.Text{"without %s", "sem %s"},
 				strings.Join(slices.Concat(entry.LeftOut.Orders, entry.LeftOut.Kinds), ", "))
 		}
 	}
@@ -339,7 +327,7 @@ func (r *repairing) showRecord() {
 // showRequests prints the first requests of each kind, as they would leave.
 func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPreview) error {
 	if len(plan.Sends) > 0 {
-		r.out.Line(text.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
+		r.Out.Line(text.Text{"Requests, of all in %s:", "Chamadas, de todas em %s:"},
 			"reprise effects --outcome applied --replay "+plan.Simulation.ID)
 	}
 	for _, k := range plan.Sends {
@@ -369,16 +357,16 @@ func (r *repairing) showRequests(ctx context.Context, plan replay.ApprovalPrevie
 			if built := service.RequestsOf(ctx, r.App, event, result); len(built) > 0 {
 				request = built[0]
 			}
-			r.report.Requests = append(r.report.Requests, request)
+			r.Report.Requests = append(r.Report.Requests, request)
 			if isKindShown && !r.Verbose && request.Error.IsZero() {
 				continue
 			}
 			isKindShown = true
 			if request.Needs == "" {
-				request.Print(r.out)
+				request.Print(r.Out)
 				continue
 			}
-			r.out.Line(text.Text{
+			r.Out.Line(text.Text{
 				"    %s has the content %s; its request also takes %s, when it is sent",
 				"    %s tem o conteúdo %s; a chamada também recebe %s, na hora do envio",
 			}, e.Key, string(e.Content), request.Needs)
@@ -398,13 +386,13 @@ func (r *repairing) wantsNothing(simulation replay.Replay) bool {
 // refuseEmptyPlan keeps a query that finds nothing from passing for a repair that is complete.
 func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 	if n := simulation.Summary.AllEffects().Suppressed; n > 0 {
-		r.need("no-effects", n, "", text.Text{
+		r.Need("no-effects", n, "", text.Text{
 			`The handler's %s {effect is|effects are} suppressed, so nothing is repaired. Give the kind mode = "apply".`,
 			`%s {efeito do manipulador está suprimido|efeitos do manipulador estão suprimidos}, e nada é reparado. ` +
 				`Dê ao tipo mode = "apply".`,
 		}, n)
 	} else {
-		r.need("no-effects", 0, "", text.Text{
+		r.Need("no-effects", 0, "", text.Text{
 			"The handler returns no effect for these events, so nothing is repaired. Check its query, and the scope.",
 			"O manipulador não devolve nenhum efeito para estes eventos, e nada é reparado. Confira a consulta e o escopo.",
 		})

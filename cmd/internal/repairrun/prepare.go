@@ -13,75 +13,9 @@ import (
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
-	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
 	"reprise.dev/reprise/tui/text"
 )
-
-// openDatabase opens a migrated database, and checks that this host can run replays.
-func (r *repairing) openDatabase(ctx context.Context) (err error) {
-	if err := r.offerMigration(ctx); err != nil {
-		return err
-	}
-	// A pool that sends checks the database's environment as it connects, which the migration's pool could not.
-	r.Pool.Close()
-	r.Pool = nil
-	if _, _, err := r.Runner(ctx); err != nil {
-		return err
-	}
-	r.role, err = repair.ReadRole(ctx, r.Pool)
-	return err
-}
-
-// offerMigration migrates if a person agrees. A plan cannot be made without the tables, so they are created unasked if
-// nobody can answer and their schema is empty: that changes nothing that anybody uses.
-func (r *repairing) offerMigration(ctx context.Context) error {
-	if _, err := r.Settings(); err != nil {
-		return err
-	}
-	pool, err := r.Open(ctx, schema.Options{MaxConns: 4})
-	if err != nil {
-		return err
-	}
-	versions, err := schema.ReadStatus(ctx, pool)
-	if err != nil || !errors.Is(versions.Err(), schema.ErrNotMigrated) {
-		return err
-	}
-	place, err := schema.InUse(ctx, pool)
-	if err != nil {
-		return err
-	}
-	isEmpty, err := repair.IsEmpty(ctx, pool, place)
-	if err != nil {
-		return err
-	}
-	question := text.Text{
-		"Create Reprise's tables in schema %s of %s?", "Criar as tabelas do Reprise no schema %s de %s?",
-	}
-	if versions.Database > 0 {
-		question = text.Text{
-			"Upgrade Reprise's tables in schema %s of %s? Runners of the older version then get no more work.",
-			"Atualizar as tabelas do Reprise no schema %s de %s? Executores da versão anterior ficam sem trabalho.",
-		}
-	}
-	if r.mayAct() {
-		err = r.confirm(ctx, exit.Refused, question, place, r.Database.Name())
-	} else if !isEmpty || versions.QueueDatabase > 0 {
-		err = bilingual.Errorf(
-			`a plan needs Reprise's tables, and a migration would change schema %s, which is in use: `+
-				`run "reprise migrate" first, or use a terminal`,
-			`um plano precisa das tabelas do Reprise, e uma migração mudaria o schema %s, que está em uso: `+
-				`execute "reprise migrate" antes, ou use um terminal`, place).Because(replay.ErrNotAllowed)
-	}
-	if err != nil {
-		return err
-	}
-	migrated, err := service.Migrate(ctx, r.App, pool)
-	if err == nil {
-		r.out.Migrated(migrated)
-	}
-	return err
-}
 
 // pullSources archives what the sources have. One that a runner follows is left to it: a replay waits for that.
 func (r *repairing) pullSources(ctx context.Context) (err error) {
@@ -89,7 +23,7 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 		return err
 	}
 	reports, errs := service.PullAll(ctx, r.App, r.Config.OpenSources(r.Pool, r.Log), r.pullWhole)
-	r.report.Sources = reports
+	r.Report.Sources = reports
 	for i, pulled := range reports {
 		if errs[i] != nil && !errors.Is(errs[i], replay.ErrHeld) {
 			return errs[i]
@@ -100,7 +34,7 @@ func (r *repairing) pullSources(ctx context.Context) (err error) {
 			return err
 		}
 		if n > 0 {
-			r.need("rejected-messages", n, "reprise source rejects "+status.ShellWord(pulled.Source), text.Text{
+			r.Need("rejected-messages", n, "reprise source rejects "+status.ShellWord(pulled.Source), text.Text{
 				"%s {message|messages} of a source could not be archived, and {is|are} not repaired.",
 				"%s {mensagem|mensagens} de uma fonte não {pôde ser arquivada|puderam ser arquivadas}, e {fica|ficam} sem reparo.",
 			}, n)
@@ -141,16 +75,16 @@ func (r *repairing) findScope(ctx context.Context) error {
 	}
 	r.Request, r.events = p.Request, p.Events
 	r.Request.Partitions = 0 // The preview names the upper limit, and the plan chooses the number.
-	if r.name == "" {
-		r.name = repair.Name(r.Request)
+	if r.Name == "" {
+		r.Name = repair.Name(r.Request)
 	}
 	h, err := r.Handler(r.Request.Handler)
 	if err != nil {
 		return err
 	}
-	r.out = r.SheetOf(h.Name())
-	r.out.Fact(text.LabelScope, text.Text{"%s: %s {event|events}, handler %s", "%s: %s {evento|eventos}, manipulador %s"},
-		r.out.Scope(p.Request.Scope), p.Events, h.Name())
+	r.Out = r.SheetOf(h.Name())
+	r.Out.Fact(text.LabelScope, text.Text{"%s: %s {event|events}, handler %s", "%s: %s {evento|eventos}, manipulador %s"},
+		r.Out.Scope(p.Request.Scope), p.Events, h.Name())
 	// A mistyped scope must not end with "nothing to do".
 	unknown, err := repair.UnknownOrders(ctx, r.Pool, r.Request.Scope.Orders)
 	if err != nil {
@@ -170,8 +104,8 @@ func (r *repairing) findScope(ctx context.Context) error {
 
 // refuseScope ends a repair whose scope lacks events. If a source may still have them, it names that instead.
 func (r *repairing) refuseScope(ctx context.Context, refusal error) error {
-	before := len(r.report.Needs)
-	if err := r.nameUnread(ctx, r.Request.Scope); err != nil || len(r.report.Needs) > before {
+	before := len(r.Report.Needs)
+	if err := r.nameUnread(ctx, r.Request.Scope); err != nil || len(r.Report.Needs) > before {
 		return cmp.Or[error](err, exit.Silent(exit.Partial))
 	}
 	return refusal
@@ -188,8 +122,8 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 	default:
 		id, name = c.Simulation, c.Name()
 	}
-	r.name = repair.Name(replay.Request{Handler: "finding " + name})
-	past, err := repair.Read(ctx, r.Pool, r.name)
+	r.Name = repair.Name(replay.Request{Handler: "finding " + name})
+	past, err := repair.Read(ctx, r.Pool, r.Name)
 	if err != nil {
 		return err
 	}
@@ -216,4 +150,12 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 	}
 	r.Request = replay.Request{Handler: found.Simulation.Handler, Scope: found.Simulation.Scope}
 	return nil
+}
+
+// seed records the files of --sent for a repair of archived events.
+func (r *repairing) seed(ctx context.Context) error {
+	if len(r.Sent) == 0 {
+		return r.RefuseOpenSeed(ctx)
+	}
+	return r.SeedScope(ctx, r.Request.Scope)
 }

@@ -2,31 +2,25 @@ package repairrun
 
 import (
 	"context"
-	"errors"
-	"time"
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/exit"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
-	"reprise.dev/reprise/ledger/sleep"
 	"reprise.dev/reprise/tui/text"
 )
 
-// repairPoll is how often a repair looks at what another process holds.
-const repairPoll = time.Second / 2
-
 // approve asks, and approves the plan with the canary as its limit.
 func (r *repairing) approve(ctx context.Context) error {
-	plan := r.report.Plan
+	plan := r.Report.Plan
 	rows, effects := plan.Totals.New+plan.Totals.Changed, int64(0)
 	for _, k := range plan.Sends {
 		effects += k.Effects
 	}
-	sending := r.out.Say(text.Text{"%s {effect|effects}", "%s {efeito|efeitos}"}, effects)
+	sending := r.Out.Say(text.Text{"%s {effect|effects}", "%s {efeito|efeitos}"}, effects)
 	if r.Canary > 0 && r.Canary < effects {
-		sending = r.out.Say(text.Text{"a canary of %s of the %s effects", "um canário de %s dos %s efeitos"},
+		sending = r.Out.Say(text.Text{"a canary of %s of the %s effects", "um canário de %s dos %s efeitos"},
 			r.Canary, effects)
 	}
 	question, args := text.Text{"Send %s?", "Enviar %s?"}, []any{sending}
@@ -34,7 +28,7 @@ func (r *repairing) approve(ctx context.Context) error {
 		question = text.Text{"Write %s {row|rows}, and send %s?", "Gravar %s {linha|linhas}, e enviar %s?"}
 		args = []any{rows, sending}
 	}
-	if err := r.confirm(ctx, exit.Refused, question, args...); err != nil {
+	if err := r.Confirm(ctx, exit.Refused, question, args...); err != nil {
 		return err
 	}
 	if err := r.cancelReplaced(ctx, plan.Simulation); err != nil {
@@ -60,25 +54,25 @@ func (r *repairing) takeUp(ctx context.Context, apply replay.Replay) (err error)
 func (r *repairing) goOn(ctx context.Context) error {
 	apply := *r.facts.Apply
 	r.isResumed = true
-	r.heading(text.Text{"Unfinished", "Inacabado"})
+	r.Heading(text.Text{"Unfinished", "Inacabado"})
 	progress, err := r.Opened.Progress(ctx, apply.ID)
 	if err != nil {
 		return err
 	}
-	r.out.Line(sheet.AsIs, r.out.ProgressLine(progress))
+	r.Out.Line(sheet.AsIs, r.Out.ProgressLine(progress))
 	reserved, err := repair.ReservationsOf(ctx, r.Pool, apply.ID)
 	if err != nil {
 		return err
 	}
-	r.tellOfOpenCalls(reserved)
-	if !r.mayAct() {
-		return r.stop("unfinished", 0, "", text.Text{
+	r.TellOfOpenCalls(reserved)
+	if !r.MayAct() {
+		return r.Stop("unfinished", 0, "", text.Text{
 			"%s is unfinished, and nothing was sent now. To go on, add --yes or use a terminal.",
 			"%s está inacabado, e nada foi enviado agora. Para continuar, acrescente --yes ou use um terminal.",
 		}, apply.ID)
 	}
 	if !repair.HasMetLimit(apply) || reserved.Open+reserved.Free > 0 { // Else nothing leaves before the next question.
-		if err := r.confirm(ctx, exit.Refused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
+		if err := r.Confirm(ctx, exit.Refused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
 			return err
 		}
 	}
@@ -92,22 +86,11 @@ func (r *repairing) goOn(ctx context.Context) error {
 	return r.takeUp(ctx, apply)
 }
 
-func (r *repairing) tellOfOpenCalls(reserved repair.Reservations) {
-	if reserved.Open > 0 {
-		r.out.Line(text.Text{
-			"%s {call has|calls have} no recorded result, as after a crash. The repair waits for the lease, at most " +
-				"until %s. What cannot be repeated safely then goes to review.",
-			"%s {chamada está|chamadas estão} sem resultado registrado, como após uma queda. O reparo espera a reserva " +
-				"vencer, no máximo até %s. O que não pode ser repetido com segurança vai então para a revisão.",
-		}, reserved.Open, reserved.Until)
-	}
-}
-
 // stopForRunner names the command with which a runner takes the apply to its next stop.
 func (r *repairing) stopForRunner(context.Context) error {
 	apply := r.facts.Apply
 	if apply.State == replay.Paused {
-		return r.stop("replay", 0, "reprise replay resume "+apply.ID, text.Text{
+		return r.Stop("replay", 0, "reprise replay resume "+apply.ID, text.Text{
 			"%s is paused. Resume it, then run this command again.", "%s está pausado. Retome-o, e depois repita este comando.",
 		}, apply.ID)
 	}
@@ -115,14 +98,7 @@ func (r *repairing) stopForRunner(context.Context) error {
 	if apply.State == replay.Partial && apply.Summary != nil && apply.Summary.AllEffects().Waiting > 0 {
 		next = "reprise sweep; " + next // See [repairing.sendReleased].
 	}
-	return r.stopUntilRunner(next)
-}
-
-func (r *repairing) stopUntilRunner(command string) error {
-	return r.stop("runner", 0, command, text.Text{
-		"Role %s may not send. Have a runner work the apply, then run this command again.",
-		"O papel %s não pode enviar. Faça um executor processar a aplicação, e depois repita este comando.",
-	}, r.role.Name)
+	return r.StopUntilRunner(next)
 }
 
 // send works the apply up to its limit.
@@ -136,7 +112,7 @@ func (r *repairing) send(ctx context.Context) (err error) {
 	}
 	r.facts.IsWorked = true
 	if !repair.HasMetLimit(*apply) {
-		*apply, err = r.work(ctx, *apply)
+		*apply, err = r.Work(ctx, *apply)
 	}
 	return err
 }
@@ -144,9 +120,9 @@ func (r *repairing) send(ctx context.Context) (err error) {
 // showResult prints how the apply has ended, and proves the scope.
 func (r *repairing) showResult(ctx context.Context) error {
 	apply := *r.facts.Apply
-	r.heading(text.Text{"Result %s", "Resultado %s"}, apply.ID)
+	r.Heading(text.Text{"Result %s", "Resultado %s"}, apply.ID)
 	if apply.State != replay.Done && apply.State != replay.Partial {
-		return r.endedEarly(ctx, apply)
+		return r.EndedEarly(ctx, apply)
 	}
 	if err := r.printApply(ctx, apply); err != nil {
 		return err
@@ -154,7 +130,7 @@ func (r *repairing) showResult(ctx context.Context) error {
 	if err := service.NameFailures(ctx, r.App, apply); err != nil {
 		return err
 	}
-	r.report.Outcome = "done"
+	r.Report.Outcome = "done"
 	return r.prove(ctx, apply)
 }
 
@@ -163,10 +139,10 @@ func (r *repairing) printApply(ctx context.Context, apply replay.Replay) error {
 	if apply.State != replay.Done || apply.Summary == nil || r.Verbose || r.JSON {
 		return service.PrintReplay(ctx, r.App, apply, replay.Activity(apply.State))
 	}
-	if r.out.Done(apply) {
+	if r.Out.Done(apply) {
 		return nil
 	}
-	return service.PrintSummary(ctx, r.App, r.out, apply)
+	return service.PrintSummary(ctx, r.App, r.Out, apply)
 }
 
 // sendReleased sweeps if effects of an apply wait, and returns the apply as it is then.
@@ -189,66 +165,14 @@ func (r *repairing) sweepLedger(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.out.Fact(text.Text{"sweep", "varredura"}, sheet.AsIs, swept.Message())
-	r.out.SweepDetails(swept)
+	r.Out.Fact(text.Text{"sweep", "varredura"}, sheet.AsIs, swept.Message())
+	r.Out.SweepDetails(swept)
 	return nil
 }
 
-// failedEvents counts what a replay lists as failures.
-func failedEvents(of replay.Replay) int64 {
-	if of.Summary == nil {
-		return 0
-	}
-	return of.Summary.Poison + of.Summary.AllEffects().Barred
-}
-
-// work runs a replay to its end, with progress. If a runner has taken it up first, it watches that one.
-func (r *repairing) work(ctx context.Context, one replay.Replay) (replay.Replay, error) {
-	if one.State == replay.Done {
-		return one, nil
-	}
-	// An engine stops with its replay, so each replay gets a new one.
-	runner, _, err := r.Runner(ctx)
-	if err != nil {
-		return one, err
-	}
-	runner.Sources(r.Config.OpenSources(r.Pool, r.Log))
-	line := r.StatusLine()
-	defer line.Done()
-	watch := func(p replay.Progress) { line.Show(r.out.ProgressLine(p)) }
-	for {
-		ended, refusal := runner.Replay(ctx, one.ID, watch)
-		if refusal == nil {
-			return ended, nil
-		}
-		if !errors.Is(refusal, replay.ErrHeld) {
-			return one, refusal
-		}
-		if !sleep.For(ctx, repairPoll) {
-			return one, ctx.Err()
-		}
-		p, err := r.Opened.Progress(ctx, one.ID)
-		switch {
-		case err != nil:
-			return one, err
-		case p.Replay.Holder != "" || one.FinishedAt != nil: // It is another person's, or overlaps another apply.
-			return one, refusal
-		case p.Replay.FinishedAt != nil:
-			return p.Replay, nil
-		}
-		watch(p)
-	}
-}
-
-func (r *repairing) hasFourEyes() bool { return r.role.FourEyes || r.Config.Review.FourEyes }
-
-func (r *repairing) needsSecondPerson(of replay.Replay) bool {
-	return r.hasFourEyes() && of.RequestedBy == r.role.Name
-}
-
 func (r *repairing) stopForSecondPerson(command string) error {
-	return r.stop("second-person", 0, command, text.Text{
+	return r.Stop("second-person", 0, command, text.Text{
 		"This needs two people. Another role than %s runs the following, then you run this command again.",
 		"Isto exige duas pessoas. Outro papel que não %s executa o seguinte, e depois você repete este comando.",
-	}, r.role.Name)
+	}, r.Role.Name)
 }

@@ -132,6 +132,12 @@ func (s Sheet) version(seen time.Time) {
 
 // ResendCaveats lists why a resend does not simply leave.
 func (s Sheet) ResendCaveats(e query.Standing) (caveats []string) {
+	if e.MayBeCoveredBy != "" {
+		caveats = append(caveats, s.Say(text.Text{
+			"The plan of %s was stopped because it may send the same for another event of the group, and was approved. A resend may pay twice.",
+			"O plano de %s foi parado porque pode enviar o mesmo por outro evento do grupo, e foi aprovado. Um reenvio pode pagar duas vezes.",
+		}, e.MayBeCoveredBy))
+	}
 	if e.ApplyEnded {
 		caveats = append(caveats, s.Say(text.Text{
 			"Its apply %s was cancelled or reverted. A resend leaves all the same, as the reviewer's own call.",

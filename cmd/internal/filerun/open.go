@@ -1,0 +1,140 @@
+package filerun
+
+import (
+	"context"
+	"errors"
+
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (r *fileRun) writeTemplate() error {
+	session := r.session
+	path, err := repairfile.WriteTemplate(r.options.NewName, session.Printer().Language)
+	if err != nil {
+		return exit.AsUsage(err)
+	}
+	if session.JSON {
+		return console.PrintJSON(session.Stdout, struct{ Path string }{path})
+	}
+	out := session.Sheet()
+	out.Way(text.Text{"The file is written. Edit it, then look at its plan:", "O arquivo foi gravado. Edite-o, e depois veja o plano:"},
+		"reprise repair "+console.ShellWord(path)+" --nothing-sent")
+	return nil
+}
+
+// readFile puts the file's configuration in the place of the main one.
+func (r *fileRun) readFile(path string) error {
+	session := r.session
+	main, err := session.Settings()
+	if err != nil {
+		return err
+	}
+	session.Printer() // The file's errors are told in the main configuration's language.
+	r.file, err = repairfile.Load(path, main)
+	if err == nil {
+		session.Config, r.handler, err = session.ConfigOf(r.file)
+	}
+	if err != nil {
+		return exit.AsUsage(err)
+	}
+	for _, warning := range r.file.Warnings {
+		session.Tell(warning)
+	}
+	return nil
+}
+
+// open checks the file against the database before it offers to install anything.
+func (r *fileRun) open(ctx context.Context) error {
+	session := r.session
+	if err := r.chooseSchema(ctx); err != nil {
+		return err
+	}
+	tables, err := session.QueryPool(ctx)
+	if err != nil {
+		return err
+	}
+	r.planner = &repairplan.Repair{
+		File: r.file, Tables: tables, Progress: func(int64) {}, Meaning: session.Config.Meanings()[r.file.Name],
+	}
+	if err := r.planner.CheckQuery(ctx); err != nil {
+		return err
+	}
+	if err := session.OpenDatabase(ctx); err != nil {
+		if usage, isUsage := errors.AsType[exit.UsageError](err); isUsage {
+			return exit.AsUsage(r.file.Locate(usage.Unwrap()))
+		}
+		return err
+	}
+	r.planner.Pool = session.Pool
+	if err := r.planner.Read(ctx); err != nil {
+		return err
+	}
+	if err := r.planner.CheckRecord(ctx); err != nil {
+		return err
+	}
+	if r.options.jobs() > 0 && !r.planner.WasPlanned() {
+		return r.errNeverPlanned()
+	}
+	r.wasAtRest, err = r.planner.IsAtRest(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.planner.ReadFunctions(ctx); err != nil {
+		return err
+	}
+	return r.checkChoice(ctx)
+}
+
+// chooseSchema keeps a new installation apart from the application's tables, unless somebody has named a schema.
+func (r *fileRun) chooseSchema(ctx context.Context) error {
+	session := r.session
+	if session.Schema != "" || session.Config.Schema != "" {
+		return nil
+	}
+	pool, err := session.Connect(ctx, schema.Options{MaxConns: 1})
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	installed, err := schema.Installed(ctx, pool)
+	if err != nil {
+		return err
+	}
+	inUse, err := schema.InUse(ctx, pool)
+	switch {
+	case installed == "" || installed == schema.UsualOwnSchema:
+		session.Config.Schema = schema.UsualOwnSchema
+	case installed != inUse:
+		session.Config.Schema = installed
+	}
+	return err
+}
+
+func (r *fileRun) errNeverPlanned() error {
+	return exit.AsUsage(bilingual.Errorf("this database has no repair named %s", "este banco não tem um reparo chamado %s", r.file.Name))
+}
+
+// exportRows needs neither the team's tables nor the providers' secrets.
+func (r *fileRun) exportRows(ctx context.Context) error {
+	if err := r.chooseSchema(ctx); err != nil {
+		return err
+	}
+	pool, err := r.session.Migrated(ctx)
+	if err != nil {
+		return err
+	}
+	planner := &repairplan.Repair{File: r.file, Pool: pool}
+	if err := planner.Read(ctx); err != nil {
+		return err
+	}
+	if !planner.WasPlanned() {
+		return r.errNeverPlanned()
+	}
+	return planner.Export(ctx, r.options.Export, r.session.Stdout)
+}

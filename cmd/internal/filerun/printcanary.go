@@ -1,0 +1,105 @@
+package filerun
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/tui/text"
+)
+
+func (p *listPass) showCanary(results []repairplan.Result) {
+	p.run.report.Canary = append(p.run.report.Canary, results...)
+	isUnusual := func(result repairplan.Result) bool { return result.Outcome != repairplan.Done }
+	// A person who is asked reads every answer. Otherwise one of each step stands for a canary that went well.
+	isBrief := !p.session.Verbose && (p.session.Yes || p.isAgreedWithRows()) && !slices.ContainsFunc(results, isUnusual)
+	title := p.session.Out.S(text.Text{"Canary", "Canário"})
+	if p.run.options.Undo {
+		title += p.session.Out.S(text.Text{" of the undo", " do undo"})
+	}
+	if isBrief {
+		title += p.session.Out.S(text.Text{", one answer of each step", ", uma resposta de cada passo"})
+	}
+	if !isBrief || !p.isAgreedWithRows() {
+		p.session.Heading(sheet.AsIs, title)
+	}
+	shownSteps := map[string]bool{}
+	for _, result := range results {
+		if isBrief && shownSteps[result.Step] {
+			continue
+		}
+		shownSteps[result.Step] = true
+		said := result.Row + " " + result.Step + ": "
+		for _, known := range stepOutcomes {
+			if known.outcome == result.Outcome {
+				said += p.session.Out.S(known.word)
+			}
+		}
+		isStatement := p.session.Config.Providers[ledgerKind(result.Key)].Statement != ""
+		switch {
+		case result.Receipt != nil && result.Outcome == repairplan.Done:
+			said += p.session.Out.Say(text.Text{", receipt %s", ", recibo %s"}, string(result.Receipt))
+		case len(result.Answer) > 0 && (!isStatement || result.Outcome != repairplan.Done):
+			said += ", " + text.Truncate(p.session.Out.Value(result.Answer), widestRequest)
+		}
+		p.session.Out.Line(sheet.AsIs, said)
+		p.showChangedRows(result.Changes)
+	}
+}
+
+func ledgerKind(key string) string {
+	_, kind, _ := ledger.SplitKey(key)
+	return kind
+}
+
+// showChangedRows prints the columns that a statement has changed, and the other tables that it has written.
+func (p *listPass) showChangedRows(changes json.RawMessage) {
+	changed := gjson.ParseBytes(changes)
+	for _, row := range changed.Get("Rows").Array() {
+		before := row.Get("Before")
+		after := row.Get("After")
+		whole := after
+		if !after.IsObject() {
+			whole = before
+		}
+		var said []string
+		whole.ForEach(func(column, value gjson.Result) bool {
+			switch earlier := before.Get(gjson.Escape(column.Str)); {
+			case !before.IsObject() || !after.IsObject():
+				said = append(said, column.Str+" "+asCell(value))
+			case earlier.Raw != value.Raw:
+				said = append(said, column.Str+" "+asCell(earlier)+" → "+asCell(value))
+			}
+			return true
+		})
+		what := text.Text{"    %s: %s", "    %s: %s"}
+		switch {
+		case !after.IsObject():
+			what = text.Text{"    %s, deleted: %s", "    %s, apagada: %s"}
+		case !before.IsObject():
+			what = text.Text{"    %s, now: %s", "    %s, agora: %s"}
+		case len(said) == 0:
+			said = []string{p.session.Out.Say(text.Text{"no column has changed", "nenhuma coluna mudou"})}
+		}
+		p.session.Out.Line(what, changed.Get("Table").Str, strings.Join(said, ", "))
+	}
+	table := changed.Get("Table").Str
+	switch more := changed.Get("MoreRows").Int(); {
+	case more > 0 && changed.Get("Rows.0").Exists():
+		p.session.Out.Line(text.Text{"    and %s more {row|rows}", "    e mais %s {linha|linhas}"}, more)
+	case more > 0 && table != "":
+		p.session.Out.Line(text.Text{"    %s: %s {row|rows}", "    %s: %s {linha|linhas}"}, table, more)
+	}
+	var written []string
+	for _, table := range changed.Get("Written").Array() {
+		written = append(written, table.Str)
+	}
+	if len(written) > 0 {
+		p.session.Out.Line(text.Text{"    also written: %s", "    também gravou: %s"}, strings.Join(written, ", "))
+	}
+}

@@ -1,0 +1,73 @@
+package filerun
+
+import (
+	"context"
+
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// planRedo finds the rows of a redo, and limits the run to them.
+func (r *fileRun) planRedo(ctx context.Context) (redo *repairplan.Redo, err error) {
+	err = r.withProgress(func() (err error) {
+		redo, err = r.planner.PlanRedo(ctx, r.choice, r.canaryRows())
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	r.chosenRows = redo.Rows
+	for _, id := range r.choice.IDs {
+		if !redo.Has(id) && r.choice.Condition == "" {
+			return nil, exit.AsUsage(bilingual.Errorf(
+				"--order %q: a redo takes only a row that the proof names, and that is hidden or that the query finds",
+				"--order %q: um redo só aceita uma linha que a prova aponta, e que está escondida ou que a consulta encontra", id))
+		}
+	}
+	if len(redo.Rows) == 0 && r.choice.IsGiven() {
+		return nil, exit.AsUsage(bilingual.New("--where holds for no named row that could be redone",
+			"--where não vale para nenhuma linha apontada que possa ser refeita"))
+	}
+	if len(redo.Rows) == 0 {
+		r.session.Tell(bilingual.New("the proof names no row that is hidden, erased or back, so nothing is redone",
+			"a prova não aponta nenhuma linha escondida, apagada ou de volta, por isso nada é refeito"))
+	}
+	return redo, nil
+}
+
+// agreeToRedo shows the rows that a redo would add to the plan, and adds them once somebody has agreed.
+func (r *fileRun) agreeToRedo(ctx context.Context, redo *repairplan.Redo) error {
+	if redo.Added() == 0 {
+		return nil
+	}
+	session := r.session
+	pass := r.newPass(repairplan.Rows)
+	pass.tally = redo.Tally
+	r.report.Planned = redo.Tally.Steps
+	if err := pass.showWork(ctx, r.file.Name+".redo"); err != nil {
+		return err
+	}
+	if redo.Repeated > 0 {
+		session.Warn(text.Text{
+			"%s of these {has|have} had {its|their} steps already, and {gets|get} all of them once more",
+			"%s destas já {recebeu|receberam} os passos, e {recebe|recebem} todos mais uma vez",
+		}, redo.Repeated)
+	}
+	if err := r.planner.NoteShownRedo(ctx, redo); err != nil {
+		return err
+	}
+	switch {
+	case !session.MayAct():
+		return errOnlyShown
+	case session.Yes && redo.DepartsFromShown:
+		return pass.stopAtNewPlan(ctx)
+	}
+	err := session.Confirm(ctx, exit.Refused, text.Text{"Redo %s {row|rows}?", "Refazer %s {linha|linhas}?"}, redo.Added())
+	if err != nil {
+		return err
+	}
+	r.hasAgreedToRedo = true
+	return r.planner.StoreRedo(ctx, redo)
+}

@@ -1,0 +1,181 @@
+package filerun
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/cmd/internal/repairsession"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// fileRun is one run of "reprise repair FILE".
+type fileRun struct {
+	session *repairsession.Session
+	options Options
+	report  fileReport
+
+	file    *repairfile.File
+	handler *repairplan.Handler
+	planner *repairplan.Repair
+
+	// choice is what --order and --where say. chosenRows are the rows to which it, or a redo, limits the run.
+	choice     repairplan.Choice
+	chosenRows repairplan.Selection
+	obstacles  repairplan.Obstacles
+	// wasAtRest says that the repair had nothing to do when this run began.
+	wasAtRest bool
+	// hasAgreedToRedo says that somebody has agreed to the plan of a redo in this run.
+	hasAgreedToRedo bool
+	// hasAgreedToRows says that this run has sent for the rows, whose plan has shown the steps for groups too.
+	hasAgreedToRows bool
+	// hasSent says that this run has worked an apply.
+	hasSent bool
+	// matchedList is the list with which this run has matched its export, as that list was at matchedAt.
+	matchedList repairplan.List
+	matchedAt   time.Time
+}
+
+// fileReport is what a repair file adds to the JSON of a repair.
+type fileReport struct {
+	Changes *repairplan.Changes     `json:",omitempty"` // This is how the rows differ from those of the last plan.
+	Planned []*repairplan.StepCount `json:",omitempty"`
+	Canary  []repairplan.Result     `json:",omitempty"`
+	Steps   []*repairplan.StepCount `json:",omitempty"` // This and the next two are the proof.
+	Survey  *repairplan.Survey      `json:",omitempty"`
+	Account *account.Account        `json:",omitempty"`
+}
+
+// errOnlyShown ends a run that nobody can answer, once it has shown a plan.
+var errOnlyShown = bilingual.New("only the plan was shown", "só o plano foi mostrado")
+
+// Run does what a command line asks of a repair file.
+func Run(ctx context.Context, a *app.App, shared repairsession.Options, options Options) error {
+	r := &fileRun{
+		session: &repairsession.Session{App: a, Options: shared, IsOfFile: true}, options: options,
+		choice: repairplan.Choice{IDs: shared.Request.Scope.Orders, Condition: options.Condition},
+	}
+	if err := r.checkFlags(); err != nil {
+		return err
+	}
+	if options.NewName != "" {
+		return r.writeTemplate()
+	}
+	if err := r.readFile(shared.Finding); err != nil {
+		return err
+	}
+	if options.Export != "" {
+		return r.exportRows(ctx)
+	}
+	if err := r.checkExport(); err != nil {
+		return err
+	}
+	wholeReport := struct {
+		*repairsession.Report
+		*fileReport
+	}{&r.session.Report, &r.report}
+	return r.session.RunAndReport(ctx, r.carryOn, wholeReport)
+}
+
+// carryOn does what is left of the repair, of its undo or of its redo.
+func (r *fileRun) carryOn(ctx context.Context) error {
+	r.session.Out = r.session.SheetOf(r.file.Name)
+	if err := r.open(ctx); err != nil {
+		return err
+	}
+	var err error
+	if len(r.options.RightRows) == 0 {
+		err = r.sendLists(ctx)
+	}
+	_, isStopped := errors.AsType[exit.Silent](err)
+	switch {
+	case err == nil:
+		return r.prove(ctx)
+	case errors.Is(err, errOnlyShown):
+		return cmp.Or(r.storeAccountAtStop(ctx), r.session.EndAtPlan(ctx))
+	case isStopped && ctx.Err() == nil:
+		return cmp.Or(r.storeAccountAtStop(ctx), err)
+	}
+	return err
+}
+
+func (r *fileRun) sendLists(ctx context.Context) (err error) {
+	var redo *repairplan.Redo
+	if r.options.Redo {
+		redo, err = r.planRedo(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	resumed, err := r.finishActiveApply(ctx)
+	if err == nil && redo != nil {
+		err = r.agreeToRedo(ctx, redo)
+	}
+	if err != nil {
+		return err
+	}
+	passes := r.passes()
+	if at := slices.Index(passes, resumed.list); at >= 0 && resumed.isWholeList {
+		passes = slices.Delete(passes, at, at+1)
+	}
+	for _, list := range passes {
+		if waits, err := r.awaitsExport(ctx, list); err != nil || waits {
+			return err
+		}
+		pass := r.newPass(list)
+		pass.hasResumedCanary = list == resumed.list && resumed.isCanary
+		if err := pass.carryOut(ctx); err != nil {
+			return err
+		}
+		// The rows of a group are undone after that group.
+		awaitsUndoOfGroups := list == repairplan.UndoOfGroups && pass.isStillOpen
+		hasToldAllGroups := list == repairplan.Groups && !pass.facts.isSent
+		if awaitsUndoOfGroups || hasToldAllGroups {
+			break
+		}
+	}
+	return nil
+}
+
+// lists returns the lists that this run is about, in their sequence.
+func (r *fileRun) lists() []repairplan.List {
+	switch {
+	case r.options.Undo && r.file.UndoesGroups():
+		return []repairplan.List{repairplan.UndoOfGroups, repairplan.UndoOfRows}
+	case r.options.Undo:
+		return []repairplan.List{repairplan.UndoOfRows}
+	case len(r.file.GroupColumns()) > 0:
+		return []repairplan.List{repairplan.Rows, repairplan.Groups}
+	}
+	return []repairplan.List{repairplan.Rows}
+}
+
+// passes has the groups once for each of their columns, because those of one column wait for those of the one before.
+func (r *fileRun) passes() []repairplan.List {
+	passes := r.lists()
+	for range len(r.file.GroupColumns()) - 1 {
+		if !r.options.Undo {
+			passes = append(passes, repairplan.Groups)
+		}
+	}
+	return passes
+}
+
+// withProgress shows how many rows a long reading has passed.
+func (r *fileRun) withProgress(read func() error) error {
+	line := r.session.StatusLine()
+	defer line.Done()
+	r.planner.Progress = func(rows int64) {
+		line.Show(r.session.Out.Say(text.Text{"%s: %s {row|rows} read", "%s: %s {linha lida|linhas lidas}"}, r.file.Name, rows))
+	}
+	defer func() { r.planner.Progress = func(int64) {} }()
+	return read()
+}

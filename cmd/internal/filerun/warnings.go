@@ -1,0 +1,167 @@
+package filerun
+
+import (
+	"context"
+	"regexp"
+
+	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/tui/text"
+)
+
+// warnOfStandingSteps names what an undo will not take back, although its step has an undo.
+func (p *listPass) warnOfStandingSteps() {
+	if standing := p.run.obstacles.SentBefore; standing.Count > 0 {
+		p.session.Warn(text.Text{
+			"%s {step was|steps were} sent before the repair, and {is|are} not undone, unlike the other steps of those rows: %s",
+			"%s {passo foi enviado|passos foram enviados} antes do reparo, e não {é desfeito|são desfeitos}, ao contrário dos " +
+				"outros passos dessas linhas: %s",
+		}, standing.Count, sheet.SomeKeys(standing.First, standing.Count))
+	}
+	if unended := p.run.obstacles.Unended; unended.Count > 0 {
+		p.session.Warn(text.Text{
+			"this plan lacks %s with a step that is still open: %s", "este plano não tem %s com um passo ainda em aberto: %s",
+		}, p.counted(unended.Count), sheet.SomeKeys(unended.First, unended.Count))
+	}
+}
+
+// jqArithmetic finds most sums and products. The operator for a difference is too like a hyphen in a text.
+var jqArithmetic = regexp.MustCompile(`\badd\b|[+*]| / | - `)
+
+// warnOfNumbers names the amounts that a request would get wrong. A statement refuses a null, and computes exactly.
+func (p *listPass) warnOfNumbers() {
+	for _, count := range p.tally.Steps {
+		for _, sum := range count.ToDo {
+			if sum.Nulls > 0 && !count.Step.IsStatement() {
+				p.session.Warn(text.Text{"%s is null in %s {row|rows} of step %s", "%s é nulo em %s {linha|linhas} do passo %s"},
+					sum.Column, sum.Nulls, count.Step.Name)
+			}
+			if sum.HasFraction() && jqArithmetic.MatchString(count.Step.Provider.Request) {
+				p.session.Warn(text.Text{
+					"%s has decimal places, and the request of step %s computes in floating point, where 10.1 + 20.1 is " +
+						"30.200000000000003. Select whole cents",
+					"%s tem casas decimais, e a chamada do passo %s calcula em ponto flutuante, onde 10.1 + 20.1 dá " +
+						"30.200000000000003. Selecione centavos inteiros",
+				}, sum.Column, count.Step.Name)
+			}
+		}
+	}
+}
+
+func (p *listPass) warnOfUnreadExport() {
+	for _, count := range p.tally.Steps {
+		if len(p.session.Sent) > 0 && p.list == repairplan.Rows && count.Step.Per != "" && count.Step.Effect.Log != nil {
+			p.session.Warn(text.Text{
+				"the export for step %s is read once the rows have ended, so the count may fall, and each run needs --sent",
+				"a exportação do passo %s é lida quando as linhas terminam; a contagem pode cair, e cada execução precisa de --sent",
+			}, count.Step.Name)
+		}
+	}
+}
+
+// warnOfEarlierRows tells the reader of a plan that the edit which made it leaves some rows as they were.
+func (p *listPass) warnOfEarlierRows(ctx context.Context) error {
+	if p.list != repairplan.Rows || p.run.options.Redo {
+		return nil
+	}
+	isEdited, err := p.run.planner.IsEdited(ctx)
+	if err != nil || !isEdited {
+		return err
+	}
+	survey, err := p.run.planner.Survey(ctx, nil)
+	if err == nil && survey.EarlierFile.Count > 0 {
+		p.session.Warn(text.Text{
+			"%s {row|rows} ran under an earlier file, and this plan does not mend {it|them}; the proof will name {it|them}: %s",
+			"%s {linha foi executada|linhas foram executadas} com um arquivo anterior, e este plano não {a|as} corrige; a " +
+				"prova vai {apontá-la|apontá-las}: %s",
+		}, survey.EarlierFile.Count, someKeys(survey.EarlierFile))
+	}
+	return err
+}
+
+// warnOfDoubts prints what only a person can judge, and reports whether there is any. A terminal asks about it, and
+// --yes goes on.
+func (p *listPass) warnOfDoubts() (hasDoubts bool) {
+	frozen := p.tally.Frozen
+	if frozen.Changed.Count > 0 {
+		p.session.Warn(text.Text{
+			"%s {row has|rows have} begun, and would go on with planned values that the query no longer has: %s",
+			"%s {linha começou, e continuaria|linhas começaram, e continuariam} com valores planejados que a consulta não tem mais: %s",
+		}, frozen.Changed.Count, someKeys(frozen.Changed))
+		p.showValueChanges(frozen.Examples)
+	}
+	if frozen.Lacking.Count > 0 {
+		p.session.Warn(text.Text{
+			"%s {row gets|rows get} an added step, although the query no longer finds {it|them}; if somebody has done " +
+				"that step by hand, it happens twice: %s",
+			"%s {linha recebe|linhas recebem} um passo acrescentado, embora a consulta não {a|as} encontre mais; se alguém " +
+				"fez esse passo à mão, ele acontece duas vezes: %s",
+		}, frozen.Lacking.Count, someKeys(frozen.Lacking))
+	}
+	for _, change := range frozen.Given {
+		p.session.Warn(text.Text{
+			"%s: a reviewer has set %s to %s, in place of %s", "%s: um revisor pôs %s como %s, no lugar de %s",
+		}, change.Row, change.Column, asCell(gjson.ParseBytes(change.Found)), asCell(gjson.ParseBytes(change.Planned)))
+	}
+	isOverdue := p.keepsSequence() && p.tally.Overdue.Count > 0
+	if isOverdue {
+		p.session.Warn(text.Text{
+			"%s {row|rows} would leave after later ones that have gone already: %s",
+			"%s {linha sairia|linhas sairiam} depois de outras posteriores que já saíram: %s",
+		}, p.tally.Overdue.Count, someKeys(p.tally.Overdue))
+	}
+	return frozen.Changed.Count+frozen.Lacking.Count > 0 || isOverdue
+}
+
+// warnOfUnfinishedTwins is for a file that was renamed half-way. The rows of its former name have left the query, so no
+// step would be repeated, but this plan's groups lack them.
+func (p *listPass) warnOfUnfinishedTwins(ctx context.Context) error {
+	if p.list != repairplan.Rows {
+		return nil
+	}
+	names, err := p.run.planner.UnfinishedTwins(ctx)
+	for _, name := range names {
+		p.facts.hasDoubts = true
+		p.session.Warn(text.Text{
+			`repair %s has an equal step, and has begun and not ended. This plan knows nothing of its rows. If it is the same ` +
+				`repair, add name = "%[1]s" to the file`,
+			`o reparo %s tem um passo igual, e começou e não terminou. Este plano nada sabe das linhas dele. Se é o mesmo ` +
+				`reparo, acrescente name = "%[1]s" ao arquivo`,
+		}, name)
+	}
+	return err
+}
+
+func (p *listPass) showValueChanges(changes []repairplan.ValueChange) {
+	var advice string
+	for _, change := range changes {
+		p.session.Warn(text.Text{
+			"row %s, step %s: %s is planned as %s, and the query now has %s",
+			"linha %s, passo %s: %s está planejado como %s, e a consulta agora tem %s",
+		}, change.Row, change.Step, change.Column,
+			asCell(gjson.ParseBytes(change.Planned)), asCell(gjson.ParseBytes(change.Found)))
+		found := gjson.ParseBytes(change.Found)
+		// A null cannot be written in the place of a text.
+		if advice != "" || change.Resend == "" || found.Type == gjson.Null {
+			continue
+		}
+		value := found.Raw
+		if found.Type == gjson.String {
+			value = found.Str
+		}
+		advice = "reprise review resend " + console.ShellWord(change.Resend) + " --set " + console.ShellWord(change.Column+"="+value)
+		if change.IsOfGroup {
+			advice += " --order " + console.ShellWord(change.Row)
+		}
+	}
+	if advice != "" {
+		p.session.Out.Way(text.Text{"To send a value of today instead:", "Para enviar um valor de hoje em vez disso:"},
+			advice+" --note TEXT")
+	}
+}
+
+func someKeys(keys repair.Keys) string { return sheet.SomeKeys(keys.First, keys.Count) }

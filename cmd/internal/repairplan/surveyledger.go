@@ -1,0 +1,222 @@
+package repairplan
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/repair"
+)
+
+// toldGroups is what the stored groups say of their rows.
+type toldGroups struct {
+	// told has the rows of which a message may have left.
+	told *positionSet
+	// toldBy has those rows by the column of the group.
+	toldBy positionSets[string]
+	// hasErased says that some group's rows are no longer known.
+	hasErased bool
+	// ended has, by column, the rows whose group has got all its steps. void has those whose group was given up.
+	ended, void positionSets[string]
+	// toTell has the rows that wait for a group of theirs.
+	toTell *positionSet
+	// results has the rows by what has become of a step for their group.
+	results positionSets[stepResult]
+	// departures and newValues are those of each row's groups.
+	departures map[int64][]departure
+	newValues  map[int64]answers
+}
+
+// stepResult is the outcome of a step, with the digest of the file under which it came about.
+type stepResult struct {
+	step, file string
+	outcome    Outcome
+}
+
+func (s *Survey) resultOf(e *event, step, kind string, outcome Outcome) stepResult {
+	result := stepResult{step: step, outcome: outcome}
+	found := e.entries[kind]
+	if found.Execution == "" || found.Outcome == Seeded {
+		return result
+	}
+	key := idOfEvent(s.repair.File.Name, e.Key, e.Version) + ":" + kind
+	if versions := s.history.versionsOf(key, found); len(versions) > 0 && versions[0].Apply == found.Execution {
+		result.file = versions[0].digest
+	}
+	return result
+}
+
+func (s *Survey) readGroups(ctx context.Context, events reader, judge *pastJudge) error {
+	first := events.firstOf(Rows)
+	s.groups = toldGroups{
+		told: newPositionSet(first), toldBy: positionSets[string]{}, ended: positionSets[string]{},
+		void: positionSets[string]{}, toTell: newPositionSet(first), results: positionSets[stepResult]{},
+		departures: map[int64][]departure{}, newValues: map[int64]answers{},
+	}
+	return events.each(ctx, Groups, nil, func(groups []*event) (err error) {
+		for _, group := range groups {
+			var departures []departure
+			if s.history.isEdited {
+				departures, err = judge.departuresOf(ctx, group)
+			}
+			if err != nil {
+				return err
+			}
+			s.noteEarlierSteps(group, departures)
+			s.groups.hasErased = s.groups.hasErased || group.IsErased
+			if !group.isWhollyUndone() {
+				s.noteGroup(group, departures)
+			}
+		}
+		return nil
+	})
+}
+
+func (s *Survey) noteGroup(group *event, departures []departure) {
+	states := group.states(s.repair.File)
+	for _, row := range group.Members {
+		if group.wasTold() {
+			s.groups.told.add(row.Position)
+			s.groups.toldBy.add(group.Per, row.Position)
+		}
+		if hasOutcome(states, isDiscarded) || group.isTakenBack() {
+			s.groups.void.add(group.Per, row.Position)
+		} else if group.wasTold() && group.hasEnded(states) {
+			s.groups.ended.add(group.Per, row.Position)
+		}
+		for _, state := range states {
+			if row.isToldBy(state.Step) {
+				s.groups.results.add(s.resultOf(group, state.Step.Name, state.Step.Kind, state.Outcome), row.Position)
+			}
+		}
+		if len(departures) > 0 {
+			s.groups.departures[row.Position] = append(s.groups.departures[row.Position], departures...)
+		}
+		if group.Set != nil {
+			given := answers{}
+			maps.Copy(given, s.groups.newValues[row.Position])
+			maps.Copy(given, group.newValuesOf(row))
+			s.groups.newValues[row.Position] = given
+		}
+	}
+}
+
+const markedRowsSQL = `
+	select exists (select from reparo_linha where posicao between $1 and $2 and ausencia = 'suspeita' and not refaz)
+		or exists (select from evento_arquivado where posicao between $1 and $2 and metadados_origem ? 'apagado')`
+
+// isErasedUntold reports whether a row was erased between its own steps and those of its group. That group's message
+// lacks it, and nothing tells any more which group that is.
+func (s *Survey) isErasedUntold(row *event) bool {
+	isRepaired := row.IsErased && row.hasBegun() && !row.isTakenBack() && !row.marks.IsRedone
+	wasSettled := row.marks.Standing.IsSettled() || (row.marks.Standing == "" && s.groups.hasErased)
+	hasGroups := len(s.repair.File.GroupColumns()) > 0
+	return isRepaired && hasGroups && !wasSettled && !s.groups.told.has(row.Position)
+}
+
+// compareWithLedger names the rows that need a person whether or not the query finds them.
+func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pastJudge) error {
+	var hasMarkedRows bool
+	err := events.tx.QueryRow(ctx, markedRowsSQL, events.First, events.First+MostRows).Scan(&hasMarkedRows)
+	if err != nil {
+		return err
+	}
+	if !s.history.isEdited && !hasMarkedRows && events.Lists[UndoOfRows].Events == 0 {
+		return nil
+	}
+	return events.each(ctx, Rows, nil, func(rows []*event) error {
+		var released []int64
+		for _, row := range rows {
+			isPartlyUndone := row.isTakenBack() && !row.isWhollyUndone() && !row.IsErased
+			switch {
+			case isPartlyUndone && !s.isAnswered(row, verdictOn(row, "undone", nil)):
+				s.name(&s.PartlyUndone, account.PartlyUndone, row)
+			case s.isErasedUntold(row) && !s.isAnswered(row, verdictOn(row, "erased", nil)):
+				s.name(&s.Erased, account.Erased, row)
+			case row.isHidden() && s.accepts(row, verdictOn(row, "hidden", nil)):
+				released = append(released, row.Position)
+			case row.isHidden():
+				s.name(&s.Hidden, account.Hidden, row)
+			}
+			if err := s.compareWithFile(ctx, judge, row); err != nil {
+				return err
+			}
+		}
+		return events.markAbsence(ctx, released, lostByOthers, "")
+	})
+}
+
+// compareWithFile names a row if it, or a group that was told of it, has got something else than today's file gives.
+func (s *Survey) compareWithFile(ctx context.Context, judge *pastJudge, row *event) error {
+	if !s.history.isEdited {
+		return nil
+	}
+	departures, err := judge.departuresOf(ctx, row)
+	if err != nil {
+		return err
+	}
+	s.noteEarlierSteps(row, departures)
+	// A message cannot be taken back with its row, so it asks for nothing once the row is undone.
+	if !row.isWhollyUndone() {
+		departures = append(departures, s.groups.departures[row.Position]...)
+	}
+	reasonOf := func(found departure) verdict { return verdictOn(row, "earlier", []byte(found.kind+" "+found.column)) }
+	isSettled := func(found departure) bool {
+		isAcknowledged := found.restatedIn != nil && found.restatedIn.IsAcknowledged
+		return isAcknowledged || s.verdicts.known[reasonOf(found)]
+	}
+	if slices.ContainsFunc(departures, isSettled) {
+		s.calledRight.add(row.Position)
+	}
+	departures = slices.DeleteFunc(departures, isSettled)
+	var reasons []verdict
+	for _, found := range departures {
+		reasons = append(reasons, reasonOf(found))
+	}
+	if len(reasons) == 0 || s.accepts(row, reasons...) {
+		return nil
+	}
+	var keys *repair.Keys
+	for _, found := range departures {
+		if found.restatedIn == nil {
+			keys = &s.EarlierFile
+		} else {
+			s.noteRestated(found)
+		}
+	}
+	s.name(keys, account.EarlierFile, row)
+	return nil
+}
+
+// noteEarlierSteps sets apart the steps whose sums today's file would get wrong. A changed column concerns all.
+func (s *Survey) noteEarlierSteps(e *event, departures []departure) {
+	for _, found := range departures {
+		for kind := range e.entries {
+			if found.kind == kind || found.kind == "" {
+				s.earlierSteps.add(kind, e.Position)
+			}
+		}
+	}
+}
+
+func (s *Survey) noteRestated(found departure) {
+	const mostKeys = 20
+	if s.isRestated[found.key] {
+		return
+	}
+	s.isRestated[found.key] = true
+	at := slices.IndexFunc(s.Restated, func(restated replay.Restated) bool {
+		return restated.Apply == found.restatedIn.Apply && restated.Kind == found.kind
+	})
+	if at < 0 {
+		at = len(s.Restated)
+		s.Restated = append(s.Restated, replay.Restated{Apply: found.restatedIn.Apply, Kind: found.kind})
+	}
+	restated := &s.Restated[at]
+	restated.Effects++
+	if len(restated.Keys) < mostKeys {
+		restated.Keys = append(restated.Keys, found.key)
+	}
+}

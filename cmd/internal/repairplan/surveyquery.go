@@ -1,0 +1,123 @@
+package repairplan
+
+import (
+	"context"
+	"slices"
+
+	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/rowquery"
+)
+
+// compareWithQuery takes note of some found rows. planned has the newest event of each, or nil.
+func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []rowquery.Row, planned []*event) error {
+	isBack, err := s.findReturned(ctx, planned)
+	if err != nil {
+		return err
+	}
+	var settled []int64
+	for i, row := range planned {
+		isNew := row == nil || (!row.IsErased && (row.Values == nil || row.isWhollyUndone()))
+		if row != nil && isSameText(row.Values, found[i].Values) {
+			s.foundAsPlanned.add(row.Position)
+		} else if row != nil {
+			s.foundChanged.add(row.Position)
+		}
+		holdsGroups := true
+		switch {
+		case isNew:
+			note(&s.Unplanned, *found[i].ID)
+			if row != nil && row.Values == nil {
+				s.unplannedEvents++
+			}
+		case row.IsErased && (row.isWhollyUndone() || !s.hasBegun(row)):
+			holdsGroups = !s.isAnswered(row, verdictOn(row, "erased", nil))
+			if holdsGroups {
+				s.name(&s.Erased, account.Erased, row)
+			}
+		case row.isTakenBack():
+			holdsGroups = false
+		case s.isFixed(row):
+			holdsGroups = false
+			if s.compareRepaired(row, found[i], isBack[row.Position]) {
+				settled = append(settled, row.Position)
+			}
+		default:
+			holdsGroups = s.foundChanged.has(row.Position)
+		}
+		for _, column := range s.repair.File.GroupColumns() {
+			if holdsGroups {
+				s.openGroups[keyOfGroup(events.Name, column, cell(found[i].Values, column))] = true
+			}
+		}
+	}
+	if len(settled) > 0 {
+		// Such a row is named again only after it has left the query once more.
+		_, err = events.tx.Exec(ctx, `update reparo_linha set saiu_de = '{}' where posicao = any($1)`, settled)
+	}
+	return err
+}
+
+// compareRepaired judges a row that has begun and is found. It reports whether a person has now accepted its return.
+func (s *Survey) compareRepaired(row *event, found rowquery.Row, isBack bool) (isReturnAccepted bool) {
+	states := row.states(s.repair.File)
+	if !row.hasEnded(states) {
+		return false
+	}
+	if isBack {
+		s.back.add(row.Position)
+	}
+	differing := differingColumns(row.Values, found.Values)
+	// A column that has the value which a reviewer gave it is as it was sent.
+	hasOtherValues := slices.ContainsFunc(differing, func(column string) bool {
+		given := s.groups.newValues[row.Position][column]
+		if own := row.Set[""][column]; given == nil {
+			given = own
+		}
+		return given == nil || !isSameText(given, []byte(cell(found.Values, column).Raw))
+	})
+	// A hidden row was sent with its planned values just because the query has others.
+	hasOtherValues = hasOtherValues && (!row.marks.isPinned() || isBack)
+	onValues := verdictOn(row, "values", found.Values)
+	switch {
+	case isBack && s.accepts(row, onValues):
+		return true
+	case hasOtherValues && (isBack || !s.isAnswered(row, onValues)):
+		s.name(&s.OtherValues, account.OtherValues, row)
+	case isBack:
+		s.name(&s.Returned, account.Returned, row)
+	case !hasOtherValues && !hasOutcome(states, isDiscarded):
+		s.StillFound++
+	}
+	return false
+}
+
+// findReturned returns those of some found rows that are back in a query which they had left. If that was an earlier
+// text, it is asked, because today's may only be wider.
+func (s *Survey) findReturned(ctx context.Context, planned []*event) (map[int64]bool, error) {
+	byQuery := map[string][]*event{}
+	for _, row := range planned {
+		if row == nil {
+			continue
+		}
+		for _, query := range row.marks.LeftQueries {
+			byQuery[query] = append(byQuery[query], row)
+		}
+	}
+	isBack := map[int64]bool{}
+	for query, rows := range byQuery {
+		hasAnswer := false
+		var found answers
+		if query != s.repair.queryOf(s.history.present) {
+			var err error
+			found, hasAnswer, err = s.repair.askEarlierQuery(ctx, s.history, query, rows)
+			if err != nil {
+				return nil, err
+			}
+		}
+		for _, row := range rows {
+			_, isFound := found[row.label()]
+			isBack[row.Position] = isBack[row.Position] || isFound || !hasAnswer
+		}
+	}
+	return isBack, nil
+}
