@@ -128,7 +128,7 @@ func home(file string) string {
 		return commands
 	}
 	if slices.Contains([]string{judgeTypes, judgeContents, changeEvidence, statedVersions}, file) ||
-		slices.Contains(teamSQLFiles, file) {
+		slices.Contains(teamSQLFiles, file) || file == fileActions || file == fileCompletion {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
 	if slices.Contains(seedFiles, file) {

@@ -1,23 +1,84 @@
 package main
 
 const (
-	fileRecheck  = "../cmd/internal/repairplan/recheck.go"
-	fileGroups   = "../cmd/internal/repairplan/groups.go"
-	fileSurvey   = "../cmd/internal/repairplan/survey.go"
-	fileUndo     = "../cmd/internal/repairplan/undo.go"
-	fileExport   = "../cmd/internal/repairrun/seed.go"
-	fileRewrites = functionFolder + "repair/reparo_regrava.sql"
+	fileRecheck   = "../cmd/internal/repairplan/recheck.go"
+	fileGroups    = "../cmd/internal/repairplan/groups.go"
+	fileSurvey    = "../cmd/internal/repairplan/surveyledger.go"
+	fileFound     = "../cmd/internal/repairplan/surveyquery.go"
+	fileEarlier   = "../cmd/internal/repairplan/earlier.go"
+	fileVanished  = "../cmd/internal/repairplan/vanished.go"
+	fileUndo      = "../cmd/internal/repairplan/undo.go"
+	fileExport    = "../cmd/internal/repairsession/seed.go"
+	fileApprovals = "../batch/store/internal/approval/guard.go"
+	fileResends   = "../batch/send/unplanned.go"
+	fileSequence  = "../batch/send/rowsequence.go"
+	fileRewrites  = functionFolder + "repair/reparo_regrava.sql"
+	fileRepeats   = functionFolder + "repair/reparo_repetidos.sql"
+
+	fileActions    = "../cmd/internal/filerun/action.go"
+	fileCompletion = "../batch/account/account.go"
 )
 
 // repairFileSources are tested through the commands.
-var repairFileSources = []string{fileRecheck, fileGroups, fileSurvey, fileUndo, fileExport, fileRewrites}
+var repairFileSources = []string{
+	fileRecheck, fileGroups, fileSurvey, fileFound, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
+	fileResends, fileSequence, fileRewrites, fileRepeats,
+}
 
 var repairFiles = []mutant{
-	{"file: a changed row is left", fileRecheck, "today[asked.id] == nil || !canonical.Equal(today[asked.id], asked.planned)", "today[asked.id] == nil || canonical.Equal(nil, asked.planned)"},
-	{"file: an undecided row holds its group", fileGroups, "if s.isLeft(row) || !row.hasEnded(states) {", "if s.isLeft(row) {"},
+	{"file: a changed row is left", fileRecheck, "today[asked.id] == nil || !isSameText(today[asked.id], asked.planned)", "today[asked.id] == nil"},
+	{"file: an undecided row holds its group", fileGroups, "s.isLeft(row) || !row.hasEnded(states) ||", "s.isLeft(row) ||"},
 	{"file: a late row is named", fileGroups, "if !isMember[row.Position] {", "if false {"},
-	{"file: a row that is undone in part is named", fileSurvey, "if row.isTakenBack() && !row.isWhollyUndone() && !row.IsErased {", "if false {"},
+	{"file: a row that is undone in part is named", fileSurvey, "isPartlyUndone := row.isTakenBack() &&", "isPartlyUndone := false &&"},
 	{"file: an undo waits for open steps", fileUndo, "(isWanted || mayBeWanted) && !e.hasEnded(states)", "mayBeWanted && false"},
 	{"file: a begun row keeps its values", fileRewrites, "where efeito.iniciou)", "where false)"},
 	{"file: a doubt about its export stops it", fileExport, "mayGoOn := !scope.IsOfRepairFile()", "mayGoOn := true"},
+	{"account: another request is named", fileEarlier, "|| !canonical.Equal(then, now)", "|| canonical.Equal(then[:0], now)"},
+	{"account: a row that is back is named", fileFound, "isBack[row.Position] || isFound || !hasAnswer", "isFound && !hasAnswer"},
+	{"account: a row that went before is not hidden", fileVanished, "r.mayHideRows && writes != last.Writes", "r.mayHideRows && writes >= 0"},
+	{"account: a group waits for earlier groups", fileGroups, "waits = waits || !s.groups.ended[earlier].has(row.Position)", "waits = false"},
+	{"account: an approval looks for repeats", fileApprovals, "if !slices.ContainsFunc(shown, coversRepeat) {", "if coversRepeat == nil {"},
+	{"account: an export contradicts a plan", fileApprovals, "case lacksExport:", "case lacksExport && false:"},
+	{"account: a former file sends nothing", fileResends, "if refusal != nil {", "if refusal != nil && work.swept == nil {"},
+	{"account: a resend without the file waits", fileResends, "reservation.WasRefused && needsPlan:", "needsPlan && false:"},
+	{"account: a resend looks for repeats", fileResends, "case reservation.Resend && slices", "case false && slices"},
+	{"account: a waiting row holds the later ones", fileSequence, "work.blocked = cmp.Or(work.blocked, &reason)", "_ = cmp.Or(work.blocked, &reason)"},
+	{"account: an open apply counts as sent", fileRepeats, "in ('enfileirado', 'executando', 'pausado') and", "is null and"},
+}
+
+// repairTables are those of the functions that decide without a database.
+var repairTables = []mutant{
+	{"table: an outdated account is not complete", fileCompletion, "a.IsOutdated || len", "len"},
+	{"table: an account with needs is not complete", fileCompletion, " || len(a.Needs) > 0", ""},
+	{"table: an undo ends a repair", fileCompletion, "if a.IsTakenBack {", "if false {"},
+	{"table: an open row is not complete", fileCompletion, "rows > 0 && !standing.IsSettled()", "rows < 0 && !standing.IsSettled()"},
+	{"table: an empty standing is not open", fileCompletion, "if rows > 0 && ", "if "},
+	{"table: an account needs rows", fileCompletion, "return settledRows > 0", "return settledRows >= 0"},
+	{"table: a hidden row is not settled", fileCompletion, "Redone, CalledRight:", "Redone, CalledRight, Hidden:"},
+	{"table: an apply keeps its file", fileActions, "case f.hasOtherFile:", "case false:"},
+	{"table: an apply keeps its command", fileActions, "case f.isOfOtherCommand:", "case false:"},
+	{"table: no wider apply is resumed", fileActions, "case f.isWider:", "case false:"},
+	{"table: a pause holds", fileActions, "case f.isPaused:", "case false:"},
+	{"table: a look resumes nothing", fileActions, "case !f.mayAct:", "case false:"},
+	{"table: a list is counted first", fileActions, "case !f.isCounted:", "case false:"},
+	{"table: a lacking column stops", fileActions, "case f.lacksColumn:", "case false:"},
+	{"table: a list without work ends", fileActions, "!f.hasWork || f.isSent", "f.isSent"},
+	{"table: a list is sent once", fileActions, "!f.hasWork || f.isSent", "!f.hasWork"},
+	{"table: a lacking export stops", fileActions, "case f.lacksExport:", "case false:"},
+	{"table: a plan is shown", fileActions, "case !f.isShown:", "case false:"},
+	{"table: a repeat stops", fileActions, "case f.mayRepeat:", "case false:"},
+	{"table: another sequence stops", fileActions, "case f.isOutOfSequence:", "case false:"},
+	{"table: an unseen step stops", fileActions, "case f.hasUnseenSteps:", "case false:"},
+	{"table: failed rows stop a script", fileActions, "f.isIncomplete && !f.isAsked", "false"},
+	{"table: failed rows stop no terminal", fileActions, "f.isIncomplete && !f.isAsked", "f.isIncomplete"},
+	{"table: a new plan stops --yes", fileActions, "f.departs && f.saysYes", "false"},
+	{"table: a new plan stops only --yes", fileActions, "f.departs && f.saysYes", "f.departs"},
+	{"table: two people are needed", fileActions, "case f.needsSecondPerson:", "case false:"},
+	{"table: a look sends nothing", fileActions, "!f.saysYes && !f.isAsked", "false"},
+	{"table: a terminal asks about doubts", fileActions, "f.hasDoubts && f.isAsked", "false"},
+	{"table: --yes is only warned of doubts", fileActions, "f.hasDoubts && f.isAsked", "f.hasDoubts"},
+	{"table: no canary is forced", fileActions, "case !f.wantsCanary:", "case false:"},
+	{"table: a bad canary stops", fileActions, "case f.hasBadCanary:", "case false:"},
+	{"table: a good canary is not repeated", fileActions, "case f.hasGoodCanary:", "case false:"},
+	{"table: a large plan gets a canary", fileActions, "case f.exceedsCanary:", "case false:"},
 }
