@@ -7,6 +7,7 @@ const (
 	fileFound     = "../cmd/internal/repairplan/surveyquery.go"
 	fileEarlier   = "../cmd/internal/repairplan/earlier.go"
 	fileVanished  = "../cmd/internal/repairplan/vanished.go"
+	fileReader    = "../cmd/internal/repairplan/read.go"
 	fileUndo      = "../cmd/internal/repairplan/undo.go"
 	fileExport    = "../cmd/internal/repairsession/seed.go"
 	fileApprovals = "../batch/store/internal/approval/guard.go"
@@ -22,7 +23,7 @@ const (
 // repairFileSources are tested through the commands.
 var repairFileSources = []string{
 	fileRecheck, fileGroups, fileSurvey, fileFound, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
-	fileResends, fileSequence, fileRewrites, fileRepeats,
+	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats,
 }
 
 var repairFiles = []mutant{
@@ -43,6 +44,8 @@ var repairFiles = []mutant{
 	{"account: a resend without the file waits", fileResends, "reservation.WasRefused && needsPlan:", "needsPlan && false:"},
 	{"account: a resend looks for repeats", fileResends, "case reservation.Resend && slices", "case false && slices"},
 	{"account: a waiting row holds the later ones", fileSequence, "work.blocked = cmp.Or(work.blocked, &reason)", "_ = cmp.Or(work.blocked, &reason)"},
+	{"account: an earlier round stands", fileReader, "if round.hasBegun() && !round.isWhollyUndone() {", "if false {"},
+	{"account: a later group is owed", fileRecheck, "!row.isOwed() && !planned.IsOwed", "!row.isOwed()"},
 	{"account: an open apply counts as sent", fileRepeats, "in ('enfileirado', 'executando', 'pausado') and", "is null and"},
 }
 
