@@ -26,7 +26,7 @@ func TestP27_Repair_DoubtIsAQuestion(t *testing.T) {
 	export := seedFile(t, "mails.csv", "To,At", "k1,2026-10-14T12:00:05Z", "k2-new,2026-10-14T12:00:06Z")
 	s.repairs(exitDone, "")
 	s.repairs(exitPartial, "export-doubt", "--sent", export)
-	wantPhrases(t, s.withFile().run("replay", "approve", "coupon.rows-1").errout, "no such replay")
+	s.withFile().prints("a later export could not be recorded", exitRefused, "replay", "approve", "coupon.rows-1")
 	wantPhrases(t, s.want(exitPartial, s.args("--sent", export, "--yes")...).out, "from 2026-10-14 12:00:05", "1  matched",
 		"1  messages without an effect", "3  effects without a message", "| k2-new", "add --sent-is-complete")
 	s.repairs(exitUsage, "unseen-kind", "--yes")

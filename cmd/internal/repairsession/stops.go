@@ -2,12 +2,12 @@ package repairsession
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/cmd/internal/repair"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // The reason for which a run has not sent a plan is stored with that plan. So whoever approves it by hand meets that
@@ -43,7 +43,8 @@ func (s *Session) noteStops(ctx context.Context) error {
 	}
 	_, err := s.Pool.Exec(ctx, noteStopsSQL, pgx.StrictNamedArgs{"plan": s.shownPlan, "stops": db.JSON(stops)})
 	if err != nil {
-		return fmt.Errorf("record why plan %s was stopped: %w", s.shownPlan, err)
+		return bilingual.Errorf("record why plan %s was stopped: %w", "registrar por que o plano %s parou: %w",
+			s.shownPlan, err)
 	}
 	return nil
 }
@@ -59,7 +60,8 @@ func (s *Session) stopOpenPlans(ctx context.Context) error {
 	stop := Need{Kind: "unrecorded-export"}
 	_, err := s.Pool.Exec(ctx, stopOpenPlansSQL, pgx.StrictNamedArgs{"name": s.Name, "stops": db.JSON([]Need{stop})})
 	if err != nil {
-		return fmt.Errorf("record that the plans of %s are older than an export: %w", s.Name, err)
+		return bilingual.Errorf("record that the plans of %s are older than an export: %w",
+			"registrar que os planos de %s são anteriores a uma exportação: %w", s.Name, err)
 	}
 	return nil
 }
