@@ -61,6 +61,7 @@ func TestP29_RepairFile_ApprovalMeetsTheStop(t *testing.T) {
 		`receipt = "id"`, `log = { match = { id = "Order" }, time = "Date" }`)
 	approve := []string{"replay", "approve", "coupon.rows-1"}
 	s.want(exitUsage, "repair", s.path)
+	s.prints("name that file with --config", exitError, approve...)
 	s.withFile().prints("nobody has said which of its requests left", exitDone, append(approve, "--dry-run")...)
 	refunds := seedFile(t, "refunds.csv", "Order,Date", "1,2026-10-14T12:10:00Z")
 	s.repairs(exitPartial, "export-doubt", "--sent", refunds)

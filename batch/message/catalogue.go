@@ -34,7 +34,7 @@ var all = func() catalogue {
 	whole := catalogue{}
 	for _, topic := range []catalogue{
 		consumers, stateRows, sources, orders, stops, throttles,
-		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
+		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals, repairFiles,
 		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation,
 		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts,
 	} {

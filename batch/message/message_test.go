@@ -70,7 +70,7 @@ func TestCodes_Unique(t *testing.T) {
 	sum := 0
 	for _, topic := range []catalogue{
 		consumers, stateRows, sources, orders, stops, throttles,
-		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals,
+		composed, holds, waits, lacks, poisons, results, requests, tables, asks, drifts, slots, refusals, repairFiles,
 		approvedRows, leftRows, approvals, ages, remedies, rowKeys, rotation,
 		effects, needs, silences, seeds, explains, verdicts, changes, decisions, teamSQL, debts,
 	} {

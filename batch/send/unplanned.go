@@ -8,17 +8,8 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/effects/binding"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/schema/bilingual"
-)
-
-var (
-	errResendAwaitsPlan = bilingual.New(
-		`its cause may have been mended in the repair file or the row, so only the next "reprise repair" of that file sends it`,
-		`a causa pode ter sido corrigida no arquivo do reparo ou na linha, por isso só o próximo "reprise repair" desse arquivo o envia`)
-	errResendMayRepeat = bilingual.New(
-		`an equal step may have run for the same id under another name; "reprise repair" with its file shows which`,
-		`um passo igual pode ter sido executado para o mesmo id com outro nome; "reprise repair" com o arquivo mostra qual`)
 )
 
 // holdUnplannedSteps bars the steps of a repair file that its newest plan does not stand for. They stay unsent, and the
@@ -79,9 +70,9 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 		needsPlan := reservation.ResentUnder == nil || reservation.HasNewValues
 		switch {
 		case reservation.Resend && reservation.WasRefused && needsPlan:
-			task.bar(errResendAwaitsPlan)
+			task.bar(message.NewError(message.ResendAwaitsPlan()))
 		case reservation.Resend && slices.Contains(repeated, stepOfRow{positions[i], kinds[i]}):
-			task.bar(errResendMayRepeat)
+			task.bar(message.NewError(message.ResendMayRepeat()))
 		default:
 			admittedKeys = append(admittedKeys, task.effect.Key())
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/schema/bilingual"
 )
 
 // All steps of a repair file are bound to the file of its newest plan, whoever has approved or resent them.
@@ -36,10 +36,7 @@ func RefuseReplacedFile(repair string, differences []replay.Difference) error {
 	if at < 0 {
 		return nil
 	}
-	return bilingual.Errorf(
-		`the newest plan of repair %s has another file, which differs in %s; run "reprise repair" with the file that is meant`,
-		`o plano mais novo do reparo %s tem outro arquivo, que difere em %s; execute "reprise repair" com o arquivo que vale`,
-		repair, differences[at].Key).Because(replay.ErrNotAllowed)
+	return message.Refuse(message.FileReplaced(repair, differences[at].Key), replay.ErrNotAllowed)
 }
 
 const noteFileSQL = `

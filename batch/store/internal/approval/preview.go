@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/batch/store/internal/base"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // PreviewOf describes the apply that an approval would start, and what has changed since its simulation. Its figures
@@ -113,6 +114,10 @@ func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
 // tableOf returns the state table of a replay's handler, or nil if the handler has none.
 func (s Service) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
 	handler, err := s.Handlers.Get(r.Handler)
+	if err != nil && r.Scope.IsOfRepairFile() {
+		return nil, bilingual.Errorf("%s is the plan of a repair file, so name that file with --config: %w",
+			"%s é o plano de um arquivo de reparo; indique esse arquivo com --config: %w", r.ID, err)
+	}
 	if err != nil {
 		return nil, err
 	}
