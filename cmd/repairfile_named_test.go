@@ -182,3 +182,37 @@ func TestP29_RepairFile_ErasedBeforeItsGroup(t *testing.T) {
 	s.wantExported("account", "done done erased done done done done done")
 	s.wantGot("/refund", allRefunds)
 }
+
+// TestP29_RepairFile_ReturnAcrossAnEdit: no run has seen the row gone with the file under which it was repaired.
+func TestP29_RepairFile_ReturnAcrossAnEdit(t *testing.T) {
+	t.Parallel()
+	for name, condition := range map[string]string{"narrower": "id < 0", "wider": "id > 0"} {
+		t.Run(name, func(t *testing.T) {
+			s := newCouponShop(t)
+			s.repairs(exitDone, "")
+			s.withFile().want(exitDone, "replay", "approve", "coupon.rows-1")
+			s.withFile().run("run", "--once")
+			s.edit("refund_id is null", condition)
+			s.looksAndRepairs(exitDone, "")
+			s.exec(`update orders set refund_id = null where id = 1`)
+			s.edit(condition, "refund_id is null")
+			s.repairs(exitPartial, "returned-rows=1", "--yes")
+			s.wantSent(allRefunds, allMails)
+		})
+	}
+}
+
+func TestP29_RepairFile_UndoLeavesNamedRowsOpen(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and id < 3")
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`update orders set refund_id = null where id = 2`)
+	s.prints("The repair itself still names 1 row", exitDone, s.args("--undo", "--order", "1", "--yes")...)
+	s.prints("back in the query: 1, such as 2", exitPartial, "status")
+
+	// The refunds were wrong, and only their notes can be taken back.
+	s.edit(rightAmount, `:\(.content.cents / 10)"`)
+	s.looksAndRepairs(exitDone, "", "--undo")
+	s.prints("ran under an earlier file: 2", exitPartial, "status")
+	s.repairs(exitDone, "", "--is-right", "all")
+	s.want(exitDone, "status")
+}

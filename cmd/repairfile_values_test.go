@@ -39,6 +39,7 @@ func TestP29_RepairFile_ResendWithAMendedValue(t *testing.T) {
 	for said, flags := range map[string][]string{
 		`there is no "cent" here`:  {key, "--set", "cent=7"},
 		`"7,50" is no such value`:  {key, "--set", "cents=7,50"},
+		"cents cannot have that":   {key, "--set", "cents=7.50"},
 		"write each column once":   {key, "--set", "cents"},
 		"the id names its row":     {key, "--set", "id=2"},
 		"has one row":              {key, "--set", "cents=7", "--order", "1"},
@@ -145,4 +146,15 @@ func TestP29_RepairFile_ValueOfAGroupHoldsForTheNext(t *testing.T) {
 	s.looksAndRepairs(exitDone, "")
 	s.wantSent("1:10 2:20 3:30 4:4 5:50 6:60", "k1:30 k2:34 k3:110")
 	s.wantExported("cents", "10 20 30 4 50 60")
+}
+
+// TestP29_RepairFile_NewValueHasItsColumnsType: a postcode that was null stays a text, although it looks like a number.
+func TestP29_RepairFile_NewValueHasItsColumnsType(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and id = 1", "select id,", "select null::text as postcode, id,",
+		rightAmount, `:\(.content.postcode | type)"`)
+	s.answer("1:null", http.StatusUnprocessableEntity)
+	s.want(exitPartial, s.args("--yes")...)
+	s.review("resend", keyOfStep(1, "refund"), "--set", "postcode=10115")
+	s.looksAndRepairs(exitDone, "")
+	s.wantGot("/refund", "1:string")
 }

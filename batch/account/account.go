@@ -84,7 +84,8 @@ func (a Account) IsComplete() bool {
 		return false
 	}
 	if a.IsTakenBack {
-		return true
+		// What an earlier file has sent, and no undo could take back, is still wrong.
+		return a.Rows[EarlierFile] == 0
 	}
 	var settledRows int64
 	for standing, rows := range a.Rows {

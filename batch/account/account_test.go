@@ -23,6 +23,7 @@ func TestP29_IsComplete(t *testing.T) {
 		"an open standing is empty":  {account.Account{Rows: rowCounts{account.Done: 9, account.Hidden: 0}}, true},
 		"a later version's standing": {account.Account{Rows: rowCounts{account.Done: 9, "unheard-of": 1}}, false},
 		"it is taken back":           {account.Account{Rows: rowCounts{account.Unplanned: 9}, IsTakenBack: true}, true},
+		"a wrong step outlasts it":   {account.Account{Rows: rowCounts{account.EarlierFile: 1}, IsTakenBack: true}, false},
 		"its undo needs a person":    {account.Account{IsTakenBack: true, Needs: []string{"uncertain"}}, false},
 		"an apply followed its undo": {account.Account{IsTakenBack: true, IsOutdated: true}, false},
 	} {

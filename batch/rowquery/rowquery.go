@@ -33,6 +33,8 @@ type Column struct {
 	IsNumber, IsBoolean, IsTime bool
 	// IsKey says that it comes straight from a primary, unique or foreign key, so that its sum means nothing.
 	IsKey bool
+	// TypeOID is the column's type, or the one beneath its domain.
+	TypeOID uint32
 }
 
 // Row is a row that the query has found.
@@ -55,7 +57,8 @@ func (q Query) from() string { return " from (" + teamsql.Trim(string(q)) + "\n)
 const columnFactsSQL = `
 	select name, base = any('{int2,int4,int8,numeric,float4,float8}'::regtype[]), base = 'bool'::regtype,
 		base = any('{date,timestamp,timestamptz}'::regtype[]),
-		exists (select from pg_constraint where conrelid = relation and attribute = any(conkey) and contype in ('p', 'u', 'f'))
+		exists (select from pg_constraint where conrelid = relation and attribute = any(conkey) and contype in ('p', 'u', 'f')),
+		base::oid
 	from unnest(@names::text[], @types::oid[], @relations::oid[], @attributes::int[])
 			with ordinality described(name, type, relation, attribute, place),
 		lateral (select coalesce(nullif(typbasetype, 0), oid)::regtype as base from pg_type where oid = type) beneath

@@ -4,7 +4,9 @@ const (
 	fileRecheck   = "../cmd/internal/repairplan/recheck.go"
 	fileGroups    = "../cmd/internal/repairplan/groups.go"
 	fileSurvey    = "../cmd/internal/repairplan/surveyledger.go"
-	fileFound     = "../cmd/internal/repairplan/surveyquery.go"
+	fileReturned  = "../cmd/internal/repairplan/returned.go"
+	fileStale     = "../cmd/internal/repairplan/stale.go"
+	fileUndecided = "../cmd/internal/repairplan/undecided.go"
 	fileEarlier   = "../cmd/internal/repairplan/earlier.go"
 	fileVanished  = "../cmd/internal/repairplan/vanished.go"
 	fileReader    = "../cmd/internal/repairplan/read.go"
@@ -22,8 +24,8 @@ const (
 
 // repairFileSources are tested through the commands.
 var repairFileSources = []string{
-	fileRecheck, fileGroups, fileSurvey, fileFound, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
-	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats,
+	fileRecheck, fileGroups, fileSurvey, fileReturned, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
+	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided,
 }
 
 var repairFiles = []mutant{
@@ -35,7 +37,11 @@ var repairFiles = []mutant{
 	{"file: a begun row keeps its values", fileRewrites, "where efeito.iniciou)", "where false)"},
 	{"file: a doubt about its export stops it", fileExport, "mayGoOn := !scope.IsOfRepairFile()", "mayGoOn := true"},
 	{"account: another request is named", fileEarlier, "|| !canonical.Equal(then, now)", "|| canonical.Equal(then[:0], now)"},
-	{"account: a row that is back is named", fileFound, "isBack[row.Position] || isFound || !hasAnswer", "isFound && !hasAnswer"},
+	{"account: a row that is back is named", fileReturned, "isBack[row.Position] || isFound || !hasAnswer", "isFound && !hasAnswer"},
+	{"account: the query of its repair is asked", fileReturned, "range line.ranUnder {", "range line.ranUnder[:0] {"},
+	{"account: no redo sends stale values", fileStale, "return len(changed) > 0 ||", "return len(changed) < 0 ||"},
+	{"account: an edit ends a stale redo", fileStale, "if len(stale) > 0 {", "if len(stale) < 0 {"},
+	{"account: no futile resend is advised", fileUndecided, "isWanted && !c.wouldBeLeft(e, found):", "isWanted:"},
 	{"account: a row that went before is not hidden", fileVanished, "r.mayHideRows && writes != last.Writes", "r.mayHideRows && writes >= 0"},
 	{"account: a group waits for earlier groups", fileGroups, "waits = waits || !s.groups.ended[earlier].has(row.Position)", "waits = false"},
 	{"account: an approval looks for repeats", fileApprovals, "if !slices.ContainsFunc(shown, coversRepeat) {", "if coversRepeat == nil {"},
@@ -54,6 +60,7 @@ var repairTables = []mutant{
 	{"table: an outdated account is not complete", fileCompletion, "a.IsOutdated || len", "len"},
 	{"table: an account with needs is not complete", fileCompletion, " || len(a.Needs) > 0", ""},
 	{"table: an undo ends a repair", fileCompletion, "if a.IsTakenBack {", "if false {"},
+	{"table: a wrong step outlasts an undo", fileCompletion, "return a.Rows[EarlierFile] == 0", "return true"},
 	{"table: an open row is not complete", fileCompletion, "rows > 0 && !standing.IsSettled()", "rows < 0 && !standing.IsSettled()"},
 	{"table: an empty standing is not open", fileCompletion, "if rows > 0 && ", "if "},
 	{"table: an account needs rows", fileCompletion, "return settledRows > 0", "return settledRows >= 0"},

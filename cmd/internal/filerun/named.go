@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/cmd/internal/repairsession"
@@ -95,17 +94,13 @@ func (r *fileRun) waysFor(survey *repairplan.Survey, named namedRows) (ways []re
 		if rows == nil {
 			return
 		}
-		words := []string{flag}
-		for _, id := range rows.First {
-			words = append(words, "--order", console.ShellWord(id))
-		}
 		said := r.session.Out.S(what)
 		if rows.Count > int64(len(rows.First)) {
 			said += r.session.Out.Say(text.Text{
 				" That works for %s rows; --where SQL chooses many.", " Isso serve para %s linhas; --where SQL escolhe muitas.",
 			}, rows.Count)
 		}
-		ways = append(ways, repairsession.Way{What: said, Command: r.command(words...)})
+		ways = append(ways, repairsession.Way{What: said, Command: r.commandFor(flag, *rows)})
 	}
 	undoCanHelp := []account.Standing{account.EarlierFile, account.OtherValues, account.PartlyUndone}
 	if slices.Contains(undoCanHelp, named.standing) {
@@ -122,6 +117,14 @@ func (r *fileRun) waysFor(survey *repairplan.Survey, named namedRows) (ways []re
 			"If all steps are owed once more, with today's values, send them.",
 			"Se todos os passos são devidos mais uma vez, com os valores de hoje, envie-os.",
 		})
+	}
+	if named.standing == account.Hidden && survey.Stale.Count > 0 {
+		ways = append(ways, repairsession.Way{Command: r.command(), What: r.session.Out.Say(text.Text{
+			"An earlier query has computed the values of %s, so no redo sends them. If the steps are still owed, edit rows " +
+				"so that it finds those ids again.",
+			"Uma consulta anterior calculou os valores de %s, por isso nenhum redo os envia. Se os passos ainda são devidos, " +
+				"edite rows para que encontre esses ids de novo.",
+		}, someKeys(survey.Stale))})
 	}
 	return append(ways, repairsession.Way{
 		What: r.session.Out.S(text.Text{

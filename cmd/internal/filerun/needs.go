@@ -2,7 +2,6 @@ package filerun
 
 import (
 	"context"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -10,7 +9,6 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/tui/text"
 )
@@ -18,13 +16,7 @@ import (
 // nameOpenSteps notes the steps of a list that wait for a run or a decision.
 func (r *fileRun) nameOpenSteps(tally *repairplan.Tally) {
 	session := r.session
-	r.nameUndecided(tally.Refused, tally.Uncertain)
-	session.NeedKeys("overtaken-rows", tally.Overtaken, "", text.Text{
-		"For %s of those rows the query no longer finds what was planned, or the file no longer wants the step: %s. So a " +
-			"resend would not leave. If the step has not happened, discard it.",
-		"Para %s dessas linhas a consulta não encontra mais o que foi planejado, ou o arquivo não pede mais o passo: %s. Por " +
-			"isso um reenvio não sairia. Se o passo não aconteceu, descarte-o.",
-	})
+	r.nameUndecided(tally)
 	r.needRun("left-rows", tally.Left, text.Text{
 		"%s {row was|rows were} gone or had other values at {its|their} turn, and {was|were} left alone: %s. The next " +
 			"plan has what the query finds then.",
@@ -54,35 +46,6 @@ func (r *fileRun) needRun(kind string, rows repair.Keys, what text.Text) {
 		}
 	}
 	r.session.NeedKeys(kind, rows, "", text.Text{what[0] + advice[0], what[1] + advice[1]})
-}
-
-func (r *fileRun) nameUndecided(refused, uncertain repair.Keys) {
-	if refused.Count > 0 {
-		what := text.Text{
-			`%s {step was|steps were} refused: %s. Mend the cause and resend, or give up with "reprise review ` +
-				`discard", which gives up the later steps of that row too. No resend leaves for a row that is gone or undone. ` +
-				`Then run this command again.`,
-			`%s {passo foi recusado|passos foram recusados}: %s. Corrija a causa e reenvie, ou desista com "reprise review ` +
-				`discard", que desiste também dos passos seguintes da linha. Nenhum reenvio sai para uma linha que sumiu ou foi ` +
-				`desfeita. Depois repita este comando.`,
-		}
-		if slices.ContainsFunc(refused.First, r.mayKeepPlannedValues) {
-			what[0] += " After a row's first step, a resend has the planned values, whatever the table says: add --set COLUMN=VALUE for another."
-			what[1] += " Depois do primeiro passo, um reenvio leva os valores planejados, diga a tabela o que disser: use --set COLUNA=VALOR para outro."
-		}
-		r.session.NeedKeys("refused", refused, "reprise review resend "+console.ShellWord(refused.First[0])+" --note TEXT", what)
-	}
-	r.session.NeedKeys("uncertain", uncertain, "reprise review list", text.Text{
-		`%s {step|steps} may have been sent: %s. Ask the provider, decide with "reprise review decide", and run this command again.`,
-		`%s {passo pode ter sido enviado|passos podem ter sido enviados}: %s. Pergunte ao provedor, decida com "reprise ` +
-			`review decide", e repita este comando.`,
-	})
-}
-
-// mayKeepPlannedValues reports whether an effect is that of a step after the first. An undo takes no new values.
-func (r *fileRun) mayKeepPlannedValues(key string) bool {
-	isOfKey := func(step *repairfile.Step) bool { return step.Kind == ledgerKind(key) }
-	return slices.ContainsFunc(r.file.Steps[1:], isOfKey)
 }
 
 func (r *fileRun) nameLackingReceipts(keys repair.Keys) {
@@ -116,7 +79,7 @@ func (r *fileRun) nameOpenUndos(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		r.nameUndecided(tally.Refused, tally.Uncertain)
+		r.nameUndecided(tally)
 		next := r.command("--undo")
 		if !r.file.UndoesGroups() {
 			next += " --order ID"

@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/batch/export"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -91,6 +92,15 @@ func (r *fileRun) checkChoice(ctx context.Context) error {
 // command returns the command line for this file with some flags.
 func (r *fileRun) command(flags ...string) string {
 	return strings.Join(append([]string{"reprise repair", console.ShellWord(r.file.Path)}, flags...), " ")
+}
+
+// commandFor returns the command line for an undo or a redo of the first of some rows.
+func (r *fileRun) commandFor(flag string, rows repair.Keys) string {
+	words := []string{flag}
+	for _, id := range rows.First {
+		words = append(words, "--order", console.ShellWord(id))
+	}
+	return r.command(words...)
 }
 
 // withFile returns another command, for which the file is the configuration.

@@ -262,6 +262,16 @@ func (r *fileRun) storeAccountAtStop(ctx context.Context) error {
 	})
 }
 
+// countNamedBesideUndo leaves out the rows that are undone in part, because the plan of their undo has announced that.
+func countNamedBesideUndo(rows map[account.Standing]int64) (named int64) {
+	for standing, count := range rows {
+		if standing.IsNamed() && standing != account.PartlyUndone {
+			named += count
+		}
+	}
+	return named
+}
+
 // conclude ends the run by what its account says.
 func (r *fileRun) conclude(ctx context.Context, tallies []*repairplan.Tally, rows map[account.Standing]int64) error {
 	session := r.session
@@ -274,7 +284,8 @@ func (r *fileRun) conclude(ctx context.Context, tallies []*repairplan.Tally, row
 			"a prova não aponta nenhuma dessas linhas, por isso nada foi registrado"))
 	}
 	// An undo of some rows says nothing of the others.
-	isTakenBack := r.options.Undo && (!r.choice.IsGiven() || r.wasAtRest)
+	areOthersSettled := r.wasAtRest && countNamedBesideUndo(rows) == 0
+	isTakenBack := r.options.Undo && (!r.choice.IsGiven() || areOthersSettled)
 	stored := account.Account{Rows: rows, IsTakenBack: isTakenBack}
 	if !r.options.Undo && len(session.Report.Needs) == 0 && !stored.IsComplete() {
 		session.Need("unfinished", 0, r.command("--export", "csv"), text.Text{
@@ -293,6 +304,12 @@ func (r *fileRun) conclude(ctx context.Context, tallies []*repairplan.Tally, row
 		session.Out.Line(text.Text{
 			"The undo is complete. Nothing in it needs a person.", "O undo está completo. Nada nele precisa de uma pessoa.",
 		})
+		if named := countNamedBesideUndo(rows); named > 0 && !stored.IsComplete() {
+			session.Out.Line(text.Text{
+				"The repair itself still names %s {row|rows}: reprise status",
+				"O reparo em si ainda aponta %s {linha|linhas}: reprise status",
+			}, named)
+		}
 	} else {
 		session.SayComplete(ctx)
 	}

@@ -22,8 +22,8 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *repairplan.Redo, err erro
 	for _, id := range r.choice.IDs {
 		if !redo.Has(id) && r.choice.Condition == "" {
 			return nil, exit.AsUsage(bilingual.Errorf(
-				"--order %q: a redo takes only a row that the proof names, and that is hidden or that the query finds",
-				"--order %q: um redo só aceita uma linha que a prova aponta, e que está escondida ou que a consulta encontra", id))
+				"--order %q: a redo takes only a row that the proof names, and that the query finds or that is hidden with values which still hold",
+				"--order %q: um redo só aceita uma linha que a prova aponta, e que a consulta encontra ou que está escondida com valores que ainda valem", id))
 		}
 	}
 	if len(redo.Rows) == 0 && r.choice.IsGiven() {
@@ -31,8 +31,13 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *repairplan.Redo, err erro
 			"--where não vale para nenhuma linha apontada que possa ser refeita"))
 	}
 	if len(redo.Rows) == 0 {
-		r.session.Tell(bilingual.New("the proof names no row that is hidden, erased or back, so nothing is redone",
-			"a prova não aponta nenhuma linha escondida, apagada ou de volta, por isso nada é refeito"))
+		r.session.Tell(bilingual.New("the proof names no hidden, erased or returned row that a redo can take, so nothing is redone",
+			"a prova não aponta nenhuma linha escondida, apagada ou de volta que um redo aceite, por isso nada é refeito"))
+	}
+	if len(redo.Rows) > 0 && redo.Added() == 0 {
+		r.session.Tell(bilingual.New(
+			"an earlier --redo has taken these rows, so this run only sends what that has left; a redo takes back nothing that was sent",
+			"um --redo anterior já tomou estas linhas, e esta execução só envia o que ele deixou; um redo não desfaz nada do que foi enviado"))
 	}
 	return redo, nil
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"reprise.dev/reprise/cmd/internal/exit"
-	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/cmd/internal/repairsession"
 	"reprise.dev/reprise/cmd/internal/sheet"
@@ -89,13 +88,15 @@ func (p *listPass) stopAtSequence(context.Context) error {
 	})
 }
 
-func (p *listPass) stopAtFailedRows(context.Context) error {
+func (p *listPass) stopAtFailedRows(ctx context.Context) error {
 	failed := repairsession.FailedEvents(p.simulation)
 	if failed == 0 {
 		for _, reason := range p.simulation.Summary.Missing {
 			p.session.Out.Fact(repairsession.LabelWarning, sheet.AsIs, reason)
 		}
-		p.run.nameUndecided(p.tally.Refused, p.tally.Uncertain)
+		if err := p.nameUndecided(ctx, nil); err != nil {
+			return err
+		}
 	}
 	return p.session.Stop("simulation", failed, "reprise replay show "+p.simulation.ID, text.Text{
 		"Some steps cannot be sent, so nothing was. Mend the file, or repair the rest on a terminal.",
@@ -136,17 +137,11 @@ func (p *listPass) stopForOtherRole() error {
 	}, p.session.Role.Name)
 }
 
-func (p *listPass) stopAtBadCanary(context.Context) error {
+func (p *listPass) stopAtBadCanary(ctx context.Context) error {
 	p.showEarlierCanary()
-	var refused, uncertain repair.Keys
-	for _, result := range p.canary.Results {
-		keys := map[repairplan.Outcome]*repair.Keys{repairplan.Refused: &refused, repairplan.Uncertain: &uncertain}
-		if undecided := keys[result.Outcome]; undecided != nil {
-			undecided.Count++
-			undecided.First = append(undecided.First, result.Key)
-		}
+	if err := p.nameUndecided(ctx, p.canary.Rows); err != nil {
+		return err
 	}
-	p.run.nameUndecided(refused, uncertain)
 	return p.session.Stop("canary", 0, "", text.Text{
 		"The canary did not go well, so the rest was not sent. Settle it and run this command again, or add " +
 			"--canary 0 to send the rest anyway.",

@@ -27,6 +27,7 @@ func TestP29_AuthorIncidents(t *testing.T) {
 		played := &authorIncident{
 			site: s, dice: rand.New(rand.NewPCG(uint64(s.seed), 29)), folder: s.t.TempDir(), help: help,
 			books: &books{blocked: map[int]bool{}}, toldGroups: map[string]bool{}, newestPlans: map[string]meaning{},
+			advisedResends: map[string]int{},
 		}
 		server := httptest.NewServer(played.books)
 		defer server.Close()
@@ -48,14 +49,19 @@ type authorIncident struct {
 
 	present actor
 	// former is the file from before the last change of its meaning, which a runner may still have.
-	former       actor
-	namesThatRan []string
+	former          actor
+	namesThatRan    []string
+	hasEditedColumn bool
+	// hasWaivedSequence says that a person has approved a plan whose rows are out of sequence.
+	hasWaivedSequence bool
 	// newestPlans has, by name, the file of the plan that was shown last. It lacks a name for which that is in doubt.
 	newestPlans map[string]meaning
 
 	purchases    []*purchase
 	seenBookings int
 	toldGroups   map[string]bool
+	// advisedResends counts how often each refused step was resent because the repair said so.
+	advisedResends map[string]int
 }
 
 func (i *authorIncident) play() {
@@ -79,6 +85,7 @@ func (i *authorIncident) begin() {
 	i.layout = layout{
 		finds:      pick(i, findsUnrepaid, findsUnrepaid, findsUnrepaid, findsTwins, findsTwins, findsAll),
 		flagsFirst: i.oneIn(2), hasSubquery: i.oneIn(2), reversesRefunds: !i.oneIn(4),
+		keepsSequence: i.seed%6 == 0,
 	}
 	i.say("canary %s, %+v", i.canary, i.layout)
 	for count := 3 + i.dice.IntN(2); len(i.purchases) < count; {

@@ -43,7 +43,7 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 		switch n.Kind {
 		case "new-plan", "new-rows", "left-rows", "held-groups", "canary", "overtaken-rows", "unended-rows":
 		case "earlier-file", "returned-rows", "hidden-rows", "erased-rows":
-		case "other-values", "late-rows", "partly-undone":
+		case "other-values", "late-rows", "partly-undone", "redo-before-resend":
 		case "unfinished", "other-statement":
 			if n.Next != "" {
 				i.command(next[1:]...)
@@ -53,6 +53,9 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 			if !repeatsRows(n) {
 				i.command("--config", i.write(i.present), "replay", "approve", next[len(next)-1], "--yes")
 			}
+		case "out-of-sequence":
+			i.hasWaivedSequence = true
+			i.command("--config", i.write(i.present), "replay", "approve", next[len(next)-1], "--yes")
 		case "unfinished-undo":
 			if !hasDecided {
 				i.carryOut("", append(flagsFor("--order", n.Keys), "--undo")...)
@@ -60,7 +63,7 @@ func (i *authorIncident) settle(said authorReport) (hasDecided bool) {
 			hasDecided = true
 		case "refused":
 			for _, key := range n.Keys {
-				i.settleRefusal(key)
+				i.settleRefusal(key, n)
 			}
 			hasDecided = true
 		case "uncertain":
@@ -96,7 +99,7 @@ func (i *authorIncident) answer(said authorReport) (proof authorReport) {
 	// One preference for all rows keeps the commands few.
 	preference := i.dice.IntN(6)
 	for _, id := range slices.Sorted(maps.Keys(kindsByID)) {
-		possible := i.possibleAnswers(i.purchaseAt(id), kindsByID[id])
+		possible := i.possibleAnswers(i.purchaseAt(id), kindsByID[id], said)
 		answer := possible[preference%len(possible)]
 		if i.oneIn(5) {
 			answer = "--is-right"
@@ -132,16 +135,18 @@ var answersByKind = map[string][]string{
 	"partly-undone": nil,
 }
 
-func (i *authorIncident) possibleAnswers(p *purchase, kinds []string) (possible []string) {
+func (i *authorIncident) possibleAnswers(p *purchase, kinds []string, said authorReport) (possible []string) {
+	// After an edit of the column a hidden row may have a wrong amount, so its redo has to be offered.
+	hasUsablePlan := slices.Contains(kinds, "hidden-rows") && (!i.hasEditedColumn || said.offersRedo(p))
 	isPossible := map[string]bool{
 		"--undo": (i.layout.reversesRefunds || len(p.refunds)+len(p.formerRefunds) == 0) && !p.isBeingUndone,
-		"--redo": i.hasFlag("--redo") && (i.finds(i.present.meaning, p) || slices.Contains(kinds, "hidden-rows")),
+		"--redo": i.hasFlag("--redo") && (i.finds(i.present.meaning, p) || hasUsablePlan),
 	}
-	// Nobody asks for a refund that support has paid, or that another name has taken over.
-	isTaken := p.wasPaidByHand || (p.owner != "" && p.owner != i.present.name)
 	for _, kind := range kinds {
 		for _, answer := range answersByKind[kind] {
-			if isPossible[answer] && !isTaken && !slices.Contains(kinds, "partly-undone") {
+			// A redo is never advised for an earlier file, whose steps it leaves standing. A person tries it only once.
+			wasTried := answer == "--redo" && kind == "earlier-file" && p.wasRedone
+			if isPossible[answer] && !wasTried && !i.isTaken(p) && !slices.Contains(kinds, "partly-undone") {
 				possible = append(possible, answer)
 			}
 		}
@@ -150,6 +155,11 @@ func (i *authorIncident) possibleAnswers(p *purchase, kinds []string) (possible 
 		return []string{"--is-right"}
 	}
 	return possible
+}
+
+// isTaken reports whether support has paid an order, or another name has taken it over. Nobody asks for its refund.
+func (i *authorIncident) isTaken(p *purchase) bool {
+	return p.wasPaidByHand || (p.owner != "" && p.owner != i.present.name)
 }
 
 func (i *authorIncident) selection(ids []string) []string {
@@ -187,7 +197,7 @@ func (i *authorIncident) carryOut(killedAt string, flags ...string) (said author
 		}
 		isCancellable := func(n need) bool { return n.Kind == "unfinished" && n.Next != "" }
 		goesOn := said.exitCode == exitKilled || slices.ContainsFunc(said.Needs, isCancellable) ||
-			slices.ContainsFunc([]string{"new-plan", "canary", "uncertain", "refused"}, said.needs)
+			slices.ContainsFunc([]string{"new-plan", "out-of-sequence", "canary", "uncertain", "refused"}, said.needs)
 		if !goesOn {
 			return said
 		}
@@ -199,12 +209,30 @@ func (i *authorIncident) carryOut(killedAt string, flags ...string) (said author
 	return said
 }
 
-func (i *authorIncident) settleRefusal(key string) {
-	if p := i.purchaseAt(key); i.oneIn(5) {
+// settleRefusal takes the advised command, or now and then gives the step up. A first resend may be overtaken by what
+// happens after the advice, but a step that comes back twice without having reached the bank was advised in vain.
+func (i *authorIncident) settleRefusal(key string, advice need) {
+	const mostResends = 2
+	p := i.purchaseAt(key)
+	needsRedo := strings.Contains(advice.Next, "--redo")
+	switch {
+	case i.oneIn(5), strings.Contains(advice.Next, "review discard"), needsRedo && i.isTaken(p):
 		i.discard(p, "review", "discard", key, "--note", "the card is closed")
-		return
+	case needsRedo:
+		i.redoHiddenRow(p)
+	case i.advisedResends[key] == mostResends:
+		i.fail("advice fails", "%s was resent %d times, and has not left", key, mostResends)
+	default:
+		i.advisedResends[key]++
+		i.resend(key, i.oneIn(3))
 	}
-	i.resend(key, i.oneIn(3))
+}
+
+// redoHiddenRow leaves what that run names to the next round of advice.
+func (i *authorIncident) redoHiddenRow(p *purchase) {
+	i.met = append(i.met, "answer --redo before a resend")
+	p.askForRedo()
+	i.repair("", "--redo", "--order", fmt.Sprint(p.id), "--yes")
 }
 
 func (i *authorIncident) discard(p *purchase, args ...string) {
@@ -250,9 +278,11 @@ func (i *authorIncident) requireResent(p *purchase, key string, exitCode int) {
 // settleDoubt decides by the books. It gives up a step of which the repair says that no resend would leave.
 func (i *authorIncident) settleDoubt(key string, said authorReport) {
 	p := i.purchaseAt(key)
-	isOvertaken := slices.ContainsFunc(said.Needs, func(n need) bool {
-		return n.Kind == "overtaken-rows" && slices.Contains(n.Keys, fmt.Sprint(p.id))
-	})
+	names := func(kind string) bool {
+		return slices.ContainsFunc(said.Needs, func(n need) bool {
+			return n.Kind == kind && slices.Contains(n.Keys, fmt.Sprint(p.id))
+		})
+	}
 	decide := []string{"review", "decide", key, "--force", "--note", "counted"}
 	booked, wasAccepted := i.books.accepted(key)
 	switch {
@@ -260,8 +290,10 @@ func (i *authorIncident) settleDoubt(key string, said authorReport) {
 		i.command(append(decide, "confirm", "--receipt", booked.Receipt)...)
 	case wasAccepted:
 		i.command(append(decide, "confirm")...)
-	case p.wasPaidByHand || isOvertaken:
+	case p.wasPaidByHand, names("overtaken-rows"), names("redo-before-resend") && i.isTaken(p):
 		i.discard(p, append(decide, "discard")...)
+	case names("redo-before-resend"):
+		i.redoHiddenRow(p)
 	default:
 		p.refusedKey = ""
 		i.command(append(decide, "resend")...)

@@ -44,6 +44,8 @@ type layout struct {
 	flagsFirst      bool
 	hasSubquery     bool
 	reversesRefunds bool
+	// keepsSequence asks for one refund at a time, the newest order first.
+	keepsSequence bool
 }
 
 // meaning is the part of a file that decides who gets what.
@@ -105,6 +107,9 @@ func (e edition) query(l layout) string {
 	if e.leftOutEmail != "" {
 		query += " and email <> '" + e.leftOutEmail + "'"
 	}
+	if l.keepsSequence {
+		query += " order by id desc"
+	}
 	return fmt.Sprintf("/* edition %d */ %s", e.comments, query)
 }
 
@@ -137,6 +142,9 @@ func (e edition) text(l layout, bankURL string) string {
 		refused_statuses = [422]
 		timeout = "2s"
 		request = '`+e.request()+`'`)
+	if l.keepsSequence {
+		lines = append(lines, "concurrency = 1")
+	}
 	if e.when != whenAlways {
 		lines = append(lines, fmt.Sprintf("when = %q", e.when))
 	}

@@ -95,6 +95,7 @@ func (i *authorIncident) observe(by actor, wasKilled bool) []booking {
 	}
 	bookings := i.books.after(i.seenBookings)
 	i.seenBookings += len(bookings)
+	i.requireSequence(bookings)
 	for _, next := range bookings {
 		i.book(by, next)
 	}

@@ -134,6 +134,22 @@ func (i *authorIncident) requireOnlySelected(flags []string, bookings []booking,
 	}
 }
 
+// requireSequence judges the refunds of one command, for the orders that nothing had touched before it.
+func (i *authorIncident) requireSequence(bookings []booking) {
+	if !i.layout.keepsSequence || i.hasWaivedSequence {
+		return
+	}
+	var ids []int
+	for _, one := range slices.Backward(bookings) {
+		if one.path == refundPath && isUntouched(i.purchases[one.ID-1]) {
+			ids = append(ids, one.ID)
+		}
+	}
+	if !slices.IsSorted(ids) {
+		i.fail("out of sequence", "from the last to the first, the refunds were those of %v", ids)
+	}
+}
+
 // requireUndone holds whenever an undo calls itself complete.
 func (i *authorIncident) requireUndone(by actor, flags []string) {
 	for _, p := range i.selectedBy(flags) {

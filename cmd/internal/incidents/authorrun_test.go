@@ -33,6 +33,18 @@ func (r authorReport) doneCents(kind string) (cents int) {
 	return cents
 }
 
+func (r authorReport) offersRedo(p *purchase) bool {
+	for _, n := range r.Needs {
+		for _, way := range n.Ways {
+			_, rows, _ := strings.Cut(way.Command, "--redo")
+			if slices.Contains(strings.Fields(rows), strconv.Itoa(p.id)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // write saves a file, and returns its path. Each command gets the text that its user has.
 func (i *authorIncident) write(by actor) string {
 	path := filepath.Join(i.folder, by.name+".toml")

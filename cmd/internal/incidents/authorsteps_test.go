@@ -163,6 +163,7 @@ func (i *authorIncident) edit(change func(*edition)) {
 	if before.meaning != i.present.meaning {
 		i.former = before
 	}
+	i.hasEditedColumn = i.hasEditedColumn || before.wrongColumn != i.present.wrongColumn
 	i.say("  the file is now %+v", i.present.edition)
 }
 

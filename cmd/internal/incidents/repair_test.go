@@ -2,6 +2,7 @@ package incidents_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -21,7 +22,10 @@ type report struct {
 type need struct {
 	Kind, Next string
 	Keys       []string
+	Ways       []struct{ Command string }
 }
+
+func (n need) String() string { return fmt.Sprintf("{%s %s %v}", n.Kind, n.Next, n.Keys) }
 
 func (r report) needs(kind string) bool {
 	return slices.ContainsFunc(r.Needs, func(n need) bool { return n.Kind == kind })

@@ -70,11 +70,13 @@ func (f rowFacts) standing() account.Standing {
 
 // accountLine is a row of the table reparo_linha.
 type accountLine struct {
-	position        int64
+	row             *event
 	standing        account.Standing
 	outcomes, files map[string]string
-	// hasLeftQuery says that the row is repaired, and that today's query does not find it.
-	hasLeftQuery bool
+	// isRepaired says that the row has got all its own steps, and that they stand.
+	isRepaired bool
+	// ranUnder has the digests of the queries under which that happened, and leftQueries of those that lack it now.
+	ranUnder, leftQueries []string
 }
 
 // wasReleased reports whether a person has said that a hidden row needs nothing, and the query still lacks it.
@@ -86,16 +88,15 @@ func (s *Survey) wasReleased(row *event) bool {
 }
 
 // lineOf takes the states as [counter.add] has left them.
-func (c *counter) lineOf(row *event, states []StepState) accountLine {
+func (c *counter) lineOf(row *event, states []StepState) *accountLine {
 	s := c.Counting.Survey
 	var results []stepResult
 	for _, state := range states {
 		results = append(results, s.resultOf(row, state.Step.Name, state.Step.Kind, state.Outcome))
 	}
 	for kind, found := range row.entries {
-		isWanted := slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
 		isVoid := found.Outcome == Unsent || (found.IsWithdrawn && row.Values == nil)
-		if found.IsUndo || isWanted || isVoid {
+		if found.IsUndo || hasStep(states, kind) || isVoid {
 			continue
 		}
 		if found.Outcome == Done && !row.stands(kind) {
@@ -120,17 +121,20 @@ func (c *counter) lineOf(row *event, states []StepState) accountLine {
 			facts.namedAs = append(facts.namedAs, standing)
 		}
 	}
-	line := accountLine{position: row.Position, outcomes: map[string]string{}, files: map[string]string{}}
+	line := &accountLine{row: row, outcomes: map[string]string{}, files: map[string]string{}}
+	if row.marks.isPinned() {
+		line.ranUnder = withText(line.ranUnder, row.marks.Query)
+	}
 	for _, result := range results {
 		facts.outcomes = append(facts.outcomes, result.outcome)
 		line.outcomes[result.step] = string(result.outcome)
 		if result.file != "" {
 			line.files[result.step] = result.file
+			line.ranUnder = withText(line.ranUnder, result.query)
 		}
 	}
 	line.standing = facts.standing()
-	isRepaired := facts.hasBegun && row.hasEnded(states) && !hasOutcome(states, isDiscarded) && !row.isTakenBack()
-	line.hasLeftQuery = isRepaired && !s.isFound(row)
+	line.isRepaired = facts.hasBegun && row.hasEnded(states) && !hasOutcome(states, isDiscarded) && !row.isTakenBack()
 	return line
 }
 
@@ -143,40 +147,42 @@ func (c *counter) isLeftOut(row *event, states []StepState) bool {
 // storeLinesSQL writes only the lines that have changed, because most runs change few.
 const storeLinesSQL = `
 	insert into reparo_linha as line (posicao, situacao, desfechos, arquivos, saiu_de)
-	select position, standing, outcomes::jsonb, files::jsonb, case when has_left then array[@query::text] else '{}' end
-	from unnest(@positions::bigint[], @standings::text[], @outcomes::text[], @files::text[], @has_left::boolean[])
-		given(position, standing, outcomes, files, has_left)
+	select position, standing, outcomes::jsonb, files::jsonb, string_to_array(left_queries, ' ')
+	from unnest(@positions::bigint[], @standings::text[], @outcomes::text[], @files::text[], @left_queries::text[])
+		given(position, standing, outcomes, files, left_queries)
 	on conflict (posicao) do update
 	set situacao = excluded.situacao, desfechos = excluded.desfechos, arquivos = excluded.arquivos,
-		saiu_de = case when line.saiu_de @> excluded.saiu_de then line.saiu_de else line.saiu_de || excluded.saiu_de end
+		saiu_de = array(select distinct unnest(line.saiu_de || excluded.saiu_de))
 	where (line.situacao, line.desfechos, line.arquivos) <> (excluded.situacao, excluded.desfechos, excluded.arquivos)
 		or not line.saiu_de @> excluded.saiu_de`
 
-func (c *counter) storeLines(ctx context.Context, events reader, lines []accountLine) error {
+func (c *counter) storeLines(ctx context.Context, events reader, lines []*accountLine) error {
 	if len(lines) == 0 {
 		return nil
+	}
+	if err := c.Counting.Survey.noteLeftQueries(ctx, lines); err != nil {
+		return err
 	}
 	if c.tally.Standings == nil {
 		c.tally.Standings = map[account.Standing]int64{}
 	}
 	var positions []int64
-	var standings, outcomes, files []string
-	var hasLeft []bool
+	var standings, outcomes, files, leftQueries []string
 	asText := func(byStep map[string]string) string {
 		text, _ := json.Marshal(byStep) // Strings always have a JSON form.
 		return string(text)
 	}
 	for _, line := range lines {
 		c.tally.Standings[line.standing]++
-		positions = append(positions, line.position)
+		positions = append(positions, line.row.Position)
 		standings = append(standings, string(line.standing))
 		outcomes = append(outcomes, asText(line.outcomes))
 		files = append(files, asText(line.files))
-		hasLeft = append(hasLeft, line.hasLeftQuery)
+		leftQueries = append(leftQueries, strings.Join(line.leftQueries, " "))
 	}
 	_, err := events.tx.Exec(ctx, storeLinesSQL, pgx.StrictNamedArgs{
-		"positions": positions, "standings": standings, "outcomes": outcomes, "files": files, "has_left": hasLeft,
-		"query": c.queryOf(c.history.present),
+		"positions": positions, "standings": standings, "outcomes": outcomes, "files": files,
+		"left_queries": leftQueries,
 	})
 	if err != nil {
 		return fmt.Errorf("store the account of repair %s: %w", c.File.Name, err)

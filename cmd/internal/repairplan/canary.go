@@ -87,6 +87,7 @@ type Result struct {
 
 // Canary is what has become of the rows of a canary.
 type Canary struct {
+	Rows    Selection
 	Results []Result
 	// NeedsPerson says that a step was refused or is uncertain. IsGood says that some step was done, and that each row
 	// has ended or was left alone.
@@ -95,10 +96,12 @@ type Canary struct {
 
 // JudgeCanary reads from the ledger how the rows with some keys stand now.
 func (r *Repair) JudgeCanary(ctx context.Context, list List, keys []string) (canary Canary, err error) {
+	canary.Rows = Selection{}
 	err = withReader(ctx, r.Pool, r.record, func(events reader) error {
 		known, err := events.newest(ctx, list, keys)
 		var hasDone, hasOpen bool
 		for _, key := range keys {
+			canary.Rows[key] = true
 			e := known[key]
 			if e == nil {
 				continue

@@ -31,6 +31,10 @@ type pastJudge struct {
 	usersOfChanges map[string]map[string][]*repairfile.Step
 }
 
+func (r *Repair) newPastJudge(history *fileHistory) *pastJudge {
+	return &pastJudge{repair: r, history: history, usersOfChanges: map[string]map[string][]*repairfile.Step{}}
+}
+
 // departuresOf returns nothing for what was undone, and for what somebody else has sent.
 func (j *pastJudge) departuresOf(ctx context.Context, e *event) (found []departure, err error) {
 	if e.Values == nil {
@@ -52,7 +56,7 @@ func (j *pastJudge) departuresOf(ctx context.Context, e *event) (found []departu
 		key := idOfEvent(j.repair.File.Name, e.Key, e.Version) + ":" + kind
 		at := slices.IndexFunc(j.repair.File.Steps, func(step *repairfile.Step) bool { return step.Kind == kind })
 		for _, version := range j.history.versionsOf(key, done) {
-			queries = withText(queries, j.repair.queryOf(version))
+			queries = withText(queries, version.query)
 			for _, name := range j.repair.changedDefinitions(version) {
 				found = append(found, departure{column: name})
 			}

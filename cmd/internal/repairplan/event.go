@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -209,6 +210,10 @@ func hasOutcome(states []StepState, matches func(Outcome) bool) bool {
 		}
 	}
 	return false
+}
+
+func hasStep(states []StepState, kind string) bool {
+	return slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
 }
 
 func isDiscarded(outcome Outcome) bool { return outcome == Discarded }

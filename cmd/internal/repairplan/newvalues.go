@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
@@ -28,7 +29,8 @@ type NewValues struct {
 }
 
 const eventOfStepSQL = `
-	select event.payload::text, event.versao, array(select value ->> 'Per' from jsonb_each(passos) where value ? 'Per')
+	select event.payload::text, event.versao, array(select value ->> 'Per' from jsonb_each(passos) where value ? 'Per'),
+		coalesce(listas -> 'rows', '{}')
 	from evento_arquivado event join reparo on event.posicao between primeira and primeira + 999999999
 	where event.id = $1`
 
@@ -41,7 +43,8 @@ func ReadNewValues(ctx context.Context, pool *pgxpool.Pool, key, row string, set
 	var text string
 	var version int64
 	var groupColumns []string
-	err := pool.QueryRow(ctx, eventOfStepSQL, eventID).Scan(&text, &version, &groupColumns)
+	var list recordedList
+	err := pool.QueryRow(ctx, eventOfStepSQL, eventID).Scan(&text, &version, &groupColumns, &list)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &planned)
 	}
@@ -95,6 +98,15 @@ func ReadNewValues(ctx context.Context, pool *pgxpool.Pool, key, row string, set
 				"%s é %s, e %q não é um valor desse tipo: escreva-o como em JSON, por exemplo 1250, 12.50 ou true",
 				column, earlier.Raw, text)
 		}
+		if typeOID, isKnown := list.ColumnTypes[column]; isKnown && earlier.Type != gjson.JSON {
+			typed, err := readAsType(ctx, pool, column, text, typeOID)
+			if err != nil {
+				return given, err
+			}
+			if earlier.Type == gjson.Null {
+				value = typed
+			}
+		}
 		given.values[column] = value
 		given.Changes = append(given.Changes, ValueChange{Column: column, Planned: []byte(earlier.Raw), Found: value})
 	}
@@ -116,6 +128,38 @@ func valueLike(earlier gjson.Result, text string) (value json.RawMessage, isVali
 	given := gjson.Parse(text)
 	isSameSort := given.Type == earlier.Type || (given.IsBool() && earlier.IsBool())
 	return json.RawMessage(text), isJSON && (isSameSort || earlier.Type == gjson.Null)
+}
+
+// builtInTypes leaves out the types of a team or an extension, whose numbers change when a dump is restored. It also
+// leaves out JSON, because a text in such a column is given without its quotes.
+func (r *Repair) builtInTypes() map[string]uint32 {
+	const firstUnstableOID = 10000
+	types := map[string]uint32{}
+	for _, column := range r.columns {
+		isJSON := column.TypeOID == pgtype.JSONOID || column.TypeOID == pgtype.JSONBOID
+		if column.TypeOID < firstUnstableOID && !isJSON {
+			types[column.Name] = column.TypeOID
+		}
+	}
+	return types
+}
+
+// readAsType lets the server read a text as a value of a column. So 12.50 cannot pass for whole cents.
+func readAsType(ctx context.Context, pool *pgxpool.Pool, column, text string, typeOID uint32) (json.RawMessage, error) {
+	var value json.RawMessage
+	err := pool.AcquireFunc(ctx, func(conn *pgxpool.Conn) error {
+		result := conn.Conn().PgConn().
+			ExecParams(ctx, `select to_jsonb($1)`, [][]byte{[]byte(text)}, []uint32{typeOID}, nil, nil).Read()
+		if result.Err == nil {
+			value = result.Rows[0][0]
+		}
+		return result.Err
+	})
+	if refusal, isRefused := errors.AsType[*pgconn.PgError](err); isRefused && pgerrcode.IsDataException(refusal.Code) {
+		return nil, refuseSetting("column %s cannot have that value: %s", "a coluna %s não pode ter esse valor: %s",
+			column, refusal.Message)
+	}
+	return value, err
 }
 
 // Store gives the values to the step. The repair's next plan shows them, and only its approval sends them.

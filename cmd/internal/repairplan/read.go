@@ -40,7 +40,8 @@ const (
 	roundsOfKeysSQL = selectEventSQL + `
 		from unnest(@keys::text[]) wanted(key), lateral (
 			select * from evento_arquivado where pedido_id = wanted.key and posicao + 0 between @first and @last
-			order by versao offset 0) event` + withMarksSQL
+			offset 0) event` + withMarksSQL + `
+		order by event.versao`
 
 	entriesSQL = `
 		select wanted.place, case

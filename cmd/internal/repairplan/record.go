@@ -80,6 +80,10 @@ type recordedList struct {
 	IsOutOfSequence bool
 	// ShownRedo is a digest of the redo that was shown last, until somebody agrees to one.
 	ShownRedo string
+	// Query is the digest of the query that has given the rows which have not begun their values.
+	Query string
+	// ColumnTypes has the columns of the newest plan whose types are PostgreSQL's own, for a reviewer without the file.
+	ColumnTypes map[string]uint32
 }
 
 const recordsSQL = `

@@ -47,7 +47,10 @@ func (s *Survey) mayRedo(row *event, isChosen bool) bool {
 			return s.named[standing].has(row.Position)
 		})
 	}
-	if isNamed(account.Hidden) || (isNamed(account.Erased) && !s.isErasedUntold(row)) {
+	if isNamed(account.Hidden) {
+		return !s.stale.has(row.Position)
+	}
+	if isNamed(account.Erased) && !s.isErasedUntold(row) {
 		return true
 	}
 	isRepaired := !row.isTakenBack() && row.hasEnded(row.states(s.repair.File))
@@ -100,7 +103,7 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 	err := events.each(ctx, Rows, nil, func(rows []*event) error {
 		var hidden, earlier []*event
 		for _, row := range rows {
-			if row.isHidden() {
+			if row.isHidden() && survey.mayRedo(row, choice.IsGiven()) {
 				row.marks.IsOfRedo = true
 				hidden = append(hidden, row)
 			} else if row.marks.IsOfRedo && row.Values != nil {

@@ -68,6 +68,10 @@ func (r *Repair) putFoundRows(ctx context.Context, w *writer) error {
 	if err != nil {
 		return err
 	}
+	err = w.noteOfList(ctx, map[string]any{"Query": r.digestOfQuery(r.Meaning), "ColumnTypes": r.builtInTypes()})
+	if err != nil {
+		return err
+	}
 	orderBy := r.File.Rows.OrderBy()
 	if isAscending {
 		return w.noteOfList(ctx, map[string]any{"OrderBy": orderBy, "IsOutOfSequence": false})

@@ -8,7 +8,6 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair"
-	"reprise.dev/reprise/cmd/internal/repairfile"
 )
 
 // Survey compares the plan with what the query finds now, and what has happened with today's file. It is the proof's
@@ -21,6 +20,8 @@ type Survey struct {
 	// These rows are named, each for the standing of the same name in package account.
 	OtherValues, PartlyUndone, Late       repair.Keys
 	EarlierFile, Returned, Hidden, Erased repair.Keys
+	// Stale has those of the hidden rows whose planned values an edit has put in doubt, so that no redo takes them.
+	Stale repair.Keys `json:"-"`
 	// Restated has the effects that ran under another statement. Their rows are not among those of EarlierFile.
 	Restated []replay.Restated `json:"-"`
 	// Undoable has those named rows that an undo would take back whole, and Redoable those that a redo would take.
@@ -34,6 +35,7 @@ type Survey struct {
 
 	// back has the repaired rows that had left the query, and are found again.
 	back    *positionSet
+	stale   *positionSet
 	repair  *Repair
 	history *fileHistory
 	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
@@ -91,9 +93,9 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 		repair: r, history: history, foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first),
 		named: positionSets[account.Standing]{}, calledRight: newPositionSet(first), accepted: newPositionSet(first),
 		earlierSteps: positionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
-		back: newPositionSet(first),
+		back: newPositionSet(first), stale: newPositionSet(first),
 	}
-	judge := &pastJudge{repair: r, history: history, usersOfChanges: map[string]map[string][]*repairfile.Step{}}
+	judge := r.newPastJudge(history)
 	return s, withReader(ctx, r.Pool, r.record, func(events reader) (err error) {
 		s.verdicts, err = readVerdicts(ctx, events, isRight)
 		if err != nil {

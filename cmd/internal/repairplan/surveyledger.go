@@ -29,10 +29,10 @@ type toldGroups struct {
 	newValues  map[int64]answers
 }
 
-// stepResult is the outcome of a step, with the digest of the file under which it came about.
+// stepResult is the outcome of a step, with the digests of the file and the query under which it came about.
 type stepResult struct {
-	step, file string
-	outcome    Outcome
+	step, file, query string
+	outcome           Outcome
 }
 
 func (s *Survey) resultOf(e *event, step, kind string, outcome Outcome) stepResult {
@@ -44,6 +44,7 @@ func (s *Survey) resultOf(e *event, step, kind string, outcome Outcome) stepResu
 	key := idOfEvent(s.repair.File.Name, e.Key, e.Version) + ":" + kind
 	if versions := s.history.versionsOf(key, found); len(versions) > 0 && versions[0].Apply == found.Execution {
 		result.file = versions[0].digest
+		result.query = versions[0].query
 	}
 	return result
 }
@@ -138,7 +139,9 @@ func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pa
 			case row.isHidden() && s.accepts(row, verdictOn(row, "hidden", nil)):
 				released = append(released, row.Position)
 			case row.isHidden():
-				s.name(&s.Hidden, account.Hidden, row)
+				if err := s.nameHidden(ctx, judge, row); err != nil {
+					return err
+				}
 			}
 			if err := s.compareWithFile(ctx, judge, row); err != nil {
 				return err
@@ -146,6 +149,16 @@ func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pa
 		}
 		return events.markAbsence(ctx, released, lostByOthers, "")
 	})
+}
+
+func (s *Survey) nameHidden(ctx context.Context, judge *pastJudge, row *event) error {
+	isStale, err := judge.hasStaleValues(ctx, row)
+	if isStale {
+		s.stale.add(row.Position)
+		note(&s.Stale, row.label())
+	}
+	s.name(&s.Hidden, account.Hidden, row)
+	return err
 }
 
 // compareWithFile names a row if it, or a group that was told of it, has got something else than today's file gives.

@@ -90,34 +90,3 @@ func (s *Survey) compareRepaired(row *event, found rowquery.Row, isBack bool) (i
 	}
 	return false
 }
-
-// findReturned returns those of some found rows that are back in a query which they had left. If that was an earlier
-// text, it is asked, because today's may only be wider.
-func (s *Survey) findReturned(ctx context.Context, planned []*event) (map[int64]bool, error) {
-	byQuery := map[string][]*event{}
-	for _, row := range planned {
-		if row == nil {
-			continue
-		}
-		for _, query := range row.marks.LeftQueries {
-			byQuery[query] = append(byQuery[query], row)
-		}
-	}
-	isBack := map[int64]bool{}
-	for query, rows := range byQuery {
-		hasAnswer := false
-		var found answers
-		if query != s.repair.queryOf(s.history.present) {
-			var err error
-			found, hasAnswer, err = s.repair.askEarlierQuery(ctx, s.history, query, rows)
-			if err != nil {
-				return nil, err
-			}
-		}
-		for _, row := range rows {
-			_, isFound := found[row.label()]
-			isBack[row.Position] = isBack[row.Position] || isFound || !hasAnswer
-		}
-	}
-	return isBack, nil
-}

@@ -44,16 +44,15 @@ type Example struct {
 type Tally struct {
 	Steps []*StepCount
 	// Work counts the rows or groups for which an apply would send something.
-	Work int64
-	// Refused and Uncertain have keys of effects, and the others names of rows.
-	Refused, Uncertain    repair.Keys
+	Work               int64
+	Refused, Uncertain Undecided
+	// These and the following have names of rows.
 	Unsent, Left, LeftOut repair.Keys
 	// HalfDone are those of the unsent ones that have begun.
 	HalfDone repair.Keys
 	// GivenUp are those with a discarded step.
 	GivenUp repair.Keys
-	// Overtaken are rows whose first step is uncertain, and that the query no longer finds as they were planned.
-	// They also have the rows with an uncertain step that the file no longer wants.
+	// Overtaken are the rows of the uncertain steps whose resend would not leave.
 	Overtaken repair.Keys
 	// Outdated are rows that began without a column which one of their unsent steps needs.
 	Outdated repair.Keys
@@ -73,7 +72,9 @@ type Tally struct {
 const examples = 5
 
 // IsOpen reports whether any step waits for a run or a person.
-func (t *Tally) IsOpen() bool { return t.Work+t.Refused.Count+t.Uncertain.Count+t.LeftOut.Count > 0 }
+func (t *Tally) IsOpen() bool {
+	return t.Work+t.Refused.All.Count+t.Uncertain.All.Count+t.LeftOut.Count > 0
+}
 
 // Counting has the options of [Repair.Count].
 type Counting struct {
@@ -130,7 +131,7 @@ func (c *counter) count(ctx context.Context, events reader, eachPage func(visit 
 	}
 	defer c.complete()
 	return eachPage(func(page []*event) error {
-		var lines []accountLine
+		var lines []*accountLine
 		var frozen []frozenStep
 		for _, e := range page {
 			states := e.states(c.File)
@@ -227,7 +228,7 @@ func (c *counter) add(e *event, states []StepState) {
 		count.Outcomes[state.Outcome]++
 	}
 	c.addUnwanted(e, states)
-	c.noteUndecided(e)
+	c.noteUndecided(e, states)
 	for _, found := range []struct {
 		keys *repair.Keys
 		has  bool
@@ -237,7 +238,6 @@ func (c *counter) add(e *event, states []StepState) {
 		{&c.tally.Unsent, len(work) > 0},
 		{&c.tally.HalfDone, len(work) > 0 && e.hasBegun()},
 		{&c.tally.GivenUp, hasOutcome(states, isDiscarded)},
-		{&c.tally.Overtaken, c.isOvertaken(e, states) || e.hasUnwantedDoubt(states)},
 		{&c.tally.Outdated, c.isOutdated(e)},
 	} {
 		if found.has {
@@ -284,8 +284,7 @@ func (c *counter) addUnwanted(e *event, states []StepState) {
 		return
 	}
 	for kind, count := range c.byKind {
-		isWanted := slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
-		if isWanted || !e.stands(kind) {
+		if hasStep(states, kind) || !e.stands(kind) {
 			continue
 		}
 		count.Outcomes[Done]++
@@ -294,44 +293,6 @@ func (c *counter) addUnwanted(e *event, states []StepState) {
 		} else {
 			c.addDone(e, StepState{Step: count.Step, Content: contentOf(count.Step, e.withNewValues())})
 		}
-	}
-}
-
-func (c *counter) isOvertaken(e *event, states []StepState) bool {
-	survey := c.Counting.Survey
-	isAsked := e.list == Rows && e.marks.Absence != mayBeHidden
-	if survey == nil || !isAsked || len(states) == 0 || states[0].Outcome != Uncertain {
-		return false
-	}
-	// A first step that has failed later may have followers that are done. Such a row is not asked for again.
-	hasGoneOn := hasOutcome(states, func(outcome Outcome) bool { return outcome == Done })
-	isPlannedAnew := e.entries[states[0].Step.Kind].TakesNewValues && survey.foundChanged.has(e.Position)
-	return !survey.foundAsPlanned.has(e.Position) && !hasGoneOn && !isPlannedAnew
-}
-
-// hasUnwantedDoubt reports whether a step is uncertain although the file no longer has it for this event.
-func (e *event) hasUnwantedDoubt(states []StepState) bool {
-	for kind, found := range e.entries {
-		isWanted := slices.ContainsFunc(states, func(state StepState) bool { return state.Step.Kind == kind })
-		if found.Outcome == Uncertain && found.IsUndo == e.list.IsUndo() && !isWanted {
-			return true
-		}
-	}
-	return false
-}
-
-// noteUndecided goes by the ledger, so it also finds the effects of steps that the file no longer has.
-func (c *counter) noteUndecided(e *event) {
-	for kind, found := range e.entries {
-		isVoid := found.IsWithdrawn && e.Values == nil
-		if found.IsUndo != e.list.IsUndo() || !found.Outcome.needsPerson() || isVoid {
-			continue
-		}
-		keys := &c.tally.Uncertain
-		if found.Outcome == Refused {
-			keys = &c.tally.Refused
-		}
-		note(keys, idOfEvent(c.File.Name, e.Key, e.Version)+":"+kind)
 	}
 }
 

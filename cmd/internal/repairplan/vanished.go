@@ -1,6 +1,7 @@
 package repairplan
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,7 +27,7 @@ type rowMarks struct {
 	Standing account.Standing
 	// LeftQueries has the digests of the queries that have lacked the row after its repair.
 	LeftQueries []string
-	// Absence says why the query lacks a row that has not begun. Query is the digest of the last one that had it.
+	// Absence says why the query lacks a row that has not begun. Query is the digest of the one that planned it.
 	Absence, Query string
 	// IsOfRedo says that a person has asked for the row's steps, and IsRedone that they did so with a later event.
 	IsOfRedo, IsRedone bool
@@ -55,7 +56,7 @@ type lastReading struct {
 const (
 	lastReadingSQL = `
 		select coalesce(leitura, '{}'), exists (select from reparo_linha
-			where posicao between primeira and primeira + 999999999 and ausencia = 'suspeita' and not refaz)
+			where posicao between primeira and primeira + 999999999 and ausencia = 'suspeita')
 		from reparo where nome = $1`
 	writesSQL = `
 		select count(*) from efeito_aplicado
@@ -84,7 +85,7 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	now := lastReading{Query: r.queryOf(history.present)}
+	now := lastReading{Query: history.present.query}
 	if last.Query == "" {
 		last.Query = now.Query
 	}
@@ -93,7 +94,7 @@ func (r *Repair) NoteVanishedRows(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		present, err := r.findPresentRows(ctx, events)
+		present, err := r.findPresentRows(ctx, events, history)
 		if err != nil {
 			return err
 		}
@@ -123,9 +124,12 @@ func (r reader) countWrites(ctx context.Context) (writes int64, err error) {
 
 // findPresentRows returns the rows that the query finds in their planned groups, and those that a group was told of. It
 // takes the marks of absence off them.
-func (r *Repair) findPresentRows(ctx context.Context, events reader) (*positionSet, error) {
+func (r *Repair) findPresentRows(ctx context.Context, events reader, history *fileHistory) (*positionSet, error) {
 	present, err := events.toldRows(ctx)
 	if err != nil {
+		return nil, err
+	}
+	if err := r.newPastJudge(history).unpinStaleRows(ctx, events, present); err != nil {
 		return nil, err
 	}
 	return present, r.eachFoundWithEvent(ctx, events, func(found []rowquery.Row, planned []*event) error {
@@ -162,7 +166,7 @@ func (r *Repair) markAbsences(ctx context.Context, events reader, history *fileH
 		return row.marks.Absence != "" || row.Values == nil || !row.isUntouched() || wantsNothing
 	})
 	var stillFound map[string]json.RawMessage
-	if mayBeOwnDoing && lastQuery != r.queryOf(history.present) {
+	if mayBeOwnDoing && lastQuery != history.present.query {
 		// What the earlier query still finds was lost by the edit.
 		var err error
 		stillFound, _, err = r.askEarlierQuery(ctx, history, lastQuery, absent)
@@ -178,10 +182,11 @@ func (r *Repair) markAbsences(ctx context.Context, events reader, history *fileH
 			lost = append(lost, row.Position)
 		}
 	}
-	if err := events.markAbsence(ctx, hidden, mayBeHidden, lastQuery); err != nil {
+	plannedBy := cmp.Or(events.Lists[Rows].Query, lastQuery)
+	if err := events.markAbsence(ctx, hidden, mayBeHidden, plannedBy); err != nil {
 		return err
 	}
-	return events.markAbsence(ctx, lost, lostByOthers, lastQuery)
+	return events.markAbsence(ctx, lost, lostByOthers, plannedBy)
 }
 
 func (r reader) markAbsence(ctx context.Context, positions []int64, absence, query string) error {

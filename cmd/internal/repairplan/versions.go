@@ -34,7 +34,8 @@ type fileVersion struct {
 	// IsAcknowledged says that a person has accepted what the apply's statements did.
 	IsAcknowledged bool
 
-	digest string
+	// digest stands for the whole file, and query for its rows.
+	digest, query string
 }
 
 const (
@@ -102,11 +103,14 @@ func (r *Repair) readHistory(ctx context.Context) (*fileHistory, error) {
 		return nil, fmt.Errorf("read the earlier files of repair %s: %w", name, err)
 	}
 	h := &fileHistory{
-		present: &fileVersion{Meaning: r.Meaning, Functions: r.Functions, digest: digestOfFile(r.Meaning)},
-		byName:  map[string]*fileVersion{}, texts: map[string]string{},
+		present: &fileVersion{
+			Meaning: r.Meaning, Functions: r.Functions, digest: digestOfFile(r.Meaning), query: r.digestOfQuery(r.Meaning),
+		},
+		byName: map[string]*fileVersion{}, texts: map[string]string{},
 	}
 	for _, version := range versions {
 		version.digest = digestOfFile(version.Meaning)
+		version.query = r.digestOfQuery(version.Meaning)
 		h.byName[version.Name] = version
 		if version.Name == version.Apply {
 			h.applies = append(h.applies, version)
@@ -165,9 +169,8 @@ func (h *fileHistory) textOf(setting string) (text string, isKnown bool) {
 	return text, isKnown
 }
 
-// queryOf returns the digest of a version's query.
-func (r *Repair) queryOf(version *fileVersion) string {
-	return digestOfSetting(version.Meaning["handlers."+r.File.Name+".repair_rows"])
+func (r *Repair) digestOfQuery(meaning replay.Meaning) string {
+	return digestOfSetting(meaning["handlers."+r.File.Name+".repair_rows"])
 }
 
 // versionsOf returns the files under which an effect may have happened. The first one is that of its last attempt. An
@@ -202,7 +205,7 @@ func (c columnChanges) all() []string { return slices.Concat(c.ByExpression, c.B
 // find are evidence, and the repair uses them up. So what they have shown is stored, and holds for further edits while
 // there is no new evidence.
 func (r *Repair) changedColumns(ctx context.Context, h *fileHistory, earlier string) ([]string, error) {
-	present := r.queryOf(h.present)
+	present := h.present.query
 	if earlier == present {
 		return nil, nil
 	}

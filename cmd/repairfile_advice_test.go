@@ -1,0 +1,95 @@
+package cmd
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"reprise.dev/reprise/schema/failpoint"
+)
+
+func (s *couponShop) wantFirstAdvice(said repaired, want string) {
+	s.t.Helper()
+	if next := said.Needs[0].Next; !strings.Contains(next, want) {
+		s.t.Fatalf("the advice is %q, want %q", next, want)
+	}
+}
+
+// newShopWithRefusedTwin has two orders. The refund of the second is refused, and the note of the first hides it.
+func newShopWithRefusedTwin(t *testing.T) *couponShop {
+	t.Helper()
+	s := newTwinShop(t)
+	s.exec(`delete from orders where id > 2`)
+	s.answer("2:20", http.StatusUnprocessableEntity)
+	said := s.repairs(exitPartial, "refused="+keyOfStep(2, "refund")+" hidden-rows=2 held-groups=k1", "--yes")
+	s.wantFirstAdvice(said, "--redo --order 2")
+	s.answer("2:20", http.StatusOK)
+	return s
+}
+
+func TestP29_RepairFile_RefusedRowIsHidden(t *testing.T) {
+	s := newShopWithRefusedTwin(t)
+	key := keyOfStep(2, "refund")
+	said := s.repairs(exitPartial, "refused="+key+" held-groups=k1", "--redo", "--order", "2", "--yes")
+	s.wantFirstAdvice(said, "review resend")
+	s.review("resend", key)
+	s.looksAndRepairs(exitDone, "")
+	s.wantSent("1:10 2:20", "k1:30")
+	s.prints("an earlier --redo has taken these rows", exitDone, s.args("--redo", "--order", "2", "--yes")...)
+}
+
+func TestP29_RepairFile_UncertainRowIsHidden(t *testing.T) {
+	s := newTwinShop(t)
+	s.exec(`delete from orders where id > 2`)
+	s.env = []string{"REPRISE_FAILPOINT=" + failpoint.AfterReserve}
+	s.want(-1, s.args("--yes", "--canary", "1")...)
+	s.env = nil
+	s.age()
+	key := keyOfStep(1, "refund")
+	s.repairs(exitPartial, "uncertain="+key+" redo-before-resend=1 hidden-rows=1 held-groups=k1", "--yes", "--canary", "0")
+	s.repairs(exitPartial, "uncertain="+key+" held-groups=k1", "--redo", "--order", "1", "--yes")
+	s.review("decide", key, "resend", "--force")
+	s.looksAndRepairs(exitDone, "")
+	s.wantSent("1:10 2:20", "k1:30")
+}
+
+// TestP29_RepairFile_RefusedRowIsGone: the advice at a canary's stop follows the query, as that of the proof does.
+func TestP29_RepairFile_RefusedRowIsGone(t *testing.T) {
+	s := newCouponShop(t)
+	key := keyOfStep(1, "refund")
+	s.answer("1:10", http.StatusUnprocessableEntity)
+	s.wantFirstAdvice(s.repairs(exitPartial, "refused="+key+" canary", "--yes"), "review resend")
+	s.exec(`update orders set refund_id = 'hand' where id = 1`)
+	s.wantFirstAdvice(s.repairs(exitPartial, "refused="+key+" canary", "--yes"), "review discard")
+	s.wantFirstAdvice(s.repairs(exitPartial, "refused="+key, "--yes", "--canary", "0"), "review discard")
+	s.review("discard", key)
+	s.repairs(exitDone, "", "--yes")
+	s.wantSent("2:20 3:30 4:40 5:50 6:60 7:70 8:80", "k1:20 k2:70 k3:110 k4:150")
+	s.want(exitDone, "status")
+}
+
+// TestP29_RepairFile_HiddenRowOfAWrongColumn: a redo would pay the amount that the author has just mended.
+func TestP29_RepairFile_HiddenRowOfAWrongColumn(t *testing.T) {
+	s := newTwinShop(t)
+	s.exec(`delete from orders where id > 2`)
+	s.edit("email, cents", "email, cents * 10 as cents")
+	s.repairs(exitPartial, "hidden-rows=2 held-groups=k1", "--yes", "--canary", "1")
+	s.edit("cents * 10 as cents", "cents")
+	s.prints("An earlier query has computed the values of 2", exitPartial, s.args("--redo", "--yes")...)
+	s.want(exitUsage, s.args("--redo", "--order", "2", "--yes")...)
+	s.edit("order by", "or id = 2 order by")
+	s.looksAndRepairs(exitPartial, "earlier-file=1 held-groups=k1")
+	s.wantGot("/refund", "1:100 2:20")
+}
+
+func TestP29_RepairFile_ColumnIsMendedAfterARedo(t *testing.T) {
+	s := newShopWithRefusedTwin(t)
+	s.want(exitPartial, s.args("--redo", "--yes")...)
+	s.edit("email, cents", "email, cents / 10 as cents")
+	s.review("resend", keyOfStep(2, "refund"))
+	for range 2 {
+		s.want(exitPartial, s.args("--yes")...)
+	}
+	s.wantGot("/refund", "1:10")
+	s.wantExported("account", "earlier-file hidden")
+}
