@@ -93,3 +93,53 @@ func TestP29_RepairFile_ColumnIsMendedAfterARedo(t *testing.T) {
 	s.wantGot("/refund", "1:10")
 	s.wantExported("account", "earlier-file hidden")
 }
+
+// TestP29_RepairFile_RepeatedRedoPaysOnce: the row goes wrong a third time, and a script repeats its command.
+func TestP29_RepairFile_RepeatedRedoPaysOnce(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and id = 1")
+	s.repairs(exitDone, "", "--yes")
+	for _, needs := range []string{"late-rows=1", "new-plan"} {
+		s.exec(`update orders set refund_id = null`)
+		s.repairs(exitPartial, needs, "--redo", "--yes")
+		s.wantGot("/refund", "1:10 1:10")
+	}
+	s.prints("an earlier --redo has ended for 1 of these", exitDone, s.args("--redo")...)
+}
+
+const payoutStep = `
+	[[step]]
+	name = "pay"
+	per = "email"
+	url = "URL/pay"
+	request = '{body: .content.email}'
+	receipt = "id"
+	undo = { url = "URL/reverse", request = '{body: pay_receipt}', receipt = "id" }`
+
+func TestP29_RepairFile_NoRedoInAToldGroup(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(`rows = "select id, email, cents from orders where id = 1"` + payoutStep)
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`update orders set cents = 11`)
+	if advice := s.want(exitPartial, s.args()...).out; strings.Contains(advice, "--redo") {
+		t.Errorf("a redo is advised:\n%s", advice)
+	}
+	s.want(exitUsage, s.args("--redo", "--order", "1", "--yes")...)
+}
+
+func TestP29_RepairFile_UndoStopsBetweenGroupsAndRows(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(`rows = "select id, email from orders where id = 1"
+		[[step]]
+		name = "note"
+		statement = "update orders set refund_id = 'x' where id = @id"
+		undo = "update orders set refund_id = null where id = @id"` + payoutStep)
+	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitPartial, "new-plan", "--undo", "--yes")
+	s.prints("coupon.toml --undo", exitPartial, "status")
+	s.prints("1 undone group gets its steps again", exitPartial, s.args("--yes")...)
+	s.wantGot("/pay", "k1")
+
+	s.repairs(exitDone, "", "--yes")
+	s.wantGot("/pay", "k1 k1")
+	wantPhrases(t, s.exported("pay earlier rounds")[0], "Z re_k1; undone ", "Z re_re_k1")
+}

@@ -215,3 +215,32 @@ func TestP29_RepairFile_ViewOrFunctionIsReplaced(t *testing.T) {
 		s.repairs(exitDone, "", "--yes")
 	}
 }
+
+func TestP29_RepairFile_AnswerHoldsForOneEdit(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ need, text, edited string }{
+		"a request":   {"earlier-file=1", ".content.cents", ".content.cents * 2"},
+		"a column":    {"earlier-file=1", "email, cents", "email, cents * 2 as cents"},
+		"a statement": {"other-statement=" + keyOfStep(1, "note"), "@refund_receipt", "@refund_receipt, cents = cents * 2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newCouponShop(t, "is null", "is null and id = 1")
+			s.repairs(exitDone, "", "--yes")
+			s.edit(c.text, c.edited)
+			s.repairs(exitDone, "", "--is-right", "1")
+			s.edit("id = 1", "id = 1 and by_card", "{body:", `{"body":`)
+			s.repairs(exitDone, "", "--yes")
+			s.edit("* 2", "* 3")
+			s.repairs(exitPartial, c.need, "--yes")
+			s.want(exitPartial, "status")
+		})
+	}
+}
+
+func TestP29_RepairFile_RemovedStepStaysInSight(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and id = 1", "@refund_receipt", "'x'")
+	s.repairs(exitDone, "", "--yes")
+	s.edit(couponFile[strings.Index(couponFile, `name = "refund"`):strings.Index(couponFile, `name = "note"`)], "")
+	s.prints("Cannot be undone: refund, mail.", exitDone, s.args("--undo")...)
+	s.wantExported("refund receipt", "re_1")
+}

@@ -35,9 +35,10 @@ func (r *reader) stalledRepairs() {
 
 // unprovenSQL finds the repair files with an apply that is newer than their last proof.
 const unprovenSQL = `
-	select repair.nome as name, newest.since
+	select repair.nome as name, newest.since, newest.tipos as types
 	from reparo repair, lateral (
-		select max(criado_em) as since from reprocessamento where manipulador = repair.nome and modo = 'aplicar') newest
+		select criado_em as since, tipos from reprocessamento where manipulador = repair.nome and modo = 'aplicar'
+		order by criado_em desc limit 1) newest
 	where newest.since > coalesce(repair.repousa_desde, '-infinity')
 	order by newest.since limit @most`
 
@@ -47,6 +48,7 @@ func (r *reader) unprovenRepairs(ctx context.Context) error {
 	type begunRepair struct {
 		Name  string
 		Since time.Time
+		Types []string
 	}
 	repairs, err := db.Collect(ctx, r.from, pgx.RowToStructByName[begunRepair], unprovenSQL,
 		pgx.StrictNamedArgs{"most": mostEnded})
@@ -70,8 +72,14 @@ func (r *reader) unprovenRepairs(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		command := commandOfRepair(repair.Name)
+		hasEndedUndo := stored.IsTakenBack && !stored.IsOutdated && len(stored.Needs) == 0
+		if slices.Contains(repair.Types, repair.Name+".undo-groups") && !hasEndedUndo {
+			// The undo has stopped between the groups and their rows. The repair itself would tell those groups again.
+			command += " --undo"
+		}
 		r.need(Finding{
-			Kind: Replay, Subject: repair.Name, Since: &repair.Since, Command: commandOfRepair(repair.Name),
+			Kind: Replay, Subject: repair.Name, Since: &repair.Since, Command: command,
 			What: inBothLanguages("repair %s has begun, and no run has found it complete",
 				"o reparo %s começou, e nenhuma execução o deu por completo", repair.Name),
 			Details: details,

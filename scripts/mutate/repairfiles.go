@@ -5,6 +5,8 @@ const (
 	fileGroups    = "../cmd/internal/repairplan/groups.go"
 	fileSurvey    = "../cmd/internal/repairplan/surveyledger.go"
 	fileReturned  = "../cmd/internal/repairplan/returned.go"
+	fileVerdicts  = "../cmd/internal/repairplan/surveyfile.go"
+	fileRedo      = "../cmd/internal/repairplan/redo.go"
 	fileStale     = "../cmd/internal/repairplan/stale.go"
 	fileUndecided = "../cmd/internal/repairplan/undecided.go"
 	fileEarlier   = "../cmd/internal/repairplan/earlier.go"
@@ -25,7 +27,7 @@ const (
 // repairFileSources are tested through the commands.
 var repairFileSources = []string{
 	fileRecheck, fileGroups, fileSurvey, fileReturned, fileEarlier, fileVanished, fileUndo, fileExport, fileApprovals,
-	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided,
+	fileReader, fileResends, fileSequence, fileRewrites, fileRepeats, fileStale, fileUndecided, fileVerdicts, fileRedo,
 }
 
 var repairFiles = []mutant{
@@ -42,6 +44,9 @@ var repairFiles = []mutant{
 	{"account: no redo sends stale values", fileStale, "return len(changed) > 0 ||", "return len(changed) < 0 ||"},
 	{"account: an edit ends a stale redo", fileStale, "if len(stale) > 0 {", "if len(stale) < 0 {"},
 	{"account: no futile resend is advised", fileUndecided, "isWanted && !c.wouldBeLeft(e, found):", "isWanted:"},
+	{"account: an answer holds for one request", fileVerdicts, "found.column, found.today)", "found.column, found.today[:0])"},
+	{"account: an answer holds for one query", fileVerdicts, "err != nil || len(changed) == 0", "err != nil || len(changed) >= 0"},
+	{"account: a further redo is shown first", fileRedo, " || redo.RedoneBefore.Count > 0", ""},
 	{"account: a row that went before is not hidden", fileVanished, "r.mayHideRows && writes != last.Writes", "r.mayHideRows && writes >= 0"},
 	{"account: a group waits for earlier groups", fileGroups, "waits = waits || !s.groups.ended[earlier].has(row.Position)", "waits = false"},
 	{"account: an approval looks for repeats", fileApprovals, "if !slices.ContainsFunc(shown, coversRepeat) {", "if coversRepeat == nil {"},

@@ -285,6 +285,11 @@ func (p *listPass) isAgreed() bool {
 	return p.isAgreedWithRows() || isOfRedo
 }
 
+// mayThwartUndo reports whether the plan tells groups again whose undo may only have stopped before their rows.
+func (p *listPass) mayThwartUndo() bool {
+	return p.tally.Retold.Count > 0 && !p.run.wasAtRest && !p.isAgreedWithRows()
+}
+
 // departs reports whether a new plan goes beyond the one that was shown last, by its file or by its rows.
 func (p *listPass) departs(ctx context.Context) (bool, error) {
 	// The plan of a redo has announced that of its groups.
@@ -308,7 +313,7 @@ func (p *listPass) departs(ctx context.Context) (bool, error) {
 	}
 	// Groups follow from rows that were shown.
 	planned := p.list
-	if planned == repairplan.Groups {
+	if planned == repairplan.Groups && !p.mayThwartUndo() {
 		planned = repairplan.Rows
 	}
 	if !p.run.isCurrent(newest.Shown, *newest, planner.GrownAt(planned)) {

@@ -273,9 +273,9 @@ func (p *listPass) showRequest(ctx context.Context, step *repairfile.Step, examp
 	p.session.Out.Line(text.Text{"%s for %s: %s", "%s para %s: %s"}, p.run.titleOf(step), example.Label, said)
 }
 
-// showLastingSteps names the steps that have no undo.
+// showLastingSteps names the steps that have no undo, among them those that have run and that the file has lost.
 func (p *listPass) showLastingSteps() {
-	var names []string
+	names := p.run.planner.FormerSteps()
 	for _, step := range p.run.file.Steps {
 		if step.Undo == nil {
 			names = append(names, step.Name)

@@ -22,8 +22,8 @@ func (r *fileRun) planRedo(ctx context.Context) (redo *repairplan.Redo, err erro
 	for _, id := range r.choice.IDs {
 		if !redo.Has(id) && r.choice.Condition == "" {
 			return nil, exit.AsUsage(bilingual.Errorf(
-				"--order %q: a redo takes only a row that the proof names, and that the query finds or that is hidden with values which still hold",
-				"--order %q: um redo só aceita uma linha que a prova aponta, e que a consulta encontra ou que está escondida com valores que ainda valem", id))
+				"--order %q: a redo takes only a row that the proof names, and for which it has something right to send; the proof lists the answers that work",
+				"--order %q: um redo só aceita uma linha que a prova aponta, e para a qual tem algo certo a enviar; a prova lista as respostas que servem", id))
 		}
 	}
 	if len(redo.Rows) == 0 && r.choice.IsGiven() {
@@ -59,6 +59,12 @@ func (r *fileRun) agreeToRedo(ctx context.Context, redo *repairplan.Redo) error 
 			"%s of these {has|have} had {its|their} steps already, and {gets|get} all of them once more",
 			"%s destas já {recebeu|receberam} os passos, e {recebe|recebem} todos mais uma vez",
 		}, redo.Repeated)
+	}
+	if before := redo.RedoneBefore; before.Count > 0 {
+		session.Warn(text.Text{
+			"an earlier --redo has ended for %s of these, so this is a further one: %s",
+			"um --redo anterior já terminou para %s destas, e este é mais um: %s",
+		}, before.Count, someKeys(before))
 	}
 	if err := r.planner.NoteShownRedo(ctx, redo); err != nil {
 		return err

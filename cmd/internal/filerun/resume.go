@@ -84,9 +84,9 @@ func (r *fileRun) resume(ctx context.Context, list repairplan.List, of histories
 	case stopAtEditedFile:
 		return session.Stop("unfinished", 0, cancellation, text.Text{
 			"%s is unfinished, and the file or a function has changed since. Change that back, or cancel it: the next " +
-				"plan has whatever it still owes.",
+				"plan has whatever it still owes. Until then, a runner with the former file goes on sending it.",
 			"%s está inacabado, e o arquivo ou uma função mudou desde então. Desfaça a mudança, ou cancele-o: o próximo " +
-				"plano terá o que ele ainda deve.",
+				"plano terá o que ele ainda deve. Até lá, um executor com o arquivo anterior continua a enviá-lo.",
 		}, apply.ID)
 	case stopAtOtherCommand:
 		return session.Stop("unfinished", 0, cancellation, text.Text{

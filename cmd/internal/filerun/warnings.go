@@ -114,7 +114,13 @@ func (p *listPass) warnOfDoubts() (hasDoubts bool) {
 			"%s {linha sairia|linhas sairiam} depois de outras posteriores que já saíram: %s",
 		}, p.tally.Overdue.Count, someKeys(p.tally.Overdue))
 	}
-	return frozen.Changed.Count+frozen.Lacking.Count > 0 || isOverdue
+	if p.mayThwartUndo() {
+		p.session.Warn(text.Text{
+			"%s undone {group gets its|groups get their} steps again: %s. To finish an undo instead, add --undo",
+			"%s {grupo desfeito recebe|grupos desfeitos recebem} os passos de novo: %s. Para terminar um undo, acrescente --undo",
+		}, p.tally.Retold.Count, someKeys(p.tally.Retold))
+	}
+	return frozen.Changed.Count+frozen.Lacking.Count > 0 || isOverdue || p.mayThwartUndo()
 }
 
 // warnOfUnfinishedTwins is for a file that was renamed half-way. The rows of its former name have left the query, so no

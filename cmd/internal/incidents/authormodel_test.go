@@ -49,6 +49,9 @@ type purchase struct {
 	mayStayUnpaid, mayHaveAnyAmount, mayLackMail bool
 	// calledRightUnder is the file under which it was named as of an earlier one, and called right.
 	calledRightUnder *meaning
+	// comparedWith has all such files. hasOtherExcuse says that it was also called right for another reason.
+	comparedWith   []meaning
+	hasOtherExcuse bool
 }
 
 // tableRow is what the steps write.
@@ -220,8 +223,10 @@ func (p *purchase) callRight(kinds []string, under meaning) {
 		switch kind {
 		case "earlier-file":
 			p.calledRightUnder = &under
+			p.comparedWith = append(p.comparedWith, under)
 			p.mayHaveAnyAmount = true
 		case "other-values", "partly-undone":
+			p.hasOtherExcuse = true
 			p.mayHaveAnyAmount = true
 		case "hidden-rows", "erased-rows":
 			p.mayStayUnpaid = true

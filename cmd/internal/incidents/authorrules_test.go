@@ -26,6 +26,7 @@ func (i *authorIncident) requireComplete(by actor, said authorReport) {
 
 func (i *authorIncident) requireRightMoney(by actor, p *purchase) {
 	if p.mayHaveAnyAmount && !p.isBack {
+		i.requireAnswerForPresentFile(by, p)
 		return
 	}
 	isFound := i.finds(by.meaning, p)
@@ -45,6 +46,18 @@ func (i *authorIncident) requireRightMoney(by actor, p *purchase) {
 		i.fail("complete with wrong money", "%v has got %d, and the file owes it %d", p, p.paid(), owed)
 	case p.paid() > 0 && !p.IsNoted && !p.wasBack:
 		i.fail("complete without a note", "%v is refunded, and not noted", p)
+	}
+}
+
+// requireAnswerForPresentFile holds for an order that was called right. That does not excuse a later edit.
+func (i *authorIncident) requireAnswerForPresentFile(by actor, p *purchase) {
+	owesTheSame := func(other meaning) bool {
+		return other.refundOf(p, other.columnOf(p, 1)) == by.refundOf(p, by.columnOf(p, 1))
+	}
+	isExcused := p.hasOtherExcuse || slices.ContainsFunc(slices.Concat(p.comparedWith, p.ranUnder), owesTheSame)
+	isRight := p.paid() == by.refundOf(p, by.columnOf(p, p.cents))
+	if p.paid() > 0 && !isExcused && !isRight {
+		i.fail("complete with an outdated answer", "%v has got %d, and was called right under %v", p, p.paid(), p.comparedWith)
 	}
 }
 

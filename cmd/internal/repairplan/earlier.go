@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 
 	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -18,6 +19,8 @@ type departure struct {
 	// kind is the step that was something else. It is empty if the planned value of column was, or any value
 	// that came through the view or function which column then names.
 	kind, column string
+	// today is what today's file has in its place. It is empty for a column.
+	today string
 	// restatedIn is the apply that has run another statement for the effect with this key. It is nil for a request.
 	restatedIn *fileVersion
 	key        string
@@ -58,14 +61,15 @@ func (j *pastJudge) departuresOf(ctx context.Context, e *event) (found []departu
 		for _, version := range j.history.versionsOf(key, done) {
 			queries = withText(queries, version.query)
 			for _, name := range j.repair.changedDefinitions(version) {
-				found = append(found, departure{column: name})
+				found = append(found, departure{column: name, today: j.repair.Functions[name]})
 			}
 			switch {
 			case at < 0 || isUnderWay:
 			case j.isRestated(version, kind, done):
-				found = append(found, departure{kind: kind, restatedIn: version, key: key})
+				found = append(found, departure{kind: kind, today: j.todaysStatement(kind), restatedIn: version, key: key})
 			case j.hasOtherResult(ctx, version, j.repair.File.Steps[at], e, states):
-				found = append(found, departure{kind: kind})
+				today := j.todaysResult(ctx, j.repair.File.Steps[at], e, states)
+				found = append(found, departure{kind: kind, today: today})
 			}
 		}
 	}
@@ -101,6 +105,10 @@ func (j *pastJudge) isRestated(version *fileVersion, kind string, done entry) bo
 	return slices.Contains(changedKinds, kind) && !slices.ContainsFunc(j.history.plans, hasTodaysFunctions)
 }
 
+func (j *pastJudge) todaysStatement(kind string) string {
+	return j.repair.Meaning["providers."+kind+".statement"] + " " + j.repair.Functions[kind]
+}
+
 // addressKeys are the keys of a provider that say where a request goes, and in whose name.
 var addressKeys = []string{"url", "command", "transport", "from"}
 
@@ -118,8 +126,8 @@ func (j *pastJudge) hasOtherResult(ctx context.Context, version *fileVersion, st
 	if !differs(ofProvider+"request") && !differs("handlers."+j.repair.File.Name+"."+step.Name+".when") {
 		return false
 	}
-	at := slices.IndexFunc(states, func(state StepState) bool { return state.Step == step })
-	if at < 0 {
+	today, isWanted := j.todaysEffect(step, e, states)
+	if !isWanted {
 		return true
 	}
 	program, isKnown := j.history.textOf(version.Meaning[ofProvider+"request"])
@@ -127,10 +135,6 @@ func (j *pastJudge) hasOtherResult(ctx context.Context, version *fileVersion, st
 		return true
 	}
 	done := e.entries[step.Kind]
-	today := ledger.Effect{
-		EventID: idOfEvent(j.repair.File.Name, e.Key, e.Version), Kind: step.Kind, Content: states[at].Content,
-		Context: done.Context,
-	}
 	sent := today
 	if done.Content != nil {
 		sent.Content = done.Content
@@ -141,6 +145,35 @@ func (j *pastJudge) hasOtherResult(ctx context.Context, version *fileVersion, st
 	then, errThen := requestOf(ctx, earlier, sent)
 	now, errNow := requestOf(ctx, step.Provider, today)
 	return errThen != nil || errNow != nil || !canonical.Equal(then, now)
+}
+
+func (j *pastJudge) todaysEffect(step *repairfile.Step, e *event, states []StepState) (_ ledger.Effect, isWanted bool) {
+	at := slices.IndexFunc(states, func(state StepState) bool { return state.Step == step })
+	if at < 0 {
+		return ledger.Effect{}, false
+	}
+	return ledger.Effect{
+		EventID: idOfEvent(j.repair.File.Name, e.Key, e.Version), Kind: step.Kind, Content: states[at].Content,
+		Context: e.entries[step.Kind].Context,
+	}, true
+}
+
+// todaysResult describes where today's file would send a step, and what. The program stands in for a request that
+// cannot be computed.
+func (j *pastJudge) todaysResult(ctx context.Context, step *repairfile.Step, e *event, states []StepState) string {
+	effect, isWanted := j.todaysEffect(step, e, states)
+	if !isWanted {
+		return string(Skipped)
+	}
+	request, err := requestOf(ctx, step.Provider, effect)
+	if err != nil {
+		request = []byte(step.Provider.Request)
+	}
+	parts := []string{string(request), j.repair.Meaning["effects."+step.Kind+".recipient"]}
+	for _, key := range addressKeys {
+		parts = append(parts, j.repair.Meaning["providers."+step.Kind+"."+key])
+	}
+	return strings.Join(parts, "\n")
 }
 
 func requestOf(ctx context.Context, contract provider.Config, effect ledger.Effect) (json.RawMessage, error) {

@@ -14,6 +14,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/export"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 )
 
@@ -87,6 +88,9 @@ func (x *exporter) writeHead(ctx context.Context) error {
 		if x.hasUndo(step) {
 			x.out.Text(step.Name+" undo outcome", step.Name+" undo receipt", step.Name+" undo time")
 		}
+		if x.hasUndo(step) && step.Per != "" {
+			x.out.Text(step.Name + " earlier rounds")
+		}
 	}
 	return x.out.End()
 }
@@ -106,12 +110,52 @@ func (x *exporter) writeUndo(step *repairfile.Step, e *event) {
 		x.out.Text("", "")
 		return
 	}
-	var receipt []byte
-	if step.Undo != nil {
-		_, receipt = step.Undo.Provider.ReadStored(undo.Answer)
-	}
-	x.writeValue(gjson.ParseBytes(receipt))
+	x.writeValue(x.receiptOf(e, step.Kind+".undo"))
 	x.out.Text(undo.At.UTC().Format(time.RFC3339))
+}
+
+// receiptOf goes by the record for a step or an undo that the file no longer has.
+func (x *exporter) receiptOf(e *event, kind string) gjson.Result {
+	found := e.entries[kind]
+	if !found.Outcome.hasHappened() {
+		return gjson.Result{}
+	}
+	contract := provider.Config{Receipt: x.record.Steps[kind].Receipt}
+	for _, step := range x.File.AllSteps() {
+		if step.Kind == kind {
+			contract = step.Provider
+		}
+	}
+	_, receipt := contract.ReadStored(found.Answer)
+	return gjson.ParseBytes(receipt)
+}
+
+// writeEarlierRounds lists what a row's earlier groups have got, and its undo. A group that is told again after its
+// undo may have the same rows, and the step's other columns show only the newest one.
+func (x *exporter) writeEarlierRounds(step *repairfile.Step, row, newest *event, groupAt map[int64]*event) {
+	var movements []string
+	for _, position := range x.groupsOf[row.Position] {
+		earlier := groupAt[position]
+		if earlier == newest || !earlier.tellsOf(row, step) {
+			continue
+		}
+		list := func(kind string, outcome Outcome) {
+			if found := earlier.entries[kind]; found.Outcome == Done {
+				words := []string{string(outcome), found.At.UTC().Format(time.RFC3339), x.receiptOf(earlier, kind).String()}
+				movements = append(movements, strings.TrimSpace(strings.Join(words, " ")))
+			}
+		}
+		list(step.Kind, Done)
+		list(step.Kind+".undo", Undone)
+	}
+	x.out.Text(strings.Join(movements, "; "))
+}
+
+// tellsOf reports whether a step of a group has a row.
+func (e *event) tellsOf(row *event, step *repairfile.Step) bool {
+	return slices.ContainsFunc(e.Members, func(told member) bool {
+		return told.Position == row.Position && told.isToldBy(step)
+	})
 }
 
 func (x *exporter) writePage(ctx context.Context, rows []*event) error {
@@ -142,14 +186,15 @@ func (x *exporter) writePage(ctx context.Context, rows []*event) error {
 				}
 			}
 		}
-		if err := x.writeRow(row, subjects, statesAt); err != nil {
+		if err := x.writeRow(row, subjects, groupAt, statesAt); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (x *exporter) writeRow(row *event, subjects []*event, statesAt map[int64][]StepState) error {
+func (x *exporter) writeRow(row *event, subjects []*event, groupAt map[int64]*event, statesAt map[int64][]StepState,
+) error {
 	x.out.Text(row.label())
 	given := answers{}
 	for _, subject := range slices.Concat([]*event{row}, subjects) {
@@ -178,6 +223,9 @@ func (x *exporter) writeRow(row *event, subjects []*event, statesAt map[int64][]
 		if x.hasUndo(step) {
 			x.writeUndo(step, subjects[i])
 		}
+		if x.hasUndo(step) && step.Per != "" {
+			x.writeEarlierRounds(step, row, subjects[i], groupAt)
+		}
 	}
 	return x.out.End()
 }
@@ -205,12 +253,11 @@ func (x *exporter) sentValue(row *event, subjects []*event, column string, given
 }
 
 func (x *exporter) writeGroupStep(step *repairfile.Step, row, telling *event, statesAt map[int64][]StepState) {
-	isTold := func(told member) bool { return told.Position == row.Position && told.isToldBy(step) }
 	if telling == nil && x.hasPurgedGroup {
 		x.out.Text(string(Purged), "", "", "")
 		return
 	}
-	if telling == nil || !slices.ContainsFunc(telling.Members, isTold) {
+	if telling == nil || !telling.tellsOf(row, step) {
 		x.out.Text(string(NotTold), "", "", "")
 		return
 	}
@@ -234,11 +281,7 @@ func (x *exporter) writeStep(step *repairfile.Step, e *event, states []StepState
 		outcome = Undone
 	}
 	x.out.Text(string(outcome))
-	var receipt []byte
-	if found.Outcome.hasHappened() {
-		_, receipt = step.Provider.ReadStored(found.Answer)
-	}
-	x.writeValue(gjson.ParseBytes(receipt))
+	x.writeValue(x.receiptOf(e, step.Kind))
 	if isKnown {
 		x.out.Text(found.At.UTC().Format(time.RFC3339))
 	} else {

@@ -1,6 +1,7 @@
 package repairplan
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/provider"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -63,6 +65,8 @@ type recordedStep struct {
 	Signature string   `json:",omitempty"`
 	Address   string   `json:",omitempty"`
 	Addresses []string `json:",omitempty"`
+	// Receipt is its place in the answer, so that the export finds it once the file has lost the step.
+	Receipt provider.Sign `json:",omitempty"`
 	// MatchedAt is nil until somebody gives an export for the step's log. Then it is the GrownAt of the step's list as
 	// the export has met it, or zero while it has met none.
 	MatchedAt *time.Time `json:",omitempty"`
@@ -250,6 +254,7 @@ func (r *Repair) recordedSteps() map[string]recordedStep {
 			Per: step.Per, IsStatement: step.IsStatement(), IsUndo: step.IsUndo(), MatchedAt: earlier.MatchedAt,
 			Signature: step.Signature(), Signatures: withText(earlier.Signatures, step.Signature()),
 			Address: step.Address(), Addresses: withText(earlier.Addresses, step.Address()),
+			Receipt: cmp.Or(step.Provider.Receipt, earlier.Receipt),
 		}
 	}
 	return all

@@ -11,6 +11,7 @@ import (
 	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/rowquery"
+	"reprise.dev/reprise/cmd/internal/repair"
 )
 
 // Redo is the plan to take named rows through their steps. A hidden row gets them for the first time, with its planned
@@ -23,9 +24,12 @@ type Redo struct {
 	Tally *Tally
 	// Repeated counts those of them that have been through their steps before.
 	Repeated int64
+	// RedoneBefore has those of them that an earlier redo has taken through their steps.
+	RedoneBefore repair.Keys
 	// Rows has their keys, and those of the chosen rows of earlier redos.
 	Rows Selection
-	// DepartsFromShown says that the redo that was shown last had other rows, values or another file.
+	// DepartsFromShown says that the redo that was shown last had other rows, values or another file. A row
+	// that was redone before has to be shown in any case, or the command that did so would pay each time it is repeated.
 	DepartsFromShown bool
 
 	repair string
@@ -47,10 +51,11 @@ func (s *Survey) mayRedo(row *event, isChosen bool) bool {
 			return s.named[standing].has(row.Position)
 		})
 	}
-	if isNamed(account.Hidden) {
-		return !s.stale.has(row.Position)
+	if s.beyondRedo.has(row.Position) {
+		return false
 	}
-	if isNamed(account.Erased) && !s.isErasedUntold(row) {
+	isErasedUnsent := isNamed(account.Erased) && !s.isErasedUntold(row)
+	if isNamed(account.Hidden) || isErasedUnsent {
 		return true
 	}
 	isRepaired := !row.isTakenBack() && row.hasEnded(row.states(s.repair.File))
@@ -80,7 +85,8 @@ func (r *Repair) PlanRedo(ctx context.Context, choice Choice, canary int) (*Redo
 	}
 	redo.digest = fmt.Sprintf("%x", sum.Sum(nil)[:12])
 	shown := r.record.Lists[Rows].ShownRedo
-	redo.DepartsFromShown = shown != "" && shown != redo.digest
+	needsShownPlan := shown != "" || redo.RedoneBefore.Count > 0
+	redo.DepartsFromShown = needsShownPlan && shown != redo.digest
 	return redo, err
 }
 
@@ -119,6 +125,7 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 		return err
 	}
 	isRepeated := map[string]bool{}
+	wasRedone := map[string]bool{}
 	err = r.eachFoundWithEvent(ctx, events, func(found []rowquery.Row, planned []*event) error {
 		var renewed []*event
 		for i, row := range planned {
@@ -132,12 +139,16 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 				payload: next.payload,
 			})
 			isRepeated[row.Key] = survey.hasBegun(row)
+			wasRedone[row.Key] = row.marks.IsOfRedo && survey.hasBegun(row)
 		}
 		return take(renewed, true)
 	})
 	for _, row := range redo.added {
 		if isRepeated[row.Key] {
 			redo.Repeated++
+		}
+		if wasRedone[row.Key] {
+			note(&redo.RedoneBefore, row.label())
 		}
 	}
 	return err

@@ -60,12 +60,8 @@ func (e repeatedKeyError) Error() string { return "repeated key " + string(e) }
 
 const (
 	createRecordSQL = `insert into reparo (nome) select $1 where not exists (select from reparo where nome = $1) on conflict do nothing`
-	// storeFileSQL makes the file the only one under which steps may leave. It keeps the texts that a later edit is
-	// compared with, because a replay stores only their beginnings.
-	storeFileSQL = `
-		update reparo set passos = @steps::jsonb, significado = @meaning::jsonb,
-			textos = (select jsonb_agg(distinct text) from jsonb_array_elements(textos || @texts::jsonb) text)
-		where nome = @name`
+	// storeFileSQL makes the file the only one under which steps may leave.
+	storeFileSQL  = `update reparo set passos = @steps::jsonb, significado = @meaning::jsonb where nome = @name`
 	noteOfListSQL = `
 		update reparo set listas = listas || jsonb_build_object(@list::text, coalesce(listas -> @list::text, '{}') || @note::jsonb)
 		where nome = @name`
@@ -99,8 +95,11 @@ func (r *Repair) store(ctx context.Context, list List, plan func(*writer) error)
 		}
 		r.record.Steps = r.recordedSteps()
 		_, err = tx.Exec(ctx, storeFileSQL, pgx.StrictNamedArgs{
-			"name": name, "steps": db.JSON(r.record.Steps), "meaning": db.JSON(r.Meaning), "texts": db.JSON(r.texts()),
+			"name": name, "steps": db.JSON(r.record.Steps), "meaning": db.JSON(r.Meaning),
 		})
+		if err == nil {
+			err = r.storeTexts(ctx, tx)
+		}
 		if err != nil {
 			return err
 		}

@@ -4,7 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"reprise.dev/reprise/batch/account"
+	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repair"
@@ -34,10 +37,11 @@ type Survey struct {
 	LackingReceipts repair.Keys
 
 	// back has the repaired rows that had left the query, and are found again.
-	back    *positionSet
-	stale   *positionSet
-	repair  *Repair
-	history *fileHistory
+	back *positionSet
+	// beyondRedo has the rows for which a redo would send stale values, or nothing at all.
+	beyondRedo *positionSet
+	repair     *Repair
+	history    *fileHistory
 	// foundAsPlanned and foundChanged together are the planned rows that the query finds.
 	foundAsPlanned, foundChanged *positionSet
 	named                        positionSets[account.Standing]
@@ -83,6 +87,9 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 	if err := r.NoteVanishedRows(ctx); err != nil {
 		return nil, err
 	}
+	if err := db.InTx(ctx, r.Pool, func(tx pgx.Tx) error { return r.storeTexts(ctx, tx) }); err != nil {
+		return nil, err
+	}
 	history, err := r.readHistory(ctx)
 	if err != nil {
 		return nil, err
@@ -93,7 +100,7 @@ func (r *Repair) Survey(ctx context.Context, isRight func(id string) bool) (*Sur
 		repair: r, history: history, foundAsPlanned: newPositionSet(first), foundChanged: newPositionSet(first),
 		named: positionSets[account.Standing]{}, calledRight: newPositionSet(first), accepted: newPositionSet(first),
 		earlierSteps: positionSets[string]{}, isRestated: map[string]bool{}, openGroups: map[string]bool{},
-		back: newPositionSet(first), stale: newPositionSet(first),
+		back: newPositionSet(first), beyondRedo: newPositionSet(first),
 	}
 	judge := r.newPastJudge(history)
 	return s, withReader(ctx, r.Pool, r.record, func(events reader) (err error) {

@@ -3,11 +3,8 @@ package repairplan
 import (
 	"context"
 	"maps"
-	"slices"
 
 	"reprise.dev/reprise/batch/account"
-	"reprise.dev/reprise/batch/replay"
-	"reprise.dev/reprise/cmd/internal/repair"
 )
 
 // toldGroups is what the stored groups say of their rows.
@@ -154,82 +151,9 @@ func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pa
 func (s *Survey) nameHidden(ctx context.Context, judge *pastJudge, row *event) error {
 	isStale, err := judge.hasStaleValues(ctx, row)
 	if isStale {
-		s.stale.add(row.Position)
+		s.beyondRedo.add(row.Position)
 		note(&s.Stale, row.label())
 	}
 	s.name(&s.Hidden, account.Hidden, row)
 	return err
-}
-
-// compareWithFile names a row if it, or a group that was told of it, has got something else than today's file gives.
-func (s *Survey) compareWithFile(ctx context.Context, judge *pastJudge, row *event) error {
-	if !s.history.isEdited {
-		return nil
-	}
-	departures, err := judge.departuresOf(ctx, row)
-	if err != nil {
-		return err
-	}
-	s.noteEarlierSteps(row, departures)
-	// A message cannot be taken back with its row, so it asks for nothing once the row is undone.
-	if !row.isWhollyUndone() {
-		departures = append(departures, s.groups.departures[row.Position]...)
-	}
-	reasonOf := func(found departure) verdict { return verdictOn(row, "earlier", []byte(found.kind+" "+found.column)) }
-	isSettled := func(found departure) bool {
-		isAcknowledged := found.restatedIn != nil && found.restatedIn.IsAcknowledged
-		return isAcknowledged || s.verdicts.known[reasonOf(found)]
-	}
-	if slices.ContainsFunc(departures, isSettled) {
-		s.calledRight.add(row.Position)
-	}
-	departures = slices.DeleteFunc(departures, isSettled)
-	var reasons []verdict
-	for _, found := range departures {
-		reasons = append(reasons, reasonOf(found))
-	}
-	if len(reasons) == 0 || s.accepts(row, reasons...) {
-		return nil
-	}
-	var keys *repair.Keys
-	for _, found := range departures {
-		if found.restatedIn == nil {
-			keys = &s.EarlierFile
-		} else {
-			s.noteRestated(found)
-		}
-	}
-	s.name(keys, account.EarlierFile, row)
-	return nil
-}
-
-// noteEarlierSteps sets apart the steps whose sums today's file would get wrong. A changed column concerns all.
-func (s *Survey) noteEarlierSteps(e *event, departures []departure) {
-	for _, found := range departures {
-		for kind := range e.entries {
-			if found.kind == kind || found.kind == "" {
-				s.earlierSteps.add(kind, e.Position)
-			}
-		}
-	}
-}
-
-func (s *Survey) noteRestated(found departure) {
-	const mostKeys = 20
-	if s.isRestated[found.key] {
-		return
-	}
-	s.isRestated[found.key] = true
-	at := slices.IndexFunc(s.Restated, func(restated replay.Restated) bool {
-		return restated.Apply == found.restatedIn.Apply && restated.Kind == found.kind
-	})
-	if at < 0 {
-		at = len(s.Restated)
-		s.Restated = append(s.Restated, replay.Restated{Apply: found.restatedIn.Apply, Kind: found.kind})
-	}
-	restated := &s.Restated[at]
-	restated.Effects++
-	if len(restated.Keys) < mostKeys {
-		restated.Keys = append(restated.Keys, found.key)
-	}
 }

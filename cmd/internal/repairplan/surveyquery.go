@@ -66,6 +66,10 @@ func (s *Survey) compareRepaired(row *event, found rowquery.Row, isBack bool) (i
 	if isBack {
 		s.back.add(row.Position)
 	}
+	// No group is told twice, so a row without steps of its own can get nothing more in the same groups.
+	if s.repair.File.Steps[0].Per != "" && s.repair.isInSameGroups(row.Values, found.Values) {
+		s.beyondRedo.add(row.Position)
+	}
 	differing := differingColumns(row.Values, found.Values)
 	// A column that has the value which a reviewer gave it is as it was sent.
 	hasOtherValues := slices.ContainsFunc(differing, func(column string) bool {

@@ -50,6 +50,8 @@ type Tally struct {
 	Unsent, Left, LeftOut repair.Keys
 	// HalfDone are those of the unsent ones that have begun.
 	HalfDone repair.Keys
+	// Retold are those of the unsent groups that were told before, and undone.
+	Retold repair.Keys
 	// GivenUp are those with a discarded step.
 	GivenUp repair.Keys
 	// Overtaken are the rows of the uncertain steps whose resend would not leave.
@@ -237,6 +239,7 @@ func (c *counter) add(e *event, states []StepState) {
 		{&c.tally.LeftOut, wasLeftOut},
 		{&c.tally.Unsent, len(work) > 0},
 		{&c.tally.HalfDone, len(work) > 0 && e.hasBegun()},
+		{&c.tally.Retold, len(work) > 0 && e.list == Groups && e.Version > 1},
 		{&c.tally.GivenUp, hasOutcome(states, isDiscarded)},
 		{&c.tally.Outdated, c.isOutdated(e)},
 	} {

@@ -95,6 +95,16 @@ func (r *Repair) texts() []string {
 	return texts
 }
 
+const storeTextsSQL = `
+	update reparo set textos = (select jsonb_agg(distinct text) from jsonb_array_elements(textos || $2::jsonb) text)
+	where nome = $1 and not textos @> $2::jsonb`
+
+// storeTexts keeps today's texts, because a replay, a verdict and a line of the account have only their digests.
+func (r *Repair) storeTexts(ctx context.Context, tx pgx.Tx) error {
+	_, err := tx.Exec(ctx, storeTextsSQL, r.File.Name, db.JSON(r.texts()))
+	return err
+}
+
 func (r *Repair) readHistory(ctx context.Context) (*fileHistory, error) {
 	name := r.File.Name
 	versions, err := db.Collect(ctx, r.Pool, pgx.RowToAddrOfStructByName[fileVersion], versionsSQL,

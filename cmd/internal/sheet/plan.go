@@ -28,6 +28,13 @@ func (s Sheet) Queued(r replay.Replay) {
 		return
 	}
 	s.PrintThrottle(r.Throttle)
+	if r.Scope.IsOfRepairFile() {
+		s.Line(text.Text{
+			`%s is %s; a runner with its file takes it up, or repeat the "reprise repair" that has made its plan`,
+			`%s está %s; um executor com o arquivo dele o assume, ou repita o "reprise repair" que fez o plano`,
+		}, r.ID, r.State)
+		return
+	}
 	s.Line(text.Text{
 		"%s is %s; a runner or the next pass takes it up, or work it here: reprise replay run %s",
 		"%s está %s; um executor ou a próxima passada o assume, ou execute-o aqui: reprise replay run %s",
