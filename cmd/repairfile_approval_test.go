@@ -111,3 +111,36 @@ func TestP29_RepairFile_RenamedAfterItsCanary(t *testing.T) {
 	s.stopAfterCanary()
 	s.prints(`add name = "coupon" to the file`, exitDone, s.copyAs("renamed").args()...)
 }
+
+// newShopWithExport has two orders, and returns an export with the refund of the first.
+func newShopWithExport(t *testing.T) (s *couponShop, export string) {
+	t.Helper()
+	s = newCouponShop(t, "select id,", "select placed_at as time, id,", "is null", "is null and id < 3",
+		"= @refund_receipt", "= 'x'", `receipt = "id"`, `log = { match = { id = "Order" }, time = "Date" }`)
+	return s, seedFile(t, "refunds.csv", "Order,Date", "1,2026-10-14T12:10:00Z")
+}
+
+// TestP1_RepairFile_ExportWaitsAtItsQuestion: the guard is stored before the answer, so it also outlasts a kill.
+func TestP1_RepairFile_ExportWaitsAtItsQuestion(t *testing.T) {
+	s, export := newShopWithExport(t)
+	s.beforeAnswer = func() { s.repairs(exitUsage, "unseen-kind", "--yes") }
+	s.repairsAtTerminal(exitPartial, "n", s.args("--sent", export)...)
+	s.repairs(exitPartial, "unseen-kind", "--redo", "--yes")
+	s.wantSent("", "")
+}
+
+// TestP1_RepairFile_ExportShowsAResend: support has refunded at the provider what it had refused to the repair.
+func TestP1_RepairFile_ExportShowsAResend(t *testing.T) {
+	s, export := newShopWithExport(t)
+	key := keyOfStep(1, "refund")
+	s.answer("1:10", http.StatusUnprocessableEntity)
+	s.want(exitPartial, s.args("--yes")...)
+	s.answer("1:10", http.StatusOK)
+	s.review("resend", key)
+	flags := []string{"--sent", export, "--sent-is-complete", "--yes"}
+	s.repairs(exitPartial, "export-doubt", flags...)
+	s.review("undo", key)
+	s.review("discard", key)
+	s.repairs(exitDone, "", flags...)
+	s.wantGot("/refund", "2:20")
+}

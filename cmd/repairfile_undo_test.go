@@ -145,3 +145,14 @@ func TestP25_RepairFile_UndoGivenUp(t *testing.T) {
 	s.review("discard", "--all")
 	wantPhrases(t, s.want(exitDone, s.args("--undo", "--yes")...).out, "has given up the undo of 1", "whole: 2")
 }
+
+// TestP29_RepairFile_UndoGoesBeyondWhatItResumes: the interrupted undo had one row, and this one has all.
+func TestP29_RepairFile_UndoGoesBeyondWhatItResumes(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and id < 3")
+	s.repairs(exitDone, "", "--yes")
+	s.repairs(exitDone, "", "--undo", "--order", "1")
+	s.withFile().want(exitDone, "replay", "approve", "coupon.undo-1")
+	s.repairs(exitPartial, "new-plan", "--undo", "--yes")
+	s.repairs(exitDone, "", "--undo", "--yes")
+	s.wantNotes("- - - - - - - -")
+}

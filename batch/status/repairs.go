@@ -106,7 +106,7 @@ var openRowTexts = []struct {
 	{account.OtherValues, "repaired rows that are found with other values: %d", "linhas reparadas encontradas com outros valores: %d"},
 	{account.Returned, "repaired rows that are back in the query: %d", "linhas reparadas que voltaram à consulta: %d"},
 	{account.Hidden, "rows that its own writes may have hidden: %d", "linhas que suas próprias escritas podem ter escondido: %d"},
-	{account.Erased, "rows that were erased before all their steps: %d", "linhas apagadas antes de todos os seus passos: %d"},
+	{account.Erased, "rows that were erased while they were open: %d", "linhas apagadas quando estavam em aberto: %d"},
 	{account.PartlyUndone, "rows that are undone only in part: %d", "linhas desfeitas só em parte: %d"},
 	{account.Late, "rows whose group was told without them: %d", "linhas cujo grupo foi avisado sem elas: %d"},
 	{account.Uncertain, "rows with an uncertain step: %d", "linhas com um passo incerto: %d"},

@@ -32,8 +32,8 @@ func namedRowsOf(survey *repairplan.Survey) []namedRows {
 				"do grupo enquanto o reparo gravava: %s. A causa pode ser o próprio reparo, ou uma correção de alguém.",
 		}},
 		{"erased-rows", account.Erased, survey.Erased, text.Text{
-			"The planned values of %s {row|rows} were erased while steps were still to come, so those steps lack {it|them}: %s.",
-			"Os valores planejados de %s {linha|linhas} foram apagados quando ainda havia passos por vir, e esses passos não {a|as} têm: %s.",
+			"The planned values of %s {row|rows} were erased while steps were still to come, or while the proof named {it|them}: %s. The export shows what has happened.",
+			"Os valores planejados de %s {linha|linhas} foram apagados quando ainda havia passos por vir, ou quando a prova {a|as} apontava: %s. A exportação mostra o que aconteceu.",
 		}},
 		{"returned-rows", account.Returned, survey.Returned, text.Text{
 			"%s repaired {row|rows} had left the query, and {is|are} back: %s. No row is repaired twice unless you say so.",

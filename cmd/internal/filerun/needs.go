@@ -69,6 +69,17 @@ func (r *fileRun) nameObstacles() {
 	})
 }
 
+// nameErasedSteps keeps an undo from calling itself complete. The account lacks this need, because no command could
+// ever end it.
+func (r *fileRun) nameErasedSteps() {
+	for _, steps := range r.erasedSteps {
+		r.session.NeedKeys("erased-steps", steps, "", text.Text{
+			"%s {step stands|steps stand}, because the values for {its|their} undo are erased: %s. Take that back by hand.",
+			"%s {passo permanece|passos permanecem}, porque os valores para o undo foram apagados: %s. Desfaça isso à mão.",
+		})
+	}
+}
+
 // nameOpenUndos keeps a repair from being complete beside an undo that has stopped half-way.
 func (r *fileRun) nameOpenUndos(ctx context.Context) error {
 	for _, list := range []repairplan.List{repairplan.UndoOfGroups, repairplan.UndoOfRows} {

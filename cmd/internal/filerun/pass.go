@@ -94,7 +94,7 @@ func (p *listPass) storeAndCount(ctx context.Context) error {
 	facts.lacksExport = slices.ContainsFunc(p.unseenSteps(), p.lacksExport)
 	facts.exceedsCanary = p.tally.Work > p.session.Canary
 	if facts.hasWork && len(p.session.Sent) == 0 {
-		return p.session.RefuseOpenSeed(ctx)
+		return p.session.RefuseOpenSeed(ctx, p.run.commandForExport())
 	}
 	return nil
 }
@@ -152,6 +152,7 @@ func (p *listPass) storePlan(ctx context.Context) error {
 			changes, err = planner.PlanGroups(ctx)
 		default:
 			changes, p.run.obstacles, err = planner.PlanUndo(ctx, p.list, p.run.chosenRows)
+			p.run.erasedSteps = append(p.run.erasedSteps, p.run.obstacles.Erased)
 		}
 		p.changes = &changes
 		return err

@@ -296,7 +296,9 @@ func (r *fileRun) conclude(ctx context.Context, tallies []*repairplan.Tally, row
 	if r.options.Undo && !isTakenBack {
 		stored.Needs = []string{"proof"}
 	}
-	if err := r.storeAccount(ctx, stored); err != nil || len(session.Report.Needs) > 0 {
+	err := r.storeAccount(ctx, stored)
+	r.nameErasedSteps()
+	if err != nil || len(session.Report.Needs) > 0 {
 		return err
 	}
 	r.warnOfGivenUp(tallies)

@@ -11,6 +11,12 @@ import (
 
 // planRedo finds the rows of a redo, and limits the run to them.
 func (r *fileRun) planRedo(ctx context.Context) (redo *repairplan.Redo, err error) {
+	if r.planner.HasUnreadExport() {
+		return nil, r.session.Stop("unseen-kind", 0, r.commandForExport(), text.Text{
+			"An export has shown steps as sent, and was not recorded, so a redo may repeat them. Give it to the repair first.",
+			"Uma exportação mostrou passos como enviados, e não foi registrada, por isso um redo pode repeti-los. Informe-a antes ao reparo.",
+		})
+	}
 	err = r.withProgress(func() (err error) {
 		redo, err = r.planner.PlanRedo(ctx, r.choice, r.canaryRows())
 		return err

@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/batch/account"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/cmd/internal/repairsession"
@@ -31,6 +32,8 @@ type fileRun struct {
 	choice     repairplan.Choice
 	chosenRows repairplan.Selection
 	obstacles  repairplan.Obstacles
+	// erasedSteps has, for each list of an undo, the steps that it cannot take back.
+	erasedSteps []repair.Keys
 	// wasAtRest says that the repair had nothing to do when this run began.
 	wasAtRest bool
 	// hasAgreedToRedo says that somebody has agreed to the plan of a redo in this run.
@@ -123,7 +126,8 @@ func (r *fileRun) sendLists(ctx context.Context) (err error) {
 		return err
 	}
 	passes := r.passes()
-	if at := slices.Index(passes, resumed.list); at >= 0 && resumed.isWholeList {
+	// The list of an undo has only the rows that its last plan chose and could take, so it is always planned anew.
+	if at := slices.Index(passes, resumed.list); at >= 0 && resumed.isWholeList && !r.options.Undo {
 		passes = slices.Delete(passes, at, at+1)
 	}
 	for _, list := range passes {

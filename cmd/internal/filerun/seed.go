@@ -1,7 +1,6 @@
 package filerun
 
 import (
-	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -56,12 +55,9 @@ func (r *fileRun) matchExport(ctx context.Context, list repairplan.List) error {
 	}
 	session.Name = r.planner.NameOf(list)
 	if scope, isEmpty := r.planner.ScopeOf(list); !isEmpty && r.hasGroupLog() == (list == repairplan.Groups) {
-		err := session.SeedScope(ctx, scope)
-		if err != nil && session.ExportShowsSentEffects() {
-			// Leaving the export out must be no way around its question.
-			return cmp.Or(r.planner.NoteUnreadExport(ctx), err)
-		}
-		if err != nil {
+		// Leaving the export out must be no way around its question.
+		session.NoteUnreadExport = r.planner.NoteUnreadExport
+		if err := session.SeedScope(ctx, scope); err != nil {
 			return err
 		}
 	}
@@ -71,6 +67,14 @@ func (r *fileRun) matchExport(ctx context.Context, list repairplan.List) error {
 	r.matchedList = list
 	r.matchedAt = r.planner.GrownAt(list)
 	return r.planner.Read(ctx)
+}
+
+// commandForExport returns "" unless this run is a redo, which takes no export itself.
+func (r *fileRun) commandForExport() string {
+	if r.options.Redo {
+		return r.command("--sent", "FILE")
+	}
+	return ""
 }
 
 // unseenSteps returns the requests of which neither the ledger nor the command line says whether they have left before.

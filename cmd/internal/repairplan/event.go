@@ -108,6 +108,10 @@ func (e *event) hasEntry(matches func(entry) bool) bool {
 	return false
 }
 
+func (e *event) hasEntryWith(outcome Outcome) bool {
+	return e.hasEntry(func(found entry) bool { return found.Outcome == outcome })
+}
+
 // hasBegun reports whether the event's values are fixed.
 func (e *event) hasBegun() bool {
 	return e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo == e.list.IsUndo() })

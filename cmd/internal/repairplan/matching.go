@@ -55,6 +55,14 @@ func (r *Repair) noteMatch(ctx context.Context, meets func(*repairfile.Step) boo
 	return nil
 }
 
+// HasUnreadExport reports whether an export has shown steps of rows as sent, and no run has recorded it since.
+func (r *Repair) HasUnreadExport() bool {
+	return slices.ContainsFunc(r.File.Steps, func(step *repairfile.Step) bool {
+		matchedAt := r.record.Steps[step.Kind].MatchedAt
+		return listOf(step) == Rows && matchedAt != nil && matchedAt.IsZero()
+	})
+}
+
 // NeedsExportAgain reports whether an export was given for a step, and has not met all that a plan of a list has for
 // it. A step that has not run may be the one of that export under another name.
 func (r *Repair) NeedsExportAgain(step *repairfile.Step, list List) bool {

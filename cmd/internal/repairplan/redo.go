@@ -46,20 +46,18 @@ func (r *Redo) Has(id string) bool { return r.Rows[keyOfRow(r.repair, id)] }
 // mayRedo reports whether a redo takes a row. One whose values are in doubt is taken only if a person has chosen it,
 // because a redo would pay it again.
 func (s *Survey) mayRedo(row *event, isChosen bool) bool {
-	isNamed := func(standings ...account.Standing) bool {
-		return slices.ContainsFunc(standings, func(standing account.Standing) bool {
-			return s.named[standing].has(row.Position)
-		})
-	}
-	if s.beyondRedo.has(row.Position) {
+	switch {
+	case s.beyondRedo.has(row.Position):
 		return false
-	}
-	isErasedUnsent := isNamed(account.Erased) && !s.isErasedUntold(row)
-	if isNamed(account.Hidden) || isErasedUnsent {
+	case s.isNamed(row, account.Hidden):
 		return true
+	case s.isNamed(row, account.Erased):
+		// The new event has new keys, so it would repeat a step that an export has shown.
+		return s.isFound(row) && s.hasGotNothing(row) && !row.hasEntryWith(Seeded)
 	}
 	isRepaired := !row.isTakenBack() && row.hasEnded(row.states(s.repair.File))
-	isOffered := isNamed(account.Returned) || (isChosen && isNamed(account.OtherValues, account.EarlierFile))
+	isChosenInDoubt := isChosen && s.isNamed(row, account.OtherValues, account.EarlierFile)
+	isOffered := s.isNamed(row, account.Returned) || isChosenInDoubt
 	return isRepaired && isOffered && s.isFound(row)
 }
 

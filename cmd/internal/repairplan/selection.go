@@ -34,7 +34,10 @@ func (r *Repair) Select(ctx context.Context, choice Choice) (Selection, error) {
 	return selected, withReader(ctx, r.Pool, r.record, func(events reader) error {
 		return events.each(ctx, Rows, nil, func(rows []*event) error {
 			// A row that was undone and repaired again is chosen by its newest values, which come later in the list.
-			rows = slices.DeleteFunc(rows, func(row *event) bool { return row.Values == nil })
+			rows = slices.DeleteFunc(rows, func(row *event) bool {
+				isChosenByID := row.IsErased && choice.Condition == ""
+				return row.Values == nil && !isChosenByID
+			})
 			chosen, err := r.choose(ctx, choice, rows)
 			for _, row := range rows {
 				if chosen[row] {

@@ -69,6 +69,16 @@ func (s *Survey) isFound(row *event) bool {
 // hasBegun reports whether a step of the row, or of a group that has it, may have left.
 func (s *Survey) hasBegun(row *event) bool { return row.hasBegun() || s.groups.told.has(row.Position) }
 
+// hasGotNothing reports whether the repair has done nothing for a row, or has taken all of it back.
+func (s *Survey) hasGotNothing(row *event) bool { return row.isWhollyUndone() || !s.hasBegun(row) }
+
+// isNamed reports whether the survey has named a row for any of some standings.
+func (s *Survey) isNamed(row *event, standings ...account.Standing) bool {
+	return slices.ContainsFunc(standings, func(standing account.Standing) bool {
+		return s.named[standing].has(row.Position)
+	})
+}
+
 // isFixed reports whether a row keeps its planned values.
 func (s *Survey) isFixed(row *event) bool { return s.hasBegun(row) || row.marks.isPinned() }
 
@@ -79,7 +89,7 @@ func (s *Survey) isLeft(row *event) bool {
 
 // holdsGroup reports whether a named row may not be told of yet, because nobody knows what it has got or will get.
 func (s *Survey) holdsGroup(row *event) bool {
-	return s.named[account.EarlierFile].has(row.Position) || s.named[account.Hidden].has(row.Position)
+	return s.isNamed(row, account.EarlierFile, account.Hidden)
 }
 
 // Survey reads the query once more. isRight says for which ids a person now settles what would need one; it may be nil.

@@ -114,6 +114,18 @@ func (s *Survey) isErasedUntold(row *event) bool {
 	return isRepaired && hasGroups && !wasSettled && !s.groups.told.has(row.Position)
 }
 
+// isErasedWhileOpen reports whether an erasure has taken the values by which a row was named, or would be. That answers
+// no question about it. A row that the query has named needs no second name.
+func (s *Survey) isErasedWhileOpen(row *event) bool {
+	if !row.IsErased || s.isNamed(row, namedStandings...) {
+		return false
+	}
+	isReplacedByRedo := row.marks.IsRedone && s.hasGotNothing(row)
+	wasHidden := row.marks.Absence == mayBeHidden && !s.hasBegun(row)
+	wasNamed := row.marks.Standing.IsNamed() || wasHidden
+	return s.isErasedUntold(row) || (wasNamed && !isReplacedByRedo)
+}
+
 // compareWithLedger names the rows that need a person whether or not the query finds them.
 func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pastJudge) error {
 	var hasMarkedRows bool
@@ -131,7 +143,7 @@ func (s *Survey) compareWithLedger(ctx context.Context, events reader, judge *pa
 			switch {
 			case isPartlyUndone && !s.isAnswered(row, verdictOn(row, "undone", nil)):
 				s.name(&s.PartlyUndone, account.PartlyUndone, row)
-			case s.isErasedUntold(row) && !s.isAnswered(row, verdictOn(row, "erased", nil)):
+			case s.isErasedWhileOpen(row) && !s.isAnswered(row, verdictOn(row, "erased", nil)):
 				s.name(&s.Erased, account.Erased, row)
 			case row.isHidden() && s.accepts(row, verdictOn(row, "hidden", nil)):
 				released = append(released, row.Position)

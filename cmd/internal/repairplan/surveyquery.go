@@ -29,7 +29,7 @@ func (s *Survey) compareWithQuery(ctx context.Context, events reader, found []ro
 			if row != nil && row.Values == nil {
 				s.unplannedEvents++
 			}
-		case row.IsErased && (row.isWhollyUndone() || !s.hasBegun(row)):
+		case row.IsErased && s.hasGotNothing(row):
 			holdsGroups = !s.isAnswered(row, verdictOn(row, "erased", nil))
 			if holdsGroups {
 				s.name(&s.Erased, account.Erased, row)
@@ -89,7 +89,7 @@ func (s *Survey) compareRepaired(row *event, found rowquery.Row, isBack bool) (i
 		s.name(&s.OtherValues, account.OtherValues, row)
 	case isBack:
 		s.name(&s.Returned, account.Returned, row)
-	case !hasOtherValues && !hasOutcome(states, isDiscarded):
+	case !hasOtherValues && !row.hasEntryWith(Discarded):
 		s.StillFound++
 	}
 	return false

@@ -18,6 +18,8 @@ type Obstacles struct {
 	LackingReceipts repair.Keys
 	// SentBefore are the steps with an undo that somebody else has done. They stand.
 	SentBefore repair.Keys
+	// Erased are the keys of the effects that stand because the values for their undo are erased.
+	Erased repair.Keys
 }
 
 // PlanUndo makes a plan that takes back the steps of groups or of rows. only has the keys of the rows; nil are all.
@@ -37,6 +39,9 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (chang
 		return w.each(ctx, done, nil, func(events []*event) error {
 			var page []wantedEvent
 			for _, e := range events {
+				if e.IsErased && only.has(e.Key) {
+					r.noteErasedSteps(e, &held)
+				}
 				if e.Values == nil || e.isWhollyUndone() || !only.has(e.Key) {
 					continue
 				}
@@ -50,6 +55,14 @@ func (r *Repair) PlanUndo(ctx context.Context, list List, only Selection) (chang
 		})
 	})
 	return changes, held, err
+}
+
+func (r *Repair) noteErasedSteps(e *event, held *Obstacles) {
+	for _, step := range r.File.Steps {
+		if step.Undo != nil && e.stands(step.Kind) {
+			note(&held.Erased, idOfEvent(r.File.Name, e.Key, e.Version)+":"+step.Kind)
+		}
+	}
 }
 
 // undoOf returns the payload that takes an event back. What an export has shown was not done by the repair, and stays.

@@ -155,7 +155,7 @@ func (r *repairing) takeFinding(ctx context.Context) error {
 // seed records the files of --sent for a repair of archived events.
 func (r *repairing) seed(ctx context.Context) error {
 	if len(r.Sent) == 0 {
-		return r.RefuseOpenSeed(ctx)
+		return r.RefuseOpenSeed(ctx, "")
 	}
 	return r.SeedScope(ctx, r.Request.Scope)
 }

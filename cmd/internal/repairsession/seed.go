@@ -39,8 +39,9 @@ func (s *Session) SeedOptions() (o seed.Options, err error) {
 // SeedScope records what the files have. If it cannot, nobody may approve an earlier plan without learning of that.
 func (s *Session) SeedScope(ctx context.Context, scope replay.Scope) error {
 	err := s.recordExport(ctx, scope)
-	if err != nil && ctx.Err() == nil {
-		return cmp.Or(s.stopOpenPlans(ctx), err)
+	isInterruptedEarly := ctx.Err() != nil && !s.exportShowsSentEffects()
+	if err != nil && !isInterruptedEarly {
+		return cmp.Or(s.stopOpenPlans(context.WithoutCancel(ctx)), err)
 	}
 	return err
 }
@@ -60,6 +61,9 @@ func (s *Session) recordExport(ctx context.Context, scope replay.Scope) error {
 		*found, err = s.Out.SeedAsking(ctx, &o, run)
 	} else {
 		*found, err = run()
+	}
+	if s.NoteUnreadExport != nil && s.exportShowsSentEffects() {
+		err = cmp.Or(s.NoteUnreadExport(context.WithoutCancel(ctx)), err)
 	}
 	if err := s.refuseFlawedExport(o, *found, err); err != nil {
 		return err
@@ -167,6 +171,9 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 	for _, warning := range s.Out.ToldWarnings(found) {
 		s.Warn(sheet.AsIs, warning)
 	}
+	if err := s.guardResends(found, scope); err != nil {
+		return err
+	}
 	doubts := s.Out.ExportDoubts(found)
 	if len(doubts) == 0 || s.IsSentComplete {
 		return nil
@@ -196,13 +203,35 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 	})
 }
 
-// RefuseOpenSeed stops a run without files after one that may have recorded only a part of them.
-func (s *Session) RefuseOpenSeed(ctx context.Context) error {
+// guardResends is for a resend that the export may show as sent. A complete export only makes that likelier, so
+// --sent-is-complete is no answer to it. A repair file stops if the message matches.
+func (s *Session) guardResends(found seed.Report, scope replay.Scope) error {
+	doubts := s.Out.ResendDoubts(found)
+	isStopped := len(doubts) > 0 && found.Left > 0 && scope.IsOfRepairFile()
+	if isStopped || s.IsSentComplete {
+		for _, doubt := range doubts {
+			s.Warn(sheet.AsIs, doubt)
+		}
+	}
+	if !isStopped {
+		return nil
+	}
+	return s.Stop("export-doubt", found.Left, "reprise review undo KEY --note TEXT", text.Text{
+		"The export shows a step as sent that is to be resent, among: %s. Nothing was sent. Take the resend back, and " +
+			"discard the step if it was refused. If that line is of something else, take it out of the export.",
+		"A exportação mostra como enviado um passo que seria reenviado, entre: %s. Nada foi enviado. Desfaça o reenvio, e " +
+			"descarte o passo se ele foi recusado. Se a linha é de outra coisa, tire-a da exportação.",
+	}, sheet.SomeKeys(found.Keys, found.Left+found.Differ))
+}
+
+// RefuseOpenSeed stops a run without files after one that may have recorded only a part of them. next is the
+// command that takes them, or "" if this one does.
+func (s *Session) RefuseOpenSeed(ctx context.Context, next string) error {
 	mayLack, err := repair.MayLackSeed(ctx, s.Pool, s.Name)
 	if err != nil || !mayLack {
 		return err
 	}
-	s.Need("interrupted-seed", 0, "", text.Text{
+	s.Need("interrupted-seed", 0, next, text.Text{
 		"An earlier run may have recorded only a part of its files. Give them again with --sent.",
 		"Uma execução anterior pode ter registrado só uma parte dos arquivos. Informe-os de novo com --sent.",
 	})

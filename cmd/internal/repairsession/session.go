@@ -56,6 +56,9 @@ type Session struct {
 
 	// shownPlan is the simulation that this run has shown last.
 	shownPlan string
+	// NoteUnreadExport may be nil. It is called once an export shows effects that the ledger lacks, and before any
+	// question about it, at which the process may be killed.
+	NoteUnreadExport func(context.Context) error
 }
 
 // Report is what a repair prints as JSON. It has the parts that the run has reached.

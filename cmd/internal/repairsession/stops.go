@@ -49,8 +49,8 @@ func (s *Session) noteStops(ctx context.Context) error {
 	return nil
 }
 
-// ExportShowsSentEffects reports whether the export has effects that the ledger lacks.
-func (s *Session) ExportShowsSentEffects() bool {
+// exportShowsSentEffects reports whether the export has effects that the ledger lacks.
+func (s *Session) exportShowsSentEffects() bool {
 	found := s.Report.Seed
 	return found != nil && found.New+found.Reviews() > 0
 }

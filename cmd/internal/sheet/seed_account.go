@@ -110,17 +110,26 @@ func (s Sheet) ExportDoubts(report seed.Report) (doubts []string) {
 			"%s {effect|effects} without a message {falls|fall} into gaps of the log of %s: an outage, or a missing page",
 			"%s {efeito sem mensagem cai|efeitos sem mensagem caem} em lacunas do log de %s: uma pane, ou uma página que falta",
 		}, account.InGaps, kind)
-		add(account.Released > 0, text.Text{
-			`%s {effect waits|effects wait} to be sent again, although the log of %s has a message that may be {its|their} ` +
-				`own; "reprise review undo" takes a resend back`,
-			`%s {efeito espera|efeitos esperam} um novo envio, embora o log de %s tenha uma mensagem que pode ser {dele|deles}; ` +
-				`"reprise review undo" desfaz um reenvio`,
-		}, account.Released, kind)
 		add(account.WithoutMessage > 0 && account.WithoutEffect > 0, text.Text{
 			"the log of %s leaves %s {effect|effects} without a message and %s {message|messages} without an effect, which " +
 				"may belong together",
 			"o log de %s deixa %s {efeito|efeitos} sem mensagem e %s {mensagem|mensagens} sem efeito, que podem se corresponder",
 		}, kind, account.WithoutMessage, account.WithoutEffect)
+	}
+	return append(doubts, s.ResendDoubts(report)...)
+}
+
+// ResendDoubts returns those of the doubts that are about resends.
+func (s Sheet) ResendDoubts(report seed.Report) (doubts []string) {
+	for _, kind := range slices.Sorted(maps.Keys(report.Logs)) {
+		if released := report.Logs[kind].Account.Released; released > 0 {
+			doubts = append(doubts, s.Say(text.Text{
+				`%s {effect waits|effects wait} to be sent again, although the log of %s has a message that may be {its|their} ` +
+					`own; "reprise review undo" takes a resend back`,
+				`%s {efeito espera|efeitos esperam} um novo envio, embora o log de %s tenha uma mensagem que pode ser {dele|deles}; ` +
+					`"reprise review undo" desfaz um reenvio`,
+			}, released, kind))
+		}
 	}
 	return doubts
 }
