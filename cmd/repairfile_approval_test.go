@@ -136,9 +136,11 @@ func TestP1_RepairFile_ExportShowsAResend(t *testing.T) {
 	s.answer("1:10", http.StatusUnprocessableEntity)
 	s.want(exitPartial, s.args("--yes")...)
 	s.answer("1:10", http.StatusOK)
-	s.review("resend", key)
+	s.withFile().want(exitDone, "review", "resend", key, "--note", "the card works again")
 	flags := []string{"--sent", export, "--sent-is-complete", "--yes"}
 	s.repairs(exitPartial, "export-doubt", flags...)
+	s.repairs(exitUsage, "unseen-kind", "--yes")
+	s.withFile().run("sweep")
 	s.review("undo", key)
 	s.review("discard", key)
 	s.repairs(exitDone, "", flags...)

@@ -37,7 +37,34 @@ func TestP29_RepairFile_UndoNamesErasedSteps(t *testing.T) {
 func TestP1_RepairFile_ErasedRowWasSentBefore(t *testing.T) {
 	s, export := newShopWithExport(t)
 	s.repairs(exitDone, "", "--sent", export, "--sent-is-complete")
-	s.erase("coupon/1")
-	s.want(exitUsage, s.args("--redo", "--order", "1", "--yes")...)
+	for _, id := range []string{"1", "2"} {
+		s.erase("coupon/" + id)
+		s.want(exitUsage, s.args("--redo", "--order", id, "--yes")...)
+	}
 	s.wantSent("", "")
+}
+
+func TestP29_RepairFile_RowJoinsAnErasedGroup(t *testing.T) {
+	s := newCouponShop(t, "is null", "is null and id < 2")
+	s.repairs(exitDone, "", "--yes")
+	s.erase(s.exported("mail group")[0])
+	s.repairs(exitDone, "", "--yes")
+
+	// The groups of a later column do not wait for the erased one.
+	s.write(textOfFile(t, s.path) + "[[step]]\nname = 'tell'\nper = 'cents'\nurl = 'URL/tell'\nrequest = '{body: .content.cents}'")
+	s.edit("id < 2", "id < 3")
+	s.looksAndRepairs(exitPartial, "late-rows=2 held-groups=20")
+	s.wantGot("/tell", "10")
+}
+
+func TestP29_RepairFile_ErasedRowOfAnUndoneGroup(t *testing.T) {
+	s := newCouponShop(t)
+	s.write(`rows = "select id, email from orders where id < 3 and refund_id is null"
+		[[step]]
+		name = "note"
+		statement = "update orders set refund_id = 'x' where id = @id"` + payoutStep)
+	s.repairs(exitDone, "", "--yes")
+	s.erase("coupon/2")
+	s.repairs(exitDone, "", "--undo", "--yes")
+	s.looksAndRepairs(exitPartial, "erased-rows=2")
 }

@@ -104,13 +104,14 @@ func TestP29_RepairFile_RowGoesWrongAgain(t *testing.T) {
 // TestP29_RepairFile_UndoOfARedoLeavesARound: the first refund stands, so the row is not refunded a third time.
 func TestP29_RepairFile_UndoOfARedoLeavesARound(t *testing.T) {
 	s := newCouponShop(t, "refused_statuses = [422]", reversal, "is null", "is null and id = 1",
-		"= null where id = @id", "= null where id = @id and refund_id = @refund_receipt")
+		"= null where id = @id", "= null where id = @id and cents = @cents")
 	s.repairs(exitDone, "", "--yes")
-	s.exec(`update orders set refund_id = null`)
-	s.repairs(exitPartial, "late-rows=1", "--redo", "--yes")
+	s.exec(`update orders set refund_id = null, cents = 11`)
+	s.repairs(exitPartial, "late-rows=1", "--redo", "--order", "1", "--yes")
 	s.repairs(exitDone, "", "--is-right", "1")
-	// The second round's undo clears the note, and then the first round's finds none.
+	// The undo of the second round passes its guard, and that of the first does not.
 	s.want(exitPartial, s.args("--undo", "--yes")...)
+	s.prints("an earlier --redo has taken", exitPartial, s.args("--redo", "--order", "1", "--yes")...)
 	s.review("discard", "--all")
 	s.prints("a person has given up the undo of 1", exitDone, s.args("--undo", "--yes")...)
 	for range 2 {
@@ -118,7 +119,7 @@ func TestP29_RepairFile_UndoOfARedoLeavesARound(t *testing.T) {
 	}
 	s.repairs(exitDone, "", "--is-right", "1")
 	s.repairs(exitDone, "", "--yes")
-	s.wantGot("/refund", "1:10 1:10")
+	s.wantGot("/refund", "1:10 1:11")
 	s.want(exitDone, "status")
 }
 

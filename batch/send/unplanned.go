@@ -63,13 +63,18 @@ func (s *Sender) admitSweptSteps(ctx context.Context, work *chunkWork, steps []*
 	if err != nil {
 		return err
 	}
+	kindsInDoubt, err := binding.KindsWithUnreadExport(ctx, s.Pool, repair)
+	if err != nil {
+		return err
+	}
 	var admittedKeys []string
 	for i, task := range steps {
 		reservation := work.swept.byKey[task.effect.Key()]
 		// A reviewer who had no file at hand has not said under which one the step is to leave.
 		needsPlan := reservation.ResentUnder == nil || reservation.HasNewValues
+		mayBeInExport := reservation.Resend && slices.Contains(kindsInDoubt, kinds[i])
 		switch {
-		case reservation.Resend && reservation.WasRefused && needsPlan:
+		case mayBeInExport, reservation.Resend && reservation.WasRefused && needsPlan:
 			task.bar(message.NewError(message.ResendAwaitsPlan()))
 		case reservation.Resend && slices.Contains(repeated, stepOfRow{positions[i], kinds[i]}):
 			task.bar(message.NewError(message.ResendMayRepeat()))

@@ -56,6 +56,11 @@ var repairFiles = []mutant{
 	{"account: a resend looks for repeats", fileResends, "case reservation.Resend && slices", "case false && slices"},
 	{"account: a waiting row holds the later ones", fileSequence, "work.blocked = cmp.Or(work.blocked, &reason)", "_ = cmp.Or(work.blocked, &reason)"},
 	{"account: an earlier round stands", fileReader, "if round.hasBegun() && !round.isWhollyUndone() {", "if false {"},
+	{"evidence: an erasure answers nothing", fileSurvey, "(isOpen && !isReplacedByRedo)", "(isOpen && isReplacedByRedo)"},
+	{"evidence: an undo names erased steps", fileUndo, "if e.IsErased && only.has(e.Key) {", "if false {"},
+	{"evidence: an erased group lacks later rows", fileGroups, ", row.beganAt().After(erased.beganAt()):", ":"},
+	{"evidence: no redo passes an export", fileRedo, " || s.repair.hasHadExport()", ""},
+	{"evidence: no sweep passes an export", fileResends, "case mayBeInExport,", "case mayBeInExport && false,"},
 	{"account: a later group is owed", fileRecheck, "!row.isOwed() && !planned.IsOwed", "!row.isOwed()"},
 	{"account: an open apply counts as sent", fileRepeats, "in ('enfileirado', 'executando', 'pausado') and", "is null and"},
 }

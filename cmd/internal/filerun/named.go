@@ -52,8 +52,8 @@ func namedRowsOf(survey *repairplan.Survey) []namedRows {
 				"reparada de novo.",
 		}},
 		{"late-rows", account.Late, survey.Late, text.Text{
-			"%s {row has|rows have} joined a group that was told before, and no group is told twice: %s.",
-			"%s {linha entrou|linhas entraram} em um grupo que já foi avisado, e nenhum grupo é avisado duas vezes: %s.",
+			"%s {row has|rows have} joined a group that was told or erased before, and no group is told twice: %s.",
+			"%s {linha entrou|linhas entraram} em um grupo que já foi avisado ou apagado, e nenhum grupo é avisado duas vezes: %s.",
 		}},
 	}
 }

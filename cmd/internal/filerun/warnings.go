@@ -22,6 +22,12 @@ func (p *listPass) warnOfStandingSteps() {
 				"outros passos dessas linhas: %s",
 		}, standing.Count, sheet.SomeKeys(standing.First, standing.Count))
 	}
+	if erased := p.run.obstacles.Erased; erased.Count > 0 {
+		p.session.Warn(text.Text{
+			"this plan lacks %s {step|steps} whose values are erased: %s",
+			"este plano não tem %s {passo|passos} cujos valores foram apagados: %s",
+		}, erased.Count, someKeys(erased))
+	}
 	if unended := p.run.obstacles.Unended; unended.Count > 0 {
 		p.session.Warn(text.Text{
 			"this plan lacks %s with a step that is still open: %s", "este plano não tem %s com um passo ainda em aberto: %s",

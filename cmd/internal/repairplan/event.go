@@ -117,6 +117,16 @@ func (e *event) hasBegun() bool {
 	return e.hasEntry(func(found entry) bool { return found.HasBegun && found.IsUndo == e.list.IsUndo() })
 }
 
+// beganAt returns the time of the event's first effect, or zero.
+func (e *event) beganAt() (first time.Time) {
+	for _, found := range e.entries {
+		if first.IsZero() || found.At.Before(first) {
+			first = found.At
+		}
+	}
+	return first
+}
+
 // isOwed reports whether a row gets its steps whatever the query says, because it has begun or a person has said so.
 func (e *event) isOwed() bool { return e.hasBegun() || e.marks.isPinned() }
 

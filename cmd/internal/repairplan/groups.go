@@ -176,6 +176,7 @@ func (r *Repair) judgeGroups(ctx context.Context, events reader, s *Survey, grou
 		label := cell(one.Values, one.Per).String()
 		switch {
 		case earlier != nil && earlier.IsErased:
+			s.judgeErasedGroup(earlier, one)
 		case earlier != nil && earlier.wasTold() && !earlier.isWhollyUndone():
 			isMember := map[int64]bool{}
 			for _, told := range earlier.Members {
@@ -199,6 +200,20 @@ func (r *Repair) judgeGroups(ctx context.Context, events reader, s *Survey, grou
 		}
 	}
 	return visit(page)
+}
+
+// judgeErasedGroup goes by time, because the group's list of rows is gone. It cannot have had a row that began later.
+func (s *Survey) judgeErasedGroup(erased *event, today *group) {
+	for _, row := range today.rows {
+		switch {
+		case !erased.wasTold(), erased.isWhollyUndone(), row.beganAt().After(erased.beganAt()):
+			s.noteLate(row, today.Per)
+		case erased.hasEntryWith(Discarded):
+			s.groups.void.add(today.Per, row.Position)
+		default:
+			s.groups.ended.add(today.Per, row.Position)
+		}
+	}
 }
 
 // noteLate names a row that its group's message lacked. Once it is called right, the steps for later columns go on.

@@ -55,6 +55,13 @@ func (r *Repair) noteMatch(ctx context.Context, meets func(*repairfile.Step) boo
 	return nil
 }
 
+// hasHadExport reports whether any run was given an export for the steps of rows.
+func (r *Repair) hasHadExport() bool {
+	return slices.ContainsFunc(r.File.Steps, func(step *repairfile.Step) bool {
+		return listOf(step) == Rows && r.record.Steps[step.Kind].MatchedAt != nil
+	})
+}
+
 // HasUnreadExport reports whether an export has shown steps of rows as sent, and no run has recorded it since.
 func (r *Repair) HasUnreadExport() bool {
 	return slices.ContainsFunc(r.File.Steps, func(step *repairfile.Step) bool {

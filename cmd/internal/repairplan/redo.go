@@ -47,13 +47,14 @@ func (r *Redo) Has(id string) bool { return r.Rows[keyOfRow(r.repair, id)] }
 // because a redo would pay it again.
 func (s *Survey) mayRedo(row *event, isChosen bool) bool {
 	switch {
-	case s.beyondRedo.has(row.Position):
+	case s.beyondRedo.has(row.Position), row.marks.IsRedone:
 		return false
 	case s.isNamed(row, account.Hidden):
 		return true
 	case s.isNamed(row, account.Erased):
-		// The new event has new keys, so it would repeat a step that an export has shown.
-		return s.isFound(row) && s.hasGotNothing(row) && !row.hasEntryWith(Seeded)
+		// The new event has new keys, so it would repeat a step that an export has shown, or could not match.
+		mayBeSent := row.hasEntryWith(Seeded) || s.repair.hasHadExport()
+		return s.isFound(row) && s.hasGotNothing(row) && !mayBeSent
 	}
 	isRepaired := !row.isTakenBack() && row.hasEnded(row.states(s.repair.File))
 	isChosenInDoubt := isChosen && s.isNamed(row, account.OtherValues, account.EarlierFile)

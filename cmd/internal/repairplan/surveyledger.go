@@ -11,6 +11,8 @@ import (
 type toldGroups struct {
 	// told has the rows of which a message may have left.
 	told *positionSet
+	// undone has the rows of the groups that were wholly taken back.
+	undone *positionSet
 	// toldBy has those rows by the column of the group.
 	toldBy positionSets[string]
 	// hasErased says that some group's rows are no longer known.
@@ -51,7 +53,7 @@ func (s *Survey) readGroups(ctx context.Context, events reader, judge *pastJudge
 	s.groups = toldGroups{
 		told: newPositionSet(first), toldBy: positionSets[string]{}, ended: positionSets[string]{},
 		void: positionSets[string]{}, toTell: newPositionSet(first), results: positionSets[stepResult]{},
-		departures: map[int64][]departure{}, newValues: map[int64]answers{},
+		departures: map[int64][]departure{}, newValues: map[int64]answers{}, undone: newPositionSet(first),
 	}
 	return events.each(ctx, Groups, nil, func(groups []*event) (err error) {
 		for _, group := range groups {
@@ -66,6 +68,10 @@ func (s *Survey) readGroups(ctx context.Context, events reader, judge *pastJudge
 			s.groups.hasErased = s.groups.hasErased || group.IsErased
 			if !group.isWhollyUndone() {
 				s.noteGroup(group, departures)
+				continue
+			}
+			for _, row := range group.Members {
+				s.groups.undone.add(row.Position)
 			}
 		}
 		return nil
@@ -122,8 +128,10 @@ func (s *Survey) isErasedWhileOpen(row *event) bool {
 	}
 	isReplacedByRedo := row.marks.IsRedone && s.hasGotNothing(row)
 	wasHidden := row.marks.Absence == mayBeHidden && !s.hasBegun(row)
-	wasNamed := row.marks.Standing.IsNamed() || wasHidden
-	return s.isErasedUntold(row) || (wasNamed && !isReplacedByRedo)
+	// The undo of its group has taken back its share too, and no later group can have it.
+	hasLostShare := s.groups.undone.has(row.Position) && !s.groups.told.has(row.Position) && !row.isWhollyUndone()
+	isOpen := row.marks.Standing.IsNamed() || wasHidden || hasLostShare
+	return s.isErasedUntold(row) || (isOpen && !isReplacedByRedo)
 }
 
 // compareWithLedger names the rows that need a person whether or not the query finds them.

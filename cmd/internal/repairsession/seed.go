@@ -206,10 +206,9 @@ func (s *Session) settleExportDoubts(ctx context.Context, found seed.Report, sco
 // guardResends is for a resend that the export may show as sent. A complete export only makes that likelier, so
 // --sent-is-complete is no answer to it. A repair file stops if the message matches.
 func (s *Session) guardResends(found seed.Report, scope replay.Scope) error {
-	doubts := s.Out.ResendDoubts(found)
-	isStopped := len(doubts) > 0 && found.Left > 0 && scope.IsOfRepairFile()
+	isStopped := s.matchesResend(found) && scope.IsOfRepairFile()
 	if isStopped || s.IsSentComplete {
-		for _, doubt := range doubts {
+		for _, doubt := range s.Out.ResendDoubts(found) {
 			s.Warn(sheet.AsIs, doubt)
 		}
 	}

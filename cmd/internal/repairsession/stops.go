@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -49,10 +50,18 @@ func (s *Session) noteStops(ctx context.Context) error {
 	return nil
 }
 
-// exportShowsSentEffects reports whether the export has effects that the ledger lacks.
+// exportShowsSentEffects reports whether the export has effects that the ledger lacks, or is about to resend.
 func (s *Session) exportShowsSentEffects() bool {
 	found := s.Report.Seed
-	return found != nil && found.New+found.Reviews() > 0
+	if found == nil {
+		return false
+	}
+	return found.New+found.Reviews() > 0 || s.matchesResend(*found)
+}
+
+// matchesResend reports whether the export has the message of an effect that a reviewer has released.
+func (s *Session) matchesResend(found seed.Report) bool {
+	return found.Left > 0 && len(s.Out.ResendDoubts(found)) > 0
 }
 
 // stopOpenPlans marks the repair's earlier plans after an export that could not be recorded.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -37,6 +38,19 @@ func RefuseReplacedFile(repair string, differences []replay.Difference) error {
 		return nil
 	}
 	return message.Refuse(message.FileReplaced(repair, differences[at].Key), replay.ErrNotAllowed)
+}
+
+// unreadExportSQL relies on this: a step's export has the zero time until the ledger has what it shows.
+const unreadExportSQL = `
+	select key from reparo, jsonb_each(passos) where nome = $1 and value -> 'MatchedAt' = $2::jsonb`
+
+// KindsWithUnreadExport returns the steps of a repair for which an export was given that no run has recorded yet.
+func KindsWithUnreadExport(ctx context.Context, q db.Querier, repair string) ([]string, error) {
+	kinds, err := db.Collect(ctx, q, pgx.RowTo[string], unreadExportSQL, repair, db.JSON(time.Time{}))
+	if err != nil {
+		return nil, fmt.Errorf("read the exports of repair %s: %w", repair, err)
+	}
+	return kinds, nil
 }
 
 const noteFileSQL = `
