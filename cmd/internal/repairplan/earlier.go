@@ -66,7 +66,8 @@ func (j *pastJudge) departuresOf(ctx context.Context, e *event) (found []departu
 			switch {
 			case at < 0 || isUnderWay:
 			case j.isRestated(version, kind, done):
-				found = append(found, departure{kind: kind, today: j.todaysStatement(kind), restatedIn: version, key: key})
+				today := j.todaysStatement(kind)
+				found = append(found, departure{kind: kind, today: today, restatedIn: version, key: key})
 			case j.hasOtherResult(ctx, version, j.repair.File.Steps[at], e, states):
 				today := j.todaysResult(ctx, j.repair.File.Steps[at], e, states)
 				found = append(found, departure{kind: kind, today: today})

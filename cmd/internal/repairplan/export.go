@@ -141,7 +141,8 @@ func (x *exporter) writeEarlierRounds(step *repairfile.Step, row, newest *event,
 		}
 		list := func(kind string, outcome Outcome) {
 			if found := earlier.entries[kind]; found.Outcome == Done {
-				words := []string{string(outcome), found.At.UTC().Format(time.RFC3339), x.receiptOf(earlier, kind).String()}
+				sentAt := found.At.UTC().Format(time.RFC3339)
+				words := []string{string(outcome), sentAt, x.receiptOf(earlier, kind).String()}
 				movements = append(movements, strings.TrimSpace(strings.Join(words, " ")))
 			}
 		}

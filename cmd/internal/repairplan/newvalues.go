@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/jackc/pgerrcode"
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -32,7 +33,7 @@ const eventOfStepSQL = `
 	select event.payload::text, event.versao, array(select value ->> 'Per' from jsonb_each(passos) where value ? 'Per'),
 		coalesce(listas -> 'rows', '{}')
 	from evento_arquivado event join reparo on event.posicao between primeira and primeira + 999999999
-	where event.id = $1`
+	where event.id = @id`
 
 // ReadNewValues checks some settings of the form COLUMN=VALUE against the step with a key. row names one row of a
 // group, or is empty.
@@ -44,7 +45,8 @@ func ReadNewValues(ctx context.Context, pool *pgxpool.Pool, key, row string, set
 	var version int64
 	var groupColumns []string
 	var list recordedList
-	err := pool.QueryRow(ctx, eventOfStepSQL, eventID).Scan(&text, &version, &groupColumns, &list)
+	err := pool.QueryRow(ctx, eventOfStepSQL, pgx.StrictNamedArgs{"id": eventID}).
+		Scan(&text, &version, &groupColumns, &list)
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &planned)
 	}

@@ -29,7 +29,7 @@ type Redo struct {
 	// Rows has their keys, and those of the chosen rows of earlier redos.
 	Rows Selection
 	// DepartsFromShown says that the redo that was shown last had other rows, values or another file. A row
-	// that was redone before has to be shown in any case, or the command that did so would pay each time it is repeated.
+	// that was redone before has to be shown in any case, or the command that did so would pay at each repetition.
 	DepartsFromShown bool
 
 	repair string

@@ -114,7 +114,8 @@ func (r *Repair) readHistory(ctx context.Context) (*fileHistory, error) {
 	}
 	h := &fileHistory{
 		present: &fileVersion{
-			Meaning: r.Meaning, Functions: r.Functions, digest: digestOfFile(r.Meaning), query: r.digestOfQuery(r.Meaning),
+			Meaning: r.Meaning, Functions: r.Functions, digest: digestOfFile(r.Meaning),
+			query: r.digestOfQuery(r.Meaning),
 		},
 		byName: map[string]*fileVersion{}, texts: map[string]string{},
 	}
