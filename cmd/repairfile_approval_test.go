@@ -146,3 +146,15 @@ func TestP1_RepairFile_ExportShowsAResend(t *testing.T) {
 	s.repairs(exitDone, "", flags...)
 	s.wantGot("/refund", "2:20")
 }
+
+func TestP29_RepairFile_KilledPlanLosesItsRows(t *testing.T) {
+	s := newCouponShop(t)
+	s.env = []string{"REPRISE_FAILPOINT=" + failpoint.BeforeConclude}
+	s.want(-1, s.args("--yes")...)
+	s.env = nil
+	s.age()
+	s.exec(`update orders set refund_id = 'hand'`)
+	s.repairs(exitUsage, "no-effects", "--yes")
+	s.wantText(`select estado from reprocessamento`, "cancelado")
+	s.want(exitDone, "status")
+}

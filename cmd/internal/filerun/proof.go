@@ -22,6 +22,9 @@ func (r *fileRun) prove(ctx context.Context) error {
 	if err := r.withdrawUnwanted(ctx); err != nil {
 		return err
 	}
+	if err := r.cancelKilledPlans(ctx); err != nil {
+		return err
+	}
 	var tallies []*repairplan.Tally
 	var rows map[account.Standing]int64
 	err := r.withProgress(func() (err error) {
@@ -228,8 +231,31 @@ func (r *fileRun) cancelOvertaken(ctx context.Context, of histories) error {
 			return err
 		}
 	}
-	// No later plan replaces the simulation of a canary that was killed, if the rest was sent without a canary.
+	// No later plan replaces the simulation of a canary that has failed, if the rest was sent without a canary.
 	return r.cancelAbandonedSimulation(ctx, of.canaries)
+}
+
+// cancelKilledPlans cancels the simulations that have stopped half-way. If their list has no work left, no later plan
+// replaces them, and they would stay in the status for good.
+func (r *fileRun) cancelKilledPlans(ctx context.Context) error {
+	for _, list := range repairplan.Lists {
+		if _, isEmpty := r.planner.ScopeOf(list); isEmpty || !r.session.MayAct() {
+			continue
+		}
+		of, err := r.readHistories(ctx, list)
+		if err != nil {
+			return err
+		}
+		for _, history := range []repair.History{of.plans, of.canaries} {
+			if history.Simulation == nil || history.Simulation.FinishedAt != nil {
+				continue
+			}
+			if err := r.cancelAbandonedSimulation(ctx, history); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // storeAccount stores some rows together with what the run has left to a person.
