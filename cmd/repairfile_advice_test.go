@@ -143,3 +143,18 @@ func TestP29_RepairFile_UndoStopsBetweenGroupsAndRows(t *testing.T) {
 	s.wantGot("/pay", "k1 k1")
 	wantPhrases(t, s.exported("pay earlier rounds")[0], "Z re_k1; undone ", "Z re_re_k1")
 }
+
+// TestP29_RepairFile_RedoHidesItsOwnRow: the row's refund is confirmed after its twin's note has hidden it.
+func TestP29_RepairFile_RedoHidesItsOwnRow(t *testing.T) {
+	s := newTwinShop(t)
+	s.exec(`delete from orders where id > 2`)
+	s.repairs(exitDone, "", "--yes")
+	s.exec(`update orders set refund_id = null`)
+	s.answer("2:20", http.StatusInternalServerError)
+	flags := []string{"--redo", "--order", "1", "--order", "2", "--yes"}
+	s.prints("may have hidden 1 of those rows", exitPartial, s.args(flags...)...)
+	s.review("decide", "coupon@3/2:coupon.refund", "confirm", "--receipt", "re_2", "--force")
+	s.repairs(exitPartial, "late-rows=1,2", flags...)
+	s.wantGot("/refund", "1:10 1:10 2:20 2:20")
+	s.wantNotes("re_1 re_2")
+}

@@ -180,7 +180,7 @@ func (r reader) newest(ctx context.Context, list List, keys []string) (map[strin
 	var undoneRedos []string
 	for _, e := range events {
 		byKey[e.Key] = e
-		if e.marks.IsOfRedo && e.isWhollyUndone() {
+		if e.Version > 1 && e.isWhollyUndone() {
 			undoneRedos = append(undoneRedos, e.Key)
 		}
 	}

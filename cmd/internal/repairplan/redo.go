@@ -105,13 +105,23 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 		}
 		return err
 	}
+	// The new event of a redo loses its own mark if the query loses it. The round before it keeps that of being redone.
+	followsRedone := map[string]bool{}
+	isOfRedo := newPositionSet(events.firstOf(Rows))
 	err := events.each(ctx, Rows, nil, func(rows []*event) error {
 		var hidden, earlier []*event
 		for _, row := range rows {
+			if row.marks.IsOfRedo || followsRedone[row.Key] {
+				isOfRedo.add(row.Position)
+			}
+			delete(followsRedone, row.Key)
+			if row.marks.IsRedone {
+				followsRedone[row.Key] = true
+			}
 			if row.isHidden() && survey.mayRedo(row, choice.IsGiven()) {
 				row.marks.IsOfRedo = true
 				hidden = append(hidden, row)
-			} else if row.marks.IsOfRedo && row.Values != nil {
+			} else if isOfRedo.has(row.Position) && row.Values != nil {
 				earlier = append(earlier, row)
 			}
 		}
@@ -138,7 +148,7 @@ func (r *Repair) findRowsToRedo(ctx context.Context, events reader, survey *Surv
 				payload: next.payload,
 			})
 			isRepeated[row.Key] = survey.hasBegun(row)
-			wasRedone[row.Key] = row.marks.IsOfRedo && survey.hasBegun(row)
+			wasRedone[row.Key] = isOfRedo.has(row.Position) && survey.hasBegun(row)
 		}
 		return take(renewed, true)
 	})
