@@ -42,7 +42,7 @@ var needDatabase = map[string]string{
 	"reprise override list": "", "reprise override show": "override-1", "reprise override add": "P-1 --note x",
 	"reprise override approve": "override-1", "reprise override lift": "override-1 --note x",
 	"reprise review undo": "1 --note x", "reprise review ask": "ev-1:notificar-vendedor",
-	"reprise repair": "--positions 1:10",
+	"reprise repair": "--positions 1:10", "reprise review match": "list.csv",
 }
 
 // needNone are those that work without one, and the dashboard, which waits for it.

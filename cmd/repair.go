@@ -16,6 +16,7 @@ import (
 func newRepairCommand(a *app.App) *cobra.Command {
 	var r repairsession.Options
 	var ofFile filerun.Options
+	var lists bool
 	c := &cobra.Command{
 		Use:   "repair [FILE.toml | FINDING]",
 		Short: "Repair a file's rows, a window or a finding, from plan to proof",
@@ -54,6 +55,7 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"so a running \"reprise run\" works them too, and roles and four-eyes apply.",
 		Example: "  reprise repair --new coupon\n" +
 			"  reprise repair coupon.toml --nothing-sent\n" +
+			"  reprise repair --list\n" +
 			"  reprise repair coupon.toml --export csv\n" +
 			"  reprise repair coupon.toml --undo --where \"cents > 10000\"\n" +
 			"  reprise repair --from 2026-10-14 --to 2026-10-15 --sent messages.csv --yes\n" +
@@ -61,6 +63,9 @@ func newRepairCommand(a *app.App) *cobra.Command {
 			"  reprise repair change-12",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if lists {
+				return listRepairs(cmd, a, args)
+			}
 			if len(args) > 0 {
 				r.Finding = args[0]
 			}
@@ -94,6 +99,7 @@ func newRepairCommand(a *app.App) *cobra.Command {
 	f.StringArrayVar(&r.Accepted, "accept", nil,
 		"go on in spite of the doubt with this `name`, such as doubt:equal-requests; may be repeated")
 	f.Int64Var(&r.Canary, "canary", 3, "`number` of effects to send first, or of a file's rows; 0 sends all, also after a bad canary")
+	f.BoolVar(&lists, "list", false, "list the repair files that the database knows; with a file or a name, show its steps")
 	r.Throttle.Define(c)
 	defineFileOptions(&ofFile, c)
 	return c

@@ -3,6 +3,7 @@ package cmd
 import (
 	"github.com/spf13/cobra"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -14,10 +15,12 @@ import (
 
 func newReplayThrottle(a *app.App) *cobra.Command {
 	var flags flags.Throttle
+	var callsPerSecond int64
 	c := &cobra.Command{
-		Use: "throttle ID", Short: "Limit how fast an apply or its revert writes rows, also while it runs",
+		Use: "throttle ID", Short: "Limit how fast an apply writes rows and calls providers, also while it runs",
 		Long: "Sets the rows that an apply may write in a second, on all hosts together, and the lag of a replica at " +
-			"which it waits. They hold for state and for statements. The change reaches the next batch, and needs no " +
+			"which it waits. They hold for state and for statements, and for a revert. --calls-per-second bounds its " +
+			"requests to providers. The change reaches the next batch, and needs no " +
 			"approval. A limit that you leave out stays, and 0 lifts one.\n\n" +
 			"The role that writes needs pg_read_all_stats to read the lag. While it cannot, or no replica is " +
 			"connected, an apply with a greatest lag waits and says so.",
@@ -28,16 +31,19 @@ func newReplayThrottle(a *app.App) *cobra.Command {
 			if err := flags.Read(cmd); err != nil {
 				return err
 			}
+			if cmd.Flags().Changed("calls-per-second") {
+				flags.Calls = &callsPerSecond
+			}
 			if !flags.Given() {
 				return exit.AsUsage(bilingual.New(
-					"give --rows-per-second, --max-replica-lag or both",
-					"informe --rows-per-second, --max-replica-lag ou ambos"))
+					"give --rows-per-second, --calls-per-second or --max-replica-lag",
+					"informe --rows-per-second, --calls-per-second ou --max-replica-lag"))
 			}
 			st, err := a.Store(cmd.Context())
 			if err != nil {
 				return err
 			}
-			r, err := st.Throttle(cmd.Context(), args[0], flags.Rows, flags.Lag)
+			r, err := flags.ApplyTo(cmd.Context(), st, replay.Replay{ID: args[0]})
 			if err != nil {
 				return err
 			}
@@ -51,5 +57,6 @@ func newReplayThrottle(a *app.App) *cobra.Command {
 		},
 	}
 	flags.Define(c)
+	c.Flags().Int64Var(&callsPerSecond, "calls-per-second", 0, "make at most this `number` of requests a second (0: no limit)")
 	return c
 }

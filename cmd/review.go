@@ -20,8 +20,8 @@ import (
 
 func newReview(a *app.App) *cobra.Command {
 	c := &cobra.Command{Use: "review", Short: "List, inspect and settle uncertain effects"}
-	c.AddCommand(newReviewList(a), newReviewShow(a), newReviewDecide(a), newReviewUndo(a), newReviewAsk(a),
-		newReviewResend(a), newReviewDiscard(a), newReviewLog(a))
+	c.AddCommand(newReviewList(a), newReviewShow(a), newReviewMatch(a), newReviewDecide(a), newReviewUndo(a),
+		newReviewAsk(a), newReviewResend(a), newReviewDiscard(a), newReviewLog(a))
 	return c
 }
 
@@ -29,7 +29,7 @@ func newReview(a *app.App) *cobra.Command {
 var sorts = map[string]ledger.Sort{"age": ledger.ByAge, "order": ledger.ByOrder, "amount": ledger.ByAmount}
 
 func newReviewList(a *app.App) *cobra.Command {
-	var q ledger.UncertainQuery
+	var filters queueFilters
 	var counts bool
 	var sort string
 	c := &cobra.Command{
@@ -40,11 +40,10 @@ func newReviewList(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			q.Execution, err = service.FindExecution(cmd.Context(), a, q.Execution)
+			q, err := filters.resolve(cmd.Context(), a)
 			if err != nil {
 				return err
 			}
-			q.Reason, q.Reasons = message.Reason(q.Reason), message.Reasons(q.Text)
 			var known bool
 			if q.Sort, known = sorts[sort]; !known {
 				return exit.AsUsage(bilingual.Errorf(
@@ -64,7 +63,7 @@ func newReviewList(a *app.App) *cobra.Command {
 			}
 			defer tellLimit(a, len(list), q.Limit)
 			out := a.Sheet()
-			if isFiltered := q.Kind+q.Reason+q.Execution+q.Text != ""; len(list) == 0 && !a.JSON && isFiltered {
+			if len(list) == 0 && !a.JSON && filters.areGiven() {
 				out.Line(text.Text{
 					"no uncertain effect matches; the whole queue: reprise review list",
 					"nenhum efeito incerto corresponde; a fila inteira: reprise review list",
@@ -113,18 +112,21 @@ func newReviewList(a *app.App) *cobra.Command {
 				"Ask the provider, then: reprise review decide EFFECT confirm|resend|discard --note TEXT",
 				"Pergunte ao provedor, e então: reprise review decide EFEITO confirm|resend|discard --note TEXTO",
 			})
+			if len(list) > 1 {
+				out.Line(text.Text{
+					"For many at once: reprise review match FILE, or review decide with this list's filters",
+					"Para muitos de uma vez: reprise review match ARQUIVO, ou review decide com os filtros desta lista",
+				})
+			}
 			return err
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&q.Kind, "kind", "", "only this `kind` of effect")
-	f.StringVar(&q.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
-	f.StringVar(&q.Execution, "replay", "", "only effects of this `replay`")
-	f.StringVar(&q.Execution, "run", "", "the former name of --replay")
+	filters.define(f)
+	f.StringVar(&filters.query.Execution, "run", "", "the former name of --replay")
 	_ = f.MarkHidden("run")
 	f.StringVar(&sort, "sort", "age", "`column` to sort by: age (oldest first), order (by order id) or amount (largest first)")
-	f.StringVar(&q.Text, "text", "", "only effects with this `text` in key, order, replay or reason; !text: without it")
-	f.IntVar(&q.Limit, "limit", 100, "maximum `number` of effects")
+	f.IntVar(&filters.query.Limit, "limit", 100, "maximum `number` of effects")
 	f.BoolVar(&counts, "counts", false, "count the matching effects by kind and reason")
 	return c
 }

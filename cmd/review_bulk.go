@@ -128,7 +128,9 @@ func (b *bulk) run(cmd *cobra.Command, keys []string) (err error) {
 			return adviseRole(err, "reviewer")
 		}
 	case b.all:
-		err = b.matching(ctx, q)
+		if err = b.matching(ctx, q); err == nil && q.Outcome == "refused" {
+			err = b.warnOfUncertain(ctx, q)
+		}
 	default:
 		err = b.named(ctx, keys)
 	}
@@ -175,6 +177,19 @@ func (b *bulk) matching(ctx context.Context, q query.Effects) error {
 		q.After = &page[len(page)-1]
 		line.Show(b.out.Say(text.Text{"%s: %s {effect|effects}", "%s: %s {efeito|efeitos}"}, b.verdict, b.decided+b.Requested))
 	}
+}
+
+// warnOfUncertain keeps a count of 0 from passing for an empty queue.
+func (b *bulk) warnOfUncertain(ctx context.Context, q query.Effects) error {
+	q.Outcome, q.Limit = "uncertain", 1
+	left, err := b.data.Store.Effects(ctx, q)
+	if len(left) > 0 && !sheet.IsLateFailure(string(left[0].Reason)) {
+		b.warn(b.out.Say(text.Text{
+			`uncertain effects match too, and stay as they are; "reprise review match" and "reprise review decide --all" take those`,
+			`há também efeitos incertos, que ficam como estão; "reprise review match" e "reprise review decide --all" tratam deles`,
+		}))
+	}
+	return err
 }
 
 func (b *bulk) named(ctx context.Context, keys []string) error {

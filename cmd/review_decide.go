@@ -8,6 +8,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/app"
 	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/cmd/internal/sheet"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
@@ -15,12 +16,18 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
+var runnerGoesOn = text.Text{
+	`the runner takes it up: a running "reprise run", or the next "reprise run --once"; in a repair, run its command again`,
+	`o executor o assume: um "reprise run" em execução, ou o próximo "reprise run --once"; num reparo, repita o comando dele`,
+}
+
 func newReviewDecide(a *app.App) *cobra.Command {
 	var d ledger.Decision
 	var seen string
+	var many manyDecisions
 	c := &cobra.Command{
-		Use:   "decide EFFECT confirm|resend|discard",
-		Short: "Settle one uncertain effect, with a note",
+		Use:   "decide [EFFECT] confirm|resend|discard",
+		Short: "Settle one uncertain effect or many, with a note",
 		Long: "Settles an effect whose outcome is unknown.\n\n" +
 			"  confirm  it was sent: nothing more is sent; also for an effect that counts as refused\n" +
 			"  resend   it was not sent: a runner sends it once more\n" +
@@ -30,23 +37,32 @@ func newReviewDecide(a *app.App) *cobra.Command {
 			"With --seen the decision is refused if the row has changed since you saw it; without --seen it applies to the current " +
 			"row. A row can be decided once no call can be in flight. --force decides earlier and is recorded: a call in flight " +
 			"may then be repeated.\n\nconfirm --receipt records what a refund or another later effect needs to name this one, " +
-			"also for an effect that is done already.",
-		Example: "  reprise review decide ev-17:notificar-vendedor confirm --note \"seller shows the message\"",
-		Args:    cobra.ExactArgs(2),
+			"also for an effect that is done already.\n\n" +
+			"With --all or with filters in place of EFFECT, it decides each effect that \"review list\" shows under the same " +
+			"filters. It leaves those that need a receipt, and does not resend those that may be unwanted or outdated.",
+		Example: "  reprise review decide ev-17:notificar-vendedor confirm --note \"seller shows the message\"\n" +
+			"  reprise review decide resend --kind mail --reason \"answer 503\" --dry-run",
+		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			verdict, ok := map[string]ledger.Verdict{
 				"confirm": ledger.Confirm, "resend": ledger.Resend, "discard": ledger.Discard,
 				string(ledger.Confirm): ledger.Confirm, string(ledger.Resend): ledger.Resend,
 				string(ledger.Discard): ledger.Discard,
-			}[args[1]]
+			}[args[len(args)-1]]
 			if !ok {
 				return exit.AsUsage(bilingual.Errorf(
 					"decision %q: confirm, resend or discard",
 					"decisão %q: confirm, resend ou discard",
-					args[1],
+					args[len(args)-1],
 				))
 			}
 			d.Key, d.Verdict, d.Origin = args[0], verdict, app.Origin(a.Version)
+			if many.areMeant() || len(args) == 1 {
+				if err := many.check(cmd, args, d); err != nil {
+					return err
+				}
+				return many.run(cmd.Context(), a, d)
+			}
 			l, err := a.Ledger(cmd.Context())
 			if err != nil {
 				return err
@@ -126,10 +142,10 @@ func newReviewDecide(a *app.App) *cobra.Command {
 				out.Line(whichKeyResendHas(standing.IsOfRepairFile))
 			}
 			if verdict == ledger.Resend {
-				out.Line(text.Text{
-					"the runner takes it up: a running \"reprise run\", or the next \"reprise run --once\"; in a repair, run its command again",
-					"o executor o assume: um \"reprise run\" em execução, ou o próximo \"reprise run --once\"; num reparo, repita o comando dele",
-				})
+				out.Line(runnerGoesOn)
+			}
+			if verdict == ledger.Confirm && d.Receipt == "" {
+				return warnOfReceipt(cmd.Context(), service.Service{Store: store, Ledger: l, App: a}, d.Key)
 			}
 			return nil
 		},
@@ -139,5 +155,6 @@ func newReviewDecide(a *app.App) *cobra.Command {
 	f.StringVar(&d.Receipt, "receipt", "", "with confirm: the provider's `id` for the effect, or its answer as a JSON object")
 	f.StringVar(&seen, "seen", "", "`version` of the row that you saw, as review show prints it")
 	f.BoolVar(&d.Force, "force", false, "decide while a call may still be in flight")
+	many.define(f)
 	return c
 }

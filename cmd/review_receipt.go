@@ -9,9 +9,12 @@ import (
 
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
 	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
 )
 
 // checkReceipt refuses a receipt that no request would get.
@@ -39,4 +42,17 @@ func checkReceipt(ctx context.Context, a *app.App, l *ledger.Ledger, d ledger.De
 			"%s tem o recibo do próprio provedor, %s: %w", d.Key, string(own), replay.ErrNotAllowed)
 	}
 	return nil
+}
+
+// warnOfReceipt follows a confirmation without a receipt. Scripts have always been able to give it later, so this only
+// warns.
+func warnOfReceipt(ctx context.Context, data service.Service, key string) error {
+	needsReceipt, err := data.ReceiptNeeds(ctx)
+	if _, kind, _ := ledger.SplitKey(key); err == nil && needsReceipt(kind) {
+		data.App.Sheet().Line(text.Text{
+			"warning: a later step waits for its receipt; give it with: reprise review decide %s confirm --receipt ID --note TEXT",
+			"atenção: um passo seguinte espera o recibo; informe-o com: reprise review decide %s confirm --receipt ID --note TEXTO",
+		}, console.ShellWord(key))
+	}
+	return err
 }

@@ -44,6 +44,9 @@ type UncertainEffect struct {
 	LookUps                       int
 	Content                       json.RawMessage // the content that was, or was about to be, sent
 	Order, Amount                 string          // sort keys; see [Ledger.Uncertain]
+
+	// IsRefused is only ever set for a query with another [QueueSet]. Reason is then that of the refusal.
+	IsRefused bool `json:",omitempty"`
 }
 
 // Occurrence is a log line about an effect, written for everything but plain success.
@@ -91,6 +94,30 @@ type UncertainQuery struct {
 	After     *Cursor
 	Limit     int // 0: 100
 	Backwards bool
+
+	Set QueueSet
+	// Search has the terms that must all hold. They are looked for in Text's places, and in the content, the request's
+	// context and the provider's answer. Case does not matter.
+	Search []SearchTerm
+	// CountsAnswers parts the counts by [UncertainCount.Answer]. Answer selects the effects with one, unless it is nil.
+	CountsAnswers bool
+	Answer        *string
+}
+
+// QueueSet says which effects a query of the review queue is about.
+type QueueSet string
+
+// The sets. A refused effect that nothing wants any more is in none.
+const (
+	OnlyUncertain       QueueSet = ""
+	OnlyRefused         QueueSet = "refused"
+	UncertainAndRefused QueueSet = "both"
+)
+
+// SearchTerm holds for an effect that has any of its texts, or, if it is negated, none of them.
+type SearchTerm struct {
+	Texts     []string
+	IsNegated bool
 }
 
 // UncertainCount is the size of one group of the review queue.
@@ -98,6 +125,10 @@ type UncertainCount struct {
 	Kind, Reason string
 	Effects      int64
 	Oldest       time.Time // when the oldest of them became uncertain
+
+	IsRefused bool `json:",omitempty"`
+	// Answer is the code of the provider's answer, or else its text without ids. It is set only on request.
+	Answer string `json:",omitempty"`
 }
 
 // Cursor is a position in the review queue.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -25,91 +26,20 @@ const uncertainColumns = `
         - clock_timestamp()))::float8,
     consultar_em, consultas, conteudo::text`
 
-// queueFilter is the filter of the review queue. $2 kind, $3 execution, $4 reason, $5 text: "" matches all, and a "!"
-// before the text selects what does not match. $6: reasons that match the text too.
-const queueFilter = `
-    ($2::text = '' or tipo_efeito = $2) and ($3::text = '' or execucao_id = $3)
-    and ($4::text = '' or motivo = $4)
-    and ($5::text in ('', '!') or (
-        position(ltrim($5, '!') in concat_ws(E'\n', chave, execucao_id, motivo, pedido)) > 0
-        or coalesce(motivo, '') = any($6::text[]) is true
-        or evento_id in (select id from evento_arquivado where pedido_id = ltrim($5, '!'))) <> starts_with($5, '!'))`
-
-// sortColumns are the sort keys of the queue. $10: the measure of amounts.
-const sortColumns = `, coalesce(pedido, ''), efeito_valor(conteudo, $10)::text`
-
-// Pages of the review queue, in index order. $7 and $8: the last row of the page before; $9: how many.
-const (
-	byAgeSQL = `
-select ` + uncertainColumns + sortColumns + `
-from efeito_aplicado
-where estado = 'incerto' and` + queueFilter + `
-  and (atualizado_em, chave) > ($7::timestamptz, $8::text)
-order by atualizado_em, chave limit $9`
-
-	byAgeBackwardsSQL = `
-select ` + uncertainColumns + sortColumns + `
-from efeito_aplicado
-where estado = 'incerto' and` + queueFilter + `
-  and (atualizado_em, chave) < ($7::timestamptz, $8::text)
-order by atualizado_em desc, chave desc limit $9`
-
-	byOrderSQL = `
-select ` + uncertainColumns + sortColumns + `
-from efeito_aplicado
-where estado = 'incerto' and` + queueFilter + `
-  and (coalesce(pedido, '') collate "C", chave collate "C") > ($7::text, $8::text)
-order by coalesce(pedido, '') collate "C", chave collate "C" limit $9`
-
-	byOrderBackwardsSQL = `
-select ` + uncertainColumns + sortColumns + `
-from efeito_aplicado
-where estado = 'incerto' and` + queueFilter + `
-  and (coalesce(pedido, '') collate "C", chave collate "C") < ($7::text, $8::text)
-order by coalesce(pedido, '') collate "C" desc, chave collate "C" desc limit $9`
-
-	byAmountSQL = `
-select ` + uncertainColumns + sortColumns + `
-from efeito_aplicado
-where estado = 'incerto' and` + queueFilter + `
-  and (efeito_valor(conteudo, $10), chave collate "C") < ($7::text::numeric, $8::text)
-order by efeito_valor(conteudo, $10) desc, chave collate "C" desc limit $9`
-
-	byAmountBackwardsSQL = `
-select ` + uncertainColumns + sortColumns + `
-from efeito_aplicado
-where estado = 'incerto' and` + queueFilter + `
-  and (efeito_valor(conteudo, $10), chave collate "C") > ($7::text::numeric, $8::text)
-order by efeito_valor(conteudo, $10), chave collate "C" limit $9`
-)
-
 const uncertainByKeySQL = `
 select ` + uncertainColumns + ` from efeito_aplicado where estado = 'incerto' and chave = $2`
 
-// The limit comes before the filters, so that a rare match does not cost a scan of the whole queue.
-const countUncertainSQL = `
-select tipo_efeito, coalesce(motivo, ''), count(*), min(atualizado_em)
-from (select tipo_efeito, motivo, atualizado_em, execucao_id, chave, evento_id, pedido from efeito_aplicado
-      where estado = 'incerto' order by atualizado_em, chave limit $1) e
-where` + queueFilter + `
-group by 1, 2 order by 1, 2`
+var refusedByKeySQL = `select ` + uncertainColumns + ` from (` + refusedSet.rows + `) e where chave = $2`
 
 const occurrencesSQL = `
 select id, chave, execucao_id, tipo, detalhe, resposta::text, criado_em
 from (select * from efeito_ocorrencia where chave = $1 order by id desc limit $2) o order by id`
 
-// queueSQL maps a sort order, and whether the page is read backwards, to its statement.
-var queueSQL = map[Sort]map[bool]string{
-	ByAge:    {false: byAgeSQL, true: byAgeBackwardsSQL},
-	ByOrder:  {false: byOrderSQL, true: byOrderBackwardsSQL},
-	ByAmount: {false: byAmountSQL, true: byAmountBackwardsSQL},
-}
-
 // last sorts behind all keys.
 const last = "\U0010FFFF"
 
-// place returns the statement of a page of the queue and its start.
-func (q *UncertainQuery) place() (sql string, from []any) {
+// start returns the sort keys after which a page of the queue begins.
+func (q *UncertainQuery) start() (from []any) {
 	switch {
 	case q.Sort == ByOrder && q.After != nil:
 		from = []any{q.After.Order, q.After.Key}
@@ -130,18 +60,17 @@ func (q *UncertainQuery) place() (sql string, from []any) {
 	default:
 		from = []any{time.Time{}, ""}
 	}
-	return queueSQL[q.Sort][q.Backwards], from
+	return from
 }
 
 // Uncertain returns a page of the review queue; with q.Backwards the page before the cursor, nearest first.
 func (l *Ledger) Uncertain(ctx context.Context, q UncertainQuery) ([]UncertainEffect, error) {
-	sql, from := q.place()
 	limit := q.Limit
 	if limit <= 0 {
 		limit = 100
 	}
-	args := append([]any{microseconds(l.SweepAge), q.Kind, q.Execution, q.Reason, q.Text, q.Reasons}, from...)
-	page, err := collectPage(ctx, l, sql, scanQueued, append(args, limit, q.Measure)...)
+	args := slices.Concat([]any{microseconds(l.SweepAge)}, q.filterArguments(), q.start(), []any{limit, q.Measure})
+	page, err := collectPage(ctx, l, q.pageSQL(), scanQueued, args...)
 	if err != nil {
 		return nil, fmt.Errorf("read the review queue: %w", err)
 	}
@@ -157,12 +86,23 @@ func (l *Ledger) UncertainByKey(ctx context.Context, key string) (e UncertainEff
 	return rows[0], true, nil
 }
 
+// RefusedByKey is [Ledger.UncertainByKey] for a refused effect that is still wanted.
+func (l *Ledger) RefusedByKey(ctx context.Context, key string) (e UncertainEffect, found bool, err error) {
+	rows, err := collect(ctx, l, refusedByKeySQL, scanUncertain, microseconds(l.SweepAge), key)
+	if err != nil || len(rows) == 0 {
+		return e, false, wrap(err, "read %s", key)
+	}
+	rows[0].IsRefused = true
+	return rows[0], true, nil
+}
+
 func scanUncertain(rows pgx.CollectableRow) (UncertainEffect, error) { return scanAll(rows) }
 
 func scanQueued(rows pgx.CollectableRow) (UncertainEffect, error) {
 	var order, amount string
-	e, err := scanAll(rows, &order, &amount)
-	e.Order, e.Amount = order, amount
+	var isRefused bool
+	e, err := scanAll(rows, &order, &amount, &isRefused)
+	e.Order, e.Amount, e.IsRefused = order, amount, isRefused
 	return e, err
 }
 
@@ -187,9 +127,9 @@ func scanAll(rows pgx.CollectableRow, more ...any) (UncertainEffect, error) {
 // UncertainCounts counts the matching effects of the review queue by kind and reason, and ignores q's page. In a queue
 // of more than 100,000 it counts the oldest 100,000.
 func (l *Ledger) UncertainCounts(ctx context.Context, q UncertainQuery) ([]UncertainCount, error) {
-	counts, err := collect(ctx, l, countUncertainSQL, func(rows pgx.CollectableRow) (c UncertainCount, err error) {
-		return c, rows.Scan(&c.Kind, &c.Reason, &c.Effects, &c.Oldest)
-	}, countLimit, q.Kind, q.Execution, q.Reason, q.Text, q.Reasons)
+	counts, err := collect(ctx, l, q.countSQL(), func(rows pgx.CollectableRow) (c UncertainCount, err error) {
+		return c, rows.Scan(&c.Kind, &c.Reason, &c.IsRefused, &c.Answer, &c.Effects, &c.Oldest)
+	}, append([]any{countLimit}, q.filterArguments()...)...)
 	return counts, wrap(err, "count the review queue")
 }
 

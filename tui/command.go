@@ -44,6 +44,7 @@ var commands = []command{
 	},
 	{[]string{"approve", "aprovar"}, "approve [ID [NAME]]", text.CommandApprove},
 	{[]string{"revert", "reverter"}, "revert [ID]", text.CommandRevert},
+	{[]string{"throttle", "limitar"}, "throttle", text.Text{"slow the apply's rows and calls", "limitar linhas e chamadas da aplicação"}},
 	{[]string{"now", "agora"}, "now [TASK]", text.CommandRunNow},
 	{[]string{"export", "exportar"}, "export csv|json FILE", text.CommandExport},
 	{[]string{"explain", "explicar"}, "explain [ORDER]", text.CommandExplain},
@@ -54,6 +55,7 @@ var commands = []command{
 		"confirm resend discard",
 		text.CommandDecide,
 	},
+	{[]string{"match", "conferir"}, "match FILE", text.Text{"settle the queue by a provider's list", "resolver a fila pela lista do provedor"}},
 	{[]string{"hide", "ocultar"}, "hide [COLUMN]", text.CommandHide},
 	{
 		[]string{"save", "filter", "forget", "salvar", "filtro", "esquecer"},
@@ -75,6 +77,7 @@ var canonical = map[string]string{
 	"tipo": "kind", "motivo": "reason", "execucao": "run", "confirmar": "confirm",
 	"reenviar": "resend", "descartar": "discard", "desfazer": "undo", "consultar": "ask",
 	"ocultar": "hide", "salvar": "save", "filtro": "filter", "esquecer": "forget",
+	"limitar": "throttle", "conferir": "match",
 	"parar": "stop", "suspender": "lift",
 	"idioma": "language", "ajuda": "help", "sair": "quit", "q": "quit",
 }
@@ -130,6 +133,8 @@ func (a *app) run(line string) tea.Cmd {
 		return a.compare(strings.Fields(arg))
 	case "export": // a command of the diff, from any screen
 		a.show(screen.Diff, "")
+	case "match":
+		a.show(screen.Review, "")
 	}
 	if c, ok := a.screen().(screen.Commander); ok {
 		if cmd, known := c.Command(name, arg); known {
@@ -170,7 +175,7 @@ func (a *app) control(name, arg string) tea.Cmd {
 		return action.Queue(a.env, a.opts.Data)
 	case "now":
 		return action.RunNow(a.env, a.opts.Data, arg)
-	case "pause", "resume", "cancel", "approve", "revert":
+	case "pause", "resume", "cancel", "approve", "revert", "throttle":
 	default:
 		return a.env.Tell(toast.Warn, text.UnknownCommand, text.Clean(name))
 	}
@@ -184,6 +189,8 @@ func (a *app) control(name, arg string) tea.Cmd {
 		return action.Resume(a.env, a.opts.Data, r)
 	case name == "cancel":
 		return action.Cancel(a.env, a.opts.Data, r)
+	case name == "throttle":
+		return action.Throttle(a.env, a.opts.Data, r)
 	case name == "revert":
 		return action.Revert(a.env, a.opts.Data, r)
 	}

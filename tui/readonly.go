@@ -3,9 +3,12 @@ package tui
 import (
 	"context"
 
+	"reprise.dev/reprise/batch/match"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/screen/repair"
 	"reprise.dev/reprise/tui/screen/schedule"
 )
 
@@ -50,4 +53,31 @@ func (w watching) Verdicts(ctx context.Context, newest int) ([]replay.Verdict, e
 		return h.Verdicts(ctx, newest)
 	}
 	return nil, nil
+}
+
+// The methods below are no part of [Data] either.
+
+func (w watching) Repairs(ctx context.Context, names ...string) ([]status.Repair, error) {
+	if source, ok := w.Data.(repair.Source); ok {
+		return source.Repairs(ctx, names...)
+	}
+	return nil, nil
+}
+
+func (w watching) Repair(ctx context.Context, name string) (status.Repair, error) {
+	if source, ok := w.Data.(repair.Source); ok {
+		return source.Repair(ctx, name)
+	}
+	return status.Repair{}, replay.ErrNotFound
+}
+
+func (w watching) RepairRows(ctx context.Context, name string, after *status.RepairRow, most int) ([]status.RepairRow, error) {
+	if source, ok := w.Data.(repair.Source); ok {
+		return source.RepairRows(ctx, name, after, most)
+	}
+	return nil, nil
+}
+
+func (watching) MatchList(context.Context, string) (match.Preview, error) {
+	return match.Preview{}, errWatching
 }

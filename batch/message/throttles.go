@@ -9,6 +9,7 @@ import (
 const (
 	rowsBusy         Code = "linhas-ocupadas"
 	rowRateUsedUp    Code = "ritmo-de-linhas"
+	callRateUsedUp   Code = "ritmo-de-chamadas"
 	replicaLags      Code = "replica-atrasada"
 	replicaCatchesUp Code = "replica-alcancando"
 	noReplica        Code = "sem-replica"
@@ -39,6 +40,10 @@ var throttles = catalogue{
 	rowRateUsedUp: counts(
 		Words{"throttled to {n} row a second", "limitado a {n} linha por segundo"},
 		Words{"throttled to {n} rows a second", "limitado a {n} linhas por segundo"},
+	),
+	callRateUsedUp: counts(
+		Words{"throttled to {n} call a second", "limitado a {n} chamada por segundo"},
+		Words{"throttled to {n} calls a second", "limitado a {n} chamadas por segundo"},
 	),
 	replicaLags: says(
 		"throttled: replica {replica} is {atraso} behind, and {limite} is allowed",
@@ -101,6 +106,9 @@ func RowsBusy(table string, keys []string) Message {
 
 // RowRateUsedUp: a replay has written as many rows as its rate allows so far.
 func RowRateUsedUp(rows int64) Message { return say(rowRateUsedUp, Args{"n": rows}) }
+
+// CallRateUsedUp says that an apply has made as many calls as its rate allows so far.
+func CallRateUsedUp(calls int64) Message { return say(callRateUsedUp, Args{"n": calls}) }
 
 // ReplicaLags: a replica is further behind than a replay allows.
 func ReplicaLags(replica string, lag, most time.Duration) Message {

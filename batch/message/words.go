@@ -121,7 +121,7 @@ var vocabulary = map[Word]Words{
 	"pendente":                {"pending", "pendente"},
 	"disse-nao":               {"said no", "disse não"},
 	"nao-entendida":           {"not understood", "não entendida"},
-	"abandonada":              {"process died", "processo morreu"},
+	"abandonada":              {"result lost", "resultado perdido"},
 	"restaurado":              {"database restored", "banco restaurado"},
 	"sem-registro":            {"in no source", "em nenhuma fonte"},
 	"falhou-depois":           {"failed later", "falhou depois"},
@@ -186,6 +186,9 @@ func (w Word) Known() bool {
 
 // Reason returns the stored reason for its name in any language, or for itself.
 func Reason(said string) string {
+	if slices.Contains(formerAbandoned[:], said) {
+		return "abandonada"
+	}
 	for code := range explanations {
 		if words := vocabulary[code]; slices.Contains(words[:], said) {
 			return string(code)
@@ -196,6 +199,9 @@ func Reason(said string) string {
 	}
 	return said
 }
+
+// formerAbandoned are words that scripts may still give for a reservation without a result.
+var formerAbandoned = Words{"process died", "processo morreu"}
 
 // withStatus returns the stored reason for a name such as "answer 422"; "" for other names.
 func withStatus(said string) string {
@@ -219,7 +225,11 @@ func Reasons(text string) []string {
 		codes = append(codes, code)
 	}
 	for code := range explanations {
-		if words := vocabulary[code]; strings.Contains(strings.ToLower(words[0]+"\n"+words[1]), text) {
+		words := vocabulary[code]
+		if code == "abandonada" {
+			words[1] += "\n" + strings.Join(formerAbandoned[:], "\n")
+		}
+		if strings.Contains(strings.ToLower(words[0]+"\n"+words[1]), text) {
 			codes = append(codes, string(code))
 		}
 	}
@@ -306,7 +316,10 @@ var explanations = map[Word]Words{
 		"the program that reads the provider's answers failed on this one",
 		"o programa que lê as respostas do provedor falhou com esta",
 	},
-	"abandonada": {"the process that was sending it died", "o processo que enviava morreu"},
+	"abandonada": {
+		"no result was stored, as after a crash or a lost database; the request may well have arrived",
+		"nenhum resultado foi gravado, como após uma queda ou sem o banco; a chamada pode bem ter chegado",
+	},
 	"restaurado": {
 		"it may have been sent before the database was restored or failed over",
 		"pode ter sido enviado antes de o banco ser restaurado ou trocado",

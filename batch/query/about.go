@@ -42,20 +42,28 @@ func (a About) Instead() *Outdated {
 // newest is how many replays are searched for one that covers an event: older ones say little about the present.
 const newest = 200
 
+// replacedCode is the SQL condition that a replay r ran under other code than a runner has seen last.
+const replacedCode = ` ((
+	select codigo from mudanca where manipulador = r.manipulador and vista_em <= r.planejado_em and erro is null
+	order by numero desc limit 1) <> (
+	select codigo from mudanca where manipulador = r.manipulador and substituida_em is null limit 1)) is true`
+
 // aboutSQL searches the newest replays for a finished one that covers the event and knows the kind. $1: keys; $2, $3,
 // $4: the effects that they correct, or themselves, with events and kinds; $5: how many replays.
 const aboutSQL = `
 	with ended as materialized (
-		select id, faixa, politica, criado_em, terminado_em from (
+		select id, faixa, politica, criado_em, terminado_em, manipulador, planejado_em, significado from (
 			select * from reprocessamento order by criado_em desc limit $5) n
 		where estado in ('concluido', 'parcial'))
 	select k.key, coalesce(a.pedido_id, '') as order, d.execucao_id as replay, r.terminado_em as at,
+		coalesce(r.manipulador, '') as handler, case when d.chave is not null then r.significado end as meaning,
+		d.chave is not null and (` + Doubted + ` or` + replacedCode + `) as has_other_code,
 		d.enviaria as content, d.enviaria is not distinct from nullif(f.conteudo, 'null') as same,
 		case when exists (select from efeito_espera_execucoes()) then efeito_espera_atras(k.key) else 0 end as behind
 	from unnest($1::text[], $2::text[], $3::text[], $4::text[]) with ordinality k(key, original, event, kind, n)
 		left join evento_arquivado a on a.id = k.event
 		left join lateral (
-			select id, terminado_em from ended e where e.faixa @> a.posicao and e.politica ? k.kind
+			select * from ended e where e.faixa @> a.posicao and e.politica ? k.kind
 			order by criado_em desc, id limit 1) r on true
 		left join reprocessamento_divergencia d on d.execucao_id = r.id and d.chave = k.original
 		left join lateral (select conteudo from efeito_aplicado where chave = k.key limit 1) f on true
@@ -68,6 +76,16 @@ type aboutRow struct {
 	Content    json.RawMessage
 	Same       bool
 	Behind     int64
+
+	Handler      string
+	Meaning      replay.Meaning
+	HasOtherCode bool
+}
+
+// isOfPresentCode is false for a figure of code that is replaced or in doubt, which nobody may take for the truth.
+func (s *Reader) isOfPresentCode(row aboutRow) bool {
+	differences := row.Meaning.Differences(s.meanings[row.Handler])
+	return !row.HasOtherCode && !slices.ContainsFunc(differences, replay.Difference.OfCode)
 }
 
 // measures maps each kind of effect to the measure of its handler's state.
@@ -119,7 +137,7 @@ func (s *Reader) Truth(ctx context.Context, keys, originals []string) ([]About, 
 			Key: r.Key, Order: r.Order, Measure: measures[kinds[i]], same: r.Same, Behind: r.Behind,
 			Corrects: keys[i] != originals[i], SentKey: sent[r.Key].Last(),
 		}
-		if r.Replay != nil && r.At != nil {
+		if r.Replay != nil && r.At != nil && s.isOfPresentCode(r) {
 			list[i].Now = &Outdated{Replay: *r.Replay, At: *r.At, Content: r.Content}
 		}
 	}

@@ -28,13 +28,14 @@ const (
 	replayCountSQL = `select count(*), count(*) from (select from reprocessamento order by criado_em desc, id limit $1) r`
 	replayMatchSQL = `
 	select count(*) filter (where` + replayMatches + `), count(*)
-	from (select id, manipulador, estado, modo, pedido_por, aprovado_por from reprocessamento order by criado_em desc, id limit $1) r`
+	from (select id, manipulador, estado, modo, pedido_por, aprovado_por, posicao_ate, criado_em
+		from reprocessamento order by criado_em desc, id limit $1) r`
 	firingCountSQL = `select count(*), count(*) from (select from agenda_disparo order by previsto_para desc, tarefa limit $1) a`
 )
 
 // ReplayCount counts the matching replays, and ignores q's page.
 func (s *Reader) ReplayCount(ctx context.Context, q Replays) (Count, error) {
-	if q.Text == "" {
+	if q.Text == "" && !q.FoldsRepairs {
 		return s.count(ctx, "replays", replayCountSQL)
 	}
 	return s.count(ctx, "replays", replayMatchSQL, q.args()...)

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/db"
@@ -39,6 +40,13 @@ type Standing struct {
 
 	ApplyPaused bool
 	ApplyEnded  bool // by a cancellation or a revert
+}
+
+// MayBeUnwanted reports whether a resend could repeat the effect under another key, or send what was called off. Only
+// a person who looks at this very effect may resend it.
+func (s Standing) MayBeUnwanted() bool {
+	isWithdrawn := s.Withdrawn != "" || strings.HasPrefix(string(s.Reason), string(message.Withdrawn))
+	return isWithdrawn || s.ApplyEnded || s.MayBeCoveredBy != ""
 }
 
 // Waits reports whether the effect is still to be sent, and no call is in flight.

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
@@ -43,7 +44,7 @@ const replayColumns = laterColumns + storedColumns
 // laterColumns are missing from [SelectReplaysSQL], because its text is released. They matter only for an apply.
 const laterColumns = repairedColumn + `
 	linhas_por_segundo as rows_per_second, atraso_maximo as max_replica_lag, revertendo as reverting,
-	pedidos_excluidos as left_out,`
+	pedidos_excluidos as left_out, chamadas_por_segundo as calls_per_second,`
 
 const storedColumns = `
 	id, manipulador as handler, modo as mode, estado as state, janela_de as window_from, janela_ate as window_to,
@@ -131,6 +132,7 @@ type replayRow struct {
 	Reverted                int64
 	Reverting, Repaired     bool
 	RowsPerSecond           int64
+	CallsPerSecond          int64
 	MaxReplicaLag           time.Duration
 	Meaning                 replay.Meaning
 	Experiment              []byte
@@ -156,7 +158,9 @@ func (w replayRow) replay() replay.Replay {
 		RevertedAt: w.RevertedAt, RevertedBy: w.RevertedBy, Reverted: w.Reverted,
 		FinishedAt: w.FinishedAt, UpdatedAt: w.UpdatedAt, Meaning: w.Meaning, Experiment: w.Experiment,
 		Verdict: w.Verdict, Repaired: w.Repaired, Reverting: w.Reverting,
-		Throttle: replay.Throttle{RowsPerSecond: w.RowsPerSecond, MaxReplicaLag: w.MaxReplicaLag},
+		Throttle: replay.Throttle{
+			RowsPerSecond: w.RowsPerSecond, MaxReplicaLag: w.MaxReplicaLag, CallsPerSecond: w.CallsPerSecond,
+		},
 	}
 }
 
@@ -197,6 +201,8 @@ type Replays struct {
 
 	Before time.Time // zero: start with the newest
 	Limit  int       // 0: 50
+	// FoldsRepairs leaves only the newest of the inner replays of each repair file.
+	FoldsRepairs bool
 }
 
 func (q Replays) args() []any {
@@ -207,20 +213,24 @@ func (q Replays) args() []any {
 	for i, m := range q.Modes {
 		modes[i] = string(m)
 	}
-	return []any{strings.ToLower(q.Text), states, modes}
+	return []any{strings.ToLower(q.Text), states, modes, q.FoldsRepairs, int64(logrange.First)}
 }
 
-// replayMatches selects replays that match the text $2, or have one of the states $3 or of the modes $4.
+// replayMatches selects replays that match the text $2, or have one of the states $3 or of the modes $4. With $5,
+// it takes only the newest of a handler among those below the position $6.
 const replayMatches = ` (
 	$2 in ('', '!') or (
 		position(ltrim($2, '!') in lower(concat_ws(E'\n', id, manipulador, estado, modo, pedido_por, aprovado_por))) > 0
-		or estado = any($3::text[]) or modo = any($4::text[])) <> starts_with($2, '!'))`
+		or estado = any($3::text[]) or modo = any($4::text[])) <> starts_with($2, '!'))
+	and (($5::boolean and posicao_ate < $6::bigint) is not true or not exists (
+		select from reprocessamento newer
+		where newer.manipulador = r.manipulador and (newer.criado_em, newer.id) > (r.criado_em, r.id)))`
 
 // The search for rare matches is bounded.
 const replaysSQL = `
 	select ` + replayColumns + `
-	from (select * from reprocessamento where criado_em < $5 order by criado_em desc, id limit $1) r
-	where` + replayMatches + ` order by criado_em desc, id limit $6`
+	from (select * from reprocessamento where criado_em < $7 order by criado_em desc, id limit $1) r
+	where` + replayMatches + ` order by criado_em desc, id limit $8`
 
 // Replays lists replays, newest first. It examines at most CountLimit replays.
 func (s *Reader) Replays(ctx context.Context, q Replays) ([]replay.Replay, error) {

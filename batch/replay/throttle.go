@@ -7,4 +7,6 @@ import "time"
 type Throttle struct {
 	RowsPerSecond int64         `json:",omitempty"` // of all hosts together; a row and its child rows count as one
 	MaxReplicaLag time.Duration `json:",omitempty"` // no row is written while a replica is further behind
+	// CallsPerSecond bounds the requests to providers, beside the rate that each provider has of its own.
+	CallsPerSecond int64 `json:",omitempty"`
 }

@@ -26,7 +26,7 @@ type effectCall struct {
 	remainingTries int
 	// usesPermit says that the call counts towards the replay's limit of effects.
 	usesPermit bool
-	// admission is that of the apply's throttle, if the provider is a statement.
+	// admission is that of the apply's throttle. A statement corrects it by the rows that it has written.
 	admission throttle.Admission
 }
 

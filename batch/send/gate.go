@@ -185,8 +185,8 @@ func (d *callDispatcher) assignLanes(ready []*effectTask) {
 func (d *callDispatcher) startNextCall(lane *providerLane, provider Provider) {
 	work := d.work
 
-	// Guard 13: The apply's throttle must allow a statement. The provider's concurrency, rate, sending hours and circuit
-	// breaker must allow a call.
+	// Guard 13: The apply's throttle must allow the statement or the request. The provider's concurrency, rate,
+	// sending hours and circuit breaker must allow a call.
 	admission, mayStart := d.awaitThrottle(lane)
 	if !mayStart {
 		return

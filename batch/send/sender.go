@@ -61,7 +61,7 @@ type Sender struct {
 	closures sync.Map
 	// blockerScans remembers how far each queue has been searched for effects whose blockers are gone.
 	blockerScans sync.Map
-	// pacers has the pacer of each apply with statements.
+	// pacers has a pacer for each [pacedWork].
 	pacers sync.Map
 	// statements has the parsed statement of each provider that has sent a correction.
 	statements      sync.Map

@@ -17,14 +17,16 @@ const (
 	longestLagWait = time.Minute
 )
 
-// awaitThrottle waits until the throttle of an apply lets the lane's next statement write. It reports false if no call
-// may start now. Other providers and the live consumer have no throttle.
+// awaitThrottle waits until the throttle of an apply lets the lane's next statement write, or its next request leave.
+// It reports false if no call may start now. The live consumer has no throttle.
 func (d *callDispatcher) awaitThrottle(lane *providerLane) (admission throttle.Admission, mayStart bool) {
-	statement, isStatement := d.Providers[lane.name].(statementProvider)
-	if !isStatement || !statement.Commits() || d.work.Live {
+	provider, isConfigured := d.Providers[lane.name]
+	if !isConfigured || d.work.Live {
 		return admission, true
 	}
-	admission, err := d.pacerOf(d.work.Execution).Admit(d.acquireCtx)
+	statement, isStatement := provider.(statementProvider)
+	pacer := d.pacerOf(pacedWork{execution: d.work.Execution, isOfRows: isStatement && statement.Commits()})
+	admission, err := pacer.Admit(d.acquireCtx)
 	switch {
 	case err == nil && admission.Held.IsZero():
 		return admission, true
@@ -49,11 +51,21 @@ func (d *callDispatcher) awaitThrottle(lane *providerLane) (admission throttle.A
 	return admission, false
 }
 
+// pacedWork names the rows of an apply, or its requests. Each has a rate of its own.
+type pacedWork struct {
+	execution string
+	isOfRows  bool
+}
+
 // pacerOf returns the pacer that all partitions of an apply share in this process.
-func (s *Sender) pacerOf(execution string) *throttle.Pacer {
-	pacer, isKnown := s.pacers.Load(execution)
+func (s *Sender) pacerOf(work pacedWork) *throttle.Pacer {
+	pacer, isKnown := s.pacers.Load(work)
 	if !isKnown {
-		pacer, _ = s.pacers.LoadOrStore(execution, throttle.New(s.Pool).Pacer(execution))
+		gate := throttle.OfCalls(s.Pool)
+		if work.isOfRows {
+			gate = throttle.New(s.Pool)
+		}
+		pacer, _ = s.pacers.LoadOrStore(work, gate.Pacer(work.execution))
 	}
 	return pacer.(*throttle.Pacer)
 }

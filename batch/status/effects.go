@@ -20,6 +20,15 @@ const uncertainSQL = `
 		where estado = 'incerto' order by atualizado_em, chave limit $1) e
 	group by 1, 2 order by 3 desc, 2`
 
+const matchCommand = "reprise review match FILE"
+
+func commandForUncertain(effects int64) string {
+	if effects > 1 {
+		return matchCommand
+	}
+	return "reprise review list"
+}
+
 // uncertain counts the uncertain effects, separately for those that wait for a person and those with a pending look-up.
 func (r *reader) uncertain(ctx context.Context) error {
 	type group struct {
@@ -50,6 +59,10 @@ func (r *reader) uncertain(ctx context.Context) error {
 	all := toDecide.Count + inQuestion.Count
 	toDecide.What = bounded(message.Uncertain(toDecide.Count), all)
 	inQuestion.What = bounded(message.Asked(inQuestion.Count), all)
+	if toDecide.Count > 1 {
+		toDecide.Details = append(toDecide.Details, inBothLanguages(
+			"the provider's list settles many at once: %s", "a lista do provedor resolve muitos de uma vez: %s", matchCommand))
+	}
 	if toDecide.Count > 0 {
 		r.need(toDecide)
 	}

@@ -68,7 +68,7 @@ func (r *reader) unprovenRepairs(ctx context.Context) error {
 		if isNamed || (isActive && !hasNamedRows(stored)) {
 			continue
 		}
-		details, err := r.openRowsOfRepair(ctx, repair.Name, stored)
+		details, err := openRowsOfRepair(ctx, r.from, repair.Name, stored)
 		if err != nil {
 			return err
 		}
@@ -120,7 +120,7 @@ var openRowTexts = []struct {
 
 // openRowsOfRepair says what a repair's account has open. It offers to end the repair by a narrower query only if no
 // row needs more than that.
-func (r *reader) openRowsOfRepair(ctx context.Context, name string, stored account.Account) (
+func openRowsOfRepair(ctx context.Context, q db.Querier, name string, stored account.Account) (
 	details []message.Message, err error,
 ) {
 	if stored.IsOutdated {
@@ -134,7 +134,7 @@ func (r *reader) openRowsOfRepair(ctx context.Context, name string, stored accou
 		}
 		detail := inBothLanguages(open.english, open.portuguese, rows)
 		if open.standing.IsNamed() {
-			lines, err := account.ReadLines(ctx, r.from, name, open.standing, 1)
+			lines, err := account.ReadLines(ctx, q, name, open.standing, 1)
 			if err != nil {
 				return nil, err
 			}

@@ -56,6 +56,11 @@ func (s *Store) Throttle(ctx context.Context, id string, rowsPerSecond *int64, m
 	return s.lifecycleService().Throttle(ctx, id, rowsPerSecond, maxReplicaLag)
 }
 
+// ThrottleCalls changes how many requests an apply may make in a second, also while it runs. 0 lifts the limit.
+func (s *Store) ThrottleCalls(ctx context.Context, id string, callsPerSecond int64) (replay.Replay, error) {
+	return s.lifecycleService().ThrottleCalls(ctx, id, callsPerSecond)
+}
+
 // ReplicasHold returns why an apply with a greatest lag would wait now; it is empty if it would not.
 func ReplicasHold(ctx context.Context, pool *pgxpool.Pool, maxReplicaLag time.Duration) (message.Message, error) {
 	return lifecycle.ReplicasHold(ctx, pool, maxReplicaLag)

@@ -281,6 +281,7 @@ var likely = map[string]string{
 	"chain.go":       "TestP12_",
 	verifier:         "TestP12_",
 	"lookup.go":      "TestLookUp",
+	"queuesql.go":    "TestReviewQueue_",
 	"uncertain.go":   "TestReviewQueue_|TestP12_History_",
 	hardening:        "TestConsumer_|TestP4_|TestDefiner_",
 	portal:           "TestP20_|TestP1_Doubt_|TestP14_Definer_|TestDefiner_",

@@ -127,32 +127,25 @@ var review = []mutant{
 		"consultar_em = case when $3 <> 'encontrado' and",
 	},
 
-	{"queue: kind", "uncertain.go", "($2::text = '' or tipo_efeito = $2)", "$2::text is not null"},
-	{"queue: execution", "uncertain.go", "($3::text = '' or execucao_id = $3)", "$3::text is not null"},
-	{"queue: reason", "uncertain.go", "($4::text = '' or motivo = $4)", "$4::text is not null"},
+	{"queue: kind", "queuesql.go", "($2::text = '' or tipo_efeito = $2)", "$2::text is not null"},
+	{"queue: execution", "queuesql.go", "($3::text = '' or execucao_id = $3)", "$3::text is not null"},
+	{"queue: reason", "queuesql.go", "($4::text = '' or motivo = $4)", "$4::text is not null"},
 	{
-		"queue: text", "uncertain.go",
+		"queue: text", "queuesql.go",
 		"position(ltrim($5, '!') in concat_ws(E'\\n', chave, execucao_id, motivo, pedido)) > 0", "true",
 	},
 	{
-		"queue: of an order", "uncertain.go",
+		"queue: of an order", "queuesql.go",
 		"\n        or evento_id in (select id from evento_arquivado where pedido_id = ltrim($5, '!'))", "",
 	},
-	{"queue: reasons in other words", "uncertain.go", "\n        or coalesce(motivo, '') = any($6::text[]) is true", ""},
-	{"queue: what does not match", "uncertain.go", " <> starts_with($5, '!'))", ")"},
-	{
-		"queue: only what is uncertain", "uncertain.go",
-		"where estado = 'incerto' and` + queueFilter + `\n  and (atualizado_em, chave) > ", "where` + queueFilter + `\n  and (atualizado_em, chave) > ",
-	},
-	{"queue: after the cursor", "uncertain.go", "(atualizado_em, chave) > ($7::timestamptz, $8::text)", "$6::timestamptz is not null and $7::text is not null"},
-	{
-		"queue backwards: only what is uncertain", "uncertain.go",
-		"where estado = 'incerto' and` + queueFilter + `\n  and (atualizado_em, chave) < ", "where` + queueFilter + `\n  and (atualizado_em, chave) < ",
-	},
+	{"queue: reasons in other words", "queuesql.go", "\n        or coalesce(motivo, '') = any($6::text[]) is true", ""},
+	{"queue: what does not match", "queuesql.go", " <> starts_with($5, '!'))", ")"},
+	{"queue: only what is uncertain", "queuesql.go", "from efeito_aplicado where estado = 'incerto'", "from efeito_aplicado"},
+	{"queue: after the cursor", "queuesql.go", "beyond, direction := ` > `", "beyond, direction := ` <> `"},
 	{"sorted: a function for the ledger", function("ledger/efeito_aplicado_pedido"), "is distinct from 'ESQUEMA.efeito_aplicado'::regclass then", "is null then"},
 	{"sorted: by the order of that event", function("ledger/efeito_aplicado_pedido"), " where a.id = new.evento_id), '')", " limit 1), '')"},
 	{"sorted: only what an index has room for", function("review/efeito_valor"), "{1,40}$", "+$"},
-	{"queue backwards: before the cursor", "uncertain.go", "(atualizado_em, chave) < ($7::timestamptz, $8::text)", "$6::timestamptz is not null and $7::text is not null"},
+	{"queue backwards: before the cursor", "queuesql.go", "beyond, direction = ` < `", "beyond, direction = ` <> `"},
 	{
 		"decisions: before the page", "chain.go", "where id < $1 and` + aboutEffects", "where $1::bigint is not null and` + aboutEffects",
 	},
@@ -163,10 +156,6 @@ var review = []mutant{
 	{
 		"queue by key: the key", "uncertain.go", "where estado = 'incerto' and chave = $2",
 		"where estado = 'incerto' and $2::text is not null",
-	},
-	{
-		"queue counts: only what is uncertain", "uncertain.go", "      where estado = 'incerto' order by",
-		"      where true order by",
 	},
 
 	{

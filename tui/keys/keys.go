@@ -18,7 +18,7 @@ type Map struct {
 	// Of a replay
 	Open, New, Pause, Resume, Cancel, Approve, Revert, ToProgress, ToDiff, ToFailures key.Binding
 	// Progress
-	Counts, View key.Binding
+	Counts, View, Throttle key.Binding
 	// Lists with columns, each of which has a letter too
 	Sort key.Binding
 	// Diff
@@ -31,6 +31,7 @@ type Map struct {
 	ToPayload key.Binding
 	// Review
 	Confirm, Resend, Discard, Undo, Ask, Mark, MarkAll, Unmark, Kind, Reason, OnlyRun, Log, Item, Pager key.Binding
+	MarkRange                                                                                           key.Binding
 	// In forms
 	Next, Previous, Submit, Finish, Choose, Dismiss, Yes, No key.Binding
 }
@@ -75,8 +76,9 @@ func New(p *text.Printer) *Map {
 		ToDiff:     b("d", text.KeyToDiff, "d"),
 		ToFailures: b("f", text.KeyToFailures, "f"),
 
-		Counts: b("enter", text.KeyCounts, "enter"),
-		View:   b("v", text.KeyView, "v"),
+		Counts:   b("enter", text.KeyCounts, "enter"),
+		View:     b("v", text.KeyView, "v"),
+		Throttle: b("t", text.Text{"throttle", "limitar"}, "t"),
 
 		Sort:    b("s", text.KeySort, "s"),
 		Show:    b("c", text.KeyShow, "c"),
@@ -94,20 +96,21 @@ func New(p *text.Printer) *Map {
 
 		ToPayload: b("enter", text.KeyToPayload, "enter", "o"),
 
-		Confirm: b("c", text.KeyConfirm, "c"),
-		Resend:  b("r", text.KeyResend, "r"),
-		Discard: b("d", text.KeyDiscard, "d"),
-		Undo:    b("z", text.KeyUndo, "z"),
-		Ask:     b("a", text.KeyAsk, "a"),
-		Mark:    b("space", text.KeyMark, " "),
-		MarkAll: b("A", text.KeyMarkAll, "A"),
-		Unmark:  b("u", text.KeyUnmark, "u"),
-		Kind:    b("K", text.KeyKind, "K"),
-		Reason:  b("w", text.KeyReason, "w"),
-		OnlyRun: b("e", text.KeyOnlyRun, "e"),
-		Log:     b("L", text.KeyLog, "L"),
-		Item:    b("← →", text.KeyItem, "left", "right", "h", "l"),
-		Pager:   b("o", text.KeyPager, "o"),
+		Confirm:   b("c", text.KeyConfirm, "c"),
+		Resend:    b("r", text.KeyResend, "r"),
+		Discard:   b("d", text.KeyDiscard, "d"),
+		Undo:      b("z", text.KeyUndo, "z"),
+		Ask:       b("a", text.KeyAsk, "a"),
+		Mark:      b("space", text.KeyMark, " "),
+		MarkAll:   b("A", text.KeyMarkAll, "A"),
+		MarkRange: b("m", text.Text{"mark up to here", "marcar até aqui"}, "m"),
+		Unmark:    b("u", text.KeyUnmark, "u"),
+		Kind:      b("K", text.KeyKind, "K"),
+		Reason:    b("w", text.KeyReason, "w"),
+		OnlyRun:   b("e", text.KeyOnlyRun, "e"),
+		Log:       b("L", text.KeyLog, "L"),
+		Item:      b("← →", text.KeyItem, "left", "right", "h", "l"),
+		Pager:     b("o", text.KeyPager, "o"),
 
 		Next:     b("tab", text.KeyNext, "tab", "down"),
 		Previous: b("shift+tab", text.KeyPrevious, "shift+tab", "up"),

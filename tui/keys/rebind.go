@@ -23,16 +23,16 @@ func (m *Map) together() map[string][]*key.Binding {
 	screens := map[string][]*key.Binding{
 		"replays": {
 			&m.Open, &m.Focus, &m.New, &m.Pause, &m.Resume, &m.Cancel, &m.Approve, &m.Revert, &m.ToProgress, &m.ToDiff,
-			&m.ToFailures, &m.ToEffects,
+			&m.ToFailures, &m.ToEffects, &m.Throttle,
 		},
 		"progress": {
 			&m.Counts, &m.View, &m.Left, &m.Right, &m.New, &m.Pause, &m.Resume, &m.Cancel, &m.Approve, &m.Revert,
-			&m.ToDiff, &m.ToFailures, &m.ToEffects,
+			&m.ToDiff, &m.ToFailures, &m.ToEffects, &m.Throttle,
 		},
 		"diff": {&m.History, &m.Show, &m.Differs, &m.Export, &m.Approve, &m.Pager, &m.Override},
 		"review": {
 			&m.Open, &m.Focus, &m.Confirm, &m.Resend, &m.Discard, &m.Undo, &m.Ask, &m.Mark, &m.MarkAll, &m.Unmark,
-			&m.Kind, &m.Reason, &m.OnlyRun, &m.Log, &m.Item, &m.Pager, &m.View,
+			&m.Kind, &m.Reason, &m.OnlyRun, &m.Log, &m.Item, &m.Pager, &m.View, &m.MarkRange,
 		},
 		"overview": {&m.Open, &m.Focus, &m.New, &m.Approve, &m.Cancel},
 		"explain":  {&m.ToPayload, &m.ToRun},
@@ -105,8 +105,10 @@ func (m *Map) Rebind(by map[string][]string) error {
 		b.SetKeys(bound...)
 		b.SetHelp(strings.Join(by[name], " "), b.Help().Desc)
 	}
-	if by["override"] == nil {
-		m.yieldOverride()
+	for _, name := range []string{"override", "throttle", "mark_range"} {
+		if by[name] == nil {
+			m.yield(actions[name])
+		}
 	}
 	if len(problems) == 0 {
 		for _, clash := range m.clashes() {
@@ -116,15 +118,16 @@ func (m *Map) Rebind(by map[string][]string) error {
 	return errors.Join(problems...)
 }
 
-// yieldOverride leaves the default key of the override to another action of the diff. The override got its key after
+// yield leaves the default key of an action to another one of the same screen. The action got its key after
 // configurations could have taken it, and those must stay valid.
-func (m *Map) yieldOverride() {
-	taken := slices.ContainsFunc(m.together()["diff"], func(other *key.Binding) bool {
-		sameKey := func(k string) bool { return slices.Contains(m.Override.Keys(), k) }
-		return other != &m.Override && slices.ContainsFunc(other.Keys(), sameKey)
-	})
-	if taken {
-		m.Override.Unbind()
+func (m *Map) yield(later *key.Binding) {
+	hasSameKey := func(other *key.Binding) bool {
+		return other != later && slices.ContainsFunc(other.Keys(), func(k string) bool { return slices.Contains(later.Keys(), k) })
+	}
+	for _, screen := range m.together() {
+		if slices.Contains(screen, later) && slices.ContainsFunc(screen, hasSameKey) {
+			later.Unbind()
+		}
 	}
 }
 

@@ -90,7 +90,7 @@ var (
 	// Where a filter is looked for.
 	SearchedReplays  = Text{"id, handler, state, mode, people", "id, manipulador, estado, modo, pessoas"}
 	SearchedEffects  = Text{"event, order, replay, reason, content", "evento, pedido, replay, motivo, conteúdo"}
-	SearchedReview   = Text{"event, order, replay, reason", "evento, pedido, replay, motivo"}
+	SearchedReview   = Text{"all columns, content, answer; a|b: either", "colunas, conteúdo, resposta; a|b: um dos dois"}
 	SearchedFailures = Text{"event, order, reason, type", "evento, pedido, motivo, tipo"}
 	SearchedSchedule = Text{"task, state, host, detail", "tarefa, estado, máquina, detalhe"}
 	SearchedDiff     = Text{"order (start of its id)", "pedido (início do id)"}
@@ -251,7 +251,7 @@ var (
 			"%s efeitos foram recusados pelo provedor: não foram entregues",
 		},
 	}
-	AccountOrders = Text{"%s {order|orders}, %s with another value", "%s {pedido|pedidos}, %s com outro valor"}
+	AccountOrders = Text{"%s {order|orders}, %s changed or new", "%s {pedido|pedidos}, %s com mudança ou sem linha antes"}
 	AccountLate   = Plural{
 		Text{"%s late event included", "%s evento atrasado incluído"},
 		Text{"%s late events included", "%s eventos atrasados incluídos"},

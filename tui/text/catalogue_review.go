@@ -38,7 +38,7 @@ var (
 	ExportExists    = Text{"%s exists already: choose another name.", "%s já existe: escolha outro nome."}
 	ExportBadFormat = Text{"export csv FILE or export json FILE", "export csv ARQUIVO ou export json ARQUIVO"}
 
-	ReviewTitle    = Text{"Uncertain effects", "Efeitos incertos"}
+	ReviewTitle    = Text{"Uncertain and refused effects", "Efeitos incertos e recusados"}
 	ReviewEmpty    = Text{"Nothing waits for a decision.", "Nada aguarda decisão."}
 	DecisionsTitle = Text{"Decisions, the newest first", "Decisões, as mais novas primeiro"}
 	DecisionsEmpty = Text{"Nothing was decided yet.", "Nada foi decidido ainda."}
@@ -54,7 +54,7 @@ var (
 	VersionOf       = Text{"version %s", "versão %s"}
 
 	VerdictConfirmed = Text{"confirmed", "confirmado"}
-	VerdictResent    = Text{"sent again", "reenvio pedido"}
+	VerdictResent    = Text{"to be sent again", "reenvio pedido"}
 	VerdictDiscarded = Text{"discarded", "descartado"}
 	VerdictUndone    = Text{"undone", "desfeito"}
 

@@ -43,3 +43,18 @@ func (p *Printer) Completion(d replay.Completion) string {
 	}
 	return p.Percent(d.Part, d.Whole)
 }
+
+// AtMost is for the partitions that a replay asks for, because a small scope gets fewer.
+var AtMost = Text{"at most %s", "no máximo %s"}
+
+// Left says how long a replay still takes, or "" if that is not known. Before the last stage only the end of the
+// present one can be foreseen, and that must not pass for the end of the replay.
+func (p *Printer) Left(d replay.Completion, v replay.Speed) string {
+	switch {
+	case v.Left <= 0:
+		return ""
+	case d.Early:
+		return p.S(Text{"stage ends in %s", "etapa acaba em %s"}, p.Duration(v.Left))
+	}
+	return p.S(StatusLeft, p.Duration(v.Left))
+}

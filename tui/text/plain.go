@@ -3,21 +3,18 @@ package text
 import (
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/message"
 )
 
-var identifierName = regexp.MustCompile(
-	`(?i:(^|[_ ])(id|zip|zipcode|postcode|cep|cpf|cnpj|phone|code|number|year|sku)$|^id_)|[a-z]I[dD]$`)
-
 // NamesIdentifier reports whether a number with this name identifies something, so that its sum says nothing.
-func NamesIdentifier(name string) bool { return identifierName.MatchString(name) }
+func NamesIdentifier(name string) bool { return facts.NamesIdentifier(name) }
 
 // Sums writes exact sums beside their members' names, as in "cents 4,350; tax 12.50".
 func (p *Printer) Sums(sums map[string]json.Number) string {
@@ -77,4 +74,18 @@ func (p *Printer) Stored(value []byte) (said string, isOwn bool) {
 		return said, true
 	}
 	return CleanLine(string(value)), false
+}
+
+// SumsByCurrency is [Printer.Sums] with currencies, as in "cents 4,350 eur; cents 900 usd".
+func (p *Printer) SumsByCurrency(sums facts.Sums) string {
+	const mostSums = 12
+	var said []string
+	for _, sum := range sums[:min(len(sums), mostSums)] {
+		total := p.Sums(map[string]json.Number{sum.Member: sum.Total})
+		said = append(said, strings.TrimSpace(total+" "+CleanLine(sum.Currency)))
+	}
+	if len(sums) > mostSums {
+		said = append(said, "…")
+	}
+	return strings.Join(said, "; ")
 }

@@ -23,6 +23,10 @@ func (p *Printer) Throttle(t replay.Throttle) string {
 		limits = append(limits, p.S(Text{"at most %s {row|rows} a second", "no máximo %s {linha|linhas} por segundo"},
 			p.Int(t.RowsPerSecond)))
 	}
+	if t.CallsPerSecond > 0 {
+		limits = append(limits, p.S(Text{"at most %s {call|calls} a second", "no máximo %s {chamada|chamadas} por segundo"},
+			p.Int(t.CallsPerSecond)))
+	}
 	if t.MaxReplicaLag > 0 {
 		limits = append(limits, p.S(Text{"replicas at most %s behind", "réplicas no máximo %s atrasadas"},
 			message.Duration(t.MaxReplicaLag)))

@@ -81,6 +81,45 @@ var colours = palette{
 	field:    pick("#1f2430", "238", "#eef1f6", "254"),
 }
 
+// unknownBackground is the mode of a terminal that has not said what its background is, as in tmux.
+const unknownBackground Mode = "unknown"
+
+// anyBackground has the text in the terminal's own colour, and the rest in middle tones that stand out from both black
+// and white. What has a background of its own has a text colour of its own too.
+var anyBackground = palette{
+	text:     lipgloss.NoColor{},
+	muted:    middle("#7a8190", "244", ""),
+	faint:    middle("#7a8190", "244", ""),
+	accent:   middle("#4f7df0", "33", "12"),
+	title:    middle("#9468e6", "99", "13"),
+	good:     middle("#23913f", "28", "2"),
+	warn:     middle("#b06f00", "130", "5"),
+	bad:      middle("#e03e52", "161", "9"),
+	info:     middle("#16899c", "31", "6"),
+	bar:      middle("#262b3b", "236", "0"),
+	barText:  middle("#eef0f6", "255", "15"),
+	barMuted: middle("#9aa3b8", "248", "7"),
+	selected: middle("#16224a", "17", "4"),
+	idle:     middle("#23262e", "235", "0"),
+	field:    middle("#3a4050", "238", "8"),
+}
+
+func middle(trueColour, of256, of16 string) lipgloss.TerminalColor {
+	return lipgloss.CompleteColor{TrueColor: trueColour, ANSI256: of256, ANSI: of16}
+}
+
+// backgroundOf asks the terminal. Any answer but a colour in red, green and blue is the library's guess.
+func backgroundOf(out io.Writer) Mode {
+	colour, hasAnswered := termenv.NewOutput(out).BackgroundColor().(termenv.RGBColor)
+	if !hasAnswered {
+		return unknownBackground
+	}
+	if _, _, lightness := termenv.ConvertToRGB(colour).Hsl(); lightness < 0.5 {
+		return Dark
+	}
+	return Light
+}
+
 // New returns a theme for a terminal. Auto queries the terminal's background, except for terminals that answer late or
 // never.
 func New(out io.Writer, mode Mode) *Theme {
@@ -98,6 +137,9 @@ func New(out io.Writer, mode Mode) *Theme {
 	profile := termenv.NewOutput(out).ColorProfile()
 	if mode != Plain && profile == termenv.Ascii { // a terminal without colours still has bold and reverse
 		mode = Mono
+	}
+	if mode == Auto {
+		mode = backgroundOf(out)
 	}
 	switch mode {
 	case Plain:
@@ -132,6 +174,9 @@ func fixed(mode Mode, profile termenv.Profile) *Theme {
 func build(r *lipgloss.Renderer, profile termenv.Profile, mode Mode) *Theme {
 	r.SetColorProfile(profile)
 	c := colours
+	if mode == unknownBackground {
+		c = anyBackground
+	}
 	if mode == Mono || mode == Plain {
 		none := lipgloss.NoColor{}
 		c = palette{none, none, none, none, none, none, none, none, none, none, none, none, none, none, none}
@@ -154,6 +199,10 @@ func build(r *lipgloss.Renderer, profile termenv.Profile, mode Mode) *Theme {
 		Button:        newStyle(s(c.text).Background(c.field)),
 		ButtonFocused: newStyle(s(c.barText).Background(c.selected).Bold(true)),
 		Symbols:       unicodeSymbols,
+	}
+	if mode == unknownBackground {
+		on := func(back lipgloss.TerminalColor) Style { return newStyle(s(c.barText).Background(back)) }
+		t.Selected, t.SelectedIdle, t.Input, t.Button = on(c.selected), on(c.idle), on(c.field), on(c.field)
 	}
 	if mode == Plain {
 		t.Symbols = asciiSymbols

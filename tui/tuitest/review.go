@@ -155,6 +155,12 @@ func (s *Store) inOrder(q ledger.UncertainQuery, limit int) []ledger.UncertainEf
 }
 
 func matches(q ledger.UncertainQuery, e ledger.UncertainEffect) bool {
+	for _, term := range q.Search {
+		isFound := slices.ContainsFunc(term.Texts, func(text string) bool { return strings.Contains(e.Key+"\n"+e.Reason, text) })
+		if isFound == term.IsNegated {
+			return false
+		}
+	}
 	return (q.Kind == "" || e.Kind == q.Kind) && (q.Reason == "" || e.Reason == q.Reason) &&
 		(q.Execution == "" || e.Execution == q.Execution) &&
 		(strings.Contains(e.Key, strings.TrimPrefix(q.Text, "!")) || slices.Contains(q.Reasons, e.Reason)) !=

@@ -22,6 +22,8 @@ type Log struct {
 	Time        string // "": the first line shows it
 	Receipt     string // "": none
 	Meanings
+	// IgnoresKeys makes a file this log even if it has event ids or keys.
+	IgnoresKeys bool
 }
 
 // EffectsOrLog is [Mapping.EffectsWith] for a file that may also be one of some logs. Its header or its first line
@@ -99,6 +101,9 @@ func (l Log) columns() []string {
 
 // choose finds the log that a file is. Lines of JSON may each lack some members, so the matched ones suffice there.
 func (x *export) choose(f *decode.Format, logs []Log, kind string, names []string, table bool) error {
+	if len(logs) == 1 && logs[0].IgnoresKeys {
+		return x.adopt(f, logs[0], names)
+	}
 	if x.identifies(names) {
 		x.receipts = map[string]string{}
 		for _, l := range logs {

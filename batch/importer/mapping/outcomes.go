@@ -78,7 +78,7 @@ func (o *Outcomes) add(d *decode.Decoder, x *export) error {
 	if o.columns == nil {
 		o.columns, o.named = map[string]*seedColumn{}, map[string]bool{}
 	}
-	if o.lines += x.root.objects; x.log != nil {
+	if o.lines += x.root.objects; x.log != nil && !x.log.IgnoresKeys {
 		o.table = "effects." + x.log.Kind + ".log"
 	}
 	for _, m := range x.met {

@@ -66,7 +66,7 @@ func (r *fileRun) open(ctx context.Context) error {
 	}
 	r.planner = &repairplan.Repair{
 		File: r.file, Tables: tables, Progress: func(int64) {}, Meaning: session.Config.Meanings()[r.file.Name],
-		Asker: r.handler.Asker,
+		Asker: r.handler.Asker, NeedsReceipt: session.Config.NeedsReceipt,
 	}
 	if err := r.planner.CheckQuery(ctx); err != nil {
 		return err

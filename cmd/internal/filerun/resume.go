@@ -171,6 +171,7 @@ func (r *fileRun) workApply(ctx context.Context, apply replay.Replay) (err error
 	if err != nil {
 		return err
 	}
+	session.Throttle.Keep(apply.Throttle)
 	if apply.State == replay.Failed {
 		if err := r.stopAtRollback(ctx); err != nil {
 			return err

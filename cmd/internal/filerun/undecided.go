@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/cmd/internal/repair"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/cmd/internal/repairplan"
+	"reprise.dev/reprise/cmd/internal/repairsession"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -81,11 +82,11 @@ func reviewOfFirst(verb string, effects repair.Keys) string {
 
 // nameUncertain has one need for all such steps, because each begins with a question to the provider.
 func (r *fileRun) nameUncertain(uncertain repairplan.Undecided) {
-	r.session.NeedKeys("uncertain", uncertain.All, "reprise review list", text.Text{
+	r.session.NeedKeys("uncertain", uncertain.All, "reprise review list", repairsession.WithMatchAdvice(uncertain.All.Count, text.Text{
 		`%s {step|steps} may have been sent: %s. Ask the provider, decide with "reprise review decide", and run this command again.`,
 		`%s {passo pode ter sido enviado|passos podem ter sido enviados}: %s. Pergunte ao provedor, decida com "reprise ` +
 			`review decide", e repita este comando.`,
-	})
+	}))
 	r.session.NeedKeys("redo-before-resend", uncertain.HiddenRows, r.commandFor("--redo", uncertain.HiddenRows), text.Text{
 		"The repair's own writes may have hidden %s of those rows: %s. If the step has not happened and is still owed, " +
 			"say so with --redo before you resend it.",

@@ -18,8 +18,9 @@ type Throttle struct {
 	lagValue  time.Duration
 
 	// These are nil unless their flag was given.
-	Rows *int64
-	Lag  *time.Duration
+	Rows  *int64
+	Lag   *time.Duration
+	Calls *int64
 }
 
 func (f *Throttle) Define(c *cobra.Command) {
@@ -42,7 +43,7 @@ func (f *Throttle) Read(cmd *cobra.Command) error {
 	return nil
 }
 
-func (f *Throttle) Given() bool { return f.Rows != nil || f.Lag != nil }
+func (f *Throttle) Given() bool { return f.Rows != nil || f.Lag != nil || f.Calls != nil }
 
 // ReadInto reads the flags, and has them overrule the configuration.
 func (f *Throttle) ReadInto(cmd *cobra.Command, a *app.App) error {
@@ -76,5 +77,18 @@ func (f *Throttle) ApplyTo(ctx context.Context, st *store.Store, r replay.Replay
 	if !f.Given() {
 		return r, nil
 	}
+	if f.Calls != nil {
+		if _, err := st.ThrottleCalls(ctx, r.ID, *f.Calls); err != nil {
+			return r, err
+		}
+	}
 	return st.Throttle(ctx, r.ID, f.Rows, f.Lag)
+}
+
+// Keep takes over the throttle that an apply has now, as if its flags had been given. A repair has several applies, and
+// an operator who has slowed one means them all.
+func (f *Throttle) Keep(now replay.Throttle) {
+	if now != (replay.Throttle{}) || f.Given() {
+		f.Rows, f.Lag, f.Calls = &now.RowsPerSecond, &now.MaxReplicaLag, &now.CallsPerSecond
+	}
 }

@@ -75,6 +75,10 @@ type recordedStep struct {
 	// KeyMark and RenewsKeys decide the keys that a step with "like" sends. A mark never changes once it may be in use.
 	KeyMark    string `json:",omitempty"`
 	RenewsKeys bool   `json:",omitempty"`
+	// These are for a reviewer without the file. Unsummed has the columns that are no amounts of the step, and
+	// IsReceiptUnused says that no other step reads its receipt or its answer.
+	Unsummed        []string `json:",omitempty"`
+	IsReceiptUnused bool     `json:",omitempty"`
 	// Slips is written by package slips.
 	Slips slips.Record `json:",omitzero"`
 }
@@ -131,6 +135,8 @@ type Repair struct {
 	// Asker makes the file's reads, and AskingProgress, which may be nil, is told of each row.
 	Asker          *repairreads.Asker
 	AskingProgress func(AskingProgress)
+	// NeedsReceipt reports whether a later step reads the receipt of a kind. Without it, any may.
+	NeedsReceipt func(kind string) bool
 	// Meaning is the file as a replay stores it, and Functions has what its statements call now.
 	Meaning   replay.Meaning
 	Functions repair.Functions
@@ -283,9 +289,21 @@ func (r *Repair) recordedSteps() map[string]recordedStep {
 			Address: step.Address(), Addresses: withText(earlier.Addresses, step.Address()),
 			Receipt: cmp.Or(step.Provider.Receipt, earlier.Receipt), Slips: earlier.Slips,
 			KeyMark: earlier.KeyMark, RenewsKeys: step.Provider.Contract().StoresRefusals,
+			Unsummed: r.unsummedColumns(step), IsReceiptUnused: r.NeedsReceipt != nil && !r.NeedsReceipt(step.Kind),
 		}
 	}
 	return all
+}
+
+func (r *Repair) unsummedColumns(step *repairfile.Step) (names []string) {
+	sums := r.sumsOf(step)
+	for _, column := range r.columns {
+		isSummed := slices.ContainsFunc(sums, func(sum *Sum) bool { return sum.Column == column.Name })
+		if column.IsNumber && !isSummed {
+			names = append(names, column.Name)
+		}
+	}
+	return names
 }
 
 func withText(texts []string, added string) []string {

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
+	"reprise.dev/reprise/batch/facts"
 	"reprise.dev/reprise/batch/rowquery"
 	"reprise.dev/reprise/cmd/internal/repairfile"
 )
@@ -49,17 +49,13 @@ func (s *Sum) add(value gjson.Result) {
 	}
 }
 
-var currencyName = regexp.MustCompile(`(?i)^(\w+_)?(currency|curr|ccy|moeda)(_?(code|iso|id))?$`)
-
-// currencyOf returns the column with the currency of an amount: "fee_currency" for "fee", or else the first.
-func (r *Repair) currencyOf(amount string) (currency string) {
-	stem, _, _ := strings.Cut(amount, "_")
+// currencyOf returns the column with the currency of an amount, or "".
+func (r *Repair) currencyOf(amount string) string {
+	var names []string
 	for _, column := range r.columns {
-		if currencyName.MatchString(column.Name) && (currency == "" || strings.HasPrefix(column.Name, stem+"_")) {
-			currency = column.Name
-		}
+		names = append(names, column.Name)
 	}
-	return currency
+	return facts.CurrencyOf(amount, names)
 }
 
 func isAmount(column rowquery.Column) bool {

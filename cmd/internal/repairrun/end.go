@@ -176,10 +176,10 @@ func (r *repairing) nameUnsettled(ctx context.Context, of replay.Replay) error {
 		return err
 	}
 	if n := open.Uncertain; n > 0 {
-		r.Need("uncertain", n, "reprise review list", text.Text{
+		r.Need("uncertain", n, "reprise review list", repairsession.WithMatchAdvice(n, text.Text{
 			"%s {effect|effects} may have been sent. Decide, then run this command again.",
 			"%s {efeito pode ter sido enviado|efeitos podem ter sido enviados}. Decida, e depois repita este comando.",
-		}, n)
+		}), n)
 	}
 	if n := open.Refused; n > 0 {
 		r.Need("refused", n, "reprise effects --outcome refused --replay "+of.ID, text.Text{

@@ -113,10 +113,29 @@ func (d Service) AskProviders(ctx context.Context, keys []string) (int64, error)
 	return d.Store.AskProviders(ctx, d.Ledger, keys)
 }
 
-// Uncertain returns a page of the review queue. Amounts are the measure of the kind's handler.
+// Uncertain returns a page of the review queue. Amounts are the measure of the kind's handler. If the queue has a kind
+// without that measure, such as a repair's step, each content has to show its own amount.
 func (d Service) Uncertain(ctx context.Context, q ledger.UncertainQuery) ([]ledger.UncertainEffect, error) {
 	q.Measure = d.MeasureOf(ctx, q.Kind)
+	if q.Sort == ledger.ByAmount && q.Kind == "" {
+		counts, err := d.UncertainCounts(ctx, ledger.UncertainQuery{Set: q.Set})
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(counts, func(c ledger.UncertainCount) bool { return d.MeasureOf(ctx, c.Kind) == "" }) {
+			q.Measure = ""
+		}
+	}
 	return d.Ledger.Uncertain(ctx, q)
+}
+
+// UncertainByKey also finds a refused effect, because the dashboard's queue has those too.
+func (d Service) UncertainByKey(ctx context.Context, key string) (ledger.UncertainEffect, bool, error) {
+	effect, isFound, err := d.Ledger.UncertainByKey(ctx, key)
+	if err != nil || isFound {
+		return effect, isFound, err
+	}
+	return d.RefusedByKey(ctx, key)
 }
 
 func (d Service) Thread(ctx context.Context, key string) (query.Thread, error) {

@@ -40,8 +40,8 @@ func (s Sheet) ProgressLine(p replay.Progress) string {
 	if rate := s.Rate(d, p.Speed); rate != "" {
 		line += "  " + rate
 	}
-	if p.Speed.Left > 0 {
-		line += "  " + s.S(text.StatusLeft, s.Duration(p.Speed.Left))
+	if left := s.Left(d, p.Speed); left != "" {
+		line += "  " + left
 	}
 	if s.IsVerbose {
 		line += s.Say(text.Text{"  partitions %s/%s", "  partições %s/%s"}, done, len(p.Partitions))

@@ -44,7 +44,7 @@ func (s Sheet) Account(r replay.Replay, sum replay.Summary) {
 		s.changedRows(r, sum)
 	} else if !r.EffectsOnly() {
 		s.Fact(text.Text{"orders", "pedidos"}, text.Text{
-			"%s in the diff, %s with another value", "%s nas diferenças, %s com outro valor",
+			"%s in the diff, %s changed or new", "%s nas diferenças, %s com mudança ou sem linha antes",
 		}, sum.Orders, sum.Changed)
 	}
 	if sum.Late > 0 {

@@ -114,8 +114,8 @@ func (s Sheet) printActive(night status.Status) {
 	for _, one := range night.Active[:min(len(night.Active), mostLines)] {
 		r := one.Replay
 		pace := s.Rate(one.Completion, one.Speed)
-		if one.Speed.Left > 0 {
-			pace += "  " + s.S(text.StatusLeft, s.Duration(one.Speed.Left))
+		if left := s.Left(one.Completion, one.Speed); left != "" {
+			pace += "  " + left
 		}
 		line := fmt.Sprintf(
 			"  %s  %s  %s  %s  %s",

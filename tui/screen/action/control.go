@@ -96,6 +96,12 @@ func Resume(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 	if r.State == replay.Partial || r.State == replay.Failed {
 		what = text.ResumeAgainWhat
 	}
+	if r.Scope.IsOfRepairFile() {
+		what = text.Text{
+			"The repair goes on when its own command runs again, or with a runner that has its file.",
+			"O reparo continua quando o comando dele for repetido, ou com um executor que tenha o arquivo.",
+		}
+	}
 	v := verb{
 		text.ResumeTitle, what, text.ResumeButton, text.ResumeDone, canResume, false, nil,
 		func(ctx context.Context, id string, v form.Values) error {
@@ -149,7 +155,7 @@ func Cancel(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 }
 
 func ask(e *screen.Env, r replay.Replay, v verb) tea.Cmd {
-	id := text.Clean(r.ID)
+	id := nameOf(e, r)
 	if !v.allowed(r.State) {
 		_, word, _ := e.StateOf(r.State)
 		return e.Tell(toast.Warn, text.ActionNotNow, id, word)

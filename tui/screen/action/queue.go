@@ -163,7 +163,7 @@ func previewBody(e *screen.Env, p replay.Preview, w int) layout.Block {
 		f.Add(text.LabelPositions, e.Int(p.First)+" "+e.Theme.Right+" "+e.Int(p.Last))
 		f.Add(text.LabelFirst, e.TimeOr(p.FirstAt)).Add(text.LabelLast, e.TimeOr(p.LastAt))
 	}
-	f.Add(text.LabelCut, e.Int(int64(p.Request.Partitions))+" "+e.Theme.Dot+" "+
+	f.Add(text.LabelCut, e.S(text.AtMost, e.Int(int64(p.Request.Partitions)))+" "+e.Theme.Dot+" "+
 		e.S(text.CountPriority, p.Request.Priority))
 	if p.Request.Limits.Effects > 0 {
 		f.Add(text.LabelLimit, e.N(text.LimitEffects, p.Request.Limits.Effects))

@@ -26,6 +26,12 @@ func CanRevert(r replay.Replay) bool {
 // and that effects cannot be undone.
 func Revert(e *screen.Env, c Controller, r replay.Replay) tea.Cmd {
 	id := text.Clean(r.ID)
+	if r.Scope.IsOfRepairFile() {
+		return e.Tell(toast.Warn, text.Text{
+			"A repair is taken back by its file: reprise repair %s.toml --undo",
+			"Um reparo é desfeito pelo arquivo dele: reprise repair %s.toml --undo",
+		}, text.Clean(r.Handler))
+	}
 	if !CanRevert(r) {
 		_, word, _ := e.StateOf(r.State)
 		if r.Mode == replay.Simulate {

@@ -258,8 +258,8 @@ func (m *Model) activity(a status.Activity, w int) entry {
 		symbol = t.Queued
 	}
 	pace := []string{}
-	if a.Speed.Left > 0 {
-		pace = append(pace, e.S(text.StatusLeft, e.Duration(a.Speed.Left)))
+	if left := e.Left(a.Completion, a.Speed); left != "" {
+		pace = append(pace, left)
 	}
 	if rate := e.Rate(a.Completion, a.Speed); rate != "" {
 		pace = append(pace, rate)

@@ -12,11 +12,13 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/heatmap"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/feed"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/screen/repair"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -40,12 +42,28 @@ type Model struct {
 	table  table.Table
 	parts  []replay.Partition // in the table's order
 	grid   heatmap.Grid       // as last drawn
+	// ofRepair takes the place of everything else if the replay is one of a repair file.
+	ofRepair *repair.Model
 }
 
 // snapshot is the progress of a replay, or the fact that it does not exist.
 type snapshot struct {
 	replay.Progress
 	missing bool
+	repair  *status.Repair
+}
+
+// readRepair returns the repair file that has this name, or nil.
+func readRepair(ctx context.Context, source Source, name string) (*status.Repair, error) {
+	repairs, knowsRepairs := source.(repair.Source)
+	if !knowsRepairs {
+		return nil, nil
+	}
+	found, err := repairs.Repair(ctx, name)
+	if errors.Is(err, replay.ErrNotFound) {
+		return nil, nil
+	}
+	return &found, err
 }
 
 // New makes the screen of a replay.
@@ -54,7 +72,13 @@ func New(env *screen.Env, source Source, id string) *Model {
 	m.feed = feed.New(env.Ctx, func(ctx context.Context) (snapshot, error) {
 		p, err := source.Progress(ctx, id)
 		if errors.Is(err, replay.ErrNotFound) {
-			return snapshot{missing: true}, nil
+			named, err := readRepair(ctx, source, id)
+			return snapshot{missing: named == nil, repair: named}, err
+		}
+		if err == nil && p.Replay.Scope.IsOfRepairFile() {
+			if of, err := readRepair(ctx, source, p.Replay.Handler); of != nil {
+				return snapshot{repair: of}, err
+			}
 		}
 		if !active(p.Replay.State) {
 			p.At = time.Time{} // without activity equal snapshots must be equal pictures
@@ -82,9 +106,19 @@ func active(s replay.State) bool { return s == replay.Running || s == replay.Que
 
 func (m *Model) ID() screen.ID { return screen.Progress }
 
-func (m *Model) Subject() string { return m.id }
+func (m *Model) Subject() string {
+	if of := m.feed.Value.repair; of != nil {
+		return of.Name
+	}
+	return m.id
+}
 
-func (m *Model) Pollers() []feed.Poller { return []feed.Poller{m.feed} }
+func (m *Model) Pollers() []feed.Poller {
+	if m.ofRepair != nil {
+		return append(m.ofRepair.Pollers(), m.feed)
+	}
+	return []feed.Poller{m.feed}
+}
 
 // Live is true while the running time is shown.
 func (m *Model) Live() bool {
@@ -100,15 +134,24 @@ func (m *Model) does() replay.Activity {
 }
 
 func (m *Model) Back() bool {
+	if m.ofRepair != nil {
+		return m.ofRepair.Back()
+	}
 	was := m.bars
 	m.bars = false
 	return was
 }
 
 func (m *Model) Keys() []key.Binding {
+	if m.ofRepair != nil {
+		return m.ofRepair.Keys()
+	}
 	k := m.env.Keys
 	r := m.feed.Value.Replay
 	able, _ := action.Keys(k, r)
+	if action.CanThrottle(r) && k.Throttle.Enabled() {
+		able = append(able, k.Throttle)
+	}
 	keys := append(able, k.Counts, k.ToDiff, k.ToFailures, k.View, k.ToEffects, k.New)
 	if m.bars {
 		keys = append(keys, k.Sort)
@@ -127,15 +170,41 @@ func (m *Model) Unable() []screen.Unable {
 func (m *Model) Update(msg tea.Msg) tea.Cmd {
 	if m.feed.Accept(msg) {
 		p := m.feed.Value
+		m.takeRepair(p.repair)
 		m.cursor = max(0, min(m.cursor, len(p.Partitions)-1))
 		m.follow()
 		m.arrange()
 		return nil
 	}
+	if m.ofRepair != nil {
+		return m.ofRepair.Update(msg)
+	}
 	if msg, ok := msg.(tea.KeyMsg); ok {
 		return m.key(msg)
 	}
 	return nil
+}
+
+func (m *Model) takeRepair(read *status.Repair) {
+	source, knowsRepairs := m.source.(repair.Source)
+	if read == nil || !knowsRepairs {
+		return
+	}
+	if m.ofRepair == nil {
+		m.ofRepair = repair.New(m.env, source, m.source, read.Name)
+	}
+	m.ofRepair.Set(*read)
+}
+
+// Command executes "throttle", and the actions on a repair. The dashboard itself does those on other replays.
+func (m *Model) Command(name, arg string) (tea.Cmd, bool) {
+	switch {
+	case m.ofRepair != nil && (arg == "" || name == "throttle"):
+		return m.ofRepair.Command(name)
+	case name == "throttle":
+		return action.Throttle(m.env, m.source, m.feed.Value.Replay), true
+	}
+	return nil, false
 }
 
 func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
@@ -153,6 +222,8 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		return action.Cancel(m.env, m.source, r)
 	case key.Matches(msg, k.Approve):
 		return action.Approve(m.env, m.source, r, "")
+	case key.Matches(msg, k.Throttle):
+		return action.Throttle(m.env, m.source, r)
 	case key.Matches(msg, k.Revert):
 		return action.Revert(m.env, m.source, r)
 	case key.Matches(msg, k.ToDiff):
@@ -247,4 +318,9 @@ func (m *Model) item(p replay.Partition) heatmap.Item {
 	return i
 }
 
-func (m *Model) Copy() string { return m.id }
+func (m *Model) Copy() string {
+	if m.ofRepair != nil {
+		return m.ofRepair.Copy()
+	}
+	return m.id
+}

@@ -15,7 +15,12 @@ import (
 )
 
 // Table returns the list of the partitions, which a large screen shows below the map too.
-func (m *Model) Table() *table.Table { return &m.table }
+func (m *Model) Table() *table.Table {
+	if m.ofRepair != nil {
+		return nil
+	}
+	return &m.table
+}
 
 func (m *Model) Sort() tea.Cmd {
 	m.arrange()

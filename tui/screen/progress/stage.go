@@ -1,8 +1,13 @@
 package progress
 
 import (
+	"fmt"
+
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/tui/component/chart"
+	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/text"
+	"reprise.dev/reprise/tui/theme"
 )
 
 // stages are the stages of an apply: it computes the results of all events, then writes all states, and then sends
@@ -12,21 +17,41 @@ var stages = []struct {
 	name  text.Text
 }{{replay.Projecting, text.StageProjecting}, {replay.Writing, text.StageWriting}, {replay.Working, text.StageWorking}}
 
-// stage describes the current stage; "" for a simulation with one stage, before the start and after the end.
-func (m *Model) stage() string {
-	r, now := m.feed.Value.Replay, m.feed.Value.Stage
-	if r.Mode != replay.Apply && !r.Staged || r.Summary != nil || r.StartedAt == nil {
-		return ""
-	}
+// stageBars has a bar for each stage, so that none goes back when the next stage begins. A simulation with one stage
+// has only one, and so has any replay before its start and after its end.
+func (m *Model) stageBars(w int, style theme.Style) (out layout.Block) {
+	e, r := m.env, m.feed.Value.Replay
+	present := -1
+	names := make([]string, len(stages))
+	var widest int
 	for i, s := range stages {
-		if s.stage == now {
-			if r.Mode == replay.Simulate && now == replay.Writing {
-				s.name = text.StageFolding
-			}
-			return m.env.S(text.StageOf, i+1, len(stages), m.env.S(s.name))
+		if s.stage == m.feed.Value.Stage {
+			present = i
 		}
+		if r.Mode == replay.Simulate && s.stage == replay.Writing {
+			s.name = text.StageFolding
+		}
+		names[i] = fmt.Sprintf("%d/%d %s ", i+1, len(stages), e.S(s.name))
+		widest = max(widest, text.Width(names[i]))
 	}
-	return ""
+	if hasStages := r.Mode == replay.Apply || r.Staged; !hasStages || r.Summary != nil || r.StartedAt == nil || present < 0 {
+		return layout.Block{m.bar(w, style)}
+	}
+	room := max(w-widest, 4)
+	barRoom := max(room-text.Width(m.barLabel()), 4)
+	for i, name := range names {
+		line := e.Theme.Muted.Render(text.Pad(name, widest))
+		switch {
+		case i < present:
+			line += chart.Bar(e.Theme, 1, 1, barRoom, e.Theme.Good) + e.Theme.Muted.Render("  "+e.S(text.PartDone))
+		case i == present:
+			line = e.Theme.Accent.Render(text.Pad(name, widest)) + m.bar(room, style)
+		default:
+			line += chart.Bar(e.Theme, 0, 1, barRoom, style)
+		}
+		out = append(out, text.Truncate(line, w))
+	}
+	return out
 }
 
 // done returns the completion of the replay.

@@ -20,6 +20,8 @@ func (m *Model) View(w, h int) layout.Block {
 		return layout.Fit(layout.Block{"", "  " + e.Theme.Muted.Render(e.S(text.NoReplayChosen))}, w, h)
 	case !m.feed.Loaded:
 		return layout.Fit(layout.Block{"", "  " + e.Theme.Muted.Render(e.S(text.Loading))}, w, h)
+	case m.ofRepair != nil:
+		return m.ofRepair.View(w, h)
 	case m.feed.Value.missing:
 		return layout.Fit(layout.Block{"", "  " + e.Theme.Warn.Render(e.S(text.NoSuchReplay, screen.Quote(m.id)))}, w,
 			h)
@@ -87,10 +89,8 @@ func (m *Model) summary(w int) layout.Block {
 		out[0] = layout.Ends(head, t.Muted.Render("UTC "+utc), w)
 	}
 	out = append(out, m.delays(w)...)
-	if stage := m.stage(); stage != "" {
-		out = append(out, t.Accent.Render(text.Truncate(stage, w)))
-	}
-	out = append(out, m.bar(w, style), m.paceLine(w))
+	out = append(out, m.stageBars(w, style)...)
+	out = append(out, m.paceLine(w))
 	if line := m.limit(w); line != "" {
 		out = append(out, line)
 	}
@@ -138,13 +138,17 @@ func (m *Model) bar(w int, style theme.Style) string {
 	if !d.Known {
 		return e.Theme.Muted.Render(e.S(text.NotPlanned))
 	}
+	label := m.barLabel()
+	return chart.Bar(e.Theme, d.Part, d.Whole, max(w-text.Width(label), 4), style) + e.Theme.Bold.Render(label)
+}
+
+func (m *Model) barLabel() string {
+	e, d := m.env, m.done()
 	unit := text.OfEvents
 	if d.Early && d.Stage == replay.Writing && m.feed.Value.StateEvents == 0 {
 		unit = text.StageParts
 	}
-	label := "  " + e.Percent(d.Part, d.Whole) + "  " + e.S(unit, e.Int(d.Part), e.Int(d.Whole))
-	room := max(w-text.Width(label), 4)
-	return chart.Bar(e.Theme, d.Part, d.Whole, room, style) + e.Theme.Bold.Render(label)
+	return "  " + e.Percent(d.Part, d.Whole) + "  " + e.S(unit, e.Int(d.Part), e.Int(d.Whole))
 }
 
 const mostRates = 60 // in the chart
@@ -170,7 +174,11 @@ func (m *Model) paceLine(w int) string {
 		if p.Speed.Left > 0 {
 			left = e.Duration(p.Speed.Left)
 		}
-		parts = append(parts, fact(text.LabelLeft, left), fact(text.LabelRate, rate))
+		left = fact(text.LabelLeft, left)
+		if ofStage := e.Left(d, p.Speed); d.Early && ofStage != "" {
+			left = t.Text.Render(ofStage)
+		}
+		parts = append(parts, left, fact(text.LabelRate, rate))
 	} else if r.FinishedAt != nil {
 		parts = append(parts, fact(text.LabelFinished, e.Time(*r.FinishedAt)))
 	}

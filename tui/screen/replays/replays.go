@@ -13,6 +13,7 @@ import (
 
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/paged"
 	"reprise.dev/reprise/tui/component/pager"
 	"reprise.dev/reprise/tui/component/table"
@@ -20,6 +21,7 @@ import (
 	"reprise.dev/reprise/tui/internal/detail"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/screen/repair"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -56,6 +58,9 @@ type Model struct {
 	reading bool
 	filter  string
 	pane    detail.Pane
+
+	repairs     *feed.Feed[[]status.Repair]
+	repairNames []string
 }
 
 // run is the progress of a running or paused replay.
@@ -72,6 +77,7 @@ func New(env *screen.Env, source Source) *Model {
 	m.columns()
 	m.total = screen.Total(env.Ctx, m.count())
 	m.runs = feed.New(env.Ctx, func(context.Context) (map[string]run, error) { return nil, nil })
+	m.repairs = feed.New[[]status.Repair](env.Ctx, nil).Every(5 * time.Second)
 	m.hosts = feed.New(env.Ctx, source.Hosts).Every(20 * time.Second) // heartbeats come every five seconds
 	return m
 }
@@ -80,7 +86,7 @@ func New(env *screen.Env, source Source) *Model {
 func (m *Model) columns() {
 	env, events, id := m.env, text.Width(m.env.S(text.ColEvents)), 10
 	for _, r := range m.list.Rows() {
-		id = min(max(id, text.Width(r.ID)), 22)
+		id = min(max(id, text.Width(strings.TrimPrefix(rowID(r), "repair "))), 22)
 		if r.Events != nil {
 			events = max(events, text.Width(env.Int(*r.Events)))
 		}
@@ -100,7 +106,8 @@ func (m *Model) columns() {
 // query applies the filter. It also searches the translated names of states and modes, which the database does not
 // have.
 func (m *Model) query() query.Replays {
-	q := query.Replays{Text: m.filter}
+	_, knowsRepairs := m.source.(repair.Source)
+	q := query.Replays{Text: m.filter, FoldsRepairs: knowsRepairs}
 	if m.filter == "" {
 		return q
 	}
@@ -146,6 +153,9 @@ func (m *Model) Subject() string { return "" }
 // Pollers returns the list, its length, and, while a replay may move, progress and processes.
 func (m *Model) Pollers() []feed.Poller {
 	out := []feed.Poller{m.list.Poller(), m.total}
+	if len(m.repairNames) > 0 {
+		out = append(out, m.repairs)
+	}
 	if len(m.runIDs) > 0 {
 		out = append(out, m.runs)
 	}
@@ -226,7 +236,7 @@ func (m *Model) ask() {
 func (m *Model) Selected() (replay.Replay, bool) {
 	rows := m.list.Rows()
 	for _, r := range rows {
-		if r.ID == m.table.Selected() {
+		if rowID(r) == m.table.Selected() {
 			return r, true
 		}
 	}
@@ -236,6 +246,9 @@ func (m *Model) Selected() (replay.Replay, bool) {
 func (m *Model) Keys() []key.Binding {
 	k := m.env.Keys
 	keys := []key.Binding{k.Open, k.New}
+	if selected, isRepair := m.selectedRepair(); isRepair {
+		return slices.Concat(keys, repair.Keys(m.env, selected), []key.Binding{k.ToDiff, k.Focus, k.Filter, k.Sort})
+	}
 	if r, ok := m.Selected(); ok {
 		able, _ := action.Keys(k, r)
 		keys = append(keys, able...)
@@ -245,6 +258,9 @@ func (m *Model) Keys() []key.Binding {
 
 func (m *Model) Unable() []screen.Unable {
 	r, _ := m.Selected()
+	if _, isRepair := m.repairOf(r); isRepair {
+		return nil
+	}
 	_, unable := action.Keys(m.env.Keys, r)
 	return unable
 }
@@ -256,13 +272,14 @@ func (m *Model) Update(msg tea.Msg) tea.Cmd {
 		m.columns()
 		m.table.Sync(rows{m})
 		m.followRunning()
+		m.followRepairs()
 		return m.readEnded()
 	}
 	if found, ok := msg.(settled); ok {
 		m.takeEnded(found)
 		return nil
 	}
-	if m.runs.Accept(msg) || m.total.Accept(msg) || m.hosts.Accept(msg) {
+	if m.runs.Accept(msg) || m.total.Accept(msg) || m.hosts.Accept(msg) || m.repairs.Accept(msg) {
 		return nil
 	}
 	if msg, ok := msg.(tea.KeyMsg); ok {
@@ -336,6 +353,11 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	}
 	if !ok {
 		return nil
+	}
+	if selected, isRepair := m.repairOf(r); isRepair {
+		if cmd, isAction := repair.Press(m.env, m.source, selected, msg); isAction {
+			return cmd
+		}
 	}
 	switch {
 	case key.Matches(msg, k.Open), key.Matches(msg, k.ToProgress):

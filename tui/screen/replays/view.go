@@ -10,6 +10,7 @@ import (
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/screen/repair"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
@@ -19,11 +20,14 @@ func (m *Model) Len() int { return len(m.list.Rows()) }
 // rows implements [table.Source].
 type rows struct{ *Model }
 
-func (r rows) ID(i int) string { return r.list.Rows()[i].ID }
+func (r rows) ID(i int) string { return rowID(r.list.Rows()[i]) }
 
 func (m *Model) Row(i int) table.Row {
 	e := m.env
 	r, found := m.snapshot(i)
+	if of, isRepair := m.repairOf(r); isRepair {
+		return m.repairRow(r, of)
+	}
 	t := e.Theme
 	symbol, word, style := m.activity(r, found)
 	events := text.None
@@ -99,8 +103,12 @@ func (m *Model) detailBlock(r replay.Replay, ok bool, w, h int) layout.Block {
 	if len(lines) > h-1 && !m.pane.Open {
 		remark = e.S(text.DetailMore, e.Keys.Focus.Help().Key)
 	}
-	out := layout.Block{e.FocusedSection(text.Clean(r.ID), remark, w, m.pane.Open)}
-	return m.pane.View(e, out, r.ID, lines, w, h)
+	name := r.ID
+	if of, isRepair := m.repairOf(r); isRepair {
+		name = of.Name
+	}
+	out := layout.Block{e.FocusedSection(text.Clean(name), remark, w, m.pane.Open)}
+	return m.pane.View(e, out, name, lines, w, h)
 }
 
 func (m *Model) listBlock(w, h int) layout.Block {
@@ -121,6 +129,9 @@ func (m *Model) listBlock(w, h int) layout.Block {
 func (m *Model) detail(r replay.Replay, w int) layout.Block {
 	e := m.env
 	t := e.Theme
+	if of, isRepair := m.repairOf(r); isRepair {
+		return repair.Account(e, of, w)
+	}
 	out := screen.Attention(e, r, w)
 	f := e.Facts()
 	if !r.Waiting.IsZero() && (r.State == replay.Running || r.State == replay.Queued || r.State == replay.Paused) {
@@ -180,7 +191,7 @@ func (m *Model) detail(r replay.Replay, w int) layout.Block {
 // cut shows the number of partitions, the priority and the limit.
 func (m *Model) cut(r replay.Replay) string {
 	e := m.env
-	parts := []string{e.Int(int64(r.Partitions)), e.S(text.CountPriority, r.Priority)}
+	parts := []string{e.S(text.AtMost, e.Int(int64(r.Partitions))), e.S(text.CountPriority, r.Priority)}
 	if r.Limits.Effects > 0 {
 		parts = append(parts, e.N(text.LimitEffects, r.Limits.Effects))
 	}

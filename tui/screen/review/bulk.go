@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"sync/atomic"
+	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -22,17 +24,22 @@ const (
 
 // bulk is a running decision on many rows.
 type bulk struct {
-	verdict      ledger.Verdict
-	note         string
-	force        bool
-	receipts     map[string]string // by the effect's key
-	todo         []mark
+	isUndo       bool
+	todo         []step
 	total        int
 	done, others int
 	refused      int
 	lastErr      string
 	stopped      bool
 	made         []ledger.DecisionRecord
+}
+
+// step is one decision of many. With the verdict [ledger.Undo], it takes back the decision with the number undoes.
+type step struct {
+	ledger.Decision
+	undoes int64
+	// quarantineEnd keeps a decision from being recorded as forced if its turn comes later than that.
+	quarantineEnd time.Time
 }
 
 // bulkStep is the result of one step.
@@ -49,13 +56,29 @@ func (m *Model) decideMany(v ledger.Verdict) tea.Cmd {
 	e, w := m.env, words[v]
 	all := m.marks.all()
 	n := len(all)
+	hasRefused := slices.ContainsFunc(all, func(mk mark) bool { return mk.IsRefused })
+	if hasRefused && v == ledger.Confirm {
+		// After "mark all" nobody has looked at them, and a confirmed one is never sent.
+		return e.Tell(toast.Warn, text.Text{
+			"Some marked effects were refused, so they have not happened. Unmark them, or confirm them one by one.",
+			"Alguns efeitos marcados foram recusados, e não aconteceram. Desmarque-os, ou confirme um por um.",
+		})
+	}
+	what := e.S(w.whatMany)
+	if hasRefused && v == ledger.Resend {
+		what = e.S(text.RefusedWhat)
+	}
+	var outdated atomic.Int64
 	sums := m.sumsOfMarks(all)
 	receiptFields := m.receiptFieldsOfMarks(v, all)
 	spec := form.Spec{
 		Title: e.N(w.titleMany, int64(n)),
 		Body: func(_ form.Values, width int) layout.Block {
 			body := slices.Concat(m.breakdown(all, width), e.Paragraph(sums, e.Theme.Bold, width), layout.Block{""})
-			body = append(body, e.Paragraph(e.S(w.whatMany), e.Theme.Text, width)...)
+			for _, warning := range m.warningsOfMarks(v, all, outdated.Load()) {
+				body = append(body, e.Paragraph(warning, e.Theme.Warn, width)...)
+			}
+			body = append(body, e.Paragraph(what, e.Theme.Text, width)...)
 			if len(receiptFields) > 0 {
 				body = append(body, e.Paragraph(e.S(receiptsHaveUse), e.Theme.Warn, width)...)
 			}
@@ -70,24 +93,34 @@ func (m *Model) decideMany(v ledger.Verdict) tea.Cmd {
 		Submit: e.S(w.button),
 		Danger: true,
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
-			b := &bulk{verdict: v, note: values["note"], force: values["force"] == "yes", todo: all, total: n}
-			b.receipts = receiptsIn(values, all)
+			b := &bulk{total: n}
+			for _, mk := range all {
+				b.todo = append(b.todo, step{quarantineEnd: mk.Until, Decision: ledger.Decision{
+					Key: mk.Key, Verdict: v, Note: values["note"], Seen: mk.Version, Force: values["force"] == "yes",
+					Origin: m.origin, Receipt: values[receiptFieldName(mk.Key)],
+				}})
+			}
 			return func() (tea.Msg, error) { return screen.Changed{Then: startBulk{b}}, nil }, ""
 		},
 	}
 	if waiting, _ := until(all, e.Now()); waiting > 0 {
 		spec.Fields = append(spec.Fields, forceField(e))
 	}
-	if n >= sureFrom {
-		spec.Fields = append(spec.Fields,
-			form.Field{Name: "sure", Label: e.S(text.BulkType, n), Check: func(s string) string {
-				if s != strconv.Itoa(n) {
-					return e.S(text.BulkMismatch, n)
-				}
-				return ""
-			}})
+	spec.Fields = append(spec.Fields, numberField(e, n)...)
+	return tea.Batch(e.Form(spec), m.countOutdated(all, &outdated))
+}
+
+// numberField makes the reviewer type the number of effects, if they are many.
+func numberField(e *screen.Env, n int) []form.Field {
+	if n < sureFrom {
+		return nil
 	}
-	return e.Form(spec)
+	return []form.Field{{Name: "sure", Label: e.S(text.BulkType, n), Check: func(s string) string {
+		if s != strconv.Itoa(n) {
+			return e.S(text.BulkMismatch, n)
+		}
+		return ""
+	}}}
 }
 
 // startBulk starts a decision on many rows.
@@ -98,7 +131,7 @@ func (m *Model) breakdown(all []mark, w int) layout.Block {
 	type group struct{ kind, reason string }
 	counts := map[group]int64{}
 	for _, mk := range all {
-		counts[group{mk.Kind, mk.Reason}]++
+		counts[group{mk.Kind, m.shortReason(mk.Reason, mk.IsRefused)}]++
 	}
 	groups := make([]group, 0, len(counts))
 	for g := range counts {
@@ -120,9 +153,8 @@ func (m *Model) breakdown(all []mark, w int) layout.Block {
 			break
 		}
 		t := m.env.Theme
-		reason, _ := m.env.Reason(g.reason)
 		out = append(out, text.Truncate(t.Bold.Render(text.PadLeft(m.env.Int(counts[g]), wide))+"  "+
-			t.Text.Render(text.Clean(g.kind))+"  "+t.Warn.Render(reason), w))
+			t.Text.Render(text.Clean(g.kind))+"  "+t.Warn.Render(g.reason), w))
 	}
 	return out
 }
@@ -134,21 +166,18 @@ func (m *Model) step() tea.Cmd {
 	for _, mk := range chunk {
 		m.begin(mk.Key)
 	}
-	verdict, note, force, now := b.verdict, b.note, b.force, m.env.Now
-	receipts := b.receipts
+	now := m.env.Now
 	return func() tea.Msg {
 		var out bulkStep
 		for _, mk := range chunk {
 			var made ledger.DecisionRecord
 			var other string
 			var err error
-			if verdict == ledger.Undo {
-				err = m.takeBack(mk.Decision, note)
+			if mk.Verdict == ledger.Undo {
+				err = m.takeBack(mk.undoes, mk.Note)
 			} else {
-				made, other, err = m.record(ledger.Decision{
-					Key: mk.Key, Verdict: verdict, Note: note, Seen: mk.Version, Force: force && mk.Until.After(now()),
-					Origin: m.origin, Receipt: receipts[mk.Key],
-				})
+				mk.Force = mk.Force && mk.quarantineEnd.After(now())
+				made, other, err = m.record(mk.Decision)
 			}
 			switch {
 			case err != nil:
@@ -189,7 +218,7 @@ func (m *Model) bulkStep(msg bulkStep) tea.Cmd {
 		return tea.Batch(left, m.step())
 	}
 	m.bulk, m.last = nil, b.made
-	if b.verdict == ledger.Undo {
+	if b.isUndo {
 		m.last = nil
 	}
 	return tea.Batch(left, m.ask(), m.report(b))
@@ -199,7 +228,7 @@ func (m *Model) bulkStep(msg bulkStep) tea.Cmd {
 func (m *Model) report(b *bulk) tea.Cmd {
 	e := m.env
 	line := e.N(text.BulkDone, int64(b.done))
-	if b.verdict == ledger.Undo {
+	if b.isUndo {
 		line = e.N(text.BulkUndone, int64(b.done))
 	}
 	kind := toast.Good

@@ -9,7 +9,7 @@ import (
 const widestAmount = 32
 
 // columns fits the columns to the shown effects. What is at stake comes first, and is never dropped: a narrow list cuts
-// key, kind and recipient, but no amount, because a truncated number would be wrong.
+// key and recipient, but no amount, because a truncated number would be wrong.
 func (m *Model) columns() {
 	e := m.env
 	key := table.Column{Title: e.S(text.Text{"KEY", "CHAVE"})}
@@ -27,18 +27,18 @@ func (m *Model) columns() {
 			recipient.Title = e.S(text.Text{"TO", "PARA"})
 		}
 	}
-	const readyAndGaps = 17
-	// Most keys end in their kind, so a long kind gives way to them.
-	const shortKind = 10
+	const readyAndGaps, reasonWidth = 16, 14
 	room := m.listWidth - amounts - readyAndGaps
-	kind.Max = min(kind.Max, max(shortKind, room-key.Max-recipient.Max))
-	shareWidth(room, &key, &kind, &recipient)
+	// Most keys end in their kind. It gets a column only beside whole keys and recipients, and their reason.
+	shareWidth(room-reasonWidth, &key, &recipient)
+	kind.Width, kind.Keep = min(kind.Max, 24), 2
+	kind.Width = max(kind.Width, text.Width(kind.Title)+1)
 	m.table.Columns = []table.Column{
 		key, kind, recipient,
 		{Title: e.S(text.ColAmount), Width: amounts, Grow: 1, Max: amounts, By: byAmount, Large: true},
-		{Title: e.S(text.ColReason), Width: 12, Grow: 1, Max: 24, Keep: 1},
+		{Title: e.S(text.ColReason), Width: reasonWidth, Grow: 1, Max: 24},
 		{Title: e.S(text.ColReady), Width: 6, Right: true},
-		{Title: e.S(text.ColAge), Width: 6, Right: true, Keep: 2, By: byAge},
+		{Title: e.S(text.ColAge), Width: 6, Right: true, Keep: 3, By: byAge},
 		{Title: e.S(text.ColRun), Width: 16, Grow: 1, Max: 30, Keep: 4, Both: true},
 		{Title: e.S(text.ColTries), Width: 5, Right: true, Keep: 5},
 	}

@@ -57,6 +57,21 @@ func Follows(v ledger.Verdict, instead *query.Outdated, corrects bool) (what, wa
 	return w.what, w.outdated
 }
 
+// followsForRefused is [Follows] for an effect that has not happened, so that a resend has today's content.
+func followsForRefused(v ledger.Verdict) (what, warning text.Text) {
+	switch v {
+	case ledger.Resend:
+		return text.RefusedWhat, text.Text{}
+	case ledger.Confirm:
+		return text.ConfirmWhat, text.Text{
+			"The provider has refused it. Confirm it only if somebody has done it in another way.",
+			"O provedor o recusou. Confirme-o só se alguém o fez de outra maneira.",
+		}
+	default:
+		return text.GiveUpWhat, text.Text{}
+	}
+}
+
 // Unwanted warns of resending an effect that was withdrawn for this reason because nothing wants it; else it is empty.
 func Unwanted(reason message.Word) text.Text {
 	switch reason {
@@ -86,7 +101,7 @@ func (m *Model) decide(v ledger.Verdict) tea.Cmd {
 	case it.Gone != "":
 		return screen.Send(screen.Toast{Kind: toast.Warn, Text: text.Clean(it.Key) + ": " + it.Gone})
 	}
-	mk := markOf(it)
+	mk := m.markOf(it)
 	if ev := m.evidence.Value; ev.Found && ev.Effect.Key == it.Key { // it is fully visible
 		mk.Version, mk.Until = ev.Effect.Version, ev.Until
 	}
@@ -119,7 +134,7 @@ func (m *Model) decision(v ledger.Verdict, mk mark) form.Spec {
 		Title: e.S(w.title),
 		Body: func(_ form.Values, width int) layout.Block {
 			facts, now := e.Facts().Add(text.LabelEffect, screen.Quote(mk.Key), e.Theme.Bold).
-				Add(text.ColReason, m.reason(mk.Reason)), m.instead(mk.Key)
+				Add(text.ColReason, m.longReason(mk.Reason, mk.IsRefused)), m.instead(mk.Key)
 			if now == nil {
 				facts.Add(text.LabelContent, m.content(mk.Key))
 			}
@@ -134,6 +149,9 @@ func (m *Model) decision(v ledger.Verdict, mk mark) form.Spec {
 			what, warning := Follows(v, now, m.evidence.Value.Thread.Corrects(mk.Key))
 			if v == ledger.Resend {
 				warning = cmp.Or(Unwanted(message.Word(mk.Reason)), warning)
+			}
+			if mk.IsRefused {
+				what, warning = followsForRefused(v)
 			}
 			if v == ledger.Resend && mk.Reason == string(message.WithdrawnEnded) {
 				what = text.Text{what[0] + " " + text.ResendOwnCall[0], what[1] + " " + text.ResendOwnCall[1]}

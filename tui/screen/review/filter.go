@@ -7,7 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/screen"
@@ -15,7 +15,18 @@ import (
 )
 
 // filters of the queue; "" matches all.
-type filters struct{ kind, reason, run, text string }
+type filters struct {
+	kind, reason, run, text string
+	// group is set while one of the groups is open.
+	group groupOfAnswer
+}
+
+// groupOfAnswer is what a group has in common beside its kind and its reason.
+type groupOfAnswer struct {
+	set    ledger.QueueSet
+	answer string
+	isOpen bool
+}
 
 func (f filters) none() bool { return f == filters{} }
 
@@ -23,7 +34,7 @@ func (f filters) none() bool { return f == filters{} }
 func (f filters) words(e *screen.Env) string {
 	out := ""
 	reason, _ := e.Reason(f.reason)
-	for _, s := range []string{text.Clean(f.kind), reason, text.Clean(e.Run(f.run)), text.Clean(f.text)} {
+	for _, s := range []string{text.Clean(f.kind), reason, text.Clean(f.group.answer), text.Clean(e.Run(f.run)), text.Clean(f.text)} {
 		if s != "" {
 			out += " /" + s
 		}
@@ -32,23 +43,31 @@ func (f filters) words(e *screen.Env) string {
 }
 
 func (m *Model) query() ledger.UncertainQuery {
-	return ledger.UncertainQuery{
-		Kind: m.by.kind, Reason: m.by.reason, Execution: m.by.run, Text: m.by.text, Reasons: message.Reasons(m.by.text),
+	q := ledger.UncertainQuery{
+		Kind: m.by.kind, Reason: m.by.reason, Execution: m.by.run, Search: query.SearchTerms(m.by.text),
+		Set: ledger.UncertainAndRefused,
 	}
+	if group := m.by.group; group.isOpen {
+		q.Set, q.Answer = group.set, &group.answer
+	}
+	return q
 }
 
 // count counts the filtered effects, and the other kinds and reasons, which can be selected next.
 func (m *Model) count() {
 	source, q := m.source, m.query()
-	q.Kind, q.Reason = "", ""
+	// Only the groups show the answers, which cost a reading for each effect.
+	q.Kind, q.Reason, q.CountsAnswers = "", "", m.groups.shown
 	m.counts.Ask(func(ctx context.Context) ([]ledger.UncertainCount, error) { return source.UncertainCounts(ctx, q) })
 }
 
-// narrow sets the filters and reads the queue from its start. It clears the marks, so that only visible rows are
-// decided.
+// narrow sets the filters and reads the queue from its start. The marks stay, so that rows can be collected by
+// several searches. The dialog that decides them lists them all.
 func (m *Model) narrow(by filters) {
+	if leavesGroup := by.group == m.by.group && (by.kind != m.by.kind || by.reason != m.by.reason); leavesGroup {
+		by.group = groupOfAnswer{}
+	}
 	m.by = by
-	m.marks.clear()
 	m.requery()
 	m.count()
 }
@@ -66,7 +85,7 @@ func (m *Model) Filter() string { return m.by.text }
 // Searched says where it is looked for.
 func (m *Model) Searched() text.Text { return text.SearchedReview }
 
-// SetFilter shows the keys that contain a text.
+// SetFilter shows the effects that have some terms.
 func (m *Model) SetFilter(s string) tea.Cmd {
 	by := m.by
 	by.text = s

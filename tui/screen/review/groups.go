@@ -1,6 +1,7 @@
 package review
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 	"reprise.dev/reprise/tui/text"
 )
 
-// groups is the queue grouped by kind and reason. Opening a group filters the queue.
+// groups is the queue grouped by kind, reason and the provider's answer. Opening a group filters the queue.
 type groups struct {
 	*Model
 	table table.Table
@@ -27,7 +28,8 @@ func newGroups(m *Model) *groups {
 	e := m.env
 	return &groups{Model: m, table: e.Table("review", table.Order{},
 		table.Column{Title: e.S(text.ColReason), Width: 16, Grow: 2, Max: 40, By: "reason"},
-		table.Column{Title: e.S(text.ColKind), Width: 18, Grow: 2, Max: 40, By: "kind"},
+		table.Column{Title: e.S(text.ColKind), Width: 14, Grow: 2, Max: 40, By: "kind"},
+		table.Column{Title: e.S(text.Text{"ANSWER", "RESPOSTA"}), Width: 14, Grow: 3, Max: 80},
 		table.Column{Title: e.S(text.ColEffects), Width: 9, Right: true, Grow: 1, Max: 14, By: "effects"},
 		table.Column{Title: e.S(text.ColOldest), Width: 12, Right: true, Keep: 1, By: "oldest"},
 	)}
@@ -51,15 +53,27 @@ var groupOrders = screen.Orders[ledger.UncertainCount]{
 	"oldest":  screen.ByAge(func(c ledger.UncertainCount) time.Time { return c.Oldest }),
 }
 
-func (g *groups) ID(i int) string { return g.sorted()[i].Kind + " " + g.sorted()[i].Reason }
+func (g *groups) ID(i int) string {
+	c := g.sorted()[i]
+	return fmt.Sprintln(c.Kind, c.Reason, c.IsRefused, c.Answer)
+}
+
+// show opens or closes the groups. Their counts are others than the list's, so those of the list must not stand in.
+func (g *groups) show(isShown bool) {
+	g.shown = isShown
+	if isShown {
+		g.counts.Value = nil
+	}
+	g.count()
+}
 
 func (g *groups) Row(i int) table.Row {
 	e, c := g.env, g.sorted()[i]
 	t := e.Theme
-	reason, _ := e.Reason(c.Reason)
 	return table.Row{Cells: []table.Cell{
-		{Text: reason, Style: t.Warn},
+		{Text: g.shortReason(c.Reason, c.IsRefused), Style: t.Warn},
 		{Text: c.Kind, Style: t.Text},
+		{Text: c.Answer, Style: t.Text},
 		{Text: e.Int(c.Effects), Style: t.Bold},
 		{Text: e.Ago(c.Oldest), Style: t.Muted},
 	}}
@@ -78,6 +92,10 @@ func (g *groups) key(msg tea.KeyMsg) tea.Cmd {
 func (g *groups) unfold(c ledger.UncertainCount) {
 	by := g.by
 	by.kind, by.reason = c.Kind, c.Reason
+	by.group = groupOfAnswer{set: ledger.OnlyUncertain, answer: c.Answer, isOpen: true}
+	if c.IsRefused {
+		by.group.set = ledger.OnlyRefused
+	}
 	g.shown, g.into = false, true
 	g.narrow(by)
 }
@@ -86,12 +104,13 @@ func (g *groups) unfold(c ledger.UncertainCount) {
 func (g *groups) back() bool {
 	switch {
 	case g.shown:
-		g.shown = false
+		g.show(false)
 	case g.into:
 		by := g.by
-		by.kind, by.reason = "", ""
+		by.kind, by.reason, by.group = "", "", groupOfAnswer{}
 		g.narrow(by)
-		g.shown, g.into = true, false
+		g.into = false
+		g.show(true)
 	default:
 		return false
 	}
@@ -104,5 +123,8 @@ func (g *groups) view(w, h int) layout.Block {
 		query.Count{}, screen.Whole{}), w)}
 	out = append(out, g.tally(g.narrowed(), w)...)
 	g.table.Empty = e.Nothing(text.ReviewEmpty, !g.by.none())
+	if len(g.Model.shown) > 0 {
+		g.table.Empty = e.S(text.Loading)
+	}
 	return layout.Fit(append(out, g.table.View(g, w, max(h-len(out), 2), true)...), w, h)
 }

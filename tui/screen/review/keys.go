@@ -22,7 +22,7 @@ func (m *Model) Keys() []key.Binding {
 	case m.pane.Open:
 		return append(decide, k.Item, k.Ask, k.Pager, k.Down, k.Up, k.Back)
 	case m.marks.len() > 0:
-		return append(decide, k.Ask, k.Mark, k.Unmark, k.MarkAll)
+		return append(decide, k.Mark, k.MarkRange, k.Unmark, k.MarkAll, k.Ask, k.Filter)
 	}
 	return append(decide, k.Undo, k.Open, k.Mark, k.MarkAll, k.Ask, k.Kind, k.Reason, k.OnlyRun, k.Sort, k.View,
 		k.Filter, k.Log, k.Pager)
@@ -39,7 +39,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		m.log = openLog(m.env, m.source)
 		return nil
 	case key.Matches(msg, k.View) && !m.pane.Open:
-		m.groups.shown = !m.groups.shown
+		m.groups.show(!m.groups.shown)
 		return nil
 	case m.groups.shown:
 		return m.groups.key(msg)
@@ -64,10 +64,12 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		return nil
 	case key.Matches(msg, k.Mark):
 		if it, ok := m.Selected(); ok && it.Gone == "" {
-			m.marks.toggle(it)
+			m.marks.toggle(m.markOf(it))
 		}
 		m.table.Move(rows{m}, 1)
 		return m.list.Look(m.table.Index(), m.env.Local())
+	case key.Matches(msg, k.MarkRange):
+		return m.markRange()
 	case key.Matches(msg, k.MarkAll):
 		return m.markAll()
 	case key.Matches(msg, k.Unmark):
@@ -87,8 +89,8 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 	return cmd
 }
 
-// Command executes "kind", "reason" and "run", which filter the queue; "confirm", "resend" and "discard", which decide
-// the selected row; "ask", which requests a look-up; and "undo".
+// Command executes "kind", "reason", "run" and "search", which filter the queue; "confirm", "resend" and "discard",
+// which decide the selected row; "match", which takes a provider's list; "ask", which requests a look-up; and "undo".
 func (m *Model) Command(name, arg string) (tea.Cmd, bool) {
 	by := m.by
 	switch name {
@@ -107,6 +109,10 @@ func (m *Model) Command(name, arg string) (tea.Cmd, bool) {
 		return m.decide(ledger.Resend), true
 	case "discard":
 		return m.decide(ledger.Discard), true
+	case "search":
+		by = filters{text: arg}
+	case "match":
+		return m.matchList(arg), true
 	case "ask":
 		return m.askProvider(), true
 	case "undo":

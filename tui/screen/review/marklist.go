@@ -2,11 +2,17 @@ package review
 
 import (
 	"cmp"
-	"encoding/json"
-	"math/big"
+	"context"
 	"strings"
+	"sync/atomic"
 
+	tea "github.com/charmbracelet/bubbletea"
+
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/layout"
+	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -25,41 +31,25 @@ func (m *Model) listMarks(all []mark, width int) (lines layout.Block) {
 		lines = append(lines, m.env.Paragraph(text.CleanLine(said), m.env.Theme.Text, width)...)
 	}
 	if unlisted := len(all) - mostListedMarks; unlisted > 0 {
-		more := m.env.S(text.Text{"and %s more", "e mais %s"}, m.env.Int(int64(unlisted)))
+		more := m.env.S(andMore, m.env.Int(int64(unlisted)))
 		lines = append(lines, m.env.Theme.Muted.Render(more))
 	}
 	return lines
 }
 
-// sumsOfMarks adds up the numbers in the contents of the marked rows, by their names.
+var andMore = text.Text{"and %s more", "e mais %s"}
+
+// sumsOfMarks adds up the numbers in the contents of the marked rows.
 func (m *Model) sumsOfMarks(all []mark) string {
-	totals := map[string]*big.Rat{}
-	places := map[string]int{}
-	isUnclear := map[string]bool{}
+	var sums facts.Sums
 	var longContents int64
 	for _, row := range all {
 		if row.Told == nil {
 			longContents++
 		}
-		for _, named := range stakeOf(row.Told).numbers {
-			written, name, _ := strings.Cut(named, " ")
-			// A text such as "1,200" may be a thousand times another, so it is not guessed at.
-			if number, isExact := new(big.Rat).SetString(written); isExact {
-				totals[name] = number.Add(number, cmp.Or(totals[name], new(big.Rat)))
-				_, fraction, _ := strings.Cut(written, ".")
-				places[name] = max(places[name], len(fraction))
-			} else {
-				isUnclear[name] = true
-			}
-		}
+		sums.Add(row.Told)
 	}
-	sums := map[string]json.Number{}
-	for name, total := range totals {
-		if !isUnclear[name] {
-			sums[name] = json.Number(total.FloatString(places[name]))
-		}
-	}
-	said := m.env.Sums(sums)
+	said := m.env.SumsByCurrency(sums)
 	switch {
 	case said == "":
 		return ""
@@ -68,4 +58,53 @@ func (m *Model) sumsOfMarks(all []mark) string {
 			said, m.env.Int(longContents))
 	}
 	return m.env.S(text.Text{"In all: %s", "No total: %s"}, said)
+}
+
+// warningsOfMarks has what the dialog of one of these rows would have warned of. outdated counts those whose content is
+// not the correct one any more.
+func (m *Model) warningsOfMarks(verdict ledger.Verdict, all []mark, outdated int64) (warnings []string) {
+	e := m.env
+	var elsewhere, unwanted int64
+	for _, row := range all {
+		if row.Under != m.by && !m.by.none() {
+			elsewhere++
+		}
+		if verdict == ledger.Resend && Unwanted(message.Word(row.Reason)) != (text.Text{}) {
+			unwanted++
+		}
+	}
+	for _, warning := range []struct {
+		rows int64
+		says text.Text
+	}{
+		{elsewhere, text.Text{"Marked under another filter, and decided too: %s.", "Marcados com outro filtro, e decididos também: %s."}},
+		{unwanted, text.Text{"No longer wanted, and sent all the same: %s.", "Não mais desejados, e enviados mesmo assim: %s."}},
+		{outdated, text.Text{"With a content that is not the correct one any more: %s.", "Com um conteúdo que não é mais o correto: %s."}},
+	} {
+		if warning.rows > 0 {
+			warnings = append(warnings, e.Theme.Warning+" "+e.S(warning.says, e.Int(warning.rows)))
+		}
+	}
+	return warnings
+}
+
+// outdatedCounted makes the open dialog draw its new count.
+type outdatedCounted struct{}
+
+// countOutdated reads in the background, so that the dialog opens at once.
+func (m *Model) countOutdated(all []mark, count *atomic.Int64) tea.Cmd {
+	source := m.source
+	return m.env.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {
+		keys := make([]string, len(all))
+		for i, row := range all {
+			keys[i] = row.Key
+		}
+		about, err := source.About(ctx, keys)
+		for _, one := range about {
+			if one.Instead() != nil {
+				count.Add(1)
+			}
+		}
+		return outdatedCounted{}, err
+	})
 }

@@ -13,6 +13,6 @@ func (m *Model) Filters() map[string]string {
 }
 
 func (m *Model) Narrow(f map[string]string) tea.Cmd {
-	m.narrow(filters{f["kind"], f["reason"], f["run"], f["text"]})
+	m.narrow(filters{kind: f["kind"], reason: f["reason"], run: f["run"], text: f["text"]})
 	return nil
 }

@@ -56,7 +56,7 @@ func (m *Model) refresh() tea.Cmd {
 			delete(m.mine, key)
 		}
 	}
-	m.marks.keep(fresh, m.covers)
+	m.marks.keep(fresh, m.by, m.covers)
 	m.compose()
 	return tea.Batch(cmds...)
 }

@@ -38,8 +38,8 @@ var (
 		"Um efeito posterior que precisa de um recibo espera até que ele seja informado.",
 	}
 	receiptsAreNeeded = text.Text{
-		"Later effects need the receipts of %d of these, and would wait for them. Confirm at most %d at a time, or choose yes.",
-		"Efeitos posteriores precisam dos recibos de %d destes, e esperariam por eles. Confirme até %d por vez, ou escolha sim.",
+		"Later effects need the receipts of %d of these, and would wait for them. Use :match with the provider's list, confirm at most %d at a time, or choose yes.",
+		"Efeitos posteriores precisam dos recibos de %d destes, e esperariam por eles. Use :match com a lista do provedor, confirme até %d por vez, ou escolha sim.",
 	}
 )
 
@@ -76,12 +76,4 @@ func (m *Model) receiptFieldsOfMarks(verdict ledger.Verdict, all []mark) (fields
 			return refusal
 		},
 	}}
-}
-
-func receiptsIn(values form.Values, all []mark) map[string]string {
-	receipts := map[string]string{}
-	for _, row := range all {
-		receipts[row.Key] = values[receiptFieldName(row.Key)]
-	}
-	return receipts
 }

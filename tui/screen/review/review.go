@@ -168,12 +168,12 @@ func (m *Model) Live() bool {
 	return ok && it.Until.After(now)
 }
 
-func (m *Model) wide() bool { return m.width >= 110 }
+func (m *Model) wide() bool { return m.width >= 124 }
 
 // high reports whether there is room for the detail below the list.
 func (m *Model) high() bool { return m.height >= 24 }
 
-// Back stops a running decision on many rows, closes the detail, clears marks, then filters.
+// Back stops a running decision on many rows, closes the detail, clears the filters, and then the marks.
 func (m *Model) Back() bool {
 	switch {
 	case m.bulk != nil:
@@ -182,11 +182,11 @@ func (m *Model) Back() bool {
 		m.log = nil
 	case m.pane.Open:
 		m.pane.Open = false
-	case m.marks.len() > 0:
-		m.marks.clear()
 	case m.groups.back():
 	case !m.by.none():
 		m.narrow(filters{})
+	case m.marks.len() > 0:
+		m.marks.clear()
 	default:
 		return false
 	}

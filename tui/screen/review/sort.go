@@ -52,25 +52,30 @@ func (m *Model) order() (by ledger.Sort, reversed bool) {
 }
 
 // compare sorts like the ledger.
-func (m *Model) compare(a, b item) int {
+func (m *Model) compare(a, b item) int { return m.comparison()(a, b) }
+
+// comparison keeps the present order, so that it can be used outside the event loop.
+func (m *Model) comparison() func(a, b item) int {
 	by, reversed := m.order()
-	if reversed {
-		a, b = b, a
+	return func(a, b item) int {
+		if reversed {
+			a, b = b, a
+		}
+		switch by {
+		case ledger.ByOrder:
+			return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.Key, b.Key))
+		case ledger.ByAmount:
+			return cmp.Or(size(b).Cmp(size(a)), cmp.Compare(b.Key, a.Key))
+		case ledger.ByAge:
+		}
+		return cmp.Or(a.Version.Compare(b.Version), cmp.Compare(a.Key, b.Key))
 	}
-	switch by {
-	case ledger.ByOrder:
-		return cmp.Or(cmp.Compare(a.Order, b.Order), cmp.Compare(a.Key, b.Key))
-	case ledger.ByAmount:
-		return cmp.Or(size(b).Cmp(size(a)), cmp.Compare(b.Key, a.Key))
-	case ledger.ByAge:
-	}
-	return cmp.Or(a.Version.Compare(b.Version), cmp.Compare(a.Key, b.Key))
 }
 
-func size(it item) *big.Int {
-	n, ok := new(big.Int).SetString(it.Amount, 10)
+func size(it item) *big.Rat {
+	n, ok := new(big.Rat).SetString(it.Amount)
 	if !ok {
-		return new(big.Int)
+		return new(big.Rat)
 	}
 	return n
 }

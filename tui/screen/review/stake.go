@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"reprise.dev/reprise/tui/text"
 )
 
 // This file reads what is at stake from an effect's content. Teams name their members freely, so it goes by the values.
@@ -20,8 +22,8 @@ var (
 	decimalText = regexp.MustCompile(`^-?[0-9]+[.,][0-9]+$`)
 )
 
-// contentStake has the addresses in a content, and its numbers with their names. It does not guess which number is the
-// amount, because an id that passed for one would mislead the reviewer.
+// contentStake has the addresses in a content, and its numbers with their names. It leaves out those that are
+// called ids, and does not guess which of the others is the amount.
 type contentStake struct{ addresses, numbers []string }
 
 func stakeOf(content []byte) (stake contentStake) {
@@ -38,6 +40,7 @@ func (s *contentStake) add(name string, value gjson.Result) {
 			s.add(cmp.Or(member.Str, name), inner)
 			return true
 		})
+	case value.Type == gjson.Number && text.NamesIdentifier(name):
 	case value.Type == gjson.Number, decimalText.MatchString(value.Str):
 		s.numbers = append(s.numbers, strings.TrimSpace(cmp.Or(value.Str, value.Raw)+" "+name))
 	case address.MatchString(value.Str):

@@ -63,9 +63,9 @@ func (m *Model) undoing(list []ledger.DecisionRecord) form.Spec {
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
 			note := cmp.Or(values["note"], usual)
 			if len(list) > 1 {
-				b := &bulk{verdict: ledger.Undo, note: note, total: len(list)}
+				b := &bulk{isUndo: true, total: len(list)}
 				for _, r := range list {
-					b.todo = append(b.todo, mark{Key: r.Key, Decision: r.ID})
+					b.todo = append(b.todo, step{Decision: ledger.Decision{Key: r.Key, Verdict: ledger.Undo, Note: note}, undoes: r.ID})
 				}
 				return func() (tea.Msg, error) { return screen.Changed{Then: startBulk{b}}, nil }, ""
 			}

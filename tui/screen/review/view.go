@@ -31,8 +31,9 @@ func (r rows) Row(i int) table.Row {
 	if r.marks.has(it.Key) {
 		mark = t.Mark
 	}
-	reason, _ := e.Reason(it.Reason)
-	ready, style := t.Done, t.Good
+	reason := r.shortReason(it.Reason, it.IsRefused)
+	// A tick would look like "arrived".
+	ready, style := e.S(text.Text{"now", "já"}), t.Muted
 	if left := it.Until.Sub(e.Now()); left > 0 {
 		ready, style = e.S(text.NextIn, e.Duration(left)), t.Warn
 	}
@@ -64,7 +65,7 @@ func (m *Model) View(w, h int) layout.Block {
 		return m.groups.view(w, h)
 	}
 	if m.wide() {
-		list := min(max(w*9/20, 67), 96)
+		list := min(max(w*9/20, 80), 96)
 		return layout.Beside("  ", m.queueBlock(list, h, !m.pane.Open), m.detailBlock(w-list-2, h, m.pane.Open))
 	}
 	if m.pane.Open {
@@ -73,7 +74,7 @@ func (m *Model) View(w, h int) layout.Block {
 	if !m.high() || len(m.shown) == 0 {
 		return m.queueBlock(w, h, true)
 	}
-	const above = 4 // heading, tally, a running decision, titles
+	const above = 5 // heading, tally and its hint, a running decision, titles
 	list := min(len(m.shown)+above, h/2)
 	return append(m.queueBlock(w, list, true), m.detailBlock(w, h-list, false)...)
 }
@@ -107,10 +108,10 @@ func (m *Model) queueBlock(w, h int, focused bool) layout.Block {
 
 // tally counts the filtered effects.
 type tally struct {
-	total    int64
-	reasons  []string
-	byReason map[string]int64
-	oldest   time.Time
+	total, uncertain int64
+	reasons          []string
+	byReason         map[string]int64
+	oldest           time.Time
 }
 
 // narrowed returns the counts of the filtered effects.
@@ -124,10 +125,14 @@ func (m *Model) narrowed() tally {
 			continue
 		}
 		n.total += c.Effects
-		if n.byReason[c.Reason] == 0 {
-			n.reasons = append(n.reasons, c.Reason)
+		if !c.IsRefused {
+			n.uncertain += c.Effects
 		}
-		n.byReason[c.Reason] += c.Effects
+		reason := m.shortReason(c.Reason, c.IsRefused)
+		if n.byReason[reason] == 0 {
+			n.reasons = append(n.reasons, reason)
+		}
+		n.byReason[reason] += c.Effects
 		if n.oldest.IsZero() || c.Oldest.Before(n.oldest) {
 			n.oldest = c.Oldest
 		}
@@ -144,11 +149,15 @@ func (m *Model) tally(n tally, w int) layout.Block {
 	}
 	parts := make([]string, len(n.reasons))
 	for i, reason := range n.reasons {
-		name, _ := e.Reason(reason)
-		parts[i] = e.Int(n.byReason[reason]) + " " + name
+		parts[i] = e.Int(n.byReason[reason]) + " " + reason
 	}
 	line := t.Bold.Render(e.S(text.ReviewCount, e.Int(n.total))) + t.Muted.Render("  "+strings.Join(parts, " "+t.Dot+" "))
-	return layout.Block{layout.Ends(line, t.Muted.Render("  "+e.S(text.ReviewOldest, e.Ago(n.oldest))), w)}
+	out := layout.Block{layout.Ends(line, t.Muted.Render("  "+e.S(text.ReviewOldest, e.Ago(n.oldest))), w)}
+	if _, canMatch := m.source.(Matcher); canMatch && n.uncertain > 1 {
+		hint := text.Text{":match FILE settles uncertain ones by the provider's list", ":match ARQUIVO resolve os incertos pela lista do provedor"}
+		out = append(out, t.Muted.Render(text.Truncate(e.S(hint), w)))
+	}
+	return out
 }
 
 func (m *Model) detailBlock(w, h int, focused bool) layout.Block {
@@ -181,7 +190,7 @@ func (m *Model) detail(it item, w int) layout.Block {
 		row, deadline = v.Effect, v.Until
 	}
 	f := e.Facts().
-		Add(text.ColReason, m.reason(row.Reason), t.Warn).
+		Add(text.ColReason, m.longReason(row.Reason, row.IsRefused), t.Warn).
 		Add(text.LabelSince, e.Time(row.Since)+" ("+e.Ago(row.Since)+")").
 		Add(text.LabelAttempts, strconv.Itoa(row.Attempts)).
 		Add(text.ColRun, text.Clean(e.Run(row.Execution))).
@@ -194,7 +203,7 @@ func (m *Model) detail(it item, w int) layout.Block {
 	}
 	if left := deadline.Sub(e.Now()); left > 0 {
 		f.Add(text.LabelQuarantine, e.S(text.QuarantineLeft, e.Duration(left)), t.Warn)
-	} else if it.Gone == "" {
+	} else if it.Gone == "" && !row.IsRefused {
 		f.Add(text.LabelQuarantine, t.Done+" "+e.S(text.QuarantineOver), t.Good)
 	}
 	if row.NextLookUp != nil && !row.NextLookUp.After(e.Now()) {
@@ -218,6 +227,9 @@ func (m *Model) proof(v evidence, w int) layout.Block {
 	var out layout.Block
 	if v.Found { // data of settled effects is no longer read
 		out = append(append(out, ""), m.contents(v, w)...)
+	}
+	if answer := v.Thread.Exchanges[v.Effect.Key].Answer; v.Effect.IsRefused && answer != nil {
+		out = append(append(out, "", e.Section(e.S(text.Text{"Answer", "Resposta"}), "", w)), e.JSON(answer, w)...)
 	}
 	if with := v.Thread.Exchanges[v.Effect.Key].Context; with != nil {
 		out = append(append(out, "", e.Section(e.S(text.SectionSentWith), "", w)), e.JSON(with, w)...)

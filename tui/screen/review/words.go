@@ -1,6 +1,8 @@
 package review
 
 import (
+	"strings"
+
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/text"
 )
@@ -25,4 +27,21 @@ func (m *Model) reason(code string) string {
 		return name
 	}
 	return name + ": " + means
+}
+
+// shortReason names a reason. A status may be that of a refusal or of a doubt, so a refusal says so.
+func (m *Model) shortReason(code string, isRefused bool) string {
+	name, _ := m.env.Reason(code)
+	if isRefused {
+		return m.env.S(text.Text{"refused: %s", "recusado: %s"}, strings.TrimPrefix(strings.TrimPrefix(name, "answer "), "resposta "))
+	}
+	return name
+}
+
+// longReason is [Model.reason] for an effect that may be refused.
+func (m *Model) longReason(code string, isRefused bool) string {
+	if isRefused {
+		return m.shortReason(code, true) + "; " + m.env.S(text.Text{"it has not happened", "ele não aconteceu"})
+	}
+	return m.reason(code)
 }

@@ -1,6 +1,6 @@
 // Package throttle holds back the state and the statements of an apply, and a revert: to a number of rows a second, and
 // while a replica lags. Both limits are in the replay's row, so they hold for all hosts together, and a change reaches
-// the next batch.
+// the next batch. A second rate holds back the calls of an apply in the same way.
 package throttle
 
 import (
@@ -21,10 +21,19 @@ const batchesPerSecond = 10
 type Gate struct {
 	pool     *pgxpool.Pool
 	replicas replicas
+	meter    meter
+}
+
+// meter says what a gate counts: how it reads and charges its rate, and what it says when that is used up.
+type meter struct {
+	limitsSQL, chargeSQL string
+	usedUp               func(rate int64) message.Message
 }
 
 // New returns a gate for the replays of a database.
-func New(pool *pgxpool.Pool) *Gate { return &Gate{pool: pool} }
+func New(pool *pgxpool.Pool) *Gate {
+	return &Gate{pool: pool, meter: meter{limitsSQL, chargeSQL, message.RowRateUsedUp}}
+}
 
 // Permit is the answer of a [Gate].
 type Permit struct {
@@ -58,7 +67,7 @@ func (g *Gate) Ask(ctx context.Context, execution string) (Permit, error) {
 		Rate          int64
 		MostLag, Wait time.Duration
 		Now           time.Time
-	}](ctx, g.pool, limitsSQL, execution)
+	}](ctx, g.pool, g.meter.limitsSQL, execution)
 	if db.IsNoRows(err) { // a program may write shards that belong to no stored replay
 		return Permit{}, nil
 	} else if err != nil {
@@ -66,7 +75,7 @@ func (g *Gate) Ask(ctx context.Context, execution string) (Permit, error) {
 	}
 	permit := Permit{execution: execution, rate: limits.Rate, at: limits.Now}
 	if limits.Rate > 0 && limits.Wait > 0 {
-		permit.Held, permit.Wait = message.RowRateUsedUp(limits.Rate), limits.Wait
+		permit.Held, permit.Wait = g.meter.usedUp(limits.Rate), limits.Wait
 	} else if limits.MostLag > 0 {
 		permit.Held, err = g.Lag(ctx, limits.MostLag)
 	}
@@ -89,7 +98,7 @@ func (g *Gate) Charge(ctx context.Context, p Permit, rows int64) error {
 	if p.rate == 0 || rows == 0 {
 		return nil
 	}
-	if _, err := g.pool.Exec(ctx, chargeSQL, p.execution, p.at, rows); err != nil {
+	if _, err := g.pool.Exec(ctx, g.meter.chargeSQL, p.execution, p.at, rows); err != nil {
 		return fmt.Errorf("throttle of %s: %w", p.execution, err)
 	}
 	return nil

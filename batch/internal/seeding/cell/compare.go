@@ -3,6 +3,7 @@
 package cell
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -45,6 +46,14 @@ func number(text string) string {
 		return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 	}
 	return text
+}
+
+// Standard returns one spelling for all texts and numbers that are provably the same.
+func Standard(text string) string {
+	if !strings.ContainsAny(text, "@+. \t\n[") { // Most cells are ids, which have no other spelling.
+		return text
+	}
+	return cmp.Or(number(text), standardSpelling(text))
 }
 
 // Readings returns all that some cells may stand for. The cells equal some members if these readings include all

@@ -61,6 +61,12 @@ func (e Export) Judge(events []int64) (r Result) {
 	return r
 }
 
+// BeginsBefore reports whether the export would have a message that left at a time, as far as its beginning shows.
+func (e Export) BeginsBefore(at int64) bool { return e.Messages[0]+e.Lead < at }
+
+// LastsUntil reports whether the export was made after a time, as far as its last message shows.
+func (e Export) LastsUntil(at int64) bool { return e.Messages[len(e.Messages)-1] >= at }
+
 // keep remembers only the gaps that a person would look at.
 func (r *Result) keep(gap Gap) {
 	const mostGaps = 3

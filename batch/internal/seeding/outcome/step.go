@@ -75,3 +75,6 @@ func IsToken(value string) bool {
 
 // IsPlaceholder reports whether a value is what some programs write for nothing.
 func IsPlaceholder(value string) bool { return value == "0" || placeholderForm.MatchString(value) }
+
+// IsTime reports whether a value looks like a date, a time of day, or the seconds since 1970.
+func IsTime(value string) bool { return timeForm.MatchString(value) }

@@ -33,6 +33,25 @@ func (s Service) Throttle(ctx context.Context, id string, rowsPerSecond *int64, 
 	if maxReplicaLag != nil {
 		lag = new(lagInMicroseconds(*maxReplicaLag))
 	}
+	return s.changeThrottle(ctx, id, setThrottleSQL, pgx.StrictNamedArgs{
+		"apply": id, "rows_per_second": rowsPerSecond, "max_lag": lag,
+	})
+}
+
+const setCallRateSQL = `
+	update reprocessamento
+	set chamadas_por_segundo = @rate, chama_apos = case when @rate = chamadas_por_segundo then chama_apos end
+	where id = @apply`
+
+// ThrottleCalls changes how many requests an apply may make in a second, also while it runs. 0 lifts the limit.
+func (s Service) ThrottleCalls(ctx context.Context, id string, callsPerSecond int64) (replay.Replay, error) {
+	if callsPerSecond < 0 {
+		return replay.Replay{}, message.Refuse(message.BadThrottle(), replay.ErrUsage)
+	}
+	return s.changeThrottle(ctx, id, setCallRateSQL, pgx.StrictNamedArgs{"apply": id, "rate": callsPerSecond})
+}
+
+func (s Service) changeThrottle(ctx context.Context, id, sql string, args pgx.StrictNamedArgs) (replay.Replay, error) {
 	anyState := []replay.State{
 		replay.Queued, replay.Running, replay.Paused, replay.Done, replay.Partial, replay.Failed, replay.Cancelled,
 	}
@@ -40,9 +59,7 @@ func (s Service) Throttle(ctx context.Context, id string, rowsPerSecond *int64, 
 		if r.Mode != replay.Apply {
 			return message.Refuse(message.ThrottleUnused(), replay.ErrUsage)
 		}
-		_, err := tx.Exec(ctx, setThrottleSQL, pgx.StrictNamedArgs{
-			"apply": id, "rows_per_second": rowsPerSecond, "max_lag": lag,
-		})
+		_, err := tx.Exec(ctx, sql, args)
 		return err
 	})
 }

@@ -1,0 +1,210 @@
+package match
+
+import (
+	"context"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/provider"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/store"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Options name a list, and say how to read it where the list itself does not.
+type Options struct {
+	// File may be compressed. "-" is Stdin.
+	File  string
+	Stdin io.Reader
+	// Kind is the kind of effect that the list is about, as keys have it. If it is empty, the list has to show that.
+	Kind string
+	// Zone is that of the times without one.
+	Zone     *time.Location
+	Dates    value.Dates
+	Encoding string
+	Meanings mapping.Meanings
+	// ReceiptColumn overrules the column that is found.
+	ReceiptColumn string
+
+	// ContractOf returns the provider of an effect, or the zero value if none is configured.
+	ContractOf func(key string) provider.Config
+	// NeedsReceipt reports whether a later effect reads the receipt of a kind.
+	NeedsReceipt func(kind string) bool
+	// Progress gets the number of lines that were read. It may be nil.
+	Progress func(lines int64)
+}
+
+// Preview has each uncertain effect of one kind in exactly one group.
+type Preview struct {
+	File, Kind string
+	// Links are the columns that hold values of the effects. The first tells the effects apart best.
+	Links []Link
+	// ReceiptColumn is empty if the list shows none.
+	TimeColumn, ReceiptColumn string
+	// First and Last are the times of the list's oldest and newest line.
+	First, Last time.Time
+
+	Arrived, Absent, Unclear Group
+	// Doubts counts the unclear effects by their cause.
+	Doubts   []Doubt
+	Warnings []message.Message
+}
+
+// Link is a column that holds a member of the effects' contents, or their keys.
+type Link struct{ Column, Member string }
+
+// Group has some effects, with the sums of their contents.
+type Group struct {
+	Effects []Effect
+	Sums    facts.Sums
+}
+
+// Effect is an uncertain effect with what the list shows of it.
+type Effect struct {
+	Key string
+	// Value is what the list was searched for.
+	Value string
+	// Line is one that is, or may be, the effect's. It is 0 if there is none.
+	Line    int64  `json:",omitempty"`
+	Receipt string `json:",omitempty"`
+	// Verdict is empty for an unclear effect, which has a Cause.
+	Verdict ledger.Verdict `json:",omitempty"`
+	Cause   Cause          `json:",omitempty"`
+	// QuarantineLeft is how long it cannot be decided yet.
+	QuarantineLeft time.Duration `json:",omitempty"`
+	Version        time.Time
+}
+
+// Decision returns the ordinary decision that follows from a list. It is refused if the effect has changed since.
+func (e Effect) Decision(file, note, origin string) ledger.Decision {
+	source := filepath.Base(file)
+	if e.Line > 0 {
+		source += ":" + strconv.FormatInt(e.Line, 10)
+	}
+	return ledger.Decision{
+		Key: e.Key, Verdict: e.Verdict, Note: note + " (" + source + ")", Seen: e.Version, Origin: origin, Receipt: e.Receipt,
+	}
+}
+
+// Decidable returns the arrived and the absent effects whose quarantine is over. It counts the others, and says how long
+// the last of them waits.
+func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration) {
+	for _, effect := range slices.Concat(p.Arrived.Effects, p.Absent.Effects) {
+		if effect.QuarantineLeft > 0 {
+			waiting++
+			wait = max(wait, effect.QuarantineLeft)
+		} else {
+			ready = append(ready, effect)
+		}
+	}
+	return ready, waiting, wait
+}
+
+// Run reads a list, and compares it with the ledger. It changes nothing. A list that fits no uncertain effect, or fits
+// in two ways, is a [replay.ErrUsage].
+func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Options) (Preview, error) {
+	sheet, err := readList(ctx, &o)
+	if err != nil {
+		return Preview{}, err
+	}
+	known, err := readEffects(ctx, pool, &o, sheet)
+	if err != nil {
+		return Preview{}, err
+	}
+	found, err := chooseFit(sheet, known, &o)
+	if err != nil {
+		return Preview{}, err
+	}
+	j, err := newJudge(sheet, known, found, &o)
+	if err != nil {
+		return Preview{}, err
+	}
+	verdicts, err := j.judgeAll()
+	if err != nil {
+		return Preview{}, err
+	}
+	if err := doubtResends(ctx, effects, verdicts); err != nil {
+		return Preview{}, err
+	}
+	return j.preview(verdicts), nil
+}
+
+// doubtResends leaves each resend to a person whom "review decide" would have warned of it.
+func doubtResends(ctx context.Context, effects *store.Store, verdicts []*verdict) error {
+	absent := slices.DeleteFunc(slices.Clone(verdicts), func(v *verdict) bool { return v.Verdict != ledger.Resend })
+	for page := range slices.Chunk(absent, 500) {
+		keys := make([]string, len(page))
+		for i, v := range page {
+			keys[i] = v.Key
+		}
+		about, err := effects.About(ctx, keys)
+		if err != nil {
+			return err
+		}
+		for i, v := range page {
+			standing, err := effects.Standing(ctx, v.Key)
+			switch {
+			case err != nil:
+				return err
+			case standing.MayBeUnwanted():
+				v.doubt(Unwanted, nil)
+			case about[i].Instead() != nil:
+				v.doubt(Outdated, nil)
+			}
+		}
+	}
+	return nil
+}
+
+func (j *judge) preview(verdicts []*verdict) Preview {
+	p := Preview{
+		File: j.options.File, Kind: j.kind, TimeColumn: j.list.columns[j.timing.column],
+		First: j.timing.first, Last: j.timing.last, Doubts: []Doubt{}, Warnings: []message.Message{},
+		Arrived: Group{Effects: []Effect{}}, Absent: Group{Effects: []Effect{}}, Unclear: Group{Effects: []Effect{}},
+	}
+	for _, link := range j.links {
+		p.Links = append(p.Links, Link{Column: j.list.columns[link.column], Member: link.member})
+	}
+	if j.receiptColumn >= 0 {
+		p.ReceiptColumn = j.list.columns[j.receiptColumn]
+	}
+	groups := map[ledger.Verdict]*Group{ledger.Confirm: &p.Arrived, ledger.Resend: &p.Absent, "": &p.Unclear}
+	unclear := map[Cause]int64{}
+	var absentAttempts []int64
+	for _, v := range verdicts {
+		group := groups[v.Verdict]
+		group.Effects = append(group.Effects, v.Effect)
+		group.Sums.Add(v.of.content)
+		if v.Verdict == ledger.Resend {
+			absentAttempts = append(absentAttempts, v.of.firstAttempt.UnixMicro())
+		} else if v.Cause != "" {
+			unclear[v.Cause]++
+		}
+	}
+	for _, cause := range slices.Sorted(maps.Keys(unclear)) {
+		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: message.Of(j.explain(cause))})
+	}
+	slices.Sort(absentAttempts)
+	for _, gap := range j.coverage.Judge(absentAttempts).Gaps {
+		if gap.Effects > 0 {
+			p.Warnings = append(p.Warnings, message.Of(warnOfGap(gap)))
+			break
+		}
+	}
+	return p
+}
+
+func refuse(english, portuguese string, args ...any) error {
+	return bilingual.Errorf("nothing is decided: "+english, "nada é decidido: "+portuguese, args...).Because(replay.ErrUsage)
+}

@@ -1,0 +1,159 @@
+package match
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"reprise.dev/reprise/batch/importer/decode"
+	"reprise.dev/reprise/batch/importer/mapping"
+	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/internal/seeding/outcome"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// mostTimeColumns bounds the readings of a file.
+const mostTimeColumns = 6
+
+// timing is the reading of a list by one of its columns with times. A refund's line may also have the time of its
+// charge, so only the attempts show which column is the time of sending.
+type timing struct {
+	column int
+	// stamps has one item for each line.
+	stamps      []stamp
+	first, last time.Time
+	// hasZone is false if the times were read as UTC for want of a zone.
+	hasZone  bool
+	outcomes *mapping.Outcomes
+}
+
+// stamp is what a line says of its time and of its outcome.
+type stamp struct {
+	// at is zero if the time cannot be read, and fault then says why.
+	at       time.Time
+	fault    error
+	delivery outcome.Line
+}
+
+func (l *list) readTimings(ctx context.Context) error {
+	var firstFault error
+	columns := l.timeColumns()
+	for _, column := range columns[:min(len(columns), mostTimeColumns)] {
+		read, lacksZone, err := l.readTiming(ctx, column, l.options.Zone)
+		if err == nil && lacksZone {
+			read, _, err = l.readTiming(ctx, column, time.UTC)
+		}
+		if err != nil {
+			return err
+		}
+		read.hasZone = !lacksZone
+		if read.first.IsZero() {
+			firstFault = cmp.Or(firstFault, read.stamps[0].fault)
+		} else {
+			l.timings = append(l.timings, read)
+		}
+	}
+	switch {
+	case len(l.timings) > 0:
+		// A message leaves before anything else happens to it, so the earliest column wins a tie.
+		slices.SortStableFunc(l.timings, func(a, b *timing) int { return a.last.Compare(b.last) })
+		return nil
+	case firstFault != nil:
+		return refuse("the times of %s cannot be read: %w", "os horários de %s não podem ser lidos: %w", l.options.File, firstFault)
+	}
+	return refuse("no column of %s has times, and a line counts only for the time of an attempt",
+		"nenhuma coluna de %s tem horários, e uma linha só vale para o horário de uma tentativa", l.options.File)
+}
+
+func (l *list) timeColumns() (columns []int) {
+	const sampledCells = 50
+	for column := range l.columns {
+		var filled, times int
+		for _, one := range l.lines {
+			text := one.text(column)
+			if text != "" {
+				filled++
+			}
+			if outcome.IsTime(text) {
+				times++
+			}
+			if filled == sampledCells {
+				break
+			}
+		}
+		if 2*times > filled {
+			columns = append(columns, column)
+		}
+	}
+	return columns
+}
+
+var errOnlyDate = bilingual.New("a line has a date, and no time of day", "uma linha tem data, mas não tem horário")
+
+func (l *list) readTiming(ctx context.Context, column int, zone *time.Location) (
+	read *timing, lacksZone bool, err error,
+) {
+	read = &timing{column: column, outcomes: &mapping.Outcomes{Meanings: l.options.Meanings}}
+	log := mapping.Log{Time: l.columns[column], IgnoresKeys: true}
+	format, _ := new(mapping.Mapping).EffectsOrLog("", read.outcomes, []mapping.Log{log})
+	_, err = l.read(ctx, format, zone, func(row decode.Row, fault *value.Fault) {
+		var found stamp
+		if row.Delivery != nil {
+			found.delivery = *row.Delivery
+		}
+		switch {
+		case found.delivery.IsWholeDay:
+			found.fault = errOnlyDate
+		case row.At.Micros != 0:
+			found.at = time.UnixMicro(row.At.Micros)
+			read.widen(found.at)
+		case fault != nil:
+			found.fault = fault.Reason
+			lacksZone = lacksZone || fault.Code == value.CodeNoZone
+		}
+		read.stamps = append(read.stamps, found)
+	})
+	if err == nil && len(read.stamps) != len(l.lines) {
+		err = refuse("%s has changed while it was read", "%s mudou enquanto era lido", l.options.File)
+	}
+	return read, lacksZone, err
+}
+
+func (t *timing) widen(at time.Time) {
+	if t.first.IsZero() || at.Before(t.first) {
+		t.first = at
+	}
+	if at.After(t.last) {
+		t.last = at
+	}
+}
+
+func (t *timing) of(one *line) time.Time { return t.stamps[one.index].at }
+
+// mayBeSince reports whether anything has happened to a line since a time, or its time is unknown.
+func (l *list) mayBeSince(one *line, chosen *timing, since time.Time) bool {
+	isLate := func(t *timing) bool { return !t.of(one).Before(since) }
+	return chosen.of(one).IsZero() || slices.ContainsFunc(l.timings, isLate)
+}
+
+// checkOutcomes refuses a list in which a column may show that some lines were not sent. If the provider itself tells
+// the outcome of each line, its other columns may vary.
+func (t *timing) checkOutcomes(isUnderstood func(column string) bool) error {
+	unclear, err := t.outcomes.Unclear()
+	if err != nil {
+		return refuse("%w", "%w", err)
+	}
+	hasStatuses := !slices.ContainsFunc(t.stamps, func(s stamp) bool { return !s.at.IsZero() && s.delivery.Status == "" })
+	isFailure := func(v mapping.UnclearValue) bool { return outcome.StepOf(v.Value) == outcome.Failed }
+	for _, column := range unclear {
+		isHarmless := hasStatuses && !slices.ContainsFunc(column.Values, isFailure)
+		if !isHarmless && !isUnderstood(column.Column) {
+			return refuse(
+				"a column may show that some lines were not sent: %s. Name those with --not-sent COLUMN=VALUE, or call it harmless with --sent %q",
+				"uma coluna pode mostrar que algumas linhas não foram enviadas: %s. Indique-as com --not-sent COLUNA=VALOR, ou diga que ela é inofensiva com --sent %q",
+				column.Counts(), column.Pair(outcome.Others))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,76 @@
+package flags
+
+import (
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"reprise.dev/reprise/batch/importer/value"
+	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/schedule"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// Match says how a provider's list is read. "review match" and the dashboard's :match share these flags, because they
+// print the same advice.
+type Match struct {
+	options match.Options
+	zone    string
+}
+
+func (m *Match) Define(c *cobra.Command) {
+	f, o := c.Flags(), &m.options
+	f.StringVar(&o.Kind, "kind", "", "the `kind` of effect that the list has, if it fits several")
+	f.StringVar(&m.zone, "zone", "", "time `zone` of times without one (default: read them as UTC, and call nothing absent)")
+	f.StringVar(&o.ReceiptColumn, "receipt", "", "the `column` with the provider's ids, if the list does not show it")
+	f.StringArrayVar(&o.Meanings.Sent, "sent", nil, "a `COLUMN=VALUE` that means sent; may be repeated")
+	f.StringArrayVar(&o.Meanings.NotSent, "not-sent", nil, "a `COLUMN=VALUE` whose lines have failed; may be repeated")
+	DefineText(c, &o.Dates, &o.Encoding)
+}
+
+// Options checks the flags.
+func (m *Match) Options(file string) (o match.Options, err error) {
+	o = m.options
+	o.File = file
+	if o.Dates != "" && o.Dates != value.DayFirst && o.Dates != value.MonthFirst {
+		return o, exit.AsUsage(bilingual.Errorf("--dates %q: day-first or month-first", "--dates %q: day-first ou month-first", o.Dates))
+	}
+	if m.zone != "" {
+		if o.Zone, err = schedule.Zone(m.zone); err != nil {
+			return o, exit.AsUsage(bilingual.Errorf("--zone %q is not a time zone", "--zone %q não é um fuso horário", m.zone))
+		}
+	}
+	return o, CheckMeanings(o.Meanings, "--sent")
+}
+
+// quotedWord matches an argument that may have spaces between quotes.
+var quotedWord = regexp.MustCompile(`(?:"[^"]*"|'[^']*'|\S)+`)
+
+// ParseMatch reads what follows :match. The file comes first, and may have spaces. No shell is there to expand a tilde.
+func ParseMatch(line string) (match.Options, error) {
+	file, rest, hasFlags := strings.Cut(" "+line, " --")
+	file = strings.Trim(strings.TrimSpace(file), `"'`)
+	if home, err := os.UserHomeDir(); err == nil && strings.HasPrefix(file, "~/") {
+		file = home + file[1:]
+	}
+	var given Match
+	c := new(cobra.Command)
+	given.Define(c)
+	var err error
+	if hasFlags {
+		var words []string
+		for _, word := range quotedWord.FindAllString("--"+rest, -1) {
+			words = append(words, strings.NewReplacer(`"`, "", `'`, "").Replace(word))
+		}
+		err = c.Flags().Parse(words)
+	}
+	if err != nil || file == "" || file == "-" || c.Flags().NArg() > 0 {
+		return match.Options{}, bilingual.New(
+			"write :match FILE, and after it any of --kind, --zone, --receipt, --sent, --not-sent, --dates and --encoding",
+			"escreva :match ARQUIVO, e depois dele, se preciso, --kind, --zone, --receipt, --sent, --not-sent, --dates e --encoding")
+	}
+	return given.Options(file)
+}

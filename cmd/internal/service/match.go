@@ -1,0 +1,54 @@
+package service
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/tui/screen/review"
+)
+
+var _ review.Matcher = Service{}
+
+// Match compares the review queue with a provider's list.
+func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, error) {
+	needsReceipt, err := d.ReceiptNeeds(ctx)
+	if err != nil {
+		return match.Preview{}, err
+	}
+	if o.Kind != "" {
+		o.Kind = replay.StoredKind(d.App.Config.Rules(), o.Kind)
+	}
+	o.ContractOf, o.NeedsReceipt = d.App.ContractOf, needsReceipt
+	return match.Run(ctx, d.App.Pool, d.Store, o)
+}
+
+// MatchList implements [review.Matcher].
+func (d Service) MatchList(ctx context.Context, arguments string) (match.Preview, error) {
+	o, err := flags.ParseMatch(arguments)
+	if err != nil {
+		return match.Preview{}, err
+	}
+	return d.Match(ctx, o)
+}
+
+const unquotedStepsSQL = `
+	select step.key from reparo, jsonb_each(passos) step where step.value @> '{"IsReceiptUnused": true}'`
+
+// ReceiptNeeds is [Service.NeedsReceipt] for a caller that can wait for the database. Without its file, a step then
+// goes by what its newest plan has stored.
+func (d Service) ReceiptNeeds(ctx context.Context) (func(kind string) bool, error) {
+	unquoted, err := db.Collect(ctx, d.App.Pool, pgx.RowTo[string], unquotedStepsSQL)
+	known := map[string]bool{}
+	return func(kind string) bool {
+		if _, isKnown := known[kind]; !isKnown {
+			known[kind] = d.App.Config.NeedsReceipt(kind) || (d.NeedsReceipt(kind) && !slices.Contains(unquoted, kind))
+		}
+		return known[kind]
+	}, err
+}

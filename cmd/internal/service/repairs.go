@@ -1,0 +1,34 @@
+package service
+
+import (
+	"context"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/cmd/internal/flags"
+	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/screen/repair"
+)
+
+var _ repair.Source = Service{}
+
+func (d Service) Repairs(ctx context.Context, names ...string) ([]status.Repair, error) {
+	return status.ReadRepairs(ctx, d.App.Pool, names...)
+}
+
+func (d Service) Repair(ctx context.Context, name string) (status.Repair, error) {
+	return status.ReadRepair(ctx, d.App.Pool, name)
+}
+
+func (d Service) RepairRows(ctx context.Context, name string, after *status.RepairRow, most int) ([]status.RepairRow, error) {
+	return status.ReadRepairRows(ctx, d.App.Pool, name, after, most)
+}
+
+// SetRates implements [action.Throttler].
+func (d Service) SetRates(ctx context.Context, id string, rowsPerSecond, callsPerSecond int64) error {
+	rates := flags.Throttle{Rows: &rowsPerSecond, Calls: &callsPerSecond}
+	_, err := rates.ApplyTo(ctx, d.Store, replay.Replay{ID: id})
+	return err
+}
+
+var _ action.Throttler = Service{}

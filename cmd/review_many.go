@@ -1,0 +1,227 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"reprise.dev/reprise/batch/facts"
+	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/query"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/cmd/internal/app"
+	"reprise.dev/reprise/cmd/internal/console"
+	"reprise.dev/reprise/cmd/internal/exit"
+	"reprise.dev/reprise/cmd/internal/service"
+	"reprise.dev/reprise/cmd/internal/sheet"
+	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
+	"reprise.dev/reprise/tui/text"
+)
+
+// queueFilters are the flags that select uncertain effects. "review list" shows what "review decide" takes with them.
+type queueFilters struct {
+	query  ledger.UncertainQuery
+	search string
+}
+
+func (q *queueFilters) define(f *pflag.FlagSet) {
+	f.StringVar(&q.query.Kind, "kind", "", "only this `kind` of effect")
+	f.StringVar(&q.query.Reason, "reason", "", "only this `reason`, as the list says it or as it is stored")
+	f.StringVar(&q.query.Execution, "replay", "", "only effects of this `replay`")
+	f.StringVar(&q.query.Text, "text", "", "only effects with this `text` in key, order, replay or reason; !text: without it")
+	f.StringVar(&q.search, "search", "",
+		"only effects with all these `terms`, also in the content or the answer; a|b: either; !term: without it")
+}
+
+func (q *queueFilters) areGiven() bool {
+	return q.query.Kind+q.query.Reason+q.query.Execution+q.query.Text+q.search != ""
+}
+
+// resolve returns the query with the stored names of what a person has written.
+func (q *queueFilters) resolve(ctx context.Context, a *app.App) (resolved ledger.UncertainQuery, err error) {
+	resolved = q.query
+	resolved.Reason, resolved.Reasons = message.Reason(q.query.Reason), message.Reasons(q.query.Text)
+	resolved.Search = query.SearchTerms(q.search)
+	resolved.Execution, err = service.FindExecution(ctx, a, q.query.Execution)
+	return resolved, err
+}
+
+// manyDecisions is "review decide" for all uncertain effects that some filters select.
+type manyDecisions struct {
+	queueFilters
+	all bool
+	// Decided counts the selected effects in a dry run.
+	Decided int64
+	bulkResult
+}
+
+func (m *manyDecisions) define(f *pflag.FlagSet) {
+	m.queueFilters.define(f)
+	f.BoolVar(&m.all, "all", false, "all uncertain effects that match the filters, in place of one")
+	f.BoolVar(&m.DryRun, "dry-run", false, "with filters: only list them")
+}
+
+func (m *manyDecisions) areMeant() bool { return m.all || m.DryRun || m.areGiven() }
+
+// check refuses an empty filter, because an empty variable in a script must not choose the whole queue.
+func (m *manyDecisions) check(cmd *cobra.Command, args []string, decision ledger.Decision) error {
+	var refusal error
+	for _, name := range []string{"kind", "reason", "replay", "text", "search"} {
+		if given := cmd.Flag(name); given.Changed && strings.Trim(given.Value.String(), " !|") == "" {
+			refusal = bilingual.Errorf("--%s is empty", "--%s está vazio", name)
+		}
+	}
+	switch {
+	case refusal != nil:
+	case len(args) != 1 || (!m.all && !m.areGiven()):
+		refusal = bilingual.New("name one effect and a decision, or only a decision with --all or with filters",
+			"indique um efeito e uma decisão, ou só uma decisão com --all ou com filtros")
+	case cmd.Flags().Changed("receipt") || cmd.Flags().Changed("seen"):
+		refusal = bilingual.New(`--receipt and --seen are for one effect; "reprise review match" reads many receipts from a list`,
+			`--receipt e --seen são para um efeito; "reprise review match" lê muitos recibos de uma lista`)
+	case strings.TrimSpace(decision.Note) == "" && !m.DryRun:
+		refusal = bilingual.New("--note: say why", "--note: diga por quê")
+	default:
+		return nil
+	}
+	return exit.AsUsage(refusal)
+}
+
+// selection reads all effects first, so that one which comes back to the queue meanwhile is not decided twice.
+func (m *manyDecisions) selection(ctx context.Context, data service.Service) (all []ledger.UncertainEffect, err error) {
+	q, err := m.resolve(ctx, data.App)
+	q.Limit = 1000
+	for err == nil {
+		var page []ledger.UncertainEffect
+		page, err = data.Ledger.Uncertain(ctx, q)
+		if all = append(all, page...); len(page) < q.Limit {
+			break
+		}
+		q.After = &ledger.Cursor{Version: all[len(all)-1].Version, Key: all[len(all)-1].Key}
+	}
+	return all, err
+}
+
+func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Decision) error {
+	data, err := openReview(ctx, a)
+	if err != nil {
+		return err
+	}
+	selected, err := m.selection(ctx, data)
+	if err != nil {
+		return err
+	}
+	needsReceipt, err := data.ReceiptNeeds(ctx)
+	if err != nil {
+		return err
+	}
+	m.Failed = []notDecided{}
+	out, line := a.Sheet(), a.StatusLine()
+	var sums facts.Sums
+	for i, effect := range selected {
+		line.Show(out.Say(decidingProgress, i, len(selected)))
+		decision.Key, decision.Seen = effect.Key, effect.Version
+		var refusal error
+		if refusal, err = whyOnlyByKey(ctx, data, decision, effect, needsReceipt); err != nil {
+			break
+		}
+		var record ledger.DecisionRecord
+		if refusal == nil && !m.DryRun {
+			record, refusal = data.Decide(ctx, decision)
+			if refusal != nil && !ledger.DecisionRefused(refusal) && !errors.Is(refusal, replay.ErrState) {
+				err = refusal
+				break
+			}
+		}
+		switch {
+		case refusal != nil:
+			m.Failed = append(m.Failed, notDecided{effect.Key, message.Of(refusal)})
+		case record.Requested:
+			m.Requested++
+		default:
+			m.Decided++
+			sums.Add(effect.Content)
+			if m.DryRun && !a.JSON {
+				out.Line(text.Text{"%s  %s", "%s  %s"}, effect.Key, effect.Content)
+			}
+		}
+	}
+	line.Done()
+	return cmp.Or(adviseRole(err, "reviewer"), m.report(a, decision.Verdict, sums)) // Decisions before an error stand.
+}
+
+// whyOnlyByKey holds back an effect for which a decision on it alone would have asked or warned.
+func whyOnlyByKey(ctx context.Context, data service.Service, decision ledger.Decision, effect ledger.UncertainEffect,
+	needsReceipt func(kind string) bool,
+) (refusal, err error) {
+	if effect.QuarantineLeft > 0 && !decision.Force {
+		return &ledger.QuarantineError{Left: effect.QuarantineLeft}, nil
+	}
+	if decision.Verdict == ledger.Confirm && needsReceipt(effect.Kind) {
+		return bilingual.New(`a later step needs its receipt: use "reprise review match", or confirm it by its key with --receipt`,
+			`um passo seguinte precisa do recibo: use "reprise review match", ou confirme-o pela chave com --receipt`), nil
+	}
+	if decision.Verdict != ledger.Resend {
+		return nil, nil
+	}
+	standing, err := data.Standing(ctx, effect.Key)
+	if err != nil {
+		return nil, err
+	}
+	about, err := data.About(ctx, []string{effect.Key})
+	if err != nil {
+		return nil, err
+	}
+	mayBeUnwanted := standing.MayBeUnwanted() || standing.Reason == sheet.FailedButCorrected
+	if mayBeUnwanted || about[0].Instead() != nil {
+		refusal = bilingual.New("it may be unwanted or outdated: read reprise review show, and decide it by its key",
+			"ele pode ser indesejado ou estar desatualizado: leia reprise review show, e decida-o pela chave")
+	}
+	return refusal, nil
+}
+
+func (m *manyDecisions) report(a *app.App, verdict ledger.Verdict, sums facts.Sums) error {
+	if a.JSON {
+		if err := console.PrintJSON(a.Stdout, m); err != nil {
+			return err
+		}
+	} else {
+		m.print(a.Sheet(), verdict, sums)
+	}
+	switch {
+	case m.Decided+m.Requested == 0 && (len(m.Failed) > 0 || !m.DryRun):
+		return exit.Silent(exit.Refused)
+	case len(m.Failed) > 0 || m.Requested > 0:
+		return exit.Silent(exit.Partial)
+	}
+	return nil
+}
+
+func (m *manyDecisions) print(out sheet.Sheet, verdict ledger.Verdict, sums facts.Sums) {
+	for _, failed := range m.Failed {
+		out.Line(text.Text{"%s: %s", "%s: %s"}, failed.Key, failed.Error)
+	}
+	said := map[ledger.Verdict]text.Text{
+		ledger.Confirm: {"uncertain effects confirmed: %s", "efeitos incertos confirmados: %s"},
+		ledger.Resend:  {"uncertain effects to be sent again: %s", "efeitos incertos a reenviar: %s"},
+		ledger.Discard: {"uncertain effects discarded: %s", "efeitos incertos descartados: %s"},
+	}[verdict]
+	if m.DryRun {
+		said = text.Text{"uncertain effects selected: %s; nothing changed", "efeitos incertos selecionados: %s; nada mudou"}
+	}
+	out.Line(said, m.Decided)
+	if len(sums) > 0 {
+		out.Line(text.Text{"In all: %s", "No total: %s"}, out.SumsByCurrency(sums))
+	}
+	if m.Requested > 0 {
+		out.Line(text.RefusedRequested, m.Requested)
+	}
+	if m.Decided > 0 && verdict == ledger.Resend && !m.DryRun {
+		out.Line(runnerGoesOn)
+	}
+}

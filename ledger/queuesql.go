@@ -1,0 +1,170 @@
+package ledger
+
+import (
+	"regexp"
+	"strings"
+
+	"reprise.dev/reprise/ledger/canonical"
+)
+
+// This file has the statements that list and count the review queue. A reviewer may ask for the refused effects too.
+// Each of the two sets has indexes of its own, so each gets a page of its own, and the two are merged.
+
+// AmountName matches the names of the members that are taken for an effect's amount where no measure names one.
+// IdentifierName matches those of numbers that identify something. PostgreSQL reads both patterns as Go does, if it is
+// told to ignore case.
+const (
+	AmountName     = `amount|cent|total|price|value|valor|pre[cç]o|montante`
+	IdentifierName = `(^|[_ ])(id|zip|zipcode|postcode|cep|cpf|cnpj|phone|code|number|year|sku)$|^id_`
+)
+
+// queueSet is one of the sets of effects that a reviewer decides.
+type queueSet struct {
+	// rows has the columns of efeito_aplicado that the queue reads, and is_refused.
+	rows string
+	// answer is the provider's last answer to the effect e.
+	answer string
+}
+
+const sharedQueueColumns = `chave, evento_id, tipo_efeito, execucao_id, ao_falhar, tentativas, atualizado_em,
+    consultar_em, consultas, conteudo, contexto, resultado`
+
+var (
+	uncertainSet = queueSet{
+		rows: `select ` + sharedQueueColumns + `, motivo, pedido, quarentena_ate, false as is_refused
+    from efeito_aplicado where estado = 'incerto'`,
+		answer: `(select resposta from efeito_ocorrencia where chave = e.chave and tipo = 'falha-ambigua'
+    order by id desc limit 1)`,
+	}
+	// A refusal is final, so it has no quarantine. One that nothing wants any more needs nobody.
+	refusedSet = queueSet{
+		rows: `select ` + sharedQueueColumns + `, resultado ->> 'motivo' as motivo,
+        coalesce(pedido, (select left(pedido_id, 256) from evento_arquivado where id = evento_id)) as pedido,
+        atualizado_em as quarentena_ate, true as is_refused
+    from efeito_aplicado where desfecho = 'recusado' and motivo is distinct from 'retirado'`,
+		answer: `(e.resultado -> 'resposta')`,
+	}
+)
+
+// gist returns what the answers with one cause have in common: their code, or else their text without its ids.
+func (s queueSet) gist() string {
+	return `coalesce((
+    select left(coalesce(said #>> '{error,code}', said #>> '{errors,0,code}', said ->> 'code', regexp_replace(
+        coalesce(said #>> '{error,message}', said ->> 'error', said ->> 'message', said #>> '{}'),
+        '[[:alnum:]_.@-]*[0-9@][[:alnum:]_.@-]*', '…', 'g')), 80)
+    from (select ` + s.answer + ` offset 0) answer(said)), '')`
+}
+
+// queueFilter is the filter of the review queue. $2 kind, $3 execution, $4 reason, $5 text: "" matches all, and a "!"
+// before the text selects what does not match. $6: reasons that match the text too.
+const queueFilter = `
+    ($2::text = '' or tipo_efeito = $2) and ($3::text = '' or execucao_id = $3)
+    and ($4::text = '' or motivo = $4)
+    and ($5::text in ('', '!') or (
+        position(ltrim($5, '!') in concat_ws(E'\n', chave, execucao_id, motivo, pedido)) > 0
+        or coalesce(motivo, '') = any($6::text[]) is true
+        or evento_id in (select id from evento_arquivado where pedido_id = ltrim($5, '!'))) <> starts_with($5, '!'))`
+
+// filter adds these to [queueFilter]: $7 and $8, the patterns that must and must not be found, and $9, the gist of the
+// answer or null. The search also has the key's digest, which some providers get in its place.
+func (s queueSet) filter() string {
+	return queueFilter + `
+    and (cardinality($7::text[] || $8::text[]) = 0 or (
+        select searched ~* all($7::text[]) and searched !~* all($8::text[])
+        from concat_ws(E'\n', chave, left(encode(sha256(convert_to(chave, 'UTF8')), 'hex'), 32), pedido,
+            replace(execucao_id, 'ao-vivo', 'ao-vivo live'), replace(motivo, 'resposta-', 'answer resposta-'),
+            case when is_refused then 'refused recusado' else 'uncertain incerto' end,
+            conteudo::text, contexto::text, ` + s.answer + `::text) searched))
+    and ($9::text is null or ` + s.gist() + ` = $9)`
+}
+
+// unnamedAmount is the amount of a content whose handler names none. A name that speaks of money goes before the size.
+const unnamedAmount = `coalesce((
+    select abs(number::numeric)
+    from jsonb_each_text(case when jsonb_typeof(conteudo) = 'object' then conteudo end) member(name, number)
+    where number ~ '^-?[0-9]{1,40}(\.[0-9]{1,20})?$' and name !~* '` + IdentifierName + `' and name !~ '[a-z]I[dD]$'
+        and (jsonb_typeof(conteudo -> name) = 'number' or number like '%.%' or name ~* '` + AmountName + `')
+    order by name ~* '` + AmountName + `' desc, 1 desc limit 1), 0)`
+
+// pageSQL returns the statement for a page. $10 and $11: the last row of the page before; $12: how many; $13: the
+// measure of amounts.
+func (q *UncertainQuery) pageSQL() string {
+	amount := `efeito_valor(conteudo, $13)`
+	if q.Measure == "" && q.Sort == ByAmount {
+		amount = `case when $13::text = '' then ` + unnamedAmount + ` end`
+	}
+	first, second, start := `atualizado_em`, `chave`, `$10::timestamptz`
+	merged := `atualizado_em`
+	switch q.Sort {
+	case ByOrder:
+		first, second, start = `coalesce(pedido, '') collate "C"`, `chave collate "C"`, `$10::text`
+		merged = `sort_order collate "C"`
+	case ByAmount:
+		first, second, start = amount, `chave collate "C"`, `$10::text::numeric`
+		merged = `sort_amount::numeric`
+	case ByAge:
+	}
+	beyond, direction := ` > `, ``
+	if isDescending := q.Backwards != (q.Sort == ByAmount); isDescending {
+		beyond, direction = ` < `, ` desc`
+	}
+	var pages []string
+	for _, set := range q.sets() {
+		pages = append(pages, `(
+select `+uncertainColumns+`, coalesce(pedido, '') as sort_order, `+amount+`::text as sort_amount, is_refused
+from (`+set.rows+`) e
+where`+set.filter()+`
+  and (`+first+`, `+second+`)`+beyond+`(`+start+`, $11::text)
+order by `+first+direction+`, `+second+direction+` limit $12)`)
+	}
+	if len(pages) == 1 {
+		return pages[0]
+	}
+	return `select * from (` + strings.Join(pages, ` union all `) + `) pages
+order by ` + merged + direction + `, ` + second + direction + ` limit $12`
+}
+
+// countSQL has the limit $1 before the filters, so that a rare match does not cost a scan of the whole queue.
+func (q *UncertainQuery) countSQL() string {
+	var counts []string
+	for _, set := range q.sets() {
+		gist := `''::text`
+		if q.CountsAnswers {
+			gist = set.gist()
+		}
+		counts = append(counts, `
+select tipo_efeito, coalesce(motivo, ''), is_refused, `+gist+`, count(*), min(atualizado_em)
+from (`+set.rows+` order by atualizado_em, chave limit $1) e
+where`+set.filter()+`
+group by 1, 2, 3, 4`)
+	}
+	return strings.Join(counts, ` union all `) + ` order by 1, 2, 3, 4`
+}
+
+func (q *UncertainQuery) sets() []queueSet {
+	switch q.Set {
+	case OnlyRefused:
+		return []queueSet{refusedSet}
+	case UncertainAndRefused:
+		return []queueSet{uncertainSet, refusedSet}
+	case OnlyUncertain:
+	}
+	return []queueSet{uncertainSet}
+}
+
+// filterArguments returns $2 to $9.
+func (q *UncertainQuery) filterArguments() []any {
+	wanted, unwanted := []string{}, []string{}
+	for _, term := range q.Search {
+		var alternatives []string
+		for _, text := range term.Texts {
+			alternatives = append(alternatives, regexp.QuoteMeta(canonical.Text(text)))
+		}
+		if pattern := strings.Join(alternatives, "|"); term.IsNegated {
+			unwanted = append(unwanted, pattern)
+		} else {
+			wanted = append(wanted, pattern)
+		}
+	}
+	return []any{q.Kind, q.Execution, q.Reason, q.Text, q.Reasons, wanted, unwanted, q.Answer}
+}

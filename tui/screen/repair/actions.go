@@ -1,0 +1,118 @@
+package repair
+
+import (
+	"context"
+	"slices"
+
+	"github.com/charmbracelet/bubbles/key"
+	tea "github.com/charmbracelet/bubbletea"
+
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/status"
+	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/screen/action"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Actions are the commands that a repair needs of its screen's source.
+type Actions interface {
+	action.Controller
+	action.Approver
+}
+
+// binding is an action of a repair under its key.
+type binding struct {
+	command string
+	key     key.Binding
+	works   bool
+}
+
+func bindings(e *screen.Env, r status.Repair) []binding {
+	k, current := e.Keys, r.Current()
+	isUnderWay := current.State == replay.Running || current.State == replay.Queued
+	review := k.ToEffects
+	review.SetHelp(review.Help().Key, e.S(text.Text{"its review", "a revisão dele"}))
+	return []binding{
+		{"pause", k.Pause, isUnderWay},
+		{"resume", k.Resume, current.State == replay.Paused},
+		{"cancel", k.Cancel, len(cancellable(r)) > 0},
+		{"approve", k.Approve, r.State == status.RepairPlanned},
+		{"throttle", k.Throttle, action.CanThrottle(current)},
+		{"undecided", review, slices.ContainsFunc(r.Steps, func(s status.RepairStep) bool { return s.Uncertain+s.Refused > 0 })},
+		{"revert", k.Revert, false},
+	}
+}
+
+// Keys returns the keys of the actions that a repair allows now.
+func Keys(e *screen.Env, r status.Repair) (keys []key.Binding) {
+	for _, b := range bindings(e, r) {
+		if b.works && b.key.Enabled() {
+			keys = append(keys, b.key)
+		}
+	}
+	return keys
+}
+
+// Press is [Act] for a key.
+func Press(e *screen.Env, actions Actions, r status.Repair, pressed tea.KeyMsg) (cmd tea.Cmd, isAction bool) {
+	for _, b := range bindings(e, r) {
+		if key.Matches(pressed, b.key) {
+			return Act(e, actions, r, b.command)
+		}
+	}
+	return nil, false
+}
+
+// Act does a command to a repair as a whole, whichever of its inner replays that takes.
+func Act(e *screen.Env, actions Actions, r status.Repair, command string) (cmd tea.Cmd, isAction bool) {
+	all := bindings(e, r)
+	at := slices.IndexFunc(all, func(b binding) bool { return b.command == command })
+	current := r.Current()
+	switch {
+	case at < 0:
+		return nil, false
+	case command == "revert":
+		return action.Revert(e, actions, current), true
+	case !all[at].works:
+		said := text.Text{"Not now. Repair %s: %s.", "Agora não. Reparo %s: %s."}
+		return e.Tell(toast.Warn, said, text.Clean(r.Name), e.RepairState(r.State)), true
+	case command == "pause":
+		return action.Pause(e, actions, current), true
+	case command == "resume":
+		return action.Resume(e, actions, current), true
+	case command == "cancel":
+		return action.Cancel(e, wholeRepair{actions, cancellable(r)}, cancellable(r)[0]), true
+	case command == "approve":
+		return action.Approve(e, actions, current, ""), true
+	case command == "throttle":
+		return action.Throttle(e, actions, current), true
+	}
+	// The keys of a repair's effects begin with its name.
+	return screen.Send(screen.Go{Screen: screen.Review, Command: "search " + r.Name + "/"}), true
+}
+
+// cancellable returns the inner replays that have work left, newest first.
+func cancellable(r status.Repair) []replay.Replay {
+	if r.State == status.RepairComplete || r.State == status.RepairUndone {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(r.Replays), func(inner replay.Replay) bool {
+		return inner.State == replay.Done || inner.State == replay.Cancelled || screen.NothingOwed(inner) != (text.Text{})
+	})
+}
+
+// wholeRepair cancels every inner replay, since a canary and the rest may both be unfinished.
+type wholeRepair struct {
+	action.Controller
+	inner []replay.Replay
+}
+
+func (w wholeRepair) Cancel(ctx context.Context, _ string) error {
+	for _, inner := range w.inner {
+		if err := w.Controller.Cancel(ctx, inner.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}

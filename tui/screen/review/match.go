@@ -1,0 +1,105 @@
+package review
+
+import (
+	"context"
+	"path/filepath"
+	"strings"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"reprise.dev/reprise/batch/match"
+	"reprise.dev/reprise/tui/component/form"
+	"reprise.dev/reprise/tui/component/toast"
+	"reprise.dev/reprise/tui/layout"
+	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/text"
+)
+
+// Matcher is a [Source] that can compare the queue with a provider's list.
+type Matcher interface {
+	// MatchList takes a file, and after it the flags of "reprise review match" that say how to read it.
+	MatchList(ctx context.Context, arguments string) (match.Preview, error)
+}
+
+// matchList reads a list, and shows what would follow from it. An error gets a dialog too, because its advice is
+// longer than a toast.
+func (m *Model) matchList(arguments string) tea.Cmd {
+	e := m.env
+	source, canMatch := m.source.(Matcher)
+	if !canMatch {
+		return e.Tell(toast.Warn, text.UnknownCommand, "match")
+	}
+	if m.bulk != nil {
+		return e.Tell(toast.Warn, text.BulkBusy)
+	}
+	m.log, m.groups.shown, m.pane.Open = nil, false, false
+	return tea.Batch(
+		e.Tell(toast.Info, text.Text{"Reading the list…", "Lendo a lista…"}),
+		e.Await(e.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {
+			preview, err := source.MatchList(ctx, arguments)
+			spec := m.notice(func(w int) layout.Block { return e.Paragraph(e.Error(err), e.Theme.Warn, w) })
+			if err == nil {
+				spec = m.matchForm(preview)
+			}
+			return screen.Show{Modal: form.New(spec, e.Theme, e.Printer, e.Keys)}, nil
+		})))
+}
+
+// notice is a dialog that decides nothing.
+func (m *Model) notice(body func(w int) layout.Block) form.Spec {
+	return form.Spec{
+		Title: m.env.S(text.Text{"The list decides nothing", "A lista não decide nada"}), Submit: "OK",
+		Body: func(_ form.Values, w int) layout.Block { return body(w) },
+		Do: func(form.Values) (func() (tea.Msg, error), string) {
+			return func() (tea.Msg, error) { return screen.Changed{}, nil }, ""
+		},
+	}
+}
+
+func (m *Model) matchForm(preview match.Preview) form.Spec {
+	e := m.env
+	ready, _, _ := preview.Decidable()
+	body := func(w int) layout.Block { return m.describeMatch(preview, w) }
+	if len(ready) == 0 {
+		return m.notice(body)
+	}
+	return form.Spec{
+		Title:  e.S(text.Text{"Decide %s {effect|effects} by %s?", "Decidir %s {efeito|efeitos} por %s?"}, e.Int(int64(len(ready))), text.Clean(filepath.Base(preview.File))),
+		Body:   func(_ form.Values, w int) layout.Block { return body(w) },
+		Fields: append([]form.Field{noteField(e)}, numberField(e, len(ready))...),
+		Submit: e.S(text.Text{"Decide", "Decidir"}),
+		Danger: true,
+		Do: func(values form.Values) (func() (tea.Msg, error), string) {
+			b := &bulk{total: len(ready)}
+			for _, effect := range ready {
+				b.todo = append(b.todo, step{Decision: effect.Decision(preview.File, values["note"], m.origin)})
+			}
+			return func() (tea.Msg, error) { return screen.Changed{Then: startBulk{b}}, nil }, ""
+		},
+	}
+}
+
+func (m *Model) describeMatch(preview match.Preview, w int) layout.Block {
+	const labelWidth = 10
+	e := m.env
+	var out layout.Block
+	add := func(label, said string) {
+		for _, line := range e.Paragraph(said, e.Theme.Text, max(w-labelWidth, 1)) {
+			out = append(out, e.Theme.Bold.Render(text.Pad(label, labelWidth))+line)
+			label = ""
+		}
+	}
+	for _, line := range e.Match(preview) {
+		add(e.S(line.Label), line.Said)
+	}
+	out = append(out, "")
+	for _, group := range e.MatchGroups(preview) {
+		for _, effect := range group.Effects[:min(len(group.Effects), mostListedMarks)] {
+			add(e.S(group.Label), text.CleanLine(strings.Join([]string{effect.Key, effect.Value, effect.Receipt + string(effect.Cause)}, "  ")))
+		}
+		if unlisted := len(group.Effects) - mostListedMarks; unlisted > 0 {
+			add(e.S(group.Label), e.S(andMore, e.Int(int64(unlisted))))
+		}
+	}
+	return out
+}

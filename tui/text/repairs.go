@@ -1,0 +1,43 @@
+package text
+
+import (
+	"strings"
+
+	"reprise.dev/reprise/batch/status"
+)
+
+var repairStates = map[status.RepairState]Text{
+	status.RepairPlanned: {"planned", "planejado"}, status.RepairRunning: {"running", "executando"},
+	status.RepairPaused: {"paused", "pausado"}, status.RepairNeedsPerson: {"needs you", "requer ação"},
+	status.RepairUnfinished: {"unfinished", "inacabado"}, status.RepairComplete: {"complete", "completo"},
+	status.RepairUndone: {"undone", "desfeito"},
+}
+
+// RepairState says where a repair file stands.
+func (p *Printer) RepairState(state status.RepairState) string { return p.S(repairStates[state]) }
+
+// StepOutcomes says what has become of a repair's step, as in "280 done, 20 uncertain".
+func (p *Printer) StepOutcomes(step status.RepairStep) string {
+	var said []string
+	for _, outcome := range []struct {
+		effects int64
+		phrase  Text
+	}{
+		{step.Done, Text{"%s done", "%s {feito|feitos}"}},
+		{step.Uncertain, Text{"%s uncertain", "%s {incerto|incertos}"}},
+		{step.Refused, Text{"%s refused", "%s {recusado|recusados}"}},
+		{step.GivenUp, Text{"%s given up", "%s {descartado|descartados}"}},
+		{step.Unended + step.Unsent(), Text{"%s to be sent", "%s a enviar"}},
+	} {
+		if outcome.effects > 0 {
+			said = append(said, p.S(outcome.phrase, p.Int(outcome.effects)))
+		}
+	}
+	if len(said) == 0 {
+		return p.S(Text{"none planned so far", "nenhum planejado até agora"})
+	}
+	return strings.Join(said, ", ")
+}
+
+// ModeRepair stands where a replay has its mode.
+var ModeRepair = Text{"repair", "reparo"}
