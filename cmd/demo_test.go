@@ -39,7 +39,7 @@ func TestDemo_Story(t *testing.T) {
 	s.url = pgtest.NewEmptyURL(t)
 	r := s.want(exitDone, "demo")
 	story := regexp.MustCompile(`(?s)1,275 earlier results differ.*usual for a new bug.*313 earlier results differ` +
-		`.*agrees with.*contradicts.*replay approve.*process died.* confirm .* repaired ` +
+		`.*agrees with.*contradicts.*replay approve.*result lost.* confirm .* repaired ` +
 		`.*keys 1,121, deliveries 1,121, keys delivered more than once 0\n$`)
 	if !story.MatchString(r.out) || strings.Count(r.out, "\n") > 50 || r.errout != "" {
 		t.Errorf("%s%s", r.out, r.errout)

@@ -51,6 +51,17 @@ provider = "p"
 	apply("fix", exitPartial)
 
 	says(s.want(exitDone, "review", "list"), "CORRECT NOW")
+	// A figure counts only while the code that has computed it is the present one, and is not in doubt.
+	saysNothingOfNow := func(reviewer *site, why string) {
+		t.Helper()
+		if list := reviewer.want(exitDone, "review", "list").out; strings.Contains(list, "CORRECT NOW") {
+			t.Errorf("although its code is %s, a figure is called correct:\n%s", why, list)
+		}
+	}
+	saysNothingOfNow(s.withOtherConfig("if .payload.test", "if .payload.other"), "replaced")
+	s.exec(`insert into mudanca (manipulador, codigo, duvidosa) values ('mails', 'deployed', true)`)
+	saysNothingOfNow(s, "in doubt")
+	s.exec(`delete from mudanca`)
 	says(s.want(exitDone, "review", "show", "o-2:mail"), "nothing: the event no longer produces this effect, by fix",
 		"so it is not sent: it comes back to review", "  discard   The effect is closed as discarded. Nothing is sent, now or later.\n")
 	says(s.want(exitDone, "explain", "K-1"), "last sent: a retraction")

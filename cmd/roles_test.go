@@ -77,6 +77,7 @@ var trials = map[string]trial{
 	"stop":            {args: "stop --kind other", may: "owner runner operator reviewer"},
 	"lift":            {args: "lift --kind none --note n", may: "owner runner operator reviewer", codes: []int{exitRefused}},
 	"review decide":   {args: "review decide ev-3:" + notify + " resend --note n --force", may: "owner reviewer"},
+	"review match":    {args: "review match --help", may: "*"}, // Its decisions are those of review decide.
 	"review undo":     {args: "review undo DECISION --note n", may: "owner reviewer"},
 	// of checks
 	"schedule checks":    {args: "schedule checks", may: readers},

@@ -26,6 +26,11 @@ drawn_histories() {
     -histories "${REPRISE_LONG_HISTORIES:-5000}" -histories.from "$(new_seed)" -histories.workers 4
 }
 
+drawn_exports() {
+  repeatable go test -count=1 -timeout 1h ./batch/match -run Drawn \
+    -exports "${REPRISE_LONG_INCIDENTS:-1000}" -exports.from "$(new_seed)"
+}
+
 drawn_incidents() {
   repeatable go test -count=1 -timeout 10h ./cmd/internal/incidents \
     -incidents "${REPRISE_LONG_INCIDENTS:-1000}" -incidents.from "$(new_seed)" -incidents.warm
@@ -59,6 +64,7 @@ long_steps() {
   step "histories on new seeds" drawn_histories
   step "months on new seeds" drawn_months
   step "incidents on new seeds" drawn_incidents
+  step "provider's lists on new seeds" drawn_exports
   step "sessions on new seeds" drawn_sessions
   step "chaos on a new seed" chaos
   step "fuzz targets" fuzz_targets

@@ -183,7 +183,7 @@ func (a *app) tabs(w int) string {
 	if n := a.night.Value.Causes(); n > 0 {
 		counts[screen.Overview] = t.Warning + e.Int(n)
 	}
-	if n := a.uncertain(); n > 0 {
+	if n := a.toReview(); n > 0 {
 		counts[screen.Review] = " " + e.Compact(n)
 	}
 	for _, n := range counts {
@@ -258,10 +258,11 @@ func shorten(names []string, w int) {
 	}
 }
 
-func (a *app) uncertain() int64 {
+// toReview counts the effects that the screen Review has.
+func (a *app) toReview() int64 {
 	var n int64
 	for _, f := range slices.Concat(a.night.Value.Needs, a.night.Value.Notes) {
-		if f.Kind == status.Uncertain {
+		if f.Kind == status.Uncertain || f.Kind == status.Refused {
 			n += f.Count
 		}
 	}

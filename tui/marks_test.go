@@ -58,7 +58,7 @@ func TestP11_Marks_DialogSaysWhatIsAtStake(t *testing.T) {
 	r.store.SetContent("ev-1044:notificar-vendedor", []byte(`{"cents": 1, "text": "`+strings.Repeat("x", 3000)+`"}`))
 	r.advance(time.Minute)
 	r.press(" ", " ", " ", "r")
-	r.sees("In all: cents 90,500, without 1 long content", "ev-1042:notificar-vendedor  ann@example.com  7 id, 500 cents",
+	r.sees("In all: cents 90,500, without 1 long content", "ev-1042:notificar-vendedor  ann@example.com  500 cents",
 		"ev-1043:notificar-vendedor  bob@example.com", "ev-1044:notificar-vendedor  P-1044")
 }
 
@@ -97,7 +97,7 @@ var (
 // and no others. If a detail was open, that is the detail's own effect.
 func TestP11_Marks_DrawnKeys(t *testing.T) {
 	dice := rand.New(rand.NewPCG(testSeed(t), 11))
-	moves := []string{" ", " ", "down", "down", "up", "enter", "esc", "left", "right", "g", "G", "s", "K"}
+	moves := []string{" ", " ", "down", "down", "up", "enter", "esc", "left", "right", "g", "G", "s", "K", "m"}
 	var ofDetails, ofMarks int
 	for round := range rounds(40) {
 		r, decisions := openNotedQueue(t, []int{80, 140}[dice.IntN(2)], 50, false)
@@ -154,4 +154,61 @@ func firstGroups(pattern *regexp.Regexp, text string) (groups []string) {
 		groups = append(groups, match[1])
 	}
 	return groups
+}
+
+func decidedEvents(decisions []ledger.Decision) string {
+	var events []string
+	for _, decision := range decisions {
+		events = append(events, strings.TrimPrefix(decision.Key[:len("ev-1042")], "ev-"))
+	}
+	slices.Sort(events)
+	return strings.Join(events, " ")
+}
+
+func TestP11_Marks_SurviveAFilterAndTheDialogSaysSo(t *testing.T) {
+	r, decisions := openNotedQueue(t, 80, 30, false)
+	r.press(" ", " ", "/", `"1050|1051 !1051"`, "enter")
+	r.advance(time.Minute)
+	r.seesNot("ev-1042", "ev-1051")
+	r.press(" ", "r")
+	r.sees("Marked under another filter, and decided too: 2.", "ev-1042", "ev-1043", "ev-1050")
+	r.press(`"searched"`, "ctrl+s")
+	if got := decidedEvents(*decisions); got != "1042 1043 1050" {
+		t.Errorf("decided %s", got)
+	}
+}
+
+func TestP11_Marks_TakeARangeInBothDirections(t *testing.T) {
+	for _, keys := range [][]string{
+		{"down", " ", "down", "down", "m"}, {"down", "down", "down", "down", " ", "up", "up", "up", "up", "m"},
+	} {
+		r, decisions := openNotedQueue(t, 80, 24, false)
+		r.press(append(keys, "d", `"a range"`, "ctrl+s")...)
+		if got := decidedEvents(*decisions); got != "1043 1044 1045 1046" {
+			t.Errorf("after %q, decided %s", keys, got)
+		}
+	}
+}
+
+// refusingSource shows the second effect of the queue as refused.
+type refusingSource struct{ notingSource }
+
+func (s refusingSource) Uncertain(ctx context.Context, q ledger.UncertainQuery) ([]ledger.UncertainEffect, error) {
+	page, err := s.Store.Uncertain(ctx, q)
+	for i := range page {
+		page[i].IsRefused = page[i].EventID == "ev-1043"
+	}
+	return page, err
+}
+
+func TestP1_Marks_NoRefusedEffectIsConfirmedAmongOthers(t *testing.T) {
+	decisions := new([]ledger.Decision)
+	r := newRig(t, rigOptions{late: time.Hour, data: func(store *tuitest.Store) Data {
+		return refusingSource{notingSource{store, decisions, false}}
+	}})
+	r.open(screen.Review, "")
+	r.advance(time.Second)
+	r.press(" ", " ", "c")
+	r.sees("were refused")
+	r.seesNot("why")
 }

@@ -27,7 +27,7 @@ func TestMouse(t *testing.T) {
 	click(20, 6)
 	r.sees("simular-2026-10-14", "─ Account")
 	click(45, 1)
-	r.sees("─ Uncertain effects")
+	r.sees("─ Uncertain and refused effects")
 	click(4, 1)
 	r.sees("Needs a person")
 	click(10, 8) // the third entry is below the second, which has two lines

@@ -94,7 +94,7 @@ func TestReview_OtherDecisionShownInPlace(t *testing.T) {
 }
 
 func TestReview_SettledRowHidesContent(t *testing.T) {
-	r := newRig(t, rigOptions{w: 120, h: 40})
+	r := newRig(t, rigOptions{w: 140, h: 40})
 	r.open(screen.Review, "")
 	r.advance(time.Second)
 	r.sees("Content to send")
@@ -229,7 +229,7 @@ func TestReview_FilterByReasonAndRun(t *testing.T) {
 	r.sees("42 to decide")
 	r.press("w")
 	r.advance(time.Second)
-	r.sees("/process died", "7 to decide  7 process died")
+	r.sees("/result lost", "7 to decide  7 result lost")
 	r.press("w", "w")
 	r.advance(time.Second)
 	r.sees("/no receipt", "7 to decide  7 no receipt")
@@ -241,7 +241,7 @@ func TestReview_FilterByReasonAndRun(t *testing.T) {
 	r.sees("/live", "5 to decide")
 	r.press("A")
 	r.sees("5 marked")
-	r.press("esc", "e") // of all runs again
+	r.press("u", "e") // of all runs again
 	r.advance(time.Second)
 	r.sees("42 to decide")
 	r.press("e")
@@ -253,20 +253,6 @@ func TestReview_FilterByReasonAndRun(t *testing.T) {
 	r.press("/", `"105"`, "enter")
 	r.advance(time.Second)
 	r.sees("/answer 503 /aplicar-2026-10-14-v2 /105", "2 to decide  2 answer 503")
-}
-
-func TestReview_FilterClearsMarks(t *testing.T) {
-	r := newRig(t, rigOptions{})
-	r.open(screen.Review, "")
-	r.press(" ", " ")
-	r.sees("2 marked")
-	r.press("/", `"1050"`, "enter")
-	r.advance(time.Second)
-	r.sees("ev-1050")
-	r.seesNot("marked", "ev-1042")
-	r.press("esc")
-	r.advance(time.Second)
-	r.sees("ev-1042")
 }
 
 func TestReview_HugeContentIsCut(t *testing.T) {

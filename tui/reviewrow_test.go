@@ -25,7 +25,7 @@ func queue(t *testing.T, uncertain int) (*rig, func(keys ...string)) {
 // amount if it differs, all untruncated.
 func TestReview_RowSaysWhatWouldBeSentNow(t *testing.T) {
 	r, _ := queue(t, 0)
-	r.sees("ev-1042:notificar-vendedor  notificar-…  P-1042  R$ 47.13 → R$ 471.30 ", "P-1043  R$ 47.13 ")
+	r.sees("ev-1042:notificar-vendedor  P-1042  R$ 47.13 → R$ 471.30 ", "P-1043  R$ 47.13 ")
 }
 
 // TestReview_Sort: the whole queue is sorted, not only the part in memory, and marks stay.
@@ -53,11 +53,11 @@ func TestReview_Sort(t *testing.T) {
 func TestReview_Groups(t *testing.T) {
 	r, press := queue(t, 0)
 	press("v")
-	r.sees("REASON", "EFFECTS", "OLDEST", "process died")
+	r.sees("REASON", "EFFECTS", "OLDEST", "result lost")
 	press("c")
 	r.seesNot("Confirm that")
 	press("enter")
-	r.sees("AMOUNT", "─ Uncertain effects /")
+	r.sees("AMOUNT", "─ Uncertain and refused effects /")
 	press("esc")
 	r.sees("EFFECTS", "OLDEST")
 	press("esc")

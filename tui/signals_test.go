@@ -48,7 +48,7 @@ func TestCopy_IDOfSelection(t *testing.T) {
 
 func TestTerminal_TitleAndBell(t *testing.T) {
 	r, out := told(t)
-	if !strings.Contains(out.String(), "\x1b]2;▲42 aplicar-2026-10-14-v2 6") {
+	if !strings.Contains(out.String(), "\x1b]2;▲45 aplicar-2026-10-14-v2 6") {
 		t.Fatalf("the title does not say what waits and what runs: %q", out.String())
 	}
 	if strings.Contains(out.String(), "\x1b]9;") {
@@ -61,8 +61,8 @@ func TestTerminal_TitleAndBell(t *testing.T) {
 	if n := strings.Count(out.String(), "\x07\x1b]9;aplicar-2026-10-14-v2: cancelled\x07"); n != 1 {
 		t.Fatalf("rang %d times: %q", n, out.String())
 	}
-	if !strings.HasSuffix(out.String(), "\x1b]2;▲42 Reprise\x07") &&
-		!strings.Contains(out.String(), "\x1b]2;▲42 Reprise\x07") {
+	if !strings.HasSuffix(out.String(), "\x1b]2;▲45 Reprise\x07") &&
+		!strings.Contains(out.String(), "\x1b]2;▲45 Reprise\x07") {
 		t.Fatalf("the title still says that it runs: %q", out.String())
 	}
 }

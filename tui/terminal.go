@@ -55,7 +55,7 @@ func (a *app) copySelection() tea.Cmd {
 // title returns the terminal's title: the number of urgent items, and what runs.
 func (a *app) title() string {
 	parts := []string{}
-	if n := a.uncertain(); n > 0 {
+	if n := a.toReview(); n > 0 {
 		parts = append(parts, "▲"+a.env.Int(n))
 	}
 	for _, one := range a.night.Value.Active {

@@ -18,7 +18,7 @@ var (
 	identifierName = regexp.MustCompile(`(?i:` + ledger.IdentifierName + `)|[a-z]I[dD]$`)
 	currencyName   = regexp.MustCompile(`(?i)^(\w+_)?(currency|curr|ccy|moeda)(_?(code|iso|id))?$`)
 	// decimalText matches an amount that is sent as a text, so that it is not rounded.
-	decimalText = regexp.MustCompile(`^-?[0-9]+\.[0-9]+$`)
+	decimalText = regexp.MustCompile(`^-?[0-9]+[.,][0-9]+$`)
 )
 
 // NamesIdentifier reports whether a number with this name identifies something, so that its sum says nothing.
@@ -39,6 +39,8 @@ func CurrencyOf(amount string, names []string) (currency string) {
 type Sum struct {
 	Member, Currency string
 	Total            json.Number
+	// IsUnclear says that the total lacks a text such as "1,200", which may be a thousand times another.
+	IsUnclear bool `json:",omitempty"`
 }
 
 // Sums has the totals of the numbers in some contents, sorted by member and currency.
@@ -63,22 +65,23 @@ func (s *Sums) addValue(path, currency string, value gjson.Result) {
 			}
 		}
 	case value.Type == gjson.Number, decimalText.MatchString(value.Str):
-		s.addNumber(Sum{path, currency, json.Number(cmp.Or(value.Str, value.Raw))})
+		s.addNumber(Sum{Member: path, Currency: currency, Total: json.Number(cmp.Or(value.Str, value.Raw))})
 	}
 }
 
 func (s *Sums) addNumber(added Sum) {
-	number, isExact := new(big.Rat).SetString(added.Total.String())
-	if !isExact {
-		return
-	}
 	at, isKnown := slices.BinarySearchFunc(*s, added, func(a, b Sum) int {
 		return cmp.Or(cmp.Compare(a.Member, b.Member), cmp.Compare(a.Currency, b.Currency))
 	})
 	if !isKnown {
-		*s = slices.Insert(*s, at, Sum{added.Member, added.Currency, "0"})
+		*s = slices.Insert(*s, at, Sum{Member: added.Member, Currency: added.Currency, Total: "0"})
 	}
 	sum := &(*s)[at]
+	number, isExact := new(big.Rat).SetString(added.Total.String())
+	if !isExact {
+		sum.IsUnclear = true
+		return
+	}
 	total, _ := new(big.Rat).SetString(sum.Total.String()) // Only this method has written it.
 	exactPlaces, _ := number.FloatPrec()
 	places := max(placesOf(sum.Total), placesOf(added.Total), exactPlaces)

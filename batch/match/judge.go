@@ -43,6 +43,8 @@ type judge struct {
 	// damage is the fault of a line that has neither a value nor a time, so that it may be anybody's.
 	damage   error
 	coverage coverage.Export
+	// lateness is how far the provider's clock may be ahead: no matching line follows its attempt more closely.
+	lateness time.Duration
 	// strays has the lines that no done effect explains, by their clues. blankLines are those without any value.
 	strays     map[int64][]*line
 	blankLines []*line
@@ -136,8 +138,8 @@ func (j *judge) isInTimeOf(e *effect) func(*line) bool {
 	return func(one *line) bool { return e.isInTime(j.timing.of(one)) }
 }
 
-// measureCoverage learns from the matching lines how far the provider's times lie before the attempts, be it by its
-// clock or by rounding.
+// measureCoverage learns from the matching lines how far the provider's times lie before or after the attempts, be
+// it by its clock or by rounding.
 func (j *judge) measureCoverage() {
 	hasSeconds := false
 	for _, read := range j.timing.stamps {
@@ -147,9 +149,10 @@ func (j *judge) measureCoverage() {
 		}
 	}
 	slices.Sort(j.coverage.Messages)
-	lead := time.Second
+	rounding, delays := time.Second, []time.Duration{skew}
+	var lead time.Duration
 	if !hasSeconds {
-		lead = time.Minute
+		rounding = time.Minute
 	}
 	for _, e := range j.known {
 		if e.kind != j.kind {
@@ -159,12 +162,16 @@ func (j *judge) measureCoverage() {
 		lines := slices.DeleteFunc(j.linesOf(e), func(one *line) bool { return !j.isInTimeOf(e)(one) })
 		if len(lines) == 1 && (j.owners[lines[0]] == e || !j.isShared(e, lines[0])) {
 			lead = max(lead, e.from.Sub(j.timing.of(lines[0])))
+			delays = append(delays, j.timing.of(lines[0]).Sub(e.from))
 		}
 	}
+	j.lateness = max(0, slices.Min(delays))
+	// Lines that all come late may as well hide a clock that is behind.
+	lead += rounding + j.lateness
 	j.coverage.Lead, j.coverage.Within = lead.Microseconds(), nearby.Microseconds()
 }
 
-// isCovered reports whether a done effect was sent within the list's time.
+// isCovered reports whether a done effect was surely sent within the list's time.
 func (j *judge) isCovered(e *effect) bool {
 	return e.wasSent() && j.coverage.BeginsBefore(e.firstAttempt.UnixMicro()) && j.coverage.LastsUntil(e.lastAttempt.UnixMicro())
 }
@@ -179,7 +186,7 @@ func (j *judge) placeDoneEffects() {
 		at := slices.IndexFunc(lines, func(one *line) bool { return j.owners[one] == nil && j.isInTimeOf(e)(one) })
 		// Where receipts are compared, a line with another one is not this effect's.
 		if hasOtherReceipt := e.receipt != "" && j.provenKinds[j.kind]; at < 0 || hasOtherReceipt {
-			if j.isCovered(e) {
+			if e.lastAttempt.After(j.timing.first) && !e.lastAttempt.After(j.timing.last) {
 				j.doneWithoutLine = append(j.doneWithoutLine, e)
 			}
 			continue

@@ -196,7 +196,9 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: message.Of(j.explain(cause))})
 	}
 	slices.Sort(absentAttempts)
-	for _, gap := range j.coverage.Judge(absentAttempts).Gaps {
+	exact := j.coverage
+	exact.Lead = 0
+	for _, gap := range exact.Judge(absentAttempts).Gaps {
 		if gap.Effects > 0 {
 			p.Warnings = append(p.Warnings, message.Of(warnOfGap(gap)))
 			break

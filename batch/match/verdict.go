@@ -233,7 +233,7 @@ func (j *judge) whySilenceSaysNothing(e *effect) Cause {
 		return LacksDone
 	case !j.coverage.BeginsBefore(e.firstAttempt.UnixMicro()):
 		return BeginsLate
-	case !j.coverage.LastsUntil(e.until.UnixMicro()):
+	case !j.coverage.LastsUntil(e.until.Add(j.lateness).UnixMicro()):
 		return EndsEarly
 	}
 	return ""

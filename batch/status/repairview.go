@@ -62,6 +62,8 @@ type RepairStep struct {
 	IsUndo bool   `json:",omitempty"`
 	// Planned is how often the step is to happen in all. It is 0 while its groups are not planned.
 	Planned int64
+	// MayGrow says that more groups may be planned, because some rows have not ended.
+	MayGrow bool `json:",omitempty"`
 	// Unended counts the effects that are in flight, or wait for another attempt.
 	Done, Uncertain, Refused, GivenUp, Unended int64
 	// Sums has the planned values of what is done. Only [ReadRepair] sets it.
@@ -275,6 +277,10 @@ func (r *Repair) countPlanned() {
 		}
 	}
 	r.Steps = slices.DeleteFunc(r.Steps, func(step RepairStep) bool { return step.IsUndo && step.Planned == 0 })
+	hasOpenRows := slices.ContainsFunc(r.Steps, func(step RepairStep) bool { return step.Per == "" && step.Ended() < step.Planned })
+	for i, step := range r.Steps {
+		r.Steps[i].MayGrow = step.Per != "" && !step.IsUndo && hasOpenRows
+	}
 }
 
 // judge never calls a repair complete beside an open step, whatever its last run has stored.

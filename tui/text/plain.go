@@ -80,6 +80,7 @@ func (p *Printer) Stored(value []byte) (said string, isOwn bool) {
 func (p *Printer) SumsByCurrency(sums facts.Sums) string {
 	const mostSums = 12
 	var said []string
+	sums = slices.DeleteFunc(slices.Clone(sums), func(sum facts.Sum) bool { return sum.IsUnclear })
 	for _, sum := range sums[:min(len(sums), mostSums)] {
 		total := p.Sums(map[string]json.Number{sum.Member: sum.Total})
 		said = append(said, strings.TrimSpace(total+" "+CleanLine(sum.Currency)))

@@ -36,6 +36,9 @@ func (p *Printer) StepOutcomes(step status.RepairStep) string {
 	if len(said) == 0 {
 		return p.S(Text{"none planned so far", "nenhum planejado até agora"})
 	}
+	if step.MayGrow {
+		said = append(said, p.S(Text{"more once their rows have ended", "outros quando as linhas deles terminarem"}))
+	}
 	return strings.Join(said, ", ")
 }
 

@@ -60,3 +60,18 @@ func TestTheme_ASCII(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownBackground_TextHasTheTerminalsColourAndBarsTheirOwn(t *testing.T) {
+	if mode := backgroundOf(io.Discard); mode != unknownBackground {
+		t.Errorf("a terminal that does not answer has the background %q", mode)
+	}
+	theme := Fixed(unknownBackground)
+	if drawn := theme.Text.Render("x"); drawn != "x" {
+		t.Errorf("text is drawn as %q", drawn)
+	}
+	for _, back := range []Style{theme.Selected, theme.SelectedIdle, theme.Input, theme.Button, theme.Header} {
+		if drawn := theme.Text.On(back).Render("x"); !strings.Contains(drawn, "38;2;") || !strings.Contains(drawn, "48;2;") {
+			t.Errorf("%q lacks the colour of its text or of its background", drawn)
+		}
+	}
+}

@@ -1,8 +1,6 @@
 package progress
 
 import (
-	"fmt"
-
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
@@ -31,7 +29,7 @@ func (m *Model) stageBars(w int, style theme.Style) (out layout.Block) {
 		if r.Mode == replay.Simulate && s.stage == replay.Writing {
 			s.name = text.StageFolding
 		}
-		names[i] = fmt.Sprintf("%d/%d %s ", i+1, len(stages), e.S(s.name))
+		names[i] = e.S(text.StageOf, i+1, len(stages), e.S(s.name)) + " "
 		widest = max(widest, text.Width(names[i]))
 	}
 	if hasStages := r.Mode == replay.Apply || r.Staged; !hasStages || r.Summary != nil || r.StartedAt == nil || present < 0 {

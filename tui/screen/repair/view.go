@@ -81,13 +81,16 @@ func stepLines(e *screen.Env, step status.RepairStep, names, w int) layout.Block
 	style := t.Accent
 	if step.Uncertain+step.Refused > 0 {
 		style = t.Warn
-	} else if step.Ended() == step.Planned {
+	} else if step.Ended() == step.Planned && !step.MayGrow {
 		style = t.Good
 	}
 	head := t.Bold.Render(text.Pad(text.Clean(step.Name), names)) + "  "
 	if step.Planned > 0 {
 		const labelWidth = 22
 		label := e.S(text.Text{"%s of %s", "%s de %s"}, e.Int(step.Ended()), e.Int(step.Planned))
+		if step.MayGrow {
+			label += "+"
+		}
 		head += chart.Bar(t, step.Ended(), step.Planned, max(w-names-2-labelWidth, 4), style) +
 			t.Text.Render(text.PadLeft(label, labelWidth))
 	}

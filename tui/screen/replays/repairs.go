@@ -23,7 +23,7 @@ func rowID(r replay.Replay) string {
 	return r.ID
 }
 
-// followRepairs reads the repairs that the list has.
+// followRepairs reads the repairs that the list has. Only the selected one gets its sums, which take longer.
 func (m *Model) followRepairs() {
 	source, knowsRepairs := m.source.(repair.Source)
 	var names []string
@@ -32,11 +32,21 @@ func (m *Model) followRepairs() {
 			names = append(names, r.Handler)
 		}
 	}
-	if !knowsRepairs || slices.Equal(names, m.repairNames) {
+	selected, _ := m.Selected()
+	if !selected.Scope.IsOfRepairFile() {
+		selected.Handler = m.summedRepair
+	}
+	if !knowsRepairs || (slices.Equal(names, m.repairNames) && selected.Handler == m.summedRepair) {
 		return
 	}
-	m.repairNames = names
-	m.repairs.Ask(func(ctx context.Context) ([]status.Repair, error) { return source.Repairs(ctx, names...) })
+	m.repairNames, m.summedRepair = names, selected.Handler
+	m.repairs.Ask(func(ctx context.Context) ([]status.Repair, error) {
+		all, err := source.Repairs(ctx, names...)
+		if at := slices.IndexFunc(all, func(one status.Repair) bool { return one.Name == selected.Handler }); at >= 0 {
+			all[at], err = source.Repair(ctx, selected.Handler)
+		}
+		return all, err
+	})
 }
 
 // repairOf returns the repair for which a replay stands. Its state is empty until it has been read.

@@ -59,8 +59,9 @@ type Model struct {
 	filter  string
 	pane    detail.Pane
 
-	repairs     *feed.Feed[[]status.Repair]
-	repairNames []string
+	repairs      *feed.Feed[[]status.Repair]
+	repairNames  []string
+	summedRepair string
 }
 
 // run is the progress of a running or paused replay.
@@ -346,6 +347,7 @@ func (m *Model) key(msg tea.KeyMsg) tea.Cmd {
 		return nil
 	}
 	if cmd, moved := screen.Scroll(k, msg, &m.table, rows{m}, m.list, m.env.Local()); moved {
+		m.followRepairs()
 		return cmd
 	}
 	if key.Matches(msg, k.New) {

@@ -27,18 +27,18 @@ func (m *Model) columns() {
 			recipient.Title = e.S(text.Text{"TO", "PARA"})
 		}
 	}
-	const readyAndGaps, reasonWidth = 16, 14
+	const readyAndGaps, reasonWidth = 18, 14
 	room := m.listWidth - amounts - readyAndGaps
 	// Most keys end in their kind. It gets a column only beside whole keys and recipients, and their reason.
 	shareWidth(room-reasonWidth, &key, &recipient)
-	kind.Width, kind.Keep = min(kind.Max, 24), 2
+	kind.Width, kind.Keep = min(kind.Max, 24), 3
 	kind.Width = max(kind.Width, text.Width(kind.Title)+1)
 	m.table.Columns = []table.Column{
 		key, kind, recipient,
 		{Title: e.S(text.ColAmount), Width: amounts, Grow: 1, Max: amounts, By: byAmount, Large: true},
 		{Title: e.S(text.ColReason), Width: reasonWidth, Grow: 1, Max: 24},
 		{Title: e.S(text.ColReady), Width: 6, Right: true},
-		{Title: e.S(text.ColAge), Width: 6, Right: true, Keep: 3, By: byAge},
+		{Title: e.S(text.ColAge), Width: 6, Right: true, Keep: 2, By: byAge},
 		{Title: e.S(text.ColRun), Width: 16, Grow: 1, Max: 30, Keep: 4, Both: true},
 		{Title: e.S(text.ColTries), Width: 5, Right: true, Keep: 5},
 	}

@@ -168,7 +168,7 @@ func (m *Model) Live() bool {
 	return ok && it.Until.After(now)
 }
 
-func (m *Model) wide() bool { return m.width >= 124 }
+func (m *Model) wide() bool { return m.width >= 132 }
 
 // high reports whether there is room for the detail below the list.
 func (m *Model) high() bool { return m.height >= 24 }

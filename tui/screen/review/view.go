@@ -23,7 +23,7 @@ func (r rows) Row(i int) table.Row {
 	t := e.Theme
 	if it.Gone != "" {
 		return table.Row{
-			Mark: t.Done, Cells: []table.Cell{{Text: r.sentKey(it), Style: t.Muted}, {}},
+			Mark: t.Done, Cells: []table.Cell{{Text: r.sentKey(it), Style: t.Muted}, {}, {}},
 			Note: &table.Cell{Text: it.Gone, Style: t.Warn},
 		}
 	}
