@@ -45,7 +45,8 @@ func (q *queueFilters) areGiven() bool {
 // resolve returns the query with the stored names of what a person has written.
 func (q *queueFilters) resolve(ctx context.Context, a *app.App) (resolved ledger.UncertainQuery, err error) {
 	resolved = q.query
-	resolved.Reason, resolved.Reasons = message.Reason(q.query.Reason), message.Reasons(q.query.Text)
+	resolved.Reason = message.Reason(q.query.Reason)
+	resolved.Reasons = message.Reasons(q.query.Text)
 	resolved.Search = query.SearchTerms(q.search)
 	resolved.Execution, err = service.FindExecution(ctx, a, q.query.Execution)
 	return resolved, err
@@ -99,7 +100,8 @@ func (m *manyDecisions) selection(ctx context.Context, data service.Service) (al
 	for err == nil {
 		var page []ledger.UncertainEffect
 		page, err = data.Ledger.Uncertain(ctx, q)
-		if all = append(all, page...); len(page) < q.Limit {
+		all = append(all, page...)
+		if len(page) < q.Limit {
 			break
 		}
 		q.After = &ledger.Cursor{Version: all[len(all)-1].Version, Key: all[len(all)-1].Key}
@@ -121,13 +123,16 @@ func (m *manyDecisions) run(ctx context.Context, a *app.App, decision ledger.Dec
 		return err
 	}
 	m.Failed = []notDecided{}
-	out, line := a.Sheet(), a.StatusLine()
+	out := a.Sheet()
+	line := a.StatusLine()
 	var sums facts.Sums
 	for i, effect := range selected {
 		line.Show(out.Say(decidingProgress, i, len(selected)))
-		decision.Key, decision.Seen = effect.Key, effect.Version
+		decision.Key = effect.Key
+		decision.Seen = effect.Version
 		var refusal error
-		if refusal, err = whyOnlyByKey(ctx, data, decision, effect, needsReceipt); err != nil {
+		refusal, err = whyOnlyByKey(ctx, data, decision, effect, needsReceipt)
+		if err != nil {
 			break
 		}
 		var record ledger.DecisionRecord

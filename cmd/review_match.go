@@ -63,7 +63,8 @@ func newReviewMatch(a *app.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, line := a.Sheet(), a.StatusLine()
+			out := a.Sheet()
+			line := a.StatusLine()
 			o.Stdin = cmd.InOrStdin()
 			o.Progress = func(lines int64) { line.Show(out.Say(text.Text{"reading: %s lines", "lendo: %s linhas"}, lines)) }
 			result.Preview, err = data.Match(ctx, o)
@@ -91,7 +92,8 @@ func newReviewMatch(a *app.App) *cobra.Command {
 // openReview opens what a decision needs.
 func openReview(ctx context.Context, a *app.App) (data service.Service, err error) {
 	data.App = a
-	if data.Ledger, err = a.Ledger(ctx); err != nil {
+	data.Ledger, err = a.Ledger(ctx)
+	if err != nil {
 		return data, err
 	}
 	data.Store, err = a.Store(ctx)
@@ -130,7 +132,8 @@ var decidingProgress = text.Text{"deciding: %s of %s", "decidindo: %s de %s"}
 
 // decide returns only errors that would meet the next effect too.
 func (m *matching) decide(ctx context.Context, data service.Service, note string) error {
-	out, line := data.App.Sheet(), data.App.StatusLine()
+	out := data.App.Sheet()
+	line := data.App.StatusLine()
 	defer line.Done()
 	ready, _, _ := m.Decidable()
 	for i, effect := range ready {

@@ -91,7 +91,8 @@ func TestP11_Dashboard_EmptiesTheQueueOfAnOutage(t *testing.T) {
 	r.submits("funded", "50")
 	r.sees("Nothing waits for a decision")
 	s.until(`not exists (select from efeito_aplicado where desfecho = 'recusado')`)
-	if t.Logf("%d keystrokes", r.keystrokes); r.keystrokes > 60 {
+	t.Logf("%d keystrokes", r.keystrokes)
+	if r.keystrokes > 60 {
 		t.Error("the reviewer needs too many keystrokes")
 	}
 	s.wantEachRefundedOnce()

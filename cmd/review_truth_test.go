@@ -59,7 +59,8 @@ provider = "p"
 		}
 	}
 	saysNothingOfNow(s.withOtherConfig("if .payload.test", "if .payload.other"), "replaced")
-	s.exec(`insert into mudanca (manipulador, codigo, duvidosa) values ('mails', 'deployed', true)`)
+	s.exec(`insert into mudanca (manipulador, codigo, duvidosa, posicao, janela_de, janela_ate, dias)
+		values ('mails', 'deployed', true, 3, now(), now(), 0)`)
 	saysNothingOfNow(s, "in doubt")
 	s.exec(`delete from mudanca`)
 	says(s.want(exitDone, "review", "show", "o-2:mail"), "nothing: the event no longer produces this effect, by fix",

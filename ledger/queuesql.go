@@ -1,8 +1,11 @@
 package ledger
 
 import (
+	"maps"
 	"regexp"
 	"strings"
+
+	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/ledger/canonical"
 )
@@ -55,27 +58,27 @@ func (s queueSet) gist() string {
     from (select ` + s.answer + ` offset 0) answer(said)), '')`
 }
 
-// queueFilter is the filter of the review queue. $2 kind, $3 execution, $4 reason, $5 text: "" matches all, and a "!"
-// before the text selects what does not match. $6: reasons that match the text too.
+// queueFilter is the filter of the review queue. An empty parameter matches all, and a "!" before the text selects what
+// does not match. The reasons are those that match the text too.
 const queueFilter = `
-    ($2::text = '' or tipo_efeito = $2) and ($3::text = '' or execucao_id = $3)
-    and ($4::text = '' or motivo = $4)
-    and ($5::text in ('', '!') or (
-        position(ltrim($5, '!') in concat_ws(E'\n', chave, execucao_id, motivo, pedido)) > 0
-        or coalesce(motivo, '') = any($6::text[]) is true
-        or evento_id in (select id from evento_arquivado where pedido_id = ltrim($5, '!'))) <> starts_with($5, '!'))`
+    (@kind::text = '' or tipo_efeito = @kind) and (@execution::text = '' or execucao_id = @execution)
+    and (@reason::text = '' or motivo = @reason)
+    and (@text::text in ('', '!') or (
+        position(ltrim(@text, '!') in concat_ws(E'\n', chave, execucao_id, motivo, pedido)) > 0
+        or coalesce(motivo, '') = any(@reasons::text[]) is true
+        or evento_id in (select id from evento_arquivado where pedido_id = ltrim(@text, '!'))) <> starts_with(@text, '!'))`
 
-// filter adds these to [queueFilter]: $7 and $8, the patterns that must and must not be found, and $9, the gist of the
-// answer or null. The search also has the key's digest, which some providers get in its place.
+// filter adds to [queueFilter] the patterns that must and must not be found, and the gist of the answer. The search
+// also has the key's digest, which some providers get in its place.
 func (s queueSet) filter() string {
 	return queueFilter + `
-    and (cardinality($7::text[] || $8::text[]) = 0 or (
-        select searched ~* all($7::text[]) and searched !~* all($8::text[])
+    and (cardinality(@wanted::text[] || @unwanted::text[]) = 0 or (
+        select searched ~* all(@wanted::text[]) and searched !~* all(@unwanted::text[])
         from concat_ws(E'\n', chave, left(encode(sha256(convert_to(chave, 'UTF8')), 'hex'), 32), pedido,
             replace(execucao_id, 'ao-vivo', 'ao-vivo live'), replace(motivo, 'resposta-', 'answer resposta-'),
             case when is_refused then 'refused recusado' else 'uncertain incerto' end,
             conteudo::text, contexto::text, ` + s.answer + `::text) searched))
-    and ($9::text is null or ` + s.gist() + ` = $9)`
+    and (@answer::text is null or ` + s.gist() + ` = @answer)`
 }
 
 // unnamedAmount is the amount of a content whose handler names none. A name that speaks of money goes before the size.
@@ -86,27 +89,34 @@ const unnamedAmount = `coalesce((
         and (jsonb_typeof(conteudo -> name) = 'number' or number like '%.%' or name ~* '` + AmountName + `')
     order by name ~* '` + AmountName + `' desc, 1 desc limit 1), 0)`
 
-// pageSQL returns the statement for a page. $10 and $11: the last row of the page before; $12: how many; $13: the
-// measure of amounts.
+// pageSQL returns the statement for the page that follows a row.
 func (q *UncertainQuery) pageSQL() string {
-	amount := `efeito_valor(conteudo, $13)`
+	amount := `efeito_valor(conteudo, @measure)`
 	if q.Measure == "" && q.Sort == ByAmount {
-		amount = `case when $13::text = '' then ` + unnamedAmount + ` end`
+		amount = `case when @measure::text = '' then ` + unnamedAmount + ` end`
 	}
-	first, second, start := `atualizado_em`, `chave`, `$10::timestamptz`
+	first := `atualizado_em`
+	second := `chave`
+	start := `@after::timestamptz`
 	merged := `atualizado_em`
 	switch q.Sort {
 	case ByOrder:
-		first, second, start = `coalesce(pedido, '') collate "C"`, `chave collate "C"`, `$10::text`
+		first = `coalesce(pedido, '') collate "C"`
+		second = `chave collate "C"`
+		start = `@after::text`
 		merged = `sort_order collate "C"`
 	case ByAmount:
-		first, second, start = amount, `chave collate "C"`, `$10::text::numeric`
+		first = amount
+		second = `chave collate "C"`
+		start = `@after::text::numeric`
 		merged = `sort_amount::numeric`
 	case ByAge:
 	}
-	beyond, direction := ` > `, ``
+	beyond := ` > `
+	direction := ``
 	if isDescending := q.Backwards != (q.Sort == ByAmount); isDescending {
-		beyond, direction = ` < `, ` desc`
+		beyond = ` < `
+		direction = ` desc`
 	}
 	var pages []string
 	for _, set := range q.sets() {
@@ -114,17 +124,17 @@ func (q *UncertainQuery) pageSQL() string {
 select `+uncertainColumns+`, coalesce(pedido, '') as sort_order, `+amount+`::text as sort_amount, is_refused
 from (`+set.rows+`) e
 where`+set.filter()+`
-  and (`+first+`, `+second+`)`+beyond+`(`+start+`, $11::text)
-order by `+first+direction+`, `+second+direction+` limit $12)`)
+  and (`+first+`, `+second+`)`+beyond+`(`+start+`, @after_key::text)
+order by `+first+direction+`, `+second+direction+` limit @most)`)
 	}
 	if len(pages) == 1 {
 		return pages[0]
 	}
 	return `select * from (` + strings.Join(pages, ` union all `) + `) pages
-order by ` + merged + direction + `, ` + second + direction + ` limit $12`
+order by ` + merged + direction + `, ` + second + direction + ` limit @most`
 }
 
-// countSQL has the limit $1 before the filters, so that a rare match does not cost a scan of the whole queue.
+// countSQL has its limit before the filters, so that a rare match does not cost a scan of the whole queue.
 func (q *UncertainQuery) countSQL() string {
 	var counts []string
 	for _, set := range q.sets() {
@@ -134,7 +144,7 @@ func (q *UncertainQuery) countSQL() string {
 		}
 		counts = append(counts, `
 select tipo_efeito, coalesce(motivo, ''), is_refused, `+gist+`, count(*), min(atualizado_em)
-from (`+set.rows+` order by atualizado_em, chave limit $1) e
+from (`+set.rows+` order by atualizado_em, chave limit @counted) e
 where`+set.filter()+`
 group by 1, 2, 3, 4`)
 	}
@@ -152,9 +162,10 @@ func (q *UncertainQuery) sets() []queueSet {
 	return []queueSet{uncertainSet}
 }
 
-// filterArguments returns $2 to $9.
-func (q *UncertainQuery) filterArguments() []any {
-	wanted, unwanted := []string{}, []string{}
+// arguments returns those of the filter, together with some others.
+func (q *UncertainQuery) arguments(others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
+	wanted := []string{}
+	unwanted := []string{}
 	for _, term := range q.Search {
 		var alternatives []string
 		for _, text := range term.Texts {
@@ -166,5 +177,9 @@ func (q *UncertainQuery) filterArguments() []any {
 			wanted = append(wanted, pattern)
 		}
 	}
-	return []any{q.Kind, q.Execution, q.Reason, q.Text, q.Reasons, wanted, unwanted, q.Answer}
+	maps.Copy(others, pgx.StrictNamedArgs{
+		"kind": q.Kind, "execution": q.Execution, "reason": q.Reason, "text": q.Text, "reasons": q.Reasons,
+		"wanted": wanted, "unwanted": unwanted, "answer": q.Answer,
+	})
+	return others
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -17,19 +16,19 @@ const countLimit = 100_000
 const historyLimit = 1000
 
 // uncertainColumns are read by scanUncertain. A consumer without tokens stores no quarantine: its own call has ended
-// when it writes "incerto", but another process may have taken the row over and may still be calling. $1: sweep age.
+// when it writes "incerto", but another process may have taken the row over and may still be calling.
 // Such a consumer takes over after five minutes: see efeito_decide.
 const uncertainColumns = `
     chave, evento_id, tipo_efeito, execucao_id, motivo, ao_falhar, tentativas, atualizado_em,
     greatest(0, extract(epoch from coalesce(quarentena_ate,
-        atualizado_em + greatest($1::bigint * interval '1 microsecond', interval '5 minutes'))
+        atualizado_em + greatest(@sweep_age::bigint * interval '1 microsecond', interval '5 minutes'))
         - clock_timestamp()))::float8,
     consultar_em, consultas, conteudo::text`
 
 const uncertainByKeySQL = `
-select ` + uncertainColumns + ` from efeito_aplicado where estado = 'incerto' and chave = $2`
+select ` + uncertainColumns + ` from efeito_aplicado where estado = 'incerto' and chave = @key`
 
-var refusedByKeySQL = `select ` + uncertainColumns + ` from (` + refusedSet.rows + `) e where chave = $2`
+var refusedByKeySQL = `select ` + uncertainColumns + ` from (` + refusedSet.rows + `) e where chave = @key`
 
 const occurrencesSQL = `
 select id, chave, execucao_id, tipo, detalhe, resposta::text, criado_em
@@ -69,8 +68,10 @@ func (l *Ledger) Uncertain(ctx context.Context, q UncertainQuery) ([]UncertainEf
 	if limit <= 0 {
 		limit = 100
 	}
-	args := slices.Concat([]any{microseconds(l.SweepAge)}, q.filterArguments(), q.start(), []any{limit, q.Measure})
-	page, err := collectPage(ctx, l, q.pageSQL(), scanQueued, args...)
+	start := q.start()
+	page, err := collectPage(ctx, l, q.pageSQL(), scanQueued, q.arguments(pgx.StrictNamedArgs{
+		"sweep_age": microseconds(l.SweepAge), "after": start[0], "after_key": start[1], "most": limit, "measure": q.Measure,
+	}))
 	if err != nil {
 		return nil, fmt.Errorf("read the review queue: %w", err)
 	}
@@ -79,7 +80,8 @@ func (l *Ledger) Uncertain(ctx context.Context, q UncertainQuery) ([]UncertainEf
 
 // UncertainByKey reads one effect of the review queue; found is false if it is not uncertain.
 func (l *Ledger) UncertainByKey(ctx context.Context, key string) (e UncertainEffect, found bool, err error) {
-	rows, err := collect(ctx, l, uncertainByKeySQL, scanUncertain, microseconds(l.SweepAge), key)
+	rows, err := collect(ctx, l, uncertainByKeySQL, scanUncertain,
+		pgx.StrictNamedArgs{"sweep_age": microseconds(l.SweepAge), "key": key})
 	if err != nil || len(rows) == 0 {
 		return e, false, wrap(err, "read %s", key)
 	}
@@ -88,7 +90,8 @@ func (l *Ledger) UncertainByKey(ctx context.Context, key string) (e UncertainEff
 
 // RefusedByKey is [Ledger.UncertainByKey] for a refused effect that is still wanted.
 func (l *Ledger) RefusedByKey(ctx context.Context, key string) (e UncertainEffect, found bool, err error) {
-	rows, err := collect(ctx, l, refusedByKeySQL, scanUncertain, microseconds(l.SweepAge), key)
+	rows, err := collect(ctx, l, refusedByKeySQL, scanUncertain,
+		pgx.StrictNamedArgs{"sweep_age": microseconds(l.SweepAge), "key": key})
 	if err != nil || len(rows) == 0 {
 		return e, false, wrap(err, "read %s", key)
 	}
@@ -129,7 +132,7 @@ func scanAll(rows pgx.CollectableRow, more ...any) (UncertainEffect, error) {
 func (l *Ledger) UncertainCounts(ctx context.Context, q UncertainQuery) ([]UncertainCount, error) {
 	counts, err := collect(ctx, l, q.countSQL(), func(rows pgx.CollectableRow) (c UncertainCount, err error) {
 		return c, rows.Scan(&c.Kind, &c.Reason, &c.IsRefused, &c.Answer, &c.Effects, &c.Oldest)
-	}, append([]any{countLimit}, q.filterArguments()...)...)
+	}, q.arguments(pgx.StrictNamedArgs{"counted": countLimit}))
 	return counts, wrap(err, "count the review queue")
 }
 

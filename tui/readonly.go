@@ -8,7 +8,7 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/schema/bilingual"
-	"reprise.dev/reprise/tui/screen/repair"
+	"reprise.dev/reprise/tui/internal/repair"
 	"reprise.dev/reprise/tui/screen/schedule"
 )
 

@@ -25,7 +25,8 @@ type repairSource struct {
 const innerApply = "aplicar-2026-10-14-v2"
 
 func asInner(r replay.Replay) replay.Replay {
-	r.Handler, r.Scope = "coupon", replay.Scope{LastPos: new(int64(-2e15))}
+	r.Handler = "coupon"
+	r.Scope = replay.Scope{LastPos: new(int64(-2e15))}
 	return r
 }
 

@@ -64,14 +64,22 @@ func (o *outage) book(reference, customer string, cents int, after time.Duration
 
 func (o *outage) drawRefunds() {
 	o.style = pick(o, "charge", "order", "key", "customer")
-	rows, pace := 2+o.IntN(40), pick(o, 50*time.Millisecond, 2*time.Second, 40*time.Second)
-	sharesCustomers, hasEarlierStep := o.flaw("shared customers", 30), o.flaw("earlier step", 25)
-	hasHandwork, hasFailures, answersHaveIDs := o.flaw("by hand", 30), o.flaw("failures", 20), o.chance(70)
+	rows := 2 + o.IntN(40)
+	pace := pick(o, 50*time.Millisecond, 2*time.Second, 40*time.Second)
+	sharesCustomers := o.flaw("shared customers", 30)
+	hasEarlierStep := o.flaw("earlier step", 25)
+	hasHandwork := o.flaw("by hand", 30)
+	hasFailures := o.flaw("failures", 20)
+	answersHaveIDs := o.chance(70)
 	answerTo := func(b booking) string { return map[bool]string{true: b.id, false: "none"}[answersHaveIDs] }
 	doneShare := pick(o, 0, 30, 70)
 	for i := range rows {
-		id, cents, after := i+1, 1+o.IntN(60), time.Duration(i)*pace
-		event, charge, customer := fmt.Sprint("coupon/", id), fmt.Sprintf("ch_%06x", o.Uint32()>>8), fmt.Sprintf("c%d@example.com", id)
+		id := i + 1
+		cents := 1 + o.IntN(60)
+		after := time.Duration(i) * pace
+		event := fmt.Sprint("coupon/", id)
+		charge := fmt.Sprintf("ch_%06x", o.Uint32()>>8)
+		customer := fmt.Sprintf("c%d@example.com", id)
 		if sharesCustomers {
 			customer = fmt.Sprintf("c%d@example.com", o.IntN(rows/2+1))
 		}
@@ -90,7 +98,8 @@ func (o *outage) drawRefunds() {
 			o.bookings = append(o.bookings, booked)
 		case i == 0 || o.chance(50):
 			booked.at = booked.at.Add(pick(o, 0, 0, 4*time.Minute))
-			o.receipts[refund.key()], o.isPaid[refund.key()] = booked.id, true
+			o.receipts[refund.key()] = booked.id
+			o.isPaid[refund.key()] = true
 			o.bookings = append(o.bookings, booked)
 		case hasFailures && o.chance(40):
 			booked.status = "failed"
@@ -108,7 +117,8 @@ func (o *outage) drawRefunds() {
 	}
 	for i, after := range []time.Duration{-2 * time.Hour, 3 * time.Second, 3 * time.Minute, 310 * time.Second, 2 * time.Hour} {
 		stray := o.book(strconv.Itoa(9000+i), fmt.Sprintf("other%d@example.com", i), 1+o.IntN(60), after)
-		o.bookings, o.earlierStep = append(o.bookings, stray), append(o.earlierStep, stray)
+		o.bookings = append(o.bookings, stray)
+		o.earlierStep = append(o.earlierStep, stray)
 	}
 	if hasEarlierStep && o.flaw("wrong list", 30) {
 		o.bookings = o.earlierStep
@@ -160,7 +170,8 @@ func (o *outage) drawClock() (write func(time.Time) string) {
 }
 
 func (o *outage) drawFile() (text string) {
-	lines, clock := o.drawSelection(), o.drawClock()
+	lines := o.drawSelection()
+	clock := o.drawClock()
 	columns := map[string]func(int, booking) string{
 		pick(o, "id", "Refund ID", "Ref"): func(_ int, b booking) string { return b.id },
 		pick(o, "Created", "when"):        func(_ int, b booking) string { return clock(b.at) },

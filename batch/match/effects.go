@@ -99,10 +99,10 @@ const (
 			select found.* from efeito_grupos() grupo, lateral (
 				select * from efeito_aplicado
 				where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
-					and atualizado_em >= $1 and desfecho is distinct from 'recusado' and pode_ter_saido offset 0) found
+					and atualizado_em >= @from and desfecho is distinct from 'recusado' and pode_ter_saido offset 0) found
 			union all
 			select * from efeito_aplicado where estado = 'reservado' and pode_ter_saido)` + effectsSQL + `
-		and known.first_attempt <= $2 and coalesce(tentativa_em, known.first_attempt) >= $1
+		and known.first_attempt <= @to and coalesce(tentativa_em, known.first_attempt) >= @from
 		order by last_attempt, chave`
 )
 
@@ -131,11 +131,12 @@ func readEffects(ctx context.Context, pool *pgxpool.Pool, o *Options, sheet *lis
 		if err := db.RaiseLimits(ctx, tx); err != nil {
 			return err
 		}
-		if all, err = db.Collect(ctx, tx, scan, uncertainSQL); err != nil {
+		all, err = db.Collect(ctx, tx, scan, uncertainSQL)
+		if err != nil {
 			return err
 		}
 		from, to := sheet.periodAround(all)
-		others, err := db.Collect(ctx, tx, scan, othersSQL, from, to)
+		others, err := db.Collect(ctx, tx, scan, othersSQL, pgx.StrictNamedArgs{"from": from, "to": to})
 		all = append(all, others...)
 		return err
 	})
@@ -172,7 +173,9 @@ func (r effectRow) effect(contract provider.Config) *effect {
 		e.values[sentKeyMember] = sent
 	}
 	if r.FirstAttempt != nil {
-		e.firstAttempt, e.lastAttempt, e.until = *r.FirstAttempt, *r.LastAttempt, *r.Until
+		e.firstAttempt = *r.FirstAttempt
+		e.lastAttempt = *r.LastAttempt
+		e.until = *r.Until
 		// Retries follow each other closely. An attempt of long ago was followed by a person's resend.
 		e.from = slices.MaxFunc([]time.Time{e.firstAttempt, e.lastAttempt.Add(-nearby)}, time.Time.Compare)
 	}
@@ -184,7 +187,9 @@ func (r effectRow) effect(contract provider.Config) *effect {
 		})
 	}
 	if e.standing == isUncertain {
-		e.version, e.content, e.quarantineLeft = r.Version, r.Content, max(0, r.Until.Sub(r.Now))
+		e.version = r.Version
+		e.content = r.Content
+		e.quarantineLeft = max(0, r.Until.Sub(r.Now))
 	} else if e.wasSent() {
 		e.receipt = receiptIn(contract, r.Answer)
 	}

@@ -61,7 +61,8 @@ func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, e
 		return nil, err
 	}
 	j.index()
-	if j.receiptColumn, err = j.chooseReceiptColumn(j.findOwners()); err != nil {
+	j.receiptColumn, err = j.chooseReceiptColumn(j.findOwners())
+	if err != nil {
 		return nil, err
 	}
 	err = j.timing.checkOutcomes(func(name string) bool {
@@ -149,7 +150,8 @@ func (j *judge) measureCoverage() {
 		}
 	}
 	slices.Sort(j.coverage.Messages)
-	rounding, delays := time.Second, []time.Duration{skew}
+	rounding := time.Second
+	delays := []time.Duration{skew}
 	var lead time.Duration
 	if !hasSeconds {
 		rounding = time.Minute
@@ -168,7 +170,8 @@ func (j *judge) measureCoverage() {
 	j.lateness = max(0, slices.Min(delays))
 	// Lines that all come late may as well hide a clock that is behind.
 	lead += rounding + j.lateness
-	j.coverage.Lead, j.coverage.Within = lead.Microseconds(), nearby.Microseconds()
+	j.coverage.Lead = lead.Microseconds()
+	j.coverage.Within = nearby.Microseconds()
 }
 
 // isCovered reports whether a done effect was surely sent within the list's time.
@@ -203,7 +206,8 @@ func (j *judge) placeDoneEffects() {
 // findForeignKinds tells a list of one kind from one that mixes kinds, such as that of all mails. A kind is foreign if
 // more than a tenth of its done effects have no line left.
 func (j *judge) findForeignKinds() {
-	covered, lacking := map[string]int{}, map[string]int{}
+	covered := map[string]int{}
+	lacking := map[string]int{}
 	for _, e := range j.known {
 		if e.kind == j.kind || !j.isCovered(e) {
 			continue

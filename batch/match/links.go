@@ -51,7 +51,8 @@ func chooseFit(sheet *list, known []*effect, o *Options) (*fit, error) {
 			kinds = append(kinds, e.kind)
 		}
 	}
-	switch slices.Sort(kinds); {
+	slices.Sort(kinds)
+	switch {
 	case len(kinds) == 0:
 		return nil, refuse("no effect is uncertain", "nenhum efeito está incerto")
 	case o.Kind != "" && !slices.Contains(kinds, o.Kind):
@@ -167,7 +168,9 @@ func (l *list) findLinks(holders map[string][]holder, read *timing) (links []lin
 					byMember[held.member] = &evidence{lines: map[*line]bool{}, effects: map[*effect]bool{}, values: map[string]bool{}}
 				}
 				seen := byMember[held.member]
-				seen.lines[one], seen.effects[held.effect], seen.values[value] = true, true, true
+				seen.lines[one] = true
+				seen.effects[held.effect] = true
+				seen.values[value] = true
 				seen.hasReviewed = seen.hasReviewed || held.effect.wasReviewed()
 				seen.hasLongValue = seen.hasLongValue || isLong
 			}

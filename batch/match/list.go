@@ -170,7 +170,8 @@ func (l *list) read(ctx context.Context, format *decode.Format, zone *time.Locat
 	for err == nil && lines <= mostLines {
 		err = next(func(row decode.Row, fault *value.Fault) {
 			take(row, fault)
-			if lines++; lines%10_000 == 0 && o.Progress != nil {
+			lines++
+			if lines%10_000 == 0 && o.Progress != nil {
 				o.Progress(lines)
 			}
 		})

@@ -38,7 +38,9 @@ func (j *judge) findOwners() (proofs map[int]int) {
 			// A provider that gives each request the same answer gives no receipts.
 			if holders := byReceipt[one.value(column)]; len(holders) == 1 && j.mayOwn(holders[0], one) {
 				j.owners[one] = holders[0]
-				j.provenLines[one], j.provenEffects[holders[0]], j.provenKinds[holders[0].kind] = true, true, true
+				j.provenLines[one] = true
+				j.provenEffects[holders[0]] = true
+				j.provenKinds[holders[0].kind] = true
 				if holders[0].kind == j.kind {
 					proofs[column]++
 				}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/importer/decode"
@@ -75,7 +76,7 @@ func (l *list) timeColumns() (columns []int) {
 			if text != "" {
 				filled++
 			}
-			if outcome.IsTime(text) {
+			if _, fault := value.DayFirst.Instant([]byte(text), time.UTC); outcome.IsTime(text) || (fault == nil && strings.Contains(text, ":")) {
 				times++
 			}
 			if filled == sampledCells {

@@ -19,7 +19,10 @@ type verdict struct {
 }
 
 func (v *verdict) doubt(cause Cause, about *line) {
-	v.Verdict, v.Cause, v.Receipt, v.line = "", cause, "", nil
+	v.Verdict = ""
+	v.Cause = cause
+	v.Receipt = ""
+	v.line = nil
 	if about != nil {
 		v.Line = about.number
 	}
@@ -98,7 +101,8 @@ func (j *judge) judgeArrival(v *verdict, inTime []*line) {
 		if j.receiptColumn >= 0 {
 			return one.text(j.receiptColumn) != id
 		}
-		own, other := j.timing.stamps[first.index], j.timing.stamps[one.index]
+		own := j.timing.stamps[first.index]
+		other := j.timing.stamps[one.index]
 		return other.delivery.Status == own.delivery.Status && !other.at.Equal(own.at)
 	}
 	_, unusable := ledger.ParseReceipt(id)
@@ -114,7 +118,9 @@ func (j *judge) judgeArrival(v *verdict, inTime []*line) {
 	case unusable != nil && j.needsReceipt:
 		v.doubt(NoReceipt, first)
 	default:
-		v.Verdict, v.Line, v.line = ledger.Confirm, first.number, first
+		v.Verdict = ledger.Confirm
+		v.Line = first.number
+		v.line = first
 		if unusable == nil {
 			v.Receipt = id
 		}

@@ -51,9 +51,15 @@ func (a attempt) key() string { return a.event + ":" + cmp.Or(a.kind, "refund") 
 func (w *world) tried(attempts ...attempt) {
 	for _, a := range attempts {
 		at := w.began.Add(a.after)
-		state, outcome, reason, answer := "incerto", any(nil), any(cmp.Or(a.reason, "sem-resposta")), any(nil)
+		state := "incerto"
+		outcome := any(nil)
+		reason := any(cmp.Or(a.reason, "sem-resposta"))
+		answer := any(nil)
 		if a.receipt != "" {
-			state, outcome, reason, answer = "concluido", "aplicado", nil, fmt.Sprintf(`{"id": %q}`, a.receipt)
+			state = "concluido"
+			outcome = "aplicado"
+			reason = nil
+			answer = fmt.Sprintf(`{"id": %q}`, a.receipt)
 		}
 		if a.receipt == "none" {
 			answer = `{}`
@@ -79,7 +85,8 @@ func (w *world) match(name, list string, o match.Options) (match.Preview, error)
 		return err
 	})
 	o.File = filepath.Join(w.t.TempDir(), name)
-	if err = cmp.Or(err, os.WriteFile(o.File, []byte(list), 0o600)); err != nil {
+	err = cmp.Or(err, os.WriteFile(o.File, []byte(list), 0o600))
+	if err != nil {
 		w.t.Fatal(err)
 	}
 	o.ContractOf = func(string) provider.Config { return provider.Config{} }

@@ -232,7 +232,8 @@ func (r *Repair) kinds() (kinds []string) {
 func (r *Repair) step(kind string) *RepairStep { return &r.Steps[slices.Index(r.kinds(), kind)] }
 
 func (r *Repair) read(ctx context.Context, tx pgx.Tx) (err error) {
-	if r.account, err = account.Read(ctx, tx, r.Name); err != nil {
+	r.account, err = account.Read(ctx, tx, r.Name)
+	if err != nil {
 		return err
 	}
 	r.Replays, err = query.SelectReplays(ctx, tx, innerReplaysSQL, r.Name, int64(logrange.First), mostInnerReplays)
@@ -287,7 +288,9 @@ func (r *Repair) countPlanned() {
 func (r *Repair) judge(ctx context.Context, tx pgx.Tx) error {
 	var uncertain, refused, unended int64
 	for _, step := range r.Steps {
-		uncertain, refused, unended = uncertain+step.Uncertain, refused+step.Refused, unended+step.Unended
+		uncertain = uncertain + step.Uncertain
+		refused = refused + step.Refused
+		unended = unended + step.Unended
 	}
 	if uncertain > 0 {
 		r.Needs = append(r.Needs, inBothLanguages("steps that may have been sent: %d", "passos que podem ter sido enviados: %d", uncertain))

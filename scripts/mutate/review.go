@@ -127,19 +127,19 @@ var review = []mutant{
 		"consultar_em = case when $3 <> 'encontrado' and",
 	},
 
-	{"queue: kind", "queuesql.go", "($2::text = '' or tipo_efeito = $2)", "$2::text is not null"},
-	{"queue: execution", "queuesql.go", "($3::text = '' or execucao_id = $3)", "$3::text is not null"},
-	{"queue: reason", "queuesql.go", "($4::text = '' or motivo = $4)", "$4::text is not null"},
+	{"queue: kind", "queuesql.go", "(@kind::text = '' or tipo_efeito = @kind)", "@kind::text is not null"},
+	{"queue: execution", "queuesql.go", "(@execution::text = '' or execucao_id = @execution)", "@execution::text is not null"},
+	{"queue: reason", "queuesql.go", "(@reason::text = '' or motivo = @reason)", "@reason::text is not null"},
 	{
 		"queue: text", "queuesql.go",
-		"position(ltrim($5, '!') in concat_ws(E'\\n', chave, execucao_id, motivo, pedido)) > 0", "true",
+		"position(ltrim(@text, '!') in concat_ws(E'\\n', chave, execucao_id, motivo, pedido)) > 0", "true",
 	},
 	{
 		"queue: of an order", "queuesql.go",
-		"\n        or evento_id in (select id from evento_arquivado where pedido_id = ltrim($5, '!'))", "",
+		"\n        or evento_id in (select id from evento_arquivado where pedido_id = ltrim(@text, '!'))", "",
 	},
-	{"queue: reasons in other words", "queuesql.go", "\n        or coalesce(motivo, '') = any($6::text[]) is true", ""},
-	{"queue: what does not match", "queuesql.go", " <> starts_with($5, '!'))", ")"},
+	{"queue: reasons in other words", "queuesql.go", "\n        or coalesce(motivo, '') = any(@reasons::text[]) is true", ""},
+	{"queue: what does not match", "queuesql.go", " <> starts_with(@text, '!'))", ")"},
 	{"queue: only what is uncertain", "queuesql.go", "from efeito_aplicado where estado = 'incerto'", "from efeito_aplicado"},
 	{"queue: after the cursor", "queuesql.go", "beyond, direction := ` > `", "beyond, direction := ` <> `"},
 	{"sorted: a function for the ledger", function("ledger/efeito_aplicado_pedido"), "is distinct from 'ESQUEMA.efeito_aplicado'::regclass then", "is null then"},
@@ -150,12 +150,12 @@ var review = []mutant{
 		"decisions: before the page", "chain.go", "where id < $1 and` + aboutEffects", "where $1::bigint is not null and` + aboutEffects",
 	},
 	{
-		"queue by key: only what is uncertain", "uncertain.go", "where estado = 'incerto' and chave = $2",
-		"where chave = $2",
+		"queue by key: only what is uncertain", "uncertain.go", "where estado = 'incerto' and chave = @key",
+		"where chave = @key",
 	},
 	{
-		"queue by key: the key", "uncertain.go", "where estado = 'incerto' and chave = $2",
-		"where estado = 'incerto' and $2::text is not null",
+		"queue by key: the key", "uncertain.go", "where estado = 'incerto' and chave = @key",
+		"where estado = 'incerto' and @key::text is not null",
 	},
 
 	{

@@ -22,7 +22,8 @@ type Match struct {
 }
 
 func (m *Match) Define(c *cobra.Command) {
-	f, o := c.Flags(), &m.options
+	f := c.Flags()
+	o := &m.options
 	f.StringVar(&o.Kind, "kind", "", "the `kind` of effect that the list has, if it fits several")
 	f.StringVar(&m.zone, "zone", "", "time `zone` of times without one (default: read them as UTC, and call nothing absent)")
 	f.StringVar(&o.ReceiptColumn, "receipt", "", "the `column` with the provider's ids, if the list does not show it")
@@ -39,7 +40,8 @@ func (m *Match) Options(file string) (o match.Options, err error) {
 		return o, exit.AsUsage(bilingual.Errorf("--dates %q: day-first or month-first", "--dates %q: day-first ou month-first", o.Dates))
 	}
 	if m.zone != "" {
-		if o.Zone, err = schedule.Zone(m.zone); err != nil {
+		o.Zone, err = schedule.Zone(m.zone)
+		if err != nil {
 			return o, exit.AsUsage(bilingual.Errorf("--zone %q is not a time zone", "--zone %q não é um fuso horário", m.zone))
 		}
 	}

@@ -89,6 +89,8 @@ func (f *Throttle) ApplyTo(ctx context.Context, st *store.Store, r replay.Replay
 // an operator who has slowed one means them all.
 func (f *Throttle) Keep(now replay.Throttle) {
 	if now != (replay.Throttle{}) || f.Given() {
-		f.Rows, f.Lag, f.Calls = &now.RowsPerSecond, &now.MaxReplicaLag, &now.CallsPerSecond
+		f.Rows = &now.RowsPerSecond
+		f.Lag = &now.MaxReplicaLag
+		f.Calls = &now.CallsPerSecond
 	}
 }

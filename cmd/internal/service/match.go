@@ -24,7 +24,8 @@ func (d Service) Match(ctx context.Context, o match.Options) (match.Preview, err
 	if o.Kind != "" {
 		o.Kind = replay.StoredKind(d.App.Config.Rules(), o.Kind)
 	}
-	o.ContractOf, o.NeedsReceipt = d.App.ContractOf, needsReceipt
+	o.ContractOf = d.App.ContractOf
+	o.NeedsReceipt = needsReceipt
 	return match.Run(ctx, d.App.Pool, d.Store, o)
 }
 

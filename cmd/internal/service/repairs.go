@@ -7,10 +7,9 @@ import (
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/cmd/internal/flags"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/screen/repair"
 )
 
-var _ repair.Source = Service{}
+// These let the dashboard show a repair file as one job.
 
 func (d Service) Repairs(ctx context.Context, names ...string) ([]status.Repair, error) {
 	return status.ReadRepairs(ctx, d.App.Pool, names...)

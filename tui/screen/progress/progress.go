@@ -16,9 +16,9 @@ import (
 	"reprise.dev/reprise/tui/component/heatmap"
 	"reprise.dev/reprise/tui/component/table"
 	"reprise.dev/reprise/tui/feed"
+	"reprise.dev/reprise/tui/internal/repair"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/screen/action"
-	"reprise.dev/reprise/tui/screen/repair"
 	"reprise.dev/reprise/tui/text"
 )
 

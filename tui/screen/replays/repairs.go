@@ -9,7 +9,7 @@ import (
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/tui/component/table"
-	"reprise.dev/reprise/tui/screen/repair"
+	"reprise.dev/reprise/tui/internal/repair"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -39,7 +39,8 @@ func (m *Model) followRepairs() {
 	if !knowsRepairs || (slices.Equal(names, m.repairNames) && selected.Handler == m.summedRepair) {
 		return
 	}
-	m.repairNames, m.summedRepair = names, selected.Handler
+	m.repairNames = names
+	m.summedRepair = selected.Handler
 	m.repairs.Ask(func(ctx context.Context) ([]status.Repair, error) {
 		all, err := source.Repairs(ctx, names...)
 		if at := slices.IndexFunc(all, func(one status.Repair) bool { return one.Name == selected.Handler }); at >= 0 {
@@ -69,9 +70,13 @@ func (m *Model) repairRow(r replay.Replay, of status.Repair) table.Row {
 	e := m.env
 	t := e.Theme
 	symbol, word, style := repair.StateOf(e, of)
-	state, size, done := symbol+" "+word, repair.Size(e, of), e.Completion(of.Completion())
+	state := symbol + " " + word
+	size := repair.Size(e, of)
+	done := e.Completion(of.Completion())
 	if of.State == "" {
-		state, size, style = e.S(text.Loading), "", t.Muted
+		state = e.S(text.Loading)
+		size = ""
+		style = t.Muted
 	}
 	return table.Row{Cells: []table.Cell{
 		{Text: state, Style: style},

@@ -32,7 +32,9 @@ func (m *Model) matchList(arguments string) tea.Cmd {
 	if m.bulk != nil {
 		return e.Tell(toast.Warn, text.BulkBusy)
 	}
-	m.log, m.groups.shown, m.pane.Open = nil, false, false
+	m.log = nil
+	m.groups.shown = false
+	m.pane.Open = false
 	return tea.Batch(
 		e.Tell(toast.Info, text.Text{"Reading the list…", "Lendo a lista…"}),
 		e.Await(e.Call(screen.Long, func(ctx context.Context) (tea.Msg, error) {

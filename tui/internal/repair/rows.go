@@ -85,7 +85,8 @@ func (r innerRows) Len() int        { return len(r.repair.Replays) }
 func (r innerRows) ID(i int) string { return r.repair.Replays[i].ID }
 
 func (r innerRows) Row(i int) table.Row {
-	e, inner := r.env, r.repair.Replays[i]
+	e := r.env
+	inner := r.repair.Replays[i]
 	symbol, word, style := e.StateOf(inner.State)
 	return table.Row{Cells: []table.Cell{
 		{Text: symbol + " " + word, Style: style},

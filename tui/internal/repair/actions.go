@@ -29,7 +29,8 @@ type binding struct {
 }
 
 func bindings(e *screen.Env, r status.Repair) []binding {
-	k, current := e.Keys, r.Current()
+	k := e.Keys
+	current := r.Current()
 	isUnderWay := current.State == replay.Running || current.State == replay.Queued
 	review := k.ToEffects
 	review.SetHelp(review.Help().Key, e.S(text.Text{"its review", "a revisão dele"}))

@@ -20,16 +20,19 @@ var partNames = map[part]text.Text{
 // StateOf returns the symbol, the name and the style of a repair's state.
 func StateOf(e *screen.Env, r status.Repair) (symbol, word string, style theme.Style) {
 	t := e.Theme
-	symbol, style = t.Warning, t.Warn
+	symbol = t.Warning
+	style = t.Warn
 	switch r.State {
 	case status.RepairPlanned:
-		symbol, style = t.Queued, t.Info
+		symbol = t.Queued
+		style = t.Info
 	case status.RepairRunning:
 		symbol, _, style = e.StateOf(replay.Running)
 	case status.RepairPaused:
 		symbol = t.Paused
 	case status.RepairComplete, status.RepairUndone:
-		symbol, style = t.Done, t.Good
+		symbol = t.Done
+		style = t.Good
 	case status.RepairNeedsPerson, status.RepairUnfinished:
 	}
 	return symbol, e.RepairState(r.State), style
@@ -110,7 +113,8 @@ func stepLines(e *screen.Env, step status.RepairStep, names, w int) layout.Block
 
 // View draws the repair.
 func (m *Model) View(w, h int) layout.Block {
-	e, r := m.env, m.repair
+	e := m.env
+	r := m.repair
 	t := e.Theme
 	symbol, word, style := StateOf(e, r)
 	head := style.Render(symbol+" "+word) + "  " + t.Bold.Render(text.Clean(r.Name)) +
