@@ -57,7 +57,8 @@ func listRepairs(cmd *cobra.Command, a *app.App, args []string) error {
 	var rows [][]any
 	for _, repair := range repairs {
 		rows = append(rows, []any{
-			repair.Name, out.RepairState(repair.State), repair.Rows, out.Completion(repair.Completion()), repair.CreatedAt,
+			repair.Name, out.RepairState(repair.State), repair.Rows, out.Completion(repair.Completion()),
+			repair.CreatedAt,
 			strings.Join(repair.Commands[:min(1, len(repair.Commands))], ""),
 		})
 	}
@@ -77,6 +78,9 @@ func printRepair(out sheet.Sheet, repair status.Repair) error {
 	}, rows)
 	for _, need := range repair.Needs {
 		out.Fact(text.Text{"needs", "requer"}, sheet.AsIs, need)
+	}
+	for _, note := range repair.Notes {
+		out.Fact(text.Text{"note", "nota"}, sheet.AsIs, note)
 	}
 	for _, command := range repair.Commands {
 		out.Fact(text.Text{"next", "a seguir"}, sheet.AsIs, command)

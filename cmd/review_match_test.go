@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/status"
 	"reprise.dev/reprise/ledger"
 )
 
@@ -145,7 +146,7 @@ func TestP1_Match_SettlesAnOutage(t *testing.T) {
 	list := s.suffersOutage()
 	s.answers("status", exitPartial, "reprise review match FILE")
 	s.answers("repair --list", exitDone, "coupon needs you 12")
-	s.answers("repair --list coupon.toml", exitDone, "refund 3 done, 7 uncertain, 2 refused cents 333 note 3 done, 9 to be sent mail")
+	s.answers("repair --list coupon.toml", exitDone, "refund 3 done, 7 uncertain, 2 refused cents 333 note 3 done, 9 not sent yet mail")
 
 	s.answers("review match "+list, exitDone, `"Charge ID" has charge; "Created" has the time; "id" has the receipt`)
 	s.answers("review match "+list+" --apply", exitUsage, "--note")
@@ -218,4 +219,40 @@ func TestP24_Throttle_CallsOfARepairStaySlowInItsNextApply(t *testing.T) {
 	if took := s.received[15].Sub(s.received[0]); took < time.Second {
 		t.Errorf("16 refunds took %s at 10 a second", took)
 	}
+}
+
+func TestP29_RepairList_SaysWhereARepairStands(t *testing.T) {
+	s := newCouponShop(t)
+	stands := func(want status.RepairState, commands ...string) {
+		t.Helper()
+		listed := decode[[]status.Repair](t, s.want(exitDone, "repair", "--list", "--json").out)
+		if len(listed) != 1 || listed[0].State != want || !slices.Equal(listed[0].Commands, commands) {
+			t.Errorf("the list has %+v, want %s with %q", listed, want, commands)
+		}
+	}
+	s.answers("repair --list", exitDone, "no repair file")
+	s.answers("repair --list --yes", exitUsage, "leave out --yes")
+	s.run(s.args()...)
+	stands(status.RepairPlanned, "reprise repair coupon.toml")
+	s.want(exitDone, "replay", "approve", "coupon.rows-1", "--config", s.path)
+	stands(status.RepairUnfinished, "reprise repair coupon.toml")
+	s.want(exitDone, "replay", "cancel", "apply-coupon.rows-1")
+	stands(status.RepairCancelled)
+	s.want(exitDone, s.args("--yes")...)
+	stands(status.RepairComplete)
+	s.answers("repair --list coupon", exitDone, "refund 8 done cents 360 note 8 done mail 4 done cents 360")
+
+	// The advice must never be an undo of all rows, where a person has meant two.
+	undo := []string{"repair", s.path, "--undo", "--where", "id <= 2"}
+	s.run(undo...)
+	stands(status.RepairPlanned)
+	s.want(exitDone, append(undo, "--yes")...)
+	stands(status.RepairPartlyUndone)
+	rows, err := status.ReadRepairRows(t.Context(), s.pool, "coupon", nil, 3)
+	s.must(err)
+	if got := fmt.Sprint(rows[0].Outcomes, rows[2].Outcomes["note"]); got != "map[mail:done note:undone refund:done]done" {
+		t.Errorf("the rows have the outcomes %s", got)
+	}
+	s.run(s.args()...)
+	stands(status.RepairNeedsPerson, "reprise repair coupon.toml")
 }

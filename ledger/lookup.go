@@ -31,16 +31,16 @@ type LookUpAnswer struct {
 // lookUpLease is how long a host keeps a due look-up to itself. A second look-up does no harm; it only wastes a call.
 const lookUpLease = 5 * time.Minute
 
-// dueLookUpsSQL hands out look-ups. $1: sweep age (of uncertainColumns); $2: how many; $3: lease.
+// dueLookUpsSQL hands out look-ups.
 const dueLookUpsSQL = `
 with devidas as materialized (
     select chave from efeito_aplicado
     where estado = 'incerto' and consultar_em <= clock_timestamp()
-    order by consultar_em, chave limit $2
+    order by consultar_em, chave limit @most
     for update skip locked
 )
 update efeito_aplicado
-set consultar_em = clock_timestamp() + $3::bigint * interval '1 microsecond'
+set consultar_em = clock_timestamp() + @lease::bigint * interval '1 microsecond'
 where chave = any(array(select chave from devidas))
 returning ` + uncertainColumns
 
@@ -91,8 +91,9 @@ func (l *Ledger) RequestLookUps(ctx context.Context, keys, kinds []string) (requ
 // DueLookUps hands out uncertain effects whose look-up is due. Each effect goes to one host, at most once in five
 // minutes.
 func (l *Ledger) DueLookUps(ctx context.Context, limit int) ([]UncertainEffect, error) {
-	due, err := collect(ctx, l, dueLookUpsSQL, scanUncertain,
-		microseconds(l.SweepAge), limit, microseconds(lookUpLease))
+	due, err := collect(ctx, l, dueLookUpsSQL, scanUncertain, pgx.StrictNamedArgs{
+		"sweep_age": microseconds(l.SweepAge), "most": limit, "lease": microseconds(lookUpLease),
+	})
 	return due, wrap(err, "hand out look-ups")
 }
 

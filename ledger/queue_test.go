@@ -1,6 +1,8 @@
 package ledger_test
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -12,7 +14,8 @@ func TestReviewQueue_HasRefusedEffectsOnRequest(t *testing.T) {
 	t.Parallel()
 	l, pool := open(t, ledger.Options{})
 	execSQL(t, pool, `
-		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, desfecho, resultado, conteudo, atualizado_em)
+		insert into efeito_aplicado (chave, evento_id, tipo_efeito, estado, execucao_id, motivo, desfecho, resultado,
+			conteudo, atualizado_em)
 		select id || ':a', id, 'a', state, 'run', reason, outcome, answer::jsonb, content::jsonb, timestamptz '2026-01-01' + place * interval '1 second'
 		from (values
 			('u1', 1, 'incerto', 'resposta-500', null, null, '{"id": 99999, "cents": 70, "to": "Ann@example.com"}'),
@@ -22,6 +25,7 @@ func TestReviewQueue_HasRefusedEffectsOnRequest(t *testing.T) {
 			('r3', 5, 'concluido', null, 'recusado', '{"motivo": "resposta-402", "resposta": "ch_77 is disputed"}', '[]'),
 			('gone', 6, 'concluido', 'retirado', 'recusado', '{"motivo": "resposta-402"}', '{}')
 		) given(id, place, state, reason, outcome, answer, content)`)
+	digest := fmt.Sprintf("%x", sha256.Sum256([]byte("u1:a")))
 	both := ledger.UncertainAndRefused
 	search := func(isNegated bool, texts ...string) []ledger.SearchTerm {
 		return []ledger.SearchTerm{{Texts: texts, IsNegated: isNegated}}
@@ -39,6 +43,8 @@ func TestReviewQueue_HasRefusedEffectsOnRequest(t *testing.T) {
 		{ledger.UncertainQuery{Set: both, Reason: "resposta-402", Answer: new("… is disputed")}, "r2 r3"},
 		{ledger.UncertainQuery{Set: both, Search: search(false, "ann@", "no_funds")}, "u1 r1"},
 		{ledger.UncertainQuery{Set: both, Search: search(true, "example.com")}, "r1 r2 r3"},
+		{ledger.UncertainQuery{Search: search(false, digest[:12])}, "u1"},
+		{ledger.UncertainQuery{Search: search(false, digest[:4])}, ""},
 		{ledger.UncertainQuery{Set: both, Search: search(false, ".*", "(")}, ""},
 	} {
 		var got []string

@@ -69,12 +69,14 @@ const queueFilter = `
         or evento_id in (select id from evento_arquivado where pedido_id = ltrim(@text, '!'))) <> starts_with(@text, '!'))`
 
 // filter adds to [queueFilter] the patterns that must and must not be found, and the gist of the answer. The search
-// also has the key's digest, which some providers get in its place.
+// also has the key's digest, which some providers get in its place. Only a long term looks there, because a short one
+// would be found by chance.
 func (s queueSet) filter() string {
 	return queueFilter + `
     and (cardinality(@wanted::text[] || @unwanted::text[]) = 0 or (
         select searched ~* all(@wanted::text[]) and searched !~* all(@unwanted::text[])
-        from concat_ws(E'\n', chave, left(encode(sha256(convert_to(chave, 'UTF8')), 'hex'), 32), pedido,
+        from concat_ws(E'\n', chave, pedido,
+            case when @has_digest::boolean then left(encode(sha256(convert_to(chave, 'UTF8')), 'hex'), 32) end,
             replace(execucao_id, 'ao-vivo', 'ao-vivo live'), replace(motivo, 'resposta-', 'answer resposta-'),
             case when is_refused then 'refused recusado' else 'uncertain incerto' end,
             conteudo::text, contexto::text, ` + s.answer + `::text) searched))
@@ -166,9 +168,12 @@ func (q *UncertainQuery) sets() []queueSet {
 func (q *UncertainQuery) arguments(others pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	wanted := []string{}
 	unwanted := []string{}
+	hasDigest := false
 	for _, term := range q.Search {
 		var alternatives []string
 		for _, text := range term.Texts {
+			const shortestDigest = 12
+			hasDigest = hasDigest || (len(text) >= shortestDigest && strings.Trim(text, "0123456789abcdef") == "")
 			alternatives = append(alternatives, regexp.QuoteMeta(canonical.Text(text)))
 		}
 		if pattern := strings.Join(alternatives, "|"); term.IsNegated {
@@ -179,7 +184,7 @@ func (q *UncertainQuery) arguments(others pgx.StrictNamedArgs) pgx.StrictNamedAr
 	}
 	maps.Copy(others, pgx.StrictNamedArgs{
 		"kind": q.Kind, "execution": q.Execution, "reason": q.Reason, "text": q.Text, "reasons": q.Reasons,
-		"wanted": wanted, "unwanted": unwanted, "answer": q.Answer,
+		"wanted": wanted, "unwanted": unwanted, "answer": q.Answer, "has_digest": hasDigest,
 	})
 	return others
 }

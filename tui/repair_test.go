@@ -52,17 +52,19 @@ func (s repairSource) Repairs(ctx context.Context, names ...string) ([]status.Re
 func (s repairSource) Repair(ctx context.Context, name string) (status.Repair, error) {
 	p, err := s.Progress(ctx, innerApply)
 	canary := asInner(replay.Replay{ID: "canary", Mode: replay.Apply, State: replay.Partial})
-	return status.Repair{Name: name, State: status.RepairRunning, Rows: 300, Replays: []replay.Replay{p.Replay, canary}, Steps: []status.RepairStep{
+	return status.Repair{Name: name, State: status.RepairRunning, Rows: 300, Replays: []replay.Replay{p.Replay,
+		canary}, Steps: []status.RepairStep{
 		{Name: "refund", Planned: 300, Done: 98, Sums: facts.Sums{{Member: "cents", Total: "7310"}}},
 		{Name: "mail", Per: "email", MayGrow: true},
 	}}, err
 }
 
-func (repairSource) RepairRows(_ context.Context, _ string, after *status.RepairRow, _ int) ([]status.RepairRow, error) {
+func (repairSource) RepairRows(_ context.Context, _ string, after *status.RepairRow, _ int) ([]status.RepairRow,
+	error) {
 	if after != nil {
 		return nil, nil
 	}
-	return []status.RepairRow{{ID: "7\x1b[2J", Outcomes: map[string]string{"refund": "done", "refund.undo": "done", "mail": "uncertain"}}}, nil
+	return []status.RepairRow{{ID: "7\x1b[2J", Outcomes: map[string]string{"refund": "undone", "mail": "uncertain"}}}, nil
 }
 
 func (s repairSource) note(command string, args ...any) error {
@@ -84,7 +86,7 @@ func TestRepair_IsOneJob(t *testing.T) {
 		r.advance(2 * time.Second)
 		r.press(opens...)
 		r.advance(2 * time.Second)
-		r.sees("coupon", "98 of 300", "202 to be sent", "cents 7,310", "one for each email: none planned so far")
+		r.sees("coupon", "98 of 300", "202 not sent yet", "cents 7,310", "one for each email: none planned so far")
 		r.seesNot("partition", "already correct", "000,000")
 		r.press("p")
 		r.sees("repair coupon")
@@ -99,7 +101,9 @@ func TestRepair_IsOneJob(t *testing.T) {
 
 func TestRepair_ListsItsRowsAlsoForAWatcher(t *testing.T) {
 	commands := new([]string)
-	r := newRig(t, rigOptions{Options: Options{ReadOnly: true}, data: func(store *tuitest.Store) Data { return repairSource{store, commands} }})
+	r := newRig(t, rigOptions{Options: Options{ReadOnly: true}, data: func(store *tuitest.Store) Data {
+		return repairSource{store, commands}
+	}})
 	r.open(screen.Progress, innerApply)
 	r.advance(2 * time.Second)
 	r.press("v")
@@ -129,8 +133,8 @@ func TestProgress_Throttle(t *testing.T) {
 	r := newRig(t, rigOptions{data: func(store *tuitest.Store) Data { return ratesSource{store, rates} }})
 	r.open(screen.Progress, innerApply)
 	r.advance(time.Second)
-	r.press("t", `"fast"`, "ctrl+s")
-	r.sees("rows a second")
+	r.press("t", `"2.5"`, "ctrl+s")
+	r.sees("a whole number")
 	r.press("esc", ":", `"throttle"`, "enter", `"500"`, "enter", `"20"`, "ctrl+s")
 	r.sees("at most 500 rows a second")
 	if !slices.Equal(*rates, []int64{500, 20}) {

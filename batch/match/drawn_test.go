@@ -108,14 +108,16 @@ func (o *outage) drawRefunds() {
 			// Support knows the charge, the order and the customer, but it has no key.
 			o.isPaid[refund.key()] = o.style != "key"
 			if o.style != "key" {
-				o.bookings = append(o.bookings, o.book(reference, customer, cents, time.Duration(rows)*pace+20*time.Minute))
+				o.bookings = append(o.bookings, o.book(reference, customer, cents,
+					time.Duration(rows)*pace+20*time.Minute))
 			}
 		case o.chance(30) && o.style != "key":
 			o.bookings = append(o.bookings, o.book(reference, customer, cents, -time.Duration(3+o.IntN(200))*time.Hour))
 		}
 		o.tried(refund)
 	}
-	for i, after := range []time.Duration{-2 * time.Hour, 3 * time.Second, 3 * time.Minute, 310 * time.Second, 2 * time.Hour} {
+	for i, after := range []time.Duration{-2 * time.Hour, 3 * time.Second, 3 * time.Minute, 310 * time.Second,
+		2 * time.Hour} {
 		stray := o.book(strconv.Itoa(9000+i), fmt.Sprintf("other%d@example.com", i), 1+o.IntN(60), after)
 		o.bookings = append(o.bookings, stray)
 		o.earlierStep = append(o.earlierStep, stray)
@@ -225,7 +227,8 @@ func TestP1_Match_DrawnExports(t *testing.T) {
 	var decided, unclear, refused int
 	for seed := *firstSeed; seed < *firstSeed+*drawnExports; seed++ {
 		w.rows = nil
-		o := &outage{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), world: w, receipts: map[string]string{}, isPaid: map[string]bool{}}
+		o := &outage{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), world: w, receipts: map[string]string{},
+			isPaid: map[string]bool{}}
 		o.drawRefunds()
 		text := o.drawFile()
 		preview, err := w.match("list", text, o.options)

@@ -38,7 +38,8 @@ const (
 	eventMember   = "(event)"
 )
 
-// standing says what the ledger knows of an effect that a list may tell of.
+// standing says what the ledger knows of an effect that a list may tell of. One with none of these standings is
+// in flight, given back or discarded. It need not have a line, but it may.
 type standing string
 
 const (
@@ -46,8 +47,6 @@ const (
 	// isConfirmed was uncertain once. It lets a list fit again, as for the second of two reviewers.
 	isConfirmed standing = "confirmed"
 	isDone      standing = "done"
-	// mayHaveLeft is in flight, given back or discarded. It need not have a line, but it may.
-	mayHaveLeft standing = "other"
 )
 
 type effect struct {

@@ -66,7 +66,9 @@ func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, e
 		return nil, err
 	}
 	err = j.timing.checkOutcomes(func(name string) bool {
-		column := slices.IndexFunc(sheet.columns, func(path string) bool { return heading.Fold(path) == heading.Fold(name) })
+		column := slices.IndexFunc(sheet.columns, func(path string) bool {
+			return heading.Fold(path) == heading.Fold(name)
+		})
 		return j.isLinked(column) || (column >= 0 && column == j.receiptColumn)
 	})
 	if err != nil {
@@ -176,7 +178,8 @@ func (j *judge) measureCoverage() {
 
 // isCovered reports whether a done effect was surely sent within the list's time.
 func (j *judge) isCovered(e *effect) bool {
-	return e.wasSent() && j.coverage.BeginsBefore(e.firstAttempt.UnixMicro()) && j.coverage.LastsUntil(e.lastAttempt.UnixMicro())
+	return e.wasSent() && j.coverage.BeginsBefore(e.firstAttempt.UnixMicro()) &&
+		j.coverage.LastsUntil(e.lastAttempt.UnixMicro())
 }
 
 // placeDoneEffects gives each done effect of the kind a line of its own, and notes those that get none.
@@ -213,7 +216,9 @@ func (j *judge) findForeignKinds() {
 			continue
 		}
 		covered[e.kind]++
-		if !slices.ContainsFunc(j.linesOf(e), func(one *line) bool { return j.owners[one] == nil && j.isInTimeOf(e)(one) }) {
+		if !slices.ContainsFunc(j.linesOf(e), func(one *line) bool {
+			return j.owners[one] == nil && j.isInTimeOf(e)(one)
+		}) {
 			lacking[e.kind]++
 		}
 	}

@@ -20,8 +20,8 @@ const mostHolders = 1000
 type link struct {
 	column int
 	member string
-	// pairs counts how many effects can each have a line of their own in time, and values how many different values those
-	// lines have.
+	// pairs counts how many effects can each have a line of their own in time, and values how many different values
+	// those lines have.
 	pairs, values int
 	// hasReviewed says that one of those effects is, or was, uncertain.
 	hasReviewed bool
@@ -114,7 +114,8 @@ func errNoFit(kinds []string, missed *missedTime) error {
 	}
 	return refuse("no line is of the time of an uncertain attempt. Line %d has a value of %s at %s, which was tried at %s; %w",
 		"nenhuma linha é do horário de uma tentativa incerta. A linha %d tem um valor de %s em %s, que foi tentado em %s; %w",
-		missed.line.number, missed.effect.key, inUTC(missed.timing.of(missed.line)), inUTC(missed.effect.lastAttempt), advice)
+		missed.line.number, missed.effect.key, inUTC(missed.timing.of(missed.line)),
+		inUTC(missed.effect.lastAttempt), advice)
 }
 
 // holdersOfKind indexes the effects of a kind by their values. A value that most of them share identifies none.
@@ -165,7 +166,8 @@ func (l *list) findLinks(holders map[string][]holder, read *timing) (links []lin
 					continue
 				}
 				if byMember[held.member] == nil {
-					byMember[held.member] = &evidence{lines: map[*line]bool{}, effects: map[*effect]bool{}, values: map[string]bool{}}
+					byMember[held.member] = &evidence{lines: map[*line]bool{}, effects: map[*effect]bool{},
+						values: map[string]bool{}}
 				}
 				seen := byMember[held.member]
 				seen.lines[one] = true
@@ -178,7 +180,8 @@ func (l *list) findLinks(holders map[string][]holder, read *timing) (links []lin
 		for _, member := range slices.Sorted(maps.Keys(byMember)) {
 			seen := byMember[member]
 			links = append(links, link{
-				column: column, member: member, pairs: min(len(seen.lines), len(seen.effects)), values: len(seen.values),
+				column: column, member: member, pairs: min(len(seen.lines), len(seen.effects)),
+				values:      len(seen.values),
 				hasReviewed: seen.hasReviewed, isNumeric: !seen.hasLongValue,
 			})
 		}
@@ -215,7 +218,8 @@ func (l *list) canIdentify(column int) bool {
 	return !isUniform && (!areNumbers || (!isCounter && !isAmount))
 }
 
-// newFit sorts the links into those that must agree and the weak ones. It returns nil if no uncertain effect has a line.
+// newFit sorts the links into those that must agree and the weak ones. It returns nil if no uncertain effect has a
+// line.
 func newFit(kind string, read *timing, links []link) *fit {
 	var mostPairs int
 	for _, one := range links {

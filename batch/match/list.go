@@ -142,7 +142,8 @@ func (l *list) holdPipe() (err error) {
 }
 
 // read takes the whole file through a format, with the readers of a seed. It returns what the file says of its pages.
-func (l *list) read(ctx context.Context, format *decode.Format, zone *time.Location, take func(decode.Row, *value.Fault),
+func (l *list) read(ctx context.Context, format *decode.Format, zone *time.Location, take func(decode.Row,
+	*value.Fault),
 ) (*input.Values, error) {
 	o := l.options
 	name := o.File

@@ -97,8 +97,8 @@ func (e Effect) Decision(file, note, origin string) ledger.Decision {
 	}
 }
 
-// Decidable returns the arrived and the absent effects whose quarantine is over. It counts the others, and says how long
-// the last of them waits.
+// Decidable returns the arrived and the absent effects whose quarantine is over. It counts the others, and says how
+// long the last of them waits.
 func (p Preview) Decidable() (ready []Effect, waiting int64, wait time.Duration) {
 	for _, effect := range slices.Concat(p.Arrived.Effects, p.Absent.Effects) {
 		if effect.QuarantineLeft > 0 {

@@ -64,8 +64,8 @@ type RepairRow struct {
 	Key string
 	// Standing is that of the last account. It is empty if none has the row.
 	Standing account.Standing
-	// Outcomes has what became of each step, by its name: "done", "uncertain", "refused", "given-up", "unended", or a word
-	// of the account. The ledger gives those of the row's own steps, and the last account those of its groups.
+	// Outcomes has what became of each step, by its name: "done", "uncertain", "refused", "given-up", "unended", or a
+	// word of the account. The ledger gives those of the row's own steps, and the last account those of its groups.
 	Outcomes map[string]string
 }
 
@@ -75,7 +75,10 @@ const repairRowsSQL = `
 		coalesce(line.desfechos, '{}') || coalesce((
 			select jsonb_object_agg(substr(kind, length(nome) + 2), ` + outcomeOfEntrySQL + `)
 			from jsonb_object_keys(passos) kind,
-				lateral (select * from efeito_aplicado where chave = event.id || ':' || kind offset 0) entry), '{}') as outcomes
+				lateral (select * from efeito_aplicado where chave = event.id || ':' || kind offset 0) entry
+			-- The ledger has these as done, and only the account knows more.
+			where coalesce(line.desfechos ->> substr(kind, length(nome) + 2), '') not in ('undone', 'sent-before')
+		), '{}') as outcomes
 	from reparo, lateral (
 		select * from evento_arquivado
 		where posicao between greatest(primeira, @after::bigint + 1) and primeira + (listas #>> '{rows,Events}')::bigint - 1

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -21,20 +20,23 @@ import (
 	"reprise.dev/reprise/batch/replay"
 )
 
-// This file shows a repair file as the one job that it is to a person. It reads only Reprise's tables, and not the file.
+// This file shows a repair file as the one job that it is to a person. It reads only Reprise's tables, and not the
+// file.
 
 // RepairState says in one word where a repair file stands. Scripts meet these values.
 type RepairState string
 
 // The states of a repair file.
 const (
-	RepairPlanned     RepairState = "planned"      // Its newest plan has work, and no approval.
-	RepairRunning     RepairState = "running"      // A process works on it.
-	RepairPaused      RepairState = "paused"       // A person has paused it.
-	RepairNeedsPerson RepairState = "needs-person" // Some of its steps or rows wait for a decision.
-	RepairUnfinished  RepairState = "unfinished"   // Only its command has to run again.
-	RepairComplete    RepairState = "complete"
-	RepairUndone      RepairState = "undone"
+	RepairPlanned      RepairState = "planned"      // Its newest plan has work, and no approval.
+	RepairRunning      RepairState = "running"      // A process works on it.
+	RepairPaused       RepairState = "paused"       // A person has paused it.
+	RepairNeedsPerson  RepairState = "needs-person" // Some of its steps or rows wait for a decision.
+	RepairUnfinished   RepairState = "unfinished"   // Only its command has to run again.
+	RepairCancelled    RepairState = "cancelled"    // A person has cancelled its newest apply.
+	RepairComplete     RepairState = "complete"
+	RepairUndone       RepairState = "undone"
+	RepairPartlyUndone RepairState = "partly-undone" // Its undo has ended, and some steps stand.
 )
 
 // Repair is a repair file with what has become of it.
@@ -48,6 +50,8 @@ type Repair struct {
 	// Needs says what waits for a person, and Commands what goes on, in the sequence in which to run them.
 	Needs    []message.Message `json:",omitempty"`
 	Commands []string          `json:",omitempty"`
+	// Notes says why it stands where it does.
+	Notes []message.Message `json:",omitempty"`
 	// Replays has its newest inner replays, newest first.
 	Replays []replay.Replay `json:"-"`
 
@@ -100,11 +104,13 @@ func isUnended(r replay.Replay) bool {
 func (r Repair) Completion() (whole replay.Completion) {
 	whole.Known = true
 	for _, step := range r.Steps {
+		if step.IsUndo && step.inLedger() == 0 {
+			continue // An undo that is only planned takes nothing from what is done.
+		}
 		whole.Part += step.Ended()
 		whole.Whole += step.Planned
 	}
-	hasEnded := r.State == RepairComplete || r.State == RepairUndone
-	if !hasEnded && whole.Part == whole.Whole {
+	if !r.HasEnded() && whole.Part == whole.Whole {
 		whole.Known = false
 	}
 	return whole
@@ -264,7 +270,6 @@ func (r *Repair) read(ctx context.Context, tx pgx.Tx) (err error) {
 // countPlanned goes by the newest plan that has a step. A plan counts what is done already, too. A canary's has only
 // some rows.
 func (r *Repair) countPlanned() {
-	hasEnded := r.State == RepairComplete || r.State == RepairUndone
 	for i := range r.Steps {
 		step := &r.Steps[i]
 		step.Planned = step.inLedger()
@@ -272,84 +277,15 @@ func (r *Repair) countPlanned() {
 			return plan.Mode == replay.Simulate && plan.Summary != nil && !strings.Contains(plan.ID, ".canary") &&
 				plan.Summary.Effects[step.Kind] != (replay.EffectCounters{})
 		})
-		if at >= 0 && !hasEnded {
+		if at >= 0 && !r.HasEnded() {
 			counted := r.Replays[at].Summary.Effects[step.Kind]
-			step.Planned = max(step.Planned, counted.Applied+counted.Registered+counted.Refused+counted.Uncertain+counted.Pending)
+			step.Planned = max(step.Planned,
+				counted.Applied+counted.Registered+counted.Refused+counted.Uncertain+counted.Pending)
 		}
 	}
 	r.Steps = slices.DeleteFunc(r.Steps, func(step RepairStep) bool { return step.IsUndo && step.Planned == 0 })
-	hasOpenRows := slices.ContainsFunc(r.Steps, func(step RepairStep) bool { return step.Per == "" && step.Ended() < step.Planned })
+	hasOpenRows := slices.ContainsFunc(r.Steps, func(step RepairStep) bool { return step.Per == "" && !step.IsUndo && step.Ended() < step.Planned })
 	for i, step := range r.Steps {
 		r.Steps[i].MayGrow = step.Per != "" && !step.IsUndo && hasOpenRows
 	}
-}
-
-// judge never calls a repair complete beside an open step, whatever its last run has stored.
-func (r *Repair) judge(ctx context.Context, tx pgx.Tx) error {
-	var uncertain, refused, unended int64
-	for _, step := range r.Steps {
-		uncertain = uncertain + step.Uncertain
-		refused = refused + step.Refused
-		unended = unended + step.Unended
-	}
-	if uncertain > 0 {
-		r.Needs = append(r.Needs, inBothLanguages("steps that may have been sent: %d", "passos que podem ter sido enviados: %d", uncertain))
-		r.Commands = append(r.Commands, commandForUncertain(uncertain))
-	}
-	if refused > 0 {
-		r.Needs = append(r.Needs, inBothLanguages("steps that were refused: %d", "passos que foram recusados: %d", refused))
-		r.Commands = append(r.Commands, "reprise effects --outcome refused")
-	}
-	// The ledger is newer than the account for whatever a decision can end.
-	named := r.account
-	named.Rows = maps.Clone(named.Rows)
-	maps.DeleteFunc(named.Rows, func(standing account.Standing, _ int64) bool {
-		return !standing.IsNamed() && standing != account.LeftOut
-	})
-	named.IsOutdated = false
-	if !r.account.IsComplete() {
-		details, err := openRowsOfRepair(ctx, tx, r.Name, named)
-		if err != nil {
-			return err
-		}
-		r.Needs = append(r.Needs, details...)
-	}
-	isWorked := r.Current().Holder != ""
-	if current := r.Current(); current.State == replay.Running && !isWorked {
-		progress, err := query.ReadProgress(ctx, tx, current.ID)
-		if err != nil {
-			return err
-		}
-		isWorked = progress.Signs().Owned
-	}
-	r.State = r.state(isWorked, unended)
-	if r.State != RepairComplete && r.State != RepairUndone && r.State != RepairRunning {
-		command := commandOfRepair(r.Name)
-		if types := r.Current().Scope.Types; len(types) > 0 && strings.HasPrefix(types[0], r.Name+".undo") && !r.account.IsTakenBack {
-			command += " --undo"
-		}
-		r.Commands = append(r.Commands, command)
-	}
-	return nil
-}
-
-func (r *Repair) state(isWorked bool, unendedSteps int64) RepairState {
-	current := r.Current()
-	isNewPlan := current.Mode == replay.Simulate && current.State == replay.Done && current.CreatedAt.After(r.account.At) &&
-		current.Summary != nil && current.Summary.AllEffects().Applied > 0
-	switch {
-	case current.State == replay.Paused:
-		return RepairPaused
-	case isUnended(current) && isWorked:
-		return RepairRunning
-	case len(r.Needs) > 0:
-		return RepairNeedsPerson
-	case isNewPlan:
-		return RepairPlanned
-	case isUnended(current), unendedSteps > 0, !r.account.IsComplete():
-		return RepairUnfinished
-	case r.account.IsTakenBack:
-		return RepairUndone
-	}
-	return RepairComplete
 }

@@ -103,8 +103,8 @@ var review = []mutant{
 	},
 	{
 		"look-up: handed out once", "lookup.go",
-		"set consultar_em = clock_timestamp() + $3::bigint * interval '1 microsecond'",
-		"set consultar_em = clock_timestamp() - $3::bigint * interval '1 microsecond'",
+		"set consultar_em = clock_timestamp() + @lease::bigint * interval '1 microsecond'",
+		"set consultar_em = clock_timestamp() - @lease::bigint * interval '1 microsecond'",
 	},
 	{
 		"look-up: only about the row that was seen", "lookup.go", "and atualizado_em = $2\n",

@@ -122,7 +122,9 @@ func (m *Map) Rebind(by map[string][]string) error {
 // configurations could have taken it, and those must stay valid.
 func (m *Map) yield(later *key.Binding) {
 	hasSameKey := func(other *key.Binding) bool {
-		return other != later && slices.ContainsFunc(other.Keys(), func(k string) bool { return slices.Contains(later.Keys(), k) })
+		return other != later && slices.ContainsFunc(other.Keys(), func(k string) bool {
+			return slices.Contains(later.Keys(), k)
+		})
 	}
 	for _, screen := range m.together() {
 		if slices.Contains(screen, later) && slices.ContainsFunc(screen, hasSameKey) {

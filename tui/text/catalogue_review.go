@@ -200,7 +200,7 @@ var (
 		"Nada foi decidido desde que este painel foi aberto. L lista todas as decisões.",
 	}
 	UndoTwice  = Text{"This was undone already.", "Isto já foi desfeito."}
-	BulkUndone = Plural{Text{"%s uncertain again", "%s incerto de novo"}, Text{"%s uncertain again", "%s incertos de novo"}}
+	BulkUndone = Plural{Text{"%s back in the queue", "%s de volta à fila"}, Text{"%s back in the queue", "%s de volta à fila"}}
 
 	AskDone = Plural{
 		Text{

@@ -10,7 +10,8 @@ var repairStates = map[status.RepairState]Text{
 	status.RepairPlanned: {"planned", "planejado"}, status.RepairRunning: {"running", "executando"},
 	status.RepairPaused: {"paused", "pausado"}, status.RepairNeedsPerson: {"needs you", "requer ação"},
 	status.RepairUnfinished: {"unfinished", "inacabado"}, status.RepairComplete: {"complete", "completo"},
-	status.RepairUndone: {"undone", "desfeito"},
+	status.RepairUndone: {"undone", "desfeito"}, status.RepairPartlyUndone: {"part undone", "meio desfeito"},
+	status.RepairCancelled: {"cancelled", "cancelado"},
 }
 
 // RepairState says where a repair file stands.
@@ -27,7 +28,7 @@ func (p *Printer) StepOutcomes(step status.RepairStep) string {
 		{step.Uncertain, Text{"%s uncertain", "%s {incerto|incertos}"}},
 		{step.Refused, Text{"%s refused", "%s {recusado|recusados}"}},
 		{step.GivenUp, Text{"%s given up", "%s {descartado|descartados}"}},
-		{step.Unended + step.Unsent(), Text{"%s to be sent", "%s a enviar"}},
+		{step.Unended + step.Unsent(), Text{"%s not sent yet", "%s ainda não {enviado|enviados}"}},
 	} {
 		if outcome.effects > 0 {
 			said = append(said, p.S(outcome.phrase, p.Int(outcome.effects)))

@@ -19,7 +19,8 @@ func (d Service) Repair(ctx context.Context, name string) (status.Repair, error)
 	return status.ReadRepair(ctx, d.App.Pool, name)
 }
 
-func (d Service) RepairRows(ctx context.Context, name string, after *status.RepairRow, most int) ([]status.RepairRow, error) {
+func (d Service) RepairRows(ctx context.Context, name string, after *status.RepairRow, most int) ([]status.RepairRow,
+	error) {
 	return status.ReadRepairRows(ctx, d.App.Pool, name, after, most)
 }
 

@@ -38,7 +38,7 @@ func bindings(e *screen.Env, r status.Repair) []binding {
 		{"pause", k.Pause, isUnderWay},
 		{"resume", k.Resume, current.State == replay.Paused},
 		{"cancel", k.Cancel, len(cancellable(r)) > 0},
-		{"approve", k.Approve, r.State == status.RepairPlanned},
+		{"approve", k.Approve, action.CanApprove(current) && !r.HasEnded()},
 		{"throttle", k.Throttle, action.CanThrottle(current)},
 		{"undecided", review, slices.ContainsFunc(r.Steps, func(s status.RepairStep) bool { return s.Uncertain+s.Refused > 0 })},
 		{"revert", k.Revert, false},
@@ -95,11 +95,12 @@ func Act(e *screen.Env, actions Actions, r status.Repair, command string) (cmd t
 
 // cancellable returns the inner replays that have work left, newest first.
 func cancellable(r status.Repair) []replay.Replay {
-	if r.State == status.RepairComplete || r.State == status.RepairUndone {
+	if r.HasEnded() {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(r.Replays), func(inner replay.Replay) bool {
-		return inner.State == replay.Done || inner.State == replay.Cancelled || screen.NothingOwed(inner) != (text.Text{})
+		return inner.State == replay.Done || inner.State == replay.Cancelled ||
+			screen.NothingOwed(inner) != (text.Text{})
 	})
 }
 

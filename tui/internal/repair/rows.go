@@ -56,7 +56,8 @@ func (m *Model) fitRowColumns() {
 	}
 	m.rowTable.Columns = []table.Column{id}
 	for i, step := range m.ownSteps() {
-		m.rowTable.Columns = append(m.rowTable.Columns, table.Column{Title: text.Clean(step.Name), Width: 12, Grow: 1, Max: 24, Keep: i})
+		m.rowTable.Columns = append(m.rowTable.Columns, table.Column{Title: text.Clean(step.Name), Width: 12,
+			Grow: 1, Max: 24, Keep: i})
 	}
 	m.rowTable.Columns = append(m.rowTable.Columns, table.Column{Title: m.env.S(text.Text{"ACCOUNT", "CONTA"}), Width: 14, Grow: 1, Max: 20})
 }
@@ -70,11 +71,7 @@ func (r plannedRows) Row(i int) table.Row {
 	row := r.rows.Rows()[i]
 	cells := []table.Cell{{Text: row.ID, Style: r.env.Theme.Text}}
 	for _, step := range r.ownSteps() {
-		outcome := row.Outcomes[step.Name]
-		if row.Outcomes[step.Name+".undo"] == "done" {
-			outcome = "undone"
-		}
-		cells = append(cells, r.outcomeCell(outcome))
+		cells = append(cells, r.outcomeCell(row.Outcomes[step.Name]))
 	}
 	return table.Row{Cells: append(cells, r.outcomeCell(string(row.Standing)))}
 }

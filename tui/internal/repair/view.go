@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/tui/component/chart"
 	"reprise.dev/reprise/tui/layout"
 	"reprise.dev/reprise/tui/screen"
+	"reprise.dev/reprise/tui/screen/action"
 	"reprise.dev/reprise/tui/text"
 	"reprise.dev/reprise/tui/theme"
 )
@@ -33,6 +34,10 @@ func StateOf(e *screen.Env, r status.Repair) (symbol, word string, style theme.S
 	case status.RepairComplete, status.RepairUndone:
 		symbol = t.Done
 		style = t.Good
+	case status.RepairCancelled:
+		symbol, _, style = e.StateOf(replay.Cancelled)
+	case status.RepairPartlyUndone:
+		symbol = t.Partial
 	case status.RepairNeedsPerson, status.RepairUnfinished:
 	}
 	return symbol, e.RepairState(r.State), style
@@ -49,16 +54,17 @@ func Account(e *screen.Env, r status.Repair, w int) (out layout.Block) {
 	for _, need := range r.Needs {
 		out = append(out, e.Paragraph(t.Warning+" "+e.Message(need), t.Warn, w)...)
 	}
-	current := r.Current()
-	if !current.Error.IsZero() && current.State == replay.Failed {
-		out = append(out, e.Paragraph(t.Failed+" "+e.Message(current.Error), t.Bad, w)...)
+	for _, note := range r.Notes {
+		out = append(out, e.Paragraph(t.Dot+" "+e.Message(note), t.Text, w)...)
 	}
+	current := r.Current()
 	facts := e.Facts()
 	if r.State == status.RepairRunning || r.State == status.RepairPaused {
-		facts.Add(text.LabelWaiting, e.Message(current.Waiting), t.Info).Add(text.LabelHolder, text.CleanLine(current.Holder))
-		if current.Throttle != (replay.Throttle{}) {
-			facts.Add(text.LabelThrottle, e.Throttle(current.Throttle))
-		}
+		facts.Add(text.LabelWaiting, e.Message(current.Waiting), t.Info).Add(text.LabelHolder,
+			text.CleanLine(current.Holder))
+	}
+	if action.CanThrottle(current) && current.Throttle != (replay.Throttle{}) {
+		facts.Add(text.LabelThrottle, e.Throttle(current.Throttle))
 	}
 	for i, command := range r.Commands {
 		label := text.Text{"next", "a seguir"}

@@ -148,8 +148,14 @@ func approval(e *screen.Env, a Approver, id string, p replay.ApprovalPreview) *f
 				if err != nil {
 					return nil, err
 				}
+				said := screen.Toast{Kind: toast.Good, Text: e.S(text.ApproveDone, text.Clean(made.ID))}
+				if made.FinishedAt != nil {
+					_, state, _ := e.StateOf(made.State)
+					before := text.Text{"%s was approved before, and has ended: %s.", "%s já foi aprovado antes, e terminou: %s."}
+					said = screen.Toast{Kind: toast.Warn, Text: e.S(before, text.Clean(made.ID), state)}
+				}
 				return screen.Changed{
-					Toast: screen.Toast{Kind: toast.Good, Text: e.S(text.ApproveDone, text.Clean(made.ID))},
+					Toast: said,
 					Then:  screen.Go{Screen: screen.Progress, Replay: made.ID},
 				}, nil
 			}, ""

@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -91,8 +92,15 @@ func parseRequest(e *screen.Env, v form.Values) (q replay.Request, field, proble
 
 // parseNumber reads a whole number, with or without thousands separators.
 func parseNumber(s string) (int64, error) {
-	return strconv.ParseInt(strings.NewReplacer(".", "", ",", "", " ", "").Replace(s), 10, 64)
+	if groupedDigits.MatchString(s) {
+		s = strings.NewReplacer(".", "", ",", "", " ", "").Replace(s)
+	}
+	return strconv.ParseInt(s, 10, 64)
 }
+
+// groupedDigits matches a number with separators of thousands. Any other point is a decimal one, and without it the
+// number would be ten times as large.
+var groupedDigits = regexp.MustCompile(`^-?[1-9]\d{0,2}([., ]\d{3})+$`)
 
 // badTime describes the error of a time.
 func badTime(err error) text.Text {

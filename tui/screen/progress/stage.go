@@ -32,7 +32,8 @@ func (m *Model) stageBars(w int, style theme.Style) (out layout.Block) {
 		names[i] = e.S(text.StageOf, i+1, len(stages), e.S(s.name)) + " "
 		widest = max(widest, text.Width(names[i]))
 	}
-	if hasStages := r.Mode == replay.Apply || r.Staged; !hasStages || r.Summary != nil || r.StartedAt == nil || present < 0 {
+	if hasStages := r.Mode == replay.Apply || r.Staged; !hasStages || r.Summary != nil || r.StartedAt == nil ||
+		present < 0 {
 		return layout.Block{m.bar(w, style)}
 	}
 	room := max(w-widest, 4)

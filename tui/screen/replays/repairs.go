@@ -55,7 +55,9 @@ func (m *Model) repairOf(r replay.Replay) (_ status.Repair, isRepair bool) {
 	if !r.Scope.IsOfRepairFile() || !slices.Contains(m.repairNames, r.Handler) {
 		return status.Repair{}, false
 	}
-	if at := slices.IndexFunc(m.repairs.Value, func(read status.Repair) bool { return read.Name == r.Handler }); at >= 0 {
+	if at := slices.IndexFunc(m.repairs.Value, func(read status.Repair) bool {
+		return read.Name == r.Handler
+	}); at >= 0 {
 		return m.repairs.Value[at], true
 	}
 	return status.Repair{Name: r.Handler}, true

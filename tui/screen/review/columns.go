@@ -15,7 +15,11 @@ func (m *Model) columns() {
 	key := table.Column{Title: e.S(text.Text{"KEY", "CHAVE"})}
 	kind := table.Column{Title: e.S(text.ColKind)}
 	recipient := table.Column{Title: e.S(text.ColOrder), By: byOrder}
+	titleOfAddresses := e.S(text.Text{"TO", "PARA"})
 	amounts := text.Width(e.S(text.ColAmount)) + 1
+	if len(m.shown) == 0 {
+		recipient.Title = titleOfAddresses
+	}
 	for _, it := range m.shown {
 		said, _ := m.amount(it)
 		amounts = max(amounts, min(text.Width(said), widestAmount))
@@ -24,7 +28,7 @@ func (m *Model) columns() {
 		to := m.recipient(it)
 		recipient.Max = max(recipient.Max, text.Width(to))
 		if to != m.about.Value[it.Key].Order {
-			recipient.Title = e.S(text.Text{"TO", "PARA"})
+			recipient.Title = titleOfAddresses
 		}
 	}
 	const readyAndGaps, reasonWidth = 18, 14

@@ -189,9 +189,13 @@ func (m *Model) detail(it item, w int) layout.Block {
 	if known && v.Found {
 		row, deadline = v.Effect, v.Until
 	}
+	since := text.LabelSince
+	if row.IsRefused {
+		since = text.Text{"refused at", "recusado em"}
+	}
 	f := e.Facts().
 		Add(text.ColReason, m.longReason(row.Reason, row.IsRefused), t.Warn).
-		Add(text.LabelSince, e.Time(row.Since)+" ("+e.Ago(row.Since)+")").
+		Add(since, e.Time(row.Since)+" ("+e.Ago(row.Since)+")").
 		Add(text.LabelAttempts, strconv.Itoa(row.Attempts)).
 		Add(text.ColRun, text.Clean(e.Run(row.Execution))).
 		Add(text.LabelPolicy, m.policy(row.OnFailure))

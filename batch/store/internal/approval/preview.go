@@ -118,8 +118,8 @@ func countSends(preview *replay.ApprovalPreview, spared replay.Exclusion) {
 func (s Service) tableOf(ctx context.Context, r replay.Replay) (*state.Table, error) {
 	handler, err := s.Handlers.Get(r.Handler)
 	if err != nil && r.Scope.IsOfRepairFile() {
-		return nil, bilingual.Errorf("%s is the plan of a repair file, so name that file with --config: %w",
-			"%s é o plano de um arquivo de reparo; indique esse arquivo com --config: %w", r.ID, err)
+		return nil, bilingual.Errorf("%s is the plan of a repair file, so name that file with --config",
+			"%s é o plano de um arquivo de reparo; indique esse arquivo com --config", r.ID).Because(err)
 	}
 	if err != nil {
 		return nil, err
