@@ -64,10 +64,7 @@ func newReviewList(a *app.App) *cobra.Command {
 			defer tellLimit(a, len(list), q.Limit)
 			out := a.Sheet()
 			if len(list) == 0 && !a.JSON && filters.areGiven() {
-				out.Line(text.Text{
-					"no uncertain effect matches; the whole queue: reprise review list",
-					"nenhum efeito incerto corresponde; a fila inteira: reprise review list",
-				})
+				out.Line(noneMatches)
 				return nil
 			}
 			if len(list) == 0 && !a.JSON {

@@ -52,6 +52,11 @@ func (q *queueFilters) resolve(ctx context.Context, a *app.App) (resolved ledger
 	return resolved, err
 }
 
+var noneMatches = text.Text{
+	"no uncertain effect matches; the whole queue: reprise review list",
+	"nenhum efeito incerto corresponde; a fila inteira: reprise review list",
+}
+
 // manyDecisions is "review decide" for all uncertain effects that some filters select.
 type manyDecisions struct {
 	queueFilters
@@ -220,6 +225,9 @@ func (m *manyDecisions) print(out sheet.Sheet, verdict ledger.Verdict, sums fact
 		said = text.Text{"uncertain effects selected: %s; nothing changed", "efeitos incertos selecionados: %s; nada mudou"}
 	}
 	out.Line(said, m.Decided)
+	if m.Decided+m.Requested == 0 && len(m.Failed) == 0 {
+		out.Line(noneMatches)
+	}
 	if len(sums) > 0 {
 		out.Line(text.Text{"In all: %s", "No total: %s"}, out.SumsByCurrency(sums))
 	}

@@ -164,6 +164,8 @@ func TestP1_Match_SettlesAnOutage(t *testing.T) {
 	second.answers("review match "+list+" --apply --note export", exitPartial, "1 cannot be decided while a call may still act")
 	s.exec(`update efeito_aplicado set quarentena_ate = clock_timestamp() where estado = 'incerto'`)
 	s.answers("review match "+list+" --apply --note export", exitDone, "confirmed: 1; to be sent again: 0")
+	fresher := seedFile(t, "fresher.csv", textOfFile(t, list), "re_hand,ch_x5,1.05,"+time.Now().Format(time.RFC3339)+",succeeded")
+	s.answers("review match "+fresher, exitPartial, "the list now has a line with their value: coupon/5:coupon.refund. Take")
 	s.answers("review log", exitDone, "export (list.csv:")
 
 	s.want(exitPartial, "review", "resend", "--all", "--note", "funded")
@@ -234,6 +236,7 @@ func TestP29_RepairList_SaysWhereARepairStands(t *testing.T) {
 	s.answers("repair --list --yes", exitUsage, "leave out --yes")
 	s.run(s.args()...)
 	stands(status.RepairPlanned, "reprise repair coupon.toml")
+	s.env = append(s.env, "REPRISE_CONFIG="+s.config)
 	s.want(exitDone, "replay", "approve", "coupon.rows-1", "--config", s.path)
 	stands(status.RepairUnfinished, "reprise repair coupon.toml")
 	s.want(exitDone, "replay", "cancel", "apply-coupon.rows-1")

@@ -35,7 +35,7 @@ func TestUndo_LastDecision(t *testing.T) {
 	r.sees("Undo 3 decisions?")
 	r.press("enter", "enter")
 	r.advance(time.Second)
-	r.sees("3 uncertain again")
+	r.sees("3 back in the queue")
 	r.advance(10 * time.Second)
 	r.sees("42 to decide")
 }

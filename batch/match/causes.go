@@ -1,6 +1,7 @@
 package match
 
 import (
+	"strings"
 	"time"
 
 	"reprise.dev/reprise/batch/internal/seeding/coverage"
@@ -55,8 +56,8 @@ var explanations = map[Cause]*bilingual.Error{
 	SeveralLines: bilingual.New("several lines may be its own", "várias linhas podem ser dele"),
 	OpenOutcome: bilingual.New("its line has failed, was reversed, or has no outcome yet",
 		"a linha dele falhou, foi revertida, ou ainda não tem desfecho"),
-	OtherTime: bilingual.New("a line has its value at another time than the attempt, as if somebody did it by hand",
-		"uma linha tem o valor dele em outro horário que o da tentativa, como se alguém o tivesse feito à mão"),
+	OtherTime: bilingual.New("a line has its value, but not the time of the attempt; somebody may have done it by hand",
+		"uma linha tem o valor dele, mas não o horário da tentativa; alguém pode tê-lo feito à mão"),
 	SimilarLine: bilingual.New("a line that no effect explains has a similar value, only some of its values, or none",
 		"uma linha que nenhum efeito explica tem um valor parecido, só alguns dos valores dele, ou nenhum"),
 	Unwanted: bilingual.New("it has no line, but it may not be wanted any more",
@@ -87,6 +88,13 @@ func (j *judge) explain(cause Cause) error {
 	default:
 		return explanations[cause]
 	}
+}
+
+func warnOfOvertaken(keys []string) error {
+	return bilingual.Errorf(
+		"these are to be sent again, but the list now has a line with their value: %s. Take each back at once with reprise review undo",
+		"estes estão a reenviar, mas a lista agora tem uma linha com o valor deles: %s. Desfaça cada um já, com reprise review undo",
+		strings.Join(keys, ", "))
 }
 
 // warnOfGap leaves the absent effects as they are, because every outage makes such a gap.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -46,7 +47,9 @@ const (
 	isUncertain standing = "uncertain"
 	// isConfirmed was uncertain once. It lets a list fit again, as for the second of two reviewers.
 	isConfirmed standing = "confirmed"
-	isDone      standing = "done"
+	// isResent was uncertain or refused, and its resend has not left. A fresher list may still stop that.
+	isResent standing = "resent"
+	isDone   standing = "done"
 )
 
 type effect struct {
@@ -55,7 +58,8 @@ type effect struct {
 	// firstAttempt is zero if the ledger knows of none. A line of the last attempt lies between from and until.
 	firstAttempt, lastAttempt, from, until time.Time
 	// values has those that can identify it, by their members.
-	values map[string]string
+	values  map[string]string
+	amounts map[string]float64
 	// receipt is that of a done effect.
 	receipt string
 
@@ -70,12 +74,14 @@ func (e *effect) isInTime(at time.Time) bool {
 }
 
 func (e *effect) wasSent() bool     { return e.standing == isDone || e.standing == isConfirmed }
-func (e *effect) wasReviewed() bool { return e.standing == isUncertain || e.standing == isConfirmed }
+func (e *effect) wasReviewed() bool { return e.isOpen() || e.standing == isConfirmed }
+func (e *effect) isOpen() bool      { return e.standing == isUncertain || e.standing == isResent }
 
 // effectsSQL takes a reservation without an attempt's time for that of a consumer with the original statements.
 const effectsSQL = `
 	select chave as key, tipo_efeito as kind, coalesce(motivo, '') as reason, atualizado_em as version,
 		case when estado = 'incerto' then 'uncertain' when desfecho = 'confirmado' then 'confirmed'
+			when estado = 'reservado' and livre and reenvio then 'resent'
 			when estado = 'concluido' and coalesce(desfecho, 'aplicado') = 'aplicado' then 'done' else 'other' end as standing,
 		known.first_attempt, coalesce(tentativa_em, known.first_attempt) as last_attempt,
 		case when estado = 'incerto' then coalesce(quarentena_ate, atualizado_em + interval '5 minutes')
@@ -90,7 +96,11 @@ const effectsSQL = `
 	where (step -> 'IsStatement') is distinct from 'true'`
 
 const (
-	uncertainSQL = `with chosen as (select * from efeito_aplicado where estado = 'incerto')` + effectsSQL + `
+	uncertainSQL = `
+		with chosen as (
+			select * from efeito_aplicado where estado = 'incerto'
+			union all
+			select * from efeito_aplicado where estado = 'reservado' and livre and reenvio)` + effectsSQL + `
 		order by atualizado_em, chave`
 	// A decision renews an effect's time long after its attempt, so the index can bound only the beginning.
 	othersSQL = `
@@ -100,7 +110,7 @@ const (
 				where starts_with(estado, 'concluido') and (tipo_efeito, expurgo) = (grupo.tipo_efeito, grupo.expurgo)
 					and atualizado_em >= @from and desfecho is distinct from 'recusado' and pode_ter_saido offset 0) found
 			union all
-			select * from efeito_aplicado where estado = 'reservado' and pode_ter_saido)` + effectsSQL + `
+			select * from efeito_aplicado where estado = 'reservado' and pode_ter_saido and not (livre and reenvio))` + effectsSQL + `
 		and known.first_attempt <= @to and coalesce(tentativa_em, known.first_attempt) >= @from
 		order by last_attempt, chave`
 )
@@ -114,7 +124,8 @@ type effectRow struct {
 	ReceiptSign                      provider.Sign
 }
 
-// readEffects returns all uncertain effects, and the others that were attempted around those of the list's time.
+// readEffects returns all uncertain and resent effects, and the others that were attempted around those of the list's
+// time.
 func readEffects(ctx context.Context, pool *pgxpool.Pool, o *Options, sheet *list) (all []*effect, err error) {
 	contracts := map[string]provider.Config{}
 	scan := func(row pgx.CollectableRow) (*effect, error) {
@@ -166,7 +177,8 @@ func (r effectRow) effect(contract provider.Config) *effect {
 	event, _, _ := ledger.SplitKey(r.Key)
 	e := &effect{
 		key: r.Key, kind: r.Kind, reason: r.Reason, standing: r.Standing,
-		values: map[string]string{keyMember: cell.Standard(r.Key), eventMember: cell.Standard(event)},
+		amounts: map[string]float64{},
+		values:  map[string]string{keyMember: compared(r.Key), eventMember: compared(event)},
 	}
 	if sent := cmp.Or(sentkey.In(r.Context), contract.SentKey(r.Key)); sent != r.Key {
 		e.values[sentKeyMember] = sent
@@ -181,7 +193,9 @@ func (r effectRow) effect(contract provider.Config) *effect {
 	for _, object := range [][]byte{r.Context, r.Content} {
 		eachMember(gjson.ParseBytes(object), "", func(path string, member gjson.Result) {
 			if path != sentkey.Member && canIdentify(path, member, event) {
-				e.values[path] = cell.Standard(cell.Text(member))
+				e.values[path] = compared(cell.Text(member))
+			} else if amount, err := strconv.ParseFloat(cell.Text(member), 64); err == nil {
+				e.amounts[path] = amount
 			}
 		})
 	}
@@ -221,7 +235,7 @@ func receiptIn(contract provider.Config, stored []byte) string {
 	answer, receipt := contract.ReadStored(stored)
 	for _, found := range []gjson.Result{gjson.ParseBytes(receipt), gjson.GetBytes(answer, "id")} {
 		if found.Type == gjson.String || found.Type == gjson.Number {
-			return cell.Standard(cell.Text(found))
+			return compared(cell.Text(found))
 		}
 	}
 	return ""

@@ -3,6 +3,7 @@ package match
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,7 +24,10 @@ type judge struct {
 	known   []*effect
 	options *Options
 
+	amountLinks   []amountLink
 	receiptColumn int
+	// hasForeignIDs says that the lines have ids, and that those are not the receipts of the kind's done effects.
+	hasForeignIDs bool
 	needsReceipt  bool
 	// mainValues has the value of each line in the first link's column, and linesByValue the reverse.
 	mainValues   []string
@@ -50,6 +54,9 @@ type judge struct {
 	blankLines []*line
 }
 
+// arrayItem matches the path of a member inside an array.
+var arrayItem = regexp.MustCompile(`\.\d+\.`)
+
 func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, err error) {
 	j = &judge{
 		fit: found, list: sheet, known: known, options: o, needsReceipt: o.NeedsReceipt(found.kind),
@@ -60,7 +67,12 @@ func newJudge(sheet *list, known []*effect, found *fit, o *Options) (j *judge, e
 	if err := found.checkAgreement(sheet, known); err != nil {
 		return nil, err
 	}
+	if arrayItem.MatchString(sheet.columns[found.timing.column]) {
+		return nil, refuse("each line holds a list of its own, as a page does; give the lines of those lists, one after the other",
+			"cada linha contém uma lista própria, como uma página; informe as linhas dessas listas, uma após a outra")
+	}
 	j.index()
+	j.amountLinks = j.findAmounts()
 	j.receiptColumn, err = j.chooseReceiptColumn(j.findOwners())
 	if err != nil {
 		return nil, err
@@ -115,9 +127,12 @@ func (j *judge) isLinked(column int) bool {
 
 // mayOwn reports whether a line has an effect's value, and contradicts none of its others.
 func (j *judge) mayOwn(e *effect, one *line) bool {
-	differs := func(l link) bool { return l.differs(e, one) }
-	hasValue := j.valueOf(one) != "" && slices.Contains(j.searchedValues(e), j.valueOf(one))
-	return hasValue && (e.kind != j.kind || !slices.ContainsFunc(j.links[1:], differs))
+	if j.valueOf(one) == "" || !slices.Contains(j.searchedValues(e), j.valueOf(one)) {
+		return false
+	}
+	hasOtherValue := slices.ContainsFunc(j.links[1:], func(l link) bool { return l.differs(e, one) })
+	hasOtherAmount := slices.ContainsFunc(j.amountLinks, func(l amountLink) bool { return l.differs(e, one) })
+	return e.kind != j.kind || (!hasOtherValue && !hasOtherAmount)
 }
 
 func (l link) differs(e *effect, one *line) bool {
@@ -207,7 +222,8 @@ func (j *judge) placeDoneEffects() {
 }
 
 // findForeignKinds tells a list of one kind from one that mixes kinds, such as that of all mails. A kind is foreign if
-// more than a tenth of its done effects have no line left.
+// more than a tenth of its done effects have no line left. That says nothing if the list may be that
+// kind's own, because its ids are unknown.
 func (j *judge) findForeignKinds() {
 	covered := map[string]int{}
 	lacking := map[string]int{}
@@ -223,7 +239,7 @@ func (j *judge) findForeignKinds() {
 		}
 	}
 	for kind, all := range covered {
-		j.foreignKinds[kind] = !j.provenKinds[kind] && 10*lacking[kind] > all
+		j.foreignKinds[kind] = !j.provenKinds[kind] && !j.hasForeignIDs && 10*lacking[kind] > all
 	}
 }
 

@@ -43,11 +43,11 @@ type holder struct {
 	effect *effect
 }
 
-// chooseFit finds the one kind whose uncertain effects a list tells of.
-func chooseFit(sheet *list, known []*effect, o *Options) (*fit, error) {
+// findFits returns a fit for each kind whose uncertain effects a list may tell of. There is at least one.
+func findFits(sheet *list, known []*effect, o *Options) ([]*fit, error) {
 	var kinds []string
 	for _, e := range known {
-		if e.standing == isUncertain && !slices.Contains(kinds, e.kind) {
+		if e.isOpen() && !slices.Contains(kinds, e.kind) {
 			kinds = append(kinds, e.kind)
 		}
 	}
@@ -78,13 +78,10 @@ func chooseFit(sheet *list, known []*effect, o *Options) (*fit, error) {
 			fits = append(fits, best)
 		}
 	}
-	switch len(fits) {
-	case 0:
+	if len(fits) == 0 {
 		return nil, errNoFit(kinds, nearMiss)
-	case 1:
-		return fits[0], nil
 	}
-	return nil, errTwoKinds(fits[0].kind, fits[1].kind)
+	return fits, nil
 }
 
 func errTwoKinds(one, other string) error {
@@ -102,10 +99,11 @@ type missedTime struct {
 func errNoFit(kinds []string, missed *missedTime) error {
 	if missed == nil {
 		return refuse(
-			"no line has a key, a reference or an address of an uncertain effect of %s. If this is the right list, and none "+
-				`has arrived, resend them with "reprise review decide --all --kind KIND resend"`,
-			"nenhuma linha tem uma chave, uma referência ou um endereço de um efeito incerto de %s. Se esta é a lista certa, e "+
-				`nenhum chegou, reenvie-os com "reprise review decide --all --kind TIPO resend"`, strings.Join(kinds, ", "))
+			"no line has a key, a reference or an address of an uncertain effect of %s in a cell of its own. That does not show "+
+				"that none has arrived: check the export's days, and compare its spelling with reprise review list",
+			"nenhuma linha tem, em uma célula própria, uma chave, uma referência ou um endereço de um efeito incerto de %s. Isso não "+
+				"mostra que nenhum chegou: confira os dias da exportação, e compare a grafia dela com reprise review list",
+			strings.Join(kinds, ", "))
 	}
 	advice := bilingual.New("check the export's days and its time zone", "confira os dias da exportação e o fuso horário")
 	if !missed.timing.hasZone {

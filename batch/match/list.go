@@ -49,8 +49,8 @@ type line struct {
 	fault error
 }
 
-// roundedNumber is what a spreadsheet makes of a long id.
-var roundedNumber = regexp.MustCompile(`^\d([.,]\d+)?[Ee]\+\d+$`)
+// mutilatedValue matches what a spreadsheet makes of a long id, and what a provider has masked.
+var mutilatedValue = regexp.MustCompile(`^\d([.,]\d+)?[Ee]\+\d+$|\*\*|•|^[+\d ()-]*[Xx]{3,}\d*$`)
 
 // text returns a cell as it is written. It is empty for one that says nothing.
 func (l *line) text(column int) string {
@@ -61,7 +61,24 @@ func (l *line) text(column int) string {
 }
 
 // value returns a cell in the spelling by which it is compared.
-func (l *line) value(column int) string { return cell.Standard(l.text(column)) }
+func (l *line) value(column int) string { return compared(l.text(column)) }
+
+// compared drops what providers and spreadsheets change in a whole column: the case of an address, the channel and the
+// plus sign of a phone number, and leading zeros. Two effects that differ only so then share their lines, and stay
+// unclear.
+func compared(text string) string {
+	if channel, number, hasChannel := strings.Cut(text, ":+"); hasChannel && !strings.Contains(channel, " ") {
+		text = "+" + number
+	}
+	text = cell.Standard(text)
+	if digits := strings.TrimPrefix(text, "+"); isBareNumber(digits) {
+		return cmp.Or(strings.TrimLeft(digits, "0"), "0")
+	}
+	if strings.Contains(text, "@") {
+		return strings.ToLower(text)
+	}
+	return text
+}
 
 func readList(ctx context.Context, o *Options) (*list, error) {
 	sheet := &list{options: o}
@@ -107,7 +124,7 @@ func (l *list) errWithoutLines() error {
 func (l *line) set(column int, member gjson.Result) {
 	text := cell.Text(member)
 	saysNothing := outcome.IsPlaceholder(text) || strings.EqualFold(text, "null") || text == `\N`
-	if saysNothing || roundedNumber.MatchString(text) {
+	if saysNothing || mutilatedValue.MatchString(text) {
 		return
 	}
 	l.cells = append(l.cells, make([]string, max(0, column+1-len(l.cells)))...)

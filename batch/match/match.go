@@ -59,6 +59,9 @@ type Preview struct {
 	// Doubts counts the unclear effects by their cause.
 	Doubts   []Doubt
 	Warnings []message.Message
+	// Overtaken has the keys of the effects that wait to be sent again, although this list has a line that may be
+	// theirs.
+	Overtaken []string `json:",omitempty"`
 }
 
 // Link is a column that holds a member of the effects' contents, or their keys.
@@ -122,11 +125,11 @@ func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Option
 	if err != nil {
 		return Preview{}, err
 	}
-	found, err := chooseFit(sheet, known, &o)
+	fits, err := findFits(sheet, known, &o)
 	if err != nil {
 		return Preview{}, err
 	}
-	j, err := newJudge(sheet, known, found, &o)
+	j, err := chooseJudge(sheet, known, fits, &o)
 	if err != nil {
 		return Preview{}, err
 	}
@@ -138,6 +141,23 @@ func Run(ctx context.Context, pool *pgxpool.Pool, effects *store.Store, o Option
 		return Preview{}, err
 	}
 	return j.preview(verdicts), nil
+}
+
+// chooseJudge takes the only fit, or the only one whose done effects have their receipts in the list.
+func chooseJudge(sheet *list, known []*effect, fits []*fit, o *Options) (*judge, error) {
+	if len(fits) == 1 {
+		return newJudge(sheet, known, fits[0], o)
+	}
+	var proven []*judge
+	for _, found := range fits {
+		if j, err := newJudge(sheet, known, found, o); err == nil && j.provenKinds[j.kind] {
+			proven = append(proven, j)
+		}
+	}
+	if len(proven) != 1 {
+		return nil, errTwoKinds(fits[0].kind, fits[1].kind)
+	}
+	return proven[0], nil
 }
 
 // doubtResends leaves each resend to a person whom "review decide" would have warned of it.
@@ -194,6 +214,10 @@ func (j *judge) preview(verdicts []*verdict) Preview {
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unclear)) {
 		p.Doubts = append(p.Doubts, Doubt{Cause: cause, Effects: unclear[cause], Why: message.Of(j.explain(cause))})
+	}
+	p.Overtaken = j.findOvertaken()
+	if len(p.Overtaken) > 0 {
+		p.Warnings = append(p.Warnings, message.Of(warnOfOvertaken(p.Overtaken)))
 	}
 	slices.Sort(absentAttempts)
 	exact := j.coverage

@@ -50,6 +50,9 @@ func TestP1_Match_Rules(t *testing.T) {
 	w := newWorld(t)
 	const arrived = "a arrived re_a; b "
 	cancelOfA := attempt{event: "a", kind: "cancel", content: refundOfA.content, receipt: "none", after: 9 * time.Second}
+	sibling := func(name string) attempt {
+		return attempt{event: name, content: strings.Replace(refundOfA.content, "ch_a", "ch_"+name, 1), after: refundOfA.after}
+	}
 	alwaysNeeded := func(string) bool { return true }
 	for name, c := range map[string]struct {
 		edits    []string
@@ -124,6 +127,29 @@ func TestP1_Match_Rules(t *testing.T) {
 			attempts: []attempt{refundOfA, refundOfB}, edits: []string{"id,", "Customer ID,"},
 			options: match.Options{ReceiptColumn: "customer id"}, want: arrived + "absent",
 		},
+		"a flag names the charges as receipts": {
+			attempts: []attempt{refundOfA}, options: match.Options{ReceiptColumn: "Charge"}, want: "the effects' own values",
+		},
+		"a flag contradicts the answers": {options: match.Options{ReceiptColumn: "Amount"}, want: `are in column "id"`},
+		"its value is masked":            {more: "re_b,ch_***,2.00,{21s},succeeded", want: arrived + "similar-line"},
+		"support has refunded another sum just then": {
+			attempts: []attempt{doneRefund, refundOfA, refundOfB, sibling("e"), sibling("f")},
+			more:     "re_e,ch_e,1.00,{11s},succeeded\nre_f,ch_f,1.00,{11s},succeeded\nre_hand,ch_b,9.99,{21s},succeeded",
+			want:     arrived + "similar-line; e arrived re_e; f arrived re_f",
+		},
+		"a whole column is respelled": {
+			attempts: []attempt{with(refundOfA, func(a *attempt) { a.content = `{"to": "+14155551049"}` })},
+			edits:    []string{"ch_a", "whatsapp:+14155551049"}, want: "a arrived re_a",
+		},
+		"receipts show which of two kinds it is": {
+			attempts: []attempt{doneRefund, refundOfB, refundOfA, with(cancelOfA, func(a *attempt) { a.receipt = "" }),
+				{event: "d", kind: "cancel", content: doneRefund.content, receipt: "none"}},
+			want: arrived + "absent",
+		},
+		"a person has named the wrong kind": {
+			attempts: []attempt{doneRefund, refundOfA, cancelOfA, {event: "d", kind: "cancel", content: doneRefund.content, receipt: "none"}},
+			edits:    []string{"re_", "txn_"}, options: match.Options{Kind: "refund"}, want: "a shared-line",
+		},
 		"an amount identifies nothing": {
 			attempts: []attempt{refundOfA}, edits: []string{"ch_a,1.00", "ch_q,100"}, want: "no line has a key",
 		},
@@ -156,6 +182,9 @@ func TestP1_Match_APageIsNoWholeList(t *testing.T) {
 		page := fmt.Sprintf(`{"object": "list", "has_more": %v, "data": [{"id": "re_y", "charge": "ch_y", "created": %d},
 			{"id": "re_a", "charge": "ch_a", "created": %d}, {"id": "re_z", "charge": "ch_z", "created": %d}]}`,
 			hasMore, at-7200, at+11, at+7200)
+		if _, err := w.match("pages.json", "["+page+"]", match.Options{}); !errors.Is(err, replay.ErrUsage) {
+			t.Errorf("pages in an array are taken for lines: %v", err)
+		}
 		preview, err := w.match("page.json", page, match.Options{})
 		if got := summary(preview); err != nil || got != want {
 			t.Errorf("with has_more %v: got %q (%v), want %q", hasMore, got, err, want)

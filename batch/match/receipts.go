@@ -52,25 +52,24 @@ func (j *judge) findOwners() (proofs map[int]int) {
 
 // chooseReceiptColumn returns -1 if the list shows none.
 func (j *judge) chooseReceiptColumn(proofs map[int]int) (int, error) {
-	if named := j.options.ReceiptColumn; named != "" {
-		found := heading.Find(j.list.columns, named)
-		if len(found) != 1 {
-			return -1, refuse("--receipt %q names none of the columns %s", "--receipt %q não indica nenhuma das colunas %s",
-				named, strings.Join(j.list.columns, ", "))
-		}
-		return slices.Index(j.list.columns, found[0]), nil
-	}
+	proven := -1
 	if len(proofs) > 0 {
-		columns := slices.Sorted(maps.Keys(proofs))
-		return slices.MaxFunc(columns, func(a, b int) int { return proofs[a] - proofs[b] }), nil
+		proven = slices.MaxFunc(slices.Sorted(maps.Keys(proofs)), func(a, b int) int { return proofs[a] - proofs[b] })
 	}
+	if j.options.ReceiptColumn != "" {
+		return j.namedReceiptColumn(proven)
+	}
+	if proven >= 0 {
+		return proven, nil
+	}
+	candidates := j.columnsOfIDs()
 	for _, e := range j.known {
 		// The ledger has this effect's receipt, and its line has it in no column.
 		if e.kind == j.kind && e.receipt != "" && slices.ContainsFunc(j.linesOf(e), j.isInTimeOf(e)) {
+			j.hasForeignIDs = len(candidates) > 0
 			return -1, nil
 		}
 	}
-	candidates := j.columnsOfIDs()
 	var finder receipt.Finder
 	for _, one := range j.list.lines {
 		read := j.timing.stamps[one.index]
@@ -85,6 +84,26 @@ func (j *judge) chooseReceiptColumn(proofs map[int]int) (int, error) {
 		return slices.Index(j.list.columns, found), nil
 	}
 	return j.soleColumnOfOwnIDs(candidates), nil
+}
+
+// namedReceiptColumn refuses a person's choice that the lines contradict.
+func (j *judge) namedReceiptColumn(proven int) (int, error) {
+	named := j.options.ReceiptColumn
+	found := heading.Find(j.list.columns, named)
+	if len(found) != 1 {
+		return -1, refuse("--receipt %q names none of the columns %s", "--receipt %q não indica nenhuma das colunas %s",
+			named, strings.Join(j.list.columns, ", "))
+	}
+	column := slices.Index(j.list.columns, found[0])
+	if proven >= 0 && proven != column {
+		return -1, refuse("the receipts of the done effects are in column %q, and not in %q",
+			"os recibos dos efeitos concluídos estão na coluna %q, e não em %q", j.list.columns[proven], named)
+	}
+	if j.isLinked(column) || slices.ContainsFunc(j.amountLinks, func(l amountLink) bool { return l.column == column }) {
+		return -1, refuse("column %q has the effects' own values, so it has no receipts",
+			"a coluna %q tem valores dos próprios efeitos, e portanto não tem recibos", named)
+	}
+	return column, nil
 }
 
 // columnsOfIDs returns the unused columns in which most lines have something like an id.

@@ -244,3 +244,19 @@ func (j *judge) whySilenceSaysNothing(e *effect) Cause {
 	}
 	return ""
 }
+
+// findOvertaken returns the resent effects that have a line after all, as when support has stepped in since the last
+// list.
+func (j *judge) findOvertaken() (keys []string) {
+	for _, e := range j.known {
+		mayRepeat := func(one *line) bool {
+			hasLeft := j.timing.stamps[one.index].delivery.Step.CountsAsSent()
+			return hasLeft && j.owners[one] == nil && j.list.mayBeSince(one, j.timing, e.firstAttempt.Add(-skew))
+		}
+		if e.kind == j.kind && e.standing == isResent &&
+			slices.ContainsFunc(j.linesByValue[e.values[j.links[0].member]], mayRepeat) {
+			keys = append(keys, e.key)
+		}
+	}
+	return keys
+}
