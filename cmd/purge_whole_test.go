@@ -149,3 +149,11 @@ func TestErase_WithAGapInTheArchive(t *testing.T) {
 		t.Errorf("the address is left in %q, after: %s", left, said)
 	}
 }
+
+func TestErase_APlannedRowIsNoNewerEvent(t *testing.T) {
+	s := newCouponShop(t)
+	s.archive(2)
+	s.consumeBeforeArchiving("ev-3", planted)
+	s.run(s.args()...)
+	s.answers("purge --key P-1 --apply", exitPartial, "pull or import the events up to now")
+}

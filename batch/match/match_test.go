@@ -85,6 +85,11 @@ func TestP1_Match_Rules(t *testing.T) {
 			attempts: []attempt{refundOfA, with(refundOfB, func(a *attempt) { a.after = -3 * time.Hour })},
 			want:     arrived + "begins-late",
 		},
+		"the first line is rounded, and the clock behind": {
+			attempts: []attempt{with(refundOfA, func(a *attempt) { a.after = 30 * time.Second }),
+				with(refundOfB, func(a *attempt) { a.after = 75 * time.Second })},
+			edits: []string{"{-2h}", "{1s}"}, layout: "2006-01-02 15:04 -0700", want: arrived + "begins-late",
+		},
 		"the list lacks a done refund":       {edits: []string{"re_done,ch_d", "re_q,ch_q"}, want: arrived + "lacks-done"},
 		"the times have no zone":             {layout: time.DateTime, want: arrived + "no-zone"},
 		"a flag names the zone":              {layout: time.DateTime, options: match.Options{Zone: time.UTC}, want: arrived + "absent"},

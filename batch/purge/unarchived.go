@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 )
 
 // An erasure finds a key's effects through its archived events. A team's own consumer records effects before their
@@ -25,10 +26,11 @@ const cutoffSQL = `
 			and criado_em > (select max(ocorrido_em) from evento_arquivado where pedido_id = asked.key)), @now))
 	from unnest(@keys::text[], @in_notes::text[]) asked(key, in_note)`
 
-// reachSQL returns the time up to which the archive goes, and whether sources vouch for that.
+// reachSQL returns the time up to which the archive goes, and whether sources vouch for that. A repair's planned
+// rows have the time of their plan, which says nothing of the team's events.
 const reachSQL = `
 	select coalesce((select min(coalesce(em_dia_em, '1970-01-01Z')) from fonte),
-		(select max(ocorrido_em) from evento_arquivado where ocorrido_em <= now()), '1970-01-01Z'),
+		(select max(ocorrido_em) from evento_arquivado where ocorrido_em <= now() and` + logrange.HasSQL + `), '1970-01-01Z'),
 		exists (select from fonte)`
 
 // unarchivedSQL counts the effects with data whose events are missing, before and after the cutoff. Each branch has an

@@ -131,6 +131,9 @@ func home(file string) string {
 		slices.Contains(teamSQLFiles, file) || file == fileActions || file == fileCompletion {
 		return "./" + path.Dir(strings.TrimPrefix(file, "../"))
 	}
+	if slices.Contains(matchFiles, file) {
+		return "./batch/match"
+	}
 	if slices.Contains(seedFiles, file) {
 		return "./batch/seed"
 	}

@@ -141,11 +141,11 @@ var review = []mutant{
 	{"queue: reasons in other words", "queuesql.go", "\n        or coalesce(motivo, '') = any(@reasons::text[]) is true", ""},
 	{"queue: what does not match", "queuesql.go", " <> starts_with(@text, '!'))", ")"},
 	{"queue: only what is uncertain", "queuesql.go", "from efeito_aplicado where estado = 'incerto'", "from efeito_aplicado"},
-	{"queue: after the cursor", "queuesql.go", "beyond, direction := ` > `", "beyond, direction := ` <> `"},
+	{"queue: after the cursor", "queuesql.go", "beyond := ` > `", "beyond := ` <> `"},
 	{"sorted: a function for the ledger", function("ledger/efeito_aplicado_pedido"), "is distinct from 'ESQUEMA.efeito_aplicado'::regclass then", "is null then"},
 	{"sorted: by the order of that event", function("ledger/efeito_aplicado_pedido"), " where a.id = new.evento_id), '')", " limit 1), '')"},
 	{"sorted: only what an index has room for", function("review/efeito_valor"), "{1,40}$", "+$"},
-	{"queue backwards: before the cursor", "queuesql.go", "beyond, direction = ` < `", "beyond, direction = ` <> `"},
+	{"queue backwards: before the cursor", "queuesql.go", "beyond = ` < `", "beyond = ` <> `"},
 	{
 		"decisions: before the page", "chain.go", "where id < $1 and` + aboutEffects", "where $1::bigint is not null and` + aboutEffects",
 	},
