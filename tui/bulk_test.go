@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"reprise.dev/reprise/batch/match"
 	"reprise.dev/reprise/ledger"
 	"reprise.dev/reprise/tui/screen"
 	"reprise.dev/reprise/tui/tuitest"
@@ -61,5 +62,42 @@ func TestBulk_FilteredRowsOnly(t *testing.T) {
 		if c.Kind == "publicar-extrato" {
 			t.Fatalf("%d of the kind are left", c.Effects)
 		}
+	}
+}
+
+// listed is a world in which a provider's list has the same effects whenever it is read.
+type listed struct {
+	*tuitest.Store
+	keys []string
+}
+
+func (s listed) MatchList(ctx context.Context, file string) (preview match.Preview, err error) {
+	preview.File = file
+	for _, key := range s.keys {
+		row, _, err := s.UncertainByKey(ctx, key)
+		if err != nil {
+			return preview, err
+		}
+		preview.Arrived.Effects = append(preview.Arrived.Effects,
+			match.Effect{Key: key, Verdict: ledger.Confirm, Version: row.Version})
+	}
+	return preview, nil
+}
+
+func TestBulk_AListNamesWhatAColleagueDecidedFirst(t *testing.T) {
+	const ours, theirs = "ev-1045:publicar-extrato", "ev-1052:publicar-extrato"
+	r := newRig(t, rigOptions{world: tuitest.Options{Uncertain: 400}, data: func(s *tuitest.Store) Data {
+		return listed{s, []string{ours, theirs}}
+	}})
+	r.open(screen.Review, "")
+	r.press(":", `"match list.csv"`, "enter")
+	r.sees("Decide 2 effects by list.csv?")
+	r.press(`"by the list"`, "enter")
+	r.other(theirs, ledger.Resend)
+	r.press("enter")
+	r.advance(time.Second)
+	r.sees("Others were first", theirs+":", "by revisor_b")
+	if len(r.decisions(ours)) != 1 || len(r.decisions(theirs)) != 1 {
+		t.Fatalf("decided %v and %v", r.decisions(ours), r.decisions(theirs))
 	}
 }

@@ -67,6 +67,11 @@ func (m *Model) counters() (c replay.Counters, foreseen bool) {
 	if p.Replay.Mode == replay.Simulate {
 		return p.Total, true
 	}
+	if p.Replay.EffectsOnly() && !m.early() { // no state is written, so none can be called correct
+		c = p.Total
+		c.Read = max(c.Read, p.Settled)
+		return c, true
+	}
 	for _, part := range p.Partitions {
 		c = c.Plus(part.Projection)
 	}

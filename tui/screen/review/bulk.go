@@ -24,14 +24,16 @@ const (
 
 // bulk is a running decision on many rows.
 type bulk struct {
-	isUndo       bool
-	todo         []step
-	total        int
-	done, others int
-	refused      int
-	lastErr      string
-	stopped      bool
-	made         []ledger.DecisionRecord
+	isUndo    bool
+	isOfList  bool // the decisions come from a provider's list, so the reviewer has not seen their rows
+	todo      []step
+	total     int
+	done      int
+	overtaken []overtaken
+	refused   int
+	lastErr   string
+	stopped   bool
+	made      []ledger.DecisionRecord
 }
 
 // step is one decision of many. With the verdict [ledger.Undo], it takes back the decision with the number undoes.
@@ -42,13 +44,16 @@ type step struct {
 	quarantineEnd time.Time
 }
 
+// overtaken is an effect that was not decided here, because something else happened to it first.
+type overtaken struct{ key, how string }
+
 // bulkStep is the result of one step.
 type bulkStep struct {
-	done    []string
-	others  int
-	refused int
-	err     error // the last one, except for rows that others settled
-	made    []ledger.DecisionRecord
+	done      []string
+	overtaken []overtaken
+	refused   int
+	err       error // the last one, except for rows that others settled
+	made      []ledger.DecisionRecord
 }
 
 // decideMany returns the form for the marked rows, with a summary.
@@ -184,8 +189,7 @@ func (m *Model) step() tea.Cmd {
 				out.refused++
 				out.err = err
 			case other != "":
-				out.others++
-				out.done = append(out.done, mk.Key)
+				out.overtaken = append(out.overtaken, overtaken{mk.Key, other})
 			default:
 				out.done = append(out.done, mk.Key)
 				out.made = append(out.made, made)
@@ -206,8 +210,13 @@ func (m *Model) bulkStep(msg bulkStep) tea.Cmd {
 	}
 	n := min(perStep, len(b.todo))
 	b.todo = b.todo[n:]
-	b.done += len(msg.done) - msg.others
-	b.others += msg.others
+	b.done += len(msg.done)
+	b.overtaken = append(b.overtaken, msg.overtaken...)
+	for _, effect := range msg.overtaken {
+		// Its row stays as the ledger has it, because it may be uncertain again.
+		delete(m.asking, effect.key)
+		m.marks.drop(effect.key)
+	}
 	b.refused += msg.refused
 	b.made = append(b.made, msg.made...)
 	if msg.err != nil {
@@ -221,6 +230,9 @@ func (m *Model) bulkStep(msg bulkStep) tea.Cmd {
 	if b.isUndo {
 		m.last = nil
 	}
+	if b.isOfList && len(b.overtaken) > 0 {
+		m.env.Form(m.overtakenNotice(b.overtaken))
+	}
 	return tea.Batch(left, m.ask(), m.report(b))
 }
 
@@ -232,8 +244,8 @@ func (m *Model) report(b *bulk) tea.Cmd {
 		line = e.N(text.BulkUndone, int64(b.done))
 	}
 	kind := toast.Good
-	if b.others > 0 {
-		line += "; " + e.N(text.BulkOthers, int64(b.others))
+	if len(b.overtaken) > 0 {
+		line += "; " + e.N(text.BulkOthers, int64(len(b.overtaken)))
 		kind = toast.Warn
 	}
 	if b.refused > 0 {

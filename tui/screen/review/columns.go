@@ -17,7 +17,7 @@ func (m *Model) columns() {
 	recipient := table.Column{Title: e.S(text.ColOrder), By: byOrder}
 	titleOfAddresses := e.S(text.Text{"TO", "PARA"})
 	amounts := text.Width(e.S(text.ColAmount)) + 1
-	if len(m.shown) == 0 {
+	if isNamedLikeKey := recipient.Title == key.Title; isNamedLikeKey || len(m.shown) == 0 {
 		recipient.Title = titleOfAddresses
 	}
 	for _, it := range m.shown {

@@ -58,6 +58,24 @@ func (m *Model) notice(body func(w int) layout.Block) form.Spec {
 	}
 }
 
+// overtakenNotice names the effects of a list that somebody else decided first. A colleague's resend of an effect that
+// the list has would pay twice, and can still be undone.
+func (m *Model) overtakenNotice(effects []overtaken) form.Spec {
+	e := m.env
+	spec := m.notice(func(w int) layout.Block {
+		body := append(e.Paragraph(e.S(text.Text{
+			"The list was not applied to these effects. Match it again: it names each resend that should be undone.",
+			"A lista não foi aplicada a estes efeitos. Compare-a de novo: ela aponta cada reenvio que deve ser desfeito.",
+		}), e.Theme.Warn, w), "")
+		for _, effect := range effects {
+			body = append(body, e.Paragraph(text.Clean(effect.key)+": "+effect.how, e.Theme.Text, w)...)
+		}
+		return body
+	})
+	spec.Title = e.S(text.Text{"Others were first", "Outros chegaram antes"})
+	return spec
+}
+
 func (m *Model) matchForm(preview match.Preview) form.Spec {
 	e := m.env
 	ready, _, _ := preview.Decidable()
@@ -72,7 +90,7 @@ func (m *Model) matchForm(preview match.Preview) form.Spec {
 		Submit: e.S(text.Text{"Decide", "Decidir"}),
 		Danger: true,
 		Do: func(values form.Values) (func() (tea.Msg, error), string) {
-			b := &bulk{total: len(ready)}
+			b := &bulk{total: len(ready), isOfList: true}
 			for _, effect := range ready {
 				b.todo = append(b.todo, step{Decision: effect.Decision(preview.File, values["note"], m.origin)})
 			}
