@@ -76,7 +76,7 @@ func newReplayApprove(a *app.App) *cobra.Command {
 	c.Flags().StringVar(&approval.NewID, "id", "",
 		"`name` of the apply (default: the simulation's, with apply- in place of simulate-)")
 	c.Flags().StringArrayVar(&approval.Accepted, "accept", nil,
-		"accept that this `key` of the configuration changed since the simulation, or doubt:NAME of a repair file (repeat the flag for more)")
+		"accept that this `key` of the configuration changed since the simulation, doubt:NAME of a repair file, or \"repair\" to rewrite the rows that one wrote (repeat the flag for more)")
 	c.Flags().StringArrayVar(&approval.LeftOut.Orders, "without-order", nil,
 		"leave the row and the effects of this `order` alone (repeat the flag for more)")
 	c.Flags().StringArrayVar(&approval.LeftOut.Kinds, "without-kind", nil,

@@ -123,6 +123,8 @@ type Effect struct {
 	Formerly *[]string `toml:"formerly" local:"true"`
 	// Log describes the provider's log for a seed, if its lines have no event ids.
 	Log *seed.Log `toml:"log" local:"true"`
+	// IsNotice is [replay.Rule.IsNotice].
+	IsNotice bool `toml:"notice" local:"true" json:",omitempty"`
 	// IsStep is [replay.Rule.IsStep].
 	IsStep bool `toml:"-" json:",omitempty"`
 }

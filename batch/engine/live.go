@@ -54,7 +54,7 @@ type Follower struct {
 const startLiveSQL = `
 	with new_checkpoint as (
 		insert into reprocessamento_checkpoint (execucao_id, ultima_posicao)
-		values (@execution, coalesce(@from, (select max(posicao) from evento_arquivado where` + logrange.HasSQL + `), 0))
+		values (@execution, coalesce(@from, (select max(posicao) from` + logrange.View + `), 0))
 		on conflict (execucao_id) do nothing
 	), new_status as (
 		insert into ao_vivo (execucao_id) values (@execution) on conflict (execucao_id) do nothing

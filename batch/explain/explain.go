@@ -42,6 +42,8 @@ type State struct {
 	By      string          `json:"by,omitempty"` // the apply that wrote it; "": a live consumer, or another program
 
 	Reverted bool `json:"reverted,omitempty"` // By did not write it: its revert restored it
+	// Repair names the repair file that wrote it.
+	Repair string `json:"repair,omitempty"`
 }
 
 // Event is an event with its results.

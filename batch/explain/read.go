@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -132,6 +133,13 @@ func (r *reader) states(ctx context.Context) error {
 				}
 			}
 			r.author(&s)
+			repair, at, err := repaired.LastWriter(ctx, r.tx, name, state.Stored{Key: r.ID, Version: s.Version, Image: s.Values})
+			if err != nil {
+				return err
+			}
+			if repair != "" && s.By == "" {
+				s.Repair, s.At = repair, &at
+			}
 			r.States = append(r.States, s)
 		}
 	}

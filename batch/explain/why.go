@@ -6,6 +6,7 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/ledger"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // outcomes determines the result of each event in each replay that processed it.
@@ -43,9 +44,13 @@ func (r *reader) why() (said []message.Message) {
 				}
 			}
 		}
-		if s.Reverted {
+		switch {
+		case s.Reverted:
 			said = append(said, message.StateRestored(s.Version, s.By, s.At))
-		} else {
+		case s.Repair != "":
+			said = append(said, message.Of(bilingual.Errorf("the state is version %d, as repair %s has written it",
+				"vale a versão %d, como o reparo %s a gravou", s.Version, s.Repair)))
+		default:
 			said = append(said, message.StateStands(s.Version, s.By, s.At))
 		}
 		if newest := r.newest(s.Handler); newest != nil && newest.Version > s.Version {

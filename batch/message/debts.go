@@ -19,9 +19,11 @@ var debts = catalogue{
 	),
 	repeatsBooking: says(
 		"the statement of {tipo} would book the whole amount of {original} once more; give {tipo} a provider of its "+
-			"own, whose statement books the difference between @told.MEMBER and @true.MEMBER, or reverses @told.MEMBER",
+			"own, whose statement books the difference between @told.MEMBER and @true.MEMBER, or reverses @told.MEMBER. If its "+
+			"row is only a message, set notice = true in the table of {tipo}",
 		"o comando de {tipo} lançaria mais uma vez o valor inteiro de {original}; dê a {tipo} um provedor próprio, "+
-			"cujo comando lance a diferença entre @told.MEMBRO e @true.MEMBRO, ou estorne @told.MEMBRO",
+			"cujo comando lance a diferença entre @told.MEMBRO e @true.MEMBRO, ou estorne @told.MEMBRO. Se a linha dele "+
+			"é só uma mensagem, ponha notice = true na tabela de {tipo}",
 	),
 }
 

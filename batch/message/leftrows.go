@@ -9,6 +9,8 @@ import (
 const (
 	sourceUnread      Code = "fonte-nao-lida"
 	sourceRejectedKey Code = "fonte-rejeitou-chave"
+	sourceRejectedAny Code = "fonte-rejeitou-sem-chave"
+	rowOfRepair       Code = "linha-de-reparo"
 	wouldOvertake     Code = "ultrapassaria"
 	rowOutran         Code = "linha-adiantada"
 )
@@ -25,6 +27,18 @@ var leftRows = catalogue{
 			"rejects, then resume",
 		"a fonte {fonte} rejeitou uma mensagem da chave dele, por isso a linha pode conter mais que o arquivo; "+
 			"resolva as rejeições, depois retome",
+	),
+	sourceRejectedAny: says(
+		"source {fonte} has rejected messages whose key is unknown, so the history of any folded row may lack events; "+
+			"retry or dismiss the rejects, then simulate again",
+		"a fonte {fonte} rejeitou mensagens de chave desconhecida, por isso podem faltar eventos no histórico de "+
+			"qualquer linha dobrada; tente de novo ou dispense as rejeições, depois simule de novo",
+	),
+	rowOfRepair: says(
+		"its row is as repair {reparo} has written it; override the row if it is right, or else simulate, and "+
+			"approve with --accept repair",
+		"a linha dele está como o reparo {reparo} a gravou; fixe a linha se está certa, ou então simule, e aprove "+
+			"com --accept repair",
 	),
 	wouldOvertake: says(
 		"its row has not reached the event {evento} at position {posicao}, whose effects nobody has sent; "+
@@ -46,6 +60,14 @@ func SourceUnread(source string) Message { return say(sourceUnread, Args{"fonte"
 // SourceRejectedKey says that a row may hold an event that a source has rejected.
 func SourceRejectedKey(source string) Message { return say(sourceRejectedKey, Args{"fonte": source}) }
 
+// SourceRejectedAnyKey says that the history of any fold may lack an event that a source has rejected.
+func SourceRejectedAnyKey(source string) Message {
+	return say(sourceRejectedAny, Args{"fonte": source})
+}
+
+// RowOfRepair says that a write would take back what a repair file has written.
+func RowOfRepair(repair string) Message { return say(rowOfRepair, Args{"reparo": repair}) }
+
 // WouldOvertake says that a write would move a row past an event whose effects a consumer still owes.
 func WouldOvertake(event string, position int64) Message {
 	return say(wouldOvertake, Args{"evento": event, "posicao": strconv.FormatInt(position, 10)})
@@ -56,5 +78,7 @@ func RowOutran() Message { return say(rowOutran, nil) }
 
 // LeavesRow reports whether the message says why an apply has chosen not to write a row.
 func (m Message) LeavesRow() bool {
-	return slices.Contains([]Code{rowEdited, sourceUnread, sourceRejectedKey, wouldOvertake, rowOutran}, m.code)
+	return slices.Contains([]Code{
+		rowEdited, sourceUnread, sourceRejectedKey, sourceRejectedAny, rowOfRepair, wouldOvertake, rowOutran,
+	}, m.code)
 }

@@ -95,15 +95,16 @@ var vocabulary = map[Word]Words{
 	"excluido":     {"left out", "deixado de fora"},
 
 	// Log entries of effects.
-	"falha-ambigua":    {"uncertain", "incerto"},
-	"resposta-tardia":  {"late answer", "resposta tardia"},
-	"varredura":        {"swept", "varrido"},
-	"consulta":         {"looked up", "consultado"},
-	"consulta-pedida":  {"look-up requested", "consulta pedida"},
-	"decisao-recusada": {"decision refused", "decisão recusada"},
-	"semeadura":        {"recorded by ledger seed", "registrado por ledger seed"},
-	"informar-recibo":  {"receipt recorded", "recibo informado"},
-	"semear":           {"recorded by ledger seed", "registrado por ledger seed"},
+	"falha-ambigua":      {"uncertain", "incerto"},
+	"resposta-tardia":    {"late answer", "resposta tardia"},
+	"enviado-por-reparo": {"like a repair's step", "como um passo de reparo"},
+	"varredura":          {"swept", "varrido"},
+	"consulta":           {"looked up", "consultado"},
+	"consulta-pedida":    {"look-up requested", "consulta pedida"},
+	"decisao-recusada":   {"decision refused", "decisão recusada"},
+	"semeadura":          {"recorded by ledger seed", "registrado por ledger seed"},
+	"informar-recibo":    {"receipt recorded", "recibo informado"},
+	"semear":             {"recorded by ledger seed", "registrado por ledger seed"},
 
 	// Reasons of uncertain effects, and results of look-ups.
 	"sem-resposta":            {"no answer", "sem resposta"},
@@ -154,6 +155,17 @@ const seededBy = "semeadura/"
 
 var seededWord = Words{"decision ", "decisão "}
 
+// heldForRepair is the prefix of the reason of an effect that a repair file may have sent; its name follows.
+const heldForRepair = "reparo/"
+
+var (
+	repairWord      = Words{"repair ", "reparo "}
+	explainedRepair = Words{
+		" has sent a request with the same address or id to this provider; confirm the effect if that was the same message",
+		" fez uma chamada com o mesmo endereço ou id a este provedor; confirme o efeito se era a mesma mensagem",
+	}
+)
+
 // In translates a stored value; an unknown one stays as it is. The result may contain unsafe characters.
 func (w Word) In(l Language) string { return w.in(l) }
 
@@ -166,6 +178,9 @@ func (w Word) in(l Language) string {
 	}
 	if record, ok := strings.CutPrefix(string(w), seededBy); ok {
 		return seededWord[l] + record
+	}
+	if repair, ok := strings.CutPrefix(string(w), heldForRepair); ok {
+		return repairWord[l] + repair
 	}
 	return string(w)
 }
@@ -181,7 +196,7 @@ func (w Word) Words() (words Words) {
 // Known reports whether the value has a translation.
 func (w Word) Known() bool {
 	_, ok := vocabulary[w]
-	return ok || strings.HasPrefix(string(w), status)
+	return ok || strings.HasPrefix(string(w), status) || strings.HasPrefix(string(w), heldForRepair)
 }
 
 // Reason returns the stored reason for its name in any language, or for itself.
@@ -196,6 +211,11 @@ func Reason(said string) string {
 	}
 	if code := withStatus(said); code != "" {
 		return code
+	}
+	for _, words := range repairWord {
+		if repair, ok := strings.CutPrefix(said, words); ok {
+			return heldForRepair + repair
+		}
 	}
 	return said
 }
@@ -392,6 +412,9 @@ func (w Word) Explain(l Language) string {
 	}
 	if code, ok := strings.CutPrefix(string(w), status); ok {
 		return explainedStatus[l][0] + code + explainedStatus[l][1]
+	}
+	if strings.HasPrefix(string(w), heldForRepair) {
+		return w.in(l) + explainedRepair[l]
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
@@ -142,11 +143,11 @@ const sparseSQL = `
 	from (
 		select count(anterior) as passos, count(*) filter (where anterior + 1 < event.versao) as saltos
 		from (
-			(select * from (select pedido_id, versao, tipo from evento_arquivado order by posicao limit 10000) event
+			(select * from (select pedido_id, versao, tipo from` + logrange.View + `order by posicao limit 10000) event
 				where tipo = any(@types::text[]) limit 500)
 			union
 			(select * from (
-				select pedido_id, versao, tipo from evento_arquivado order by posicao desc limit 10000) event
+				select pedido_id, versao, tipo from` + logrange.View + `order by posicao desc limit 10000) event
 				where tipo = any(@types::text[]) limit 500)) event
 		cross join lateral (
 			select max(earlier.versao) as anterior from evento_arquivado earlier

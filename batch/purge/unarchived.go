@@ -30,7 +30,7 @@ const cutoffSQL = `
 // rows have the time of their plan, which says nothing of the team's events.
 const reachSQL = `
 	select coalesce((select min(coalesce(em_dia_em, '1970-01-01Z')) from fonte),
-		(select max(ocorrido_em) from evento_arquivado where ocorrido_em <= now() and` + logrange.HasSQL + `), '1970-01-01Z'),
+		(select max(ocorrido_em) from` + logrange.View + `where ocorrido_em <= now()), '1970-01-01Z'),
 		exists (select from fonte)`
 
 // unarchivedSQL counts the effects with data whose events are missing, before and after the cutoff. Each branch has an

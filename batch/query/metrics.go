@@ -59,7 +59,7 @@ const metricsSQL = `
 			select atualizado_em from efeito_aplicado where estado = 'reservado' order by atualizado_em,
 				chave limit 1) o) as oldest,
 		(select count(*) from (select 1 from efeito_aplicado where estado = 'incerto' limit 100000) u) as uncertain,
-		coalesce((select max(posicao) from evento_arquivado where` + logrange.HasSQL + `), 0) as archive`
+		coalesce((select max(posicao) from` + logrange.View + `), 0) as archive`
 
 const (
 	livePositionsSQL = `select execucao_id, ultima_posicao from reprocessamento_checkpoint where execucao_id = any($1)`

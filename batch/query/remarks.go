@@ -134,7 +134,11 @@ func completeOpenVerdicts(ctx context.Context, q db.Querier, byID map[string]*re
 		if code.explains(verdict.Left) {
 			verdict.Under = change.Change{Number: *code.Present}.Name()
 		}
-		if code.WasApproved && err == nil {
+		switch {
+		case !code.WasApproved || err != nil:
+		case verdict.Left.Repaired != nil: // The earlier apply has left those rows out, and has ended well.
+			verdict.Repair.ApplyID, err = replayid.Free(ctx, q, replay.NameOfApply(code.Replay, "apply"))
+		default:
 			verdict.Repair.ApplyID, err = replayid.OfNextApply(ctx, q, code.Replay)
 		}
 	}

@@ -14,10 +14,54 @@ func ForVerdict(v replay.Verdict) Ways {
 	if !v.Open() {
 		return nil
 	}
-	return Ways{
-		repairVerdict(v), declareVerdictRight(v),
-		{Answer: Later, Action: Acknowledge, What: closesFinding(), Command: acknowledgeCheck(v)},
+	later := Way{Answer: Later, Action: Acknowledge, What: closesFinding(), Command: acknowledgeCheck(v)}
+	if v.Left.Repaired != nil {
+		return Ways{keepRepairedRows(v), repairBesideFile(v), later}
 	}
+	return Ways{repairVerdict(v), declareVerdictRight(v), later}
+}
+
+// keepRepairedRows keeps what a repair file has written, and none of the finding's other faults.
+func keepRepairedRows(v replay.Verdict) Way {
+	rows := v.Left.Repaired
+	way := declareVerdictRight(v)
+	what := say("keep the rows as repair %s has written them", "mantenha as linhas como o reparo %s as gravou",
+		strings.Join(rows.Repairs, ", "))
+	switch {
+	case rows.Count == v.Left.Count() && !rows.HasDeleted && way.Action == Keep:
+		way.What = what
+	case rows.Count == int64(len(rows.Keys)):
+		command := "reprise override add"
+		for _, key := range rows.Keys {
+			command += " " + shellword.Quote(key)
+		}
+		if v.Handler != "" {
+			command += " --handler " + shellword.Quote(v.Handler)
+		}
+		way = Way{Answer: Right, What: what, Command: command + withNote}
+	default:
+		way = Way{Answer: Right, Command: "reprise override add KEY" + withNote, What: say(
+			"keep each row of repair %s; once the other faults are repaired, --keep-rows keeps all that differ",
+			"mantenha cada linha do reparo %s; reparadas as outras falhas, --keep-rows mantém todas as que diferem",
+			strings.Join(rows.Repairs, ", "))}
+	}
+	return way
+}
+
+// repairBesideFile offers to take a repair file back only if the finding has nothing else to mend.
+func repairBesideFile(v replay.Verdict) Way {
+	way := repairVerdict(v)
+	switch {
+	case way.Action != Approve:
+	case v.Left.Repaired.Count < v.Left.Count():
+		way.What = say("approve the repair of the other faults", "aprove o reparo das outras falhas")
+	default:
+		way.Action = "" // The dashboard's approval would leave these rows alone, and so do nothing.
+		way.What = say("take back what repair %s has written", "desfaça o que o reparo %s gravou",
+			strings.Join(v.Left.Repaired.Repairs, ", "))
+		way.Command += " --accept " + replay.AcceptRepair
+	}
+	return way
 }
 
 func acknowledgeCheck(v replay.Verdict, flags ...string) string {
@@ -48,6 +92,13 @@ func repairVerdict(v replay.Verdict) Way {
 		if v.Repair.ApplyID != "" {
 			way.Command += " --id " + v.Repair.ApplyID
 		}
+	case left.Skipped != nil:
+		way.What = say("edit these rows to the values that this shows, or have the handler return a state for their events",
+			"edite estas linhas para os valores que isto mostra, ou faça o manipulador devolver um estado para os eventos delas")
+		way.Command = "reprise verify"
+		if v.Handler != "" {
+			way.Command += " --handler " + shellword.Quote(v.Handler)
+		}
 	case left.OtherValue+left.Unwanted > 0:
 		return lacksCorrection()
 	case left.Failures > 0:
@@ -65,7 +116,8 @@ func repairVerdict(v replay.Verdict) Way {
 func Keepable(v replay.Verdict) (rows, messages bool) {
 	// The rotation reports a missing row only if the row was there before.
 	hasDeletedRows := v.Left.Absent > 0 && v.IsOfRotation()
-	return v.Left.Wrong > 0 || hasDeletedRows, v.Left.OtherValue+v.Left.Unwanted > 0
+	hasOnlySkipped := v.Left.Skipped != nil && v.Left.Skipped.Count == v.Left.Wrong
+	return (v.Left.Wrong > 0 && !hasOnlySkipped) || hasDeletedRows, v.Left.OtherValue+v.Left.Unwanted > 0
 }
 
 func declareVerdictRight(v replay.Verdict) Way {
@@ -75,7 +127,7 @@ func declareVerdictRight(v replay.Verdict) Way {
 	// Keeping all that differs from undecided code would keep what its deploy has caused too.
 	isOfUnsureCode := v.Under != "" || v.Doubted != "" || v.Outdated
 	switch rows, messages := Keepable(v); {
-	case (isOfUnsureCode || v.Repair.HasRowsBehind) && (rows || messages):
+	case (isOfUnsureCode || v.Repair.HasRowsBehind) && (rows || messages), v.Left.Skipped != nil:
 		return Way{Answer: Right, Command: "reprise override add KEY --member NAME" + withNote, What: say(
 			"keep each value that was set on purpose", "mantenha cada valor posto de propósito")}
 	case rows && messages:

@@ -35,6 +35,9 @@ type Rule struct {
 	// Recipient is the query for the recipient's row; "": none. It is not stored with a replay: a runner must not
 	// execute SQL from whoever may queue one.
 	Recipient string `json:"-"`
+	// IsNotice says that the row which the statement of a correction inserts is a message, and books nothing. It is not
+	// stored with a replay, so that setting it lets a partial apply go on.
+	IsNotice bool `json:"-"`
 	// MaxAge is the age of an event beyond which its effect waits for a person. 0: none.
 	MaxAge time.Duration `json:",omitempty"`
 	// StoredAs is the first name of a renamed kind, which its keys keep. The rule is a copy of that one's.

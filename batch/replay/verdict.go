@@ -81,6 +81,9 @@ type Omissions struct {
 
 	Stateless int64 `json:",omitempty"` // rows with the version of an event that gives no state
 	Changed   int64 `json:",omitempty"` // rows that were wrong, and that such an event may have changed since
+
+	// Rejecting names a source with rejected messages of unknown key. No row of a fold is proven right then.
+	Rejecting string `json:",omitempty"`
 }
 
 // Messages describes the omissions; o may be nil.
@@ -102,6 +105,9 @@ func (o *Omissions) Messages() (said []message.Message) {
 	}
 	if o.Changed > 0 {
 		said = append(said, message.OmitsChangedRows(o.Changed))
+	}
+	if o.Rejecting != "" {
+		said = append(said, message.SourceRejectedAnyKey(o.Rejecting))
 	}
 	return said
 }
@@ -130,6 +136,11 @@ type Findings struct {
 
 	Vanished *VanishedType `json:",omitempty"`
 
+	// Repaired has the wrong rows that a repair file wrote, and Forestalled the effects that one may have sent.
+	Repaired, Forestalled *OfRepairs `json:",omitempty"`
+	// Skipped is also counted in Wrong.
+	Skipped *SkippedRows `json:",omitempty"`
+
 	// Amount is the sum of right minus stored measure, over wrong and absent orders, in the smallest unit. Absolute is
 	// the same sum without signs. Both may exceed 64 bits.
 	Amount, Absolute string     `json:",omitempty"`
@@ -151,7 +162,14 @@ func (f Findings) Repairable(rules map[string]Rule) bool {
 		corrects = corrects || (rule.Correction != "" && f.OtherValue > 0)
 		retracts = retracts || (rule.Retraction != "" && f.Unwanted > 0)
 	}
-	return !f.Unfinished && (f.Missing+f.Wrong+f.Absent > 0 || corrects || retracts)
+	return !f.Unfinished && (f.Missing+f.Wrong-f.skippedRows()+f.Absent > 0 || corrects || retracts)
+}
+
+func (f Findings) skippedRows() int64 {
+	if f.Skipped == nil {
+		return 0
+	}
+	return f.Skipped.Count
 }
 
 // Beyond reports whether f holds a fault that known does not.
@@ -189,6 +207,15 @@ func (f Findings) Counts() (said []message.Message) {
 
 // Details describes the amount, the affected times and the lag.
 func (f Findings) Details(m Measure) (said []message.Message) {
+	if f.Repaired != nil {
+		said = append(said, f.Repaired.AsRows())
+	}
+	if f.Forestalled != nil {
+		said = append(said, f.Forestalled.AsEffects())
+	}
+	if f.Skipped != nil {
+		said = append(said, f.Skipped.describe())
+	}
 	if m.Column != "" && f.Absolute != "" {
 		said = append(said, message.OffBy(f.Amount, f.Absolute, m.Unit, m.Places))
 	}

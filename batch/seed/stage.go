@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/importer/copyin"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/schema/failpoint"
 )
 
@@ -46,7 +47,7 @@ const (
 	lookSQL = `
 		select coalesce((select array_agg(distinct tipo_efeito) from semeadura), '{}'),
 			exists (select from semeadura s join evento_arquivado a on a.id = s.evento_id)
-			or not exists (select from evento_arquivado)`
+			or not exists (select from` + logrange.View + `)`
 
 	// If several lines have an effect, the last one with a content counts. Any of them may have the receipt.
 	eachSQL = `

@@ -47,6 +47,10 @@ func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 	if err := s.addPrerequisites(ctx, work); err != nil {
 		return err
 	}
+	if err := s.noteDestinations(ctx, work); err != nil {
+		return err
+	}
+	defer s.collectWrittenRows(ctx, work)
 	for round := 0; ; round++ {
 		if err := s.readTasks(ctx, work); err != nil {
 			return err
@@ -61,10 +65,10 @@ func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 		if work.hasEnded() || nothingMoreToCall {
 			return nil
 		}
-		if work.Mode == replay.Apply {
-			err = s.dispatch(ctx, work, ready)
-		} else {
+		if work.Mode != replay.Apply {
 			err = s.predictCalls(ctx, work)
+		} else if err = s.noteRequests(ctx, work, ready); err == nil {
+			err = s.dispatch(ctx, work, ready)
 		}
 		if err != nil {
 			return err
@@ -89,6 +93,10 @@ func (s *Sender) readTasks(ctx context.Context, work *chunkWork) error {
 	}
 	// Nor may a statement read a value in another way than the release that queued its apply.
 	if err := s.holdJSONTexts(ctx, work); err != nil {
+		return err
+	}
+	// Nor may a correction leave unseen that an upgrade alone may have caused.
+	if err := s.holdCorrectionsOfSettings(ctx, work); err != nil {
 		return err
 	}
 
@@ -257,7 +265,7 @@ func (s *Sender) makeCall(ctx context.Context, run *Run, call *effectCall, relea
 
 	// Guard 17: The ledger must grant the reservation. This guard is the one that prevents a duplicate, because all
 	// that was read above may be outdated by now. The database also refuses here after an emergency stop, a pause or a
-	// restore.
+	// restore, and if a repair file may have sent the effect under another key.
 	result, err := s.reserveAndCall(ctx, call, release)
 	if err != nil {
 		return s.handleLedgerError(ctx, run, call, result, err)

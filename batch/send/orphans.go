@@ -60,7 +60,7 @@ const (
 
 	eventsAroundCheckpointSQL = `
 		with reached as (select ultima_posicao from reprocessamento_checkpoint where execucao_id = @checkpoint)
-		(select id from evento_arquivado where posicao <= (table reached) and` + logrange.HasSQL + `
+		(select id from` + logrange.View + `where posicao <= (table reached)
 			order by posicao desc limit @most)
 		union all (select id from evento_arquivado where posicao > (table reached) order by posicao limit @most)`
 )

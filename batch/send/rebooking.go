@@ -17,7 +17,7 @@ func (s *Sender) barRepeatedBookings(ctx context.Context, work *chunkWork) error
 			continue
 		}
 		correcting := s.statementOf(task.rule.Provider)
-		if correcting == nil {
+		if correcting == nil || s.Rules[task.effect.Kind].IsNotice {
 			continue
 		}
 		_, originalKind, _ := ledger.SplitKey(task.correction.Of)

@@ -56,6 +56,9 @@ type Sender struct {
 	readsContentsEagerly atomic.Bool
 	keyHistories         keyHistoryCache
 
+	// notedRun identifies the last run for which the ledger was told where the kinds go.
+	notedRun atomic.Value
+
 	// closures remembers why calls are not possible. It maps the name of a closed provider, or a [stoppedKind], to the
 	// latest [providerClosure].
 	closures sync.Map

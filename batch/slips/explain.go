@@ -72,6 +72,9 @@ var explanations = map[Name]error{
 		"a parameter is converted from its column's type as in psql, which gives another value than its JSON has; for that of the JSON, write (to_json(@name) #>> '{}')",
 		"um parâmetro é convertido do tipo da sua coluna como no psql, o que dá um valor diferente do seu JSON; para o do JSON, escreva (to_json(@nome) #>> '{}')"),
 	UndoneGroup: bilingual.New("undone groups get their steps again", "grupos desfeitos recebem os passos de novo"),
+	CheckedProvider: bilingual.New(
+		"a step goes where a checked effect goes; to send lost ones, repair the check of their day instead",
+		"um passo vai para onde vai um efeito verificado; para enviar os perdidos, repare a verificação do dia deles"),
 	OtherRepair: bilingual.New(
 		"another repair may have done the same work", "outro reparo pode ter feito o mesmo trabalho"),
 }

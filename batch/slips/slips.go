@@ -16,6 +16,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/jackc/pgx/v5/pgxpool"
 	"reprise.dev/reprise/schema/bilingual"
 )
 
@@ -48,6 +49,8 @@ const (
 	ReplacedStep   Name = "doubt:replaced-step"
 	EmptyGroups    Name = "doubt:empty-groups"
 	ConvertedValue Name = "doubt:converted-value"
+
+	CheckedProvider Name = "doubt:checked-provider"
 )
 
 // Acceptable returns the names that a person can accept. A missing member is not one, because a default says it better.
@@ -100,6 +103,10 @@ type Step struct {
 	TypedRows func(ctx context.Context) (string, error)
 	// AwaitsReads says that those types may be unknown or outdated, because the plan is still to be made.
 	AwaitsReads bool
+	// Provider is the name of the main configuration's provider, if the step uses one.
+	Provider string
+	// CollectRows notes the rows that steps have written in handlers' tables. It is nil if this host knows no such table.
+	CollectRows func(ctx context.Context, pool *pgxpool.Pool) error
 	// Report gets what the statement has shown, unless it is nil. It is called concurrently.
 	Report func(Finding)
 }

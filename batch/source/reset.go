@@ -9,6 +9,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/events/archive"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/process"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
@@ -89,8 +90,8 @@ const ownPositionsSQL = `
 		when source.importados <= recorded.events then recorded.positions
 		-- The recorded ranges lack some of the source's events. The positions are still known if every event in the
 		-- archive came from this source.
-		when source.importados = (select count(*) from evento_arquivado)
-			then (select int8multirange(int8range(min(posicao), max(posicao), '[]')) from evento_arquivado)
+		when source.importados = (select count(*) from` + logrange.View + `)
+			then (select int8multirange(int8range(min(posicao), max(posicao), '[]')) from` + logrange.View + `)
 		end::text, coalesce(source.dono, ''),
 		(source.dono is not null and source.ocupada_ate > clock_timestamp()) is true
 	from fonte source, lateral (

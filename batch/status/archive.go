@@ -11,16 +11,16 @@ import (
 
 // An event with a wrong date in the future must not make the archive look current.
 const newestEventSQL = `
-	select max(ocorrido_em) from evento_arquivado
-	where` + logrange.HasSQL + `and ocorrido_em > '-infinity' and ocorrido_em <= $1::timestamptz + interval '1 hour'`
+	select max(ocorrido_em) from` + logrange.View + `
+	where ocorrido_em > '-infinity' and ocorrido_em <= $1::timestamptz + interval '1 hour'`
 
 // usualAgeSQL takes the median age of the newest event at this time of the last five weeks, in seconds: a shop may
 // close on weekends. An age of a week or more is an outage, and never usual.
 const usualAgeSQL = `
 	select coalesce(extract(epoch from percentile_disc(0.5) within group (order by age)), 0)::float8
 	from generate_series(1, 5) weeks, lateral (select $1::timestamptz - weeks * interval '168 hours' as at) w, lateral (
-		select w.at - max(ocorrido_em) as age from evento_arquivado
-		where` + logrange.HasSQL + `and ocorrido_em > w.at - interval '168 hours' and ocorrido_em <= w.at) a`
+		select w.at - max(ocorrido_em) as age from` + logrange.View + `
+		where ocorrido_em > w.at - interval '168 hours' and ocorrido_em <= w.at) a`
 
 // archive finds an archive that gets no events any more.
 func (r *reader) archive(ctx context.Context) error {

@@ -45,7 +45,7 @@ const backlogSQL = `
 			where p.execucao_id = $1 and p.ultima_posicao = c.ultima_posicao) as ours,` + store.LiveIsUp + ` as up,
 		exists (select from efeito_espera where execucao_id = $1) as queued,
 		coalesce(v.espera, '') as why, v.espera_msg as code,
-		(select max(posicao) from evento_arquivado where` + logrange.HasSQL + `) as last
+		(select max(posicao) from` + logrange.View + `) as last
 	from reprocessamento_checkpoint c
 	left join ao_vivo v using (execucao_id)
 	cross join lateral (

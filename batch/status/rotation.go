@@ -25,12 +25,17 @@ type RowCoverage struct {
 	Differing int64
 	// Waits says that the rotation stands still until a deploy is decided.
 	Waits bool `json:",omitempty"`
+	// StillSince is the time of its last turn, if it has missed three nights and no finding of a deploy says so.
+	StillSince *time.Time `json:",omitempty"`
 }
 
 const rowCoverageSQL = `
 	select manipulador as handler, coalesce(coberta_em, iniciada_em) as oldest, linhas as rows, estimada as is_estimate,
 		coalesce(sem_vez, greatest(linhas - comparadas, 0)) as never, greatest(sem_achado, diferentes) as differing,
-		version.duvidosa or version.estado in ('comparando', 'aberta', 'falhou') as waits
+		version.duvidosa or version.estado in ('comparando', 'aberta', 'falhou') as waits,
+		-- The pass of the third night comes a little before the third day is full.
+		case when version.duvidosa and version.estado not in ('comparando', 'aberta', 'falhou')
+			and vez_em < clock_timestamp() - interval '71 hours' then vez_em end as still_since
 	from rodizio join mudanca version using (manipulador)
 	-- A handler that no runner has had for a month has left the configuration.
 	where version.substituida_em is null and version.ultima_em > clock_timestamp() - interval '31 days'
@@ -57,6 +62,15 @@ func (r *reader) rotations(ctx context.Context) (err error) {
 				"nenhuma linha tem sua vez até a decisão sobre o código novo"))
 		}
 		r.note(note)
+		if table.StillSince != nil {
+			r.need(Finding{
+				Kind: Rotation, Subject: table.Handler, Since: table.StillSince, Count: table.Rows,
+				What: message.About(message.Text(table.Handler), inBothLanguages(
+					"its old rows have not been compared for three nights, because its code is still in doubt",
+					"as linhas antigas não são comparadas há três noites, porque o código continua em dúvida")),
+				Command: "reprise change show " + ShellWord(table.Handler),
+			})
+		}
 	}
 	return nil
 }

@@ -109,14 +109,15 @@ const (
 
 	Override Kind = "override" // waits for the approval of a second person
 	Owed     Kind = "owed"     // approved effects that no run is going to send
-	Rotation Kind = "rotation" // a note on how much of a table has been compared, and when
+	Rotation Kind = "rotation" // a note on how much of a table has been compared, and when; a need if it stands still
+	PutOff   Kind = "put-off"  // a note on the findings that were acknowledged without a repair
 )
 
 // Kinds lists all kinds of findings, so that absent ones report 0.
 var Kinds = []Kind{
 	Interrupted, NoRunner, ProcessGone, Versions, Settings, Clock, Uncertain, Refused, Abandoned, LivePoison, Replay,
 	Paused, Waits, Stalled, Gaps, Slots, Reports, Check, Pass, Source, Archive, LiveLag, Stopped, Change, Override,
-	Owed, Rotation,
+	Owed, Rotation, PutOff,
 }
 
 // aboutRunners are the kinds that a runner leaves out when it judges the status, for its exit code and its pings. They
@@ -221,7 +222,7 @@ func (r *reader) looks() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.continuity, r.stops, r.active, r.processes, r.sources, r.archive, r.live, r.silentConsumers,
 		r.uncertain, r.refused, r.debts, r.restated, r.leftAlone, r.abandoned, r.changes, r.ended, r.reverts, r.checks,
-		r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.rotations, r.unstoredValues,
+		r.unprovenRepairs, r.livePoison, r.slots, r.reports, r.putOff, r.rotations, r.unstoredValues,
 	}
 }
 

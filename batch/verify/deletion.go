@@ -64,8 +64,7 @@ const deletionSQL = `
 	select (select min(first) from held
 			where ((select min(posicao) from evento_arquivado where posicao >= first) <= last) is not true),
 		greatest(0, (select sum(events) from added)
-			- (select coalesce(max(posicao)::numeric - min(posicao) + 1, 0) from evento_arquivado
-				where` + logrange.HasSQL + `))::bigint`
+			- (select coalesce(max(posicao)::numeric - min(posicao) + 1, 0) from` + logrange.View + `))::bigint`
 
 // The keys of this many events are compared with their rows.
 const (

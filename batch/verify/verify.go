@@ -63,6 +63,12 @@ type Report struct {
 	SkippedN int64            `json:",omitempty"`
 	// Restated lists the effects that ran under another statement than their kind has now.
 	Restated []replay.Restated `json:",omitempty"`
+	// Eventless has the keys of rows for which no event is archived; the first hundred. Nothing can say whether they are
+	// right, so they count as no difference. Only a comparison of the whole archive looks for them.
+	Eventless  []string `json:",omitempty"`
+	EventlessN int64    `json:",omitempty"`
+	// Rejecting names a source with rejected messages of unknown key, if the state is a fold. No row is proven then.
+	Rejecting string `json:",omitempty"`
 
 	blind bool
 }
@@ -98,7 +104,7 @@ func (r Report) OK() bool {
 // Differs reports whether the handler would give any result otherwise than it is recorded. It also does if rows have
 // versions that the archive does not know, and no other row could be compared.
 func (r Report) Differs() bool {
-	return r.Comparison.Differences.Count() > 0 || r.SkippedN > 0 || r.blind
+	return r.Comparison.Differences.Count() > 0 || r.SkippedN > 0 || r.blind || r.Rejecting != ""
 }
 
 // Run passes the whole archive, or a part of it, through a handler and compares everything in one snapshot. It only
@@ -110,7 +116,9 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	// The comparison begins on one core, so the other checks of the ledger run beside it if connections are to spare.
 	const roomyPool = 8
 	var ofLedger Report
-	checkLedger := sync.OnceValue(func() error { return v.checkLedger(ctx, s, head, &ofLedger) })
+	checkLedger := sync.OnceValue(func() error {
+		return cmp.Or(v.checkLedger(ctx, s, head, &ofLedger), v.checkTable(ctx, h, s, &ofLedger))
+	})
 	var beside sync.WaitGroup
 	defer beside.Wait()
 	if v.Pool.Config().MaxConns >= roomyPool {
@@ -132,6 +140,7 @@ func (v *Verifier) Run(ctx context.Context, h replay.Handler, s replay.Scope, he
 	err = checkLedger()
 	report.Runs, report.Chain = ofLedger.Runs, ofLedger.Chain
 	report.Settled, report.SettledN = ofLedger.Settled, ofLedger.SettledN
+	report.Eventless, report.EventlessN, report.Rejecting = ofLedger.Eventless, ofLedger.EventlessN, ofLedger.Rejecting
 	return report, err
 }
 

@@ -22,7 +22,7 @@ import (
 type sourceGaps struct {
 	// unread names a source that could not be read, and may have events of any key.
 	unread string
-	// rejected names, by key, a source that has a rejected message of that key.
+	// rejected names, by key, a source that has a rejected message of that key. The empty key stands for an unknown one.
 	rejected map[string]string
 }
 
@@ -30,8 +30,7 @@ type sourceGaps struct {
 func (g sourceGaps) mayHideEventsOf(key string) bool { return g.unread != "" || g.rejected[key] != "" }
 
 const rejectedKeysSQL = `
-	select pedido_id, min(fonte) from fonte_mensagem
-	where documento is not null and pedido_id is not null group by pedido_id`
+	select coalesce(pedido_id, ''), min(fonte) from fonte_mensagem where documento is not null group by 1`
 
 func readSourceGaps(ctx context.Context, q db.Querier, apply string) (gaps sourceGaps, err error) {
 	unread, err := archive.UnreadBeforeWrite(ctx, q, apply)
@@ -43,6 +42,26 @@ func readSourceGaps(ctx context.Context, q db.Querier, apply string) (gaps sourc
 	}
 	gaps.rejected, err = db.Pairs[string, string](ctx, q, rejectedKeysSQL)
 	return gaps, err
+}
+
+// leaveFoldsWithGaps fails the keys of a fold whose history may lack a rejected message. Their states would be computed
+// from a part of their events.
+func (t *writerTurn) leaveFoldsWithGaps(batch *keyBatch) {
+	if len(t.gaps.rejected) == 0 || !t.target.Table.Folds() {
+		return
+	}
+	for _, final := range batch.states {
+		if final == nil || final.Fate == projection.Poison {
+			continue
+		}
+		if source := t.gaps.rejected[final.Order]; source != "" {
+			final.Fate = projection.Poison
+			final.Reason = message.SourceRejectedKey(source)
+		} else if source := t.gaps.rejected[""]; source != "" {
+			final.Fate = projection.Poison
+			final.Reason = message.SourceRejectedAnyKey(source)
+		}
+	}
 }
 
 // unarchivedSQL returns those keys whose given version is that of no archived event.

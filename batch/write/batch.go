@@ -138,6 +138,10 @@ func (t *writerTurn) prepareStates(ctx context.Context, tx pgx.Tx, batch *keyBat
 	} else if err := t.foldBatch(ctx, tx, batch); err != nil {
 		return err
 	}
+	t.leaveFoldsWithGaps(batch)
+	if err := t.leaveRepaired(ctx, tx, batch); err != nil {
+		return err
+	}
 	return t.leaveUnaccounted(ctx, tx, batch)
 }
 

@@ -17,7 +17,9 @@ import (
 // run while rows are locked. So a batch that is written at once rolls back if it has met such a row, and is then
 // written stepwise.
 
-const simulationSQL = `select coalesce((select simulacao_id from reprocessamento where id = $1), '')`
+// simulationSQL also says whether the site has repair files.
+const simulationSQL = `
+	select coalesce((select simulacao_id from reprocessamento where id = $1), ''), exists (select from reparo)`
 
 // approvedSimulations returns the simulation from which the apply was approved, if there is one.
 func (t *writerTurn) approvedSimulations() []string {

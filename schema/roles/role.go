@@ -55,8 +55,9 @@ var (
 		"reprocessamento_parte", "reprocessamento_falha", "reprocessamento_divergencia", "reprocessamento_ritmo",
 		"reprocessamento_efeito", "reprocessamento_evento", "reprocessamento_remocao",
 		"efeito_devido", "efeito_vinculo", "reprocessamento_comando", "reparo_plano", "reparo", "reparo_aceite",
-		"reparo_linha",
+		"reparo_linha", "reparo_transacao", "reparo_escrita",
 	}
+	requests  = []string{"efeito_destino", "reparo_valor"} // functions write these
 	verdicts  = []string{"verificacao"}
 	changes   = []string{"mudanca", "mudanca_dia", "evento_chegada", "rodizio", "rodizio_linha"}
 	overrides = []string{"excecao", "excecao_valor"} // whoever computes results reads these; functions write them
@@ -67,7 +68,7 @@ var (
 	versions  = []string{"reprise_migracao", "ambiente", "expurgo_alvo", "mapeamento_anterior"} // every role reads these
 
 	everything = slices.Concat(archive, ignored, state, effects, log, decisions, imports, replays, progress,
-		work, schedule, live, processes, versions, verdicts, changes, overrides, sources, stops)
+		work, schedule, live, processes, versions, verdicts, changes, overrides, sources, stops, requests)
 
 	decide = []string{
 		"efeito_decide(text, text, text, timestamptz, boolean, text, interval)",
@@ -108,6 +109,12 @@ var override = []string{
 // replan are the functions that give the rows of a repair file the values and the sequence of a newer plan.
 var replan = []string{"reparo_regrava(text, bigint[], text[], timestamptz[])", "reparo_recomeca(text)"}
 
+// noteKinds are the functions that tell the ledger where a handler's effects go, and noteSteps what a repair file sends.
+var (
+	noteKinds = []string{"efeito_destino_anota(text[], text[])", "efeito_destino_amostra(text, text[], text[])"}
+	noteSteps = []string{"reparo_anota_chamadas(text, timestamptz, text[], text[])"}
+)
+
 // refuse is the function that records a refused approval.
 var refuse = []string{"reprocessamento_recusa(text, text, text, text)"}
 
@@ -144,7 +151,7 @@ var All = []Role{
 			{"insert", slices.Concat(archive, ignored, []string{"fonte_mensagem"})},
 			{"insert, update", []string{"fonte", "fonte_trecho"}},
 			{"insert", log},
-			{"execute", slices.Concat(refuse, send, stop, forget, override, replan)},
+			{"execute", slices.Concat(refuse, send, stop, forget, override, replan, noteKinds, noteSteps)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, pulls: true, addresses: true,
 		projects: true, sends: true,
@@ -165,7 +172,7 @@ var All = []Role{
 			{"insert, update, delete", slices.Concat(state, progress, work, processes)},
 			{"insert, update", []string{"agenda_disparo"}},
 			{"delete", []string{"efeito_espera"}}, // to resume a replay; a trigger allows no more
-			{"execute", slices.Concat(send[:1], refuse, stop, forget, override, replan)},
+			{"execute", slices.Concat(send[:1], refuse, stop, forget, override, replan, noteKinds)},
 		},
 		queue: []string{"select", "insert", "update", "delete"}, temp: true, pulls: true, addresses: true,
 		projects: true,
@@ -190,7 +197,7 @@ var All = []Role{
 			"vê o painel e as listas, não muda nada",
 		},
 		grants: []grant{{read, slices.Concat(archive, ignored, state, effects, log, decisions, replays, progress,
-			work, schedule, live, processes, versions, verdicts, changes, overrides, sources, stops)}},
+			work, schedule, live, processes, versions, verdicts, changes, overrides, sources, stops, requests)}},
 		queue: []string{"select"},
 	},
 	{
@@ -217,7 +224,7 @@ var All = []Role{
 			{"select, insert, update, delete", []string{"reprocessamento_diff", "reprocessamento_falha"}},
 			{"select, insert", []string{"reprocessamento_divergencia"}},
 			{"delete", slices.Concat(keys, processes)},
-			{"execute", slices.Concat(send, forget)},
+			{"execute", slices.Concat(send, forget, noteKinds)},
 		},
 		queue: []string{"select"}, addresses: true, projects: true, sends: true,
 	},

@@ -104,7 +104,7 @@ const (
 
 	uniqueSQL = `select count(distinct numero) = count(*) from importacao_lugar`
 
-	lastSQL = `select coalesce(max(posicao), 0) from evento_arquivado where` + logrange.HasSQL
+	lastSQL = `select coalesce(max(posicao), 0) from` + logrange.View
 
 	// An aggregate's archived events before the import. $1: the first position of the import. Under the staged
 	// collation the archive's index would not apply, and each order would scan the archive.

@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
 	"reprise.dev/reprise/schema/bilingual"
@@ -15,13 +16,13 @@ import (
 const unprovenKeysSQL = `
 	select distinct pedido_id from (
 		-- A team's consumer may write a row before it moves its checkpoint. Reprise's own always writes the version.
-		select * from evento_arquivado
+		select * from` + logrange.View + `
 		where posicao > (select ultima_posicao from reprocessamento_checkpoint where execucao_id = @consumer)
 			and not exists (select from reprocessamento_particao where execucao_id = @consumer)
 		union all
 		-- Without a checkpoint, an event may still wait although later ones have left traces.
 		-- Older ones have had their nightly check.
-		select * from evento_arquivado
+		select * from` + logrange.View + `
 		where ocorrido_em > least(now() - interval '30 hours',
 				(select ocorrido_em from ao_vivo_rastro where execucao_id = @consumer and not esquecido))
 			and not exists (select from reprocessamento_checkpoint where execucao_id = @consumer)) unproven

@@ -273,6 +273,9 @@ func (p *listPass) showAndJudge(ctx context.Context) (err error) {
 	if err := p.warnOfEarlierRows(ctx); err != nil {
 		return err
 	}
+	if err := p.warnOfChecks(ctx); err != nil {
+		return err
+	}
 	p.warnOfLackingSecrets()
 	p.warnOfDoubts()
 	if err := p.warnOfUnfinishedTwins(ctx); err != nil {

@@ -168,6 +168,7 @@ func (r *fileRun) workApply(ctx context.Context, apply replay.Replay) (err error
 	}
 	r.hasSent = true
 	apply, err = session.Work(ctx, apply)
+	r.collectWrittenRows(ctx)
 	if err != nil {
 		return err
 	}

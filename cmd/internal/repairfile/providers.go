@@ -19,6 +19,7 @@ func (f *File) connectProviders() {
 		all = append(all, &step.Provider)
 	}
 	provider.ShareRates(all)
+	f.connectHandlers()
 }
 
 // quotedPathsOf returns the members of a step's answer that others read. Whatever follows a path in jq or SQL depends

@@ -35,7 +35,7 @@ func (r *repairing) approve(ctx context.Context) error {
 		return err
 	}
 	apply, err := service.Service{Store: r.Opened, App: r.App}.ApproveAs(ctx,
-		replay.Approval{Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut})
+		replay.Approval{Simulation: plan.Simulation.ID, Limits: &plan.Limits, LeftOut: plan.LeftOut, Accepted: r.Accepted})
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/seed"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/exit"
@@ -15,7 +16,7 @@ import (
 
 func (s *Session) checkAccepted() error {
 	for _, name := range s.Accepted {
-		if !slices.Contains(slips.Acceptable(), slips.Name(name)) {
+		if name != replay.AcceptRepair && !slices.Contains(slips.Acceptable(), slips.Name(name)) {
 			return exit.AsUsage(bilingual.Errorf("--accept %q: write one of %v", "--accept %q: escreva um de %v",
 				name, slips.Acceptable()))
 		}

@@ -117,9 +117,13 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 	if r.GapsFrom != nil {
 		s.Fact(text.LabelPositions, text.AccountGapsFrom, Digits(*r.GapsFrom))
 	}
-	if h.State() != nil && !s.Shows(r.WrongN) {
+	if r.Rejecting != "" {
+		s.Fact(labelState, text.Text{"no row is proven right: %s", "nenhuma linha está provada: %s"},
+			message.SourceRejectedAnyKey(r.Rejecting))
+	}
+	if h.State() != nil && !s.Shows(r.WrongN) && r.Rejecting == "" {
 		s.Fact(labelState, text.Text{"no order differs from what its events give", "nenhum pedido difere do que seus eventos dão"})
-	} else if h.State() != nil {
+	} else if h.State() != nil && s.Shows(r.WrongN) {
 		s.Fact(text.Text{"state", "estado"}, text.Text{
 			"%s {order differs from what its|orders differ from what their} newest event says", "%s {pedido difere|pedidos diferem} do que diz seu evento mais novo",
 		}, r.WrongN)
@@ -137,6 +141,12 @@ func (s Sheet) Proof(r verify.Report, h replay.Handler) error {
 		if err := s.Diff(r.Shape, r.Skipped); err != nil {
 			return err
 		}
+	}
+	if r.EventlessN > 0 {
+		s.Fact(text.Text{"no event", "sem evento"}, text.Text{
+			"%s {row has|rows have} no archived event, so nothing compares {it|them}: %s",
+			"%s {linha não tem|linhas não têm} evento arquivado, e nada {a|as} compara: %s",
+		}, r.EventlessN, SomeKeys(r.Eventless, r.EventlessN))
 	}
 	if r.IncompleteN > 0 {
 		s.Fact(text.Text{"history", "histórico"}, text.Text{

@@ -9,11 +9,14 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"maps"
 	"reprise.dev/reprise/batch/config"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema"
 	"reprise.dev/reprise/schema/bilingual"
+	"slices"
 )
 
 // The first schemas whose programs do this.
@@ -71,6 +74,28 @@ func asInPsql() error {
 			"stays a text where a parameter is json or jsonb: write @name::text::jsonb if it holds JSON",
 		"consultas e comandos agora recebem as definições que o usuário tem no psql, como a ordem das datas. Um "+
 			"texto continua texto onde o parâmetro é json ou jsonb: escreva @nome::text::jsonb se ele contém JSON")
+}
+
+// nameChangedQueries tells which handlers may compute other contents now, without a change of their code.
+func nameChangedQueries(ctx context.Context, pool *pgxpool.Pool, c *config.Config, tell func(error)) error {
+	var handlers []string
+	for _, name := range slices.Sorted(maps.Keys(c.Described)) {
+		if h := c.Described[name]; h.Query != "" || h.QueryFile != "" {
+			handlers = append(handlers, name)
+		}
+	}
+	if len(handlers) == 0 {
+		return nil
+	}
+	differing, err := schema.DifferingSettings(ctx, pool)
+	if len(differing) > 0 {
+		tell(bilingual.Errorf(
+			"this role's %s may change what these handlers compute: %s. A correction of one of their earlier effects "+
+				"now leaves only from a simulation that a person has approved",
+			"%s deste usuário pode mudar o que estes manipuladores calculam: %s. A correção de um efeito anterior deles "+
+				"agora só sai de uma simulação que uma pessoa aprovou", strings.Join(differing, ", "), strings.Join(handlers, ", ")))
+	}
+	return err
 }
 
 func hasTeamSQL(c *config.Config) (has bool) {

@@ -40,6 +40,11 @@ func storeLeases(ctx context.Context, pool *pgxpool.Pool, c *config.Config) erro
 // Finish follows the migration of a database that was in use. It tells what a person has to do or to know.
 func Finish(ctx context.Context, pool *pgxpool.Pool, from int64, c *config.Config, tell func(error)) error {
 	announce(from, c, tell)
+	if from < runsAsInPsql {
+		if err := nameChangedQueries(ctx, pool, c, tell); err != nil {
+			return err
+		}
+	}
 	if from < leasesStored {
 		if err := storeLeases(ctx, pool, c); err != nil {
 			return fmt.Errorf("store the ends of earlier reservations: %w", err)

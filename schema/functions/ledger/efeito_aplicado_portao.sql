@@ -1,5 +1,6 @@
 -- Every reservation begins with an insert, whichever client makes it. This refuses one under an emergency stop (RP012)
--- or for an apply that is stopped (RP013). A new effect that may have left without a record becomes uncertain instead.
+-- or for an apply that is stopped (RP013). A new effect that may have left without a record becomes uncertain instead,
+-- and so does one that a repair file may have sent under another key.
 create or replace function ESQUEMA.efeito_aplicado_portao() returns trigger language plpgsql
     security definer set search_path = pg_catalog, pg_temp as $$
 declare
@@ -7,6 +8,8 @@ declare
     parada boolean;
     duvida boolean;
     detido boolean;
+    reparos boolean;
+    passo text;
 begin
     if coalesce(pg_partition_root(tg_relid), tg_relid) is distinct from 'ESQUEMA.efeito_aplicado'::regclass then
         raise exception 'this function serves efeito_aplicado alone' using errcode = 'insufficient_privilege';
@@ -14,9 +17,11 @@ begin
     select exists (select from ESQUEMA.efeito_parada),
         exists (select from ESQUEMA.efeito_duvida),
         exists (select from ESQUEMA.reprocessamento r
-            where r.id = new.execucao_id and (r.estado in ('pausado', 'cancelado') or r.revertido_em is not null))
-    into paradas, duvida, detido;
-    if not (paradas or duvida or detido) then
+            where r.id = new.execucao_id and (r.estado in ('pausado', 'cancelado') or r.revertido_em is not null)),
+        exists (select from ESQUEMA.efeito_destino d
+            where exists (select from ESQUEMA.reparo_valor v where v.destino = d.destino offset 0))
+    into paradas, duvida, detido, reparos;
+    if not (paradas or duvida or detido or reparos) then
         -- The trigger's condition reads this, and spares the other rows of the statement a third of their cost.
         perform set_config('reprise.portao', new.execucao_id || statement_timestamp()::text, true);
         return new;
@@ -35,6 +40,12 @@ begin
             raise exception 'the apply % is paused, cancelled or reverted', quote_literal(new.execucao_id)
                 using errcode = 'RP013';
         end if;
+    end if;
+    if reparos then
+        passo := ESQUEMA.reparo_antecipou(new.evento_id, new.tipo_efeito, new.conteudo);
+    end if;
+    if passo is not null and ESQUEMA.reparo_retem(new, passo) then
+        return null;
     end if;
     if not duvida then
         return new;

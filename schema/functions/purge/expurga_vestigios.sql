@@ -27,7 +27,8 @@ begin
     execucoes := array(
         select id from ESQUEMA.reprocessamento where faixa is null or isempty(faixa) or faixa && ocupadas
             -- Somebody has deleted its events, so nothing shows whose they were.
-            or lower(faixa) < (select min(posicao) from ESQUEMA.evento_arquivado)
+            or lower(faixa) < (select min(posicao) from ESQUEMA.evento_arquivado where posicao >= -1000000000000000)
+                and lower(faixa) >= -1000000000000000
         union
         -- A replay that is being removed, or whose row was deleted by hand, has no range any more.
         select execucao_id from ESQUEMA.reprocessamento_remocao
@@ -67,6 +68,8 @@ begin
         ('reprocessamento_diff',
             'execucao_id = any($9) and pedido_id = any($3) and not exists (select from ' || $nome$ESQUEMA.reprocessamento$nome$ || ' r
                 where r.id = execucao_id and r.terminado_em is null)', null),
+        ('reparo_valor', 'chave = any($8)', null),
+        ('reparo_escrita', 'chave = any($6)', null),
         ('estado_herdado', 'chave = any($3) and chave = any($6)', null),
         ('excecao_valor',
             'chave = any($3) and (chave = any($6) or (chave, versao) in (

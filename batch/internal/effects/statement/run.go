@@ -83,7 +83,20 @@ func (s *Statement) Run(ctx context.Context, pool *pgxpool.Pool, tx pgx.Tx, atte
 	if slices.ContainsFunc(results, func(r Result) bool { return r.Rows == 0 }) {
 		return nil, s.refuseUntouched(ctx, tx.Conn().PgConn())
 	}
-	return results, nil
+	return results, s.noteTransaction(ctx, tx, attempts)
+}
+
+// noteTransaction lets package repaired find the rows that a step has written.
+func (s *Statement) noteTransaction(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt) error {
+	if !s.environment.isBesideHandlers.Load() {
+		return nil
+	}
+	keys := make([]string, len(attempts))
+	for i, attempt := range attempts {
+		keys[i] = attempt.Key
+	}
+	_, err := tx.Exec(ctx, `select reparo_anota_transacao($1::text[])`, keys)
+	return err
 }
 
 func (s *Statement) executeAs(ctx context.Context, tx pgx.Tx, attempts []ledger.Attempt, values [][]gjson.Result,

@@ -24,6 +24,8 @@ type environment struct {
 	// typed and reach are set for the statement of a repair file.
 	typed atomic.Pointer[string]
 	reach atomic.Pointer[reach]
+	// isBesideHandlers says that the statement is a step, and that this host or the database knows a handler.
+	isBesideHandlers atomic.Bool
 }
 
 // runningSQL is the numbered SQL, with the casts that its parameters have got.
@@ -34,6 +36,13 @@ func (s *Statement) describeStep(ctx context.Context, pool *pgxpool.Pool) error 
 	if err != nil {
 		return err
 	}
+	hasHandlers := s.Step.CollectRows != nil
+	if !hasHandlers {
+		if err := pool.QueryRow(ctx, `select exists (select from mudanca)`).Scan(&hasHandlers); err != nil {
+			return err
+		}
+	}
+	s.environment.isBesideHandlers.Store(hasHandlers)
 	tables, err := s.readReach(ctx, pool)
 	if err == nil {
 		s.environment.typed.Store(&typed)

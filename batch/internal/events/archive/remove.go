@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
 )
@@ -59,7 +60,7 @@ const (
 			delete from evento_origem where evento_id in (select id from alvo))
 		delete from evento_arquivado where posicao in (select posicao from alvo)`
 	// What lies beyond the archive's new end is open again.
-	unignoreSQL = `delete from posicao_ignorada where de > (select coalesce(max(posicao), 0) from evento_arquivado)`
+	unignoreSQL = `delete from posicao_ignorada where de > (select coalesce(max(posicao), 0) from` + logrange.View + `)`
 )
 
 var referrers = map[string][2]string{

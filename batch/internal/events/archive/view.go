@@ -75,7 +75,7 @@ const (
 		cross join lateral (
 			select versao, ocorrido_em from evento_arquivado where pedido_id = u.pedido order by versao desc limit 1) a`
 
-	lastSQL = `select coalesce(max(posicao), 0) from evento_arquivado where` + logrange.HasSQL
+	lastSQL = `select coalesce(max(posicao), 0) from` + logrange.View
 )
 
 func (a *Appender) newView(q db.Querier) *view {

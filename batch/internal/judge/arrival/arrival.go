@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
 )
 
@@ -66,7 +67,7 @@ const (
 			where marca =` + lastBulkChange + ` and desde between clock_timestamp() - interval '1 day' and clock_timestamp()
 		), arrived as materialized (
 			select event.* from known, unnest(known.por_ver) gap, lateral (
-				select posicao, ocorrido_em from evento_arquivado
+				select posicao, ocorrido_em from` + logrange.View + `
 				where posicao >= coalesce(lower(gap), -9223372036854775807)
 					and posicao < coalesce(upper(gap), 9223372036854775807)
 				order by posicao offset 0) event
@@ -89,11 +90,11 @@ const (
 		insert into evento_chegada (desde, marca, horas, por_ver)
 		select clock_timestamp(),` + lastBulkChange + `, '{}', coalesce(` + newestUnseen + `, '{(,)}')
 		from (
-			select int8multirange(int8range(null, (select min(posicao) from evento_arquivado)),
+			select int8multirange(int8range(null, (select min(posicao) from` + logrange.View + `)),
 					int8range(min(posicao), null))
 				- range_agg(int8range(posicao, posicao, '[]')) as positions
 			from (
-				select posicao from evento_arquivado where posicao < 9223372036854775807
+				select posicao from` + logrange.View + ` where posicao < 9223372036854775807
 				order by posicao desc limit @last::int) last) unseen
 		on conflict (unica) do update
 		set (desde, marca, horas, por_ver) = (excluded.desde, excluded.marca, excluded.horas, excluded.por_ver)

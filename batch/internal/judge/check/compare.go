@@ -66,6 +66,8 @@ type checkComparison struct {
 	countedRows []int64
 	// absentRows has the rows of a fold that the table lacks, likewise.
 	absentRows []int64
+	// skippedRows has, by key, the versions of the rows that keep the values of a skipped event.
+	skippedRows map[string]int64
 	// changedRows counts the wrong rows that later events without a state may have changed.
 	changedRows int64
 	// hasEffectLists says that the simulation's lists of effects are still stored.

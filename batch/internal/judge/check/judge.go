@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/query"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -35,7 +36,8 @@ const (
 	lockSimulationSQL = `select from reprocessamento where id = $1 for key share`
 
 	lockVerdictSQL = `
-		select tolerancia, linhas_contadas, agenda from verificacao
+		select tolerancia, linhas_contadas, agenda, exists (select from reparo), ` + archive.RejectingSourceSQL + `
+		from verificacao
 		where execucao_id = $1 and removida_em is null and estado <> 'substituida' for update`
 
 	storeVerdictSQL = `
@@ -45,7 +47,7 @@ const (
 		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null)
 				-- Only a new simulation can tell whether the row of a fold has caught up, or has skipped an event.
 				or (estado = 'aberta' and @unknown),
-			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows,
+			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows, linhas_ignoradas = @skipped_rows,
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
 			omitido = nullif((coalesce(omitido, '{}') - 'Changed') || @omitted::jsonb, '{}'),
@@ -76,7 +78,10 @@ type endedCheck struct {
 	replay.Replay
 	verdict replay.Verdict
 	// countedRows has the rows of a fold that the last comparison counted as faults.
-	countedRows []int64
+	countedRows    []int64
+	hasRepairFiles bool
+	// rejectingSource has rejected messages of unknown key. It is empty if there is none.
+	rejectingSource string
 	// The handler and its table are read only for a complete simulation. An incomplete one has no diff, and may have
 	// failed because the table is missing.
 	handler replay.Handler
@@ -101,7 +106,8 @@ func lockEndedCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id str
 	}
 	var check endedCheck
 	err := tx.QueryRow(ctx, lockVerdictSQL, id).
-		Scan(&check.verdict.Tolerance, &check.countedRows, &check.verdict.Schedule)
+		Scan(&check.verdict.Tolerance, &check.countedRows, &check.verdict.Schedule, &check.hasRepairFiles,
+			&check.rejectingSource)
 	if db.IsNoRows(err) {
 		return nil, nil
 	}
@@ -154,11 +160,21 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 	if err := check.noteStatelessRows(ctx, tx); err != nil {
 		return err
 	}
+	if err := check.nameRepairs(ctx, tx, &now); err != nil {
+		return err
+	}
+	if err := check.addSkippedRows(ctx, tx, &now); err != nil {
+		return err
+	}
+	omitted := replay.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}
+	if check.table != nil && check.table.Folds() {
+		omitted.Rejecting = check.rejectingSource
+	}
 	verdict := nextVerdict(check.verdict, now.Findings)
 	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{
 		"check": id, "state": verdict.State, "events": verdict.Events, "measure": db.JSON(verdict.Measure),
 		"found": db.JSON(verdict.Found), "remaining": db.JSON(verdict.Left),
-		"omitted":      db.JSON(replay.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}),
+		"omitted": db.JSON(omitted), "skipped_rows": now.skippedRows,
 		"unlisted":     now.hasUnlistedFaults,
 		"counted_rows": now.countedRows, "absent_rows": now.absentRows, "unknown": now.hasUnknownRows,
 	})

@@ -158,9 +158,9 @@ const watchedChecksSQL = `
 // recheckIfGrownSQL marks a check whose day has more events now than its simulation read.
 const recheckIfGrownSQL = `
 	update verificacao verdict set contada_em = now(), refazer = refazer or verdict.eventos < (
-		select count(*) from evento_arquivado event
+		select count(*) from` + logrange.View + `
 		where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate
-			and (simulation.tipos = '{}' or event.tipo = any(simulation.tipos)) and` + logrange.HasSQL + `)
+			and (simulation.tipos = '{}' or event.tipo = any(simulation.tipos)))
 	from reprocessamento simulation
 	where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null
 	returning refazer`

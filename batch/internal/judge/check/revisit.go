@@ -18,13 +18,16 @@ import (
 )
 
 const dueVerdictsSQL = `
-	select verdict.execucao_id from (
+	select verdict.execucao_id as id, not verdict.vigiada and verdict.adiante is null as is_put_off from (
 		-- The column vigiada is true for a verdict that is pending or open, or has lag.
 		select * from verificacao where vigiada
 		union
 		-- These checks found rows whose version matches no archived event, and are waiting for the missing events to be
 		-- archived.
-		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida') verdict
+		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida'
+		union
+		select * from verificacao verdict where ` + PutOffSQL + ` and (revista_em < now() - interval '1 day' or exists (
+			select from reprocessamento where terminado_em > verdict.revista_em and modo = 'aplicar' offset 0))) verdict
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 	where simulation.terminado_em is not null and simulation.manipulador = any(@handlers)
 		-- A check is judged again only after a pause. The pause grows with the number of events, because large checks
@@ -38,13 +41,21 @@ const dueVerdictsSQL = `
 // that are ahead of the archive. It skips those that were judged within the given pause. If judging one check fails, it
 // still judges the others.
 func Revisit(ctx context.Context, pool *pgxpool.Pool, reader *query.Reader, pause time.Duration) error {
-	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowTo[string], dueVerdictsSQL,
+	type dueVerdict struct {
+		ID       string
+		IsPutOff bool
+	}
+	due, err := db.Collect(ctx, roundtrip.Unprepared(pool), pgx.RowToStructByName[dueVerdict], dueVerdictsSQL,
 		pgx.StrictNamedArgs{"handlers": slices.Collect(maps.Keys(reader.Handlers())), "pause": pause})
 	if err != nil {
 		return fmt.Errorf("open verdicts: %w", err)
 	}
-	for _, id := range due {
-		err = errors.Join(err, db.InTx(ctx, pool, func(tx pgx.Tx) error { return Judge(ctx, tx, reader, id) }))
+	for _, verdict := range due {
+		judge := Judge
+		if verdict.IsPutOff {
+			judge = recountPutOff
+		}
+		err = errors.Join(err, db.InTx(ctx, pool, func(tx pgx.Tx) error { return judge(ctx, tx, reader, verdict.ID) }))
 	}
 	return err
 }

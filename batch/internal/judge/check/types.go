@@ -29,9 +29,8 @@ const (
 	countTypesSQL = `
 		update verificacao verdict set tipos = coalesce(@known::jsonb, (
 			select coalesce(jsonb_object_agg(tipo, events), '{}') from (
-				select tipo, count(*) as events from evento_arquivado
+				select tipo, count(*) as events from` + logrange.View + `
 				where ocorrido_em >= simulation.janela_de and ocorrido_em < simulation.janela_ate
-					and` + logrange.HasSQL + `
 				group by tipo order by events desc limit 200) counted))
 		from reprocessamento simulation
 		where simulation.id = @check and verdict.execucao_id = @check and verdict.removida_em is null

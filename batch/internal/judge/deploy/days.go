@@ -32,8 +32,8 @@ var errDataChanged = errors.New("the handler's data has changed")
 const (
 	recountDaySQL = `
 		update mudanca_dia set contado_em = now() where mudanca = $1 and dia = $2
-		returning lidos < (select count(*) from evento_arquivado
-			where ocorrido_em >= dia and ocorrido_em < fim and` + logrange.HasSQL + `)`
+		returning lidos < (select count(*) from` + logrange.View + `
+			where ocorrido_em >= dia and ocorrido_em < fim)`
 	storeDaySQL = `
 		insert into mudanca_dia as day (mudanca, dia, fim, lidos, posicao, eventos, valores, forma, entradas, membros,
 			resultado, lido_em, contado_em, comparado_em)
@@ -142,7 +142,7 @@ func (w *Watcher) recountDay(ctx context.Context, v codeVersion, day *dueDay) er
 }
 
 const lastEventSQL = `
-	select max(ocorrido_em) from evento_arquivado where ocorrido_em >= $1 and ocorrido_em < $2 and` + logrange.HasSQL
+	select max(ocorrido_em) from` + logrange.View + `where ocorrido_em >= $1 and ocorrido_em < $2`
 
 // groupEmptyDays returns the days to process next, which is usually just days[0]. Consecutive days that have no events
 // and need the same work are returned together, because each would otherwise cost a dozen SQL statements.

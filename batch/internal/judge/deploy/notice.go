@@ -118,7 +118,7 @@ const (
 		insert into mudanca (manipulador, codigo, desde, posicao, janela_de, janela_ate, dias, erro, estado, duvidosa,
 			dados, tipos, maquinas, versao)
 		select @handler, @code, @since::timestamptz,
-			coalesce((select max(posicao) from evento_arquivado where` + logrange.HasSQL + `), 0),
+			coalesce((select max(posicao) from` + logrange.View + `), 0),
 			@from, @to, @days, nullif(@error, ''), case when @error = '' then 'comparando' else 'falhou' end,
 			@since::timestamptz is not null, @data, @types::text[], @machines::text[], nullif(@stated, '')`
 )

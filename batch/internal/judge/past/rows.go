@@ -22,7 +22,7 @@ import (
 // DifferingRow is a row that is missing, or is not what its key's newest event gives.
 type DifferingRow struct {
 	replay.DiffRow
-	// Position and At are those of that event.
+	// Position and At are those of that event, or of a skipped one whose values the row has.
 	Position int64
 	At       time.Time
 	// IsLagging says that the live consumer has yet to reach the event. The row may be wrong as well.
@@ -52,7 +52,12 @@ func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time
 			return err
 		}
 		versions, err := db.Pairs[string, int64](ctx, tx, c.Table.Versions, keys)
+		if err != nil {
+			return err
+		}
 		differing, compared = work.listDiffering(states, versions)
+		skipped, err := work.listSkipped(ctx, tx, states, versions, differing)
+		differing = append(differing, skipped...)
 		return err
 	})
 	return differing, compared, err
@@ -116,4 +121,43 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 		}
 	}
 	return differing, compared
+}
+
+const eventsAtVersionsSQL = `
+	select event.posicao from unnest(@keys::text[], @versions::bigint[]) stored(key, version), lateral (
+		select * from evento_arquivado where pedido_id = stored.key and versao = stored.version offset 0) event
+	where event.tipo = any(@types::text[])`
+
+// listSkipped looks at the rows that have not been compared, because their versions are beyond their keys' last states.
+func (p *rangeWork) listSkipped(ctx context.Context, tx pgx.Tx, states []projection.Event,
+	storedVersions map[string]int64, differing []DifferingRow,
+) (skipped []DifferingRow, err error) {
+	uncompared := maps.Clone(storedVersions)
+	for i := range states {
+		if key := states[i].Order; p.isFold() || states[i].Version >= uncompared[key] {
+			delete(uncompared, key)
+		}
+	}
+	for _, row := range differing {
+		delete(uncompared, row.OrderID)
+	}
+	if len(uncompared) == 0 {
+		return nil, nil
+	}
+	var keys []string
+	var versions []int64
+	for key, version := range uncompared {
+		keys = append(keys, key)
+		versions = append(versions, version)
+	}
+	positions, err := db.Collect(ctx, tx, pgx.RowTo[int64], eventsAtVersionsSQL,
+		pgx.StrictNamedArgs{"keys": keys, "versions": versions, "types": p.Handler.Types()})
+	if err != nil {
+		return nil, err
+	}
+	wrong, err := p.rows.SkippedAt(ctx, tx, positions)
+	for _, row := range wrong {
+		skipped = append(skipped, DifferingRow{DiffRow: row.DiffRow, Position: row.Position, At: row.At})
+	}
+	return skipped, err
 }

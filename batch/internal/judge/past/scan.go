@@ -18,7 +18,7 @@ import (
 
 // isMostOfArchiveSQL goes by positions, which needs no count.
 const isMostOfArchiveSQL = `
-	select 2 * $1::numeric > max(posicao)::numeric - min(posicao) from evento_arquivado where` + logrange.HasSQL
+	select 2 * $1::numeric > max(posicao)::numeric - min(posicao) from` + logrange.View
 
 // scanRecord reads ledger and table in one pass each if the scope is most of the archive, because a look-up in an index
 // costs several times as much for each row.

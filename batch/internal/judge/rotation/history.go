@@ -62,7 +62,8 @@ const (
 		) with ordinality differing`
 	historySQL = `
 		with findings as materialized (
-			(select simulation.id, verdict.estado = 'aberta' as is_open, simulation.criado_em, verdict.adiante
+			(select simulation.id, verdict.estado = 'aberta' as is_open, simulation.criado_em,
+				coalesce(verdict.adiante, '{}') || coalesce(verdict.linhas_ignoradas, '{}') as versions
 			from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 			where simulation.manipulador = @handler and simulation.id <> @except and verdict.removida_em is null
 				and verdict.estado in ('aberta', 'reconhecida', 'em-ordem')
@@ -104,7 +105,7 @@ const (
 					and (@is_fold::boolean or (depois_versao < differing.version) is not true
 						or (antes, antes_estado) is not distinct from (differing.measure, differing.state))
 				union all
-				select true where (finding.adiante->>differing.key)::bigint = differing.version
+				select true where (finding.versions->>differing.key)::bigint = differing.version
 				offset 0) listed) reported
 		order by differing.ordinality`
 	rememberSQL = `

@@ -11,13 +11,16 @@ import (
 	"github.com/tidwall/gjson"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/replays/scopesql"
+	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/internal/support/roundtrip"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/failpoint"
+	"slices"
 )
 
 const (
@@ -107,13 +110,13 @@ const (
 			set_config('idle_in_transaction_session_timeout', '30min', true)`
 	beginLapSQL = `
 		insert into rodizio (manipulador, iniciada_em, posicao, linhas, estimada)
-		select @handler, clock_timestamp(), coalesce(max(posicao), 0), @rows, @is_estimate from evento_arquivado
+		select @handler, clock_timestamp(), coalesce(max(posicao), 0), @rows, @is_estimate from` + logrange.View + `
 		on conflict (manipulador) do update set comparadas = 0, diferentes = 0,
 			(iniciada_em, posicao, linhas, estimada)
 				= (excluded.iniciada_em, excluded.posicao, excluded.linhas, excluded.estimada)`
 	nextKeysSQL = `
 		select coalesce(array_agg(distinct pedido_id order by pedido_id), '{}'), count(*)
-		from (select pedido_id from evento_arquivado where pedido_id > $1 order by pedido_id limit $2) page`
+		from (select pedido_id from` + logrange.View + `where pedido_id > $1 order by pedido_id limit $2) page`
 	storeTurnSQL = `
 		update rodizio set chave = @key, gasto = @spent, vez_em = @now, comparadas = comparadas + @compared,
 			diferentes = diferentes + @unreported
@@ -236,12 +239,28 @@ func (t *nightTurn) comparePage(ctx context.Context, mostEvents int64) (endsLap 
 	if err != nil {
 		return false, err
 	}
+	if err := t.forgetRightRepairs(ctx, keys, differing); err != nil {
+		return false, err
+	}
 	t.AfterKey = &keys[len(keys)-1]
 	t.SpentEvents += events
 	if err := t.tx.QueryRow(ctx, nextKeysSQL, t.AfterKey, 1).Scan(nil, &events); err != nil {
 		return false, err
 	}
 	return events == 0, t.storeTurn(ctx, compared, unreported)
+}
+
+// forgetRightRepairs keeps a later fault in the row of a fold from being taken for the work of a repair file.
+func (t *nightTurn) forgetRightRepairs(ctx context.Context, keys []string, differing []past.DifferingRow) error {
+	if !t.comparer.Table.Folds() {
+		return nil
+	}
+	differs := map[string]bool{}
+	for _, row := range differing {
+		differs[row.OrderID] = true
+	}
+	right := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return differs[key] })
+	return repaired.ForgetKeys(ctx, t.tx, t.Handler, right, t.Now)
 }
 
 func (t *nightTurn) storeTurn(ctx context.Context, compared, unreported int64) error {

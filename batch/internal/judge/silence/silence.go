@@ -19,6 +19,7 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/effects/kinds"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/judge/lag"
 	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/rows/tablesql"
@@ -62,7 +63,7 @@ const (
 	// append old history to the archive.
 	laterEventsSQL = `
 		select * from (
-			select posicao, id, tipo, pedido_id, versao, ocorrido_em from evento_arquivado
+			select posicao, id, tipo, pedido_id, versao, ocorrido_em from` + logrange.View + `
 			where (ocorrido_em, posicao) > (coalesce(@event_at::timestamptz, '-infinity'), coalesce(@position::bigint, 0))
 				and ocorrido_em <= @until
 			order by ocorrido_em desc, posicao desc limit @most) newest

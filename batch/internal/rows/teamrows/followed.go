@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/rows/numbered"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/ledger"
@@ -67,7 +68,7 @@ var untouchedSQL = followedParameters.In(`
 // recentKeysSQL returns the keys of the newest events, as far as these have one of the types $1.
 const recentKeysSQL = `
 	select pedido_id
-	from (select posicao, pedido_id, tipo from evento_arquivado order by posicao desc limit 2000) newest
+	from (select posicao, pedido_id, tipo from` + logrange.View + `order by posicao desc limit 2000) newest
 	where tipo = any($1::text[]) group by pedido_id order by max(posicao) desc`
 
 // sampleSQL bounds the rows of those keys that are examined, because each costs a look into every apply.

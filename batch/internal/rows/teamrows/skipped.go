@@ -7,9 +7,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"maps"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
+	"slices"
+	"time"
 )
 
 // A handler is often mended by skipping events, such as test orders or duplicates. A row that such an event wrote last
@@ -106,4 +110,110 @@ func (r *Rows) eventsAtRowVersions(ctx context.Context, q db.Querier, events []p
 		}
 	}
 	return found, err
+}
+
+// SkippedRow is a result of [Rows.SkippedAt], with the event that the handler skips.
+type SkippedRow struct {
+	replay.DiffRow
+	Position int64
+	At       time.Time
+}
+
+// similarEventsSQL samples the events that may show whether some types give states: the newest of the log, and the
+// neighbours of the first given one.
+const similarEventsSQL = `
+	select posicao from (
+		(select posicao, tipo from` + logrange.View + `order by posicao desc limit 500)
+		union (select posicao, tipo from` + logrange.View + `where posicao < @first order by posicao desc limit 500)
+		union (select posicao, tipo from` + logrange.View + `where posicao > @first order by posicao limit 500)) near
+	where tipo in (select tipo from evento_arquivado where posicao = any(@positions::bigint[]))`
+
+// SkippedAt is [Rows.Skipped] for a comparison that has not read the events around those at some positions.
+func (r *Rows) SkippedAt(ctx context.Context, q db.Querier, positions []int64) (found []SkippedRow, err error) {
+	for page := range slices.Chunk(slices.Sorted(slices.Values(positions)), foldedAtOnce) {
+		stateless, err := r.statelessAt(ctx, q, page)
+		if err != nil {
+			return nil, err
+		}
+		if len(stateless) == 0 {
+			continue
+		}
+		withStates, err := r.sampleWithStates(ctx, q, page)
+		if err != nil {
+			return nil, err
+		}
+		wrong, err := r.Skipped(ctx, q, slices.Collect(maps.Values(stateless)), withStates)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range wrong {
+			found = append(found, SkippedRow{row, stateless[row.OrderID].Position, stateless[row.OrderID].At})
+		}
+	}
+	return found, nil
+}
+
+// eachResult visits the results of the events at some positions. For a fold, it returns their keys' threads.
+func (r *Rows) eachResult(ctx context.Context, q db.Querier, positions []int64, visit func(projection.Event)) (
+	threads []*projection.Thread, err error,
+) {
+	if !r.Events.Table.Folds() {
+		events, err := r.Events.ReadAt(ctx, q, positions)
+		for _, event := range events {
+			visit(event)
+		}
+		return nil, err
+	}
+	keys, err := db.Collect(ctx, q, pgx.RowTo[string],
+		`select distinct pedido_id from evento_arquivado where posicao = any($1::bigint[]) order by 1`, positions)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range keys {
+		threads = append(threads, projection.NewThread(key))
+	}
+	keep := func(_ context.Context, events []projection.Event) error {
+		for _, event := range events {
+			if slices.Contains(positions, event.Position) {
+				visit(event)
+			}
+		}
+		return nil
+	}
+	return threads, r.Events.NewFolder(replay.Scope{}, foldedAtOnce, keep).Fold(ctx, q, threads)
+}
+
+// sampleWithStates returns the positions of some events that give states, and have the types of some others.
+func (r *Rows) sampleWithStates(ctx context.Context, q db.Querier, others []int64) (withStates []int64, err error) {
+	similar, err := db.Collect(ctx, q, pgx.RowTo[int64], similarEventsSQL,
+		pgx.StrictNamedArgs{"first": others[0], "positions": others})
+	if err != nil {
+		return nil, fmt.Errorf("events like those that the handler skips: %w", err)
+	}
+	_, err = r.eachResult(ctx, q, similar, func(event projection.Event) {
+		if event.Leads() {
+			withStates = append(withStates, event.Position)
+		}
+	})
+	return withStates, err
+}
+
+// statelessAt returns, by key, those of some events that give no state. For a fold it leaves out the keys that have a
+// state, or whose state is unknown.
+func (r *Rows) statelessAt(ctx context.Context, q db.Querier, positions []int64) (map[string]projection.Event, error) {
+	stateless := map[string]projection.Event{}
+	threads, err := r.eachResult(ctx, q, positions, func(event projection.Event) {
+		if event.Fate == projection.Stateless {
+			stateless[event.Order] = event
+		}
+	})
+	for _, thread := range threads {
+		if _, isIncomplete := thread.Incomplete(); isIncomplete {
+			delete(stateless, thread.Order)
+		}
+	}
+	for _, final := range projection.Ended(threads) {
+		delete(stateless, final.Order)
+	}
+	return stateless, err
 }

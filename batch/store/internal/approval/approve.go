@@ -29,7 +29,10 @@ func (s Service) ApproveAs(ctx context.Context, a replay.Approval) (replay.Repla
 			return err
 		}
 		queued, err = s.replays.InsertNew(ctx, tx, request, apply)
-		return err
+		if err != nil {
+			return err
+		}
+		return s.releaseRepairedRows(ctx, tx, queued, a.Accepted)
 	})
 	if errors.Is(err, replay.ErrExists) {
 		return s.replays.InsertReplay(ctx, s.Pool, request, apply) // It returns an equal apply, and refuses another.

@@ -95,6 +95,9 @@ func (s Service) ApproveAgain(ctx context.Context, carry Carry) (run replay.Repl
 			return err
 		}
 		run, err = s.replays.InsertNew(ctx, tx, request, apply)
+		if err == nil {
+			err = s.releaseRepairedRows(ctx, tx, run, carry.Accepted)
+		}
 		return errors.Join(err, lifecycle.Notify(ctx, tx, request.ID))
 	})
 	return run, ended, err

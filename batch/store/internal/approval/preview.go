@@ -46,6 +46,9 @@ func (s Service) PreviewOf(ctx context.Context, approved replay.Approval) (repla
 	if err := s.warnOfStops(ctx, &preview); err != nil {
 		return preview, err
 	}
+	if err := s.warnOfForestalled(ctx, &preview); err != nil {
+		return preview, err
+	}
 	if err := s.warnOfSlips(ctx, &preview); err != nil {
 		return preview, err
 	}
@@ -83,6 +86,9 @@ func (s Service) outlineApproval(ctx context.Context, approved replay.Approval) 
 	}
 	if simulation.Summary != nil {
 		preview.Effects = maps.Clone(simulation.Summary.Effects)
+	}
+	if err := s.leaveRepairedRows(ctx, &preview, approved.Accepted); err != nil {
+		return preview, err
 	}
 	doubted, binds, err := s.readDoubt(ctx, simulation.ID)
 	preview.Doubted = binds

@@ -12,6 +12,8 @@ import (
 	"reprise.dev/reprise/batch/internal/judge/lag"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // This file warns an approver of rows that need a look. Each statement counts some rows of a replay's diff, apart from
@@ -117,6 +119,9 @@ func (s Service) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview
 	if err != nil || table == nil {
 		return nil, err
 	}
+	if err := s.warnOfRejects(ctx, preview, table); err != nil {
+		return nil, err
+	}
 	id := preview.Simulation.ID
 	leftOut := preview.LeftOut.Orders
 	warn := func(rows namedRows, warning func(int64, []string) message.Message) {
@@ -153,6 +158,21 @@ func (s Service) warnOfRows(ctx context.Context, preview *replay.ApprovalPreview
 		warn(rows, concern.warning)
 	}
 	return edited.Keys, nil
+}
+
+// warnOfRejects says beforehand why the apply of a fold will write no row.
+func (s Service) warnOfRejects(ctx context.Context, preview *replay.ApprovalPreview, table *state.Table) error {
+	if !table.Folds() {
+		return nil
+	}
+	var source string
+	err := s.Pool.QueryRow(ctx, "select "+archive.RejectingSourceSQL).Scan(&source)
+	if source != "" {
+		preview.Warnings = append(preview.Warnings, message.About(
+			message.Of(bilingual.New("no row will be written", "nenhuma linha será gravada")),
+			message.SourceRejectedAnyKey(source)))
+	}
+	return err
 }
 
 // advancedSQL finds the rows that move from one version to a later one, and the new rows whose event is lag.

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/replays/jobqueue"
 	"reprise.dev/reprise/batch/internal/replays/retention"
 	"reprise.dev/reprise/batch/replay"
@@ -115,14 +116,14 @@ const (
 				lidos = -1
 			where mudanca in (select numero from mudanca where manipulador = any(@handlers::text[])))
 		update mudanca set posicao = least(posicao, coalesce((
-			select max(posicao) from evento_arquivado where not posicao <@ @positions::text::int8multirange), 0))
+			select max(posicao) from` + logrange.View + ` where not posicao <@ @positions::text::int8multirange), 0))
 		where manipulador = any(@handlers) and substituida_em is null`
 	// Such a verdict may be about the events that stay, and would go with its simulation.
 	sharedFindingSQL = `
 		select simulation.id
 			from verificacao verdict join reprocessamento simulation on simulation.id = verdict.execucao_id
 		where verdict.vigiada and verdict.estado = 'aberta' and simulation.faixa && @positions::text::int8multirange
-			and exists (select from evento_arquivado event
+			and exists (select from` + logrange.View + `
 				where event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate
 					and not event.posicao <@ @positions::text::int8multirange)
 		order by 1 limit 1`

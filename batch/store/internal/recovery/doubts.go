@@ -28,7 +28,7 @@ const (
 	// one, only those beyond the archive are known to be unread.
 	unreadSQL = `
 		select (int8multirange(int8range(coalesce(progress.ultima_posicao,
-				(select max(posicao) from evento_arquivado where` + logrange.HasSQL + `)), null, '()'))
+				(select max(posicao) from` + logrange.View + `)), null, '()'))
 			+ coalesce((select range_agg(int8range(de, ate, '[]')) from ao_vivo_lacuna where execucao_id = @consumer),
 				'{}'))::text,
 			progress.ultima_posicao is not null

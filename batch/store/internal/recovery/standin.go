@@ -136,7 +136,7 @@ func isStandIn(h replay.Handler) bool {
 const untakenSQL = `
 	select coalesce(array_agg(distinct tipo) filter (where tipo <> all($1::text[])), '{}'),
 		exists (select from evento_arquivado where tipo = any($1::text[]))
-	from (select tipo from evento_arquivado where` + logrange.HasSQL + `order by posicao desc limit 10000) newest`
+	from (select tipo from` + logrange.View + `order by posicao desc limit 10000) newest`
 
 // untakenTypes returns the types of the newest events that none of some handlers takes. It refuses if they take no
 // event at all: a recovery would then doubt nothing, and seem to have found nothing.

@@ -1,0 +1,106 @@
+package config
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/effects/forestalled"
+	"reprise.dev/reprise/batch/internal/effects/kinds"
+	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/internal/rows/repaired"
+	"reprise.dev/reprise/batch/state"
+)
+
+// A repair file runs beside the handlers of the main configuration. These methods tell it where it meets them.
+
+func (c *Config) destinations() map[string]string {
+	byKind := map[string]string{}
+	for kind, effect := range c.Effects {
+		if contract, isConfigured := c.Providers[effect.Provider]; isConfigured {
+			contract.Name = effect.Provider
+			byKind[kind] = contract.Destination()
+		}
+	}
+	return byKind
+}
+
+// NoteDestinations tells the ledger where the effects of each kind go, so that it holds those which a repair has sent.
+func (c *Config) NoteDestinations(ctx context.Context, q db.Querier) error {
+	_, err := forestalled.NoteDestinations(ctx, q, c.destinations())
+	return err
+}
+
+// CheckAt returns a schedule that checks a kind of effect with some destination, and that kind. Both may be empty.
+func (c *Config) CheckAt(destination string) (schedule, kind string) {
+	destinations := c.destinations()
+	for _, s := range c.Schedules {
+		for _, name := range c.checked(s) {
+			for _, kind := range kinds.Of(c.Handlers()[name], c.Handlers(), c.Rules()) {
+				if destination != "" && destinations[kind] == destination {
+					return s.Name, kind
+				}
+			}
+		}
+	}
+	return "", ""
+}
+
+// HasState reports whether the configuration describes a handler with a table, or has a check of any.
+func (c *Config) HasState() bool {
+	for name, h := range c.Handlers() {
+		_, isDescribed := c.Described[name]
+		if h.State() != nil && (isDescribed || slices.ContainsFunc(c.Schedules, Schedule.checks)) {
+			return true
+		}
+	}
+	return false
+}
+
+// eachTable visits the table of each handler that has one. It goes on after an error.
+func (c *Config) eachTable(ctx context.Context, q db.Querier, visit func(handler string, table *state.Table) error) error {
+	var failures []error
+	for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
+		h := c.Handlers()[name]
+		if h.State() == nil {
+			continue
+		}
+		table, err := state.Read(ctx, q, h.Name(), *h.State())
+		if err == nil {
+			err = visit(h.Name(), table)
+		}
+		failures = append(failures, err)
+	}
+	return errors.Join(failures...)
+}
+
+// TablesWrittenBy returns, by handler, the tables that a statement may write, also through functions and triggers.
+func (c *Config) TablesWrittenBy(ctx context.Context, q db.Querier, text string) (map[string]string, error) {
+	parsed, err := statement.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	names, mayWriteAny, err := parsed.WrittenTables(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	written := map[string]string{}
+	return written, c.eachTable(ctx, q, func(handler string, table *state.Table) error {
+		if mayWriteAny || repaired.IsAmong(table, names) {
+			written[handler] = c.Handlers()[handler].State().Name
+		}
+		return nil
+	})
+}
+
+// CollectRepairedRows notes the rows of handlers' tables that repair files have written.
+func (c *Config) CollectRepairedRows(ctx context.Context, pool *pgxpool.Pool) error {
+	return c.eachTable(ctx, pool, func(handler string, table *state.Table) error {
+		return db.LongTx(ctx, pool, func(tx pgx.Tx) error { return repaired.Collect(ctx, tx, handler, table, nil) })
+	})
+}

@@ -1,0 +1,38 @@
+package check
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/internal/effects/forestalled"
+	"reprise.dev/reprise/batch/internal/rows/repaired"
+)
+
+// mostNamedKeys is how many rows a verdict names, so that its advice can be a command.
+const mostNamedKeys = 20
+
+// nameRepairs adds to a comparison which of its faults a repair file may explain.
+func (c *endedCheck) nameRepairs(ctx context.Context, tx pgx.Tx, now *checkComparison) error {
+	if !c.hasRepairFiles || !c.isComplete() {
+		return nil
+	}
+	if now.Missing+now.OtherValue+now.Unwanted > 0 {
+		effects, err := forestalled.InSimulation(ctx, tx, c.ID)
+		if err != nil {
+			return err
+		}
+		effects.Count = min(effects.Count, now.Missing+now.OtherValue+now.Unwanted)
+		now.Forestalled = effects.OrNil()
+	}
+	if c.table == nil {
+		return nil
+	}
+	rows, err := repaired.InSimulation(ctx, tx, c.Replay, c.table, mostNamedKeys)
+	rows.Count = min(rows.Count, now.Wrong+now.Absent)
+	now.Repaired = rows.OrNil()
+	if err == nil && c.isFirstJudgement() {
+		err = repaired.ForgetRightRows(ctx, tx, c.Replay)
+	}
+	return err
+}

@@ -1,0 +1,57 @@
+package send
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/schema"
+	"reprise.dev/reprise/schema/bilingual"
+)
+
+// sentUnderOwnSettingsSQL selects the effects that were computed by release 0.5.0 or an earlier one, and have had no
+// correction since. Those ran a handler's query under Reprise's own settings, and their schemas end before version 89.
+const sentUnderOwnSettingsSQL = `
+	select entry.chave, true from unnest(@keys::text[]) asked(key), reprise_migracao migration,
+		lateral (select * from efeito_aplicado where chave = asked.key offset 0) entry
+	where migration.version_id = 89 and entry.criado_em < migration.tstamp at time zone 'UTC' and not exists (
+		select from efeito_aplicado later
+		where later.evento_id = entry.evento_id and later.chave <> later.evento_id || ':' || later.tipo_efeito
+			and later.desfecho in ('aplicado', 'confirmado') and later.criado_em > migration.tstamp at time zone 'UTC')`
+
+// holdCorrectionsOfSettings bars the corrections that may follow only from the role's settings, such as another order
+// of dates in a text. A person who approves a simulation has seen them, so that apply sends them.
+func (s *Sender) holdCorrectionsOfSettings(ctx context.Context, work *chunkWork) error {
+	isCandidate := func(task effectTask) bool {
+		return task.correction != nil && task.outcome == outcomeUnsent && task.stage < stageAdmitted && !task.wasBegun()
+	}
+	isUnapproved := work.Mode == replay.Apply && work.Simulation == ""
+	if !isUnapproved || !slices.ContainsFunc(work.tasks, isCandidate) || work.Handler.Meaning()["query"] == "" {
+		return nil
+	}
+	var keys []string
+	for _, task := range work.tasks {
+		if isCandidate(task) {
+			keys = append(keys, task.correction.Of)
+		}
+	}
+	isOlder, err := db.Pairs[string, bool](ctx, s.Pool, sentUnderOwnSettingsSQL, pgx.StrictNamedArgs{"keys": keys})
+	if err != nil || len(isOlder) == 0 {
+		return err
+	}
+	differing, err := schema.DifferingSettings(ctx, s.Pool)
+	for i := range work.tasks {
+		if task := &work.tasks[i]; len(differing) > 0 && isCandidate(*task) && isOlder[task.correction.Of] {
+			task.bar(bilingual.Errorf(
+				"%s was computed before queries got the role's settings (%s), which may be all that differs; simulate, and "+
+					"approve the correction if it is wanted",
+				"%s foi calculado antes de as consultas receberem as definições do usuário (%s), que podem ser toda a "+
+					"diferença; simule, e aprove a correção se ela é desejada", task.correction.Of, strings.Join(differing, ", ")))
+		}
+	}
+	return err
+}

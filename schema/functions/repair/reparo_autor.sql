@@ -1,0 +1,20 @@
+-- Returns the repair file that has written a row which differs, or null. The arguments are those of a row in a diff, and
+-- p_comparada is the version of the event that gives the wanted state. A later event replaces what a repair wrote, but
+-- in a fold it builds on that. A column that somebody has changed again says nothing about the repair.
+create or replace function ESQUEMA.reparo_autor(p_manipulador text, p_chave text, p_dobra boolean, p_antes bigint,
+        p_antes_estado jsonb, p_antes_versao bigint, p_depois_estado jsonb, p_comparada bigint) returns text
+    language sql stable set search_path = pg_catalog, pg_temp as $$
+    select reparo from ESQUEMA.reparo_escrita escrita
+    where manipulador = p_manipulador and chave = p_chave
+        -- Nobody has chosen to take the repair back.
+        and not exists (select from ESQUEMA.reprocessamento r
+            where r.id = escrita.reescrita_por and r.estado <> 'cancelado' and r.revertido_em is null)
+        and (p_dobra or p_comparada <= versao)
+        and case when resumos is null then p_antes_versao is null
+            when p_dobra and p_antes_versao > versao then true
+            else exists (
+                select from jsonb_each(resumos) coluna
+                where coluna.value::bigint = hashtextextended(coalesce(p_antes_estado -> coluna.key, to_jsonb(p_antes))::text, 0)
+                    and (p_antes_estado is null or p_antes_estado -> coluna.key is distinct from p_depois_estado -> coluna.key))
+            end
+$$;
