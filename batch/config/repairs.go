@@ -13,18 +13,20 @@ import (
 	"reprise.dev/reprise/batch/internal/effects/forestalled"
 	"reprise.dev/reprise/batch/internal/effects/kinds"
 	"reprise.dev/reprise/batch/internal/effects/statement"
+	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/state"
+	"time"
 )
 
 // A repair file runs beside the handlers of the main configuration. These methods tell it where it meets them.
 
-func (c *Config) destinations() map[string]string {
-	byKind := map[string]string{}
+func (c *Config) destinations() map[string][]string {
+	byKind := map[string][]string{}
 	for kind, effect := range c.Effects {
 		if contract, isConfigured := c.Providers[effect.Provider]; isConfigured {
 			contract.Name = effect.Provider
-			byKind[kind] = contract.Destination()
+			byKind[kind] = contract.Destinations()
 		}
 	}
 	return byKind
@@ -36,19 +38,29 @@ func (c *Config) NoteDestinations(ctx context.Context, q db.Querier) error {
 	return err
 }
 
-// CheckAt returns a schedule that checks a kind of effect with some destination, and that kind. Both may be empty.
-func (c *Config) CheckAt(destination string) (schedule, kind string) {
-	destinations := c.destinations()
+// CheckAt returns a schedule that checks a kind of effect with one of some destinations, and that kind. Both may be
+// empty.
+func (c *Config) CheckAt(destinations []string) (schedule, kind string) {
+	ofKinds := c.destinations()
+	isShared := func(destination string) bool { return slices.Contains(destinations, destination) }
 	for _, s := range c.Schedules {
 		for _, name := range c.checked(s) {
 			for _, kind := range kinds.Of(c.Handlers()[name], c.Handlers(), c.Rules()) {
-				if destination != "" && destinations[kind] == destination {
+				if slices.ContainsFunc(ofKinds[kind], isShared) {
 					return s.Name, kind
 				}
 			}
 		}
 	}
 	return "", ""
+}
+
+// SentByReplays counts the steps of a kind in a plan that may repeat what a handler's replay has sent lately, and names
+// such a replay.
+func (c *Config) SentByReplays(ctx context.Context, pool *pgxpool.Pool, plan, step string, destinations []string) (
+	count int64, apply string, err error,
+) {
+	return forestalled.SentByReplays(ctx, pool, plan, step, destinations)
 }
 
 // HasState reports whether the configuration describes a handler with a table, or has a check of any.
@@ -102,5 +114,32 @@ func (c *Config) TablesWrittenBy(ctx context.Context, q db.Querier, text string)
 func (c *Config) CollectRepairedRows(ctx context.Context, pool *pgxpool.Pool) error {
 	return c.eachTable(ctx, pool, func(handler string, table *state.Table) error {
 		return db.LongTx(ctx, pool, func(tx pgx.Tx) error { return repaired.Collect(ctx, tx, handler, table, nil) })
+	})
+}
+
+// ForgetRightRows compares the rows that a repair has written with their events. Those that are right need nothing, and
+// a later fault in them is not the repair's.
+func (c *Config) ForgetRightRows(ctx context.Context, pool *pgxpool.Pool, repair string) error {
+	const keysAtOnce = 2000
+	return c.eachTable(ctx, pool, func(handler string, table *state.Table) error {
+		var began time.Time
+		if err := pool.QueryRow(ctx, `select clock_timestamp()`).Scan(&began); err != nil {
+			return err
+		}
+		written, err := repaired.KeysOf(ctx, pool, handler, repair)
+		if err != nil {
+			return err
+		}
+		comparer := past.Comparer{Pool: pool, Handler: c.Handlers()[handler], Table: table, Rules: c.Rules()}
+		for keys := range slices.Chunk(written, keysAtOnce) {
+			right, err := comparer.RightRows(ctx, keys)
+			if err == nil {
+				err = db.InTx(ctx, pool, func(tx pgx.Tx) error { return repaired.ForgetKeys(ctx, tx, handler, right, began) })
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 }

@@ -4,7 +4,12 @@ import (
 	"encoding/json"
 	"time"
 
+	"context"
+	"reprise.dev/reprise/batch/internal/rows/repaired"
+	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
+	"reprise.dev/reprise/batch/state"
+	"reprise.dev/reprise/schema/bilingual"
 )
 
 // author finds the replay that wrote a state, or whose revert restored it: the last one.
@@ -34,4 +39,21 @@ func (run Run) is(s *State, version, value *int64, values json.RawMessage) bool 
 	}
 	var columns map[string]int64
 	return value != nil && json.Unmarshal(s.Values, &columns) == nil && columns[run.Shape.Measure.Column] == *value
+}
+
+// nameRepair says what a repair file has done to a row. A state without values stands for a missing row.
+func (r *reader) nameRepair(ctx context.Context, table *state.Table, s *State) error {
+	write, err := repaired.LastWrite(ctx, r.tx, s.Handler, state.Stored{Key: r.ID, Version: s.Version, Image: s.Values})
+	switch {
+	case write.Repair == "" || s.By != "":
+	case write.Stands:
+		s.Repair = write.Repair
+	case write.IsDeletion && s.Values == nil:
+		r.deleted = append(r.deleted, message.Of(bilingual.Errorf("repair %s has deleted its row in %s",
+			"o reparo %s apagou a linha dele em %s", write.Repair, table.Name)))
+	case s.Values != nil && (table.Folds() || write.Version == s.Version):
+		r.deleted = append(r.deleted, message.Of(bilingual.Errorf("repair %s wrote its row at version %d, and it has changed since",
+			"o reparo %s gravou a linha dele na versão %d, e ela mudou depois", write.Repair, write.Version)))
+	}
+	return err
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"reprise.dev/reprise/batch/db"
-	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
@@ -114,6 +113,9 @@ func (r *reader) states(ctx context.Context) error {
 			return err
 		}
 		if len(found) == 0 {
+			if err := r.nameRepair(ctx, t, &State{Handler: name}); err != nil {
+				return err
+			}
 			tombstones, err := db.Pairs[string, int64](ctx, r.tx, t.Versions, []string{r.ID})
 			if err != nil {
 				return err
@@ -133,12 +135,8 @@ func (r *reader) states(ctx context.Context) error {
 				}
 			}
 			r.author(&s)
-			repair, at, err := repaired.LastWriter(ctx, r.tx, name, state.Stored{Key: r.ID, Version: s.Version, Image: s.Values})
-			if err != nil {
+			if err := r.nameRepair(ctx, t, &s); err != nil {
 				return err
-			}
-			if repair != "" && s.By == "" {
-				s.Repair, s.At = repair, &at
 			}
 			r.States = append(r.States, s)
 		}

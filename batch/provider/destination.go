@@ -4,30 +4,40 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"reprise.dev/reprise/batch/slips"
 )
 
-// Destination is a digest of where the provider's requests go. It is equal for a step and a handler's kind that have
-// the same URL, command or named provider. It is empty for a step whose statement or transport is its own.
-func (c Config) Destination() string {
-	place := strings.Join(c.Command, "\x00")
+// constantPath finds the path that a request program appends to the URL, up to its first computed part.
+var constantPath = regexp.MustCompile(`\bpath"?\s*:\s*"([^"\\?]*)`)
+
+// Destinations are digests of where the provider's requests go. A step and a handler's kind share one if they have the
+// same URL, command or named provider. A step whose statement or transport is its own has none.
+func (c Config) Destinations() (digests []string) {
+	var places []string
 	switch address, err := url.Parse(c.URL); {
 	case c.URL != "" && err == nil && address.Host != "":
-		place = strings.ToLower(address.Host) + strings.TrimRight(address.Path, "/")
+		base := strings.ToLower(address.Host) + strings.TrimRight(address.Path, "/")
+		places = append(places, base)
+		if path := constantPath.FindStringSubmatch(c.Request); path != nil && strings.Trim(path[1], "/") != "" {
+			places = append(places, base+"/"+strings.Trim(path[1], "/"))
+		}
 	case c.URL != "":
-		place = c.URL
-	case place != "":
+		places = append(places, c.URL)
+	case len(c.Command) > 0:
+		places = append(places, strings.Join(c.Command, "\x00"))
 	case c.Step == nil:
-		place = "provider " + c.Name
+		places = append(places, "provider "+c.Name)
 	case c.Step.Provider != "":
-		place = "provider " + c.Step.Provider
-	default:
-		return ""
+		places = append(places, "provider "+c.Step.Provider)
 	}
-	sum := sha256.Sum256([]byte(place))
-	return fmt.Sprintf("%x", sum[:8])
+	for _, place := range places {
+		sum := sha256.Sum256([]byte(place))
+		digests = append(digests, fmt.Sprintf("%x", sum[:8]))
+	}
+	return digests
 }
 
 // OfStep returns nil unless the provider serves a step of a repair file.

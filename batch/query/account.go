@@ -55,6 +55,13 @@ func countWritten(ctx context.Context, q db.Querier, id string, c *replay.Counte
 const failuresOfCodeSQL = `
 	select count(*) from reprocessamento_falha where execucao_id = $1 and motivo_msg->>'codigo' = $2::text`
 
+// erasedFailuresSQL counts the erased events among the failures of a fold. The apply lacks nothing for them, because
+// nobody can or should repair an erased key.
+const erasedFailuresSQL = `
+	select count(*) from reprocessamento_falha failure,
+		lateral (select * from evento_arquivado where posicao = failure.posicao offset 0) event
+	where failure.execucao_id = $1 and event.payload = expurgo_marca() and event.metadados_origem ? 'apagado'`
+
 // Summarize sums up a replay and lists what is missing. whole: no position is missing, as an earlier check found.
 func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (replay.Summary, error) {
 	parts, err := Partitions(ctx, tx, r.ID)
@@ -98,7 +105,13 @@ func Summarize(ctx context.Context, tx pgx.Tx, r replay.Replay, whole bool) (rep
 			sum.Missing = append(sum.Missing, lack(n))
 		}
 	}
-	say(sum.Poison, message.Poison)
+	var erased int64
+	if sum.Poison > 0 && r.Mode == replay.Apply {
+		if err := tx.QueryRow(ctx, erasedFailuresSQL, r.ID).Scan(&erased); err != nil {
+			return sum, fmt.Errorf("summary of %s: %w", r.ID, err)
+		}
+	}
+	say(sum.Poison-erased, message.Poison)
 	if r.Simulation != "" {
 		var astray int64
 		code := string(message.RowAstray("").Code())

@@ -25,7 +25,7 @@ func ForVerdict(v replay.Verdict) Ways {
 func keepRepairedRows(v replay.Verdict) Way {
 	rows := v.Left.Repaired
 	way := declareVerdictRight(v)
-	what := say("keep the rows as repair %s has written them", "mantenha as linhas como o reparo %s as gravou",
+	what := say("keep the rows as written by repair %s", "mantenha as linhas como o reparo %s as gravou",
 		strings.Join(rows.Repairs, ", "))
 	switch {
 	case rows.Count == v.Left.Count() && !rows.HasDeleted && way.Action == Keep:
@@ -57,7 +57,7 @@ func repairBesideFile(v replay.Verdict) Way {
 		way.What = say("approve the repair of the other faults", "aprove o reparo das outras falhas")
 	default:
 		way.Action = "" // The dashboard's approval would leave these rows alone, and so do nothing.
-		way.What = say("take back what repair %s has written", "desfaça o que o reparo %s gravou",
+		way.What = say("take back the rows of repair %s", "desfaça o que o reparo %s gravou",
 			strings.Join(v.Left.Repaired.Repairs, ", "))
 		way.Command += " --accept " + replay.AcceptRepair
 	}
@@ -77,6 +77,10 @@ func repairVerdict(v replay.Verdict) Way {
 	case v.Outdated:
 		way.What = say("it is checked again once no deploy is undecided, and the consumer has caught up",
 			"é verificado de novo quando não houver implantação por decidir, e o consumidor estiver em dia")
+	case v.Omits != nil && v.Omits.Rejecting != "":
+		way.What = say("retry or dismiss the rejected messages; the day is then checked again",
+			"tente de novo ou dispense as mensagens rejeitadas; o dia é então verificado de novo")
+		way.Command = "reprise source rejects " + shellword.Quote(v.Omits.Rejecting)
 	case left.Unfinished && v.IsOfRotation():
 		way.What = say("the next night checks these rows again", "a próxima noite verifica estas linhas de novo")
 	case left.Unfinished:

@@ -31,8 +31,8 @@ func (o OfRepairs) OrNil() *OfRepairs {
 // AsRows describes rows that differ because a repair has written them.
 func (o OfRepairs) AsRows() message.Message {
 	return message.Of(bilingual.Errorf(
-		"rows that are as repair %s has written them: %d. An apply leaves them alone, unless it is approved with --accept repair",
-		"linhas que estão como o reparo %s as gravou: %d. Uma aplicação não as toca, a menos que seja aprovada com --accept repair",
+		"rows that are as written by repair %s: %d. An apply leaves them alone, unless it is approved with --accept repair",
+		"linhas que estão como gravadas pelo reparo %s: %d. Uma aplicação não as toca, a menos que seja aprovada com --accept repair",
 		strings.Join(o.Repairs, ", "), o.Count))
 }
 

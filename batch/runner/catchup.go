@@ -30,6 +30,11 @@ type catchingUp struct {
 }
 
 func (r *Runner) catchUpToPlan(ctx context.Context) error {
+	for _, rule := range r.store.Rules() {
+		if rule.IsStep { // The rows of a repair file come from no source.
+			return nil
+		}
+	}
 	now, err := r.store.Now(ctx)
 	if err != nil {
 		return err

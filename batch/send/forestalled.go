@@ -7,73 +7,95 @@ import (
 	"reprise.dev/reprise/batch/internal/effects/forestalled"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/slips"
+	"sync"
 )
 
 // sharedProvider is a [Provider] that a handler and a repair file may both use.
 type sharedProvider interface {
-	Destination() string
+	Destinations() []string
 	OfStep() *slips.Step
 }
 
 // sampledContents is how many wanted effects of a kind help to tell which values most of them share.
 const sampledContents = 200
 
+// destinationNotes is what a sender has told the ledger for its present run.
+type destinationNotes struct {
+	sync.Mutex
+	run string
+	// samples has wanted effects of each kind whose destination a repair file has used.
+	samples map[string]*forestalled.Contents
+}
+
 // noteDestinations tells the ledger where this host's kinds go, once for each run. If a repair file has sent something
-// there, the ledger also gets some of the chunk's contents, because it may have no earlier effect to go by.
+// there, the ledger also gets the first contents of the run, because it may have no earlier effect to go by.
 func (s *Sender) noteDestinations(ctx context.Context, work *chunkWork) error {
-	noted := work.Execution + work.CreatedAt.String()
-	if len(work.tasks) == 0 || s.notedRun.Load() == noted {
+	if len(work.tasks) == 0 {
 		return nil
 	}
-	byKind := map[string]string{}
+	notes := &s.destinationNotes
+	notes.Lock()
+	defer notes.Unlock()
+	if run := work.Execution + work.CreatedAt.String(); notes.run != run {
+		sharedKinds, err := forestalled.NoteDestinations(ctx, s.Pool, s.destinationsByKind())
+		if err != nil {
+			return err
+		}
+		notes.run = run
+		notes.samples = map[string]*forestalled.Contents{}
+		for _, kind := range sharedKinds {
+			notes.samples[kind] = &forestalled.Contents{}
+		}
+	}
+	for kind, sample := range notes.samples {
+		before := len(sample.Keys)
+		for i := 0; i < len(work.tasks) && len(sample.Keys) < sampledContents; i++ {
+			if effect := work.tasks[i].effect; effect.Kind == kind && effect.Content != nil && effect.Validate() == nil {
+				sample.Add(work.eventOf(&work.tasks[i]).Order, effect.Content)
+			}
+		}
+		if len(sample.Keys) == before {
+			continue
+		}
+		if err := forestalled.NoteCommonValues(ctx, s.Pool, kind, *sample); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Sender) destinationsByKind() map[string][]string {
+	byKind := map[string][]string{}
 	for kind, rule := range s.Rules {
 		provider, isShared := s.Providers[rule.Provider].(sharedProvider)
 		if isShared && !rule.IsStep && rule.StoredAs == "" {
-			byKind[kind] = provider.Destination()
+			byKind[kind] = provider.Destinations()
 		}
 	}
-	sharedKinds, err := forestalled.NoteDestinations(ctx, s.Pool, byKind)
-	for i := 0; err == nil && i < len(sharedKinds); i++ {
-		var wanted forestalled.Contents
-		for j := 0; j < len(work.tasks) && len(wanted.Keys) < sampledContents; j++ {
-			task := &work.tasks[j]
-			if task.effect.Kind == sharedKinds[i] && task.effect.Content != nil && task.effect.Validate() == nil {
-				wanted.Add(work.eventOf(task).Order, task.effect.Content)
-			}
-		}
-		err = forestalled.NoteCommonValues(ctx, s.Pool, sharedKinds[i], wanted)
-	}
-	if err == nil {
-		s.notedRun.Store(noted)
-	}
-	return err
+	return byKind
 }
 
 // noteRequests records the addresses and ids of the steps that are about to leave.
 func (s *Sender) noteRequests(ctx context.Context, work *chunkWork, ready []*effectTask) error {
-	byDestination := map[string]*forestalled.Contents{}
-	destinations := map[string]string{}
+	byProvider := map[string][]*effectTask{}
 	for _, task := range ready {
-		provider, isShared := s.Providers[task.rule.Provider].(sharedProvider)
-		if !task.rule.IsStep || !isShared {
-			continue
+		if task.rule.IsStep {
+			byProvider[task.rule.Provider] = append(byProvider[task.rule.Provider], task)
 		}
-		destination, isKnown := destinations[task.rule.Provider]
-		if !isKnown {
-			destination = provider.Destination()
-			destinations[task.rule.Provider] = destination
-		}
-		if destination == "" {
-			continue
-		}
-		if byDestination[destination] == nil {
-			byDestination[destination] = &forestalled.Contents{}
-		}
-		byDestination[destination].Add(task.effect.Key(), task.effect.Content)
 	}
-	for destination, steps := range byDestination {
-		if err := forestalled.NoteRequests(ctx, s.Pool, destination, work.CreatedAt, *steps); err != nil {
-			return err
+	for name, tasks := range byProvider {
+		provider, isShared := s.Providers[name].(sharedProvider)
+		if !isShared {
+			continue
+		}
+		for _, destination := range provider.Destinations() {
+			var steps forestalled.Contents
+			for _, task := range tasks {
+				steps.Add(task.effect.Key(), task.effect.Content)
+			}
+			if err := forestalled.NoteRequests(ctx, s.Pool, destination, work.CreatedAt, steps); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

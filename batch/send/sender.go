@@ -56,8 +56,7 @@ type Sender struct {
 	readsContentsEagerly atomic.Bool
 	keyHistories         keyHistoryCache
 
-	// notedRun identifies the last run for which the ledger was told where the kinds go.
-	notedRun atomic.Value
+	destinationNotes destinationNotes
 
 	// closures remembers why calls are not possible. It maps the name of a closed provider, or a [stoppedKind], to the
 	// latest [providerClosure].

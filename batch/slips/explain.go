@@ -75,6 +75,9 @@ var explanations = map[Name]error{
 	CheckedProvider: bilingual.New(
 		"a step goes where a checked effect goes; to send lost ones, repair the check of their day instead",
 		"um passo vai para onde vai um efeito verificado; para enviar os perdidos, repare a verificação do dia deles"),
+	SentByReplay: bilingual.New(
+		"a handler's replay has lately sent something to the same addresses or ids",
+		"um replay de um manipulador enviou há pouco algo para os mesmos endereços ou ids"),
 	OtherRepair: bilingual.New(
 		"another repair may have done the same work", "outro reparo pode ter feito o mesmo trabalho"),
 }

@@ -51,6 +51,7 @@ const (
 	ConvertedValue Name = "doubt:converted-value"
 
 	CheckedProvider Name = "doubt:checked-provider"
+	SentByReplay    Name = "doubt:sent-by-replay"
 )
 
 // Acceptable returns the names that a person can accept. A missing member is not one, because a default says it better.

@@ -45,3 +45,11 @@ func (t *Table) IsPresent(row string) string {
 	}
 	return t.mark.isUnmarked(row)
 }
+
+// KeyParts returns the names of the key's columns, and what stands between their values in the key of an event.
+func (t *Table) KeyParts() (columns []string, separator string) {
+	for _, column := range t.keyColumns() {
+		columns = append(columns, column.Name)
+	}
+	return columns, t.keySeparator()
+}

@@ -35,6 +35,7 @@ func (r *reader) checks(ctx context.Context) (err error) {
 		switch {
 		case v.Removed:
 		case v.Open() && v.Left.Unfinished && r.needsFor(v.Replay): // that finding has the reason
+		case v.Open() && r.isUnderRejects(v):
 		case v.Under != "" && deploys.take(v, r.Needs), carried.take(v, r.Needs):
 		case v.Open():
 			if open++; open <= mostChecks {
@@ -74,6 +75,19 @@ func (r *reader) omissions() {
 			})
 		}
 	}
+}
+
+// isUnderRejects names a check in the finding of the source whose rejects keep it from judging a fold.
+func (r *reader) isUnderRejects(v replay.Verdict) bool {
+	if v.Omits == nil || v.Omits.Rejecting == "" {
+		return false
+	}
+	at := slices.IndexFunc(r.Needs, func(f Finding) bool { return f.Kind == Source })
+	if at >= 0 {
+		r.Needs[at].Details = append(r.Needs[at].Details, inBothLanguages(
+			"%s cannot judge a fold until the rejects are settled", "%s não julga uma dobra até que as rejeições se resolvam", v.Replay))
+	}
+	return at >= 0
 }
 
 func (r *reader) needsFor(id string) bool {

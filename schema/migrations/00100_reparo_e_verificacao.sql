@@ -314,6 +314,8 @@ create or replace function ESQUEMA.reparo_antecipou(p_evento text, p_tipo text, 
 declare
     alvo record;
     valores bigint[];
+    palavras bigint[];
+    finais bigint[];
     passo text;
 begin
     for alvo in
@@ -322,13 +324,16 @@ begin
         where d.tipo_efeito = p_tipo and e.id = p_evento
             and exists (select from ESQUEMA.reparo_valor v where v.destino = d.destino offset 0)
     loop
-        valores := array(select valor from ESQUEMA.reparo_valores(p_conteudo) where valor <> all(alvo.comuns));
-        valores := valores || array(select valor from ESQUEMA.reparo_valores(case when valores = '{}'
-            then jsonb_build_array(alvo.pedido_id, p_evento, substring(alvo.pedido_id from '[^-_/:]+$'))
-            else to_jsonb(alvo.pedido_id) end));
+        select array_agg(valor) filter (where not palavra), array_agg(valor) filter (where palavra) into valores, palavras
+        from ESQUEMA.reparo_valores(p_conteudo) where valor <> all(alvo.comuns);
+        valores := coalesce(valores, palavras || array(select valor from ESQUEMA.reparo_valores(to_jsonb(p_evento))))
+            || array(select valor from ESQUEMA.reparo_valores(to_jsonb(alvo.pedido_id)));
+        -- The row of "order-18" has the id 18, but so do rows of other tables. Two addresses tell them apart.
+        finais := array(select valor from ESQUEMA.reparo_valores(to_jsonb(substring(alvo.pedido_id from '[^-_/:]+$'))));
         select v.chave into passo
         from ESQUEMA.reparo_valor v, lateral (select * from ESQUEMA.efeito_aplicado where chave = v.chave offset 0) f
-        where v.destino = alvo.destino and v.valor = any(valores) and v.planejado_em >= alvo.ocorrido_em
+        where v.destino = alvo.destino and v.valor = any(valores || finais) and v.planejado_em >= alvo.ocorrido_em
+            and (v.valor = any(valores) or (f.conteudo::text ~ '@' and p_conteudo::text ~ '@') is not true)
             and (f.desfecho in ('aplicado', 'confirmado') or f.estado = 'incerto'
                 or (f.estado = 'reservado' and (not f.livre or f.pode_ter_saido)))
         limit 1;
@@ -352,7 +357,9 @@ create or replace function ESQUEMA.reparo_autor(p_manipulador text, p_chave text
             when p_dobra and p_antes_versao > versao then true
             else exists (
                 select from jsonb_each(resumos) coluna
-                where coluna.value::bigint = hashtextextended(coalesce(p_antes_estado -> coluna.key, to_jsonb(p_antes))::text, 0)
+                where (coluna.value::bigint = hashtextextended(coalesce(p_antes_estado -> coluna.key, to_jsonb(p_antes))::text, 0)
+                        -- A list may still have the repair's child row beside one that was edited.
+                        or jsonb_typeof(p_antes_estado -> coluna.key) = 'array')
                     and (p_antes_estado is null or p_antes_estado -> coluna.key is distinct from p_depois_estado -> coluna.key))
             end
 $$;
@@ -395,19 +402,23 @@ create or replace function ESQUEMA.reparo_valores(p_conteudo jsonb) returns tabl
             union all
             select nome, value from jsonb_array_elements(case when jsonb_typeof(dado) = 'array' then dado end)) filho
     ), folha as (
-        select lower(regexp_replace(nome, '([a-z])([A-Z])', '\1_\2', 'g')) as nome, lower(btrim(dado #>> '{}')) as texto
+        select '_' || lower(regexp_replace(nome, '([a-z])([A-Z])', '\1_\2', 'g')) || '_' as nome,
+            lower(btrim(dado #>> '{}')) as texto
         from membro where jsonb_typeof(dado) in ('string', 'number'))
-    select distinct hashtextextended(case
+    select hashtextextended(case
             -- An address may have a name around it, and a telephone number its punctuation.
             when texto ~ '<[^<>]+@[^<>]+>$' then substring(texto from '<([^<>]+)>$')
             when texto ~ '^\+?[0-9 ().-]{9,}$' then regexp_replace(texto, '[^0-9]', '', 'g')
             else texto end, 0),
-        texto !~ '[0-9@]'
+        bool_and(texto !~ '@|^[^ ]*[0-9][^ ]*$|^\+?[0-9 ().-]+$' and nome !~ ('^__$|_(account|cliente|conta|customer|'
+            'destinatario|ids?|key|login|order|para|pedido|recipient|ref|seller|to|user|usuario|vendedor)_'))
     from folha
     where texto <> '' and texto !~ '^-?[0-9]+\.[0-9]+$' and texto !~ '^[0-9]{4}-[0-9]{2}-[0-9]{2}([t ]|$)'
-        and not (texto ~ '^-?[0-9]+$' and nome !~ '(^|_)ids?($|_)' and nome ~ ('(^|_)(amount|balance|cents|centavos|'
-            'comissao|commission|count|days|dias|discount|fee|percent|points|pontos|preco|price|qty|quantidade|quantity|'
-            'rate|saldo|sum|tax|total|valor|versao|version)($|_)'))
+        and nome !~ '^_(currency|from|lang|language|locale|modelo|moeda|remetente|reply_to|sender|template|template_id)_$'
+        and not (texto ~ '^-?[0-9]+$' and nome !~ '_ids?_' and nome ~ ('_(amount|balance|cents|centavos|comissao|'
+            'commission|count|days|dias|discount|fee|percent|points|pontos|preco|price|qty|quantidade|quantity|rate|'
+            'saldo|sum|tax|total|valor|versao|version)_'))
+    group by 1
 $$;
 
 reset check_function_bodies;

@@ -6,25 +6,24 @@ import (
 	"slices"
 
 	"reprise.dev/reprise/batch/slips"
+	"reprise.dev/reprise/cmd/internal/repairfile"
 	"reprise.dev/reprise/tui/text"
 )
 
 // warnOfChecks says where a plan meets the handlers of the main configuration.
 func (p *listPass) warnOfChecks(ctx context.Context) error {
 	main := p.run.file.Main()
+	if err := main.NoteDestinations(ctx, p.session.Pool); err != nil {
+		return err
+	}
 	tables := map[string]string{}
 	for _, count := range p.tally.Steps {
 		step := count.Step
 		if count.Work() == 0 {
 			continue
 		}
-		if schedule, kind := main.CheckAt(step.Provider.Destination()); kind != "" && !step.IsUndo() {
-			p.doubt(slips.CheckedProvider, text.Text{
-				`step %s goes where the checked effect %s goes. If it makes up for lost ones, "reprise repair %s-DAY" is ` +
-					"simpler. After this file, a missing one with the same address or id goes to review",
-				`o passo %s vai para onde vai o efeito verificado %s. Se ele repõe os perdidos, "reprise repair %s-DIA" é ` +
-					"mais simples. Depois deste arquivo, um que falte com o mesmo endereço ou id vai para revisão",
-			}, step.Name, kind, schedule)
+		if err := p.doubtCheckedProvider(ctx, step); err != nil {
+			return err
 		}
 		if step.IsStatement() && main.HasState() {
 			written, err := main.TablesWrittenBy(ctx, p.session.Pool, step.Provider.Statement)
@@ -42,17 +41,50 @@ func (p *listPass) warnOfChecks(ctx context.Context) error {
 				`replay a regrava sem que peçam; "reprise override add CHAVE" a mantém de vez`,
 		}, handler, tables[handler])
 	}
-	return main.NoteDestinations(ctx, p.session.Pool)
+	return nil
 }
 
-// collectWrittenRows makes up for the scans that an apply has left out at its end.
+func (p *listPass) doubtCheckedProvider(ctx context.Context, step *repairfile.Step) error {
+	main := p.run.file.Main()
+	schedule, kind := main.CheckAt(step.Provider.Destinations())
+	if kind == "" || step.IsUndo() {
+		return nil
+	}
+	p.doubt(slips.CheckedProvider, text.Text{
+		`step %s goes where the checked effect %s goes. If it makes up for lost ones, "reprise repair %s-DAY" is simpler. ` +
+			"After this file, a missing one with the same address or id goes to review, provided that its event is " +
+			`archived: if your consumer lags, run "reprise source pull" first`,
+		`o passo %s vai para onde vai o efeito verificado %s. Se ele repõe os perdidos, "reprise repair %s-DIA" é mais simples. ` +
+			"Depois deste arquivo, um que falte com o mesmo endereço ou id vai para revisão, desde que o evento esteja " +
+			`arquivado: se o seu consumidor está atrasado, execute antes "reprise source pull"`,
+	}, step.Name, kind, schedule)
+	repeats, apply, err := main.SentByReplays(ctx, p.session.Pool, p.simulation.ID, step.Kind, step.Provider.Destinations())
+	if repeats > 0 {
+		p.doubt(slips.SentByReplay, text.Text{
+			"%s {row|rows} of step %s {has|have} the address or id of an effect that a replay has sent there in the last " +
+				`30 days, and may get it twice; see "reprise effects --replay %s"`,
+			"%s {linha|linhas} do passo %s {tem|têm} o endereço ou id de um efeito que um replay enviou para lá nos últimos " +
+				`30 dias, e {pode|podem} recebê-lo duas vezes; veja "reprise effects --replay %s"`,
+		}, repeats, step.Name, apply)
+	}
+	return err
+}
+
+// collectWrittenRows makes up for the scans that an apply has left out at its end, and forgets the rows that are right.
+// The next check does both too, so a failure here only warns.
 func (r *fileRun) collectWrittenRows(ctx context.Context) {
-	if main := r.file.Main(); main.HasState() && len(r.file.Statements()) > 0 {
-		if err := main.CollectRepairedRows(ctx, r.session.Pool); err != nil && ctx.Err() == nil {
-			r.session.Warn(text.Text{
-				"the rows that this repair wrote are noted only by the next check: %s",
-				"as linhas que este reparo gravou só são anotadas pela próxima verificação: %s",
-			}, err)
-		}
+	main := r.file.Main()
+	if !main.HasState() || len(r.file.Statements()) == 0 {
+		return
+	}
+	err := main.CollectRepairedRows(ctx, r.session.Pool)
+	if err == nil {
+		err = main.ForgetRightRows(ctx, r.session.Pool, r.file.Name)
+	}
+	if err != nil && ctx.Err() == nil {
+		r.session.Warn(text.Text{
+			"the rows that this repair wrote are compared only by the next check: %s",
+			"as linhas que este reparo gravou só são comparadas pela próxima verificação: %s",
+		}, err)
 	}
 }

@@ -80,6 +80,7 @@ func Run(ctx context.Context, a *app.App, shared repairsession.Options, options 
 	if err := r.readFile(shared.Finding); err != nil {
 		return err
 	}
+	defer r.file.Main().Close()
 	if options.Export != "" {
 		return r.exportRows(ctx)
 	}

@@ -27,6 +27,9 @@ type event struct {
 	meant    values
 	declared values
 
+	// isMailedByRepair says that a repair file has sent the mail, of which the ledger knows nothing under this event.
+	isMailedByRepair bool
+
 	rowIsKept bool // a decision has stored the key's row as this event left it
 }
 

@@ -74,6 +74,7 @@ type month struct {
 	queuedDays  map[int]bool // the days that the next pass checks
 	newDeploy   bool         // the next pass compares the code with the past
 	deployCount int
+	repairCount int // the repair files that have run
 
 	sourceWasReset     bool
 	erasedDuringChange bool // a key was erased while a deploy had an open finding

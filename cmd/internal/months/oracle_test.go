@@ -42,6 +42,10 @@ func (m *month) queueCheck(daysAgo int) {
 func (m *month) pass() {
 	m.runExpecting(doneOrPartial, "run", "--once")
 	m.requireTrueDeeds()
+	for m.reviewForestalled() {
+		m.runExpecting(doneOrPartial, "run", "--once")
+		m.requireTrueDeeds()
+	}
 	changeWasOpen := m.lastStatus.has("change")
 	m.readStatus()
 	if m.lastStatus.has("change") && m.changeWasClosed && !m.newDeploy {
@@ -242,7 +246,7 @@ func (m *month) requireTrueMessage(d delivery) {
 	}
 	right := m.rightResults()[e]
 	for name, value := range m.parseContent(kind, d.body) {
-		if e.told[name] != nil {
+		if e.told[name] != nil || (kind == "mail" && e.isMailedByRepair) {
 			m.fail("message sent twice", "%s", d.effectKey)
 		}
 		if value != right[name] {

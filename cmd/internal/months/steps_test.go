@@ -37,6 +37,10 @@ var steps = []step{
 	{"a bug meets a row of version 0", 1, (*month).isCalm, (*month).bugMeetsUnversionedRow},
 	{"goodwill is only in a message", 1, (*month).isCalm, (*month).goodwillInMessage},
 
+	{"a repair file gives goodwill", 3, (*month).isCalm, (*month).repairFileGivesGoodwill},
+	{"a repair file mends a row", 2, (*month).isCalm, (*month).repairFileMendsRow},
+	{"a repair file sends a lost mail", 3, (*month).isCalm, (*month).repairFileSendsMail},
+
 	{"a harmless deploy", 3, always, (*month).deployHarmless},
 	{"a bug is deployed", 3, withRightCode, (*month).deployBug},
 	{"a type is lost", 1, withRightCode, (*month).deployLostType},

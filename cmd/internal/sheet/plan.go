@@ -86,7 +86,7 @@ func (s Sheet) Planned(p replay.ApprovalPreview, limit text.Text) {
 		s.Fact(text.LabelOldest, text.OldestOfKind, k.Kind, k.Oldest, s.AgeInWords(k.Age))
 	}
 	if keys := p.LeftOut.Orders; len(keys) > 0 {
-		s.Fact(text.LabelLeftOut, text.LeftOutOrders, strings.Join(keys, ", "))
+		s.Fact(text.LabelLeftOut, text.LeftOutOrders, firstKeys(keys))
 	}
 	if kinds := p.LeftOut.Kinds; len(kinds) > 0 {
 		s.Fact(text.LabelLeftOut, text.LeftOutKinds, strings.Join(kinds, ", "))

@@ -241,3 +241,9 @@ func (s Sheet) Answered(provider string, r verify.ProviderReport) {
 		})
 	}
 }
+
+// firstKeys shortens a list that may have all rows of a repair file. JSON has the whole list.
+func firstKeys(keys []string) string {
+	const mostKeys = 20
+	return SomeKeys(keys[:min(len(keys), mostKeys)], int64(len(keys)))
+}

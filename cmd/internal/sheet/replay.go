@@ -37,7 +37,7 @@ func (s Sheet) Differences(label text.Text, moved []replay.Difference) {
 func (s Sheet) Account(r replay.Replay, sum replay.Summary) {
 	s.Counters(r, sum.Counters)
 	if len(r.LeftOut) > 0 {
-		s.Fact(text.LabelLeftOut, text.LeftOutCounted, strings.Join(r.LeftOut, ", "))
+		s.Fact(text.LabelLeftOut, text.LeftOutCounted, firstKeys(r.LeftOut))
 	}
 	s.unmet(sum.Unmet)
 	if !r.EffectsOnly() && !s.IsVerbose {

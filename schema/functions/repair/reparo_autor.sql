@@ -14,7 +14,9 @@ create or replace function ESQUEMA.reparo_autor(p_manipulador text, p_chave text
             when p_dobra and p_antes_versao > versao then true
             else exists (
                 select from jsonb_each(resumos) coluna
-                where coluna.value::bigint = hashtextextended(coalesce(p_antes_estado -> coluna.key, to_jsonb(p_antes))::text, 0)
+                where (coluna.value::bigint = hashtextextended(coalesce(p_antes_estado -> coluna.key, to_jsonb(p_antes))::text, 0)
+                        -- A list may still have the repair's child row beside one that was edited.
+                        or jsonb_typeof(p_antes_estado -> coluna.key) = 'array')
                     and (p_antes_estado is null or p_antes_estado -> coluna.key is distinct from p_depois_estado -> coluna.key))
             end
 $$;

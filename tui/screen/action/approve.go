@@ -178,7 +178,7 @@ func approvalBody(e *screen.Env, p replay.ApprovalPreview, limits replay.Limits,
 		body = append(body, e.Paragraph(e.S(text.AccountGapsFrom, e.Int(*s.Summary.GapsFrom)), e.Theme.Muted, w)...)
 	}
 	if keys := p.LeftOut.Orders; len(keys) > 0 {
-		leftOut := e.S(text.LabelLeftOut) + ", " + e.S(text.LeftOutOrders, text.Clean(strings.Join(keys, ", ")))
+		leftOut := e.S(text.LabelLeftOut) + ", " + e.S(text.LeftOutOrders, text.Truncate(text.Clean(strings.Join(keys, ", ")), 300))
 		body = append(body, e.Paragraph(e.Theme.Mark+" "+leftOut, e.Theme.Bold, w)...)
 	}
 	for _, d := range slices.Concat(p.Warnings, p.Drift) {

@@ -19,17 +19,18 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
+	"slices"
 )
 
 // NoteDestinations records where the effects of each kind go. It returns the kinds whose destination a repair has used.
-func NoteDestinations(ctx context.Context, q db.Querier, byKind map[string]string) (shared []string, err error) {
+func NoteDestinations(ctx context.Context, q db.Querier, byKind map[string][]string) (shared []string, err error) {
 	if len(byKind) == 0 {
 		return nil, nil
 	}
 	var kinds, destinations []string
-	for kind, destination := range byKind {
-		kinds = append(kinds, kind)
-		destinations = append(destinations, destination)
+	for kind, ofKind := range byKind {
+		kinds = append(kinds, slices.Repeat([]string{kind}, len(ofKind))...)
+		destinations = append(destinations, ofKind...)
 	}
 	shared, err = db.Collect(ctx, q, pgx.RowTo[string], `select efeito_destino_anota($1::text[], $2::text[])`, kinds,
 		destinations)
@@ -90,4 +91,48 @@ func InSimulation(ctx context.Context, q db.Querier, simulation string) (replay.
 		return replay.OfRepairs{}, fmt.Errorf("effects of %s that a repair may have sent: %w", simulation, err)
 	}
 	return found[0], nil
+}
+
+// sentByReplaysSQL looks at the newest effects only, because a plan waits for it. What a live consumer has sent is left
+// out: a repair often tells the same customers something new.
+const sentByReplaysSQL = `
+	with replayed as materialized (
+		select distinct found.valor, effect.execucao_id
+		from efeito_destino kind
+		cross join lateral (
+			select * from (
+				select execucao_id, conteudo from efeito_aplicado
+				where starts_with(estado, 'concluido') and tipo_efeito = kind.tipo_efeito and expurgo = ''
+					and atualizado_em > now() - interval '30 days' and desfecho in ('aplicado', 'confirmado')
+				order by atualizado_em desc limit 100000) newest
+			where exists (select from reprocessamento where id = execucao_id offset 0) limit 20000) effect
+		cross join reparo_valores(effect.conteudo) found
+		where kind.destino = any(@destinations::text[]) and not found.palavra
+			and found.valor <> all(coalesce(kind.comuns, '{}')))
+	select count(distinct step.posicao), coalesce(max(replayed.execucao_id), '')
+	from reprocessamento_efeito list
+	cross join unnest(list.posicoes, list.conteudos) step(posicao, conteudo)
+	cross join reparo_valores(nullif(step.conteudo, '')::jsonb) planned
+	join replayed using (valor)
+	where list.execucao_id = @plan and list.tipo_efeito = @step and list.destino = 'applied'
+		and exists (select from replayed)`
+
+// SentByReplays counts the steps of a plan that share an address or id with an effect that a replay has sent to one of
+// some destinations. It also names such a replay.
+func SentByReplays(ctx context.Context, pool *pgxpool.Pool, plan, step string, destinations []string) (
+	count int64, apply string, err error,
+) {
+	err = db.LongTx(ctx, pool, func(tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, `select efeito_destino_amostra(tipo_efeito, '{}', '{}') from efeito_destino
+			where destino = any($1::text[]) and comuns is null`, destinations)
+		if err != nil {
+			return err
+		}
+		args := pgx.StrictNamedArgs{"plan": plan, "step": step, "destinations": destinations}
+		return tx.QueryRow(ctx, sentByReplaysSQL, args).Scan(&count, &apply)
+	})
+	if err != nil {
+		return 0, "", fmt.Errorf("compare step %s with what replays have sent: %w", step, err)
+	}
+	return count, apply, nil
 }

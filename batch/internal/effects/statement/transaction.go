@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/teamcode/teamsql"
 	"reprise.dev/reprise/ledger"
 )
@@ -24,7 +25,7 @@ type environment struct {
 	// typed and reach are set for the statement of a repair file.
 	typed atomic.Pointer[string]
 	reach atomic.Pointer[reach]
-	// isBesideHandlers says that the statement is a step, and that this host or the database knows a handler.
+	// isBesideHandlers says that the statement is a step, and that this host knows a handler, or the archive has a log.
 	isBesideHandlers atomic.Bool
 }
 
@@ -38,7 +39,7 @@ func (s *Statement) describeStep(ctx context.Context, pool *pgxpool.Pool) error 
 	}
 	hasHandlers := s.Step.CollectRows != nil
 	if !hasHandlers {
-		if err := pool.QueryRow(ctx, `select exists (select from mudanca)`).Scan(&hasHandlers); err != nil {
+		if err := pool.QueryRow(ctx, `select exists (select from`+logrange.View+`)`).Scan(&hasHandlers); err != nil {
 			return err
 		}
 	}

@@ -46,17 +46,20 @@ const (
 		-- them. The first time that such values are found, the day is marked for a new check.
 		set refazer = refazer or (@state = 'aberta' and @unlisted and sem_lista_em is null)
 				-- Only a new simulation can tell whether the row of a fold has caught up, or has skipped an event.
-				or (estado = 'aberta' and @unknown),
+				or (estado = 'aberta' and @unknown)
+				-- The rejects are settled, and may have become events.
+				or (omitido ? 'Rejecting' and not @omitted::jsonb ? 'Rejecting') is true,
 			linhas_contadas = @counted_rows, linhas_ausentes = @absent_rows, linhas_ignoradas = @skipped_rows,
 			sem_lista_em = case when @state = 'aberta' and @unlisted then coalesce(sem_lista_em, clock_timestamp()) end,
 			estado = @state::text, eventos = @events, medida = @measure, achado = @found, restante = @remaining,
-			omitido = nullif((coalesce(omitido, '{}') - 'Changed') || @omitted::jsonb, '{}'),
+			omitido = nullif((coalesce(omitido, '{}') - 'Changed' - 'Rejecting') || @omitted::jsonb, '{}'),
 			julgada_em = coalesce(julgada_em, clock_timestamp()), revista_em = clock_timestamp(),
 			aberta_em = case when @state = 'aberta' and estado <> @state then clock_timestamp() else aberta_em end,
 			-- The column relatar says that people have yet to be notified. They are notified when the verdict opens.
 			-- If it opened because the simulation was unfinished, they are notified again of the next result that
 			-- keeps it open.
-			relatar = @state = 'aberta' and (relatar or estado <> @state or restante ? 'Unfinished'),
+			relatar = @state = 'aberta' and (relatar or estado <> @state
+				or (restante ? 'Unfinished' and not @omitted::jsonb ? 'Rejecting')),
 			fechada_em = case when estado = @state then fechada_em when @state = 'reparada' then clock_timestamp() end,
 			-- An acknowledgement ends with any change of state.
 			reconhecida_por = case when estado = @state then reconhecida_por end,
@@ -169,6 +172,10 @@ func judgeCheck(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string)
 	omitted := replay.Omissions{Kinds: check.suppressedKinds(), Changed: now.changedRows}
 	if check.table != nil && check.table.Folds() {
 		omitted.Rejecting = check.rejectingSource
+	}
+	if omitted.Rejecting != "" {
+		// The simulation may have folded a part of each history, so it shows neither that a row is right nor wrong.
+		now = checkComparison{Findings: replay.Findings{Unfinished: true}}
 	}
 	verdict := nextVerdict(check.verdict, now.Findings)
 	_, err = tx.Exec(ctx, storeVerdictSQL, pgx.StrictNamedArgs{

@@ -11,7 +11,7 @@ import (
 	"reprise.dev/reprise/batch/query"
 )
 
-// A finding that was put off stays in the status until its faults are gone. So it is counted again once a day, and after
+// A finding that was put off stays in the status until its faults are gone. So it is counted again once an hour, and after
 // each apply. That count never opens it: a person has answered, and a later check reports what is new.
 
 // PutOffSQL is true for a "verdict" that was acknowledged with faults that a repair could mend. It has an index.
@@ -43,5 +43,20 @@ func recountPutOff(ctx context.Context, tx pgx.Tx, reader *query.Reader, id stri
 	_, err = tx.Exec(ctx, storeRecountSQL, pgx.StrictNamedArgs{
 		"check": id, "has_shrunk": now.Count() < left.Count() && !now.Beyond(left), "remaining": db.JSON(now.Findings),
 	})
+	return err
+}
+
+const putOffUnderApplySQL = `
+	select verdict.execucao_id from verificacao verdict
+	where ` + PutOffSQL + ` and exists (
+		select from reprocessamento simulation, reprocessamento apply
+		where simulation.id = verdict.execucao_id and apply.id = $1 and apply.manipulador = simulation.manipulador offset 0)
+	order by verdict.numero desc`
+
+func recountUnderApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply string) error {
+	checks, err := db.Collect(ctx, tx, pgx.RowTo[string], putOffUnderApplySQL, apply)
+	for i := 0; err == nil && i < len(checks); i++ {
+		err = recountPutOff(ctx, tx, reader, checks[i])
+	}
 	return err
 }

@@ -120,6 +120,18 @@ const recheckAfterEditSQL = `
 		and exists (select from reprocessamento_falha
 			where execucao_id = @apply and motivo_msg->>'codigo' = @edited_code::text)`
 
+// recheckBlockingDaySQL marks the day of an event that has kept an apply from writing a fold's row, if a person has put
+// that day's finding off. No finding would otherwise offer the repair that has to come first.
+const recheckBlockingDaySQL = `
+	update verificacao verdict set refazer = true
+	from reprocessamento apply, reprocessamento simulation
+	where apply.id = @apply and simulation.manipulador = apply.manipulador and simulation.id = verdict.execucao_id
+		and ` + PutOffSQL + ` and exists (
+			select from reprocessamento_falha failure, lateral (
+				select * from evento_arquivado where posicao = (failure.motivo_msg #>> '{args,posicao}')::bigint offset 0) event
+			where failure.execucao_id = @apply and failure.motivo_msg->>'codigo' = @blocked_code::text
+				and event.ocorrido_em >= simulation.janela_de and event.ocorrido_em < simulation.janela_ate)`
+
 // recheckAfterRevertSQL marks the days of a reverted apply for a new check, if their checks ran after the apply had
 // begun. Such a simulation has seen the apply's values, so it does not list the faults that the revert brings back.
 const recheckAfterRevertSQL = `

@@ -34,5 +34,9 @@ func (c *endedCheck) nameRepairs(ctx context.Context, tx pgx.Tx, now *checkCompa
 	if err == nil && c.isFirstJudgement() {
 		err = repaired.ForgetRightRows(ctx, tx, c.Replay)
 	}
+	if err == nil && now.Wrong+now.Absent > 0 && !now.hasUnlistedFaults {
+		// The simulation has not seen the repair's values, so only a new check can name the repair.
+		now.hasUnlistedFaults, err = repaired.HasWrittenSince(ctx, tx, c.Replay)
+	}
 	return err
 }

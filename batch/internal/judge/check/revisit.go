@@ -26,8 +26,7 @@ const dueVerdictsSQL = `
 		-- archived.
 		select * from verificacao where adiante is not null and removida_em is null and estado <> 'substituida'
 		union
-		select * from verificacao verdict where ` + PutOffSQL + ` and (revista_em < now() - interval '1 day' or exists (
-			select from reprocessamento where terminado_em > verdict.revista_em and modo = 'aplicar' offset 0))) verdict
+		select * from verificacao verdict where ` + PutOffSQL + ` and revista_em < now() - interval '1 hour') verdict
 	cross join lateral (select * from reprocessamento where id = verdict.execucao_id limit 1) simulation
 	where simulation.terminado_em is not null and simulation.manipulador = any(@handlers)
 		-- A check is judged again only after a pause. The pause grows with the number of events, because large checks
@@ -104,9 +103,16 @@ func AfterApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply stri
 			return err
 		}
 	}
+	if err := recountUnderApply(ctx, tx, reader, apply); err != nil {
+		return err
+	}
 	args := pgx.StrictNamedArgs{"apply": apply, "edited_code": string(message.RowEdited().Code())}
 	if _, err := tx.Exec(ctx, recheckAfterEditSQL, args); err != nil {
 		return fmt.Errorf("the verdict that %s was to repair: %w", apply, err)
+	}
+	args = pgx.StrictNamedArgs{"apply": apply, "blocked_code": string(message.WouldOvertake("", 0).Code())}
+	if _, err := tx.Exec(ctx, recheckBlockingDaySQL, args); err != nil {
+		return fmt.Errorf("the days that stand in the way of %s: %w", apply, err)
 	}
 	if _, err := tx.Exec(ctx, recheckAfterRevertSQL, pgx.StrictNamedArgs{"apply": apply}); err != nil {
 		return fmt.Errorf("the verdicts that the revert of %s outdates: %w", apply, err)

@@ -11,30 +11,50 @@ import (
 
 	"cmp"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/replays/scopesql"
 	"reprise.dev/reprise/batch/internal/rows/tablesql"
 	"reprise.dev/reprise/batch/internal/rows/teamrows"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 )
 
-// statelessAtRowsSQL finds the check's events that give no state, and whose versions their rows have.
-var statelessAtRowsSQL = tablesql.Parse(`
-	select event.posicao from reprocessamento_evento list
-	cross join unnest(list.posicoes) listed(posicao)
-	cross join lateral (select * from evento_arquivado where posicao = listed.posicao limit 1) event
+// uncomparedSQL finds the check's events whose versions their rows have, and whose keys the diff lacks. The simulation
+// of a fold does not list its events without a state.
+var uncomparedSQL = tablesql.Parse(`
+	select event.posicao from (
+		select * from (
+		{{- if .Folds}}
+			select * from evento_arquivado event where event.tipo = any(@types::text[]) and`+scopesql.HasEvent+`
+		{{- else}}
+			select event.* from reprocessamento_evento list
+			cross join unnest(list.posicoes) listed(posicao)
+			cross join lateral (select * from evento_arquivado where posicao = listed.posicao limit 1) event
+			where list.execucao_id = @check and list.destino = @without_state
+		{{- end}}) event
+		where not exists (select from reprocessamento_diff where execucao_id = @check and pedido_id = event.pedido_id)
+			and not exists (select from reprocessamento_falha where execucao_id = @check and posicao = event.posicao)
+		offset 0) event
 	cross join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "event.pedido_id"}} offset 0) stored
-	where list.execucao_id = @check and list.destino = @without_state and stored.{{.Version}} = event.versao
-		-- A row in the diff has been compared.
-		and not exists (
-			select from reprocessamento_diff where execucao_id = @check and pedido_id = event.pedido_id offset 0)`, nil)
+	where stored.{{.Version}} = event.versao`, nil)
+
+// mayHaveSkippedRows spares most comparisons the search. The rotation finds a row that is written after them.
+func (c *endedCheck) mayHaveSkippedRows() bool {
+	if c.table == nil {
+		return false
+	}
+	lacksKeys := c.Summary.Unchanged > 0 || (c.table.Folds() && c.Summary.Orders < c.Summary.Written)
+	return lacksKeys && (c.isFirstJudgement() || c.verdict.Left.Skipped != nil || c.verdict.Left.Lag > 0)
+}
 
 // addSkippedRows counts as wrong the rows that "verify" lists because they keep the values of a skipped event.
 func (c *endedCheck) addSkippedRows(ctx context.Context, tx pgx.Tx, now *checkComparison) error {
-	if c.table == nil || c.Summary.Unchanged == 0 {
+	if !c.mayHaveSkippedRows() {
 		return nil
 	}
-	positions, err := db.Collect(ctx, tx, pgx.RowTo[int64], statelessAtRowsSQL(c.table),
-		pgx.StrictNamedArgs{"check": c.ID, "without_state": replay.Unchanged})
+	positions, err := db.Collect(ctx, tx, pgx.RowTo[int64], uncomparedSQL(c.table),
+		pgx.NamedArgs(scopesql.Args(c.Scope, pgx.StrictNamedArgs{
+			"check": c.ID, "without_state": replay.Unchanged, "types": c.handler.Types(),
+		})))
 	if err != nil {
 		return fmt.Errorf("rows with the version of an event without a state: %w", err)
 	}

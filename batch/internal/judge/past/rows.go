@@ -35,6 +35,11 @@ type DifferingRow struct {
 // rotation. It also counts the rows that exist and could be compared.
 func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time.Duration,
 ) (differing []DifferingRow, compared int64, err error) {
+	return c.compareRows(ctx, keys, lagLimit, func(string) {})
+}
+
+func (c *Comparer) compareRows(ctx context.Context, keys []string, lagLimit time.Duration, noteRight func(key string),
+) (differing []DifferingRow, compared int64, err error) {
 	keys = slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return c.Table.CheckKey(key) != nil })
 	err = db.Snapshot(ctx, c.Pool, func(tx pgx.Tx) (err error) {
 		if err := errors.Join(db.RaiseLimits(ctx, tx), db.DisableSeqScan(ctx, tx)); err != nil {
@@ -55,7 +60,7 @@ func (c *Comparer) CompareRows(ctx context.Context, keys []string, lagLimit time
 		if err != nil {
 			return err
 		}
-		differing, compared = work.listDiffering(states, versions)
+		differing, compared = work.listDiffering(states, versions, noteRight)
 		skipped, err := work.listSkipped(ctx, tx, states, versions, differing)
 		differing = append(differing, skipped...)
 		return err
@@ -93,7 +98,7 @@ func (p *rangeWork) compareNewestStates(ctx context.Context, tx pgx.Tx, keys []s
 	return states, p.compareStates(ctx, tx, states, nil)
 }
 
-func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[string]int64,
+func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[string]int64, noteRight func(string),
 ) (differing []DifferingRow, compared int64) {
 	found := map[string]DifferingRow{}
 	for _, key := range p.found.Lagging {
@@ -118,6 +123,8 @@ func (p *rangeWork) listDiffering(states []projection.Event, storedVersions map[
 			row.At = event.At
 			row.IsLagging = row.IsLagging || (*row.AfterVersion < event.Version && p.isLag(event))
 			differing = append(differing, row)
+		} else if hasRow && stored == event.Version {
+			noteRight(event.Order)
 		}
 	}
 	return differing, compared
@@ -160,4 +167,11 @@ func (p *rangeWork) listSkipped(ctx context.Context, tx pgx.Tx, states []project
 		skipped = append(skipped, DifferingRow{DiffRow: row.DiffRow, Position: row.Position, At: row.At})
 	}
 	return skipped, err
+}
+
+// RightRows returns those of some keys whose rows are proven right. A row is not if its state cannot be computed, or if
+// its version is not that of its newest state.
+func (c *Comparer) RightRows(ctx context.Context, keys []string) (right []string, err error) {
+	_, _, err = c.compareRows(ctx, keys, 0, func(key string) { right = append(right, key) })
+	return right, err
 }

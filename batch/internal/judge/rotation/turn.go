@@ -10,7 +10,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
+	"maps"
 	"reprise.dev/reprise/batch/db"
+	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/replays/scopesql"
@@ -63,6 +65,8 @@ type lapProgress struct {
 	// OutdatedChecks are the open checks of the rotation whose expected values may have changed.
 	OutdatedChecks []string
 	OpenChecks     []string
+	// HasRepairedRows says that repair files have written rows, and IsRejecting that a source may hide events of any key.
+	HasRepairedRows, IsRejecting bool
 }
 
 const (
@@ -71,7 +75,8 @@ const (
 		select coalesce(rotation.volta, 1) as lap, rotation.chave as after_key, rotation.coberta as covered_position,
 			coalesce(rotation.gasto, 0) as spent_events, coalesce(rotation.vez_em, 'epoch') as spent_since,
 			clock_timestamp() as now, coalesce(checked.events, 0) as checked_events,
-			rotation.vez_em is null or checked.events is not null as is_due, own.*
+			rotation.vez_em is null or checked.events is not null as is_due, own.*,
+			exists (select from reparo_escrita) as has_repaired_rows, ` + archive.RejectingSourceSQL + ` <> '' as is_rejecting
 		from mudanca version left join rodizio rotation using (manipulador)
 		cross join lateral (
 			select max(verdict.eventos) as events from unnest(@schedules::text[]) schedule, lateral (
@@ -136,11 +141,12 @@ func (r *Rotation) Tend(ctx context.Context) (queued bool, err error) {
 		_, err := r.Pool.Exec(ctx, endRotationSQL, r.Handler)
 		return false, err
 	}
-	if _, hasWork, err := r.readProgress(ctx, roundtrip.Unprepared(r.Pool)); err != nil || !hasWork {
+	before, hasWork, err := r.readProgress(ctx, roundtrip.Unprepared(r.Pool))
+	if err != nil || !hasWork {
 		return false, err
 	}
 	comparer, err := r.NewComparer()
-	if err != nil {
+	if err != nil || (before.IsRejecting && comparer.Table.Folds()) { // No history is known to be whole then.
 		return false, err
 	}
 	// The progress is stored together with the check, so a runner that is killed loses no finding.
@@ -239,7 +245,7 @@ func (t *nightTurn) comparePage(ctx context.Context, mostEvents int64) (endsLap 
 	if err != nil {
 		return false, err
 	}
-	if err := t.forgetRightRepairs(ctx, keys, differing); err != nil {
+	if err := t.forgetRightRepairs(ctx, keys); err != nil {
 		return false, err
 	}
 	t.AfterKey = &keys[len(keys)-1]
@@ -250,16 +256,19 @@ func (t *nightTurn) comparePage(ctx context.Context, mostEvents int64) (endsLap 
 	return events == 0, t.storeTurn(ctx, compared, unreported)
 }
 
-// forgetRightRepairs keeps a later fault in the row of a fold from being taken for the work of a repair file.
-func (t *nightTurn) forgetRightRepairs(ctx context.Context, keys []string, differing []past.DifferingRow) error {
-	if !t.comparer.Table.Folds() {
+// forgetRightRepairs keeps a later fault in a row from being taken for the work of a repair file.
+func (t *nightTurn) forgetRightRepairs(ctx context.Context, keys []string) error {
+	if !t.HasRepairedRows {
 		return nil
 	}
-	differs := map[string]bool{}
-	for _, row := range differing {
-		differs[row.OrderID] = true
+	written, err := repaired.Among(ctx, t.tx, t.Handler, keys)
+	if err != nil || len(written) == 0 {
+		return err
 	}
-	right := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return differs[key] })
+	right, err := t.comparer.RightRows(ctx, slices.Collect(maps.Keys(written)))
+	if err != nil {
+		return err
+	}
 	return repaired.ForgetKeys(ctx, t.tx, t.Handler, right, t.Now)
 }
 

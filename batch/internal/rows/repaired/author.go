@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"cmp"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/rows/teamrows"
 	"reprise.dev/reprise/batch/projection"
@@ -35,7 +36,7 @@ const (
 		update reparo_escrita set reescrita_por = @apply
 		where manipulador = @handler and chave in (select key from (` + shownRowsSQL + `) shown)`
 
-	// forgetRightSQL serves folds, where a later version hides whether the repair has left a difference.
+	// forgetRightSQL keeps a later version of a fold, or a later deploy, from being taken for the repair's difference.
 	forgetRightSQL = `
 		delete from reparo_escrita written
 		where manipulador = @handler and escrita_em < (select criado_em from reprocessamento where id = @simulation)
@@ -93,6 +94,11 @@ const (
 		where author is not null`
 )
 
+// Among returns those of some keys whose rows a repair has written.
+func Among(ctx context.Context, tx pgx.Tx, handler string, keys []string) (map[string]bool, error) {
+	return db.Pairs[string, bool](ctx, tx, knownKeysSQL, handler, keys)
+}
+
 // Authors returns, by key, the repairs whose rows some states would rewrite.
 func Authors(ctx context.Context, tx pgx.Tx, handler string, table *state.Table, states []*projection.Event) (
 	map[string]string, error,
@@ -104,7 +110,7 @@ func Authors(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 	if err := Collect(ctx, tx, handler, table, keys); err != nil {
 		return nil, err
 	}
-	isKnown, err := db.Pairs[string, bool](ctx, tx, knownKeysSQL, handler, keys)
+	isKnown, err := Among(ctx, tx, handler, keys)
 	if err != nil || len(isKnown) == 0 {
 		return nil, err
 	}
@@ -113,21 +119,51 @@ func Authors(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 	return db.Pairs[string, string](ctx, tx, fmt.Sprintf(authorsSQL, table.Wrong), append(given, handler, table.Folds())...)
 }
 
-// lastWriterSQL asks for a row that is at the version which the repair has left, with all of its values.
-const lastWriterSQL = `
-	select reparo, escrita_em from reparo_escrita
-	where manipulador = @handler and chave = @key and versao = @version
-		and resumos = (select jsonb_object_agg(key, hashtextextended(value::text, 0)) from jsonb_each(@image::jsonb))`
+const (
+	writtenSinceSQL = `
+		select exists (
+			select from reparo_escrita written
+			where manipulador = @handler and escrita_em > @queued and exists (
+				select from reprocessamento_diff where execucao_id = @simulation and pedido_id = written.chave
+					and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0))`
+	keysOfRepairSQL = `select chave from reparo_escrita where manipulador = $1 and reparo = $2 order by chave`
 
-// LastWriter returns the repair that has left a row as it is, with the time. The name is empty if there is none.
-func LastWriter(ctx context.Context, q db.Querier, handler string, row state.Stored) (
-	name string, at time.Time, err error,
-) {
-	err = q.QueryRow(ctx, lastWriterSQL, pgx.StrictNamedArgs{
-		"handler": handler, "key": row.Key, "version": row.Version, "image": string(row.Image),
-	}).Scan(&name, &at)
+	// lastWriteSQL leaves out what an apply has rewritten since.
+	lastWriteSQL = `
+		select reparo as repair, versao as version, resumos is null as is_deletion, (versao = @version and resumos = (
+			select jsonb_object_agg(key, hashtextextended(value::text, 0)) from jsonb_each(@image::jsonb))) is true as stands
+		from reparo_escrita where manipulador = @handler and chave = @key and reescrita_por is null`
+)
+
+// HasWrittenSince reports whether a repair has written one of a simulation's wrong rows after that was queued.
+func HasWrittenSince(ctx context.Context, tx pgx.Tx, simulation replay.Replay) (has bool, err error) {
+	err = tx.QueryRow(ctx, writtenSinceSQL, pgx.StrictNamedArgs{
+		"simulation": simulation.ID, "handler": simulation.Handler, "queued": simulation.CreatedAt,
+	}).Scan(&has)
+	return has, err
+}
+
+// KeysOf returns the keys of the rows that a repair has written last.
+func KeysOf(ctx context.Context, q db.Querier, handler, repair string) ([]string, error) {
+	return db.Collect(ctx, q, pgx.RowTo[string], keysOfRepairSQL, handler, repair)
+}
+
+// Write is what a repair has done to a row.
+type Write struct {
+	Repair     string
+	Version    int64
+	IsDeletion bool
+	// Stands says that the row still has that version, and all of those values.
+	Stands bool
+}
+
+// LastWrite returns the last write of a repair to a row, or the zero value. The image of a missing row is nil.
+func LastWrite(ctx context.Context, q db.Querier, handler string, row state.Stored) (Write, error) {
+	write, err := db.One[Write](ctx, q, lastWriteSQL, pgx.StrictNamedArgs{
+		"handler": handler, "key": row.Key, "version": row.Version, "image": cmp.Or(string(row.Image), "{}"),
+	})
 	if db.IsNoRows(err) {
 		err = nil
 	}
-	return name, at, err
+	return write, err
 }

@@ -31,13 +31,17 @@ const MayExistSQL = `(exists (select from reparo_escrita) or exists (select from
 const (
 	// unreadSQL takes the tables' partitions and heirs too, because a statement may name one of those.
 	unreadSQL = `
-		with recursive family(relation) as (
-			select name::regclass::oid from unnest(@tables::text[]) name
-			union select inhrelid from pg_inherits join family on inhparent = relation)
-		select numero as number, apagou_de && array(table family) as has_deleted from reparo_transacao
-		where tabelas && array(table family) and @handler <> all(lida_por)`
+		with recursive family(relation, is_child) as (
+			select name::regclass::oid, place > 1 from unnest(@tables::text[]) with ordinality listed(name, place)
+			union select inhrelid, is_child from pg_inherits join family on inhparent = relation)
+		select numero as number, apagou_de && array(select relation from family where not is_child) as has_deleted,
+			apagou_de && array(select relation from family where is_child) as has_deleted_children
+		from reparo_transacao where tabelas && array(select relation from family) and @handler <> all(lida_por)`
 
 	repairOfStepsSQL = `split_part(substring(chaves[1] from '[^:]*$'), '.', 1)`
+
+	digestsSQL = `(
+		select jsonb_object_agg(key, hashtextextended(value::text, 0)) from jsonb_each({{.ImageStored "stored"}}))`
 
 	storeSQL = `
 		on conflict (manipulador, chave) do update
@@ -70,31 +74,21 @@ var collectRowsSQL = tablesql.Parse(`
 	insert into reparo_escrita (manipulador, chave, reparo, versao, resumos, escrita_em)
 	select @handler, coalesce({{.ArchivedKey "stored"}}, {{.PlainKey "stored"}}), newest.repair,
 		coalesce(stored.{{.Version}}, 0),
-		(select jsonb_object_agg(key, hashtextextended(value::text, 0)) from jsonb_each({{.ImageStored "stored"}})),
-		newest.criada_em
+		`+digestsSQL+`, newest.criada_em
 	from (select distinct on (chave) * from written order by chave, criada_em desc) newest,
 		lateral (select * from {{.Name}} stored where {{.Match "stored" "newest.chave"}} offset 0) stored
 	order by 2`+storeSQL, nil)
 
-// A deleted row has no xmin. So a missing row counts as deleted by a step that has deleted any, and that has its key.
-const (
-	namedKeysSQL = `
-		select distinct on (named.key) named.key, ` + repairOfStepsSQL + ` as repair, step.numero as number
-		from reparo_transacao step, unnest(step.chaves) effect(key),
-			lateral (select conteudo from efeito_aplicado where chave = effect.key offset 0) entry,
-			jsonb_path_query(entry.conteudo, 'strict $.** ? (@.type() == "string" || @.type() == "number")') value,
-			lateral (values (value #>> '{}'), (@prefix::text || (value #>> '{}'))) named(key)
-		where step.numero = any(@numbers::bigint[])
-			and exists (select from evento_arquivado where pedido_id = named.key offset 0)
-		order by named.key, step.numero desc`
-	storeDeletedSQL = `
-		insert into reparo_escrita (manipulador, chave, reparo, versao, escrita_em)
-		select @handler, deleted."Key", deleted."Repair",
-			(select max(versao) from evento_arquivado where pedido_id = deleted."Key"), step.criada_em
-		from jsonb_to_recordset(@deleted::jsonb) deleted("Key" text, "Repair" text, "Number" bigint)
-		join reparo_transacao step on step.numero = deleted."Number"
-		order by 2` + storeSQL
-)
+// storeNamedSQL stores the rows that steps have named, by key with the number of each one's transaction.
+var storeNamedSQL = tablesql.Parse(`
+	insert into reparo_escrita (manipulador, chave, reparo, versao, resumos, escrita_em)
+	select @handler, named.key, `+repairOfStepsSQL+`,
+		coalesce(stored.{{.Version}}, (select max(versao) from evento_arquivado where pedido_id = named.key)),
+		`+digestsSQL+`, step.criada_em
+	from jsonb_each_text(@named::jsonb) named
+	join reparo_transacao step on step.numero = named.value::bigint
+	left join lateral (select * from {{.Name}} stored where {{.MatchEvent "stored" "named.key"}} offset 0) stored on true
+	order by 2`+storeSQL, nil)
 
 // Collect stores the keys of the rows that steps have written since its last call. With some keys it looks only at
 // those, which spares it a scan of the table, and leaves the rest to a later call.
@@ -107,53 +101,43 @@ func Collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 
 func collect(ctx context.Context, tx pgx.Tx, handler string, table *state.Table, keys []string) error {
 	type transaction struct {
-		Number     int64
-		HasDeleted bool
+		Number                         int64
+		HasDeleted, HasDeletedChildren bool
 	}
 	unread, err := db.Collect(ctx, tx, pgx.RowToStructByName[transaction], unreadSQL,
 		pgx.StrictNamedArgs{"handler": handler, "tables": table.Tables()})
 	if err != nil || len(unread) == 0 {
 		return err
 	}
-	var numbers, deleting []int64
+	var numbers, deleting, deletingChildren []int64
 	for _, step := range unread {
 		numbers = append(numbers, step.Number)
 		if step.HasDeleted {
 			deleting = append(deleting, step.Number)
 		}
+		if step.HasDeletedChildren {
+			deletingChildren = append(deletingChildren, step.Number)
+		}
+	}
+	storeNamed := func(transactions []int64, wantsRow bool) error {
+		if len(transactions) == 0 {
+			return nil
+		}
+		named, err := findNamedKeys(ctx, tx, table, transactions, wantsRow)
+		if err == nil {
+			_, err = tx.Exec(ctx, storeNamedSQL(table), pgx.StrictNamedArgs{"handler": handler, "named": db.JSON(named)})
+		}
+		return err
 	}
 	_, err = tx.Exec(ctx, collectRowsSQL(table), pgx.StrictNamedArgs{"handler": handler, "numbers": numbers, "keys": keys})
-	if err == nil && len(deleting) > 0 {
-		err = collectDeleted(ctx, tx, handler, table, deleting)
+	if err == nil {
+		err = storeNamed(deleting, false)
+	}
+	if err == nil {
+		err = storeNamed(deletingChildren, true)
 	}
 	if err == nil && keys == nil {
 		_, err = tx.Exec(ctx, markReadSQL, pgx.StrictNamedArgs{"handler": handler, "numbers": numbers})
-	}
-	return err
-}
-
-func collectDeleted(ctx context.Context, tx pgx.Tx, handler string, table *state.Table, numbers []int64) error {
-	type namedKey struct {
-		Key, Repair string
-		Number      int64
-	}
-	named, err := db.Collect(ctx, tx, pgx.RowToStructByName[namedKey], namedKeysSQL,
-		pgx.StrictNamedArgs{"numbers": numbers, "prefix": table.Prefix()})
-	if err != nil {
-		return err
-	}
-	named = slices.DeleteFunc(named, func(n namedKey) bool { return table.CheckKey(n.Key) != nil })
-	keys := make([]string, len(named))
-	for i, n := range named {
-		keys[i] = n.Key
-	}
-	present, err := db.Pairs[string, int64](ctx, tx, table.Versions, keys)
-	named = slices.DeleteFunc(named, func(n namedKey) bool {
-		_, hasRow := present[n.Key]
-		return hasRow
-	})
-	if err == nil && len(named) > 0 {
-		_, err = tx.Exec(ctx, storeDeletedSQL, pgx.StrictNamedArgs{"handler": handler, "deleted": db.JSON(named)})
 	}
 	return err
 }

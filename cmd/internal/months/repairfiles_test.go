@@ -1,0 +1,158 @@
+package months_test
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// runRepairFile runs a file with one step for the row of a key, and returns its name and its output.
+func (m *month) runRepairFile(key, step string) (name, output string) {
+	m.repairCount++
+	name = fmt.Sprint("file", m.repairCount)
+	path := filepath.Join(filepath.Dir(m.configPath), name+".toml")
+	text := fmt.Sprintf("rows = \"select '%s'::text as id\"\n[[step]]\nname = 'step'\n%s\n", key, step)
+	must(m.t, os.WriteFile(path, []byte(text), 0o600))
+	m.say("  the file %s has for %s: %s", name, key, step)
+	m.run("repair", path, "--nothing-sent", "--yes")
+	return name, m.lastOutput
+}
+
+// setByRepairFile gives a column a value, by a statement or through a function that writes in a subtransaction.
+func (m *month) setByRepairFile(key string, column member, value int) (name string) {
+	statement := fmt.Sprintf("update accounts set %s = %d + 0 * %d where id = @id", column, value, m.repairCount)
+	if m.oneIn(2) {
+		function := fmt.Sprint("set_value_", m.repairCount)
+		m.exec(fmt.Sprintf(`create or replace function %s(who text) returns int language plpgsql as $$
+			begin update accounts set %s = %d where id = who; return 1; exception when check_violation then return 0; end $$`,
+			function, column, value))
+		statement = "select " + function + "(@id)"
+	}
+	name, output := m.runRepairFile(key, fmt.Sprintf("statement = %q", statement))
+	if !strings.Contains(output, "checks the table accounts") {
+		m.fail("the jobs do not know of each other", "the plan does not say that the table is checked")
+	}
+	written := row{m.rows[key].version, maps.Clone(m.rows[key].columns)}
+	written.columns[column] = value
+	m.rows[key] = written
+	m.editedKeys = append(m.editedKeys, key)
+	return name
+}
+
+var printedRight = regexp.MustCompile(`reprise ((?:replay acknowledge \S+ --keep-rows|override add) [^\n]*)`)
+
+// repairFileGivesGoodwill writes a checked row on purpose. No apply may take that back, although nobody has declared it.
+func (m *month) repairFileGivesGoodwill() {
+	key := drawFrom(m, m.flawlessKeys())
+	newest := m.newestReached(key)
+	name := m.setByRepairFile(key, rowTotal, m.rows[key].columns.number(rowTotal)+goodwillAmount)
+	newest.meant[rowTotal] = m.rows[key].columns[rowTotal]
+	m.undeclaredGoodwill = append(m.undeclaredGoodwill, key)
+	m.queueCheck(newest.daysAgo)
+	m.pass()
+	m.requireFindings("check")
+	finding := m.lastStatus.Needs[0]
+	details := m.ask(doneOrPartial, strings.Fields(finding.Command)[1:]...).stdout
+	if !strings.Contains(details, name) || !printedRight.MatchString(details) {
+		m.fail("the jobs do not know of each other", "the finding does not name %s, or how to keep its row", name)
+	}
+	if m.oneIn(2) {
+		m.run("replay", "approve", finding.Subject)
+	}
+	if m.oneIn(2) {
+		m.fireApply()
+	}
+	m.pass()
+	for _, n := range m.lastStatus.Needs {
+		if n.Kind == "replay" {
+			m.run("replay", "cancel", n.Subject)
+		}
+	}
+	m.readStatus()
+	if m.oneIn(3) {
+		m.takeRepairFileBack(newest, finding)
+	}
+}
+
+func (m *month) takeRepairFileBack(newest *event, finding need) {
+	delete(newest.meant, rowTotal)
+	if declared, wasDeclared := newest.declared[rowTotal]; wasDeclared {
+		newest.meant[rowTotal] = declared
+	}
+	m.undeclaredGoodwill = slices.DeleteFunc(m.undeclaredGoodwill, func(key string) bool { return key == newest.key })
+	m.approveRepair(finding)
+	m.pass()
+	m.requireFindings()
+}
+
+// repairFileMendsRow sets a spoiled row to its right value. That needs nothing, and protects no later fault.
+func (m *month) repairFileMendsRow() {
+	key := drawFrom(m, m.flawlessKeys())
+	column := drawFrom(m, columns)
+	right := m.rows[key].columns.number(column)
+	m.addByHand(key, column, 1_000_000)
+	m.setByRepairFile(key, column, right)
+	if m.oneIn(2) {
+		m.queueCheck(m.newestReached(key).daysAgo)
+		m.pass()
+		m.requireFindings()
+	}
+	m.addByHand(key, drawFrom(m, columns), 1_000_000)
+	m.queueCheck(m.newestReached(key).daysAgo)
+	m.pass()
+	if m.hasFinding() && strings.Contains(m.lastOutput, "written by repair") {
+		m.fail("a repair file is blamed", "it has left the row of %s right", key)
+	}
+}
+
+// repairFileSendsMail makes up for a mail that the consumer has lost. Nobody may get it again.
+func (m *month) repairFileSendsMail() {
+	unlucky := m.archive(drawFrom(m, m.keys), m.daysAgo, false)
+	m.consume(unlucky, skipsMail)
+	day := m.archiveDay()
+	m.catchUp()
+	name, _ := m.runRepairFile(unlucky.key, "provider = 'post'")
+	if sent := m.provider.takeDeliveries(); len(sent) != 1 {
+		m.fail("false message", "%s has sent %d mails", name, len(sent))
+	}
+	// The month dates its events back, so it has to do the same with the repair.
+	m.exec(`update reparo_valor set planejado_em = (select ocorrido_em from evento_arquivado where id = $1)
+		where planejado_em > $2`, m.events[len(m.events)-1].id, m.today)
+	unlucky.isMailedByRepair = true
+	m.night(day)
+	if m.oneIn(2) {
+		m.followRemedies()
+	}
+}
+
+// reviewForestalled does what a reviewer who knows the truth does with the effects that a repair file has held back. It
+// reports whether there were any.
+func (m *month) reviewForestalled() bool {
+	if m.repairCount == 0 {
+		return false
+	}
+	rows, err := m.database.Query(m.t.Context(),
+		`select chave from efeito_aplicado where estado = 'incerto' and starts_with(motivo, 'reparo/file') order by 1`)
+	must(m.t, err)
+	keys, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	must(m.t, err)
+	for _, key := range keys {
+		id, kind, _ := strings.Cut(key, ":")
+		index := slices.IndexFunc(m.events, func(e *event) bool { return e.id == id })
+		if index < 0 || kind != "mail" || !m.events[index].isMailedByRepair {
+			m.run("review", "decide", key, "resend", "--note", "another message")
+			continue
+		}
+		var content []byte
+		must(m.t, m.database.QueryRow(m.t.Context(), `select conteudo from efeito_aplicado where chave = $1`, key).Scan(&content))
+		m.run("review", "decide", key, "confirm", "--note", "the repair has sent it")
+		maps.Copy(m.events[index].told, m.parseContent("mail", content))
+	}
+	return len(keys) > 0
+}

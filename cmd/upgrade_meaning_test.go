@@ -1,0 +1,59 @@
+package cmd
+
+import (
+	"testing"
+
+	"reprise.dev/reprise/ledger"
+)
+
+// TestP26_RoleSettings_HoldCorrections: the mail is older than the first migration after release 0.5.0.
+func TestP26_RoleSettings_HoldCorrections(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, ledger.Keep, `
+[handlers.h]
+events = ["due"]
+effects = ["mail"]
+query = "select e.id as event_id, 'mail' as kind, jsonb_build_object('text', 'Due on ' || date '2027-01-03') as content from reprise_events e"
+[effects.mail]
+mode = "apply"
+provider = "p"
+correction = "fix"
+[effects.fix]
+mode = "apply"
+provider = "p"`)
+	s.exec(`insert into evento_arquivado values (1, 'e1', 'due', 'K', 1, '{}', '2026-10-14T12:00Z')`)
+	queue := func(id string, flags ...string) {
+		s.want(exitDone, append([]string{"replay", "queue", "--id", id, "--positions", "1:1", "--handler", "h"}, flags...)...)
+	}
+	queue("before", "--apply")
+	s.want(exitDone, "replay", "run", "before")
+	s.exec(`update reprise_migracao set tstamp = clock_timestamp() at time zone 'UTC' where version_id = 89;
+		do $$ begin execute format('alter database %I set datestyle = ''SQL, DMY''', current_database()); end $$`)
+	queue("again", "--apply")
+	s.want(exitPartial, "replay", "run", "again")
+	s.prints("DateStyle", exitDone, "replay", "show", "again")
+	s.wantDeliveries(1)
+	s.want(exitDone, "replay", "cancel", "again")
+	queue("seen")
+	s.want(exitDone, "replay", "run", "seen")
+	s.want(exitDone, "replay", "approve", "seen", "--id", "approved")
+	s.want(exitDone, "replay", "run", "approved")
+	s.wantDeliveries(2)
+}
+
+func TestP25_Correction_MayInsertANotice(t *testing.T) {
+	s := newRefunding(t)
+	s.exec(`create table notes (account text, cents bigint)`)
+	s.configure("update accounts set balance = balance - @cents where id = @account and not frozen",
+		"insert into notes values (@account, @cents)")
+	s.repairs(exitDone, "", sends...)
+	s.configure("t.cents)", "t.cents + 5)", `provider = "books"`,
+		"provider = \"books\"\ncorrection = \"fix\"\n[effects.fix]\nmode = \"apply\"\nprovider = 'books'")
+	s.want(exitDone, "replay", "queue", "--id", "fix", "--apply", "--from", "2026-10-14", "--to", "2026-10-15")
+	s.want(exitPartial, "replay", "run", "fix")
+	s.prints("notice = true", exitDone, "replay", "show", "fix")
+	s.configure("[effects.fix]", "[effects.fix]\nnotice = true")
+	s.want(exitDone, "replay", "resume", "fix")
+	s.want(exitDone, "replay", "run", "fix")
+	s.wantText(`select count(*)::text from notes`, "12")
+}
