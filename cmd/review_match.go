@@ -115,8 +115,10 @@ func printMatch(out sheet.Sheet, preview match.Preview) error {
 			if effect.Line > 0 {
 				line = sheet.Digits(effect.Line)
 			}
-			rows = append(rows, []any{group.Label, effect.Key, effect.Value, line, effect.Receipt,
-				string(effect.Cause)})
+			rows = append(rows, []any{
+				group.Label, effect.Key, effect.Value, line, effect.Receipt,
+				string(effect.Cause),
+			})
 		}
 	}
 	err := out.Table([]text.Text{

@@ -13,7 +13,7 @@ func TestP26_RoleSettings_HoldCorrections(t *testing.T) {
 [handlers.h]
 events = ["due"]
 effects = ["mail"]
-query = "select e.id as event_id, 'mail' as kind, jsonb_build_object('text', 'Due on ' || date '2027-01-03') as content from reprise_events e"
+query = "select due.id as event_id, 'mail' as kind, jsonb_build_object('text', 'Due on ' || date '2027-01-03') as content from reprise_events due"
 [effects.mail]
 mode = "apply"
 provider = "p"

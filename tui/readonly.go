@@ -72,7 +72,8 @@ func (w watching) Repair(ctx context.Context, name string) (status.Repair, error
 }
 
 func (w watching) RepairRows(ctx context.Context, name string, after *status.RepairRow,
-	most int) ([]status.RepairRow, error) {
+	most int,
+) ([]status.RepairRow, error) {
 	if source, ok := w.Data.(repair.Source); ok {
 		return source.RepairRows(ctx, name, after, most)
 	}

@@ -52,15 +52,18 @@ func (s repairSource) Repairs(ctx context.Context, names ...string) ([]status.Re
 func (s repairSource) Repair(ctx context.Context, name string) (status.Repair, error) {
 	p, err := s.Progress(ctx, innerApply)
 	canary := asInner(replay.Replay{ID: "canary", Mode: replay.Apply, State: replay.Partial})
-	return status.Repair{Name: name, State: status.RepairRunning, Rows: 300, Replays: []replay.Replay{p.Replay,
-		canary}, Steps: []status.RepairStep{
+	return status.Repair{Name: name, State: status.RepairRunning, Rows: 300, Replays: []replay.Replay{
+		p.Replay,
+		canary,
+	}, Steps: []status.RepairStep{
 		{Name: "refund", Planned: 300, Done: 98, Sums: facts.Sums{{Member: "cents", Total: "7310"}}},
 		{Name: "mail", Per: "email", MayGrow: true},
 	}}, err
 }
 
 func (repairSource) RepairRows(_ context.Context, _ string, after *status.RepairRow, _ int) ([]status.RepairRow,
-	error) {
+	error,
+) {
 	if after != nil {
 		return nil, nil
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -16,7 +17,6 @@ import (
 	"reprise.dev/reprise/batch/internal/judge/past"
 	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/state"
-	"time"
 )
 
 // A repair file runs beside the handlers of the main configuration. These methods tell it where it meets them.
@@ -75,7 +75,8 @@ func (c *Config) HasState() bool {
 }
 
 // eachTable visits the table of each handler that has one. It goes on after an error.
-func (c *Config) eachTable(ctx context.Context, q db.Querier, visit func(handler string, table *state.Table) error) error {
+func (c *Config) eachTable(ctx context.Context, q db.Querier, visit func(handler string,
+	table *state.Table) error) error {
 	var failures []error
 	for _, name := range slices.Sorted(maps.Keys(c.Handlers())) {
 		h := c.Handlers()[name]
@@ -134,7 +135,9 @@ func (c *Config) ForgetRightRows(ctx context.Context, pool *pgxpool.Pool, repair
 		for keys := range slices.Chunk(written, keysAtOnce) {
 			right, err := comparer.RightRows(ctx, keys)
 			if err == nil {
-				err = db.InTx(ctx, pool, func(tx pgx.Tx) error { return repaired.ForgetKeys(ctx, tx, handler, right, began) })
+				err = db.InTx(ctx, pool, func(tx pgx.Tx) error {
+					return repaired.ForgetKeys(ctx, tx, handler, right, began)
+				})
 			}
 			if err != nil {
 				return err

@@ -1,10 +1,10 @@
 package explain
 
 import (
+	"context"
 	"encoding/json"
 	"time"
 
-	"context"
 	"reprise.dev/reprise/batch/internal/rows/repaired"
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"

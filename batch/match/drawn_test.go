@@ -116,8 +116,10 @@ func (o *outage) drawRefunds() {
 		}
 		o.tried(refund)
 	}
-	for i, after := range []time.Duration{-2 * time.Hour, 3 * time.Second, 3 * time.Minute, 310 * time.Second,
-		2 * time.Hour} {
+	for i, after := range []time.Duration{
+		-2 * time.Hour, 3 * time.Second, 3 * time.Minute, 310 * time.Second,
+		2 * time.Hour,
+	} {
 		stray := o.book(strconv.Itoa(9000+i), fmt.Sprintf("other%d@example.com", i), 1+o.IntN(60), after)
 		o.bookings = append(o.bookings, stray)
 		o.earlierStep = append(o.earlierStep, stray)
@@ -227,8 +229,10 @@ func TestP1_Match_DrawnExports(t *testing.T) {
 	var decided, unclear, refused int
 	for seed := *firstSeed; seed < *firstSeed+*drawnExports; seed++ {
 		w.rows = nil
-		o := &outage{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), world: w, receipts: map[string]string{},
-			isPaid: map[string]bool{}}
+		o := &outage{
+			Rand: rand.New(rand.NewPCG(uint64(seed), 1)), world: w, receipts: map[string]string{},
+			isPaid: map[string]bool{},
+		}
 		o.drawRefunds()
 		text := o.drawFile()
 		preview, err := w.match("list", text, o.options)

@@ -164,8 +164,10 @@ func (l *list) findLinks(holders map[string][]holder, read *timing) (links []lin
 					continue
 				}
 				if byMember[held.member] == nil {
-					byMember[held.member] = &evidence{lines: map[*line]bool{}, effects: map[*effect]bool{},
-						values: map[string]bool{}}
+					byMember[held.member] = &evidence{
+						lines: map[*line]bool{}, effects: map[*effect]bool{},
+						values: map[string]bool{},
+					}
 				}
 				seen := byMember[held.member]
 				seen.lines[one] = true

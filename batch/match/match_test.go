@@ -86,8 +86,10 @@ func TestP1_Match_Rules(t *testing.T) {
 			want:     arrived + "begins-late",
 		},
 		"the first line is rounded, and the clock behind": {
-			attempts: []attempt{with(refundOfA, func(a *attempt) { a.after = 30 * time.Second }),
-				with(refundOfB, func(a *attempt) { a.after = 75 * time.Second })},
+			attempts: []attempt{
+				with(refundOfA, func(a *attempt) { a.after = 30 * time.Second }),
+				with(refundOfB, func(a *attempt) { a.after = 75 * time.Second }),
+			},
 			edits: []string{"{-2h}", "{1s}"}, layout: "2006-01-02 15:04 -0700", want: arrived + "begins-late",
 		},
 		"the list lacks a done refund":       {edits: []string{"re_done,ch_d", "re_q,ch_q"}, want: arrived + "lacks-done"},
@@ -147,8 +149,10 @@ func TestP1_Match_Rules(t *testing.T) {
 			edits:    []string{"ch_a", "whatsapp:+14155551049"}, want: "a arrived re_a",
 		},
 		"receipts show which of two kinds it is": {
-			attempts: []attempt{doneRefund, refundOfB, refundOfA, with(cancelOfA, func(a *attempt) { a.receipt = "" }),
-				{event: "d", kind: "cancel", content: doneRefund.content, receipt: "none"}},
+			attempts: []attempt{
+				doneRefund, refundOfB, refundOfA, with(cancelOfA, func(a *attempt) { a.receipt = "" }),
+				{event: "d", kind: "cancel", content: doneRefund.content, receipt: "none"},
+			},
 			want: arrived + "absent",
 		},
 		"a person has named the wrong kind": {

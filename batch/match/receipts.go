@@ -75,8 +75,10 @@ func (j *judge) chooseReceiptColumn(proofs map[int]int) (int, error) {
 		read := j.timing.stamps[one.index]
 		read.delivery.Tokens = nil
 		for _, column := range candidates {
-			read.delivery.Tokens = append(read.delivery.Tokens, outcome.Token{Column: j.list.columns[column],
-				Value: one.text(column)})
+			read.delivery.Tokens = append(read.delivery.Tokens, outcome.Token{
+				Column: j.list.columns[column],
+				Value:  one.text(column),
+			})
 		}
 		finder.Add(int64(xxhash.Sum64String(j.valueOf(one))), read.at.UnixMicro(), &read.delivery)
 	}

@@ -16,7 +16,8 @@ import (
 // Answer is what a person says to a finding.
 type Answer string
 
-// These are the answers, in the order in which they are offered. "This is right" comes first for the rows of a repair file.
+// These are the answers, in the order in which they are offered. "This is right" comes first for the rows of a repair
+// file.
 const (
 	Repair Answer = "repair"
 	Right  Answer = "right"

@@ -3,11 +3,11 @@ package send
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"reprise.dev/reprise/batch/internal/effects/forestalled"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/slips"
-	"sync"
 )
 
 // sharedProvider is a [Provider] that a handler and a repair file may both use.
@@ -50,7 +50,8 @@ func (s *Sender) noteDestinations(ctx context.Context, work *chunkWork) error {
 	for kind, sample := range notes.samples {
 		before := len(sample.Keys)
 		for i := 0; i < len(work.tasks) && len(sample.Keys) < sampledContents; i++ {
-			if effect := work.tasks[i].effect; effect.Kind == kind && effect.Content != nil && effect.Validate() == nil {
+			if effect := work.tasks[i].effect; effect.Kind == kind && effect.Content != nil &&
+				effect.Validate() == nil {
 				sample.Add(work.eventOf(&work.tasks[i]).Order, effect.Content)
 			}
 		}
@@ -73,6 +74,14 @@ func (s *Sender) destinationsByKind() map[string][]string {
 		}
 	}
 	return byKind
+}
+
+// noteAndDispatch lets no step leave before the ledger knows its addresses, so that a crash loses none.
+func (s *Sender) noteAndDispatch(ctx context.Context, work *chunkWork, ready []*effectTask) error {
+	if err := s.noteRequests(ctx, work, ready); err != nil {
+		return err
+	}
+	return s.dispatch(ctx, work, ready)
 }
 
 // noteRequests records the addresses and ids of the steps that are about to leave.

@@ -65,10 +65,10 @@ func (s *Sender) passGate(ctx context.Context, work *chunkWork) error {
 		if work.hasEnded() || nothingMoreToCall {
 			return nil
 		}
-		if work.Mode != replay.Apply {
+		if work.Mode == replay.Apply {
+			err = s.noteAndDispatch(ctx, work, ready)
+		} else {
 			err = s.predictCalls(ctx, work)
-		} else if err = s.noteRequests(ctx, work, ready); err == nil {
-			err = s.dispatch(ctx, work, ready)
 		}
 		if err != nil {
 			return err

@@ -106,7 +106,8 @@ type Step struct {
 	AwaitsReads bool
 	// Provider is the name of the main configuration's provider, if the step uses one.
 	Provider string
-	// CollectRows notes the rows that steps have written in handlers' tables. It is nil if this host knows no such table.
+	// CollectRows notes the rows that steps have written in handlers' tables. It is nil if this host knows no such
+	// table.
 	CollectRows func(ctx context.Context, pool *pgxpool.Pool) error
 	// Report gets what the statement has shown, unless it is nil. It is called concurrently.
 	Report func(Finding)

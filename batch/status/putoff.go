@@ -30,7 +30,8 @@ const putOffSQL = `
 					select from reprocessamento_diff where execucao_id = simulation.id and pedido_id = overridden.chave
 						and (antes, antes_estado) is distinct from (depois, depois_estado) offset 0)) as rows,
 				coalesce(sum((select count(*) from reprocessamento_divergencia
-					where execucao_id = simulation.id and pedido_id = overridden.chave and has_effects)), 0)::bigint as effects
+					where execucao_id = simulation.id and pedido_id = overridden.chave and has_effects)),
+						0)::bigint as effects
 			from (
 				select chave, bool_or(efeitos <> '{}') as has_effects
 				from excecao decision join excecao_valor on excecao = decision.numero

@@ -63,8 +63,8 @@ type Report struct {
 	SkippedN int64            `json:",omitempty"`
 	// Restated lists the effects that ran under another statement than their kind has now.
 	Restated []replay.Restated `json:",omitempty"`
-	// Eventless has the keys of rows for which no event is archived; the first hundred. Nothing can say whether they are
-	// right, so they count as no difference. Only a comparison of the whole archive looks for them.
+	// Eventless has the keys of rows for which no event is archived; the first hundred. Nothing can say whether they
+	// are right, so they count as no difference. Only a comparison of the whole archive looks for them.
 	Eventless  []string `json:",omitempty"`
 	EventlessN int64    `json:",omitempty"`
 	// Rejecting names a source with rejected messages of unknown key, if the state is a fold. No row is proven then.

@@ -22,7 +22,8 @@ import (
 type sourceGaps struct {
 	// unread names a source that could not be read, and may have events of any key.
 	unread string
-	// rejected names, by key, a source that has a rejected message of that key. The empty key stands for an unknown one.
+	// rejected names, by key, a source that has a rejected message of that key. The empty key stands for an unknown
+	// one.
 	rejected map[string]string
 }
 

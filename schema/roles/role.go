@@ -109,7 +109,8 @@ var override = []string{
 // replan are the functions that give the rows of a repair file the values and the sequence of a newer plan.
 var replan = []string{"reparo_regrava(text, bigint[], text[], timestamptz[])", "reparo_recomeca(text)"}
 
-// noteKinds are the functions that tell the ledger where a handler's effects go, and noteSteps what a repair file sends.
+// noteKinds are the functions that tell the ledger where a handler's effects go, and noteSteps what a repair file
+// sends.
 var (
 	noteKinds = []string{"efeito_destino_anota(text[], text[])", "efeito_destino_amostra(text, text[], text[])"}
 	noteSteps = []string{"reparo_anota_chamadas(text, timestamptz, text[], text[])"}

@@ -123,7 +123,7 @@ const commands = "./cmd"
 // home returns the package whose tests run first.
 func home(file string) string {
 	ofCommands := slices.Concat(changeFiles, judgeFiles, doubtFiles, earlierFiles, raisedFiles, approvedFiles,
-		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles)
+		eraseFiles, tableFiles, psqlFiles, debtFiles, repairFileSources, coverageFiles, besideFiles)
 	if slices.Contains(ofCommands, file) {
 		return commands
 	}
@@ -164,6 +164,8 @@ func home(file string) string {
 // likely returns prefixes of the tests that catch most mutants of a file, for a first try.
 var likely = map[string]string{
 	eraseTargets: "TestErase", eraseTraces: "TestErase", eraseCovers: "TestErase", eraseNeeds: "TestErase",
+	besideForestalls: "TestP30_RepairsRequest", besideHolds: "TestP30_RepairsRequest",
+	besideAuthors: "TestP30_RepairedRows", besideNotes: "TestP30_RepairedRows", besideWrites: "TestP30_RepairedRows",
 	tableCleanUp:  "TestP18_Table_CleanUps|TestP18_Table_NoFalse|TestP18_Table_Always",
 	tableRead:     "TestP18_Table_Numbers|TestP18_Table_NoFalse",
 	sourceHold:    "TestP18_Reject_|TestP18_Table_Restored",

@@ -58,7 +58,8 @@ func (p *listPass) doubtCheckedProvider(ctx context.Context, step *repairfile.St
 			"Depois deste arquivo, um que falte com o mesmo endereço ou id vai para revisão, desde que o evento esteja " +
 			`arquivado: se o seu consumidor está atrasado, execute antes "reprise source pull"`,
 	}, step.Name, kind, schedule)
-	repeats, apply, err := main.SentByReplays(ctx, p.session.Pool, p.simulation.ID, step.Kind, step.Provider.Destinations())
+	repeats, apply, err := main.SentByReplays(ctx, p.session.Pool, p.simulation.ID, step.Kind,
+		step.Provider.Destinations())
 	if repeats > 0 {
 		p.doubt(slips.SentByReplay, text.Text{
 			"%s {row|rows} of step %s {has|have} the address or id of an effect that a replay has sent there in the last " +

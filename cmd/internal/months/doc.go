@@ -1,6 +1,6 @@
 // Package months holds one test. It draws a month in the life of a team, and plays it through the command line: days
-// with their checks, a consumer that lags or errs, edits by hand, repair files, deploys and decisions. A model knows the right value
-// of each row and each message, and shares no code with the program.
+// with their checks, a consumer that lags or errs, edits by hand, repair files, deploys and decisions. A model knows
+// the right value of each row and each message, and shares no code with the program.
 //
 //	go test ./cmd/internal/months                                 # the first months, always the same
 //	go test ./cmd/internal/months -v -timeout 5h -months 2000     # more

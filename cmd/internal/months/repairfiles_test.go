@@ -47,7 +47,8 @@ func (m *month) setByRepairFile(key string, column member, value int) (name stri
 
 var printedRight = regexp.MustCompile(`reprise ((?:replay acknowledge \S+ --keep-rows|override add) [^\n]*)`)
 
-// repairFileGivesGoodwill writes a checked row on purpose. No apply may take that back, although nobody has declared it.
+// repairFileGivesGoodwill writes a checked row on purpose. No apply may take that back, although nobody has declared
+// it.
 func (m *month) repairFileGivesGoodwill() {
 	key := drawFrom(m, m.flawlessKeys())
 	newest := m.newestReached(key)

@@ -22,7 +22,8 @@ type rowCollector struct {
 
 func (c *rowCollector) collect(ctx context.Context, pool *pgxpool.Pool) error {
 	// Each call scans the written tables. After a long scan it rests, so that the repair keeps most of its time.
-	const longScan, restsPerScan = 250 * time.Millisecond, 10
+	const longScan = 250 * time.Millisecond
+	restsPerScan = 10
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	began := time.Now()

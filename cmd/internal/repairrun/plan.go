@@ -267,7 +267,8 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	if simulation.State != replay.Done && simulation.State != replay.Partial {
 		return plan, r.EndedEarly(ctx, simulation)
 	}
-	approval := replay.Approval{Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary}, Accepted: r.Accepted}
+	approval := replay.Approval{Simulation: simulation.ID, Limits: &replay.Limits{Effects: r.Canary},
+		Accepted: r.Accepted}
 	err = db.LongTx(ctx, r.Pool, func(tx pgx.Tx) (err error) {
 		approval.LeftOut, err = r.history.LastingExclusion(ctx, tx, simulation)
 		return err

@@ -20,7 +20,8 @@ func (d Service) Repair(ctx context.Context, name string) (status.Repair, error)
 }
 
 func (d Service) RepairRows(ctx context.Context, name string, after *status.RepairRow, most int) ([]status.RepairRow,
-	error) {
+	error,
+) {
 	return status.ReadRepairRows(ctx, d.App.Pool, name, after, most)
 }
 

@@ -56,8 +56,10 @@ func (m *Model) fitRowColumns() {
 	}
 	m.rowTable.Columns = []table.Column{id}
 	for i, step := range m.ownSteps() {
-		m.rowTable.Columns = append(m.rowTable.Columns, table.Column{Title: text.Clean(step.Name), Width: 12,
-			Grow: 1, Max: 24, Keep: i})
+		m.rowTable.Columns = append(m.rowTable.Columns, table.Column{
+			Title: text.Clean(step.Name), Width: 12,
+			Grow: 1, Max: 24, Keep: i,
+		})
 	}
 	m.rowTable.Columns = append(m.rowTable.Columns, table.Column{Title: m.env.S(text.Text{"ACCOUNT", "CONTA"}), Width: 14, Grow: 1, Max: 20})
 }

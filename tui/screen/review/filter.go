@@ -34,8 +34,10 @@ func (f filters) none() bool { return f == filters{} }
 func (f filters) words(e *screen.Env) string {
 	out := ""
 	reason, _ := e.Reason(f.reason)
-	for _, s := range []string{text.Clean(f.kind), reason, text.Clean(f.group.answer), text.Clean(e.Run(f.run)),
-		text.Clean(f.text)} {
+	for _, s := range []string{
+		text.Clean(f.kind), reason, text.Clean(f.group.answer), text.Clean(e.Run(f.run)),
+		text.Clean(f.text),
+	} {
 		if s != "" {
 			out += " /" + s
 		}

@@ -38,8 +38,10 @@ func markUnder(by filters, it item) mark {
 
 // place returns what sorts a marked row in the queue.
 func (mk mark) place() item {
-	return item{UncertainEffect: ledger.UncertainEffect{Key: mk.Key, Version: mk.Version, Order: mk.Order,
-		Amount: mk.Amount}}
+	return item{UncertainEffect: ledger.UncertainEffect{
+		Key: mk.Key, Version: mk.Version, Order: mk.Order,
+		Amount: mk.Amount,
+	}}
 }
 
 // actsOnMarks reports whether a key is meant for the marked rows. An open detail may hide them, so it takes the key for

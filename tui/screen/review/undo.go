@@ -65,8 +65,10 @@ func (m *Model) undoing(list []ledger.DecisionRecord) form.Spec {
 			if len(list) > 1 {
 				b := &bulk{isUndo: true, total: len(list)}
 				for _, r := range list {
-					b.todo = append(b.todo, step{Decision: ledger.Decision{Key: r.Key, Verdict: ledger.Undo,
-						Note: note}, undoes: r.ID})
+					b.todo = append(b.todo, step{Decision: ledger.Decision{
+						Key: r.Key, Verdict: ledger.Undo,
+						Note: note,
+					}, undoes: r.ID})
 				}
 				return func() (tea.Msg, error) { return screen.Changed{Then: startBulk{b}}, nil }, ""
 			}

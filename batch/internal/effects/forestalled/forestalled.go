@@ -1,6 +1,7 @@
-// Package forestalled connects a handler's effects with the requests of repair files, which the ledger knows under other
-// keys. An effect is forestalled if a repair may have sent it already. The database then puts it into review when any
-// client reserves it; the rule is the function reparo_antecipou. This package gives that function what it has to know.
+// Package forestalled connects a handler's effects with the requests of repair files, which the ledger knows under
+// other keys. An effect is forestalled if a repair may have sent it already. The database then puts it into review
+// when any client reserves it; the rule is the function reparo_antecipou. This package gives that function what it has
+// to know.
 //
 // # An example
 //
@@ -12,6 +13,7 @@ package forestalled
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -19,7 +21,6 @@ import (
 
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/replay"
-	"slices"
 )
 
 // NoteDestinations records where the effects of each kind go. It returns the kinds whose destination a repair has used.
@@ -59,7 +60,8 @@ func NoteCommonValues(ctx context.Context, pool *pgxpool.Pool, kind string, want
 }
 
 // NoteRequests records the addresses and ids of some steps, by their keys in the ledger. Call it before they leave.
-func NoteRequests(ctx context.Context, pool *pgxpool.Pool, destination string, plannedAt time.Time, steps Contents) error {
+func NoteRequests(ctx context.Context, pool *pgxpool.Pool, destination string, plannedAt time.Time,
+	steps Contents) error {
 	_, err := pool.Exec(ctx, `
 		select reparo_anota_chamadas($1, coalesce(nullif($2::timestamptz, '0001-01-01Z'), now()), $3::text[], $4::text[])`,
 		destination, plannedAt, steps.Keys, steps.Texts)

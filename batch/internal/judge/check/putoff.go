@@ -11,8 +11,8 @@ import (
 	"reprise.dev/reprise/batch/query"
 )
 
-// A finding that was put off stays in the status until its faults are gone. So it is counted again once an hour, and after
-// each apply. That count never opens it: a person has answered, and a later check reports what is new.
+// A finding that was put off stays in the status until its faults are gone. So it is counted again once an hour, and
+// after each apply. That count never opens it: a person has answered, and a later check reports what is new.
 
 // PutOffSQL is true for a "verdict" that was acknowledged with faults that a repair could mend. It has an index.
 const PutOffSQL = `verdict.estado = 'reconhecida' and verdict.removida_em is null
@@ -20,7 +20,8 @@ const PutOffSQL = `verdict.estado = 'reconhecida' and verdict.removida_em is nul
 		'$ ? (@.Missing > 0 || @.OtherValue > 0 || @.Unwanted > 0 || @.Wrong > 0 || @.Absent > 0)')`
 
 const storeRecountSQL = `
-	update verificacao set revista_em = clock_timestamp(), restante = case when @has_shrunk then @remaining else restante end
+	update verificacao set revista_em = clock_timestamp(),
+		restante = case when @has_shrunk then @remaining else restante end
 	where execucao_id = @check and removida_em is null and estado = 'reconhecida'`
 
 func recountPutOff(ctx context.Context, tx pgx.Tx, reader *query.Reader, id string) error {
@@ -50,11 +51,12 @@ const putOffUnderApplySQL = `
 	select verdict.execucao_id from verificacao verdict
 	where ` + PutOffSQL + ` and exists (
 		select from reprocessamento simulation, reprocessamento apply
-		where simulation.id = verdict.execucao_id and apply.id = $1 and apply.manipulador = simulation.manipulador offset 0)
+		where simulation.id = verdict.execucao_id and apply.id = @apply
+			and apply.manipulador = simulation.manipulador offset 0)
 	order by verdict.numero desc`
 
 func recountUnderApply(ctx context.Context, tx pgx.Tx, reader *query.Reader, apply string) error {
-	checks, err := db.Collect(ctx, tx, pgx.RowTo[string], putOffUnderApplySQL, apply)
+	checks, err := db.Collect(ctx, tx, pgx.RowTo[string], putOffUnderApplySQL, pgx.StrictNamedArgs{"apply": apply})
 	for i := 0; err == nil && i < len(checks); i++ {
 		err = recountPutOff(ctx, tx, reader, checks[i])
 	}

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,7 +10,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"cmp"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/replays/scopesql"
 	"reprise.dev/reprise/batch/internal/rows/tablesql"

@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/tidwall/gjson"
 
-	"maps"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/events/archive"
 	"reprise.dev/reprise/batch/internal/events/logrange"
@@ -22,7 +23,6 @@ import (
 	"reprise.dev/reprise/batch/schedule"
 	"reprise.dev/reprise/batch/store"
 	"reprise.dev/reprise/schema/failpoint"
-	"slices"
 )
 
 const (
@@ -65,7 +65,8 @@ type lapProgress struct {
 	// OutdatedChecks are the open checks of the rotation whose expected values may have changed.
 	OutdatedChecks []string
 	OpenChecks     []string
-	// HasRepairedRows says that repair files have written rows, and IsRejecting that a source may hide events of any key.
+	// HasRepairedRows says that repair files have written rows, and IsRejecting that a source may hide events of any
+	// key.
 	HasRepairedRows, IsRejecting bool
 }
 

@@ -1,19 +1,19 @@
 package repaired
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
-	"cmp"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/rows/teamrows"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/state"
-	"slices"
-	"time"
 )
 
 // shownRowsSQL selects the rows of a simulation that differ, and that are as a repair has left them.
@@ -114,9 +114,12 @@ func Authors(ctx context.Context, tx pgx.Tx, handler string, table *state.Table,
 	if err != nil || len(isKnown) == 0 {
 		return nil, err
 	}
-	known := slices.DeleteFunc(slices.Clone(states), func(wanted *projection.Event) bool { return !isKnown[wanted.Order] })
+	known := slices.DeleteFunc(slices.Clone(states), func(wanted *projection.Event) bool {
+		return !isKnown[wanted.Order]
+	})
 	_, given := projection.Given(table, known)
-	return db.Pairs[string, string](ctx, tx, fmt.Sprintf(authorsSQL, table.Wrong), append(given, handler, table.Folds())...)
+	return db.Pairs[string, string](ctx, tx, fmt.Sprintf(authorsSQL, table.Wrong), append(given, handler,
+		table.Folds())...)
 }
 
 const (
@@ -131,7 +134,8 @@ const (
 	// lastWriteSQL leaves out what an apply has rewritten since.
 	lastWriteSQL = `
 		select reparo as repair, versao as version, resumos is null as is_deletion, (versao = @version and resumos = (
-			select jsonb_object_agg(key, hashtextextended(value::text, 0)) from jsonb_each(@image::jsonb))) is true as stands
+			select jsonb_object_agg(key, hashtextextended(value::text,
+				0)) from jsonb_each(@image::jsonb))) is true as stands
 		from reparo_escrita where manipulador = @handler and chave = @key and reescrita_por is null`
 )
 

@@ -1,15 +1,15 @@
 // Package repaired knows which rows of a handler's table a repair file has written, so that no replay takes that back
 // unasked.
 //
-// A step notes the numbers of its transaction before it commits. The rows that it has written have one of those as their
-// xmin, whatever function or trigger wrote them. [Collect] finds them by that, and stores their keys. It has to come
-// soon, because the next update of a row gives it another xmin. The function reparo_autor then says whether a row that
-// differs is still as the repair has left it.
+// A step notes the numbers of its transaction before it commits. The rows that it has written have one of those as
+// their xmin, whatever function or trigger wrote them. [Collect] finds them by that, and stores their keys. It has to
+// come soon, because the next update of a row gives it another xmin. The function reparo_autor then says whether a row
+// that differs is still as the repair has left it.
 //
 // # An example
 //
-// A repair lowers a price from 1,000 to 900, and its row is collected. That night's check finds 900 where the events give
-// 1,000, and names the repair. An approval leaves the row alone, until a person keeps it or takes the repair back.
+// A repair lowers a price from 1,000 to 900, and its row is collected. That night's check finds 900 where the events
+// give 1,000, and names the repair. An approval leaves the row alone, until a person keeps it or takes the repair back.
 package repaired
 
 import (

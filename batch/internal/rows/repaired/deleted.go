@@ -21,7 +21,7 @@ const (
 		select step.numero as number, entry.conteudo::text as content
 		from reparo_transacao step, unnest(step.chaves) effect(key),
 			lateral (select conteudo from efeito_aplicado where chave = effect.key offset 0) entry
-		where step.numero = any($1::bigint[]) and entry.conteudo is not null order by 1`
+		where step.numero = any(@numbers::bigint[]) and entry.conteudo is not null order by 1`
 	archivedKeysSQL = `
 		select key, true from unnest($1::text[]) key
 		where exists (select from evento_arquivado where pedido_id = key offset 0)`
@@ -43,7 +43,8 @@ func findNamedKeys(ctx context.Context, tx pgx.Tx, table *state.Table, transacti
 		Number  int64
 		Content string
 	}
-	steps, err := db.Collect(ctx, tx, pgx.RowToStructByName[step], deletingStepsSQL, transactions)
+	steps, err := db.Collect(ctx, tx, pgx.RowToStructByName[step], deletingStepsSQL,
+		pgx.StrictNamedArgs{"numbers": transactions})
 	if err != nil {
 		return nil, err
 	}

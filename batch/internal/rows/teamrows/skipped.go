@@ -3,17 +3,17 @@ package teamrows
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
-	"maps"
 	"reprise.dev/reprise/batch/db"
 	"reprise.dev/reprise/batch/internal/events/logrange"
 	"reprise.dev/reprise/batch/projection"
 	"reprise.dev/reprise/batch/replay"
-	"slices"
-	"time"
 )
 
 // A handler is often mended by skipping events, such as test orders or duplicates. A row that such an event wrote last

@@ -3,6 +3,7 @@ package approval
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -12,7 +13,6 @@ import (
 	"reprise.dev/reprise/batch/message"
 	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/schema/bilingual"
-	"strings"
 )
 
 // leaveRepairedRows adds the rows that a repair file has written to what an approval leaves out. The apply would leave
@@ -43,7 +43,8 @@ func (s Service) leaveRepairedRows(ctx context.Context, preview *replay.Approval
 			strings.Join(rows.Repairs, ", "), rows.Count)))
 	default:
 		preview.Warnings = append(preview.Warnings, rows.AsRows())
-		preview.LeftOut.Orders = slices.Compact(slices.Sorted(slices.Values(append(rows.Keys, preview.LeftOut.Orders...))))
+		preview.LeftOut.Orders = slices.Compact(slices.Sorted(slices.Values(append(rows.Keys,
+			preview.LeftOut.Orders...))))
 	}
 	return err
 }

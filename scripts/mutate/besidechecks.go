@@ -1,0 +1,24 @@
+package main
+
+const (
+	besideForestalls = functionFolder + "repair/reparo_antecipou.sql"
+	besideHolds      = functionFolder + "repair/reparo_retem.sql"
+	besideAuthors    = functionFolder + "repair/reparo_autor.sql"
+	besideNotes      = functionFolder + "repair/reparo_anota_transacao.sql"
+	besideWrites     = "../batch/write/repaired.go"
+)
+
+var besideFiles = []string{besideForestalls, besideHolds, besideAuthors, besideNotes, besideWrites}
+
+// besideChecks take away the guards by which a repair file and a check know of each other.
+var besideChecks = []mutant{
+	{"beside: a later event is sent", besideForestalls, " and v.planejado_em >= alvo.ocorrido_em", ""},
+	{"beside: the id of the key's row", besideForestalls, "any(valores || finais)", "any(valores)"},
+	{"beside: a resend leaves", besideHolds, "starts_with(r.motivo_antes, 'reparo/')", "false"},
+	{"beside: a retry is held", besideHolds, "f.estado = 'reservado' and (f.livre", "false and (f.livre"},
+	{"beside: a person takes a repair back", besideAuthors, "r.id = escrita.reescrita_por", "false"},
+	{"beside: a later event replaces the row", besideAuthors, "(p_dobra or p_comparada <= versao)", "true"},
+	{"beside: a fold builds on the row", besideAuthors, "p_dobra and p_antes_versao > versao", "false"},
+	{"beside: a subtransaction writes", besideNotes, "primeira + distancia", "primeira"},
+	{"beside: an apply leaves the row", besideWrites, `repair != ""`, `repair == "none"`},
+}
