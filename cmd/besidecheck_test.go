@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"regexp"
 	"reprise.dev/reprise/batch/remedy"
 	"reprise.dev/reprise/batch/status"
 )
@@ -104,6 +105,23 @@ func TestP30_RepairsRequest_HoldsEverySender(t *testing.T) {
 		m.wantHandlerSent("")
 		m.wantText(`select motivo from efeito_aplicado where evento_id = 'ev-2'`, "reparo/lost")
 	})
+	t.Run("after a statement of the same row", func(t *testing.T) {
+		m := newTeamWithLostMails(t)
+		m.repairWith("both", `select id, id || '@example.com' as "to" from fees where id between 'P-2' and 'P-5'`,
+			lowerFee+"\n[[step]]\nname = 'mail'\nprovider = 'p'")
+		for order := 2; order <= 5; order++ {
+			m.wantReservation(order, "incerto")
+		}
+		m.wantReservation(6, "minha")
+	})
+	t.Run("with the provider's statement written out", func(t *testing.T) {
+		m := newTeamWithLostMails(t)
+		m.exec(`create table mails (address text)`)
+		m.configure("[status]", "[providers.queue]\nstatement = 'insert into mails values (@to)'\n[status]",
+			`provider = "p"`, `provider = "queue"`)
+		m.repairWith("inline", `select 1 as id, 'P-2@example.com' as "to"`, "statement = 'insert into mails values(@to)'")
+		m.wantReservation(2, "incerto")
+	})
 	t.Run("with the URL in two parts", func(t *testing.T) {
 		m := newTeamWithLostMails(t)
 		url := newCashier(t).url
@@ -131,6 +149,45 @@ func TestP30_RepairsRequest_MayRepeatAnApply(t *testing.T) {
 	m := newTeamWithLostMails(t)
 	m.replay("night", "1:2", "--apply")
 	wantPhrases(t, m.sendLostMails(), "doubt:sent-by-replay: 1 row of step step")
+}
+
+func TestP30_RepairsRequest_IsDoubtedOnResuming(t *testing.T) {
+	m := newTeamWithLostMails(t)
+	path := filepath.Join(filepath.Dir(m.config), "lost.toml")
+	m.must(os.WriteFile(path, []byte(`strict = true
+		rows = "select 2 as id, 'P-2@example.com' as email"
+		[[step]]
+		name = "mail"
+		`+regexp.MustCompile(`url = .*`).FindString(textOfFile(t, m.config))), 0o600))
+	args := []string{"repair", path, "--nothing-sent", "--accept", "doubt:checked-provider"}
+	m.run(args...)
+	m.want(exitDone, "--config", path, "replay", "approve", "lost.rows-1", "--accept", "doubt:checked-provider")
+	m.replay("night", "2:2", "--apply")
+	stopped := m.run(append(args, "--yes")...)
+	wantPhrases(t, stopped.out+stopped.errout, "doubt:sent-by-replay")
+	m.wantDeliveries(1)
+}
+
+func TestP30_RepairedRows_InADeploysFinding(t *testing.T) {
+	m := newTeam(t, "")
+	m.trade(3, 1)
+	m.pass()
+	m.lowerTwoFees(lowerFee)
+	m.deploy(feeText + feeResult)
+	found := m.pass(status.Change)[0]
+	wantPhrases(t, m.want(exitDone, strings.Fields(found.Command)[1:]...).out, "override add P-1 P-2", "--accept repair")
+}
+
+func TestP30_RepairedRows_InARepairOfEvents(t *testing.T) {
+	m := newTeam(t, "")
+	m.lowerTwoFees(lowerFee)
+	m.exec(`update fees set fee = 9 where id = 'P-3'`)
+	check := m.check(2)
+	m.pass(status.Check)
+	m.want(exitPartial, "repair", check, "--yes", "--nothing-sent")
+	m.wantAllFees("450 450 500 500")
+	m.want(exitDone, "repair", check, "--yes", "--nothing-sent", "--accept", "repair")
+	m.wantAllFees("500 500 500 500")
 }
 
 func TestP30_AddressesAndIDs(t *testing.T) {
@@ -174,8 +231,10 @@ func TestP30_RepairedRows_StayUntilAPersonChooses(t *testing.T) {
 			m := newTeam(t, "")
 			m.exec(`create table discounts (id text);
 				create function lower_fee(who text) returns int language plpgsql as $$
-				begin update fees set fee = 450 where id = who; return 1; exception when check_violation then return 0; end $$;
-				create function discounted() returns trigger language plpgsql as $$ begin perform lower_fee(new.id); return new; end $$;
+				begin update fees set fee = 450 where id = who; return 1;
+				exception when check_violation then return 0; end $$;
+				create function discounted() returns trigger language plpgsql as $$
+				begin perform lower_fee(new.id); return new; end $$;
 				create trigger discounted after insert on discounts for each row execute function discounted()`)
 			m.lowerTwoFees(step)
 			m.exec(`update fees set fee = 9 where id = 'P-3'`)

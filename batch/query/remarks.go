@@ -50,6 +50,19 @@ const (
 		left join lateral (
 			select nullif(other->>'Stance', 'unknown') as name from jsonb_array_elements(present.versoes) other
 			where (other->>'Number')::bigint = finder.numero) stance on true`
+	// repairedRowsSQL serves the advice alone, so it knows only the rows that were collected already.
+	repairedRowsSQL = `
+		select count(*) as count, coalesce(array_agg(distinct author), '{}') as repairs,
+			coalesce((array_agg(written.chave order by written.chave))[:20], '{}') as keys, false as has_deleted
+		from reprocessamento simulation
+		join reparo_escrita written on written.manipulador = simulation.manipulador
+		cross join lateral (
+			select * from reprocessamento_diff where execucao_id = simulation.id and pedido_id = written.chave offset 0) diff
+		cross join reparo_autor(written.manipulador, written.chave,
+			simulation.significado ->> ('handlers.' || simulation.manipulador || '.state') like '%"Fold":true%',
+			diff.antes, diff.antes_estado, diff.antes_versao, diff.depois_estado, diff.depois_versao) author
+		where simulation.id = @simulation and author is not null
+			and (diff.antes, diff.antes_estado) is distinct from (diff.depois, diff.depois_estado)`
 	simulatedRulesSQL = `select (select politica from reprocessamento where id = $1)`
 )
 
@@ -153,5 +166,10 @@ func completeChange(ctx context.Context, q db.Querier, c *change.Change) error {
 	var rules map[string]replay.Rule
 	err := q.QueryRow(ctx, simulatedRulesSQL, c.Simulation).Scan(&rules)
 	c.Repair.MendsNothing = !c.Differences.Repairable(rules)
+	if err != nil {
+		return err
+	}
+	rows, err := db.One[replay.OfRepairs](ctx, q, repairedRowsSQL, pgx.StrictNamedArgs{"simulation": c.Simulation})
+	c.Repair.Repaired = rows.OrNil()
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"reprise.dev/reprise/batch/internal/judge/trust"
 	"reprise.dev/reprise/batch/internal/support/shellword"
 	"reprise.dev/reprise/batch/message"
+	"reprise.dev/reprise/batch/replay"
 )
 
 // ForChange returns the ways out of a deploy's finding, or of the doubt that it has left. They do not say which side is
@@ -25,6 +26,9 @@ func ForChange(c change.Change) Ways {
 				"código que não inicia não pode estar certo")},
 			acknowledgeChange(c),
 		}
+	case c.NeedsPerson() && c.Repair.Repaired != nil:
+		return slices.Concat(Ways{overrideRepairedRows(*c.Repair.Repaired, c.Handler), fixCause(c)}, repairPast(c),
+			takeRepairBack(c), declareChangeRight(c), Ways{acknowledgeChange(c)})
 	case c.NeedsPerson():
 		return slices.Concat(Ways{fixCause(c)}, repairPast(c), declareChangeRight(c), Ways{acknowledgeChange(c)})
 	case c.Doubted:
@@ -60,6 +64,20 @@ func repairPast(c change.Change) Ways {
 		return Ways{lacksCorrection()}
 	}
 	return nil
+}
+
+// takeRepairBack is the approval that also rewrites the rows of a repair file, which the plain one leaves alone.
+func takeRepairBack(c change.Change) (ways Ways) {
+	for _, way := range repairPast(c) {
+		if way.Action == Approve {
+			ways = append(ways, Way{
+				Answer: Repair, Command: way.Command + " --accept " + replay.AcceptRepair,
+				What: say("to take back the rows of repair %s as well", "para desfazer também as linhas do reparo %s",
+					strings.Join(c.Repair.Repaired.Repairs, ", ")),
+			})
+		}
+	}
+	return ways
 }
 
 func lacksCorrection() Way {

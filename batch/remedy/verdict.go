@@ -25,20 +25,11 @@ func ForVerdict(v replay.Verdict) Ways {
 func keepRepairedRows(v replay.Verdict) Way {
 	rows := v.Left.Repaired
 	way := declareVerdictRight(v)
-	what := say("keep the rows as written by repair %s", "mantenha as linhas como o reparo %s as gravou",
-		strings.Join(rows.Repairs, ", "))
 	switch {
 	case rows.Count == v.Left.Count() && !rows.HasDeleted && way.Action == Keep:
-		way.What = what
+		way.What = keepsRowsOf(*rows)
 	case rows.Count == int64(len(rows.Keys)):
-		command := "reprise override add"
-		for _, key := range rows.Keys {
-			command += " " + shellword.Quote(key)
-		}
-		if v.Handler != "" {
-			command += " --handler " + shellword.Quote(v.Handler)
-		}
-		way = Way{Answer: Right, What: what, Command: command + withNote}
+		way = overrideRepairedRows(*rows, v.Handler)
 	default:
 		way = Way{Answer: Right, Command: "reprise override add KEY" + withNote, What: say(
 			"keep each row of repair %s; once the other faults are repaired, --keep-rows keeps all that differ",
@@ -48,12 +39,29 @@ func keepRepairedRows(v replay.Verdict) Way {
 	return way
 }
 
-// repairBesideFile offers to take a repair file back only if the finding has nothing else to mend.
+func overrideRepairedRows(rows replay.OfRepairs, handler string) Way {
+	command := "reprise override add"
+	for _, key := range rows.Keys {
+		command += " " + shellword.Quote(key)
+	}
+	if handler != "" {
+		command += " --handler " + shellword.Quote(handler)
+	}
+	return Way{Answer: Right, Command: command + withNote, What: keepsRowsOf(rows)}
+}
+
+func keepsRowsOf(rows replay.OfRepairs) message.Message {
+	return say("keep the rows as written by repair %s", "mantenha as linhas como gravadas pelo reparo %s",
+		strings.Join(rows.Repairs, ", "))
+}
+
+// repairBesideFile offers to take a repair file back only if the finding has nothing else to mend, or if an approval
+// has mended what it could.
 func repairBesideFile(v replay.Verdict) Way {
 	way := repairVerdict(v)
 	switch {
 	case way.Action != Approve:
-	case v.Left.Repaired.Count < v.Left.Count():
+	case v.Left.Repaired.Count < v.Left.Count() && v.Repair.ApplyID == "":
 		way.What = say("approve the repair of the other faults", "aprove o reparo das outras falhas")
 	default:
 		way.Action = "" // The dashboard's approval would leave these rows alone, and so do nothing.

@@ -71,6 +71,8 @@ type RepairOutlook struct {
 	HasRowsBehind bool
 	// ApplyID is the id that the apply needs, because an earlier one has the default id.
 	ApplyID string
+	// Repaired has the rows of a deploy's repair that a repair file has written.
+	Repaired *OfRepairs
 }
 
 // Omissions are what a check does not compare.

@@ -78,17 +78,18 @@ func (s *Sender) destinationsByKind() map[string][]string {
 
 // noteAndDispatch lets no step leave before the ledger knows its addresses, so that a crash loses none.
 func (s *Sender) noteAndDispatch(ctx context.Context, work *chunkWork, ready []*effectTask) error {
-	if err := s.noteRequests(ctx, work, ready); err != nil {
+	if err := s.noteRequests(ctx, work); err != nil {
 		return err
 	}
 	return s.dispatch(ctx, work, ready)
 }
 
-// noteRequests records the addresses and ids of the steps that are about to leave.
-func (s *Sender) noteRequests(ctx context.Context, work *chunkWork, ready []*effectTask) error {
+// noteRequests records the addresses and ids of the chunk's unsent steps. The ready ones would not do, because a
+// follower becomes ready during the calls.
+func (s *Sender) noteRequests(ctx context.Context, work *chunkWork) error {
 	byProvider := map[string][]*effectTask{}
-	for _, task := range ready {
-		if task.rule.IsStep {
+	for i := range work.tasks {
+		if task := &work.tasks[i]; task.rule.IsStep && task.outcome == outcomeUnsent {
 			byProvider[task.rule.Provider] = append(byProvider[task.rule.Provider], task)
 		}
 	}

@@ -5,8 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"reprise.dev/reprise/batch/replay"
 	"reprise.dev/reprise/batch/slips"
 	"reprise.dev/reprise/cmd/internal/repairfile"
+	"reprise.dev/reprise/cmd/internal/repairplan"
 	"reprise.dev/reprise/tui/text"
 )
 
@@ -58,7 +60,26 @@ func (p *listPass) doubtCheckedProvider(ctx context.Context, step *repairfile.St
 			"Depois deste arquivo, um que falte com o mesmo endereço ou id vai para revisão, desde que o evento esteja " +
 			`arquivado: se o seu consumidor está atrasado, execute antes "reprise source pull"`,
 	}, step.Name, kind, schedule)
-	repeats, apply, err := main.SentByReplays(ctx, p.session.Pool, p.simulation.ID, step.Kind,
+	return p.doubtRepeats(ctx, p.simulation.ID, step)
+}
+
+// settleRepeats is for an interrupted apply. A check's approval may have sent its rest since its plan was shown.
+func (r *fileRun) settleRepeats(ctx context.Context, list repairplan.List, apply replay.Replay) error {
+	pass := r.newPass(list)
+	for _, step := range r.file.Steps {
+		if _, kind := r.file.Main().CheckAt(step.Provider.Destinations()); kind == "" || list.IsUndo() {
+			continue
+		}
+		if err := pass.doubtRepeats(ctx, apply.Simulation, step); err != nil {
+			return err
+		}
+	}
+	return r.session.SettleDoubts(ctx, pass.findings)
+}
+
+func (p *listPass) doubtRepeats(ctx context.Context, plan string, step *repairfile.Step) error {
+	main := p.run.file.Main()
+	repeats, apply, err := main.SentByReplays(ctx, p.session.Pool, plan, step.Kind,
 		step.Provider.Destinations())
 	if repeats > 0 {
 		p.doubt(slips.SentByReplay, text.Text{

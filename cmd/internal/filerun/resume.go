@@ -125,6 +125,9 @@ func (r *fileRun) resume(ctx context.Context, list repairplan.List, of histories
 	if err := r.settleUnconfirmedRows(ctx, list); err != nil {
 		return err
 	}
+	if err := r.settleRepeats(ctx, list, apply); err != nil {
+		return err
+	}
 	if err := session.Confirm(ctx, exit.Refused, text.Text{"Go on with %s?", "Continuar %s?"}, apply.ID); err != nil {
 		return err
 	}

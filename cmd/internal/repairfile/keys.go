@@ -97,7 +97,7 @@ func (f *File) configure(step *Step, table map[string]any, quoted []*Step) error
 		Rows: string(f.Rows), Per: step.Per, IsStrict: f.IsStrict,
 		HasOnlyGroups: isOfGroup(step) && (len(f.Steps) == 0 || isOfGroup(f.Steps[0])),
 	}
-	step.Provider.Step.Provider, _ = named.(string)
+	step.Provider.Step.Provider = f.mainProviderOf(named, step.Provider.Statement)
 	step.Provider.Kinds = map[string]string{step.Kind: strings.TrimPrefix(step.Kind, f.Name+".")}
 	step.Effect = c.Effects[placeholder]
 	step.Effect.Provider = step.Kind

@@ -276,6 +276,9 @@ func (r *repairing) showPlan(ctx context.Context, simulation replay.Replay) (pla
 	if err != nil {
 		return plan, err
 	}
+	if approval.LeftOut.Orders, err = r.withoutRepairedRows(ctx, simulation, approval.LeftOut.Orders); err != nil {
+		return plan, err
+	}
 	if plan, err = service.ApprovalPreview(ctx, r.App, r.Opened, approval); err != nil {
 		return plan, err
 	}
@@ -399,4 +402,15 @@ func (r *repairing) refuseEmptyPlan(simulation replay.Replay) error {
 		})
 	}
 	return exit.Silent(exit.Usage)
+}
+
+// withoutRepairedRows ends the exclusion of the rows that a repair file has written, once a person accepts to rewrite
+// them. Each earlier approval has left them out without being asked.
+func (r *repairing) withoutRepairedRows(ctx context.Context, simulation replay.Replay, keys []string) ([]string,
+	error) {
+	if len(keys) == 0 || !slices.Contains(r.Accepted, replay.AcceptRepair) {
+		return keys, nil
+	}
+	plain, err := r.Opened.PreviewOf(ctx, replay.Approval{Simulation: simulation.ID})
+	return slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(plain.LeftOut.Orders, key) }), err
 }

@@ -117,10 +117,13 @@ const sentByReplaysSQL = `
 	cross join reparo_valores(nullif(step.conteudo, '')::jsonb) planned
 	join replayed using (valor)
 	where list.execucao_id = @plan and list.tipo_efeito = @step and list.destino = 'applied'
-		and exists (select from replayed)`
+		and exists (select from replayed) and not exists (
+			select from evento_arquivado event, efeito_aplicado entry
+			where event.posicao = step.posicao and entry.chave = event.id || ':' || @step and entry.estado <> 'reservado'
+			offset 0)`
 
-// SentByReplays counts the steps of a plan that share an address or id with an effect that a replay has sent to one of
-// some destinations. It also names such a replay.
+// SentByReplays counts the unsent steps of a plan that share an address or id with an effect that a replay has sent to
+// one of some destinations. It also names such a replay.
 func SentByReplays(ctx context.Context, pool *pgxpool.Pool, plan, step string, destinations []string) (
 	count int64, apply string, err error,
 ) {

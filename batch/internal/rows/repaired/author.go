@@ -34,7 +34,8 @@ const (
 		from (` + shownRowsSQL + `) shown`
 	releaseSQL = `
 		update reparo_escrita set reescrita_por = @apply
-		where manipulador = @handler and chave in (select key from (` + shownRowsSQL + `) shown)`
+		where manipulador = @handler and (chave = any(@left_out::text[])) is not true
+			and chave in (select key from (` + shownRowsSQL + `) shown)`
 
 	// forgetRightSQL keeps a later version of a fold, or a later deploy, from being taken for the repair's difference.
 	forgetRightSQL = `
@@ -69,6 +70,7 @@ func Release(ctx context.Context, tx pgx.Tx, apply replay.Replay, table *state.T
 	}
 	_, err := tx.Exec(ctx, releaseSQL, pgx.StrictNamedArgs{
 		"simulation": apply.Simulation, "handler": apply.Handler, "is_fold": table.Folds(), "apply": apply.ID,
+		"left_out": apply.LeftOut,
 	})
 	return err
 }

@@ -7,7 +7,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"maps"
 	"reprise.dev/reprise/batch/config"
+	"slices"
+	"strings"
 )
 
 // Main returns the main configuration, whose handlers work beside the repair.
@@ -23,7 +26,7 @@ type rowCollector struct {
 func (c *rowCollector) collect(ctx context.Context, pool *pgxpool.Pool) error {
 	// Each call scans the written tables. After a long scan it rests, so that the repair keeps most of its time.
 	const longScan = 250 * time.Millisecond
-	restsPerScan = 10
+	const restsPerScan = 10
 	c.lock.Lock()
 	defer c.lock.Unlock()
 	began := time.Now()
@@ -46,4 +49,21 @@ func (f *File) connectHandlers() {
 	for _, step := range f.AllSteps() {
 		step.Provider.Step.CollectRows = collector.collect
 	}
+}
+
+// mainProviderOf returns the name of the main configuration's provider that a step names, or whose statement it
+// repeats.
+func (f *File) mainProviderOf(named any, statement string) string {
+	if name, isNamed := named.(string); isNamed {
+		return f.main.StoredName("providers", name)
+	}
+	plain := func(sql string) string {
+		return strings.ToLower(strings.Join(strings.Fields(strings.Trim(sql, "; \n")), ""))
+	}
+	for _, name := range slices.Sorted(maps.Keys(f.main.Providers)) {
+		if statement != "" && plain(f.main.Providers[name].Statement) == plain(statement) {
+			return name
+		}
+	}
+	return ""
 }
